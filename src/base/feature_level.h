@@ -24,9 +24,11 @@ enum class FeatureLevel : std::uint32_t {
   // values. Deviations know squares beyond the range of a float. A timechart without a span or a
   // start of its time range takes a span that fits its events.
   kReadableLogs = 3,
+  // The state holds API keys.
+  kKeys = 4,
 };
 
-inline constexpr FeatureLevel kNewestFeatureLevel = FeatureLevel::kReadableLogs;
+inline constexpr FeatureLevel kNewestFeatureLevel = FeatureLevel::kKeys;
 
 constexpr std::uint32_t number_of(FeatureLevel level) { return static_cast<std::uint32_t>(level); }
 
