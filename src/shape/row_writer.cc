@@ -35,6 +35,12 @@ void put_day_first(std::string& date) {
   date[first] = date[second] = '.';
 }
 
+// The space keeps the zero of 1.0: see event::with_marked_zero().
+void append_bare(std::string_view text, std::string& out) {
+  out += text;
+  if (text.ends_with(".0")) out += ' ';
+}
+
 }  // namespace
 
 bool is_json_number(std::string_view text) {
@@ -144,7 +150,7 @@ void append_plain_value(std::string_view text, std::string& out) {
   const bool is_number =
       !is_name && is_json_number(text) && std::ranges::count_if(text, is_digit) <= kDigitsMax;
   if (is_word || is_number)
-    out += text;
+    append_bare(text, out);
   else
     event::append_json_string(text, out);
 }
@@ -191,7 +197,7 @@ bool RowWriter::append_local_number(std::string_view text, std::string& out) con
   if (options_.has_decimal_commas && point_at == kNone && !options_.has_grouping_dots) return false;
   if (point_at != kNone) number.append(".").append(text.substr(point_at + 1));
   if (!is_json_number(number) || number.find_first_of("eE") != kNone) return false;
-  out += number;
+  append_bare(number, out);
   return true;
 }
 

@@ -251,4 +251,17 @@ run query -f windows.log -F raw needle
 expect_out '2026-01-15 10:00:00 café needle'
 run query -f windows.log 'café | stats count'
 expect_out '{"count":2}'
+# Cells keep their spelling, in the first row of a shape and in later ones. Programs mean 1 by 1.0 in JSON.
+printf '%s\n' n,version 1,1.0 2,1.10 3,1.0 4,1 5,1.0 >versions.csv
+tr ',.' ';,' <versions.csv >versionen.csv
+for table in versions.csv versionen.csv; do
+  run query --file $table --format csv '| stats count, sum(n) AS n by version | sort -n'
+  expect_out $'version,count,n\n1.0,3,9\n1,1,4\n1.10,1,2'
+  run query --file $table 'version=1 | stats sum(version) AS sum'
+  expect_out '{"sum":4}'
+done
+printf '%s\n' '{"v":1.0}' '{ "v": 1.0 }' '{"v":1}' >floats.json
+run query --file floats.json '| stats count by v'
+expect_out '{"v":1,"count":3}'
+
 finish

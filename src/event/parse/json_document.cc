@@ -139,6 +139,7 @@ bool JsonDocument::walk_value(JsonReader& in, Slot slot) {
       const char* begin = in.position();
       ValueView value;
       if (!in.read_plain(value)) return false;
+      if (!in.at_end()) value = with_marked_zero(value, slice(begin, in));
       row_.add_number(slot, value, slice(begin, in));
       return true;
     }

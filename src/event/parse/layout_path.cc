@@ -92,7 +92,7 @@ bool LayoutPath::add_directly(Slot slot, const JsonSlice& value) {
       return true;
     case JsonKind::kFloat: {
       JsonReader reader(value.text());
-      column->append(read_scalar(reader, assembler_.arena()));
+      column->append(with_marked_zero(read_scalar(reader, assembler_.arena()), value.text()));
       return true;
     }
     case JsonKind::kString:
@@ -115,7 +115,8 @@ void LayoutPath::add(const Binding& binding, const JsonSlice& value) {
       return row_.add(slot, ValueView::string(shown_copy(value.text(), assembler_.arena())));
     default: {
       JsonReader reader(value.text());
-      return row_.add_number(slot, read_scalar(reader, assembler_.arena()), value.text());
+      const ValueView plain = read_scalar(reader, assembler_.arena());
+      return row_.add_number(slot, with_marked_zero(plain, value.text()), value.text());
     }
   }
 }
