@@ -1,5 +1,5 @@
-// What the commands on nodes and copies change. A refused command may leave `state` half changed:
-// the caller throws it away.
+// What the commands on nodes, copies and keys change. A refused command may leave `state` half
+// changed: the caller throws it away.
 #pragma once
 
 #include "base/result.h"
@@ -18,6 +18,9 @@ Result<> change(State& state, const ChangeIsr& command);
 Result<> change(State& state, const AssignReplicas& command);
 Result<> change(State& state, const MoveLeader& command);
 Result<> change(State& state, const AcceptLoss& command);
+Result<> change(State& state, const CreateKey& command);
+Result<> change(State& state, const RevokeKey& command);
+Result<> change(State& state, const NoteKeyUse& command);
 
 inline Error conflict(std::string what) { return Error{ErrorCode::kConflict, std::move(what)}; }
 inline std::string name_of(PartitionId partition) {

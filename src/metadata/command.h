@@ -144,10 +144,27 @@ struct RaiseFeatureLevel {
   base::FeatureLevel level = base::FeatureLevel::kFirst;
 };
 
-using Command =
-    std::variant<CreateCluster, CommitFlush, ReplaceSegments, DropSegments, RegisterNode, FenceNode,
-                 UnfenceNode, RemoveNode, ChangeIsr, AssignReplicas, MoveLeader, AcceptLoss,
-                 DrainNode, WantRebalance, RestoreCluster, RaiseFeatureLevel>;
+// These three from feature level 4 on.
+struct CreateKey {
+  ApiKey key;
+  bool only_as_first = false;  // Of several nodes that start, one makes the first key.
+};
+
+// Refused for the last root key. A key that is revoked already, or unknown, stays as it is.
+struct RevokeKey {
+  std::string hash;
+  std::int64_t time_ns = 0;
+};
+
+struct NoteKeyUse {
+  std::vector<std::string> hashes{};
+  std::int64_t time_ns = 0;
+};
+
+using Command = std::variant<CreateCluster, CommitFlush, ReplaceSegments, DropSegments,
+                             RegisterNode, FenceNode, UnfenceNode, RemoveNode, ChangeIsr,
+                             AssignReplicas, MoveLeader, AcceptLoss, DrainNode, WantRebalance,
+                             RestoreCluster, RaiseFeatureLevel, CreateKey, RevokeKey, NoteKeyUse>;
 
 // Of what founds a cluster; "" of other commands.
 std::string cluster_id_of(const Command& command);

@@ -28,6 +28,10 @@ enum class Tag : std::uint8_t {
   kRestoreCluster = 16,
   // From feature level 2 on.
   kRaiseFeatureLevel = 17,
+  // From feature level 4 on.
+  kCreateKey = 18,
+  kRevokeKey = 19,
+  kNoteKeyUse = 20,
 };
 
 void put_tag(Tag tag, std::string& out) { base::put_fixed(static_cast<std::uint8_t>(tag), out); }
@@ -54,6 +58,24 @@ void put(const CreateCluster& command, std::string& out) {
   if (!has_copies) return;
   base::put_varint(command.replication_factor, out);
   base::put_varint(command.min_isr, out);
+}
+
+void put(const CreateKey& command, std::string& out) {
+  put_tag(Tag::kCreateKey, out);
+  put_api_key(command.key, out);
+  put_flag(command.only_as_first, out);
+}
+
+void put(const RevokeKey& command, std::string& out) {
+  put_tag(Tag::kRevokeKey, out);
+  base::put_string(command.hash, out);
+  base::put_fixed(command.time_ns, out);
+}
+
+void put(const NoteKeyUse& command, std::string& out) {
+  put_tag(Tag::kNoteKeyUse, out);
+  put_strings(command.hashes, out);
+  base::put_fixed(command.time_ns, out);
 }
 
 void put(const RestoreCluster& command, std::string& out) {
@@ -374,6 +396,15 @@ Result<Command> decode_command(std::string_view bytes) {
       command = RaiseFeatureLevel{level};
       break;
     }
+    case Tag::kCreateKey:
+      command = CreateKey{read_api_key(in), read_flag(in)};
+      break;
+    case Tag::kRevokeKey:
+      command = RevokeKey{std::string(in.string()), in.fixed<std::int64_t>()};
+      break;
+    case Tag::kNoteKeyUse:
+      command = NoteKeyUse{read_strings(in), in.fixed<std::int64_t>()};
+      break;
     default:
       if (tag == 0) return corrupt("unknown command 0");
       return base::too_new("metadata command " + std::to_string(tag));

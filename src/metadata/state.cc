@@ -22,6 +22,7 @@ constexpr std::uint8_t kPowerLossFormat = 4;  // With last_complete.
 // With feature_level, from the second level on; everything else as in 4. Whatever follows it also
 // has the level there, so that a node which is too old can name it.
 constexpr std::uint8_t kLeveledFormat = 5;
+constexpr std::uint8_t kKeysFormat = 6;  // As 5, with API keys at its end.
 constexpr std::size_t kFrameBytes = kMagic.size() + sizeof(std::uint8_t) + sizeof(std::uint32_t);
 
 Error corrupt(std::string_view what) {
@@ -30,6 +31,7 @@ Error corrupt(std::string_view what) {
 
 // The oldest format that has room for it, so that an older server can go on with it.
 std::uint8_t format_of(const State& state) {
+  if (!state.keys.empty()) return kKeysFormat;
   if (state.feature_level != base::FeatureLevel::kFirst) return kLeveledFormat;
   const bool is_single = state.nodes.empty() && state.replication_factor == 1 &&
                          state.removed_members.empty() && !state.rebalance_wanted;
@@ -59,6 +61,9 @@ void encode_body(const State& state, std::string& out) {
   }
   base::put_varint(state.segments.size(), out);
   for (const auto& [id, segment] : state.segments) put_segment(*segment, out);
+  if (format < kKeysFormat) return;
+  base::put_varint(state.keys.size(), out);
+  for (const auto& [hash, key] : state.keys) put_api_key(*key, out);
 }
 
 Result<State> decode_body(std::uint8_t format, base::ByteReader& in) {
@@ -84,8 +89,14 @@ Result<State> decode_body(std::uint8_t format, base::ByteReader& in) {
     auto segment = std::make_shared<const SegmentEntry>(read_segment(in));
     state.segments[segment->id] = segment;
   }
+  const std::size_t keys = format >= kKeysFormat ? read_count(in) : 0;
+  for (std::size_t i = 0; i < keys && !in.failed(); ++i) {
+    auto key = std::make_shared<const ApiKey>(read_api_key(in));
+    state.keys[key->hash] = key;
+  }
   if (in.failed()) return corrupt("ends early");
   if (state.segments.size() != segments) return corrupt("a segment is there twice");
+  if (state.keys.size() != keys) return corrupt("a key is there twice");
   if (in.remaining() != 0) return corrupt("bytes after its end");
   return state;
 }
@@ -112,7 +123,7 @@ Result<State> decode_state(std::string_view bytes) {
   if (format >= kLeveledFormat) {
     base::ByteReader ahead = in;
     TRY(check_known(static_cast<base::FeatureLevel>(read_u32(ahead))));
-    if (format > kLeveledFormat) return base::too_new("the metadata");
+    if (format > kKeysFormat) return base::too_new("the metadata");
   }
   State state = TRY(decode_body(format, in));
   if (format != format_of(state)) return corrupt("is in a format that it does not need");

@@ -21,6 +21,7 @@
 
 #include "base/feature_level.h"
 #include "base/result.h"
+#include "metadata/api_key.h"
 #include "metadata/ids.h"
 #include "metadata/node.h"
 #include "metadata/persistent_map.h"
@@ -87,6 +88,7 @@ using SegmentPtr = std::shared_ptr<const SegmentEntry>;
 // Each command makes a new state beside those that are read: they share what it leaves alone.
 using Partitions = PersistentMap<PartitionId, PartitionState>;
 using Segments = PersistentMap<SegmentId, SegmentPtr>;
+using ApiKeys = PersistentMap<std::string, ApiKeyPtr>;  // By their hashes.
 
 struct State {
   Version version = 0;
@@ -104,6 +106,7 @@ struct State {
   bool rebalance_wanted = false;
   Partitions partitions;
   Segments segments;
+  ApiKeys keys;
 };
 
 // Null when there is none.

@@ -121,6 +121,8 @@ Result<metadata::Command> founding_command(io::ObjectStore& objects,
   if (state->feature_level != base::FeatureLevel::kFirst) {
     // Older nodes may be among those that begin the new cluster.
     state->feature_level = base::FeatureLevel::kFirst;
+    // The copy may be older than the last revocation, so no key of it counts.
+    state->keys.clear();
     restore.left.clear();
     metadata::encode(*state, restore.left);
   }
