@@ -18,6 +18,7 @@ function(lynxdb_fuzz name)
   endif()
 endfunction()
 
+lynxdb_fuzz(auth MODULES server)
 lynxdb_fuzz(batch MODULES event)
 lynxdb_fuzz(chunk MODULES segment)
 lynxdb_fuzz(es_bulk MODULES ingest)

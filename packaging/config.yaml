@@ -4,6 +4,11 @@ listen: "127.0.0.1:3100"
 data_dir: "/var/lib/lynxdb"
 retention: "30d"
 
+# Before other machines can reach it: /usr/share/doc/lynxdb/keys.md.
+#
+# auth:
+#   enabled: true
+
 # One of the nodes of a cluster: the same on each, but for node_id. Set this before the first start.
 #
 # listen: "0.0.0.0:3100"

@@ -28,6 +28,8 @@ std::string_view to_string(ErrorCode code) {
       return "io";
     case ErrorCode::kTooNew:
       return "too_new";
+    case ErrorCode::kForbidden:
+      return "forbidden";
   }
   return "unknown";
 }

@@ -21,7 +21,8 @@ enum class ErrorCode {
   kOutOfBudget,  // A limit of memory or temporary disk space was reached; the message names it.
   kCorruption,
   kIo,
-  kTooNew,  // Made by, or for, a newer version of LynxDB than this one.
+  kTooNew,     // Made by, or for, a newer version of LynxDB than this one.
+  kForbidden,  // The caller's key does not allow it.
 };
 
 // "invalid_argument", "parse", ...

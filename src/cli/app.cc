@@ -131,6 +131,12 @@ Result<Request> understand(const StandardStreams& streams, std::vector<std::stri
   const std::string word = arguments[*position];
   Request request;
   request.command = find_command(word);
+  // Without an action this is a search for the word: `lynxdb keys app.log`, `... | lynxdb keys`.
+  if (word == "keys" && !has_flag(arguments, "--help", "-h")) {
+    const auto rest = std::span(arguments).subspan(*position + 1);
+    const std::optional<std::size_t> next = command_position(rest);
+    if (next ? names_file(rest[*next]) : has_input(streams, arguments)) request.command = nullptr;
+  }
   if (request.command != nullptr) {
     arguments.erase(arguments.begin() + static_cast<std::ptrdiff_t>(*position));
     request.arguments = std::move(arguments);
@@ -140,7 +146,9 @@ Result<Request> understand(const StandardStreams& streams, std::vector<std::stri
   const bool is_unbuilt = std::ranges::find(unbuilt, word) != unbuilt.end();
   std::vector<std::string_view> names = all_command_names();
   std::erase_if(names, [&](std::string_view name) {
-    return std::ranges::find(unbuilt, name) != unbuilt.end();
+    // Logs are full of words like these three.
+    return name == "keys" || name == "login" || name == "logout" ||
+           std::ranges::find(unbuilt, name) != unbuilt.end();
   });
   const auto nearest = base::suggest(word, names);
   // `lynxdb ingst app.log` is no search for "ingst".

@@ -51,6 +51,19 @@ struct Arguments {
   std::optional<std::string> delimiter;
   std::optional<std::string> transform;
 
+  // Keys, logins and profiles.
+  std::optional<std::string> name;
+  std::optional<std::string> description;
+  std::optional<std::string> scope;
+  std::optional<std::string> expires;
+  std::optional<std::string> url;
+  std::vector<std::string> indexes;
+  std::vector<std::string> sources;
+  bool root = false;
+  bool new_root_key = false;
+  bool all = false;
+  bool yes = false;
+
   // Of single commands.
   std::optional<std::string> ago;
   std::optional<std::string> every;

@@ -5,12 +5,14 @@
 #include <cerrno>
 #include <string>
 
+#include "auth/token.h"
 #include "output/byte_sink.h"
 
 namespace lynxdb::cli {
 namespace {
 
 void write_line(std::string line) {
+  line = auth::redacted(std::move(line));
   if (!line.ends_with('\n')) line += '\n';
   std::string_view rest = line;
   while (!rest.empty()) {

@@ -7,7 +7,7 @@
 
 namespace lynxdb::cli {
 
-// Thread-safe: each message is one write.
+// Thread-safe: each message is one write. API keys in it are masked.
 class Console {
  public:
   struct Options {

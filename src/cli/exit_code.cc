@@ -4,6 +4,8 @@ namespace lynxdb::cli {
 
 ExitCode exit_code_of(base::ErrorCode code) {
   switch (code) {
+    case base::ErrorCode::kForbidden:
+      return kExitAccess;
     case base::ErrorCode::kInvalidArgument:
     case base::ErrorCode::kParse:
       return kExitQuery;

@@ -1,8 +1,6 @@
 #include "cli/last_query.h"
 
-#include <fcntl.h>
 #include <simdjson.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <cstdlib>
@@ -11,6 +9,7 @@
 #include <sstream>
 #include <system_error>
 
+#include "cli/user_files.h"
 #include "event/value.h"
 
 namespace lynxdb::cli {
@@ -61,18 +60,8 @@ std::optional<std::string> member(simdjson::dom::element object, const char* nam
 void remember_query(const std::string& text, const Arguments& arguments) {
   const std::string path = state_path();
   if (path.empty() || std::ranges::find(arguments.files, "-") != arguments.files.end()) return;
-  std::error_code failed;
-  fs::create_directories(fs::path(path).parent_path(), failed);
-  if (failed) return;
-  const std::string fresh = path + "." + std::to_string(::getpid());
-  // Queries may hold what is nobody else's business.
-  const int file = ::open(fresh.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
-  if (file < 0) return;
-  const std::string json = to_json(text, arguments);
-  const bool written = ::write(file, json.data(), json.size()) == static_cast<ssize_t>(json.size());
-  ::close(file);
-  if (written) fs::rename(fresh, path, failed);
-  if (!written || failed) fs::remove(fresh, failed);
+  // Queries may hold what is nobody else's business. None fails because it cannot be remembered.
+  (void)write_private_file(path, to_json(text, arguments));
 }
 
 Result<LastQuery> remembered_query() {

@@ -51,7 +51,8 @@ CallOutcome call(const Session& session, std::string_view method, const std::str
         report_refusal(session.console, client::read_server_error(*response), query);
     return outcome;
   }
-  outcome.data = json_member(response->body, "data");
+  outcome.data = response->status == 204 ? "{}" : json_member(response->body, "data");
+  outcome.meta = json_member(response->body, "meta").value_or("{}");
   if (outcome.data) return outcome;
   session.console.error("the server's answer to " + path.substr(0, path.find('?')) +
                         " cannot be read");

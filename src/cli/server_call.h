@@ -15,6 +15,7 @@ namespace lynxdb::cli {
 // What came of a call: the answer's `data`, or the exit code of a failure that was reported.
 struct CallOutcome {
   std::optional<std::string> data;  // JSON text without spaces.
+  std::string meta{};
   int exit_code = 0;
 };
 

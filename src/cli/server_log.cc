@@ -4,6 +4,7 @@
 
 #include <string>
 
+#include "auth/token.h"
 #include "event/value.h"
 
 namespace lynxdb::cli {
@@ -47,6 +48,7 @@ void ServerLog::write(config::LogLevel level, std::string_view text) const {
     line += text;
     line += '\n';
   }
+  line = auth::redacted(std::move(line));
   // A log that nobody can read is no reason to stop.
   [[maybe_unused]] const ssize_t written = ::write(STDERR_FILENO, line.data(), line.size());
 }

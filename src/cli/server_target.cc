@@ -5,6 +5,8 @@
 #include <optional>
 
 #include "cli/build_info.h"
+#include "cli/keys/profiles.h"
+#include "cli/keys/saved_logins.h"
 #include "client/address.h"
 #include "config/setting_keys.h"
 
@@ -18,25 +20,21 @@ std::optional<std::string> environment(const char* name) {
   return value;
 }
 
-Error no_such_profile(const Session& session, const std::string& name, const std::string& origin) {
-  std::string known;
-  for (const auto& [key, value] : session.settings.all())
-    if (key.starts_with("profiles.") && key.ends_with(".url"))
-      known += (known.empty() ? "" : ", ") + key.substr(9, key.size() - 9 - 4);
-  return {ErrorCode::kInvalidArgument, origin + ": no profile '" + name + "' with a url",
-          known.empty() ? "the configuration file names servers as profiles.NAME.url"
-                        : "known profiles: " + known};
-}
-
 Result<ServerTarget> of_profile(const Session& session, const std::string& name,
                                 const std::string& origin) {
-  const config::Settings::Value* url = session.settings.find("profiles." + name + ".url");
-  if (url == nullptr) return no_such_profile(session, name, origin);
-  auto servers = client::parse_servers(url->text);
-  if (!servers.has_value()) return std::move(servers.error()).in(url->origin);
-  return ServerTarget{.servers = *std::move(servers),
-                      .token = session.settings.text("profiles." + name + ".token", ""),
-                      .origin = origin};
+  std::string known;
+  for (const Profile& profile : TRY(profiles(session.settings))) {
+    known += (known.empty() ? "" : ", ") + profile.name;
+    if (profile.name != name) continue;
+    auto servers = client::parse_servers(profile.url);
+    if (!servers.has_value()) return std::move(servers.error()).in(profile.origin);
+    return ServerTarget{
+        .servers = *std::move(servers), .token = profile.token, .origin = origin, .profile = name};
+  }
+  return Error{ErrorCode::kInvalidArgument, origin + ": no profile '" + name + "' with a url",
+               known.empty() ? "add it with lynxdb config add-profile, or as profiles.NAME.url of "
+                               "the configuration file"
+                             : "known profiles: " + known};
 }
 
 Result<ServerTarget> of_list(const std::string& list, const std::string& origin) {
@@ -82,6 +80,9 @@ Result<bool> skips_verification(const Session& session) {
 Result<ServerTarget> server_target(const Session& session) {
   ServerTarget target = TRY(named_server(session));
   std::string origin = target.origin;
+  const Login login = TRY(SavedLogins::load()).of_servers(target.servers);
+  target.tls_pins = login.pin;
+  if (target.token.empty()) target.token = login.token;
   if (const auto token = environment("LYNXDB_TOKEN")) {
     target.token = *token;
     origin = "LYNXDB_TOKEN";
@@ -100,6 +101,7 @@ Result<client::HttpClient::Options> client_options(const Session& session) {
   options.servers = std::move(target.servers);
   options.token = std::move(target.token);
   options.tls_skip_verify = TRY(skips_verification(session));
+  if (!options.tls_skip_verify) options.tls_pins = std::move(target.tls_pins);
   options.user_agent = "lynxdb/" + std::string(build_info().version);
   return options;
 }

@@ -15,14 +15,16 @@ inline constexpr std::string_view kDefaultServer = "http://localhost:3100";
 struct ServerTarget {
   std::vector<std::string> servers;
   std::string token;
-  std::string origin;  // Who named it, for messages; empty: nobody, it is the default.
+  std::string origin;      // Who named it, for messages; empty: nobody, it is the default.
+  std::string profile{};   // By which it was named, if any.
+  std::string tls_pins{};  // Of the login.
 
   bool is_default() const { return origin.empty(); }
 };
 
 // The first of --server, --profile, LYNXDB_SERVER, LYNXDB_PROFILE, server and profile of
-// .lynxdbrc; the token of --token, LYNXDB_TOKEN, or the profile. Errors: kInvalidArgument (no such
-// profile, no URL, both flags, a bad LYNXDB_TLS_SKIP_VERIFY).
+// .lynxdbrc; the token of --token, LYNXDB_TOKEN, the profile, or the login. Errors:
+// kInvalidArgument (no such profile, no URL, both flags, a bad LYNXDB_TLS_SKIP_VERIFY).
 Result<ServerTarget> server_target(const Session& session);
 
 // The same, ready for a client. Errors: as above.

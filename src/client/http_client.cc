@@ -112,6 +112,9 @@ struct HttpClient::Transfer {
               "the answer of " + server + " broke off: " + why};
     if (code == CURLE_OPERATION_TIMEDOUT && connected_s > 0)
       return {ErrorCode::kTimeout, server + " does not answer: " + why};
+    if (code == CURLE_SSL_PINNEDPUBKEYNOTMATCH)
+      return {ErrorCode::kUnavailable, server + " shows another certificate than at the login",
+              "if you know that it was replaced, run lynxdb logout and lynxdb login"};
     const bool untrusted = code == CURLE_PEER_FAILED_VERIFICATION || code == CURLE_SSL_ISSUER_ERROR;
     return {ErrorCode::kUnavailable, "cannot reach " + server + ": " + why,
             untrusted ? "if you know the server, accept its certificate with --tls-skip-verify"
@@ -172,6 +175,16 @@ HttpClient::~HttpClient() {
   curl_easy_cleanup(easy_);
 }
 
+std::string HttpClient::certificate() const {
+  constexpr std::string_view kLabel = "Cert:";
+  curl_certinfo* chain = nullptr;
+  curl_easy_getinfo(easy_, CURLINFO_CERTINFO, &chain);
+  if (chain == nullptr || chain->num_of_certs == 0) return "";
+  for (const curl_slist* line = chain->certinfo[0]; line != nullptr; line = line->next)
+    if (std::string_view(line->data).starts_with(kLabel)) return line->data + kLabel.size();
+  return "";
+}
+
 void HttpClient::cancel() {
   cancelled_.store(true);
   curl_multi_wakeup(multi_);
@@ -191,7 +204,9 @@ Result<Response> HttpClient::send(const Request& request, const OnBody& on_body)
 void HttpClient::prepare(const std::string& server, const Request& request, Transfer& transfer) {
   CURL* easy = easy_;
   curl_easy_reset(easy);  // Options only: connections stay.
-  set_connection(easy, server, options_.tls_skip_verify);
+  set_connection(easy, server, options_.tls_skip_verify || !options_.tls_pins.empty());
+  if (!options_.tls_pins.empty()) set(easy, CURLOPT_PINNEDPUBLICKEY, options_.tls_pins.c_str());
+  if (request.wants_certificate) set(easy, CURLOPT_CERTINFO, 1L);
   set_request(easy, request);
   for (const auto& [name, value] : request.headers) transfer.headers.add(name + ": " + value);
   if (!options_.token.empty()) transfer.headers.add("Authorization: Bearer " + options_.token);

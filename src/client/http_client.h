@@ -25,6 +25,7 @@ struct Request {
   std::chrono::milliseconds total_max{0};                   // 0 = no limit.
   std::size_t response_bytes_max = std::size_t{64} << 20U;  // Of bodies that are collected.
   bool compressed_answer = true;  // Streams go without: rows should not wait in a compressor.
+  bool wants_certificate = false;
 };
 
 struct Response {
@@ -47,6 +48,8 @@ class HttpClient {
     std::vector<std::string> servers;  // Base URLs (address.h), at least one.
     std::string token{};               // Sent as a bearer token when not empty.
     bool tls_skip_verify = false;
+    // Certificate::pin of the certificates that are trusted, and no others; with ; between.
+    std::string tls_pins{};
     std::string user_agent = "lynxdb";
   };
 
@@ -61,6 +64,9 @@ class HttpClient {
   // before any answer: the request may have been carried out), kIo (it broke within the answer),
   // kTimeout (total_max), kCancelled, kOutOfBudget (response_bytes_max), those of `on_body`.
   Result<Response> send(const Request& request, const OnBody& on_body = nullptr);
+
+  // What the server showed, as PEM, to a first request with `wants_certificate`; else "".
+  std::string certificate() const;
 
   // Thread-safe. What is under way, and everything later, ends at once with kCancelled.
   void cancel();

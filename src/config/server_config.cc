@@ -196,7 +196,10 @@ void read_rest(Reader& in, ServerConfig& config) {
   in.read("log_level", config.log_level);
   in.read("log_format", config.log_format);
   in.read_tls("tls.", config.tls, true);
-  in.read("auth.enabled", config.auth_enabled);
+  in.read("auth.enabled", config.auth.enabled);
+  in.read("auth.mode", config.auth.mode);
+  in.read("auth.public_metrics", config.auth.public_metrics);
+  in.read("auth.root_key_file", config.auth.root_key_file);
   in.read("tail.max_concurrent_sessions", config.tail.max_concurrent_sessions);
   in.read("tail.max_session_duration", config.tail.max_session_duration);
   in.read("syslog.udp", config.syslog.udp);
@@ -217,6 +220,8 @@ constexpr std::string_view kPortKeys[] = {"cluster.port", "cluster.grpc_port"};
 void resolve_defaults(Reader& in, const Settings& settings, const Machine& machine,
                       ServerConfig& config) {
   if (settings.find("data_dir") == nullptr) config.data_dir = machine.data_home;
+  if (settings.find("auth.enabled") == nullptr)
+    config.auth.enabled = settings.find("auth.mode") != nullptr;
   if (config.storage.memtable_shards == 0) config.storage.memtable_shards = machine.cores;
   if (settings.find("storage.s3_region") == nullptr && !machine.aws_region.empty())
     config.storage.s3_region = machine.aws_region;
@@ -280,12 +285,14 @@ Result<ServerConfig> make_server_config(const Settings& settings, const Machine&
 }
 
 std::string value_in_use(std::string_view key, const Settings& settings, const Machine& machine) {
-  const bool depends = key == "data_dir" || key == "storage.s3_region" || key == "cluster.enabled";
+  const bool depends = key == "data_dir" || key == "storage.s3_region" ||
+                       key == "cluster.enabled" || key == "auth.enabled";
   if (!depends || settings.find(key) != nullptr) return settings.effective(key);
   const auto config = make_server_config(settings, machine);
   if (!config) return settings.effective(key);
   if (key == "data_dir") return config->data_dir;
   if (key == "storage.s3_region") return config->storage.s3_region;
+  if (key == "auth.enabled") return config->auth.enabled ? "true" : "false";
   return config->cluster.enabled ? "true" : "false";
 }
 

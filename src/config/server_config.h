@@ -24,12 +24,20 @@ enum class Compression : std::uint8_t { kLz4, kZstd };
 enum class WalSyncMode : std::uint8_t { kNone, kWrite, kFsync };
 enum class TimeBucket : std::uint8_t { kDaily, kHourly };
 enum class MetadataEngine : std::uint8_t { kRaft, kEtcd };
+enum class AuthMode : std::uint8_t { kEnforce, kObserve };
 
 struct TlsConfig {
   bool enabled = false;
   std::string cert_file;
   std::string key_file;
   std::string ca_file;  // Of the cluster port and etcd only.
+};
+
+struct AuthConfig {
+  bool enabled = false;
+  AuthMode mode{};
+  bool public_metrics = true;
+  std::string root_key_file;
 };
 
 struct StorageConfig {
@@ -159,7 +167,7 @@ struct ServerConfig {
   LogLevel log_level{};
   LogFormat log_format{};
   TlsConfig tls;
-  bool auth_enabled = false;
+  AuthConfig auth;
   StorageConfig storage;
   QueryConfig query;
   IngestConfig ingest;

@@ -137,11 +137,6 @@ Result<> check_cluster(const ServerConfig& config, const Settings& settings) {
 }  // namespace
 
 Result<> check_consistent(const ServerConfig& config, const Settings& settings) {
-  // Silence would promise it.
-  if (config.auth_enabled)
-    return contradiction(settings, {"auth.enabled"},
-                         "this version checks no API keys: auth.enabled is true",
-                         "leave auth.enabled out, and let only trusted clients reach the server");
   TRY(check_tls(config.tls, "tls.", settings));
   TRY(check_tls(config.cluster.tls, "cluster.tls.", settings));
   TRY(check_tls(config.cluster.etcd_tls, "cluster.etcd.tls.", settings));

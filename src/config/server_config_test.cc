@@ -159,11 +159,10 @@ TEST_F(ServerConfigTest, OneReplicaNeedsOnlyOneInSync) {
 
 TEST_F(ServerConfigTest, RefusesWhatContradictsItself) {
   for (const char* yaml :
-       {"auth: {enabled: true}", "tls: {cert_file: a}",
-        "storage: {object_store: 'file:///x', s3_bucket: b}", "storage: {object_store: s3}",
-        "storage: {disk_high_percent: 99}", "query: {default_result_limit: 60000}",
-        "cluster: {lease_duration: 6s}", "cluster: {heartbeat_interval: 3s}",
-        "cluster: {min_isr: 4}", "cluster: {enabled: true}",
+       {"tls: {cert_file: a}", "storage: {object_store: 'file:///x', s3_bucket: b}",
+        "storage: {object_store: s3}", "storage: {disk_high_percent: 99}",
+        "query: {default_result_limit: 60000}", "cluster: {lease_duration: 6s}",
+        "cluster: {heartbeat_interval: 3s}", "cluster: {min_isr: 4}", "cluster: {enabled: true}",
         "cluster: {node_id: 'a b', seeds: [x]}", "cluster: {node_id: a}",
         "cluster: {node_id: a, seeds: [a]}", "cluster: {seeds: ['a:b']}"}) {
     EXPECT_THAT(refusal(yaml), HasSubstr("c.yaml:1: ")) << yaml;

@@ -103,6 +103,11 @@ void store_documents(Ingester& ingester, const Documents& request, DocumentsDone
   ParsedDocuments parsed = parse_documents(request.documents, std::move(*options));
   ingester.counters().failed_events += parsed.outcomes.size() - parsed.rows.size();
   if (parsed.rows.empty()) return done({.documents = std::move(parsed.outcomes)});
+  if (const Result<> allowed = check_labels(request.origin.check_write, parsed.batch); !allowed) {
+    for (const std::size_t row : parsed.rows) parsed.outcomes[row].state = State::kFailed;
+    return done(
+        {.refusal = ingester.refusal(allowed.error()), .documents = std::move(parsed.outcomes)});
+  }
   IngestBatch batch = batch_of(request, parsed, receipt_ns);
   const auto pending = std::make_shared<Pending>();
   pending->outcome.documents = std::move(parsed.outcomes);

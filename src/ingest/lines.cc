@@ -31,6 +31,7 @@ struct Reading {
   bool declared_json = false;
   std::optional<std::int64_t> written_ns{};
   std::vector<std::string> hints{};
+  WriteCheck check_write{};
 };
 
 // The beginning tells how to read all of it.
@@ -63,6 +64,11 @@ class LineStore : public std::enable_shared_from_this<LineStore> {
     while (batch.batch.rows() == 0) {
       if (rest_.empty()) return done_(outcome());
       batch = next_batch();
+    }
+    if (Result<> allowed = check_labels(reading_.check_write, batch.batch); !allowed) {
+      if (has_stored_)
+        allowed.error().message += " (earlier parts of this large request are stored)";
+      return done_({.refusal = ingester_.refusal(allowed.error())});
     }
     give_ids(batch, ingester_.clock().wall_ns());
     fresh_rows_ = batch.batch.rows() - expired_.size();
@@ -160,6 +166,7 @@ Result<Reading> read_origin(const Ingester& ingester, Lines& lines) {
   reading.options.format = plan.format;
   reading.options.cells_max = kBatchCellsMax;
   reading.batch_id = lines.origin.batch_id;
+  reading.check_write = lines.origin.check_write;
   reading.declared_json = plan.declared_json;
   reading.written_ns = TRY(written_time(lines.origin, reading.options));
   if (plan.is_one_document) lines.body = make_body(compact_document(lines.body.view()));

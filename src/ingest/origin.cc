@@ -67,6 +67,24 @@ Result<std::optional<std::int64_t>> written_time(const Origin& origin,
                "use 2026-01-15T10:30:00Z or epoch seconds"};
 }
 
+Result<> check_labels(const WriteCheck& check, const event::EventBatch& batch) {
+  if (!check) return {};
+  const event::ColumnPtr* indexes = batch.find(event::kIndex);
+  const event::ColumnPtr* sources = batch.find(event::kSource);
+  const auto label = [](const event::ColumnPtr* column, std::size_t row,
+                        std::string_view otherwise) {
+    const event::ValueView value = column == nullptr ? event::ValueView() : (*column)->view(row);
+    return value.type() == event::Type::kString ? value.as_string() : otherwise;
+  };
+  std::pair<std::string_view, std::string_view> checked;
+  for (std::size_t row = 0; row < batch.rows(); ++row) {
+    const std::pair labels(label(indexes, row, "main"), label(sources, row, ""));
+    if (row == 0 || labels != checked) TRY(check(labels.first, labels.second));
+    checked = labels;
+  }
+  return {};
+}
+
 std::uint32_t content_crc(const Origin& origin, std::string_view bytes) {
   std::uint32_t crc = base::crc32c(bytes);
   for (const std::string* label : {&origin.source, &origin.sourcetype, &origin.index, &origin.host})

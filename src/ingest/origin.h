@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -12,6 +13,8 @@
 #include "ingest/limits.h"
 
 namespace lynxdb::ingest {
+
+using WriteCheck = std::function<Result<>(std::string_view index, std::string_view source)>;
 
 // "" = it does not say.
 struct Origin {
@@ -30,6 +33,8 @@ struct Origin {
   std::string batch_id{};
   // What else decides how the bytes are read: a format, a route.
   std::string reading{};
+  // Whether the sender may store such events; errors: kForbidden. None: it may store all.
+  WriteCheck check_write{};
 };
 
 // How its events are parsed. Errors: kInvalidArgument for an index or a batch id that cannot be.
@@ -39,6 +44,9 @@ Result<event::ParserOptions> parser_options(const Origin& origin, const IngestLi
 // The time of the sender's events that have none. Errors: kInvalidArgument.
 Result<std::optional<std::int64_t>> written_time(const Origin& origin,
                                                  const event::ParserOptions& options);
+
+// The first refusal of `check`, if there is one, for any of the events.
+Result<> check_labels(const WriteCheck& check, const event::EventBatch& batch);
 
 // Of all that makes up the events: a batch id that comes again with another one is a mistake.
 std::uint32_t content_crc(const Origin& origin, std::string_view bytes);

@@ -14,6 +14,8 @@ Reason reason_of(const Error& error) {
       return Reason::kIndexLimit;
     case ErrorCode::kConflict:
       return Reason::kBatchConflict;
+    case ErrorCode::kForbidden:
+      return Reason::kForbidden;
     case ErrorCode::kOverloaded:
       return Reason::kBusy;
     case ErrorCode::kUnavailable:

@@ -20,6 +20,7 @@ enum class Reason : std::uint8_t {
   kIndexLimit,     // Its index would be one too many.
   kExpired,        // Older than the retention.
   kBatchConflict,  // The batch id was used for other content.
+  kForbidden,      // The sender may not write to that index or source.
   // For now: the same again may be stored later.
   kRateLimited,  // This client sends more requests than it may.
   kBusy,         // Too much is waiting, or the disk is filling.

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "auth/root_key.h"
 #include "base/clock.h"
 #include "base/log.h"
 #include "base/result.h"
@@ -25,6 +26,7 @@ struct StartOptions {
   // Keys of objects that are damaged: these segments are dropped, their events are lost. Objects
   // are deleted like others that nobody names.
   std::vector<std::string> dropped_segments{};
+  auth::RootKeyOptions root_key{};
   // Of events without a time, and of queries. Must outlive the instance.
   const base::Clock* clock = &base::real_clock();
   // Asked while a node waits for its cluster, which may be for ever: start() then ends with

@@ -1,6 +1,7 @@
 # The HTTP API: http/ is the protocol, routes/ one file per family of routes, the rest what they do.
 lynxdb_module(server
   SOURCES http_options.cc listener.cc server.cc starting.cc
+          auth/cross_site.cc auth/exposure.cc auth/gate.cc auth/key_json.cc auth/restricted_view.cc
           http/body_stream.cc http/chunked_decoder.cc http/client_address.cc http/compression.cc http/errors.cc http/exchange.cc
           http/connection.cc http/front.cc http/http_server.cc http/known_parameters.cc http/message.cc
           http/request_framing.cc http/response_head.cc http/router.cc http/tls_context.cc
@@ -11,15 +12,16 @@ lynxdb_module(server
           query/query_service.cc
           routes/cluster_admin_routes.cc routes/cluster_routes.cc routes/es_routes.cc routes/explain_route.cc routes/field_routes.cc routes/histogram_route.cc
           routes/ingest_routes.cc routes/list_response.cc routes/metrics_route.cc routes/query_routes.cc routes/source_routes.cc
-          routes/status_routes.cc
+          routes/status_routes.cc routes/auth_routes.cc
   TESTS   http/http_server_test.cc http/chunked_decoder_test.cc http/client_address_test.cc http/compression_test.cc http/known_parameters_test.cc http/router_test.cc
           query/query_pool_test.cc
-  DEPS    base config io event ingest spl2 execution expression query output
-  LIBS    Boost::headers OpenSSL::SSL OpenSSL::Crypto ZLIB::ZLIB)
+  DEPS    base config io event ingest metadata auth spl2 execution expression query output
+  LIBS    Boost::headers OpenSSL::SSL OpenSSL::Crypto ZLIB::ZLIB simdjson::simdjson)
 
 lynxdb_test(server_api_test
   SOURCES ../ingest/testing/memory_sink.cc testing/memory_store.cc routes/es_routes_test.cc routes/http_guide_test.cc routes/ingest_routes_test.cc
-          routes/query_routes_test.cc starting_test.cc
+          routes/query_routes_test.cc starting_test.cc auth/gate_test.cc auth/restricted_view_test.cc
+          routes/auth_routes_test.cc
   LIBS    lynxdb_server)
 
 lynxdb_compile_alone(routes/histogram_route.cc routes/status_routes.cc)

@@ -4,6 +4,7 @@
 #include <thread>
 #include <utility>
 
+#include "server/auth/gate.h"
 #include "server/http/front.h"
 #include "server/routes/routes.h"
 
@@ -55,10 +56,19 @@ class RunningServer final : public Server {
                 std::unique_ptr<Listener> listener)
       : info_(std::move(info)),
         listener_(std::move(listener)),
+        gate_({.metadata = parts.metadata,
+               .sink = parts.sink,
+               .clock = parts.clock,
+               .node_name = info_.node_name,
+               .log = info_.log,
+               .root_key = info_.root_key,
+               .catch_up = parts.catch_up},
+              config.http.cors_origins),
         ingest_(parts.sink, parts.clock, ingest_limits(config), cores()),
         query_(parts.reader, parts.clock, query_limits(config),
                config.query.global_query_pool_bytes),
         api_{.front = listener_->front(),
+             .gate = gate_,
              .ingest = ingest_,
              .query = query_,
              .store = parts.monitor,
@@ -69,17 +79,23 @@ class RunningServer final : public Server {
              .node_name = info_.node_name,
              .certificate_days_left = [this] { return listener_->certificate_days_left(); }} {
     add_all_routes(listener_->front().router(), api_);
+    gate_.configure(config, listener_->urls());
+    listener_->front().set_guard(
+        {.admit = std::bind_front(&Gate::admit, &gate_), .audit = Gate::audit});
     query_.on_slow_query([this](std::string_view id, std::chrono::milliseconds took) {
-      info_.log("slow query " + std::string(id) + ": " + std::to_string(took.count()) + " ms");
+      info_.log(base::Severity::kInfo,
+                "slow query " + std::string(id) + ": " + std::to_string(took.count()) + " ms");
     });
     query_.on_store_failure([this](const Error& error) {
-      info_.log_error("query: " + error.message +
-                      (error.suggestion.empty() ? "" : "; " + error.suggestion));
+      info_.log(
+          base::Severity::kError,
+          "query: " + error.message + (error.suggestion.empty() ? "" : "; " + error.suggestion));
     });
   }
   ~RunningServer() override { stop(std::chrono::nanoseconds(0)); }
 
   std::uint16_t port() const override { return listener_->port(); }
+  const Router& router() const override { return listener_->front().router(); }
   std::vector<std::string> urls() const override { return listener_->urls(); }
   std::string certificate_fingerprint() const override {
     return listener_->certificate_fingerprint();
@@ -87,6 +103,7 @@ class RunningServer final : public Server {
 
   Result<> reload(const config::ServerConfig& config) override {
     TRY(listener_->reload(config));
+    gate_.configure(config, listener_->urls());
     ingest_.set_limits(ingest_limits(config));
     query_.set_limits(query_limits(config));
     return {};
@@ -98,12 +115,14 @@ class RunningServer final : public Server {
     begin_shutdown();
     listener_->stop(grace);
     query_.stop();
+    gate_.authority().stop(std::min<std::chrono::nanoseconds>(grace, std::chrono::seconds(2)));
   }
 
  private:
   const ServerInfo info_;
   // Stopped first, destroyed behind the services: their tasks may still hold its requests.
   const std::unique_ptr<Listener> listener_;
+  Gate gate_;
   ingest::Ingester ingest_;
   QueryService query_;
   Api api_;

@@ -9,10 +9,13 @@
 #include <string_view>
 #include <vector>
 
+#include "auth/root_key.h"
 #include "base/clock.h"
+#include "base/log.h"
 #include "base/result.h"
 #include "config/server_config.h"
 #include "ingest/event_sink.h"
+#include "metadata/metadata_store.h"
 #include "server/cluster/cluster_admin.h"
 #include "server/listener.h"
 #include "server/metrics/store_status.h"
@@ -26,8 +29,10 @@ struct ServerParts {
   ingest::EventSink& sink;
   EventReader& reader;
   StoreMonitor& monitor;
+  metadata::MetadataStore& metadata;  // Holds the API keys.
   const base::Clock& clock = base::real_clock();
-  ClusterAdmin* cluster = nullptr;  // Null: no node of a cluster.
+  ClusterAdmin* cluster = nullptr;   // Null: no node of a cluster.
+  std::function<bool()> catch_up{};  // See auth::Authority.
 };
 
 struct ServerInfo {
@@ -35,8 +40,8 @@ struct ServerInfo {
   std::string cluster_id;  // The same for the life of the data directory.
   std::string node_name;
   // Reports worth a line in the log. Thread-safe.
-  std::function<void(std::string_view)> log = [](std::string_view) {};
-  std::function<void(std::string_view)> log_error = [](std::string_view) {};
+  base::Log log = [](base::Severity, std::string_view) {};
+  auth::RootKeyOptions root_key{};
 };
 
 // Thread-safe.
@@ -49,6 +54,7 @@ class Server {
   virtual ~Server() = default;  // Stops at once.
 
   virtual std::uint16_t port() const = 0;
+  virtual const Router& router() const = 0;
   // "http://127.0.0.1:3100", one for each address.
   virtual std::vector<std::string> urls() const = 0;
   // SHA-256 of the certificate that was made here; empty when there is none.

@@ -60,9 +60,9 @@ TEST_F(Starting, ClientsThatTakeAnyAnswerForASuccessGetNone) {
 TEST_F(Starting, ThenItServesAtTheSamePort) {
   testing::RawClient early(port_);
   EXPECT_EQ(early.ask(testing::get("/health")).status, 503);
-  auto started =
-      Server::start(config_, {.sink = store_, .reader = store_, .monitor = store_},
-                    {.version = "1", .cluster_id = "c", .node_name = "n"}, std::move(listener_));
+  auto started = Server::start(
+      config_, {.sink = store_, .reader = store_, .monitor = store_, .metadata = *metadata_},
+      {.version = "1", .cluster_id = "c", .node_name = "n"}, std::move(listener_));
   ASSERT_TRUE(started);
   EXPECT_EQ((*started)->port(), port_);
   EXPECT_EQ(early.ask(testing::get("/health")).status, 200);

@@ -84,6 +84,11 @@ if(NOT LYNXDB_SANITIZE AND NOT LYNXDB_FUZZ)
   add_test(NAME cluster_disagreement
     COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/disagreement.py" $<TARGET_FILE:lynxdb>)
   set_tests_properties(cluster_disagreement PROPERTIES TIMEOUT 900 RUN_SERIAL TRUE)
+  add_test(NAME cluster_keys COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/keys.py" $<TARGET_FILE:lynxdb>)
+  add_test(NAME cluster_keys_etcd
+    COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/keys.py" $<TARGET_FILE:lynxdb> --metadata etcd)
+  set_tests_properties(cluster_keys cluster_keys_etcd PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77 RUN_SERIAL TRUE)
+  set_tests_properties(cluster_keys_etcd PROPERTIES LABELS long)
   add_test(NAME cluster_demo
     COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/demo.py" $<TARGET_FILE:lynxdb>)
   set_tests_properties(cluster_demo PROPERTIES TIMEOUT 300 RUN_SERIAL TRUE)

@@ -108,6 +108,7 @@ class Node:
                 f"{advertise}"
                 f"{seeds}{settings}"
                 f"storage:\n{storage}"
+                f"{self.cluster.other_settings}"
             )
 
     def start(self):
@@ -140,8 +141,9 @@ class Node:
     def wipe(self):
         shutil.rmtree(os.path.join(self.directory, "data"), ignore_errors=True)
 
-    def request(self, *arguments, **options):
-        return request((self.host, self.http_port), *arguments, **options)
+    def request(self, method, path, body=None, headers=None, seconds=40):
+        return request((self.host, self.http_port), method, path, body,
+                       {**self.cluster.headers, **(headers or {})}, seconds)
 
     def is_healthy(self):
         try:
@@ -233,6 +235,8 @@ class Cluster:
 
     etcd_host = "127.0.0.1"  # Where all nodes reach it.
     has_seeds = True
+    headers = {}  # Of every request that goes through a Node.
+    other_settings = ""  # YAML, of all nodes.
 
     def __init__(self, binary, count=3, spare=0, cluster_settings=()):
         self.binary = binary

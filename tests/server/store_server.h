@@ -56,9 +56,13 @@ class StoreServer {
     config->retention = {};
     config->query.sync_timeout = std::chrono::minutes(5);
     config->http.shutdown_timeout = std::chrono::seconds(1);
-    server_ = *server::Server::start(
-        *config, {.sink = *sink_, .reader = *reader_, .monitor = *monitor_, .clock = clock_},
-        {.version = "test", .cluster_id = "c", .node_name = "n"});
+    server_ = *server::Server::start(*config,
+                                     {.sink = *sink_,
+                                      .reader = *reader_,
+                                      .monitor = *monitor_,
+                                      .metadata = metadata_,
+                                      .clock = clock_},
+                                     {.version = "test", .cluster_id = "c", .node_name = "n"});
   }
   ~StoreServer() {
     gate_.open();

@@ -59,7 +59,10 @@ std::string words_after(const Command& command) {
   if (command.name == "help") return command_names();
   if (command.name == "cluster")
     return "status nodes partitions rebalance drain leave remove recover-partition rebuild";
-  if (command.name == "config") return "init validate get path reload " + setting_names();
+  if (command.name == "config")
+    return "init validate get path reload add-profile list-profiles remove-profile " +
+           setting_names();
+  if (command.name == "keys") return "create list revoke rotate-root refused status";
   return "";
 }
 

@@ -17,7 +17,9 @@
 #include "base/suggest.h"
 #include "cli/command.h"
 #include "cli/exit_code.h"
+#include "cli/keys/profiles.h"
 #include "cli/server_call.h"
+#include "cli/user_files.h"
 #include "config/server_config.h"
 #include "config/setting_keys.h"
 #include "event/value.h"
@@ -29,6 +31,7 @@ namespace fs = std::filesystem;
 
 void declare_flags(FlagSet& flags, Arguments& arguments) {
   flags.toggle("--system", arguments.system, "init: write /etc/lynxdb/config.yaml");
+  flags.value("--url", "URL", arguments.url, "add-profile: its server");
   flags.settings(arguments.overrides);
 }
 
@@ -83,12 +86,7 @@ int show_one(const Session& session, const config::Settings& settings, const std
                                nearest ? "did you mean " + *nearest + "?" : "see lynxdb config"});
 }
 
-std::string user_config_path() {
-  const char* xdg = std::getenv("XDG_CONFIG_HOME");
-  if (xdg != nullptr && *xdg != '\0') return std::string(xdg) + "/lynxdb/config.yaml";
-  const char* home = std::getenv("HOME");
-  return home == nullptr || *home == '\0' ? "" : std::string(home) + "/.config/lynxdb/config.yaml";
-}
+std::string user_config_path() { return user_config_file("config.yaml"); }
 
 // Every key with what it means and its default, commented out.
 std::string initial_file() {
@@ -195,8 +193,7 @@ int reload(const Session& session, const config::Settings& settings) {
 }
 
 bool is_later(std::string_view action) {
-  constexpr std::array<std::string_view, 6> kLater = {
-      "set", "edit", "reset", "add-profile", "list-profiles", "remove-profile"};
+  constexpr std::array<std::string_view, 3> kLater = {"set", "edit", "reset"};
   return std::ranges::find(kLater, action) != kLater.end();
 }
 
@@ -207,7 +204,9 @@ int later_action(const Session& session, const std::string& action) {
 }
 
 int unknown_action(const Session& session, const std::string& action) {
-  constexpr std::array<std::string_view, 5> kKnown = {"init", "validate", "get", "path", "reload"};
+  constexpr std::array<std::string_view, 8> kKnown = {
+      "init",   "validate",    "get",           "path",
+      "reload", "add-profile", "list-profiles", "remove-profile"};
   const auto nearest = base::suggest(action, kKnown);
   return wrong_arguments(
       session, kConfigCommand,
@@ -222,10 +221,17 @@ int run(const Session& session) {
   if (words.empty()) return show_all(session, *settings);
   const std::string& action = words.front();
   if (is_later(action)) return later_action(session, action);
+  if (action == "add-profile" || action == "remove-profile") {
+    if (words.size() != 2)
+      return wrong_arguments(session, kConfigCommand, "config " + action + " takes one name");
+    return action == "add-profile" ? add_profile(session, words[1])
+                                   : remove_profile(session, words[1]);
+  }
   if (words.size() != (action == "get" ? 2U : 1U))
     return wrong_arguments(session, kConfigCommand,
                            action == "get" ? "config get takes one key" : "too many arguments");
   if (action == "get") return show_one(session, *settings, words[1]);
+  if (action == "list-profiles") return list_profiles(session);
   if (action == "init") return init(session);
   if (action == "validate") return validate(session, *settings);
   if (action == "path") return show_path(session, *settings);
@@ -235,12 +241,14 @@ int run(const Session& session) {
 
 }  // namespace
 
-const Command kConfigCommand = {"config",
-                                "",
-                                "[init|validate|get KEY|path|reload]",
-                                "show the settings that count, check them, or have them reloaded",
-                                declare_flags,
-                                run,
-                                true};
+const Command kConfigCommand = {
+    "config",
+    "",
+    "[init|validate|get KEY|path|reload|\n"
+    "                      add-profile NAME|list-profiles|remove-profile NAME]",
+    "show the settings that count, check them, or have them reloaded",
+    declare_flags,
+    run,
+    true};
 
 }  // namespace lynxdb::cli

@@ -25,11 +25,13 @@
 #include "cli/exit_code.h"
 #include "cli/server_call.h"
 #include "cli/server_target.h"
+#include "client/server_error.h"
 #include "config/server_config.h"
 #include "event/value.h"
 #include "instance/setup_checks.h"
 #include "instance/storage_options.h"
 #include "io/object_store.h"
+#include "server/auth/exposure.h"
 
 namespace lynxdb::cli {
 namespace {
@@ -160,6 +162,26 @@ void check_cluster(client::HttpClient& client, std::vector<Check>& checks) {
   check_node_certificates(json_member(*data, "nodes").value_or("[]"), checks);
 }
 
+Check check_keys(client::HttpClient& client) {
+  const auto answer = client.send({.path = "/api/v1/status", .total_max = std::chrono::seconds(5)});
+  if (answer && (answer->status == 401 || answer->status == 403))
+    return {"keys", Verdict::kWarning,
+            "the server needs a key for further checks: " +
+                client::read_server_error(*answer).message + "; run lynxdb login"};
+  const auto data = answer ? json_member(answer->body, "data") : std::nullopt;
+  const auto auth = data ? json_member(*data, "auth") : std::nullopt;
+  if (!auth) return {"keys", Verdict::kSkipped, "the server says nothing about them"};
+  std::string warnings;
+  for (const std::string& warning : json_elements(json_member(*auth, "warnings").value_or("[]")))
+    warnings +=
+        (warnings.empty() ? "" : "; ") + json_string_member("{\"text\":" + warning + "}", "text");
+  if (!warnings.empty()) return {"keys", Verdict::kWarning, warnings};
+  return {"keys", Verdict::kOk,
+          json_string_member(*auth, "mode") == "enforce"
+              ? "requests need a key"
+              : "none is needed, and the server listens on its own machine only"};
+}
+
 void check_server(const Session& session, std::vector<Check>& checks) {
   Result<client::HttpClient::Options> options = client_options(session);
   if (!options.has_value()) {
@@ -184,6 +206,7 @@ void check_server(const Session& session, std::vector<Check>& checks) {
   }
   checks.push_back(check_clock(health->header("date")));
   check_cluster(client, checks);
+  checks.push_back(check_keys(client));
 }
 
 // Put, get and delete, as the server will.
@@ -305,6 +328,9 @@ void check_configuration(Session& session, std::vector<Check>& checks) {
   if (checks.back().verdict == Verdict::kOk) checks.push_back(check_bucket_costs(config->storage));
   checks.push_back(check_certificates(*config));
   checks.push_back(check_retention(*config));
+  const std::string listen = config::address_text(config->listen);
+  for (std::string& warning : server::exposure_warnings(*config, {&listen, 1}))
+    checks.push_back({"listen", Verdict::kWarning, std::move(warning)});
 }
 
 int run(const Session& given) {

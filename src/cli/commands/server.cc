@@ -14,6 +14,7 @@
 #include "cli/build_info.h"
 #include "cli/command.h"
 #include "cli/exit_code.h"
+#include "cli/keys/root_key_output.h"
 #include "cli/server_log.h"
 #include "config/server_config.h"
 #include "config/setting_keys.h"
@@ -29,6 +30,8 @@ void declare_flags(FlagSet& flags, Arguments& arguments) {
                "cut the write-ahead log where it is damaged; loses the events behind");
   flags.list("--drop-damaged-segment", "KEY", arguments.dropped_segments,
              "drop the segment in the object KEY, which is damaged; loses its events");
+  flags.toggle("--new-root-key", arguments.new_root_key,
+               "make another root key, when all are lost");
   flags.settings(arguments.overrides);
 }
 
@@ -178,15 +181,21 @@ int run(const Session& session) {
     session.console.error(config.error());
     return kExitUsage;
   }
+  if (session.arguments.new_root_key && !config->auth.enabled)
+    return wrong_arguments(session, kServerCommand, "--new-root-key needs --auth or auth.enabled");
   const Signals signals;
   raise_file_limit();
   ServerLog log(config->log_level, config->log_format);
   for (const std::string& warning : settings->warnings()) log.write(LogLevel::kWarn, warning);
+  const auth::RootKeyOptions root_key{
+      .wants_another = session.arguments.new_root_key,
+      .tell = [&](std::string_view token) { tell_root_key(token, *config, log); }};
   auto instance =
       instance::Instance::start(*config,
                                 {.version = std::string(build_info().version),
                                  .accept_log_damage = session.arguments.accept_log_damage,
                                  .dropped_segments = session.arguments.dropped_segments,
+                                 .root_key = root_key,
                                  .must_stop = Signals::has_stop},
                                 instance_log(log));
   if (!instance && instance.error().code == ErrorCode::kCancelled) {

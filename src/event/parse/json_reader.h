@@ -57,9 +57,9 @@ class JsonReader {
   const char* end_;
 };
 
-// Programs write 5.0 for 5, but a table's cell 1.0 is a version. Its row says so with a space behind
-// the number and none before it, `"v":1.0 ,`, which is the same JSON to everybody else. `text` is
-// the number's, and a byte on each side of it must be readable.
+// Programs write 5.0 for 5, but a table's cell 1.0 is a version. Its row says so with a space
+// behind the number and none before it, `"v":1.0 ,`, which is the same JSON to everybody else.
+// `text` is the number's, and a byte on each side of it must be readable.
 inline ValueView with_marked_zero(ValueView number, std::string_view text) {
   const bool is_marked = *(text.data() + text.size()) == ' ' && *(text.data() - 1) == ':';
   return is_marked && text.ends_with(".0") ? as_written(number, text) : number;

@@ -32,19 +32,27 @@ ClusterApi::ClusterApi(const Node& node)
       admin_(node.membership.metadata(), in_ms(node.config.cluster.request_timeout)) {}
 
 Result<std::unique_ptr<ClusterApi>> ClusterApi::start(const Node& node, std::string version,
+                                                      auth::RootKeyOptions root_key,
                                                       std::unique_ptr<server::Listener> listener) {
   std::unique_ptr<ClusterApi> api(new ClusterApi(node));
   server::ServerInfo info{.version = std::move(version),
                           .cluster_id = node.membership.metadata().state()->cluster_id,
                           .node_name = node.config.cluster.node_id,
-                          .log = node.log.at(Severity::kInfo),
-                          .log_error = node.log.at(Severity::kError)};
+                          .log = node.log.all(),
+                          .root_key = std::move(root_key)};
+  cluster::MetadataEngine& metadata = node.membership.metadata();
+  const auto catch_up = [&metadata] {
+    return metadata.read_state(std::chrono::steady_clock::now() + std::chrono::seconds(1))
+        .has_value();
+  };
   api->server_ = TRY(server::Server::start(node.config,
                                            {.sink = api->sink_,
                                             .reader = node.queries.reader(),
                                             .monitor = api->monitor_,
+                                            .metadata = metadata,
                                             .clock = node.peers.clock(),
-                                            .cluster = &api->admin_},
+                                            .cluster = &api->admin_,
+                                            .catch_up = catch_up},
                                            std::move(info), std::move(listener)));
   return api;
 }

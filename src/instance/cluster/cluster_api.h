@@ -36,6 +36,7 @@ class ClusterApi {
   // Serves at the port of `listener`. All of `node` must outlive it, and every write be answered
   // before it goes: see Copies.
   static Result<std::unique_ptr<ClusterApi>> start(const Node& node, std::string version,
+                                                   auth::RootKeyOptions root_key,
                                                    std::unique_ptr<server::Listener> listener);
 
   server::Server& server() { return *server_; }

@@ -108,7 +108,8 @@ Result<> Clustered::open(config::ServerConfig config, StartOptions start) {
                                 .monitor = *monitor_,
                                 .certificates = *certificates_,
                                 .log = log_},
-                               std::move(start.version), std::move(listener_)));
+                               std::move(start.version), std::move(start.root_key),
+                               std::move(listener_)));
   objects_check_->serve();
   return {};
 }

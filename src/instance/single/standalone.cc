@@ -88,15 +88,18 @@ Result<> Standalone::open(config::ServerConfig config, StartOptions start) {
     sources.disk = [directory = config.data_dir] { return io::disk_space(directory); };
   monitor_ = std::make_unique<StoreMonitor>(*store_, retention_texts(config), std::move(sources));
 
-  server::ServerInfo info{
-      .version = std::move(start.version),
-      .cluster_id = data_->metadata().state()->cluster_id,
-      .node_name = host_name(),
-      .log = [this](std::string_view text) { log_(Severity::kInfo, text); },
-      .log_error = [this](std::string_view text) { log_(Severity::kError, text); }};
-  server_ = TRY(server::Server::start(
-      config, {.sink = *sink_, .reader = *reader_, .monitor = *monitor_, .clock = *start.clock},
-      std::move(info), std::move(listener)));
+  server::ServerInfo info{.version = std::move(start.version),
+                          .cluster_id = data_->metadata().state()->cluster_id,
+                          .node_name = host_name(),
+                          .log = log_,
+                          .root_key = std::move(start.root_key)};
+  server_ = TRY(server::Server::start(config,
+                                      {.sink = *sink_,
+                                       .reader = *reader_,
+                                       .monitor = *monitor_,
+                                       .metadata = data_->metadata(),
+                                       .clock = *start.clock},
+                                      std::move(info), std::move(listener)));
   return {};
 }
 

@@ -36,11 +36,15 @@ Response es_response(const Request& request, int status, std::string body) {
 }
 
 ingest::EsFailure es_failure(const ApiError& error) {
-  const std::string_view type = error.status == 413   ? "content_too_long_exception"
+  const std::string_view type = error.status == 401 || error.status == 403 ? "security_exception"
+                                : error.status == 413 ? "content_too_long_exception"
                                 : error.status == 429 ? "es_rejected_execution_exception"
                                 : error.status == 503 ? "unavailable_shards_exception"
                                                       : "illegal_argument_exception";
-  return {.status = error.status, .type = type, .reason = error.message};
+  const bool needs_remedy = type == "security_exception" && !error.suggestion.empty();
+  return {.status = error.status,
+          .type = type,
+          .reason = needs_remedy ? error.message + "; " + error.suggestion : error.message};
 }
 
 Response es_error_response(const Request& request, const ApiError& error, std::string body) {

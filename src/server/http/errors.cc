@@ -34,6 +34,9 @@ ApiError api_error(const Error& error) {
     case ErrorCode::kParse:
       set(400, "PARSE_ERROR");
       break;
+    case ErrorCode::kForbidden:
+      set(403, "FORBIDDEN");
+      break;
     case ErrorCode::kNotFound:
       set(404, "NOT_FOUND");
       break;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <random>
 
+#include "auth/token.h"
 #include "server/http/compression.h"
 #include "server/http/errors.h"
 #include "server/http/known_parameters.h"
@@ -15,7 +16,7 @@ constexpr std::size_t kRequestIdBytesMax = 128;
 
 // A client's id goes into a header and into logs: printable ASCII only.
 bool is_request_id(std::string_view id) {
-  return !id.empty() && id.size() <= kRequestIdBytesMax &&
+  return !id.empty() && id.size() <= kRequestIdBytesMax && !auth::holds_token(id) &&
          std::ranges::all_of(id, [](char c) { return c > ' ' && c < 0x7f; });
 }
 
@@ -69,6 +70,9 @@ Front::Plan Front::plan(Request& head) const {
       response.close = true;
       return {.route = nullptr, .answer = std::move(response), .hangs_up = false};
     }
+    if (guard_.admit)
+      if (std::optional<Response> refusal = guard_.admit(head, *match.route))
+        return {.route = nullptr, .answer = std::move(refusal), .hangs_up = false};
     if (match.route->parameters)
       if (const auto known = check_parameters(head.query, *match.route->parameters); !known)
         return {.route = nullptr, .answer = error_response(known.error()), .hangs_up = false};
@@ -87,6 +91,12 @@ Front::Plan Front::plan(Request& head) const {
 
 void Front::finish(const Request& request, Response& response) const {
   if (!request.id.empty()) response.headers.add("X-Request-ID", request.id);
+  if (response.status >= 400) response.body = auth::redacted(std::move(response.body));
+  if (request.caller != nullptr) {
+    response.headers.add("Cache-Control", "no-store");
+    response.headers.add("X-Content-Type-Options", "nosniff");
+    guard_.audit(request, response);
+  }
   add_cors(request, response);
   if (response.stream == nullptr) compress(request, response);
 }

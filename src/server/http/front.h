@@ -37,6 +37,14 @@ class Front {
   Router& router() { return router_; }
   HttpCounters& counters() { return counters_; }
 
+  // `admit` gives the refusal of a request that must not reach its route; `audit` sees the answer
+  // to each one that was given a caller. Before open().
+  struct Guard {
+    std::function<std::optional<Response>(Request&, const Route&)> admit;
+    std::function<void(const Request&, const Response&)> audit;
+  };
+  void set_guard(Guard guard) { guard_ = std::move(guard); }
+
   // From now on requests are refused with 503, but for routes that always answer or that hang up.
   void begin_shutdown() { shutting_down_.store(true); }
   bool shutting_down() const { return shutting_down_.load(); }
@@ -58,7 +66,7 @@ class Front {
   }
   void open() { is_open_.store(true); }
 
-  // Completes a response: request id, CORS, compression.
+  // Completes a response: request id, CORS, compression. No error repeats a key.
   void finish(const Request& request, Response& response) const;
 
  private:
@@ -68,6 +76,7 @@ class Front {
 
   const std::vector<std::string> cors_origins_;
   Router router_;
+  Guard guard_;
   HttpCounters counters_;
   std::atomic<bool> shutting_down_{false};
   std::function<Plan(const Request&)> closed_;

@@ -48,11 +48,16 @@ class HttpServerTest : public ::testing::Test {
     add(Method::kGet, "/query",
         [](const ExchangePtr& e) { answer(e, e->request().query.get("q")); });
     front_.router().add(
-        {Method::kGet, "/slow", [this](const ExchangePtr& e) { keep(e); }, 0, true, false});
+        {Method::kGet, "/slow", {}, [this](const ExchangePtr& e) { keep(e); }, 0, true, false});
     front_.router().add(
-        {Method::kGet, "/steady", [this](const ExchangePtr& e) { keep(e); }, 0, false, false});
-    front_.router().add(
-        {Method::kGet, "/health", [](const ExchangePtr& e) { answer(e, "ok"); }, 0, false, true});
+        {Method::kGet, "/steady", {}, [this](const ExchangePtr& e) { keep(e); }, 0, false, false});
+    front_.router().add({Method::kGet,
+                         "/health",
+                         {},
+                         [](const ExchangePtr& e) { answer(e, "ok"); },
+                         0,
+                         false,
+                         true});
     add(Method::kGet, "/stream", [this](const ExchangePtr& e) { stream(e); });
   }
   ~HttpServerTest() override {
@@ -61,7 +66,8 @@ class HttpServerTest : public ::testing::Test {
   }
 
   void add(Method method, std::string pattern, Handler handler) {
-    front_.router().add({method, std::move(pattern), std::move(handler), kBodyMax, false, false});
+    front_.router().add(
+        {method, std::move(pattern), {}, std::move(handler), kBodyMax, false, false});
   }
   static void answer(const ExchangePtr& exchange, std::string_view body) {
     Response response;

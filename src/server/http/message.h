@@ -11,6 +11,10 @@
 
 #include "base/result.h"
 
+namespace lynxdb::auth {
+class Caller;
+}
+
 namespace lynxdb::server {
 
 enum class Method : std::uint8_t { kGet, kHead, kPost, kPut, kPatch, kDelete, kOptions, kOther };
@@ -62,6 +66,7 @@ struct Request {
   std::string client;  // IP address.
   std::string id;      // X-Request-ID: the client's, or made here.
   Parameters path_parameters;
+  std::shared_ptr<auth::Caller> caller;  // Null: keys are off, or its route is open to all.
   // Never null; kBodyPaddingBytes zero bytes follow the body itself, whose size is body_bytes.
   std::shared_ptr<std::string> body = std::make_shared<std::string>(kBodyPaddingBytes, '\0');
   std::size_t body_bytes = 0;

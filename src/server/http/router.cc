@@ -56,6 +56,12 @@ void Router::add(Route route) {
   entries_.push_back({std::move(route), std::move(segments)});
 }
 
+std::vector<const Route*> Router::routes() const {
+  std::vector<const Route*> routes;
+  for (const Entry& entry : entries_) routes.push_back(&entry.route);
+  return routes;
+}
+
 Router::Match Router::find(Method method, std::string_view path) const {
   const std::vector<std::string> segments = split_path(path);
   Match match;

@@ -9,6 +9,8 @@
 #include <string_view>
 #include <vector>
 
+#include "auth/permission.h"
+#include "server/http/errors.h"
 #include "server/http/message.h"
 
 namespace lynxdb::server {
@@ -22,6 +24,8 @@ using Handler = std::function<void(const ExchangePtr&)>;
 struct Route {
   Method method = Method::kGet;
   std::string pattern;  // "/api/v1/fields/{name}/values"
+  // A route that does not say is closed to all but root keys.
+  auth::Permission needs = auth::Permission::kKeys;
   Handler handler;
   // Larger bodies are refused with 413 before they are read. Where none is expected (0), a small
   // one is read and ignored: clients send `{}` with a GET.
@@ -45,12 +49,15 @@ struct Route {
   // Bodies between body_bytes_max and this are read for the handler to refuse (Request::too_large),
   // because its clients want to be told about their contents. 0 = none.
   std::size_t refused_body_bytes_max = 0;
+  // Words the refusal of a key as its clients expect it. Null: the API's own envelope.
+  Response (*refusal)(const Request&, const ApiError&) = nullptr;
 };
 
 // Routes are added before the first request; then immutable and thread-safe.
 class Router {
  public:
   void add(Route route);
+  std::vector<const Route*> routes() const;
 
   struct Match {
     const Route* route = nullptr;

@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "auth/caller.h"
 #include "config/values.h"
 #include "event/parse/event_parser.h"
 #include "server/http/compression.h"
@@ -63,6 +64,9 @@ ingest::Origin origin_of(const Request& request) {
   std::string reading = std::string(format_of(request)) + '\n' + request.path;
   if (const std::string multiline = text("X-Multiline", "multiline"); !multiline.empty())
     reading += '\n' + multiline;
+  ingest::WriteCheck check_write;
+  if (request.caller != nullptr)
+    check_write = std::bind_front(&auth::Caller::check_write, request.caller);
   return {.source = text("X-Source", "source"),
           .sourcetype = text("X-Source-Type", "sourcetype"),
           .index = text("X-Index", "index"),
@@ -71,7 +75,8 @@ ingest::Origin origin_of(const Request& request) {
           .multiline = text("X-Multiline", "multiline"),
           .time_fields = config::split_list(label(request, "X-Time-Field", "time_field")),
           .batch_id = std::string(batch_id),
-          .reading = std::move(reading)};
+          .reading = std::move(reading),
+          .check_write = std::move(check_write)};
 }
 
 std::string_view format_of(const Request& request) { return label(request, "X-Format", "format"); }
@@ -97,6 +102,7 @@ ApiError api_error(const ingest::Refusal& refusal) {
     case ingest::Reason::kTooLarge:
     case ingest::Reason::kExpired:
     case ingest::Reason::kInvalid:
+    case ingest::Reason::kForbidden:
     case ingest::Reason::kBusy:
     case ingest::Reason::kUnavailable:
     case ingest::Reason::kFailed:

@@ -6,6 +6,7 @@
 
 #include "event/json_writer.h"
 #include "event/time/time_expression.h"
+#include "server/auth/restricted_view.h"
 #include "server/http/front.h"
 #include "spl2/parser.h"
 
@@ -82,8 +83,13 @@ ApiError parse_failure(std::string_view text, const std::vector<spl2::ParseError
 // --- The context of one request ------------------------------------------------------------------
 
 QueryContext::QueryContext(QueryService& service, QueryJob& job, std::int64_t now_ns,
-                           std::string id)
-    : service_(service), job_(job), limits_(service.limits()), now_ns_(now_ns), id_(std::move(id)) {
+                           std::string id, std::shared_ptr<const auth::Caller> caller)
+    : service_(service),
+      job_(job),
+      limits_(service.limits()),
+      now_ns_(now_ns),
+      id_(std::move(id)),
+      caller_(std::move(caller)) {
   ++service_.counters_.started;
 }
 
@@ -124,9 +130,10 @@ Result<TimeBounds> QueryContext::time_bounds(std::string_view from, std::string_
 }
 
 Result<QueryView*> QueryContext::view() {
-  if (view_ == nullptr)
-    view_ = TRY(service_.reader_.view_with(
-        {.partial_results = partial_results_, .deadline = job_.deadline}));
+  if (view_ != nullptr) return view_.get();
+  view_ = TRY(
+      service_.reader_.view_with({.partial_results = partial_results_, .deadline = job_.deadline}));
+  if (caller_ != nullptr) view_ = restricted_view(view_, *caller_);
   return view_.get();
 }
 
@@ -257,7 +264,8 @@ void QueryService::submit_streaming(const ExchangePtr& exchange, std::chrono::na
                                   .code = "QUERY_POOL_EXHAUSTED",
                                   .message = "other queries hold all the memory for queries"}));
     }
-    QueryContext context(*this, job, clock_.wall_ns(), "qry_" + make_request_id().substr(0, 16));
+    QueryContext context(*this, job, clock_.wall_ns(), "qry_" + make_request_id().substr(0, 16),
+                         exchange->request().caller);
     work(context);
     exchange->set_on_cancel(nullptr);
   };

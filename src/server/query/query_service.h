@@ -69,7 +69,8 @@ class QueryService;
 // What a request has while it runs on the pool. Belongs to the pool's thread.
 class QueryContext {
  public:
-  QueryContext(QueryService& service, QueryJob& job, std::int64_t now_ns, std::string id);
+  QueryContext(QueryService& service, QueryJob& job, std::int64_t now_ns, std::string id,
+               std::shared_ptr<const auth::Caller> caller);
   ~QueryContext();
   QueryContext(const QueryContext&) = delete;
   QueryContext& operator=(const QueryContext&) = delete;
@@ -112,6 +113,7 @@ class QueryContext {
   const QueryLimits limits_;
   const std::int64_t now_ns_;
   const std::string id_;
+  const std::shared_ptr<const auth::Caller> caller_;  // Null: it sees everything.
   const std::chrono::steady_clock::time_point started_ = std::chrono::steady_clock::now();
   std::shared_ptr<QueryView> view_;
   bool partial_results_ = false;

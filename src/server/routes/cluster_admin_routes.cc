@@ -101,6 +101,7 @@ void add_cluster_admin_routes(Router& router, Api& api) {
                        std::vector<std::string_view> parameters) {
     router.add({.method = method,
                 .pattern = std::move(pattern),
+                .needs = auth::Permission::kCluster,
                 .handler = [&api, kind](const ExchangePtr& e) { carry_out(api, kind, e); },
                 .body_bytes_max = kSmallBodyBytes,
                 .parameters = std::move(parameters)});

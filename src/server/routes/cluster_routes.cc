@@ -41,7 +41,7 @@ ClusterStatus cluster_of(Api& api) {
 }
 
 void cluster_status(Api& api, const ExchangePtr& exchange) {
-  const StoreStatus store = api.store.status();
+  const StoreStatus store = store_status(api);
   std::string text;
   event::JsonWriter out(text);
   write_members(out.begin_object(), cluster_of(api));
@@ -63,6 +63,7 @@ void add_cluster_routes(Router& router, Api& api) {
   const auto add = [&](std::string pattern, void (*handle)(Api&, const ExchangePtr&)) {
     router.add({.method = Method::kGet,
                 .pattern = std::move(pattern),
+                .needs = auth::Permission::kMonitor,
                 .handler = [&api, handle](const ExchangePtr& exchange) { handle(api, exchange); },
                 .parameters = std::vector<std::string_view>()});
   };

@@ -75,11 +75,17 @@ class EsRoutes {
  private:
   // Vague: the path says nothing about being one of ours.
   void add(Method method, std::string pattern, Handler handler, std::size_t body_bytes_max = 0) {
+    const bool only_asks = method == Method::kGet || method == Method::kHead;
+    const auto needs = pattern.ends_with("/_search") ? auth::Permission::kQuery
+                       : only_asks                   ? auth::Permission::kAnyKey
+                                                     : auth::Permission::kIngest;
     router_.add({.method = method,
                  .pattern = std::move(pattern),
+                 .needs = needs,
                  .handler = std::move(handler),
                  .body_bytes_max = body_bytes_max,
-                 .vague = true});
+                 .vague = true,
+                 .refusal = es_error_response});
   }
 
   void add_base(const std::string& base) {
@@ -108,24 +114,28 @@ class EsRoutes {
   void add_bulk(Method method, std::string pattern) {
     router_.add({.method = method,
                  .pattern = std::move(pattern),
+                 .needs = auth::Permission::kIngest,
                  .handler = [&ingester = api_.ingest](
                                 const ExchangePtr& exchange) { ingest_bulk(ingester, exchange); },
                  .body_bytes_max = body_bytes_max_,
                  .hangs_up = true,
                  .body_setting = kBodySetting,
-                 .refused_body_bytes_max = refused_body_bytes_max(body_bytes_max_)});
+                 .refused_body_bytes_max = refused_body_bytes_max(body_bytes_max_),
+                 .refusal = es_error_response});
   }
 
   void add_document(Method method, std::string pattern) {
     router_.add(
         {.method = method,
          .pattern = std::move(pattern),
+         .needs = auth::Permission::kIngest,
          .handler = [&ingester = api_.ingest](
                         const ExchangePtr& exchange) { ingest_document(ingester, exchange); },
          .body_bytes_max = body_bytes_max_,
          .hangs_up = true,
          .vague = true,
-         .body_setting = kBodySetting});
+         .body_setting = kBodySetting,
+         .refusal = es_error_response});
   }
 
   void add_stores(const std::string& base) {

@@ -180,6 +180,7 @@ void explain(Api& api, const ExchangePtr& exchange) {
 void add_explain_route(Router& router, Api& api) {
   router.add({.method = Method::kGet,
               .pattern = "/api/v1/query/explain",
+              .needs = auth::Permission::kQuery,
               .handler = [&api](const ExchangePtr& exchange) { explain(api, exchange); },
               .cancellable = true,
               .parameters = query_parameters("analyze")});

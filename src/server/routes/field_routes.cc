@@ -225,6 +225,7 @@ void add_field_routes(Router& router, Api& api) {
     router.add(
         {.method = Method::kGet,
          .pattern = std::move(pattern),
+         .needs = auth::Permission::kQuery,
          .handler = [&api, make](const ExchangePtr& exchange) { answer(api, exchange, make); },
          .cancellable = true,
          .parameters = std::move(parameters)});

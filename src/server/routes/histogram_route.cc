@@ -146,6 +146,7 @@ void histogram(Api& api, const ExchangePtr& exchange) {
 void add_histogram_route(Router& router, Api& api) {
   router.add({.method = Method::kGet,
               .pattern = "/api/v1/histogram",
+              .needs = auth::Permission::kQuery,
               .handler = [&api](const ExchangePtr& exchange) { histogram(api, exchange); },
               .cancellable = true,
               .parameters = {{"q", "index", "from", "to", "buckets"}}});

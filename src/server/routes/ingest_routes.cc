@@ -110,6 +110,7 @@ void add_ingest_routes(Router& router, Api& api) {
     };
     router.add({.method = Method::kPost,
                 .pattern = std::move(pattern),
+                .needs = auth::Permission::kIngest,
                 .handler = handle,
                 .body_bytes_max = body_bytes_max,
                 .parameters = {{"source", "sourcetype", "index", "host", "format"}},

@@ -1,4 +1,5 @@
 // GET /metrics: everything that is counted, for Prometheus.
+#include "server/auth/gate.h"
 #include "server/metrics/metrics_text.h"
 #include "server/routes/metrics_page.h"
 #include "server/routes/routes.h"
@@ -73,9 +74,12 @@ Response metrics_response(Api& api) {
              "Days until the certificate of HTTPS runs out, where it has one.");
   if (const auto days = api.certificate_days_left()) out.sample(*days, {});
   write_http(out, api.front.counters());
+  out.counter("auth_refused_total",
+              "Requests without a fitting key, also while keys are only observed.",
+              api.gate.refused());
   write_ingest(out, api.ingest.counters());
   write_queries(out, api.query);
-  write_store(out, api.store.status());
+  write_store(out, store_status(api));
   api.store.write_metrics(out);
   return metrics_page(out);
 }
@@ -91,6 +95,7 @@ void add_metrics_route(Router& router, Api& api) {
   router.add(
       {.method = Method::kGet,
        .pattern = "/metrics",
+       .needs = auth::Permission::kMetrics,
        .handler = [&api](const ExchangePtr& exchange) { exchange->respond(metrics_response(api)); },
        .always = true});
 }

@@ -229,6 +229,7 @@ void add_query_routes(Router& router, Api& api) {
     const bool has_body = method == Method::kPost;
     router.add({.method = method,
                 .pattern = std::move(pattern),
+                .needs = auth::Permission::kQuery,
                 .handler = [&api, handle](const ExchangePtr& exchange) { handle(api, exchange); },
                 .body_bytes_max = has_body ? kSmallBodyBytes : 0,
                 .cancellable = true,

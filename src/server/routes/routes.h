@@ -17,10 +17,12 @@
 namespace lynxdb::server {
 
 class ClusterAdmin;  // server/cluster/cluster_admin.h
+class Gate;          // server/auth/gate.h
 
 // What routes have to work with.
 struct Api {
   Front& front;
+  Gate& gate;
   ingest::Ingester& ingest;
   QueryService& query;
   StoreMonitor& store;
@@ -50,6 +52,7 @@ void add_status_routes(Router& router, Api& api);
 void add_cluster_routes(Router& router, Api& api);
 void add_cluster_admin_routes(Router& router, Api& api);
 void add_metrics_route(Router& router, Api& api);
+void add_auth_routes(Router& router, Api& api);
 
 inline void add_all_routes(Router& router, Api& api) {
   add_ingest_routes(router, api);
@@ -63,7 +66,11 @@ inline void add_all_routes(Router& router, Api& api) {
   add_cluster_routes(router, api);
   add_cluster_admin_routes(router, api);
   add_metrics_route(router, api);
+  add_auth_routes(router, api);
 }
+
+// What is stored, without the events of the audit log.
+StoreStatus store_status(const Api& api);
 
 // How the server is: shutting down, or as its store is.
 Health health_of(const Api& api);

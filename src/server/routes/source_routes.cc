@@ -1,4 +1,5 @@
 // GET /sources, /indexes.
+#include "auth/caller.h"
 #include "event/json_writer.h"
 #include "server/query/internal_query.h"
 #include "server/routes/list_response.h"
@@ -67,10 +68,15 @@ void write_time(event::JsonWriter& out, std::string_view name,
   out.member(name, ns ? event::ValueView::timestamp(*ns) : event::ValueView());
 }
 
-std::string index_json(const IndexStatus& index, const std::string& retention) {
+std::string index_json(const IndexStatus& index, const std::string& retention, bool with_figures) {
   std::string text;
   event::JsonWriter out(text);
-  out.begin_object().member("name", index.name).member("event_count", index.events);
+  out.begin_object().member("name", index.name);
+  if (!with_figures) {
+    out.member("retention", retention).end_object();
+    return text;
+  }
+  out.member("event_count", index.events);
   out.member("storage_bytes", index.storage_bytes).member("retention", retention);
   write_time(out, "first_event", index.first_ns);
   write_time(out, "last_event", index.last_ns);
@@ -83,8 +89,12 @@ void indexes(Api& api, const ExchangePtr& exchange) {
   if (!page.has_value()) return exchange->respond(error_response(page.error()));
   const StoreStatus store = api.store.status();
   std::vector<std::string> items;
+  const auth::Caller* caller = exchange->request().caller.get();
+  const bool sees_all_sources = caller == nullptr || caller->sources().empty();
   for (const IndexStatus& index : store.indexes)
-    items.push_back(index_json(index, index.retention.empty() ? store.retention : index.retention));
+    if (caller == nullptr || caller->sees(index.name))
+      items.push_back(index_json(index, index.retention.empty() ? store.retention : index.retention,
+                                 sees_all_sources));
   exchange->respond(list_response(*page, "indexes", items, "", ""));
 }
 
@@ -93,11 +103,13 @@ void indexes(Api& api, const ExchangePtr& exchange) {
 void add_source_routes(Router& router, Api& api) {
   router.add({.method = Method::kGet,
               .pattern = "/api/v1/sources",
+              .needs = auth::Permission::kQuery,
               .handler = [&api](const ExchangePtr& exchange) { sources(api, exchange); },
               .cancellable = true,
               .parameters = {{"index", "pattern", "limit", "offset"}}});
   router.add({.method = Method::kGet,
               .pattern = "/api/v1/indexes",
+              .needs = auth::Permission::kQuery,
               .handler = [&api](const ExchangePtr& exchange) { indexes(api, exchange); },
               .parameters = {{"limit", "offset"}}});
 }

@@ -1,5 +1,6 @@
 // /health, /stats, /status: how the server is.
 #include "event/json_writer.h"
+#include "server/auth/gate.h"
 #include "server/routes/metrics_page.h"
 #include "server/routes/routes.h"
 
@@ -64,7 +65,7 @@ Result<std::string> source_counts(QueryContext& context) {
 }
 
 std::string stats_json(Api& api, std::string_view sources) {
-  const StoreStatus store = api.store.status();
+  const StoreStatus store = store_status(api);
   const std::int64_t now_ns = api.clock.wall_ns();
   const ingest::EventRate& rate = api.ingest.counters().rate;
   const auto [oldest, newest] = time_range(store);
@@ -118,8 +119,18 @@ void write_uploads(event::JsonWriter& out, const PendingUploads& uploads) {
   out.end_object();
 }
 
+void write_auth(event::JsonWriter& out, Gate& gate) {
+  out.name("auth").begin_object().member("mode", to_string(gate.authority().mode()));
+  if (const std::vector<std::string> warnings = gate.warnings(); !warnings.empty()) {
+    out.name("warnings").begin_array();
+    for (const std::string& warning : warnings) out.string(warning);
+    out.end_array();
+  }
+  out.end_object();
+}
+
 void status(Api& api, const ExchangePtr& exchange) {
-  const StoreStatus store = api.store.status();
+  const StoreStatus store = store_status(api);
   const std::int64_t now_ns = api.clock.wall_ns();
   const ingest::EventRate& rate = api.ingest.counters().rate;
   const double usage = store.disk_total_bytes == 0
@@ -134,6 +145,7 @@ void status(Api& api, const ExchangePtr& exchange) {
   out.member("health", to_string(health.state));
   if (health.state != HealthState::kHealthy) out.member("health_reason", health.reason);
   if (const auto days = api.certificate_days_left()) out.member("certificate_days_left", *days);
+  write_auth(out, api.gate);
   out.name("storage").begin_object().member("used_bytes", store.storage_bytes + store.wal_bytes);
   out.member("total_bytes", store.disk_total_bytes).member("usage_percent", usage).end_object();
   out.name("events").begin_object().member("total", store.events);
@@ -155,6 +167,15 @@ void status(Api& api, const ExchangePtr& exchange) {
 
 }  // namespace
 
+StoreStatus store_status(const Api& api) {
+  StoreStatus store = api.store.status();
+  const auto audit = std::ranges::find(store.indexes, auth::kAuditIndex, &IndexStatus::name);
+  if (audit == store.indexes.end() || api.gate.authority().mode() == auth::Mode::kOff) return store;
+  store.events -= audit->events;
+  store.indexes.erase(audit);
+  return store;
+}
+
 Health health_of(const Api& api) {
   if (api.front.shutting_down()) return {HealthState::kUnhealthy, "shutting down"};
   Health health = api.store.health();
@@ -173,6 +194,7 @@ void add_status_routes(Router& router, Api& api) {
   const auto add = [&](std::string pattern, void (*handle)(Api&, const ExchangePtr&), bool always) {
     router.add({.method = Method::kGet,
                 .pattern = std::move(pattern),
+                .needs = always ? auth::Permission::kNone : auth::Permission::kMonitor,
                 .handler = [&api, handle](const ExchangePtr& exchange) { handle(api, exchange); },
                 .cancellable = !always,
                 .always = always,

@@ -11,6 +11,8 @@
 #include "base/check.h"
 #include "base/clock.h"
 #include "config/server_config.h"
+#include "io/memory_file.h"
+#include "metadata/local_metadata.h"
 #include "server/server.h"
 #include "server/testing/memory_store.h"
 #include "server/testing/raw_client.h"
@@ -32,9 +34,17 @@ class ApiTest : public ::testing::Test {
 
   Server& server() {
     if (server_ == nullptr) {
-      auto started = Server::start(
-          config_, {.sink = store_, .reader = store_, .monitor = store_, .clock = clock_},
-          {.version = "1.2.3", .cluster_id = "c-1", .node_name = "test"});
+      auto started =
+          Server::start(config_,
+                        {.sink = store_,
+                         .reader = store_,
+                         .monitor = store_,
+                         .metadata = *metadata_,
+                         .clock = clock_},
+                        {.version = "1.2.3",
+                         .cluster_id = "c-1",
+                         .node_name = "test",
+                         .root_key = {.tell = [this](std::string_view token) { root_ = token; }}});
       LYNXDB_CHECK(started.has_value());
       server_ = std::move(*started);
     }
@@ -81,6 +91,10 @@ class ApiTest : public ::testing::Test {
   base::ManualClock clock_{kNow};
   config::ServerConfig config_;
   MemoryStore store_;
+  io::MemoryFileSystem files_{clock_};
+  std::unique_ptr<metadata::LocalMetadata> metadata_ =
+      metadata::LocalMetadata::open(files_, {.directory = "metadata"}).value();
+  std::string root_;                // The first key, once the server has made it.
   std::unique_ptr<Server> server_;  // Last: it uses the store.
 };
 

@@ -74,11 +74,9 @@ class MemoryView final : public QueryView {
     std::vector<EventBatch> wanted;
     for (const EventBatch& batch : batches_) {
       const std::string index = index_of(batch, 0);
-      const bool matches =
-          names.empty() ? index == "main"
-                        : std::ranges::any_of(names, [&](const spl2::SourceName& name) {
-                            return name.glob ? glob_matches(name.name, index) : name.name == index;
-                          });
+      const bool matches = std::ranges::any_of(names, [&](const spl2::SourceName& name) {
+        return name.glob ? glob_matches(name.name, index) : name.name == index;
+      });
       if (matches) wanted.push_back(batch);
     }
     return query::SourcePtr(

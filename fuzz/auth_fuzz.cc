@@ -1,0 +1,23 @@
+// Any bytes as a header Authorization, as a request for a key, and as a text that must hold no key.
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "auth/token.h"
+#include "base/check.h"
+#include "server/auth/key_json.h"
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  using namespace lynxdb;
+  const std::string_view text(reinterpret_cast<const char*>(data), size);
+  LYNXDB_CHECK(auth::read_authorization(text).token.size() <= size);
+  const std::string masked = auth::redacted(std::string(text));
+  LYNXDB_CHECK(masked.size() == size && !auth::holds_token(masked));
+  const auto key = server::read_key_request(text, 1'768'473'000'000'000'000);
+  if (!key) return 0;
+  std::string bytes;
+  metadata::put_api_key(*key, bytes);
+  base::ByteReader in(bytes);
+  LYNXDB_CHECK(metadata::read_api_key(in) == *key && !in.failed());
+  return 0;
+}

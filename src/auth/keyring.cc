@@ -1,0 +1,160 @@
+#include "auth/keyring.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <chrono>
+#include <tuple>
+#include <utility>
+
+#include "auth/permission.h"
+#include "auth/token.h"
+#include "base/index_name.h"
+#include "base/random_id.h"
+
+namespace lynxdb::auth {
+namespace {
+
+using metadata::ApiKey;
+using metadata::ApiKeyPtr;
+
+constexpr std::size_t kTextBytesMax = 256;
+constexpr std::size_t kPatternsMax = 64;
+constexpr std::size_t kIdDigits = 12;
+
+Error invalid(std::string message, std::string suggestion = "") {
+  return {ErrorCode::kInvalidArgument, std::move(message), std::move(suggestion)};
+}
+
+Result<> check_text(std::string_view what, std::string_view text) {
+  if (text.empty() || text.size() > kTextBytesMax)
+    return invalid(fmt::format("{} must have 1 to {} bytes", what, kTextBytesMax));
+  if (std::ranges::any_of(text, [](unsigned char c) { return c < ' ' || c == 0x7f; }))
+    return invalid(fmt::format("{} must not hold control characters", what));
+  if (holds_token(text)) return invalid(fmt::format("{} must not hold a key", what));
+  return {};
+}
+
+Result<> check_bounds(const ApiKey& key) {
+  if (std::max(key.indexes.size(), key.sources.size()) > kPatternsMax)
+    return invalid(fmt::format("a key names at most {} indexes and as many sources", kPatternsMax),
+                   "use a pattern such as web-*");
+  for (const std::string& source : key.sources) TRY(check_text("a source", source));
+  for (const std::string& index : key.indexes) {
+    TRY(check_text("an index", index));
+    std::string example = index;
+    std::ranges::replace(example, '*', 'x');
+    if (!base::is_index_name(example))
+      return invalid(fmt::format("'{}' is not the name of an index", index),
+                     "use letters, digits, '_', '.', '-' and '*', and give each index by itself");
+  }
+  return {};
+}
+
+Result<> check_wanted(const ApiKey& key, std::int64_t now_ns) {
+  TRY(check_text("the name", key.name));
+  if (!key.description.empty()) TRY(check_text("the description", key.description));
+  if (key.has_expired(now_ns)) return invalid("the key's end date is in the past");
+  // It could give itself a key without these limits, and the last one must not run out.
+  if (key.is_root &&
+      (key.is_bound() || key.expires_ns != 0 || key.scope != metadata::KeyScope::kFull))
+    return invalid("a root key cannot be limited by scope, indexes, sources or an end date");
+  return check_bounds(key);
+}
+
+}  // namespace
+
+std::string describe(const ApiKey& key) {
+  std::string text =
+      fmt::format("{} '{}' ({}", key.id, key.name, key.is_root ? "root" : to_string(key.scope));
+  if (!key.indexes.empty()) text += fmt::format("; indexes {}", fmt::join(key.indexes, ", "));
+  if (!key.sources.empty()) text += fmt::format("; sources {}", fmt::join(key.sources, ", "));
+  return text + ")";
+}
+
+ApiKeyPtr Keyring::find(std::string_view token) const {
+  const metadata::StatePtr state = metadata_.state();
+  const auto found = state->keys.find(token_hash(token));
+  return found == state->keys.end() ? nullptr : found->second;
+}
+
+std::vector<ApiKeyPtr> Keyring::list() const {
+  const metadata::StatePtr state = metadata_.state();
+  std::vector<ApiKeyPtr> keys;
+  for (const auto& [hash, key] : state->keys) keys.push_back(key);
+  std::ranges::sort(keys, {},
+                    [](const ApiKeyPtr& key) { return std::tie(key->created_ns, key->id); });
+  return keys;
+}
+
+bool Keyring::is_available() const {
+  return metadata_.state()->feature_level >= base::FeatureLevel::kKeys;
+}
+
+IssuedKey Keyring::issue(ApiKey key) const {
+  constexpr std::int64_t kMillisecondNs = 1'000'000;
+  std::string token = make_token();
+  key.hash = token_hash(token);
+  key.id = "key_" + base::random_id().substr(0, kIdDigits);
+  key.prefix = token_prefix(token);
+  key.created_ns = clock_.wall_ns() / kMillisecondNs * kMillisecondNs;
+  return {std::move(key), std::move(token)};
+}
+
+Result<> Keyring::propose(const metadata::Command& command) {
+  // An older node would stop at a command that it does not know.
+  if (!is_available()) return Error{ErrorCode::kUnavailable, "API keys need feature level 4"};
+  Result<metadata::StatePtr> done = metadata_.propose(command);
+  if (done) return {};
+  Error error = std::move(done).error();
+  if (error.code == ErrorCode::kConflict) return error;
+  error.code = ErrorCode::kUnavailable;
+  return std::move(error).in("keys cannot be changed now");
+}
+
+Result<IssuedKey> Keyring::create(ApiKey wanted) {
+  TRY(check_wanted(wanted, clock_.wall_ns()));
+  IssuedKey issued = issue(std::move(wanted));
+  TRY(propose(metadata::CreateKey{.key = issued.key}));
+  return issued;
+}
+
+Result<ApiKeyPtr> Keyring::revoke(std::string_view id) {
+  for (const ApiKeyPtr& key : list()) {
+    if (key->id != id) continue;
+    TRY(propose(metadata::RevokeKey{.hash = key->hash, .time_ns = clock_.wall_ns()}));
+    return key;
+  }
+  return Error{ErrorCode::kNotFound, fmt::format("no key has the id '{}'", id),
+               "lynxdb keys list shows the ids"};
+}
+
+IssuedKey Keyring::draft_root() const { return issue({.name = "root", .is_root = true}); }
+
+Result<bool> Keyring::store_root(const ApiKey& key, bool only_as_first) {
+  const metadata::StatePtr state = metadata_.state();
+  if (state->keys.contains(key.hash)) return true;
+  if (only_as_first && !state->keys.empty()) return false;
+  TRY(propose(metadata::CreateKey{.key = key, .only_as_first = only_as_first}));
+  return true;
+}
+
+void Keyring::note_use(const ApiKey& key, std::int64_t now_ns) {
+  if (std::chrono::nanoseconds(now_ns - key.last_used_ns) < std::chrono::hours(1)) return;
+  const base::MutexLock lock(mutex_);
+  used_.insert(key.hash);
+}
+
+void Keyring::save_uses() {
+  metadata::NoteKeyUse command{.time_ns = clock_.wall_ns()};
+  {
+    const base::MutexLock lock(mutex_);
+    command.hashes.assign(used_.begin(), used_.end());
+    used_.clear();
+  }
+  // After a failure the key's next request notes it again.
+  if (!command.hashes.empty()) (void)propose(command);
+}
+
+}  // namespace lynxdb::auth

@@ -1,0 +1,212 @@
+// lynxdb keys: makes, lists and revokes the API keys of a server.
+#include <algorithm>
+#include <array>
+
+#include "auth/token.h"
+#include "base/suggest.h"
+#include "cli/command.h"
+#include "cli/keys/saved_logins.h"
+#include "cli/remote_range.h"
+#include "cli/server_call.h"
+#include "cli/server_failure.h"
+#include "cli/server_target.h"
+#include "client/address.h"
+#include "config/values.h"
+#include "event/json_writer.h"
+
+namespace lynxdb::cli {
+namespace {
+
+void declare_flags(FlagSet& flags, Arguments& arguments) {
+  flags.value("--scope", "SCOPE", arguments.scope, "create: ingest, query, admin or full (full)");
+  flags.list("--index", "NAME", arguments.indexes,
+             "create: only these indexes; * stands for any text");
+  flags.list("--source", "NAME", arguments.sources, "create: only these sources");
+  flags.value("--expires", "WHEN", arguments.expires, "create: 90d, or a date (never)");
+  flags.value("--description", "TEXT", arguments.description, "create: what it is for");
+  flags.value("--name", "NAME", arguments.name, "create: the same as its argument");
+  flags.toggle("--root", arguments.root, "create: a key that manages keys");
+  flags.toggle("--all", arguments.all, "list: revoked keys, too");
+  flags.value("--since,-s", "DURATION", arguments.since, "refused: how far back (24h)");
+  flags.value("--timeout", "DURATION", arguments.timeout, "how long to wait (30s)");
+}
+
+std::string request_body(const Arguments& arguments, const std::string& name) {
+  std::string body;
+  event::JsonWriter out(body);
+  out.begin_object().member("name", name).member("root", arguments.root);
+  if (arguments.scope) out.member("scope", *arguments.scope);
+  if (arguments.description) out.member("description", *arguments.description);
+  if (arguments.expires && arguments.expires != "never")
+    out.member(
+        arguments.expires->find_first_of("-/.") == std::string::npos ? "expires_in" : "expires_at",
+        *arguments.expires);
+  for (const auto& [member, lists] :
+       {std::pair("indexes", &arguments.indexes), {"sources", &arguments.sources}}) {
+    out.name(member).begin_array();
+    for (const std::string& list : *lists) {
+      const std::vector<std::string> patterns = config::split_list(list);
+      // The server refuses it: `--index "$UNSET"` must not make a key for all indexes.
+      if (patterns.empty()) out.string("");
+      for (const std::string& pattern : patterns) out.string(pattern);
+    }
+    out.end_array();
+  }
+  out.end_object();
+  return body;
+}
+
+// The token alone, for `KEY=$(lynxdb keys create ...)`; all of the key with --format.
+int print_new_key(const Session& session, const std::string& key) {
+  session.console.note("created " + json_string_member(key, "id") + " with the scope " +
+                       json_string_member(key, "scope") + "; the key is shown only once");
+  if (session.arguments.format) return print_object(session, key);
+  return print_data(session.console, json_string_member(key, "token") + "\n") ? kExitOk
+                                                                              : kExitFailure;
+}
+
+int create(const Session& session, const std::string& name) {
+  const CallOutcome made =
+      ask_server(session, "POST", "/api/v1/auth/keys", request_body(session.arguments, name));
+  return made.data ? print_new_key(session, *made.data) : made.exit_code;
+}
+
+std::vector<std::string> listed(const CallOutcome& outcome, std::string_view member) {
+  return json_elements(json_member(*outcome.data, member).value_or("[]"));
+}
+
+// What fits on a terminal.
+std::string short_row(const std::string& key) {
+  std::string row;
+  event::JsonWriter out(row);
+  out.begin_object();
+  for (const char* name :
+       {"id", "name", "scope", "state", "indexes", "sources", "expires_at", "last_used_at"}) {
+    const std::string value = json_member(key, name).value_or("null");
+    if (value == "null" || value == "[]") continue;
+    out.name(name).raw(name == std::string_view("scope") && json_member(key, "root") == "true"
+                           ? "\"root\""
+                           : value);
+  }
+  out.end_object();
+  return row;
+}
+
+int list(const Session& session, const std::string& /*operand*/) {
+  const CallOutcome keys = get_from_server(
+      session, session.arguments.all ? "/api/v1/auth/keys?all=true" : "/api/v1/auth/keys");
+  if (!keys.data) return keys.exit_code;
+  std::vector<std::string> rows = listed(keys, "keys");
+  if (session.streams.output_is_terminal && !session.arguments.format)
+    std::ranges::transform(rows, rows.begin(), short_row);
+  return print_rows(session, rows);
+}
+
+// By id, name, or the key itself, of which only the id is sent.
+int revoke(const Session& session, const std::string& which) {
+  const CallOutcome keys = get_from_server(session, "/api/v1/auth/keys");
+  if (!keys.data) return keys.exit_code;
+  std::vector<std::string> found = listed(keys, "keys");
+  std::erase_if(found, [&](const std::string& key) {
+    return json_string_member(key, "id") != which && json_string_member(key, "name") != which &&
+           json_string_member(key, "prefix") != auth::token_prefix(which);
+  });
+  if (found.size() != 1) {
+    session.console.error(
+        (found.empty() ? "no key in use is '" : "several keys are '") + which + "'",
+        "lynxdb keys list --all shows their ids");
+    return kExitFailure;
+  }
+  const std::string id = json_string_member(found.front(), "id");
+  const CallOutcome revoked =
+      ask_server(session, "DELETE", "/api/v1/auth/keys/" + client::percent_encoded(id));
+  if (revoked.data)
+    session.console.note("revoked " + id + " '" + json_string_member(found.front(), "name") + "'");
+  return revoked.exit_code;
+}
+
+Result<> replace_saved_key(const Session& session, const std::string& token) {
+  const std::string old = TRY(server_target(session)).token;
+  SavedLogins logins = TRY(SavedLogins::load());
+  if (std::ranges::count(logins.all, old, &Login::token) == 0) return {};
+  for (Login& login : logins.all)
+    if (login.token == old) login.token = token;
+  return logins.save();
+}
+
+int rotate_root(const Session& session, const std::string& /*operand*/) {
+  const CallOutcome made = ask_server(session, "POST", "/api/v1/auth/rotate-root");
+  if (!made.data) return made.exit_code;
+  const int printed = print_new_key(session, *made.data);
+  if (const Result<> saved = replace_saved_key(session, json_string_member(*made.data, "token"));
+      !saved)
+    return report_failure(session.console, saved.error());
+  const std::string old = json_string_member(made.meta, "not_revoked");
+  if (old.empty()) return printed;
+  session.console.error("the old key may still be valid", "run lynxdb keys revoke " + old);
+  return kExitFailure;
+}
+
+int refused(const Session& session, const std::string& /*operand*/) {
+  const auto range = remote_range(session);
+  if (!range) return report_failure(session.console, range.error());
+  const CallOutcome outcome =
+      get_from_server(session, client::with_parameters("/api/v1/auth/refused", *range));
+  if (!outcome.data) return outcome.exit_code;
+  const std::vector<std::string> rows = listed(outcome, "refused");
+  if (rows.empty()) session.console.hint("nobody was refused in that time");
+  return print_rows(session, rows);
+}
+
+int status(const Session& session, const std::string& /*operand*/) {
+  const CallOutcome outcome = get_from_server(session, "/api/v1/auth/status");
+  return outcome.data ? print_object(session, *outcome.data) : outcome.exit_code;
+}
+
+struct Action {
+  std::string_view name;
+  std::string_view alias;
+  std::string_view operand;
+  int (*run)(const Session&, const std::string& operand);
+};
+
+constexpr auto kActions = std::to_array<Action>({
+    {"create", "create-key", "a name", create},
+    {"list", "list-keys", "", list},
+    {"revoke", "revoke-key", "the id or name of a key", revoke},
+    {"rotate-root", "rotate-root", "", rotate_root},
+    {"refused", "refused", "", refused},
+    {"status", "status", "", status},
+});
+
+int run(const Session& session) {
+  std::vector<std::string> words = session.arguments.positionals;
+  if (words.empty()) return wrong_arguments(session, kKeysCommand, "keys needs an action");
+  if (session.arguments.name) words.push_back(*session.arguments.name);
+  std::vector<std::string_view> names;
+  for (const Action& action : kActions) {
+    names.push_back(action.name);
+    if (words.front() != action.name && words.front() != action.alias) continue;
+    if (words.size() == (action.operand.empty() ? 1 : 2)) return action.run(session, words.back());
+    return wrong_arguments(
+        session, kKeysCommand,
+        "keys " + words.front() + " takes " +
+            std::string(action.operand.empty() ? "nothing more" : action.operand));
+  }
+  const auto nearest = base::suggest(words.front(), names);
+  return wrong_arguments(
+      session, kKeysCommand,
+      "keys cannot '" + words.front() + "'" + (nearest ? ": did you mean " + *nearest + "?" : ""));
+}
+
+}  // namespace
+
+const Command kKeysCommand = {"keys",
+                              "auth",
+                              "create NAME|list|revoke KEY|rotate-root|refused|status",
+                              "make, list and revoke API keys; see who is refused",
+                              declare_flags,
+                              run,
+                              true};
+
+}  // namespace lynxdb::cli

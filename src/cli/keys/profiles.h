@@ -1,0 +1,27 @@
+// Servers with a name and a key: those of the configuration file, and those that were saved.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "base/result.h"
+#include "cli/session.h"
+
+namespace lynxdb::cli {
+
+struct Profile {
+  std::string name;
+  std::string url;
+  std::string token;
+  std::string origin;  // "lynxdb.yaml:3"
+};
+
+// The configuration file wins. Errors: those of SavedLogins::load().
+Result<std::vector<Profile>> profiles(const config::Settings& settings);
+
+// Actions of `lynxdb config`; each gives the exit code.
+int add_profile(const Session& session, const std::string& name);
+int remove_profile(const Session& session, const std::string& name);
+int list_profiles(const Session& session);
+
+}  // namespace lynxdb::cli

@@ -1,0 +1,19 @@
+// Requests that a browser makes for a page of another origin.
+#pragma once
+
+#include <span>
+#include <string>
+
+#include "base/result.h"
+#include "server/http/message.h"
+
+namespace lynxdb::server {
+
+bool is_from_browser(const Headers& headers);
+
+// Another page may call only if `cors_origins` names it (* does not), and only with a key of its
+// own: not with `ambient` credentials, which the browser adds by itself. Errors: kForbidden.
+Result<> check_site(const Headers& headers, bool ambient,
+                    std::span<const std::string> cors_origins);
+
+}  // namespace lynxdb::server

@@ -1,0 +1,44 @@
+#include "server/auth/exposure.h"
+
+#include <algorithm>
+#include <string_view>
+
+#include "config/network.h"
+
+namespace lynxdb::server {
+namespace {
+
+bool is_local_host(const std::string& host) {
+  const std::optional<config::IpAddress> ip = config::parse_ip(host);
+  if (!ip) return host == "localhost";
+  return config::parse_network("127.0.0.0/8")->has(*ip) || ip == config::parse_ip("::1");
+}
+
+bool is_local_url(std::string_view url) {
+  const auto address = config::parse_address(url.substr(url.rfind('/') + 1));
+  return address && is_local_host(address->host);
+}
+
+}  // namespace
+
+std::vector<std::string> exposure_warnings(const config::ServerConfig& config,
+                                           std::span<const std::string> urls) {
+  std::vector<std::string> warnings;
+  const bool enforces = config.auth.enabled && config.auth.mode == config::AuthMode::kEnforce;
+  const auto open = std::ranges::find_if_not(urls, is_local_url);
+  if (open != urls.end() && !enforces)
+    warnings.push_back(
+        "anyone who reaches " + *open + " can read and write all events without a key: " +
+        (config.auth.enabled
+             ? "set auth.mode to enforce once `lynxdb keys refused` lists nobody who belongs"
+             : "set auth.enabled, at first with auth.mode observe, which cuts nobody off"));
+  const config::ClusterConfig& cluster = config.cluster;
+  if (config.auth.enabled && cluster.enabled && !cluster.tls.enabled &&
+      !is_local_host(cluster.listen.host))
+    warnings.push_back("keys do not protect the cluster port " +
+                       config::address_text(cluster.listen) +
+                       ": set cluster.tls, or let only the nodes reach it");
+  return warnings;
+}
+
+}  // namespace lynxdb::server

@@ -1,0 +1,152 @@
+#include "server/auth/gate.h"
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+#include "auth/caller.h"
+#include "auth/token.h"
+#include "event/json_object.h"
+#include "server/auth/cross_site.h"
+#include "server/auth/exposure.h"
+
+namespace lynxdb::server {
+namespace {
+
+// Our own header comes first: Authorization may be meant for a proxy on the way.
+auth::Credentials credentials_of(const Request& head) {
+  const std::string_view own = head.headers.get("X-LynxDB-Token");
+  if (!own.empty()) return {.token = std::string(own)};
+  return auth::read_authorization(head.headers.get("Authorization"));
+}
+
+ApiError missing_key(const Request& head) {
+  const bool is_in_address = std::ranges::any_of(
+      head.query.all(), [](const auto& parameter) { return auth::holds_token(parameter.second); });
+  return {.status = 401,
+          .code = "AUTH_REQUIRED",
+          .message =
+              is_in_address ? "a key in the address is not accepted" : "the request has no API key",
+          .suggestion = "send it in the header `Authorization: Bearer KEY`, or run lynxdb login"};
+}
+
+ApiError invalid_key(std::string message) {
+  return {.status = 401,
+          .code = "INVALID_TOKEN",
+          .message = std::move(message),
+          .suggestion = "whoever has a root key can make a new one: lynxdb keys create NAME"};
+}
+
+// Some clients send a password only when they are asked for it. A browser is never asked: it would
+// keep the key, and add it to requests that other pages make.
+void add_challenge(const Request& head, Response& response) {
+  response.headers.add("WWW-Authenticate", is_from_browser(head.headers)
+                                               ? "Bearer realm=\"lynxdb\""
+                                               : "Basic realm=\"lynxdb\", charset=\"UTF-8\"");
+}
+
+// What was asked, from the address and from a body of JSON.
+void add_question(const Request& request, auth::AuditRecord& record) {
+  std::string query;
+  std::string parameters;
+  const auto add = [&](const std::string& name, std::string_view value) {
+    if (name == "q" || name == "query")
+      query = value;
+    else
+      parameters.append(parameters.empty() ? "" : " ").append(name).append("=").append(value);
+  };
+  for (const auto& [name, value] : request.path_parameters.all()) add(name, value);
+  for (const auto& [name, value] : request.query.all()) add(name, value);
+  // The body of a GET means nothing to its route, and must not take the place of what does.
+  if (request.method == Method::kPost)
+    if (const auto members =
+            event::read_json_object(request.body_view(), event::RepeatedMember::kLastWins))
+      for (const event::JsonMember& member : *members)
+        if (member.json != "null")
+          add(member.name, member.value.type() == event::Type::kString
+                               ? std::string_view(member.value.as_string())
+                               : member.json);
+  record.fields.emplace_back("query", std::move(query));
+  record.fields.emplace_back("parameters", std::move(parameters));
+}
+
+}  // namespace
+
+Gate::Gate(auth::Authority::Options options, std::vector<std::string> cors_origins)
+    : log_(options.log), cors_origins_(std::move(cors_origins)), authority_(std::move(options)) {}
+
+void Gate::configure(const config::ServerConfig& config, const std::vector<std::string>& urls) {
+  has_public_metrics_ = config.auth.public_metrics;
+  authority_.set_mode(!config.auth.enabled                             ? auth::Mode::kOff
+                      : config.auth.mode == config::AuthMode::kObserve ? auth::Mode::kObserve
+                                                                       : auth::Mode::kEnforce);
+  std::vector<std::string> now = exposure_warnings(config, urls);
+  const std::vector<std::string> before = warnings();
+  for (const std::string& warning : now)
+    if (std::ranges::find(before, warning) == before.end()) log_(base::Severity::kWarning, warning);
+  const base::MutexLock lock(mutex_);
+  warnings_ = std::move(now);
+}
+
+std::vector<std::string> Gate::warnings() const {
+  const base::MutexLock lock(mutex_);
+  return warnings_;
+}
+
+std::optional<ApiError> Gate::check_key(const Request& head, bool has_token,
+                                        const metadata::ApiKey* key, auth::Permission needs) {
+  if (!has_token) return missing_key(head);
+  // Shippers drop what gets a 401.
+  if (key == nullptr && !authority_.knows_keys())
+    return ApiError{.status = 503,
+                    .code = "UNAVAILABLE",
+                    .message = "this node has not yet learned the keys from its cluster"};
+  if (key == nullptr) return invalid_key("the API key is unknown");
+  const std::int64_t now_ns = authority_.clock().wall_ns();
+  if (key->is_revoked()) return invalid_key("the API key was revoked");
+  if (key->has_expired(now_ns)) return invalid_key("the API key has expired");
+  authority_.keys().note_use(*key, now_ns);
+  if (const Result<> allowed = auth::check_permission(*key, needs); !allowed)
+    return api_error(allowed.error());
+  return std::nullopt;
+}
+
+std::optional<Response> Gate::admit(Request& head, const Route& route) {
+  const auth::Mode mode = authority_.mode();
+  if (mode == auth::Mode::kOff || route.needs == auth::Permission::kNone ||
+      (route.needs == auth::Permission::kMetrics && has_public_metrics_))
+    return std::nullopt;
+  const auth::Credentials sent = credentials_of(head);
+  const metadata::ApiKeyPtr key = sent.token.empty() ? nullptr : authority_.keys().find(sent.token);
+  head.caller = std::make_shared<auth::Caller>(
+      auth::Caller::Request{.key = key,
+                            .needs = route.needs,
+                            .only_observes = mode == auth::Mode::kObserve,
+                            .client = head.client,
+                            .user_agent = std::string(head.headers.get("User-Agent")),
+                            .route = head.method_text + " " + route.pattern},
+      authority_.audit());
+  // First, so that another page does not even learn whether a key is valid.
+  const Result<> from_here = check_site(head.headers, sent.is_basic, cors_origins_);
+  const std::optional<ApiError> refusal =
+      from_here ? check_key(head, !sent.token.empty(), key.get(), route.needs)
+                : api_error(from_here.error());
+  if (!refusal) return std::nullopt;
+  ++refused_;
+  if (head.caller->deny({ErrorCode::kForbidden, refusal->message})) return std::nullopt;
+  Response response =
+      route.refusal != nullptr ? route.refusal(head, *refusal) : error_response(*refusal);
+  if (refusal->status == 401) add_challenge(head, response);
+  return response;
+}
+
+void Gate::audit(const Request& request, const Response& response) {
+  if (!request.caller->is_audited()) return;
+  auth::AuditRecord details{.fields = {}, .status = response.status};
+  add_question(request, details);
+  details.fields.emplace_back("request_id", request.id);
+  request.caller->audit(std::move(details),
+                        request.method != Method::kGet && request.method != Method::kHead);
+}
+
+}  // namespace lynxdb::server

@@ -1,0 +1,52 @@
+// Lets HTTP requests in by their keys, and tells the audit log of them.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "auth/authority.h"
+#include "base/mutex.h"
+#include "config/server_config.h"
+#include "server/http/errors.h"
+#include "server/http/router.h"
+
+namespace lynxdb::server {
+
+// Thread-safe, but configure() is for one thread at a time.
+class Gate {
+ public:
+  Gate(auth::Authority::Options options, std::vector<std::string> cors_origins);
+
+  // `urls`: where the server listens. Logs the warnings that are new.
+  void configure(const config::ServerConfig& config, const std::vector<std::string>& urls)
+      EXCLUDES(mutex_);
+
+  // The refusal, if any, of a request whose head was read. Sets its caller unless keys are off or
+  // the route is open to all.
+  std::optional<Response> admit(Request& head, const Route& route);
+  // Once a request that has a caller is answered.
+  static void audit(const Request& request, const Response& response);
+
+  auth::Authority& authority() { return authority_; }
+  // How strangers can get in (exposure.h).
+  std::vector<std::string> warnings() const EXCLUDES(mutex_);
+  // Requests that admit() refused, or would have.
+  std::uint64_t refused() const { return refused_; }
+
+ private:
+  std::optional<ApiError> check_key(const Request& head, bool has_token,
+                                    const metadata::ApiKey* key, auth::Permission needs);
+
+  const base::Log log_;
+  const std::vector<std::string> cors_origins_;
+  std::atomic<bool> has_public_metrics_{false};
+  std::atomic<std::uint64_t> refused_{0};
+  mutable base::Mutex mutex_;
+  std::vector<std::string> warnings_ GUARDED_BY(mutex_);
+  auth::Authority authority_;
+};
+
+}  // namespace lynxdb::server

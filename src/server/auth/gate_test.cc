@@ -1,0 +1,180 @@
+// Nobody gets into any route without a key that fits. The routes come from the router, so that a
+// new one is tried, too.
+#include <re2/re2.h>
+
+#include <set>
+
+#include "auth/token.h"
+#include "server/auth/exposure.h"
+#include "server/testing/keys_fixture.h"
+
+namespace lynxdb::server {
+namespace {
+
+class GateTest : public testing::KeysTest {
+ protected:
+  using Who = std::set<std::string>;
+
+  static bool has(const Route& route, const char* pattern) {
+    return RE2::PartialMatch(route.pattern, pattern);
+  }
+  static bool stores(const Route& route) {
+    return route.method != Method::kGet && has(route, "bulk$|/_doc|/_create|/ingest(/raw)?$");
+  }
+  static bool reads(const Route& route) {
+    return has(route, "^/api/v1/(query|histogram|fields|sources|indexes)|/_search$");
+  }
+
+  // Who gets in beside root, as the guide says; not by what the route says of itself.
+  static Who allowed(const Route& route) {
+    if (has(route, "^(/api/v1)?/health$"))
+      return {"none", "wrong", "revoked", "expired", "ingest", "query", "admin", "full", "bound"};
+    if (has(route, "^/api/v1/auth/(keys|rotate-root)")) return {};
+    if (stores(route)) return {"ingest", "admin", "full"};
+    if (reads(route)) return {"query", "admin", "full", "bound"};
+    if (has(route, "^/metrics|^/api/v1/(stats|status|cluster/status|cluster/partitions)$"))
+      return {"query", "admin", "full"};
+    if (has(route, "^/api/v1/(cluster|auth/refused)")) return {"admin", "full"};
+    EXPECT_TRUE(route.vague || has(route, "/auth/status$"))
+        << "who may use " << route.pattern << "?";
+    if (route.method == Method::kPut || route.method == Method::kPost)
+      return {"ingest", "admin", "full", "bound"};
+    return {"ingest", "query", "admin", "full", "bound"};
+  }
+
+  // A request that would read all indexes, or write to main.
+  testing::RawResponse visit(const Route& route, const std::string& token) {
+    std::string target = route.pattern;
+    RE2::GlobalReplace(&target, "\\{\\w+\\}", "word");
+    std::string body;
+    if (stores(route))
+      body = has(route, "bulk$") ? "{\"index\":{\"_index\":\"a\"}}\n{\"a\":1}\n" : "{\"a\":1}";
+    if (reads(route) && route.method == Method::kPost) body = R"({"q":"FROM *"})";
+    if (route.method == Method::kGet && has(route, "/(query|explain|histogram)$"))
+      target += "?q=FROM+*";
+    return call(token, to_string(route.method), target, body);
+  }
+
+  std::size_t events_of_clients() const {
+    return static_cast<std::size_t>(std::ranges::count(store_.values("_index"), "main"));
+  }
+  int status_with(const std::string& headers) { return ask_get("/api/v1/indexes", headers).status; }
+};
+
+TEST_F(GateTest, EveryRouteWantsAKeyThatFits) {
+  config_.auth.public_metrics = false;
+  reload();
+  ASSERT_EQ(
+      call(root_, "POST", "/api/v1/ingest?index=private&source=private", R"({"word":"private"})")
+          .status,
+      200);
+  std::map<std::string, std::string> tokens = {
+      {"none", ""},
+      {"wrong", auth::make_token()},
+      {"revoked", make_key("revoked")},
+      {"expired", make_key("expired", R"("expires_in":"1s")")},
+      {"bound", make_key("bound", R"("indexes":["other"])")}};
+  for (const std::string scope : {"ingest", "query", "admin", "full"})
+    tokens[scope] = make_key(scope, "\"scope\":" + json(scope));
+  ASSERT_EQ(revoke(tokens["revoked"]).status, 204);
+  clock_.advance(std::chrono::seconds(1));
+  const Who invalid = {"none", "wrong", "revoked", "expired"};
+
+  std::size_t that_show_events = 0;
+  ASSERT_GT(server().router().routes().size(), 150U);
+  for (const Route* route : server().router().routes()) {
+    const Who may = allowed(*route);
+    for (const auto& [who, token] : tokens) {
+      const std::size_t before = events_of_clients();
+      const testing::RawResponse response = visit(*route, token);
+      SCOPED_TRACE(who + " " + std::string(to_string(route->method)) + " " + route->pattern + " " +
+                   response.body);
+      EXPECT_FALSE(auth::holds_token(response.head + response.body));
+      EXPECT_EQ(response.header("Set-Cookie"), "");
+      const bool shows = response.body.find("private") != std::string::npos;
+      that_show_events += shows && who == "query" ? 1 : 0;
+      EXPECT_FALSE(shows && (who == "bound" || who == "ingest" || invalid.contains(who)));
+      if (may.contains(who)) {
+        EXPECT_THAT(response.status, ::testing::AnyOf(200, 201, 409));
+        continue;
+      }
+      EXPECT_EQ(response.status, invalid.contains(who) ? 401 : 403);
+      EXPECT_EQ(events_of_clients(), before);
+    }
+  }
+  EXPECT_GE(that_show_events, 7U);
+  restart();
+  for (const std::string& line : store_.values("_raw"))
+    EXPECT_FALSE(auth::holds_token(line)) << line;
+}
+
+TEST_F(GateTest, ObservingAnswersEveryoneButKeepsKeysAndAuditLogClosed) {
+  config_.auth.mode = config::AuthMode::kObserve;
+  reload();
+  for (const Route* route : server().router().routes())
+    EXPECT_EQ(visit(*route, "").status == 401, has(*route, "/auth/(keys|rotate-root|refused)"))
+        << route->pattern;
+  EXPECT_EQ(query_with("", "FROM _audit").status, 403);
+  EXPECT_EQ(call(make_key("a"), "GET", "/api/v1/auth/keys").status, 403);
+}
+
+TEST_F(GateTest, MetricsArePublicUnlessConfiguredOtherwise) {
+  EXPECT_EQ(ask_get("/api/v1/stats", "Accept: text/plain\r\n").status, 401);
+  EXPECT_THAT(ask_get("/metrics").body, ::testing::HasSubstr("lynxdb_auth_refused_total 1\n"));
+}
+
+TEST_F(GateTest, AKeyInTheAddressIsNeitherAcceptedNorRepeated) {
+  EXPECT_EQ(ask_get("/api/v1/indexes?token=" + root_).status, 401);
+  for (const std::string& target :
+       {"/api/v1/" + root_, "/api/v1/indexes?" + root_, "/api/v1/query?q=|" + root_}) {
+    const testing::RawResponse response =
+        ask_get(target, bearer(root_) + "X-Request-ID: " + root_ + "\r\n");
+    EXPECT_GE(response.status, 400);
+    EXPECT_FALSE(auth::holds_token(response.head + response.body)) << response.body;
+  }
+}
+
+TEST_F(GateTest, RefusesBeforeTheBodyIsReadAndAsItsClientsExpect) {
+  const auto refusal = ask("POST /_bulk HTTP/1.1\r\nHost: test\r\nContent-Length: 1000000\r\n\r\n");
+  EXPECT_EQ(member(refusal, "type"), "security_exception");
+  EXPECT_EQ(refusal.header("X-Elastic-Product"), "Elasticsearch");
+  EXPECT_THAT(refusal.header("WWW-Authenticate"), ::testing::StartsWith("Basic"));
+}
+
+TEST_F(GateTest, APageElsewhereCannotUseAKey) {
+  config_.http.cors_origins = {"*", "http://friend"};
+  restart();
+  EXPECT_EQ(status_with("Cookie: token=" + root_ + "\r\n"), 401);
+  EXPECT_THAT(ask_get("/", "User-Agent: Mozilla/5.0\r\n").header("WWW-Authenticate"),
+              ::testing::StartsWith("Bearer"));
+  for (const std::string from :
+       {"Origin: http://elsewhere", "Origin: http://test:81", "Origin: null", "Origin: *",
+        "Sec-Fetch-Site: cross-site", "Sec-Fetch-Site: same-site"})
+    EXPECT_EQ(status_with(bearer(root_) + from + "\r\n"), 403) << from;
+  for (const std::string from :
+       {"Origin: http://test", "Origin: http://friend", "Sec-Fetch-Site: same-origin"})
+    EXPECT_EQ(status_with(bearer(root_) + from + "\r\n"), 200) << from;
+  EXPECT_EQ(status_with("Authorization: Basic dTpw\r\nOrigin: http://friend\r\n"), 403);
+}
+
+TEST(Exposure, IsToldForEachOpenWayIn) {
+  config::ServerConfig config;
+  const auto warnings = [&](const std::string& url) {
+    return exposure_warnings(config, {&url, 1}).size();
+  };
+  for (const char* url : {"http://127.0.0.2:1", "https://[::1]:1", "localhost:1"})
+    EXPECT_EQ(warnings(url), 0U) << url;
+  for (const char* url : {"http://0.0.0.0:1", "http://[::]:1", ":1", "logs.example:1"})
+    EXPECT_EQ(warnings(url), 1U) << url;
+  config.auth.enabled = true;
+  EXPECT_EQ(warnings(":1"), 0U);
+  config.auth.mode = config::AuthMode::kObserve;
+  EXPECT_EQ(warnings(":1"), 1U);
+  config.cluster.enabled = true;
+  EXPECT_EQ(warnings(":1"), 2U);
+  config.cluster.tls.enabled = true;
+  EXPECT_EQ(warnings(":1"), 1U);
+}
+
+}  // namespace
+}  // namespace lynxdb::server
