@@ -24,7 +24,8 @@ enum class FeatureLevel : std::uint32_t {
   // values. Deviations know squares beyond the range of a float. A timechart without a span or a
   // start of its time range takes a span that fits its events.
   kReadableLogs = 3,
-  // The state holds API keys.
+  // The state holds API keys. Segments say where their rows stood in the log, which a live tail
+  // needs. Nodes read patterns, facets and spotlight, and times such as `@d in Europe/Berlin`.
   kKeys = 4,
 };
 

@@ -146,8 +146,9 @@ Result<Request> understand(const StandardStreams& streams, std::vector<std::stri
   const bool is_unbuilt = std::ranges::find(unbuilt, word) != unbuilt.end();
   std::vector<std::string_view> names = all_command_names();
   std::erase_if(names, [&](std::string_view name) {
-    // Logs are full of words like these three.
-    return name == "keys" || name == "login" || name == "logout" ||
+    // Logs are full of words like these.
+    constexpr std::string_view kPlainWords[] = {"keys", "login", "logout", "tail", "top", "jobs"};
+    return std::ranges::count(kPlainWords, name) > 0 ||
            std::ranges::find(unbuilt, name) != unbuilt.end();
   });
   const auto nearest = base::suggest(word, names);

@@ -67,6 +67,9 @@ struct Arguments {
   // Of single commands.
   std::optional<std::string> ago;
   std::optional<std::string> every;
+  std::optional<std::string> status;
+  std::optional<std::string> start;
+  bool follow = false;
   std::optional<std::string> rate;
   std::optional<std::string> nodes;
   std::optional<std::string> directory;

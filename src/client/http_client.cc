@@ -145,6 +145,8 @@ void set_connection(CURL* easy, const std::string& server, bool skip_verify) {
 void set_request(CURL* easy, const Request& request) {
   set(easy, CURLOPT_CONNECTTIMEOUT_MS, static_cast<long>(request.connect_max.count()));
   set(easy, CURLOPT_TIMEOUT_MS, static_cast<long>(request.total_max.count()));
+  set(easy, CURLOPT_LOW_SPEED_LIMIT, 1L);
+  set(easy, CURLOPT_LOW_SPEED_TIME, static_cast<long>(request.silence_max.count()));
   if (request.compressed_answer) set(easy, CURLOPT_ACCEPT_ENCODING, "gzip, deflate");
   if (request.method == "POST" || request.method == "PUT") {
     // From our memory, so that curl can send it again when an idle connection turns out dead.

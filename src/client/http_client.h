@@ -26,6 +26,7 @@ struct Request {
   std::size_t response_bytes_max = std::size_t{64} << 20U;  // Of bodies that are collected.
   bool compressed_answer = true;  // Streams go without: rows should not wait in a compressor.
   bool wants_certificate = false;
+  std::chrono::seconds silence_max{0};  // Then kTimeout; 0 = no limit.
 };
 
 struct Response {

@@ -28,8 +28,11 @@ struct ScanCounters {
   Count row_groups_skipped[kSkips] = {};
   Count tail_batches_total{0};
   Count tail_batches_skipped[kSkips] = {};
-  Count rows_read{0};  // That filters looked at.
-  Count bytes_read{0};
+  Count rows_read{0};   // That filters looked at.
+  Count bytes_read{0};  // Of the column chunks that rows were taken from.
+  // Pieces of work of this node's scans: how far they are.
+  Count slices_total{0};
+  Count slices_done{0};
 
   // A segment counts as one of all before it is skipped.
   std::uint64_t segments_scanned() const {

@@ -1,6 +1,7 @@
 // What a pipeline needs from its source. The optimiser fills it in; a source uses what it can.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <limits>
 #include <optional>
@@ -11,6 +12,7 @@
 #include "base/run_pattern.h"
 #include "execution/int_range.h"
 #include "execution/operator.h"
+#include "execution/store_part.h"
 
 namespace lynxdb::query {
 
@@ -63,6 +65,16 @@ struct ScanRequest {
   // With shard_text: the bounds that the query was given, which its commands may look at.
   std::optional<std::int64_t> query_from_ns{};
   std::optional<std::int64_t> query_to_ns{};
+  // These two are duties, and only given to stores. With a window, events of one time come in the
+  // same order wherever they are stored.
+  std::optional<LogWindow> window{};
+  // Ids, ascending: only the events of these segments. Empty: only those that are in none yet.
+  std::optional<std::vector<std::uint64_t>> segments{};
+
+  bool wants_segment(std::uint64_t id) const {
+    return !segments || std::ranges::binary_search(*segments, id);
+  }
+  bool wants_unflushed() const { return !segments || segments->empty(); }
   // Only the number of events matters: no field is read at all.
   bool count_only() const { return !all_fields && fields.empty(); }
 };

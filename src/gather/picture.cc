@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "scan/store_parts.h"
 #include "scan/store_source.h"
 
 namespace lynxdb::gather {
@@ -12,9 +13,13 @@ Picture::Picture(cluster::ClusterPicture picture, storage::ReadView local, Nodes
       local_(std::move(local)),
       nodes_(nodes),
       segments_(segments),
-      options_(std::move(options)) {
+      options_(std::move(options)),
+      log_end_(scan::log_end(local_)) {
   for (std::string& index : scan::known_indexes(local_)) indexes_.insert(std::move(index));
   for (cluster::LeaderTail& tail : picture.tails) {
+    for (const cluster::HeldPart& part : tail.hold.parts)
+      if (part.partition.value() < log_end_.size())
+        log_end_[part.partition.value()] = part.offsets.end;
     if (tail.is_own) {
       nodes_.release(tail);  // The view has its rows.
       continue;

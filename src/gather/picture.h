@@ -11,6 +11,7 @@
 #include "base/mutex.h"
 #include "cluster/route/cluster_reader.h"
 #include "event/read_stats.h"
+#include "execution/store_part.h"
 #include "gather/nodes.h"
 #include "scan/segment_opener.h"
 #include "storage/read_view.h"
@@ -46,6 +47,7 @@ class Picture {
   const event::ScanCounters& counters() const { return counters_; }
   // Names of the indexes that hold events.
   const std::set<std::string>& indexes() const { return indexes_; }
+  const query::LogPosition& log_end() const { return log_end_; }
   std::string name_of(metadata::NodeId node) const;
 
   void worked(const std::string& node, const event::NodeWork& work) EXCLUDES(mutex_);
@@ -65,6 +67,7 @@ class Picture {
   const PictureOptions options_;
   event::ScanCounters counters_;
   std::set<std::string> indexes_;
+  query::LogPosition log_end_;
 
   mutable base::Mutex mutex_;
   std::map<std::string, event::NodeWork> work_ GUARDED_BY(mutex_);

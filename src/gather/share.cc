@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/hash.h"
+#include "scan/store_parts.h"
 
 namespace lynxdb::gather {
 namespace {
@@ -21,13 +22,6 @@ constexpr milliseconds kLookPause{20};
 constexpr milliseconds kBusyPause{50};
 // Whatever it is that leaders fail at with a tail, the next ones would, too.
 constexpr unsigned kLossesMax = 5;
-
-bool may_hold(const metadata::SegmentEntry& segment, const ScanTask& task) {
-  if (!std::ranges::binary_search(task.indexes, segment.index)) return false;
-  const std::int64_t from =
-      std::max(task.request.from_ns, task.picture->local().visible_from_ns(segment.index));
-  return segment.time_max_ns >= from && segment.time_min_ns < task.request.to_ns;
-}
 
 // Rows that come one by one are worth the way only where most of them stay behind.
 bool may_spread(const query::ScanRequest& request) {
@@ -104,17 +98,14 @@ SharePlan plan_shares(const ScanTask& task) {
   const Picture& picture = *task.picture;
   std::map<NodeId, Share> shares;
   for (const cluster::LeaderTail& tail : picture.remote()) {
-    if (!overlaps(tail.hold.indexes, task.indexes)) continue;
+    if (!task.request.wants_unflushed() || !overlaps(tail.hold.indexes, task.indexes)) continue;
     shares[tail.node] = share_of(tail);
   }
   SharePlan plan;
-  std::vector<metadata::SegmentPtr> wanted;
+  std::vector<metadata::SegmentPtr> wanted =
+      scan::wanted_segments(picture.local(), task.indexes, task.request);
   std::uint64_t rows = 0;
-  for (const auto& [id, segment] : picture.state().segments) {
-    if (!may_hold(*segment, task)) continue;
-    wanted.push_back(segment);
-    rows += segment->rows;
-  }
+  for (const metadata::SegmentPtr& segment : wanted) rows += segment->rows;
   const auto nodes = scanners(picture);
   plan.spread = wanted.size() > 1 && nodes.size() > 1 &&
                 rows >= picture.options().spread_rows_min && may_spread(task.request);

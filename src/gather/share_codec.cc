@@ -15,6 +15,8 @@ using base::ByteReader;
 constexpr std::uint8_t kShareVersion = 2;
 // Of requests whose texts follow the rules of a later level than the first, which they name.
 constexpr std::uint8_t kLeveledVersion = 3;
+// The same with a window of the logs at its end.
+constexpr std::uint8_t kWindowVersion = 4;
 
 void put_bool(bool value, std::string& out) { out.push_back(value ? '\1' : '\0'); }
 bool read_bool(ByteReader& in) {
@@ -32,21 +34,10 @@ std::optional<std::int64_t> read_time(ByteReader& in) {
   return in.fixed<std::int64_t>();
 }
 
-void put_texts(const std::vector<std::string>& texts, std::string& out) {
-  base::put_varint(texts.size(), out);
-  for (const std::string& text : texts) base::put_string(text, out);
-}
-std::vector<std::string> read_texts(ByteReader& in) {
-  std::vector<std::string> texts;
-  for (std::size_t left = metadata::read_count(in); left > 0 && !in.failed(); --left)
-    texts.emplace_back(in.string());
-  return texts;
-}
-
 void put_scan(const query::ScanRequest& scan, std::string& out) {
   put_bool(scan.all_fields, out);
-  put_texts(scan.fields, out);
-  put_texts(scan.raw_contains, out);
+  metadata::put_strings(scan.fields, out);
+  metadata::put_strings(scan.raw_contains, out);
   base::put_fixed(scan.from_ns, out);
   base::put_fixed(scan.to_ns, out);
   base::put_varint(scan.rows_wanted, out);
@@ -61,8 +52,8 @@ void put_scan(const query::ScanRequest& scan, std::string& out) {
 query::ScanRequest read_scan(ByteReader& in) {
   query::ScanRequest scan;
   scan.all_fields = read_bool(in);
-  scan.fields = read_texts(in);
-  scan.raw_contains = read_texts(in);
+  scan.fields = metadata::read_strings(in);
+  scan.raw_contains = metadata::read_strings(in);
   scan.from_ns = in.fixed<std::int64_t>();
   scan.to_ns = in.fixed<std::int64_t>();
   scan.rows_wanted = in.varint();
@@ -91,6 +82,23 @@ storage::RetentionBorder read_border(ByteReader& in) {
     border.by_index[std::move(index)] = in.fixed<std::int64_t>();
   }
   return border;
+}
+
+void put_window(const query::LogWindow& window, std::string& out) {
+  base::put_varint(window.to.size(), out);
+  for (std::size_t partition = 0; partition < window.to.size(); ++partition) {
+    base::put_varint(window.from[partition], out);
+    base::put_varint(window.to[partition], out);
+  }
+}
+
+query::LogWindow read_window(ByteReader& in) {
+  query::LogWindow window;
+  for (std::size_t left = metadata::read_count(in); left > 0 && !in.failed(); --left) {
+    window.from.push_back(in.varint());
+    window.to.push_back(in.varint());
+  }
+  return window;
 }
 
 // version body crc32c
@@ -123,16 +131,20 @@ Error malformed(std::string_view what) {
 }  // namespace
 
 std::string encode(const ShareRequest& request) {
-  const bool is_leveled = request.scan.level != base::FeatureLevel::kFirst;
-  std::string out(1, static_cast<char>(is_leveled ? kLeveledVersion : kShareVersion));
+  const auto& window = request.scan.window;
+  const bool is_leveled = window || request.scan.level != base::FeatureLevel::kFirst;
+  std::string out(1, static_cast<char>(window       ? kWindowVersion
+                                       : is_leveled ? kLeveledVersion
+                                                    : kShareVersion));
   if (is_leveled) base::put_varint(number_of(request.scan.level), out);
   base::put_fixed(request.now_ns, out);
   put_scan(request.scan, out);
-  put_texts(request.indexes, out);
+  metadata::put_strings(request.indexes, out);
   put_border(request.border, out);
   base::put_varint(request.segments.size(), out);
   for (const metadata::SegmentPtr& segment : request.segments) metadata::put_segment(*segment, out);
   base::put_varint(request.memory_bytes, out);
+  if (window) put_window(*window, out);
   return sealed(std::move(out));
 }
 
@@ -140,20 +152,21 @@ Result<ShareRequest> decode_share_request(std::string_view bytes) {
   constexpr std::string_view kWhat = "a part of a query";
   ByteReader in = TRY(opened(bytes, kWhat));
   const auto version = in.fixed<std::uint8_t>();
-  if (version != kShareVersion && version != kLeveledVersion) return of_another_version(kWhat);
+  if (version < kShareVersion || version > kWindowVersion) return of_another_version(kWhat);
   base::FeatureLevel level = base::FeatureLevel::kFirst;
-  if (version == kLeveledVersion) level = static_cast<base::FeatureLevel>(metadata::read_u32(in));
+  if (version >= kLeveledVersion) level = static_cast<base::FeatureLevel>(metadata::read_u32(in));
   if (!in.failed()) TRY(check_known(level));
   ShareRequest request;
   request.now_ns = in.fixed<std::int64_t>();
   request.scan = read_scan(in);
   request.scan.level = level;
-  request.indexes = read_texts(in);
+  request.indexes = metadata::read_strings(in);
   request.border = read_border(in);
   for (std::size_t left = metadata::read_count(in); left > 0 && !in.failed(); --left)
     request.segments.push_back(
         std::make_shared<const metadata::SegmentEntry>(metadata::read_segment(in)));
   request.memory_bytes = in.varint();
+  if (version == kWindowVersion) request.scan.window = read_window(in);
   if (in.failed() || in.remaining() > 0) return malformed(kWhat);
   return request;
 }
@@ -183,7 +196,7 @@ std::string encode(const ShareReport& report) {
   base::put_varint(report.bytes_read, out);
   for (const std::uint64_t skipped : report.segments_skipped) base::put_varint(skipped, out);
   for (const std::uint64_t skipped : report.row_groups_skipped) base::put_varint(skipped, out);
-  put_texts(report.hints, out);
+  metadata::put_strings(report.hints, out);
   return out;
 }
 
@@ -194,7 +207,7 @@ Result<ShareReport> decode_share_report(std::string_view bytes) {
   report.bytes_read = in.varint();
   for (std::uint64_t& skipped : report.segments_skipped) skipped = in.varint();
   for (std::uint64_t& skipped : report.row_groups_skipped) skipped = in.varint();
-  report.hints = read_texts(in);
+  report.hints = metadata::read_strings(in);
   if (in.failed() || in.remaining() > 0) return malformed("the end of an answer");
   return report;
 }

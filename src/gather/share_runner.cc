@@ -154,7 +154,9 @@ Result<> ShareRunner::send_groups(Running& running, const cluster::ShareOutput& 
       share.scan, options,
       [&](const std::vector<spl2::SourceName>& /*names*/, const query::ScanRequest& request,
           query::Execution& execution) {
-        return open(running, request, execution, scan::KeepOrder::kNo);
+        query::ScanRequest within = request;
+        within.window = share.scan.window;
+        return open(running, within, execution, scan::KeepOrder::kNo);
       },
       [&](const std::string& groups) {
         wanted = out.send(encode_frame(FrameKind::kGroups, groups));

@@ -7,7 +7,7 @@
 #   plan/        what is read and done where, found before anything runs
 #   run/         plans made into workers and operators
 lynxdb_module(query
-  SOURCES engine.cc explain.cc field_summary.cc filtered_scan.cc parse_query.cc shard.cc
+  SOURCES engine.cc explain.cc field_summary.cc filtered_scan.cc parse_query.cc rounds.cc shard.cc
           rows/batch_spool.cc rows/batch_store.cc rows/external_sort.cc rows/ordered_results.cc
           rows/partition_files.cc rows/run_merge.cc rows/sort_keys.cc rows/top_rows.cc
           transforms/bin.cc transforms/eval.cc transforms/field_names.cc transforms/fields.cc

@@ -10,6 +10,7 @@
 #include "base/mutex.h"
 #include "base/stop_scope.h"
 #include "scan/newest_first.h"
+#include "scan/store_parts.h"
 #include "scan/unit.h"
 #include "scan/unit_scan.h"
 
@@ -29,9 +30,9 @@ constexpr std::uint64_t kReadPerPassing = 16;
 constexpr std::size_t kSampleSegments = 32;
 
 // The rows of all parts, newest first. Means nothing once base::must_stop().
-EventBatch merged(std::span<const EventBatch> parts) {
+EventBatch merged(std::span<const EventBatch> parts, bool each_is_sorted) {
   EventBatch batch = parts.size() == 1 ? parts.front() : event::concat(parts);
-  if (parts.size() > 1 && !base::must_stop()) {
+  if ((parts.size() > 1 || !each_is_sorted) && !base::must_stop()) {
     std::vector<std::uint32_t> rows(batch.rows());
     std::iota(rows.begin(), rows.end(), 0U);
     std::sort(rows.begin(), rows.end(), NewestFirst(batch));
@@ -114,6 +115,7 @@ TimeRange StoreSource::visible(std::string_view index) const {
 
 Result<> StoreSource::add_segment(SegmentOpener& opener, const storage::SegmentEntry& entry,
                                   std::shared_ptr<const segment::SegmentReader> reader) {
+  if (!is_in_window(entry, request_)) return {};
   event::ScanCounters& counters = scan_.counters;
   ++counters.segments_total;
   if (!scan_.wants_index(entry.index)) {
@@ -154,6 +156,9 @@ Result<> StoreSource::add_segment(SegmentOpener& opener, const storage::SegmentE
 }
 
 void StoreSource::add_tail(const storage::TailBatchPtr& tail) {
+  const auto& window = request_.window;
+  if (window && !window->overlaps(tail->partition.value(), tail->base_offset, tail->end_offset()))
+    return;
   ++scan_.counters.tail_batches_total;
   // Rows of several indexes with borders of their own: the widest of these.
   TimeRange range = visible({});
@@ -200,13 +205,15 @@ Result<> StoreSource::plan(SegmentOpener& opener, std::vector<std::string> index
   opener_ = &opener;
   scan_.indexes = std::move(indexes);
   for (const auto& [id, entry] : view_.state().segments) {
+    if (!request_.wants_segment(id.value())) continue;
     TRY(scan_.execution.cancellation.check());
     TRY(add_segment(opener, *entry));
   }
-  for (const storage::StagedSegmentPtr& staged : view_.staged()) {
-    TRY(add_segment(opener, staged->entry(), staged->reader()));
+  if (request_.wants_unflushed()) {
+    for (const storage::StagedSegmentPtr& staged : view_.staged())
+      TRY(add_segment(opener, staged->entry(), staged->reader()));
+    for (const storage::TailBatchPtr& tail : view_.tail()) add_tail(tail);
   }
-  for (const storage::TailBatchPtr& tail : view_.tail()) add_tail(tail);
 
   if (request_.any_order) {
     // Groups are to be made of the rows; others would have to look at far more texts than rows.
@@ -223,6 +230,7 @@ Result<> StoreSource::plan(SegmentOpener& opener, std::vector<std::string> index
     if (request_.all_fields) look_at_units();
     slices_ = make_slices(units_, aim, kSliceRows);
   }
+  scan_.counters.slices_total += slices_.size();
   findings_ = std::vector<UnitFindings>(units_.size());
   for (const TimeSlice& slice : slices_)
     for (const std::uint32_t i : slice.units) findings_[i].expect_slice();
@@ -237,12 +245,14 @@ std::vector<std::string> StoreSource::known_fields() const {
   for (const storage::TailBatchPtr& tail : view_.tail())
     if (tail->events != nullptr)
       for (const event::Field& field : tail->events->fields()) names.push_back(field.name);
+  std::erase_if(names, is_hidden);
   return names;
 }
 
 Result<EventBatch> StoreSource::scan_slice(const TimeSlice& slice) {
-  const OrderColumns order =
-      slice.units.size() > 1 || keeps_order_ ? OrderColumns::kYes : OrderColumns::kNo;
+  const OrderColumns order = slice.units.size() > 1 || keeps_order_ || request_.window
+                                 ? OrderColumns::kYes
+                                 : OrderColumns::kNo;
   std::vector<EventBatch> parts;
   for (const std::uint32_t i : slice.units) {
     TRY(scan_.execution.cancellation.check());
@@ -261,7 +271,9 @@ Result<EventBatch> StoreSource::scan_slice(const TimeSlice& slice) {
   const auto& fields = request_.fields;
   const bool wants_time =
       request_.all_fields || std::find(fields.begin(), fields.end(), event::kTime) != fields.end();
-  return keeps_order_ ? merged(parts) : without_order(merged(parts), wants_time);
+  // Compaction orders rows of one time by their segments, not by their places in the log.
+  EventBatch batch = merged(parts, !request_.window);
+  return keeps_order_ ? batch : without_order(std::move(batch), wants_time);
 }
 
 Result<std::optional<EventBatch>> StoreSource::next() {
@@ -277,6 +289,7 @@ Result<std::optional<EventBatch>> StoreSource::next() {
   if (!waited || cancellation.cancelled()) TRY(cancellation.check());
   if (stopped_.load(std::memory_order_relaxed)) return std::optional<EventBatch>();
   EventBatch batch = TRY(std::move(scanned));
+  ++scan_.counters.slices_done;
   events_ += batch.rows();
   batch.set_sequence(slice);
   return std::optional<EventBatch>(std::move(batch));

@@ -5,9 +5,11 @@
 #include <numeric>
 #include <optional>
 #include <sstream>
+#include <unordered_set>
 #include <utility>
 
 #include "scan/row_set.h"
+#include "segment/log_positions.h"
 
 namespace lynxdb::scan {
 namespace {
@@ -19,8 +21,6 @@ using query::ScanFilter;
 
 // Where a row stands among those that a filter is asked about.
 constexpr std::string_view kPlaceColumn = "\x01place";
-
-bool is_hidden(std::string_view name) { return !name.empty() && name.front() == '\x01'; }
 
 // Rows of one unit while filters take some out. Fields are fetched when the first filter, or the
 // query, asks for them: late, for few rows.
@@ -105,6 +105,7 @@ class RowGroupSurvivors final : public Survivors {
   RowGroupSurvivors(const Unit& unit, RowSet rows, EventBatch known, const UnitScan& scan)
       : Survivors(std::move(rows), scan.places, std::move(known)),
         unit_(unit),
+        counters_(scan.counters),
         dictionaries_(scan.dictionaries) {
     if (const auto& excerpt = scan.request.excerpt) excerpt_ = {excerpt->field, excerpt->pattern};
   }
@@ -122,7 +123,17 @@ class RowGroupSurvivors final : public Survivors {
       batch.set(event::kIndex, Column::constant(event::Value::string(footer.index), batch.rows()));
     }
     add_order(fields, footer, batch);
+    counters_.bytes_read += chunk_bytes(fields, footer);
     return batch;
+  }
+
+  std::uint64_t chunk_bytes(std::span<const std::string> fields,
+                            const segment::Footer& footer) const {
+    const std::unordered_set<std::string_view> wanted(fields.begin(), fields.end());
+    std::uint64_t bytes = 0;
+    for (const segment::ColumnChunk& chunk : footer.row_groups[unit_.row_group].columns)
+      if (wanted.contains(footer.columns[chunk.column])) bytes += chunk.bytes.size;
+    return bytes;
   }
 
   // Rows of a segment stand in their order already. Against other segments and the tail the place
@@ -143,6 +154,7 @@ class RowGroupSurvivors final : public Survivors {
   }
 
   const Unit& unit_;
+  event::ScanCounters& counters_;
   segment::NumberDictionaries* dictionaries_;
   std::optional<segment::FieldExcerpt> excerpt_;
 };
@@ -234,6 +246,40 @@ Result<StartRows> first_rows(const Unit& unit, const TimeRange& time, bool whole
       found->rows.size() == first.rows.size())
     first.known = found->fields;
   return first;
+}
+
+// Those of `rows` that are in the window, with their true places in the log. Rows that were flushed
+// without them are older than any window but the first.
+Result<StartRows> rows_in_window(const Unit& unit, RowSet rows, const query::LogWindow& window) {
+  static const std::vector<std::string> kFields{std::string(segment::kLogPartition),
+                                                std::string(segment::kLogOffset)};
+  EventBatch positions = TRY(unit.reader->read(unit.row_group, kFields));
+  segment::unpack_log_offsets(positions);
+  const auto& sources = unit.reader->footer().sources;
+  const auto number = [](const ColumnPtr* column, std::uint32_t row, std::int64_t otherwise) {
+    const event::ValueView value = column == nullptr ? event::ValueView() : (*column)->view(row);
+    return value.type() == event::Type::kInt ? value.as_int() : otherwise;
+  };
+  const ColumnPtr* all_partitions = positions.find(segment::kLogPartition);
+  const ColumnPtr* all_offsets = positions.find(segment::kLogOffset);
+  const bool is_first =
+      std::ranges::all_of(window.from, [](std::uint64_t offset) { return offset == 0; });
+  std::vector<std::uint32_t> kept;
+  std::vector<std::int64_t> partitions;
+  std::vector<std::int64_t> offsets;
+  for (const std::uint32_t row : rows.list()) {
+    const std::int64_t partition = number(all_partitions, row, -1);
+    const std::int64_t offset = number(
+        all_offsets, row, sources.empty() ? 0 : static_cast<std::int64_t>(sources.front().begin));
+    if (partition < 0 ? !is_first : !window.has(partition, offset)) continue;
+    kept.push_back(row);
+    partitions.push_back(partition);
+    offsets.push_back(offset);
+  }
+  StartRows within(RowSet::list(std::move(kept)));
+  within.known.set(kPartitionColumn, Column::ints(std::move(partitions)));
+  within.known.set(kOffsetColumn, Column::ints(std::move(offsets)));
+  return within;
 }
 
 std::vector<std::string> fields_of(const Unit& unit, const UnitScan& scan) {
@@ -329,6 +375,8 @@ Result<EventBatch> scan_row_group(const Unit& unit, const TimeRange& time, const
     return EventBatch(group.rows);
 
   StartRows first = TRY(first_rows(unit, time, whole, scan, findings));
+  if (scan.request.window && first.rows.size() > 0)
+    first = TRY(rows_in_window(unit, std::move(first.rows), *scan.request.window));
   if (first.rows.size() == 0) return EventBatch();
   scan.counters.rows_read += first.rows.size();
   std::vector<std::string> fields = fields_of(unit, scan);
@@ -342,6 +390,10 @@ Result<EventBatch> scan_tail(const Unit& unit, const TimeRange& time, const Unit
   const storage::TailBatch& tail = *unit.tail;
   const storage::EventsPtr events = TRY(findings.events(scan.findings_room, tail));
   std::vector<std::uint32_t> rows = tail_rows(*events, time, scan);
+  if (const auto& window = scan.request.window)
+    std::erase_if(rows, [&](std::uint32_t row) {
+      return !window->has(tail.partition.value(), tail.base_offset + row);
+    });
   scan.counters.rows_read += rows.size();
   std::vector<std::string> fields = scan.request.fields;
   if (scan.request.all_fields) {

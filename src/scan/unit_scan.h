@@ -21,6 +21,8 @@ namespace lynxdb::scan {
 inline constexpr std::string_view kOffsetColumn = "\x01offset";
 inline constexpr std::string_view kPartitionColumn = "\x01partition";
 
+inline bool is_hidden(std::string_view name) { return name.starts_with('\x01'); }
+
 // Columns of the ints 0, 1, 2...: row groups mostly have the same number of rows, so one is made
 // for all. Thread-safe.
 class PlaceColumns {

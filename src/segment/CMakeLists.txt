@@ -7,7 +7,7 @@ lynxdb_module(segment
           encoding/floats.cc encoding/integers.cc encoding/integers_writer.cc encoding/null_rows.cc
           encoding/slot_values.cc encoding/template_excerpts.cc encoding/template_matcher.cc encoding/template_parser.cc encoding/template_renderer.cc
           encoding/template_rules.cc encoding/template_tokens.cc encoding/templates.cc
-          encoding/templates_writer.cc encoding/text_blocks.cc encoding/text_hits.cc encoding/texts.cc
+          encoding/templates_writer.cc encoding/text_blocks.cc encoding/text_hits.cc encoding/texts.cc log_positions.cc
   TESTS   encoding/template_matcher_test.cc encoding/text_hits_test.cc
           footer_test.cc number_dictionaries_test.cc segment_format_test.cc segment_test.cc segment_test_support.cc sparse_events_test.cc text_index_test.cc mapped_source_test.cc
           chunk_codec_test.cc chunk_format_test.cc row_group_codec_test.cc

@@ -10,6 +10,7 @@
 
 #include "base/check.h"
 #include "base/hash.h"
+#include "segment/log_positions.h"
 #include "segment/row_group_codec.h"
 #include "segment/sparse_events.h"
 #include "segment/text_index.h"
@@ -116,7 +117,9 @@ std::uint32_t SegmentWriter::Impl::column_number(const std::string& name) {
 }
 
 Result<> SegmentWriter::Impl::write_columns(const EventBatch& batch, RowGroup& group) {
-  const std::vector<EncodedChunk> chunks = encode_row_group(batch, options.compression);
+  EventBatch packed = batch;
+  pack_log_offsets(packed);
+  const std::vector<EncodedChunk> chunks = encode_row_group(packed, options.compression);
   LYNXDB_CHECK(chunks.size() == batch.field_count());
   for (std::size_t i = 0; i < chunks.size(); ++i) {
     const std::uint32_t column = column_number(batch.fields()[i].name);

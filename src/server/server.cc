@@ -6,10 +6,14 @@
 
 #include "server/auth/gate.h"
 #include "server/http/front.h"
+#include "server/live/event_streams.h"
 #include "server/routes/routes.h"
 
 namespace lynxdb::server {
 namespace {
+
+constexpr std::size_t kInquiryThreads = 4;
+constexpr std::size_t kInquiriesWaitingMax = 256;
 
 std::size_t cores() { return std::max(1U, std::thread::hardware_concurrency()); }
 
@@ -65,12 +69,21 @@ class RunningServer final : public Server {
                .catch_up = parts.catch_up},
               config.http.cors_origins),
         ingest_(parts.sink, parts.clock, ingest_limits(config), cores()),
-        query_(parts.reader, parts.clock, query_limits(config),
+        activities_(parts.clock, {info_.node_name, config.query.job_ttl,
+                                  config.query.job_gc_interval, parts.ask_nodes}),
+        query_(parts.reader, activities_, parts.clock, query_limits(config),
                config.query.global_query_pool_bytes),
+        tails_(parts.clock, config.tail.max_concurrent_sessions, config.tail.max_session_duration),
+        job_streams_(parts.clock, config.tail.max_concurrent_sessions,
+                     config.tail.max_session_duration),
         api_{.front = listener_->front(),
              .gate = gate_,
              .ingest = ingest_,
              .query = query_,
+             .activities = activities_,
+             .inquiries = *inquiries_,
+             .tails = tails_,
+             .job_streams = job_streams_,
              .store = parts.monitor,
              .clock = parts.clock,
              .cluster = parts.cluster,
@@ -101,6 +114,10 @@ class RunningServer final : public Server {
     return listener_->certificate_fingerprint();
   }
 
+  Result<std::string> inquire(std::string_view question) override {
+    return activities_.answer(TRY(decode_inquiry(question)));
+  }
+
   Result<> reload(const config::ServerConfig& config) override {
     TRY(listener_->reload(config));
     gate_.configure(config, listener_->urls());
@@ -109,11 +126,18 @@ class RunningServer final : public Server {
     return {};
   }
 
-  void begin_shutdown() override { listener_->front().begin_shutdown(); }
+  void begin_shutdown() override {
+    listener_->front().begin_shutdown();
+    tails_.stop();
+    job_streams_.stop();
+  }
 
   void stop(std::chrono::nanoseconds grace) override {
     begin_shutdown();
     listener_->stop(grace);
+    tails_.join();
+    job_streams_.join();
+    inquiries_.reset();
     query_.stop();
     gate_.authority().stop(std::min<std::chrono::nanoseconds>(grace, std::chrono::seconds(2)));
   }
@@ -124,7 +148,11 @@ class RunningServer final : public Server {
   const std::unique_ptr<Listener> listener_;
   Gate gate_;
   ingest::Ingester ingest_;
+  Activities activities_;
   QueryService query_;
+  std::optional<ingest::WorkQueue> inquiries_{std::in_place, kInquiryThreads, kInquiriesWaitingMax};
+  EventStreams tails_;
+  EventStreams job_streams_;
   Api api_;
 };
 

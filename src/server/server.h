@@ -16,6 +16,7 @@
 #include "config/server_config.h"
 #include "ingest/event_sink.h"
 #include "metadata/metadata_store.h"
+#include "server/activity/inquiry.h"
 #include "server/cluster/cluster_admin.h"
 #include "server/listener.h"
 #include "server/metrics/store_status.h"
@@ -33,6 +34,7 @@ struct ServerParts {
   const base::Clock& clock = base::real_clock();
   ClusterAdmin* cluster = nullptr;   // Null: no node of a cluster.
   std::function<bool()> catch_up{};  // See auth::Authority.
+  AskNodes ask_nodes{};
 };
 
 struct ServerInfo {
@@ -59,6 +61,9 @@ class Server {
   virtual std::vector<std::string> urls() const = 0;
   // SHA-256 of the certificate that was made here; empty when there is none.
   virtual std::string certificate_fingerprint() const = 0;
+
+  // What another node has asked with its ServerParts::ask_nodes.
+  virtual Result<std::string> inquire(std::string_view question) = 0;
 
   // Takes over what a running server can, certificates included. Errors: kInvalidArgument when the
   // certificates cannot be read; then the old ones stay.

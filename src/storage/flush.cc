@@ -1,4 +1,5 @@
 #include "storage/flush.h"
+#include "segment/log_positions.h"
 
 #include <algorithm>
 #include <limits>
@@ -26,6 +27,20 @@ std::vector<metadata::SegmentPart> parts_of(std::span<const TailBatchPtr> batche
   std::vector<metadata::SegmentPart> list;
   for (const auto& [id, part] : parts) list.push_back(part);
   return list;
+}
+
+// `events` are the first of `rows`.
+void add_log_positions(std::span<const TailBatchPtr> batches, std::span<const RowRef> rows,
+                       event::EventBatch& events) {
+  std::vector<std::int64_t> partitions(events.rows());
+  std::vector<std::int64_t> offsets(events.rows());
+  for (std::size_t i = 0; i < events.rows(); ++i) {
+    const TailBatch& batch = *batches[rows[i].batch];
+    partitions[i] = batch.partition.value();
+    offsets[i] = static_cast<std::int64_t>(batch.base_offset + rows[i].row);
+  }
+  events.set(segment::kLogPartition, event::Column::ints(std::move(partitions)));
+  events.set(segment::kLogOffset, event::Column::ints(std::move(offsets)));
 }
 
 }  // namespace
@@ -132,8 +147,10 @@ Result<StagedSegmentPtr> Flusher::build(std::span<const TailBatchPtr> batches,
   for (const TailBatchPtr& batch : batches) events.push_back(batch->events.get());
   const auto builder = TRY(
       SegmentBuilder::create(context_, {part.index, part.bucket, 0, parts_of(batches, part.rows)}));
+  const bool has_positions = metadata_.state()->feature_level >= base::FeatureLevel::kKeys;
   for (std::span<const RowRef> rest = part.rows; !rest.empty();) {
-    const event::EventBatch rows = gather(events, rest);
+    event::EventBatch rows = gather(events, rest);
+    if (has_positions) add_log_positions(batches, rest, rows);
     TRY(builder->add(rows));
     rest = rest.subspan(rows.rows());
   }

@@ -124,7 +124,9 @@ class ReplicatedLog {
 
   // The committed rows from `flushed` on. kConflict: `flushed` is not what this node goes by, or
   // memory below it is already free; look at newer metadata.
-  virtual Result<TailSlice> read_tail(PartitionId partition, Offset flushed) = 0;
+  // Rows below `wanted_from` are left out of the batches.
+  virtual Result<TailSlice> read_tail(PartitionId partition, Offset flushed,
+                                      Offset wanted_from = 0) = 0;
 };
 
 }  // namespace lynxdb::storage

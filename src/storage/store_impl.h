@@ -69,8 +69,8 @@ class StoreImpl final : public Store, public ReplicatedLog {
                                                    std::size_t bytes_max) override;
   std::optional<LogPosition> position(PartitionId partition, Offset offset) const override;
   replication::Payload dedup_below(PartitionId partition, Offset start) override;
-  Result<TailSlice> read_tail(PartitionId partition, Offset flushed) override {
-    return tail_.read_tail(partition, flushed);
+  Result<TailSlice> read_tail(PartitionId partition, Offset flushed, Offset wanted_from) override {
+    return tail_.read_tail(partition, flushed, wanted_from);
   }
 
  private:

@@ -131,7 +131,8 @@ class Tail {
   // --- Reading and flushing.
 
   ReadView read_view(const RetentionBorder& border, Pins& pins) EXCLUDES(mutex_);
-  Result<TailSlice> read_tail(PartitionId partition, Offset flushed) EXCLUDES(mutex_);
+  Result<TailSlice> read_tail(PartitionId partition, Offset flushed, Offset wanted_from = 0)
+      EXCLUDES(mutex_);
   // What is committed and not staged, for a store that is alone.
   std::map<PartitionId, Flushable> flushable() const EXCLUDES(mutex_);
   // These events, as far as memory begins with them, cut off from what comes later. Of more than

@@ -41,7 +41,7 @@ ReadView Tail::read_view(const RetentionBorder& border, Pins& pins) {
   return {std::move(state), std::move(staged), std::move(batches), border, std::move(pin)};
 }
 
-Result<TailSlice> Tail::read_tail(PartitionId partition, Offset flushed) {
+Result<TailSlice> Tail::read_tail(PartitionId partition, Offset flushed, Offset wanted_from) {
   const base::MutexLock lock(mutex_);
   const PartitionLog* log = find(partition);
   if (log == nullptr || !log->leader_epoch() || log->has_queued_cut() ||
@@ -52,7 +52,7 @@ Result<TailSlice> Tail::read_tail(PartitionId partition, Offset flushed) {
   }
   TailSlice slice;
   slice.offsets = {flushed, std::max(flushed, log->high_watermark())};
-  log->memtable().collect(flushed, log->high_watermark(), slice.batches);
+  log->memtable().collect(std::max(flushed, wanted_from), log->high_watermark(), slice.batches);
   return slice;
 }
 

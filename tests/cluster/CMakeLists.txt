@@ -89,6 +89,16 @@ if(NOT LYNXDB_SANITIZE AND NOT LYNXDB_FUZZ)
     COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/keys.py" $<TARGET_FILE:lynxdb> --metadata etcd)
   set_tests_properties(cluster_keys cluster_keys_etcd PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77 RUN_SERIAL TRUE)
   set_tests_properties(cluster_keys_etcd PROPERTIES LABELS long)
+  add_test(NAME cluster_tail
+    COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/tail.py" $<TARGET_FILE:lynxdb>
+      begins_with_the_last_matches_and_leaves_no_gap goes_on_across_deaths_restarts_and_reconnects
+      resumes_in_the_middle_of_what_was_flushed_since tells_a_slow_client_how_many_it_lost
+      sessions_have_limits_of_their_own)
+  add_test(NAME cluster_tail_hour
+    COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/tail.py" $<TARGET_FILE:lynxdb>
+      keeps_up_with_5000_events_a_second lasts_an_hour_behind_balancers)
+  set_tests_properties(cluster_tail PROPERTIES TIMEOUT 900 RUN_SERIAL TRUE)
+  set_tests_properties(cluster_tail_hour PROPERTIES LABELS long TIMEOUT 4500 RUN_SERIAL TRUE)
   add_test(NAME cluster_demo
     COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/demo.py" $<TARGET_FILE:lynxdb>)
   set_tests_properties(cluster_demo PROPERTIES TIMEOUT 300 RUN_SERIAL TRUE)

@@ -46,6 +46,30 @@ def nginx(directory, listen, nodes):
     text = with_nodes(guide_block("nginx"), r"^(\s*server )node-\d\.example\.com:3100(.*;)$", nodes)
     text = replaced(text, "listen 80;", f"listen {listen};")
     text = replaced(text, "proxy_read_timeout 35s;", f"proxy_read_timeout {answers_within + 5}s;")
+    return nginx_with(directory, text)
+
+
+def plain_nginx(directory, listen, nodes):
+    """The least that passes streams on."""
+    servers = "".join(f"server {node}; " for node in nodes)
+    return nginx_with(directory, f"""upstream lynxdb {{ {servers}}}
+        server {{
+          listen {listen};
+          client_max_body_size 50m;
+          location / {{
+            proxy_pass http://lynxdb;
+            proxy_http_version 1.1;
+            proxy_set_header Connection "";
+            proxy_set_header Host $host;
+            proxy_set_header X-Real-IP $remote_addr;
+            proxy_buffering off;
+            proxy_read_timeout 3600s;
+          }}
+          location /health {{ proxy_pass http://lynxdb; }}
+        }}""")
+
+
+def nginx_with(directory, text):
     # Its workers keep large bodies in the directory, which is its owner's alone.
     user = "user root; " if os.geteuid() == 0 else ""
     temporary = "".join(f"{name}_temp_path {directory}/{name}; "
@@ -69,7 +93,8 @@ def haproxy(directory, listen, nodes):
 def command(front, directory, listen, nodes):
     """Writes the configuration; the words that start the program."""
     os.makedirs(directory, exist_ok=True)
-    return {"nginx": nginx, "haproxy": haproxy}[front](os.path.abspath(directory), listen, nodes)
+    fronts = {"nginx": nginx, "plain-nginx": plain_nginx, "haproxy": haproxy}
+    return fronts[front](os.path.abspath(directory), listen, nodes)
 
 
 if __name__ == "__main__":

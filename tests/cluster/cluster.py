@@ -186,11 +186,11 @@ class Node:
 class Balancer:
     """A program in front of all nodes, as docs/guide/small-cluster.md configures it."""
 
-    def __init__(self, cluster, port):
-        self.directory = os.path.join(cluster.directory, front)
+    def __init__(self, cluster, port, name=None):
+        self.directory = os.path.join(cluster.directory, name or front)
         self.port = port
         os.makedirs(self.directory)
-        words = balancer.command(front, self.directory, f"127.0.0.1:{port}",
+        words = balancer.command(name or front, self.directory, f"127.0.0.1:{port}",
                                  [f"{node.host}:{node.http_port}" for node in cluster.nodes])
         self.log = open(os.path.join(self.directory, "log"), "wb")
         self.process = subprocess.Popen(words, stdin=subprocess.DEVNULL, stdout=self.log,

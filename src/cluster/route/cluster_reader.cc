@@ -39,9 +39,15 @@ struct ClusterReader::Round {
   std::map<NodeId, Asked> leaders;
   std::vector<metadata::PartitionId> leaderless;
 
-  Round(const metadata::StatePtr& of, std::string_view own_name) : version(of->version), state(of) {
+  Round(const metadata::StatePtr& of, std::string_view own_name,
+        std::span<const metadata::Offset> wanted_from)
+      : version(of->version), state(of) {
     for (const auto& [id, partition] : of->partitions)
-      add({id, partition.flushed_offset, {}}, own_name);
+      add({id,
+           partition.flushed_offset,
+           {},
+           id.value() < wanted_from.size() ? wanted_from[id.value()] : 0},
+          own_name);
   }
   Round(metadata::Version by, metadata::StatePtr now, const std::vector<HeldPart>& parts,
         std::string_view own_name)
@@ -101,10 +107,11 @@ ClusterReader::ClusterReader(ClusterMetadata& metadata, DataCalls& calls, DataHa
       pool_(kAskingThreads),
       keeper_(renew_pause, [this](NodeId node, const auto& holds) { renew(node, holds); }) {}
 
-Result<ClusterPicture> ClusterReader::read(Deadline deadline, bool partial) {
+Result<ClusterPicture> ClusterReader::read(Deadline deadline, bool partial,
+                                           std::span<const metadata::Offset> wanted_from) {
   metadata::StatePtr state = metadata_.state();
   while (true) {
-    Round round(state, own_name_);
+    Round round(state, own_name_, wanted_from);
     ask_all(round, deadline);
     std::vector<event::MissingEvents> missing = round.missing();
     const metadata::Version newer = round.newer_version();

@@ -4,6 +4,7 @@
 
 #include <map>
 #include <memory>
+#include <span>
 #include <vector>
 
 #include "base/thread_pool.h"
@@ -40,8 +41,10 @@ class ClusterReader {
 
   // Holds all that was acknowledged anywhere before the call. Errors: kUnavailable, partitions that
   // cannot be read before the deadline; with `partial` they are missing instead. Leaders keep the
-  // tails until they are released, as long as this node lives.
-  Result<ClusterPicture> read(Deadline deadline, bool partial = false);
+  // tails until they are released, as long as this node lives; `wanted_from` says for each
+  // partition which rows they need not.
+  Result<ClusterPicture> read(Deadline deadline, bool partial = false,
+                              std::span<const metadata::Offset> wanted_from = {});
   // The same rows again, of whoever leads now, for a picture whose leader was lost. Errors:
   // kUnavailable.
   Result<std::vector<LeaderTail>> hold_again(metadata::Version version,

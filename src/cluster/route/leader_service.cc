@@ -95,8 +95,8 @@ Result<TailHold> LeaderService::hold_tail(metadata::Version version,
 }
 
 Result<> LeaderService::read_part(const TailQuestion& question, TailHold& hold) {
-  storage::TailSlice slice =
-      TRY(store_.replicated().read_tail(question.partition, question.flushed));
+  storage::TailSlice slice = TRY(
+      store_.replicated().read_tail(question.partition, question.flushed, question.wanted_from));
   const metadata::Offset end = question.end.value_or(slice.offsets.end);
   if (end > slice.offsets.end)
     return Error{ErrorCode::kUnavailable, "this node does not know yet how much is committed"};

@@ -3,6 +3,7 @@
 
 #include <atomic>
 #include <functional>
+#include <shared_mutex>
 #include <string>
 
 #include "base/mutex.h"
@@ -42,6 +43,16 @@ class LeaderService final : public DataHandlers {
     const base::MutexLock lock(report_mutex_);
     report_ = std::move(report);
   }
+  using Inquire = std::function<Result<std::string>(std::string_view question)>;
+  // Until then nobody answers.
+  void set_inquiries(Inquire inquire) {
+    const std::unique_lock lock(inquire_mutex_);
+    inquire_ = std::move(inquire);
+  }
+  Result<std::string> inquire(std::string_view question) override {
+    const std::shared_lock lock(inquire_mutex_);
+    return inquire_ ? inquire_(question) : DataHandlers::inquire(question);
+  }
   // Does the work of a share over these rows. To be set before the first share comes.
   using RunShare =
       std::function<Result<>(const std::vector<storage::TailBatchPtr>& tail,
@@ -61,6 +72,8 @@ class LeaderService final : public DataHandlers {
   storage::Store& store_;
   HeldTails held_;
   RunShare run_share_;
+  std::shared_mutex inquire_mutex_;
+  Inquire inquire_;
   base::Mutex report_mutex_;
   std::function<NodeReport()> report_ GUARDED_BY(report_mutex_) = [] { return NodeReport(); };
   std::size_t shares_max_ = 0;

@@ -136,6 +136,19 @@ class ClusterServer::Service final : public v1::Cluster::Service {
     return grpc::Status::OK;
   }
 
+  grpc::Status Inquire(grpc::ServerContext* /*context*/, const v1::InquireRequest* request,
+                       v1::InquireReply* reply) override {
+    if (auto admitted = handlers_.admit(request->cluster_id()); !admitted)
+      return refused(admitted.error());
+    const std::shared_lock lock(data_mutex_);
+    if (data_ == nullptr) return not_ready();
+    if (Result<std::string> answer = data_->inquire(request->question()))
+      reply->set_answer(*std::move(answer));
+    else
+      put(answer.error(), *reply->mutable_failure());
+    return grpc::Status::OK;
+  }
+
   // Work and sending may take long; the handlers are let go before.
   grpc::Status RunShare(grpc::ServerContext* context, const v1::RunShareRequest* request,
                         grpc::ServerWriter<v1::ShareReply>* replies) override {

@@ -58,11 +58,12 @@ Result<storage::Appended> read(const v1::AppendOutcome& from, metadata::Partitio
 void put(const TailQuestion& from, v1::TailPart& to) {
   to.set_partition(from.partition.value());
   to.set_flushed(from.flushed);
+  to.set_wanted_from(from.wanted_from);
   if (from.end) to.set_end(*from.end);
 }
 
 TailQuestion read(const v1::TailPart& from) {
-  TailQuestion to{metadata::PartitionId(from.partition()), from.flushed(), {}};
+  TailQuestion to{metadata::PartitionId(from.partition()), from.flushed(), {}, from.wanted_from()};
   if (from.has_end()) to.end = from.end();
   return to;
 }

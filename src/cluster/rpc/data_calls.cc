@@ -201,6 +201,21 @@ Result<NodeReport> DataCalls::report(metadata::NodeId at, Deadline deadline) {
   return read(reply);
 }
 
+Result<std::string> DataCalls::inquire(metadata::NodeId at, const std::string& question,
+                                       Deadline deadline) {
+  const std::string address = address_of(at);
+  if (address.empty() || !calls_->is_connected(address, deadline)) return no_way(at, address);
+  v1::InquireRequest request;
+  request.set_cluster_id(options_.cluster_id);
+  request.set_question(question);
+  v1::InquireReply reply;
+  TRY(calls_->run(address, deadline, [&](v1::Cluster::Stub& stub, grpc::ClientContext& context) {
+    return stub.Inquire(&context, request, &reply);
+  }));
+  if (reply.has_failure()) return read(reply.failure());
+  return std::move(*reply.mutable_answer());
+}
+
 std::unique_ptr<ShareStream> DataCalls::run_share(metadata::NodeId at, std::uint64_t hold,
                                                   std::string request, Deadline deadline) {
   v1::RunShareRequest message;

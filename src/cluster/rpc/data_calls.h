@@ -52,6 +52,7 @@ class DataCalls {
                                          std::string request, Deadline deadline);
 
   Result<NodeReport> report(metadata::NodeId at, Deadline deadline);
+  Result<std::string> inquire(metadata::NodeId at, const std::string& question, Deadline deadline);
 
   // Ends what is under way. Idempotent.
   void stop() EXCLUDES(mutex_);

@@ -20,6 +20,7 @@ struct TailQuestion {
   metadata::PartitionId partition;
   metadata::Offset flushed = 0;
   std::optional<metadata::Offset> end{};
+  metadata::Offset wanted_from = 0;  // Rows below it need not be kept.
 };
 
 struct HeldPart {
@@ -68,6 +69,11 @@ class DataHandlers {
   virtual Result<ShareTask> open_share(std::uint64_t hold, std::string request,
                                        Deadline deadline) = 0;
   virtual NodeReport report() = 0;
+  // About the queries that this node runs for its clients (src/server/activity gives bytes their
+  // meaning).
+  virtual Result<std::string> inquire(std::string_view /*question*/) {
+    return Error{ErrorCode::kUnavailable, "this node serves no clients"};
+  }
 };
 
 }  // namespace lynxdb::cluster

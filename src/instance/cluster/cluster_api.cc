@@ -1,5 +1,6 @@
 #include "instance/cluster/cluster_api.h"
 
+#include <future>
 #include <utility>
 
 #include "instance/storage_options.h"
@@ -20,6 +21,21 @@ std::vector<std::string> seeds_of(const config::ServerConfig& config) {
   for (const config::Address& seed : config.cluster.seeds)
     seeds.push_back(config::address_text(seed));
   return seeds;
+}
+
+std::vector<server::NodeAnswer> ask_nodes(const ClusterApi::Node& node,
+                                          const std::string& question) {
+  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(3);
+  const metadata::StatePtr state = node.membership.metadata().state();
+  std::vector<std::future<server::NodeAnswer>> asked;
+  for (const auto& [id, other] : state->nodes)
+    if (!other.fenced && other.name != node.config.cluster.node_id)
+      asked.push_back(std::async(std::launch::async, [&, at = id, name = other.name] {
+        return server::NodeAnswer{name, node.copies.calls().inquire(at, question, deadline)};
+      }));
+  std::vector<server::NodeAnswer> answers;
+  for (auto& answer : asked) answers.push_back(answer.get());
+  return answers;
 }
 
 }  // namespace
@@ -52,8 +68,11 @@ Result<std::unique_ptr<ClusterApi>> ClusterApi::start(const Node& node, std::str
                                             .metadata = metadata,
                                             .clock = node.peers.clock(),
                                             .cluster = &api->admin_,
-                                            .catch_up = catch_up},
+                                            .catch_up = catch_up,
+                                            .ask_nodes = std::bind_front(ask_nodes, node)},
                                            std::move(info), std::move(listener)));
+  node.copies.leaders().set_inquiries(
+      std::bind_front(&server::Server::inquire, api->server_.get()));
   return api;
 }
 

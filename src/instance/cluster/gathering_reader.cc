@@ -5,6 +5,8 @@
 
 #include "gather/picture_source.h"
 #include "instance/storage_options.h"
+#include "scan/store_parts.h"
+#include "scan/store_source.h"
 
 namespace lynxdb::instance {
 namespace {
@@ -27,6 +29,13 @@ class GatheredView final : public server::QueryView {
 
   std::vector<std::string> indexes() const override {
     return {picture_->indexes().begin(), picture_->indexes().end()};
+  }
+  query::LogPosition log_end() const override { return picture_->log_end(); }
+  std::vector<query::SegmentSize> segments(const std::vector<spl2::SourceName>& names,
+                                           const query::ScanRequest& request) const override {
+    query::Hints ignored;
+    return scan::sizes_of(scan::wanted_segments(
+        picture_->local(), scan::select_indexes(picture_->indexes(), names, ignored), request));
   }
   bool spreads() const override { return true; }
   std::vector<event::MissingEvents> missing() const override { return picture_->missing(); }
@@ -55,7 +64,7 @@ Result<std::shared_ptr<server::QueryView>> GatheringReader::view_with(
     // Who takes less than everything wants to have it while there is time to read it.
     timeout = std::min(timeout, options.partial_results ? left / 3 : left);
   }
-  auto picture = TRY(reader_.read(now + timeout, options.partial_results));
+  auto picture = TRY(reader_.read(now + timeout, options.partial_results, options.wanted_from));
   std::vector<storage::TailBatchPtr> own;
   for (const cluster::LeaderTail& tail : picture.tails)
     if (tail.is_own) own = tail.hold.batches;

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "scan/store_parts.h"
 #include "scan/store_source.h"
 
 namespace lynxdb::instance {
@@ -21,6 +22,13 @@ class StoreView final : public server::QueryView {
   const event::ScanCounters& counters() const override { return counters_; }
 
   std::vector<std::string> indexes() const override { return scan::known_indexes(view_); }
+  query::LogPosition log_end() const override { return scan::log_end(view_); }
+  std::vector<query::SegmentSize> segments(const std::vector<spl2::SourceName>& names,
+                                           const query::ScanRequest& request) const override {
+    query::Hints ignored;
+    return scan::sizes_of(
+        scan::wanted_segments(view_, scan::select_indexes(view_, names, ignored), request));
+  }
 
  private:
   const storage::ReadView view_;

@@ -140,6 +140,19 @@ std::optional<Response> Gate::admit(Request& head, const Route& route) {
   return response;
 }
 
+std::function<bool()> Gate::watch(const Request& request) {
+  const bool has_key = request.caller != nullptr && request.caller->key() != nullptr;
+  const auth::Mode mode = request.caller == nullptr         ? auth::Mode::kOff
+                          : request.caller->only_observes() ? auth::Mode::kObserve
+                                                            : auth::Mode::kEnforce;
+  return [this, mode, token = has_key ? credentials_of(request).token : ""] {
+    if (authority_.mode() != mode) return false;
+    if (token.empty()) return true;
+    const metadata::ApiKeyPtr key = authority_.keys().find(token);
+    return key != nullptr && !key->is_revoked() && !key->has_expired(authority_.clock().wall_ns());
+  };
+}
+
 void Gate::audit(const Request& request, const Response& response) {
   if (!request.caller->is_audited()) return;
   auth::AuditRecord details{.fields = {}, .status = response.status};

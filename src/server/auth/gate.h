@@ -27,6 +27,8 @@ class Gate {
   // The refusal, if any, of a request whose head was read. Sets its caller unless keys are off or
   // the route is open to all.
   std::optional<Response> admit(Request& head, const Route& route);
+  // For a request that was let in and lasts: whether mode and key are still as they were.
+  std::function<bool()> watch(const Request& request);
   // Once a request that has a caller is answered.
   static void audit(const Request& request, const Response& response);
 

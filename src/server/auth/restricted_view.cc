@@ -60,6 +60,12 @@ class RestrictedView final : public QueryView {
     std::erase_if(names, [this](const std::string& name) { return !caller_.sees(name); });
     return names;
   }
+  query::LogPosition log_end() const override { return view_->log_end(); }
+  std::vector<query::SegmentSize> segments(const std::vector<spl2::SourceName>& names,
+                                           const query::ScanRequest& request) const override {
+    const auto allowed = allowed_of(names);
+    return allowed ? view_->segments(*allowed, request) : std::vector<query::SegmentSize>();
+  }
   bool spreads() const override { return view_->spreads(); }
   std::vector<event::MissingEvents> missing() const override { return view_->missing(); }
 

@@ -15,6 +15,14 @@ Result<> BodyStream::write(std::string bytes) {
   return {};
 }
 
+void BodyStream::offer(std::string bytes) {
+  const base::MutexLock lock(mutex_);
+  if (closed_ || finished_ || bytes_ > 0) return;
+  bytes_ = bytes.size();
+  pieces_.push_back(std::move(bytes));
+  notify();
+}
+
 void BodyStream::finish() {
   const base::MutexLock lock(mutex_);
   finished_ = true;

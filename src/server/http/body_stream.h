@@ -21,6 +21,8 @@ class BodyStream {
   // --- The maker
   // Blocks while the buffer is full. kCancelled when nobody reads any more.
   Result<> write(std::string bytes) EXCLUDES(mutex_);
+  // Only if nothing waits to be sent; never blocks.
+  void offer(std::string bytes) EXCLUDES(mutex_);
   void finish() EXCLUDES(mutex_);  // The body is complete.
   void abort() EXCLUDES(mutex_);   // The body is cut; the client sees that.
 

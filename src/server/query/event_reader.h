@@ -17,6 +17,8 @@ namespace lynxdb::server {
 struct ViewOptions {
   bool partial_results = false;  // Answer without what cannot be reached.
   std::chrono::steady_clock::time_point deadline = std::chrono::steady_clock::time_point::max();
+  // Events below these offsets may be left out: they will not be asked for.
+  query::LogPosition wanted_from{};
 };
 
 // What is stored at one moment; outlives every source opened from it. Thread-safe.
@@ -33,6 +35,11 @@ class QueryView {
   virtual std::map<std::string, event::NodeWork> work() const { return {}; }
   // Names of indexes that hold events.
   virtual std::vector<std::string> indexes() const = 0;
+  // Behind the last event of each partition (ScanRequest::window).
+  virtual query::LogPosition log_end() const = 0;
+  // Those that a scan would read, newest first (ScanRequest::segments).
+  virtual std::vector<query::SegmentSize> segments(const std::vector<spl2::SourceName>& names,
+                                                   const query::ScanRequest& request) const = 0;
   // Whether other nodes do a part of the work (QueryOptions::describes_shards).
   virtual bool spreads() const { return false; }
   // What the answers lack so far, by partition.

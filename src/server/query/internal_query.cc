@@ -34,15 +34,17 @@ Result<std::string> from_clause(const Request& request, std::string_view source_
 }
 
 Result<std::uint64_t> count_parameter(const Request& request, std::string_view name,
-                                      std::uint64_t otherwise, std::uint64_t max) {
+                                      std::uint64_t otherwise, std::uint64_t max,
+                                      std::uint64_t min) {
   const std::string* text = request.query.find(name);
   if (text == nullptr) return otherwise;
   std::uint64_t count = 0;
   const auto [end, error] = std::from_chars(text->data(), text->data() + text->size(), count);
-  if (text->empty() || error != std::errc() || end != text->data() + text->size() || count == 0 ||
+  if (text->empty() || error != std::errc() || end != text->data() + text->size() || count < min ||
       count > max)
-    return Error{ErrorCode::kInvalidArgument,
-                 std::string(name) + " must be a whole number from 1 to " + std::to_string(max)};
+    return Error{ErrorCode::kInvalidArgument, std::string(name) + " must be a whole number from " +
+                                                  std::to_string(min) + " to " +
+                                                  std::to_string(max)};
   return count;
 }
 

@@ -13,9 +13,21 @@
 namespace lynxdb::server {
 namespace {
 
-constexpr std::array<std::string_view, 14> kKnown = {
-    "q",      "query", "from",   "earliest", "to",        "latest",          "limit",
-    "offset", "wait",  "format", "profile",  "variables", "partial_results", "tz"};
+constexpr std::array<std::string_view, 15> kKnown = {"q",
+                                                     "query",
+                                                     "from",
+                                                     "earliest",
+                                                     "to",
+                                                     "latest",
+                                                     "limit",
+                                                     "offset",
+                                                     "wait",
+                                                     "format",
+                                                     "profile",
+                                                     "variables",
+                                                     "partial_results",
+                                                     "tz",
+                                                     "max_value_bytes"};
 
 // A parameter is text; a member of a body has a type of its own.
 struct Field {
@@ -101,6 +113,8 @@ Result<> set_field(const Field& field, QueryRoute route, QueryRequest& out) {
     out.limit = TRY(read_count(field));
   } else if (name == "offset") {
     out.offset = TRY(read_count(field));
+  } else if (name == "max_value_bytes") {
+    out.value_bytes_max = TRY(read_count(field));
   } else if (name == "wait") {
     out.wait = TRY(read_wait(field));
   } else if (name == "format") {
@@ -158,8 +172,8 @@ Result<std::vector<Field>> fields_of(const Request& request) {
 
 std::vector<std::string_view> query_parameters(std::string_view more) {
   std::vector<std::string_view> names = {
-      "q|query", "from|earliest", "to|latest", "limit",           "offset",
-      "wait",    "format",        "profile",   "partial_results", "tz"};
+      "q|query", "from|earliest", "to|latest",       "limit", "offset",         "wait",
+      "format",  "profile",       "partial_results", "tz",    "max_value_bytes"};
   if (!more.empty()) names.push_back(more);
   return names;
 }

@@ -23,6 +23,7 @@ struct QueryRequest {
   std::string zone;  // Time zone of the query; empty = UTC.
   std::optional<std::uint64_t> limit;
   std::uint64_t offset = 0;
+  std::uint64_t value_bytes_max = 0;  // 0 = values stay whole.
   std::optional<std::chrono::nanoseconds> wait;
   ResultFormat format = ResultFormat::kJson;
   bool has_format = false;

@@ -11,6 +11,7 @@
 #include "output/row_buffer.h"
 #include "output/writer.h"
 #include "query/stages/timechart_span.h"
+#include "server/query/cut_values.h"
 
 namespace lynxdb::server {
 namespace {
@@ -36,13 +37,7 @@ std::size_t add_to_page(const EventBatch& batch, std::uint64_t seen, std::uint64
 }
 
 Result<std::string> event_rows(const RowPage& page) {
-  StringSink sink(kAnswerBytesMax + kSeparatorSlack);
-  output::OutputBuffer buffer(sink);
-  const std::unique_ptr<output::Writer> writer = output::make_ndjson_writer(buffer);
-  for (const EventBatch& batch : page.batches) TRY(writer->write(batch));
-  TRY(writer->finish());
-  TRY(buffer.flush());
-  std::string rows = std::move(sink.text());
+  std::string rows = TRY(rows_json(page.batches));
   if (!rows.empty()) rows.pop_back();
   // Text in JSON has no line ends of its own: each is between two rows.
   std::ranges::replace(rows, '\n', ',');
@@ -74,7 +69,11 @@ void write_table(const RowPage& page, const std::vector<std::string>& names, std
 std::vector<std::string> columns_of(const query::RunningQuery& running,
                                     const output::SeenColumns& seen) {
   auto fixed = running.columns();
-  return fixed ? *std::move(fixed) : seen.names();
+  std::vector<std::string> names = seen.names();
+  if (!fixed) return names;
+  if (std::ranges::count(names, kCutField) > std::ranges::count(*fixed, kCutField))
+    fixed->emplace_back(kCutField);
+  return *std::move(fixed);
 }
 
 output::OutputFormat output_format(ResultFormat format) {
@@ -103,16 +102,45 @@ Result<> StringSink::write(std::string_view bytes) {
   return {};
 }
 
-Result<RowPage> read_page(query::RunningQuery& running, std::uint64_t offset, std::uint64_t limit) {
+Result<std::string> rows_json(std::span<const EventBatch> batches) {
+  StringSink sink(kAnswerBytesMax + kSeparatorSlack);
+  output::OutputBuffer buffer(sink);
+  const std::unique_ptr<output::Writer> writer = output::make_ndjson_writer(buffer);
+  for (const EventBatch& batch : batches) TRY(writer->write(batch));
+  TRY(writer->finish());
+  TRY(buffer.flush());
+  return std::move(sink.text());
+}
+
+KeptResult keep_page(RowPage page, ResultType type, std::string interval) {
+  std::size_t bytes = 0;
+  for (const EventBatch& batch : page.batches) bytes += batch.memory_bytes();
+  const auto json = [all = std::make_shared<const RowPage>(std::move(page)), type,
+                     interval = std::move(interval)](std::uint64_t offset, std::uint64_t limit) {
+    RowPage part{.batches = {}, .total = all->total, .columns = all->columns, .hints = {}};
+    std::uint64_t seen = 0;
+    for (const EventBatch& batch : all->batches)
+      add_to_page(batch, std::exchange(seen, seen + batch.rows()), offset, limit, part);
+    part.has_more = all->has_more || (seen > offset && seen - offset > limit);
+    return page_json(part, type, interval);
+  };
+  return {json, bytes};
+}
+
+Result<RowPage> read_page(query::RunningQuery& running, std::uint64_t offset, std::uint64_t limit,
+                          std::size_t value_bytes_max, const std::function<void(RowPage&)>& grew) {
   RowPage page;
   std::uint64_t seen = 0;
   std::size_t bytes = 0;
   const bool counts_all = running.result_type() != ResultType::kEvents;
   output::SeenColumns columns;
   while (true) {
-    const std::optional<EventBatch> batch = TRY(running.next());
+    std::optional<EventBatch> batch = TRY(running.next());
     if (!batch) break;
+    const std::uint64_t rows_before = page.rows;
+    if (rows_before < limit) batch = cut_values(*std::move(batch), value_bytes_max);
     bytes += add_to_page(*batch, seen, offset, limit, page);
+    if (grew && page.rows > rows_before) grew(page);
     seen += batch->rows();
     if (counts_all) columns.add(*batch);
     if (bytes > kAnswerBytesMax) {
@@ -134,16 +162,15 @@ Result<RowPage> read_page(query::RunningQuery& running, std::uint64_t offset, st
   return page;
 }
 
-Result<std::string> page_json(const RowPage& page, const query::RunningQuery& running,
-                              std::string_view interval) {
+Result<std::string> page_json(const RowPage& page, ResultType type, std::string_view interval) {
   std::string text;
   event::JsonWriter out(text);
   out.begin_object();
-  const bool is_events = running.result_type() == ResultType::kEvents;
+  const bool is_events = type == ResultType::kEvents;
   if (is_events) {
     out.member("type", "events").name("events").raw("[" + TRY(event_rows(page)) + "]");
   } else {
-    const bool is_timechart = running.result_type() == ResultType::kTimechart;
+    const bool is_timechart = type == ResultType::kTimechart;
     out.member("type", is_timechart ? "timechart" : "aggregate");
     if (is_timechart) out.member("interval", interval);
     write_table(page, page.columns, text, out);

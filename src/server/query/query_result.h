@@ -44,12 +44,21 @@ struct RowPage {
 };
 
 // Pulls rows [offset, offset + limit). Events are not read beyond what the page needs; results of
-// other types are counted to their end, which costs nothing more.
-Result<RowPage> read_page(query::RunningQuery& running, std::uint64_t offset, std::uint64_t limit);
+// other types are counted to their end, which costs nothing more. `grew` is called whenever the
+// page has got another batch.
+Result<RowPage> read_page(query::RunningQuery& running, std::uint64_t offset, std::uint64_t limit,
+                          std::size_t value_bytes_max = 0,
+                          const std::function<void(RowPage&)>& grew = nullptr);
+
+// The rows of `page` for later requests.
+KeptResult keep_page(RowPage page, query::ResultType type, std::string interval);
+
+// An object a line. Errors: kOutOfBudget.
+Result<std::string> rows_json(std::span<const event::EventBatch> batches);
 
 // {"type": "events", "events": [...], "total": 2, "has_more": false}, or the table of an aggregate.
 // `interval`: of a timechart, or empty.
-Result<std::string> page_json(const RowPage& page, const query::RunningQuery& running,
+Result<std::string> page_json(const RowPage& page, query::ResultType type,
                               std::string_view interval);
 
 // The rows alone, as the command line prints them.

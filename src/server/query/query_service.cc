@@ -80,20 +80,29 @@ ApiError parse_failure(std::string_view text, const std::vector<spl2::ParseError
   return failure;
 }
 
+std::vector<std::string> all_hints(const spl2::Query& query, const query::RunningQuery& running,
+                                   std::vector<std::string> hints) {
+  for (const spl2::Hint& hint : query.hints) hints.push_back(hint.message);
+  for (std::string& hint : running.hints()) hints.push_back(std::move(hint));
+  return hints;
+}
+
 // --- The context of one request ------------------------------------------------------------------
 
 QueryContext::QueryContext(QueryService& service, QueryJob& job, std::int64_t now_ns,
-                           std::string id, std::shared_ptr<const auth::Caller> caller)
+                           Activity& activity, std::shared_ptr<const auth::Caller> caller)
     : service_(service),
       job_(job),
       limits_(service.limits()),
       now_ns_(now_ns),
-      id_(std::move(id)),
+      activity_(activity),
       caller_(std::move(caller)) {
   ++service_.counters_.started;
+  activity_.begin();
 }
 
 QueryContext::~QueryContext() {
+  activity_.watch(nullptr);
   const auto took = Steady::now() - started_;
   service_.counters_.latency.add(took);
   service_.counters_.rows_scanned += scanned();
@@ -101,15 +110,11 @@ QueryContext::~QueryContext() {
   const auto took_ms = std::chrono::duration_cast<milliseconds>(took);
   if (service_.slow_query_ && limits_.slow_threshold.count() > 0 &&
       took_ms >= limits_.slow_threshold)
-    service_.slow_query_(id_, took_ms);
+    service_.slow_query_(id(), took_ms);
 }
 
 spl2::ParseOptions QueryContext::parse_options(const std::string& zone) const {
-  spl2::ParseOptions options;
-  options.zone = zone;
-  options.level = service_.reader_.feature_level();
-  options.query_bytes_max = limits_.text_bytes_max;
-  return options;
+  return service_.parse_options(zone);
 }
 
 Result<TimeBounds> QueryContext::time_bounds(std::string_view from, std::string_view to) const {
@@ -133,32 +138,24 @@ Result<QueryView*> QueryContext::view() {
   if (view_ != nullptr) return view_.get();
   view_ = TRY(
       service_.reader_.view_with({.partial_results = partial_results_, .deadline = job_.deadline}));
+  activity_.watch(view_.get());
   if (caller_ != nullptr) view_ = restricted_view(view_, *caller_);
   return view_.get();
 }
 
 Result<std::unique_ptr<query::RunningQuery>> QueryContext::start(
-    std::shared_ptr<const spl2::Query> query, const TimeBounds& bounds) {
+    std::shared_ptr<const spl2::Query> query, const TimeBounds& bounds, query::OpenSource open) {
   QueryView* view = TRY(this->view());
-  query::QueryOptions options;
-  options.memory_limit_bytes = limits_.memory_bytes_max;
-  options.memory_pool = &service_.memory_;
+  query::QueryOptions options = service_.query_options(*view);
   options.cancellation = &job_.cancellation;
-  options.threads = limits_.threads;
-  options.spill_directory = limits_.spill_directory;
-  options.spill_bytes_max = limits_.spill_bytes_max;
   options.now_ns = now_ns_;
-  options.newest_first = true;
-  options.describes_shards = view->spreads();
   options.from_ns = bounds.from_ns;
   options.to_ns = bounds.to_ns;
   if (job_.deadline != kNever)
     options.timeout = std::max(
         std::chrono::duration_cast<milliseconds>(job_.deadline - Steady::now()), milliseconds(0));
-  return query::start(
-      std::move(query), std::move(options),
-      [view](const std::vector<spl2::SourceName>& names, const query::ScanRequest& request,
-             query::Execution& execution) { return view->open(names, request, execution); });
+  if (!open) open = std::bind_front(&QueryView::open, view);
+  return query::start(std::move(query), std::move(options), std::move(open));
 }
 
 Result<std::unique_ptr<query::RunningQuery>> QueryContext::start_text(const std::string& text,
@@ -205,7 +202,7 @@ std::string QueryContext::meta_json(const std::vector<std::string>& hints) const
   std::string text;
   event::JsonWriter out(text);
   out.begin_object().member("took_ms", took_ms()).member("scanned", scanned());
-  out.member("query_id", id_);
+  out.member("query_id", id());
   if (!hints.empty()) {
     out.name("hints").begin_array();
     for (const std::string& hint : hints) out.string(hint);
@@ -220,9 +217,10 @@ std::string QueryContext::meta_json(const std::vector<std::string>& hints) const
 // --- The service
 // -----------------------------------------------------------------------------------
 
-QueryService::QueryService(EventReader& reader, const base::Clock& clock, const QueryLimits& limits,
-                           std::size_t pool_bytes)
+QueryService::QueryService(EventReader& reader, Activities& activities, const base::Clock& clock,
+                           const QueryLimits& limits, std::size_t pool_bytes)
     : reader_(reader),
+      activities_(activities),
       clock_(clock),
       memory_(pool_bytes),
       limits_(limits),
@@ -239,36 +237,46 @@ QueryLimits QueryService::limits() const {
   return limits_;
 }
 
+spl2::ParseOptions QueryService::parse_options(const std::string& zone) const {
+  spl2::ParseOptions options;
+  options.zone = zone;
+  options.level = reader_.feature_level();
+  options.query_bytes_max = limits().text_bytes_max;
+  return options;
+}
+
+query::QueryOptions QueryService::query_options(const QueryView& view) {
+  const QueryLimits limits = this->limits();
+  query::QueryOptions options;
+  options.memory_limit_bytes = limits.memory_bytes_max;
+  options.memory_pool = &memory_;
+  options.threads = limits.threads;
+  options.spill_directory = limits.spill_directory;
+  options.spill_bytes_max = limits.spill_bytes_max;
+  options.newest_first = true;
+  options.describes_shards = view.spreads();
+  return options;
+}
+
 void QueryService::submit(const ExchangePtr& exchange, std::chrono::nanoseconds timeout,
-                          std::function<Response(QueryContext&)> work) {
-  submit_streaming(exchange, timeout, [exchange, work = std::move(work)](QueryContext& context) {
+                          std::function<Response(QueryContext&)> work, const std::string& text) {
+  const auto answer = [exchange, work = std::move(work)](QueryContext& context) {
     Response response = work(context);
     response.headers.add("X-Query-ID", context.id());
     exchange->respond(std::move(response));
-  });
+  };
+  submit_streaming(exchange, timeout, answer, text);
 }
 
 void QueryService::submit_streaming(const ExchangePtr& exchange, std::chrono::nanoseconds timeout,
-                                    std::function<void(QueryContext&)> work) {
-  const auto job = std::make_shared<QueryJob>();
-  const std::chrono::nanoseconds longest = limits().runtime_max;
-  if (timeout.count() == 0 || (longest.count() > 0 && longest < timeout)) timeout = longest;
-  job->deadline = timeout.count() == 0 ? kNever : Steady::now() + timeout;
-  job->refused = [this, exchange](QueryJob::Refusal why) { exchange->respond(refusal(why)); };
-  job->run = [this, exchange, &job = *job, work = std::move(work)] {
-    constexpr std::size_t kNearlyAll = 95;
-    if (memory_.used_bytes() / 100 * 100 > memory_.limit_bytes() / 100 * kNearlyAll) {
-      ++counters_.refused;
-      return exchange->respond(
-          error_response(ApiError{.status = 503,
-                                  .code = "QUERY_POOL_EXHAUSTED",
-                                  .message = "other queries hold all the memory for queries"}));
-    }
-    QueryContext context(*this, job, clock_.wall_ns(), "qry_" + make_request_id().substr(0, 16),
-                         exchange->request().caller);
-    work(context);
-    exchange->set_on_cancel(nullptr);
-  };
+                                    std::function<void(QueryContext&)> work,
+                                    const std::string& text) {
+  const Request& request = exchange->request();
+  const QueryJobPtr job = make_job(
+      activities_.add({.kind = "query", .text = text.empty() ? request.path : text}, request),
+      request, timeout,
+      [exchange](const ApiError& error) { exchange->respond(error_response(error)); },
+      std::move(work));
   // The job is dropped with its last run; the exchange must not keep it.
   exchange->set_on_cancel([weak = std::weak_ptr(job)] {
     if (const auto running = weak.lock()) running->cancellation.cancel();
@@ -276,22 +284,69 @@ void QueryService::submit_streaming(const ExchangePtr& exchange, std::chrono::na
   pool_.submit(job);
 }
 
-Response QueryService::refusal(QueryJob::Refusal why) {
+void QueryService::submit_job(const ExchangePtr& exchange, Activity::About about,
+                              std::function<Result<>(QueryContext&)> work) {
+  const ActivityPtr activity = activities_.add(std::move(about), exchange->request());
+  Response accepted;
+  accepted.status = 202;
+  accepted.headers.add("X-Query-ID", activity->id());
+  accepted.body = "{\"data\":" + *activity->json(0) + "}\n";
+  const auto refuse = [job = activity.get(),
+                       weak = std::weak_ptr(exchange)](const ApiError& error) {
+    job->fail(error);
+    if (const ExchangePtr waiting = weak.lock()) waiting->respond(error_response(error));
+  };
+  const auto run = [this, work = std::move(work)](QueryContext& context) {
+    if (const Result<> done = work(context); !done) {
+      count_failure(done.error());
+      ApiError error = query_error(done.error());
+      if (error.status == 408)
+        error.suggestion = "narrow the time range, or raise query.max_query_runtime";
+      context.activity().fail(std::move(error));
+    }
+    activities_.drop_expired();
+  };
+  pool_.submit(make_job(activity, exchange->request(), std::chrono::nanoseconds(0), refuse, run));
+  exchange->respond(std::move(accepted));
+}
+
+QueryJobPtr QueryService::make_job(const ActivityPtr& activity, const Request& request,
+                                   std::chrono::nanoseconds timeout,
+                                   const std::function<void(const ApiError&)>& refuse,
+                                   std::function<void(QueryContext&)> work) {
+  const std::chrono::nanoseconds longest = limits().runtime_max;
+  if (timeout.count() == 0 || (longest.count() > 0 && longest < timeout)) timeout = longest;
+  const auto job = std::make_shared<QueryJob>();
+  job->deadline = timeout.count() == 0 ? kNever : Steady::now() + timeout;
+  job->refused = [this, refuse](QueryJob::Refusal why) { refuse(refusal(why)); };
+  job->run = [this, activity, refuse, caller = request.caller, &job = *job,
+              work = std::move(work)] {
+    constexpr std::size_t kNearlyAll = 95;
+    if (memory_.used_bytes() / 100 * 100 > memory_.limit_bytes() / 100 * kNearlyAll) {
+      ++counters_.refused;
+      return refuse({.status = 503,
+                     .code = "QUERY_POOL_EXHAUSTED",
+                     .message = "other queries hold all the memory for queries"});
+    }
+    QueryContext context(*this, job, clock_.wall_ns(), *activity, caller);
+    work(context);
+  };
+  activity->on_cancel([refuse, weak = std::weak_ptr(job)] {
+    refuse({.status = 409, .code = "CANCELLED", .message = "the query was cancelled"});
+    if (const auto running = weak.lock()) running->cancellation.cancel();
+  });
+  return job;
+}
+
+ApiError QueryService::refusal(QueryJob::Refusal why) {
   ++counters_.refused;
-  switch (why) {
-    case QueryJob::Refusal::kStopping:
-      return error_response(ApiError{
-          .status = 503, .code = "SHUTTING_DOWN", .message = "the server is shutting down"});
-    case QueryJob::Refusal::kQueueFull:
-      return error_response(ApiError{.status = 429,
-                                     .code = "TOO_MANY_QUERIES",
-                                     .message = "too many queries are running and waiting"});
-    case QueryJob::Refusal::kWaitedTooLong:
-      break;
-  }
-  return error_response(ApiError{.status = 429,
-                                 .code = "TOO_MANY_QUERIES",
-                                 .message = "the query's time passed while it waited for others"});
+  if (why == QueryJob::Refusal::kStopping)
+    return {.status = 503, .code = "SHUTTING_DOWN", .message = "the server is shutting down"};
+  return {.status = 429,
+          .code = "TOO_MANY_QUERIES",
+          .message = why == QueryJob::Refusal::kQueueFull
+                         ? "too many queries are running and waiting"
+                         : "the query's time passed while it waited for others"};
 }
 
 void QueryService::count_failure(const Error& error) {
@@ -310,7 +365,8 @@ void QueryService::count_failure(const Error& error) {
 ApiError query_error(const Error& error) {
   ApiError api = api_error(error);
   if (error.code == ErrorCode::kTimeout) {
-    api.suggestion = "narrow the time range, or use POST /api/v1/query/stream";
+    api.suggestion =
+        "narrow the time range, use POST /api/v1/query/stream, or start a job with \"wait\": 0";
   } else if (error.code == ErrorCode::kCancelled) {
     api.status = 503;
     api.code = "SHUTTING_DOWN";

@@ -14,6 +14,7 @@
 #include "base/memory_budget.h"
 #include "base/mutex.h"
 #include "query/engine.h"
+#include "server/activity/activities.h"
 #include "server/http/errors.h"
 #include "server/http/exchange.h"
 #include "server/metrics/histogram.h"
@@ -64,18 +65,23 @@ ApiError parse_failure(std::string_view text, const std::vector<spl2::ParseError
 // Of a query that was understood and failed.
 ApiError query_error(const Error& error);
 
+// Those of its text and of its run, behind `hints`.
+std::vector<std::string> all_hints(const spl2::Query& query, const query::RunningQuery& running,
+                                   std::vector<std::string> hints = {});
+
 class QueryService;
 
 // What a request has while it runs on the pool. Belongs to the pool's thread.
 class QueryContext {
  public:
-  QueryContext(QueryService& service, QueryJob& job, std::int64_t now_ns, std::string id,
+  QueryContext(QueryService& service, QueryJob& job, std::int64_t now_ns, Activity& activity,
                std::shared_ptr<const auth::Caller> caller);
   ~QueryContext();
   QueryContext(const QueryContext&) = delete;
   QueryContext& operator=(const QueryContext&) = delete;
 
-  const std::string& id() const { return id_; }
+  const std::string& id() const { return activity_.id(); }
+  Activity& activity() { return activity_; }
   std::int64_t now_ns() const { return now_ns_; }
   const QueryLimits& limits() const { return limits_; }
   bool cancelled() const { return job_.cancellation.cancelled(); }
@@ -85,9 +91,11 @@ class QueryContext {
   // `from`, `to`: time expressions, empty = no bound. Errors: kInvalidArgument.
   Result<TimeBounds> time_bounds(std::string_view from, std::string_view to) const;
   // Starts a query over the context's view (the first call opens it; all queries of one request see
-  // the same events). The running query must not outlive the context.
+  // the same events). The running query must not outlive the context. `open`: in the place of the
+  // view's own.
   Result<std::unique_ptr<query::RunningQuery>> start(std::shared_ptr<const spl2::Query> query,
-                                                     const TimeBounds& bounds);
+                                                     const TimeBounds& bounds,
+                                                     query::OpenSource open = nullptr);
   // The same for text that this server wrote itself, which therefore parses.
   Result<std::unique_ptr<query::RunningQuery>> start_text(const std::string& text,
                                                           const TimeBounds& bounds);
@@ -112,7 +120,7 @@ class QueryContext {
   QueryJob& job_;
   const QueryLimits limits_;
   const std::int64_t now_ns_;
-  const std::string id_;
+  Activity& activity_;
   const std::shared_ptr<const auth::Caller> caller_;  // Null: it sees everything.
   const std::chrono::steady_clock::time_point started_ = std::chrono::steady_clock::now();
   std::shared_ptr<QueryView> view_;
@@ -126,9 +134,10 @@ class QueryService {
  public:
   using SlowQuery = std::function<void(std::string_view id, std::chrono::milliseconds took)>;
 
-  // `reader` and `clock` must outlive it. `pool_bytes`: memory of all queries together.
-  QueryService(EventReader& reader, const base::Clock& clock, const QueryLimits& limits,
-               std::size_t pool_bytes);
+  // `reader`, `activities` and `clock` must outlive it. `pool_bytes`: memory of all queries
+  // together.
+  QueryService(EventReader& reader, Activities& activities, const base::Clock& clock,
+               const QueryLimits& limits, std::size_t pool_bytes);
 
   void set_limits(QueryLimits limits) EXCLUDES(mutex_);
   QueryLimits limits() const EXCLUDES(mutex_);
@@ -141,12 +150,21 @@ class QueryService {
   }
 
   // Runs `work` on the pool within `timeout` (0 = no limit) and answers with what it returns, or
-  // with the refusal. A client who leaves cancels the context's queries.
+  // with the refusal. A client who leaves cancels the context's queries. `text`: for the list of
+  // running queries; "" is the request's path.
   void submit(const ExchangePtr& exchange, std::chrono::nanoseconds timeout,
-              std::function<Response(QueryContext&)> work);
+              std::function<Response(QueryContext&)> work, const std::string& text = "");
   // The same for work that answers by itself (streams).
   void submit_streaming(const ExchangePtr& exchange, std::chrono::nanoseconds timeout,
-                        std::function<void(QueryContext&)> work);
+                        std::function<void(QueryContext&)> work, const std::string& text = "");
+  // Answers 202 with the job, or the refusal. `work` completes the context's activity, or fails.
+  void submit_job(const ExchangePtr& exchange, Activity::About about,
+                  std::function<Result<>(QueryContext&)> work);
+
+  // For queries that run elsewhere than on the pool, within the same limits of memory.
+  EventReader& reader() { return reader_; }
+  spl2::ParseOptions parse_options(const std::string& zone) const;
+  query::QueryOptions query_options(const QueryView& view);
 
   // The answer to an error that a query met, which is counted.
   Response failure(const Error& error);
@@ -163,9 +181,15 @@ class QueryService {
 
  private:
   friend class QueryContext;
-  Response refusal(QueryJob::Refusal why);
+  ApiError refusal(QueryJob::Refusal why);
+  // `refuse` is called in the place of `work`, and when the activity is cancelled.
+  QueryJobPtr make_job(const ActivityPtr& activity, const Request& request,
+                       std::chrono::nanoseconds timeout,
+                       const std::function<void(const ApiError&)>& refuse,
+                       std::function<void(QueryContext&)> work);
 
   EventReader& reader_;
+  Activities& activities_;
   const base::Clock& clock_;
   QueryCounters counters_;
   SlowQuery slow_query_;

@@ -2,10 +2,12 @@
 #include <algorithm>
 #include <array>
 #include <map>
+#include <numeric>
 
 #include "base/index_name.h"
 #include "event/json_writer.h"
 #include "expression/buckets/time_bucket.h"
+#include "server/activity/job.h"
 #include "server/query/internal_query.h"
 #include "server/routes/routes.h"
 #include "spl2/parser.h"
@@ -22,6 +24,9 @@ struct Question {
   std::string from;
   std::string to;
   std::uint64_t buckets = kBucketsDefault;
+  std::string by;  // As SPL2 names the field; "" = none.
+  std::uint64_t series = 0;
+  bool is_job = false;
 };
 
 Result<Question> read_question(const Request& request) {
@@ -33,6 +38,12 @@ Result<Question> read_question(const Request& request) {
   question.from = from.empty() ? "-1h" : from;
   question.to = to.empty() ? "now" : to;
   question.buckets = TRY(count_parameter(request, "buckets", kBucketsDefault, kBucketsMax));
+  if (const std::string_view by = request.query.get("by"); !by.empty())
+    question.by = TRY(spl2_field(by));
+  question.series = TRY(count_parameter(request, "limit", 10, 100));
+  question.is_job = request.query.find("wait") != nullptr;
+  if (question.is_job && request.query.get("wait") != "0")
+    return Error{ErrorCode::kInvalidArgument, "wait must be 0, which starts a job"};
   if (!question.index.empty() && !base::is_index_name(question.index))
     return Error{ErrorCode::kInvalidArgument, "'" + question.index + "' is no name of an index"};
   return question;
@@ -57,88 +68,130 @@ Result<spl2::TimeSpan> interval_for(std::int64_t from_ns, std::int64_t to_ns,
                "narrow from and to, or raise buckets"};
 }
 
-spl2::Query parsed(const std::string& text) {
-  auto result = spl2::parse(text);
-  auto* query = std::get_if<spl2::Query>(&result);
-  LYNXDB_CHECK(query != nullptr);  // Written here.
-  return std::move(*query);
-}
-
 bool is_filter(const spl2::Command& command) {
   return std::holds_alternative<spl2::SearchCommand>(command.node) ||
          std::holds_alternative<spl2::WhereCommand>(command.node);
 }
 
-// The search part of `query`, counted per bucket.
-std::shared_ptr<const spl2::Query> counting_query(spl2::Query query, const std::string& index,
-                                                  const spl2::TimeSpan& span) {
+// The search part of `query`, counted per bucket: `_time`, and a column for each series.
+Result<std::shared_ptr<const spl2::Query>> counting_query(spl2::Query query,
+                                                          const Question& question,
+                                                          const spl2::TimeSpan& span) {
+  std::string text = question.index.empty() ? "" : "FROM " + spl2_string(question.index);
+  text += question.by.empty()
+              ? " | bin _time span=" + span.text + " | stats count by _time"
+              : " | timechart cont=false span=" + span.text +
+                    " limit=" + std::to_string(question.series) + " count by " + question.by;
+  spl2::ParseOptions options;
+  options.level = query.level;
+  const auto parsed = spl2::parse(text, options);
+  const auto* counting = std::get_if<spl2::Query>(&parsed);
+  if (counting == nullptr)
+    return Error{ErrorCode::kInvalidArgument,
+                 "by: " + std::get<std::vector<spl2::ParseError>>(parsed).front().message};
   auto pipeline = std::make_shared<spl2::Pipeline>(*query.main);
   const auto behind = std::ranges::find_if_not(pipeline->commands, is_filter);
   pipeline->commands.erase(behind, pipeline->commands.end());
-  const spl2::Query counting = parsed("| bin _time span=" + span.text + " | stats count by _time");
-  for (const spl2::Command& command : counting.main->commands)
+  for (const spl2::Command& command : counting->main->commands)
     pipeline->commands.push_back(command);
-  if (!index.empty()) pipeline->sources = parsed("FROM " + spl2_string(index)).main->sources;
+  if (!question.index.empty()) pipeline->sources = counting->main->sources;
   query.main = std::move(pipeline);
   return std::make_shared<const spl2::Query>(std::move(query));
 }
 
-Result<std::map<std::int64_t, std::uint64_t>> count_buckets(QueryContext& context,
-                                                            query::RunningQuery& running) {
-  std::map<std::int64_t, std::uint64_t> counts;
+struct Counts {
+  std::vector<std::string> series;
+  std::map<std::int64_t, std::vector<std::uint64_t>> buckets;  // A count for each series.
+};
+
+Result<Counts> count_buckets(query::RunningQuery& running) {
+  Counts counts;
   while (const std::optional<event::EventBatch> batch = TRY(running.next())) {
-    const event::Column& times = **batch->find(event::kTime);
-    const event::Column& numbers = **batch->find("count");
-    for (std::size_t row = 0; row < batch->rows(); ++row)
-      if (!times.is_null(row))
-        counts[times.view(row).as_int()] += static_cast<std::uint64_t>(numbers.view(row).as_int());
+    const event::Column& times = *batch->fields().front().column;
+    counts.series.clear();
+    for (const event::Field& series : batch->fields().subspan(1)) {
+      counts.series.push_back(series.name);
+      for (std::size_t row = 0; row < batch->rows(); ++row)
+        if (!times.is_null(row))
+          counts.buckets[times.view(row).as_int()].push_back(
+              series.column->is_null(row) ? 0 : series.column->view(row).as_int());
+    }
   }
-  context.finished(running);
   return counts;
 }
 
-std::string histogram_json(const std::map<std::int64_t, std::uint64_t>& counts,
-                           const TimeBounds& bounds, const spl2::TimeSpan& span) {
+std::string histogram_json(Counts counts, bool has_series, const TimeBounds& bounds,
+                           const spl2::TimeSpan& span) {
   std::string text;
   event::JsonWriter out(text);
   std::uint64_t total = 0;
-  out.begin_object().member("interval", span.text).name("buckets").begin_array();
+  out.begin_object().member("interval", span.text);
+  if (has_series) {
+    out.name("series").begin_array();
+    for (const std::string& name : counts.series) out.string(name);
+    out.end_array();
+  }
+  out.name("buckets").begin_array();
   std::optional<std::int64_t> start = query::floor_time(*bounds.from_ns, span);
   for (; start && *start < *bounds.to_ns; start = query::next_bucket(*start, span)) {
-    const auto found = counts.find(*start);
-    const std::uint64_t count = found == counts.end() ? 0 : found->second;
+    std::vector<std::uint64_t>& bucket = counts.buckets[*start];
+    bucket.resize(counts.series.size());
+    const std::uint64_t count = std::reduce(bucket.begin(), bucket.end());
     total += count;
     out.begin_object().member("time", event::ValueView::timestamp(*start)).member("count", count);
+    if (has_series) {
+      out.name("counts").begin_array();
+      for (const std::uint64_t of_series : bucket) out.number(of_series);
+      out.end_array();
+    }
     out.end_object();
   }
   out.end_array().member("total", total).end_object();
   return text;
 }
 
-Result<Response> run(QueryContext& context, const Question& question, spl2::Query query) {
+Result<JobWork> work_of(const QueryContext& context, const Question& question,
+                        const spl2::Query& query) {
   const TimeBounds bounds = TRY(context.time_bounds(question.from, question.to));
   const spl2::TimeSpan span = TRY(interval_for(*bounds.from_ns, *bounds.to_ns, question.buckets));
-  const auto running =
-      TRY(context.start(counting_query(std::move(query), question.index, span), bounds));
-  const auto counts = TRY(count_buckets(context, *running));
-  return data_response(histogram_json(counts, bounds, span), context.meta_json(running->hints()));
+  const auto read = [bounds, span, has_series = !question.by.empty()](
+                        query::RunningQuery& running) -> Result<KeptResult> {
+    const std::string json = histogram_json(TRY(count_buckets(running)), has_series, bounds, span);
+    return KeptResult{[json](std::uint64_t, std::uint64_t) { return Result<std::string>(json); },
+                      json.size()};
+  };
+  return JobWork{TRY(counting_query(query, question, span)), bounds, read};
+}
+
+Result<Response> run(QueryContext& context, const Question& question, const spl2::Query& query) {
+  const JobWork work = TRY(work_of(context, question, query));
+  const auto running = TRY(context.start(work.query, work.bounds));
+  const KeptResult result = TRY(work.read(*running));
+  context.finished(*running);
+  return data_response(*result.json(0, 0), context.meta_json(running->hints()));
 }
 
 void histogram(Api& api, const ExchangePtr& exchange) {
-  auto question = read_question(exchange->request());
+  const auto question = read_question(exchange->request());
   if (!question.has_value()) return exchange->respond(error_response(question.error()));
-  api.query.submit(
-      exchange, api.query.limits().sync_timeout,
-      [&api, question = std::move(*question)](QueryContext& context) {
-        const bool is_all = question.text.find_first_not_of(" \t\r\n") == std::string::npos;
-        auto parsed_text = spl2::parse(is_all ? "*" : question.text, context.parse_options());
-        auto* query = std::get_if<spl2::Query>(&parsed_text);
-        if (query == nullptr)
-          return error_response(
-              parse_failure(question.text, std::get<std::vector<spl2::ParseError>>(parsed_text)));
-        Result<Response> response = run(context, question, std::move(*query));
-        return response.has_value() ? std::move(*response) : api.query.failure(response.error());
-      });
+  const bool is_all = question->text.find_first_not_of(" \t\r\n") == std::string::npos;
+  const auto parsed = spl2::parse(is_all ? "*" : question->text, api.query.parse_options(""));
+  const auto* query = std::get_if<spl2::Query>(&parsed);
+  if (query == nullptr)
+    return exchange->respond(error_response(
+        parse_failure(question->text, std::get<std::vector<spl2::ParseError>>(parsed))));
+  const std::string text = "histogram of " + (is_all ? "*" : question->text);
+  if (question->is_job)
+    return api.query.submit_job(
+        exchange, {"job", text, question->from, question->to},
+        [question = *question, query = *query](QueryContext& context) -> Result<> {
+          return run_job(context, TRY(work_of(context, question, query)));
+        });
+  const auto answer = [&api, question = *question, query = *query](QueryContext& context) {
+    Result<Response> response = run(context, question, query);
+    return response.has_value() ? std::move(*response) : api.query.failure(response.error());
+  };
+  api.query.submit(exchange, api.query.limits().sync_timeout, answer, text);
 }
 
 }  // namespace
@@ -149,7 +202,7 @@ void add_histogram_route(Router& router, Api& api) {
               .needs = auth::Permission::kQuery,
               .handler = [&api](const ExchangePtr& exchange) { histogram(api, exchange); },
               .cancellable = true,
-              .parameters = {{"q", "index", "from", "to", "buckets"}}});
+              .parameters = {{"q", "index", "from", "to", "buckets", "by", "limit", "wait"}}});
 }
 
 }  // namespace lynxdb::server

@@ -1,5 +1,6 @@
 // GET /metrics: everything that is counted, for Prometheus.
 #include "server/auth/gate.h"
+#include "server/live/event_streams.h"
 #include "server/metrics/metrics_text.h"
 #include "server/routes/metrics_page.h"
 #include "server/routes/routes.h"
@@ -79,6 +80,7 @@ Response metrics_response(Api& api) {
               api.gate.refused());
   write_ingest(out, api.ingest.counters());
   write_queries(out, api.query);
+  out.gauge("tail_sessions", "Live tails.", api.tails.active());
   write_store(out, store_status(api));
   api.store.write_metrics(out);
   return metrics_page(out);

@@ -6,8 +6,10 @@
 #include "output/writer.h"
 #include "query/explain.h"
 #include "query/parse_query.h"
+#include "server/activity/job.h"
 #include "server/http/body_stream.h"
 #include "server/http/compression.h"
+#include "server/query/cut_values.h"
 #include "server/query/query_request.h"
 #include "server/query/query_result.h"
 #include "server/routes/routes.h"
@@ -26,9 +28,9 @@ Response request_failure(const Error& error) {
 }
 
 // The parsed query, or null and `failure` is set.
-QueryPtr parse(const QueryRequest& request, const QueryContext& context, Response& failure) {
+QueryPtr parse(const QueryRequest& request, const QueryService& service, Response& failure) {
   const std::string& text = request.text;
-  const std::size_t bytes_max = context.limits().text_bytes_max;
+  const std::size_t bytes_max = service.limits().text_bytes_max;
   if (text.size() > bytes_max) {
     failure =
         error_response(ApiError{.status = 400,
@@ -37,18 +39,11 @@ QueryPtr parse(const QueryRequest& request, const QueryContext& context, Respons
                                            " bytes (query.max_query_length)"});
     return nullptr;
   }
-  auto parsed = query::parse_query(text, context.parse_options(request.zone));
+  auto parsed = query::parse_query(text, service.parse_options(request.zone));
   if (auto* query = std::get_if<spl2::Query>(&parsed))
     return std::make_shared<const spl2::Query>(std::move(*query));
   failure = error_response(parse_failure(text, std::get<std::vector<spl2::ParseError>>(parsed)));
   return nullptr;
-}
-
-std::vector<std::string> all_hints(const spl2::Query& query, const query::RunningQuery& running,
-                                   std::vector<std::string> hints) {
-  for (const spl2::Hint& hint : query.hints) hints.push_back(hint.message);
-  for (std::string& hint : running.hints()) hints.push_back(std::move(hint));
-  return hints;
 }
 
 // The query without the events behind the page and one more: so the source need not read them, and
@@ -75,11 +70,12 @@ Result<Response> run_query(QueryContext& context, const QueryRequest& request,
       std::min(request.limit.value_or(limits.rows_default), limits.rows_max);
   const RunningPtr running =
       TRY(context.start(limited(context, query, request.offset, limit), bounds));
-  const RowPage page = TRY(read_page(*running, request.offset, limit));
+  const RowPage page = TRY(read_page(*running, request.offset, limit, request.value_bytes_max));
   context.finished(*running);
   if (request.format == ResultFormat::kJson) {
-    const std::string data = TRY(
-        page_json(page, *running, timechart_interval(*query, *running, bounds, context.now_ns())));
+    const std::string data =
+        TRY(page_json(page, running->result_type(),
+                      timechart_interval(*query, *running, bounds, context.now_ns())));
     return data_response(data, context.meta_json(all_hints(*query, *running, page.hints)));
   }
   Response response;
@@ -90,22 +86,59 @@ Result<Response> run_query(QueryContext& context, const QueryRequest& request,
   return response;
 }
 
+Result<> run_query_job(QueryContext& context, const QueryRequest& request, const QueryPtr& query) {
+  const QueryLimits& limits = context.limits();
+  context.set_partial_results(request.partial_results.value_or(limits.partial_results));
+  const TimeBounds bounds = TRY(context.time_bounds(request.from, request.to));
+  const std::uint64_t limit = std::min(request.limit.value_or(limits.rows_max), limits.rows_max);
+  const auto read = [&](query::RunningQuery& running) -> Result<KeptResult> {
+    const query::ResultType type = running.result_type();
+    std::uint64_t rows_shown = 0;
+    const auto grew = [&](RowPage& page) {
+      // Else it would keep all the row groups alive that its texts are of.
+      page.batches.back() = event::compact(page.batches.back());
+      if (type != query::ResultType::kEvents || page.rows <= rows_shown + rows_shown / 10) return;
+      rows_shown = page.rows;
+      RowPage so_far = page;
+      so_far.has_more = true;
+      context.activity().show(keep_page(std::move(so_far), type, ""));
+    };
+    RowPage page = TRY(read_page(running, request.offset, limit, request.value_bytes_max, grew));
+    return keep_page(std::move(page), type,
+                     timechart_interval(*query, running, bounds, context.now_ns()));
+  };
+  return run_job(context, {limited(context, query, request.offset, limit), bounds, read});
+}
+
+void start_job(Api& api, const ExchangePtr& exchange, const QueryRequest& request) {
+  if (request.has_format && request.format != ResultFormat::kJson)
+    return exchange->respond(
+        validation_error("the result of a job is always JSON", "leave format out"));
+  Response failure;
+  const QueryPtr query = parse(request, api.query, failure);
+  if (query == nullptr) return exchange->respond(std::move(failure));
+  api.query.submit_job(
+      exchange, {"job", request.text, request.from, request.to},
+      [request, query](QueryContext& context) { return run_query_job(context, request, query); });
+}
+
 void query(Api& api, const ExchangePtr& exchange) {
   auto request = read_query_request(exchange->request(), QueryRoute::kQuery);
   if (!request.has_value()) return exchange->respond(request_failure(request.error()));
-  if (request->wait && request->wait->count() == 0)
-    return exchange->respond(
-        validation_error("wait: 0 asks for a job; jobs are not available in this version",
-                         "use POST /api/v1/query/stream for long queries"));
+  if (request->wait && request->wait->count() == 0) return start_job(api, exchange, *request);
   const auto timeout = request->wait.value_or(api.query.limits().sync_timeout);
-  api.query.submit(exchange, timeout, [&api, request = std::move(*request)](QueryContext& context) {
-    Response failure;
-    const QueryPtr query = parse(request, context, failure);
-    if (query == nullptr) return failure;
-    context.set_partial_results(request.partial_results.value_or(context.limits().partial_results));
-    Result<Response> response = run_query(context, request, query);
-    return response.has_value() ? std::move(*response) : api.query.failure(response.error());
-  });
+  api.query.submit(
+      exchange, timeout,
+      [&api, request = *request](QueryContext& context) {
+        Response failure;
+        const QueryPtr query = parse(request, api.query, failure);
+        if (query == nullptr) return failure;
+        context.set_partial_results(
+            request.partial_results.value_or(context.limits().partial_results));
+        Result<Response> response = run_query(context, request, query);
+        return response.has_value() ? std::move(*response) : api.query.failure(response.error());
+      },
+      request->text);
 }
 
 // --- Streams
@@ -131,12 +164,13 @@ class StreamSink final : public output::ByteSink {
   std::unique_ptr<GzipStream> gzip_;
 };
 
-Result<std::uint64_t> write_rows(query::RunningQuery& running, output::OutputBuffer& out) {
+Result<std::uint64_t> write_rows(query::RunningQuery& running, std::size_t value_bytes_max,
+                                 output::OutputBuffer& out) {
   const std::unique_ptr<output::Writer> writer = output::make_ndjson_writer(out);
   std::uint64_t rows = 0;
   while (const std::optional<event::EventBatch> batch = TRY(running.next())) {
     rows += batch->rows();
-    TRY(writer->write(*batch));
+    TRY(writer->write(cut_values(*batch, value_bytes_max)));
     TRY(out.flush());  // The next batch may be long in coming.
   }
   return rows;
@@ -169,7 +203,7 @@ std::string last_line(QueryContext& context, const Result<std::uint64_t>& rows,
 
 // Answers with the head of the stream, then feeds it to the end.
 void feed(Api& api, QueryContext& context, const ExchangePtr& exchange, const QueryPtr& query,
-          query::RunningQuery& running) {
+          query::RunningQuery& running, std::size_t value_bytes_max) {
   const bool packs = accepts_gzip(exchange->request().headers.get("Accept-Encoding"));
   const auto stream = std::make_shared<BodyStream>();
   Response response;
@@ -178,9 +212,10 @@ void feed(Api& api, QueryContext& context, const ExchangePtr& exchange, const Qu
   if (packs) response.headers.add("Content-Encoding", "gzip");
   response.stream = stream;
   exchange->respond(std::move(response));
+  context.activity().on_cancel([stream] { stream->close(); });  // Its client may not be reading.
   StreamSink sink(*stream, packs);
   output::OutputBuffer out(sink);
-  const Result<std::uint64_t> rows = write_rows(running, out);
+  const Result<std::uint64_t> rows = write_rows(running, value_bytes_max, out);
   context.finished(running);
   if (context.cancelled()) {
     api.query.count_failure(Error{ErrorCode::kCancelled, "the client left"});
@@ -198,9 +233,9 @@ void stream(Api& api, const ExchangePtr& exchange) {
     return exchange->respond(validation_error("a stream is always NDJSON", "leave format out"));
   api.query.submit_streaming(
       exchange, std::chrono::nanoseconds(0),
-      [&api, exchange, request = std::move(*request)](QueryContext& context) {
+      [&api, exchange, request = *request](QueryContext& context) {
         Response failure;
-        const QueryPtr query = parse(request, context, failure);
+        const QueryPtr query = parse(request, api.query, failure);
         if (query == nullptr) return exchange->respond(std::move(failure));
         const auto bounds = context.time_bounds(request.from, request.to);
         if (!bounds.has_value()) return exchange->respond(api.query.failure(bounds.error()));
@@ -208,8 +243,9 @@ void stream(Api& api, const ExchangePtr& exchange) {
             request.partial_results.value_or(context.limits().partial_results));
         const auto running = context.start(query, *bounds);
         if (!running.has_value()) return exchange->respond(api.query.failure(running.error()));
-        feed(api, context, exchange, query, **running);
-      });
+        feed(api, context, exchange, query, **running, request.value_bytes_max);
+      },
+      request->text);
 }
 
 }  // namespace

@@ -17,6 +17,7 @@
 namespace lynxdb::server {
 
 class ClusterAdmin;  // server/cluster/cluster_admin.h
+class EventStreams;  // server/live/event_streams.h
 class Gate;          // server/auth/gate.h
 
 // What routes have to work with.
@@ -25,6 +26,10 @@ struct Api {
   Gate& gate;
   ingest::Ingester& ingest;
   QueryService& query;
+  Activities& activities;
+  ingest::WorkQueue& inquiries;  // Waits for what other nodes say of their activities.
+  EventStreams& tails;
+  EventStreams& job_streams;
   StoreMonitor& store;
   const base::Clock& clock;
   ClusterAdmin* cluster = nullptr;  // Null: no node of a cluster.
@@ -44,6 +49,9 @@ inline constexpr std::size_t kSmallBodyBytes = 1U << 20U;
 void add_ingest_routes(Router& router, Api& api);
 void add_es_routes(Router& router, Api& api);
 void add_query_routes(Router& router, Api& api);
+void add_tail_route(Router& router, Api& api);
+void add_job_routes(Router& router, Api& api);
+void add_event_route(Router& router, Api& api);
 void add_explain_route(Router& router, Api& api);
 void add_histogram_route(Router& router, Api& api);
 void add_field_routes(Router& router, Api& api);
@@ -58,6 +66,9 @@ inline void add_all_routes(Router& router, Api& api) {
   add_ingest_routes(router, api);
   add_es_routes(router, api);
   add_query_routes(router, api);
+  add_tail_route(router, api);
+  add_job_routes(router, api);
+  add_event_route(router, api);
   add_explain_route(router, api);
   add_histogram_route(router, api);
   add_field_routes(router, api);

@@ -1,6 +1,7 @@
 // /health, /stats, /status: how the server is.
 #include "event/json_writer.h"
 #include "server/auth/gate.h"
+#include "server/live/event_streams.h"
 #include "server/routes/metrics_page.h"
 #include "server/routes/routes.h"
 
@@ -158,7 +159,7 @@ void status(Api& api, const ExchangePtr& exchange) {
   write_uploads(out, store.pending_uploads);
   write_queries(out, api);
   out.name("views").begin_object().member("total", 0).end_object();
-  out.name("tail").begin_object().member("active_sessions", 0).end_object();
+  out.name("tail").begin_object().member("active_sessions", api.tails.active()).end_object();
   out.name("retention").begin_object().member("policy", store.retention);
   write_time(out, "oldest_event", time_range(store).first);
   out.end_object().end_object();

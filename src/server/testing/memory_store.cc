@@ -69,10 +69,12 @@ class MemoryView final : public QueryView {
       : batches_(std::move(batches)), delay_(delay), open_(std::move(open)) {}
 
   Result<query::SourcePtr> open(const std::vector<spl2::SourceName>& names,
-                                const query::ScanRequest& /*request*/,
+                                const query::ScanRequest& request,
                                 query::Execution& execution) override {
     std::vector<EventBatch> wanted;
-    for (const EventBatch& batch : batches_) {
+    for (std::size_t i = 0; i < batches_.size(); ++i) {
+      if (!request.wants_segment(i) || (request.window && !request.window->has(0, i))) continue;
+      const EventBatch& batch = batches_[i];
       const std::string index = index_of(batch, 0);
       const bool matches = std::ranges::any_of(names, [&](const spl2::SourceName& name) {
         return name.glob ? glob_matches(name.name, index) : name.name == index;
@@ -83,6 +85,14 @@ class MemoryView final : public QueryView {
         std::make_shared<MemorySource>(sorted(wanted), delay_, execution, open_));
   }
   const event::ScanCounters& counters() const override { return counters_; }
+  // Each batch is one offset, and one segment.
+  query::LogPosition log_end() const override { return {batches_.size()}; }
+  std::vector<query::SegmentSize> segments(const std::vector<spl2::SourceName>& /*names*/,
+                                           const query::ScanRequest& /*request*/) const override {
+    std::vector<query::SegmentSize> sizes;
+    for (std::size_t i = batches_.size(); i-- > 0;) sizes.push_back({i, batches_[i].rows()});
+    return sizes;
+  }
   std::vector<std::string> indexes() const override {
     std::set<std::string> names;
     for (const EventBatch& batch : batches_) names.insert(index_of(batch, 0));

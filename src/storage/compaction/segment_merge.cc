@@ -4,6 +4,7 @@
 #include <queue>
 #include <utility>
 
+#include "segment/log_positions.h"
 #include "storage/row_order.h"
 
 namespace lynxdb::storage {
@@ -107,6 +108,7 @@ class Merge {
     auto read = reader.read(cursor.row_group, reader.field_names(cursor.row_group));
     if (!read) return sink_.in_input(cursor.input, std::move(read).error());
     event::EventBatch batch = *std::move(read);
+    segment::unpack_log_offsets(batch);
     const event::ColumnPtr* time = batch.find(event::kTime);
     if (time == nullptr || (*time)->kind() != event::Kind::kTimestamp || (*time)->has_nulls()) {
       return sink_.in_input(cursor.input,

@@ -1,0 +1,227 @@
+// lynxdb jobs, top: what the nodes of a server are running, and an end to it.
+#include <fmt/format.h>
+
+#include <cstdlib>
+#include <thread>
+
+#include "cli/command.h"
+#include "cli/remote_range.h"
+#include "cli/screen.h"
+#include "cli/server_call.h"
+#include "cli/server_failure.h"
+#include "cli/server_target.h"
+#include "client/address.h"
+#include "event/json_writer.h"
+#include "output/number_text.h"
+
+namespace lynxdb::cli {
+namespace {
+
+std::string member(std::string_view object, std::string_view name) {
+  return json_member(object, name).value_or("null");
+}
+double number(std::string_view object, std::string_view name) {
+  return std::strtod(member(object, name).c_str(), nullptr);
+}
+
+// What fits on a terminal; `first`: the member that tells them apart.
+std::vector<std::string> short_rows(std::vector<std::string> activities, std::string_view first) {
+  for (std::string& activity : activities) {
+    const std::string progress = member(activity, "progress");
+    const std::string key = json_string_member(activity, "key");
+    std::string row;
+    event::JsonWriter out(row);
+    out.begin_object()
+        .name("id")
+        .raw(member(activity, "id"))
+        .name(first)
+        .raw(member(activity, first));
+    out.member("who", (key.empty() ? "" : key + "@") + json_string_member(activity, "client"))
+        .name("node")
+        .raw(member(activity, "node"));
+    out.member("time", output::duration_text(std::chrono::milliseconds(
+                           static_cast<std::int64_t>(number(progress, "elapsed_ms")))));
+    out.member("done", json_string_member(activity, "type") == "tail" ? ""
+                       : json_string_member(progress, "phase") == "queued"
+                           ? "queued"
+                           : fmt::format("{:.0f}%", number(progress, "percent")));
+    out.member("MB", fmt::format("{:.1f}", number(progress, "bytes") / (1U << 20U)))
+        .name("query")
+        .raw(member(activity, "query"))
+        .end_object();
+    activity = std::move(row);
+  }
+  return activities;
+}
+
+bool is_for_people(const Session& session) {
+  return session.streams.output_is_terminal && !session.arguments.format;
+}
+
+std::string silent_nodes(const CallOutcome& list) {
+  const std::string nodes = member(list.meta, "silent_nodes");
+  return json_elements(nodes).empty() ? "" : "these nodes do not answer: " + nodes + "\n";
+}
+
+int cancel(const Session& session, const Command& command) {
+  const std::vector<std::string>& words = session.arguments.positionals;
+  if (words.size() != 1) return wrong_arguments(session, command, "--cancel takes one id");
+  const CallOutcome outcome = ask_server(
+      session, "DELETE", "/api/v1/query/running/" + client::percent_encoded(words.front()));
+  if (outcome.data)
+    session.console.note(words.front() + " is " + json_string_member(*outcome.data, "status"));
+  return outcome.exit_code;
+}
+
+// --- jobs
+
+int start_job(const Session& session) {
+  const auto range = remote_range(session);
+  if (!range) return report_failure(session.console, range.error());
+  std::string body;
+  event::JsonWriter out(body);
+  out.begin_object().member("q", *session.arguments.start).member("wait", 0);
+  for (const auto& [name, time] : *range) out.member(name, time);
+  out.end_object();
+  const CallOutcome job = ask_server(session, "POST", "/api/v1/query", body);
+  if (!job.data) return job.exit_code;
+  return print_data(session.console, json_string_member(*job.data, "job_id") + "\n") ? kExitOk
+                                                                                     : kExitFailure;
+}
+
+std::vector<std::string> rows_of(const std::string& result) {
+  if (const auto events = json_member(result, "events")) return json_elements(*events);
+  if (const auto buckets = json_member(result, "buckets")) return json_elements(*buckets);
+  const std::vector<std::string> columns = json_elements(member(result, "columns"));
+  std::vector<std::string> rows = json_elements(member(result, "rows"));
+  for (std::string& row : rows) {
+    const std::vector<std::string> cells = json_elements(row);
+    row = "{";
+    for (std::size_t i = 0; i < std::min(cells.size(), columns.size()); ++i)
+      row += (i == 0 ? "" : ",") + columns[i] + ":" + cells[i];
+    row += "}";
+  }
+  return rows;
+}
+
+int show_job(const Session& session, const std::string& id) {
+  const CallOutcome job = get_from_server(
+      session,
+      fmt::format("/api/v1/query/jobs/{}?limit={}", client::percent_encoded(id), UINT32_MAX));
+  if (!job.data) return job.exit_code;
+  if (const auto error = json_member(*job.data, "error"))
+    return report_refusal(session.console, client::read_error_object(*error, 0));
+  const auto result = json_member(*job.data, "results");
+  const int printed =
+      print_rows(session, rows_of(result.value_or(member(*job.data, "partial_results"))));
+  if (result && member(*result, "has_more") == "true")
+    session.console.print("warning: the query has more rows than a job keeps");
+  if (result) return printed;
+  session.console.print(fmt::format(
+      "warning: the job is {} at {:.0f}%: this is not the whole answer",
+      json_string_member(*job.data, "status"), number(member(*job.data, "progress"), "percent")));
+  return kExitFailure;
+}
+
+int run_jobs(const Session& session) {
+  const Arguments& arguments = session.arguments;
+  if (arguments.cancel) return cancel(session, kJobsCommand);
+  if (arguments.positionals.size() > (arguments.start ? 0 : 1))
+    return wrong_arguments(session, kJobsCommand,
+                           "jobs takes one id, or --start with a query in quotes");
+  if (arguments.start) return start_job(session);
+  if (!arguments.positionals.empty()) return show_job(session, arguments.positionals.front());
+  const CallOutcome list = get_from_server(
+      session,
+      client::with_parameters("/api/v1/query/jobs", {{"status", arguments.status.value_or("")}}));
+  if (!list.data) return list.exit_code;
+  if (const std::string silent = silent_nodes(list); !silent.empty())
+    session.console.print("warning: " + silent);
+  const std::vector<std::string> jobs = json_elements(member(*list.data, "jobs"));
+  if (jobs.empty()) session.console.hint("no jobs; lynxdb jobs --start 'QUERY' starts one");
+  return print_rows(session, is_for_people(session) ? short_rows(jobs, "status") : jobs);
+}
+
+void declare_jobs_flags(FlagSet& flags, Arguments& arguments) {
+  flags.value("--start", "QUERY", arguments.start, "start a job and print its id");
+  flags.value("--since,-s", "DURATION", arguments.since,
+              "with --start: events of the last 15m, 7d ...");
+  flags.value("--from", "TIME", arguments.from, "with --start: events from then on");
+  flags.value("--to", "TIME", arguments.to, "with --start: events before then");
+  flags.value("--status", "STATUS", arguments.status,
+              "list only those that are running, complete, failed or cancelled");
+  flags.toggle("--cancel", arguments.cancel, "end the job ID");
+}
+
+// --- top
+
+// Without the server's figures where the key may not see them.
+std::string top_title(const Session& session, std::size_t running) {
+  std::string title = fmt::format("{} running", running);
+  const auto options = client_options(session);
+  if (!options) return title;
+  const auto answer = client::HttpClient(*options).send(
+      {.path = "/api/v1/status", .total_max = std::chrono::seconds(5)});
+  if (!answer || !answer->ok()) return title;
+  const std::string status = member(answer->body, "data");
+  const std::string events = member(status, "events");
+  return fmt::format("{} | {} | {} | this node: {:.0f} events/s, disk {:.0f}%", title,
+                     json_string_member(status, "health"),
+                     output::counted(static_cast<std::uint64_t>(number(events, "total")), "event"),
+                     number(events, "ingest_rate"),
+                     number(member(status, "storage"), "usage_percent"));
+}
+
+int run_top(const Session& given) {
+  if (given.arguments.cancel) return cancel(given, kTopCommand);
+  if (!given.arguments.positionals.empty())
+    return wrong_arguments(
+        given, kTopCommand,
+        "top lists running queries; for the most common values: lynxdb '| top FIELD'");
+  const auto every = repeat_interval(given, std::chrono::seconds(2));
+  if (!every) return report_failure(given.console, every.error());
+  Session session = given;
+  session.arguments.no_color = true;
+  for (bool is_first = true;; is_first = false, std::this_thread::sleep_for(*every)) {
+    const CallOutcome list = get_from_server(given, "/api/v1/query/running");
+    if (!list.data && is_first) return list.exit_code;
+    if (!list.data) continue;
+    const std::vector<std::string> queries = json_elements(member(*list.data, "queries"));
+    std::string lines = silent_nodes(list);
+    if (!is_for_people(given)) {
+      if (!lines.empty()) given.console.print("warning: " + lines);
+      return given.arguments.format ? print_rows(given, queries) : print_object(given, *list.data);
+    }
+    session.captured = &lines;
+    session.streams.output_width = terminal_size().width;
+    print_rows(session, short_rows(queries, "type"));
+    show_screen(top_title(given, queries.size()),
+                lines + (queries.empty() ? "" : "\nto end one: lynxdb top --cancel ID\n"),
+                is_first);
+  }
+}
+
+void declare_top_flags(FlagSet& flags, Arguments& arguments) {
+  flags.value("--every,--interval", "DURATION", arguments.every,
+              "how long to wait between two looks (2s)");
+  flags.toggle("--cancel", arguments.cancel, "end the query, job or tail ID");
+}
+
+}  // namespace
+
+const Command kJobsCommand = {"jobs",
+                              "",
+                              "[ID]",
+                              "start queries that run on by themselves, and get their results",
+                              declare_jobs_flags,
+                              run_jobs,
+                              true};
+const Command kTopCommand = {"top",
+                             "",
+                             "[--cancel ID]",
+                             "show the queries that run on any node, or end one",
+                             declare_top_flags,
+                             run_top,
+                             true};
+
+}  // namespace lynxdb::cli

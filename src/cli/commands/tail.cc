@@ -1,0 +1,167 @@
+// lynxdb tail: the last events of a server, then new ones as they come.
+#include <thread>
+#include <variant>
+
+#include "base/random_id.h"
+#include "cli/command.h"
+#include "cli/file_words.h"
+#include "cli/json_rows.h"
+#include "cli/log_line_writer.h"
+#include "cli/remote_range.h"
+#include "cli/server_call.h"
+#include "cli/server_failure.h"
+#include "cli/server_target.h"
+#include "client/address.h"
+#include "client/event_source.h"
+#include "client/retry.h"
+#include "query/explain.h"
+#include "query/parse_query.h"
+
+namespace lynxdb::cli {
+namespace {
+
+using output::OutputFormat;
+
+void declare_flags(FlagSet& flags, Arguments& arguments) {
+  flags.value("--count,-n", "N", arguments.events,
+              "how many of the last events to begin with (100)");
+  flags.value("--since,-s", "DURATION", arguments.since, "how far back to look for these (1h)");
+  flags.value("--from", "TIME", arguments.from, "the same, as a time");
+  flags.value("--tz", "ZONE", arguments.zone,
+              "time zone of the query and of the times shown (UTC)");
+  flags.toggle("--follow,-f", arguments.follow, "has no effect: it always follows");
+}
+
+// Only formats that can print a row before they have seen the last.
+Result<std::unique_ptr<output::Writer>> tail_writer(const Session& session, const std::string& text,
+                                                    output::OutputBuffer& out,
+                                                    query::SpillSpace& spill) {
+  output::WriterOptions options = TRY(writer_options(session));
+  if (options.format == OutputFormat::kTable ||
+      (options.format == OutputFormat::kAuto && options.terminal))
+    return make_log_line_writer(TRY(event::TimeZone::named(session.arguments.zone.value_or("UTC"))),
+                                options.color, out);
+  const auto parsed = query::parse_query(text);
+  const auto* query = std::get_if<spl2::Query>(&parsed);
+  if (query != nullptr) options.columns = query::describe(*query, {}).back().columns;
+  if (query != nullptr && !options.columns &&
+      (options.format == OutputFormat::kCsv || options.format == OutputFormat::kTsv))
+    return Error{ErrorCode::kInvalidArgument, "csv and tsv need their columns before the first row",
+                 "name them: lynxdb tail '| table _time, host, message'"};
+  return output::make_writer(options, out, spill);
+}
+
+class Follower {
+ public:
+  Follower(const Session& session, std::string text, client::HttpClient::Options options,
+           output::Writer& writer, output::OutputBuffer& out)
+      : console_(session.console),
+        text_(std::move(text)),
+        client_(std::move(options)),
+        out_(out),
+        rows_([&writer](const event::EventBatch& batch) { return writer.write(batch); }) {}
+
+  // Comes back after whatever ends the connection, once it has had one. Errors: of the output.
+  Result<int> run(const std::string& path) {
+    while (true) {
+      const Result<client::Response> response = connect(path);
+      TRY(written_);
+      if (exit_code_) return *exit_code_;
+      std::string why = response ? "the server ended the stream" : response.error().message;
+      if (!response && !was_connected_) return int{report_failure(console_, response.error())};
+      if (response && !response->ok()) {
+        const client::ServerError error = client::read_server_error(*response);
+        const bool may_pass =
+            response->status == 503 ||
+            (was_connected_ && (response->status >= 500 || response->status == 429));
+        if (!may_pass) return int{report_refusal(console_, error, text_)};
+        why = error.message;
+      }
+      if (!std::exchange(is_away_, true)) console_.note(why + "; trying again");
+      client_.pass_on();
+      std::this_thread::sleep_for(backoff_.next(std::nullopt));
+    }
+  }
+
+ private:
+  Result<client::Response> connect(const std::string& path) {
+    // Two heartbeats were missed.
+    client::Request request{
+        .path = path, .compressed_answer = false, .silence_max = std::chrono::seconds(40)};
+    if (!last_id_.empty()) request.headers.emplace_back("Last-Event-ID", last_id_);
+    client::EventSource events([this](const client::ServerEvent& event) { return take(event); });
+    return client_.send(request, [&](std::string_view bytes) {
+      written_ = events.add(bytes);
+      if (written_) written_ = show();
+      return written_;
+    });
+  }
+
+  Result<> take(const client::ServerEvent& event) {
+    if (std::exchange(is_away_, false) && was_connected_) console_.note("connected again");
+    was_connected_ = true;
+    backoff_.reset();
+    if (!event.id.empty()) last_id_ = event.id;
+    if (event.name == "result") return rows_.add(event.data);
+    TRY(show());
+    if (event.name == "done") exit_code_ = kExitOk;
+    if (event.name == "error")
+      exit_code_ = report_refusal(console_, client::read_error_object(event.data, 0), text_);
+    if (event.name == "dropped")
+      console_.print("warning: " + json_member(event.data, "count").value_or("some") +
+                     " events were left out: they come faster than they are read");
+    if (const std::string reason = json_string_member(event.data, "waits_for"); !reason.empty())
+      console_.note("waiting: " + reason);
+    return {};
+  }
+
+  Result<> show() {
+    TRY(rows_.flush());
+    return out_.flush();
+  }
+
+  const Console& console_;
+  const std::string text_;
+  client::HttpClient client_;
+  client::Backoff backoff_{base::random_number()};
+  output::OutputBuffer& out_;
+  JsonRows rows_;
+  std::string last_id_;
+  Result<> written_;
+  std::optional<int> exit_code_;
+  bool was_connected_ = false;
+  bool is_away_ = false;
+};
+
+Result<int> follow(const Session& session, const std::string& text) {
+  auto parameters = TRY(remote_range(session));
+  parameters.emplace_back("q", text);
+  if (session.arguments.events) parameters.emplace_back("count", *session.arguments.events);
+  if (session.arguments.zone) parameters.emplace_back("tz", *session.arguments.zone);
+  const std::unique_ptr<output::ByteSink> sink = TRY(open_output(session));
+  output::OutputBuffer out(*sink);
+  query::SpillSpace spill("", 0);
+  const std::unique_ptr<output::Writer> writer = TRY(tail_writer(session, text, out, spill));
+  Result<int> code = Follower(session, text, TRY(client_options(session)), *writer, out)
+                         .run(client::with_parameters("/api/v1/tail", parameters));
+  return sink->reader_gone() ? int{kExitOk} : code;
+}
+
+int run(const Session& session) {
+  const std::vector<std::string>& words = session.arguments.positionals;
+  if (words.size() > 1)
+    return wrong_arguments(session, kTailCommand, "tail takes one query, in quotes");
+  if (!words.empty() && names_file(words.front()))
+    session.console.hint("this follows a server; for a file: tail -f " + words.front() +
+                         " | lynxdb 'QUERY'");
+  const Result<int> code = follow(session, words.empty() ? "*" : words.front());
+  return code ? *code : report_failure(session.console, code.error());
+}
+
+}  // namespace
+
+const Command kTailCommand = {
+    "tail",        "t", "[QUERY]", "show the last events of a server, and new ones as they come",
+    declare_flags, run, true};
+
+}  // namespace lynxdb::cli

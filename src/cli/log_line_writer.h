@@ -1,0 +1,15 @@
+// Events as lines of a log, for people who watch them go by.
+#pragma once
+
+#include <memory>
+
+#include "event/time/time_zone.h"
+#include "output/writer.h"
+
+namespace lynxdb::cli {
+
+// `10:30:04.120 [ERROR] web-1 nginx: upstream timed out  status=504`. `out` must outlive it.
+std::unique_ptr<output::Writer> make_log_line_writer(event::TimeZone zone, bool color,
+                                                     output::OutputBuffer& out);
+
+}  // namespace lynxdb::cli

@@ -1,0 +1,130 @@
+#include "query/rounds.h"
+
+#include <algorithm>
+#include <chrono>
+#include <memory>
+#include <span>
+#include <string>
+#include <utility>
+
+#include "groups/remote_groups.h"
+
+namespace lynxdb::query {
+namespace {
+
+using SpecPtr = std::shared_ptr<const AggregationSpec>;
+
+constexpr std::size_t kShownGroupsBytesMax = std::size_t{8} << 20U;
+// Rounds grow until one takes this long: nodes wait for each other at the end of each.
+constexpr std::chrono::milliseconds kRoundTime{500};
+
+class GroupsOnly : public Source, public RemoteGroups {
+ public:
+  Result<std::optional<event::EventBatch>> next() final {
+    return std::optional<event::EventBatch>();
+  }
+  Progress progress() const override { return {}; }
+  RemoteGroups* remote_groups() final { return this; }
+};
+
+Result<AggregationParts> decoded(const SpecPtr& spec, std::span<const std::string> blocks,
+                                 Execution& execution) {
+  AggregationParts parts;
+  parts.push_back(std::make_unique<PartialAggregation>(spec, execution));
+  for (const std::string& block : blocks) TRY(parts.front()->merge_encoded(block));
+  return parts;
+}
+
+class GroupsSoFar final : public GroupsOnly {
+ public:
+  GroupsSoFar(std::span<const std::string> blocks, Execution& execution)
+      : blocks_(blocks), execution_(execution) {}
+  Result<AggregationParts> collect(SpecPtr spec, const Aggregate& /*aggregate*/) override {
+    return decoded(spec, blocks_, execution_);
+  }
+
+ private:
+  const std::span<const std::string> blocks_;
+  Execution& execution_;
+};
+
+class GroupsInRounds final : public GroupsOnly {
+ public:
+  GroupsInRounds(Rounds rounds, Execution& execution)
+      : rounds_(std::move(rounds)), execution_(execution) {}
+
+  Progress progress() const override { return {.events = events_}; }
+
+  Result<AggregationParts> collect(SpecPtr spec, const Aggregate& aggregate) override {
+    const Rounds::OpenSoFar so_far = [this](Execution& execution) {
+      return std::make_shared<GroupsSoFar>(blocks_, execution);
+    };
+    // What is not flushed comes first: its leaders may be lost later on.
+    TRY(run_round({}, spec, aggregate));
+    std::uint64_t rows_done = 0;
+    std::uint64_t rows_aim = 1;
+    for (auto next = rounds_.segments.begin(); next != rounds_.segments.end();) {
+      rounds_.after_round(rows_done, many_.empty() ? so_far : nullptr);
+      std::vector<std::uint64_t> ids;
+      std::uint64_t rows = 0;
+      for (; next != rounds_.segments.end() && rows < rows_aim; ++next) {
+        ids.push_back(next->id);
+        rows += next->rows;
+      }
+      const auto began = std::chrono::steady_clock::now();
+      TRY(run_round(std::move(ids), spec, aggregate));
+      rows_done += rows;
+      // A twentieth more is as much as anybody would notice, and keeps all nodes busy.
+      rows_aim = std::max(std::chrono::steady_clock::now() - began < kRoundTime ? 2 * rows : rows,
+                          rows_done / 20);
+    }
+    rounds_.after_round(rows_done, nullptr);
+    if (many_.empty()) return decoded(spec, blocks_, execution_);
+    return std::move(many_);
+  }
+
+ private:
+  Result<> run_round(std::vector<std::uint64_t> ids, const SpecPtr& spec,
+                     const Aggregate& aggregate) {
+    std::ranges::sort(ids);
+    rounds_.request.segments = std::move(ids);
+    const SourcePtr source = TRY(rounds_.open(rounds_.request));
+    AggregationParts parts = TRY(decoded(spec, std::exchange(blocks_, {}), execution_));
+    for (auto& part : TRY(aggregate(*source))) parts.push_back(std::move(part));
+    if (RemoteGroups* remote = source->remote_groups())
+      for (auto& part : TRY(remote->collect(spec, aggregate))) parts.push_back(std::move(part));
+    events_ += source->progress().events;
+    bytes_ = 0;
+    Result<> kept;
+    TRY(encode_groups(spec, std::move(parts), execution_, [&](std::string block) {
+      kept = keep(spec, std::move(block));
+      return kept.has_value();
+    }));
+    return kept;
+  }
+
+  Result<> keep(const SpecPtr& spec, std::string block) {
+    if (!many_.empty()) return many_.front()->merge_encoded(block);
+    bytes_ += block.size();
+    blocks_.push_back(std::move(block));
+    if (bytes_ > kShownGroupsBytesMax)
+      many_ = TRY(decoded(spec, std::exchange(blocks_, {}), execution_));
+    return {};
+  }
+
+  Rounds rounds_;
+  Execution& execution_;
+  std::atomic<std::uint64_t> events_{0};
+  // The groups so far: encoded while they are few, then within the query's memory.
+  std::vector<std::string> blocks_;
+  std::size_t bytes_ = 0;
+  AggregationParts many_;
+};
+
+}  // namespace
+
+SourcePtr read_in_rounds(Rounds rounds, Execution& execution) {
+  return std::make_shared<GroupsInRounds>(std::move(rounds), execution);
+}
+
+}  // namespace lynxdb::query

@@ -1,0 +1,28 @@
+// An aggregation that reads its segments in rounds, newest first, so that it has something to show
+// after each. Nothing is read twice: a round's groups are merged into those before it, as are those
+// of another node.
+#pragma once
+
+#include <functional>
+#include <vector>
+
+#include "execution/execution.h"
+#include "execution/operator.h"
+#include "execution/scan_request.h"
+
+namespace lynxdb::query {
+
+struct Rounds {
+  ScanRequest request;  // With any_order.
+  std::vector<SegmentSize> segments;
+  std::function<Result<SourcePtr>(const ScanRequest&)> open;
+  // The same query over `so_far` gives the answer for the segments that are done. None when there
+  // are too many groups to keep them twice. It is valid during the call.
+  using OpenSoFar = std::function<SourcePtr(Execution&)>;
+  std::function<void(std::uint64_t rows_done, const OpenSoFar& so_far)> after_round;
+};
+
+// A source without rows, whose remote_groups() do all the work.
+SourcePtr read_in_rounds(Rounds rounds, Execution& execution);
+
+}  // namespace lynxdb::query

@@ -1,0 +1,25 @@
+// What a read view can be cut into: stretches of its logs, and segments.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "execution/scan_request.h"
+#include "storage/read_view.h"
+
+namespace lynxdb::scan {
+
+// Behind the last event of each partition.
+query::LogPosition log_end(const storage::ReadView& view);
+
+// Whether the segment may have events of the request's window, if that has one.
+bool is_in_window(const storage::SegmentEntry& segment, const query::ScanRequest& request);
+
+// Those that may hold events for the request, by what the metadata says. `indexes` are sorted.
+std::vector<metadata::SegmentPtr> wanted_segments(const storage::ReadView& view,
+                                                  const std::vector<std::string>& indexes,
+                                                  const query::ScanRequest& request);
+// Newest first.
+std::vector<query::SegmentSize> sizes_of(std::vector<metadata::SegmentPtr> segments);
+
+}  // namespace lynxdb::scan

@@ -1,0 +1,105 @@
+// One query, job or live tail of this node, as others see and end it.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "base/clock.h"
+#include "base/mutex.h"
+#include "server/http/errors.h"
+#include "server/query/event_reader.h"
+
+namespace lynxdb::event {
+class JsonWriter;
+}
+
+namespace lynxdb::server {
+
+// Rows of a job, which outlive its query.
+struct KeptResult {
+  std::function<Result<std::string>(std::uint64_t offset, std::uint64_t limit)> json;
+  std::size_t bytes = 0;
+};
+
+// Thread-safe. It is running until the first of complete(), fail() and cancel().
+class Activity {
+ public:
+  struct About {
+    std::string kind;  // "query", "job", "tail".
+    std::string text;
+    std::string from{};
+    std::string to{};
+  };
+
+  // `clock` must outlive it.
+  Activity(About about, const Request& request, std::string node, const base::Clock& clock);
+
+  const std::string& id() const { return id_; }
+  const std::string& owner() const { return key_id_; }  // "" without a key.
+  bool is_job() const { return about_.kind == "job"; }
+
+  // --- Who does the work
+  // Called once by cancel(), without locks; at once if that has been.
+  void on_cancel(std::function<void()> action) EXCLUDES(mutex_);
+  void begin() EXCLUDES(mutex_);  // It waits for its turn no longer.
+  // Figures are those of `view` until it is taken back with null, and stay from then on.
+  void watch(const QueryView* view) EXCLUDES(mutex_);
+  // Of stored events, where they are known; else the view's slices tell how far it is.
+  void set_rows_total(std::uint64_t rows) EXCLUDES(mutex_);
+  void set_rows_done(std::uint64_t rows) EXCLUDES(mutex_);
+  void add_bytes(std::uint64_t bytes) EXCLUDES(mutex_);
+  void show(KeptResult partial) EXCLUDES(mutex_);
+  void complete(KeptResult result, std::string meta) EXCLUDES(mutex_);
+  void fail(ApiError error) EXCLUDES(mutex_);
+
+  // --- Others
+  void cancel() EXCLUDES(mutex_);
+  std::optional<std::int64_t> ended_ns() const EXCLUDES(mutex_);
+  std::size_t kept_bytes() const EXCLUDES(mutex_);
+  // With these rows of its result, unless `limit` is 0. Errors: kOutOfBudget, they are too large.
+  Result<std::string> json(std::int64_t ttl_ns, std::uint64_t offset = 0,
+                           std::uint64_t limit = 0) const EXCLUDES(mutex_);
+
+ private:
+  struct Figures {
+    std::uint64_t scanned = 0;
+    std::uint64_t bytes = 0;
+    double done = 0;  // 0 to 1.
+  };
+
+  bool end(std::string_view status) REQUIRES(mutex_);
+  Figures figures() const REQUIRES(mutex_);
+  void write_state(event::JsonWriter& out, std::int64_t ttl_ns) const REQUIRES(mutex_);
+  void write_progress(event::JsonWriter& out) const REQUIRES(mutex_);
+
+  const About about_;
+  const std::string id_;
+  const std::string node_;
+  const std::string client_;
+  std::string key_id_;
+  std::string key_name_;
+  bool hides_sizes_ = false;  // They would count the events of others.
+  const base::Clock& clock_;
+  const std::int64_t created_ns_;
+
+  mutable base::Mutex mutex_;
+  std::string_view status_ GUARDED_BY(mutex_) = "running";
+  std::optional<std::int64_t> begun_ns_ GUARDED_BY(mutex_);
+  std::optional<std::int64_t> ended_ns_ GUARDED_BY(mutex_);
+  std::vector<std::function<void()>> on_cancel_ GUARDED_BY(mutex_);
+  const QueryView* view_ GUARDED_BY(mutex_) = nullptr;
+  Figures figures_ GUARDED_BY(mutex_);
+  std::uint64_t rows_total_ GUARDED_BY(mutex_) = 0;
+  std::optional<std::uint64_t> rows_done_ GUARDED_BY(mutex_);
+  KeptResult result_ GUARDED_BY(mutex_);
+  std::string meta_ GUARDED_BY(mutex_);
+  ApiError error_ GUARDED_BY(mutex_);
+};
+
+using ActivityPtr = std::shared_ptr<Activity>;
+
+}  // namespace lynxdb::server

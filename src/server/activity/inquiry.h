@@ -1,0 +1,41 @@
+// A question about queries and jobs, which a node asks itself and all others
+// (docs/formats/live.md).
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/result.h"
+
+namespace lynxdb::server {
+
+// Its answer is lines of JSON: an Activity each.
+struct Inquiry {
+  enum class Verb : std::uint8_t { kListRunning = 1, kListJobs = 2, kGet = 3, kCancel = 4 };
+  Verb verb = Verb::kListRunning;
+  bool sees_all = false;
+  std::string owner{};  // Else only those of this key.
+  std::string id{};
+  std::uint64_t offset = 0;
+  std::uint64_t limit = 0;
+};
+
+// The answer about a job whose result is gone.
+inline constexpr std::string_view kExpiredJob = R"({"status":"expired"})";
+
+std::string encode(const Inquiry& inquiry);
+// Any bytes. Errors: kCorruption.
+Result<Inquiry> decode_inquiry(std::string_view bytes);
+
+struct NodeAnswer {
+  std::string node;
+  Result<std::string> answer;
+};
+
+// Asks all other nodes that live; blocks for seconds at most.
+using AskNodes = std::function<std::vector<NodeAnswer>(const std::string& inquiry)>;
+
+}  // namespace lynxdb::server

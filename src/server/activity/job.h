@@ -1,0 +1,23 @@
+// A query that runs on after its request, and shows what it has so far.
+#pragma once
+
+#include <functional>
+#include <memory>
+
+#include "server/activity/activity.h"
+#include "server/query/query_service.h"
+
+namespace lynxdb::server {
+
+struct JobWork {
+  std::shared_ptr<const spl2::Query> query;
+  TimeBounds bounds;
+  // Pulls a query to its end: the job's own, and after each round of an aggregation one over the
+  // groups so far.
+  std::function<Result<KeptResult>(query::RunningQuery&)> read;
+};
+
+// Completes the context's activity. Errors: those of the query.
+Result<> run_job(QueryContext& context, const JobWork& work);
+
+}  // namespace lynxdb::server

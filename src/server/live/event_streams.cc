@@ -1,0 +1,178 @@
+#include "server/live/event_streams.h"
+
+#include <utility>
+
+#include "auth/token.h"
+#include "event/json_writer.h"
+
+namespace lynxdb::server {
+namespace {
+
+ApiError come_back() {
+  return {.status = 503, .code = "SHUTTING_DOWN", .message = "the server is shutting down"};
+}
+
+}  // namespace
+
+void append_event(std::string_view name, std::string_view data, std::string_view id,
+                  std::string& out) {
+  if (!id.empty()) out.append("id: ").append(id).append("\n");
+  out.append("event: ").append(name).append("\ndata: ").append(data).append("\n\n");
+}
+
+void EventStream::open() {
+  if (is_open_.exchange(true)) return;
+  Response response;
+  response.content_type = "text/event-stream; charset=utf-8";
+  response.headers.add("Cache-Control", "no-cache");
+  response.headers.add("X-Accel-Buffering", "no");
+  response.stream = body_;
+  exchange_->respond(std::move(response));
+  if (request().method == Method::kHead) stop();
+}
+
+Result<> EventStream::write(std::string events) {
+  TRY(cancellation_.check());
+  open();
+  return body_->write(std::move(events));
+}
+
+Result<> EventStream::send(std::string_view name, std::string_view data, std::string_view id) {
+  std::string event;
+  append_event(name, data, id, event);
+  return write(std::move(event));
+}
+
+std::string EventStream::heartbeat(std::string_view id, std::string_view waits_for) {
+  last_beat_ = clock_.monotonic();
+  std::string data;
+  event::JsonWriter out(data);
+  out.begin_object().member("ts", event::ValueView::timestamp(clock_.wall_ns()));
+  if (!waits_for.empty()) out.member("waits_for", waits_for);
+  out.end_object();
+  std::string event;
+  append_event("heartbeat", data, id, event);
+  return event;
+}
+
+Result<> EventStream::beat(std::string_view id, std::string_view waits_for) {
+  if (clock_.monotonic() - last_beat_.load() < kHeartbeat) return {};
+  return write(heartbeat(id, waits_for));
+}
+
+Result<> EventStream::pause(std::chrono::milliseconds time) {
+  const auto until = std::chrono::steady_clock::now() + time;
+  const base::MutexLock lock(mutex_);
+  while (!cancellation_.cancelled() && stopped_.wait_until(mutex_, until)) {
+  }
+  return cancellation_.check();
+}
+
+void EventStream::stop(std::optional<ApiError> why) {
+  const base::MutexLock lock(mutex_);
+  if (cancellation_.cancelled()) return;
+  failure_ = std::move(why);
+  cancellation_.cancel();
+  stopped_.notify_all();
+}
+
+void EventStream::look_after() {
+  // Its thread is in a long query: proxies must not take the silence for the end.
+  constexpr std::chrono::seconds kOverdue = kHeartbeat + std::chrono::seconds(4);
+  if (is_open_ && clock_.monotonic() - last_beat_.load() >= kOverdue)
+    body_->offer(heartbeat("", ""));
+  // Or it waits for a client that does not read.
+  if (cancellation_.cancelled() && std::exchange(was_seen_stopped_, true)) body_->close();
+}
+
+void EventStream::finish() {
+  stop();
+  const std::optional<ApiError> failure = [this] {
+    const base::MutexLock lock(mutex_);
+    return failure_;
+  }();
+  if (!is_open_) {
+    exchange_->respond(error_response(failure.value_or(come_back())));
+  } else if (failure) {
+    std::string data;
+    event::JsonWriter out(data);
+    out.begin_object().member("code", failure->code).member("message", failure->message);
+    if (!failure->suggestion.empty()) out.member("suggestion", failure->suggestion);
+    out.end_object();
+    std::string event;
+    append_event("error", auth::redacted(std::move(data)), "", event);
+    (void)body_->write(std::move(event));  // Else there is nobody to tell.
+  }
+  is_finished_ = true;
+  body_->finish();
+}
+
+EventStreams::EventStreams(const base::Clock& clock, std::size_t streams_max,
+                           std::chrono::nanoseconds duration_max)
+    : clock_(clock), streams_max_(streams_max), duration_max_(duration_max) {
+  keeper_.start([this] {
+    look_after();
+    return std::chrono::milliseconds(500);
+  });
+}
+
+void EventStreams::forget_finished() {
+  running_.remove_if([](const Running& each) { return each.stream->is_finished_.load(); });
+}
+
+void EventStreams::look_after() {
+  const base::MutexLock lock(mutex_);
+  forget_finished();
+  for (const Running& each : running_) {
+    if (!each.is_allowed() || clock_.monotonic() - each.began >= duration_max_) each.stream->stop();
+    each.stream->look_after();
+  }
+}
+
+void EventStreams::start(const ExchangePtr& exchange, std::function<bool()> is_allowed,
+                         std::function<void(const EventStreamPtr&)> work) {
+  const auto stream = std::make_shared<EventStream>(exchange, clock_);
+  exchange->set_on_cancel([weak = std::weak_ptr(stream)] {
+    if (const EventStreamPtr left = weak.lock()) left->stop();
+  });
+  ApiError refusal{
+      .status = 429,
+      .code = "TOO_MANY_SESSIONS",
+      .message = "this node has " + std::to_string(streams_max_) + " such streams already",
+      .suggestion = "end one, or raise tail.max_concurrent_sessions"};
+  {
+    const base::MutexLock lock(mutex_);
+    forget_finished();
+    if (is_stopped_) refusal = come_back();
+    if (!is_stopped_ && running_.size() < streams_max_)
+      return running_.push_back({stream, std::move(is_allowed), clock_.monotonic(),
+                                 std::jthread([stream, work = std::move(work)] {
+                                   work(stream);
+                                   stream->finish();
+                                 })});
+  }
+  exchange->respond(error_response(refusal));
+}
+
+std::size_t EventStreams::active() {
+  const base::MutexLock lock(mutex_);
+  forget_finished();
+  return running_.size();
+}
+
+void EventStreams::stop() {
+  const base::MutexLock lock(mutex_);
+  is_stopped_ = true;
+  for (const Running& each : running_) each.stream->stop();
+}
+
+void EventStreams::join() {
+  stop();
+  keeper_.stop();
+  std::list<Running> ending;
+  const base::MutexLock lock(mutex_);
+  for (const Running& each : running_) each.stream->body_->close();
+  ending.swap(running_);
+}
+
+}  // namespace lynxdb::server

@@ -1,0 +1,110 @@
+// Answers that are server-sent events and last for hours. Each has a thread of its own, so none
+// takes a query's place or waits for another.
+#pragma once
+
+#include <atomic>
+#include <chrono>
+#include <functional>
+#include <list>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <thread>
+
+#include "base/clock.h"
+#include "base/periodic_thread.h"
+#include "execution/execution.h"
+#include "server/http/body_stream.h"
+#include "server/http/errors.h"
+#include "server/http/exchange.h"
+
+namespace lynxdb::server {
+
+// `data` is one line; without `id` the client keeps the one it has.
+void append_event(std::string_view name, std::string_view data, std::string_view id,
+                  std::string& out);
+
+// Its own thread writes; any may stop() it.
+class EventStream {
+ public:
+  static constexpr std::chrono::seconds kHeartbeat{15};
+
+  EventStream(ExchangePtr exchange, const base::Clock& clock)
+      : exchange_(std::move(exchange)), clock_(clock), last_beat_(clock.monotonic()) {}
+
+  const Request& request() const { return exchange_->request(); }
+  const query::Cancellation& cancellation() const { return cancellation_; }
+
+  // Answers 200; until then a failure is an answer of its own. Idempotent.
+  void open();
+  // Whole events. Blocks while the client is behind. Errors: kCancelled, nobody reads any more.
+  Result<> write(std::string events);
+  Result<> send(std::string_view name, std::string_view data, std::string_view id = "");
+  // If one is due. `waits_for`: why nothing can be sent now.
+  Result<> beat(std::string_view id, std::string_view waits_for = "");
+  // Errors: kCancelled, at once when it is stopped.
+  Result<> pause(std::chrono::milliseconds time) EXCLUDES(mutex_);
+
+  // Without `why` the client is meant to come back, perhaps to another node. The first call counts.
+  void stop(std::optional<ApiError> why = std::nullopt) EXCLUDES(mutex_);
+
+ private:
+  friend class EventStreams;
+  std::string heartbeat(std::string_view id, std::string_view waits_for);
+  void look_after();
+  void finish() EXCLUDES(mutex_);
+
+  const ExchangePtr exchange_;
+  const base::Clock& clock_;
+  const std::shared_ptr<BodyStream> body_ = std::make_shared<BodyStream>();
+  query::Cancellation cancellation_;
+  std::atomic<base::Clock::Monotonic> last_beat_;
+  std::atomic<bool> is_open_{false};
+  std::atomic<bool> is_finished_{false};
+  bool was_seen_stopped_ = false;  // By look_after().
+  base::Mutex mutex_;
+  base::CondVar stopped_;
+  std::optional<ApiError> failure_ GUARDED_BY(mutex_);
+};
+
+using EventStreamPtr = std::shared_ptr<EventStream>;
+
+// Thread-safe.
+class EventStreams {
+ public:
+  // `clock` must outlive it.
+  EventStreams(const base::Clock& clock, std::size_t streams_max,
+               std::chrono::nanoseconds duration_max);
+  ~EventStreams() { join(); }
+
+  // Runs `work`, or answers 429 or 503. The stream is stopped once `is_allowed` says no.
+  void start(const ExchangePtr& exchange, std::function<bool()> is_allowed,
+             std::function<void(const EventStreamPtr&)> work) EXCLUDES(mutex_);
+  std::size_t active() EXCLUDES(mutex_);
+
+  // Stops all and takes no more; join() also waits for them. Idempotent.
+  void stop() EXCLUDES(mutex_);
+  void join() EXCLUDES(mutex_);
+
+ private:
+  struct Running {
+    EventStreamPtr stream;
+    std::function<bool()> is_allowed;
+    base::Clock::Monotonic began;
+    std::jthread thread;
+  };
+
+  void forget_finished() REQUIRES(mutex_);
+  void look_after() EXCLUDES(mutex_);
+
+  const base::Clock& clock_;
+  const std::size_t streams_max_;
+  const std::chrono::nanoseconds duration_max_;
+  base::Mutex mutex_;
+  std::list<Running> running_ GUARDED_BY(mutex_);
+  bool is_stopped_ GUARDED_BY(mutex_) = false;
+  base::PeriodicThread keeper_;
+};
+
+}  // namespace lynxdb::server

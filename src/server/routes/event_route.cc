@@ -1,0 +1,70 @@
+// GET /events/{id}: one event, or one whole value of it, by what stays the same as long as it is
+// kept.
+#include <string>
+#include <utility>
+
+#include "server/query/cut_values.h"
+#include "server/query/internal_query.h"
+#include "server/query/query_result.h"
+#include "server/routes/routes.h"
+
+namespace lynxdb::server {
+namespace {
+
+// `=` takes "07" for 7, so each row is looked at once more.
+bool has_label(const event::EventBatch& batch, std::size_t row, std::string_view name,
+               std::string_view label) {
+  const event::ColumnPtr* column = batch.find(name);
+  return label.empty() || (column != nullptr && event::text((*column)->value(row)) == label);
+}
+
+Result<event::EventBatch> find_event(QueryContext& context, const Request& request) {
+  const std::string_view id = request.path_parameters.get("id");
+  TimeBounds bounds = TRY(context.time_bounds(request.query.get("time"), ""));
+  if (bounds.from_ns && *bounds.from_ns < INT64_MAX) bounds.to_ns = *bounds.from_ns + 1;
+  const auto running = TRY(context.start_text(
+      TRY(from_clause(request, "")) + " | where _id=" + spl2_string(id), bounds));
+  while (const std::optional<event::EventBatch> batch = TRY(running->next()))
+    for (std::size_t row = 0; row < batch->rows(); ++row)
+      if (has_label(*batch, row, event::kId, id) &&
+          has_label(*batch, row, event::kSource, request.query.get("source")))
+        return batch->slice(row, 1);
+  return Error{ErrorCode::kNotFound, "no event has this address",
+               "it may be older than the retention"};
+}
+
+Result<Response> show_event(QueryContext& context, const Request& request) {
+  const std::uint64_t bytes_max =
+      TRY(count_parameter(request, "max_value_bytes", 0, UINT32_MAX, 0));
+  event::EventBatch event = TRY(find_event(context, request));
+  if (const std::string* field = request.query.find("field")) {
+    const std::optional<std::size_t> place = event.index_of(*field);
+    if (!place || event.fields()[*place].column->is_null(0))
+      return Error{ErrorCode::kNotFound, "the event has no field '" + *field + "'"};
+    event.replace_fields({event.fields()[*place]});
+  }
+  event = cut_values(std::move(event), bytes_max);
+  std::string json = TRY(rows_json({&event, 1}));
+  json.pop_back();
+  return data_response(json, context.meta_json({}));
+}
+
+}  // namespace
+
+void add_event_route(Router& router, Api& api) {
+  const auto handle = [&api](const ExchangePtr& exchange) {
+    api.query.submit(exchange, api.query.limits().sync_timeout,
+                     [&api, exchange](QueryContext& context) {
+                       Result<Response> response = show_event(context, exchange->request());
+                       return response ? *std::move(response) : api.query.failure(response.error());
+                     });
+  };
+  router.add({.method = Method::kGet,
+              .pattern = "/api/v1/events/{id}",
+              .needs = auth::Permission::kQuery,
+              .handler = handle,
+              .cancellable = true,
+              .parameters = {{"time", "index", "source", "field", "max_value_bytes"}}});
+}
+
+}  // namespace lynxdb::server
