@@ -59,6 +59,9 @@ Result<std::unique_ptr<output::ByteSink>> open_output(const Session& session) {
     return std::unique_ptr<output::ByteSink>(std::make_unique<CapturedOutput>(*session.captured));
   if (writes_to_standard_output(session))
     return output::descriptor_sink(STDOUT_FILENO, "standard output");
+  if (session.arguments.output->ends_with(".xlsx") || session.arguments.output->ends_with(".xls"))
+    session.console.hint(
+        "this file will be text, not a workbook; spreadsheets open what -o NAME.csv writes");
   return TRY(output::file_sink(*session.arguments.output));
 }
 

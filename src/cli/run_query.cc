@@ -196,7 +196,8 @@ void QueryRun::report_hints(const spl2::Query& query, const PipeInput& input) co
   if (progress.bytes == 0 && progress.has_ended && stdin_only)
     hints.emplace_back("standard input is empty");
   else if (results_ == 0 && !run_options_.explains_no_rows)
-    hints.emplace_back("no events match");
+    hints.emplace_back(options_.from_ns || options_.to_ns ? "no events match in this time range"
+                                                          : "no events match");
   std::set<std::string_view> shown;
   for (const std::string& hint : hints)
     if (shown.insert(hint).second) console_.hint(hint);

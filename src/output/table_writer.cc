@@ -54,7 +54,7 @@ struct TableColumn {
   std::size_t exact_width = 0;    // Of its cells...
   std::size_t rounded_width = 0;  // ...with their floats rounded.
   bool numbers = true;            // Every value so far is one.
-  bool times = true;
+  bool has_times = false;
   bool values = false;
   // One computed number is enough, so that all of them look alike.
   bool is_rounded = false;
@@ -65,7 +65,7 @@ struct TableColumn {
     width = std::max(header_width, is_rounded ? rounded_width : exact_width);
     width_min = std::clamp(header_width, kWidthMin, kHeaderWidthMax);
     if (numbers && values) width_min = width;
-    if ((times && values) || name == event::kTime)
+    if (has_times || name == event::kTime)
       width_min = std::max(width_min, std::min(width, kTimeWidthMax));
   }
 };
@@ -108,7 +108,7 @@ class TableWriter final : public Writer {
       column.exact_width = std::max(column.exact_width, width);
       column.values = true;
       if (!is_number(value)) column.numbers = false;
-      if (value.type() != event::Type::kTimestamp) column.times = false;
+      if (value.type() == event::Type::kTimestamp) column.has_times = true;
       if (value.type() != event::Type::kFloat) {
         column.rounded_width = std::max(column.rounded_width, width);
         continue;

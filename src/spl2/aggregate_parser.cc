@@ -91,6 +91,10 @@ bool parse_arguments(Context& context, const AggregateName& name, Aggregate& agg
                         name.arguments_max == 2 ? fmt::format("{}(field, 95)", word) : "");
   if (arguments.size() == 2 && !set_percentile(context, aggregate, *arguments[1])) return false;
   if (!arguments.empty()) aggregate.argument = std::move(arguments[0]);
+  if (const auto* text =
+          aggregate.argument ? std::get_if<std::string>(&aggregate.argument->literal) : nullptr)
+    context.hint(span,
+                 fmt::format("\"{0}\" is a text here; the field is `{0}`, in backticks", *text));
   const bool condition =
       was_eval || (aggregate.argument && aggregate.argument->kind != ExprKind::kField);
   aggregate.counts_condition = name.canonical == "count" && aggregate.argument && condition;

@@ -186,11 +186,14 @@ ExprPtr parse_name(Context& context) {
   Cursor& cursor = context.cursor;
   const std::size_t start = cursor.position();
   const std::size_t call_end = call_name_end(cursor, start);
-  if (call_end > start) return parse_call(context, call_end);
   const std::size_t end = cursor.expression_name_end(start);
   const std::string_view name = cursor.text().substr(start, end - start);
+  const bool is_bool_call =
+      cursor.text().substr(end, 2) == "()" &&
+      (equal_ignoring_case(name, "true") || equal_ignoring_case(name, "false"));
+  if (call_end > start && !is_bool_call) return parse_call(context, call_end);
   if (is_operator_word(name) && !names_a_field(cursor)) return fail_operand(context);
-  cursor.seek(end);
+  cursor.seek(is_bool_call ? end + 2 : end);
   Expr node{.kind = ExprKind::kField};
   if (std::optional<Literal> literal = literal_word(name)) {
     node.kind = ExprKind::kLiteral;

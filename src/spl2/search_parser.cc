@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "spl2/ascii_case.h"
@@ -25,6 +26,7 @@ class SearchParser {
   SearchPtr parse_parentheses();
   SearchPtr parse_phrase();
   SearchPtr parse_word();
+  SearchPattern read_bare(std::size_t start, std::size_t run_end);
   SearchPtr parse_breaker_call(SearchKind kind, std::size_t name_length);
   SearchPtr parse_condition(std::string field, std::size_t start);
   SearchPtr parse_symbol(std::string field, std::size_t start, Cursor::Operator op);
@@ -203,11 +205,25 @@ SearchPtr SearchParser::parse_word() {
     cursor_.seek(name_end);
     return parse_condition(std::string(cursor_.text().substr(start, name_end - start)), start);
   }
-  cursor_.seek(run_end);
   SearchExpr node = text_term(SearchKind::kText);
-  node.values.push_back(bare_pattern(run));
+  node.values.push_back(read_bare(start, run_end));
   if (is_all(node.values.front())) node = {.kind = SearchKind::kAll};
   return finish(std::move(node), start);
+}
+
+// Brackets within a word, as in sshd[24200], are no subsearch.
+SearchPattern SearchParser::read_bare(std::size_t start, std::size_t run_end) {
+  std::size_t end = run_end;
+  while (cursor_.at(end) == '[') {
+    const std::size_t close = search_run_end(context_, end + 1, false);
+    if (cursor_.at(close) != ']') break;
+    end = search_run_end(context_, close + 1, false);
+  }
+  cursor_.seek(end);
+  const std::string_view word = cursor_.text().substr(start, end - start);
+  SearchPattern pattern = bare_pattern(word);
+  if (end != run_end) pattern.quoted = true;
+  return pattern;
 }
 
 // TERM(x) and CASE(x): x up to the parenthesis, quotes optional.
@@ -240,6 +256,8 @@ SearchPtr SearchParser::parse_symbol(std::string field, std::size_t start, Curso
   const bool bound = field == "earliest" || field == "latest";
   if (leading_ && bound && op.op == Op::kEq) return parse_time_bound(field, *value, start);
   SearchExpr node{.kind = SearchKind::kCompare, .op = op.op, .field = std::move(field)};
+  if (node.field == "_time" && names_zone(value->text))
+    context_.needs = std::max(context_.needs, base::FeatureLevel::kKeys);
   if (node.field == "sourcetype" && op.op == Op::kEq)
     context_.hint(cursor_.span_from(start), "sourcetype= filters the label _sourcetype of events");
   node.values.push_back(*std::move(value));
@@ -251,7 +269,7 @@ SearchPtr SearchParser::parse_symbol(std::string field, std::size_t start, Curso
 // earliest=T latest=T are conditions on _time, which the planner turns into a time range.
 SearchPtr SearchParser::parse_time_bound(std::string_view field, const SearchPattern& value,
                                          std::size_t start) {
-  const std::optional<std::string> time = time_bound(value.text);
+  const std::optional<std::string> time = time_bound(value.text, context_.options.zone);
   if (!time)
     return context_.fail(
         cursor_.span_from(start), fmt::format("{}= takes a time", field),
@@ -264,7 +282,9 @@ SearchPtr SearchParser::parse_time_bound(std::string_view field, const SearchPat
   SearchExpr node{.kind = SearchKind::kCompare,
                   .op = field == "earliest" ? Op::kGe : Op::kLt,
                   .field = "_time"};
-  node.values.push_back(*time == value.text ? value : bare_pattern(*time));
+  node.values.push_back(*time == value.text ? value
+                        : names_zone(*time) ? quoted_pattern(*time)
+                                            : bare_pattern(*time));
   return finish(std::move(node), start);
 }
 

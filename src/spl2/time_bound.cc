@@ -34,10 +34,10 @@ std::optional<std::string> time_of_day(int hour, int minute, int second) {
   return fmt::format("@d+{}h{}m{}s", hour, minute, second);
 }
 
-std::string in_plain_form(std::string_view written) {
+std::string in_plain_form(std::string_view written, std::string_view offset) {
   if (const auto n = read_numbers(written, "//:::"))
-    return fmt::format("{:04}-{:02}-{:02}T{:02}:{:02}:{:02}Z", (*n)[2], (*n)[0], (*n)[1], (*n)[3],
-                       (*n)[4], (*n)[5]);
+    return fmt::format("{:04}-{:02}-{:02}T{:02}:{:02}:{:02}{}", (*n)[2], (*n)[0], (*n)[1], (*n)[3],
+                       (*n)[4], (*n)[5], offset);
   if (const auto n = read_numbers(written, "::"))
     if (auto time = time_of_day((*n)[0], (*n)[1], (*n)[2])) return *std::move(time);
   if (const auto n = read_numbers(written, ":"))
@@ -47,11 +47,11 @@ std::string in_plain_form(std::string_view written) {
 
 }  // namespace
 
-std::optional<std::string> time_bound(std::string_view written) {
-  std::string text = in_plain_form(written);
+std::optional<std::string> time_bound(std::string_view written, const std::string& zone) {
+  std::string text = in_plain_form(written, zone.empty() ? "Z" : "");
   // Whether it is a time does not depend on the clock.
   if (!event::try_time_expression(text, 0)) return std::nullopt;
-  return text;
+  return zone.empty() || names_zone(text) ? text : text + " in " + zone;
 }
 
 }  // namespace lynxdb::spl2

@@ -7,9 +7,14 @@
 
 namespace lynxdb::spl2 {
 
-// `written` as a time expression (event/time/time_expression.h) that nodes of all versions read:
-// 01/16/2026:08:00:00 is 2026-01-16T08:00:00Z, and a time of day is that of today, in UTC. Nullopt
-// for what is no time.
-std::optional<std::string> time_bound(std::string_view written);
+// `written` as a time expression (event/time/time_expression.h):
+// 01/16/2026:08:00:00 is 2026-01-16T08:00:00Z, and a time of day is that of today, in `zone` or
+// UTC. Nullopt for what is no time.
+std::optional<std::string> time_bound(std::string_view written, const std::string& zone);
+
+// Nodes below feature level 4 cannot read such a time.
+inline bool names_zone(std::string_view time) {
+  return time.find(" in ") != std::string_view::npos;
+}
 
 }  // namespace lynxdb::spl2

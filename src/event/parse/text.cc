@@ -13,6 +13,19 @@ bool is_extracted(std::string_view key) {
   return key[0] != '_' && key != "source" && key != "sourcetype" && key != "index";
 }
 
+// ERROR of `ERROR could not set level=debug`, where the pair is part of a sentence. Else "".
+std::string_view level_before_sentence(std::string_view line,
+                                       const std::optional<FoundTimestamp>& time) {
+  constexpr std::string_view kKey = " level";
+  const std::string_view head = line.substr(0, line.find('='));
+  if (!head.ends_with(kKey) || head.size() == line.size()) return {};
+  const std::string_view value = line.substr(head.size() + 1);
+  const std::string_view level = level_of_text(head, time);
+  if (level.empty() || !is_level(value.substr(0, value.find_first_of(" ,;:.)")))) return {};
+  const std::string_view between = head.substr(head.find(level) + level.size());
+  return between.size() > kKey.size() + 2 ? level : std::string_view();
+}
+
 }  // namespace
 
 TextMeta add_key_values(BatchAssembler& assembler, std::string_view text,
@@ -58,8 +71,9 @@ RowHead add_text(BatchAssembler& assembler, std::string_view line,
   if (assembler.wants_time() || wants_level) found = find_timestamp(line, defaults);
   const TextMeta meta =
       add_key_values(assembler, line, defaults, found ? PairTimes::kChosen : PairTimes::kAll);
-  if (wants_level && !assembler.has(kSlotLevel)) {
-    const std::string_view level = level_of_text(line, found);
+  if (wants_level) {
+    const std::string_view level =
+        assembler.has(kSlotLevel) ? level_before_sentence(line, found) : level_of_text(line, found);
     if (!level.empty()) assembler.set(kSlotLevel, ValueView::string(level));
   }
   RowHead head;

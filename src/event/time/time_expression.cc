@@ -148,6 +148,16 @@ std::optional<std::int64_t> snapped(Scanner& in, std::int64_t ns) {
   return start_of_week(ns, weekday);
 }
 
+std::optional<std::int64_t> snapped_in(const TimeZone& zone, Scanner& in, std::int64_t ns) {
+  const std::int64_t offset_ns = zone.offset_at(ns) * kNsPerSecond;
+  const std::optional<std::int64_t> local = snapped(in, cut(Wide{ns} + offset_ns));
+  if (!local) return std::nullopt;
+  // Clocks may have been set since midnight.
+  if (*local % kNsPerDay == 0)
+    return cut(Wide{zone.utc_of_local(*local / kNsPerSecond)} * kNsPerSecond);
+  return cut(Wide{*local} - offset_ns);
+}
+
 // One or more "count unit", largest unit first. Moves `ns`.
 std::optional<std::int64_t> offset(Scanner& in, std::int64_t ns, bool back) {
   std::int64_t last_unit_ns = kTimeMax;
@@ -176,7 +186,8 @@ bool take_now(Scanner& in) {
 }
 
 // now, offsets and snaps in any sequence: `now-1d@d+8h`.
-std::optional<std::int64_t> relative(std::string_view text, std::int64_t now_ns) {
+std::optional<std::int64_t> relative(std::string_view text, std::int64_t now_ns,
+                                     const TimeZone& zone) {
   Scanner in(text);
   std::optional<std::int64_t> ns = now_ns;
   const bool has_now = take_now(in);
@@ -184,7 +195,7 @@ std::optional<std::int64_t> relative(std::string_view text, std::int64_t now_ns)
   while (ns && !in.empty()) {
     in.skip_spaces();
     if (in.take('@')) {
-      ns = snapped(in, *ns);
+      ns = zone.is_utc() ? snapped(in, *ns) : snapped_in(zone, in, *ns);
     } else if (in.take('-')) {
       ns = offset(in, *ns, true);
     } else if (in.take('+')) {
@@ -207,31 +218,46 @@ Error unparsable(std::string_view text) {
                "use now, -15m, -1d@d, 2026-01-15T10:00:00Z, 2026-01-15 or epoch seconds"};
 }
 
-}  // namespace
-
-std::optional<std::int64_t> try_time_expression(std::string_view text, std::int64_t now_ns) {
-  text = trimmed(text);
+std::optional<std::int64_t> time_in_zone(std::string_view text, std::int64_t now_ns,
+                                         const TimeZone& zone) {
   if (text.empty()) return std::nullopt;
-  if (is_digit(text.front())) {
-    return parse_timestamp(text, TimestampDefaults{.receipt_ns = now_ns});
-  }
-  if (const std::optional<std::int64_t> ns = relative(text, now_ns)) return ns;
-  return parse_timestamp(text, TimestampDefaults{.receipt_ns = now_ns});
+  if (!is_digit(text.front()))
+    if (const std::optional<std::int64_t> ns = relative(text, now_ns, zone)) return ns;
+  return parse_timestamp(text, TimestampDefaults{.receipt_ns = now_ns, .zone = zone});
 }
 
-Result<std::int64_t> parse_time_expression(std::string_view text, std::int64_t now_ns) {
-  const std::optional<std::int64_t> ns = try_time_expression(text, now_ns);
+}  // namespace
+
+std::optional<std::int64_t> try_time_expression(std::string_view text, std::int64_t now_ns,
+                                                std::string_view zone) {
+  constexpr std::string_view kIn = " in ";
+  text = trimmed(text);
+  if (const std::size_t at = text.find(kIn); at != std::string_view::npos) {
+    zone = text.substr(at + kIn.size());
+    text = text.substr(0, at);
+  }
+  const std::optional<std::int64_t> in_utc = time_in_zone(text, now_ns, TimeZone());
+  if (!in_utc || zone.empty()) return in_utc;
+  const Result<TimeZone> named = TimeZone::named(zone);
+  return named ? time_in_zone(text, now_ns, *named) : std::nullopt;
+}
+
+Result<std::int64_t> parse_time_expression(std::string_view text, std::int64_t now_ns,
+                                           std::string_view zone) {
+  if (!zone.empty()) TRY(TimeZone::named(zone));
+  const std::optional<std::int64_t> ns = try_time_expression(text, now_ns, zone);
   if (!ns) return unparsable(text);
   return *ns;
 }
 
-Result<std::int64_t> parse_since(std::string_view text, std::int64_t now_ns) {
+Result<std::int64_t> parse_since(std::string_view text, std::int64_t now_ns,
+                                 std::string_view zone) {
   Scanner in(trimmed(text));
   if (is_digit(in.peek())) {
     const std::optional<std::int64_t> ns = offset(in, now_ns, true);
     if (ns && in.empty()) return *ns;
   }
-  return parse_time_expression(text, now_ns);
+  return parse_time_expression(text, now_ns, zone);
 }
 
 }  // namespace lynxdb::event

@@ -4,7 +4,9 @@
 //   1737000000 (epoch, unit by magnitude)
 //
 // Offsets are durations of one or more units (`1h30m`, `2days`); `mon` and `y` are calendar steps.
-// `@unit` rounds down in UTC; `@w` and `@w0` are Sunday, `@w1` Monday, ... `@w6` Saturday.
+// `@unit` rounds down; `@w` and `@w0` are Sunday, `@w1` Monday, ... `@w6` Saturday.
+// Rounding, and times without a zone, go by `zone` (empty: UTC), or by the one that the text names:
+// `@d in Asia/Tokyo`.
 #pragma once
 
 #include <cstdint>
@@ -17,12 +19,15 @@ namespace lynxdb::event {
 
 // ns since 1970. Times before 1970 or after 2262 are cut to those limits (`-100y` means "from the
 // start"). Errors: kInvalidArgument, naming the text.
-Result<std::int64_t> parse_time_expression(std::string_view text, std::int64_t now_ns);
+Result<std::int64_t> parse_time_expression(std::string_view text, std::int64_t now_ns,
+                                           std::string_view zone = "");
 
 // As above; a bare duration (`15m`) means that long ago: `--since 15m`.
-Result<std::int64_t> parse_since(std::string_view text, std::int64_t now_ns);
+Result<std::int64_t> parse_since(std::string_view text, std::int64_t now_ns,
+                                 std::string_view zone = "");
 
 // The same without an error text, for comparisons row by row: a timestamp column with a string.
-std::optional<std::int64_t> try_time_expression(std::string_view text, std::int64_t now_ns);
+std::optional<std::int64_t> try_time_expression(std::string_view text, std::int64_t now_ns,
+                                                std::string_view zone = "");
 
 }  // namespace lynxdb::event

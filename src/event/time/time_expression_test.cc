@@ -51,6 +51,17 @@ TEST(TimeExpression, TakesAbsoluteTimes) {
   EXPECT_EQ(at("1737000000123"), "2025-01-16T04:00:00.123");
 }
 
+TEST(TimeExpression, FollowsAZone) {
+  EXPECT_EQ(at("@d in Asia/Tokyo"), "2026-01-14T15:00:00.000");
+  EXPECT_EQ(at("@h in +05:45"), "2026-01-15T10:15:00.000");
+  EXPECT_EQ(at("-75d-12h@mon in Europe/Berlin"),
+            "2025-09-30T22:00:00.000");  // Back into summer time.
+  EXPECT_EQ(at("2026-07-01 12:00 in Europe/Berlin"), "2026-07-01T10:00:00.000");
+  EXPECT_EQ(at("2026-07-01T12:00:00Z in Europe/Berlin"), "2026-07-01T12:00:00.000");
+  EXPECT_EQ(at("@d in Mars"), "error");
+  EXPECT_EQ(try_time_expression("@d in UTC", kNow, "Asia/Tokyo"), try_time_expression("@d", kNow));
+}
+
 TEST(TimeExpression, RefusesTheRest) {
   for (const char* text : {"", "yesterday", "15m", "-15", "-15x", "now-", "nowhere", "@", "@q",
                            "-1m1h", "-1h-", "2026-02-30", "-99999999999999999999d", "@w9"}) {

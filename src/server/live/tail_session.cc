@@ -129,7 +129,7 @@ class TailSession : TailParts {
     options.cancellation = &stream.cancellation();
     options.now_ns = cursor_.now_ms * kMsNs;
     if (cursor_.is_catching_up)
-      options.from_ns = TRY(event::parse_time_expression(query.from, options.now_ns));
+      options.from_ns = TRY(event::parse_time_expression(query.from, options.now_ns, query.zone));
     else
       options.threads = 1;
     return query::start(

@@ -117,12 +117,13 @@ spl2::ParseOptions QueryContext::parse_options(const std::string& zone) const {
   return service_.parse_options(zone);
 }
 
-Result<TimeBounds> QueryContext::time_bounds(std::string_view from, std::string_view to) const {
+Result<TimeBounds> QueryContext::time_bounds(std::string_view from, std::string_view to,
+                                             std::string_view zone) const {
   TimeBounds bounds;
   const auto read = [&](std::string_view text, std::string_view name,
                         std::optional<std::int64_t>& bound) -> Result<> {
     if (text.empty()) return {};
-    auto time = event::parse_time_expression(text, now_ns_);
+    auto time = event::parse_time_expression(text, now_ns_, zone);
     if (!time.has_value()) return std::move(time.error()).in(name);
     bound = *time;
     return {};

@@ -89,7 +89,8 @@ class QueryContext {
   // For texts of users, whose times are in that zone.
   spl2::ParseOptions parse_options(const std::string& zone = "") const;
   // `from`, `to`: time expressions, empty = no bound. Errors: kInvalidArgument.
-  Result<TimeBounds> time_bounds(std::string_view from, std::string_view to) const;
+  Result<TimeBounds> time_bounds(std::string_view from, std::string_view to,
+                                 std::string_view zone = "") const;
   // Starts a query over the context's view (the first call opens it; all queries of one request see
   // the same events). The running query must not outlive the context. `open`: in the place of the
   // view's own.

@@ -117,7 +117,7 @@ Result<> plan_check(QueryContext& context, const std::shared_ptr<const spl2::Que
 
 Result<Response> explain_parsed(QueryContext& context, const QueryRequest& request, bool analyze,
                                 const std::shared_ptr<const spl2::Query>& query) {
-  const TimeBounds bounds = TRY(context.time_bounds(request.from, request.to));
+  const TimeBounds bounds = TRY(context.time_bounds(request.from, request.to, request.zone));
   std::string text;
   event::JsonWriter out(text);
   out.begin_object();

@@ -65,7 +65,7 @@ QueryPtr limited(const QueryContext& context, const QueryPtr& query, std::uint64
 Result<Response> run_query(QueryContext& context, const QueryRequest& request,
                            const QueryPtr& query) {
   const QueryLimits& limits = context.limits();
-  const TimeBounds bounds = TRY(context.time_bounds(request.from, request.to));
+  const TimeBounds bounds = TRY(context.time_bounds(request.from, request.to, request.zone));
   const std::uint64_t limit =
       std::min(request.limit.value_or(limits.rows_default), limits.rows_max);
   const RunningPtr running =
@@ -89,7 +89,7 @@ Result<Response> run_query(QueryContext& context, const QueryRequest& request,
 Result<> run_query_job(QueryContext& context, const QueryRequest& request, const QueryPtr& query) {
   const QueryLimits& limits = context.limits();
   context.set_partial_results(request.partial_results.value_or(limits.partial_results));
-  const TimeBounds bounds = TRY(context.time_bounds(request.from, request.to));
+  const TimeBounds bounds = TRY(context.time_bounds(request.from, request.to, request.zone));
   const std::uint64_t limit = std::min(request.limit.value_or(limits.rows_max), limits.rows_max);
   const auto read = [&](query::RunningQuery& running) -> Result<KeptResult> {
     const query::ResultType type = running.result_type();
@@ -237,7 +237,7 @@ void stream(Api& api, const ExchangePtr& exchange) {
         Response failure;
         const QueryPtr query = parse(request, api.query, failure);
         if (query == nullptr) return exchange->respond(std::move(failure));
-        const auto bounds = context.time_bounds(request.from, request.to);
+        const auto bounds = context.time_bounds(request.from, request.to, request.zone);
         if (!bounds.has_value()) return exchange->respond(api.query.failure(bounds.error()));
         context.set_partial_results(
             request.partial_results.value_or(context.limits().partial_results));

@@ -143,9 +143,18 @@ TEST_F(QueryTest, ChecksTheRequest) {
   EXPECT_EQ(query(R"("q":"x","limit":-1)").status, 400);
   EXPECT_EQ(query(R"("q":"x","limit":1.5)").status, 400);
   EXPECT_EQ(query(R"("q":"x","limit":null)").status, 200);
-  EXPECT_EQ(query(R"("q":"x","wait":0)").status, 400);
+  EXPECT_EQ(query(R"("q":"x","wait":-1)").status, 400);
   EXPECT_EQ(query("\"q\":\"" + std::string(300'000, 'x') + "\"").status, 400);
   EXPECT_EQ(ask_post("/api/v1/query", std::string(2'000'000, ' ')).status, 413);
+}
+
+TEST_F(QueryTest, ReadsItsTimeRangeInItsZone) {
+  ingest(R"({"_time":"2026-01-14T20:00:00Z"})");
+  for (const std::string today : {R"("from":"@d","q":"| stats count")",
+                                  R"("q":"earliest=01/15/2026:00:00:00 | stats count")"}) {
+    EXPECT_THAT(query(today).body, HasSubstr("[[0]]"));
+    EXPECT_THAT(query(today + R"(,"tz":"Asia/Tokyo")").body, HasSubstr("[[1]]"));
+  }
 }
 
 TEST_F(QueryTest, GivesHints) {
