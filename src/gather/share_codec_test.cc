@@ -65,6 +65,16 @@ TEST(ShareCodec, OlderNodesGetTheVersionThatTheyKnow) {
   EXPECT_EQ(decode_share_request(encode(request)).error().code, ErrorCode::kTooNew);
 }
 
+TEST(ShareCodec, AWindowFollowsWhatVersion3Has) {
+  ShareRequest request = full_request();
+  const std::string plain = encode(request);
+  request.scan.window = {{1, 5}, {2, 300}};
+  const std::string bytes = encode(request);
+  EXPECT_EQ(bytes.substr(0, bytes.size() - 4),
+            '\4' + plain.substr(1, plain.size() - 5) + "\x02\x01\x02\x05\xac\x02");
+  EXPECT_EQ(encode(decode_share_request(bytes).value()), bytes);
+}
+
 TEST(ShareCodec, EveryCutAndEveryFlippedBitIsRefused) {
   for (const std::string& bytes :
        {encode(full_request()), encode_frame(FrameKind::kRows, "payload")}) {

@@ -23,7 +23,7 @@ lynxdb_module(server
 lynxdb_test(server_api_test
   SOURCES ../ingest/testing/memory_sink.cc testing/memory_store.cc routes/es_routes_test.cc routes/http_guide_test.cc routes/ingest_routes_test.cc
           routes/query_routes_test.cc starting_test.cc auth/gate_test.cc auth/restricted_view_test.cc
-          routes/auth_routes_test.cc
+          routes/auth_routes_test.cc routes/live_routes_test.cc
   LIBS    lynxdb_server)
 
 lynxdb_compile_alone(routes/histogram_route.cc routes/status_routes.cc)

@@ -6,6 +6,7 @@
 import contextlib
 import json
 import os
+import re
 import signal
 import subprocess
 import tempfile
@@ -101,6 +102,7 @@ def goes_on_across_deaths_restarts_and_reconnects(binary: str) -> None:
 
 def resumes_in_the_middle_of_what_was_flushed_since(binary: str) -> None:
     with Cluster(binary) as cluster:
+        cluster.storage_settings += ['compaction_interval: "1s"', "l0_threshold: 2"]
         cluster.start()
         with Follower(addresses(*cluster.nodes), hang_up_every=101) as tail:
             tail.reading.clear()
@@ -110,6 +112,8 @@ def resumes_in_the_middle_of_what_was_flushed_since(binary: str) -> None:
             for i in range(6):
                 ids += send(cluster.nodes[i % 3], f"round{i}", 300, time=moment)
                 await_flush(cluster)
+            await_true("a compaction", lambda: any(
+                re.search(rb"\nlynxdb_compactions_total [1-9]", node.request("GET", "/metrics")[1]) for node in cluster.nodes))
             tail.reading.set()
             tail.check_exact(ids + send(cluster.nodes[0], "fresh", 300, time=moment))
 

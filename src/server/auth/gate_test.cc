@@ -22,7 +22,7 @@ class GateTest : public testing::KeysTest {
     return route.method != Method::kGet && has(route, "bulk$|/_doc|/_create|/ingest(/raw)?$");
   }
   static bool reads(const Route& route) {
-    return has(route, "^/api/v1/(query|histogram|fields|sources|indexes)|/_search$");
+    return has(route, "^/api/v1/(query|tail|events|histogram|fields|sources|indexes)|/_search$");
   }
 
   // Who gets in beside root, as the guide says; not by what the route says of itself.
@@ -52,6 +52,7 @@ class GateTest : public testing::KeysTest {
     if (reads(route) && route.method == Method::kPost) body = R"({"q":"FROM *"})";
     if (route.method == Method::kGet && has(route, "/(query|explain|histogram)$"))
       target += "?q=FROM+*";
+    if (has(route, "/tail$")) target += "?q=FROM+*|head+0";
     return call(token, to_string(route.method), target, body);
   }
 
@@ -95,7 +96,8 @@ TEST_F(GateTest, EveryRouteWantsAKeyThatFits) {
       that_show_events += shows && who == "query" ? 1 : 0;
       EXPECT_FALSE(shows && (who == "bound" || who == "ingest" || invalid.contains(who)));
       if (may.contains(who)) {
-        EXPECT_THAT(response.status, ::testing::AnyOf(200, 201, 409));
+        EXPECT_THAT(response.status,
+                    ::testing::AnyOf(200, 201, has(*route, "/(events|jobs|running)/") ? 404 : 409));
         continue;
       }
       EXPECT_EQ(response.status, invalid.contains(who) ? 401 : 403);

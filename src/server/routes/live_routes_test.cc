@@ -1,0 +1,149 @@
+// The live tail, jobs, and what a page asks about single events. tests/cluster has them with real
+// nodes.
+#include <thread>
+
+#include "server/testing/keys_fixture.h"
+
+namespace lynxdb::server {
+namespace {
+
+using ::testing::AllOf;
+using ::testing::HasSubstr;
+using ::testing::Not;
+
+class LiveTest : public testing::KeysTest {
+ protected:
+  void store(std::string_view lines, const std::string& source = "app") {
+    ASSERT_EQ(call(root_, "POST", "/api/v1/ingest?source=" + source, lines).status, 200);
+  }
+  testing::RawResponse fetch(const std::string& path, const std::string& headers = "") {
+    return call(root_, "GET", "/api/v1" + path, "", headers);
+  }
+  // Its path.
+  std::string start_job(const std::string& token, std::string_view q) {
+    const auto response =
+        call(token, "POST", "/api/v1/query", "{\"wait\":0,\"q\":" + json(q) + "}");
+    EXPECT_EQ(response.status, 202) << response.body;
+    return "/query/jobs/" + member(response, "job_id");
+  }
+  static bool receives(testing::RawClient& client, std::string_view text) {
+    const auto deadline = std::chrono::steady_clock::now() + std::chrono::minutes(1);
+    while (client.rest().find(text) == std::string::npos)
+      if (!client.read_more(deadline)) return false;
+    return true;
+  }
+};
+
+TEST_F(LiveTest, ATailShowsAKeyItsSourcesAloneAndEndsWithTheKey) {
+  const std::string key = make_key("bound", R"("sources":["app"])");
+  store("old secret", "other");
+  store("old line");
+  testing::RawClient tail = client();
+  tail.send(testing::get("/api/v1/tail", bearer(key)));
+  ASSERT_TRUE(receives(tail, "event: catchup_done\ndata: {\"count\":1}"));
+  store("new secret", "other");
+  store("new line");
+  ASSERT_TRUE(receives(tail, "new line"));
+  clock_.advance(std::chrono::seconds(15));
+  ASSERT_TRUE(receives(tail, "event: heartbeat"));
+  revoke(key);
+  const auto response = tail.read_response();
+  EXPECT_EQ(response.status, 200);
+  EXPECT_THAT(response.body,
+              AllOf(HasSubstr("old line"), HasSubstr("event: error"), Not(HasSubstr("secret"))));
+}
+
+TEST_F(LiveTest, ATailResumesBehindAnId) {
+  store("alpha\nbeta\ngamma");
+  const std::string first = fetch("/tail?q=|head+2").body;
+  EXPECT_THAT(first, AllOf(HasSubstr("alpha"), HasSubstr("event: done"), Not(HasSubstr("gamma"))));
+  const std::string id = first.substr(4, first.find('\n') - 4);
+  EXPECT_THAT(fetch("/tail?q=|head+2", "Last-Event-ID: " + id + "\r\n").body,
+              AllOf(Not(HasSubstr("alpha")), HasSubstr("beta"), Not(HasSubstr("gamma"))));
+}
+
+TEST_F(LiveTest, ATailRefusesWhatItCannotDo) {
+  EXPECT_THAT(fetch("/tail?q=|sort+a|stats+count").body,
+              HasSubstr(R"("unsupported":["sort","stats"])"));
+  EXPECT_EQ(fetch("/tail?q=|patterns").status, 422);
+  for (const std::string wrong :
+       {"q=|where", "count=10001", "from=then", "tz=Mars", "last_event_id=AAAA.1"})
+    EXPECT_EQ(fetch("/tail?" + wrong).status, 400) << wrong;
+}
+
+TEST_F(LiveTest, ATailEndsAfterItsLongestTimeAndWhenTheServerStops) {
+  for (const bool stops : {false, true}) {
+    testing::RawClient tail = client();
+    tail.send(testing::get("/api/v1/tail", bearer(root_)));
+    ASSERT_TRUE(receives(tail, "catchup_done"));
+    stops ? restart() : clock_.advance(std::chrono::hours(25));
+    EXPECT_EQ(tail.read_response().status, 200);
+  }
+}
+
+TEST_F(LiveTest, AJobShowsAPartAndCanBeCancelled) {
+  for (int i = 0; i < 600; ++i) store("line");
+  store_.slow_down(std::chrono::milliseconds(300));
+  const std::string job = start_job(root_, "| stats count by _source");
+  testing::RawClient stream = client();
+  stream.send(testing::get("/api/v1" + job + "/stream", bearer(root_)));
+  ASSERT_TRUE(receives(stream, R"("rows":[["app",)"));
+  EXPECT_THAT(fetch(job).body, HasSubstr("partial_results"));
+  EXPECT_THAT(fetch("/query/running").body,
+              AllOf(HasSubstr("stats count by _source"), HasSubstr(R"("key":"root")")));
+  EXPECT_EQ(member(call(root_, "DELETE", "/api/v1" + job), "status"), "cancelled");
+  EXPECT_THAT(stream.read_response().body, HasSubstr("event: cancelled"));
+  while (store_.open_sources() > 0) std::this_thread::sleep_for(std::chrono::milliseconds(10));
+}
+
+TEST_F(LiveTest, AJobIsItsOwnersUntilItExpires) {
+  config_.query.job_gc_interval = std::chrono::milliseconds(10);
+  restart();
+  for (int i = 0; i < 7; ++i) store("n=" + std::to_string(i));
+  const std::string owner = make_key("owner", R"("scope":"query")");
+  const std::string other = make_key("other", R"("scope":"query")");
+  const std::string job = start_job(owner, "| stats count, sum(n)");
+  EXPECT_THAT(call(owner, "GET", "/api/v1" + job + "/stream").body,
+              AllOf(HasSubstr("event: complete"), HasSubstr("[[7,21]]")));
+  EXPECT_EQ(call(other, "GET", "/api/v1" + job).status, 404);
+  EXPECT_EQ(call(other, "GET", "/api/v1" + job + "/stream").status, 404);
+  EXPECT_EQ(call(other, "DELETE", "/api/v1" + job).status, 404);
+  EXPECT_THAT(call(other, "GET", "/api/v1/query/jobs").body, Not(HasSubstr("sum(n)")));
+  EXPECT_THAT(fetch("/query/jobs?status=complete").body, HasSubstr("sum(n)"));
+  clock_.advance(std::chrono::minutes(11));
+  while (fetch(job).status == 200) std::this_thread::sleep_for(std::chrono::milliseconds(10));
+  EXPECT_EQ(member(fetch(job), "code"), "JOB_EXPIRED");
+}
+
+TEST_F(LiveTest, AJobSaysWhyItFailed) {
+  EXPECT_THAT(fetch(start_job(root_, "| stats count | compare 1h") + "/stream").body,
+              AllOf(HasSubstr("event: failed"), HasSubstr("needs a time range")));
+}
+
+TEST_F(LiveTest, ACutValueCanBeFetchedWhole) {
+  store(R"({"text":"aéééééééééééé","short":"ok"})");
+  const auto cut = fetch("/query?q=*&max_value_bytes=16");
+  EXPECT_EQ(member(cut, "text"), "aééééééé");
+  EXPECT_THAT(cut.body, HasSubstr(R"("_cut":["_raw","text"])"));
+  const std::string address = "/events/" + member(cut, "_id") + "?time=" + member(cut, "_time");
+  EXPECT_THAT(fetch(address + "&field=text").body, HasSubstr(R"("data":{"text":"aéééééééééééé"})"));
+  EXPECT_EQ(member(fetch(address), "short"), "ok");
+  EXPECT_EQ(call(make_key("bound", R"("sources":["other"])"), "GET", "/api/v1" + address).status,
+            404);
+  EXPECT_EQ(fetch("/events/%22%20OR%20true%20OR%20%22").status, 404);
+}
+
+TEST_F(LiveTest, AHistogramHasSeriesAlsoAsAJob) {
+  store("k=a\nk=a\nk=b\nk=c\nk=a");
+  clock_.advance(std::chrono::seconds(1));
+  const auto expected =
+      AllOf(HasSubstr(R"("series":["a","OTHER"])"), HasSubstr(R"("count":5,"counts":[3,2])"));
+  EXPECT_THAT(fetch("/histogram?by=k&limit=1").body, expected);
+  EXPECT_THAT(
+      fetch("/query/jobs/" + member(fetch("/histogram?by=k&limit=1&wait=0"), "job_id") + "/stream")
+          .body,
+      expected);
+}
+
+}  // namespace
+}  // namespace lynxdb::server
