@@ -47,6 +47,8 @@ struct ScanRequest {
   // All must hold.
   std::vector<ScanFilter> filters;
   std::optional<ScanExcerpt> excerpt;
+  // `_raw`, the largest field by far, is not read of events that have one of these.
+  std::vector<std::string> instead_of_raw{};
   // Events outside from <= _time < to cannot pass.
   std::int64_t from_ns = std::numeric_limits<std::int64_t>::min();
   std::int64_t to_ns = std::numeric_limits<std::int64_t>::max();

@@ -15,7 +15,7 @@ lynxdb_module(expression
           buckets/time_bucket_test.cc functions/functions_guide_test.cc functions/functions_test.cc
           nodes/field_test.cc patterns/like_pattern_test.cc patterns/regex_direct_test.cc patterns/regex_test.cc
           nodes/level_test.cc
-  DEPS    base event spl2 execution
+  DEPS    base event patterns spl2 execution
   LIBS    PkgConfig::RE2)
 target_compile_definitions(expression_test PRIVATE
   LYNXDB_FUNCTIONS_GUIDE="${CMAKE_SOURCE_DIR}/docs/guide/functions.md")

@@ -93,7 +93,10 @@ Result<> PartialAggregation::consume(const event::EventBatch& batch) {
   TRY(impl_->execution.cancellation.check());
   if (batch.rows() == 0) return {};
   ExpressionMemory made(impl_->execution);
-  impl_->groups->add(batch);
+  if (!impl_->spec->prepare)
+    impl_->groups->add(batch);
+  else
+    for (const event::EventBatch& rows : impl_->spec->prepare(batch)) impl_->groups->add(rows);
   TRY(made.check(impl_->spec->command));
   return impl_->settle();
 }

@@ -41,6 +41,8 @@ struct AggregationSpec {
   std::size_t keys_by_text = 0;
   // Permission, not duty.
   std::optional<FirstRows> first_rows{};
+  // If set, it makes the rows that are grouped out of those that come. Thread-safe.
+  std::function<std::vector<event::EventBatch>(const event::EventBatch&)> prepare{};
 };
 
 // One worker's share of a group-by: consumes batches, spills within the budget. Not thread-safe.

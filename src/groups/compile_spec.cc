@@ -45,6 +45,18 @@ Result<AggregationSpec::Key> field_key(const std::string& field, const CompileCo
   return AggregationSpec::Key{TRY(compile(expr, context.now_ns, context.upstream_columns)), field};
 }
 
+Result<AggregationSpec::Call> field_call(std::string function, const std::string& field,
+                                         std::string output) {
+  AggregationSpec::Call call;
+  call.aggregate.function = std::move(function);
+  call.aggregate.output = std::move(output);
+  if (field.empty()) return call;
+  call.aggregate.argument =
+      std::make_shared<const spl2::Expr>(spl2::Expr{.kind = spl2::ExprKind::kField, .name = field});
+  call.argument = TRY(compile(*call.aggregate.argument, 0));
+  return call;
+}
+
 Result<> check_outputs(const AggregationSpec& spec) {
   std::set<std::string> names;
   const auto check = [&](const std::string& name, base::TextSpan span) -> Result<> {

@@ -19,6 +19,10 @@ Result<AggregationSpec> compile_spec(std::span<const spl2::Aggregate> aggregates
 // A key that is a field.
 Result<AggregationSpec::Key> field_key(const std::string& field, const CompileContext& context);
 
+// An aggregate of a field; of "" for a plain count.
+Result<AggregationSpec::Call> field_call(std::string function, const std::string& field,
+                                         std::string output);
+
 // kInvalidArgument when two output columns have one name.
 Result<> check_outputs(const AggregationSpec& spec);
 

@@ -3,13 +3,13 @@
 #   rows/        rows put aside, sorted and spread, in memory and on disk
 #   transforms/  commands that work row by row, beside the workers
 #   operators/   commands that are pulled by one thread, in order
-#   stages/      commands that make groups: stats, timechart, top
+#   stages/      commands that make groups: stats, timechart, top, patterns, facets
 #   plan/        what is read and done where, found before anything runs
 #   run/         plans made into workers and operators
 lynxdb_module(query
   SOURCES engine.cc explain.cc field_summary.cc filtered_scan.cc parse_query.cc rounds.cc shard.cc
           rows/batch_spool.cc rows/batch_store.cc rows/external_sort.cc rows/ordered_results.cc
-          rows/partition_files.cc rows/run_merge.cc rows/sort_keys.cc rows/top_rows.cc
+          rows/partition_files.cc rows/run_merge.cc rows/sort_keys.cc rows/top_rows.cc rows/row_spool.cc
           transforms/bin.cc transforms/eval.cc transforms/field_names.cc transforms/fields.cc
           transforms/fillnull.cc transforms/raw_text.cc transforms/regex_filter.cc transforms/rename.cc
           transforms/rex.cc transforms/scalar_condition.cc transforms/search.cc
@@ -22,13 +22,16 @@ lynxdb_module(query
           operators/streamstats_on_disk.cc operators/streamstats_window.cc operators/tail.cc
           operators/transaction.cc operators/transaction_rows.cc operators/transform_operator.cc
           operators/xyseries.cc operators/xyseries_on_disk.cc
+          operators/compare.cc operators/context.cc operators/facet_rows.cc operators/neighbourhoods.cc
+          operators/pattern_rows.cc stages/facets.cc stages/patterns.cc
           stages/stats.cc stages/time_key.cc stages/timechart.cc stages/timechart_buckets.cc
           stages/timechart_long_rows.cc
           stages/timechart_rows.cc stages/timechart_series.cc stages/timechart_span.cc stages/top.cc
           plan/field_usage.cc plan/plan.cc plan/rewrite.cc plan/scan_filters.cc plan/shape.cc
           run/command_compiler.cc run/parallel.cc run/pipeline_builder.cc run/profile.cc run/shard_text.cc
+          run/compare_readings.cc run/context_readings.cc run/misread_values.cc
           run/missing_fields.cc run/unquoted_values.cc transforms/written_forms.cc
-  DEPS    base event spl2 execution expression groups)
+  DEPS    base event patterns spl2 execution expression groups)
 
 lynxdb_test(query_operator_test
   SOURCES operators/append_test.cc operators/commands_guide_test.cc operators/dedup_test.cc operators/fillnull_test.cc

@@ -89,6 +89,7 @@ std::size_t stored_scans(const spl2::Pipeline& pipeline, std::size_t default_sca
   }
   const std::size_t inherited = pipeline.sources.empty() ? default_scans : scans;
   for (const spl2::Command& command : pipeline.commands) {
+    if (rereads(command)) scans += 2;
     if (const auto* join = std::get_if<spl2::JoinCommand>(&command.node))
       scans += stored_scans(*join->sub, inherited);
     if (const auto* append = std::get_if<spl2::AppendCommand>(&command.node))

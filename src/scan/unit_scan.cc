@@ -37,6 +37,10 @@ class Survivors {
   virtual ~Survivors() = default;
 
   bool none() const { return batch_.rows() == 0; }
+  bool all_have(const std::string& field) const {
+    const ColumnPtr* column = batch_.find(field);
+    return column != nullptr && !(*column)->has_nulls();
+  }
 
   Result<> apply(const ScanFilter& filter) {
     TRY(fetch(filter.fields));
@@ -88,6 +92,12 @@ Result<EventBatch> filter_and_fetch(Survivors& survivors, std::vector<std::strin
     TRY(survivors.apply(*filter));
   }
   if (scan.stopped.load(std::memory_order_relaxed)) return EventBatch();
+  if (!scan.request.instead_of_raw.empty() && std::erase(fields, event::kRaw) > 0) {
+    TRY(survivors.fetch(fields));
+    const auto all_have = [&](const std::string& field) { return survivors.all_have(field); };
+    if (std::ranges::any_of(scan.request.instead_of_raw, all_have)) return survivors.take(fields);
+    fields.emplace_back(event::kRaw);
+  }
   TRY(survivors.fetch(fields));
   return survivors.take(fields);
 }

@@ -304,13 +304,42 @@ struct ReverseCommand {};
 struct UnrollCommand {
   std::string field;
 };
+struct PatternsCommand {
+  std::string field;  // Empty: the usual ones.
+  std::uint64_t similar = 5;
+  std::int64_t previous_ns = 0;
+  std::vector<std::string> by;
+
+  // An event's message is the first of these that it has.
+  std::vector<std::string> text_fields() const;
+  std::vector<std::string> columns() const;  // Without those of `previous`.
+};
+struct FacetsCommand {
+  ExprPtr condition;         // With one, it is spotlight.
+  std::uint64_t limit = 10;  // 0 = all.
+  std::uint64_t max_values = 10'000;
+  std::vector<std::string> fields;  // Empty: all.
+
+  std::vector<std::string> columns() const;
+};
+struct CompareCommand {
+  std::int64_t shift_ns = 0;
+  std::vector<std::string> by;
+};
+struct ContextCommand {
+  std::uint64_t before = 5;
+  std::uint64_t after = 5;
+  std::int64_t within_ns = 3'600'000'000'000;
+  std::vector<std::string> by;
+};
 
 struct Command {
   std::variant<SearchCommand, WhereCommand, EvalCommand, FieldsCommand, RenameCommand, HeadCommand,
                TailCommand, SortCommand, DedupCommand, StatsCommand, EventstatsCommand,
                StreamstatsCommand, TimechartCommand, BinCommand, TopCommand, RexCommand,
                FillnullCommand, JoinCommand, AppendCommand, MultisearchCommand, TransactionCommand,
-               XyseriesCommand, RegexCommand, ReverseCommand, UnrollCommand>
+               XyseriesCommand, RegexCommand, ReverseCommand, UnrollCommand, PatternsCommand,
+               FacetsCommand, CompareCommand, ContextCommand>
       node;
   std::string name;  // As canonical command word: "stats", "table", "head" (for limit too) ...
   Span span{};

@@ -44,6 +44,13 @@ bool parse_xyseries_command(Context& context, std::string_view word,
 bool parse_transaction_command(Context& context, std::string_view word,
                                std::vector<Command>& commands);
 
+// log_commands.cc
+bool parse_patterns_command(Context& context, std::string_view word,
+                            std::vector<Command>& commands);
+bool parse_facets_command(Context& context, std::string_view word, std::vector<Command>& commands);
+bool parse_compare_command(Context& context, std::string_view word, std::vector<Command>& commands);
+bool parse_context_command(Context& context, std::string_view word, std::vector<Command>& commands);
+
 // combine_commands.cc
 bool parse_join_command(Context& context, std::string_view word, std::vector<Command>& commands);
 bool parse_append_command(Context& context, std::string_view word, std::vector<Command>& commands);

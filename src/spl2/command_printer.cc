@@ -171,6 +171,33 @@ std::string text(const XyseriesCommand& c) {
   return fmt::format("xyseries {} {} {}", list_name(c.x), list_name(c.y), list_name(c.value));
 }
 
+std::string by_text(const std::vector<std::string>& by) {
+  return by.empty() ? "" : " by " + join_names(by);
+}
+
+std::string text(const PatternsCommand& c) {
+  std::string result = "patterns";
+  if (!c.field.empty()) result += " field=" + list_name(c.field);
+  result += fmt::format(" similar={}", c.similar);
+  if (c.previous_ns != 0) result += " previous=" + base::duration_text(c.previous_ns);
+  return result + by_text(c.by);
+}
+
+std::string text(const FacetsCommand& c) {
+  return fmt::format("{} limit={} max_values={}{}{}",
+                     c.condition ? "spotlight (" + to_text(*c.condition) + ")" : "facets", c.limit,
+                     c.max_values, c.fields.empty() ? "" : " ", join_names(c.fields));
+}
+
+std::string text(const CompareCommand& c) {
+  return "compare " + base::duration_text(c.shift_ns) + by_text(c.by);
+}
+
+std::string text(const ContextCommand& c) {
+  return fmt::format("context before={} after={} within={}{}", c.before, c.after,
+                     base::duration_text(c.within_ns), by_text(c.by));
+}
+
 std::string aggregate_call(const Aggregate& aggregate) {
   if (!aggregate.argument) return aggregate.function;
   const std::string argument = to_text(*aggregate.argument);

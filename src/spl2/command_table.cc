@@ -50,6 +50,11 @@ constexpr std::array kCommands{
     Entry{"unroll", parse_unroll_command, false},
     Entry{"mvexpand", parse_unroll_command, false},
     Entry{"extract", parse_fields_command, false},
+    Entry{"patterns", parse_patterns_command, false},
+    Entry{"facets", parse_facets_command, false},
+    Entry{"spotlight", parse_facets_command, false},
+    Entry{"compare", parse_compare_command, false},
+    Entry{"context", parse_context_command, false},
 };
 
 struct Missing {

@@ -42,6 +42,7 @@ struct Context {
   std::vector<std::string> cte_names;
   std::size_t nesting = 0;
   std::size_t subsearches = 0;
+  std::size_t rereads = 0;                                // compare and context.
   std::size_t brackets = 0;                               // Open `[`.
   std::vector<std::string> seen_options;                  // Of the command that is parsed.
   base::FeatureLevel needs = base::FeatureLevel::kFirst;  // Query::needs

@@ -36,6 +36,7 @@ constexpr std::array kFunctions{
     // Text.
     Signature{"lower", 1, 1},
     Signature{"upper", 1, 1},
+    Signature{"template", 1, 1},
     Signature{"trim", 1, 2},
     Signature{"ltrim", 1, 2},
     Signature{"rtrim", 1, 2},

@@ -33,7 +33,8 @@ bool is_typing_mistake(std::string_view word, std::string_view command) {
 // The command that `word` may have been meant for, or "".
 std::string meant_by(std::string_view word) {
   // Commands that are words at the start of a query, though nobody looks for them.
-  constexpr std::array<std::string_view, 3> kNeedPipe = {"regex", "unroll", "mvexpand"};
+  constexpr std::array<std::string_view, 6> kNeedPipe = {"regex",    "unroll", "mvexpand",
+                                                         "patterns", "facets", "spotlight"};
   if (is_one_of(kNeedPipe, word)) return std::string(word);
   // They hold pipelines, which are not to be read twice; `from` is no command here.
   constexpr std::array<std::string_view, 4> kLeftOut = {"append", "join", "multisearch", "from"};
@@ -58,7 +59,9 @@ void hint_at_meant_command(Context& context, std::size_t start) {
   trial.cursor.seek(end);
   std::vector<Command> commands;
   const CommandParser parse = find_command(command);
-  if (trial.at_command_end() || !parse(trial, command, commands) || !trial.at_command_end()) return;
+  if ((command != word && trial.at_command_end()) || !parse(trial, command, commands) ||
+      !trial.at_command_end())
+    return;
   context.hint(context.cursor.span(start, end),
                command == word
                    ? fmt::format("'{0}' is looked for as a word: the command is | {0}", word)

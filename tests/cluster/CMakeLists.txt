@@ -99,6 +99,9 @@ if(NOT LYNXDB_SANITIZE AND NOT LYNXDB_FUZZ)
       keeps_up_with_5000_events_a_second lasts_an_hour_behind_balancers)
   set_tests_properties(cluster_tail PROPERTIES TIMEOUT 900 RUN_SERIAL TRUE)
   set_tests_properties(cluster_tail_hour PROPERTIES LABELS long TIMEOUT 4500 RUN_SERIAL TRUE)
+  add_test(NAME cluster_log_commands
+    COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/log_commands.py" $<TARGET_FILE:lynxdb>)
+  set_tests_properties(cluster_log_commands PROPERTIES TIMEOUT 600 RUN_SERIAL TRUE)
   add_test(NAME cluster_demo
     COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/demo.py" $<TARGET_FILE:lynxdb>)
   set_tests_properties(cluster_demo PROPERTIES TIMEOUT 300 RUN_SERIAL TRUE)

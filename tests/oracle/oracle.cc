@@ -1,11 +1,22 @@
 #include "tests/oracle/oracle.h"
 
+#include <algorithm>
+#include <cstdlib>
 #include <map>
+#include <set>
 
 #include "tests/oracle/commands.h"
 
 namespace lynxdb::oracle {
 namespace {
+
+bool keeps_input_order(const spl2::Command& command) {
+  if (const auto* fillnull = std::get_if<spl2::FillnullCommand>(&command.node))
+    return !fillnull->fields.empty();
+  const std::set<std::string> names = {"search", "where", "regex", "eval", "fields", "table",
+                                       "rename", "rex",   "bin",   "head", "tail",   "dedup"};
+  return names.contains(command.name);
+}
 
 class Evaluator {
  public:
@@ -15,6 +26,10 @@ class Evaluator {
 
   // `around`: what a subsearch without FROM reads.
   Rows pipeline(const spl2::Pipeline& pipeline, const Rows& around) {
+    const bool outer_reads_events = reads_events_;
+    if (!pipeline.sources.empty())
+      reads_events_ = std::ranges::none_of(pipeline.sources, &spl2::SourceName::cte);
+    bool is_in_input_order = reads_events_;
     Rows rows;
     Rows source;
     for (const spl2::SourceName& name : pipeline.sources) {
@@ -23,9 +38,17 @@ class Evaluator {
     }
     if (pipeline.sources.empty()) source = around;
     rows = source;
-    for (const spl2::Command& command : pipeline.commands)
+    for (const spl2::Command& command : pipeline.commands) {
+      // Of two events of one moment, the one that was read later is the newer one.
+      const auto* sort = std::get_if<spl2::SortCommand>(&command.node);
+      if (is_in_input_order && sort != nullptr && sort->keys.back().field == "_time" &&
+          sort->keys.back().descending)
+        std::ranges::reverse(rows);
+      is_in_input_order = is_in_input_order && keeps_input_order(command);
       rows = std::visit([&](const auto& node) { return step(node, std::move(rows), source); },
                         command.node);
+    }
+    reads_events_ = outer_reads_events;
     return rows;
   }
 
@@ -48,12 +71,16 @@ class Evaluator {
   }
   template <typename Command>
   Rows step(const Command& command, const Rows& rows, const Rows&) {
-    return run(command, rows, context_);
+    // tests/cluster/log_commands.py has its own reference for the others, and none of them is
+    // generated.
+    if constexpr (requires { run(command, rows, context_); }) return run(command, rows, context_);
+    std::abort();
   }
 
   const Rows& events_;
   const Context& context_;
   std::map<std::string, Rows> ctes_;
+  bool reads_events_ = true;
 };
 
 }  // namespace

@@ -37,6 +37,7 @@ constexpr PipeOnly kPipeOnly[] = {
     {"ingest_json", "names that are not ordinary fields", "shows _id, which a server makes"},
     {"lang_errors", "an unquoted value that is no field gives a hint",
      "the hint needs an event that was read; a store knows that none can match and reads none"},
+    {"lang_everyday", "where minds the case", "the same"},
     {"lang_normalisation", "nothing is no query", "to the API it is a request without q"},
     {"lang_shape", "an index that does not exist gives a hint",
      "a server knows its indexes and names the nearest, or none"},

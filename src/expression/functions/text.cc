@@ -10,6 +10,7 @@
 #include "expression/functions/unicode_case.h"
 #include "expression/nodes/nodes.h"
 #include "expression/nodes/values.h"
+#include "patterns/template.h"
 
 namespace lynxdb::query {
 
@@ -298,6 +299,14 @@ Result<ExpressionPtr> build_split(FunctionArguments arguments, const FunctionCon
   return make_call(std::move(arguments), {.row = split_row});
 }
 
+Result<ExpressionPtr> build_template(FunctionArguments arguments, const FunctionContext&) {
+  const auto row = [](Arguments values, ColumnBuilder& out) {
+    std::string scratch;
+    append_made(patterns::template_of(text_of(values[0], scratch)), out);
+  };
+  return make_call(std::move(arguments), {.row = row});
+}
+
 constexpr std::array kFunctions = {
     Function{"lower", 1, 1, build_case_change<append_lower>},
     Function{"upper", 1, 1, build_case_change<append_upper>},
@@ -312,6 +321,7 @@ constexpr std::array kFunctions = {
     Function{"endswith", 2, 2, build_test<ends_with>},
     Function{"contains", 2, 2, build_contains},
     Function{"split", 2, 2, build_split},
+    Function{"template", 1, 1, build_template},
 };
 
 }  // namespace

@@ -57,6 +57,7 @@ constexpr std::array kFamilies = {
     Family{"perc", [](const spl2::Aggregate& a) { return make_percentile_states(a.percentile); }},
     Family{"earliest", plain<make_earliest_states>, false, true},
     Family{"latest", plain<make_latest_states>, false, true},
+    Family{"newest", plain<make_newest_states>, false, true},
     Family{"first", plain<make_first_states>},
     Family{"last", plain<make_last_states>},
     Family{"mode", plain<make_mode_states>},

@@ -28,7 +28,7 @@ struct Moment {
   friend auto operator<=>(const Moment&, const Moment&) = default;
 };
 
-template <bool kLatest>
+template <bool kLatest, bool kTiesByText = false>
 class ChronologicalStates final : public ScalarStates {
  public:
   void resize(std::size_t groups) override {
@@ -38,14 +38,18 @@ class ChronologicalStates final : public ScalarStates {
 
   void update(std::span<const std::uint32_t> groups, const Column* argument,
               const RowOrigin& origin) override {
-    if (origin.time == nullptr) return;
-    const Column& times = *origin.time;
+    const event::ColumnPtr no_times =
+        origin.time == nullptr ? Column::nulls(argument->size()) : nullptr;
+    const Column& times = origin.time == nullptr ? *no_times : *origin.time;
     const bool plain = times.kind() == Kind::kTimestamp && !times.null_bitmap().any();
     visit_values(*argument, origin.first, groups.size(), [&](std::size_t i, ValueView value) {
       const std::size_t row = origin.first + i;
       const auto time =
           plain ? std::optional(times.int_values()[row]) : time_from_value(times.view(row));
-      if (time) consider(groups[i], moment(*time, origin, i), value);
+      if (kTiesByText)
+        consider(groups[i], {time.value_or(INT64_MIN)}, value);
+      else if (time)
+        consider(groups[i], moment(*time, origin, i), value);
     });
   }
 
@@ -91,6 +95,9 @@ class ChronologicalStates final : public ScalarStates {
     if (value.is_null()) return;
     const bool empty = store_.cell(group).type == Type::kNull;
     if (!empty && (kLatest ? moment < moments_[group] : moment >= moments_[group])) return;
+    const bool is_tie = kTiesByText && moment == moments_[group] && value.type() == Type::kString &&
+                        store_.cell(group).type == Type::kString;
+    if (is_tie && value.as_string() <= store_.view(group).as_string()) return;
     moments_[group] = moment;
     store_.set(group, value);
   }
@@ -103,5 +110,6 @@ class ChronologicalStates final : public ScalarStates {
 
 StatesPtr make_earliest_states() { return std::make_unique<ChronologicalStates<false>>(); }
 StatesPtr make_latest_states() { return std::make_unique<ChronologicalStates<true>>(); }
+StatesPtr make_newest_states() { return std::make_unique<ChronologicalStates<true, true>>(); }
 
 }  // namespace lynxdb::query

@@ -32,5 +32,8 @@ StatesPtr make_first_states();
 StatesPtr make_last_states();
 StatesPtr make_earliest_states();
 StatesPtr make_latest_states();
+// The sample of `patterns`: as latest, but of one time the greatest text, so that the order of rows
+// does not matter.
+StatesPtr make_newest_states();
 
 }  // namespace lynxdb::query

@@ -23,9 +23,11 @@ OperatorPtr make_transform_operator(OperatorPtr input, std::vector<TransformPtr>
                                     Execution& execution);
 OperatorPtr make_head(OperatorPtr input, std::uint64_t count);  // Stops pulling when it has enough.
 OperatorPtr make_tail(OperatorPtr input, std::uint64_t count, Execution& execution);
+enum class Ties : std::uint8_t { kAsTheyCame, kReversed };
 // `limit`: only the first rows are wanted (sort | head N): keeps that many in memory, exact.
 OperatorPtr make_sort(OperatorPtr input, std::vector<spl2::SortKey> keys,
-                      std::optional<std::uint64_t> limit, Execution& execution);
+                      std::optional<std::uint64_t> limit, Execution& execution,
+                      Ties ties = Ties::kAsTheyCame);
 OperatorPtr make_dedup(OperatorPtr input, const spl2::DedupCommand& command, Execution& execution);
 OperatorPtr make_fillnull_all(OperatorPtr input, const spl2::FillnullCommand& command,
                               Execution& execution);  // Without fields: blocking.
@@ -36,6 +38,14 @@ OperatorPtr make_join(OperatorPtr left, OperatorPtr right, const spl2::JoinComma
 using OpenPipeline = std::function<Result<OperatorPtr>()>;
 OperatorPtr make_append(OperatorPtr input, OpenPipeline sub, Execution& execution);
 OperatorPtr make_multisearch(std::vector<OpenPipeline> subs, Execution& execution);
+// Opened when its first rows are asked for.
+inline OperatorPtr make_deferred(OpenPipeline open, Execution& execution) {
+  return make_multisearch({std::move(open)}, execution);
+}
+inline constexpr std::uint64_t kContextMatchesMax = 1000;
+// `input`: events, newest first. Those that pass all `filters` are the matches.
+OperatorPtr make_context(OperatorPtr input, std::vector<TransformPtr> filters,
+                         const spl2::ContextCommand& command, Execution& execution);
 Result<OperatorPtr> make_transaction(OperatorPtr input, const spl2::TransactionCommand& command,
                                      const CompileContext& context, Execution& execution);
 OperatorPtr make_xyseries(OperatorPtr input, const spl2::XyseriesCommand& command,

@@ -2,6 +2,7 @@
 
 #include "query/operators/operators.h"
 #include "query/rows/external_sort.h"
+#include "query/rows/ordinal.h"
 #include "query/rows/top_rows.h"
 #include "query/transforms/field_names.h"
 
@@ -11,8 +12,9 @@ namespace {
 class SortOperator final : public Operator {
  public:
   SortOperator(OperatorPtr input, std::vector<spl2::SortKey> keys,
-               std::optional<std::uint64_t> limit, Execution& execution)
+               std::optional<std::uint64_t> limit, Execution& execution, Ties ties)
       : input_(std::move(input)),
+        ties_(ties),
         keys_(std::move(keys)),
         limit_(limit),
         execution_(execution),
@@ -26,6 +28,7 @@ class SortOperator final : public Operator {
       TRY(sort_.finish());
     }
     std::optional<event::EventBatch> batch = TRY(sort_.next());
+    if (batch && ties_ == Ties::kReversed) batch->remove(kOrdinalField);
     if (!batch || !limit_) return batch;
     const std::uint64_t rows = std::min<std::uint64_t>(*limit_, batch->rows());
     *limit_ -= rows;
@@ -36,6 +39,9 @@ class SortOperator final : public Operator {
   Result<std::optional<event::EventBatch>> pull() {
     TRY(execution_.cancellation.check());
     std::optional<event::EventBatch> batch = TRY(input_->next());
+    if (batch && ties_ == Ties::kReversed)
+      set_ordinals(*batch, kOrdinalField,
+                   std::exchange(rows_, rows_ + static_cast<std::int64_t>(batch->rows())));
     if (batch)
       for (const spl2::SortKey& key : keys_) name_field(*batch, key.field);
     return batch;
@@ -62,6 +68,8 @@ class SortOperator final : public Operator {
   }
 
   OperatorPtr input_;
+  const Ties ties_;
+  std::int64_t rows_ = 0;
   std::vector<spl2::SortKey> keys_;
   std::optional<std::uint64_t> limit_;  // Rows still wanted.
   Execution& execution_;
@@ -71,8 +79,9 @@ class SortOperator final : public Operator {
 }  // namespace
 
 OperatorPtr make_sort(OperatorPtr input, std::vector<spl2::SortKey> keys,
-                      std::optional<std::uint64_t> limit, Execution& execution) {
-  return std::make_unique<SortOperator>(std::move(input), std::move(keys), limit, execution);
+                      std::optional<std::uint64_t> limit, Execution& execution, Ties ties) {
+  if (ties == Ties::kReversed) keys.push_back({kOrdinalField, /*descending=*/true, {}});
+  return std::make_unique<SortOperator>(std::move(input), std::move(keys), limit, execution, ties);
 }
 
 }  // namespace lynxdb::query

@@ -139,6 +139,27 @@ struct Before {
     for (const std::string& field : command.by) before.add(field);
     return before;
   }
+  FieldSet operator()(const spl2::PatternsCommand& command) {
+    FieldSet before;
+    before.add(event::kTime);
+    for (const std::string& field : command.text_fields()) before.add(field);
+    for (const std::string& field : command.by) before.add(field);
+    return before;
+  }
+  FieldSet operator()(const spl2::FacetsCommand& command) {
+    if (command.fields.empty()) return FieldSet::everything();
+    FieldSet before = command.condition ? fields_of(*command.condition) : FieldSet();
+    for (const std::string& field : command.fields) before.add(field);
+    return before;
+  }
+  FieldSet operator()(const spl2::CompareCommand&) { return FieldSet::everything(); }
+  FieldSet operator()(const spl2::ContextCommand& command) {
+    needed.add(event::kTime);
+    for (const std::string& field : command.by) needed.add(field);
+    for (const std::string name : {"context", "context_id"})
+      if (needed.may_read("event_" + name)) needed.add(name);
+    return needed;
+  }
   FieldSet operator()(const spl2::RexCommand& command) {
     needed.add(command.field);
     return needed;

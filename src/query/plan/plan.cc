@@ -9,7 +9,35 @@ namespace lynxdb::query {
 bool is_aggregating(const spl2::Command& command) {
   return std::holds_alternative<spl2::StatsCommand>(command.node) ||
          std::holds_alternative<spl2::TimechartCommand>(command.node) ||
+         std::holds_alternative<spl2::PatternsCommand>(command.node) ||
+         std::holds_alternative<spl2::FacetsCommand>(command.node) ||
          std::holds_alternative<spl2::TopCommand>(command.node);
+}
+
+bool rereads(const spl2::Command& command) {
+  const auto* patterns = std::get_if<spl2::PatternsCommand>(&command.node);
+  return (patterns != nullptr && patterns->previous_ns != 0) ||
+         std::holds_alternative<spl2::CompareCommand>(command.node) ||
+         std::holds_alternative<spl2::ContextCommand>(command.node);
+}
+
+bool reverses_ties(const Plan& plan, std::size_t sort, bool newest_first) {
+  if (plan.sources.empty() || std::ranges::any_of(plan.sources, &spl2::SourceName::cte))
+    return false;
+  for (std::size_t i = 0; i < sort; ++i) {
+    const auto& node = plan.commands[i].command.node;
+    const bool picks_rows = std::holds_alternative<spl2::HeadCommand>(node) ||
+                            std::holds_alternative<spl2::TailCommand>(node) ||
+                            std::holds_alternative<spl2::DedupCommand>(node);
+    if (std::holds_alternative<spl2::ContextCommand>(node))
+      newest_first = true;
+    else if (std::holds_alternative<spl2::UnrollCommand>(node) ||
+             (!picks_rows && !is_transform(plan.commands[i].command)))
+      return false;
+  }
+  const spl2::SortKey& last =
+      std::get<spl2::SortCommand>(plan.commands[sort].command.node).keys.back();
+  return last.field == event::kTime && last.descending != newest_first;
 }
 
 namespace {
@@ -31,7 +59,7 @@ bool ignores_order(const spl2::Command& command) {
   if (const auto* timechart = std::get_if<spl2::TimechartCommand>(&command.node))
     return all_ignore(timechart->aggregates);
   // Counts, ordered by their values.
-  return std::holds_alternative<spl2::TopCommand>(command.node);
+  return is_aggregating(command);
 }
 
 }  // namespace

@@ -37,5 +37,10 @@ Plan make_plan(const spl2::Pipeline& pipeline, const FieldSet& needed,
 FieldSet fields_of_sub(const spl2::Command& command, const FieldSet& needed);
 
 bool is_aggregating(const spl2::Command& command);
+// It runs the commands before it more than once.
+bool rereads(const spl2::Command& command);
+// Whether that sort must turn equal rows round, so that events of one moment follow the direction
+// of `_time`.
+bool reverses_ties(const Plan& plan, std::size_t sort, bool newest_first);
 
 }  // namespace lynxdb::query

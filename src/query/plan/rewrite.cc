@@ -220,6 +220,27 @@ std::optional<ScanExcerpt> excerpt_for_rex(const PlannedCommands& commands,
   return ScanExcerpt{command.field, *std::move(runs)};
 }
 
+std::vector<std::string> fields_instead_of_raw(const PlannedCommands& commands) {
+  for (const PlannedCommand& planned : commands) {
+    const auto* patterns = as<spl2::PatternsCommand>(planned.command);
+    FieldSet read;
+    if (patterns != nullptr && patterns->field.empty()) {
+      for (const std::string& key : patterns->by) read.add(key);
+      std::vector<std::string> fields = patterns->text_fields();
+      std::erase(fields, event::kRaw);
+      if (!read.may_read(event::kRaw)) return fields;
+    }
+    const auto* facets = as<spl2::FacetsCommand>(planned.command);
+    if (facets != nullptr && facets->fields.empty()) {
+      if (facets->condition) read = fields_of(*facets->condition);
+      if (!read.may_read(event::kRaw)) return {std::string(event::kTime)};
+    }
+    if (!is_filter(planned.command) || fields_read_by_filter(planned.command).may_read(event::kRaw))
+      break;
+  }
+  return {};
+}
+
 }  // namespace
 
 ScanRequest scan_request(const PlannedCommands& commands, const FieldSet& needed,
@@ -232,6 +253,7 @@ ScanRequest scan_request(const PlannedCommands& commands, const FieldSet& needed
   const std::set<std::string> stored = stored_fields(read);
   request.fields.assign(stored.begin(), stored.end());
   request.excerpt = excerpt_for_rex(commands, needed);
+  request.instead_of_raw = fields_instead_of_raw(commands);
 
   for (const PlannedCommand& planned : commands) {
     const spl2::Command& command = planned.command;

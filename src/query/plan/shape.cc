@@ -102,6 +102,20 @@ struct After {
     for (const std::string& field : {command.field, std::string("count"), std::string("percent")})
       add_column(shape, field);
   }
+  void operator()(const spl2::PatternsCommand& command) {
+    if (command.previous_ns != 0) return open(ResultType::kAggregate);
+    fixed(ResultType::kAggregate);
+    for (const std::string& name : command.columns()) add_column(shape, name);
+  }
+  void operator()(const spl2::FacetsCommand& command) {
+    fixed(ResultType::kAggregate);
+    for (const std::string& name : command.columns()) add_column(shape, name);
+  }
+  void operator()(const spl2::CompareCommand&) {
+    shape.columns.reset();
+    if (shape.type == ResultType::kEvents) shape.type = ResultType::kAggregate;
+  }
+  void operator()(const spl2::ContextCommand&) { shape.made.insert({"context", "context_id"}); }
   void operator()(const spl2::EventstatsCommand& command) {
     for (const spl2::Aggregate& aggregate : command.aggregates) add_column(shape, aggregate.output);
   }

@@ -70,6 +70,12 @@ struct ToStage {
   Result<StagePtr> operator()(const spl2::TimechartCommand& command) const {
     return make_stage(command, context);
   }
+  Result<StagePtr> operator()(const spl2::PatternsCommand& command) const {
+    return make_stage(command, context);
+  }
+  Result<StagePtr> operator()(const spl2::FacetsCommand& command) const {
+    return make_stage(command, context);
+  }
   Result<StagePtr> operator()(const spl2::TopCommand& command) const {
     return make_stage(command, context);
   }

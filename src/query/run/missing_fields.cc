@@ -58,7 +58,10 @@ std::set<std::string> fields_read(const spl2::Pipeline& pipeline, Shape shape,
   std::set<std::string> names;
   for (const spl2::Command& command : pipeline.commands) {
     if (shape.columns) break;  // From here on there are columns, not events.
-    const FieldSet read = fields_before(command, FieldSet());
+    FieldSet read = fields_before(command, FieldSet());
+    if (const auto* patterns = std::get_if<spl2::PatternsCommand>(&command.node);
+        patterns != nullptr && patterns->field.empty())
+      for (const std::string& usual : patterns->text_fields()) read.erase(usual);
     // It names what it makes, and what is missing does no harm.
     if (!std::holds_alternative<spl2::FillnullCommand>(command.node))
       for (const std::string& name : read.names())

@@ -2,8 +2,10 @@
 
 #include <algorithm>
 
+#include "execution/error_place.h"
 #include "query/operators/operators.h"
 #include "query/run/command_compiler.h"
+#include "query/run/misread_values.h"
 #include "query/run/parallel.h"
 #include "query/run/shard_text.h"
 #include "query/transforms/transforms.h"
@@ -31,6 +33,7 @@ class TimeRangeSource final : public Source {
   }
   void stop() override { source_->stop(); }
   Progress progress() const override { return source_->progress(); }
+  std::vector<std::string> known_fields() const override { return source_->known_fields(); }
 
  private:
   SourcePtr source_;
@@ -211,8 +214,11 @@ Result<OperatorPtr> PipelineBuilder::open_pipeline(const spl2::Pipeline& pipelin
     needed_behind[i] = fields_before(plan.commands[i].command, needed_behind[i + 1]);
 
   OperatorPtr rows;
-  std::size_t next = 0;
-  if (!plan.sources.empty()) {
+  std::size_t next = plan.commands.size();
+  while (next > 0 && !rereads(plan.commands[next - 1].command)) --next;
+  if (next > 0) {
+    rows = TRY(add_rereading(plan, next - 1, needed_behind[next - 1]));
+  } else if (!plan.sources.empty()) {
     OpenShard shard = TRY(open_shard(plan));
     watch_fields(pipeline, plan, shard);
     next = plan.transforms;
@@ -231,10 +237,57 @@ Result<OperatorPtr> PipelineBuilder::open_pipeline(const spl2::Pipeline& pipelin
   return rows;
 }
 
+Result<OperatorPtr> PipelineBuilder::add_rereading(const Plan& plan, std::size_t i,
+                                                   const FieldSet& needed) {
+  const spl2::Command& command = plan.commands[i].command;
+  if (std::holds_alternative<spl2::ContextCommand>(command.node) &&
+      std::ranges::any_of(plan.sources, &spl2::SourceName::cte))
+    return placed(Error{ErrorCode::kInvalidArgument,
+                        "context reads an index, not the rows of another pipeline"},
+                  command.span);
+  Rereading parts{
+      {{}, {options_.from_ns.value_or(INT64_MIN), options_.to_ns.value_or(INT64_MAX)}, needed},
+      std::bind_front(&PipelineBuilder::open_reading, this, plan.sources),
+      options_,
+      execution_};
+  for (std::size_t before = 0; before < i; ++before)
+    parts.before.commands.push_back(plan.commands[before].command);
+  const auto open = [command, parts = std::move(parts)] {
+    if (const auto* context = std::get_if<spl2::ContextCommand>(&command.node))
+      return open_rereading(*context, parts);
+    const auto* compare = std::get_if<spl2::CompareCommand>(&command.node);
+    return placed(compare != nullptr
+                      ? open_rereading(*compare, parts)
+                      : open_rereading(std::get<spl2::PatternsCommand>(command.node), parts),
+                  command.span);
+  };
+  return profiled(make_deferred(open, execution_), step(command, "coordinator"));
+}
+
+Result<OperatorPtr> PipelineBuilder::open_reading(const Sources& sources, const Reading& reading) {
+  QueryOptions options = options_;
+  options.from_ns =
+      reading.range.from_ns == INT64_MIN ? std::nullopt : std::optional(reading.range.from_ns);
+  options.to_ns =
+      reading.range.to_ns == INT64_MAX ? std::nullopt : std::optional(reading.range.to_ns);
+  const auto open = [this, filter = reading.filter](const Sources& names, ScanRequest request,
+                                                    Execution& execution) {
+    if (filter) request.filters.push_back(*filter);
+    Result<SourcePtr> source = open_(names, request, execution);
+    const base::MutexLock lock(mutex_);
+    if (source) opened_.push_back(*source);
+    return source;
+  };
+  readings_.push_back(std::make_unique<PipelineBuilder>(query_, options, open, execution_));
+  return readings_.back()->open_pipeline({sources, true, reading.commands, {}}, reading.needed, {});
+}
+
 // Rows of a CTE have the fields that the query made.
 void PipelineBuilder::watch_fields(const spl2::Pipeline& pipeline, const Plan& plan,
                                    OpenShard& shard) {
   if (std::ranges::any_of(plan.sources, &spl2::SourceName::cte)) return;
+  if (TransformPtr values = watch_misread_values(pipeline, execution_.hints))
+    shard.transforms.insert(shard.transforms.begin(), std::move(values));
   const ShapeOfCte cte = ctes_.lookup();
   MissingFields missing(pipeline, Shape(), cte);
   TransformPtr watch = missing.watch();
@@ -276,7 +329,9 @@ Result<OperatorPtr> PipelineBuilder::add_operator(const Plan& plan, std::size_t 
   } else if (const auto* tail = std::get_if<spl2::TailCommand>(&command.node)) {
     made = make_tail(std::move(input), tail->count, execution_);
   } else if (const auto* sort = std::get_if<spl2::SortCommand>(&command.node)) {
-    made = make_sort(std::move(input), sort->keys, planned.row_limit, execution_);
+    made = make_sort(
+        std::move(input), sort->keys, planned.row_limit, execution_,
+        reverses_ties(plan, i, options_.newest_first) ? Ties::kReversed : Ties::kAsTheyCame);
   } else if (const auto* dedup = std::get_if<spl2::DedupCommand>(&command.node)) {
     made = make_dedup(std::move(input), *dedup, execution_);
   } else if (const auto* fillnull = std::get_if<spl2::FillnullCommand>(&command.node)) {
@@ -322,6 +377,7 @@ Source::Progress PipelineBuilder::progress() const {
 
 std::vector<std::string> PipelineBuilder::hints() const {
   std::vector<std::string> hints = unquoted_.hints();
+  if (!readings_.empty()) std::ranges::move(readings_.front()->hints(), std::back_inserter(hints));
   if (missing_.empty()) return hints;
   std::set<std::string> known;
   {
@@ -337,6 +393,8 @@ std::vector<std::string> PipelineBuilder::hints() const {
 
 std::vector<StepProfile> PipelineBuilder::profile() const {
   std::vector<StepProfile> profiles;
+  for (const auto& reading : readings_)
+    std::ranges::move(reading->profile(), std::back_inserter(profiles));
   for (const StepCountersPtr& counters : steps_) profiles.push_back(read_profile(*counters));
   return profiles;
 }

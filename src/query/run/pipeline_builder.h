@@ -14,6 +14,7 @@
 #include "query/run/missing_fields.h"
 #include "query/run/profile.h"
 #include "query/run/query_options.h"
+#include "query/run/rereading.h"
 #include "query/run/unquoted_values.h"
 #include "query/stages/stage.h"
 
@@ -53,6 +54,8 @@ class PipelineBuilder {
                                     const Sources& default_sources);
   Result<> check_pipeline(const spl2::Pipeline& pipeline, const Sources& default_sources);
   Result<OpenShard> open_shard(const Plan& plan);
+  Result<OperatorPtr> add_rereading(const Plan& plan, std::size_t i, const FieldSet& needed);
+  Result<OperatorPtr> open_reading(const Sources& sources, const Reading& reading);
   void watch_fields(const spl2::Pipeline& pipeline, const Plan& plan, OpenShard& shard);
   Result<SourcePtr> open_source(const Plan& plan);
   Result<SourcePtr> open_stored(const Sources& names, const ScanRequest& request);
@@ -66,11 +69,12 @@ class PipelineBuilder {
 
   const std::shared_ptr<const spl2::Query> query_;
   const CteShapes ctes_;
-  const QueryOptions& options_;
+  const QueryOptions options_;
   const OpenSource open_;
   Execution& execution_;
   std::map<std::string, std::shared_ptr<BatchStore>> stores_;
   std::vector<StepCountersPtr> steps_;
+  std::vector<std::unique_ptr<PipelineBuilder>> readings_;
   UnquotedValues unquoted_;
   std::vector<MissingFields> missing_;     // Of each pipeline that reads events.
   RemoteGroups* remote_groups_ = nullptr;  // Of the source opened last.

@@ -9,6 +9,7 @@
 #include "execution/operator.h"
 #include "groups/aggregation.h"
 #include "groups/compile_context.h"
+#include "query/operators/operators.h"
 #include "spl2/ast.h"
 
 namespace lynxdb::query {
@@ -28,5 +29,11 @@ using StagePtr = std::shared_ptr<const AggregatingStage>;
 Result<StagePtr> make_stage(const spl2::StatsCommand& command, const CompileContext& context);
 Result<StagePtr> make_stage(const spl2::TimechartCommand& command, const CompileContext& context);
 Result<StagePtr> make_stage(const spl2::TopCommand& command, const CompileContext& context);
+Result<StagePtr> make_stage(const spl2::PatternsCommand& command, const CompileContext& context);
+Result<StagePtr> make_stage(const spl2::FacetsCommand& command, const CompileContext& context);
+
+// As stats, with a step behind it that turns its rows into the command's.
+using FinishRows = std::function<Result<OperatorPtr>(const OpenPipeline& groups, Execution&)>;
+StagePtr make_finishing_stage(AggregationSpec spec, FinishRows finish);
 
 }  // namespace lynxdb::query

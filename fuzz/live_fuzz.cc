@@ -1,0 +1,35 @@
+// Any bytes as a Last-Event-ID, as another node's question about jobs, and as server-sent events.
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "base/check.h"
+#include "client/event_source.h"
+#include "server/activity/inquiry.h"
+#include "server/live/tail_cursor.h"
+
+namespace {
+
+std::string events_in(std::string_view bytes, std::size_t piece) {
+  std::string all;
+  lynxdb::client::EventSource source([&](const lynxdb::client::ServerEvent& event) {
+    all += event.name + '\n' + event.id + '\n' + event.data + '\n';
+    return lynxdb::Result<>();
+  });
+  for (std::size_t at = 0; at < bytes.size(); at += piece)
+    LYNXDB_CHECK(source.add(bytes.substr(at, piece)).has_value());
+  return all;
+}
+
+}  // namespace
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  using namespace lynxdb::server;
+  const std::string_view text(reinterpret_cast<const char*>(data), size);
+  if (const auto cursor = read_tail_cursor(text))
+    LYNXDB_CHECK(read_tail_cursor(cursor->id()).value().id() == cursor->id());
+  if (const auto inquiry = decode_inquiry(text))
+    LYNXDB_CHECK(decode_inquiry(encode(*inquiry)).value().id == inquiry->id);
+  LYNXDB_CHECK(events_in(text, 1) == events_in(text, size));
+  return 0;
+}

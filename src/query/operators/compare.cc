@@ -1,0 +1,168 @@
+#include "query/operators/compare.h"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "execution/budget_error.h"
+#include "query/rows/row_spool.h"
+
+namespace lynxdb::query {
+namespace {
+
+using event::EventBatch;
+using event::kNoRow;
+using event::Type;
+using event::ValueView;
+
+ValueView change_between(ValueView previous, ValueView current) {
+  current = event::to_number(current);
+  previous = event::to_number(previous);
+  if (current.is_null() || previous.is_null()) return {};
+  std::int64_t whole = 0;
+  if (current.type() == Type::kInt && previous.type() == Type::kInt &&
+      !__builtin_sub_overflow(current.as_int(), previous.as_int(), &whole))
+    return ValueView::integer(whole);
+  const auto real = [](ValueView value) {
+    return value.type() == Type::kInt ? static_cast<double>(value.as_int()) : value.as_float();
+  };
+  return ValueView::floating(real(current) - real(previous));
+}
+
+class SideBySide {
+ public:
+  SideBySide(const Pairing& pairing, Execution& execution)
+      : pairing_(pairing), execution_(execution), memory_(execution.memory) {}
+
+  Result<OperatorPtr> run(const OpenPipeline& current, const OpenPipeline& previous) {
+    std::vector<EventBatch> batches;
+    const std::uint32_t current_rows = TRY(read(current, 0, batches));
+    TRY(read(previous, pairing_.shift_ns, batches));
+    rows_ = event::concat(std::exchange(batches, {}));
+    auto out = std::make_unique<RowSpool>(choose_columns(), execution_, "compare");
+    const auto keys = resolve_fields(rows_, pairing_.keys);
+    std::multimap<std::string, std::uint32_t> earlier;
+    std::string key;
+    for (std::uint32_t row = current_rows; row < rows_.rows(); ++row) {
+      row_key(keys, row, key);
+      earlier.emplace(key, row);
+    }
+    std::vector<bool> is_paired(rows_.rows());
+    for (std::uint32_t row = 0; row < current_rows; ++row) {
+      row_key(keys, row, key);
+      const auto found = earlier.lower_bound(key);
+      const std::uint32_t partner =
+          found != earlier.end() && found->first == key ? earlier.extract(found).mapped() : kNoRow;
+      if (partner != kNoRow) is_paired[partner] = true;
+      TRY(write(row, partner, *out));
+    }
+    for (std::uint32_t row = current_rows; row < rows_.rows(); ++row)
+      if (!is_paired[row]) TRY(write(kNoRow, row, *out));
+    return OperatorPtr(std::move(out));
+  }
+
+ private:
+  struct Output {
+    const event::Column* values;
+    bool is_compared;
+    bool is_count;
+    bool outlives;  // A row that is gone shows its earlier value.
+
+    ValueView at(std::uint32_t row) const {
+      const ValueView value = row == kNoRow ? ValueView() : values->view(row);
+      return value.is_null() && is_count ? ValueView::integer(0) : value;
+    }
+  };
+
+  bool is_key(std::string_view name) const {
+    return std::ranges::find(pairing_.keys, name) != pairing_.keys.end();
+  }
+
+  Result<std::uint32_t> read(const OpenPipeline& open, std::int64_t shift_ns,
+                             std::vector<EventBatch>& batches) {
+    constexpr std::size_t kKeyBytes = 96;
+    const OperatorPtr input = TRY(open());
+    std::uint32_t rows = 0;
+    while (std::optional<EventBatch> batch = TRY(input->next())) {
+      if (!memory_.resize(memory_.bytes() + 2 * batch->memory_bytes() + kKeyBytes * batch->rows()))
+        return out_of_memory(execution_.memory, "compare");
+      const event::ColumnPtr* times = batch->find(event::kTime);
+      if (times != nullptr && (*times)->kind() == event::Kind::kTimestamp && is_key(event::kTime)) {
+        std::vector<std::int64_t> moved;
+        for (const std::int64_t ns : (*times)->int_values())
+          moved.push_back(std::min(ns, INT64_MAX - shift_ns) + shift_ns);
+        batch->set(event::kTime,
+                   event::Column::timestamps(std::move(moved), (*times)->null_bitmap()));
+      }
+      rows += static_cast<std::uint32_t>(batch->rows());
+      batches.push_back(event::compact(*batch));
+    }
+    return rows;
+  }
+
+  static bool has_numbers(const event::Column& column) {
+    for (std::size_t row = 0; row < column.size(); ++row)
+      if (column.view(row).type() == Type::kInt || column.view(row).type() == Type::kFloat)
+        return true;
+    return false;
+  }
+
+  std::vector<std::string> choose_columns() {
+    std::vector<std::string> names;
+    std::vector<std::string> added;
+    for (const std::size_t i : event::print_order(rows_)) {
+      const std::string& name = names.emplace_back(rows_.fields()[i].name);
+      const event::Column& values = *rows_.fields()[i].column;
+      const bool is_number = !is_key(name) && has_numbers(values);
+      const bool is_compared = is_number && (!pairing_.is_of_patterns || name == "count");
+      outputs_.push_back({&values, is_compared,
+                          is_number && (pairing_.all_are_counts || pairing_.counts.contains(name)),
+                          is_key(name) || (pairing_.is_of_patterns && !is_number)});
+      const std::string suffix = pairing_.is_of_patterns ? "" : "_" + name;
+      if (is_compared) added.insert(added.end(), {"previous" + suffix, "change" + suffix});
+    }
+    added.emplace_back("state");
+    // `stats count by state | compare 1d` keeps its key.
+    for (const std::string& name : added)
+      names.push_back(rows_.find(name) == nullptr ? name : "compare_" + name);
+    return names;
+  }
+
+  Result<> write(std::uint32_t current, std::uint32_t previous, RowSpool& out) const {
+    TRY(execution_.cancellation.check());
+    std::vector<ValueView> row;
+    for (const Output& column : outputs_)
+      row.push_back(column.at(current == kNoRow && column.outlives ? previous : current));
+    std::string_view state = current == kNoRow ? "gone" : previous == kNoRow ? "new" : "";
+    for (const Output& column : outputs_) {
+      if (!column.is_compared) continue;
+      const ValueView now = column.at(current);
+      const ValueView before = column.at(previous);
+      row.insert(row.end(), {before, change_between(before, now)});
+      const int order = event::sort_compare(now, before);
+      if (state.empty())
+        state = order == 0         ? "same"
+                : now.is_null()    ? "gone"
+                : before.is_null() ? "new"
+                : order > 0        ? "up"
+                                   : "down";
+    }
+    row.push_back(ValueView::string(state.empty() ? "same" : state));
+    return out.add(row);
+  }
+
+  const Pairing& pairing_;
+  Execution& execution_;
+  base::MemoryReservation memory_;
+  EventBatch rows_;  // The current ones, then the earlier ones.
+  std::vector<Output> outputs_;
+};
+
+}  // namespace
+
+Result<OperatorPtr> compare_answers(const OpenPipeline& current, const OpenPipeline& previous,
+                                    const Pairing& pairing, Execution& execution) {
+  return SideBySide(pairing, execution).run(current, previous);
+}
+
+}  // namespace lynxdb::query

@@ -1,0 +1,124 @@
+// The same commands over the query's time range and over an earlier one.
+#include <algorithm>
+#include <utility>
+
+#include "event/time/time_expression.h"
+#include "query/operators/compare.h"
+#include "query/operators/pattern_rows.h"
+#include "query/plan/rewrite.h"
+#include "query/run/rereading.h"
+
+namespace lynxdb::query {
+namespace {
+
+// The search without `earliest=` and the like, which narrow `range` instead. Null: nothing is left.
+spl2::SearchPtr take_time_bounds(const spl2::SearchPtr& search, std::int64_t now_ns,
+                                 Stretch& range) {
+  using enum spl2::Op;
+  if (search->kind == spl2::SearchKind::kAnd) {
+    spl2::SearchExpr rest{.kind = search->kind};
+    for (const spl2::SearchPtr& arg : search->args)
+      if (spl2::SearchPtr kept = take_time_bounds(arg, now_ns, range))
+        rest.args.push_back(std::move(kept));
+    if (rest.args.size() < 2) return rest.args.empty() ? nullptr : rest.args.front();
+    return std::make_shared<const spl2::SearchExpr>(std::move(rest));
+  }
+  const spl2::Op op = search->op;
+  if (search->kind != spl2::SearchKind::kCompare || search->field != event::kTime || op == kEq ||
+      op == kNe)
+    return search;
+  const std::optional<std::int64_t> ns =
+      event::try_time_expression(search->values.front().text, now_ns);
+  if (!ns) return search;
+  const std::int64_t bound = shifted_time(*ns, op == kGt || op == kLe ? 1 : 0);
+  if (op == kGt || op == kGe)
+    range.from_ns = std::max(range.from_ns, bound);
+  else
+    range.to_ns = std::min(range.to_ns, bound);
+  return nullptr;
+}
+
+// The current one, then the earlier one.
+Result<std::vector<OpenPipeline>> both_times(const Rereading& parts, std::int64_t shift_ns) {
+  Reading now{{}, parts.before.range};
+  bool is_leading = true;
+  for (spl2::Command command : parts.before.commands) {
+    is_leading = is_leading && is_filter(command);
+    auto* search = is_leading ? std::get_if<spl2::SearchCommand>(&command.node) : nullptr;
+    if (search != nullptr)
+      search->expr = take_time_bounds(search->expr, parts.options.now_ns, now.range);
+    if (search == nullptr || search->expr != nullptr) now.commands.push_back(std::move(command));
+  }
+  if (now.range.from_ns == INT64_MIN)
+    return Error{ErrorCode::kInvalidArgument, "a comparison needs a time range with a start",
+                 "--since 1h, or earliest=-1h at the start of the query"};
+  if (now.range.to_ns == INT64_MAX) now.range.to_ns = parts.options.now_ns;
+  const Reading earlier{
+      now.commands,
+      {shifted_time(now.range.from_ns, -shift_ns), shifted_time(now.range.to_ns, -shift_ns)}};
+  return std::vector<OpenPipeline>{std::bind_front(parts.open, now),
+                                   std::bind_front(parts.open, earlier)};
+}
+
+struct PairingAfter {
+  Pairing& pairing;
+
+  void operator()(const auto&) const {}
+  void operator()(const spl2::StatsCommand& command) const {
+    pairing = {};
+    for (const spl2::ByKey& key : command.by) pairing.keys.push_back(key.output);
+    for (const spl2::Aggregate& each : command.aggregates)
+      if (each.function == "count" || each.function == "dc" || each.function == "sum")
+        pairing.counts.insert(each.output);
+  }
+  void operator()(const spl2::TimechartCommand& command) const {
+    (*this)(spl2::StatsCommand{command.aggregates, {}});
+    pairing.keys.emplace_back(event::kTime);
+    if (command.by && command.long_format) pairing.keys.push_back(command.by->output);
+    pairing.all_are_counts = command.by && pairing.counts.size() == command.aggregates.size();
+  }
+  void operator()(const spl2::TopCommand& command) const {
+    pairing = {command.by, {"count"}};
+    pairing.keys.push_back(command.field);
+  }
+  void operator()(const spl2::PatternsCommand& command) const {
+    (*this)(spl2::TopCommand{.field = "pattern", .by = command.by});
+  }
+  void operator()(const spl2::FacetsCommand&) const { pairing = {{"field", "value"}, {"count"}}; }
+  void operator()(const spl2::XyseriesCommand& command) const { pairing = {{command.x}}; }
+  void operator()(const spl2::RenameCommand& command) const {
+    for (const auto& pair : command.pairs) {
+      std::ranges::replace(pairing.keys, pair.from, pair.to);
+      if (pairing.counts.erase(pair.from) > 0) pairing.counts.insert(pair.to);
+    }
+  }
+};
+
+}  // namespace
+
+Result<OperatorPtr> open_rereading(const spl2::CompareCommand& command, const Rereading& parts) {
+  Pairing pairing;
+  for (const spl2::Command& before : parts.before.commands)
+    std::visit(PairingAfter{pairing}, before.node);
+  if (!command.by.empty()) pairing.keys = command.by;
+  pairing.shift_ns = command.shift_ns;
+  const auto answers = TRY(both_times(parts, command.shift_ns));
+  return compare_answers(answers[0], answers[1], pairing, parts.execution);
+}
+
+Result<OperatorPtr> open_rereading(const spl2::PatternsCommand& command, const Rereading& parts) {
+  Rereading templates = parts;
+  templates.before.commands.push_back(
+      {spl2::PatternsCommand{.field = command.field, .similar = 0, .by = command.by}, "patterns"});
+  auto answers = TRY(
+      join_templates(TRY(both_times(templates, command.previous_ns)), command, parts.execution));
+  Pairing pairing{.keys = command.by,
+                  .all_are_counts = true,
+                  .shift_ns = command.previous_ns,
+                  .is_of_patterns = true};
+  pairing.keys.emplace_back("pattern");
+  return compare_answers([&] { return std::move(answers[0]); },
+                         [&] { return std::move(answers[1]); }, pairing, parts.execution);
+}
+
+}  // namespace lynxdb::query

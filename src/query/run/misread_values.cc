@@ -1,0 +1,110 @@
+#include "query/run/misread_values.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <atomic>
+#include <map>
+#include <set>
+
+#include "expression/nodes/field.h"
+#include "patterns/template.h"
+#include "query/plan/rewrite.h"
+#include "spl2/ascii_case.h"
+#include "spl2/name_printer.h"
+
+namespace lynxdb::query {
+namespace {
+
+class ValueWatch final : public Transform {
+ public:
+  explicit ValueWatch(Hints& hints) : hints_(hints) {}
+
+  bool is_idle() const { return numbers_.empty() && texts_.empty(); }
+
+  void operator()(const auto&) {}
+  void operator()(const spl2::SearchCommand& command) { collect(*command.expr); }
+  void operator()(const spl2::WhereCommand& command) { collect(*command.expr); }
+  void operator()(const spl2::StatsCommand& command) { collect(command.aggregates); }
+  void operator()(const spl2::TimechartCommand& command) { collect(command.aggregates); }
+
+  Result<event::EventBatch> apply(event::EventBatch batch) const override {
+    if (batch.rows() == 0 || has_looked_.exchange(true)) return batch;
+    for (const std::string& field : numbers_) look_for_units(field, *resolve_field(batch, field));
+    for (const auto& [field, text] : texts_)
+      look_for_case(field, text, *resolve_field(batch, field));
+    return batch;
+  }
+
+ private:
+  void collect(const spl2::SearchExpr& search) {
+    if (search.orders_numbers && event::parse_number(search.values.front().text))
+      numbers_.insert(search.field);
+    for (const spl2::SearchPtr& arg : search.args) collect(*arg);
+  }
+
+  void collect(const spl2::Expr& expr) {
+    for (const spl2::ExprPtr& arg : expr.args) collect(*arg);
+    if (expr.kind != spl2::ExprKind::kCompare || expr.args[0]->kind != spl2::ExprKind::kField)
+      return;
+    const spl2::Literal& literal = expr.args[1]->literal;
+    if (std::holds_alternative<std::int64_t>(literal) || std::holds_alternative<double>(literal))
+      numbers_.insert(expr.args[0]->name);
+    if (const auto* text = std::get_if<std::string>(&literal);
+        text != nullptr && expr.op == spl2::Op::kEq)
+      texts_.emplace(expr.args[0]->name, *text);
+  }
+
+  void collect(const std::vector<spl2::Aggregate>& aggregates) {
+    for (const spl2::Aggregate& each : aggregates)
+      for (const std::string_view function : {"avg", "sum", "perc", "min", "max", "stdev"})
+        if (each.function == function && each.argument->kind == spl2::ExprKind::kField)
+          numbers_.insert(each.argument->name);
+  }
+
+  void look_for_units(const std::string& field, const event::Column& values) const {
+    std::size_t row = 0;
+    while (row + 1 < values.size() && values.is_null(row)) ++row;
+    const std::string text = event::text(values.view(row));
+    const std::string kind = patterns::template_of(text);
+    if (kind == "<duration>" || kind == "<size>" || kind == "<*>%")
+      hints_.add(fmt::format(
+          R"({0} has units, as in '{1}', and so is text; this takes them off: eval {0} = tonumber(replace({0}, "[^0-9.-]", "")))",
+          spl2::expression_name(field), text));
+  }
+
+  void look_for_case(const std::string& field, const std::string& text,
+                     const event::Column& values) const {
+    std::string_view near;
+    for (std::size_t row = 0; row < values.size(); ++row) {
+      const event::ValueView value = values.view(row);
+      if (value.type() != event::Type::kString ||
+          !spl2::equal_ignoring_case(value.as_string(), text))
+        continue;
+      if (value.as_string() == text) return;
+      near = value.as_string();
+    }
+    if (!near.empty())
+      hints_.add(fmt::format(
+          "events have {0}={1}, and where tells upper from lower case; search {0}={2} does not",
+          spl2::expression_name(field), spl2::in_quotes(near), spl2::in_quotes(text)));
+  }
+
+  Hints& hints_;
+  std::set<std::string> numbers_;
+  std::map<std::string, std::string> texts_;
+  mutable std::atomic<bool> has_looked_{false};
+};
+
+}  // namespace
+
+TransformPtr watch_misread_values(const spl2::Pipeline& pipeline, Hints& hints) {
+  auto watch = std::make_shared<ValueWatch>(hints);
+  for (const spl2::Command& command : pipeline.commands) {
+    std::visit(*watch, command.node);
+    if (!is_filter(command)) break;  // Behind it, values may be others.
+  }
+  return watch->is_idle() ? nullptr : watch;
+}
+
+}  // namespace lynxdb::query

@@ -1,0 +1,14 @@
+// Advice where the first events show that a query misreads their values: `12ms` is no number, and
+// to `where`, `ERROR` is not "error".
+#pragma once
+
+#include "execution/execution.h"
+#include "execution/operator.h"
+#include "spl2/ast.h"
+
+namespace lynxdb::query {
+
+// Lets all events through. Null: the pipeline has nothing to look out for.
+TransformPtr watch_misread_values(const spl2::Pipeline& pipeline, Hints& hints);
+
+}  // namespace lynxdb::query

@@ -1,0 +1,164 @@
+// patterns, facets, spotlight, compare and context.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <functional>
+#include <set>
+#include <utility>
+
+#include "spl2/command_parsers.h"
+#include "spl2/expression_parser.h"
+#include "spl2/field_list_parser.h"
+#include "spl2/option_parser.h"
+
+namespace lynxdb::spl2 {
+namespace {
+
+bool read_number_into(Context& context, std::uint64_t& number, std::uint64_t max) {
+  const Span span = context.token_span();
+  const std::optional<std::uint64_t> read = read_count(context);
+  if (read > max) return context.fail(span, fmt::format("the number must be at most {}", max));
+  number = read.value_or(0);
+  return read.has_value();
+}
+
+bool read_duration_into(Context& context, std::int64_t& ns) {
+  const Span span = context.token_span();
+  const std::optional<std::int64_t> read = read_duration(context);
+  if (read == 0) return context.fail(span, "the duration must be more than 0");
+  ns = read.value_or(0);
+  return read.has_value();
+}
+
+// Each of these commands runs all before it several times, so a chain of them would never end.
+bool allows_rereading(Context& context) {
+  constexpr std::size_t kRereadsMax = 4;
+  if (++context.rereads <= kRereadsMax) return true;
+  return context.fail(
+      context.token_span(),
+      fmt::format("a query can use compare and context at most {} times", kRereadsMax));
+}
+
+// Options, and one list of names, which stands behind `keyword` if there is one.
+bool read_options_and_names(Context& context, std::string_view command,
+                            std::initializer_list<std::string_view> options,
+                            const std::function<bool(const std::string&)>& read_option,
+                            std::string_view keyword, std::vector<std::string>& names) {
+  while (!context.at_command_end()) {
+    if (at_option(context)) {
+      const std::optional<std::string> name = read_option_name(context, command, options);
+      if (!name || !read_option(*name)) return false;
+    } else if (!names.empty() || (!keyword.empty() && !context.cursor.accept_keyword(keyword))) {
+      return context.fail_here(
+          fmt::format("unexpected text in {}", command),
+          names.empty() ? fmt::format("{}=... or by field", *options.begin()) : "");
+    } else if (!parse_names(context, command, "by", names)) {
+      return false;
+    }
+  }
+  std::set<std::string> seen;
+  std::erase_if(names, [&](const std::string& name) { return !seen.insert(name).second; });
+  context.needs = std::max(context.needs, base::FeatureLevel::kKeys);
+  return true;
+}
+
+}  // namespace
+
+std::vector<std::string> PatternsCommand::text_fields() const {
+  if (!field.empty()) return {field};
+  return {"message", "msg", "log", "_raw"};
+}
+
+std::vector<std::string> PatternsCommand::columns() const {
+  std::vector<std::string> names = by;
+  names.insert(names.end(), {"pattern", "count", "percent", "first_seen", "last_seen", "sample"});
+  return names;
+}
+
+std::vector<std::string> FacetsCommand::columns() const {
+  if (condition) return {"field", "value", "selected", "others", "diff"};
+  return {"field", "value", "count", "percent"};
+}
+
+bool parse_patterns_command(Context& context, std::string_view word,
+                            std::vector<Command>& commands) {
+  PatternsCommand command;
+  const auto read_option = [&](const std::string& name) {
+    if (name == "similar") return read_number_into(context, command.similar, 1'000'000);
+    if (name == "previous")
+      return allows_rereading(context) && read_duration_into(context, command.previous_ns);
+    const std::optional<FieldName> field = parse_field_name(context, false);
+    if (field) command.field = field->name;
+    return field.has_value();
+  };
+  if (!read_options_and_names(context, word, {"field", "similar", "previous"}, read_option, "by",
+                              command.by))
+    return false;
+  commands.push_back({.node = std::move(command), .name = std::string(word)});
+  return true;
+}
+
+bool parse_facets_command(Context& context, std::string_view word, std::vector<Command>& commands) {
+  constexpr std::uint64_t kValuesMax = 1'000'000;
+  FacetsCommand command;
+  if (word == "spotlight") {
+    command.limit = 20;
+    command.condition = parse_expression(context);
+    if (!command.condition) return false;
+  } else if (is_digit(context.cursor.peek()) &&
+             !read_number_into(context, command.limit, kValuesMax)) {
+    return false;
+  }
+  const auto read_option = [&](const std::string& name) {
+    return read_number_into(context, name == "limit" ? command.limit : command.max_values,
+                            kValuesMax);
+  };
+  if (!read_options_and_names(context, word, {"limit", "max_values"}, read_option, "",
+                              command.fields))
+    return false;
+  commands.push_back({.node = std::move(command), .name = std::string(word)});
+  return true;
+}
+
+bool parse_compare_command(Context& context, std::string_view word,
+                           std::vector<Command>& commands) {
+  CompareCommand command;
+  if (context.cursor.accept_keyword("previous")) context.cursor.accept('=');
+  if (context.at_command_end())
+    return context.fail_here("expected how far to look back", "compare 1d");
+  if (!allows_rereading(context) || !read_duration_into(context, command.shift_ns)) return false;
+  if (!context.at_command_end() && context.cursor.accept_keyword("by") &&
+      !parse_names(context, word, "", command.by))
+    return false;
+  // Both times must be counted by one set of patterns.
+  auto* patterns = commands.empty() ? nullptr : std::get_if<PatternsCommand>(&commands.back().node);
+  if (patterns != nullptr && patterns->previous_ns == 0 && command.by.empty())
+    patterns->previous_ns = command.shift_ns;
+  else
+    commands.push_back({.node = std::move(command), .name = std::string(word)});
+  return true;
+}
+
+bool parse_context_command(Context& context, std::string_view word,
+                           std::vector<Command>& commands) {
+  constexpr std::uint64_t kNeighboursMax = 1000;
+  for (const Command& before : commands)
+    if (before.name != "search" && before.name != "where" && before.name != "regex")
+      return context.fail(before.span, "only search, where and regex can stand before context",
+                          fmt::format("| context | {} ...", before.name));
+  ContextCommand command;
+  const auto read_option = [&](const std::string& name) {
+    if (name == "within") return read_duration_into(context, command.within_ns);
+    return read_number_into(context, name == "before" ? command.before : command.after,
+                            kNeighboursMax);
+  };
+  if (!allows_rereading(context) ||
+      !read_options_and_names(context, word, {"before", "after", "within"}, read_option, "by",
+                              command.by))
+    return false;
+  if (command.by.empty()) command.by = {"_index", "_source", "host"};
+  commands.push_back({.node = std::move(command), .name = std::string(word)});
+  return true;
+}
+
+}  // namespace lynxdb::spl2
