@@ -20,13 +20,14 @@ using event::EventBatch;
 const std::string kMessageField = "message" + std::string(250, '_');
 const std::string kTemplateField = "template" + kMessageField;
 
+// A long one ends behind a word: half a word would make a pattern of its own.
 std::string_view head_of_message(std::string_view text) {
   constexpr std::size_t kCharactersMax = 1024;
   while (!text.empty() && base::is_space(text.front())) text.remove_prefix(1);
   text = text.substr(0, text.find('\n'));
   for (std::size_t at = 0, characters = 0; text.size() > kCharactersMax && at < text.size(); ++at)
     if ((static_cast<unsigned char>(text[at]) & 0xc0U) != 0x80U && characters++ == kCharactersMax)
-      text = text.substr(0, at);
+      text = text.substr(0, std::min(at, text.rfind(' ', at)));
   while (!text.empty() && base::is_space(text.back())) text.remove_suffix(1);
   return text;
 }
