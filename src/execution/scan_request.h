@@ -70,7 +70,8 @@ struct ScanRequest {
   // These two are duties, and only given to stores. With a window, events of one time come in the
   // same order wherever they are stored.
   std::optional<LogWindow> window{};
-  // Ids, ascending: only the events of these segments. Empty: only those that are in none yet.
+  // Ids, ascending: only the events of these segments, and exactly those in the time range. Empty:
+  // only those that are in none yet.
   std::optional<std::vector<std::uint64_t>> segments{};
 
   bool wants_segment(std::uint64_t id) const {

@@ -26,6 +26,8 @@ struct LogWindow {
 struct SegmentSize {
   std::uint64_t id = 0;
   std::uint64_t rows = 0;
+  std::int64_t time_min_ns = 0;
+  std::int64_t time_max_ns = 0;
 };
 
 }  // namespace lynxdb::query

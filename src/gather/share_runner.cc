@@ -156,6 +156,8 @@ Result<> ShareRunner::send_groups(Running& running, const cluster::ShareOutput& 
           query::Execution& execution) {
         query::ScanRequest within = request;
         within.window = share.scan.window;
+        within.from_ns = std::max(within.from_ns, share.scan.from_ns);
+        within.to_ns = std::min(within.to_ns, share.scan.to_ns);
         return open(running, within, execution, scan::KeepOrder::kNo);
       },
       [&](const std::string& groups) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <memory>
+#include <numeric>
 #include <span>
 #include <string>
 #include <utility>
@@ -15,6 +16,7 @@ namespace {
 using SpecPtr = std::shared_ptr<const AggregationSpec>;
 
 constexpr std::size_t kShownGroupsBytesMax = std::size_t{8} << 20U;
+constexpr std::uint64_t kFirstRoundRows = 65'536;
 // Rounds grow until one takes this long: nodes wait for each other at the end of each.
 constexpr std::chrono::milliseconds kRoundTime{500};
 
@@ -61,16 +63,19 @@ class GroupsInRounds final : public GroupsOnly {
     };
     // What is not flushed comes first: its leaders may be lost later on.
     TRY(run_round({}, spec, aggregate));
-    std::uint64_t rows_done = 0;
-    std::uint64_t rows_aim = 1;
-    for (auto next = rounds_.segments.begin(); next != rounds_.segments.end();) {
+    ScanRequest& request = rounds_.request;
+    const std::int64_t oldest_ns = request.from_ns;
+    std::uint64_t rows_done = rows_since(request.to_ns);
+    std::uint64_t rows_aim = std::min(kFirstRoundRows, rows_since(oldest_ns) / 16);
+    for (; request.to_ns > oldest_ns; request.to_ns = request.from_ns) {
       rounds_.after_round(rows_done, many_.empty() ? so_far : nullptr);
+      request.from_ns = start_of_more_than(rows_done + rows_aim, oldest_ns, request.to_ns);
+      const std::uint64_t rows = rows_since(request.from_ns) - rows_done;
       std::vector<std::uint64_t> ids;
-      std::uint64_t rows = 0;
-      for (; next != rounds_.segments.end() && rows < rows_aim; ++next) {
-        ids.push_back(next->id);
-        rows += next->rows;
-      }
+      for (const SegmentSize& segment : rounds_.segments)
+        if (segment.time_max_ns >= request.from_ns && segment.time_min_ns < request.to_ns)
+          ids.push_back(segment.id);
+      if (ids.empty()) continue;
       const auto began = std::chrono::steady_clock::now();
       TRY(run_round(std::move(ids), spec, aggregate));
       rows_done += rows;
@@ -84,6 +89,29 @@ class GroupsInRounds final : public GroupsOnly {
   }
 
  private:
+  // As if the events of each segment came at a steady pace.
+  std::uint64_t rows_since(std::int64_t ns) const {
+    __int128 rows = 0;
+    for (const SegmentSize& segment : rounds_.segments) {
+      const __int128 end = __int128{segment.time_max_ns} + 1;
+      if (ns <= segment.time_min_ns)
+        rows += segment.rows;
+      else if (ns < end)
+        rows += segment.rows * (end - ns) / (end - segment.time_min_ns);
+    }
+    return static_cast<std::uint64_t>(rows);
+  }
+
+  // The latest time since which there are more than `rows`, or `low_ns`.
+  std::int64_t start_of_more_than(std::uint64_t rows, std::int64_t low_ns,
+                                  std::int64_t high_ns) const {
+    while (low_ns + 1 < high_ns) {
+      const std::int64_t middle = std::midpoint(low_ns, high_ns);
+      (rows_since(middle) > rows ? low_ns : high_ns) = middle;
+    }
+    return low_ns;
+  }
+
   Result<> run_round(std::vector<std::uint64_t> ids, const SpecPtr& spec,
                      const Aggregate& aggregate) {
     std::ranges::sort(ids);

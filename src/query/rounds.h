@@ -1,4 +1,4 @@
-// An aggregation that reads its segments in rounds, newest first, so that it has something to show
+// An aggregation that reads in rounds, each further back in time, so that it has something to show
 // after each. Nothing is read twice: a round's groups are merged into those before it, as are those
 // of another node.
 #pragma once
@@ -16,7 +16,7 @@ struct Rounds {
   ScanRequest request;  // With any_order.
   std::vector<SegmentSize> segments;
   std::function<Result<SourcePtr>(const ScanRequest&)> open;
-  // The same query over `so_far` gives the answer for the segments that are done. None when there
+  // The same query over `so_far` gives the answer for the rounds that are done. None when there
   // are too many groups to keep them twice. It is valid during the call.
   using OpenSoFar = std::function<SourcePtr(Execution&)>;
   std::function<void(std::uint64_t rows_done, const OpenSoFar& so_far)> after_round;

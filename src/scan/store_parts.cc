@@ -46,7 +46,8 @@ std::vector<query::SegmentSize> sizes_of(std::vector<metadata::SegmentPtr> segme
   std::ranges::sort(segments, std::greater<>(), &metadata::SegmentEntry::time_max_ns);
   std::vector<query::SegmentSize> sizes;
   for (const metadata::SegmentPtr& segment : segments)
-    sizes.push_back({segment->id.value(), segment->rows});
+    sizes.push_back(
+        {segment->id.value(), segment->rows, segment->time_min_ns, segment->time_max_ns});
   return sizes;
 }
 

@@ -126,6 +126,11 @@ SearchPtr SearchParser::parse_term() {
   const char c = cursor_.peek();
   if (c == '(') return parse_parentheses();
   if (c == '"' || c == '\'') return parse_phrase();
+  const std::size_t start = cursor_.position();
+  if (const std::size_t close = search_run_end(context_, start + 1, false);
+      c == '[' && cursor_.at(close) == ']')
+    return context_.fail(cursor_.span(start, close + 1), "text in brackets needs quotes",
+                         fmt::format("\"{}\"", cursor_.text().substr(start, close + 1 - start)));
   if (c == '[')
     return context_.fail(context_.token_span(), "a subsearch cannot stand in a search",
                          "join or a CTE");

@@ -38,6 +38,7 @@ constexpr PipeOnly kPipeOnly[] = {
     {"lang_errors", "an unquoted value that is no field gives a hint",
      "the hint needs an event that was read; a store knows that none can match and reads none"},
     {"lang_everyday", "where minds the case", "the same"},
+    {"lang_everyday", "a field that resembles none", "a node knows only its part of the events"},
     {"lang_normalisation", "nothing is no query", "to the API it is a request without q"},
     {"lang_shape", "an index that does not exist gives a hint",
      "a server knows its indexes and names the nearest, or none"},

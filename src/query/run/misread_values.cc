@@ -29,7 +29,9 @@ class ValueWatch final : public Transform {
   void operator()(const spl2::TimechartCommand& command) { collect(command.aggregates); }
 
   Result<event::EventBatch> apply(event::EventBatch batch) const override {
-    if (batch.rows() == 0 || has_looked_.exchange(true)) return batch;
+    constexpr std::size_t kRowsMax = 20'000;
+    const std::size_t before = rows_.fetch_add(batch.rows());
+    if (batch.rows() == 0 || before > kRowsMax) return batch;
     for (const std::string& field : numbers_) look_for_units(field, *resolve_field(batch, field));
     for (const auto& [field, text] : texts_)
       look_for_case(field, text, *resolve_field(batch, field));
@@ -67,7 +69,8 @@ class ValueWatch final : public Transform {
     while (row + 1 < values.size() && values.is_null(row)) ++row;
     const std::string text = event::text(values.view(row));
     const std::string kind = patterns::template_of(text);
-    if (kind == "<duration>" || kind == "<size>" || kind == "<*>%")
+    if ((kind == "<duration>" || kind == "<size>" || kind == "<*>%") &&
+        !has_told_of_units_.exchange(true))
       hints_.add(fmt::format(
           R"({0} has units, as in '{1}', and so is text; this takes them off: eval {0} = tonumber(replace({0}, "[^0-9.-]", "")))",
           spl2::expression_name(field), text));
@@ -93,7 +96,8 @@ class ValueWatch final : public Transform {
   Hints& hints_;
   std::set<std::string> numbers_;
   std::map<std::string, std::string> texts_;
-  mutable std::atomic<bool> has_looked_{false};
+  mutable std::atomic<std::size_t> rows_{0};
+  mutable std::atomic<bool> has_told_of_units_{false};
 };
 
 }  // namespace

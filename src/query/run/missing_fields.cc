@@ -1,9 +1,11 @@
 #include "query/run/missing_fields.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <atomic>
+#include <span>
 #include <string_view>
 #include <utility>
 
@@ -110,7 +112,8 @@ TransformPtr MissingFields::watch() const {
   return reads_.empty() ? nullptr : std::make_shared<Watch>(reads_);
 }
 
-std::vector<std::string> MissingFields::hints(const std::set<std::string>& known) const {
+std::vector<std::string> MissingFields::hints(const std::set<std::string>& known,
+                                              bool names_all) const {
   std::set<std::string> read;
   std::set<std::string> missing;
   for (const auto& field : reads_) {
@@ -140,6 +143,12 @@ std::vector<std::string> MissingFields::hints(const std::set<std::string>& known
   for (const std::string& name : missing)
     if (const std::string near = nearest(name, others); !near.empty())
       hints.push_back(fmt::format("no field '{}' found; did you mean '{}'?", name, near));
+  constexpr std::size_t kNamesMax = 12;
+  if (names_all && !missing.empty() && !others.empty())
+    hints.push_back(
+        fmt::format("the first events have no '{}', but {}{}", *missing.begin(),
+                    fmt::join(std::span(others).first(std::min(others.size(), kNamesMax)), ", "),
+                    others.size() > kNamesMax ? " and more" : ""));
   return hints;
 }
 

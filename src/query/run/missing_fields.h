@@ -23,8 +23,9 @@ class MissingFields {
   // Lets all rows through, with an eye on the fields that the pipeline reads. Null: it reads none.
   TransformPtr watch() const;
 
-  // `known`: fields that events have, as far as the sources can tell.
-  std::vector<std::string> hints(const std::set<std::string>& known) const;
+  // `known`: fields that events have, as far as the sources can tell. `names_all`: also where no
+  // other name is near. That is for files; a node sees only its part of the events.
+  std::vector<std::string> hints(const std::set<std::string>& known, bool names_all) const;
 
  private:
   struct Read;

@@ -386,7 +386,7 @@ std::vector<std::string> PipelineBuilder::hints() const {
       for (std::string& name : source->known_fields()) known.insert(std::move(name));
   }
   for (const MissingFields& missing : missing_)
-    for (std::string& hint : missing.hints(known))
+    for (std::string& hint : missing.hints(known, !options_.newest_first))
       if (std::ranges::find(hints, hint) == hints.end()) hints.push_back(std::move(hint));
   return hints;
 }

@@ -36,7 +36,9 @@ Result<> run_job(QueryContext& context, const JobWork& work) {
     std::vector<query::SegmentSize> segments = view->segments(names, request);
     for (const query::SegmentSize& segment : segments) rows_total += segment.rows;
     activity.set_rows_total(rows_total);
-    if (!has_one_scan || !request.any_order || segments.empty())
+    // Older nodes would read more than the time range of a round.
+    if (request.level < base::FeatureLevel::kKeys || !has_one_scan || !request.any_order ||
+        segments.empty())
       return view->open(names, request, execution);
     activity.set_rows_done(0);
     const auto open_round = [view, names, &execution](const query::ScanRequest& round) {

@@ -90,7 +90,10 @@ class MemoryView final : public QueryView {
   std::vector<query::SegmentSize> segments(const std::vector<spl2::SourceName>& /*names*/,
                                            const query::ScanRequest& /*request*/) const override {
     std::vector<query::SegmentSize> sizes;
-    for (std::size_t i = batches_.size(); i-- > 0;) sizes.push_back({i, batches_[i].rows()});
+    for (std::size_t i = batches_.size(); i-- > 0;) {
+      const std::int64_t ns = (*batches_[i].find(event::kTime))->view(0).as_int();
+      sizes.push_back({i, batches_[i].rows(), ns, ns});
+    }
     return sizes;
   }
   std::vector<std::string> indexes() const override {
