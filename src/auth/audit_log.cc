@@ -100,6 +100,7 @@ void AuditLog::flush() {
                           const base::MutexLock lock(mutex_);
                           if (!outcome.refusal || !is_for_now(outcome.refusal->reason))
                             lines = std::exchange(batch_, {}).lines;
+                          if (!lines.empty()) is_refused_ = outcome.refusal || outcome.refused > 0;
                           is_sending_ = false;
                           answered_.notify_all();
                         }

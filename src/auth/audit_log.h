@@ -1,6 +1,7 @@
 // Who did what, as events of the index `_audit`: so any node can tell what all nodes were asked.
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -48,6 +49,8 @@ class AuditLog {
 
   // Hands what waits to the store, unless a batch is on its way. One that failed goes again.
   void flush() EXCLUDES(mutex_);
+  // The store has refused the last batch for good.
+  bool is_refused() const { return is_refused_; }
   // Stores what it can within `patience`, and logs the rest. Idempotent.
   void stop(std::chrono::nanoseconds patience) EXCLUDES(mutex_);
 
@@ -68,6 +71,7 @@ class AuditLog {
   const base::Clock& clock_;
   const std::string node_name_;
   const base::Log log_;
+  std::atomic<bool> is_refused_{false};
   base::Mutex mutex_;
   base::CondVar answered_;
   std::string waiting_ GUARDED_BY(mutex_);

@@ -19,8 +19,7 @@ Authority::Authority(Options options)
     : options_(std::move(options)),
       keys_(options_.metadata, options_.clock),
       audit_(std::make_shared<AuditLog>(options_.sink, options_.clock, options_.node_name,
-                                        options_.log)),
-      has_caught_up_(!options_.catch_up) {}
+                                        options_.log)) {}
 
 void Authority::set_mode(Mode mode) {
   const bool starts = mode != Mode::kOff && !changes_;
@@ -47,8 +46,9 @@ void Authority::set_mode(Mode mode) {
 }
 
 void Authority::maintain() {
-  if (!has_caught_up_) has_caught_up_ = options_.catch_up();
-  if (!has_caught_up_) return;
+  const base::Clock::Monotonic asked = options_.clock.monotonic();
+  if (options_.catch_up && !options_.catch_up()) return;
+  is_current_until_ = asked + 4 * kInterval;
   if (root_draft_ && mode_ != Mode::kOff) make_root_key();
   keys_.save_uses();
 }

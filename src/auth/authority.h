@@ -43,7 +43,9 @@ class Authority {
   void set_mode(Mode mode);
   Mode mode() const { return mode_; }
   // False while a key that this node does not know may be valid all the same.
-  bool knows_keys() const { return has_caught_up_; }
+  bool knows_keys() const {
+    return !options_.catch_up || options_.clock.monotonic() < is_current_until_.load();
+  }
 
   Keyring& keys() { return keys_; }
   const std::shared_ptr<AuditLog>& audit() const { return audit_; }
@@ -63,7 +65,7 @@ class Authority {
   Keyring keys_;
   const std::shared_ptr<AuditLog> audit_;  // Requests that outlive the server hold it, too.
   std::atomic<Mode> mode_{Mode::kOff};
-  std::atomic<bool> has_caught_up_;
+  std::atomic<base::Clock::Monotonic> is_current_until_{};
   std::atomic<bool> is_stopped_{false};
   std::optional<IssuedKey> root_draft_;  // Until it is stored, or not needed.
   // Two, as the metadata may keep one waiting.

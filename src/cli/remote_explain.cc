@@ -56,9 +56,10 @@ int report_errors(const Session& session, const std::string& text, const std::st
 
 int explain_remote_query(const Session& session, const std::string& text, ExplainTo to) {
   const bool analyze = to != ExplainTo::kOutput;
-  const auto range = remote_range(session);
+  auto range = remote_range(session);
   if (!range.has_value()) return report_failure(session.console, range.error());
   if (!analyze && !finds_default_server(session)) return explain_here(session, text);
+  if (session.arguments.zone) range->emplace_back("tz", *session.arguments.zone);
   const std::string path = explain_path(text, analyze, *range);
   if (path.size() > kQueryBytesMax)
     return report_failure(session.console,

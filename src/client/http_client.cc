@@ -114,7 +114,7 @@ struct HttpClient::Transfer {
       return {ErrorCode::kTimeout, server + " does not answer: " + why};
     if (code == CURLE_SSL_PINNEDPUBKEYNOTMATCH)
       return {ErrorCode::kUnavailable, server + " shows another certificate than at the login",
-              "if you know that it was replaced, run lynxdb logout and lynxdb login"};
+              "if you know that it was replaced, run lynxdb logout --server URL and log in again"};
     const bool untrusted = code == CURLE_PEER_FAILED_VERIFICATION || code == CURLE_SSL_ISSUER_ERROR;
     return {ErrorCode::kUnavailable, "cannot reach " + server + ": " + why,
             untrusted ? "if you know the server, accept its certificate with --tls-skip-verify"

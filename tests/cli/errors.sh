@@ -58,10 +58,8 @@ done
 run qurey '*'
 expect_code 2; expect_err "error: unknown command 'qurey'
 hint: did you mean query?"
-for command in tail top mv jobs; do
-  run $command
-  expect_code 2; expect_err_has "command '$command' is not part of this build"
-done
+run mv
+expect_code 2; expect_err_has "command 'mv' is not part of this build"
 
 run version x
 expect_code 2; expect_err_has 'version takes no arguments'

@@ -92,6 +92,10 @@ run logout
 run login --yes <data/root.key
 run keys list
 expect_out_lines 3
+run config add-profile spare --url "$LYNXDB_SERVER"
+run logout --profile spare
+run keys list
+expect_out_lines 3
 run logout --all
 grep -q lxk_ xdg/lynxdb/credentials && fail 'a key is left'
 stop

@@ -65,4 +65,7 @@ on_terminal "LYNXDB_SERVER=http://127.0.0.1:1 '$lynxdb' query '*'"
 expect_code 3
 on_terminal "'$lynxdb'"
 expect_code 0; expect_out_has 'lynxdb help'
+
+on_terminal "stty cols 80; '$lynxdb' fields -f app.json"
+expect_out_has '2026-01-15T10:00:00Z  2026-01-15T10:00:04Z'
 finish

@@ -93,7 +93,12 @@ def check_without_quorum(cluster: Cluster, root: str, token: str) -> None:
     assert call(last, root, "POST", "/auth/keys", {"name": "late"})[0] == 503
     assert call(last, root, "GET", "/status")[0] == 200
     assert call(last, token, "GET", "/indexes")[0] == 200
-    assert call(last, "lxk_wrong", "GET", "/indexes")[0] == 401
+    # The others may have made this key, so its client must try again. rsyslog does so only without an answer.
+    await_true("doubt about an unknown key", lambda: call(last, "lxk_wrong", "GET", "/indexes")[0] == 503)
+    try:
+        raise AssertionError(last.request("POST", "/_bulk", "{}\n", {"X-LynxDB-Token": "lxk_wrong"}))
+    except OSError:
+        pass
     for lost in [cluster.etcd] if cluster.etcd else others:
         lost.start()
     await_true("all nodes", lambda: all(node.is_healthy() for node in cluster.nodes))

@@ -118,8 +118,9 @@ Result<int> log_out(Session session) {
   SavedLogins logins = TRY(SavedLogins::load());
   bool had_key = false;
   for (Login& login : logins.all) {
-    const bool is_meant = login.profile.empty() ? std::ranges::count(target.servers, login.url) > 0
-                                                : login.profile == target.profile;
+    const bool is_meant =
+        login.profile == target.profile &&
+        (!login.profile.empty() || std::ranges::count(target.servers, login.url) > 0);
     if (!is_meant && !session.arguments.all) continue;
     had_key = had_key || !login.token.empty();
     login.token = login.pin = "";

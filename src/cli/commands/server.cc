@@ -137,8 +137,15 @@ class Running {
         TRY(config::make_server_config(merged, config::this_machine()));
     TRY(instance_.reload(config));
     log_.set_level(config.log_level);
+    // Setting auth.mode turns keys on, even where its value stays the default.
+    const bool had_mode = settings_.find("auth.mode") != nullptr;
     settings_ = std::move(merged);
-    if (changes.applied.empty() && changes.waiting.empty())
+    if (had_mode != (settings_.find("auth.mode") != nullptr))
+      log_.write(LogLevel::kWarn, config.auth.enabled ? "reloaded: API keys are on"
+                                  : had_mode
+                                      ? "reloaded: API keys are off"
+                                      : "auth.mode has no effect while auth.enabled is false");
+    else if (changes.applied.empty() && changes.waiting.empty())
       log_.write(LogLevel::kInfo, "reloaded: nothing has changed");
     for (const std::string& key : changes.applied)
       log_.write(LogLevel::kInfo, "reloaded: " + key + " = " + settings_.effective(key));

@@ -16,6 +16,10 @@ bool print_root_key(std::string_view token) {
   struct stat output{};
   if (::fstat(STDOUT_FILENO, &output) != 0) return false;
   if (S_ISCHR(output.st_mode) && ::isatty(STDOUT_FILENO) == 0) return false;  // /dev/null
+  struct stat log{};
+  if (S_ISREG(output.st_mode) && ::fstat(STDERR_FILENO, &log) == 0 && log.st_dev == output.st_dev &&
+      log.st_ino == output.st_ino)
+    return false;
   const char* journal = std::getenv("JOURNAL_STREAM");
   if (journal != nullptr && journal == fmt::format("{}:{}", output.st_dev, output.st_ino))
     return false;

@@ -100,7 +100,7 @@ std::optional<ApiError> Gate::check_key(const Request& head, bool has_token,
   if (key == nullptr && !authority_.knows_keys())
     return ApiError{.status = 503,
                     .code = "UNAVAILABLE",
-                    .message = "this node has not yet learned the keys from its cluster"};
+                    .message = "this node does not know the key, and cannot ask its cluster"};
   if (key == nullptr) return invalid_key("the API key is unknown");
   const std::int64_t now_ns = authority_.clock().wall_ns();
   if (key->is_revoked()) return invalid_key("the API key was revoked");

@@ -71,8 +71,11 @@ Front::Plan Front::plan(Request& head) const {
       return {.route = nullptr, .answer = std::move(response), .hangs_up = false};
     }
     if (guard_.admit)
-      if (std::optional<Response> refusal = guard_.admit(head, *match.route))
+      if (std::optional<Response> refusal = guard_.admit(head, *match.route)) {
+        if (refusal->status == 503 && match.route->hangs_up)
+          return {.route = nullptr, .answer = std::nullopt, .hangs_up = true};
         return {.route = nullptr, .answer = std::move(refusal), .hangs_up = false};
+      }
     if (match.route->parameters)
       if (const auto known = check_parameters(head.query, *match.route->parameters); !known)
         return {.route = nullptr, .answer = error_response(known.error()), .hangs_up = false};

@@ -114,6 +114,10 @@ Result<Response> find_refusals(QueryContext& context, const Request& request) {
 }
 
 void list_refusals(Api& api, const ExchangePtr& exchange) {
+  if (api.gate.authority().audit()->is_refused())
+    return exchange->respond(error_response(Error{
+        ErrorCode::kConflict, "the index _audit takes no records, so the list would be incomplete",
+        "look for audit: in the server's log; there may be 1000 indexes already"}));
   api.query.submit(exchange, api.query.limits().sync_timeout,
                    [&api, exchange](QueryContext& context) {
                      Result<Response> response = find_refusals(context, exchange->request());
