@@ -78,7 +78,7 @@ TEST(Merge, TellsValuesFromStates) {
 
 TEST(Merge, FindsSeveralValuesInOneMessage) {
   EXPECT_THAT(patterns_of("copy {a.x to b.x,c.x to d.x,e.x to f.x,g.x to h.x,i.x to j.x}"),
-              ElementsAre("copy <*> to <*>"));
+              ElementsAre("copy <*>.x to <*>.x"));
 }
 
 TEST(Merge, TakesMoreTemplatesThanOnePortion) {

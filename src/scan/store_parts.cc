@@ -8,7 +8,8 @@ namespace lynxdb::scan {
 query::LogPosition log_end(const storage::ReadView& view) {
   query::LogPosition end(view.state().partitions.size());
   const auto reach = [&end](storage::PartitionId partition, storage::Offset offset) {
-    end.at(partition.value()) = std::max(end.at(partition.value()), offset);
+    if (partition.value() >= end.size()) end.resize(partition.value() + 1);
+    end[partition.value()] = std::max(end[partition.value()], offset);
   };
   for (const auto& [id, partition] : view.state().partitions) reach(id, partition.flushed_offset);
   for (const storage::StagedSegmentPtr& staged : view.staged())

@@ -66,7 +66,7 @@ bool read_options_and_names(Context& context, std::string_view command,
 
 std::vector<std::string> PatternsCommand::text_fields() const {
   if (!field.empty()) return {field};
-  return {"message", "msg", "log", "_raw"};
+  return {"message", "msg", "log", "MESSAGE", "Message", "_raw"};
 }
 
 std::vector<std::string> PatternsCommand::columns() const {

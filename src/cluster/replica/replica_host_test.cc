@@ -32,7 +32,8 @@ class EmptyLog final : public storage::ReplicatedLog {
     return std::nullopt;
   }
   replication::Payload dedup_below(metadata::PartitionId, metadata::Offset) override { return {}; }
-  Result<storage::TailSlice> read_tail(metadata::PartitionId, metadata::Offset) override {
+  Result<storage::TailSlice> read_tail(metadata::PartitionId, metadata::Offset,
+                                       metadata::Offset) override {
     return storage::TailSlice{};
   }
 };

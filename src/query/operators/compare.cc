@@ -86,13 +86,13 @@ class SideBySide {
     while (std::optional<EventBatch> batch = TRY(input->next())) {
       if (!memory_.resize(memory_.bytes() + 2 * batch->memory_bytes() + kKeyBytes * batch->rows()))
         return out_of_memory(execution_.memory, "compare");
-      const event::ColumnPtr* times = batch->find(event::kTime);
-      if (times != nullptr && (*times)->kind() == event::Kind::kTimestamp && is_key(event::kTime)) {
+      for (const std::string& key : pairing_.keys) {
+        const event::ColumnPtr* times = batch->find(key);
+        if (times == nullptr || (*times)->kind() != event::Kind::kTimestamp) continue;
         std::vector<std::int64_t> moved;
         for (const std::int64_t ns : (*times)->int_values())
           moved.push_back(std::min(ns, INT64_MAX - shift_ns) + shift_ns);
-        batch->set(event::kTime,
-                   event::Column::timestamps(std::move(moved), (*times)->null_bitmap()));
+        batch->set(key, event::Column::timestamps(std::move(moved), (*times)->null_bitmap()));
       }
       rows += static_cast<std::uint32_t>(batch->rows());
       batches.push_back(event::compact(*batch));

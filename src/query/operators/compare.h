@@ -15,7 +15,7 @@ struct Pairing {
   // Columns that are 0, not null, where there is no row.
   std::set<std::string> counts{};
   bool all_are_counts = false;
-  std::int64_t shift_ns = 0;  // Added to a key `_time` of the earlier rows.
+  std::int64_t shift_ns = 0;  // Added to earlier keys that are times.
   // Only `count` is compared, as `previous` and `change`; a pattern that is gone keeps its sample
   // and times.
   bool is_of_patterns = false;

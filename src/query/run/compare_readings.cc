@@ -5,6 +5,7 @@
 #include "event/time/time_expression.h"
 #include "query/operators/compare.h"
 #include "query/operators/pattern_rows.h"
+#include "query/plan/plan.h"
 #include "query/plan/rewrite.h"
 #include "query/run/rereading.h"
 
@@ -94,6 +95,22 @@ struct PairingAfter {
   }
 };
 
+void hint_at_false_pairs(const std::vector<spl2::Command>& commands, bool has_keys, Hints& hints) {
+  const auto groups = std::ranges::find_if(commands, is_aggregating);
+  if (groups == commands.end() && !has_keys)
+    hints.add("compare pairs events only by their position; put stats or patterns before it");
+  const auto drops_groups = [](const spl2::Command& command) {
+    const auto* top = std::get_if<spl2::TopCommand>(&command.node);
+    return (top != nullptr && top->limit != 0) || is_filter(command) || command.name == "head" ||
+           command.name == "tail";
+  };
+  if (const auto found = std::find_if(groups, commands.end(), drops_groups);
+      found != commands.end())
+    hints.add(
+        "a row that " + found->name +
+        " leaves out on one side counts as new or gone; to avoid that, compare right after stats");
+}
+
 }  // namespace
 
 Result<OperatorPtr> open_rereading(const spl2::CompareCommand& command, const Rereading& parts) {
@@ -101,6 +118,7 @@ Result<OperatorPtr> open_rereading(const spl2::CompareCommand& command, const Re
   for (const spl2::Command& before : parts.before.commands)
     std::visit(PairingAfter{pairing}, before.node);
   if (!command.by.empty()) pairing.keys = command.by;
+  hint_at_false_pairs(parts.before.commands, !pairing.keys.empty(), parts.execution.hints);
   pairing.shift_ns = command.shift_ns;
   const auto answers = TRY(both_times(parts, command.shift_ns));
   return compare_answers(answers[0], answers[1], pairing, parts.execution);

@@ -91,8 +91,11 @@ std::variant<TailQuery, ApiError> read_tail_query(const Request& request,
   // The rows that unroll makes of one event keep their order.
   const std::ptrdiff_t place =
       std::ranges::find_if(pipeline.commands, is_unroll) - pipeline.commands.begin();
-  tail.catch_up =
-      with_commands(*query, pipeline, place, "| head " + std::to_string(count) + " | reverse");
+  const std::ptrdiff_t behind_filters =
+      std::find_if(pipeline.commands.rbegin(), pipeline.commands.rend(), query::is_filter).base() -
+      pipeline.commands.begin();
+  tail.catch_up = with_commands(*query, pipeline, std::max(place, behind_filters),
+                                "| head " + std::to_string(count) + " | reverse");
   tail.live = with_commands(*query, pipeline, place, "| reverse");
   tail.count = with_commands(*query, pipeline, std::ssize(pipeline.commands), "| stats count");
   return tail;

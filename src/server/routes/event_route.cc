@@ -24,11 +24,20 @@ Result<event::EventBatch> find_event(QueryContext& context, const Request& reque
   if (bounds.from_ns && *bounds.from_ns < INT64_MAX) bounds.to_ns = *bounds.from_ns + 1;
   const auto running = TRY(context.start_text(
       TRY(from_clause(request, "")) + " | where _id=" + spl2_string(id), bounds));
-  while (const std::optional<event::EventBatch> batch = TRY(running->next()))
-    for (std::size_t row = 0; row < batch->rows(); ++row)
-      if (has_label(*batch, row, event::kId, id) &&
-          has_label(*batch, row, event::kSource, request.query.get("source")))
-        return batch->slice(row, 1);
+  std::optional<event::EventBatch> found;
+  while (const std::optional<event::EventBatch> batch = TRY(running->next())) {
+    for (std::size_t row = 0; row < batch->rows(); ++row) {
+      if (!has_label(*batch, row, event::kId, id) ||
+          !has_label(*batch, row, event::kSource, request.query.get("source")))
+        continue;
+      // Clients can choose ids, and none may put its event in the place of another.
+      if (found)
+        return Error{ErrorCode::kConflict, "several events have this address",
+                     "add time, index and source, or search for the _id to see them all"};
+      found = event::compact(batch->slice(row, 1));
+    }
+  }
+  if (found) return *std::move(found);
   return Error{ErrorCode::kNotFound, "no event has this address",
                "it may be older than the retention"};
 }

@@ -62,6 +62,12 @@ TEST_F(LiveTest, ATailResumesBehindAnId) {
               AllOf(Not(HasSubstr("alpha")), HasSubstr("beta"), Not(HasSubstr("gamma"))));
 }
 
+TEST_F(LiveTest, ATailCountsMatchesBehindUnroll) {
+  store("{\"a\":[1,2]}\n{\"a\":3}");
+  EXPECT_THAT(fetch("/tail?count=1&q=|unroll+a|where+a%3D2|table+a|head+1").body,
+              HasSubstr(R"(data: {"a":2})"));
+}
+
 TEST_F(LiveTest, ATailRefusesWhatItCannotDo) {
   EXPECT_THAT(fetch("/tail?q=|sort+a|stats+count").body,
               HasSubstr(R"("unsupported":["sort","stats"])"));
@@ -131,6 +137,9 @@ TEST_F(LiveTest, ACutValueCanBeFetchedWhole) {
   EXPECT_EQ(call(make_key("bound", R"("sources":["other"])"), "GET", "/api/v1" + address).status,
             404);
   EXPECT_EQ(fetch("/events/%22%20OR%20true%20OR%20%22").status, 404);
+  ASSERT_EQ(call(root_, "PUT", "/other/_doc/" + member(cut, "_id"), R"({"short":"forged"})").status,
+            201);
+  EXPECT_EQ(fetch("/events/" + member(cut, "_id")).status, 409);
 }
 
 TEST_F(LiveTest, AHistogramHasSeriesAlsoAsAJob) {
