@@ -27,9 +27,11 @@ enum class FeatureLevel : std::uint32_t {
   // The state holds API keys. Segments say where their rows stood in the log, which a live tail
   // needs. Nodes read patterns, facets and spotlight, and times such as `@d in Europe/Berlin`.
   kKeys = 4,
+  // The state holds saved searches.
+  kSavedSearches = 5,
 };
 
-inline constexpr FeatureLevel kNewestFeatureLevel = FeatureLevel::kKeys;
+inline constexpr FeatureLevel kNewestFeatureLevel = FeatureLevel::kSavedSearches;
 
 constexpr std::uint32_t number_of(FeatureLevel level) { return static_cast<std::uint32_t>(level); }
 
