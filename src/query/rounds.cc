@@ -14,11 +14,35 @@ namespace lynxdb::query {
 namespace {
 
 using SpecPtr = std::shared_ptr<const AggregationSpec>;
+using Segments = std::span<const SegmentSize>;
 
 constexpr std::size_t kShownGroupsBytesMax = std::size_t{8} << 20U;
 constexpr std::uint64_t kFirstRoundRows = 65'536;
 // Rounds grow until one takes this long: nodes wait for each other at the end of each.
 constexpr std::chrono::milliseconds kRoundTime{500};
+
+// As if the events of each segment came at a steady pace.
+std::uint64_t rows_since(Segments segments, std::int64_t ns) {
+  __int128 rows = 0;
+  for (const SegmentSize& segment : segments) {
+    const __int128 end = __int128{segment.time_max_ns} + 1;
+    if (ns <= segment.time_min_ns)
+      rows += segment.rows;
+    else if (ns < end)
+      rows += segment.rows * (end - ns) / (end - segment.time_min_ns);
+  }
+  return static_cast<std::uint64_t>(rows);
+}
+
+// The latest time since which there are more than `rows`, or `low_ns`.
+std::int64_t start_of_more_than(Segments segments, std::uint64_t rows, std::int64_t low_ns,
+                                std::int64_t high_ns) {
+  while (low_ns + 1 < high_ns) {
+    const std::int64_t middle = std::midpoint(low_ns, high_ns);
+    (rows_since(segments, middle) > rows ? low_ns : high_ns) = middle;
+  }
+  return low_ns;
+}
 
 class GroupsOnly : public Source, public RemoteGroups {
  public:
@@ -64,15 +88,17 @@ class GroupsInRounds final : public GroupsOnly {
     // What is not flushed comes first: its leaders may be lost later on.
     TRY(run_round({}, spec, aggregate));
     ScanRequest& request = rounds_.request;
+    const Segments segments = rounds_.segments;
     const std::int64_t oldest_ns = request.from_ns;
-    std::uint64_t rows_done = rows_since(request.to_ns);
-    std::uint64_t rows_aim = std::min(kFirstRoundRows, rows_since(oldest_ns) / 16);
+    std::uint64_t rows_done = rows_since(segments, request.to_ns);
+    std::uint64_t rows_aim = std::min(kFirstRoundRows, rows_since(segments, oldest_ns) / 16);
     for (; request.to_ns > oldest_ns; request.to_ns = request.from_ns) {
       rounds_.after_round(rows_done, many_.empty() ? so_far : nullptr);
-      request.from_ns = start_of_more_than(rows_done + rows_aim, oldest_ns, request.to_ns);
-      const std::uint64_t rows = rows_since(request.from_ns) - rows_done;
+      request.from_ns =
+          start_of_more_than(segments, rows_done + rows_aim, oldest_ns, request.to_ns);
+      const std::uint64_t rows = rows_since(segments, request.from_ns) - rows_done;
       std::vector<std::uint64_t> ids;
-      for (const SegmentSize& segment : rounds_.segments)
+      for (const SegmentSize& segment : segments)
         if (segment.time_max_ns >= request.from_ns && segment.time_min_ns < request.to_ns)
           ids.push_back(segment.id);
       if (ids.empty()) continue;
@@ -89,29 +115,6 @@ class GroupsInRounds final : public GroupsOnly {
   }
 
  private:
-  // As if the events of each segment came at a steady pace.
-  std::uint64_t rows_since(std::int64_t ns) const {
-    __int128 rows = 0;
-    for (const SegmentSize& segment : rounds_.segments) {
-      const __int128 end = __int128{segment.time_max_ns} + 1;
-      if (ns <= segment.time_min_ns)
-        rows += segment.rows;
-      else if (ns < end)
-        rows += segment.rows * (end - ns) / (end - segment.time_min_ns);
-    }
-    return static_cast<std::uint64_t>(rows);
-  }
-
-  // The latest time since which there are more than `rows`, or `low_ns`.
-  std::int64_t start_of_more_than(std::uint64_t rows, std::int64_t low_ns,
-                                  std::int64_t high_ns) const {
-    while (low_ns + 1 < high_ns) {
-      const std::int64_t middle = std::midpoint(low_ns, high_ns);
-      (rows_since(middle) > rows ? low_ns : high_ns) = middle;
-    }
-    return low_ns;
-  }
-
   Result<> run_round(std::vector<std::uint64_t> ids, const SpecPtr& spec,
                      const Aggregate& aggregate) {
     std::ranges::sort(ids);
@@ -150,6 +153,22 @@ class GroupsInRounds final : public GroupsOnly {
 };
 
 }  // namespace
+
+std::optional<std::int64_t> next_preview(const ScanRequest& request, Segments segments,
+                                         std::int64_t last_start_ns) {
+  constexpr std::uint64_t kFirstPreviewRows = 8192;
+  const std::uint64_t later = rows_since(segments, request.to_ns);
+  const std::uint64_t rows_max = (rows_since(segments, request.from_ns) - later) / 16;
+  const std::uint64_t seen = rows_since(segments, last_start_ns) - later;
+  if (2 * seen > rows_max) return std::nullopt;
+  const std::uint64_t aim = std::min(std::max(kFirstPreviewRows, 4 * seen), rows_max);
+  const std::int64_t start_ns =
+      start_of_more_than(segments, later + aim, request.from_ns, last_start_ns);
+  // Events of one moment cannot be divided.
+  if (start_ns == request.from_ns || rows_since(segments, start_ns) - later > 4 * rows_max)
+    return std::nullopt;
+  return start_ns;
+}
 
 SourcePtr read_in_rounds(Rounds rounds, Execution& execution) {
   return std::make_shared<GroupsInRounds>(std::move(rounds), execution);

@@ -4,6 +4,8 @@
 #pragma once
 
 #include <functional>
+#include <optional>
+#include <span>
 #include <vector>
 
 #include "execution/execution.h"
@@ -24,5 +26,12 @@ struct Rounds {
 
 // A source without rows, whose remote_groups() do all the work.
 SourcePtr read_in_rounds(Rounds rounds, Execution& execution);
+
+// Other queries cannot merge what they have read. They show previews: the answer for the events
+// since a time, each about four times as many as before, and a sixteenth of all at most. This gives
+// that time; for the first preview, `last_start_ns` is the request's end. Nullopt: no more.
+std::optional<std::int64_t> next_preview(const ScanRequest& request,
+                                         std::span<const SegmentSize> segments,
+                                         std::int64_t last_start_ns);
 
 }  // namespace lynxdb::query

@@ -1,7 +1,6 @@
 #include "scan/store_parts.h"
 
 #include <algorithm>
-#include <functional>
 
 namespace lynxdb::scan {
 
@@ -43,9 +42,9 @@ std::vector<metadata::SegmentPtr> wanted_segments(const storage::ReadView& view,
   return wanted;
 }
 
-std::vector<query::SegmentSize> sizes_of(std::vector<metadata::SegmentPtr> segments) {
-  std::ranges::sort(segments, std::greater<>(), &metadata::SegmentEntry::time_max_ns);
+std::vector<query::SegmentSize> sizes_of(const std::vector<metadata::SegmentPtr>& segments) {
   std::vector<query::SegmentSize> sizes;
+  sizes.reserve(segments.size());
   for (const metadata::SegmentPtr& segment : segments)
     sizes.push_back(
         {segment->id.value(), segment->rows, segment->time_min_ns, segment->time_max_ns});

@@ -19,7 +19,6 @@ bool is_in_window(const storage::SegmentEntry& segment, const query::ScanRequest
 std::vector<metadata::SegmentPtr> wanted_segments(const storage::ReadView& view,
                                                   const std::vector<std::string>& indexes,
                                                   const query::ScanRequest& request);
-// Newest first.
-std::vector<query::SegmentSize> sizes_of(std::vector<metadata::SegmentPtr> segments);
+std::vector<query::SegmentSize> sizes_of(const std::vector<metadata::SegmentPtr>& segments);
 
 }  // namespace lynxdb::scan

@@ -13,7 +13,8 @@ lynxdb_module(server
           routes/cluster_admin_routes.cc routes/cluster_routes.cc routes/es_routes.cc routes/explain_route.cc routes/field_routes.cc routes/histogram_route.cc
           routes/ingest_routes.cc routes/list_response.cc routes/metrics_route.cc routes/query_routes.cc routes/source_routes.cc
           routes/status_routes.cc routes/auth_routes.cc routes/event_route.cc routes/job_routes.cc routes/tail_route.cc
-          query/cut_values.cc activity/activities.cc activity/activity.cc activity/inquiry.cc activity/job.cc
+          query/cut_values.cc query/histogram_query.cc
+          activity/activities.cc activity/activity.cc activity/inquiry.cc activity/job.cc
           live/event_streams.cc live/shared_views.cc live/tail_cursor.cc live/tail_query.cc live/tail_session.cc
   TESTS   http/http_server_test.cc http/chunked_decoder_test.cc http/client_address_test.cc http/compression_test.cc http/known_parameters_test.cc http/router_test.cc
           query/query_pool_test.cc

@@ -24,7 +24,7 @@ def server_events(response: http.client.HTTPResponse) -> Iterator[dict[str, str]
             fields = {}
         else:
             name, _, value = line.decode(errors="replace").rstrip("\n").partition(": ")
-            fields[name] = value
+            fields[name] = fields[name] + "\n" + value if name in fields else value
 
 
 class Follower:
@@ -102,7 +102,8 @@ class Follower:
             if event["event"] != "result":
                 self.others[event["event"]].append(json.loads(event["data"]))
                 continue
-            self.arrivals.append(time.monotonic())
-            self.rows.append(json.loads(event["data"]))
-            if self.hang_up_every and len(self.rows) % self.hang_up_every == 0:
+            rows = [json.loads(line) for line in event["data"].split("\n")]
+            self.arrivals += [time.monotonic()] * len(rows)
+            self.rows += rows
+            if self.hang_up_every and len(self.rows) % self.hang_up_every < len(rows):
                 return

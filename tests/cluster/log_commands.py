@@ -7,6 +7,7 @@ answers are computed here once more.
 import collections
 import json
 import random
+import signal
 import subprocess
 from fractions import Fraction
 from typing import Any
@@ -111,7 +112,7 @@ def job_rows(started_at: Node, asked_at: Node, query: str) -> list[Row]:
     path = "/query/jobs/" + data_of(started_at, "POST", "/query", {"q": query, "wait": 0})["job_id"]
     assert b"event: complete" in asked_at.request("GET", f"/api/v1{path}/stream")[1]
     results = data_of(asked_at, "GET", path)["results"]
-    return [dict(zip(results["columns"], row)) for row in results["rows"]]
+    return results.get("events") or [dict(zip(results["columns"], row)) for row in results["rows"]]
 
 
 def check(where: str, query: str, got: list[Row], wanted: list[Row]) -> None:
@@ -131,6 +132,18 @@ def any_node_lists_and_ends_what_runs(cluster: Cluster) -> None:
         assert await_true("the end of the tail", lambda: tail.others["error"])[0]["code"] == "CANCELLED"
 
 
+def a_job_outlasts_a_stall_of_its_node(cluster: Cluster) -> None:
+    stalled, asked = cluster.metadata_follower(0), cluster.metadata_leader()
+    path = "/query/jobs/" + data_of(stalled, "POST", "/query", {"q": "| stats count", "wait": 0})["job_id"]
+    stalled.signal(signal.SIGSTOP)
+    await_true("the fence", lambda: any(node["state"] == "fenced" for node in data_of(asked, "GET", "/cluster/status")["nodes"]))
+    assert asked.request("GET", "/api/v1" + path)[0] == 503
+    assert asked.request("GET", "/api/v1/query/jobs/qry_0123456789abcdef")[0] == 404
+    assert json.loads(asked.request("GET", "/api/v1/query/jobs")[1])["meta"]["silent_nodes"] == [stalled.name]
+    stalled.signal(signal.SIGCONT)
+    await_true("the job", lambda: asked.request("GET", "/api/v1" + path)[0] == 200)
+
+
 def same_answers_everywhere(binary: str) -> None:
     events = make_events()
     lines = [json.dumps(each) + "\n" for each in events]
@@ -148,7 +161,10 @@ def same_answers_everywhere(binary: str) -> None:
         for i, (query, wanted) in enumerate(answers.items()):
             check("cluster", query, cluster.nodes[i % 3].query(query), wanted)
             check("job", query, job_rows(cluster.nodes[(i + 1) % 3], cluster.nodes[(i + 2) % 3], query), wanted)
+        for query in ("code=200 | head 40 | table n", "| sort -code, n | head 40 | table n", "| stats first(n), last(n)"):
+            check("job", query, job_rows(cluster.nodes[0], cluster.nodes[1], query), cluster.nodes[2].query(query))
         any_node_lists_and_ends_what_runs(cluster)
+        a_job_outlasts_a_stall_of_its_node(cluster)
 
 
 if __name__ == "__main__":

@@ -72,7 +72,8 @@ def goes_on_across_deaths_restarts_and_reconnects(binary: str) -> None:
         try:
             with (Follower(addresses(survivor), q="| table id") as staying,
                   Follower(addresses(victim, *cluster.nodes), q="| table id") as moving,
-                  Follower(addresses(*cluster.nodes), hang_up_every=333, q="| table id") as restless):
+                  Follower(addresses(*cluster.nodes), hang_up_every=333, q="| table id") as restless,
+                  Follower(addresses(victim, *cluster.nodes), hang_up_every=333, q="| table id", batch="true") as lean):
                 with Writers(cluster, threads=2) as writers:
                     await_true("the command's first line", lambda: os.path.getsize(printed.name))
                     writers.await_more()
@@ -86,7 +87,7 @@ def goes_on_across_deaths_restarts_and_reconnects(binary: str) -> None:
                         writers.await_more()
                         node.start()
                         cluster.await_whole()
-                for tail in (staying, moving, restless):
+                for tail in (staying, moving, restless, lean):
                     tail.check_exact(writers.acknowledged)
                     assert tail.connections > 1
 

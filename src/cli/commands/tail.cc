@@ -1,4 +1,5 @@
 // lynxdb tail: the last events of a server, then new ones as they come.
+#include <algorithm>
 #include <thread>
 #include <variant>
 
@@ -64,13 +65,17 @@ class Follower {
   // Comes back after whatever ends the connection, once it has had one. Errors: of the output.
   Result<int> run(const std::string& path) {
     while (true) {
-      const Result<client::Response> response = connect(path);
+      const Result<client::Response> response = connect(has_batches_ ? path + "&batch=true" : path);
       TRY(written_);
       if (exit_code_) return *exit_code_;
       std::string why = response ? "the server ended the stream" : response.error().message;
       if (!response && !was_connected_) return int{report_failure(console_, response.error())};
       if (response && !response->ok()) {
         const client::ServerError error = client::read_server_error(*response);
+        // Servers before version 0.5.
+        if (error.message.starts_with("unknown parameter 'batch'") &&
+            std::exchange(has_batches_, false))
+          continue;
         const bool may_pass =
             response->status == 503 ||
             (was_connected_ && (response->status >= 500 || response->status == 429));
@@ -102,7 +107,7 @@ class Follower {
     was_connected_ = true;
     backoff_.reset();
     if (!event.id.empty()) last_id_ = event.id;
-    if (event.name == "result") return rows_.add(event.data);
+    if (event.name == "result") return add_rows(event.data);
     TRY(show());
     if (event.name == "done") exit_code_ = kExitOk;
     if (event.name == "error")
@@ -112,6 +117,15 @@ class Follower {
                      " events were left out: they come faster than they are read");
     if (const std::string reason = json_string_member(event.data, "waits_for"); !reason.empty())
       console_.note("waiting: " + reason);
+    return {};
+  }
+
+  Result<> add_rows(std::string_view lines) {
+    while (!lines.empty()) {
+      const std::string_view line = lines.substr(0, lines.find('\n'));
+      TRY(rows_.add(line));
+      lines.remove_prefix(std::min(lines.size(), line.size() + 1));
+    }
     return {};
   }
 
@@ -129,6 +143,7 @@ class Follower {
   std::string last_id_;
   Result<> written_;
   std::optional<int> exit_code_;
+  bool has_batches_ = true;
   bool was_connected_ = false;
   bool is_away_ = false;
 };

@@ -114,7 +114,34 @@ void mvindex(Arguments values, ColumnBuilder& out) {
   append_made(std::move(elements), out);
 }
 
+// mvindex(x, 0), which histograms ask of every event: most columns have no lists, and are their own
+// answer.
+class FirstElement final : public Expression {
+ public:
+  explicit FirstElement(ExpressionPtr values) : values_(std::move(values)) {}
+
+  event::ColumnPtr evaluate(const event::EventBatch& batch) const override {
+    event::ColumnPtr values = values_->evaluate(batch);
+    if (values->kind() != event::Kind::kList && values->kind() != event::Kind::kMixed)
+      return values;
+    ColumnBuilder out;
+    for (std::size_t row = 0; row < values->size(); ++row)
+      mvindex(std::array{values->view(row), ValueView::integer(0)}, out);
+    return out.finish();
+  }
+  void collect_fields(std::set<std::string>& fields) const override {
+    values_->collect_fields(fields);
+  }
+
+ private:
+  const ExpressionPtr values_;
+};
+
 Result<ExpressionPtr> build_mvindex(FunctionArguments arguments, const FunctionContext&) {
+  const std::optional<Value> place = constant_argument(arguments, 1);
+  if (arguments.size() == 2 && !constant_argument(arguments, 0) && place &&
+      place->type() == Type::kInt && place->as_int() == 0)
+    return ExpressionPtr(std::make_shared<FirstElement>(std::move(arguments[0])));
   return make_list_call(std::move(arguments), mvindex);
 }
 

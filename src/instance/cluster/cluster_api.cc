@@ -1,9 +1,11 @@
 #include "instance/cluster/cluster_api.h"
 
+#include <algorithm>
 #include <future>
 #include <utility>
 
 #include "instance/storage_options.h"
+#include "server/activity/activity.h"
 
 namespace lynxdb::instance {
 namespace {
@@ -23,17 +25,29 @@ std::vector<std::string> seeds_of(const config::ServerConfig& config) {
   return seeds;
 }
 
+// A node that the cluster has given up may only be stalled, and still have its jobs. It is asked
+// about one of them, but a list does not wait for it.
 std::vector<server::NodeAnswer> ask_nodes(const ClusterApi::Node& node,
-                                          const std::string& question) {
+                                          const server::Inquiry& inquiry) {
   const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(3);
+  const std::string question = server::encode(inquiry);
   const metadata::StatePtr state = node.membership.metadata().state();
+  const auto made_id = [&](const auto& entry) {
+    return server::is_activity_of(inquiry.id, entry.second.name);
+  };
+  const bool knows_maker = std::ranges::any_of(state->nodes, made_id);
   std::vector<std::future<server::NodeAnswer>> asked;
-  for (const auto& [id, other] : state->nodes)
-    if (!other.fenced && other.name != node.config.cluster.node_id)
+  std::vector<server::NodeAnswer> answers;
+  for (const auto& entry : state->nodes) {
+    const auto& [id, other] = entry;
+    if (other.name == node.config.cluster.node_id) continue;
+    if (knows_maker ? made_id(entry) : !other.fenced)
       asked.push_back(std::async(std::launch::async, [&, at = id, name = other.name] {
         return server::NodeAnswer{name, node.copies.calls().inquire(at, question, deadline)};
       }));
-  std::vector<server::NodeAnswer> answers;
+    else if (inquiry.id.empty())
+      answers.push_back({other.name, Error{ErrorCode::kUnavailable, "it is fenced"}});
+  }
   for (auto& answer : asked) answers.push_back(answer.get());
   return answers;
 }

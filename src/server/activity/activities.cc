@@ -76,7 +76,7 @@ Result<Activities::Findings> Activities::ask(const Inquiry& inquiry) {
   };
   add_lines(TRY(answer(inquiry)));
   if (!options_.ask_nodes || (!inquiry.id.empty() && !findings.items.empty())) return findings;
-  for (NodeAnswer& other : options_.ask_nodes(encode(inquiry))) {
+  for (NodeAnswer& other : options_.ask_nodes(inquiry)) {
     if (other.answer)
       add_lines(*std::move(other.answer));
     else

@@ -1,19 +1,36 @@
 #include "server/activity/activity.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <cmath>
 #include <utility>
 
 #include "auth/caller.h"
 #include "auth/token.h"
+#include "base/hash.h"
 #include "event/json_writer.h"
 #include "server/http/front.h"
 
 namespace lynxdb::server {
+namespace {
+
+// "qry_", random digits, and digits that tell the node, so that others know whom to ask.
+constexpr std::size_t kIdStemChars = 4 + 11;
+
+std::string id_with_node(std::string_view stem, std::string_view node) {
+  return fmt::format("{}{:05x}", stem, base::xxh3(fmt::format("{}{}", stem, node)) & 0xfffffU);
+}
+
+}  // namespace
+
+bool is_activity_of(std::string_view id, std::string_view node) {
+  return id == id_with_node(id.substr(0, kIdStemChars), node);
+}
 
 Activity::Activity(About about, const Request& request, std::string node, const base::Clock& clock)
     : about_(std::move(about)),
-      id_("qry_" + make_request_id().substr(0, 16)),
+      id_(id_with_node(("qry_" + make_request_id()).substr(0, kIdStemChars), node)),
       node_(std::move(node)),
       client_(request.client),
       clock_(clock),
@@ -51,6 +68,14 @@ void Activity::set_rows_total(std::uint64_t rows) {
 void Activity::set_rows_done(std::uint64_t rows) {
   const base::MutexLock lock(mutex_);
   rows_done_ = rows;
+}
+
+void Activity::count_slices_from_now() {
+  const base::MutexLock lock(mutex_);
+  rows_done_.reset();
+  if (view_ == nullptr) return;
+  slices_done_before_ = view_->counters().slices_done;
+  slices_total_before_ = view_->counters().slices_total;
 }
 
 void Activity::add_bytes(std::uint64_t bytes) {
@@ -111,7 +136,8 @@ Activity::Figures Activity::figures() const {
   return {.scanned = counters.rows_read,
           .bytes = counters.bytes_read,
           .done = rows_done_ ? share(*rows_done_, rows_total_)
-                             : share(counters.slices_done, counters.slices_total)};
+                             : share(counters.slices_done - slices_done_before_,
+                                     counters.slices_total - slices_total_before_)};
 }
 
 void Activity::write_progress(event::JsonWriter& out) const {

@@ -23,7 +23,11 @@ namespace lynxdb::server {
 struct KeptResult {
   std::function<Result<std::string>(std::uint64_t offset, std::uint64_t limit)> json;
   std::size_t bytes = 0;
+  bool is_full = false;  // It has all the events that were asked for, and there are more.
 };
+
+// Whether that node made this id of an activity. Not known of nodes before version 0.5.
+bool is_activity_of(std::string_view id, std::string_view node);
 
 // Thread-safe. It is running until the first of complete(), fail() and cancel().
 class Activity {
@@ -51,6 +55,7 @@ class Activity {
   // Of stored events, where they are known; else the view's slices tell how far it is.
   void set_rows_total(std::uint64_t rows) EXCLUDES(mutex_);
   void set_rows_done(std::uint64_t rows) EXCLUDES(mutex_);
+  void count_slices_from_now() EXCLUDES(mutex_);  // In the place of rows.
   void add_bytes(std::uint64_t bytes) EXCLUDES(mutex_);
   void show(KeptResult partial) EXCLUDES(mutex_);
   void complete(KeptResult result, std::string meta) EXCLUDES(mutex_);
@@ -95,6 +100,8 @@ class Activity {
   Figures figures_ GUARDED_BY(mutex_);
   std::uint64_t rows_total_ GUARDED_BY(mutex_) = 0;
   std::optional<std::uint64_t> rows_done_ GUARDED_BY(mutex_);
+  std::uint64_t slices_done_before_ GUARDED_BY(mutex_) = 0;
+  std::uint64_t slices_total_before_ GUARDED_BY(mutex_) = 0;
   KeptResult result_ GUARDED_BY(mutex_);
   std::string meta_ GUARDED_BY(mutex_);
   ApiError error_ GUARDED_BY(mutex_);

@@ -35,7 +35,7 @@ struct NodeAnswer {
   Result<std::string> answer;
 };
 
-// Asks all other nodes that live; blocks for seconds at most.
-using AskNodes = std::function<std::vector<NodeAnswer>(const std::string& inquiry)>;
+// Asks the other nodes that may know; blocks for seconds at most.
+using AskNodes = std::function<std::vector<NodeAnswer>(const Inquiry& inquiry)>;
 
 }  // namespace lynxdb::server

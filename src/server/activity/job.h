@@ -12,9 +12,8 @@ namespace lynxdb::server {
 struct JobWork {
   std::shared_ptr<const spl2::Query> query;
   TimeBounds bounds;
-  // Pulls a query to its end: the job's own, and after each round of an aggregation one over the
-  // groups so far.
-  std::function<Result<KeptResult>(query::RunningQuery&)> read;
+  // Pulls a query to its end: the job's own, and before that some over a part of its events.
+  std::function<Result<KeptResult>(query::RunningQuery&, bool is_partial)> read;
 };
 
 // Completes the context's activity. Errors: those of the query.

@@ -1,5 +1,6 @@
 #include "server/live/event_streams.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "auth/token.h"
@@ -17,7 +18,13 @@ ApiError come_back() {
 void append_event(std::string_view name, std::string_view data, std::string_view id,
                   std::string& out) {
   if (!id.empty()) out.append("id: ").append(id).append("\n");
-  out.append("event: ").append(name).append("\ndata: ").append(data).append("\n\n");
+  out.append("event: ").append(name).append("\n");
+  for (std::size_t begin = 0; begin <= data.size();) {
+    const std::size_t end = std::min(data.find('\n', begin), data.size());
+    out.append("data: ").append(data.substr(begin, end - begin)).append("\n");
+    begin = end + 1;
+  }
+  out += '\n';
 }
 
 void EventStream::open() {

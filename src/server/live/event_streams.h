@@ -21,7 +21,7 @@
 
 namespace lynxdb::server {
 
-// `data` is one line; without `id` the client keeps the one it has.
+// `data` may have several lines; without `id` the client keeps the one it has.
 void append_event(std::string_view name, std::string_view data, std::string_view id,
                   std::string& out);
 

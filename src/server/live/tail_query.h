@@ -19,6 +19,7 @@ struct TailQuery {
   std::string from;  // Of the catch-up.
   std::string zone;
   std::uint64_t value_bytes_max = 0;
+  bool has_batches = false;             // Rows share an event, and so its id.
   std::uint64_t rows_max = UINT64_MAX;  // By `head`: then the tail ends.
   std::optional<TailCursor> resume;
   Tree catch_up;  // The last matches, oldest first.

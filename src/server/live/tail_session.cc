@@ -168,10 +168,14 @@ class TailSession : TailParts {
     while (wants_more()) {
       std::string events;
       while (wants_more() && events.size() < kPieceBytes) {
-        const std::size_t end = lines.find('\n');
-        append_event("result", lines.substr(0, end), id_prefix + std::to_string(++cursor_.rows),
-                     events);
-        lines.remove_prefix(end + 1);
+        // A client gets an event whole or not at all, so one id can stand for many rows.
+        const std::string_view rest = lines;
+        do {
+          lines.remove_prefix(lines.find('\n') + 1);
+          ++cursor_.rows;
+        } while (query.has_batches && wants_more() && rest.size() - lines.size() < kPieceBytes);
+        append_event("result", rest.substr(0, rest.size() - lines.size() - 1),
+                     id_prefix + std::to_string(cursor_.rows), events);
       }
       activity.add_bytes(events.size());
       const base::Clock::Monotonic began = clock.monotonic();

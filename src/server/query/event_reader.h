@@ -37,7 +37,7 @@ class QueryView {
   virtual std::vector<std::string> indexes() const = 0;
   // Behind the last event of each partition (ScanRequest::window).
   virtual query::LogPosition log_end() const = 0;
-  // Those that a scan would read, newest first (ScanRequest::segments).
+  // Those that a scan would read, in any order (ScanRequest::segments).
   virtual std::vector<query::SegmentSize> segments(const std::vector<spl2::SourceName>& names,
                                                    const query::ScanRequest& request) const = 0;
   // Whether other nodes do a part of the work (QueryOptions::describes_shards).

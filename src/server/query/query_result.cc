@@ -190,7 +190,13 @@ Result<std::string> page_text(const RowPage& page, const query::RunningQuery& ru
   options.format = output_format(format);
   options.aggregate_result = running.result_type() != ResultType::kEvents;
   options.columns = running.columns();
-  if (options.aggregate_result) options.columns = page.columns;
+  if (options.aggregate_result) {
+    options.columns = page.columns;
+  } else if (options.columns) {
+    output::SeenColumns seen;
+    for (const EventBatch& batch : page.batches) seen.add(batch);
+    options.columns = columns_of(running, seen);
+  }
   const std::unique_ptr<output::Writer> writer = output::make_writer(options, buffer, spill);
   for (const EventBatch& batch : page.batches) TRY(writer->write(batch));
   TRY(writer->finish());

@@ -7,10 +7,11 @@
 #include "base/index_name.h"
 #include "event/json_writer.h"
 #include "expression/buckets/time_bucket.h"
+#include "query/parse_query.h"
 #include "server/activity/job.h"
+#include "server/query/histogram_query.h"
 #include "server/query/internal_query.h"
 #include "server/routes/routes.h"
-#include "spl2/parser.h"
 
 namespace lynxdb::server {
 namespace {
@@ -24,7 +25,8 @@ struct Question {
   std::string from;
   std::string to;
   std::uint64_t buckets = kBucketsDefault;
-  std::string by;  // As SPL2 names the field; "" = none.
+  std::string zone;
+  std::string by;  // "" = none.
   std::uint64_t series = 0;
   bool is_job = false;
 };
@@ -38,8 +40,10 @@ Result<Question> read_question(const Request& request) {
   question.from = from.empty() ? "-1h" : from;
   question.to = to.empty() ? "now" : to;
   question.buckets = TRY(count_parameter(request, "buckets", kBucketsDefault, kBucketsMax));
-  if (const std::string_view by = request.query.get("by"); !by.empty())
-    question.by = TRY(spl2_field(by));
+  question.zone = request.query.get("tz");
+  TRY(query::zone_named(question.zone));
+  question.by = request.query.get("by");
+  if (!question.by.empty()) TRY(spl2_field(question.by));
   question.series = TRY(count_parameter(request, "limit", 10, 100));
   question.is_job = request.query.find("wait") != nullptr;
   if (question.is_job && request.query.get("wait") != "0")
@@ -68,37 +72,6 @@ Result<spl2::TimeSpan> interval_for(std::int64_t from_ns, std::int64_t to_ns,
                "narrow from and to, or raise buckets"};
 }
 
-bool is_filter(const spl2::Command& command) {
-  return std::holds_alternative<spl2::SearchCommand>(command.node) ||
-         std::holds_alternative<spl2::WhereCommand>(command.node);
-}
-
-// The search part of `query`, counted per bucket: `_time`, and a column for each series.
-Result<std::shared_ptr<const spl2::Query>> counting_query(spl2::Query query,
-                                                          const Question& question,
-                                                          const spl2::TimeSpan& span) {
-  std::string text = question.index.empty() ? "" : "FROM " + spl2_string(question.index);
-  text += question.by.empty()
-              ? " | bin _time span=" + span.text + " | stats count by _time"
-              : " | timechart cont=false span=" + span.text +
-                    " limit=" + std::to_string(question.series) + " count by " + question.by;
-  spl2::ParseOptions options;
-  options.level = query.level;
-  const auto parsed = spl2::parse(text, options);
-  const auto* counting = std::get_if<spl2::Query>(&parsed);
-  if (counting == nullptr)
-    return Error{ErrorCode::kInvalidArgument,
-                 "by: " + std::get<std::vector<spl2::ParseError>>(parsed).front().message};
-  auto pipeline = std::make_shared<spl2::Pipeline>(*query.main);
-  const auto behind = std::ranges::find_if_not(pipeline->commands, is_filter);
-  pipeline->commands.erase(behind, pipeline->commands.end());
-  for (const spl2::Command& command : counting->main->commands)
-    pipeline->commands.push_back(command);
-  if (!question.index.empty()) pipeline->sources = counting->main->sources;
-  query.main = std::move(pipeline);
-  return std::make_shared<const spl2::Query>(std::move(query));
-}
-
 struct Counts {
   std::vector<std::string> series;
   std::map<std::int64_t, std::vector<std::uint64_t>> buckets;  // A count for each series.
@@ -121,7 +94,7 @@ Result<Counts> count_buckets(query::RunningQuery& running) {
 }
 
 std::string histogram_json(Counts counts, bool has_series, const TimeBounds& bounds,
-                           const spl2::TimeSpan& span) {
+                           const spl2::TimeSpan& span, const event::TimeZone& zone) {
   std::string text;
   event::JsonWriter out(text);
   std::uint64_t total = 0;
@@ -132,8 +105,8 @@ std::string histogram_json(Counts counts, bool has_series, const TimeBounds& bou
     out.end_array();
   }
   out.name("buckets").begin_array();
-  std::optional<std::int64_t> start = query::floor_time(*bounds.from_ns, span);
-  for (; start && *start < *bounds.to_ns; start = query::next_bucket(*start, span)) {
+  std::optional<std::int64_t> start = query::floor_time(*bounds.from_ns, span, zone);
+  for (; start && *start < *bounds.to_ns; start = query::next_bucket(*start, span, zone)) {
     std::vector<std::uint64_t>& bucket = counts.buckets[*start];
     bucket.resize(counts.series.size());
     const std::uint64_t count = std::reduce(bucket.begin(), bucket.end());
@@ -152,30 +125,35 @@ std::string histogram_json(Counts counts, bool has_series, const TimeBounds& bou
 
 Result<JobWork> work_of(const QueryContext& context, const Question& question,
                         const spl2::Query& query) {
-  const TimeBounds bounds = TRY(context.time_bounds(question.from, question.to));
+  const TimeBounds bounds = TRY(context.time_bounds(question.from, question.to, question.zone));
+  const event::TimeZone zone = TRY(query::zone_named(question.zone));
   const spl2::TimeSpan span = TRY(interval_for(*bounds.from_ns, *bounds.to_ns, question.buckets));
-  const auto read = [bounds, span, has_series = !question.by.empty()](
-                        query::RunningQuery& running) -> Result<KeptResult> {
-    const std::string json = histogram_json(TRY(count_buckets(running)), has_series, bounds, span);
+  const auto read = [bounds, span, zone, has_series = !question.by.empty()](
+                        query::RunningQuery& running, bool /*is_partial*/) -> Result<KeptResult> {
+    const std::string json =
+        histogram_json(TRY(count_buckets(running)), has_series, bounds, span, zone);
     return KeptResult{[json](std::uint64_t, std::uint64_t) { return Result<std::string>(json); },
                       json.size()};
   };
-  return JobWork{TRY(counting_query(query, question, span)), bounds, read};
+  const HistogramShape shape{question.index, span.text, question.zone, question.by,
+                             question.series};
+  return JobWork{TRY(histogram_query(query, shape)), bounds, read};
 }
 
 Result<Response> run(QueryContext& context, const Question& question, const spl2::Query& query) {
   const JobWork work = TRY(work_of(context, question, query));
   const auto running = TRY(context.start(work.query, work.bounds));
-  const KeptResult result = TRY(work.read(*running));
+  const KeptResult result = TRY(work.read(*running, false));
   context.finished(*running);
-  return data_response(*result.json(0, 0), context.meta_json(running->hints()));
+  return data_response(*result.json(0, 0), context.meta_json(all_hints(query, *running)));
 }
 
 void histogram(Api& api, const ExchangePtr& exchange) {
   const auto question = read_question(exchange->request());
   if (!question.has_value()) return exchange->respond(error_response(question.error()));
   const bool is_all = question->text.find_first_not_of(" \t\r\n") == std::string::npos;
-  const auto parsed = spl2::parse(is_all ? "*" : question->text, api.query.parse_options(""));
+  const auto parsed =
+      query::parse_query(is_all ? "*" : question->text, api.query.parse_options(question->zone));
   const auto* query = std::get_if<spl2::Query>(&parsed);
   if (query == nullptr)
     return exchange->respond(error_response(
@@ -197,12 +175,13 @@ void histogram(Api& api, const ExchangePtr& exchange) {
 }  // namespace
 
 void add_histogram_route(Router& router, Api& api) {
-  router.add({.method = Method::kGet,
-              .pattern = "/api/v1/histogram",
-              .needs = auth::Permission::kQuery,
-              .handler = [&api](const ExchangePtr& exchange) { histogram(api, exchange); },
-              .cancellable = true,
-              .parameters = {{"q", "index", "from", "to", "buckets", "by", "limit", "wait"}}});
+  router.add(
+      {.method = Method::kGet,
+       .pattern = "/api/v1/histogram",
+       .needs = auth::Permission::kQuery,
+       .handler = [&api](const ExchangePtr& exchange) { histogram(api, exchange); },
+       .cancellable = true,
+       .parameters = {{"q", "index", "from", "to", "tz", "buckets", "by", "limit", "wait"}}});
 }
 
 }  // namespace lynxdb::server

@@ -84,7 +84,8 @@ std::variant<std::string, ApiError> find_activity(Api& api, Verb verb, const Req
   if (found->items.empty() && !found->silent.empty())
     return api_error(
         {ErrorCode::kUnavailable,
-         found->silent.front() + " does not answer, and may be the node that has " + inquiry.id});
+         found->silent.front() + " does not answer, and may be the node that has " + inquiry.id,
+         "try again; if that node has stopped, the job is lost: start it again"});
   if (found->items.empty())
     return api_error({ErrorCode::kNotFound, "no query or job has the id " + inquiry.id,
                       "a job is lost when the node stops that runs it: start it again"});

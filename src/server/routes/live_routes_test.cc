@@ -62,6 +62,16 @@ TEST_F(LiveTest, ATailResumesBehindAnId) {
               AllOf(Not(HasSubstr("alpha")), HasSubstr("beta"), Not(HasSubstr("gamma"))));
 }
 
+TEST_F(LiveTest, ATailInBatchesHasOneIdForManyRows) {
+  store("n=1\nn=2\nn=3");
+  const std::string first = fetch("/tail?batch=true&q=|table+n|head+2").body;
+  EXPECT_THAT(first, HasSubstr("event: result\ndata: {\"n\":1}\ndata: {\"n\":2}\n\n"));
+  const std::string id = first.substr(4, first.find('\n') - 4);
+  for (const std::string batch : {"true", "false"})
+    EXPECT_THAT(fetch("/tail?q=|table+n|head+3&batch=" + batch + "&last_event_id=" + id).body,
+                AllOf(HasSubstr("result\ndata: {\"n\":3}\n\n"), Not(HasSubstr("{\"n\":2}"))));
+}
+
 TEST_F(LiveTest, ATailCountsMatchesBehindUnroll) {
   store("{\"a\":[1,2]}\n{\"a\":3}");
   EXPECT_THAT(fetch("/tail?count=1&q=|unroll+a|where+a%3D2|table+a|head+1").body,
@@ -73,7 +83,7 @@ TEST_F(LiveTest, ATailRefusesWhatItCannotDo) {
               HasSubstr(R"("unsupported":["sort","stats"])"));
   EXPECT_EQ(fetch("/tail?q=|patterns").status, 422);
   for (const std::string wrong :
-       {"q=|where", "count=10001", "from=then", "tz=Mars", "last_event_id=AAAA.1"})
+       {"q=|where", "count=10001", "from=then", "tz=Mars", "batch=2", "last_event_id=AAAA.1"})
     EXPECT_EQ(fetch("/tail?" + wrong).status, 400) << wrong;
 }
 
@@ -100,6 +110,29 @@ TEST_F(LiveTest, AJobShowsAPartAndCanBeCancelled) {
   EXPECT_EQ(member(call(root_, "DELETE", "/api/v1" + job), "status"), "cancelled");
   EXPECT_THAT(stream.read_response().body, HasSubstr("event: cancelled"));
   while (store_.open_sources() > 0) std::this_thread::sleep_for(std::chrono::milliseconds(10));
+}
+
+TEST_F(LiveTest, AJobShowsPreviewsOfWhatItCannotMerge) {
+  for (int i = 0; i < 160; ++i) store("n=" + std::to_string(i));
+  store_.slow_down(std::chrono::milliseconds(100));
+  // Only the newest events are in a preview, and all of them in the result.
+  const std::string body = fetch(start_job(root_, "| sort n | head 1 | fields n") + "/stream").body;
+  EXPECT_THAT(body, AllOf(::testing::ContainsRegex("event: partial\ndata: [^\n]*149"),
+                          ::testing::ContainsRegex("event: complete\ndata: [^\n]*[[:]0[]}]")));
+}
+
+TEST_F(LiveTest, AJobThatSearchesEndsWithAFullPreview) {
+  for (int i = 0; i < 160; ++i) store("n=" + std::to_string(i));
+  for (const std::string q : {"n%3E0", "n%3C3+OR+n%3D159", "|table+n", "|sort+n"}) {
+    const std::string asked = "/query?limit=2&q=" + q;
+    const std::string job = "/query/jobs/" + member(fetch(asked + "&wait=0"), "job_id");
+    const std::string plain = fetch(asked).body;
+    const std::size_t begin = plain.find(':') + 1;
+    EXPECT_THAT(
+        fetch(job + "/stream").body,
+        HasSubstr("complete\ndata: " + plain.substr(begin, plain.find(",\"meta\"") - begin)))
+        << q;
+  }
 }
 
 TEST_F(LiveTest, AJobIsItsOwnersUntilItExpires) {
@@ -140,6 +173,38 @@ TEST_F(LiveTest, ACutValueCanBeFetchedWhole) {
   ASSERT_EQ(call(root_, "PUT", "/other/_doc/" + member(cut, "_id"), R"({"short":"forged"})").status,
             201);
   EXPECT_EQ(fetch("/events/" + member(cut, "_id")).status, 409);
+}
+
+TEST_F(LiveTest, CsvNamesCutValues) {
+  store(R"({"text":"0123456789"})");
+  for (const std::string q : {"*", "|table+text", "|fields+text", "|stats+count+by+text"})
+    EXPECT_THAT(fetch("/query?format=csv&max_value_bytes=8&q=" + q).body, HasSubstr(",_cut")) << q;
+}
+
+TEST_F(LiveTest, AHistogramCountsWhatRowByRowCommandsLetThrough) {
+  store(R"({"level":"error","count":1,"m":"took 5","tags":["a","b"]}
+{"level":"info","count":2,"m":"took 70","tags":["b","c"]}
+{"level":"info","count":2,"m":"idle"})");
+  clock_.advance(std::chrono::seconds(1));
+  const std::pair<std::string, std::string> cases[] = {
+      {"q=|regex+m%3D%22took%22", R"("total":2)"},
+      {"q=|eval+x%3Dcount*2|sort+x|where+x%3D4|head+1|stats+count", R"("total":2)"},
+      {"q=|table+count|where+count%3D1", R"("total":1)"},
+      {"q=|table+m|where+count%3D1", R"("total":0)"},
+      {"q=|eval+_time%3D0|fields+-+_time|where+count%3D1", R"("total":1)"},
+      {"q=|rex+field%3Dm+%22(?<ms>[0-9]%2B)%22|where+ms%3E0|table+m&by=ms", R"(["5","70"])"},
+      {"q=|table+m|regex+m%3D%22took%22&by=_level", R"("count":2,"counts":[1,1])"},
+      {"q=|rename+level+AS+sev&by=sev", R"("counts":[1,2])"},
+      {"q=|rename+level+AS+sev&by=level", R"("counts":[1,2])"},
+      {"q=FROM+other|eval+x%3D1|where+x%3D1", R"("total":0)"},
+      {"by=count", R"("count":3,"counts":[1,2])"},
+      {"by=tags", R"("count":3,"counts":[1,1,1])"},
+      {"from=-3d&buckets=4&tz=%2B02:00", R"(T22:00:00Z","count":3)"}};
+  for (const auto& [asked, expected] : cases) {
+    EXPECT_THAT(fetch("/histogram?" + asked).body, HasSubstr(expected)) << asked;
+    const std::string job = member(fetch("/histogram?wait=0&" + asked), "job_id");
+    EXPECT_THAT(fetch("/query/jobs/" + job + "/stream").body, HasSubstr(expected)) << asked;
+  }
 }
 
 TEST_F(LiveTest, AHistogramHasSeriesAlsoAsAJob) {

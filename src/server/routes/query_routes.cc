@@ -91,9 +91,9 @@ Result<> run_query_job(QueryContext& context, const QueryRequest& request, const
   context.set_partial_results(request.partial_results.value_or(limits.partial_results));
   const TimeBounds bounds = TRY(context.time_bounds(request.from, request.to, request.zone));
   const std::uint64_t limit = std::min(request.limit.value_or(limits.rows_max), limits.rows_max);
-  const auto read = [&](query::RunningQuery& running) -> Result<KeptResult> {
+  std::uint64_t rows_shown = 0;
+  const auto read = [&](query::RunningQuery& running, bool is_partial) -> Result<KeptResult> {
     const query::ResultType type = running.result_type();
-    std::uint64_t rows_shown = 0;
     const auto grew = [&](RowPage& page) {
       // Else it would keep all the row groups alive that its texts are of.
       page.batches.back() = event::compact(page.batches.back());
@@ -104,8 +104,16 @@ Result<> run_query_job(QueryContext& context, const QueryRequest& request, const
       context.activity().show(keep_page(std::move(so_far), type, ""));
     };
     RowPage page = TRY(read_page(running, request.offset, limit, request.value_bytes_max, grew));
-    return keep_page(std::move(page), type,
-                     timechart_interval(*query, running, bounds, context.now_ns()));
+    const bool is_full = type == query::ResultType::kEvents && page.has_more && page.rows == limit;
+    rows_shown = page.rows;
+    if (is_partial && type == query::ResultType::kEvents) {
+      page.total.reset();
+      page.has_more = true;
+    }
+    KeptResult kept = keep_page(std::move(page), type,
+                                timechart_interval(*query, running, bounds, context.now_ns()));
+    kept.is_full = is_full;
+    return kept;
   };
   return run_job(context, {limited(context, query, request.offset, limit), bounds, read});
 }

@@ -79,7 +79,10 @@ class MemoryView final : public QueryView {
       const bool matches = std::ranges::any_of(names, [&](const spl2::SourceName& name) {
         return name.glob ? glob_matches(name.name, index) : name.name == index;
       });
-      if (matches) wanted.push_back(batch);
+      std::vector<std::uint32_t> rows;
+      for (std::uint32_t row = 0; matches && row < batch.rows(); ++row)
+        if (time_of(batch, row) >= request.from_ns) rows.push_back(row);
+      if (!rows.empty()) wanted.push_back(batch.take(rows));
     }
     return query::SourcePtr(
         std::make_shared<MemorySource>(sorted(wanted), delay_, execution, open_));

@@ -1,0 +1,31 @@
+// The query behind a histogram: it counts the rows that a user's query begins with.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "base/result.h"
+#include "spl2/ast.h"
+
+namespace lynxdb::server {
+
+// Those before the first one that needs more than one row. Sorting changes no row, and is left out.
+std::vector<spl2::Command> leading_row_commands(std::vector<spl2::Command> commands);
+
+struct HistogramShape {
+  std::string index;  // In the place of the query's own; "" = none.
+  std::string span;
+  std::string zone;
+  std::string by;  // A field; "" = none.
+  std::uint64_t series = 0;
+};
+
+// Its columns are `_time` and a count for each series. A row counts once, if the leading row-by-row
+// commands of `query` let it through: at the time it was stored with, and under the last value that
+// `by` had on the way. Errors: kInvalidArgument.
+Result<std::shared_ptr<const spl2::Query>> histogram_query(spl2::Query query,
+                                                           const HistogramShape& shape);
+
+}  // namespace lynxdb::server
