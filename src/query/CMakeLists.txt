@@ -23,7 +23,7 @@ lynxdb_module(query
           operators/transaction.cc operators/transaction_rows.cc operators/transform_operator.cc
           operators/xyseries.cc operators/xyseries_on_disk.cc
           operators/compare.cc operators/context.cc operators/facet_rows.cc operators/neighbourhoods.cc
-          operators/pattern_rows.cc stages/facets.cc stages/patterns.cc
+          operators/pattern_rows.cc stages/facets.cc stages/messages.cc stages/patterns.cc
           stages/stats.cc stages/time_key.cc stages/timechart.cc stages/timechart_buckets.cc
           stages/timechart_long_rows.cc
           stages/timechart_rows.cc stages/timechart_series.cc stages/timechart_span.cc stages/top.cc

@@ -309,6 +309,8 @@ struct PatternsCommand {
   std::uint64_t similar = 5;
   std::int64_t previous_ns = 0;
   std::vector<std::string> by;
+  std::string zone{};      // Whose days `previous` counts; empty: UTC.
+  bool reads_body = true;  // Not below feature level 5.
 
   // An event's message is the first of these that it has.
   std::vector<std::string> text_fields() const;
@@ -319,12 +321,14 @@ struct FacetsCommand {
   std::uint64_t limit = 10;  // 0 = all.
   std::uint64_t max_values = 10'000;
   std::vector<std::string> fields;  // Empty: all.
+  bool has_templates = false;       // Those of messages count as fields, too.
 
   std::vector<std::string> columns() const;
 };
 struct CompareCommand {
   std::int64_t shift_ns = 0;
   std::vector<std::string> by;
+  std::string zone{};  // As in PatternsCommand.
 };
 struct ContextCommand {
   std::uint64_t before = 5;

@@ -62,11 +62,25 @@ bool read_options_and_names(Context& context, std::string_view command,
   return true;
 }
 
+// That of the last time buckets among `before`, or else the query's.
+std::string zone_of_days(const Context& context, const std::vector<Command>& before) {
+  std::string zone = context.options.zone;
+  for (const Command& command : before) {
+    if (const auto* chart = std::get_if<TimechartCommand>(&command.node)) zone = chart->zone;
+    if (const auto* bin = std::get_if<BinCommand>(&command.node); bin != nullptr && bin->time_span)
+      zone = bin->zone;
+  }
+  return zone;
+}
+
 }  // namespace
 
 std::vector<std::string> PatternsCommand::text_fields() const {
   if (!field.empty()) return {field};
-  return {"message", "msg", "log", "MESSAGE", "Message", "_raw"};
+  std::vector<std::string> names = {"message", "msg", "log", "MESSAGE", "Message"};
+  if (reads_body) names.insert(names.end(), {"body", "Body"});
+  names.emplace_back("_raw");
+  return names;
 }
 
 std::vector<std::string> PatternsCommand::columns() const {
@@ -83,6 +97,8 @@ std::vector<std::string> FacetsCommand::columns() const {
 bool parse_patterns_command(Context& context, std::string_view word,
                             std::vector<Command>& commands) {
   PatternsCommand command;
+  command.zone = zone_of_days(context, commands);
+  command.reads_body = context.options.level >= base::FeatureLevel::kSavedSearches;
   const auto read_option = [&](const std::string& name) {
     if (name == "similar") return read_number_into(context, command.similar, 1'000'000);
     if (name == "previous")
@@ -116,6 +132,8 @@ bool parse_facets_command(Context& context, std::string_view word, std::vector<C
   if (!read_options_and_names(context, word, {"limit", "max_values"}, read_option, "",
                               command.fields))
     return false;
+  command.has_templates = command.condition && command.fields.empty() &&
+                          context.options.level >= base::FeatureLevel::kSavedSearches;
   commands.push_back({.node = std::move(command), .name = std::string(word)});
   return true;
 }
@@ -123,6 +141,7 @@ bool parse_facets_command(Context& context, std::string_view word, std::vector<C
 bool parse_compare_command(Context& context, std::string_view word,
                            std::vector<Command>& commands) {
   CompareCommand command;
+  command.zone = zone_of_days(context, commands);
   if (context.cursor.accept_keyword("previous")) context.cursor.accept('=');
   if (context.at_command_end())
     return context.fail_here("expected how far to look back", "compare 1d");

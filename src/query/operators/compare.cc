@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "execution/budget_error.h"
+#include "query/operators/neighbourhoods.h"
 #include "query/rows/row_spool.h"
 
 namespace lynxdb::query {
@@ -36,17 +37,19 @@ class SideBySide {
 
   Result<OperatorPtr> run(const OpenPipeline& current, const OpenPipeline& previous) {
     std::vector<EventBatch> batches;
-    const std::uint32_t current_rows = TRY(read(current, 0, batches));
-    TRY(read(previous, pairing_.shift_ns, batches));
+    const std::uint32_t current_rows = TRY(read(current, {}, batches));
+    TRY(read(previous, pairing_.shift, batches));
     rows_ = event::concat(std::exchange(batches, {}));
     auto out = std::make_unique<RowSpool>(choose_columns(), execution_, "compare");
     const auto keys = resolve_fields(rows_, pairing_.keys);
     std::multimap<std::string, std::uint32_t> earlier;
     std::string key;
-    for (std::uint32_t row = current_rows; row < rows_.rows(); ++row) {
-      row_key(keys, row, key);
-      earlier.emplace(key, row);
-    }
+    for (const bool is_displaced : {false, true})
+      for (std::uint32_t row = current_rows; row < rows_.rows(); ++row) {
+        if (is_displaced_[row] != is_displaced) continue;
+        row_key(keys, row, key);
+        earlier.emplace(key, row);
+      }
     std::vector<bool> is_paired(rows_.rows());
     for (std::uint32_t row = 0; row < current_rows; ++row) {
       row_key(keys, row, key);
@@ -78,7 +81,7 @@ class SideBySide {
     return std::ranges::find(pairing_.keys, name) != pairing_.keys.end();
   }
 
-  Result<std::uint32_t> read(const OpenPipeline& open, std::int64_t shift_ns,
+  Result<std::uint32_t> read(const OpenPipeline& open, const TimeShift& shift,
                              std::vector<EventBatch>& batches) {
     constexpr std::size_t kKeyBytes = 96;
     const OperatorPtr input = TRY(open());
@@ -86,12 +89,16 @@ class SideBySide {
     while (std::optional<EventBatch> batch = TRY(input->next())) {
       if (!memory_.resize(memory_.bytes() + 2 * batch->memory_bytes() + kKeyBytes * batch->rows()))
         return out_of_memory(execution_.memory, "compare");
+      const std::size_t first = is_displaced_.size();
+      is_displaced_.resize(first + batch->rows());
       for (const std::string& key : pairing_.keys) {
         const event::ColumnPtr* times = batch->find(key);
         if (times == nullptr || (*times)->kind() != event::Kind::kTimestamp) continue;
         std::vector<std::int64_t> moved;
-        for (const std::int64_t ns : (*times)->int_values())
-          moved.push_back(std::min(ns, INT64_MAX - shift_ns) + shift_ns);
+        for (const std::int64_t ns : (*times)->int_values()) {
+          if (shift.earlier(shift.later(ns)) != ns) is_displaced_[first + moved.size()] = true;
+          moved.push_back(shift.later(ns));
+        }
         batch->set(key, event::Column::timestamps(std::move(moved), (*times)->null_bitmap()));
       }
       rows += static_cast<std::uint32_t>(batch->rows());
@@ -155,10 +162,27 @@ class SideBySide {
   Execution& execution_;
   base::MemoryReservation memory_;
   EventBatch rows_;  // The current ones, then the earlier ones.
+  // Of each: its hour is one that the later day lacks, so it comes second to the hour it fell on.
+  std::vector<bool> is_displaced_;
   std::vector<Output> outputs_;
 };
 
 }  // namespace
+
+std::int64_t TimeShift::moved(std::int64_t time_ns, std::int64_t by_ns) const {
+  constexpr std::int64_t kSecondNs = 1'000'000'000;
+  constexpr std::int64_t kDaySeconds = 86'400;
+  if (zone.is_fixed() || by_ns == 0 || by_ns % (kDaySeconds * kSecondNs) != 0)
+    return shifted_time(time_ns, by_ns);
+  const std::int64_t utc_s = time_ns / kSecondNs - (time_ns % kSecondNs < 0 ? 1 : 0);
+  std::int64_t local_s = utc_s + zone.offset_at(time_ns);
+  // Where clocks skip midnight, the day begins later.
+  const std::int64_t midnight_s = local_s - (local_s % kDaySeconds + kDaySeconds) % kDaySeconds;
+  if (zone.utc_of_local(midnight_s) == utc_s) local_s = midnight_s;
+  const std::int64_t by_s = by_ns / kSecondNs;
+  return shifted_time(shifted_time(time_ns, by_ns),
+                      (zone.utc_of_local(local_s + by_s) - utc_s - by_s) * kSecondNs);
+}
 
 Result<OperatorPtr> compare_answers(const OpenPipeline& current, const OpenPipeline& previous,
                                     const Pairing& pairing, Execution& execution) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <set>
 #include <tuple>
 #include <utility>
 
@@ -96,6 +97,18 @@ class FacetLister {
     return memory_.resize(bytes) ? Result<>() : out_of_memory(execution_.memory, "facets");
   }
 
+  // A message without values is its own template, and is listed once. Fields of messages sort
+  // before those of templates.
+  void drop_repeated_messages() {
+    const std::string field(field_.as_string());
+    if (std::ranges::count(message_fields_, field) > 0)
+      for (const Facet& facet : facets_)
+        messages_.emplace(template_facet(field), facet.value.as_string());
+    std::erase_if(facets_, [&](const Facet& facet) {
+      return messages_.contains({field, std::string(facet.value.as_string())});
+    });
+  }
+
   Result<> close_field() {
     constexpr std::array kBuiltIn = {event::kTime,       event::kRaw,   event::kId,  event::kSource,
                                      event::kSourcetype, event::kIndex, event::kHost};
@@ -103,6 +116,7 @@ class FacetLister {
     sort_facets();
     const auto rank =
         ValueView::integer(std::ranges::find(kBuiltIn, field_.as_string()) - kBuiltIn.begin());
+    if (command_.has_templates) drop_repeated_messages();
     for (const Facet& facet : facets_) {
       if (!command_.condition)
         TRY(out_->add({field_, facet.value, ValueView::integer(facet.count),
@@ -128,6 +142,8 @@ class FacetLister {
   std::int64_t with_field_ = 0;
   std::uint64_t values_ = 0;
   std::vector<Facet> facets_;
+  const std::vector<std::string> message_fields_ = spl2::PatternsCommand().text_fields();
+  std::set<std::pair<std::string, std::string>> messages_;  // That were listed.
 };
 
 }  // namespace

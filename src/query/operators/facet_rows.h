@@ -11,4 +11,7 @@ namespace lynxdb::query {
 Result<OperatorPtr> facet_rows(Operator& counts, const spl2::FacetsCommand& command,
                                Execution& execution);
 
+// What spotlight calls the templates of the messages in `field`: the expression that makes them.
+inline std::string template_facet(const std::string& field) { return "template(" + field + ")"; }
+
 }  // namespace lynxdb::query

@@ -220,20 +220,25 @@ std::optional<ScanExcerpt> excerpt_for_rex(const PlannedCommands& commands,
   return ScanExcerpt{command.field, *std::move(runs)};
 }
 
+std::vector<std::string> message_fields(const spl2::PatternsCommand& command) {
+  std::vector<std::string> fields = command.text_fields();
+  std::erase(fields, event::kRaw);
+  return fields;
+}
+
 std::vector<std::string> fields_instead_of_raw(const PlannedCommands& commands) {
   for (const PlannedCommand& planned : commands) {
     const auto* patterns = as<spl2::PatternsCommand>(planned.command);
     FieldSet read;
     if (patterns != nullptr && patterns->field.empty()) {
       for (const std::string& key : patterns->by) read.add(key);
-      std::vector<std::string> fields = patterns->text_fields();
-      std::erase(fields, event::kRaw);
-      if (!read.may_read(event::kRaw)) return fields;
+      if (!read.may_read(event::kRaw)) return message_fields(*patterns);
     }
     const auto* facets = as<spl2::FacetsCommand>(planned.command);
     if (facets != nullptr && facets->fields.empty()) {
       if (facets->condition) read = fields_of(*facets->condition);
-      if (!read.may_read(event::kRaw)) return {std::string(event::kTime)};
+      if (!read.may_read(event::kRaw))
+        return facets->has_templates ? message_fields({}) : std::vector{std::string(event::kTime)};
     }
     if (!is_filter(planned.command) || fields_read_by_filter(planned.command).may_read(event::kRaw))
       break;

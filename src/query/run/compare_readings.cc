@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "event/time/time_expression.h"
+#include "expression/buckets/time_bucket.h"
 #include "query/operators/compare.h"
 #include "query/operators/pattern_rows.h"
 #include "query/plan/plan.h"
@@ -40,7 +41,7 @@ spl2::SearchPtr take_time_bounds(const spl2::SearchPtr& search, std::int64_t now
 }
 
 // The current one, then the earlier one.
-Result<std::vector<OpenPipeline>> both_times(const Rereading& parts, std::int64_t shift_ns) {
+Result<std::vector<OpenPipeline>> both_times(const Rereading& parts, const TimeShift& shift) {
   Reading now{{}, parts.before.range};
   bool is_leading = true;
   for (spl2::Command command : parts.before.commands) {
@@ -54,9 +55,8 @@ Result<std::vector<OpenPipeline>> both_times(const Rereading& parts, std::int64_
     return Error{ErrorCode::kInvalidArgument, "a comparison needs a time range with a start",
                  "--since 1h, or earliest=-1h at the start of the query"};
   if (now.range.to_ns == INT64_MAX) now.range.to_ns = parts.options.now_ns;
-  const Reading earlier{
-      now.commands,
-      {shifted_time(now.range.from_ns, -shift_ns), shifted_time(now.range.to_ns, -shift_ns)}};
+  const Reading earlier{now.commands,
+                        {shift.earlier(now.range.from_ns), shift.earlier(now.range.to_ns)}};
   return std::vector<OpenPipeline>{std::bind_front(parts.open, now),
                                    std::bind_front(parts.open, earlier)};
 }
@@ -119,21 +119,21 @@ Result<OperatorPtr> open_rereading(const spl2::CompareCommand& command, const Re
     std::visit(PairingAfter{pairing}, before.node);
   if (!command.by.empty()) pairing.keys = command.by;
   hint_at_false_pairs(parts.before.commands, !pairing.keys.empty(), parts.execution.hints);
-  pairing.shift_ns = command.shift_ns;
-  const auto answers = TRY(both_times(parts, command.shift_ns));
+  pairing.shift = {command.shift_ns, TRY(zone_named(command.zone))};
+  const auto answers = TRY(both_times(parts, pairing.shift));
   return compare_answers(answers[0], answers[1], pairing, parts.execution);
 }
 
 Result<OperatorPtr> open_rereading(const spl2::PatternsCommand& command, const Rereading& parts) {
   Rereading templates = parts;
-  templates.before.commands.push_back(
-      {spl2::PatternsCommand{.field = command.field, .similar = 0, .by = command.by}, "patterns"});
-  auto answers = TRY(
-      join_templates(TRY(both_times(templates, command.previous_ns)), command, parts.execution));
-  Pairing pairing{.keys = command.by,
-                  .all_are_counts = true,
-                  .shift_ns = command.previous_ns,
-                  .is_of_patterns = true};
+  spl2::PatternsCommand each_time = command;
+  each_time.similar = 0;
+  each_time.previous_ns = 0;
+  templates.before.commands.push_back({std::move(each_time), "patterns"});
+  const TimeShift shift{command.previous_ns, TRY(zone_named(command.zone))};
+  auto answers = TRY(join_templates(TRY(both_times(templates, shift)), command, parts.execution));
+  Pairing pairing{
+      .keys = command.by, .all_are_counts = true, .shift = shift, .is_of_patterns = true};
   pairing.keys.emplace_back("pattern");
   return compare_answers([&] { return std::move(answers[0]); },
                          [&] { return std::move(answers[1]); }, pairing, parts.execution);

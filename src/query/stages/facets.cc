@@ -12,6 +12,7 @@
 #include "groups/aggregation_groups.h"
 #include "groups/compile_spec.h"
 #include "query/operators/facet_rows.h"
+#include "query/stages/messages.h"
 #include "query/stages/stage.h"
 
 namespace lynxdb::query {
@@ -61,12 +62,32 @@ EventBatch facet_total(const Value& field, std::size_t rows, std::size_t selecte
   return total;
 }
 
+// The templates of the messages that events have in `field`. `has_message`: in an earlier field.
+ColumnPtr templates_in(const EventBatch& batch, const std::string& field,
+                       std::vector<bool>& has_message) {
+  ColumnPtr values = resolve_field(batch, field);
+  if (values->null_count() == batch.rows()) return values;
+  event::ColumnBuilder own;
+  own.add_owner(values);
+  for (std::size_t row = 0; row < batch.rows(); ++row) {
+    const event::ValueView value = has_message[row] ? event::ValueView() : values->view(row);
+    if (!value.is_null()) has_message[row] = true;
+    // A line of JSON says nothing that its fields do not.
+    if (value.type() == event::Type::kString && !value.as_string().starts_with('{'))
+      own.append_borrowed_string(value.as_string());
+    else
+      own.append_null();
+  }
+  return templates_of(messages_of(std::vector{own.finish()}));
+}
+
 struct FacetCounter {
   std::vector<std::string> fields;
   std::shared_ptr<const AggregationSpec> by_value;
   std::shared_ptr<CrowdedFields> crowded;
   ExpressionPtr condition{};
   std::set<std::string> left_out{};
+  std::vector<std::string> message_fields{};
 
   std::vector<EventBatch> operator()(const EventBatch& batch) const {
     const auto selected =
@@ -86,6 +107,9 @@ struct FacetCounter {
     for (const std::string& name : fields) add(name, resolve_field(batch, name));
     for (const event::Field& field : batch.fields())
       if (fields.empty() && !field.name.starts_with('_')) add(field.name, field.column);
+    std::vector<bool> has_message(batch.rows());
+    for (const std::string& name : message_fields)
+      add(template_facet(name), templates_in(batch, name, has_message));
     return out;
   }
 
@@ -119,6 +143,7 @@ Result<StagePtr> make_stage(const spl2::FacetsCommand& command, const CompileCon
     counter.condition = TRY(compile(*command.condition, context.now_ns, context.upstream_columns));
     counter.condition->collect_fields(counter.left_out);
   }
+  if (command.has_templates) counter.message_fields = spl2::PatternsCommand().text_fields();
   spec.prepare = std::move(counter);
   spec.keys.insert(spec.keys.begin(), TRY(field_key("field", {})));
   spec.keys_by_text = 1;
