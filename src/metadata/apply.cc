@@ -80,6 +80,10 @@ Result<> change(State& state, const RestoreCluster& command) {
   }
   state.next_segment_id = left->next_segment_id;
   state.segments = std::move(left->segments);
+  if (command.with_searches) {
+    state.searches = std::move(left->searches);
+    state.feature_level = base::FeatureLevel::kSavedSearches;
+  }
   return {};
 }
 

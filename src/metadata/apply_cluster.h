@@ -1,5 +1,5 @@
-// What the commands on nodes, copies and keys change. A refused command may leave `state` half
-// changed: the caller throws it away.
+// What the commands on nodes, copies, keys and searches change. A refused command may leave `state`
+// half changed: the caller throws it away.
 #pragma once
 
 #include "base/result.h"
@@ -21,6 +21,8 @@ Result<> change(State& state, const AcceptLoss& command);
 Result<> change(State& state, const CreateKey& command);
 Result<> change(State& state, const RevokeKey& command);
 Result<> change(State& state, const NoteKeyUse& command);
+Result<> change(State& state, const SaveSearch& command);
+Result<> change(State& state, const DeleteSearch& command);
 
 inline Error conflict(std::string what) { return Error{ErrorCode::kConflict, std::move(what)}; }
 inline std::string name_of(PartitionId partition) {

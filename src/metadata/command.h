@@ -28,6 +28,9 @@ struct RestoreCluster {
   std::uint32_t replication_factor = 1;
   std::uint32_t min_isr = 1;
   std::string left{};  // The State of the other, encoded.
+  // Takes over its saved searches too, and so begins at their feature level. Nodes that do not know
+  // that level cannot read this command.
+  bool with_searches = false;
 };
 
 // Events [expected, flushed) of each partition are now in `segments`, all of them, once.
@@ -161,10 +164,22 @@ struct NoteKeyUse {
   std::int64_t time_ns = 0;
 };
 
-using Command = std::variant<CreateCluster, CommitFlush, ReplaceSegments, DropSegments,
-                             RegisterNode, FenceNode, UnfenceNode, RemoveNode, ChangeIsr,
-                             AssignReplicas, MoveLeader, AcceptLoss, DrainNode, WantRebalance,
-                             RestoreCluster, RaiseFeatureLevel, CreateKey, RevokeKey, NoteKeyUse>;
+// These two from feature level 5 on. Refused when the name is taken, or there is no room.
+struct SaveSearch {
+  SavedSearch search;
+  bool replaces = false;  // Whether one with its id is there.
+};
+
+// A search that is gone already stays so.
+struct DeleteSearch {
+  std::string id;
+};
+
+using Command =
+    std::variant<CreateCluster, CommitFlush, ReplaceSegments, DropSegments, RegisterNode, FenceNode,
+                 UnfenceNode, RemoveNode, ChangeIsr, AssignReplicas, MoveLeader, AcceptLoss,
+                 DrainNode, WantRebalance, RestoreCluster, RaiseFeatureLevel, CreateKey, RevokeKey,
+                 NoteKeyUse, SaveSearch, DeleteSearch>;
 
 // Of what founds a cluster; "" of other commands.
 std::string cluster_id_of(const Command& command);

@@ -32,6 +32,10 @@ enum class Tag : std::uint8_t {
   kCreateKey = 18,
   kRevokeKey = 19,
   kNoteKeyUse = 20,
+  // From feature level 5 on.
+  kSaveSearch = 21,
+  kDeleteSearch = 22,
+  kRestoreWithSearches = 23,
 };
 
 void put_tag(Tag tag, std::string& out) { base::put_fixed(static_cast<std::uint8_t>(tag), out); }
@@ -78,8 +82,19 @@ void put(const NoteKeyUse& command, std::string& out) {
   base::put_fixed(command.time_ns, out);
 }
 
+void put(const SaveSearch& command, std::string& out) {
+  put_tag(Tag::kSaveSearch, out);
+  put_saved_search(command.search, out);
+  put_flag(command.replaces, out);
+}
+
+void put(const DeleteSearch& command, std::string& out) {
+  put_tag(Tag::kDeleteSearch, out);
+  base::put_string(command.id, out);
+}
+
 void put(const RestoreCluster& command, std::string& out) {
-  put_tag(Tag::kRestoreCluster, out);
+  put_tag(command.with_searches ? Tag::kRestoreWithSearches : Tag::kRestoreCluster, out);
   base::put_string(command.cluster_id, out);
   base::put_varint(command.replication_factor, out);
   base::put_varint(command.min_isr, out);
@@ -241,8 +256,9 @@ CreateCluster read_create_replicated(base::ByteReader& in) {
   return command;
 }
 
-RestoreCluster read_restore(base::ByteReader& in) {
+RestoreCluster read_restore(base::ByteReader& in, bool with_searches) {
   RestoreCluster command;
+  command.with_searches = with_searches;
   command.cluster_id = std::string(in.string());
   command.replication_factor = read_u32(in);
   command.min_isr = read_u32(in);
@@ -388,7 +404,8 @@ Result<Command> decode_command(std::string_view bytes) {
       command = WantRebalance{read_flag(in)};
       break;
     case Tag::kRestoreCluster:
-      command = read_restore(in);
+    case Tag::kRestoreWithSearches:
+      command = read_restore(in, static_cast<Tag>(tag) == Tag::kRestoreWithSearches);
       break;
     case Tag::kRaiseFeatureLevel: {
       const auto level = static_cast<base::FeatureLevel>(read_u32(in));
@@ -404,6 +421,12 @@ Result<Command> decode_command(std::string_view bytes) {
       break;
     case Tag::kNoteKeyUse:
       command = NoteKeyUse{read_strings(in), in.fixed<std::int64_t>()};
+      break;
+    case Tag::kSaveSearch:
+      command = SaveSearch{read_saved_search(in), read_flag(in)};
+      break;
+    case Tag::kDeleteSearch:
+      command = DeleteSearch{std::string(in.string())};
       break;
     default:
       if (tag == 0) return corrupt("unknown command 0");

@@ -22,7 +22,8 @@ constexpr std::uint8_t kPowerLossFormat = 4;  // With last_complete.
 // With feature_level, from the second level on; everything else as in 4. Whatever follows it also
 // has the level there, so that a node which is too old can name it.
 constexpr std::uint8_t kLeveledFormat = 5;
-constexpr std::uint8_t kKeysFormat = 6;  // As 5, with API keys at its end.
+constexpr std::uint8_t kKeysFormat = 6;      // As 5, with API keys at its end.
+constexpr std::uint8_t kSearchesFormat = 7;  // As 6, with saved searches at its end.
 constexpr std::size_t kFrameBytes = kMagic.size() + sizeof(std::uint8_t) + sizeof(std::uint32_t);
 
 Error corrupt(std::string_view what) {
@@ -31,6 +32,7 @@ Error corrupt(std::string_view what) {
 
 // The oldest format that has room for it, so that an older server can go on with it.
 std::uint8_t format_of(const State& state) {
+  if (!state.searches.empty()) return kSearchesFormat;
   if (!state.keys.empty()) return kKeysFormat;
   if (state.feature_level != base::FeatureLevel::kFirst) return kLeveledFormat;
   const bool is_single = state.nodes.empty() && state.replication_factor == 1 &&
@@ -64,6 +66,19 @@ void encode_body(const State& state, std::string& out) {
   if (format < kKeysFormat) return;
   base::put_varint(state.keys.size(), out);
   for (const auto& [hash, key] : state.keys) put_api_key(*key, out);
+  if (format < kSearchesFormat) return;
+  base::put_varint(state.searches.size(), out);
+  for (const auto& [id, search] : state.searches) put_saved_search(*search, out);
+}
+
+Result<> read_searches(base::ByteReader& in, SavedSearches& searches) {
+  for (std::size_t left = read_count(in); left > 0; --left) {
+    auto search = std::make_shared<const SavedSearch>(read_saved_search(in));
+    if (in.failed()) break;
+    if (searches.contains(search->id)) return corrupt("a saved search is there twice");
+    searches[search->id] = search;
+  }
+  return {};
 }
 
 Result<State> decode_body(std::uint8_t format, base::ByteReader& in) {
@@ -94,6 +109,7 @@ Result<State> decode_body(std::uint8_t format, base::ByteReader& in) {
     auto key = std::make_shared<const ApiKey>(read_api_key(in));
     state.keys[key->hash] = key;
   }
+  if (format >= kSearchesFormat) TRY(read_searches(in, state.searches));
   if (in.failed()) return corrupt("ends early");
   if (state.segments.size() != segments) return corrupt("a segment is there twice");
   if (state.keys.size() != keys) return corrupt("a key is there twice");
@@ -123,7 +139,7 @@ Result<State> decode_state(std::string_view bytes) {
   if (format >= kLeveledFormat) {
     base::ByteReader ahead = in;
     TRY(check_known(static_cast<base::FeatureLevel>(read_u32(ahead))));
-    if (format > kKeysFormat) return base::too_new("the metadata");
+    if (format > kSearchesFormat) return base::too_new("the metadata");
   }
   State state = TRY(decode_body(format, in));
   if (format != format_of(state)) return corrupt("is in a format that it does not need");

@@ -25,6 +25,7 @@
 #include "metadata/ids.h"
 #include "metadata/node.h"
 #include "metadata/persistent_map.h"
+#include "metadata/saved_search.h"
 
 namespace lynxdb::metadata {
 
@@ -88,7 +89,8 @@ using SegmentPtr = std::shared_ptr<const SegmentEntry>;
 // Each command makes a new state beside those that are read: they share what it leaves alone.
 using Partitions = PersistentMap<PartitionId, PartitionState>;
 using Segments = PersistentMap<SegmentId, SegmentPtr>;
-using ApiKeys = PersistentMap<std::string, ApiKeyPtr>;  // By their hashes.
+using ApiKeys = PersistentMap<std::string, ApiKeyPtr>;             // By their hashes.
+using SavedSearches = PersistentMap<std::string, SavedSearchPtr>;  // By their ids.
 
 struct State {
   Version version = 0;
@@ -107,6 +109,7 @@ struct State {
   Partitions partitions;
   Segments segments;
   ApiKeys keys;
+  SavedSearches searches;
 };
 
 // Null when there is none.

@@ -119,8 +119,10 @@ Result<metadata::Command> founding_command(io::ObjectStore& objects,
   auto state = metadata::decode_state(restore.left);
   if (!state) return std::move(state).error().in(order->manifest_key);
   if (state->feature_level != base::FeatureLevel::kFirst) {
-    // Older nodes may be among those that begin the new cluster.
-    state->feature_level = base::FeatureLevel::kFirst;
+    // Older nodes may be among those that begin the new cluster, unless searches would be lost.
+    restore.with_searches = !state->searches.empty();
+    state->feature_level =
+        restore.with_searches ? base::FeatureLevel::kSavedSearches : base::FeatureLevel::kFirst;
     // The copy may be older than the last revocation, so no key of it counts.
     state->keys.clear();
     restore.left.clear();

@@ -19,13 +19,14 @@ Result<> ManifestMirror::update() {
   const base::MutexLock lock(mutex_);
   TRY(begin_once());
   const metadata::StatePtr state = metadata_.state();
-  const Fingerprint now{state->next_segment_id, state->segments.size()};
+  Fingerprint now{state->next_segment_id, state->segments.size()};
+  for (const auto& [id, search] : state->searches) now.searches.push_back(search);
   if (now == written_) return {};
   std::string bytes;
   metadata::encode(*state, bytes);
   std::string key = manifest_key(state->cluster_id, state->version);
   TRY(objects_.put(key, bytes));
-  written_ = now;
+  written_ = std::move(now);
   written_bytes_ = bytes.size();
   if (keys_.empty() || keys_.back() < key) keys_.push_back(std::move(key));
   return remove_old();

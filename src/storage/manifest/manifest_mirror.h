@@ -7,6 +7,7 @@
 #include <deque>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "base/mutex.h"
 #include "io/object_store.h"
@@ -26,9 +27,9 @@ class ManifestMirror {
   // was set back, and would soon look newer than what it does not know.
   Result<> ready() EXCLUDES(mutex_);
 
-  // Puts the manifest when segments changed since it was last put, and deletes old ones. On success
-  // whoever rebuilds from the object store finds every segment of the state that the caller knew.
-  // Errors: the store's.
+  // Puts the manifest when segments or saved searches changed since it was last put, and deletes
+  // old ones. On success whoever rebuilds from the object store finds every segment of the state
+  // that the caller knew. Errors: the store's.
   Result<> update() EXCLUDES(mutex_);
   // Somebody else keeps it from now on: the next update() looks at what is there first.
   void leave_to_others() EXCLUDES(mutex_);
@@ -41,6 +42,7 @@ class ManifestMirror {
   struct Fingerprint {
     metadata::SegmentId next_id{0};
     std::size_t segments = 0;
+    std::vector<metadata::SavedSearchPtr> searches{};  // One that changes is made anew.
     friend bool operator==(const Fingerprint&, const Fingerprint&) = default;
   };
 

@@ -1,0 +1,23 @@
+#include "metadata/saved_search.h"
+
+namespace lynxdb::metadata {
+
+void put_saved_search(const SavedSearch& search, std::string& out) {
+  for (const std::string* text : {&search.id, &search.audience, &search.name, &search.query,
+                                  &search.from, &search.to, &search.view})
+    base::put_string(*text, out);
+  base::put_fixed(search.created_ns, out);
+  base::put_fixed(search.updated_ns, out);
+}
+
+SavedSearch read_saved_search(base::ByteReader& in) {
+  SavedSearch search;
+  for (std::string* text : {&search.id, &search.audience, &search.name, &search.query, &search.from,
+                            &search.to, &search.view})
+    *text = in.string();
+  search.created_ns = in.fixed<std::int64_t>();
+  search.updated_ns = in.fixed<std::int64_t>();
+  return search;
+}
+
+}  // namespace lynxdb::metadata
