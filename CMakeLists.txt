@@ -9,12 +9,14 @@ list(APPEND CMAKE_MODULE_PATH "${CMAKE_SOURCE_DIR}/cmake")
 
 option(LYNXDB_WERROR "Treat warnings as errors" OFF)
 set(LYNXDB_SANITIZE "" CACHE STRING "Sanitizers, as for -fsanitize= (empty: none)")
+option(LYNXDB_UI "Build the web page into the program, with Node.js" ON)
 option(LYNXDB_FUZZ "Build the fuzz targets with libFuzzer" OFF)
 
 enable_testing()
 include(Toolchain)
 include(Dependencies)
 include(Module)
+include(Page)
 
 # The order is the dependency order: a module may only name modules above it.
 add_subdirectory(src)

@@ -5,6 +5,8 @@
 #include <cmath>
 #include <utility>
 
+#include "base/hash.h"
+
 namespace lynxdb::query {
 namespace {
 
@@ -61,7 +63,7 @@ void FieldSummary::add(const event::EventBatch& batch) {
         continue;
       }
       known = fields_.emplace(field.name, OneField()).first;
-      known->second.values_incomplete = !wants_values(field.name);
+      known->second.values_incomplete = !with_frequent_values_ || !wants_values(field.name);
     }
     add_column(known->second, *field.column, batch.sequence());
   }
@@ -104,9 +106,19 @@ void FieldSummary::add_scalar(OneField& field, event::ValueView value) {
 
 void FieldSummary::count_text(OneField& field, event::ValueView value) {
   // Known values are counted on even when there is no room for new ones.
-  if (field.values_incomplete && field.values.empty()) return;
+  const bool counts = !field.values_incomplete || !field.values.empty();
+  const bool looks_for_new = field.hashes.size() < kDistinctMax;
+  if (!counts && !looks_for_new) return;
+  const bool is_long = value.type() == Type::kString && value.as_string().size() > kValueBytesMax;
   text_.clear();
-  event::append_text(value, text_);
+  if (!is_long) event::append_text(value, text_);
+  if (looks_for_new) {
+    const std::uint64_t hash = base::xxh3(is_long ? value.as_string() : text_);
+    const auto place = std::ranges::lower_bound(field.hashes, hash);
+    if (place == field.hashes.end() || *place != hash) field.hashes.insert(place, hash);
+  }
+  if (is_long) field.values_incomplete = true;
+  if (is_long || !counts) return;
   const auto known = field.values.find(text_);
   if (known != field.values.end()) {
     ++known->second;
@@ -192,6 +204,11 @@ std::vector<std::pair<std::string, std::uint64_t>> FieldSummary::frequent_values
   return sorted;
 }
 
+std::size_t FieldSummary::distinct(const std::string& name) const {
+  const auto known = fields_.find(name);
+  return known == fields_.end() ? 0 : known->second.hashes.size();
+}
+
 std::vector<std::string> FieldSummary::names() const {
   std::vector<std::string> names;
   for (const auto& [name, field] : fields_) names.push_back(name);
@@ -205,7 +222,7 @@ std::vector<std::string> FieldSummary::hints() const {
     if (!field.values_incomplete || !wants_values(name)) continue;
     incomplete += incomplete.empty() ? name : ", " + name;
   }
-  if (!incomplete.empty())
+  if (!incomplete.empty() && with_frequent_values_)
     hints.push_back("top_values of fields with many values are estimates: " + incomplete);
   if (fields_left_out_)
     hints.push_back("more than " + std::to_string(kFieldsMax) + " fields; the rest is not shown");

@@ -18,6 +18,12 @@ namespace lynxdb::query {
 // of these names; frequent values are those among the first kValuesMax distinct ones of a field.
 class FieldSummary {
  public:
+  static constexpr std::size_t kDistinctMax = 100;
+
+  // Without frequent values it is several times quicker.
+  explicit FieldSummary(bool with_frequent_values = true)
+      : with_frequent_values_(with_frequent_values) {}
+
   void add(const event::EventBatch& batch);
 
   // One row per field, most frequent first: name type count coverage min max avg p50 p99
@@ -34,6 +40,8 @@ class FieldSummary {
   // The most frequent values of a field as text, at most `count`, most frequent first.
   std::vector<std::pair<std::string, std::uint64_t>> frequent_values(const std::string& name,
                                                                      std::size_t count) const;
+  // How many different values a field has, up to kDistinctMax.
+  std::size_t distinct(const std::string& name) const;
   // Fields whose frequent values are incomplete, and fields that were left out.
   std::vector<std::string> hints() const;
 
@@ -54,6 +62,7 @@ class FieldSummary {
     std::unique_ptr<AggregateStates> p99;
     std::unordered_map<std::string, std::uint64_t> values;
     bool values_incomplete = false;
+    std::vector<std::uint64_t> hashes;  // Of its first distinct values, ascending.
   };
 
   void add_column(OneField& field, const event::Column& column, std::uint64_t sequence);
@@ -63,6 +72,7 @@ class FieldSummary {
   static void add_percentiles(OneField& field, const event::Column& column, std::uint64_t sequence);
   event::EventBatch rows_of(std::vector<std::string> names) const;
 
+  bool with_frequent_values_;
   std::map<std::string, OneField, std::less<>> fields_;
   std::uint64_t events_ = 0;
   std::size_t values_ = 0;

@@ -7,13 +7,18 @@
 #include "server/auth/gate.h"
 #include "server/http/front.h"
 #include "server/live/event_streams.h"
+#include "server/metrics/rate_history.h"
 #include "server/routes/routes.h"
+#include "server/searches/search_shelf.h"
+#include "server/ui/page.h"
 
 namespace lynxdb::server {
 namespace {
 
 constexpr std::size_t kInquiryThreads = 4;
 constexpr std::size_t kInquiriesWaitingMax = 256;
+constexpr std::size_t kSearchThreads = 2;
+constexpr std::size_t kSearchRequestsWaitingMax = 64;
 
 std::size_t cores() { return std::max(1U, std::thread::hardware_concurrency()); }
 
@@ -69,13 +74,19 @@ class RunningServer final : public Server {
                .catch_up = parts.catch_up},
               config.http.cors_origins),
         ingest_(parts.sink, parts.clock, ingest_limits(config), cores()),
-        activities_(parts.clock, {info_.node_name, config.query.job_ttl,
-                                  config.query.job_gc_interval, parts.ask_nodes}),
+        activities_(parts.clock,
+                    {info_.node_name, config.query.job_ttl, config.query.job_gc_interval,
+                     parts.ask_nodes, [this] { return rates_.line(); }}),
         query_(parts.reader, activities_, parts.clock, query_limits(config),
                config.query.global_query_pool_bytes),
         tails_(parts.clock, config.tail.max_concurrent_sessions, config.tail.max_session_duration),
         job_streams_(parts.clock, config.tail.max_concurrent_sessions,
                      config.tail.max_session_duration),
+        rates_(parts.clock,
+               [this] {
+                 return RateHistory::Counts{ingest_.counters().events, query_.counters().started};
+               }),
+        searches_(parts.metadata, parts.clock, parts.catch_up),
         api_{.front = listener_->front(),
              .gate = gate_,
              .ingest = ingest_,
@@ -84,6 +95,8 @@ class RunningServer final : public Server {
              .inquiries = *inquiries_,
              .tails = tails_,
              .job_streams = job_streams_,
+             .searches = searches_,
+             .search_work = *search_work_,
              .store = parts.monitor,
              .clock = parts.clock,
              .cluster = parts.cluster,
@@ -92,6 +105,7 @@ class RunningServer final : public Server {
              .node_name = info_.node_name,
              .certificate_days_left = [this] { return listener_->certificate_days_left(); }} {
     add_all_routes(listener_->front().router(), api_);
+    listener_->front().set_files(std::bind_front(page_response, page_files()));
     gate_.configure(config, listener_->urls());
     listener_->front().set_guard(
         {.admit = std::bind_front(&Gate::admit, &gate_), .audit = Gate::audit});
@@ -138,6 +152,7 @@ class RunningServer final : public Server {
     tails_.join();
     job_streams_.join();
     inquiries_.reset();
+    search_work_.reset();
     query_.stop();
     gate_.authority().stop(std::min<std::chrono::nanoseconds>(grace, std::chrono::seconds(2)));
   }
@@ -153,6 +168,10 @@ class RunningServer final : public Server {
   std::optional<ingest::WorkQueue> inquiries_{std::in_place, kInquiryThreads, kInquiriesWaitingMax};
   EventStreams tails_;
   EventStreams job_streams_;
+  RateHistory rates_;
+  SearchShelf searches_;
+  std::optional<ingest::WorkQueue> search_work_{std::in_place, kSearchThreads,
+                                                kSearchRequestsWaitingMax};
   Api api_;
 };
 

@@ -45,8 +45,25 @@ void Activities::drop_expired() {
   std::erase(jobs_, nullptr);
 }
 
+void Activities::note_slow(const Activity& activity) {
+  Slow slow{activity.owner(), *activity.json(options_.job_ttl.count())};
+  const base::MutexLock lock(mutex_);
+  slow_.push_back(std::move(slow));
+  if (slow_.size() > kSlowMax) slow_.pop_front();
+}
+
+std::string Activities::slow_lines(const Inquiry& inquiry) {
+  std::string lines;
+  const base::MutexLock lock(mutex_);
+  for (const Slow& slow : slow_)
+    if (inquiry.sees_all || slow.owner == inquiry.owner) lines += slow.json + '\n';
+  return lines;
+}
+
 Result<std::string> Activities::answer(const Inquiry& inquiry) {
   using enum Inquiry::Verb;
+  if (inquiry.verb == kListSlow) return slow_lines(inquiry);
+  if (inquiry.verb == kRates) return options_.rates ? options_.rates() : "";
   drop_expired();
   std::vector<ActivityPtr> all;
   {

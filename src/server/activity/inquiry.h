@@ -12,9 +12,16 @@
 
 namespace lynxdb::server {
 
-// Its answer is lines of JSON: an Activity each.
+// Its answer is lines of JSON: an Activity each. Of kRates it is RateHistory::line().
 struct Inquiry {
-  enum class Verb : std::uint8_t { kListRunning = 1, kListJobs = 2, kGet = 3, kCancel = 4 };
+  enum class Verb : std::uint8_t {
+    kListRunning = 1,
+    kListJobs = 2,
+    kGet = 3,
+    kCancel = 4,
+    kListSlow = 5,
+    kRates = 6
+  };
   Verb verb = Verb::kListRunning;
   bool sees_all = false;
   std::string owner{};  // Else only those of this key.

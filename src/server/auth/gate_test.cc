@@ -6,6 +6,7 @@
 
 #include "auth/token.h"
 #include "server/auth/exposure.h"
+#include "server/http/front.h"
 #include "server/testing/keys_fixture.h"
 
 namespace lynxdb::server {
@@ -22,7 +23,8 @@ class GateTest : public testing::KeysTest {
     return route.method != Method::kGet && has(route, "bulk$|/_doc|/_create|/ingest(/raw)?$");
   }
   static bool reads(const Route& route) {
-    return has(route, "^/api/v1/(query|tail|events|histogram|fields|sources|indexes)|/_search$");
+    return has(route,
+               "^/api/v1/(query|queries|tail|events|histogram|fields|sources|indexes)|/_search$");
   }
 
   // Who gets in beside root, as the guide says; not by what the route says of itself.
@@ -32,10 +34,10 @@ class GateTest : public testing::KeysTest {
     if (has(route, "^/api/v1/auth/(keys|rotate-root)")) return {};
     if (stores(route)) return {"ingest", "admin", "full"};
     if (reads(route)) return {"query", "admin", "full", "bound"};
-    if (has(route, "^/metrics|^/api/v1/(stats|status|cluster/status|cluster/partitions)$"))
+    if (has(route, "^/metrics|^/api/v1/(stats|status|cluster/(status|partitions|rates))$"))
       return {"query", "admin", "full"};
     if (has(route, "^/api/v1/(cluster|auth/refused)")) return {"admin", "full"};
-    EXPECT_TRUE(route.vague || has(route, "/auth/status$"))
+    EXPECT_TRUE(route.vague || has(route, "/(auth/status|language)$"))
         << "who may use " << route.pattern << "?";
     if (route.method == Method::kPut || route.method == Method::kPost)
       return {"ingest", "admin", "full", "bound"};
@@ -50,6 +52,7 @@ class GateTest : public testing::KeysTest {
     if (stores(route))
       body = has(route, "bulk$") ? "{\"index\":{\"_index\":\"a\"}}\n{\"a\":1}\n" : "{\"a\":1}";
     if (reads(route) && route.method == Method::kPost) body = R"({"q":"FROM *"})";
+    if (has(route, "/queries$")) body = R"({"q":"a","name":")" + make_request_id() + "\"}";
     if (route.method == Method::kGet && has(route, "/(query|explain|histogram)$"))
       target += "?q=FROM+*";
     if (has(route, "/tail$")) target += "?q=FROM+*|head+0";
@@ -96,8 +99,9 @@ TEST_F(GateTest, EveryRouteWantsAKeyThatFits) {
       that_show_events += shows && who == "query" ? 1 : 0;
       EXPECT_FALSE(shows && (who == "bound" || who == "ingest" || invalid.contains(who)));
       if (may.contains(who)) {
-        EXPECT_THAT(response.status,
-                    ::testing::AnyOf(200, 201, has(*route, "/(events|jobs|running)/") ? 404 : 409));
+        EXPECT_THAT(
+            response.status,
+            ::testing::AnyOf(200, 201, has(*route, "/(events|jobs|running|queries)/") ? 404 : 409));
         continue;
       }
       EXPECT_EQ(response.status, invalid.contains(who) ? 401 : 403);

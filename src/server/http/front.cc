@@ -59,6 +59,8 @@ Front::Plan Front::plan(Request& head) const {
   const std::string_view sent_id = head.headers.get("X-Request-ID");
   head.id = is_request_id(sent_id) ? std::string(sent_id) : make_request_id();
   if (!is_open_.load()) return closed_(head);
+  if (std::optional<Response> file = files_ ? files_(head) : std::nullopt)
+    return {.route = nullptr, .answer = std::move(file), .hangs_up = false};
   Router::Match match = router_.find(head.method, head.path);
   if (match.route != nullptr) {
     head.path_parameters = std::move(match.parameters);

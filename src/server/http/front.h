@@ -45,6 +45,10 @@ class Front {
   };
   void set_guard(Guard guard) { guard_ = std::move(guard); }
 
+  // Asked before router and guard: answers what is open to all and no route. Before open().
+  using Files = std::function<std::optional<Response>(const Request&)>;
+  void set_files(Files files) { files_ = std::move(files); }
+
   // From now on requests are refused with 503, but for routes that always answer or that hang up.
   void begin_shutdown() { shutting_down_.store(true); }
   bool shutting_down() const { return shutting_down_.load(); }
@@ -77,6 +81,7 @@ class Front {
   const std::vector<std::string> cors_origins_;
   Router router_;
   Guard guard_;
+  Files files_;
   HttpCounters counters_;
   std::atomic<bool> shutting_down_{false};
   std::function<Plan(const Request&)> closed_;

@@ -105,13 +105,15 @@ Result<> set_target(std::string_view target, Request& request) {
 }
 
 std::string_view reason_phrase(int status) {
-  constexpr std::array<std::pair<int, std::string_view>, 27> kPhrases = {{
+  constexpr std::array<std::pair<int, std::string_view>, 29> kPhrases = {{
       {100, "Continue"},
       {200, "OK"},
       {201, "Created"},
       {202, "Accepted"},
       {204, "No Content"},
       {207, "Multi-Status"},
+      {302, "Found"},
+      {304, "Not Modified"},
       {400, "Bad Request"},
       {401, "Unauthorized"},
       {403, "Forbidden"},

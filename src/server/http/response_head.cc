@@ -33,11 +33,12 @@ std::string head_of(const Response& response, bool http_1_0, bool goes_on) {
   head +=
       std::to_string(response.status) + " " + std::string(reason_phrase(response.status)) + "\r\n";
   add_header(head, "Date", date_text());
-  if (response.status != 204) add_header(head, "Content-Type", response.content_type);
+  const bool has_body = response.status != 204 && response.status != 304;
+  if (has_body) add_header(head, "Content-Type", response.content_type);
   for (const auto& [name, value] : response.headers.all()) add_header(head, name, value);
   if (response.stream != nullptr) {
     if (!http_1_0) add_header(head, "Transfer-Encoding", "chunked");
-  } else if (response.status != 204) {
+  } else if (has_body) {
     add_header(head, "Content-Length", std::to_string(response.body.size()));
   }
   if (!goes_on)

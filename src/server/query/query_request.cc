@@ -104,6 +104,8 @@ Result<> set_field(const Field& field, QueryRoute route, QueryRequest& out) {
     return Error{ErrorCode::kInvalidArgument, "a stream has no " + name,
                  "use `| head N`, or POST /api/v1/query"};
   if (name == "q" || name == "query") {
+    if (route == QueryRoute::kSaved)
+      return Error{ErrorCode::kInvalidArgument, "a saved search has its own q", "leave it out"};
     out.text = TRY(read_text(field));
   } else if (name == "from" || name == "earliest") {
     out.from = TRY(read_time(field));
@@ -180,8 +182,10 @@ std::vector<std::string_view> query_parameters(std::string_view more) {
 
 Result<QueryRequest> read_query_request(const Request& request, QueryRoute route) {
   QueryRequest out;
-  for (const Field& field : TRY(fields_of(request))) TRY(set_field(field, route, out));
-  if (out.text.find_first_not_of(" \t\r\n") == std::string::npos)
+  const bool is_saved = route == QueryRoute::kSaved;
+  if (!is_saved || request.body_bytes > 0)
+    for (const Field& field : TRY(fields_of(request))) TRY(set_field(field, route, out));
+  if (!is_saved && out.text.find_first_not_of(" \t\r\n") == std::string::npos)
     return Error{ErrorCode::kInvalidArgument, "q is missing",
                  "send {\"q\": \"level=error | stats count\"}"};
   if (!out.has_format &&

@@ -30,7 +30,8 @@ struct QueryRequest {
   std::optional<bool> partial_results;
 };
 
-enum class QueryRoute : std::uint8_t { kQuery, kStream };
+// kSaved: the text is that of a saved search, and the body may be empty.
+enum class QueryRoute : std::uint8_t { kQuery, kStream, kSaved };
 
 // What a query string may hold (Route::parameters); `more`: one of the route's own.
 std::vector<std::string_view> query_parameters(std::string_view more = "");

@@ -108,9 +108,15 @@ QueryContext::~QueryContext() {
   service_.counters_.rows_scanned += scanned();
   service_.counters_.spilled_bytes += spilled_bytes_;
   const auto took_ms = std::chrono::duration_cast<milliseconds>(took);
-  if (service_.slow_query_ && limits_.slow_threshold.count() > 0 &&
-      took_ms >= limits_.slow_threshold)
-    service_.slow_query_(id(), took_ms);
+  if (limits_.slow_threshold.count() == 0 || took_ms < limits_.slow_threshold) return;
+  if (service_.slow_query_) service_.slow_query_(id(), took_ms);
+  // Only jobs, and what was cancelled by its id, have ended by now.
+  if (failure_)
+    activity_.fail(*failure_);
+  else if (cancelled())
+    activity_.fail({.status = 409, .code = "CANCELLED", .message = "the query was not finished"});
+  activity_.complete({}, "");
+  service_.activities_.note_slow(activity_);
 }
 
 spl2::ParseOptions QueryContext::parse_options(const std::string& zone) const {
@@ -263,6 +269,11 @@ void QueryService::submit(const ExchangePtr& exchange, std::chrono::nanoseconds 
                           std::function<Response(QueryContext&)> work, const std::string& text) {
   const auto answer = [exchange, work = std::move(work)](QueryContext& context) {
     Response response = work(context);
+    if (response.status >= 400)
+      context.failure_ =
+          ApiError{.status = response.status,
+                   .code = response.status == 408 ? "QUERY_TIMEOUT" : "QUERY_FAILED",
+                   .message = "it was answered with status " + std::to_string(response.status)};
     response.headers.add("X-Query-ID", context.id());
     exchange->respond(std::move(response));
   };

@@ -117,6 +117,8 @@ class QueryContext {
   std::string meta_json(const std::vector<std::string>& hints) const;
 
  private:
+  friend class QueryService;
+
   QueryService& service_;
   QueryJob& job_;
   const QueryLimits limits_;
@@ -128,6 +130,7 @@ class QueryContext {
   bool partial_results_ = false;
   std::uint64_t scanned_ = 0;
   std::uint64_t spilled_bytes_ = 0;
+  std::optional<ApiError> failure_;  // For the list of slow queries.
 };
 
 // Thread-safe.

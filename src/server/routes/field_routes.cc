@@ -5,7 +5,10 @@
 #include <fmt/format.h>
 
 #include "event/json_writer.h"
+#include "event/time/time_zone.h"
 #include "query/field_summary.h"
+#include "query/parse_query.h"
+#include "server/query/histogram_query.h"
 #include "server/query/internal_query.h"
 #include "server/routes/list_response.h"
 #include "server/routes/routes.h"
@@ -15,6 +18,8 @@ namespace {
 
 // Fields are summed up over this many of the newest events; more make the numbers estimates.
 constexpr std::uint64_t kSampledEvents = 100'000;
+// A sample that was asked for is to be quick: it ends early after so much text.
+constexpr std::uint64_t kSampleBytesMax = std::uint64_t{32} << 20U;
 constexpr std::size_t kTopValues = 10;
 constexpr std::uint64_t kValuesMax = 100;
 
@@ -26,6 +31,11 @@ struct Question {
   std::string name;
   std::uint64_t limit = 10;
   ListPage page;
+  std::string text;  // Of a query; "" = all events.
+  std::string zone;
+  bool names_index = false;
+  std::uint64_t sample = 0;  // 0 = not given.
+  std::uint64_t top = kTopValues;
 };
 
 Result<Question> read_question(const Request& request) {
@@ -35,6 +45,13 @@ Result<Question> read_question(const Request& request) {
   question.to = request.query.get("to");
   question.prefix = request.query.get("prefix");
   question.name = request.path_parameters.get("name");
+  question.text = request.query.get("q");
+  if (question.text.find_first_not_of(" \t\r\n") == std::string::npos) question.text.clear();
+  question.zone = request.query.get("tz");
+  if (!question.zone.empty()) TRY(event::TimeZone::named(question.zone));
+  question.names_index = !request.query.get("index").empty();
+  question.sample = TRY(count_parameter(request, "sample", 0, kSampledEvents));
+  question.top = TRY(count_parameter(request, "top", kTopValues, kValuesMax, 0));
   // Of one field the limit counts values.
   if (question.name.empty())
     question.page = TRY(read_list_page(request));
@@ -43,9 +60,38 @@ Result<Question> read_question(const Request& request) {
   return question;
 }
 
+// Runs `last` on the events that are asked about. `filter`: the question's query, or null.
+Result<std::unique_ptr<query::RunningQuery>> start_on_events(QueryContext& context,
+                                                             const Question& question,
+                                                             const spl2::Query* filter,
+                                                             const std::string& last,
+                                                             const TimeBounds& bounds) {
+  const std::string text = question.from_clause + " | " + last;
+  if (filter == nullptr) return context.start_text(text, bounds);
+  const auto parsed = spl2::parse(text, context.parse_options());
+  const auto* own = std::get_if<spl2::Query>(&parsed);
+  if (own == nullptr)
+    return Error{ErrorCode::kInvalidArgument,
+                 std::get<std::vector<spl2::ParseError>>(parsed).front().message};
+  auto pipeline = std::make_shared<spl2::Pipeline>(*filter->main);
+  if (question.names_index) pipeline->sources = own->main->sources;
+  std::vector<spl2::Command>& commands = pipeline->commands;
+  // It stands for the source.
+  const bool has_several =
+      !commands.empty() && std::holds_alternative<spl2::MultisearchCommand>(commands[0].node);
+  const auto rest = commands.begin() + (has_several ? 1 : 0);
+  const std::vector<spl2::Command> leading = leading_row_commands({rest, commands.end()});
+  commands.erase(rest, commands.end());
+  commands.insert(commands.end(), own->main->commands.begin(), own->main->commands.end());
+  commands.insert(commands.end() - 1, leading.begin(), leading.end());
+  auto query = std::make_shared<spl2::Query>(*filter);
+  query->main = std::move(pipeline);
+  return context.start(std::move(query), bounds);
+}
+
 Result<std::uint64_t> count_events(QueryContext& context, const Question& question,
-                                   const TimeBounds& bounds) {
-  const auto running = TRY(context.start_text(question.from_clause + " | stats count", bounds));
+                                   const spl2::Query* filter, const TimeBounds& bounds) {
+  const auto running = TRY(start_on_events(context, question, filter, "stats count", bounds));
   std::uint64_t count = 0;
   while (const std::optional<event::EventBatch> batch = TRY(running->next()))
     count = static_cast<std::uint64_t>((*batch->find("count"))->view(0).as_int());
@@ -53,7 +99,7 @@ Result<std::uint64_t> count_events(QueryContext& context, const Question& questi
 }
 
 std::string field_json(const event::EventBatch& rows, std::size_t row, double scale,
-                       const query::FieldSummary& summary) {
+                       const query::FieldSummary& summary, std::size_t top) {
   std::string text;
   event::JsonWriter out(text);
   out.begin_object();
@@ -66,8 +112,9 @@ std::string field_json(const event::EventBatch& rows, std::size_t row, double sc
     else if (!view(key).is_null())
       out.member(key, view(key));
   }
+  out.member("distinct", summary.distinct(name));
   out.name("top_values").begin_array();
-  for (const auto& [value, count] : summary.frequent_values(name, kTopValues)) {
+  for (const auto& [value, count] : summary.frequent_values(name, top)) {
     out.begin_object().member("value", value);
     out.member("count", static_cast<std::uint64_t>(static_cast<double>(count) * scale));
     out.end_object();
@@ -84,32 +131,73 @@ std::string sample_hint(std::uint64_t events) {
          "narrow from and to";
 }
 
-Result<Response> list_fields(QueryContext& context, const Question& question) {
-  const TimeBounds bounds = TRY(context.time_bounds(question.from, question.to));
-  const std::uint64_t events = TRY(count_events(context, question, bounds));
-  const bool is_estimate = events > kSampledEvents;
-  const auto running = TRY(context.start_text(
-      question.from_clause + " | head " + std::to_string(kSampledEvents), bounds));
+std::uint64_t raw_bytes(const event::EventBatch& batch) {
+  std::uint64_t bytes = 0;
+  const auto* raw = batch.find(event::kRaw);
+  for (std::size_t row = 0; raw != nullptr && row < batch.rows(); ++row)
+    if (const event::ValueView text = (*raw)->view(row); text.type() == event::Type::kString)
+      bytes += text.as_string().size();
+  return bytes;
+}
+
+struct FieldSample {
   query::FieldSummary summary;
-  std::uint64_t sampled = 0;
-  while (const std::optional<event::EventBatch> batch = TRY(running->next())) {
-    summary.add(*batch);
-    sampled += batch->rows();
+  std::uint64_t events = 0;
+  bool ended_early = false;
+};
+
+Result<FieldSample> take_sample(QueryContext& context, const Question& question,
+                                const spl2::Query* filter, const TimeBounds& bounds) {
+  const std::uint64_t wanted = question.sample > 0 ? question.sample : kSampledEvents;
+  const auto running =
+      TRY(start_on_events(context, question, filter, "head " + std::to_string(wanted), bounds));
+  FieldSample sample{query::FieldSummary(question.top > 0)};
+  std::uint64_t bytes = 0;
+  while (!sample.ended_early) {
+    const std::optional<event::EventBatch> batch = TRY(running->next());
+    if (!batch) break;
+    sample.summary.add(*batch);
+    sample.events += batch->rows();
+    if (question.sample > 0) bytes += raw_bytes(*batch);
+    sample.ended_early = bytes >= kSampleBytesMax && sample.events < wanted;
   }
   context.finished(*running);
-  const event::EventBatch rows =
-      summary.rows([&](const std::string& name) { return name.starts_with(question.prefix); });
+  return sample;
+}
+
+Result<Response> summarise_fields(QueryContext& context, const Question& question,
+                                  const spl2::Query* filter) {
+  const TimeBounds bounds = TRY(context.time_bounds(question.from, question.to, question.zone));
+  const std::uint64_t events =
+      question.sample > 0 ? 0 : TRY(count_events(context, question, filter, bounds));
+  const bool is_scaled = events > kSampledEvents;
+  const FieldSample sample = TRY(take_sample(context, question, filter, bounds));
+  const event::EventBatch rows = sample.summary.rows(
+      [&](const std::string& name) { return name.starts_with(question.prefix); });
   const double scale =
-      is_estimate ? static_cast<double>(events) / static_cast<double>(sampled) : 1.0;
+      is_scaled ? static_cast<double>(events) / static_cast<double>(sample.events) : 1.0;
   std::vector<std::string> items;
   for (std::size_t row = 0; row < rows.rows(); ++row)
-    items.push_back(field_json(rows, row, scale, summary));
-  std::vector<std::string> hints = summary.hints();
-  if (is_estimate) hints.push_back(sample_hint(events));
-  return list_response(
-      question.page, "fields", items,
-      is_estimate ? R"(,"approximate":true,"sampled_events":)" + std::to_string(sampled) : "",
-      context.meta_json(hints));
+    items.push_back(field_json(rows, row, scale, sample.summary, question.top));
+  std::vector<std::string> hints = sample.summary.hints();
+  if (is_scaled) hints.push_back(sample_hint(events));
+  if (sample.ended_early)
+    hints.push_back(
+        fmt::format("these events are long, so only the newest {} were looked at", sample.events));
+  std::string more;
+  if (is_scaled || sample.ended_early || (question.sample > 0 && sample.events == question.sample))
+    more += R"(,"approximate":true)";
+  if (is_scaled || question.sample > 0)
+    more += fmt::format(R"(,"sampled_events":{})", sample.events);
+  return list_response(question.page, "fields", items, more, context.meta_json(hints));
+}
+
+Result<Response> list_fields(QueryContext& context, const Question& question) {
+  if (question.text.empty()) return summarise_fields(context, question, nullptr);
+  const auto parsed = query::parse_query(question.text, context.parse_options(question.zone));
+  if (const auto* errors = std::get_if<std::vector<spl2::ParseError>>(&parsed))
+    return error_response(parse_failure(question.text, *errors));
+  return summarise_fields(context, question, &std::get<spl2::Query>(parsed));
 }
 
 // --- The values of one field
@@ -231,7 +319,7 @@ void add_field_routes(Router& router, Api& api) {
          .parameters = std::move(parameters)});
   };
   add("/api/v1/fields", list_fields,
-      {"from", "to", "source", "index", "prefix", "limit", "offset"});
+      {"q", "tz", "sample", "top", "from", "to", "source", "index", "prefix", "limit", "offset"});
   add("/api/v1/fields/{name}/values", list_values, {"from", "to", "source", "index", "limit"});
 }
 

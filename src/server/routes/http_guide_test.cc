@@ -20,11 +20,26 @@ std::string page() {
 TEST_F(GuideTest, ShowsRoutesThatExist) {
   const std::string text = page();
   ASSERT_FALSE(text.empty());
-  for (const std::string route :
-       {"/api/v1/ingest", "/api/v1/ingest/raw", "/api/v1/query", "/api/v1/query/stream",
-        "/api/v1/query/explain", "/api/v1/histogram", "/api/v1/fields",
-        "/api/v1/fields/status/values", "/api/v1/sources", "/api/v1/indexes", "/health",
-        "/api/v1/stats", "/api/v1/status", "/metrics", "/_bulk", "/web/_doc"}) {
+  for (const std::string route : {"/api/v1/ingest",
+                                  "/api/v1/ingest/raw",
+                                  "/api/v1/query",
+                                  "/api/v1/query/stream",
+                                  "/api/v1/query/explain",
+                                  "/api/v1/histogram",
+                                  "/api/v1/fields",
+                                  "/api/v1/fields/status/values",
+                                  "/api/v1/sources",
+                                  "/api/v1/indexes",
+                                  "/health",
+                                  "/api/v1/stats",
+                                  "/api/v1/status",
+                                  "/api/v1/language",
+                                  "/api/v1/queries",
+                                  "/api/v1/cluster/rates",
+                                  "/api/v1/query/slow",
+                                  "/metrics",
+                                  "/_bulk",
+                                  "/web/_doc"}) {
     EXPECT_NE(text.find("localhost:3100" + route), std::string::npos) << route;
     // Whatever it says to a GET, it is not that there is no such path.
     if (!route.ends_with("_doc")) {

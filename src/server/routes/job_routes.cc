@@ -1,4 +1,4 @@
-// /query/jobs and /query/running: of all nodes, whichever is asked.
+// /query/jobs, /query/running, /query/slow and /cluster/rates: of all nodes, whichever is asked.
 #include <algorithm>
 #include <map>
 #include <utility>
@@ -9,6 +9,7 @@
 #include "event/json_writer.h"
 #include "server/auth/gate.h"
 #include "server/live/event_streams.h"
+#include "server/metrics/rate_history.h"
 #include "server/routes/list_response.h"
 #include "server/routes/routes.h"
 
@@ -46,6 +47,21 @@ Result<std::string> wanted_status(const Request& request) {
                "status must be running, complete, failed or cancelled"};
 }
 
+void write_silent(event::JsonWriter& out, const Activities::Findings& found) {
+  out.name("silent_nodes").begin_array();
+  for (const std::string& node : found.silent) out.string(node);
+  out.end_array();
+}
+
+Result<Response> list_rates(Api& api) {
+  const Activities::Findings found = TRY(api.activities.ask({.verb = Verb::kRates}));
+  std::string meta;
+  event::JsonWriter out(meta);
+  write_silent(out.begin_object(), found);
+  out.end_object();
+  return data_response(rates_json(found.items, api.clock.wall_ns()), meta);
+}
+
 Result<Response> list_activities(Api& api, Verb verb, const Request& request) {
   const ListPage page = TRY(read_list_page(request));
   const std::string status = TRY(wanted_status(request));
@@ -60,14 +76,17 @@ Result<Response> list_activities(Api& api, Verb verb, const Request& request) {
   }
   std::vector<std::string> items;
   for (auto& [created, item] : by_age) items.push_back(std::move(item));
+  if (verb == Verb::kListSlow) {
+    std::ranges::reverse(items);
+    items.resize(std::min(items.size(), Activities::kSlowMax));
+  }
   std::string meta;
   event::JsonWriter out(meta);
   out.begin_object()
       .member("max_concurrent", api.query.limits().running_max)
       .member("active", active);
-  out.name("silent_nodes").begin_array();
-  for (const std::string& node : found.silent) out.string(node);
-  out.end_array().end_object();
+  write_silent(out, found);
+  out.end_object();
   return list_response(page, verb == Verb::kListJobs ? "jobs" : "queries", items, "", meta);
 }
 
@@ -98,8 +117,9 @@ std::variant<std::string, ApiError> find_activity(Api& api, Verb verb, const Req
 }
 
 Response answer_inquiry(Api& api, Verb verb, const Request& request) {
-  if (verb == Verb::kListJobs || verb == Verb::kListRunning) {
-    Result<Response> list = list_activities(api, verb, request);
+  if (verb != Verb::kGet && verb != Verb::kCancel) {
+    Result<Response> list =
+        verb == Verb::kRates ? list_rates(api) : list_activities(api, verb, request);
     return list ? *std::move(list) : error_response(list.error());
   }
   const auto found = find_activity(api, verb, request);
@@ -158,11 +178,17 @@ void add_job_routes(Router& router, Api& api) {
                           [&api](const EventStreamPtr& events) { (void)follow_job(api, *events); });
   };
   add(Method::kGet, "/running", inquire(Verb::kListRunning), {"limit", "offset"});
+  add(Method::kGet, "/slow", inquire(Verb::kListSlow), {"limit", "offset"});
   add(Method::kDelete, "/running/{id}", inquire(Verb::kCancel), {});
   add(Method::kGet, "/jobs", inquire(Verb::kListJobs), {"status", "limit", "offset"});
   add(Method::kGet, "/jobs/{id}", inquire(Verb::kGet), {"limit", "offset"});
   add(Method::kDelete, "/jobs/{id}", inquire(Verb::kCancel), {});
   add(Method::kGet, "/jobs/{id}/stream", stream, {"limit"});
+  router.add({.method = Method::kGet,
+              .pattern = "/api/v1/cluster/rates",
+              .needs = auth::Permission::kMonitor,
+              .handler = inquire(Verb::kRates),
+              .parameters = std::vector<std::string_view>()});
 }
 
 }  // namespace lynxdb::server

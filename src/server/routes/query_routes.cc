@@ -20,13 +20,6 @@ namespace {
 using QueryPtr = std::shared_ptr<const spl2::Query>;
 using RunningPtr = std::unique_ptr<query::RunningQuery>;
 
-// The answer to a request that is wrong in itself.
-Response request_failure(const Error& error) {
-  ApiError api = api_error(error);
-  if (error.code == ErrorCode::kParse) api.code = "INVALID_JSON";
-  return error_response(api);
-}
-
 // The parsed query, or null and `failure` is set.
 QueryPtr parse(const QueryRequest& request, const QueryService& service, Response& failure) {
   const std::string& text = request.text;
@@ -133,20 +126,7 @@ void start_job(Api& api, const ExchangePtr& exchange, const QueryRequest& reques
 void query(Api& api, const ExchangePtr& exchange) {
   auto request = read_query_request(exchange->request(), QueryRoute::kQuery);
   if (!request.has_value()) return exchange->respond(request_failure(request.error()));
-  if (request->wait && request->wait->count() == 0) return start_job(api, exchange, *request);
-  const auto timeout = request->wait.value_or(api.query.limits().sync_timeout);
-  api.query.submit(
-      exchange, timeout,
-      [&api, request = *request](QueryContext& context) {
-        Response failure;
-        const QueryPtr query = parse(request, api.query, failure);
-        if (query == nullptr) return failure;
-        context.set_partial_results(
-            request.partial_results.value_or(context.limits().partial_results));
-        Result<Response> response = run_query(context, request, query);
-        return response.has_value() ? std::move(*response) : api.query.failure(response.error());
-      },
-      request->text);
+  answer_query(api, exchange, *request);
 }
 
 // --- Streams
@@ -257,6 +237,29 @@ void stream(Api& api, const ExchangePtr& exchange) {
 }
 
 }  // namespace
+
+void answer_query(Api& api, const ExchangePtr& exchange, const QueryRequest& request) {
+  if (request.wait && request.wait->count() == 0) return start_job(api, exchange, request);
+  const auto timeout = request.wait.value_or(api.query.limits().sync_timeout);
+  api.query.submit(
+      exchange, timeout,
+      [&api, request](QueryContext& context) {
+        Response failure;
+        const QueryPtr query = parse(request, api.query, failure);
+        if (query == nullptr) return failure;
+        context.set_partial_results(
+            request.partial_results.value_or(context.limits().partial_results));
+        Result<Response> response = run_query(context, request, query);
+        return response.has_value() ? std::move(*response) : api.query.failure(response.error());
+      },
+      request.text);
+}
+
+Response request_failure(const Error& error) {
+  ApiError api = api_error(error);
+  if (error.code == ErrorCode::kParse) api.code = "INVALID_JSON";
+  return error_response(api);
+}
 
 Response data_response(std::string_view data, std::string_view meta) {
   Response response;

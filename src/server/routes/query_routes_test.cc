@@ -345,7 +345,7 @@ TEST_F(QueryTest, ListsFields) {
   const RawResponse response = ask_get("/api/v1/fields?prefix=l");
   EXPECT_THAT(
       response.body,
-      HasSubstr(R"("fields":[{"name":"level","type":"string","count":6,"coverage":1,)"
+      HasSubstr(R"("fields":[{"name":"level","type":"string","count":6,"coverage":1,"distinct":2,)"
                 R"("top_values":[{"value":"info","count":4},{"value":"error","count":2}]}])"));
   EXPECT_THAT(
       ask_get("/api/v1/fields?prefix=n").body,

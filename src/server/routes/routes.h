@@ -16,9 +16,11 @@
 
 namespace lynxdb::server {
 
-class ClusterAdmin;  // server/cluster/cluster_admin.h
-class EventStreams;  // server/live/event_streams.h
-class Gate;          // server/auth/gate.h
+class ClusterAdmin;   // server/cluster/cluster_admin.h
+class EventStreams;   // server/live/event_streams.h
+class Gate;           // server/auth/gate.h
+class SearchShelf;    // server/searches/search_shelf.h
+struct QueryRequest;  // server/query/query_request.h
 
 // What routes have to work with.
 struct Api {
@@ -30,6 +32,8 @@ struct Api {
   ingest::WorkQueue& inquiries;  // Waits for what other nodes say of their activities.
   EventStreams& tails;
   EventStreams& job_streams;
+  SearchShelf& searches;
+  ingest::WorkQueue& search_work;  // Waits for the metadata.
   StoreMonitor& store;
   const base::Clock& clock;
   ClusterAdmin* cluster = nullptr;  // Null: no node of a cluster.
@@ -61,6 +65,8 @@ void add_cluster_routes(Router& router, Api& api);
 void add_cluster_admin_routes(Router& router, Api& api);
 void add_metrics_route(Router& router, Api& api);
 void add_auth_routes(Router& router, Api& api);
+void add_search_routes(Router& router, Api& api);
+void add_language_route(Router& router);
 
 inline void add_all_routes(Router& router, Api& api) {
   add_ingest_routes(router, api);
@@ -78,7 +84,15 @@ inline void add_all_routes(Router& router, Api& api) {
   add_cluster_admin_routes(router, api);
   add_metrics_route(router, api);
   add_auth_routes(router, api);
+  add_search_routes(router, api);
+  add_language_route(router);
 }
+
+// As POST /query does.
+void answer_query(Api& api, const ExchangePtr& exchange, const QueryRequest& request);
+
+// The answer to a request that is wrong in itself: kParse is about its JSON.
+Response request_failure(const Error& error);
 
 // What is stored, without the events of the audit log.
 StoreStatus store_status(const Api& api);

@@ -1,0 +1,21 @@
+# The library lynxdb_page: the files of the web page (src/server/ui/page_files.h), or none of them.
+if(LYNXDB_UI)
+  find_program(LYNXDB_NODE NAMES node nodejs)
+  find_program(LYNXDB_NPM npm)
+  if(NOT LYNXDB_NODE OR NOT LYNXDB_NPM)
+    message(FATAL_ERROR "The web page is built with node and npm: run scripts/install-deps, "
+                        "or leave the page out with -DLYNXDB_UI=OFF")
+  endif()
+  set(page_source "${CMAKE_BINARY_DIR}/page/page_files.cc")
+  add_custom_target(lynxdb_page_source
+    COMMAND ${CMAKE_COMMAND} "-DSOURCE_DIR=${CMAKE_SOURCE_DIR}" "-DOUTPUT=${page_source}"
+      "-DNODE=${LYNXDB_NODE}" "-DNPM=${LYNXDB_NPM}" -P "${CMAKE_CURRENT_LIST_DIR}/build_page.cmake"
+    BYPRODUCTS "${page_source}" COMMENT "Looking at the web page")
+  add_library(lynxdb_page STATIC "${page_source}")
+  add_dependencies(lynxdb_page lynxdb_page_source)
+  set_source_files_properties("${page_source}" PROPERTIES COMPILE_OPTIONS -Wno-overlength-strings)
+else()
+  add_library(lynxdb_page STATIC "${CMAKE_SOURCE_DIR}/src/server/ui/no_page_files.cc")
+endif()
+set_target_properties(lynxdb_page PROPERTIES UNITY_BUILD OFF)
+target_link_libraries(lynxdb_page PRIVATE lynxdb_options)
