@@ -20,7 +20,7 @@ lynxdb_module(cli
           commands/diff.cc commands/shell.cc commands/watch.cc diff/compared_rows.cc
           shell/completion.cc shell/history_file.cc shell/known_fields.cc shell/line_editor.cc shell/query_reader.cc
           commands/keys.cc commands/login.cc keys/profiles.cc keys/root_key_output.cc keys/saved_logins.cc user_files.cc
-          commands/jobs.cc commands/tail.cc log_line_writer.cc screen.cc
+          commands/jobs.cc commands/saved.cc commands/tail.cc log_line_writer.cc screen.cc
           "${LYNXDB_BUILD_INFO}"
   TESTS   demo/picture_test.cc diff/compared_rows_test.cc flags_test.cc json_rows_test.cc line_batches_test.cc
           shell/completion_test.cc shell/query_reader_test.cc

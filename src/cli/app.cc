@@ -147,7 +147,8 @@ Result<Request> understand(const StandardStreams& streams, std::vector<std::stri
   std::vector<std::string_view> names = all_command_names();
   std::erase_if(names, [&](std::string_view name) {
     // Logs are full of words like these.
-    constexpr std::string_view kPlainWords[] = {"keys", "login", "logout", "tail", "top", "jobs"};
+    constexpr std::string_view kPlainWords[] = {"keys", "login", "logout", "tail", "top",
+                                                "jobs", "saved", "save",   "run"};
     return std::ranges::count(kPlainWords, name) > 0 ||
            std::ranges::find(unbuilt, name) != unbuilt.end();
   });

@@ -14,17 +14,17 @@ namespace lynxdb::cli {
 namespace {
 
 constexpr auto kCommands = std::to_array<const Command*>(
-    {&kQueryCommand,   &kShellCommand,  &kWatchCommand,      &kDiffCommand,     &kTailCommand,
-     &kJobsCommand,    &kTopCommand,    &kServerCommand,     &kIngestCommand,   &kImportCommand,
-     &kCountCommand,   &kSampleCommand, &kLastCommand,       &kFormatsCommand,  &kFieldsCommand,
-     &kExplainCommand, &kStatusCommand, &kHealthCommand,     &kIndexesCommand,  &kClusterCommand,
-     &kKeysCommand,    &kLoginCommand,  &kLogoutCommand,     &kConfigCommand,   &kDoctorCommand,
-     &kBenchCommand,   &kDemoCommand,   &kCompletionCommand, &kExamplesCommand, &kVersionCommand,
-     &kHelpCommand});
+    {&kQueryCommand,      &kShellCommand,    &kWatchCommand,   &kDiffCommand,    &kTailCommand,
+     &kJobsCommand,       &kTopCommand,      &kSavedCommand,   &kSaveCommand,    &kRunCommand,
+     &kServerCommand,     &kIngestCommand,   &kImportCommand,  &kCountCommand,   &kSampleCommand,
+     &kLastCommand,       &kFormatsCommand,  &kFieldsCommand,  &kExplainCommand, &kStatusCommand,
+     &kHealthCommand,     &kIndexesCommand,  &kClusterCommand, &kKeysCommand,    &kLoginCommand,
+     &kLogoutCommand,     &kConfigCommand,   &kDoctorCommand,  &kBenchCommand,   &kDemoCommand,
+     &kCompletionCommand, &kExamplesCommand, &kVersionCommand, &kHelpCommand});
 
-constexpr auto kUnbuilt = std::to_array<std::string_view>(
-    {"cache", "saved", "save", "run", "mv", "alerts", "dashboards", "dash", "install", "uninstall",
-     "ui", "open", "share", "init", "upgrade"});
+constexpr auto kUnbuilt =
+    std::to_array<std::string_view>({"cache", "mv", "alerts", "dashboards", "dash", "install",
+                                     "uninstall", "ui", "open", "share", "init", "upgrade"});
 
 std::string flag_line(const FlagSet::Flag& flag) {
   std::string names;

@@ -68,8 +68,8 @@ CallOutcome get_from_server(const Session& session, const std::string& path,
 }
 
 CallOutcome ask_server(const Session& session, std::string_view method, const std::string& path,
-                       std::string_view body) {
-  return call(session, method, path, body, "");
+                       std::string_view body, std::string_view query) {
+  return call(session, method, path, body, query);
 }
 
 int print_rows(const Session& session, const std::vector<std::string>& rows,

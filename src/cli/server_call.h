@@ -25,7 +25,7 @@ CallOutcome get_from_server(const Session& session, const std::string& path,
 
 // `method` with a JSON `body` ("": none), as get_from_server.
 CallOutcome ask_server(const Session& session, std::string_view method, const std::string& path,
-                       std::string_view body = "");
+                       std::string_view body = "", std::string_view query = "");
 
 // The JSON text of what stands below `name` in the object, or nullopt.
 std::optional<std::string> json_member(std::string_view object, std::string_view name);

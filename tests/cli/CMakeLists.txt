@@ -1,5 +1,5 @@
 # The lynxdb program from outside: one script per subject, each a test of its own.
-foreach(subject commands errors forms input keys log_damage memory output repeated server_import server_ingest server_query server_status settings shell signals terminal)
+foreach(subject commands errors forms input keys log_damage memory output repeated saved server_import server_ingest server_query server_status settings shell signals terminal)
   add_test(NAME cli_${subject} COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/${subject}.sh" $<TARGET_FILE:lynxdb>)
   set_tests_properties(cli_${subject} PROPERTIES TIMEOUT 300)
 endforeach()

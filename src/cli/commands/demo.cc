@@ -18,6 +18,7 @@
 #include "cli/server_failure.h"
 #include "cli/server_target.h"
 #include "output/number_text.h"
+#include "server/ui/page.h"
 
 namespace lynxdb::cli {
 namespace {
@@ -171,6 +172,8 @@ void Demo::explain() const {
             client_options_.servers.front() + "; ";
   text += "Ctrl-C ends it. Try:\n  lynxdb query --server " + server +
           " 'source=nginx | stats count by status'";
+  if (!server::page_files().empty())
+    text += "\nOr open in a browser:\n  " + server::page_url(client_options_.servers.front());
   if (cluster_ != nullptr)
     text += "\nAnd kill a node, to see the others take over its partitions:\n  kill -9 $(cat " +
             cluster_->pid_file(plan_.nodes > 1 ? 1 : 0) +

@@ -19,6 +19,7 @@
 #include "config/server_config.h"
 #include "config/setting_keys.h"
 #include "instance/instance.h"
+#include "server/ui/page.h"
 
 namespace lynxdb::cli {
 namespace {
@@ -96,6 +97,8 @@ void announce(const Session& session, const config::Settings& settings,
   for (const std::string& url : instance.http().urls()) console.note("listening on " + url + "\n");
   if (const std::string print = instance.http().certificate_fingerprint(); !print.empty())
     console.note("self-signed certificate, SHA-256 " + print + "\n");
+  if (!server::page_files().empty())
+    console.note("open in a browser: " + server::page_url(instance.http().urls().front()) + "\n");
 }
 
 class Running {

@@ -1,0 +1,158 @@
+// lynxdb saved, save and run: the searches that a server keeps under names.
+#include <unistd.h>
+
+#include <algorithm>
+#include <iostream>
+#include <span>
+
+#include "cli/command.h"
+#include "cli/exit_code.h"
+#include "cli/run_query.h"
+#include "cli/server_call.h"
+#include "client/address.h"
+#include "event/json_writer.h"
+#include "event/time/time_expression.h"
+
+namespace lynxdb::cli {
+namespace {
+
+using Operands = std::span<const std::string>;
+
+void declare_save_flags(FlagSet& flags, Arguments& arguments) {
+  flags.value("--since,-s", "TIME", arguments.since, "its time range (15m, -1d, a date)");
+  flags.value("--from", "TIME", arguments.from, "only events at or after this time");
+  flags.value("--to", "TIME", arguments.to, "only events before this time");
+  flags.value("--timeout", "DURATION", arguments.timeout, "how long to wait (30s)");
+}
+
+void declare_flags_of_run(FlagSet& flags, Arguments& arguments) {
+  declare_input_flags(flags, arguments);
+  flags.value("--source", "LABEL", arguments.source, "_source of every event");
+  declare_run_flags(flags, arguments);
+  flags.toggle("--partial-results", arguments.partial_results,
+               "of a cluster: answer without the partitions that nobody leads, and say so");
+  flags.toggle("--explain", arguments.explain, "show the plan instead of running it");
+  flags.choice("--analyze", {"basic", "full", "trace"}, arguments.analyze,
+               "run it, then show what each step did");
+}
+
+void declare_flags(FlagSet& flags, Arguments& arguments) {
+  declare_flags_of_run(flags, arguments);
+  flags.toggle("--force", arguments.force, "delete: without asking");
+}
+
+std::string search_path(const std::string& name) {
+  return "/api/v1/queries/" + client::percent_encoded(name);
+}
+
+// What fits on a terminal.
+std::string short_search(const std::string& search) {
+  std::string row;
+  event::JsonWriter out(row);
+  out.begin_object();
+  for (const char* name : {"name", "q", "from", "to"})
+    out.member(name, json_string_member(search, name));
+  out.end_object();
+  return row;
+}
+
+int list(const Session& session) {
+  const CallOutcome found = get_from_server(session, "/api/v1/queries");
+  if (!found.data) return found.exit_code;
+  std::vector<std::string> rows = json_elements(json_member(*found.data, "queries").value_or("[]"));
+  if (rows.empty()) session.console.hint("no search is saved: lynxdb save NAME QUERY");
+  if (session.streams.output_is_terminal && !session.arguments.format)
+    std::ranges::transform(rows, rows.begin(), short_search);
+  return print_rows(session, rows);
+}
+
+int create(const Session& session, const Command& command, Operands words) {
+  const Arguments& arguments = session.arguments;
+  if (words.size() != 2)
+    return wrong_arguments(session, command, "give a name and a query, each in quotes");
+  if (arguments.since && (arguments.from || arguments.to))
+    return wrong_arguments(session, command, "--since excludes --from and --to");
+  std::string from = arguments.since.value_or(arguments.from.value_or(""));
+  // It stays relative: 15m is -15m.
+  if (arguments.since && !event::try_time_expression(from, 0) && event::parse_since(from, 0))
+    from.insert(0, "-");
+  std::string body;
+  event::JsonWriter out(body);
+  out.begin_object().member("name", words[0]).member("q", words[1]);
+  out.member("from", from).member("to", arguments.to.value_or("")).end_object();
+  const CallOutcome made = ask_server(session, "POST", "/api/v1/queries", body, words[1]);
+  if (!made.data) return made.exit_code;
+  session.console.note("saved '" + words[0] + "'");
+  return arguments.format ? print_object(session, *made.data) : kExitOk;
+}
+
+bool is_confirmed(const Session& session, const std::string& name) {
+  if (session.arguments.force || ::isatty(STDIN_FILENO) != 1) return true;
+  std::cerr << "Delete the saved search '" << name << "' for everybody? [y/N] ";
+  std::string answer;
+  std::getline(std::cin, answer);
+  return answer == "y" || answer == "yes";
+}
+
+int remove(const Session& session, Operands words) {
+  if (words.size() != 1) return wrong_arguments(session, kSavedCommand, "give one name");
+  if (!is_confirmed(session, words[0])) return kExitFailure;
+  const CallOutcome deleted = ask_server(session, "DELETE", search_path(words[0]));
+  if (deleted.data) session.console.note("deleted '" + words[0] + "'");
+  return deleted.exit_code;
+}
+
+int run_saved(const Session& given, const Command& command, Operands words) {
+  if (words.size() != 1) return wrong_arguments(given, command, "give one name");
+  const CallOutcome found = get_from_server(given, search_path(words[0]));
+  if (!found.data) return found.exit_code;
+  Session session = given;
+  Arguments& arguments = session.arguments;
+  if (arguments.files.empty()) {
+    session.streams.input = InputKind::kNone;
+  } else {  // The server was asked for the text alone.
+    arguments.server.reset();
+    arguments.profile.reset();
+  }
+  if (!arguments.since && !arguments.from && !arguments.to) {
+    for (const auto& [name, time] : {std::pair("from", &arguments.from), {"to", &arguments.to}})
+      if (std::string text = json_string_member(*found.data, name); !text.empty())
+        *time = std::move(text);
+  }
+  const std::string text = json_string_member(*found.data, "q");
+  session.console.detail("query: " + text);
+  return run_query(session, text);
+}
+
+int saved(const Session& session) {
+  const Operands words = session.arguments.positionals;
+  if (words.empty() || (words.size() == 1 && words[0] == "list")) return list(session);
+  if (words[0] == "create") return create(session, kSavedCommand, words.subspan(1));
+  if (words[0] == "delete") return remove(session, words.subspan(1));
+  if (words[0] == "run") return run_saved(session, kSavedCommand, words.subspan(1));
+  return wrong_arguments(session, kSavedCommand, "saved can list, create, delete and run");
+}
+
+int save(const Session& session) {
+  return create(session, kSaveCommand, session.arguments.positionals);
+}
+
+int run(const Session& session) {
+  return run_saved(session, kRunCommand, session.arguments.positionals);
+}
+
+}  // namespace
+
+const Command kSavedCommand = {"saved",
+                               "",
+                               "[create NAME QUERY|delete NAME|run NAME]",
+                               "list and change the searches that a server keeps",
+                               declare_flags,
+                               saved,
+                               true};
+const Command kSaveCommand = {
+    "save", "", "NAME QUERY", "save a search on a server", declare_save_flags, save, true};
+const Command kRunCommand = {"run", "",  "NAME", "run a saved search", declare_flags_of_run,
+                             run,   true};
+
+}  // namespace lynxdb::cli
