@@ -1,0 +1,120 @@
+// Requests to the server that served the page.
+import { signal } from "@preact/signals";
+import { parseExact } from "./values";
+
+interface Failure {
+  code: string;
+  message: string;
+  suggestion?: string;
+  /** Where a query is wrong, in bytes. */
+  position?: number;
+  length?: number;
+}
+
+export class ApiError extends Error {
+  constructor(
+    readonly status: number,
+    readonly failure: Failure,
+  ) {
+    super(failure.message);
+  }
+}
+
+export interface Meta {
+  took_ms?: number;
+  hints?: string[];
+  partial?: boolean;
+  missing?: { reason: string; partitions: number[] }[];
+  silent_nodes?: string[];
+}
+
+export interface Reply<T> {
+  data: T;
+  meta: Meta;
+  bytes: number;
+}
+
+export type Parameters = Record<string, string | number | boolean | undefined>;
+
+export interface Call {
+  method?: "GET" | "POST" | "PUT" | "DELETE";
+  parameters?: Parameters;
+  body?: unknown;
+  signal?: AbortSignal;
+  /** The answer holds values of fields. */
+  exact?: boolean;
+  /** Goes on when the tab closes. */
+  keepalive?: boolean;
+}
+
+export const apiKey = signal("");
+/** Why the server wants another key. */
+export const refusal = signal<ApiError | null>(null);
+
+/** The page is at PREFIX/ui/, whatever a proxy has made the prefix. */
+export const serverUrl = () => new URL("..", location.href).href.replace(/\/$/, "");
+
+let serverAheadMs = 0;
+/** By the server's clock, where this computer's is off. */
+export const now = () => Date.now() + serverAheadMs;
+
+function noteClock(response: Response) {
+  const ahead = Date.parse(response.headers.get("Date") ?? "") + 1000 - Date.now();
+  if (!Number.isNaN(ahead)) serverAheadMs = Math.abs(ahead) > 3000 ? ahead : 0;
+}
+
+export function asApiError(error: unknown): ApiError {
+  if (error instanceof ApiError) return error;
+  // This is how fetch() and its streams report a lost connection.
+  if (error instanceof TypeError)
+    return new ApiError(0, { code: "UNREACHABLE", message: "the server does not answer" });
+  return new ApiError(0, { code: "UNEXPECTED", message: String(error) });
+}
+
+async function failureOf(response: Response): Promise<Failure> {
+  const body = await response.json().catch(() => null);
+  if (typeof body?.error?.message === "string") return body.error;
+  return { code: "HTTP", message: `the server, or a proxy, answered ${response.status}` };
+}
+
+export async function send(path: string, call: Call = {}): Promise<Response> {
+  const url = new URL(`${serverUrl()}/api/v1/${path}`);
+  for (const [name, value] of Object.entries(call.parameters ?? {}))
+    if (value !== undefined) url.searchParams.set(name, String(value));
+  const key = apiKey.peek();
+  const response = await fetch(url, {
+    method: call.method ?? (call.body === undefined ? "GET" : "POST"),
+    // Authorization is left to proxies that ask for a password of their own.
+    headers: { "Content-Type": "application/json", ...(key && { "X-LynxDB-Token": key }) },
+    body: call.body === undefined ? null : JSON.stringify(call.body),
+    signal: call.signal ?? null,
+    keepalive: call.keepalive ?? false,
+    cache: "no-store",
+  });
+  noteClock(response);
+  if (response.ok) return response;
+  const error = new ApiError(response.status, await failureOf(response));
+  if (response.status === 401 && key === apiKey.peek()) refusal.value = error;
+  throw error;
+}
+
+export async function request<T>(path: string, call: Call = {}): Promise<Reply<T>> {
+  const text = await (await send(path, call)).text();
+  const body = (call.exact ? parseExact(text) : JSON.parse(text || "{}")) as Partial<Reply<T>>;
+  return { data: body.data as T, meta: body.meta ?? {}, bytes: text.length };
+}
+
+export function sleep(ms: number, signal: AbortSignal): Promise<void> {
+  return new Promise((resolve, reject) => {
+    signal.throwIfAborted();
+    const stop = () => {
+      clearTimeout(timer);
+      reject(signal.reason);
+    };
+    const timer = setTimeout(() => {
+      signal.removeEventListener("abort", stop);
+      resolve();
+    }, ms);
+    signal.addEventListener("abort", stop, { once: true });
+  });
+}

@@ -1,0 +1,131 @@
+// Queries, histograms, fields and single events.
+import { ApiError, request, send } from "./http";
+import { askPatiently, type Watcher } from "./jobs";
+import { linesOf } from "./streams";
+import { cell, type Row, textOf, type Value } from "./values";
+
+/** Of each value in lists and tables. The whole one is fetched on a click. */
+export const VALUE_BYTES = 1024;
+
+export interface Query {
+  q: string;
+  from?: string;
+  to?: string;
+  tz: string;
+}
+
+export type Result =
+  | { type: "events"; events: Row[]; has_more: boolean }
+  | {
+      type: "aggregate" | "timechart";
+      columns: string[];
+      rows: Value[][];
+      has_more: boolean;
+      interval?: string;
+    };
+
+export function rowsOf(result: Result): Row[] {
+  if (result.type === "events") return result.events;
+  const { columns, rows } = result;
+  return rows.map((row) => Object.fromEntries(columns.map((name, i) => [name, row[i] ?? null])));
+}
+
+export function runQuery(
+  kind: string,
+  query: Query & { limit: number; offset?: number },
+  watcher: Watcher<Result>,
+) {
+  const body = { ...query, max_value_bytes: VALUE_BYTES, partial_results: true };
+  const ask = (options: object, signal?: AbortSignal) =>
+    request("query", { body: { ...body, ...options }, signal, exact: true });
+  return askPatiently({ kind, ask, limit: query.limit }, watcher);
+}
+
+/** All rows of a query as lines of JSON. Throws unless the server says that they are complete. */
+export async function* streamQuery(query: Query, signal: AbortSignal): AsyncGenerator<string[]> {
+  const { body } = await send("query/stream", { body: query, signal });
+  let last: string[] = [];
+  if (body)
+    for await (const lines of linesOf(body)) {
+      const rows = last.concat(lines);
+      last = rows.splice(-1);
+      yield rows;
+    }
+  const end = JSON.parse(last[0] ?? "{}");
+  if (end.__meta === undefined)
+    throw new ApiError(0, end.__error ?? { code: "CUT", message: "the connection broke" });
+}
+
+export interface Histogram {
+  interval: string;
+  series: Value[];
+  buckets: { time: string; count: number; counts: number[] }[];
+  total: number;
+}
+
+export function loadHistogram(
+  query: Query & { by: string; buckets: number },
+  watcher: Watcher<Histogram>,
+) {
+  const parameters = { ...query, limit: 8 };
+  const ask = (options: object, signal?: AbortSignal) =>
+    request("histogram", { parameters: { ...parameters, ...options }, signal, exact: true });
+  return askPatiently({ kind: "histogram", ask }, watcher);
+}
+
+export interface Field {
+  name: string;
+  type: string;
+  coverage: number;
+  distinct: number;
+}
+
+export interface Fields {
+  fields: Field[];
+  sampled_events?: number;
+}
+
+export function loadFields(query: Query & { sample: number }, signal: AbortSignal) {
+  return request<Fields>("fields", { parameters: { ...query, top: 0 }, signal });
+}
+
+export interface EventAddress {
+  id: string;
+  time: string;
+  index: string;
+  source: string;
+}
+
+export function addressOf(row: Row): EventAddress | null {
+  const text = (name: string) => textOf(cell(row, name));
+  if (!text("_id") || !text("_time")) return null;
+  return { id: text("_id"), time: text("_time"), index: text("_index"), source: text("_source") };
+}
+
+/** With `whole`, no value is cut. */
+export function loadEvent(
+  { id, ...where }: EventAddress,
+  { whole, field, signal }: { whole?: boolean; field?: string; signal?: AbortSignal },
+) {
+  const parameters = { ...where, field, max_value_bytes: whole ? undefined : VALUE_BYTES };
+  return request<Row>(`events/${encodeURIComponent(id)}`, { parameters, signal, exact: true });
+}
+
+export interface Index {
+  name: string;
+  /** Keys that are bound to sources get no counts. */
+  event_count?: number | null;
+  first_event?: string | null;
+  last_event?: string | null;
+}
+
+export const loadIndexes = (signal: AbortSignal) =>
+  request<{ indexes: Index[] }>("indexes", { signal });
+
+export interface Language {
+  commands: string[];
+  functions: string[];
+  aggregates: string[];
+}
+
+export const loadLanguage = (signal: AbortSignal) => request<Language>("language", { signal });

@@ -1,0 +1,71 @@
+// How uPlot draws our charts.
+import uPlot from "uplot";
+import "uplot/dist/uPlot.min.css";
+import { compact } from "../format/number";
+import { DAY_MS, day, stamp } from "../format/time";
+import { type ChartKind, stack, type TimeData } from "./series";
+
+const styleOf = (property: string) =>
+  getComputedStyle(document.documentElement).getPropertyValue(property).trim();
+
+/** Stacks are drawn from the top down, each over the one before. */
+export function plotData({ times, series }: TimeData, kind: ChartKind): uPlot.AlignedData {
+  const columns = kind === "lines" ? series.map(({ values }) => values) : stack(series);
+  return [times, ...columns.reverse()];
+}
+
+function tickName(ms: number, stepMs: number, utc: boolean): string {
+  const text = stamp(ms, utc);
+  if (stepMs >= 28 * DAY_MS) return text.slice(0, 7);
+  if (stepMs >= DAY_MS || text.endsWith("00:00:00.000")) return day(ms, utc);
+  return text.slice(11, stepMs >= 60_000 ? 16 : stepMs >= 1000 ? 19 : 23);
+}
+
+export function plotOptions(current: () => TimeData, kind: ChartKind, utc: boolean) {
+  const axis = {
+    stroke: styleOf("--faint"),
+    font: `11px ${styleOf("--sans")}`,
+    ticks: { show: false },
+  };
+  const grid = { stroke: styleOf("--line"), width: 1 };
+  const bars = uPlot.paths.bars?.({ size: [0.86, Infinity], align: 1 });
+  const series = current().series.map(({ colour }): uPlot.Series => {
+    const paint = styleOf(colour);
+    const points = { show: kind !== "bars" && current().times.length < 3, fill: paint };
+    if (kind === "bars") return { fill: paint, width: 0, paths: bars, points };
+    return {
+      stroke: paint,
+      width: kind === "lines" ? 1.75 : 0,
+      fill: kind === "areas" ? paint : undefined,
+      points,
+    };
+  });
+  const timeRange = (): uPlot.Range.MinMax => {
+    const { times, stepMs } = current();
+    const hasWidth = kind === "bars" || times.length < 2;
+    return [times[0] ?? 0, (times.at(-1) ?? 0) + (hasWidth ? stepMs : 0)];
+  };
+  return {
+    ms: 1,
+    tzDate: utc ? (ms) => uPlot.tzDate(new Date(ms), "Etc/UTC") : (ms) => new Date(ms),
+    legend: { show: false },
+    cursor: { show: false },
+    padding: [8, 12, 0, 0],
+    scales: {
+      x: { range: timeRange },
+      y: { range: (_, min, max) => [Math.min(0, min ?? 0), max > 0 ? max * 1.04 : 1] },
+    },
+    axes: [
+      {
+        ...axis,
+        size: 20,
+        gap: 4,
+        space: 90,
+        grid: { show: false },
+        values: (_, ticks, _axis, _space, step) => ticks.map((ms) => tickName(ms, step, utc)),
+      },
+      { ...axis, size: 44, gap: 6, space: 28, grid, values: (_, ticks) => ticks.map(compact) },
+    ],
+    series: [{}, ...series.reverse()],
+  } satisfies Omit<uPlot.Options, "width" | "height">;
+}

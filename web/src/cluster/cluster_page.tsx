@@ -1,0 +1,38 @@
+import { loadClusterStatus } from "../api/cluster";
+import { usePoll } from "../state/load";
+import { server } from "../state/session";
+import { describe } from "../ui/toast";
+import { Nodes } from "./nodes";
+import { Overview } from "./overview";
+import { Partitions } from "./partitions";
+import { Queries } from "./queries";
+import { Rates } from "./rates";
+import "./cluster.css";
+
+export function ClusterPage() {
+  const load = usePoll(loadClusterStatus, 2000);
+  const cluster = load.data.value;
+  const status = server.data.value;
+  const error = load.error.value;
+  return (
+    <main class="scroll">
+      <div class="cluster">
+        <h1 class="unseen">Cluster</h1>
+        {error && (
+          <p role="alert" class="problems">
+            {describe(error)} {cluster && "What follows is the last that it said."}
+          </p>
+        )}
+        {cluster && status && (
+          <>
+            <Overview cluster={cluster} server={status} />
+            <Rates />
+            <Nodes cluster={cluster} server={status} />
+            <Queries />
+            {status.cluster && <Partitions />}
+          </>
+        )}
+      </div>
+    </main>
+  );
+}

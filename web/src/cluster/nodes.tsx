@@ -1,0 +1,104 @@
+import { useState } from "preact/hooks";
+import type { Change, ClusterNode, ClusterStatus, ServerStatus } from "../api/cluster";
+import { bytes, percent, rounded } from "../format/number";
+import { ChangeDialog, VERBS } from "./change_dialog";
+import { isUp } from "./overview";
+import { type Column, PlainTable } from "./plain_table";
+
+const known = (number: number | undefined) => (number === undefined ? "–" : rounded(number));
+
+function Disk({ share }: { share: number | undefined }) {
+  if (share === undefined) return <>–</>;
+  return (
+    <>
+      <span class="meter">
+        <i class={share >= 85 ? "bad" : ""} style={{ width: `${share}%` }} />
+      </span>{" "}
+      {percent(share)}
+    </>
+  );
+}
+
+export function Nodes({ cluster, server }: { cluster: ClusterStatus; server: ServerStatus }) {
+  const [change, setChange] = useState<Change | null>(null);
+  const isAlone = !server.cluster;
+  const action = (node: ClusterNode) => {
+    const kind = node.state === "draining" ? "keep" : isUp(node) ? "drain" : "remove";
+    return (
+      <button
+        type="button"
+        class="link"
+        aria-label={`${VERBS[kind]} ${node.node_id}`}
+        onClick={() => setChange({ kind, node: node.node_id })}
+      >
+        {VERBS[kind]}…
+      </button>
+    );
+  };
+  const uploads = (node: ClusterNode) => {
+    const waiting = isAlone ? server.uploads : node.uploads;
+    return waiting?.pending
+      ? `${waiting.pending}, ${bytes(waiting.pending_bytes)}`
+      : known(waiting?.pending);
+  };
+  const ofCluster: Column<ClusterNode>[] = [
+    { name: "Leads", isNumber: true, cell: (node) => node.partitions_led },
+    { name: "Follows", isNumber: true, cell: (node) => node.partitions_followed },
+    { name: "Events behind", isNumber: true, cell: (node) => known(node.lag_events) },
+    { name: "Not flushed", isNumber: true, cell: (node) => known(node.unflushed_events) },
+  ];
+  const columns: Column<ClusterNode>[] = [
+    {
+      name: "Node",
+      cell: (node) => (
+        <>
+          <b>{node.node_id}</b> <span class="faint">{node.http_address}</span>
+        </>
+      ),
+    },
+    {
+      name: "State",
+      cell: ({ state }) => (
+        <>
+          <i class={`dot ${state === "alive" ? "good" : state === "draining" ? "wary" : "bad"}`} />{" "}
+          {state}
+        </>
+      ),
+    },
+    { name: "Version", cell: (node) => node.version },
+    ...(isAlone ? [] : ofCluster),
+    { name: "Uploads waiting", isNumber: true, cell: uploads },
+    {
+      name: "Disk",
+      cell: ({ disk }) => (
+        <Disk
+          share={
+            isAlone
+              ? server.storage.usage_percent
+              : disk && (100 * disk.used_bytes) / disk.total_bytes
+          }
+        />
+      ),
+    },
+    ...(isAlone ? [] : [{ name: "Change", cell: action }]),
+  ];
+  return (
+    <section>
+      <div class="heading">
+        <h2>Nodes</h2>
+        {!isAlone && (
+          <button type="button" class="link" onClick={() => setChange({ kind: "rebalance" })}>
+            Rebalance…
+          </button>
+        )}
+      </div>
+      <PlainTable
+        label="Nodes"
+        columns={columns}
+        rows={cluster.nodes}
+        keyOf={(node) => node.node_id}
+      />
+      {change && <ChangeDialog change={change} onClose={() => setChange(null)} />}
+    </section>
+  );
+}

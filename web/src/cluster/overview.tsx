@@ -1,0 +1,105 @@
+// One glance: are all nodes there, can events be taken, does anything wait?
+import type { ClusterStatus, ServerStatus } from "../api/cluster";
+import { bytes, counted, rounded } from "../format/number";
+import { sentence } from "../ui/toast";
+
+export type Mood = "good" | "wary" | "bad";
+
+export const isUp = ({ state }: { state: string }) => state === "alive" || state === "draining";
+
+function Tile({ mood, title, detail }: { mood: Mood; title: string; detail: string }) {
+  return (
+    <div class="tile">
+      <h2>
+        <i class={`dot ${mood}`} />
+        {title}
+      </h2>
+      <p class="faint">{detail}</p>
+    </div>
+  );
+}
+
+function nodesTile({ nodes, replication_factor, meta_leader }: ClusterStatus, isAlone: boolean) {
+  const down = nodes.filter((node) => !isUp(node)).map((node) => node.node_id);
+  if (isAlone)
+    return <Tile mood="good" title="The server is up" detail="It is no part of a cluster" />;
+  if (down.length)
+    return (
+      <Tile
+        mood="bad"
+        title={`${nodes.length - down.length} of ${nodes.length} nodes are up`}
+        detail={`Missing: ${down.join(", ")}`}
+      />
+    );
+  const detail = `Replication factor ${replication_factor}; ${meta_leader || "nobody"} leads the metadata`;
+  return (
+    <Tile
+      mood="good"
+      title={nodes.length === 1 ? "The node is up" : `All ${nodes.length} nodes are up`}
+      detail={detail}
+    />
+  );
+}
+
+function ingestTile({ partitions }: ClusterStatus, server: ServerStatus) {
+  const refusing = Math.max(partitions.leaderless, partitions.under_min_isr);
+  if (server.health === "unhealthy")
+    return (
+      <Tile mood="bad" title="Events are refused" detail={sentence(server.health_reason ?? "")} />
+    );
+  if (refusing)
+    return (
+      <Tile
+        mood="bad"
+        title="Some events are refused"
+        detail={`${refusing} of ${counted(partitions.total, "partition")} take none`}
+      />
+    );
+  if (server.health === "degraded" && !server.cluster?.problems.length)
+    return (
+      <Tile mood="wary" title="Needs attention" detail={sentence(server.health_reason ?? "")} />
+    );
+  const detail = `${counted(server.events.total, "event")} stored, ${bytes(server.storage.used_bytes)}`;
+  return <Tile mood="good" title="Events are accepted" detail={detail} />;
+}
+
+function waitingTile({ nodes, partitions }: ClusterStatus, server: ServerStatus) {
+  const uploads = Math.max(
+    server.uploads.pending,
+    nodes.reduce((sum, node) => sum + (node.uploads?.pending ?? 0), 0),
+  );
+  const waiting = [
+    uploads > 0 && `${counted(uploads, "segment")} for the object store`,
+    partitions.under_replicated > 0 &&
+      `${counted(partitions.under_replicated, "partition")} for a copy`,
+    server.queries.jobs.queued > 0 &&
+      `${rounded(server.queries.jobs.queued)} in the queue of queries`,
+  ].filter(Boolean);
+  if (waiting.length)
+    return <Tile mood="wary" title="Work is waiting" detail={waiting.join(", ")} />;
+  return (
+    <Tile mood="good" title="Nothing waits" detail="No uploads, copies or queries are behind" />
+  );
+}
+
+export function Overview({ cluster, server }: { cluster: ClusterStatus; server: ServerStatus }) {
+  return (
+    <>
+      <div class="tiles">
+        {nodesTile(cluster, !server.cluster)}
+        {ingestTile(cluster, server)}
+        {waitingTile(cluster, server)}
+      </div>
+      {cluster.problems.length > 0 && (
+        <section class="problems" aria-label="Problems">
+          {cluster.problems.map(({ message, advice }) => (
+            <p key={message}>
+              <b>{message}.</b> {advice && sentence(advice)}
+            </p>
+          ))}
+          {cluster.effect && <p>{sentence(cluster.effect)}</p>}
+        </section>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,32 @@
+import { isSpelled, textOf, type Value } from "../../api/values";
+import { rounded } from "../../format/number";
+import { stamp } from "../../format/time";
+import { utc } from "../../state/settings";
+
+const TIME = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z$/;
+/** A port, a status or an id is no amount, and gets no separators. */
+const COMPUTED = /^(count|total|sum|percent)|\(|_count$/i;
+
+/** Rounded for reading, exact on hover. */
+export function Cell({
+  name,
+  value,
+  isMeasure,
+}: {
+  name: string;
+  value: Value;
+  isMeasure?: boolean;
+}) {
+  const exact = textOf(value);
+  let shown = exact.slice(0, 300);
+  if (typeof value === "number" && (isMeasure || !Number.isInteger(value) || COMPUTED.test(name)))
+    shown = rounded(value);
+  else if (isSpelled(value) && isMeasure) shown = rounded(Number(exact));
+  else if (TIME.test(exact))
+    shown = stamp(Date.parse(exact), utc.value).replace(/\.000$/, "") || exact;
+  return (
+    <span class={value === null ? "clip faint" : "clip"} title={exact}>
+      {value === null ? "–" : shown}
+    </span>
+  );
+}

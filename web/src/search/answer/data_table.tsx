@@ -1,0 +1,98 @@
+// biome-ignore-all lint/a11y: the rows of a virtual list cannot be a <table>, so they have its roles
+import { useMemo, useState } from "preact/hooks";
+import { cell, numberOf, textOf, type Value } from "../../api/values";
+import { rounded } from "../../format/number";
+import { VirtualList } from "../../ui/virtual_list";
+import { Cell } from "./cell";
+import { isNumeric, type Table } from "./shape";
+
+const COLUMNS_MAX = 50;
+const ROW_HEIGHT = 26;
+const collator = new Intl.Collator("en", { numeric: true });
+
+function compare(a: Value, b: Value): number {
+  const [x, y] = [numberOf(a), numberOf(b)];
+  return x !== null && y !== null ? x - y : collator.compare(textOf(a), textOf(b));
+}
+
+export function DataTable({ table }: { table: Table }) {
+  const [order, setOrder] = useState<{ name: string; sign: number }>();
+  const columns = useMemo(
+    () =>
+      table.columns.slice(0, COLUMNS_MAX).map((name) => {
+        const isNumber = isNumeric(table, name);
+        const lengths = table.rows.slice(0, 200).map((row) => textOf(cell(row, name)).length);
+        const width = Math.max(
+          Math.min(name.length + 2, 40),
+          Math.min(isNumber ? 20 : 90, Math.max(...lengths) + 3),
+        );
+        return { name, width, class: isNumber ? "cell number" : "cell", isNumber };
+      }),
+    [table],
+  );
+  const rows = useMemo(() => {
+    if (!order) return table.rows;
+    return [...table.rows].sort((first, second) => {
+      const [a, b] = [cell(first, order.name), cell(second, order.name)];
+      return Number(a === null) - Number(b === null) || order.sign * compare(a, b);
+    });
+  }, [table, order]);
+  const header = (
+    <div role="row" class="table-row table-head" aria-rowindex={1}>
+      {columns.map(({ name, isNumber, ...column }) => {
+        const sign = order?.name === name ? order.sign : 0;
+        return (
+          <div
+            key={name}
+            role="columnheader"
+            class={column.class}
+            aria-sort={sign > 0 ? "ascending" : sign < 0 ? "descending" : "none"}
+          >
+            <button
+              type="button"
+              class="clip"
+              title={name}
+              onClick={() => setOrder({ name, sign: -sign || (isNumber ? -1 : 1) })}
+            >
+              {name}
+            </button>
+          </div>
+        );
+      })}
+    </div>
+  );
+  const widths = columns.map(({ width }) => `${width + 3}ch`);
+  return (
+    <>
+      <VirtualList
+        count={rows.length}
+        rowHeight={ROW_HEIGHT}
+        header={header}
+        headerHeight={32}
+        attributes={{
+          class: "scroll data-table",
+          role: "table",
+          tabIndex: 0,
+          "aria-label": "Result",
+          "aria-rowcount": rows.length + 1,
+          style: { "--columns": widths.join(" "), "--width": `calc(${widths.join(" + ")})` },
+        }}
+        rowAttributes={(index) => ({ role: "row", class: "table-row", "aria-rowindex": index + 2 })}
+      >
+        {(index) =>
+          columns.map(({ name, ...column }) => (
+            <div key={name} role="cell" class={column.class}>
+              <Cell name={name} value={cell(rows[index] ?? {}, name)} />
+            </div>
+          ))
+        }
+      </VirtualList>
+      {table.columns.length > COLUMNS_MAX && (
+        <p class="list-foot">
+          These are the first {COLUMNS_MAX} of {rounded(table.columns.length)} columns. A download
+          has them all.
+        </p>
+      )}
+    </>
+  );
+}

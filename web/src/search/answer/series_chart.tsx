@@ -1,0 +1,62 @@
+// The answer of `timechart`.
+import { useMemo, useState } from "preact/hooks";
+import type { ChartKind, TimeData } from "../../chart/series";
+import { Swatch, TimeChart } from "../../chart/time_chart";
+import { go, part } from "../../state/place";
+import { zoomIn } from "../time/zoom";
+
+const KINDS: [ChartKind, string][] = [
+  ["lines", "Lines"],
+  ["areas", "Areas"],
+  ["bars", "Bars"],
+];
+const chosenKind = part("chart");
+
+export function SeriesChart({ data }: { data: TimeData }) {
+  const [hidden, setHidden] = useState<string[]>([]);
+  const kind = KINDS.find(([name]) => name === chosenKind.value)?.[0] ?? "lines";
+  const shown = useMemo(
+    () => ({ ...data, series: data.series.filter(({ name }) => !hidden.includes(name)) }),
+    [data, hidden],
+  );
+  const isolate = (name: string) => {
+    const isAlone = shown.series.length === 1 && !hidden.includes(name);
+    setHidden(isAlone ? [] : data.series.map((each) => each.name).filter((each) => each !== name));
+  };
+  const toggle = (name: string) =>
+    setHidden(hidden.includes(name) ? hidden.filter((each) => each !== name) : [...hidden, name]);
+  return (
+    <div class="series-chart">
+      <div class="toolbar">
+        {KINDS.map(([name, label]) => (
+          <button
+            key={name}
+            type="button"
+            class="quiet"
+            aria-pressed={name === kind}
+            onClick={() => go({ chart: name })}
+          >
+            {label}
+          </button>
+        ))}
+      </div>
+      <div class="canvas">
+        <TimeChart label="Result over time" data={shown} kind={kind} onRange={zoomIn} />
+      </div>
+      <div class="legend">
+        {data.series.map(({ name, colour }) => (
+          <button
+            key={name}
+            type="button"
+            aria-pressed={!hidden.includes(name)}
+            onClick={({ shiftKey }) => (shiftKey ? isolate : toggle)(name)}
+          >
+            <Swatch colour={colour} />
+            <span class="clip">{name}</span>
+          </button>
+        ))}
+        <span class="faint advice">Click to hide, Shift-click to show only one</span>
+      </div>
+    </div>
+  );
+}

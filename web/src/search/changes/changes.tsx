@@ -1,0 +1,95 @@
+// What changed: the values of all fields in a selection, against the other events.
+import { useMemo } from "preact/hooks";
+import { now } from "../../api/http";
+import { rowsOf } from "../../api/search";
+import { textOf } from "../../api/values";
+import { percent } from "../../format/number";
+import { iso, rangeName } from "../../format/time";
+import { go, part } from "../../state/place";
+import { utc } from "../../state/settings";
+import { FilterButtons } from "../fields/filter_buttons";
+import { useTabQuery } from "../tab_query";
+import { selectedRange } from "../time/zoom";
+import { type FieldDifferences, rankDifferences } from "./ranking";
+import "./changes.css";
+
+const ROWS = 500;
+const FIELDS_SHOWN = 24;
+const LEVEL_FIELD = /level|severity|^lvl$|^priority$/i;
+const selection = part("selection");
+
+function FieldCard({ field, values }: FieldDifferences) {
+  return (
+    <section class="difference" aria-label={field}>
+      <h3 class="clip">{field}</h3>
+      {values.map(({ value, isCut, selected, others }) => (
+        <div key={textOf(value)} class="has-tools">
+          <span class="clip mono" title={textOf(value)}>
+            {others === 0 && <span class="badge new">only here</span>}
+            {selected === 0 && <span class="badge">absent</span>} {textOf(value).slice(0, 200)}
+          </span>
+          <span class="shares" aria-hidden="true">
+            <i style={{ width: `${selected}%` }} />
+            <i style={{ width: `${others}%` }} />
+          </span>
+          <span class="number">{percent(selected)}</span>
+          <span class="number faint">{percent(others)}</span>
+          <span class="tools">
+            <FilterButtons by={{ field, value, isCut }} />
+          </span>
+        </div>
+      ))}
+    </section>
+  );
+}
+
+export function Changes() {
+  const range = selectedRange(selection.value);
+  const condition = range
+    ? `_time >= "${iso(range.from)}" AND _time < "${iso(range.to)}"`
+    : '_level IN ("error", "fatal")';
+  const load = useTabQuery("changes", `spotlight ${condition} limit=${ROWS}`, ROWS);
+  const result = load.data.value;
+  const fields = useMemo(
+    () =>
+      rankDifferences(result ? rowsOf(result) : []).filter(
+        ({ field }) => range || !LEVEL_FIELD.test(field),
+      ),
+    [result],
+  );
+  const hasSelected = fields.some(({ values }) => values.some(({ selected }) => selected > 0));
+  return (
+    <>
+      <div class="toolbar">
+        <span>
+          <i class="swatch selected" />{" "}
+          <b>{range ? rangeName(range, now(), utc.value) : "Errors"}</b> compared with{" "}
+          <i class="swatch others" /> {range ? "the rest of the time" : "all other events"}
+        </span>
+        {range ? (
+          <button type="button" class="link" onClick={() => go({ selection: "" })}>
+            Compare errors instead
+          </button>
+        ) : (
+          <span class="faint">Drag over the histogram to compare a time instead.</span>
+        )}
+      </div>
+      {hasSelected ? (
+        <section
+          class={`scroll differences ${load.busy.value ? "stale" : ""}`}
+          aria-label="Differences"
+        >
+          {fields.slice(0, FIELDS_SHOWN).map((each) => (
+            <FieldCard key={each.field} {...each} />
+          ))}
+        </section>
+      ) : (
+        <p class="placeholder">
+          {load.busy.value
+            ? "Comparing…"
+            : result && "Nothing stands out: both sides look alike, or one has no events."}
+        </p>
+      )}
+    </>
+  );
+}

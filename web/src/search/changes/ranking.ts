@@ -1,0 +1,45 @@
+// Which fields set the selected events apart from the rest.
+import { cell, cutFields, numberOf, type Row, textOf, type Value } from "../../api/values";
+
+const VALUES_OF_FIELD = 5;
+/** In percentage points. Smaller differences are noise, unless one side lacks the value. */
+const DIFFERENCE_MIN = 1;
+
+export interface Difference {
+  value: Value;
+  isCut: boolean;
+  /** Shares in percent. */
+  selected: number;
+  others: number;
+}
+
+export interface FieldDifferences {
+  field: string;
+  values: Difference[];
+}
+
+/** Jeffreys divergence: from 0 to 5 % says more than from 35 to 30 %. */
+const weight = ({ selected, others }: Difference) =>
+  (selected - others) * Math.log((selected + 0.1) / (others + 0.1)) * (selected > others ? 1 : 0.3);
+
+export function rankDifferences(rows: Row[]): FieldDifferences[] {
+  const ranked = rows
+    .map((row) => ({
+      field: textOf(cell(row, "field")),
+      value: cell(row, "value"),
+      isCut: cutFields(row).length > 0,
+      selected: numberOf(row.selected) ?? 0,
+      others: numberOf(row.others) ?? 0,
+    }))
+    .filter(
+      ({ selected, others }) =>
+        Math.abs(selected - others) >= (selected && others ? DIFFERENCE_MIN : 0.2),
+    )
+    .sort((a, b) => weight(b) - weight(a));
+  const fields = new Map<string, Difference[]>();
+  for (const { field, ...difference } of ranked) {
+    const values = fields.get(field) ?? [];
+    if (values.length < VALUES_OF_FIELD) fields.set(field, [...values, difference]);
+  }
+  return [...fields].map(([field, values]) => ({ field, values }));
+}

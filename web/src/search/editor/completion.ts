@@ -1,0 +1,92 @@
+import type { Completion, CompletionContext, CompletionResult } from "@codemirror/autocomplete";
+import { type Language, loadLanguage } from "../../api/search";
+import { textOf } from "../../api/values";
+import { compact } from "../../format/number";
+import { type Expected, expectedAt } from "../../spl/cursor";
+import { eventsQuery, madeFields } from "../../spl/pipeline";
+import { quoteField, quoteString, quoteValue, unquote } from "../../spl/quote";
+import { knownFields, topValues } from "../fields/field_data";
+
+const AGGREGATING = ["stats", "timechart", "eventstats", "streamstats"];
+const NAME = /^[\p{L}\p{N}_.]*$/u;
+
+let language: Language | undefined;
+
+async function valueOptions(
+  expected: Expected & { kind: "value" },
+  before: string,
+  signal: AbortSignal,
+) {
+  const typed = unquote(before.slice(expected.from));
+  // The commands before this one may make the field, or say where it is.
+  const events = eventsQuery(before.slice(0, Math.max(0, before.lastIndexOf("|"))));
+  const { data } = await topValues(
+    events,
+    expected.field,
+    { limit: 30, prefix: typed },
+    { signal },
+  );
+  return data.map(({ value, count }): Completion => {
+    const label =
+      typeof value === "string" && !expected.isSearch ? quoteString(value) : quoteValue(value);
+    return { label, displayLabel: textOf(value).slice(0, 80), detail: compact(count) };
+  });
+}
+
+function nameOptions(
+  command: string,
+  before: string,
+  { functions, aggregates }: Language,
+): Completion[] {
+  const made = madeFields(before);
+  const fields = [...new Set([...made, ...knownFields.peek()])].map((name) => ({
+    label: quoteField(name),
+    apply: quoteField(name) + (command === "search" ? "=" : ""),
+    type: command === "search" ? "comparison" : "",
+    detail: "field",
+    boost: made.includes(name) ? 2 : 1,
+  }));
+  const calls = (names: string[], detail: string, boost: number) =>
+    names.map((label) => ({
+      label,
+      apply: label === "count" ? label : `${label}(`,
+      detail,
+      boost,
+    }));
+  if (AGGREGATING.includes(command) && !/\bby\b[^|]*$/i.test(before))
+    return [
+      ...fields,
+      ...calls(aggregates, "aggregate", /\([^)]*$/.test(before) ? 0 : 3),
+      { label: "by", apply: "by " },
+    ];
+  return ["eval", "where"].includes(command)
+    ? [...fields, ...calls(functions, "function", 0)]
+    : fields;
+}
+
+export async function complete(context: CompletionContext): Promise<CompletionResult | null> {
+  const before = context.state.sliceDoc(0, context.pos);
+  const expected = expectedAt(before);
+  if (expected.kind === "nothing") return null;
+  const { from } = expected;
+  if (expected.kind === "name" && from === context.pos && !context.explicit) return null;
+  const asking = new AbortController();
+  context.addEventListener("abort", () => asking.abort(), { onDocChange: true });
+  try {
+    if (expected.kind === "value")
+      return { from, options: await valueOptions(expected, before, asking.signal), filter: false };
+    language ??= (await loadLanguage(asking.signal)).data;
+  } catch {
+    // What is wrong with the query or the server is told when the query runs.
+    return null;
+  }
+  const options =
+    expected.kind === "command"
+      ? language.commands.map((label) => ({
+          label,
+          apply: `${before[from - 1] === "|" ? " " : ""}${label} `,
+          detail: "command",
+        }))
+      : nameOptions(expected.command, before.slice(0, from), language);
+  return { from, options, validFor: NAME };
+}

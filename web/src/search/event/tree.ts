@@ -1,0 +1,116 @@
+// The fields of one event as the rows of a tree.
+import {
+  cell,
+  cutFields,
+  isSpelled,
+  parseExact,
+  type Row,
+  textOf,
+  type Value,
+} from "../../api/values";
+
+/** A long text is several rows, so that only what is in sight is laid out. */
+const PIECE_LENGTH = 2000;
+const JSON_LENGTH_MAX = 200_000;
+const DEPTH_MAX = 24;
+
+export interface TreeNode {
+  path: string;
+  label: string;
+  /** The field that it is, or is an element of. Parts of JSON in a text have none. */
+  field?: string;
+  value?: Value;
+  isCut?: boolean;
+  /** Of a field that is a list, or JSON in a text. */
+  isWhole?: boolean;
+  children: TreeNode[];
+}
+
+export interface TreeRow {
+  key: string;
+  node: TreeNode;
+  depth: number;
+  text: string;
+  isFirst: boolean;
+  isLast: boolean;
+}
+
+function nested(value: Value): object | undefined {
+  if (Array.isArray(value)) return value;
+  if (typeof value !== "string" || value.length > JSON_LENGTH_MAX || !/^[[{]/.test(value)) return;
+  try {
+    return parseExact(value) as object;
+  } catch {
+    return;
+  }
+}
+
+function partsOf(whole: object, path: string, depth: number, field?: string): TreeNode[] {
+  return Object.entries(whole).map(([label, part]) => {
+    const node = { path: `${path}\n${label}`, label };
+    const isBranch = typeof part === "object" && part !== null && !isSpelled(part);
+    if (!isBranch) return { ...node, field, value: part, children: [] };
+    const children = depth < DEPTH_MAX ? partsOf(part, node.path, depth + 1) : [];
+    return children.length
+      ? { ...node, children }
+      : { ...node, value: JSON.stringify(part), children };
+  });
+}
+
+/** Dots in names become levels again. Built-in fields come last. */
+export function treeOf(row: Row): TreeNode[] {
+  const root: TreeNode = { path: "", label: "", children: [] };
+  const branches = new Map<string, TreeNode>();
+  const cut = cutFields(row);
+  const rank = (name: string) => (name === "_raw" ? 2 : name[0] === "_" ? 1 : 0);
+  const names = Object.keys(row).filter((name) => name !== "_cut" && cell(row, name) !== null);
+  for (const field of names.sort((a, b) => rank(a) - rank(b))) {
+    const labels = /^[^.]+(\.[^.]+){1,16}$/.test(field) ? field.split(".") : [field];
+    let parent = root;
+    for (const label of labels.slice(0, -1)) {
+      const path = `${parent.path}${label}.`;
+      const branch = branches.get(path) ?? { path, label, children: [] };
+      if (!branches.has(path)) parent.children.push(branch);
+      branches.set(path, branch);
+      parent = branch;
+    }
+    const value = cell(row, field);
+    const parts = field === "_raw" ? undefined : nested(value);
+    const children = parts
+      ? partsOf(parts, field, 0, Array.isArray(value) ? field : undefined)
+      : [];
+    const node = { path: `=${field}`, label: labels.at(-1) ?? "", field, value, children };
+    parent.children.push({ ...node, isCut: cut.includes(field), isWhole: true });
+  }
+  return root.children;
+}
+
+function piecesOf(text: string): string[] {
+  const pieces: string[] = [];
+  for (let at = 0; at < text.length; ) {
+    let end = at + PIECE_LENGTH;
+    const lineEnd = end < text.length ? text.slice(at, end).lastIndexOf("\n") : -1;
+    if (lineEnd > 0) end = at + lineEnd + 1;
+    else if (/[\ud800-\udbff]/.test(text.charAt(end - 1))) end += 1;
+    pieces.push(text.slice(at, end));
+    at = end;
+  }
+  return pieces.length ? pieces : [""];
+}
+
+export function rowsOfTree(nodes: TreeNode[], closed: ReadonlySet<string>, depth = 0): TreeRow[] {
+  return nodes.flatMap((node) => {
+    const pieces = node.children.length
+      ? [""]
+      : piecesOf(node.value === null ? "null" : textOf(node.value ?? ""));
+    const own = pieces.map((text, i) => ({
+      key: `${node.path} ${i}`,
+      node,
+      depth,
+      text,
+      isFirst: i === 0,
+      isLast: i === pieces.length - 1,
+    }));
+    return closed.has(node.path) ? own : own.concat(rowsOfTree(node.children, closed, depth + 1));
+  });
+}

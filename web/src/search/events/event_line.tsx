@@ -1,0 +1,81 @@
+import { computed } from "@preact/signals";
+import { now } from "../../api/http";
+import { cell, cutFields, type Row, textOf } from "../../api/values";
+import { LEVELS } from "../../chart/series";
+import { day, isSameDay, stamp } from "../../format/time";
+import { searchedWords } from "../../spl/pipeline";
+import { utc } from "../../state/settings";
+import { columns, text } from "../question";
+import { levelOf, lineOf, messageField, splitAtWords } from "./message";
+
+const words = computed(() => searchedWords(text.value));
+
+export function Marked({ text }: { text: string }) {
+  return (
+    <>
+      {splitAtWords(text, words.value).map((piece, i) =>
+        i % 2 ? <mark key={i}>{piece}</mark> : piece,
+      )}
+    </>
+  );
+}
+
+export function Level({ row }: { row: Row }) {
+  const level = levelOf(row);
+  return <span class={`level clip ${LEVELS.includes(level) ? level : ""}`}>{level}</span>;
+}
+
+const timeOf = (row: Row | undefined) => Date.parse(textOf(cell(row ?? {}, "_time")));
+
+export interface LineLayout {
+  showsDay: boolean;
+  /** For `--columns`. */
+  widths: string;
+}
+
+/** Column widths that fit the first rows. */
+export function layoutOf(rows: Row[], last: Row | undefined): LineLayout {
+  const showsDay = [rows[0], last].some(
+    (row) => timeOf(row) && !isSameDay(timeOf(row), now(), utc.value),
+  );
+  const widths = columns.value.map((name) => {
+    const longest = Math.max(name.length + 2, ...rows.map((row) => textOf(cell(row, name)).length));
+    return `minmax(4ch, ${Math.min(longest, 36)}ch)`;
+  });
+  return { showsDay, widths: `${showsDay ? 19 : 12}ch 5ch ${widths.join(" ")} minmax(30%, 1fr)` };
+}
+
+interface EventLineProps {
+  row: Row;
+  showsDay: boolean;
+  wraps: boolean;
+}
+
+export function EventLine({ row, showsDay, wraps }: EventLineProps) {
+  const ms = timeOf(row);
+  const { message, others } = lineOf(row, columns.value, wraps ? 1100 : 320);
+  return (
+    <>
+      <time title={stamp(ms, utc.value)}>
+        {showsDay && ms ? `${day(ms, utc.value).padEnd(6)} ` : ""}
+        {stamp(ms, utc.value).slice(11)}
+      </time>
+      <Level row={row} />
+      {columns.value.map((name) => (
+        <span key={name} class="clip column">
+          {textOf(cell(row, name)).slice(0, 200)}
+        </span>
+      ))}
+      <span class="message">
+        <Marked text={message} />
+        {wraps && cutFields(row).includes(messageField(row)) && (
+          <span class="faint"> … open the event for more</span>
+        )}
+        <span class="faint">
+          {" "}
+          <Marked text={others} />
+        </span>
+      </span>
+    </>
+  );
+}

@@ -1,0 +1,65 @@
+// Moving through the list, and acting on the event at its cursor.
+import { addressOf } from "../../api/search";
+import { cell, textOf } from "../../api/values";
+import { rounded } from "../../format/number";
+import { withTerm } from "../../spl/pipeline";
+import { quoteField, quotePieces } from "../../spl/quote";
+import { adjust, go, place } from "../../state/place";
+import { say } from "../../ui/toast";
+import { narrow, text } from "../question";
+import { cursor, entries, list } from "./entries";
+import { isError, messageField } from "./message";
+import { loadNextPage, rest } from "./pages";
+
+const PAGES_SEARCHED = 5;
+
+const rowAtCursor = () => entries.peek()[cursor.peek()]?.row;
+
+export function moveTo(index: number) {
+  cursor.value = Math.max(0, Math.min(entries.peek().length - 1, index));
+  list.current?.focus();
+  list.current?.reveal(cursor.peek());
+  const event = addressOf(rowAtCursor() ?? {});
+  if (event && place.peek().event) adjust({ event });
+}
+
+export const moveBy = (step: number) => moveTo(cursor.peek() + step);
+
+export async function moveToError(step: 1 | -1) {
+  const start = cursor.peek();
+  for (let pages = 0; ; pages += 1) {
+    const all = entries.peek();
+    for (let at = start + step; at >= 0 && at < all.length; at += step)
+      if (isError(all[at]?.row ?? {})) return moveTo(at);
+    if (step < 0 || rest.peek() === "none") return say(`No ${step < 0 ? "newer" : "older"} error.`);
+    if (pages === PAGES_SEARCHED)
+      return say(
+        `No error in the next ${rounded(all.length - start - 1)} events. Search for _level=error.`,
+      );
+    await loadNextPage();
+  }
+}
+
+export function openAtCursor() {
+  const event = addressOf(rowAtCursor() ?? {});
+  if (event) (place.peek().event ? adjust : go)({ event });
+}
+
+export function closeEvent() {
+  go({ event: null, around: false });
+  list.current?.focus();
+}
+
+/** Hides the messages that differ from this one only in words with digits. */
+export function excludeAtCursor() {
+  const row = rowAtCursor();
+  if (!row) return say("Choose an event with j or k first.");
+  const field = messageField(row);
+  const whole = textOf(cell(row, field));
+  const start = whole.split("\n", 1)[0]?.slice(0, 200) ?? "";
+  const pieces = start.split(/[^\s"=,]*\d[^\s",]*/);
+  if (start !== whole) pieces.push("");
+  if (pieces.join("").trim())
+    narrow(withTerm(text.peek(), `NOT ${quoteField(field)}=${quotePieces(pieces)}`));
+  else say("This message has no words to exclude it by.");
+}

@@ -1,0 +1,107 @@
+// Fills the list from a search, one page after the other.
+import { batch, signal } from "@preact/signals";
+import { ApiError, type Reply } from "../../api/http";
+import type { Watcher } from "../../api/jobs";
+import { type Query, type Result, rowsOf, runQuery } from "../../api/search";
+import { cell, textOf } from "../../api/values";
+import { nanosecondAfter } from "../../format/time";
+import { keepsTimeOrder, piped } from "../../spl/pipeline";
+import { Load } from "../../state/load";
+import { entries, entryOf, returnToTop } from "./entries";
+
+const FIRST_PAGE = 100;
+/** A larger page would take more than a frame to parse. */
+const PAGE_BYTES = 1 << 20;
+const LIST_EVENTS_MAX = 100_000;
+const LIST_BYTES_MAX = 128 << 20;
+
+export const firstPage = new Load<Result>();
+export const nextPage = new Load<Result>();
+/** `full`: there is more, but the list takes no more. */
+export const rest = signal<"none" | "more" | "full">("none");
+
+let listed: { query: Query; bytes: number } | undefined;
+let pending: Promise<void> = Promise.resolve();
+
+/** `_level` comes only when a query names it. */
+export const withLevel = (q: string) => piped(q, "eval _level=_level");
+
+async function fetchPage(
+  query: Query & { limit: number; offset?: number },
+  watcher: Watcher<Result>,
+) {
+  try {
+    return await runQuery("events", { ...query, q: withLevel(query.q) }, watcher);
+  } catch (error) {
+    // An error should speak of what was typed, not of what was added here.
+    if (error instanceof ApiError && error.failure.code === "INVALID_QUERY")
+      return runQuery("events", query, watcher);
+    throw error;
+  }
+}
+
+function append(query: Query, { data, bytes }: Reply<Result>) {
+  entries.value = entries.peek().concat(rowsOf(data).map(entryOf));
+  listed = { query, bytes: (listed?.bytes ?? 0) + bytes };
+  const isFull = entries.peek().length >= LIST_EVENTS_MAX || listed.bytes >= LIST_BYTES_MAX;
+  rest.value = !data.has_more ? "none" : isFull ? "full" : "more";
+}
+
+export function stopPages() {
+  firstPage.rest();
+  nextPage.rest();
+  listed = undefined;
+  rest.value = "none";
+}
+
+export function startPages(query: Query) {
+  nextPage.rest();
+  listed = undefined;
+  firstPage.start(async ({ signal, onProgress }) => {
+    const reply = await fetchPage(
+      { ...query, limit: FIRST_PAGE },
+      {
+        signal,
+        onProgress: (progress) => {
+          onProgress(progress);
+          if (progress.partial && !signal.aborted)
+            entries.value = rowsOf(progress.partial).map(entryOf);
+        },
+      },
+    );
+    signal.throwIfAborted();
+    batch(() => {
+      entries.value = [];
+      append(query, reply);
+      returnToTop();
+    });
+    return reply;
+  });
+}
+
+/** By time where that can be: the server then reads nothing twice. */
+function behindLastEntry(query: Query): { to?: string; offset: number } {
+  const all = entries.peek();
+  const timeAt = (index: number) => textOf(cell(all[index]?.row ?? {}, "_time"));
+  const time = timeAt(all.length - 1);
+  if (!keepsTimeOrder(query.q) || !time) return { offset: all.length };
+  let offset = 1;
+  while (timeAt(all.length - 1 - offset) === time) offset += 1;
+  return { to: nanosecondAfter(time), offset };
+}
+
+export function loadNextPage(): Promise<void> {
+  if (!listed || rest.peek() !== "more" || nextPage.busy.peek()) return pending;
+  const { query, bytes } = listed;
+  const limit = Math.max(
+    20,
+    Math.min(2000, Math.round((PAGE_BYTES * entries.peek().length) / bytes)),
+  );
+  pending = nextPage.start(async ({ signal }) => {
+    const reply = await fetchPage({ ...query, ...behindLastEntry(query), limit }, { signal });
+    signal.throwIfAborted();
+    append(query, reply);
+    return reply;
+  });
+  return pending;
+}

@@ -1,0 +1,115 @@
+// The line below the query: how much was found, and the ways to look at it.
+import { counted, duration, rounded } from "../format/number";
+import { keepsTimeOrder } from "../spl/pipeline";
+import type { Tab } from "../state/address";
+import { go, linkTo, pinned, place } from "../state/place";
+import { copy } from "../ui/clipboard";
+import { drawing } from "./answer/answer";
+import { entries } from "./events/entries";
+import { rest } from "./events/pages";
+import { LiveControls } from "./live/live_controls";
+import { histogram, main } from "./loads";
+import { asksForEvents, isLive, tab, text } from "./question";
+import { DownloadMenu } from "./share/download_menu";
+import { SavedMenu } from "./share/saved_menu";
+import { openChanges } from "./time/zoom";
+
+function found(): string {
+  const total = histogram.data.value?.total;
+  if (total === undefined) return "";
+  const events = counted(total, "event") + (histogram.progress.value === null ? "" : " so far");
+  if (!asksForEvents.value)
+    return drawing.value
+      ? `${counted(drawing.value.table.rows.length, "row")} from ${events}`
+      : events;
+  if (
+    isLive.value ||
+    keepsTimeOrder(text.value) ||
+    rest.value !== "none" ||
+    entries.value.length === total
+  )
+    return events;
+  return `${rounded(entries.value.length)} of ${events}`;
+}
+
+function Tabs() {
+  const hasChart = drawing.value?.shape.kind !== "table";
+  const own: [Tab, string][] = asksForEvents.value
+    ? []
+    : hasChart
+      ? [
+          ["", "Chart"],
+          ["table", "Table"],
+        ]
+      : [["", "Table"]];
+  const tabs: [Tab, string][] = [
+    ...own,
+    ["events", "Events"],
+    ["patterns", "Patterns"],
+    ["changes", "What changed?"],
+  ];
+  const current = tabs.some(([name]) => name === tab.value) ? tab.value : tabs[0]?.[0];
+  return (
+    <nav class="tabs" aria-label="Views">
+      {tabs.map(([name, label]) => (
+        <button
+          key={label}
+          type="button"
+          class="quiet"
+          aria-current={name === current}
+          onClick={() => (name === "changes" ? openChanges() : go({ tab: name }))}
+        >
+          {label}
+        </button>
+      ))}
+    </nav>
+  );
+}
+
+export function Facts({
+  showsFields,
+  toggleFields,
+}: {
+  showsFields: boolean;
+  toggleFields: () => void;
+}) {
+  const tookMs = main.value.meta.value.took_ms;
+  return (
+    <div class="facts">
+      <span
+        role="status"
+        class={histogram.busy.value ? "stale" : ""}
+        aria-live={isLive.value ? "off" : "polite"}
+      >
+        {found()}
+        {tookMs !== undefined && found() && (
+          <span class="faint">
+            , {duration(Math.max(tookMs, histogram.meta.value.took_ms ?? 0))}
+          </span>
+        )}
+      </span>
+      <LiveControls />
+      <Tabs />
+      <div class="keep">
+        <button
+          type="button"
+          class="quiet fields-switch"
+          aria-pressed={showsFields}
+          onClick={toggleFields}
+        >
+          Fields
+        </button>
+        <SavedMenu />
+        <button
+          type="button"
+          class="quiet"
+          title="Copy a link to exactly these events"
+          onClick={() => copy(linkTo(isLive.peek() ? place.peek() : pinned(place.peek())), "Link")}
+        >
+          Share
+        </button>
+        <DownloadMenu />
+      </div>
+    </div>
+  );
+}

@@ -1,0 +1,72 @@
+// The fields of the events that are found, and their values.
+import { computed } from "@preact/signals";
+import type { Reply } from "../../api/http";
+import type { Watcher } from "../../api/jobs";
+import { type Field, type Fields, type Result, rowsOf, runQuery } from "../../api/search";
+import { cell, cutFields, numberOf, type Value } from "../../api/values";
+import { piped, withTerm } from "../../spl/pipeline";
+import { quoteField, quotePieces } from "../../spl/quote";
+import { Load } from "../../state/load";
+import { queryOf } from "../question";
+
+export const FIELD_SAMPLE = 2000;
+const HIDDEN = ["_time", "_raw", "_id", "_cut"];
+
+export const fields = new Load<Fields>();
+
+/** A field is of use when many events have it, and a few values divide them. */
+function usefulness({ name, type, coverage, distinct }: Field): number {
+  if (name === "_level") return Infinity;
+  if (name.startsWith("_") || type === "datetime") return distinct > 1 && distinct <= 50 ? 20 : 0;
+  return coverage * (distinct <= 1 ? 0.3 : distinct <= 50 ? 1 : 0.4);
+}
+
+export const rankedFields = computed(() =>
+  (fields.data.value?.fields ?? [])
+    .filter(({ name, coverage }) => !HIDDEN.includes(name) && coverage > 0)
+    .sort((a, b) => usefulness(b) - usefulness(a) || a.name.localeCompare(b.name)),
+);
+
+let lastNames: string[] = [];
+/** For completion, which is needed most after a query that found nothing. */
+export const knownFields = computed(() => {
+  const names = rankedFields.value.map(({ name }) => name);
+  if (names.length > 0) lastNames = [...names, "_time", "_raw"];
+  return lastNames;
+});
+
+export interface TopValue {
+  value: Value;
+  count: number;
+  isCut: boolean;
+}
+
+export async function topValues(
+  events: string,
+  field: string,
+  { limit, prefix }: { limit: number; prefix?: string },
+  { signal, onProgress }: Watcher<TopValue[]>,
+): Promise<Reply<TopValue[]>> {
+  const name = quoteField(field);
+  const matching = prefix ? withTerm(events, `${name}=${quotePieces([prefix, ""])}`) : events;
+  const q = piped(
+    matching,
+    `where isnotnull(${name}) | stats count AS _events by ${name} | sort -_events | head ${limit}`,
+  );
+  const valuesOf = (result: Result) =>
+    rowsOf(result).map((row) => ({
+      value: cell(row, field),
+      count: numberOf(cell(row, "_events")) ?? 0,
+      isCut: cutFields(row).length > 0,
+    }));
+  const reply = await runQuery(
+    "values",
+    { ...queryOf(q), limit },
+    {
+      signal,
+      onProgress: ({ percent, partial }) =>
+        onProgress?.({ percent, partial: partial && valuesOf(partial) }),
+    },
+  );
+  return { ...reply, data: valuesOf(reply.data) };
+}

@@ -1,0 +1,104 @@
+// The fields at the side.
+import { useCallback, useMemo, useState } from "preact/hooks";
+import { percent, rounded } from "../../format/number";
+import { withIndex } from "../../spl/pipeline";
+import { indexes } from "../../state/session";
+import { Icon } from "../../ui/icon";
+import { Menu } from "../../ui/menu";
+import { VirtualList } from "../../ui/virtual_list";
+import { narrow, text } from "../question";
+import { FIELD_SAMPLE, fields, rankedFields } from "./field_data";
+import { FieldValues } from "./field_values";
+import "./fields.css";
+
+function IndexMenu() {
+  const names = (indexes.data.value?.indexes ?? []).map(({ name }) => name);
+  if (names.every((name) => name === "main")) return null;
+  return (
+    <Menu
+      name="Index"
+      label={
+        <>
+          Index
+          <Icon name="down" />
+        </>
+      }
+    >
+      {(close) => (
+        <div class="choices">
+          {["*", ...names].map((name) => (
+            <button
+              key={name}
+              type="button"
+              onClick={() => {
+                narrow(withIndex(text.peek(), name));
+                close();
+              }}
+            >
+              {name === "*" ? "All indexes" : name}
+            </button>
+          ))}
+        </div>
+      )}
+    </Menu>
+  );
+}
+
+export function FieldList() {
+  const [wanted, setWanted] = useState("");
+  const [opened, setOpened] = useState<string[]>([]);
+  const all = rankedFields.value;
+  const shown = useMemo(
+    () => all.filter(({ name }) => name.toLowerCase().includes(wanted.toLowerCase())),
+    [all, wanted],
+  );
+  const keyOf = useCallback((index: number) => shown[index]?.name ?? "", [shown]);
+  const toggle = (name: string) =>
+    setOpened(opened.includes(name) ? opened.filter((each) => each !== name) : [...opened, name]);
+  return (
+    <aside class="fields" aria-label="Fields">
+      <div class="fields-head">
+        <input
+          type="search"
+          aria-label="Find a field"
+          placeholder={all.length === 1 ? "1 field" : `${rounded(all.length)} fields`}
+          onInput={({ currentTarget }) => setWanted(currentTarget.value)}
+        />
+        <IndexMenu />
+      </div>
+      <VirtualList
+        count={shown.length}
+        rowHeight={26}
+        measure
+        keyOf={keyOf}
+        attributes={{ class: "scroll" }}
+      >
+        {(index) => {
+          const field = shown[index];
+          if (!field) return null;
+          const isOpen = opened.includes(field.name);
+          return (
+            <>
+              <button
+                type="button"
+                class="field"
+                aria-expanded={isOpen}
+                title={field.name}
+                onClick={() => toggle(field.name)}
+              >
+                <span class="clip">{field.name}</span>
+                <span class="faint number">{percent(field.coverage)}</span>
+              </button>
+              {isOpen && <FieldValues field={field} />}
+            </>
+          );
+        }}
+      </VirtualList>
+      {(fields.data.value?.sampled_events ?? 0) >= FIELD_SAMPLE && (
+        <p class="faint footnote">
+          Listed from the newest {rounded(FIELD_SAMPLE)} events. Values count all.
+        </p>
+      )}
+    </aside>
+  );
+}

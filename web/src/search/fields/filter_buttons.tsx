@@ -1,0 +1,24 @@
+import { textOf } from "../../api/values";
+import type { Filter } from "../../spl/pipeline";
+import { IconButton } from "../../ui/icon";
+import { filter } from "../question";
+
+interface FilterButtonsProps {
+  by: Filter;
+  apply?: (by: Filter) => void;
+}
+
+export function FilterButtons({ by, apply = filter }: FilterButtonsProps) {
+  const name = `${by.field} ${textOf(by.value).slice(0, 60)}`;
+  return (
+    <>
+      <IconButton icon="plus" label={`Include ${name}`} onClick={() => apply(by)} />
+      <IconButton
+        icon="minus"
+        label={`Exclude ${name}`}
+        excludes
+        onClick={() => apply({ ...by, exclude: true })}
+      />
+    </>
+  );
+}

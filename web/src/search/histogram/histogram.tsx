@@ -1,0 +1,113 @@
+import { useMemo } from "preact/hooks";
+import type { Histogram as Counts } from "../../api/search";
+import { textOf } from "../../api/values";
+import { colourOf, LEVELS, type TimeData } from "../../chart/series";
+import { Swatch, TimeChart } from "../../chart/time_chart";
+import { compact } from "../../format/number";
+import { spanMs } from "../../format/time";
+import { withFilter } from "../../spl/pipeline";
+import { go, part } from "../../state/place";
+import { rankedFields } from "../fields/field_data";
+import { colouredBy, histogram } from "../loads";
+import { filter, narrow, tab, text } from "../question";
+import { select, selectedRange, zoomIn } from "../time/zoom";
+
+const FIELDS_OFFERED = 30;
+const selection = part("selection");
+
+function timeDataOf({ interval, series = [], buckets }: Counts): TimeData {
+  const rank = (name: string) => (LEVELS.includes(name) ? LEVELS.indexOf(name) : LEVELS.length);
+  const times = buckets.map(({ time }) => Date.parse(time));
+  return {
+    times,
+    stepMs: spanMs(interval) ?? (times[1] ?? 0) - (times[0] ?? 0),
+    series: series
+      .map(textOf)
+      .map((name, i) => ({
+        name,
+        colour: colourOf(name, i),
+        values: buckets.map(({ counts }) => counts[i] || null),
+      }))
+      .sort((a, b) => rank(a.name) - rank(b.name)),
+  };
+}
+
+function filterBy(name: string, data: TimeData, exclude = false) {
+  const field = colouredBy.peek();
+  if (name !== "OTHER") return filter({ field, value: name === "NULL" ? null : name, exclude });
+  const named = data.series.map((each) => each.name).filter((each) => each !== "OTHER");
+  narrow(
+    named.reduce(
+      (q, each) => withFilter(q, { field, value: each === "NULL" ? null : each, exclude: true }),
+      text.peek(),
+    ),
+  );
+}
+
+function Legend({ data }: { data: TimeData }) {
+  const by = colouredBy.value;
+  const offered = new Set([
+    "_level",
+    by,
+    ...rankedFields.value.slice(0, FIELDS_OFFERED).map(({ name }) => name),
+  ]);
+  return (
+    <div class="legend">
+      <select
+        aria-label="Colour by"
+        value={by}
+        onChange={({ currentTarget }) => go({ by: currentTarget.value })}
+      >
+        {[...offered].map((name) => (
+          <option key={name} value={name}>
+            by {name === "_level" ? "level (_level)" : name}
+          </option>
+        ))}
+      </select>
+      {data.series.map(({ name, colour, values }) => (
+        <button
+          key={name}
+          type="button"
+          title="Show only these. With Shift: hide them"
+          onClick={({ shiftKey }) => filterBy(name, data, shiftKey)}
+        >
+          <Swatch colour={colour} />
+          <span class="clip">
+            {name === "NULL" ? "none" : name === "OTHER" ? "others" : name.slice(0, 60)}
+          </span>
+          <span class="faint">
+            {compact(values.reduce((sum: number, value) => sum + (value ?? 0), 0))}
+          </span>
+        </button>
+      ))}
+      <span class="faint advice">
+        {tab.value === "changes"
+          ? "Drag to choose what to compare"
+          : "Drag to zoom, Shift-drag to see what changed"}
+      </span>
+    </div>
+  );
+}
+
+export function Histogram() {
+  const counts = histogram.data.value;
+  const data = useMemo(() => counts && timeDataOf(counts), [counts]);
+  const compares = tab.value === "changes";
+  return (
+    <section class={`histogram ${histogram.busy.value ? "stale" : ""}`} aria-label="Histogram">
+      <div class="bars">
+        {data && (
+          <TimeChart
+            label="Events over time. Choose with Shift and the arrow keys, then press Enter"
+            data={data}
+            kind="bars"
+            marked={compares ? selectedRange(selection.value) : null}
+            onRange={(range, withShift) => (compares || withShift ? select(range) : zoomIn(range))}
+            onSeries={(name) => filterBy(name, data)}
+          />
+        )}
+      </div>
+      {data && <Legend data={data} />}
+    </section>
+  );
+}

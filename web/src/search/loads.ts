@@ -1,0 +1,131 @@
+// Keeps the answers in step with the question.
+import { computed, effect, signal, untracked } from "@preact/signals";
+import { now } from "../api/http";
+import { type Histogram, loadFields, loadHistogram, type Result, runQuery } from "../api/search";
+import { iso, spanMs } from "../format/time";
+import { offsetOfByte } from "../spl/cursor";
+import { Load } from "../state/load";
+import { adjust, part } from "../state/place";
+import { zone } from "../state/settings";
+import { firstPage, startPages, stopPages, withLevel } from "./events/pages";
+import { FIELD_SAMPLE, fields } from "./fields/field_data";
+import { isHeld, LiveSession, liveError } from "./live/live";
+import { askedAt, asksForEvents, eventsText, isLive, queryOf, tab, text } from "./question";
+import { refreshEvery } from "./time/time_picker";
+
+export const ANSWER_ROWS = 10_000;
+const LIVE_REFRESH_MS = 5000;
+
+export const histogram = new Load<Histogram>();
+/** Of a query whose rows are not events. */
+export const answer = new Load<Result>();
+export const colouredBy = part("by");
+/** What the open tab loads for itself. */
+export const tabLoad = signal<Pick<
+  Load<unknown>,
+  "busy" | "error" | "meta" | "progress" | "stop"
+> | null>(null);
+
+export const main = computed(() => (asksForEvents.value ? firstPage : answer));
+export const allLoads = computed(() => [
+  main.value,
+  ...(tabLoad.value ? [tabLoad.value] : []),
+  firstPage,
+  histogram,
+  fields,
+]);
+export const failure = computed(
+  () => liveError.value ?? allLoads.value.map((load) => load.error.value).find(Boolean) ?? null,
+);
+
+/** Where in the text the query is wrong. */
+export const fault = computed(() => {
+  const { position, length = 0 } = (liveError.value ?? main.value.error.value)?.failure ?? {};
+  if (position === undefined || main.value.busy.value || text.value === "") return null;
+  const from = Math.min(
+    offsetOfByte(text.value, position),
+    Math.max(0, text.value.trimEnd().length - 1),
+  );
+  return { from, to: Math.max(from + 1, offsetOfByte(text.value, position + length)) };
+});
+
+const listText = computed(() => {
+  if (isLive.value) return null;
+  if (asksForEvents.value) return text.value;
+  return tab.value === "events" ? eventsText.value : null;
+});
+const answerText = computed(() => (asksForEvents.value ? null : text.value));
+
+/** Asking again loads again, also where the time range is the same. */
+function whenAsked(load: () => void) {
+  return effect(() => {
+    askedAt.value;
+    load();
+  });
+}
+
+function followLive() {
+  if (!isLive.value) return;
+  const session = new LiveSession();
+  const end = effect(() => {
+    const q = eventsText.value;
+    askedAgain.value;
+    untracked(() => session.follow(q, zone.value));
+  });
+  return () => {
+    end();
+    session.end();
+  };
+}
+
+const askedAgain = signal(0);
+
+export function retry() {
+  askedAgain.value += 1;
+  adjust({ at: iso(now()) });
+}
+
+function refreshRegularly() {
+  const pauseMs = isLive.value ? LIVE_REFRESH_MS : spanMs(refreshEvery.value);
+  if (!pauseMs) return;
+  const timer = setInterval(() => {
+    const isBusy = allLoads.peek().some((load) => load.busy.peek());
+    const isRead = !isLive.peek() && isHeld.peek();
+    if (!isBusy && !isRead && !document.hidden) adjust({ at: iso(now()) });
+  }, pauseMs);
+  return () => clearInterval(timer);
+}
+
+/** Gives the function that ends it. */
+export function startSearching() {
+  const ends = [
+    whenAsked(() => {
+      const query = listText.value === null ? null : queryOf(listText.value);
+      untracked(() => (query ? startPages(query) : stopPages()));
+    }),
+    whenAsked(() => {
+      if (answerText.value === null) return answer.rest();
+      const query = { ...queryOf(answerText.value), limit: ANSWER_ROWS };
+      answer.start((watcher) => runQuery("answer", query, watcher));
+    }),
+    whenAsked(() => {
+      const query = {
+        ...queryOf(eventsText.value),
+        by: colouredBy.value,
+        buckets: innerWidth < 700 ? 60 : 130,
+      };
+      histogram.start((watcher) => loadHistogram(query, watcher));
+    }),
+    whenAsked(() => {
+      const query = { ...queryOf(withLevel(eventsText.value)), sample: FIELD_SAMPLE };
+      fields.start(({ signal }) => loadFields(query, signal));
+    }),
+    effect(followLive),
+    effect(refreshRegularly),
+  ];
+  return () => {
+    for (const end of ends) end();
+    stopPages();
+    for (const load of [answer, histogram, fields]) load.rest();
+  };
+}

@@ -1,0 +1,35 @@
+// An empty result, and where else the events may be.
+import { now } from "../api/http";
+import { moment } from "../format/time";
+import { namesIndex, withIndex } from "../spl/pipeline";
+import { indexes, storedRange } from "../state/session";
+import { utc } from "../state/settings";
+import { ask, hasOwnRange, range, text } from "./question";
+
+export function NothingFound() {
+  const all = storedRange.value;
+  const { from, to } = range.value;
+  const hasOtherTimes = all && (all.from < from || all.to >= to) && !hasOwnRange.value;
+  const hasOtherIndexes =
+    !namesIndex(text.value) && indexes.data.value?.indexes.some(({ name }) => name !== "main");
+  return (
+    <div class="placeholder">
+      <h2>No events match</h2>
+      {all && all.to < from && (
+        <p>The newest stored event is from {moment(all.to, now(), utc.value)}.</p>
+      )}
+      <div class="actions">
+        {hasOtherTimes && (
+          <button type="button" onClick={() => ask({ from: "all", to: "now" })}>
+            Search all time
+          </button>
+        )}
+        {hasOtherIndexes && (
+          <button type="button" onClick={() => ask({ q: withIndex(text.peek(), "*") })}>
+            Search all indexes
+          </button>
+        )}
+      </div>
+    </div>
+  );
+}

@@ -1,0 +1,120 @@
+// The one line that says why an answer is missing, partial, cut or slow.
+import { computed } from "@preact/signals";
+import type { ComponentChildren } from "preact";
+import type { ApiError } from "../api/http";
+import { rowsOf } from "../api/search";
+import { cutFields } from "../api/values";
+import { counted, duration, rounded } from "../format/number";
+import { describe, sentence } from "../ui/toast";
+import { entries } from "./events/entries";
+import { isConnected, leftOut } from "./live/live";
+import { ANSWER_ROWS, allLoads, answer, failure, fault, retry } from "./loads";
+import { ask, asksForEvents, isLive, text } from "./question";
+
+const SLOW_MS = 3000;
+/** The page does what these advise. */
+const NEEDLESS_HINT = /^(earliest|latest)= is read|newest \d+ (of \d+ )?events/;
+
+function Failure({ error }: { error: ApiError }) {
+  const { message, suggestion = "" } = error.failure;
+  const at = fault.value;
+  if (at && /^[\w.`]+$/.test(suggestion)) {
+    const mended = text.value.slice(0, at.from) + suggestion + text.value.slice(at.to);
+    return (
+      <>
+        {sentence(message)}{" "}
+        <button type="button" class="link" onClick={() => ask({ q: mended })}>
+          Use {suggestion}
+        </button>
+      </>
+    );
+  }
+  return (
+    <>
+      {describe(error)}{" "}
+      {error.status !== 400 && (
+        <button type="button" class="link" onClick={retry}>
+          Try again
+        </button>
+      )}
+    </>
+  );
+}
+
+const cutNote = computed(() => {
+  const result = asksForEvents.value ? undefined : answer.data.value;
+  if (result?.has_more)
+    return `These are the first ${rounded(ANSWER_ROWS)} rows. A download has them all.`;
+  if (result)
+    return rowsOf(result).some((row) => cutFields(row).length)
+      ? "Long values are cut. A download has them whole."
+      : "";
+  const isCut = entries.value
+    .slice(0, 100)
+    .some(({ row }) =>
+      cutFields(row).some((name) => name !== "_raw" || row._sourcetype !== "json"),
+    );
+  return isCut ? "Long values are cut here. Open an event to see them whole." : "";
+});
+
+function progressNote(): ComponentChildren {
+  const loads = allLoads.value.filter((load) => load.progress.value !== null);
+  if (loads.length === 0) return null;
+  const done = Math.floor(Math.min(...loads.map((load) => load.progress.value ?? 0)));
+  if (!loads.some((load) => load.busy.value))
+    return `Stopped after ${done} % of the events, so this is incomplete.`;
+  const stop = () => {
+    for (const load of loads) load.stop();
+  };
+  return (
+    <>
+      Still reading, newest events first: {done} % so far.{" "}
+      <button type="button" class="link" onClick={stop}>
+        Stop
+      </button>
+    </>
+  );
+}
+
+function answerNotes(): string[] {
+  const metas = allLoads.value.map((load) => load.meta.value);
+  const missing = metas.find((meta) => meta.partial)?.missing ?? [];
+  const tookMs = Math.max(...metas.map((meta) => meta.took_ms ?? 0));
+  return [
+    isLive.value && !isConnected.value
+      ? "The connection is lost. Live goes on where it was once the server is back."
+      : "",
+    leftOut.value > 0
+      ? `Live left out ${counted(leftOut.value, "event")}. A search finds them.`
+      : "",
+    ...missing.map(
+      ({ reason, partitions }) =>
+        `The newest events of ${counted(partitions.length, "partition")} are missing: ${reason}.`,
+    ),
+    ...new Set(
+      metas
+        .flatMap((meta) => meta.hints ?? [])
+        .filter((hint) => !NEEDLESS_HINT.test(hint))
+        .map(sentence),
+    ),
+    cutNote.value,
+    tookMs > SLOW_MS
+      ? `This took ${duration(tookMs)}. A shorter time range or a word to search for makes it faster.`
+      : "",
+  ].filter(Boolean);
+}
+
+export function Notice() {
+  const error = failure.value;
+  return (
+    <div class="notice" role="status">
+      {error ? (
+        <span class="error">
+          <Failure error={error} />
+        </span>
+      ) : (
+        (progressNote() ?? answerNotes().join(" "))
+      )}
+    </div>
+  );
+}

@@ -1,0 +1,66 @@
+// The queries behind the patterns, and their rows.
+import { cell, listOf, numberOf, type Row, textOf } from "../../api/values";
+import type { Range } from "../../format/time";
+import { quoteString } from "../../spl/quote";
+import { escapeRegex, MESSAGE_FIELDS } from "../events/message";
+
+export const SLOTS = 30;
+export const PATTERNS_MAX = 2000;
+
+export interface Pattern {
+  text: string;
+  count: number;
+  /** In the range that it is compared with. */
+  previous: number | null;
+  trend: number[];
+  firstSeen: number;
+  sample: string;
+  /** The fields that its messages stood in. */
+  fields: string[];
+}
+
+/** One query, so that counts, trend and comparison are of the same patterns. */
+export function patternCommands({ from, to }: Range, previous: string): string {
+  const seconds = (ms: number) => (ms / 1000).toFixed(3);
+  const field = MESSAGE_FIELDS.map((name) => `isnotnull(${name}), "${name}"`).join(", ");
+  const sums =
+    "sum(count) AS count, list(_slot) AS slots, list(count) AS counts, values(_field) AS fields";
+  return [
+    `eval _slot=floor((_time - ${seconds(from)}) * ${SLOTS} / ${seconds(to - from)}), _field=case(${field})`,
+    `patterns ${previous && `previous=${previous} `}by _slot, _field`,
+    `stats ${sums}, ${previous && "sum(previous) AS previous, "}min(if(count > 0, first_seen, null())) AS first_seen, max(sample) AS sample by pattern`,
+    previous
+      ? "eval _rank=case(previous=0, 0, count=0, 1, 2) | sort _rank, -count, -previous"
+      : "sort -count",
+  ].join(" | ");
+}
+
+export function patternOf(row: Row): Pattern {
+  const trend = new Array<number>(SLOTS).fill(0);
+  const counts = listOf(row.counts);
+  listOf(row.slots).forEach((slot, i) => {
+    const at = numberOf(slot) ?? -1;
+    if (at >= 0 && at < SLOTS) trend[at] = (trend[at] ?? 0) + (numberOf(counts[i]) ?? 0);
+  });
+  const fields = listOf(row.fields);
+  return {
+    text: textOf(cell(row, "pattern")),
+    count: numberOf(row.count) ?? 0,
+    previous: numberOf(row.previous),
+    trend,
+    firstSeen: Date.parse(textOf(cell(row, "first_seen"))),
+    sample: textOf(cell(row, "sample")),
+    fields: MESSAGE_FIELDS.filter((name) => fields.includes(name)),
+  };
+}
+
+/** The command that keeps the events of a pattern, or drops them. */
+export function patternFilter({ text, fields, sample }: Pattern, exclude: boolean): string {
+  const message =
+    fields.length === 1 && !exclude ? fields[0] : `coalesce(${fields.join(", ")}, "")`;
+  const words = text.split("<*>").map(escapeRegex).join("\\S*");
+  // Patterns are of first lines, and end with the last whole word within 1,024 characters.
+  const isLong = sample.length > 900 || text.split(" ").length >= 100;
+  const test = `match(template(mvindex(split(ltrim(${message}), "\\n"), 0)), ${quoteString(`^${words}${isLong ? "" : "$"}`)})`;
+  return `where ${exclude ? "NOT " : ""}${test}`;
+}

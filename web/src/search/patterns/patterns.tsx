@@ -1,0 +1,172 @@
+// The events that are found, as templates with counts.
+import { useMemo, useState } from "preact/hooks";
+import { rowsOf } from "../../api/search";
+import { counted, percent, rounded } from "../../format/number";
+import { moment } from "../../format/time";
+import { withCommand } from "../../spl/pipeline";
+import { go, part } from "../../state/place";
+import { utc } from "../../state/settings";
+import { IconButton } from "../../ui/icon";
+import { VirtualList } from "../../ui/virtual_list";
+import { NothingFound } from "../nothing_found";
+import { eventsText, narrow, range, text } from "../question";
+import { useTabQuery } from "../tab_query";
+import {
+  PATTERNS_MAX,
+  type Pattern,
+  patternCommands,
+  patternFilter,
+  patternOf,
+  SLOTS,
+} from "./pattern_query";
+import "./patterns.css";
+
+const COMPARISONS = {
+  "": "nothing",
+  before: "the time just before",
+  "1d": "a day earlier",
+  "7d": "a week earlier",
+};
+const ORDERS = {
+  "most frequent first": () => 0,
+  "rarest first": (a: Pattern, b: Pattern) => a.count - b.count,
+  "newest first": (a: Pattern, b: Pattern) => (b.firstSeen || 0) - (a.firstSeen || 0),
+};
+type Order = keyof typeof ORDERS;
+
+const comparison = part("previous");
+
+function Trend({ counts }: { counts: number[] }) {
+  const largest = Math.max(...counts);
+  const bars = counts.map((count, i) =>
+    count ? `M${3 * i + 1} 18v${-Math.max(2, (16 * count) / largest)}` : "",
+  );
+  return (
+    <svg class="trend" viewBox={`0 0 ${3 * SLOTS} 18`} aria-hidden="true">
+      <path d={bars.join("")} />
+    </svg>
+  );
+}
+
+function Change({ pattern: { count, previous } }: { pattern: Pattern }) {
+  if (previous === null) return null;
+  if (previous === 0) return <span class="badge new">new</span>;
+  if (count === 0)
+    return (
+      <span class="badge" title={`${rounded(previous)} before`}>
+        gone
+      </span>
+    );
+  const change = Math.round((100 * (count - previous)) / previous);
+  return (
+    <span class="faint" title={`${rounded(previous)} before`}>
+      {change < 0 ? "−" : "+"}
+      {rounded(Math.abs(change))} %
+    </span>
+  );
+}
+
+function PatternRow({ pattern, total }: { pattern: Pattern; total: number }) {
+  const { count, firstSeen } = pattern;
+  const { from, to } = range.value;
+  const show = () =>
+    narrow(withCommand(eventsText.peek(), patternFilter(pattern, false)), { tab: "" });
+  const hide = () => narrow(withCommand(text.peek(), patternFilter(pattern, true)));
+  return (
+    <>
+      <button type="button" class="pattern" title={pattern.sample} onClick={show}>
+        <span class="number">{rounded(count)}</span>
+        <span class="number faint wide-only">{percent((100 * count) / (total || 1))}</span>
+        <Trend counts={pattern.trend} />
+        <span class={`wide-only clip ${firstSeen > from + (to - from) / 5 ? "" : "faint"}`}>
+          {firstSeen ? moment(firstSeen, to, utc.value) : ""}
+        </span>
+        <span class="clip mono">
+          <Change pattern={pattern} />{" "}
+          {pattern.text
+            .slice(0, 400)
+            .split(/(<(?:\*|[a-z]+)>)/)
+            .map((piece, i) => (i % 2 ? <var key={i}>{piece}</var> : piece))}
+        </span>
+      </button>
+      <span class="tools">
+        <IconButton
+          icon="minus"
+          label={`Exclude ${pattern.text.slice(0, 60)}`}
+          excludes
+          onClick={hide}
+        />
+      </span>
+    </>
+  );
+}
+
+export function Patterns() {
+  const { from, to } = range.value;
+  const chosen = Object.hasOwn(COMPARISONS, comparison.value) ? comparison.value : "";
+  const previous = chosen === "before" ? `${Math.ceil((to - from) / 1000)}s` : chosen;
+  const load = useTabQuery("patterns", patternCommands(range.value, previous), PATTERNS_MAX);
+  const [order, setOrder] = useState<Order>("most frequent first");
+  const result = load.data.value;
+  const patterns = useMemo(
+    () => (result ? rowsOf(result).map(patternOf).sort(ORDERS[order]) : []),
+    [result, order],
+  );
+  const total = patterns.reduce((sum, { count }) => sum + count, 0);
+  if (!result) return load.busy.value ? <p class="placeholder">Finding patterns…</p> : null;
+  return (
+    <div class={`patterns ${load.busy.value ? "stale" : ""}`}>
+      <div class="toolbar">
+        <span>
+          {result.has_more ? "The first " : ""}
+          {counted(patterns.length, "pattern")}
+        </span>
+        <select
+          aria-label="Order"
+          value={order}
+          onChange={({ currentTarget }) => setOrder(currentTarget.value as Order)}
+        >
+          {Object.keys(ORDERS).map((name, i) => (
+            <option key={name} value={name}>
+              {chosen && i === 0 ? "new and gone first" : name}
+            </option>
+          ))}
+        </select>
+        <label>
+          Compared with{" "}
+          <select
+            value={chosen}
+            onChange={({ currentTarget }) => go({ previous: currentTarget.value })}
+          >
+            {Object.entries(COMPARISONS).map(([value, name]) => (
+              <option key={value} value={value}>
+                {name}
+              </option>
+            ))}
+          </select>
+        </label>
+      </div>
+      {patterns.length === 0 ? (
+        <NothingFound />
+      ) : (
+        <>
+          <div class="pattern pattern-head faint">
+            <span class="number">Events</span>
+            <span class="number wide-only">Share</span>
+            <span>Trend</span>
+            <span class="wide-only">First seen</span>
+            <span>Pattern</span>
+          </div>
+          <VirtualList
+            count={patterns.length}
+            rowHeight={30}
+            attributes={{ class: "scroll", role: "region", "aria-label": "Patterns" }}
+            rowAttributes={() => ({ class: "has-tools pattern-row" })}
+          >
+            {(index) => patterns[index] && <PatternRow pattern={patterns[index]} total={total} />}
+          </VirtualList>
+        </>
+      )}
+    </div>
+  );
+}

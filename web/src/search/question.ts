@@ -1,0 +1,79 @@
+// What is being asked, as it follows from the address, and the ways to ask something else.
+import { computed } from "@preact/signals";
+import { now } from "../api/http";
+import type { Query } from "../api/search";
+import { iso, parseTime, type Range } from "../format/time";
+import { eventsQuery, type Filter, givesEvents, optionOf, withFilter } from "../spl/pipeline";
+import type { Place } from "../state/address";
+import { go, part, place } from "../state/place";
+import { storedRange } from "../state/session";
+import { utc, zone } from "../state/settings";
+import { stored } from "../state/stored";
+
+const HISTORY_LENGTH = 50;
+
+export const text = part("q");
+export const tab = part("tab");
+export const isLive = part("live");
+export const columns = part("columns");
+export const askedAt = part("at");
+const from = part("from");
+const to = part("to");
+
+export const asksForEvents = computed(() => givesEvents(text.value));
+export const eventsText = computed(() => eventsQuery(text.value));
+/** `earliest=` and `latest=` win over the time picker. */
+export const hasOwnRange = computed(
+  () => (optionOf(text.value, "earliest") ?? optionOf(text.value, "latest")) !== undefined,
+);
+
+const knowsStoredRange = computed(() => storedRange.value !== null);
+
+export const range = computed((): Range => {
+  const at = parseTime(askedAt.value, 0, true) ?? now();
+  const own = (name: string) => optionOf(text.value, name) ?? "all";
+  const ends = hasOwnRange.value ? [own("earliest"), own("latest")] : [from.value, to.value];
+  const [start, end] = ends.map((each) => parseTime(each, at, utc.peek()));
+  if (start != null && end != null) return { from: start, to: Math.max(end, start + 1) };
+  // Only peeked: new events must not start the search again.
+  const all = (knowsStoredRange.value && storedRange.peek()) || { from: 0, to: at };
+  const last = end ?? Math.max(at, all.to + 1);
+  return { from: Math.min(start ?? all.from, last - 1), to: last };
+});
+
+export const queryOf = (q: string): Query => ({
+  q: q.trim() ? q : "*",
+  from: iso(range.value.from),
+  to: iso(range.value.to),
+  tz: zone.value,
+});
+
+export const pastQueries = stored<string[]>("history", []);
+
+export function ask(changes: Partial<Place>) {
+  const q = changes.q?.trim();
+  if (q)
+    pastQueries.value = [q, ...pastQueries.value.filter((each) => each !== q)].slice(
+      0,
+      HISTORY_LENGTH,
+    );
+  go({ at: iso(now()), event: null, around: false, ...changes });
+}
+
+/** A narrower question about the same time. */
+export const narrow = (q: string, changes: Partial<Place> = {}) =>
+  ask({ q, at: place.peek().at, ...changes });
+
+export const filter = (by: Filter) => narrow(withFilter(text.peek(), by));
+
+export function toggleColumn(name: string) {
+  const shown = columns.peek();
+  go({ columns: shown.includes(name) ? shown.filter((each) => each !== name) : [...shown, name] });
+}
+
+export const toggleLive = () =>
+  ask(
+    isLive.peek()
+      ? { live: false }
+      : { live: true, tab: "events", ...(to.peek() !== "now" && { from: "-15m", to: "now" }) },
+  );

@@ -1,0 +1,82 @@
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { part } from "../state/place";
+import { Answer } from "./answer/answer";
+import { Changes } from "./changes/changes";
+import { QueryBar } from "./editor/query_bar";
+import { EventPanel } from "./event/event_panel";
+import { Surroundings } from "./event/surroundings";
+import { EventList } from "./events/event_list";
+import { firstPage } from "./events/pages";
+import { Facts } from "./facts";
+import { FieldList } from "./fields/field_list";
+import { Histogram } from "./histogram/histogram";
+import { allLoads, answer, startSearching } from "./loads";
+import { Notice } from "./notice";
+import { Patterns } from "./patterns/patterns";
+import { asksForEvents, tab } from "./question";
+import "./search.css";
+
+const VIEWS = { events: EventList, answer: Answer, patterns: Patterns, changes: Changes };
+const opened = part("event");
+const isAround = part("around");
+
+function wantedView(): keyof typeof VIEWS {
+  if (tab.value !== "" && tab.value !== "table") return tab.value;
+  return asksForEvents.value ? "events" : "answer";
+}
+
+/** The last result stays until the next one has something to show, also one of another kind. */
+function Results() {
+  const wanted = wantedView();
+  const load = wanted === "events" ? firstPage : wanted === "answer" ? answer : null;
+  const isWaiting =
+    load !== null && (load.busy.value || load.error.value !== null) && load.progress.value === null;
+  const shown = useRef(wanted);
+  if (!isWaiting || shown.current === "patterns" || shown.current === "changes")
+    shown.current = wanted;
+  const View = VIEWS[shown.current];
+  return (
+    <section
+      class={`results ${isWaiting ? "stale" : ""}`}
+      aria-label="Results"
+      aria-busy={load?.busy.value}
+    >
+      <View />
+    </section>
+  );
+}
+
+const BusyBar = () => (
+  <div class={allLoads.value.some((load) => load.busy.value) ? "busy-bar on" : "busy-bar"} />
+);
+
+function OpenedEvent() {
+  const address = opened.value;
+  if (!address) return null;
+  return (
+    <>
+      <EventPanel address={address} />
+      {isAround.value && <Surroundings address={address} />}
+    </>
+  );
+}
+
+export function SearchPage() {
+  useLayoutEffect(startSearching, []);
+  const [showsFields, setShowsFields] = useState(false);
+  return (
+    <main class="search">
+      <h1 class="unseen">Search</h1>
+      <BusyBar />
+      <QueryBar />
+      <Facts showsFields={showsFields} toggleFields={() => setShowsFields(!showsFields)} />
+      <Histogram />
+      <Notice />
+      <div class={`panes ${showsFields ? "with-fields" : ""}`}>
+        <FieldList />
+        <Results />
+        <OpenedEvent />
+      </div>
+    </main>
+  );
+}

@@ -1,0 +1,100 @@
+// Searches with names, which the server keeps for everybody.
+import { useState } from "preact/hooks";
+import { asApiError } from "../../api/http";
+import { deleteSearch, loadSavedSearches, type SavedSearch, saveSearch } from "../../api/saved";
+import { formatAddress, parseAddress } from "../../state/address";
+import { useLoad } from "../../state/load";
+import { place } from "../../state/place";
+import { IconButton } from "../../ui/icon";
+import { Menu } from "../../ui/menu";
+import { describe, say } from "../../ui/toast";
+import { ask } from "../question";
+
+function searchToSave(name: string) {
+  const { q, from, to, tab, columns, by, chart, previous } = place.peek();
+  const view = formatAddress({ ...parseAddress(""), tab, columns, by, chart, previous }).slice(1);
+  return { name, q: q.trim() || "*", ...(from !== "all" && { from }), to, view };
+}
+
+function open({ q, from, to, view }: SavedSearch) {
+  const { at, ...shown } = parseAddress(view ?? "");
+  ask({ ...shown, q, from: from || "all", to: to || "now" });
+}
+
+function SavedSearches({ close }: { close: () => void }) {
+  const [changes, setChanges] = useState(0);
+  const [name, setName] = useState("");
+  const [fault, setFault] = useState("");
+  const [doomed, setDoomed] = useState("");
+  const load = useLoad<{ queries: SavedSearch[] }>(
+    ({ signal }) => loadSavedSearches(signal),
+    [changes],
+  );
+  const searches = load.data.value?.queries ?? [];
+  const namesake = searches.find((search) => search.name === name.trim());
+  const showFault = (error: unknown) => setFault(describe(asApiError(error)));
+  const save = async () => {
+    await saveSearch(searchToSave(name.trim()), namesake?.id);
+    say(`Saved as ${name.trim()}.`);
+    close();
+  };
+  return (
+    <div class="saved">
+      <form
+        onSubmit={(event) => {
+          event.preventDefault();
+          save().catch(showFault);
+        }}
+      >
+        <input
+          aria-label="Name of this search"
+          placeholder="Name of this search"
+          required
+          value={name}
+          onInput={({ currentTarget }) => setName(currentTarget.value)}
+        />
+        <button type="submit" class="button">
+          {namesake ? "Replace" : "Save"}
+        </button>
+      </form>
+      <p role="alert" class="error">
+        {fault || (load.error.value && describe(load.error.value))}
+      </p>
+      {searches.map((search) => (
+        <div key={search.id} class="choices saved-search">
+          <button
+            type="button"
+            onClick={() => {
+              open(search);
+              close();
+            }}
+          >
+            <span class="clip">{search.name}</span>
+            <span class="clip mono faint">{search.q}</span>
+          </button>
+          {doomed === search.id ? (
+            <button
+              type="button"
+              class="error"
+              onClick={() => deleteSearch(search.id).then(() => setChanges(changes + 1), showFault)}
+            >
+              Delete for everybody
+            </button>
+          ) : (
+            <IconButton
+              icon="close"
+              label={`Delete ${search.name}`}
+              onClick={() => setDoomed(search.id)}
+            />
+          )}
+        </div>
+      ))}
+    </div>
+  );
+}
+
+export const SavedMenu = () => (
+  <Menu name="Saved searches" label="Saved">
+    {(close) => <SavedSearches close={close} />}
+  </Menu>
+);

@@ -1,0 +1,39 @@
+import { now } from "../../api/http";
+import { iso, type Range } from "../../format/time";
+import type { Place } from "../../state/address";
+import { go, place } from "../../state/place";
+import { ask, range } from "../question";
+
+const absolute = ({ from, to }: Range) => ({ from: iso(from), to: iso(to) });
+const selectionOf = ({ from, to }: Range) => `${iso(from)}/${iso(to)}`;
+
+let lastZoom: { outer: Pick<Place, "from" | "to" | "at">; inner: Range } | undefined;
+
+export const showRange = (shown: Range) => ask({ ...absolute(shown), live: false, selection: "" });
+
+export function zoomIn(inner: Range) {
+  const { from, to, at } = place.peek();
+  lastZoom = { outer: { from, to, at }, inner };
+  showRange(inner);
+}
+
+export function zoomOut() {
+  const { from, to } = range.peek();
+  const end = Math.max(to, Math.min(now(), to + (to - from) / 2));
+  showRange({ from: end - 2 * (to - from), to: end });
+}
+
+export const select = (selected: Range) => go({ tab: "changes", selection: selectionOf(selected) });
+
+/** Who has just zoomed into a spike wants it compared with what was around it. */
+export function openChanges() {
+  const { from, to } = place.peek();
+  if (lastZoom && selectionOf(lastZoom.inner) === `${from}/${to}`)
+    go({ ...lastZoom.outer, tab: "changes", selection: selectionOf(lastZoom.inner) });
+  else go({ tab: "changes" });
+}
+
+export function selectedRange(selection: string): Range | null {
+  const [from = Number.NaN, to = Number.NaN] = selection.split("/").map(Date.parse);
+  return from < to ? { from, to } : null;
+}

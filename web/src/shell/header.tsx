@@ -1,0 +1,97 @@
+import { apiKey } from "../api/http";
+import { isUp, type Mood } from "../cluster/overview";
+import { zoneName } from "../format/time";
+import { formatAddress } from "../state/address";
+import { go, part, place } from "../state/place";
+import { server, signOut } from "../state/session";
+import { switchTheme, theme, utc } from "../state/settings";
+import { IconButton } from "../ui/icon";
+import { showsHelp } from "./shortcuts";
+
+export const page = part("page");
+
+function PageLink({
+  to,
+  children,
+  ...rest
+}: {
+  to: string;
+  class?: string;
+  children: preact.ComponentChildren;
+}) {
+  const onClick = (event: MouseEvent) => {
+    if (event.ctrlKey || event.metaKey || event.shiftKey) return;
+    event.preventDefault();
+    go({ page: to });
+  };
+  return (
+    <a
+      href={formatAddress({ ...place.value, page: to })}
+      class={rest.class}
+      aria-current={!rest.class && page.value === to ? "page" : undefined}
+      onClick={onClick}
+    >
+      {children}
+    </a>
+  );
+}
+
+function health(): [Mood, string] | null {
+  const status = server.data.value;
+  if (server.error.value)
+    return server.error.value.status === 403 ? null : ["bad", "No answer from the server"];
+  if (!status) return null;
+  const nodes = status.cluster?.nodes ?? [];
+  const up = nodes.filter(isUp).length;
+  if (status.health === "unhealthy") return ["bad", "Events are refused"];
+  if (up < nodes.length) return ["bad", `${up} of ${nodes.length} nodes up`];
+  if (status.health === "degraded") return ["wary", "Needs attention"];
+  return ["good", nodes.length > 1 ? `${nodes.length} nodes, all well` : "All well"];
+}
+
+export function Header() {
+  const [mood, summary] = health() ?? [];
+  const switchZone = () => {
+    utc.value = !utc.value;
+  };
+  return (
+    <header>
+      <b>LynxDB</b>
+      <nav aria-label="Pages">
+        <PageLink to="search">Search</PageLink>
+        <PageLink to="cluster">Cluster</PageLink>
+      </nav>
+      {mood && (
+        <PageLink to="cluster" class="health">
+          <i class={`dot ${mood}`} />
+          <span>{summary}</span>
+        </PageLink>
+      )}
+      <button
+        type="button"
+        class="quiet"
+        title={utc.value ? "Show local time" : "Show UTC"}
+        onClick={switchZone}
+      >
+        {zoneName(utc.value)}
+      </button>
+      {apiKey.value && (
+        <button type="button" class="quiet" onClick={signOut}>
+          Sign out
+        </button>
+      )}
+      <IconButton
+        icon="theme"
+        label={theme.value === "dark" ? "Light theme" : "Dark theme"}
+        onClick={switchTheme}
+      />
+      <IconButton
+        icon="help"
+        label="Keys and help"
+        onClick={() => {
+          showsHelp.value = true;
+        }}
+      />
+    </header>
+  );
+}

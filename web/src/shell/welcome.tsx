@@ -1,0 +1,53 @@
+// What a server without events shows.
+import { apiKey, serverUrl } from "../api/http";
+import { copy } from "../ui/clipboard";
+import { IconButton } from "../ui/icon";
+
+function ways() {
+  const url = serverUrl();
+  const key = apiKey.value ? ' -H "Authorization: Bearer $KEY"' : "";
+  return [
+    {
+      title: "One event, to try it",
+      note: "Any JSON will do. There is no schema to set up.",
+      text: `curl ${url}/api/v1/ingest${key} -d '{"level":"info","message":"hello"}'`,
+    },
+    {
+      title: "A log file",
+      note: "JSON, syslog, access logs, CSV or plain text, also compressed.",
+      text: `lynxdb ingest app.log --server ${url}${key && ' --token "$KEY"'}`,
+    },
+    {
+      title: "A shipper",
+      note: "Filebeat, Vector, Fluent Bit, Logstash and rsyslog send here as they do to Elasticsearch.",
+      text: `output.elasticsearch:\n  hosts: ["${url}"]${key && '\n  username: lynxdb\n  password: "KEY"'}`,
+    },
+  ];
+}
+
+export function Welcome() {
+  return (
+    <main class="scroll">
+      <div class="welcome">
+        <h1>Send your first events</h1>
+        <p role="status">
+          <i class="dot wary" /> Nothing is stored yet. This page turns into the search when the
+          first event arrives.
+        </p>
+        {ways().map(({ title, note, text }) => (
+          <section key={title}>
+            <h2>{title}</h2>
+            <p class="faint">{note}</p>
+            <div class="snippet">
+              <pre>{text}</pre>
+              <IconButton icon="copy" label={`Copy: ${title}`} onClick={() => copy(text, "Text")} />
+            </div>
+          </section>
+        ))}
+        <p class="faint">
+          No logs at hand? <code>lynxdb demo</code> starts a server with made-up ones.
+        </p>
+      </div>
+    </main>
+  );
+}

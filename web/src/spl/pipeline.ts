@@ -1,0 +1,143 @@
+// A query as a row of commands: what it gives, and how a click changes it.
+import { textOf, type Value } from "../api/values";
+import { LIST_COMMANDS, ROW_COMMANDS, type Token, tokenize } from "./lexer";
+import { quoteField, quotePieces, quoteString, quoteValue, unquote } from "./quote";
+
+interface Stage {
+  command: string;
+  /** Without the pipe before it, and without comments. Never empty. */
+  tokens: Token[];
+}
+
+/** Of the main pipeline, which follows the named ones. */
+function stagesOf(query: string): Stage[] {
+  let stages: Token[][] = [[]];
+  for (const token of tokenize(query.replace(/;\s*$/, ""))) {
+    if (token.depth === 0 && token.text === ";") stages = [[]];
+    else if (token.depth === 0 && token.text === "|") stages.push([]);
+    else if (token.kind !== "comment") stages.at(-1)?.push(token);
+  }
+  return stages.flatMap((tokens) => (tokens[0] ? [{ command: tokens[0].command, tokens }] : []));
+}
+
+/** The commands at the start that choose events and give them fields. */
+function leadingStages(query: string): Stage[] {
+  const stages = stagesOf(query);
+  const end = stages.findIndex((stage) => !ROW_COMMANDS.has(stage.command));
+  return end < 0 ? stages : stages.slice(0, end);
+}
+
+const endOf = (stages: Stage[]) => stages.at(-1)?.tokens.at(-1)?.to ?? 0;
+
+/** The query whose rows are the events that this one looks at. */
+export const eventsQuery = (query: string) => query.slice(0, endOf(leadingStages(query))) || "*";
+
+export const piped = (query: string, commands: string) =>
+  `${query.slice(0, endOf(stagesOf(query))) || "*"} | ${commands}`;
+
+export const givesEvents = (query: string) =>
+  stagesOf(query).every(({ command }) => ROW_COMMANDS.has(command) || LIST_COMMANDS.has(command));
+
+/** Whether its events come newest first and once each, so that a time says where a page ends. */
+export const keepsTimeOrder = (query: string) =>
+  stagesOf(query).every(
+    ({ command, tokens }) =>
+      ["from", "search", "where", "regex"].includes(command) ||
+      (["eval", "rex", "rename", "fillnull"].includes(command) &&
+        !tokens.some((token) => token.text.includes("_time"))),
+  );
+
+/** What `name=` is set to in the searches at the start: for earliest, latest and index. */
+export function optionOf(query: string, name: string): string | undefined {
+  const searches = leadingStages(query).filter((stage) => stage.command === "search");
+  const tokens = searches.flatMap((stage) => stage.tokens);
+  const at = tokens.findIndex((token, i) => token.text === name && tokens[i + 1]?.text === "=");
+  return at < 0 ? undefined : unquote(tokens[at + 2]?.text ?? "");
+}
+
+export const namesIndex = (query: string) =>
+  stagesOf(query)[0]?.command === "from" || optionOf(query, "index") !== undefined;
+
+export function withIndex(query: string, index: string): string {
+  const from = `FROM ${/^(\w+|\*)$/.test(index) ? index : quoteString(index)}`;
+  const [first] = stagesOf(query);
+  if (first?.command === "from") return from + query.slice(endOf([first]));
+  const rest = query.replace(/\bindex=\S+\s*/, "").trim();
+  if (rest === "" || rest === "*") return from;
+  if (rest.startsWith("|")) return `${from} ${rest}`;
+  return `${from} | ${first?.tokens[0]?.kind === "command" ? "" : "search "}${rest}`;
+}
+
+/** Puts a command behind those that choose the events. */
+export function withCommand(query: string, command: string): string {
+  const end = endOf(leadingStages(query));
+  const rest = query.slice(end).trim();
+  const tail = rest === "" || end > 0 || rest.startsWith("|") ? query.slice(end) : `| ${rest}`;
+  return end > 0 ? `${query.slice(0, end)} | ${command}${tail}` : `| ${command} ${tail}`.trimEnd();
+}
+
+/** Narrows the events by a term of a search. */
+export function withTerm(query: string, term: string): string {
+  const stages = leadingStages(query);
+  const last = stages.at(-1);
+  if (!last) return withCommand(query, term).slice(2);
+  const hasOr = last.tokens.some((token) => token.depth === 0 && token.text === "OR");
+  if (last.command !== "search" || hasOr) return withCommand(query, `search ${term}`);
+  const end = endOf(stages);
+  const head = query.slice(0, end);
+  if (` ${head} `.includes(` ${term} `) && !head.includes(`NOT ${term}`)) return query;
+  return `${head.trim() === "*" ? "" : `${head} `}${term}${query.slice(end)}`;
+}
+
+export interface Filter {
+  field: string;
+  value: Value;
+  exclude?: boolean;
+  /** The value is the beginning of a longer one. */
+  isCut?: boolean;
+}
+
+export function withFilter(query: string, { field, value, exclude, isCut }: Filter): string {
+  const name = quoteField(field);
+  // In a search these three are options, not fields.
+  if (/^(earliest|latest|index)$/i.test(field)) {
+    const test = `coalesce(tostring(${name}), "") ${exclude ? "!=" : "="} ${quoteString(textOf(value))}`;
+    return withCommand(query, `where ${test}`);
+  }
+  if (value === null) return withTerm(query, `${exclude ? "" : "NOT "}${name}=*`);
+  const written = isCut ? quotePieces([textOf(value), ""]) : quoteValue(value);
+  return withTerm(query, `${exclude ? "NOT " : ""}${name}=${written}`);
+}
+
+/** The words that a query looks for in the text of events. */
+export function searchedWords(query: string): string[] {
+  const words = stagesOf(query)
+    .filter((stage) => stage.command === "search")
+    .flatMap(({ tokens }) => {
+      let negatedDepth = Infinity;
+      return tokens.filter((token, i) => {
+        const before = tokens[i - 1];
+        if (token.depth <= negatedDepth) negatedDepth = Infinity;
+        if (before?.text === "NOT" && token.text === "(") negatedDepth = token.depth;
+        if (before?.text === "NOT" || negatedDepth !== Infinity) return false;
+        return ["word", "string", "number"].includes(token.kind) && before?.kind !== "operator";
+      });
+    });
+  return words.flatMap((token) => unquote(token.text).split("*")).filter((word) => word.trim());
+}
+
+/** The fields that the commands of a query make. */
+export function madeFields(query: string): string[] {
+  const tokens = tokenize(query);
+  return tokens.flatMap((token, i) => {
+    if (token.command === "rex" && token.kind === "string")
+      return [...token.text.matchAll(/\(\?P?<(\w+)>/g)].map((group) => group[1] ?? "");
+    if (token.kind === "command" && ["top", "rare"].includes(token.command))
+      return ["count", "percent"];
+    if (token.command === "search" || token.depth > 0) return [];
+    const isNamed = tokens[i - 1]?.text.toLowerCase() === "as";
+    const isAssigned = token.command === "eval" && tokens[i + 1]?.text === "=";
+    const isCount = token.text === "count" && tokens[i + 1]?.text !== "(";
+    return isNamed || isAssigned || isCount ? [unquote(token.text)] : [];
+  });
+}

@@ -1,0 +1,70 @@
+// Everything that the page shows, as the part of its address behind the #.
+import type { EventAddress } from "../api/search";
+
+export const TABS = ["", "table", "events", "patterns", "changes"] as const;
+export type Tab = (typeof TABS)[number];
+
+const TEXTS = {
+  page: "search",
+  q: "",
+  /** `-1h`, `all` or a time. */
+  from: "-1h",
+  to: "now",
+  /** The "now" of a relative range. */
+  at: "",
+  /** The field that colours the histogram. */
+  by: "_level",
+  chart: "",
+  /** What "What changed?" sets against the rest: FROM/TO in time, or `errors`. */
+  selection: "",
+  /** How far back patterns are compared. */
+  previous: "",
+};
+
+export type Place = typeof TEXTS & {
+  tab: Tab;
+  columns: string[];
+  live: boolean;
+  event: EventAddress | null;
+  /** The surroundings of the event are open. */
+  around: boolean;
+};
+
+const TEXT_NAMES = Object.keys(TEXTS) as (keyof typeof TEXTS)[];
+
+export function parseAddress(hash: string): Place {
+  const given = new URLSearchParams(hash.replace(/^#/, ""));
+  const text = (name: string) => given.get(name) ?? "";
+  const texts = { ...TEXTS };
+  for (const name of TEXT_NAMES) texts[name] = text(name) || TEXTS[name];
+  const event = {
+    id: text("event"),
+    time: text("time"),
+    index: text("index"),
+    source: text("source"),
+  };
+  return {
+    ...texts,
+    tab: TABS.find((tab) => tab === text("tab")) ?? "",
+    columns: given.has("column") ? given.getAll("column").filter(Boolean) : ["host"],
+    live: given.has("live"),
+    event: event.id ? event : null,
+    around: given.has("around"),
+  };
+}
+
+export function formatAddress(place: Place): string {
+  const out = new URLSearchParams();
+  for (const name of TEXT_NAMES) if (place[name] !== TEXTS[name]) out.set(name, place[name]);
+  if (place.tab) out.set("tab", place.tab);
+  if (place.columns.length !== 1 || place.columns[0] !== "host")
+    for (const column of place.columns.length ? place.columns : [""]) out.append("column", column);
+  if (place.live) out.set("live", "1");
+  if (place.event) {
+    const { id, ...where } = place.event;
+    for (const [name, value] of Object.entries({ event: id, ...where }))
+      if (value) out.set(name, value);
+    if (place.around) out.set("around", "1");
+  }
+  return `#${out.toString().replaceAll("%3A", ":")}`;
+}

@@ -1,0 +1,105 @@
+// Something that comes from the server. What was there stays until the next has arrived.
+import { batch, signal, untracked } from "@preact/signals";
+import { useEffect, useMemo } from "preact/hooks";
+import { type ApiError, asApiError, type Meta, type Reply } from "../api/http";
+import type { Watcher } from "../api/jobs";
+
+export type Loader<T> = (watcher: Required<Watcher<T>>) => Promise<Reply<T>>;
+
+export class Load<T> {
+  readonly data = signal<T | undefined>(undefined);
+  readonly meta = signal<Meta>({});
+  readonly error = signal<ApiError | null>(null);
+  readonly busy = signal(false);
+  /** How much a long query has read, in percent. It stays when the query is stopped. */
+  readonly progress = signal<number | null>(null);
+  private running: AbortController | undefined;
+
+  /** Cancels the one before. */
+  async start(loader: Loader<T>): Promise<void> {
+    this.running?.abort();
+    this.running = new AbortController();
+    const { signal } = this.running;
+    const update = (change: () => void) => signal.aborted || batch(change);
+    update(() => {
+      this.busy.value = true;
+      this.progress.value = null;
+    });
+    const onProgress: Watcher<T>["onProgress"] = ({ percent, partial }) =>
+      update(() => {
+        this.progress.value = percent;
+        this.error.value = null;
+        if (partial !== undefined) this.data.value = partial;
+      });
+    try {
+      const { data, meta } = await untracked(() => loader({ signal, onProgress }));
+      update(() => {
+        this.data.value = data;
+        this.meta.value = meta;
+        this.finish(null);
+      });
+    } catch (error) {
+      update(() => this.finish(asApiError(error)));
+    }
+  }
+
+  stop() {
+    this.running?.abort();
+    this.busy.value = false;
+  }
+
+  /** Stops, and forgets what there was to say about the last answer. */
+  rest() {
+    batch(() => {
+      this.stop();
+      this.finish(null);
+      this.meta.value = {};
+    });
+  }
+
+  private finish(error: ApiError | null) {
+    this.error.value = error;
+    this.busy.value = false;
+    this.progress.value = null;
+  }
+}
+
+/** Loads while a component is shown, and again when `inputs` change. */
+export function useLoad<T>(loader: Loader<T>, inputs: unknown[]): Load<T> {
+  const load = useMemo(() => new Load<T>(), []);
+  useEffect(() => {
+    load.start(loader);
+    return () => load.stop();
+  }, [JSON.stringify(inputs)]);
+  return load;
+}
+
+/** Loads now, and again after each pause while the tab is visible. Gives the function that ends it. */
+export function poll<T>(
+  load: Load<T>,
+  get: (signal: AbortSignal) => Promise<Reply<T>>,
+  pauseMs: () => number,
+) {
+  let timer: ReturnType<typeof setTimeout> | undefined;
+  let isEnded = false;
+  const turn = async () => {
+    if (!document.hidden || load.data.peek() === undefined)
+      await load.start(({ signal }) => get(signal));
+    if (!isEnded && load.error.peek()?.status !== 403) timer = setTimeout(turn, pauseMs());
+  };
+  turn();
+  return () => {
+    isEnded = true;
+    clearTimeout(timer);
+    load.stop();
+  };
+}
+
+export function usePoll<T>(
+  get: (signal: AbortSignal) => Promise<Reply<T>>,
+  pauseMs: number,
+): Load<T> {
+  const load = useMemo(() => new Load<T>(), []);
+  useEffect(() => poll(load, get, () => pauseMs), []);
+  return load;
+}

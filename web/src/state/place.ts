@@ -1,0 +1,65 @@
+// Where the page is, kept in step with the address and the browser's history.
+import { computed, signal } from "@preact/signals";
+import { now } from "../api/http";
+import { iso, parseTime } from "../format/time";
+import { formatAddress, type Place, parseAddress } from "./address";
+
+/** With its relative times made absolute, so that it shows the same events later. */
+export function pinned(place: Place): Place {
+  const at = parseTime(place.at, 0, true) ?? now();
+  const absolute = (text: string) => {
+    const ms = parseTime(text, at, true);
+    return ms === null ? text : iso(ms);
+  };
+  return { ...place, from: absolute(place.from), to: absolute(place.to), at: "" };
+}
+
+/** An address from somebody else shows what they saw. One's own moves on with the time. */
+function arrive(isReload: boolean): Place {
+  let found = parseAddress(location.hash);
+  if (history.state === null && found.at && !found.live) found = pinned(found);
+  if (isReload || !found.at || found.live) found.at = iso(now());
+  history.replaceState("visited", "", formatAddress(found));
+  return found;
+}
+
+/** Nobody has said what to show yet. */
+export const isFirstVisit = history.state === null && location.hash.length <= 1;
+
+export const place = signal(arrive(true));
+addEventListener("popstate", () => {
+  place.value = arrive(false);
+});
+
+/** A signal of one part, which changes only when that part does. */
+export function part<K extends keyof Place>(name: K) {
+  const json = computed(() => JSON.stringify(place.value[name]));
+  return computed(() => JSON.parse(json.value) as Place[K]);
+}
+
+let pendingWrite: ReturnType<typeof setTimeout> | undefined;
+
+function writeAddress() {
+  clearTimeout(pendingWrite);
+  pendingWrite = undefined;
+  history.replaceState("visited", "", formatAddress(place.peek()));
+}
+
+/** A step that Back undoes. */
+export function go(changes: Partial<Place>) {
+  const before = place.peek();
+  const next = { ...before, ...changes };
+  if (formatAddress({ ...next, at: "" }) === formatAddress({ ...before, at: "" }))
+    return adjust(changes);
+  if (pendingWrite) writeAddress();
+  history.pushState("visited", "", formatAddress(next));
+  place.value = next;
+}
+
+/** A change that is no step of its own. Browsers limit how often an address may change. */
+export function adjust(changes: Partial<Place>) {
+  place.value = { ...place.peek(), ...changes };
+  pendingWrite ??= setTimeout(writeAddress, 150);
+}
+
+export const linkTo = (target: Place) => location.href.replace(/#.*/, "") + formatAddress(target);

@@ -1,0 +1,48 @@
+const PATHS = {
+  plus: "M8 3v10M3 8h10",
+  minus: "M3 8h10",
+  close: "M4 4l8 8M12 4l-8 8",
+  down: "M4 6l4 4 4-4",
+  right: "M6 4l4 4-4 4",
+  column: "M2.5 3h11v10h-11zM6.2 3v10M9.8 3v10",
+  copy: "M5.5 5.5h8v8h-8zM3 10.5h-.5v-8h8V3",
+  history: "M2.5 8a5.5 5.5 0 1 0 1.7-4M2.5 2.5v2.5H5M8 5v3l2 1.5",
+  zoomOut: "M7 2.5a4.5 4.5 0 1 0 0 9 4.5 4.5 0 0 0 0-9zM10.5 10.5l3 3M5 7h4",
+  theme: "M13.5 9.5A5.7 5.7 0 0 1 6.5 2.5a5.7 5.7 0 1 0 7 7z",
+  help: "M5.7 6a2.3 2.3 0 1 1 3.4 2c-.7.4-1.1.9-1.1 1.7M8 12.4v.2",
+};
+export type IconName = keyof typeof PATHS;
+
+export function Icon({ name }: { name: IconName }) {
+  return (
+    <svg class="icon" viewBox="0 0 16 16" aria-hidden="true">
+      <path d={PATHS[name]} />
+    </svg>
+  );
+}
+
+interface IconButtonProps {
+  icon: IconName;
+  label: string;
+  onClick: () => void;
+  pressed?: boolean;
+  class?: string;
+  /** The key `x` presses it while the focus is in its row. */
+  excludes?: boolean;
+}
+
+export function IconButton({ icon, label, onClick, pressed, excludes, ...rest }: IconButtonProps) {
+  return (
+    <button
+      type="button"
+      class={rest.class ?? "icon-button"}
+      aria-label={label}
+      title={label}
+      aria-pressed={pressed}
+      data-excludes={excludes}
+      onClick={onClick}
+    >
+      <Icon name={icon} />
+    </button>
+  );
+}

@@ -1,0 +1,34 @@
+// A short word on what a click or key has done.
+import { signal } from "@preact/signals";
+import { type ApiError, asApiError } from "../api/http";
+
+const said = signal("");
+let timer: ReturnType<typeof setTimeout> | undefined;
+
+export function say(text: string) {
+  said.value = text;
+  clearTimeout(timer);
+  timer = setTimeout(
+    () => {
+      said.value = "";
+    },
+    2000 + 50 * text.length,
+  );
+}
+
+/** The server's messages begin in lower case and have no full stop. */
+export const sentence = (text: string) =>
+  text.charAt(0).toUpperCase() + text.slice(1) + (/[.?!]$/.test(text) ? "" : ".");
+
+export const describe = ({ failure }: ApiError) =>
+  sentence(failure.suggestion ? `${failure.message}: ${failure.suggestion}` : failure.message);
+
+export const sayFailure = (error: unknown) => say(describe(asApiError(error)));
+
+export function Toast() {
+  return (
+    <div role="status" class="toast">
+      {said.value && <span>{said.value}</span>}
+    </div>
+  );
+}
