@@ -2,7 +2,7 @@ add_test(NAME check_layers COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/check_layers_tes
   "${CMAKE_SOURCE_DIR}/scripts/check-layers")
 if(NOT LYNXDB_SANITIZE AND NOT LYNXDB_FUZZ)
   add_test(NAME package COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/package_test.sh" "${CMAKE_SOURCE_DIR}/scripts"
-    $<TARGET_FILE:lynxdb>)
+    $<TARGET_FILE:lynxdb> $<BOOL:${LYNXDB_UI}>)
   # Builds the release first.
   add_test(NAME install COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/install_test.sh" "${CMAKE_SOURCE_DIR}/scripts"
     "${CMAKE_SOURCE_DIR}/build/roots")

@@ -25,6 +25,7 @@ done
 echo '{"level":"error","message":"payment refused"}' >app.ndjson
 lynxdb ingest --server "$url" app.ndjson || fail "ingest"
 lynxdb query -q --server "$url" 'level=error | table message' | grep -q 'payment refused' || fail "the event is not found"
+grep -q "^open in a browser: $url/ui/" server.log || fail "the program has no web page"
 kill "$server"
 wait "$server" || fail "the server ends with exit code $?"
 

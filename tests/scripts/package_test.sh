@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # The Debian package holds a program that runs, a configuration that it takes, and names what it needs.
-#   package_test.sh SCRIPTS_DIR LYNXDB
+#   package_test.sh SCRIPTS_DIR LYNXDB HAS_PAGE     HAS_PAGE: 1 or 0
 set -euo pipefail
-scripts=$1 lynxdb=$2
+scripts=$1 lynxdb=$2 has_page=$3
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 fail() { echo "FAILED: $*"; exit 1; }
@@ -20,6 +20,10 @@ grep -q 'node_id' "$work/node.yaml" || fail "no example of a node"
 stale=$(grep -noE 'lynxdb[_-][0-9]+\.[0-9]+\.[0-9]+' "$scripts"/../README.md "$scripts"/../docs/guide/*.md |
   grep -v "[_-]$(dpkg-deb -f "$package" Version)\$" || true)
 [ -z "$stale" ] || fail "pages name the files of another version: $stale"
+for library in preact @preact/signals-core uplot @codemirror/view @tanstack/virtual-core; do
+  [ "$(grep -cx "== $library" "$work/root/usr/share/doc/lynxdb/LICENSES-OF-LIBRARIES")" = "$has_page" ] ||
+    fail "the licence of $library belongs to programs with the web page"
+done
 needed=$(dpkg-deb -f "$package" Depends)
 for name in 'libc6 (>= 2' 'libcurl4t64 | libcurl4' 'libssl3t64 | libssl3'; do
   [[ $needed == *"$name"* ]] || fail "'$name' is not among what it needs: $needed"
