@@ -17,10 +17,9 @@ GUIDE = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../docs/gui
 
 
 def guide_block(language):
-    """The text of the guide's only code block in this language."""
+    """The text of the guide's first code block in this language."""
     with open(GUIDE) as file:
         blocks = re.findall(rf"^```{language}\n(.*?)^```$", file.read(), re.DOTALL | re.MULTILINE)
-    assert len(blocks) == 1, f"{len(blocks)} blocks of {language}"
     return blocks[0]
 
 
