@@ -132,6 +132,14 @@ def any_node_lists_and_ends_what_runs(cluster: Cluster) -> None:
         assert await_true("the end of the tail", lambda: tail.others["error"])[0]["code"] == "CANCELLED"
 
 
+def any_node_has_the_rates_of_all(cluster: Cluster) -> None:
+    def events_by(node: Node) -> float:
+        rates = data_of(node, "GET", "/cluster/rates")
+        return sum(point["events"] for point in rates["points"]) * rates["interval_seconds"]
+    # Each node took 2000. The step that is under way counts for more until it is over.
+    assert all(events_by(node) > 5990 for node in cluster.nodes)
+
+
 def a_job_outlasts_a_stall_of_its_node(cluster: Cluster) -> None:
     stalled, asked = cluster.metadata_follower(0), cluster.metadata_leader()
     path = "/query/jobs/" + data_of(stalled, "POST", "/query", {"q": "| stats count", "wait": 0})["job_id"]
@@ -164,6 +172,7 @@ def same_answers_everywhere(binary: str) -> None:
         for query in ("code=200 | head 40 | table n", "| sort -code, n | head 40 | table n", "| stats first(n), last(n)"):
             check("job", query, job_rows(cluster.nodes[0], cluster.nodes[1], query), cluster.nodes[2].query(query))
         any_node_lists_and_ends_what_runs(cluster)
+        any_node_has_the_rates_of_all(cluster)
         a_job_outlasts_a_stall_of_its_node(cluster)
 
 

@@ -2,6 +2,7 @@
 
 import json
 import os
+import pathlib
 import subprocess
 import types
 
@@ -73,6 +74,42 @@ def loses_no_event_with_all_disks(binary):
         print(f"all disks lost twice: {check_exact(everything, cluster.nodes)} events")
 
 
+def data_of(node, path):
+    status, body = node.request("GET", "/api/v1" + path)
+    assert status == 200, (status, body)
+    return json.loads(body)["data"]
+
+
+def newest_manifest(cluster):
+    paths = pathlib.Path(cluster.directory, "objects").glob("**/manifests/*/" + "[0-9]" * 20)
+    newest = max(paths, default=None)
+    return newest.read_bytes() if newest else b""
+
+
+def keeps_saved_searches(binary):
+    with Cluster(binary) as cluster:
+        cluster.start()
+        if not os.path.isdir(os.path.join(cluster.directory, "objects")):
+            return  # They are in S3.
+        first, second, third = cluster.nodes
+        assert first.request("POST", "/api/v1/ingest", '{"a":1}')[0] == 200
+        await_true("a manifest", lambda: events_in_manifests(cluster) > 0, 120)
+        await_true("the level allows searches", lambda: first.request(
+            "POST", "/api/v1/queries", '{"name":"n","q":"first"}')[0] in (201, 409))
+        assert second.request("PUT", "/api/v1/queries/n", '{"q":"second"}')[0] == 200
+        saved = data_of(third, "/queries")["queries"]
+        assert [search["q"] for search in saved] == ["second"], saved
+        # No segment changes after the search does.
+        await_true("the object store has the search", lambda: b"\x06second" in newest_manifest(cluster))
+        lose_all_disks(cluster)
+        code, _, messages = rebuild(cluster)
+        assert code == 0, messages
+        if cluster.etcd:
+            cluster.cluster_settings[-1] = f'etcd: {{endpoints: ["{cluster.etcd.url}"], prefix: "/rebuilt/"}}'
+        cluster.start()
+        assert data_of(second, "/queries")["queries"] == saved
+
+
 def loses_no_event_with_one_disk(binary):
     with Cluster(binary) as cluster:
         cluster.start()
@@ -114,5 +151,6 @@ if __name__ == "__main__":
     run_tests({function.__name__: function for function in [
         loses_no_event_with_all_disks,
         loses_no_event_with_one_disk,
+        keeps_saved_searches,
         refuses_to_rebuild_what_lacks_objects,
     ]})
