@@ -44,6 +44,13 @@ std::int64_t start_of_more_than(Segments segments, std::uint64_t rows, std::int6
   return low_ns;
 }
 
+// Opening a segment may take a request to the object store, so a first answer waits for few.
+std::uint64_t rows_of_few(Segments segments) {
+  constexpr std::uint64_t kFirstSegments = 8;
+  return kFirstSegments * rows_since(segments, INT64_MIN) /
+         std::max<std::size_t>(segments.size(), 1);
+}
+
 class GroupsOnly : public Source, public RemoteGroups {
  public:
   Result<std::optional<event::EventBatch>> next() final {
@@ -91,7 +98,8 @@ class GroupsInRounds final : public GroupsOnly {
     const Segments segments = rounds_.segments;
     const std::int64_t oldest_ns = request.from_ns;
     std::uint64_t rows_done = rows_since(segments, request.to_ns);
-    std::uint64_t rows_aim = std::min(kFirstRoundRows, rows_since(segments, oldest_ns) / 16);
+    std::uint64_t rows_aim =
+        std::min({kFirstRoundRows, rows_of_few(segments), rows_since(segments, oldest_ns) / 16});
     for (; request.to_ns > oldest_ns; request.to_ns = request.from_ns) {
       rounds_.after_round(rows_done, many_.empty() ? so_far : nullptr);
       request.from_ns =
@@ -161,7 +169,8 @@ std::optional<std::int64_t> next_preview(const ScanRequest& request, Segments se
   const std::uint64_t rows_max = (rows_since(segments, request.from_ns) - later) / 16;
   const std::uint64_t seen = rows_since(segments, last_start_ns) - later;
   if (2 * seen > rows_max) return std::nullopt;
-  const std::uint64_t aim = std::min(std::max(kFirstPreviewRows, 4 * seen), rows_max);
+  const std::uint64_t first = std::min(kFirstPreviewRows, rows_of_few(segments));
+  const std::uint64_t aim = std::min(std::max(first, 4 * seen), rows_max);
   const std::int64_t start_ns =
       start_of_more_than(segments, later + aim, request.from_ns, last_start_ns);
   // Events of one moment cannot be divided.

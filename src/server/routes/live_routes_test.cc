@@ -114,14 +114,19 @@ TEST_F(LiveTest, AJobShowsAPartAndCanBeCancelled) {
 
 TEST_F(LiveTest, AJobShowsPreviewsOfWhatItCannotMerge) {
   for (int i = 0; i < 160; ++i) store("n=" + std::to_string(i));
-  store_.slow_down(std::chrono::milliseconds(100));
-  // Only the newest events are in a preview, and all of them in the result.
-  const std::string body = fetch(start_job(root_, "| sort n | head 1 | fields n") + "/stream").body;
-  EXPECT_THAT(body, AllOf(::testing::ContainsRegex("event: partial\ndata: [^\n]*149"),
-                          ::testing::ContainsRegex("event: complete\ndata: [^\n]*[[:]0[]}]")));
+  store_.stall_whole_scans();
+  const std::string job = start_job(root_, "| sort -n");
+  testing::RawClient stream = client();
+  stream.send(testing::get("/api/v1" + job + "/stream", bearer(root_)));
+  ASSERT_TRUE(receives(stream, R"("n":159)"));
+  EXPECT_THAT(fetch(job).body, AllOf(HasSubstr("partial_results"), Not(HasSubstr(R"("n":100)")),
+                                     HasSubstr(R"("total":null,"has_more":true)")));
+  // A search has no need of the older events.
+  const std::string search = member(fetch("/query?q=n%3E0&limit=2&wait=0"), "job_id");
+  EXPECT_THAT(fetch("/query/jobs/" + search + "/stream").body, HasSubstr("event: complete"));
 }
 
-TEST_F(LiveTest, AJobThatSearchesEndsWithAFullPreview) {
+TEST_F(LiveTest, PreviewsDoNotChangeAJobsResult) {
   for (int i = 0; i < 160; ++i) store("n=" + std::to_string(i));
   for (const std::string q : {"n%3E0", "n%3C3+OR+n%3D159", "|table+n", "|sort+n"}) {
     const std::string asked = "/query?limit=2&q=" + q;

@@ -64,9 +64,9 @@ class MemorySource final : public query::Source {
 
 class MemoryView final : public QueryView {
  public:
-  MemoryView(std::vector<EventBatch> batches, std::chrono::milliseconds delay,
+  MemoryView(std::vector<EventBatch> batches, std::chrono::milliseconds delay, bool stalls,
              std::shared_ptr<std::atomic<int>> open)
-      : batches_(std::move(batches)), delay_(delay), open_(std::move(open)) {}
+      : batches_(std::move(batches)), delay_(delay), stalls_(stalls), open_(std::move(open)) {}
 
   Result<query::SourcePtr> open(const std::vector<spl2::SourceName>& names,
                                 const query::ScanRequest& request,
@@ -84,8 +84,9 @@ class MemoryView final : public QueryView {
         if (time_of(batch, row) >= request.from_ns) rows.push_back(row);
       if (!rows.empty()) wanted.push_back(batch.take(rows));
     }
+    const auto delay = stalls_ && request.from_ns == INT64_MIN ? std::chrono::hours(1) : delay_;
     return query::SourcePtr(
-        std::make_shared<MemorySource>(sorted(wanted), delay_, execution, open_));
+        std::make_shared<MemorySource>(sorted(wanted), delay, execution, open_));
   }
   const event::ScanCounters& counters() const override { return counters_; }
   // Each batch is one offset, and one segment.
@@ -127,13 +128,15 @@ class MemoryView final : public QueryView {
   const event::ScanCounters counters_;
   const std::vector<EventBatch> batches_;
   const std::chrono::milliseconds delay_;
+  const bool stalls_;
   const std::shared_ptr<std::atomic<int>> open_;
 };
 
 }  // namespace
 
 Result<std::shared_ptr<QueryView>> MemoryStore::view() {
-  return std::shared_ptr<QueryView>(std::make_shared<MemoryView>(batches(), delay_, open_sources_));
+  return std::shared_ptr<QueryView>(
+      std::make_shared<MemoryView>(batches(), delay_, stalls_, open_sources_));
 }
 
 StoreStatus MemoryStore::status() const {
