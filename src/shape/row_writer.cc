@@ -137,10 +137,21 @@ void RowWriter::append(const std::vector<TableCell>& cells, std::string& out) {
 }
 
 void RowWriter::append_value(const TableCell& cell, std::string& out) const {
-  if (append_local_number(cell.text, out)) return;
+  if (append_local_number(cell.text, out) || append_with_minus_sign(cell.text, out)) return;
   if (cell.is_quoted && !(options_.quotes_all && is_json_number(cell.text)))
     return event::append_json_string(cell_text(cell), out);
   append_plain_value(cell.text, out);
+}
+
+// Spreadsheets of Scandinavia, and tables of the web, have U+2212 for a minus.
+bool RowWriter::append_with_minus_sign(std::string_view text, std::string& out) const {
+  constexpr std::string_view kMinusSign = "\xe2\x88\x92";
+  if (!text.starts_with(kMinusSign)) return false;
+  const std::string number = '-' + std::string(text.substr(kMinusSign.size()));
+  if (append_local_number(number, out)) return true;
+  if (!is_json_number(number) || std::ranges::count_if(number, is_digit) > kDigitsMax) return false;
+  append_bare(number, out);
+  return true;
 }
 
 void append_plain_value(std::string_view text, std::string& out) {

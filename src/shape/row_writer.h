@@ -36,6 +36,7 @@ class RowWriter {
   void find_time(const std::vector<TableCell>& cells);
   std::string time_of(const std::vector<TableCell>& cells) const;
   void append_value(const TableCell& cell, std::string& out) const;
+  bool append_with_minus_sign(std::string_view text, std::string& out) const;
   bool append_local_number(std::string_view text, std::string& out) const;
 
   Options options_;

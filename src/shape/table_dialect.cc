@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -28,6 +29,7 @@ std::vector<Record> read_records(std::string_view text, const RecordSyntax& synt
   std::size_t line = 0;
   while (!text.empty() && records.size() < records_max) {
     Record record{.line = line, .cells = {}};
+    text.remove_prefix(bytes_of_mark(text));
     const std::size_t bytes = read_record(text, syntax, is_all, record.cells);
     if (bytes == kNone) break;
     line += static_cast<std::size_t>(std::ranges::count(text.substr(0, bytes), '\n'));
@@ -72,6 +74,13 @@ struct Rows {
   bool repeat_names = false;
 };
 
+// The header or a title above it once more: files stand one behind the other.
+bool repeats_head(const std::vector<Record>& records, std::size_t header, const Record& row) {
+  return std::ranges::any_of(std::span(records).first(header + 1), [&row](const Record& head) {
+    return std::ranges::equal(head.cells, row.cells, {}, &TableCell::text, &TableCell::text);
+  });
+}
+
 // Where a table is expected rows may be shorter, and a few longer: texts with commas, without
 // quotes.
 Rows look_at_rows(const std::vector<Record>& records, std::size_t header, bool is_expected) {
@@ -84,6 +93,7 @@ Rows look_at_rows(const std::vector<Record>& records, std::size_t header, bool i
                           records[header + 1].cells.size() == names.size() + 1;
   const std::size_t cells_wanted = names.size() + (lacks_name ? 1 : 0);
   for (std::size_t i = header + 1; i < records.size(); ++i) {
+    if (repeats_head(records, header, records[i])) continue;
     const std::vector<TableCell>& cells = records[i].cells;
     if (cells.size() != cells_wanted && !is_expected) {
       rows.have_other_sizes = true;
@@ -99,7 +109,6 @@ Rows look_at_rows(const std::vector<Record>& records, std::size_t header, bool i
       if (is_value(text)) ++values[column];
       if (text == names[column].text) ++repeated;
     }
-    // All of them: files with the same header, one behind the other.
     if (repeated > 0 && repeated < filled_cells(records[i])) rows.repeat_names = true;
   }
   for (std::size_t column = 0; column < names.size(); ++column)

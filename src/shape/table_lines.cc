@@ -9,6 +9,13 @@ namespace {
 // follows it.
 constexpr std::uint64_t kOpenQuotesMax = 50;
 
+std::vector<std::string> texts_of(const std::vector<TableCell>& cells) {
+  std::vector<std::string> texts;
+  texts.reserve(cells.size());
+  for (const TableCell& cell : cells) texts.emplace_back(cell.text);
+  return texts;
+}
+
 }  // namespace
 
 TableLines::TableLines(const TableDialect& dialect)
@@ -21,10 +28,13 @@ TableLines::TableLines(const TableDialect& dialect)
 std::size_t TableLines::take_records(std::string_view text, bool is_end, std::string& out) {
   std::size_t at = 0;
   while (at < text.size()) {
+    at += bytes_of_mark(text.substr(at));
     const std::string_view rest = text.substr(at);
+    if (rest.empty()) break;
     if (lines_above_ > 0) {
       const std::size_t line_end = rest.find('\n');
       if (line_end == kNone && !is_end) return at;
+      keep_title(rest.substr(0, line_end));
       at = line_end == kNone ? text.size() : at + line_end + 1;
       --lines_above_;
       ++line_;
@@ -52,9 +62,25 @@ std::size_t TableLines::read_next(std::string_view text, bool is_end) {
   return read_record(text, without_quotes, true, cells_);
 }
 
+void TableLines::keep_title(std::string_view line) {
+  if (line.empty() || read_record(line, syntax_, true, cells_) == kNone || is_blank(cells_)) return;
+  head_.push_back(texts_of(cells_));
+}
+
+bool TableLines::repeats_head() const {
+  return std::ranges::any_of(head_, [this](const std::vector<std::string>& texts) {
+    return std::ranges::equal(texts, cells_, {}, {}, &TableCell::text);
+  });
+}
+
 void TableLines::take_record(std::string& out) {
   if (is_blank(cells_)) return;
-  if (rows_.has_names()) return rows_.append(cells_, out);
+  if (rows_.has_names()) {
+    if (!repeats_head()) rows_.append(cells_, out);
+    return;
+  }
+  // A single name may be a value, too.
+  if (cells_.size() > 1) head_.push_back(texts_of(cells_));
   std::vector<std::string> names;
   for (const TableCell& cell : cells_) {
     std::string name = cell_text(cell);

@@ -12,7 +12,8 @@
 
 namespace lynxdb::shape {
 
-// A quote that is never closed is an ordinary character, and trouble.
+// A quote that is never closed is an ordinary character, and trouble. The header and the lines
+// above it are no rows when they come again, as they do in files that stand one behind the other.
 class TableLines final : public RecordConverter {
  public:
   explicit TableLines(const TableDialect& dialect);
@@ -24,11 +25,14 @@ class TableLines final : public RecordConverter {
   // Bytes of the record at the start of `text`, whose cells are then in `cells_`; npos for more.
   std::size_t read_next(std::string_view text, bool is_end);
   void take_record(std::string& out);
+  void keep_title(std::string_view line);
+  bool repeats_head() const;
 
   RecordSyntax syntax_;
   RowWriter rows_;
   std::size_t lines_above_;
   std::vector<TableCell> cells_;
+  std::vector<std::vector<std::string>> head_;  // The cells of the titles and of the header.
   std::uint64_t line_ = 1;
   Trouble trouble_;
 };

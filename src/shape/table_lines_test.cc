@@ -17,6 +17,20 @@ TEST(Tables, HaveNamesAndNumbers) {
             "{\"user\":\"amy\",\"ms\":5}\n{\"user\":\"bo\",\"ms\":7}\n");
 }
 
+TEST(Tables, MayStandOneBehindTheOther) {
+  for (const std::string head : {"user,ms\n", "\xEF\xBB\xBF\"user\",\"ms\"\r\n", "sep=,\nuser,ms\n",
+                                 "Report\n\nuser,ms\n"}) {
+    EXPECT_EQ(lines_of(head + "amy,5\n" + head + "bo,7\n"),
+              "{\"user\":\"amy\",\"ms\":5}\n{\"user\":\"bo\",\"ms\":7}\n")
+        << head;
+  }
+}
+
+TEST(Tables, MayHaveARealMinusSign) {
+  EXPECT_EQ(lines_of("id;sum\n1;−3\n2;−1,5\n3;−\n"),
+            "{\"id\":1,\"sum\":-3}\n{\"id\":2,\"sum\":-1.5}\n{\"id\":3,\"sum\":\"−\"}\n");
+}
+
 TEST(Tables, KeepDigitsThatAreNames) {
   EXPECT_EQ(lines_of("commit,n,m\n1234e56,1.5e3,2E-5\n12e4567,1e+3,2\n"),
             "{\"commit\":\"1234e56\",\"n\":1.5e3,\"m\":2E-5}\n"

@@ -6,6 +6,8 @@
 #include <string_view>
 #include <vector>
 
+#include "base/utf8.h"
+
 namespace lynxdb::shape {
 
 inline constexpr std::size_t kNone = std::string_view::npos;
@@ -32,5 +34,10 @@ std::size_t read_record(std::string_view text, const RecordSyntax& syntax, bool 
 std::string cell_text(const TableCell& cell);
 
 bool is_blank(const std::vector<TableCell>& cells);
+
+// Where files stand one behind the other, each may begin with a byte order mark.
+inline std::size_t bytes_of_mark(std::string_view text) {
+  return text.starts_with(base::kByteOrderMark) ? base::kByteOrderMark.size() : 0;
+}
 
 }  // namespace lynxdb::shape
