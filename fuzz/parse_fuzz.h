@@ -42,6 +42,23 @@ inline void check(const event::ParsedChunk& chunk) {
   }
 }
 
+// As a whole input, whose events may have several lines: to count them gives as many as to read
+// them.
+inline void check_joined(std::string_view text) {
+  const auto bytes = std::make_shared<std::string>(text);
+  bytes->append(event::EventParser::kPaddingBytes, '\0');
+  const std::string_view lines = std::string_view(*bytes).substr(0, text.size());
+  event::ParserOptions options = parser_options(event::Format::kAuto);
+  const event::InputTraits traits = event::TimeProbe(options).traits_of(lines, std::nullopt);
+  const event::ParsedChunk all =
+      event::EventParser(options).parse(lines, bytes, {.traits = &traits});
+  check(all);
+  options.projection = {.all = false, .fields = {}};
+  const event::ParsedChunk counted =
+      event::EventParser(options).parse(lines, bytes, {.traits = &traits});
+  LYNXDB_CHECK(counted.counts.events == all.counts.events);
+}
+
 // The same lines twice through one parser, as wide and as narrow as possible: what a line is must
 // not depend on what was learned or on what is wanted.
 inline void check_all_ways(std::string_view text, event::Format format) {

@@ -11,6 +11,7 @@ lynxdb_module(event
           time/clock_lines.cc time/log_dates.cc time/zone_long_names.cc
           parse/cri_line.cc parse/terminal_text.cc parse/time_fields.cc parse/time_names.cc
           parse/host_names.cc parse/text_level.cc parse/wrapper.cc
+          parse/container_lines.cc parse/trace_lines.cc
   TESTS
           batch_codec_test.cc column_test.cc event_batch_test.cc value_test.cc
           time/time_expression_test.cc time/timestamp_test.cc

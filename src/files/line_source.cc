@@ -49,7 +49,7 @@ struct Complaints {
   bool any() const {
     return (counts.truncated | counts.misfits | counts.fields_dropped | counts.names_refused |
             counts.labels_cut | counts.errors | counts.untimed | counts.undecided_dates |
-            counts.dateless_times | counts.broken_json) != 0;
+            counts.dateless_times | counts.unknown_zones | counts.broken_json) != 0;
   }
 };
 
@@ -442,6 +442,11 @@ void LineSource::add_hints() {
     execution_.hints.add(count_of(counts.dateless_times, "event") +
                          " with a time of day and no date: their dates are counted back from the "
                          "last change of the file");
+  }
+  if (counts.unknown_zones > 0) {
+    execution_.hints.add(count_of(counts.unknown_zones, "event") +
+                         " with an unknown zone behind the time: read in the default zone; name "
+                         "theirs with --tz, as in --tz Asia/Bangkok");
   }
   if (counts.truncated > 0) {
     execution_.hints.add(count_of(counts.truncated, "line") + " longer than " +

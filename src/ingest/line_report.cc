@@ -31,6 +31,8 @@ std::vector<std::string> parse_hints(const event::ParseCounts& counts,
       "had a time of day and no date: their dates are counted back from the last change of the "
       "file, "
       "else from now");
+  add(counts.unknown_zones,
+      "had an unknown zone behind the time: read in the zone of ingest.default_timezone");
   add(counts.labels_cut, "had labels longer than 256 bytes, which were cut");
   return hints;
 }

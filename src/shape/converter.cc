@@ -43,6 +43,7 @@ std::size_t LineConverter::take_records(std::string_view text, bool is_end, std:
     take_line(line, out);
     at = std::min(line_end + 1, text.size());
   }
+  if (is_end) end_lines(out);
   return at;
 }
 

@@ -51,6 +51,8 @@ class LineConverter : public RecordConverter {
  protected:
   // Without its line end.
   virtual void take_line(std::string_view line, std::string& out) = 0;
+  // Behind the last line.
+  virtual void end_lines(std::string& /*out*/) {}
 
  private:
   std::size_t take_records(std::string_view text, bool is_end, std::string& out) final;

@@ -7,6 +7,7 @@
 #include "event/parse/array_lines.h"
 #include "event/parse/json_reader.h"
 #include "shape/binary_files.h"
+#include "shape/container_pieces.h"
 #include "shape/event_xml.h"
 #include "shape/flow_log.h"
 #include "shape/journal_export.h"
@@ -182,6 +183,9 @@ Result<Shape> look_at(const Beginning& beginning) {
     return shape;
   }
 
+  shape.has_pieces = ContainerPieces::begins(text);
+  if (shape.has_pieces) return shape;
+
   KindGuess found = look_at_json(text);
   if (beginning.kinds == Kinds::kAll && found.kind == Kind::kLines && !found.more_could_tell) {
     found = look_at_start(text);
@@ -214,7 +218,7 @@ std::string description(const Shape& shape) {
   if (shape.has_cr_lines) text += "ends of lines as on old Macs, ";
   switch (shape.kind) {
     case Kind::kLines:
-      return text + "lines";
+      return text + (shape.has_pieces ? "the lines of a container" : "lines");
     case Kind::kArray:
       return text + "a JSON array";
     case Kind::kDocuments:
@@ -243,7 +247,9 @@ std::unique_ptr<Converter> make_converter(const Shape& shape) {
     text = std::make_unique<Chain>(std::move(text), std::make_unique<LineEndConverter>());
   switch (shape.kind) {
     case Kind::kLines:
-      return text;
+      if (!shape.has_pieces) return text;
+      lines = std::make_unique<ContainerPieces>();
+      break;
     case Kind::kArray:
       lines = std::make_unique<Elements>();
       break;

@@ -30,13 +30,14 @@ enum class Kind : std::uint8_t {
 struct Shape {
   Encoding encoding = Encoding::kUtf8;
   bool has_cr_lines = false;  // They end with CR alone.
+  bool has_pieces = false;    // A container's file, where long lines are cut. Of kLines.
   Kind kind = Kind::kLines;
   TableDialect table{};          // Of kTable.
   bool more_could_tell = false;  // The beginning is too short to be sure.
 
   // Whether its bytes are the lines.
   bool is_plain() const {
-    return encoding == Encoding::kUtf8 && !has_cr_lines && kind == Kind::kLines;
+    return encoding == Encoding::kUtf8 && !has_cr_lines && !has_pieces && kind == Kind::kLines;
   }
 };
 

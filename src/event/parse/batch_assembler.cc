@@ -11,9 +11,10 @@ namespace lynxdb::event {
 namespace {
 
 constexpr std::array<std::string_view, kFixedSlots> kFixedNames = {
-    "_truncated", "level",   "message",    "facility", "severity", "app_name", "procid",   "msgid",
-    "client_ip",  "ident",   "user",       "method",   "uri",      "protocol", "request",  "status",
-    "bytes",      "referer", "user_agent", "vhost",    "stream",   "pod",      "container"};
+    "_truncated", "level",    "message",   "facility", "severity",  "app_name",
+    "procid",     "msgid",    "client_ip", "ident",    "user",      "method",
+    "uri",        "protocol", "request",   "status",   "bytes",     "referer",
+    "user_agent", "vhost",    "stream",    "pod",      "container", "error_severity"};
 // These have a slot however many names a chunk brings.
 constexpr std::array<std::string_view, 10> kMeaningfulNames = {
     "_time", "_timestamp", "timestamp", "@timestamp", "time",

@@ -65,6 +65,7 @@ enum FixedSlot : Slot {
   kSlotStream,
   kSlotPod,
   kSlotContainer,
+  kSlotErrorSeverity,
   kFixedSlots
 };
 

@@ -36,9 +36,4 @@ std::optional<CriLine> read_cri_line(std::string_view line) {
   return out;
 }
 
-bool is_partial_piece(std::string_view line) {
-  const std::optional<CriLine> read = read_cri_line(line);
-  return read && read->is_partial;
-}
-
 }  // namespace lynxdb::event

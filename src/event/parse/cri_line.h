@@ -22,7 +22,4 @@ struct CriLine {
 // look like one. Reads one line: `text` ends at its line break.
 std::optional<CriLine> read_cri_line(std::string_view line);
 
-// Whether the event of `line` goes on in the next line.
-bool is_partial_piece(std::string_view line);
-
 }  // namespace lynxdb::event

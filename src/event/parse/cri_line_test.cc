@@ -14,6 +14,11 @@ TEST(CriLine, IsTakenApart) {
   EXPECT_FALSE(line->is_partial);
 }
 
+bool is_partial_piece(std::string_view line) {
+  const std::optional<CriLine> read = read_cri_line(line);
+  return read && read->is_partial;
+}
+
 TEST(CriLine, TellsPiecesFromWholeLines) {
   EXPECT_TRUE(is_partial_piece("2026-01-05T10:00:00.1Z stderr P the first half"));
   EXPECT_TRUE(is_partial_piece("2026-01-05T10:00:00.1Z stderr P:tag the first half"));

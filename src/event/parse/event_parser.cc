@@ -6,6 +6,7 @@
 #include "base/text_search.h"
 #include "base/utf8.h"
 #include "event/parse/array_lines.h"
+#include "event/parse/container_lines.h"
 #include "event/parse/layout_path.h"
 #include "event/parse/line_parser.h"
 #include "event/parse/raw_filter.h"
@@ -182,6 +183,7 @@ ParsedChunk EventParser::Impl::parse(std::string_view lines, const Column::Owner
   chunk.batch = line_parser.assembler().finish(bytes, report.counts);
   chunk.counts = report.counts;
   chunk.counts.undecided_dates = line_parser.take_undecided_dates();
+  chunk.counts.unknown_zones = line_parser.take_unknown_zones();
   chunk.counts.dateless_times = line_parser.take_dateless_times();
   chunk.errors = std::move(report.errors);
   return chunk;
@@ -224,7 +226,9 @@ void EventParser::Impl::parse_event(const EventStarts::Event& event, const char*
   if (event.lines == 1 && event.text.front() == '{') {
     parse_next(event.text.data(), end, knows_layouts, number, report);
   } else if (event.lines > 0) {
-    parse_one(without_carriage_returns(event), number++, report);
+    std::string_view text = without_carriage_returns(event);
+    if (text.front() == '{') text = docker_lines_as_one(text, line_parser.assembler().arena());
+    parse_one(text, number++, report);
   }
 }
 

@@ -85,6 +85,7 @@ struct ParseCounts {
   std::uint64_t names_refused = 0;
   std::uint64_t undecided_dates = 0;  // Read month first, although the day may be.
   std::uint64_t dateless_times = 0;   // With a time of day and no date.
+  std::uint64_t unknown_zones = 0;    // Read in the default zone, as theirs is not known.
   std::uint64_t labels_cut = 0;       // Label values longer than 256 bytes, cut there.
   std::uint64_t errors = 0;           // LineErrors, also those beyond the list's limit.
   std::uint64_t untimed = 0;          // Without a time of their own, where `_time` was wanted.
@@ -98,6 +99,7 @@ struct ParseCounts {
     names_refused += more.names_refused;
     undecided_dates += more.undecided_dates;
     dateless_times += more.dateless_times;
+    unknown_zones += more.unknown_zones;
     labels_cut += more.labels_cut;
     errors += more.errors;
     untimed += more.untimed;

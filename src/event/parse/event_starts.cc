@@ -1,13 +1,15 @@
 #include "event/parse/event_starts.h"
 
 #include <algorithm>
+#include <array>
 #include <optional>
 #include <utility>
 
 #include "base/ascii.h"
-#include "event/parse/cri_line.h"
+#include "event/parse/container_lines.h"
 #include "event/parse/syslog_scan.h"
 #include "event/parse/text.h"
+#include "event/parse/trace_lines.h"
 #include "event/time/timestamp.h"
 
 namespace lynxdb::event {
@@ -30,6 +32,11 @@ std::string_view without_line_end(std::string_view line) {
 std::string_view first_line(std::string_view text) {
   const std::size_t at = text.find('\n');
   return at == std::string_view::npos ? text : text.substr(0, at + 1);
+}
+
+std::string_view first_text_line(std::string_view text) {
+  while (!text.empty() && is_blank(first_line(text))) text.remove_prefix(first_line(text).size());
+  return without_line_end(first_line(text));
 }
 
 // A record of its own among lines of text.
@@ -106,6 +113,43 @@ std::optional<std::size_t> words_before(std::string_view text) {
   return words;
 }
 
+// Whether a time behind `text` is one that a message speaks of: `token expired at`, `since`.
+bool is_sentence(std::string_view text) {
+  constexpr std::array<std::string_view, 12> kBeforeTimes = {
+      "at", "on", "since", "until", "before", "after", "from", "to", "for", "is", "was", "of"};
+  // Two plain words may be a host and a program, unless a label stands before them.
+  std::size_t plain_words = 0;
+  const std::size_t plain_words_max = text.substr(0, text.find(' ')).ends_with(':') ? 1 : 2;
+  std::string_view word;
+  while (!text.empty()) {
+    word = take_spaced_word(text);
+    const bool is_plain =
+        !word.empty() && std::ranges::all_of(word, [](char c) { return c >= 'a' && c <= 'z'; });
+    plain_words = is_plain ? plain_words + 1 : 0;
+    if (plain_words > plain_words_max) return true;
+  }
+  return std::ranges::find(kBeforeTimes, word) != kBeforeTimes.end();
+}
+
+// `Jan 14, 2025 10:00:00 AM org.example.Main run`
+bool begins_like_java_logging(std::string_view line, const FoundTimestamp& time) {
+  return time.begin == 0 && base::is_alpha(line.front()) &&
+         line.substr(0, time.end).find(", 2") != std::string_view::npos;
+}
+
+// Lines of a sample whose time stands behind more words than that of the first event.
+struct LateTimes {
+  std::size_t lines = 0;
+  std::size_t words_max = 0;
+  bool has_sentences = false;
+
+  void add(std::string_view before_time, std::size_t words) {
+    ++lines;
+    words_max = std::max(words_max, words);
+    has_sentences = has_sentences || before_time.ends_with(": ") || is_sentence(before_time);
+  }
+};
+
 // MySQL's log of slow queries: an event is what is told of a query, and the query. Within a second
 // the first line may be missing.
 constexpr std::string_view kSlowQueryTime = "# Time: ";
@@ -159,13 +203,20 @@ EventStarts EventStarts::learn(std::string_view sample, bool has_clocks) {
     starts.joins_ = starts.has_pieces_ = starts.is_slow_log_ = true;
     return starts;
   }
+  const std::optional<ContainerLine> container = read_container_line(first_text_line(sample));
+  starts.has_pieces_ = container.has_value();
+  if (container && container->is_docker) {
+    starts.joins_ = starts.is_docker_ = true;
+    return starts;
+  }
   starts.has_clocks_ = has_clocks;
   const TimestampDefaults& defaults = has_clocks ? kAnyDay : kAnyYear;
   std::size_t seen = 0;
   std::size_t timed = 0;
   std::size_t untimed = 0;
   std::size_t own_levels = 0;
-  std::size_t words_seen = 0;
+  LateTimes late;
+  bool has_indented = false;
   bool begins_within = true;  // All lines before the first time may be the rest of an event.
   bool is_behind_time = false;
   while (!sample.empty() && seen < kLinesMax) {
@@ -173,18 +224,22 @@ EventStarts EventStarts::learn(std::string_view sample, bool has_clocks) {
     sample.remove_prefix(whole_line.size());
     const std::string_view line = without_line_end(whole_line);
     if (is_blank(line)) continue;
-    if (++seen == 1) starts.has_pieces_ = read_cri_line(line).has_value();
+    ++seen;
     const std::string_view text = without_colour(line);
     const bool was_behind_time = std::exchange(is_behind_time, false);
     if (seen == 1 && find_timestamp(text, defaults)) starts.indent_ = indent_of(line);
-    if (indent_of(line) > starts.indent_) continue;
-    const std::optional<FoundTimestamp> time =
-        is_document(line) ? std::nullopt : find_timestamp(text, defaults);
+    if (indent_of(line) > starts.indent_) {
+      has_indented = true;
+      continue;
+    }
+    const std::optional<FoundTimestamp> time = is_document(line) || starts.is_message(text)
+                                                   ? std::nullopt
+                                                   : find_timestamp(text, defaults);
     const std::string_view before = text.substr(0, time ? time->begin : 0);
     if (names_its_program(before)) return {};
     const std::size_t words_max = timed == 0 ? kWordsMax : starts.words_before_;
     const std::optional<std::size_t> words = words_before(before);
-    if (time && words) words_seen = std::max(words_seen, *words);
+    if (time && words && *words > words_max) late.add(before, *words);
     if (!time || is_access_line(text, *time) || !words || *words > words_max) {
       if (timed == 0) begins_within = false;
       if (!time && !is_document(line) && !begins_with_pairs(line)) ++untimed;
@@ -193,21 +248,36 @@ EventStarts EventStarts::learn(std::string_view sample, bool has_clocks) {
       if (!time && !was_behind_time && says_level(take_spaced_word(rest))) ++own_levels;
       continue;
     }
-    if (timed++ == 0) starts.words_before_ = *words;
+    if (timed++ == 0) {
+      starts.words_before_ = *words;
+      starts.has_sentences_ = is_sentence(before);
+      starts.is_java_logging_ = begins_like_java_logging(text, *time);
+    }
     is_behind_time = true;
     if (text.data() == line.data()) starts.add_pattern(line, *time);
   }
   // A single time is a rule only where it stands in front.
   const bool is_rule = timed > 1 || (timed == 1 && begins_within && starts.words_before_ == 0);
   const bool is_list = untimed > kUntimedMax * timed || own_levels > timed;
-  // Where no line lacks a time, some may just have more words before it.
-  if (untimed == 0) starts.words_before_ = words_seen;
+  // Where no line lacks a time, some may just have more words before it. A few sentences, and lines
+  // among those of a trace, are messages that hold a date.
+  const bool are_messages = late.lines <= timed && (late.has_sentences || has_indented);
+  if (untimed == 0 && late.lines > 0 && !are_messages) {
+    starts.words_before_ = std::max(starts.words_before_, late.words_max);
+    starts.has_sentences_ = starts.has_sentences_ || late.has_sentences;
+  }
   starts.joins_ = is_rule && !is_list;
   return starts.joins_ ? starts : EventStarts();
 }
 
+// Whether a date in `line` is part of a message, wherever it stands.
+bool EventStarts::is_message(std::string_view line) const {
+  return tells_exception(line) || (is_java_logging_ && !level_of_second_line(line).empty());
+}
+
 bool EventStarts::begins_otherwise(std::string_view line) const {
   if (is_slow_log_) return line.starts_with(kSlowQueryTime) || line.starts_with(kSlowQueryUser);
+  if (is_docker_) return !is_blank(line);
   if (is_blank(line) || indent_of(line) > indent_) return false;
   if (line.front() == '{') return is_document(without_line_end(line));
   if (begins_with_pairs(line) || begins_with_priority(line)) return true;
@@ -215,14 +285,16 @@ bool EventStarts::begins_otherwise(std::string_view line) const {
   const std::optional<FoundTimestamp> time = find_timestamp(line, has_clocks_ ? kAnyDay : kAnyYear);
   if (!time) return false;
   if (is_access_line(line, *time)) return true;
-  const std::optional<std::size_t> words = words_before(line.substr(0, time->begin));
-  return words && *words <= words_before_;
+  const std::string_view before = line.substr(0, time->begin);
+  const std::optional<std::size_t> words = words_before(before);
+  if (!words || *words > words_before_ || is_message(line)) return false;
+  return *words == 0 || has_sentences_ || !is_sentence(before);
 }
 
 bool EventStarts::begins_behind(std::string_view previous, std::string_view line) const {
   if (!begins(line)) return false;
   if (is_slow_log_) return !previous.starts_with(kSlowQueryTime);
-  return !(has_pieces_ && is_partial_piece(previous));
+  return !has_pieces_ || !goes_on_in_container(without_line_end(previous), without_line_end(line));
 }
 
 EventStarts::Event EventStarts::take(std::string_view text, std::size_t bytes_max) const {
@@ -237,7 +309,7 @@ EventStarts::Event EventStarts::take(std::string_view text, std::size_t bytes_ma
   Event event{.text = without_line_end(line), .next = text.data() + line.size()};
   if (text.empty()) return event;
   event.lines = 1;
-  if (is_document(event.text)) return event;
+  if (!is_docker_ && is_document(event.text)) return event;
   std::string_view rest = text.substr(line.size());
   std::string_view last = event.text;
   // Before the first time only what is indented belongs to the line before.

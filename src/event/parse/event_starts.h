@@ -85,12 +85,16 @@ class EventStarts {
     return false;
   }
   bool begins_otherwise(std::string_view line) const;
+  bool is_message(std::string_view line) const;
   void add_pattern(std::string_view line, const FoundTimestamp& time);
 
   bool joins_ = false;
   bool has_pieces_ = false;
   bool has_clocks_ = false;
   bool is_slow_log_ = false;      // MySQL's log of slow queries.
+  bool is_docker_ = false;        // Docker's json-file.
+  bool is_java_logging_ = false;  // The message stands below its time.
+  bool has_sentences_ = false;    // Times stand in them: `Started at TIME`.
   std::size_t words_before_ = 0;  // Before the time, at most; marks and levels are none.
   std::size_t indent_ = 0;        // Spaces before each event.
   std::array<Pattern, 4> patterns_{};

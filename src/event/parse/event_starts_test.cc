@@ -49,6 +49,68 @@ TEST(EventStarts, JoinsWhatHasNoTimeToTheEventBeforeIt) {
                     "[2025-01-14 10:00:01] done"}));
 }
 
+TEST(EventStarts, ADateInAMessageBeginsNothing) {
+  for (const std::string first : {"", "web-1 api "}) {
+    for (const std::string more :
+         {"io.jsonwebtoken.ExpiredJwtException: JWT expired at 2020-01-01T00:00:00Z\n\tat a.B",
+          "Caused by: a.Late: 2020-01-01 00:00:00", "ValueError: 2020-01-01 00:00:00 is too old",
+          "DETAIL:  Failing row contains (1, 2020-01-01 00:00:00).",
+          "expired at 2020-01-01 00:00:00"}) {
+      const std::string event = first + "2025-01-14 10:00:00 ERROR failed\n" + more;
+      const std::string next = first + "2025-01-14 10:00:05 INFO done";
+      EXPECT_EQ(events_of(event + "\n" + next), (Events{event, next}));
+    }
+  }
+  EXPECT_EQ(events_of("2025-01-14 10:00:00 start\njob 1 done at 2025-01-14 10:00:01\n"
+                      "job 2 done at 2025-01-14 10:00:02\n")
+                .size(),
+            3U);
+}
+
+TEST(EventStarts, AHostAndAProgramAreNoSentence) {
+  EXPECT_EQ(
+      events_of("web-1 api 2025-01-14 10:00:00 a\n b\ndb worker 2025-01-14 10:00:01 c\n").size(),
+      2U);
+}
+
+TEST(EventStarts, ADateBehindALabelBeginsNothing) {
+  EXPECT_EQ(events_of("2025-01-14 10:00:00 got\nDate: Mon, 02 Jan 2006 15:04:05 GMT\n").size(), 1U);
+  EXPECT_EQ(events_of("Jan 14, 2025 10:00:00 AM a.B run\nINFO: 2020-01-01 00:00:00 is the start\n"
+                      "Jan 14, 2025 1:00:00 PM a.B run\nSEVERE: down since 2020-01-01 00:00:00\n")
+                .size(),
+            2U);
+}
+
+TEST(EventStarts, JoinsTheTracesOfContainers) {
+  const auto cri = [](const std::string& text, const std::string& head = "00Z stderr F ") {
+    return "2026-01-05T10:00:" + head + text + "\n";
+  };
+  const std::string trace = cri("ERROR failed") + cri("java.lang.Error: x") + cri("\tat a.B") +
+                            cri("") + cri("Caused by: y");
+  EXPECT_EQ(events_of(trace + cri("plain")).size(), 2U);
+  for (const std::string& other :
+       {cri("\tat a.B", "00Z stdout F "), cri("\tat a.B", "30Z stderr F "), cri(" INFO up"),
+        cri(" 10:00:00.123 up"), cri("{}")})
+    EXPECT_EQ(events_of(trace + other).size(), 2U) << other;
+  EXPECT_EQ(events_of(cri("{\"a\":1}") + cri("\tat a.B")).size(), 2U);
+  EXPECT_EQ(events_of(cri("a", "00Z stdout P ") + cri("b")).size(), 2U);
+}
+
+TEST(EventStarts, ATraceOfDockerIsOneDocument) {
+  std::string text;
+  for (const std::string log : {"ERROR failed", "a.BException: id=7", "\\u0009at a.B", "next"})
+    text += R"({"log":")" + log + R"(\n","stream":"stderr","time":"2026-01-05T10:00:00Z"})" + "\n";
+  const auto bytes = std::make_shared<std::string>(text);
+  bytes->append(EventParser::kPaddingBytes, '\0');
+  const InputTraits traits = TimeProbe({}).traits_of(text, std::nullopt);
+  const ParsedChunk chunk = EventParser({}).parse(std::string_view(*bytes).substr(0, text.size()),
+                                                  bytes, {.traits = &traits});
+  ASSERT_EQ(chunk.batch.rows(), 2U);
+  EXPECT_EQ((*chunk.batch.find("log"))->value(0),
+            Value::string("ERROR failed\na.BException: id=7\n\tat a.B\n"));
+  EXPECT_EQ((*chunk.batch.find("id"))->value(0), Value::integer(7));
+}
+
 TEST(EventStarts, FindsTimesBehindAWordOrTwo) {
   EXPECT_EQ(events_of("INFO 2025-01-14 10:00:00 a\n  b\nWARN 2025-01-14 10:00:01 c\n"),
             (Events{"INFO 2025-01-14 10:00:00 a\n  b", "WARN 2025-01-14 10:00:01 c"}));
@@ -160,6 +222,12 @@ TEST(InputTraits, EventsWithoutATimeHaveThatOfANeighbour) {
   EXPECT_EQ(
       times_of("{\"a\":1}\n{\"time\":\"2025-01-14T10:00:01Z\"}\n", {}, 1'736'848'800'000'000'000),
       (Seconds{0, 1}));
+}
+
+TEST(InputTraits, ADateInAnExceptionIsNoTime) {
+  EXPECT_EQ(times_of("api-1  | 2025-01-14 10:00:01 ERROR failed\n"
+                     "api-1  | a.ExpiredException: expired at 2020-01-01T00:00:00Z\n"),
+            (Seconds{1, 1}));
 }
 
 TEST(InputTraits, ASearchFindsTheEventAroundItsText) {

@@ -21,13 +21,15 @@ char first_visible(std::string_view line) {
 // Whether an object can start with this: most lines that are no JSON are told by one byte.
 bool may_be_object(std::string_view text) { return first_visible(text) == '{'; }
 
-// The JSON object that ends the text, or its first line, behind a space or a tab.
+// The JSON object that ends the text, or its first line, behind a space, a tab or syslog's
+// `@cee:`.
 std::string_view object_at_end(std::string_view text) {
   if (!text.ends_with('}')) text = text.substr(0, text.find('\n'));
   if (!text.ends_with('}')) return {};
   for (std::size_t at = text.find('{', 1); at != std::string_view::npos;
        at = text.find('{', at + 1)) {
-    if (text[at - 1] != ' ' && text[at - 1] != '\t') continue;
+    const bool is_apart = text[at - 1] == ' ' || text[at - 1] == '\t';
+    if (!is_apart && !text.substr(0, at).ends_with("@cee:")) continue;
     const std::size_t name = text.find_first_not_of(" \t\r\n", at + 1);
     if (text[name] == '"') return text.substr(at);  // It ends with a bracket, so there is one.
   }
@@ -58,7 +60,8 @@ LineParser::LineParser(const ParserOptions& options)
       defaults_{.receipt_ns = options.receipt_ns,
                 .zone = options.zone,
                 .undecided_dates = &undecided_dates_,
-                .dateless_times = &dateless_times_},
+                .dateless_times = &dateless_times_,
+                .unknown_zones = &unknown_zones_},
       assembler_(options),
       row_(assembler_, defaults_),
       document_(assembler_, row_, defaults_),
@@ -142,6 +145,7 @@ bool LineParser::has_time(std::string_view text) const {
   TimestampDefaults uncounted = defaults_;
   uncounted.undecided_dates = nullptr;
   uncounted.dateless_times = nullptr;
+  uncounted.unknown_zones = nullptr;
   return find_timestamp(text, uncounted).has_value();
 }
 
@@ -165,10 +169,8 @@ std::optional<RowHead> LineParser::add_syslog(std::string_view text, int level) 
   assembler_.begin_event_inside();
   RowHead head = add_message(header->event, level + 1);
   // Without a PRI the header says none.
-  if (text.front() != '<' && assembler_.is_field(kSlotLevel) && !assembler_.has(kSlotLevel)) {
-    const std::string_view word = level_of_text(header->event, std::nullopt);
-    if (!word.empty()) assembler_.set(kSlotLevel, ValueView::string(word));
-  }
+  if (text.front() != '<' && wants_level(assembler_) && !assembler_.has(kSlotLevel))
+    set_level(assembler_, level_of_text(header->event, std::nullopt));
   head.sourcetype = "syslog";
   set_outer(head, *header);
   return head;

@@ -50,6 +50,7 @@ class LineParser {
   const TimestampDefaults& time_defaults() const { return defaults_; }
   // Since the last call.
   std::uint64_t take_undecided_dates() { return std::exchange(undecided_dates_, 0); }
+  std::uint64_t take_unknown_zones() { return std::exchange(unknown_zones_, 0); }
   std::uint64_t take_dateless_times() { return std::exchange(dateless_times_, 0); }
 
   // Appends the row of `line` (no line end, not blank, of the chunk or the arena), or reports an
@@ -90,6 +91,7 @@ class LineParser {
   const ParserOptions& options_;
   std::uint64_t undecided_dates_ = 0;
   std::uint64_t dateless_times_ = 0;
+  std::uint64_t unknown_zones_ = 0;
   TimestampDefaults defaults_;
   BatchAssembler assembler_;
   DocumentRow row_;

@@ -1,8 +1,11 @@
 #include "event/parse/text.h"
 
+#include "base/ascii.h"
 #include "event/parse/host_names.h"
 #include "event/parse/key_value.h"
 #include "event/parse/text_level.h"
+#include "event/parse/trace_lines.h"
+#include "event/time/zone_scan.h"
 
 namespace lynxdb::event {
 namespace {
@@ -26,7 +29,33 @@ std::string_view level_before_sentence(std::string_view line,
   return between.size() > kKey.size() + 2 ? level : std::string_view();
 }
 
+// `+07:00`, `-0300` or `+07` at the end of a time.
+bool has_offset(std::string_view time) {
+  const std::size_t sign = time.find_last_not_of("0123456789:");
+  return sign != std::string_view::npos && (time[sign] == '+' || time[sign] == '-');
+}
+
+// The time of the event that `line` begins.
+std::optional<FoundTimestamp> time_of_text(std::string_view line,
+                                           const TimestampDefaults& defaults) {
+  const std::optional<FoundTimestamp> found = find_timestamp(line, defaults);
+  if (!found || (found->begin > 1 && tells_exception(line))) return std::nullopt;
+  // A time that ends with a letter has its zone, unless that is AM or PM.
+  const char* const p = line.data() + found->end;
+  if (defaults.unknown_zones == nullptr || (base::is_alpha(p[-1]) && p[-1] != 'M')) return found;
+  const char* const end = line.data() + line.size();
+  const char* const after = skip_unknown_zone(p, end);
+  if (after != p && is_behind_zone(after, end) && !has_offset(line.substr(0, found->end)))
+    ++*defaults.unknown_zones;
+  return found;
+}
+
 }  // namespace
+
+void set_level(BatchAssembler& assembler, std::string_view word) {
+  const Slot slot = word == kPostgresLog ? kSlotErrorSeverity : kSlotLevel;
+  if (!word.empty() && assembler.is_field(slot)) assembler.set(slot, ValueView::string(word));
+}
 
 TextMeta add_key_values(BatchAssembler& assembler, std::string_view text,
                         const TimestampDefaults& defaults, PairTimes wanted_times) {
@@ -66,15 +95,14 @@ TextMeta add_key_values(BatchAssembler& assembler, std::string_view text,
 
 RowHead add_text(BatchAssembler& assembler, std::string_view line,
                  const TimestampDefaults& defaults) {
-  const bool wants_level = assembler.is_field(kSlotLevel);
+  const bool has_level = wants_level(assembler);
   std::optional<FoundTimestamp> found;
-  if (assembler.wants_time() || wants_level) found = find_timestamp(line, defaults);
+  if (assembler.wants_time() || has_level) found = time_of_text(line, defaults);
   const TextMeta meta =
       add_key_values(assembler, line, defaults, found ? PairTimes::kChosen : PairTimes::kAll);
-  if (wants_level) {
-    const std::string_view level =
-        assembler.has(kSlotLevel) ? level_before_sentence(line, found) : level_of_text(line, found);
-    if (!level.empty()) assembler.set(kSlotLevel, ValueView::string(level));
+  if (has_level) {
+    set_level(assembler, assembler.has(kSlotLevel) ? level_before_sentence(line, found)
+                                                   : level_of_text(line, found));
   }
   RowHead head;
   head.raw = line;
@@ -92,7 +120,7 @@ RowHead read_raw(BatchAssembler& assembler, std::string_view line,
   head.raw = line;
   head.sourcetype = "text";
   if (assembler.wants_time()) {
-    if (const auto found = find_timestamp(line, defaults)) head.time_ns = found->ns;
+    if (const auto found = time_of_text(line, defaults)) head.time_ns = found->ns;
   }
   return head;
 }

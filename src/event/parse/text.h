@@ -28,6 +28,13 @@ enum class PairTimes : std::uint8_t { kAll, kChosen };
 TextMeta add_key_values(BatchAssembler& assembler, std::string_view text,
                         const TimestampDefaults& defaults, PairTimes times = PairTimes::kAll);
 
+inline bool wants_level(const BatchAssembler& assembler) {
+  return assembler.is_field(kSlotLevel) || assembler.is_field(kSlotErrorSeverity);
+}
+// Sets `level` to what level_of_text() gave, if anything. PostgreSQL's LOG goes to
+// `error_severity`, as in its tables and its JSON.
+void set_level(BatchAssembler& assembler, std::string_view word);
+
 // Adds a text line to the row that was begun and may hold fields already. `head.raw` is set.
 RowHead add_text(BatchAssembler& assembler, std::string_view line,
                  const TimestampDefaults& defaults);

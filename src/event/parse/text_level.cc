@@ -143,15 +143,36 @@ std::string_view level_behind_name(std::string_view text) {
   return fits ? word : std::string_view();
 }
 
-// `INFO: started`, as java.util.logging writes it behind a line with the time.
+// PostgreSQL's `[1234] app@shop LOG:  text`: the first word in capitals before a colon and two
+// spaces, if it is one that no other program has as a level.
+std::string_view postgres_label(std::string_view message) {
+  constexpr std::array<std::string_view, 7> kLabels = {
+      kPostgresLog, "DETAIL", "HINT", "STATEMENT", "CONTEXT", "QUERY", "LOCATION"};
+  const std::size_t end = message.substr(0, kLevelSearchBytes).find(":  ");
+  if (end == std::string_view::npos) return {};
+  std::size_t begin = end;
+  while (begin > 0 && is_word_char(message[begin - 1])) --begin;
+  const std::string_view word = message.substr(begin, end - begin);
+  return is_one_of(word, kLabels) && find_level(message.substr(0, begin)).empty()
+             ? word
+             : std::string_view();
+}
+
+// `LOG: ready` with one space, and NestJS's `LOG [Router]`.
+std::string_view log_label(std::string_view message) {
+  const std::size_t at = message.substr(0, kLevelSearchBytes).find(" LOG");
+  const std::string_view behind = at == std::string_view::npos ? "" : message.substr(at + 4);
+  return behind.starts_with(": ") || behind.starts_with(" [") ? kPostgresLog : std::string_view();
+}
+
+}  // namespace
+
 std::string_view level_of_second_line(std::string_view line) {
   constexpr std::array<std::string_view, 7> kNames = {"SEVERE", "WARNING", "INFO",  "CONFIG",
                                                       "FINE",   "FINER",   "FINEST"};
   const std::string_view word = line.substr(0, std::min(line.find(':'), line.size()));
   return std::find(kNames.begin(), kNames.end(), word) == kNames.end() ? std::string_view() : word;
 }
-
-}  // namespace
 
 std::string_view find_level(std::string_view text) {
   const std::size_t limit = std::min(text.size(), kLevelSearchBytes);
@@ -194,9 +215,15 @@ std::string_view level_of_text(std::string_view text, const std::optional<FoundT
     return line.substr(1, 1);
   const std::string_view message = line.substr(time ? std::min(time->end, line.size()) : 0);
   std::string_view level = level_at_front(message);
-  if (level.empty()) level = find_level(message);
+  if (level.empty()) {
+    // What follows is SQL or data, whose words say nothing.
+    const std::string_view label = postgres_label(message);
+    if (!label.empty()) return label == kPostgresLog ? label : std::string_view();
+    level = find_level(message);
+  }
   if (level.empty()) level = level_behind_name(message);
   if (level.empty() && time) level = find_level(line.substr(0, time->begin));
+  if (level.empty()) level = log_label(message);
   const bool has_more = line.size() < text.size();
   return level.empty() && has_more ? level_of_second_line(text.substr(line.size() + 1)) : level;
 }

@@ -17,9 +17,15 @@ std::string_view find_level(std::string_view text);
 // Whether `word` is one of these, the long ones in any letter case.
 bool is_level(std::string_view word);
 
+// Of `INFO: started`, as java.util.logging writes it below a line with the time; else empty.
+std::string_view level_of_second_line(std::string_view line);
+
+// What PostgreSQL writes where others have INFO.
+inline constexpr std::string_view kPostgresLog = "LOG";
+
 // The level of an event whose time stands at `time`: of its letter before the time, of a word with
 // a colon at the front, or the one that find_level() finds behind the time, else before it. Further
-// lines are about something else.
+// lines are about something else. It may be kPostgresLog.
 std::string_view level_of_text(std::string_view text, const std::optional<FoundTimestamp>& time);
 
 }  // namespace lynxdb::event

@@ -98,6 +98,36 @@ TEST(Level, StandsWhereProgramsPutIt) {
     EXPECT_EQ(field_of(time + sentence, "level"), "null") << sentence;
 }
 
+TEST(Level, OfPostgresIsItsLabel) {
+  const std::string prefix = "2026-01-05 10:00:00.123 UTC [12] app@shop ";
+  EXPECT_EQ(fields_of(prefix + "LOG:  statement: select 'ERROR'"), R"(error_severity="LOG")");
+  EXPECT_EQ(fields_of(prefix + "LOG: ready"), R"(error_severity="LOG")");
+  EXPECT_EQ(fields_of(prefix + "STATEMENT:  select 'ERROR'"), "");
+  EXPECT_EQ(fields_of(prefix + "ERROR:  no LOG:  here"), R"(level="ERROR")");
+  EXPECT_EQ(field_of("Jan  5 10:00:00 db postgres[12]: [5-1] LOG:  ready", "error_severity"),
+            "\"LOG\"");
+}
+
+TEST(Zones, AreKnownByTheirAbbreviations) {
+  EXPECT_EQ(field_of("2026-01-05 10:00:00 ICT up", kTime), "\"2026-01-05T03:00:00Z\"");
+  EXPECT_EQ(field_of("2026-01-05 10:00:00 ART up", kTime), "\"2026-01-05T13:00:00Z\"");
+  EXPECT_EQ(field_of("2026-01-05 10:00:00 WITA up", kTime), "\"2026-01-05T02:00:00Z\"");
+  EXPECT_EQ(field_of("2026-01-05 10:00:00 PET [12] up", kTime), "\"2026-01-05T15:00:00Z\"");
+  EXPECT_EQ(field_of("2026-01-05 10:00:00 PET adopted", kTime), "\"2026-01-05T10:00:00Z\"");
+}
+
+TEST(Zones, ThatNobodyKnowsAreCounted) {
+  for (const char* line :
+       {"2024-01-05 10:00:00 XJT [12] up", "[2024-01-05 10:00:00 XJT] up",
+        "Fri Jan  5 10:00:00 XJT 2024 up", R"({"ts":"2024-01-05 10:00:00 XJT"})"}) {
+    const ParsedChunk chunk = testing::parse(line);
+    EXPECT_EQ(chunk.counts.unknown_zones, 1U) << line;
+    EXPECT_EQ(testing::field(chunk.batch, kTime), "\"2024-01-05T10:00:00Z\"") << line;
+  }
+  for (const char* rest : {" GET [12]", " CRIT [12]", " SENT mail", "Z XJT [1]", "+07:00 XJT [1]"})
+    EXPECT_EQ(testing::parse(std::string("2026-01-05 10:00:00") + rest).counts.unknown_zones, 0U);
+}
+
 TEST(Level, StandsWithin128Bytes) {
   EXPECT_EQ(find_level(std::string(127, '.') + "ERROR"), "ERROR");
   EXPECT_EQ(find_level(std::string(128, '.') + "ERROR"), "");

@@ -43,8 +43,21 @@ std::optional<Wrapper> unwrap_cri(std::string_view text, const TimestampDefaults
   return out;
 }
 
-// `2026-01-05T10:00:00.123456789Z {...}`, as `kubectl logs --timestamps` writes it. What is no
-// object needs no unwrapping: its time is found as that of any text.
+bool has_nanoseconds(std::string_view time) {
+  constexpr std::size_t kPoint = 19;
+  constexpr std::size_t kDigits = 9;
+  return time.size() > kPoint + kDigits && time[kPoint] == '.' &&
+         std::ranges::all_of(time.substr(kPoint + 1, kDigits), base::is_digit);
+}
+
+// Formats that are told by how they begin: klog's `E0105 10:00:00`, and access logs.
+bool has_header(std::string_view event) {
+  if (base::is_digit(event.front())) return event.find("] \"") != std::string_view::npos;
+  return event.size() > 8 && base::is_digit(event[1]) && event[5] == ' ' && event[8] == ':';
+}
+
+// `2026-01-05T10:00:00.123456789Z {...}`, as `kubectl logs --timestamps` writes it. Other text
+// needs no unwrapping: its time is found as that of any text.
 std::optional<Wrapper> unwrap_timestamp(std::string_view text, std::size_t space,
                                         const TimestampDefaults& defaults) {
   const std::optional<FoundTimestamp> time = iso_timestamp_at(text, defaults);
@@ -119,7 +132,9 @@ std::optional<Wrapper> unwrap(std::string_view text, const TimestampDefaults& de
     if (space >= text.size() - 1) return std::nullopt;  // npos, too.
     const char next = text[space + 1];
     if (next == 's') return unwrap_cri(text, defaults, arena);
-    return next == '{' ? unwrap_timestamp(text, space, defaults) : std::nullopt;
+    const bool is_wrapped = next == '{' || (has_nanoseconds(text.substr(0, space)) &&
+                                            has_header(text.substr(space + 1)));
+    return is_wrapped ? unwrap_timestamp(text, space, defaults) : std::nullopt;
   }
   if (first == '[') return unwrap_pod(text);
   return base::is_alpha(first) ? unwrap_compose(text) : std::nullopt;

@@ -70,6 +70,18 @@ TEST(Wrapper, KubectlPutsTimesAndPodsInFront) {
   EXPECT_EQ(fields_of("[pod] a=2"), "a=2");
 }
 
+TEST(Wrapper, KubectlsTimeMayStandBeforeOtherHeaders) {
+  const std::string time = "2026-01-05T10:00:01.123456789Z";
+  EXPECT_EQ(fields_of(time + " E0105 10:00:00.000000 1 a.go:1] x"), R"(level="E")");
+  EXPECT_EQ(field_of(time + R"( 1.2.3.4 - - [05/Jan/2026:10:00:00 +0000] "GET /a HTTP/1.1" 200 5)",
+                     kTime),
+            '"' + time + '"');
+}
+
+TEST(Wrapper, SyslogMayMarkItsObject) {
+  EXPECT_EQ(field_of(R"(Jan  5 10:00:00 web app[1]: @cee:{"a":2})", "a"), "2");
+}
+
 TEST(Wrapper, ComposeNamesTheContainer) {
   EXPECT_EQ(fields_of("api-1  | {\"a\":1}"), R"(a=1 container="api-1")");
   EXPECT_EQ(fields_of("api-1 | a=1"), R"(a=1 container="api-1")");

@@ -362,8 +362,11 @@ std::optional<std::int64_t> parse_timestamp(std::string_view text,
   if (end == nullptr) end = scan_tai(source.begin, source, ns);
   if (end == nullptr) end = scan_named_day(source.begin, source, ns);
   if (end == nullptr) end = scan_dotnet_date(source.begin, source.end, ns);
-  if (end == nullptr || (end != source.end && !is_zone_comment(end, source.end)))
+  if (end == nullptr) return std::nullopt;
+  if (end == source.end || is_zone_comment(end, source.end)) return ns;
+  if (defaults.unknown_zones == nullptr || skip_unknown_zone(end, source.end) != source.end)
     return std::nullopt;
+  ++*defaults.unknown_zones;
   return ns;
 }
 

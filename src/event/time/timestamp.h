@@ -29,6 +29,9 @@ struct TimestampDefaults {
   std::uint64_t* dateless_times = nullptr;  // Counts them.
   // In `10:00:00,404,` a comma ends the time: 404 is another cell, no fraction.
   bool commas_end_times = false;
+  // Counts times that were read in `zone`, although an abbreviation that nobody knows names
+  // another. Null: a text with such a zone is no timestamp as a whole.
+  std::uint64_t* unknown_zones = nullptr;
 };
 
 struct FoundTimestamp {

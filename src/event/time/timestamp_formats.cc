@@ -69,10 +69,15 @@ const char* scan_month_first(const char* p, const TimestampText& text, Hours hou
   if (after == nullptr) return nullptr;
   after = hours == Hours::k24 ? scan_optional_zone(after, end, parts.zone)
                               : scan_time_end(after, text, parts);
-  if (after != end && *after == ' ') {
-    const char* after_year = scan_year(after + 1, end, parts.civil.year);
-    if (after_year != nullptr && ends_word(after_year, end))
+  // `date` prints the zone before the year.
+  const char* before_year = hours == Hours::k24 ? after : skip_unknown_zone(after, end);
+  if (before_year != end && *before_year == ' ') {
+    const char* after_year = scan_year(before_year + 1, end, parts.civil.year);
+    if (after_year != nullptr && ends_word(after_year, end)) {
+      if (before_year != after && text.defaults.unknown_zones != nullptr)
+        ++*text.defaults.unknown_zones;
       return finish(scan_time_end(after_year, text, parts), text, parts, ns);
+    }
   }
   return finish_without_year(after, text, parts, ns);
 }

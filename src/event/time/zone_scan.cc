@@ -1,5 +1,7 @@
 #include "event/time/zone_scan.h"
 
+#include <algorithm>
+#include <array>
 #include <cstdint>
 #include <optional>
 #include <string_view>
@@ -18,7 +20,7 @@ constexpr std::uint64_t packed(std::string_view word) {
   return code;
 }
 
-// Minutes east of UTC. Of abbreviations with several meanings it is the first one that
+// Minutes east of UTC. Of abbreviations with several meanings it is the one that
 // docs/guide/ingest.md names.
 std::optional<std::int32_t> minutes_of_abbreviation(std::string_view word) {
   constexpr std::int32_t kHour = 60;
@@ -45,44 +47,109 @@ std::optional<std::int32_t> minutes_of_abbreviation(std::string_view word) {
     case packed("MSK"):
     case packed("EAT"):
     case packed("IDT"):
+    case packed("TRT"):
       return 3 * kHour;
+    case packed("IRST"):
+      return 3 * kHour + 30;
+    case packed("GST"):
+    case packed("AZT"):
+    case packed("SAMT"):
+    case packed("MUT"):
+      return 4 * kHour;
+    case packed("AFT"):
+    case packed("IRDT"):
+      return 4 * kHour + 30;
     case packed("PKT"):
+    case packed("UZT"):
+    case packed("TJT"):
+    case packed("TMT"):
+    case packed("MVT"):
+    case packed("YEKT"):
       return 5 * kHour;
     case packed("IST"):
+    case packed("SLST"):
       return 5 * kHour + 30;
+    case packed("NPT"):
+      return 5 * kHour + 45;
+    case packed("KGT"):
+    case packed("BTT"):
+    case packed("OMST"):
+      return 6 * kHour;
+    case packed("MMT"):
+      return 6 * kHour + 30;
     case packed("WIB"):
+    case packed("ICT"):
+    case packed("KRAT"):
+    case packed("NOVT"):
       return 7 * kHour;
     case packed("HKT"):
     case packed("SGT"):
     case packed("AWST"):
+    case packed("MYT"):
+    case packed("PHT"):
+    case packed("WITA"):
+    case packed("BNT"):
+    case packed("ULAT"):
+    case packed("IRKT"):
       return 8 * kHour;
     case packed("JST"):
     case packed("KST"):
+    case packed("WIT"):
+    case packed("YAKT"):
+    case packed("TLT"):
       return 9 * kHour;
     case packed("ACST"):
       return 9 * kHour + 30;
     case packed("AEST"):
+    case packed("PGT"):
+    case packed("VLAT"):
       return 10 * kHour;
     case packed("ACDT"):
       return 10 * kHour + 30;
     case packed("AEDT"):
+    case packed("NCT"):
+    case packed("SBT"):
+    case packed("VUT"):
+    case packed("MAGT"):
       return 11 * kHour;
     case packed("NZST"):
+    case packed("FJT"):
+    case packed("PETT"):
       return 12 * kHour;
     case packed("NZDT"):
       return 13 * kHour;
+    case packed("CVT"):
+    case packed("AZOT"):
+      return -kHour;
+    case packed("BRST"):
+    case packed("FNT"):
+      return -2 * kHour;
     case packed("NDT"):
       return -2 * kHour - 30;
     case packed("ADT"):
     case packed("BRT"):
+    case packed("ART"):
+    case packed("UYT"):
+    case packed("PYT"):
+    case packed("CLST"):
+    case packed("SRT"):
+    case packed("GFT"):
       return -3 * kHour;
     case packed("NST"):
       return -3 * kHour - 30;
     case packed("AST"):
     case packed("EDT"):
+    case packed("CLT"):
+    case packed("GYT"):
+    case packed("BOT"):
+    case packed("VET"):
+    case packed("AMT"):
       return -4 * kHour;
     case packed("EST"):
     case packed("CDT"):
+    case packed("COT"):
+    case packed("ECT"):
+    case packed("PET"):
       return -5 * kHour;
     case packed("CST"):
     case packed("MDT"):
@@ -94,17 +161,27 @@ std::optional<std::int32_t> minutes_of_abbreviation(std::string_view word) {
     case packed("AKDT"):
       return -8 * kHour;
     case packed("AKST"):
+    case packed("HDT"):
       return -9 * kHour;
     case packed("HST"):
       return -10 * kHour;
+    case packed("SST"):
+      return -11 * kHour;
     default:
       return std::nullopt;
   }
 }
 
+// These begin messages, too.
+bool is_also_a_word(std::string_view word) {
+  constexpr std::array<std::string_view, 7> kWords = {"GST", "AFT", "BOT", "VET",
+                                                      "AMT", "PET", "SST"};
+  return std::ranges::find(kWords, word) != kWords.end();
+}
+
 // Levels and other words in capitals have other last letters.
 bool may_end_abbreviation(char c) {
-  return c == 'T' || c == 'C' || c == 'Z' || c == 'K' || c == 'B';
+  return c == 'T' || c == 'C' || c == 'Z' || c == 'K' || c == 'B' || c == 'A';
 }
 
 // GMT+0100, UTC-3, GMT+5:30: how far the clock is ahead of GMT.
@@ -162,6 +239,7 @@ const char* scan_named_zone(const char* p, const char* end, TimeZone& zone) {
   }
   const std::optional<std::int32_t> minutes = minutes_of_abbreviation({p, size});
   if (!minutes) return nullptr;
+  if (is_also_a_word({p, size}) && after != end && !is_behind_zone(after, end)) return nullptr;
   zone = TimeZone::of_offset(*minutes * 60);
   return after;
 }
@@ -201,6 +279,35 @@ const char* scan_optional_zone(const char* p, const char* end, TimeZone& zone) {
   if (after == nullptr || (after - word < 5 && !is_short_zone(word, after, end))) return p;
   zone = TimeZone::of_offset(offset_s);
   return after;
+}
+
+const char* skip_unknown_zone(const char* p, const char* end) {
+  constexpr std::array<std::string_view, 16> kNoZones = {
+      "GET",  "PUT",  "SET",  "OUT",  "NET",  "NOT",  "POST", "CRIT",
+      "INIT", "EXIT", "TEST", "HOST", "PORT", "BOOT", "ROOT", "REST"};
+  if (p == end || *p != ' ') return p;
+  const char* after = p + 1;
+  while (after != end && *after >= 'A' && *after <= 'Z') ++after;
+  if (after[-1] != 'T' || !ends_item(after, end)) return p;
+  const std::string_view word(p + 1, after);
+  const bool fits = word.size() == 3 || word.size() == 4 ||
+                    (word.size() == 5 && (word.ends_with("ST") || word.ends_with("DT")));
+  return fits && std::ranges::find(kNoZones, word) == kNoZones.end() ? after : p;
+}
+
+bool is_behind_zone(const char* p, const char* end) {
+  constexpr std::array<std::string_view, 6> kCommonLevels = {"INFO",  "WARN",  "ERROR",
+                                                             "DEBUG", "FATAL", "LOG:"};
+  std::string_view rest(p, end);
+  if (rest.starts_with(']') || rest.starts_with(')')) return true;
+  if (!rest.starts_with(' ')) return false;
+  rest.remove_prefix(1);
+  const bool has_bracket = rest.starts_with('[');
+  if (has_bracket) rest.remove_prefix(1);
+  const std::size_t digits = std::min(rest.find_first_not_of("0123456789"), rest.size());
+  if (has_bracket && digits > 0) return true;
+  if (digits == 4 && (rest.starts_with("19") || rest.starts_with("20"))) return true;
+  return std::ranges::any_of(kCommonLevels, [rest](auto level) { return rest.starts_with(level); });
 }
 
 bool is_zone_comment(const char* p, const char* end) {
