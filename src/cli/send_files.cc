@@ -247,7 +247,8 @@ Result<> Ingest::send_file(const std::string& path) {
     const auto refuse = [&](std::uint64_t line, const std::string& why) {
       show_refused(line, path, why);
     };
-    ConvertedInput converted = TRY(convert_({path, journal.begun_ns(), refuse}, std::move(input)));
+    ConvertedInput converted =
+        TRY(convert_({path, journal.begun_ns(), refuse, opened->written_ns()}, std::move(input)));
     input = std::move(converted.lines);
     has_sources = converted.has_sources;
     is_text = converted.is_text;
@@ -257,7 +258,7 @@ Result<> Ingest::send_file(const std::string& path) {
   sender_.set_labels(std::move(labels));
   LineBatches batches(*input, file.descriptor(),
                       {.lines_max = lines_max_,
-                       .reads_arrays = is_json,
+                       .reads_arrays = is_json && !is_text,
                        .joins_lines = !session_.arguments.lines,
                        .ends = journal.ends(),
                        .open_again = std::move(open_again),

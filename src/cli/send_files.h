@@ -3,6 +3,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -19,6 +20,7 @@ struct Conversion {
   std::string path;
   std::int64_t now_ns = 0;  // When the run began that is gone on with.
   RefuseLine refuse;
+  std::optional<std::int64_t> written_ns;  // The last change of the file.
 };
 
 struct ConvertedInput {

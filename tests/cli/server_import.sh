@@ -83,6 +83,21 @@ expect_code 0; expect_err_has ' event'
 run import --transform 'not code=error' --dry-run orders.csv
 expect_code 2; expect_err_has 'NOT, in upper case'
 
+printf 'v,note,w\n1.0,"1.0, 2.0",2.0\n' >versions.csv
+run import --transform 'eval a=1' --dry-run versions.csv
+expect_code 0; expect_out_has '"v":1.0 ,'; expect_out_has '"1.0, 2.0"'; expect_out_has '"w":2.0 }'
+
+printf '2026-01-15 10:00:00 ERROR failed\n\tat a.B\n2026-01-15 10:00:01 INFO done\n' >trace.log
+run import --transform 'eval a=1' --dry-run trace.log
+expect_code 0; expect_err_has '2 events'; expect_out_has 'failed\n\tat a.B'
+
+run import --dry-run trace.log
+expect_code 0; expect_err_has '2 events'
+forget
+run import --batch-size 1 trace.log
+expect_code 0
+[ "$(requests | wc -l)" -eq 2 ] || fail 'a request begins within an event'
+
 # To look first.
 forget
 run import --dry-run orders.csv

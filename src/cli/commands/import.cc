@@ -1,6 +1,7 @@
 // lynxdb import: structured files to a server, as events of JSON.
 #include <algorithm>
 #include <array>
+#include <iterator>
 #include <optional>
 #include <string_view>
 
@@ -14,6 +15,7 @@
 #include "cli/result_output.h"
 #include "cli/send_files.h"
 #include "cli/server_failure.h"
+#include "config/values.h"
 #include "files/shaped_stream.h"
 #include "output/number_text.h"
 
@@ -89,8 +91,19 @@ Result<> check_flags(const Session& session) {
   return {};
 }
 
+event::ParserOptions transform_options(const Session& session, std::int64_t now_ns, bool is_text) {
+  event::ParserOptions options;
+  options.format = is_text ? event::Format::kAuto : event::Format::kJson;
+  options.receipt_ns = now_ns;
+  options.line_bytes_max = kRecordBytesMax;
+  options.joins_lines = !session.arguments.lines;
+  for (const std::string& names : session.arguments.time_fields)
+    std::ranges::move(config::split_list(names), std::back_inserter(options.time_fields));
+  return options;
+}
+
 Result<ConvertedInput> convert(const Session& session, const Conversion& conversion, Stream input) {
-  const auto& [path, now_ns, refuse] = conversion;
+  const auto& [path, now_ns, refuse, written_ns] = conversion;
   std::string_view format = TRY(wanted_format(session));
   query::ShapeOptions options{
       .kinds = format == "ndjson" ? shape::Kinds::kJson : shape::Kinds::kAll,
@@ -106,16 +119,18 @@ Result<ConvertedInput> convert(const Session& session, const Conversion& convers
   } else if (format == "esbulk") {
     beginning.shape.kind = shape::Kind::kLines;
   }
-  const bool is_text = format == "auto" && beginning.shape.kind == shape::Kind::kLines &&
-                       !is_json(beginning.text) &&
-                       !has_extension(path, {".json", ".ndjson", ".jsonl"});
+  // Docker's lines are JSON, but hold text, whose events may have several lines.
+  const bool is_text =
+      format == "auto" && beginning.shape.kind == shape::Kind::kLines &&
+      (beginning.shape.has_pieces ||
+       (!is_json(beginning.text) && !has_extension(path, {".json", ".ndjson", ".jsonl"})));
   input = query::convert_lines(std::move(beginning), std::move(input), std::move(options));
   if (format == "esbulk")
     input = std::make_unique<DocumentLines>(std::move(input), source_label(session, path), refuse);
   if (session.arguments.transform) {
     input = std::make_unique<TransformedLines>(
         std::move(input), TRY(read_transform(*session.arguments.transform, now_ns, is_text)),
-        now_ns, is_text);
+        transform_options(session, now_ns, is_text), written_ns);
   }
   return ConvertedInput{
       .lines = std::move(input), .has_sources = format == "esbulk", .is_text = is_text};
@@ -127,20 +142,24 @@ Result<> show(const Session& session, const std::string& path) {
   const auto refuse = [&](std::uint64_t line, const std::string& why) {
     session.console.error(path + ":" + std::to_string(line) + ": " + why);
   };
+  const std::shared_ptr<query::InputFile> file = TRY(query::InputFile::open(path));
   const ConvertedInput input =
-      TRY(convert(session, {path, base::real_clock().wall_ns(), refuse},
-                  TRY(query::open_stream(TRY(query::InputFile::open(path)), never))));
-  LineBatches batches(*input.lines, -1, {.reads_arrays = true});
+      TRY(convert(session, {path, base::real_clock().wall_ns(), refuse, file->written_ns()},
+                  TRY(query::open_stream(file, never))));
+  const bool is_log = input.is_text && !session.arguments.transform;
+  LineBatches batches(*input.lines, -1,
+                      {.reads_arrays = !is_log, .joins_lines = !session.arguments.lines});
   std::uint64_t events = 0;
+  std::uint64_t lines_shown = 0;
   std::string shown;
   while (const std::optional<LineBatch> batch = TRY(batches.next())) {
     std::string_view lines = batch->body;
-    for (; events < kShownMax && !lines.empty(); ++events) {
+    for (; lines_shown < kShownMax && !lines.empty(); ++lines_shown) {
       const std::size_t end = lines.find('\n') + 1;
       shown += lines.substr(0, end);
       lines.remove_prefix(end);
     }
-    events += static_cast<std::uint64_t>(std::ranges::count(lines, '\n'));
+    events += batch->events.empty() ? batch->lines() : batch->events.size();
   }
   (void)print_data(session.console, shown);
   session.console.note(path + ": " + output::counted(events, "event") + ", nothing was sent");

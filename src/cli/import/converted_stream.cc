@@ -39,8 +39,7 @@ Result<> ConvertedLines::end(std::string& out) {
     rest_ += '\n';
     TRY(take_lines(std::exchange(rest_, ""), out));
   }
-  end_lines();
-  return {};
+  return end_lines(out);
 }
 
 }  // namespace lynxdb::cli

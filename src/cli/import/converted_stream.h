@@ -41,7 +41,7 @@ class ConvertedLines : public ConvertedStream {
  protected:
   // Whole lines with their LF, at least one.
   virtual Result<> take_lines(std::string_view lines, std::string& out) = 0;
-  virtual void end_lines() {}
+  virtual Result<> end_lines(std::string& out) = 0;
 
  private:
   Result<> take(std::string_view piece, std::string& out) final;

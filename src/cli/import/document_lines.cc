@@ -120,9 +120,10 @@ Result<> DocumentLines::take_lines(std::string_view lines, std::string& out) {
   return {};
 }
 
-void DocumentLines::end_lines() {
+Result<> DocumentLines::end_lines(std::string& /*out*/) {
   if (reader_->action_line != 0)
     reader_->refuse(reader_->action_line, "the document of the last action is missing");
+  return {};
 }
 
 }  // namespace lynxdb::cli

@@ -26,7 +26,7 @@ class DocumentLines final : public ConvertedLines {
   struct Reader;
 
   Result<> take_lines(std::string_view lines, std::string& out) override;
-  void end_lines() override;
+  Result<> end_lines(std::string& out) override;
 
   std::unique_ptr<Reader> reader_;
 };

@@ -34,12 +34,19 @@ bool begins_with_search(std::string_view text) {
          std::string_view("=!<>").find(text[next]) != std::string_view::npos;
 }
 
-event::ParserOptions parser_options(std::int64_t now_ns, bool is_text) {
-  event::ParserOptions options;
-  options.format = is_text ? event::Format::kAuto : event::Format::kJson;
-  options.receipt_ns = now_ns;
-  options.line_bytes_max = kRecordBytesMax;
-  return options;
+// The server reads `"v":1.0` as 1 unless a space follows it: see event::with_marked_zero().
+void append_with_marked_zeros(std::string_view json, std::string& out) {
+  bool is_in_string = false;
+  std::size_t copied = 0;
+  for (std::size_t at = 0; at < json.size(); ++at) {
+    const char c = json[at];
+    if (c == '"') is_in_string = !is_in_string;
+    if (c == '\\') ++at;
+    if (is_in_string || (c != ',' && c != '}') || !json.substr(0, at).ends_with(".0")) continue;
+    out.append(json.substr(copied, at - copied)) += ' ';
+    copied = at;
+  }
+  out += json.substr(copied);
 }
 
 }  // namespace
@@ -71,17 +78,37 @@ Result<std::vector<query::TransformPtr>> read_transform(const std::string& given
 }
 
 TransformedLines::TransformedLines(std::unique_ptr<query::ByteStream> input,
-                                   std::vector<query::TransformPtr> steps, std::int64_t now_ns,
-                                   bool is_text)
+                                   std::vector<query::TransformPtr> steps,
+                                   const event::ParserOptions& parser,
+                                   std::optional<std::int64_t> written_ns)
     : ConvertedLines(std::move(input)),
       steps_(std::move(steps)),
-      parser_(parser_options(now_ns, is_text)) {}
+      written_ns_(written_ns),
+      parser_(parser),
+      probe_(parser) {}
 
 Result<> TransformedLines::take_lines(std::string_view lines, std::string& out) {
+  if (!traits_) traits_ = probe_.traits_of(lines, written_ns_);
+  if (!traits_->starts.joins()) return take_events(lines, out);
+  last_event_ += lines;
+  const std::size_t whole = last_event_.size() > kRecordBytesMax
+                                ? last_event_.size()
+                                : traits_->starts.last_start(last_event_);
+  TRY(take_events(std::string_view(last_event_).substr(0, whole), out));
+  last_event_.erase(0, whole);
+  return {};
+}
+
+Result<> TransformedLines::end_lines(std::string& out) { return take_events(last_event_, out); }
+
+Result<> TransformedLines::take_events(std::string_view lines, std::string& out) {
+  if (lines.empty()) return {};
   const auto text = std::make_shared<std::string>(lines);
   text->append(event::EventParser::kPaddingBytes, '\n');
   const event::ParsedChunk parsed =
-      parser_.parse(std::string_view(*text).substr(0, lines.size()), text);
+      parser_.parse(std::string_view(*text).substr(0, lines.size()), text,
+                    {.traits = &*traits_, .time_before_ns = time_before_ns_});
+  if (parsed.last_time_ns) time_before_ns_ = parsed.last_time_ns;
   if (!parsed.errors.empty()) return Error{ErrorCode::kParse, parsed.errors.front().message};
   event::EventBatch batch = parsed.batch;
   for (const query::TransformPtr& step : steps_) {
@@ -89,12 +116,15 @@ Result<> TransformedLines::take_lines(std::string_view lines, std::string& out) 
     batch = TRY(step->apply(std::move(batch)));
   }
   if (batch.rows() == 0) return {};
-  StringSink sink(out);
+  std::string json;
+  StringSink sink(json);
   output::OutputBuffer buffer(sink);
   const std::unique_ptr<output::Writer> writer = output::make_ndjson_writer(buffer);
   TRY(writer->write(batch));
   TRY(writer->finish());
-  return buffer.flush();
+  TRY(buffer.flush());
+  append_with_marked_zeros(json, out);
+  return {};
 }
 
 }  // namespace lynxdb::cli

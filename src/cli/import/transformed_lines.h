@@ -2,6 +2,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -19,16 +20,24 @@ namespace lynxdb::cli {
 Result<std::vector<query::TransformPtr>> read_transform(const std::string& text,
                                                         std::int64_t now_ns, bool is_text);
 
+// `written_ns`: the last change of the file.
 class TransformedLines final : public ConvertedLines {
  public:
   TransformedLines(std::unique_ptr<query::ByteStream> input, std::vector<query::TransformPtr> steps,
-                   std::int64_t now_ns, bool is_text);
+                   const event::ParserOptions& parser, std::optional<std::int64_t> written_ns);
 
  private:
   Result<> take_lines(std::string_view lines, std::string& out) override;
+  Result<> end_lines(std::string& out) override;
+  Result<> take_events(std::string_view lines, std::string& out);
 
   const std::vector<query::TransformPtr> steps_;
+  const std::optional<std::int64_t> written_ns_;
   event::EventParser parser_;
+  event::TimeProbe probe_;
+  std::optional<event::InputTraits> traits_;  // Learned from the first lines.
+  std::optional<std::int64_t> time_before_ns_;
+  std::string last_event_;  // More of its lines may come.
 };
 
 }  // namespace lynxdb::cli
