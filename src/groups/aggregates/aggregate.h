@@ -59,6 +59,13 @@ class AggregateStates {
 
   virtual std::size_t groups() const = 0;
   virtual std::size_t memory_bytes() const = 0;
+
+  // Whether text such as "1234e56" is a name, not a number to compute with. Set before any update.
+  bool skips_names() const { return skips_names_; }
+  void set_skips_names(bool skips) { skips_names_ = skips; }
+
+ private:
+  bool skips_names_ = true;
 };
 
 // Fresh states for the aggregate; `aggregate.argument` is evaluated by the caller. The function

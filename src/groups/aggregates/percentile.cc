@@ -108,7 +108,7 @@ class PercentileStates final : public ScalarStates {
       state.add(static_cast<double>(v) + 0.0);
       heap_bytes_ += state.heap_bytes() - before;
     };
-    visit_numbers(*argument, origin.first, groups.size(), add, add);
+    visit_numbers(*argument, origin.first, groups.size(), skips_names(), add, add);
   }
 
   void merge(const AggregateStates& other, std::span<const std::uint32_t> mapping) override {

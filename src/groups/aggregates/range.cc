@@ -43,7 +43,7 @@ class RangeStates final : public ScalarStates {
   void update(std::span<const std::uint32_t> groups, const event::Column* argument,
               const RowOrigin& origin) override {
     visit_numbers(
-        *argument, origin.first, groups.size(),
+        *argument, origin.first, groups.size(), skips_names(),
         [&](std::size_t i, std::int64_t v) {
           states_[groups[i]].add(ValueView::integer(v), ValueView::integer(v));
         },

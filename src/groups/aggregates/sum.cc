@@ -46,7 +46,7 @@ class SumStates final : public ScalarStates {
         add_exactly(state, v);
       ++state.count;
     };
-    visit_numbers(*argument, origin.first, groups.size(), add, add);
+    visit_numbers(*argument, origin.first, groups.size(), skips_names(), add, add);
   }
 
   void merge(const AggregateStates& other, std::span<const std::uint32_t> mapping) override {

@@ -117,7 +117,7 @@ class VarianceStates final : public ScalarStates {
       state.add(v, wide_);
       heap_bytes_ += state.heap_bytes() - before;
     };
-    visit_numbers(*argument, origin.first, groups.size(), add, add);
+    visit_numbers(*argument, origin.first, groups.size(), skips_names(), add, add);
   }
 
   void merge(const AggregateStates& other, std::span<const std::uint32_t> mapping) override {

@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <span>
+#include <string_view>
 #include <vector>
 
 #include "event/column.h"
@@ -60,9 +61,19 @@ void scalar_or_elements(event::ValueView value, std::size_t i, F&& f) {
   }
 }
 
-template <typename OnInt, typename OnFloat>
-void number(std::size_t i, event::ValueView value, OnInt&& on_int, OnFloat&& on_float) {
+// "1234e56" is a commit: a number with an exponent has a point or a sign.
+inline event::ValueView number_in(event::ValueView value, bool skips_names) {
   const event::ValueView n = event::to_number(value);
+  if (n.type() != event::Type::kFloat || value.type() != event::Type::kString || !skips_names)
+    return n;
+  const std::string_view text = value.as_string();
+  const bool is_name = text.find_first_of(".+-") == std::string_view::npos &&
+                       text.find_first_of("eE") != std::string_view::npos;
+  return is_name ? event::ValueView() : n;
+}
+
+template <typename OnInt, typename OnFloat>
+void number(std::size_t i, event::ValueView n, OnInt&& on_int, OnFloat&& on_float) {
   if (n.type() == event::Type::kInt) on_int(i, n.as_int());
   if (n.type() == event::Type::kFloat) on_float(i, n.as_float());
 }
@@ -104,10 +115,11 @@ void visit_values(const event::Column& column, std::size_t first, std::size_t co
 }
 
 // on_int(i, std::int64_t) and on_float(i, double): numbers and what stands for one (numeric
-// strings, bools as 1/0, timestamps as epoch seconds); other text is skipped.
+// strings, bools as 1/0, timestamps as epoch seconds); other text is skipped, and with
+// `skips_names` also digits around an `e`.
 template <typename OnInt, typename OnFloat>
 void visit_numbers(const event::Column& column, std::size_t first, std::size_t count,
-                   OnInt&& on_int, OnFloat&& on_float) {
+                   bool skips_names, OnInt&& on_int, OnFloat&& on_float) {
   using event::Kind;
   if (column.kind() == Kind::kInt)
     return visit_internal::non_null(column, column.int_values(), first, count, on_int);
@@ -118,14 +130,14 @@ void visit_numbers(const event::Column& column, std::size_t first, std::size_t c
     const event::Column& texts = *column.dictionary();
     std::vector<event::ValueView> numbers(texts.size());
     for (std::size_t code = 0; code < texts.size(); ++code)
-      numbers[code] = event::to_number(texts.view(code));
+      numbers[code] = visit_internal::number_in(texts.view(code), skips_names);
     return visit_internal::non_null(column, column.codes(), first, count,
                                     [&](std::size_t i, std::uint32_t code) {
                                       visit_internal::number(i, numbers[code], on_int, on_float);
                                     });
   }
   visit_values(column, first, count, [&](std::size_t i, event::ValueView value) {
-    visit_internal::number(i, value, on_int, on_float);
+    visit_internal::number(i, visit_internal::number_in(value, skips_names), on_int, on_float);
   });
 }
 
