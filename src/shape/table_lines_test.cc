@@ -24,6 +24,8 @@ TEST(Tables, MayStandOneBehindTheOther) {
               "{\"user\":\"amy\",\"ms\":5}\n{\"user\":\"bo\",\"ms\":7}\n")
         << head;
   }
+  EXPECT_EQ(lines_of("user,ms\namy,5\n\xEF\xBB\xBF\xEF\xBB\xBFuser,ms\n"),
+            "{\"user\":\"amy\",\"ms\":5}\n");
 }
 
 TEST(Tables, MayHaveARealMinusSign) {

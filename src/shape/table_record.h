@@ -35,9 +35,12 @@ std::string cell_text(const TableCell& cell);
 
 bool is_blank(const std::vector<TableCell>& cells);
 
-// Where files stand one behind the other, each may begin with a byte order mark.
+// Where files stand one behind the other, each may begin with a byte order mark, and an empty one
+// has nothing else.
 inline std::size_t bytes_of_mark(std::string_view text) {
-  return text.starts_with(base::kByteOrderMark) ? base::kByteOrderMark.size() : 0;
+  std::size_t bytes = 0;
+  while (text.substr(bytes).starts_with(base::kByteOrderMark)) bytes += base::kByteOrderMark.size();
+  return bytes;
 }
 
 }  // namespace lynxdb::shape
