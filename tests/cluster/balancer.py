@@ -16,11 +16,11 @@ answers_within = 30
 GUIDE = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../docs/guide/small-cluster.md")
 
 
-def guide_block(language):
-    """The text of the guide's first code block in this language."""
+def guide_block(language, number=0):
+    """The text of one of the guide's code blocks in this language."""
     with open(GUIDE) as file:
         blocks = re.findall(rf"^```{language}\n(.*?)^```$", file.read(), re.DOTALL | re.MULTILINE)
-    return blocks[0]
+    return blocks[number]
 
 
 def with_nodes(text, line, nodes):
@@ -45,7 +45,8 @@ def nginx(directory, listen, nodes):
     text = with_nodes(guide_block("nginx"), r"^(\s*server )node-\d\.example\.com:3100(.*;)$", nodes)
     text = replaced(text, "listen 80;", f"listen {listen};")
     text = replaced(text, "proxy_read_timeout 35s;", f"proxy_read_timeout {answers_within + 5}s;")
-    return nginx_with(directory, text)
+    # The guide's lines for a prefix go into the server block, which is the last.
+    return nginx_with(directory, text.rstrip().removesuffix("}") + guide_block("nginx", 1) + "}\n")
 
 
 def plain_nginx(directory, listen, nodes):
