@@ -76,6 +76,7 @@ export function loadHistogram(
 export interface Field {
   name: string;
   type: string;
+  /** The share of events that have it, from 0 to 1. */
   coverage: number;
   distinct: number;
 }

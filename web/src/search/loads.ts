@@ -112,7 +112,7 @@ export function startSearching() {
       const query = {
         ...queryOf(eventsText.value),
         by: colouredBy.value,
-        buckets: innerWidth < 700 ? 60 : 130,
+        buckets: innerWidth < 700 ? 60 : 180,
       };
       histogram.start((watcher) => loadHistogram(query, watcher));
     }),

@@ -5,9 +5,13 @@ import { rowsOf } from "../../api/search";
 import { textOf } from "../../api/values";
 import { percent } from "../../format/number";
 import { iso, rangeName } from "../../format/time";
+import { type Filter, withCommand } from "../../spl/pipeline";
 import { go, part } from "../../state/place";
 import { utc } from "../../state/settings";
 import { FilterButtons } from "../fields/filter_buttons";
+import { patternFilter } from "../patterns/pattern_query";
+import { Template } from "../patterns/patterns";
+import { narrow, text } from "../question";
 import { useTabQuery } from "../tab_query";
 import { selectedRange } from "../time/zoom";
 import { type FieldDifferences, rankDifferences } from "./ranking";
@@ -19,14 +23,24 @@ const LEVEL_FIELD = /level|severity|^lvl$|^priority$/i;
 const selection = part("selection");
 
 function FieldCard({ field, values }: FieldDifferences) {
+  const messages = /^template\((\w+)\)$/.exec(field)?.[1];
+  const filterPattern = ({ value, exclude = false }: Filter) =>
+    narrow(
+      withCommand(
+        text.peek(),
+        patternFilter({ text: textOf(value), fields: [messages ?? ""] }, exclude),
+      ),
+      exclude ? {} : { tab: "" },
+    );
+  const title = messages ? `patterns in ${messages}` : field;
   return (
-    <section class="difference" aria-label={field}>
-      <h3 class="clip">{field}</h3>
+    <section class="difference" aria-label={title}>
+      <h2 class="clip">{title}</h2>
       {values.map(({ value, isCut, selected, others }) => (
-        <div key={textOf(value)} class="has-tools">
+        <div key={textOf(value)} class={`has-tools ${selected < others ? "faint" : ""}`}>
           <span class="clip mono" title={textOf(value)}>
-            {others === 0 && <span class="badge new">only here</span>}
-            {selected === 0 && <span class="badge">absent</span>} {textOf(value).slice(0, 200)}
+            {others === 0 && <span class="badge new">only here</span>}{" "}
+            <Template text={textOf(value)} />
           </span>
           <span class="shares" aria-hidden="true">
             <i style={{ width: `${selected}%` }} />
@@ -35,7 +49,10 @@ function FieldCard({ field, values }: FieldDifferences) {
           <span class="number">{percent(selected)}</span>
           <span class="number faint">{percent(others)}</span>
           <span class="tools">
-            <FilterButtons by={{ field, value, isCut }} />
+            <FilterButtons
+              by={{ field, value, isCut }}
+              apply={messages ? filterPattern : undefined}
+            />
           </span>
         </div>
       ))}

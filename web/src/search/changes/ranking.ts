@@ -1,7 +1,8 @@
 // Which fields set the selected events apart from the rest.
 import { cell, cutFields, numberOf, type Row, textOf, type Value } from "../../api/values";
 
-const VALUES_OF_FIELD = 5;
+const MORE_FREQUENT_MAX = 4;
+const LESS_FREQUENT_MAX = 2;
 /** In percentage points. Smaller differences are noise, unless one side lacks the value. */
 const DIFFERENCE_MIN = 1;
 
@@ -37,9 +38,13 @@ export function rankDifferences(rows: Row[]): FieldDifferences[] {
     )
     .sort((a, b) => weight(b) - weight(a));
   const fields = new Map<string, Difference[]>();
-  for (const { field, ...difference } of ranked) {
-    const values = fields.get(field) ?? [];
-    if (values.length < VALUES_OF_FIELD) fields.set(field, [...values, difference]);
-  }
-  return [...fields].map(([field, values]) => ({ field, values }));
+  for (const { field, ...difference } of ranked)
+    fields.set(field, [...(fields.get(field) ?? []), difference]);
+  return [...fields].map(([field, all]) => ({
+    field,
+    values: [
+      ...all.filter(({ selected, others }) => selected > others).slice(0, MORE_FREQUENT_MAX),
+      ...all.filter(({ selected, others }) => selected < others).slice(0, LESS_FREQUENT_MAX),
+    ],
+  }));
 }

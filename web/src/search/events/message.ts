@@ -2,7 +2,16 @@
 import { cell, type Row, textOf } from "../../api/values";
 
 /** As the command `patterns` chooses. */
-export const MESSAGE_FIELDS = ["message", "msg", "log", "MESSAGE", "Message", "body", "_raw"];
+export const MESSAGE_FIELDS = [
+  "message",
+  "msg",
+  "log",
+  "MESSAGE",
+  "Message",
+  "body",
+  "Body",
+  "_raw",
+];
 const SHOWN_ELSEWHERE = /^(_|(level|severity|lvl|time|timestamp|@timestamp|ts)$)/i;
 
 export const messageField = (row: Row) =>
@@ -38,4 +47,4 @@ export function splitAtWords(text: string, words: string[]): string[] {
   return text.split(new RegExp(`(${longestFirst.map(escapeRegex).join("|")})`, "i"));
 }
 
-export const escapeRegex = (text: string) => text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
+const escapeRegex = (text: string) => text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");

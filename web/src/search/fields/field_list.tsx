@@ -87,7 +87,7 @@ export function FieldList() {
                 onClick={() => toggle(field.name)}
               >
                 <span class="clip">{field.name}</span>
-                <span class="faint number">{percent(field.coverage)}</span>
+                <span class="faint number">{percent(100 * field.coverage)}</span>
               </button>
               {isOpen && <FieldValues field={field} />}
             </>

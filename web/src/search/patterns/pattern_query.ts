@@ -2,7 +2,7 @@
 import { cell, listOf, numberOf, type Row, textOf } from "../../api/values";
 import type { Range } from "../../format/time";
 import { quoteString } from "../../spl/quote";
-import { escapeRegex, MESSAGE_FIELDS } from "../events/message";
+import { MESSAGE_FIELDS } from "../events/message";
 
 export const SLOTS = 30;
 export const PATTERNS_MAX = 2000;
@@ -22,7 +22,9 @@ export interface Pattern {
 /** One query, so that counts, trend and comparison are of the same patterns. */
 export function patternCommands({ from, to }: Range, previous: string): string {
   const seconds = (ms: number) => (ms / 1000).toFixed(3);
-  const field = MESSAGE_FIELDS.map((name) => `isnotnull(${name}), "${name}"`).join(", ");
+  const field = MESSAGE_FIELDS.map((name) =>
+    name === "_raw" ? '"_raw"' : `isnotnull(${name}), "${name}"`,
+  ).join(", ");
   const sums =
     "sum(count) AS count, list(_slot) AS slots, list(count) AS counts, values(_field) AS fields";
   return [
@@ -55,12 +57,12 @@ export function patternOf(row: Row): Pattern {
 }
 
 /** The command that keeps the events of a pattern, or drops them. */
-export function patternFilter({ text, fields, sample }: Pattern, exclude: boolean): string {
-  const message =
-    fields.length === 1 && !exclude ? fields[0] : `coalesce(${fields.join(", ")}, "")`;
-  const words = text.split("<*>").map(escapeRegex).join("\\S*");
-  // Patterns are of first lines, and end with the last whole word within 1,024 characters.
-  const isLong = sample.length > 900 || text.split(" ").length >= 100;
-  const test = `match(template(mvindex(split(ltrim(${message}), "\\n"), 0)), ${quoteString(`^${words}${isLong ? "" : "$"}`)})`;
-  return `where ${exclude ? "NOT " : ""}${test}`;
+export function patternFilter(
+  { text, fields }: Pick<Pattern, "text" | "fields">,
+  exclude: boolean,
+) {
+  // Events without that field must stay when a pattern is dropped.
+  const choices = exclude && !fields.includes("_raw") ? [...fields, '""'] : fields;
+  const message = choices.length === 1 ? choices[0] : `coalesce(${choices.join(", ")})`;
+  return `where ${exclude ? "NOT " : ""}haspattern(${message}, ${quoteString(text)})`;
 }

@@ -66,6 +66,11 @@ function Change({ pattern: { count, previous } }: { pattern: Pattern }) {
   );
 }
 
+export function Template({ text }: { text: string }) {
+  const pieces = text.slice(0, 400).split(/(<(?:\*|[a-z]+)>)/);
+  return <>{pieces.map((piece, i) => (i % 2 ? <var key={i}>{piece}</var> : piece))}</>;
+}
+
 function PatternRow({ pattern, total }: { pattern: Pattern; total: number }) {
   const { count, firstSeen } = pattern;
   const { from, to } = range.value;
@@ -83,10 +88,10 @@ function PatternRow({ pattern, total }: { pattern: Pattern; total: number }) {
         </span>
         <span class="clip mono">
           <Change pattern={pattern} />{" "}
-          {pattern.text
-            .slice(0, 400)
-            .split(/(<(?:\*|[a-z]+)>)/)
-            .map((piece, i) => (i % 2 ? <var key={i}>{piece}</var> : piece))}
+          <Template text={count === 1 ? pattern.sample : pattern.text} />
+          {count > 1 && pattern.sample !== pattern.text && (
+            <span class="faint sample">{pattern.sample.slice(0, 200)}</span>
+          )}
         </span>
       </button>
       <span class="tools">

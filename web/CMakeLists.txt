@@ -1,0 +1,12 @@
+# The tests of the page; cmake/Page.cmake builds it. Not in sanitized builds: the page is the same there,
+# and its routes have tests of their own.
+if(LYNXDB_UI AND NOT LYNXDB_SANITIZE)
+  add_test(NAME page_check COMMAND "${LYNXDB_NPM}" run check WORKING_DIRECTORY "${CMAKE_CURRENT_SOURCE_DIR}")
+  add_test(NAME page_units COMMAND "${LYNXDB_NODE}" "${CMAKE_CURRENT_SOURCE_DIR}/test/run.mjs" unit)
+  foreach(name answers asking cluster events live)
+    add_test(NAME page_${name} COMMAND "${LYNXDB_NODE}" "${CMAKE_CURRENT_SOURCE_DIR}/test/run.mjs"
+      browser $<TARGET_FILE:lynxdb> ${name})
+    set_tests_properties(page_${name} PROPERTIES TIMEOUT 900)
+  endforeach()
+  set_tests_properties(page_cluster PROPERTIES RUN_SERIAL TRUE)
+endif()

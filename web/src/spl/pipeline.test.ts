@@ -1,0 +1,105 @@
+// A click changes a query where a person would, and text from logs never becomes part of its syntax.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { expectedAt, offsetOfByte } from "./cursor";
+import {
+  eventsQuery,
+  givesEvents,
+  keepsTimeOrder,
+  madeFields,
+  optionOf,
+  piped,
+  searchedWords,
+  withFilter,
+  withIndex,
+} from "./pipeline";
+
+test("a filter goes behind the commands that choose events", () => {
+  for (const [before, after] of [
+    ["", "h=a"],
+    ["*", "h=a"],
+    ["error", "error h=a"],
+    ["error h=a", "error h=a"],
+    ["a OR b", "a OR b | search h=a"],
+    ["(a OR b) c | head 3", "(a OR b) c h=a | head 3"],
+    ["| stats count", "h=a | stats count"],
+    ["stats count by x", "h=a | stats count by x"],
+    ['"a | b" | rex "(?<h>.|x)" | top h', '"a | b" | rex "(?<h>.|x)" | search h=a | top h'],
+    ["FROM web | table x", "FROM web | search h=a | table x"],
+    ["error -- why | not", "error h=a -- why | not"],
+    [
+      "$a = FROM main | head 1; FROM $a | top x",
+      "$a = FROM main | head 1; FROM $a | search h=a | top x",
+    ],
+    ["it's | stats count", "it's h=a | stats count"],
+  ] as const)
+    assert.equal(withFilter(before, { field: "h", value: "a" }), after);
+});
+
+test("names and values are quoted", () => {
+  const term = (field: string, value: string | null, exclude = false) =>
+    withFilter("", { field, value, exclude });
+  assert.equal(term("a `b", 'x" | y*\\'), '`a \\`b`="x\\" | y\\*\\\\"');
+  assert.equal(term("not", "OR", true), 'NOT `not`="OR"');
+  assert.equal(term("a", ""), 'a=""');
+  assert.equal(term("a", null), "NOT a=*");
+  assert.match(term("index", "x"), /^\| where /);
+});
+
+test("what a query gives", () => {
+  assert.equal(eventsQuery("a | eval x=1 | stats count | where count>1"), "a | eval x=1");
+  assert.equal(eventsQuery("| top x"), "*");
+  assert.equal(piped("a -- note", "head 1"), "a | head 1");
+  assert.deepEqual(
+    ["a | sort x", "a | table x", "table", "| join x [ stats count ]"].map(givesEvents),
+    [true, false, true, true],
+  );
+  assert.deepEqual(["a | eval x=1", "| eval _time=0", "| head 5"].map(keepsTimeOrder), [
+    true,
+    false,
+    false,
+  ]);
+  assert.equal(optionOf('a earliest="-1d" | eval latest=1', "earliest"), "-1d");
+  assert.equal(optionOf("| eval latest=1", "latest"), undefined);
+});
+
+test("an index is set or replaced", () => {
+  assert.deepEqual(
+    ["", "a", "| top x", "FROM b | top x", "index=b a"].map((q) => withIndex(q, "web-1")),
+    [
+      'FROM "web-1"',
+      'FROM "web-1" | search a',
+      'FROM "web-1" | top x',
+      'FROM "web-1" | top x',
+      'FROM "web-1" | search a',
+    ],
+  );
+});
+
+test("only words that are looked for are marked", () => {
+  assert.deepEqual(searchedWords('a*b "c d" NOT e f=g NOT (h OR i) 504 | where j="k"'), [
+    "a",
+    "b",
+    "c d",
+    "504",
+  ]);
+});
+
+test("completion knows where the cursor is", () => {
+  assert.deepEqual(expectedAt("a | st"), { kind: "command", from: 4 });
+  assert.deepEqual(expectedAt('`a b`="x'), {
+    kind: "value",
+    from: 6,
+    field: "a b",
+    isSearch: true,
+  });
+  assert.deepEqual(expectedAt("| sort -cou"), { kind: "name", from: 8, command: "sort" });
+  assert.deepEqual(expectedAt('"a | st'), { kind: "nothing" });
+  assert.deepEqual(madeFields('| rex "(?<u>.)" | eval a=if(b=1,2,3) | stats count, avg(a) AS c'), [
+    "u",
+    "a",
+    "count",
+    "c",
+  ]);
+  assert.equal(offsetOfByte("é😀 x", 7), 4);
+});

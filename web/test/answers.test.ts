@@ -1,0 +1,241 @@
+// Charts and tables, patterns, what changed, and sharing.
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { Visitor } from "./support/browser";
+import { becomes, comesToMatch } from "./support/eventually";
+import { countOf, END_MS, LOGS, startFerryServer, THE_HOUR } from "./support/ferries";
+import { suite } from "./support/suite";
+
+const ERRORS = countOf(({ level }) => level === "error");
+const minute = (count: number) => new Date(END_MS - (60 - count) * 60_000).toISOString();
+
+async function downloaded(me: Visitor, format: string) {
+  await me.click("Download");
+  const [file] = await Promise.all([
+    me.page.waitForEvent("download"),
+    me.click(`The whole result as ${format}`),
+  ]);
+  return readFileSync(await file.path(), "utf8");
+}
+
+suite(
+  "answers",
+  startFerryServer,
+  (self) => {
+    const { visit } = self;
+
+    visit(
+      "a timechart is lines, areas or bars, with a legend that hides and isolates",
+      async (me) => {
+        await me.run("| timechart span=10m count by service");
+        const chart = me.page.getByRole("slider", { name: "Result over time" });
+        const readings = async () => {
+          await chart.press("Home");
+          return (await chart.getAttribute("aria-valuetext"))?.split(", ").slice(1);
+        };
+        const reading = (name: string) =>
+          `${name} ${countOf(({ service, time }) => service === name && time < minute(10))}`;
+        await becomes(readings, ["booking", "timetable", "web"].map(reading));
+        await me.click("web");
+        await becomes(readings, ["booking", "timetable"].map(reading));
+        await me.button("timetable").click({ modifiers: ["Shift"] });
+        await becomes(readings, [reading("timetable")]);
+        const pictures = new Set<string>();
+        for (const kind of ["Lines", "Areas", "Bars"]) {
+          await me.click(kind);
+          await me.settle();
+          pictures.add(
+            await chart
+              .locator("canvas")
+              .evaluate((canvas: HTMLCanvasElement) => canvas.toDataURL()),
+          );
+        }
+        assert.equal(pictures.size, 3);
+        await me.click("Table");
+        await becomes(() => me.page.getByRole("row").count(), 7);
+      },
+    );
+
+    visit("one number is large and rounded, and exact on hover", async (me) => {
+      await me.run("| stats avg(ms)");
+      const times = LOGS.flatMap(({ ms }) => ms ?? []);
+      const average = times.reduce((sum, ms) => sum + ms) / times.length;
+      const number = me.page.getByRole("definition").locator("span");
+      assert.equal(
+        await number.innerText(),
+        average.toLocaleString("en", { maximumFractionDigits: 1 }),
+      );
+      assert.ok(Math.abs(Number(await number.getAttribute("title")) - average) < 1e-9);
+    });
+
+    visit("a key and a number are bars, and a table that sorts", async (me) => {
+      await me.run("| stats count by host");
+      await me.click("Table");
+      await me.click("count");
+      const counts = async () =>
+        (await me.page.locator("[role=cell].number").allInnerTexts()).map(Number);
+      const wanted = [...new Set(LOGS.map(({ host }) => host))].map((name) =>
+        countOf(({ host }) => host === name),
+      );
+      await becomes(
+        counts,
+        wanted.sort((a, b) => b - a),
+      );
+      await me.click(/^count/);
+      await becomes(counts, wanted.reverse());
+      await me.click("Chart");
+      await me.page
+        .getByRole("region", { name: "Bars" })
+        .getByRole("button", { name: /^web-2/ })
+        .click();
+      await me.finds(countOf(({ host }) => host === "web-2"));
+    });
+
+    visit(
+      "patterns have counts, a click filters, and new and vanished ones come first",
+      async (me) => {
+        const rows = me.page.getByRole("region", { name: "Patterns" }).locator(".pattern");
+        await me.click("Patterns");
+        await becomes(() => rows.count(), 4);
+        const timeouts = rows.filter({ hasText: "cabin hold timed out after <duration>" });
+        assert.match(await timeouts.innerText(), new RegExp(`^${ERRORS}\\s+[\\d.]+ %`));
+        await timeouts.click();
+        await me.finds(ERRORS);
+        for (const [from, to, state] of [
+          [30, 45, "new"],
+          [45, 60, "gone"],
+        ] as const) {
+          await me.page.goto(
+            `${self.server.url}/ui/#tab=patterns&from=${minute(from)}&to=${minute(to)}`,
+          );
+          await me.page.getByLabel("Compared with").selectOption("before");
+          await comesToMatch(() => rows.first().innerText(), new RegExp(`${state}\\s+cabin hold`));
+        }
+        await me.click(/^Exclude GET/);
+        await me.finds(countOf(({ service, time }) => service !== "web" && time >= minute(45)));
+      },
+    );
+
+    visit("a drag over the spike names the release that came with it", async (me) => {
+      const release = me.page.getByRole("region", { name: "release" });
+      await me.finds(LOGS.length);
+      await me.drag(0.502, 0.748);
+      await me.click("What changed?");
+      await me.finds(LOGS.length);
+      const inSpike = LOGS.filter(({ time }) => time >= minute(30) && time < minute(45));
+      const share = Math.round(
+        (100 * inSpike.filter((event) => event.release === "5.2.0").length) / inSpike.length,
+      );
+      await comesToMatch(
+        () => release.innerText(),
+        new RegExp(`only here\\s+5\\.2\\.0\\s+${share} %\\s+0 %`),
+      );
+      const ranked = await me.page.locator(".difference h2").allInnerTexts();
+      assert.ok(ranked.slice(0, 3).includes("release"), ranked.join());
+      await me.drag(0.1, 0.3);
+      await comesToMatch(() => release.innerText(), /5\.2\.0\s+0 %/);
+      await me.click("Compare errors instead");
+      await me.click("Include release 5.2.0");
+      await me.finds(countOf((event) => event.release === "5.2.0"));
+    });
+
+    visit(
+      "somebody else who opens the address sees the same events",
+      async (me) => {
+        await me.run("level=error");
+        await me.events.first().click();
+        await me.click("Column route");
+        await comesToMatch(() => me.page.url(), /column=route/);
+        await self.server.ingest([{ level: "error", message: "came later" }]);
+        const other = await Visitor.arrive(self.browser, me.page.url());
+        await other.finds(ERRORS);
+        assert.equal(await other.firstEvent(), await me.firstEvent());
+        assert.equal(await other.panel.innerText(), await me.panel.innerText());
+        await other.leave();
+        await me.page.reload();
+        await me.finds(ERRORS + 1);
+        await me.click("Share");
+        await comesToMatch(me.clipboard, /from=\d{4}-.*to=\d{4}-/);
+      },
+      { address: "#from=-24h" },
+    );
+
+    visit("a search is saved with a name for everybody, replaced and deleted", async (me) => {
+      for (const [query, verb] of [
+        ["level=warn", "Save"],
+        ["level=error", "Replace"],
+      ] as const) {
+        await me.run(query);
+        await me.click("Saved");
+        await me.page.getByLabel("Name of this search").fill("Timeouts <b>");
+        await me.click(verb);
+        await becomes(() => me.page.getByRole("dialog").count(), 0);
+      }
+      const other = await Visitor.arrive(self.browser, `${self.server.url}/ui/#from=-5m`);
+      await other.click("Saved");
+      await other.click(/^Timeouts <b>/);
+      await other.finds(ERRORS);
+      await other.click("Saved");
+      await other.click("Delete Timeouts <b>");
+      await other.click("Delete for everybody");
+      await becomes(() => self.server.call("queries"), { queries: [] });
+      await other.leave();
+    });
+
+    visit(
+      "a download has the whole result, and a spreadsheet computes nothing from it",
+      async (me) => {
+        await me.finds(LOGS.length);
+        const lines = (await downloaded(me, "NDJSON")).trimEnd().split("\n");
+        assert.deepEqual(
+          lines.map((line) => JSON.parse(line).message).reverse(),
+          LOGS.map(({ message }) => message),
+        );
+        await me.run('| eval `=name`="=1+1", n=-1/3 | table `=name`, n');
+        assert.equal(
+          await downloaded(me, "CSV"),
+          `\ufeff'=name,n\r\n${`'=1+1,${-1 / 3}\r\n`.repeat(LOGS.length)}`,
+        );
+      },
+    );
+
+    for (const [colorScheme, viewport] of [
+      ["light", { width: 1400, height: 860 }],
+      // 1280 by 800 at a zoom of 200 %
+      ["dark", { width: 640, height: 400 }],
+    ] as const)
+      visit(
+        `axe finds nothing serious: ${colorScheme}, ${viewport.width} wide`,
+        async (me) => {
+          await me.run("booking");
+          await me.events.first().click();
+          await me.checkAccessibility("event");
+          await me.click("Around this event");
+          await me.checkAccessibility("surroundings");
+          await me.press("Escape");
+          await me.click("Close the event");
+          if (viewport.width < 800) await me.click("Fields");
+          await me.click(/^host/);
+          await me.checkAccessibility("fields");
+          if (viewport.width < 800) await me.click("Fields");
+          for (const view of ["Patterns", "What changed?", "Saved", "Keys and help"]) {
+            await me.click(view);
+            await me.checkAccessibility(view);
+            await me.press("Escape");
+          }
+          for (const query of [
+            "| timechart count by level",
+            "| top host",
+            "| stats count by host, level",
+          ]) {
+            await me.run(query);
+            await me.checkAccessibility(query);
+          }
+          await me.page.getByTitle("Time range").click();
+          await me.checkAccessibility("time range");
+        },
+        { options: { colorScheme, viewport } },
+      );
+  },
+  THE_HOUR,
+);

@@ -1,0 +1,158 @@
+// Three real nodes behind nginx and a prefix, and a server with keys.
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { it } from "node:test";
+import { Visitor } from "./support/browser";
+import { becomes, comesToMatch, eventually } from "./support/eventually";
+import { LOGS, THE_HOUR } from "./support/ferries";
+import {
+  end,
+  freePort,
+  launch,
+  ROOT,
+  type Server,
+  scratch,
+  startCluster,
+  startServer,
+} from "./support/server";
+import { suite } from "./support/suite";
+
+async function behindNginx(servers: Server[], test: (url: string) => Promise<void>) {
+  const listen = `127.0.0.1:${await freePort()}`;
+  const nodes = servers.map(({ port }) => `127.0.0.1:${port}`);
+  const nginx = launch("python3", [
+    join(ROOT, "tests/cluster/balancer.py"),
+    "nginx",
+    join(scratch, listen),
+    listen,
+    ...nodes,
+  ]);
+  try {
+    await eventually(() => fetch(`http://${listen}/health`));
+    await test(`http://${listen}/logs`);
+  } finally {
+    await end(nginx, "SIGTERM");
+  }
+}
+
+let nodes: Server[] = [];
+
+suite(
+  "a cluster",
+  async () => {
+    nodes = await startCluster(4);
+    const [first] = nodes as [Server];
+    await first.ingest(LOGS);
+    return first;
+  },
+  (self) => {
+    it("is searched and followed through nginx, below a prefix", () =>
+      behindNginx(nodes, async (url) => {
+        const me = await Visitor.arrive(self.browser, url + THE_HOUR);
+        await me.finds(LOGS.length);
+        assert.ok(me.page.url().startsWith(`${url}/ui/#`));
+        await me.click("Live");
+        await nodes[2]?.ingest([{ host: "web-1", message: "through another node" }]);
+        await comesToMatch(me.firstEvent, /through another node/);
+        await me.leave();
+      }));
+
+    self.visit(
+      "shows that all is well, and what a drain would move before it begins",
+      async (me) => {
+        const stateOf = async (name: string) =>
+          (await self.server.call("cluster/status")).nodes.find(
+            (node: { node_id: string }) => node.node_id === name,
+          ).state;
+        await me.page.getByRole("link", { name: "4 nodes, all well" }).click();
+        await comesToMatch(
+          () => me.page.locator(".tiles").innerText(),
+          /All 4 nodes are up[\s\S]*Events are accepted[\s\S]*Nothing waits/,
+        );
+        await me.page.getByRole("slider", { name: /^Events per second/ }).waitFor();
+        await me.click("Show all 12");
+        await becomes(
+          () => me.page.getByRole("region", { name: "Partitions" }).getByRole("row").count(),
+          13,
+        );
+        await me.checkAccessibility("cluster");
+        await me.click("Drain node-4");
+        const dialog = me.page.getByRole("dialog");
+        await comesToMatch(() => dialog.innerText(), /Nothing has changed yet/);
+        await me.checkAccessibility("preview");
+        assert.equal(await stateOf("node-4"), "alive");
+        await dialog.getByRole("button", { name: "Drain node-4" }).click();
+        await becomes(() => stateOf("node-4"), "draining");
+        await me.click("Stop draining node-4");
+        await dialog.getByRole("button", { name: "Stop draining node-4" }).click();
+        await becomes(() => stateOf("node-4"), "alive");
+        await me.click("Rebalance…");
+        await comesToMatch(() => dialog.innerText(), /would move/);
+      },
+    );
+
+    self.visit(
+      "names a node that died, and says when an answer lacks events",
+      async (me) => {
+        await nodes[3]?.kill();
+        await comesToMatch(
+          () => me.page.locator(".tiles").innerText(),
+          /3 of 4 nodes are up\s+Missing: node-4/,
+        );
+        await me.click("Remove node-4");
+        await comesToMatch(() => me.page.getByRole("dialog").innerText(), /would move|node-4.*\./);
+        await me.click("Cancel");
+        await Promise.all(nodes.slice(1).map((node) => node.kill()));
+        await me.page.goto(`${self.server.url}/ui/${THE_HOUR}`);
+        await comesToMatch(me.notice, /partitions? are missing/);
+      },
+      { address: "#page=cluster" },
+    );
+  },
+);
+
+suite(
+  "keys",
+  async () => {
+    const file = join(scratch, "root.key");
+    const server = await startServer({ auth: { enabled: true, root_key_file: file } });
+    server.key = await eventually(() => readFileSync(file, "utf8").trim());
+    await server.ingest(LOGS, { "X-Index": "ferries" });
+    await server.ingest([{ message: "a secret" }]);
+    return server;
+  },
+  (self) => {
+    it("are asked for, bind what is seen, and end a visit when they are revoked", () =>
+      behindNginx([self.server], async (url) => {
+        const { token, id } = await self.server.call("auth/keys", {
+          name: "ana",
+          scope: "query",
+          indexes: ["ferries"],
+        });
+        const me = await Visitor.arrive(self.browser, url);
+        const signIn = async (key: string) => {
+          await me.page.getByLabel("API key").fill(key);
+          await me.press("Enter");
+        };
+        await signIn("lxk_wrong");
+        await comesToMatch(() => me.page.getByRole("alert").innerText(), /unknown/);
+        await me.checkAccessibility("sign-in");
+        await signIn(token);
+        await me.finds(LOGS.length);
+        assert.ok(!me.page.url().includes(token));
+        await me.page.reload();
+        await me.finds(LOGS.length);
+        await fetch(`${self.server.url}/api/v1/auth/keys/${id}`, {
+          method: "DELETE",
+          headers: { Authorization: `Bearer ${self.server.key}` },
+        });
+        await me.page.reload();
+        await comesToMatch(() => me.page.getByRole("alert").innerText(), /revoked/);
+        await signIn(self.server.key);
+        await me.click("Sign out");
+        await me.page.getByLabel("API key").waitFor();
+        await me.leave();
+      }));
+  },
+);

@@ -1,0 +1,18 @@
+// Takes the picture at the top of the README: scripts/picture.
+import { join } from "node:path";
+import { launchBrowser, Visitor } from "./support/browser";
+import { ferryLogs } from "./support/ferries";
+import { ROOT, startServer } from "./support/server";
+
+const [browser, server] = await Promise.all([launchBrowser(), startServer()]);
+await server.ingest([...ferryLogs(60_000, Date.now())], { "X-Source": "ferries" });
+const options = { colorScheme: "dark", viewport: { width: 1360, height: 700 } } as const;
+const me = await Visitor.arrive(browser, `${server.url}/ui/`, options);
+await me.run("service=booking cabin");
+await me.click(/^release/);
+await me.page.getByRole("listbox").focus();
+await me.events.nth(4).click();
+await me.page.mouse.move(0, 0);
+await me.settle();
+await me.page.screenshot({ path: join(ROOT, "docs/page.png") });
+await Promise.all([browser.close(), server.kill()]);

@@ -1,0 +1,129 @@
+// The page in Chromium, and what a person does with it.
+import assert from "node:assert/strict";
+import { existsSync } from "node:fs";
+import { delimiter, join } from "node:path";
+import axe from "axe-core";
+import { type Browser, type BrowserContextOptions, chromium, type Page } from "playwright-core";
+import { becomes, PATIENCE_MS } from "./eventually";
+
+export function launchBrowser(args: string[] = []): Promise<Browser> {
+  const onPath = (process.env.PATH ?? "")
+    .split(delimiter)
+    .map((folder) => join(folder, "chromium"));
+  const executablePath = process.env.CHROMIUM ?? onPath.find(existsSync);
+  assert.ok(
+    executablePath,
+    "chromium is missing: run scripts/install-deps --clients, or set CHROMIUM",
+  );
+  return chromium.launch({ executablePath, args });
+}
+
+export class Visitor {
+  /** Exceptions of the page, and whatever its content security policy had to refuse. */
+  readonly faults: string[] = [];
+
+  constructor(readonly page: Page) {
+    page.setDefaultTimeout(PATIENCE_MS);
+    page.on("pageerror", (error) => this.faults.push(String(error.stack)));
+    page.on(
+      "console",
+      (line) => /Content Security Policy/.test(line.text()) && this.faults.push(line.text()),
+    );
+  }
+
+  static async arrive(browser: Browser, url: string, options: BrowserContextOptions = {}) {
+    const context = await browser.newContext({
+      viewport: { width: 1400, height: 860 },
+      timezoneId: "UTC",
+      permissions: ["clipboard-read", "clipboard-write"],
+      ...options,
+    });
+    const visitor = new Visitor(await context.newPage());
+    await visitor.page.goto(url);
+    return visitor;
+  }
+
+  async leave() {
+    await this.page.context().close();
+    assert.deepEqual(this.faults, []);
+  }
+
+  get editor() {
+    return this.page.getByRole("textbox", { name: "Query" });
+  }
+  get events() {
+    return this.page.getByRole("listbox", { name: "Events" }).getByRole("option");
+  }
+  get panel() {
+    return this.page.getByRole("complementary", { name: "Event" });
+  }
+  get histogram() {
+    return this.page.getByRole("region", { name: "Histogram" });
+  }
+
+  button = (name: string | RegExp) => this.page.getByRole("button", { name, exact: true });
+  click = (name: string | RegExp) => this.button(name).click();
+  press = (key: string) => this.page.keyboard.press(key);
+  query = () => this.editor.innerText();
+  notice = () => this.page.locator(".notice").innerText();
+  facts = () => this.page.locator(".facts [role=status]").innerText();
+  firstEvent = () => this.events.first().innerText();
+  chosenEvent = () => this.events.and(this.page.locator("[aria-selected=true]")).innerText();
+  clipboard = () => this.page.evaluate(() => navigator.clipboard.readText());
+
+  /** Until all answers are there and drawn. */
+  async settle() {
+    await this.page.evaluate(
+      () => new Promise((done) => requestAnimationFrame(() => setTimeout(done, 30))),
+    );
+    await becomes(() => this.page.locator(".busy-bar.on, .stale").count(), 0);
+  }
+
+  async run(query: string) {
+    await this.editor.fill(query);
+    await this.press("Enter");
+    await this.settle();
+  }
+
+  async finds(count: number) {
+    const found = async () =>
+      /([\d,]+) events?\b/.exec(await this.facts())?.[1]?.replaceAll(",", "");
+    await becomes(found, String(count));
+    await this.settle();
+  }
+
+  /** A place in the histogram, in shares of its width and height. */
+  async pointAt(x: number, y = 0.5) {
+    const box = await this.histogram.locator(".u-over").boundingBox();
+    assert.ok(box);
+    await this.page.mouse.move(box.x + x * box.width, box.y + y * box.height, { steps: 3 });
+  }
+
+  async drag(from: number, to: number) {
+    await this.pointAt(from);
+    await this.page.mouse.down();
+    await this.pointAt(to);
+    await this.page.mouse.up();
+  }
+
+  async checkAccessibility(view: string) {
+    await this.settle();
+    if (await this.page.evaluate(() => !("axe" in window))) await this.page.evaluate(axe.source);
+    const { violations } = await this.page.evaluate(() =>
+      (window as unknown as { axe: typeof axe }).axe.run({ resultTypes: ["violations"] }),
+    );
+    const serious = violations.filter(
+      ({ impact }) => impact === "serious" || impact === "critical",
+    );
+    assert.deepEqual(
+      serious.map(
+        ({ id, nodes }) => `${view}: ${id}: ${nodes[0]?.html} ${nodes[0]?.failureSummary}`,
+      ),
+      [],
+    );
+    assert.ok(
+      await this.page.evaluate(() => document.documentElement.scrollWidth <= innerWidth),
+      `${view} is wider than the window`,
+    );
+  }
+}
