@@ -155,9 +155,10 @@ class Compiler {
     if (function == nullptr) return unknown_function(expr);
     if (args.size() < function->arguments_min || args.size() > function->arguments_max)
       return wrong_count(*function, args.size());
-    return function->build(
-        std::move(args),
-        {.now_ns = now_ns_, .ascii_words = expr.ascii_words, .written = expr.args});
+    return function->build(std::move(args), {.now_ns = now_ns_,
+                                             .ascii_words = expr.ascii_words,
+                                             .text_is_largest = expr.text_is_largest,
+                                             .written = expr.args});
   }
 
   std::int64_t now_ns_;

@@ -98,6 +98,8 @@ bool parse_arguments(Context& context, const AggregateName& name, Aggregate& agg
   const bool condition =
       was_eval || (aggregate.argument && aggregate.argument->kind != ExprKind::kField);
   aggregate.counts_condition = name.canonical == "count" && aggregate.argument && condition;
+  aggregate.of_levels = aggregate.argument && holds_levels(context, *aggregate.argument) &&
+                        context.options.level >= base::FeatureLevel::kSavedSearches;
   aggregate.output = call_text(written);
   return true;
 }

@@ -68,6 +68,8 @@ struct Expr {
   bool negated = false;  // NOT IN, NOT LIKE, IS NOT NULL, !~ ...
   // Of kRegex and kCall: \w of regular expressions is [0-9A-Za-z_]. So at the first two levels.
   bool ascii_words = false;
+  // Of max(): text that is no number is larger than numbers. So at the first four levels.
+  bool text_is_largest = false;
   std::string name{};  // Field name, or function name in lower case.
   Literal literal{};
   std::vector<ExprPtr> args{};
@@ -135,6 +137,7 @@ struct Aggregate {
   base::FeatureLevel level = base::kNewestFeatureLevel;  // Whose rules it follows.
   std::string output;                                    // AS name, or the default name.
   Span span;
+  bool of_levels = false;  // The argument holds levels: min and max follow their scale.
 };
 
 // A `by` key: a field, or a call with optional alias.
@@ -154,6 +157,7 @@ struct SortKey {
   std::string field;
   bool descending = false;
   Span span;
+  bool of_levels = false;  // The field holds levels, which sort by their scale.
 };
 
 // A duration or calendar span as written: 5m, 1h30m, 1mon.

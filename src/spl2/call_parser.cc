@@ -171,6 +171,7 @@ ExprPtr parse_call(Context& context, std::size_t name_end) {
   call.span = cursor.span_from(start);
   if (!check_call(context, call)) return nullptr;
   add_zone(context, call);
+  call.text_is_largest = context.options.level < base::FeatureLevel::kSavedSearches;
   // Older nodes know one network, not a list.
   if (call.name == "cidrmatch" && call.args[0]->kind != ExprKind::kLiteral)
     context.needs = std::max(context.needs, base::FeatureLevel::kReadableLogs);

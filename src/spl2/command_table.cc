@@ -100,6 +100,8 @@ constexpr std::array kElsewhere{
     Missing{"uniq", "dedup field"},
     Missing{"distinct", "dedup field"},
     Missing{"grep", "search"},
+    Missing{"wc", "stats count"},
+    Missing{"cut", "fields or table"},
     Missing{"spath", "eval x = json_extract(_raw, \"path\")"},
     Missing{"makemv", "eval x = split(x, \",\")"},
     Missing{"nomv", "eval x = mvjoin(x, \",\")"},
@@ -150,8 +152,12 @@ Failure fail_unknown_command(Context& context, std::string_view word, Span span)
     return context.fail(span, fmt::format("command '{}' is not supported", word),
                         std::string(elsewhere->suggestion));
   const std::vector<std::string_view> names = command_names();
-  return context.fail(span, fmt::format("unknown command '{}'", word),
-                      base::suggest(word, names).value_or(""));
+  // `error|warn`, as grep -E takes it.
+  const bool joins_words = span.offset >= 2 && context.cursor.at(span.offset - 1) == '|' &&
+                           is_name_char(context.cursor.at(span.offset - 2));
+  return context.fail(
+      span, fmt::format("unknown command '{}'", word),
+      base::suggest(word, names).value_or(joins_words ? fmt::format("... OR {}", word) : ""));
 }
 
 std::vector<std::string_view> command_names() {

@@ -9,6 +9,8 @@
 #include "spl2/ascii_case.h"
 #include "spl2/expression_nodes.h"
 #include "spl2/expression_parser.h"
+#include "spl2/habit_hints.h"
+#include "spl2/level_conditions.h"
 
 namespace lynxdb::spl2 {
 namespace {
@@ -55,6 +57,7 @@ ExprPtr parse_in(Context& context, ExprPtr left, bool negated, std::size_t start
                                                               context.options.in_list_max));
   } while (cursor.accept(','));
   if (!cursor.accept(')')) return context.fail_here("expected ',' or ')'");
+  spell_out_levels(context, node);
   return finish(context, std::move(node), start);
 }
 
@@ -67,6 +70,7 @@ ExprPtr parse_between(Context& context, ExprPtr left, bool negated, std::size_t 
   if (!high) return nullptr;
   Expr node{.kind = ExprKind::kBetween, .negated = negated};
   node.args = {std::move(left), std::move(low), std::move(high)};
+  spell_out_levels(context, node);
   return finish(context, std::move(node), start);
 }
 
@@ -105,6 +109,10 @@ ExprPtr parse_two_sided(Context& context, Expr node, ExprPtr left, std::size_t s
     right = with_all_digits(context, std::move(right));
   if (node.op == Op::kEq || node.op == Op::kNe) hint_at_wildcard(context, *left, *right);
   node.args = {std::move(left), std::move(right)};
+  if (node.kind == ExprKind::kCompare) {
+    hint_at_habits(context, *node.args[0], node.op, *node.args[1]);
+    spell_out_levels(context, node);
+  }
   return finish(context, std::move(node), start);
 }
 

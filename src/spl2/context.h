@@ -7,12 +7,14 @@
 #include <cstddef>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
 #include "spl2/ast.h"
+#include "spl2/level_scale.h"
 #include "spl2/lexer.h"
 #include "spl2/parser.h"
 
@@ -46,7 +48,10 @@ struct Context {
   std::size_t brackets = 0;                               // Open `[`.
   std::vector<std::string> seen_options;                  // Of the command that is parsed.
   base::FeatureLevel needs = base::FeatureLevel::kFirst;  // Query::needs
-  bool in_cte = false;  // `;` and a new statement's line end the pipeline.
+  bool in_cte = false;                // `;` and a new statement's line end the pipeline.
+  std::set<std::string> made_fields;  // By any command so far.
+  // Those that hold levels at this point of the pipeline, such as x of `stats max(_level) AS x`.
+  std::set<std::string> level_fields{std::string(kLevelField)};
 
   Failure fail(Span span, std::string message, std::string suggestion = {});
   // Fails at the next token: `message` gets "before 'token'" or "at the end".
@@ -69,6 +74,11 @@ struct Context {
   static constexpr std::size_t kErrorsMax = 5;
   static constexpr std::size_t kHintsMax = 10;
 };
+
+// Brings made_fields and level_fields up to date with a command that has been read.
+void note_made_fields(Context& context, const Command& command);
+// Whether it is one of level_fields, or a call that stands for one.
+bool holds_levels(const Context& context, const Expr& expr);
 
 // One level of parentheses, brackets, calls or prefix operators.
 class NestingGuard {

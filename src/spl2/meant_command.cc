@@ -62,6 +62,8 @@ void hint_at_meant_command(Context& context, std::size_t start) {
   if ((command != word && trial.at_command_end()) || !parse(trial, command, commands) ||
       !trial.at_command_end())
     return;
+  // Advice about the terms of a search that was not meant as one would mislead.
+  std::erase_if(context.hints, [end](const Hint& hint) { return hint.span.offset >= end; });
   context.hint(context.cursor.span(start, end),
                command == word
                    ? fmt::format("'{0}' is looked for as a word: the command is | {0}", word)

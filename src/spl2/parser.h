@@ -18,6 +18,9 @@ struct ParseOptions {
   base::FeatureLevel level = base::kNewestFeatureLevel;
   // Time zone of whatever in the query could name one and does not; empty: UTC.
   std::string zone{};
+  // The text is a part of a query that a node printed. What its parser spells out (`_level>=warn`
+  // as a list) is spelled out already, or else meant as older versions read it.
+  bool is_from_node = false;
   std::size_t query_bytes_max = 256U << 10U;
   std::size_t nesting_max = 128;     // Parentheses, brackets, calls.
   std::size_t commands_max = 256;    // Per pipeline.

@@ -273,8 +273,10 @@ bool PipelineParser::parse_command(std::string_view written) {
   const std::size_t before = commands.size();
   context_.seen_options.clear();
   if (!parse(context_, command_, commands)) return false;
-  for (std::size_t i = before; i < commands.size(); ++i)
+  for (std::size_t i = before; i < commands.size(); ++i) {
     commands[i].span = cursor_.span_from(start);
+    note_made_fields(context_, commands[i]);
+  }
   if (first && !commands.empty()) take_index();
   return true;
 }
@@ -282,7 +284,10 @@ bool PipelineParser::parse_command(std::string_view written) {
 }  // namespace
 
 PipelinePtr parse_pipeline(Context& context, PipelineKind kind) {
-  return PipelineParser(context, kind).parse();
+  auto around = std::exchange(context.level_fields, {std::string(kLevelField)});
+  PipelinePtr pipeline = PipelineParser(context, kind).parse();
+  context.level_fields = std::move(around);
+  return pipeline;
 }
 
 PipelinePtr parse_subsearch(Context& context) {

@@ -39,6 +39,7 @@ bool parse_sort_key(Context& context, SortKey& key) {
   std::optional<FieldName> field = parse_field_name(context, false);
   if (!field) return false;
   key.field = std::move(field->name);
+  key.of_levels = context.level_fields.contains(key.field);
   if (!sign && !context.at_command_end()) {
     if (cursor.accept_keyword("desc"))
       key.descending = true;

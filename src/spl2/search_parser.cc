@@ -5,7 +5,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "event/time/time_expression.h"
 #include "spl2/ascii_case.h"
+#include "spl2/habit_hints.h"
+#include "spl2/level_conditions.h"
 #include "spl2/search_pattern.h"
 #include "spl2/time_bound.h"
 
@@ -33,6 +36,8 @@ class SearchParser {
   SearchPtr parse_in(SearchExpr node, std::size_t start);
   SearchPtr parse_like(SearchExpr node, std::size_t start);
   SearchPtr parse_time_bound(std::string_view field, const SearchPattern& value, std::size_t start);
+  bool is_time_bound(const std::string& field, const SearchPattern& value, std::size_t start);
+  SearchPattern plain_time(SearchPattern value, std::size_t start);
   std::optional<SearchPattern> parse_value(bool in_list, bool like);
   std::optional<std::string_view> read_quoted();
 
@@ -75,6 +80,9 @@ void SearchParser::hint_at_operator_word(std::string_view word) {
 
 SearchPtr SearchParser::finish(SearchExpr node, std::size_t start) {
   node.span = cursor_.span_from(start);
+  hint_at_habits(context_, node);
+  if (node.kind == SearchKind::kCompare || node.kind == SearchKind::kIn)
+    spell_out_levels(context_, node);
   return std::make_shared<const SearchExpr>(std::move(node));
 }
 
@@ -258,8 +266,10 @@ SearchPtr SearchParser::parse_symbol(std::string field, std::size_t start, Curso
   cursor_.seek(cursor_.position() + op.length);
   std::optional<SearchPattern> value = parse_value(false, false);
   if (!value) return nullptr;
-  const bool bound = field == "earliest" || field == "latest";
-  if (leading_ && bound && op.op == Op::kEq) return parse_time_bound(field, *value, start);
+  if (op.op == Op::kEq && is_time_bound(field, *value, start))
+    return parse_time_bound(field, *value, start);
+  if (field == "_time" && op.op != Op::kEq && op.op != Op::kNe)
+    value = plain_time(*std::move(value), start);
   SearchExpr node{.kind = SearchKind::kCompare, .op = op.op, .field = std::move(field)};
   if (node.field == "_time" && names_zone(value->text))
     context_.needs = std::max(context_.needs, base::FeatureLevel::kKeys);
@@ -271,9 +281,35 @@ SearchPtr SearchParser::parse_symbol(std::string field, std::size_t start, Curso
   return finish(std::move(node), start);
 }
 
+// Behind the first search, `latest=x` is about a field if x is no time or the query made the field.
+bool SearchParser::is_time_bound(const std::string& field, const SearchPattern& value,
+                                 std::size_t start) {
+  if (field != "earliest" && field != "latest") return false;
+  if (leading_) return true;
+  if (context_.options.is_from_node || context_.made_fields.contains(field)) return false;
+  if (time_bound(value.text, context_.options.zone)) return true;
+  context_.hint(cursor_.span_from(start),
+                fmt::format("'{}' is no time, so {} is read as a field", value.text, field));
+  return false;
+}
+
+// `_time>12:30` takes the times that `earliest=` takes.
+SearchPattern SearchParser::plain_time(SearchPattern value, std::size_t start) {
+  if (context_.options.is_from_node || event::try_time_expression(value.text, 0)) return value;
+  if (const std::optional<std::string> time = time_bound(value.text, context_.options.zone))
+    return names_zone(*time) ? quoted_pattern(*time) : bare_pattern(*time);
+  context_.hint(cursor_.span_from(start),
+                fmt::format("'{}' is no time, and is compared as text; times are written as -1h, "
+                            "12:30 or 2026-01-15T10:00",
+                            value.text));
+  return value;
+}
+
 // earliest=T latest=T are conditions on _time, which the planner turns into a time range.
 SearchPtr SearchParser::parse_time_bound(std::string_view field, const SearchPattern& value,
                                          std::size_t start) {
+  if (value.text == "now" && cursor_.text().substr(cursor_.position(), 2) == "()")
+    cursor_.seek(cursor_.position() + 2);
   const std::optional<std::string> time = time_bound(value.text, context_.options.zone);
   if (!time)
     return context_.fail(

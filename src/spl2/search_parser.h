@@ -7,7 +7,7 @@
 namespace lynxdb::spl2 {
 
 // Reads up to the end of the command or an unmatched `)`. NOT > AND > OR, adjacency is AND.
-// `leading`: in the search that starts a pipeline earliest= and latest= narrow the time range.
+// `leading`: in the search that starts a pipeline earliest= and latest= are never fields.
 // Null, with an error recorded, if the text is no search.
 SearchPtr parse_search(Context& context, bool leading);
 

@@ -102,7 +102,7 @@ TEST(Search, ReadsTimeBoundsAsConditionsWithAHint) {
   EXPECT_EQ(canonical("earliest=-1h latest=now error"),
             "search _time>=-1h AND _time<now AND error");
   EXPECT_THAT(hints_of("earliest=-1h x"), ElementsAre(HasSubstr("earliest=")));
-  EXPECT_EQ(canonical("x | search earliest=-1h"), "search x | search earliest=-1h");
+  EXPECT_EQ(canonical("x | search earliest=-1h"), "search x | search _time>=-1h");
   EXPECT_THAT(error_of("earliest=soon"), HasSubstr("takes a time"));
 }
 

@@ -3,6 +3,8 @@
 #include <cmath>
 #include <map>
 
+#include "spl2/level_scale.h"
+
 namespace lynxdb::oracle {
 namespace {
 
@@ -98,6 +100,16 @@ Value largest(const std::vector<Value>& values) {
   return extreme(others.empty() ? values : others, true);
 }
 
+Value extreme_level(const std::vector<Value>& values, bool is_max) {
+  std::vector<Value> places;
+  for (const Value& v : values) places.push_back(in_level_order(v));
+  const Value best = is_max ? largest(places) : extreme(places, false);
+  std::vector<Value> equal;
+  for (const Value& v : values)
+    if (sort_order(in_level_order(v), best) == 0) equal.push_back(v);
+  return equal.empty() ? Value() : *std::ranges::min_element(equal, stands_before);
+}
+
 // One value per text form, of the lowest type, with its count.
 std::map<std::string, std::pair<Value, std::int64_t>> by_text(const std::vector<Value>& values) {
   std::map<std::string, std::pair<Value, std::int64_t>> result;
@@ -161,6 +173,12 @@ Value by_time(const std::vector<Input>& inputs, bool latest) {
   return best == nullptr ? Value() : best->value;
 }
 
+// Text such as "1234e56", with neither point nor sign.
+bool is_name(const Value& v) {
+  return v.kind == Kind::kString && v.text.find_first_of("eE") != std::string::npos &&
+         v.text.find_first_of(".+-") == std::string::npos;
+}
+
 std::int64_t count(const spl2::Aggregate& aggregate, const Rows& rows, const Context& context) {
   if (aggregate.argument == nullptr) return static_cast<std::int64_t>(rows.size());
   std::int64_t result = 0;
@@ -176,6 +194,12 @@ std::int64_t count(const spl2::Aggregate& aggregate, const Rows& rows, const Con
 
 }  // namespace
 
+Value in_level_order(const Value& value) {
+  const Value& first = value.kind == Kind::kList ? value.list.front() : value;
+  const auto place = first.kind == Kind::kString ? spl2::level_place(first.text) : std::nullopt;
+  return place ? Value::of_int(static_cast<std::int64_t>(*place)) : value;
+}
+
 Value aggregate(const spl2::Aggregate& spec, const Rows& rows, const Context& context) {
   const std::string& f = spec.function;
   if (f == "count") return Value::of_int(count(spec, rows, context));
@@ -184,10 +208,12 @@ Value aggregate(const spl2::Aggregate& spec, const Rows& rows, const Context& co
   std::vector<Value> numbers;
   for (const Input& input : inputs) {
     values.push_back(input.value);
-    if (const Value x = operand(input.value); !x.is_null()) numbers.push_back(x);
+    if (const Value x = operand(input.value); !x.is_null() && !is_name(input.value))
+      numbers.push_back(x);
   }
   if (f == "sum") return sum(numbers);
   if (f == "avg") return average(numbers);
+  if (spec.of_levels && (f == "min" || f == "max")) return extreme_level(values, f == "max");
   if (f == "min") return extreme(values, false);
   if (f == "max") return largest(values);
   if (f == "dc") return Value::of_int(static_cast<std::int64_t>(by_text(values).size()));

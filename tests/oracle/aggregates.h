@@ -9,6 +9,9 @@ namespace lynxdb::oracle {
 // `rows` in pipeline order.
 Value aggregate(const spl2::Aggregate& aggregate, const Rows& rows, const Context& context);
 
+// Where levels are expected: a level as its place on their scale, anything else as itself.
+Value in_level_order(const Value& value);
+
 // count and dc: what timechart fills with 0.
 bool is_counting(const spl2::Aggregate& aggregate);
 

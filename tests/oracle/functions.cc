@@ -182,9 +182,17 @@ std::string type_name(const Value& v) {
 }
 
 Value extreme(const Args& args, bool largest) {
+  // Text that is no number counts only among its like.
+  const auto is_text = [](const Value& v) {
+    return v.kind == Kind::kString && as_number(v).is_null();
+  };
   Value best;
   for (const Value& arg : args)
     for (const Value& v : elements(arg)) {
+      if (!best.is_null() && is_text(v) != is_text(best)) {
+        if (is_text(best)) best = v;
+        continue;
+      }
       const int order = best.is_null() ? 0 : sort_order(v, best);
       if (best.is_null() || (largest ? order > 0 : order < 0)) best = v;
     }

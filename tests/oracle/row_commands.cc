@@ -6,6 +6,7 @@
 #include <regex>
 #include <set>
 
+#include "tests/oracle/aggregates.h"
 #include "tests/oracle/commands.h"
 #include "tests/oracle/search.h"
 
@@ -185,7 +186,10 @@ Rows run(const spl2::SortCommand& command, Rows rows, const Context&) {
     for (const spl2::SortKey& key : command.keys) name_if_absent(row, key.field);
   return sorted(rows, [&](const Row& a, const Row& b) {
     for (const spl2::SortKey& key : command.keys) {
-      const int order = sort_order(a.read(key.field), b.read(key.field));
+      const auto value = [&](const Row& row) {
+        return key.of_levels ? in_level_order(row.read(key.field)) : row.read(key.field);
+      };
+      const int order = sort_order(value(a), value(b));
       if (order != 0) return key.descending ? order > 0 : order < 0;
     }
     return false;

@@ -17,6 +17,7 @@ namespace lynxdb::query {
 struct FunctionContext {
   std::int64_t now_ns = 0;
   bool ascii_words = false;                  // spl2::Expr::ascii_words
+  bool text_is_largest = false;              // spl2::Expr::text_is_largest
   std::span<const spl2::ExprPtr> written{};  // The arguments as the query has them.
 
   // The result; its error with the place of the argument that it is about.

@@ -187,13 +187,18 @@ Result<ExpressionPtr> build_pow(FunctionArguments arguments, const FunctionConte
 // -------------------------------------------------------------------------------------
 
 // The extreme by sort order; elements of lists take part one by one, the first of equals wins.
+// Text that is no number counts only where there is nothing else, as for the aggregates.
 template <int Sign>
-Result<ExpressionPtr> build_extreme(FunctionArguments arguments, const FunctionContext&) {
-  const auto row = [](Arguments values, ColumnBuilder& out) {
+Result<ExpressionPtr> build_extreme(FunctionArguments arguments, const FunctionContext& context) {
+  const bool text_first = !context.text_is_largest && Sign > 0;
+  const auto compare = [text_first](ValueView a, ValueView b) {
+    return text_first ? compare_text_first(a, b) : event::sort_compare(a, b);
+  };
+  const auto row = [compare](Arguments values, ColumnBuilder& out) {
     ValueView best;
     const auto consider = [&](ValueView value) {
       if (value.is_null()) return;
-      if (best.is_null() || Sign * event::sort_compare(value, best) > 0) best = value;
+      if (best.is_null() || Sign * compare(value, best) > 0) best = value;
     };
     for (const ValueView value : values) {
       if (value.type() != Type::kList) consider(value);

@@ -5,7 +5,6 @@
 #include <cmath>
 #include <cstdint>
 #include <optional>
-#include <unordered_map>
 #include <utility>
 
 #include "base/ascii.h"
@@ -21,10 +20,8 @@ using event::ValueView;
 
 namespace {
 
+// In the order of spl2::kLevelNames.
 enum class Level : std::uint8_t { kTrace, kDebug, kInfo, kWarn, kError, kFatal, kNone };
-
-constexpr std::array<std::string_view, 6> kLevelNames = {"trace", "debug", "info",
-                                                         "warn",  "error", "fatal"};
 
 // What the numbers of a field mean.
 enum class Numbers : std::uint8_t {
@@ -91,30 +88,6 @@ constexpr std::array kSources = {
 constexpr std::string_view kSerilogLevel = "@l";
 constexpr std::string_view kSerilogTime = "@t";
 
-const std::unordered_map<std::string_view, Level>& level_words() {
-  static const std::unordered_map<std::string_view, Level> kWords = [] {
-    const std::vector<std::pair<Level, std::vector<std::string_view>>> groups = {
-        {Level::kTrace, {"trace", "trc", "trce", "t", "verbose", "vrb", "v", "finest", "silly"}},
-        {Level::kDebug,
-         {"debug", "dbg", "dbug", "d", "fine", "finer", "config", "debug1", "debug2", "debug3",
-          "debug4", "debug5", "d1", "d2", "d3", "d4", "d5"}},
-        {Level::kInfo,
-         {"info", "inf", "i", "information", "informational", "notice", "note", "log", "system",
-          "success", "http"}},
-        {Level::kWarn, {"warn", "warning", "wrn", "w"}},
-        {Level::kError, {"error", "err", "e", "eror", "severe", "fail", "failure", "dpanic"}},
-        {Level::kFatal,
-         {"fatal", "ftl", "f", "critical", "crit", "c", "alert", "emergency", "emerg", "panic",
-          "pnc"}},
-    };
-    std::unordered_map<std::string_view, Level> words;
-    for (const auto& [level, names] : groups)
-      for (const std::string_view name : names) words.emplace(name, level);
-    return words;
-  }();
-  return kWords;
-}
-
 // Of a number from `first` on, `step` for each level.
 Level level_of_step(double number, double first, double step, Level lowest) {
   const double place = std::floor((number - first) / step) + static_cast<double>(lowest);
@@ -159,12 +132,8 @@ Level level_of_text(std::string_view text, Numbers numbers) {
     if (number->type() == Type::kFloat) return level_of_number(number->as_float(), numbers);
     return Level::kNone;
   }
-  const std::string_view word = without_frame(text);
-  std::array<char, kTextBytesMax> lower{};
-  std::transform(word.begin(), word.end(), lower.begin(),
-                 [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c | 0x20) : c; });
-  const auto known = level_words().find(std::string_view(lower.data(), word.size()));
-  return known == level_words().end() ? Level::kNone : known->second;
+  const std::optional<std::size_t> place = spl2::level_place(without_frame(text));
+  return place ? static_cast<Level>(*place) : Level::kNone;
 }
 
 Level level_of(ValueView value, Numbers numbers) {
@@ -213,7 +182,7 @@ class Levels {
   ColumnPtr column() const {
     if (missing_ == levels_.size()) return Column::nulls(levels_.size());
     static const ColumnPtr kNames =
-        Column::distinct_strings({kLevelNames.begin(), kLevelNames.end()}, {});
+        Column::distinct_strings({spl2::kLevelNames.begin(), spl2::kLevelNames.end()}, {});
     std::vector<std::uint32_t> codes(levels_.size());
     event::NullBitmap nulls;
     for (std::size_t row = 0; row < levels_.size(); ++row) {

@@ -7,10 +7,11 @@
 #include <vector>
 
 #include "event/event_batch.h"
+#include "spl2/level_scale.h"
 
 namespace lynxdb::query {
 
-inline constexpr std::string_view kLevelField = "_level";
+using spl2::kLevelField;
 
 // trace, debug, info, warn, error or fatal for each event, null where no field says one.
 event::ColumnPtr derive_level(const event::EventBatch& batch);

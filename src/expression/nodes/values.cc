@@ -283,4 +283,14 @@ std::optional<bool> parse_bool(std::string_view text) {
   return std::nullopt;
 }
 
+int compare_text_first(ValueView a, ValueView b) {
+  const auto is_plain_text = [](ValueView value) {
+    return value.type() == Type::kString && event::to_number(value).is_null();
+  };
+  const int order = event::sort_compare(a, b);
+  const bool texts_differ =
+      order != 0 && is_plain_text(order > 0 ? a : b) && !is_plain_text(order > 0 ? b : a);
+  return texts_differ ? -order : order;
+}
+
 }  // namespace lynxdb::query

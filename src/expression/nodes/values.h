@@ -44,4 +44,8 @@ std::string_view text_of(event::ValueView value, std::string& scratch);
 // `true` / `false` in any case.
 std::optional<bool> parse_bool(std::string_view text);
 
+// The order of max: that of event::sort_compare, with text that is no number in front of
+// everything instead of behind it. Neither value is null.
+int compare_text_first(event::ValueView a, event::ValueView b);
+
 }  // namespace lynxdb::query

@@ -45,8 +45,11 @@ constexpr std::array kFamilies = {
     Family{"count", make_count, true},
     Family{"sum", plain<make_sum_states>},
     Family{"avg", plain<make_avg_states>},
-    Family{"min", plain<make_min_states>},
-    Family{"max", [](const spl2::Aggregate& a) { return make_max_states(!has_level_3_rules(a)); }},
+    Family{"min", [](const spl2::Aggregate& a) { return make_min_states(a.of_levels); }},
+    Family{"max",
+           [](const spl2::Aggregate& a) {
+             return make_max_states(!has_level_3_rules(a), a.of_levels);
+           }},
     Family{"dc", plain<make_dc_states>, true},
     Family{"values", plain<make_values_states>},
     Family{"list", plain<make_list_states>},
@@ -94,7 +97,9 @@ event::ColumnPtr AggregateStates::finish(Hints& hints) const {
 StatesPtr make_states(const spl2::Aggregate& aggregate) {
   const Family* family = find(aggregate.function);
   LYNXDB_CHECK(family != nullptr);
-  return family->make(aggregate);
+  StatesPtr states = family->make(aggregate);
+  states->set_skips_names(aggregate.level >= base::FeatureLevel::kSavedSearches);
+  return states;
 }
 
 }  // namespace lynxdb::query

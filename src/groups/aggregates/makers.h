@@ -18,10 +18,11 @@ StatesPtr make_avg_states();
 StatesPtr make_sumsq_states();
 // `wide`: squares beyond the range of a float count, too; states are encoded in another way.
 StatesPtr make_variance_states(Variance variance, bool wide);
-StatesPtr make_min_states();
+// `of_levels`: see spl2::Aggregate.
+StatesPtr make_min_states(bool of_levels);
 // `text_counts`: text that is no number is larger than everything else. Otherwise it counts only
 // where there is nothing else.
-StatesPtr make_max_states(bool text_counts);
+StatesPtr make_max_states(bool text_counts, bool of_levels);
 StatesPtr make_range_states();
 StatesPtr make_dc_states();
 StatesPtr make_values_states();

@@ -1,11 +1,13 @@
 // min and max by the sort order of the data model; the value keeps its type. Text that is no number
 // counts only where there is nothing else: for min because it sorts last, for max by a rule.
 #include "execution/interrupted.h"
+#include "expression/nodes/values.h"
 #include "groups/aggregates/makers.h"
 #include "groups/aggregates/scalar_store.h"
 #include "groups/aggregates/states_base.h"
 #include "groups/aggregates/visit.h"
 #include "groups/keys/byte_codec.h"
+#include "spl2/level_scale.h"
 
 namespace lynxdb::query {
 namespace {
@@ -23,22 +25,10 @@ bool precedes_among_equals(ValueView a, ValueView b) {
   return a.type() == Type::kString && a.as_string() < b.as_string();
 }
 
-bool is_plain_text(ValueView value) {
-  return value.type() == Type::kString && to_number(value).is_null();
-}
-
-// The order with plain text in front of everything, not behind it.
-int compare_text_first(ValueView a, ValueView b) {
-  const int order = sort_compare(a, b);
-  const bool texts_differ =
-      order != 0 && is_plain_text(order > 0 ? a : b) && !is_plain_text(order > 0 ? b : a);
-  return texts_differ ? -order : order;
-}
-
 template <bool kMax>
 class MinMaxStates final : public ScalarStates {
  public:
-  explicit MinMaxStates(bool text_first) : text_first_(text_first) {}
+  MinMaxStates(bool text_first, bool of_levels) : text_first_(text_first), of_levels_(of_levels) {}
 
   void resize(std::size_t groups) override { store_.resize(groups); }
 
@@ -100,21 +90,29 @@ class MinMaxStates final : public ScalarStates {
     if (value.type() == Type::kFloat) value = ValueView::floating(value.as_float() + 0.0);
     const ValueView best = store_.view(group);
     if (!best.is_null()) {
-      const int order = text_first_ ? compare_text_first(value, best) : sort_compare(value, best);
+      const int order = of_levels_ ? compare(spl2::level_order(value), spl2::level_order(best))
+                                   : compare(value, best);
       if (order == 0 ? !precedes_among_equals(value, best) : (order > 0) != kMax) return;
     }
     store_.set(group, value);
   }
 
+  int compare(ValueView a, ValueView b) const {
+    return text_first_ ? compare_text_first(a, b) : sort_compare(a, b);
+  }
+
   const bool text_first_;
+  const bool of_levels_;
   ScalarStore store_;
 };
 
 }  // namespace
 
-StatesPtr make_min_states() { return std::make_unique<MinMaxStates<false>>(false); }
-StatesPtr make_max_states(bool text_counts) {
-  return std::make_unique<MinMaxStates<true>>(!text_counts);
+StatesPtr make_min_states(bool of_levels) {
+  return std::make_unique<MinMaxStates<false>>(false, of_levels);
+}
+StatesPtr make_max_states(bool text_counts, bool of_levels) {
+  return std::make_unique<MinMaxStates<true>>(!text_counts, of_levels);
 }
 
 }  // namespace lynxdb::query

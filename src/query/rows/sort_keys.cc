@@ -5,7 +5,9 @@
 #include <utility>
 
 #include "execution/interruptible_sort.h"
+#include "expression/nodes/columns.h"
 #include "expression/nodes/field.h"
+#include "spl2/level_scale.h"
 
 namespace lynxdb::query {
 namespace {
@@ -110,13 +112,25 @@ void fill(std::vector<std::uint64_t>& prefixes, const event::Column& column, Pre
     prefixes[row] = column.is_null(row) ? prefix_of(kNull, 0) : prefix(row);
 }
 
+event::ColumnPtr in_level_order(const event::ColumnPtr& levels) {
+  if (levels->kind() == Kind::kDictionary) return map_dictionary(levels, in_level_order);
+  event::ColumnBuilder places;
+  places.reserve(levels->size());
+  for (std::size_t row = 0; row < levels->size(); ++row)
+    places.append(spl2::level_order(first_element(levels->view(row))));
+  return places.finish();
+}
+
 }  // namespace
 
 SortKeys::SortKeys(const event::EventBatch& batch, std::span<const spl2::SortKey> keys)
     : rows_(batch.rows()) {
   keys_.reserve(keys.size());
-  for (const spl2::SortKey& key : keys)
-    keys_.push_back(extract(resolve_field(batch, key.field), key.descending));
+  for (const spl2::SortKey& key : keys) {
+    event::ColumnPtr column = resolve_field(batch, key.field);
+    if (key.of_levels) column = in_level_order(column);
+    keys_.push_back(extract(std::move(column), key.descending));
+  }
 }
 
 SortKeys::Key SortKeys::extract(event::ColumnPtr column, bool descending) {

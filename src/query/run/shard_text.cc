@@ -17,6 +17,7 @@ namespace lynxdb::query {
 Result<spl2::Query> read_shard_text(const std::string& text, base::FeatureLevel level) {
   spl2::ParseOptions options;
   options.level = level;
+  options.is_from_node = true;
   auto parsed = spl2::parse(text, options);
   if (auto* query = std::get_if<spl2::Query>(&parsed)) return std::move(*query);
   const auto& errors = std::get<std::vector<spl2::ParseError>>(parsed);

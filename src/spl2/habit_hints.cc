@@ -1,0 +1,117 @@
+#include "spl2/habit_hints.h"
+
+#include <arpa/inet.h>
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+
+#include "event/event_batch.h"
+#include "spl2/name_printer.h"
+
+namespace lynxdb::spl2 {
+namespace {
+
+bool is_letter_at(std::string_view text, std::size_t i) {
+  return i < text.size() && (text[i] | 0x20) >= 'a' && (text[i] | 0x20) <= 'z';
+}
+
+bool looks_like_network(const std::string& text) {
+  const std::size_t slash = text.find('/');
+  if (slash == std::string::npos || slash + 1 == text.size() ||
+      text.find_first_not_of("0123456789", slash + 1) != std::string::npos)
+    return false;
+  const std::string address = text.substr(0, slash);
+  std::array<unsigned char, 16> bytes{};
+  return ::inet_pton(AF_INET, address.c_str(), bytes.data()) == 1 ||
+         ::inet_pton(AF_INET6, address.c_str(), bytes.data()) == 1;
+}
+
+// Not `10.0.*`, `com.example.*` and `C:\data`.
+bool looks_like_regex(std::string_view text) {
+  for (const std::string_view sign : {"\\d+", "\\d{", "\\w+", "\\s+", "\\S+", "[0-9]", "[a-z]"})
+    if (text.find(sign) != std::string_view::npos) return true;
+  const std::size_t any = text.find(".*");
+  return (text.starts_with('^') && text.size() > 1) ||
+         (any != std::string_view::npos && any + 2 < text.size() && text[any + 2] != '.' &&
+          text.find('.') == any);
+}
+
+bool looks_like_date(std::string_view text) {
+  return text.size() == 10 && text[4] == '-' && text[7] == '-' &&
+         std::ranges::count_if(text, is_digit) == 8;
+}
+
+// `WARN,ERROR`
+bool looks_like_list(const SearchPattern& value) {
+  const std::string& text = value.text;
+  return !value.quoted && text.find(',') != std::string::npos && !text.starts_with(',') &&
+         !text.ends_with(',') &&
+         std::ranges::all_of(text, [](char c) { return c == ',' || is_name_char(c); });
+}
+
+void hint_at_network(Context& context, const std::string& field, const std::string& text,
+                     Span span) {
+  if (looks_like_network(text))
+    context.hint(span, fmt::format("{0} is compared as text; for the addresses in this network, "
+                                   "write | where cidrmatch(\"{0}\", {1})",
+                                   text, expression_name(field)));
+}
+
+void hint_at_word(Context& context, const SearchPattern& word, Span span) {
+  const std::string& text = word.text;
+  const bool is_bare = !word.quoted && is_letter_at(text, 1);
+  if (is_bare && (text[0] == '-' || text[0] == '!'))
+    context.hint(span, fmt::format("'{}' is looked for as it stands; to leave events out, write "
+                                   "NOT {}",
+                                   text, text.substr(1)));
+  else if (is_bare && text[0] == '.' && text.find("==") != std::string::npos)
+    context.hint(span, fmt::format("fields have no dot in front: write {}=VALUE",
+                                   text.substr(1, text.find("==") - 1)));
+  else if (looks_like_regex(text))
+    context.hint(span, fmt::format("a search knows only the wildcard *; for a regular expression, "
+                                   "write | regex \"{}\"",
+                                   text));
+}
+
+void hint_at_value(Context& context, const SearchExpr& term, const SearchPattern& value) {
+  hint_at_network(context, term.field, value.text, term.span);
+  if (looks_like_list(value))
+    context.hint(term.span,
+                 fmt::format("'{0}' is one value; for any of several, write {1} IN ({0})",
+                             value.text, list_name(term.field)));
+  if (term.field == event::kTime && looks_like_date(value.text))
+    context.hint(term.span,
+                 fmt::format("{0} is the moment of midnight; for the whole day, write _time={0}*",
+                             value.text));
+}
+
+}  // namespace
+
+void hint_at_habits(Context& context, const SearchExpr& term) {
+  if (term.kind == SearchKind::kText) hint_at_word(context, term.values.front(), term.span);
+  if (term.kind == SearchKind::kIn || term.op == Op::kEq || term.op == Op::kNe)
+    for (const SearchPattern& value : term.values) hint_at_value(context, term, value);
+}
+
+void hint_at_habits(Context& context, const Expr& left, Op op, const Expr& right) {
+  const auto* name = std::get_if<std::string>(&left.literal);
+  if (name != nullptr && right.kind == ExprKind::kLiteral)
+    context.hint(left.span,
+                 fmt::format("\"{0}\" is a text here; the field is `{0}`, in backticks", *name));
+  if (left.kind != ExprKind::kField) return;
+  const std::string_view written =
+      context.cursor.text().substr(right.span.offset, right.span.length);
+  if (right.kind == ExprKind::kArithmetic && looks_like_date(written))
+    context.hint(right.span, fmt::format("{0} is read as a subtraction; a date needs quotes: "
+                                         "\"{0}\"",
+                                         written));
+  if ((op != Op::kEq && op != Op::kNe) || right.kind != ExprKind::kLiteral) return;
+  if (const auto* text = std::get_if<std::string>(&right.literal))
+    hint_at_network(context, left.name, *text, right.span);
+  if (std::holds_alternative<std::monostate>(right.literal))
+    context.hint(right.span, fmt::format("a comparison with null is never true; write {} IS {}NULL",
+                                         expression_name(left.name), op == Op::kNe ? "NOT " : ""));
+}
+
+}  // namespace lynxdb::spl2

@@ -1,0 +1,14 @@
+// Hints for conditions that are valid here, but mean something else in grep, jq, SQL or Splunk.
+#pragma once
+
+#include "spl2/ast.h"
+#include "spl2/context.h"
+
+namespace lynxdb::spl2 {
+
+// Of a word, a phrase or a condition on a field.
+void hint_at_habits(Context& context, const SearchExpr& term);
+// Of a comparison.
+void hint_at_habits(Context& context, const Expr& left, Op op, const Expr& right);
+
+}  // namespace lynxdb::spl2

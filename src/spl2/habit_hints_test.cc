@@ -1,0 +1,48 @@
+// Habits of other tools get a hint, and what only resembles them gets none.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <utility>
+
+#include "spl2/test_parsing.h"
+
+namespace lynxdb::spl2 {
+namespace {
+
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
+using ::testing::IsEmpty;
+
+TEST(HabitHints, SayWhatToWrite) {
+  const std::pair<const char*, const char*> cases[] = {
+      {"error -timeout", "NOT timeout"},
+      {"!timeout", "NOT timeout"},
+      {"Failed.*root", R"(| regex "Failed.*root")"},
+      {R"("port \d+")", R"(| regex "port \d+")"},
+      {R"(.level=="error")", "level=VALUE"},
+      {"level=warn,error", "level IN (warn,error)"},
+      {"ip IN (a, fd00::/8)", R"(cidrmatch("fd00::/8", ip))"},
+      {R"(where ip!="10.0.0.0/8")", "cidrmatch"},
+      {"_time=2026-01-15", "_time=2026-01-15*"},
+      {"_time>noonish", "is no time"},
+      {"* | search latest=soon", "read as a field"},
+      {"where _time>2026-01-15", "a date needs quotes"},
+      {"where user!=null", "user IS NOT NULL"},
+      {"where 'Total events'>5", "`Total events`"},
+  };
+  for (const auto& [query, hint] : cases)
+    EXPECT_THAT(hints_of(query), ElementsAre(HasSubstr(hint))) << query;
+}
+
+TEST(HabitHints, LeavePlainSearchesAlone) {
+  for (const char* query : {"10.0.*", "com.example.*", "org.apache.*Exception", R"(C:\data)", "-1",
+                            R"("-Xmx")", ".php", "path=a/8", R"(tags="a,b")", "where a=b-1-2"})
+    EXPECT_THAT(hints_of(query), IsEmpty()) << query;
+}
+
+TEST(HabitHints, ABarBetweenWordsWasMeantAsOr) {
+  EXPECT_THAT(error_of("error|warn"), HasSubstr("OR warn"));
+}
+
+}  // namespace
+}  // namespace lynxdb::spl2
