@@ -20,6 +20,8 @@ run query -f 'logs/*.log' '| stats count by source'
 expect_out '{"source":"logs/a.log","count":1}
 {"source":"logs/b.log","count":1}'
 
+run query -f logs/a.log 'source=a.log'
+expect_err_has 'source=*/a.log finds it'
 # As grep takes them: files behind the query.
 run query first logs/a.log logs/b.log
 expect_code 0; expect_out_lines 1; expect_out_has 'first line'

@@ -20,17 +20,19 @@ class ValueWatch final : public Transform {
  public:
   explicit ValueWatch(Hints& hints) : hints_(hints) {}
 
-  bool is_idle() const { return numbers_.empty() && texts_.empty(); }
+  bool is_idle() const { return numbers_.empty() && texts_.empty() && source_.empty(); }
 
   void operator()(const auto&) {}
   void operator()(const spl2::SearchCommand& command) { collect(*command.expr); }
   void operator()(const spl2::WhereCommand& command) { collect(*command.expr); }
+  void operator()(const spl2::EvalCommand& command) { collect(*command.assignments.front().expr); }
   void operator()(const spl2::StatsCommand& command) { collect(command.aggregates); }
   void operator()(const spl2::TimechartCommand& command) { collect(command.aggregates); }
 
   Result<event::EventBatch> apply(event::EventBatch batch) const override {
     constexpr std::size_t kRowsMax = 20'000;
     const std::size_t before = rows_.fetch_add(batch.rows());
+    if (batch.rows() > 0 && !source_.empty()) look_for_path(*resolve_field(batch, "source"));
     if (batch.rows() == 0 || before > kRowsMax) return batch;
     for (const std::string& field : numbers_) look_for_units(field, *resolve_field(batch, field));
     for (const auto& [field, text] : texts_)
@@ -42,6 +44,8 @@ class ValueWatch final : public Transform {
   void collect(const spl2::SearchExpr& search) {
     if (search.orders_numbers && event::parse_number(search.values.front().text))
       numbers_.insert(search.field);
+    if ((search.field == "source" || search.field == "_source") && search.op == spl2::Op::kEq)
+      source_ = search.values.front().text;
     for (const spl2::SearchPtr& arg : search.args) collect(*arg);
   }
 
@@ -58,10 +62,12 @@ class ValueWatch final : public Transform {
   }
 
   void collect(const std::vector<spl2::Aggregate>& aggregates) {
-    for (const spl2::Aggregate& each : aggregates)
+    for (const spl2::Aggregate& each : aggregates) {
+      if (each.argument) collect(*each.argument);
       for (const std::string_view function : {"avg", "sum", "perc", "min", "max", "stdev"})
         if (each.function == function && each.argument->kind == spl2::ExprKind::kField)
           numbers_.insert(each.argument->name);
+    }
   }
 
   void look_for_units(const std::string& field, const event::Column& values) const {
@@ -88,12 +94,19 @@ class ValueWatch final : public Transform {
       near = value.as_string();
     }
     if (!near.empty())
-      hints_.add(fmt::format(
-          "events have {0}={1}, and where tells upper from lower case; search {0}={2} does not",
-          spl2::expression_name(field), spl2::in_quotes(near), spl2::in_quotes(text)));
+      hints_.add(
+          fmt::format("events have {0}={1}, and an expression tells upper from lower case; search "
+                      "{0}={2} does not",
+                      spl2::expression_name(field), spl2::in_quotes(near), spl2::in_quotes(text)));
+  }
+
+  void look_for_path(const event::Column& sources) const {
+    if (event::text(sources.view(0)).ends_with("/" + source_))
+      hints_.add(fmt::format("a file's source is its whole path; source=*/{} finds it", source_));
   }
 
   Hints& hints_;
+  std::string source_;
   std::set<std::string> numbers_;
   std::map<std::string, std::string> texts_;
   mutable std::atomic<std::size_t> rows_{0};

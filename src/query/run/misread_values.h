@@ -1,5 +1,5 @@
-// Advice where the first events show that a query misreads their values: `12ms` is no number, and
-// to `where`, `ERROR` is not "error".
+// Advice where the first events show that a query misreads their values: `12ms` is no number, to
+// an expression `ERROR` is not "error", and `app.log` is not the source `logs/app.log`.
 #pragma once
 
 #include "execution/execution.h"

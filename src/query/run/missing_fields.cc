@@ -12,6 +12,7 @@
 #include "base/suggest.h"
 #include "expression/nodes/field.h"
 #include "query/plan/field_usage.h"
+#include "spl2/name_printer.h"
 
 namespace lynxdb::query {
 
@@ -54,20 +55,29 @@ bool is_plain_name(const std::string& name) {
          !event::alias_target(name);
 }
 
-// The fields of events that the pipeline's commands name themselves.
+// What a command names itself, and needs.
+std::set<std::string> names_in(const spl2::Command& command) {
+  // It names what it makes, and what is missing does no harm.
+  if (std::holds_alternative<spl2::FillnullCommand>(command.node)) return {};
+  FieldSet read = fields_before(command, FieldSet());
+  if (const auto* patterns = std::get_if<spl2::PatternsCommand>(&command.node)) {
+    read.erase(std::string(event::kTime));
+    if (patterns->field.empty())
+      for (const std::string& usual : patterns->text_fields()) read.erase(usual);
+  }
+  return read.names();
+}
+
+// The fields of events that the pipeline's commands name themselves. `made` gets those that these
+// commands make.
 std::set<std::string> fields_read(const spl2::Pipeline& pipeline, Shape shape,
-                                  const ShapeOfCte& cte) {
+                                  const ShapeOfCte& cte, std::set<std::string>& made) {
   std::set<std::string> names;
   for (const spl2::Command& command : pipeline.commands) {
     if (shape.columns) break;  // From here on there are columns, not events.
-    FieldSet read = fields_before(command, FieldSet());
-    if (const auto* patterns = std::get_if<spl2::PatternsCommand>(&command.node);
-        patterns != nullptr && patterns->field.empty())
-      for (const std::string& usual : patterns->text_fields()) read.erase(usual);
-    // It names what it makes, and what is missing does no harm.
-    if (!std::holds_alternative<spl2::FillnullCommand>(command.node))
-      for (const std::string& name : read.names())
-        if (is_plain_name(name) && !shape.made.contains(name)) names.insert(name);
+    made.insert(shape.made.begin(), shape.made.end());
+    for (const std::string& name : names_in(command))
+      if (is_plain_name(name) && !shape.made.contains(name)) names.insert(name);
     // They bring fields that nobody knows here.
     if (std::holds_alternative<spl2::UnrollCommand>(command.node) ||
         std::holds_alternative<spl2::JoinCommand>(command.node) ||
@@ -97,10 +107,54 @@ std::string nearest(const std::string& name, const std::vector<std::string_view>
   return base::edit_distance(name, near) <= name.size() / kLettersPerMistake ? near : "";
 }
 
+std::string some_of(std::span<const std::string_view> names) {
+  constexpr std::size_t kNamesMax = 12;
+  return fmt::format("{}{}", fmt::join(names.first(std::min(names.size(), kNamesMax)), ", "),
+                     names.size() > kNamesMax ? " and more" : "");
+}
+
+std::string missing_column_hint(const spl2::Command& command, const std::string& name,
+                                const std::vector<std::string_view>& columns) {
+  if (name == event::kRaw && std::holds_alternative<spl2::SearchCommand>(command.node))
+    return fmt::format(
+        "search looks for words in _raw, which rows no longer have here; name a "
+        "column, as in {}=*word*",
+        spl2::list_name(columns.front()));
+  const std::string near = nearest(name, columns);
+  return fmt::format("{} gets no column '{}'; {}", command.name, name,
+                     near.empty() ? "the columns are " + some_of(columns)
+                                  : fmt::format("did you mean '{}'?", near));
+}
+
 }  // namespace
 
+std::vector<std::string> missing_column_hints(const spl2::Command& command, const Shape& before) {
+  constexpr std::size_t kHintsMax = 3;
+  std::vector<std::string> hints;
+  if (!before.columns || before.columns->empty()) return hints;
+  const std::vector<std::string_view> columns(before.columns->begin(), before.columns->end());
+  const std::set<std::string_view> known(columns.begin(), columns.end());
+  const auto is_known = [&](const std::string& name) { return known.contains(name); };
+  const std::set<std::string> read = names_in(command);
+  // In expressions a call is a column, whose arguments are not read, or else a function.
+  const bool names_no_functions = std::holds_alternative<spl2::SortCommand>(command.node) ||
+                                  std::holds_alternative<spl2::FieldsCommand>(command.node);
+  std::string calls;
+  for (const std::string& name : read)
+    if (name.ends_with(')') && is_known(name) && !names_no_functions) calls += name;
+  for (const std::string& name : read) {
+    const bool is_call = name.ends_with(')') && !names_no_functions;
+    if (is_call || calls.find(name) != std::string::npos ||
+        std::ranges::any_of(stored_fields_of(name), is_known))
+      continue;
+    hints.push_back(missing_column_hint(command, name, columns));
+    if (hints.size() == kHintsMax) break;
+  }
+  return hints;
+}
+
 MissingFields::MissingFields(const spl2::Pipeline& pipeline, Shape before, const ShapeOfCte& cte) {
-  for (const std::string& name : fields_read(pipeline, std::move(before), cte)) {
+  for (const std::string& name : fields_read(pipeline, std::move(before), cte, made_)) {
     auto read = std::make_shared<Read>();
     read->name = name;
     read->stored = stored_fields_of(name);
@@ -140,15 +194,15 @@ std::vector<std::string> MissingFields::hints(const std::set<std::string>& known
       hints.push_back(
           fmt::format("{0} is read as a subtraction; the field is `{0}`, in backticks", name));
   }
+  std::vector<std::string_view> candidates = others;
+  for (const std::string& name : made_)
+    if (!read.contains(name)) candidates.push_back(name);
   for (const std::string& name : missing)
-    if (const std::string near = nearest(name, others); !near.empty())
+    if (const std::string near = nearest(name, candidates); !near.empty())
       hints.push_back(fmt::format("no field '{}' found; did you mean '{}'?", name, near));
-  constexpr std::size_t kNamesMax = 12;
   if (names_all && !missing.empty() && !others.empty())
     hints.push_back(
-        fmt::format("the first events have no '{}', but {}{}", *missing.begin(),
-                    fmt::join(std::span(others).first(std::min(others.size(), kNamesMax)), ", "),
-                    others.size() > kNamesMax ? " and more" : ""));
+        fmt::format("the first events have no '{}', but {}", *missing.begin(), some_of(others)));
   return hints;
 }
 

@@ -13,6 +13,10 @@
 
 namespace lynxdb::query {
 
+// Advice about what `command` reads, but rows of the shape `before` do not have: `_time` or a
+// misspelt column behind stats. Nothing where the columns depend on the data.
+std::vector<std::string> missing_column_hints(const spl2::Command& command, const Shape& before);
+
 // Of one pipeline. Belongs to the query's thread; the transform that it makes is thread-safe and
 // keeps what it needs alive.
 class MissingFields {
@@ -32,6 +36,7 @@ class MissingFields {
   class Watch;
 
   std::vector<std::shared_ptr<Read>> reads_;
+  std::set<std::string> made_;  // By the commands that read them.
 };
 
 }  // namespace lynxdb::query

@@ -98,6 +98,8 @@ Result<> PipelineBuilder::check_pipeline(const spl2::Pipeline& pipeline,
   Shape shape = shape_of(start, cte);
   for (const spl2::Command& command : pipeline.commands) {
     TRY(check_command(command, context(command, shape), execution_));
+    for (std::string& hint : missing_column_hints(command, shape))
+      execution_.hints.add(std::move(hint));
     if (const auto* join = std::get_if<spl2::JoinCommand>(&command.node))
       TRY(check_pipeline(*join->sub, start.sources));
     if (const auto* append = std::get_if<spl2::AppendCommand>(&command.node))
