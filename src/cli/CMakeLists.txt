@@ -17,7 +17,7 @@ lynxdb_module(cli
           commands/fields.cc commands/health.cc commands/help.cc commands/import.cc commands/indexes.cc
           commands/ingest.cc commands/last.cc commands/query.cc commands/sample.cc
           commands/server.cc commands/status.cc commands/version.cc commands/formats.cc local_times.cc
-          commands/diff.cc commands/shell.cc commands/watch.cc diff/compared_rows.cc
+          commands/diff.cc commands/shell.cc commands/watch.cc diff/compared_rows.cc diff/written_range.cc
           shell/completion.cc shell/history_file.cc shell/known_fields.cc shell/line_editor.cc shell/query_reader.cc
           commands/keys.cc commands/login.cc keys/profiles.cc keys/root_key_output.cc keys/saved_logins.cc user_files.cc
           commands/jobs.cc commands/saved.cc commands/tail.cc log_line_writer.cc screen.cc

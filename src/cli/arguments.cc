@@ -36,14 +36,18 @@ void declare_time_field_flag(FlagSet& flags, Arguments& arguments) {
              "field that is the time of an event, before all others; repeatable");
 }
 
+void declare_zone_flag(FlagSet& flags, Arguments& arguments) {
+  flags.value("--tz", "ZONE", arguments.zone,
+              "time zone of the query, and of times without one (Europe/Berlin, +02:00)");
+}
+
 void declare_repeated_query_flags(FlagSet& flags, Arguments& arguments) {
   declare_input_flags(flags, arguments);
   flags.value("--source", "LABEL", arguments.source, "_source of every event");
   flags.value("--timeout", "DURATION", arguments.timeout, "stop a query after this long");
   flags.value("--max-memory", "SIZE", arguments.max_memory,
               "memory of a query before rows go to disk (default 1gb)");
-  flags.value("--tz", "ZONE", arguments.zone,
-              "time zone of the queries, and of times without one (Europe/Berlin, +02:00)");
+  declare_zone_flag(flags, arguments);
 }
 
 void declare_run_flags(FlagSet& flags, Arguments& arguments) {
@@ -53,6 +57,7 @@ void declare_run_flags(FlagSet& flags, Arguments& arguments) {
   flags.value("--max-memory", "SIZE", arguments.max_memory,
               "memory before rows go to disk (default 1gb)");
   flags.toggle("--fail-on-empty", arguments.fail_on_empty, "exit code 6 when there are no rows");
+  declare_zone_flag(flags, arguments);
 }
 
 }  // namespace lynxdb::cli

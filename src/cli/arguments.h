@@ -101,7 +101,8 @@ void declare_time_field_flag(FlagSet& flags, Arguments& arguments);
 // Of commands that run several queries over the same events: --source, --timeout, --max-memory,
 // --tz beside those.
 void declare_repeated_query_flags(FlagSet& flags, Arguments& arguments);
-// --timeout, --max-memory, --output, --fail-on-empty.
+// --timeout, --max-memory, --output, --fail-on-empty, --tz.
 void declare_run_flags(FlagSet& flags, Arguments& arguments);
+void declare_zone_flag(FlagSet& flags, Arguments& arguments);
 
 }  // namespace lynxdb::cli

@@ -231,6 +231,14 @@ Error FlagSet::unknown(std::string_view name) const {
   const bool is_long = name.starts_with("--");
   if (const auto nearest = is_long ? base::suggest(name.substr(2), known) : std::nullopt)
     error.suggestion = "did you mean --" + *nearest + "?";
+  else if (name == "-i")
+    error.suggestion = "searches ignore case already";
+  else if (name == "-c")
+    error.suggestion = "to count, write lynxdb count 'QUERY' FILE";
+  else if (name == "-E" || name == "-P")
+    error.suggestion = "for a regular expression, write lynxdb '| regex \"RE\"' FILE";
+  else if (name == "-A" || name == "-B" || name == "-C")
+    error.suggestion = "for the events around each match, write lynxdb 'QUERY | context' FILE";
   else if (!is_long)
     error.suggestion = "to pass text that starts with a dash, put -- before it";
   return error;

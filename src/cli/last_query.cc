@@ -1,5 +1,7 @@
 #include "cli/last_query.h"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <simdjson.h>
 
 #include <algorithm>
@@ -40,6 +42,12 @@ std::string to_json(const std::string& text, const Arguments& arguments) {
   add_member(json, "to", arguments.to);
   add_member(json, "server", arguments.server);
   add_member(json, "profile", arguments.profile);
+  add_member(json, "tz", arguments.zone);
+  add_member(json, "source", arguments.source);
+  add_member(json, "sourcetype", arguments.sourcetype);
+  if (!arguments.time_fields.empty())
+    add_member(json, "time_fields", fmt::format("{}", fmt::join(arguments.time_fields, ",")));
+  if (arguments.lines) json += ",\"lines\":true";
   json += ",\"files\":[";
   for (std::size_t i = 0; i < arguments.files.size(); ++i) {
     std::error_code ignored;
@@ -82,6 +90,11 @@ Result<LastQuery> remembered_query() {
   last.server = member(root, "server");
   last.profile = member(root, "profile");
   last.to = member(root, "to");
+  last.zone = member(root, "tz");
+  last.source = member(root, "source");
+  last.sourcetype = member(root, "sourcetype");
+  if (const auto names = member(root, "time_fields")) last.time_fields = {*names};
+  last.lines = root["lines"].error() == simdjson::SUCCESS;
   simdjson::dom::array files;
   if (root["files"].get(files) == simdjson::SUCCESS)
     for (const simdjson::dom::element name : files)

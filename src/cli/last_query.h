@@ -18,6 +18,12 @@ struct LastQuery {
   std::vector<std::string> files;  // Absolute.
   std::optional<std::string> server{};
   std::optional<std::string> profile{};
+  std::optional<std::string> zone{};
+  // How the files were read.
+  std::optional<std::string> source{};
+  std::optional<std::string> sourcetype{};
+  std::vector<std::string> time_fields{};
+  bool lines = false;
 };
 
 // Best effort: a query does not fail because it cannot be remembered. What reads standard input is

@@ -17,13 +17,13 @@ std::string_view format_of(std::int64_t ns) {
   return ns % 1'000 == 0 ? "%Y-%m-%dT%H:%M:%S.%6N" : "%Y-%m-%dT%H:%M:%S.%9N";
 }
 
+}  // namespace
+
 std::string local_time(std::int64_t ns, const event::TimeZone& zone) {
   std::string text = event::format_time(ns, format_of(ns), zone);
   text += event::format_time(ns, "%z", zone);
   return text.insert(text.size() - 2, ":");
 }
-
-}  // namespace
 
 event::EventBatch with_local_times(const event::EventBatch& batch, const event::TimeZone& zone) {
   event::EventBatch local = batch;

@@ -9,4 +9,7 @@ namespace lynxdb::cli {
 // 2026-07-15T12:30:00+02:00.
 event::EventBatch with_local_times(const event::EventBatch& batch, const event::TimeZone& zone);
 
+// One such time.
+std::string local_time(std::int64_t ns, const event::TimeZone& zone);
+
 }  // namespace lynxdb::cli

@@ -16,6 +16,7 @@
 #include "cli/server_call.h"
 #include "cli/server_failure.h"
 #include "client/address.h"
+#include "spl2/time_bound.h"
 
 namespace lynxdb::cli {
 namespace {
@@ -64,6 +65,9 @@ Result<Parameters> parameters(const Session& session) {
   range.arguments.source.reset();
   TRY(refuse_input_flags(range));
   Parameters all = TRY(remote_range(session));
+  // These routes have no parameter for the zone.
+  for (auto& [name, time] : all)
+    if (session.arguments.zone && !spl2::names_zone(time)) time += " in " + *session.arguments.zone;
   if (session.arguments.source) all.emplace_back("source", *session.arguments.source);
   return all;
 }

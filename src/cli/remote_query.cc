@@ -243,7 +243,7 @@ void RemoteQuery::report_hints(const client::StreamEnd& end) const {
   if (since != nullptr && !arguments.since && !arguments.from && !arguments.to)
     hints.push_back("only events since " + since->text + " (default_since in " + since->origin +
                     ")");
-  if (received_.load() == 0)
+  if (received_.load() == 0 && !session_.is_half_of_answer)
     hints.emplace_back(end.scanned == 0 ? "no events in this index and time range"
                                         : "no events match");
   std::set<std::string_view> shown;

@@ -1,13 +1,18 @@
 #include "cli/result_output.h"
 
+#include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cstdlib>
 #include <filesystem>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <system_error>
+
+#include "cli/pipe_input.h"
+#include "files/line_source.h"
 
 namespace lynxdb::cli {
 
@@ -37,6 +42,20 @@ std::optional<output::OutputFormat> format_of_file(const Session& session) {
   return std::nullopt;
 }
 
+// Under whatever name: through a link, a glob, or as standard input.
+bool is_input(const Session& session, const std::string& path) {
+  struct stat output{};
+  if (::stat(path.c_str(), &output) != 0 || !S_ISREG(output.st_mode)) return false;
+  const auto is_output = [&](const std::string& name) {
+    struct stat input{};
+    return (name == "-" ? ::fstat(STDIN_FILENO, &input) : ::stat(name.c_str(), &input)) == 0 &&
+           input.st_dev == output.st_dev && input.st_ino == output.st_ino;
+  };
+  if (choose_mode(session) == Mode::kStandardInput) return is_output("-");
+  const auto inputs = query::expand_inputs(session.arguments.files);
+  return inputs.has_value() && std::ranges::any_of(*inputs, is_output);
+}
+
 }  // namespace
 
 bool writes_to_standard_output(const Session& session) {
@@ -59,6 +78,10 @@ Result<std::unique_ptr<output::ByteSink>> open_output(const Session& session) {
     return std::unique_ptr<output::ByteSink>(std::make_unique<CapturedOutput>(*session.captured));
   if (writes_to_standard_output(session))
     return output::descriptor_sink(STDOUT_FILENO, "standard output");
+  if (is_input(session, *session.arguments.output))
+    return Error{ErrorCode::kInvalidArgument,
+                 "--output would replace " + *session.arguments.output + ", which the query reads",
+                 "write to another file"};
   if (session.arguments.output->ends_with(".xlsx") || session.arguments.output->ends_with(".xls"))
     session.console.hint(
         "this file will be text, not a workbook; spreadsheets open what -o NAME.csv writes");

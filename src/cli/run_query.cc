@@ -77,10 +77,7 @@ int QueryRun::run(const std::shared_ptr<const spl2::Query>& query) {
   const Result<PipeInput> input = resolve_input(session_, options_.now_ns);
   if (!input.has_value()) return input_error(session_, input.error());
   Result<std::unique_ptr<output::ByteSink>> sink = open_output(session_);
-  if (!sink.has_value()) {
-    console_.error(sink.error());
-    return kExitFailure;
-  }
+  if (!sink.has_value()) return input_error(session_, sink.error());
   sink_ = *std::move(sink);
   Result<> done = start(query, *input);
   if (done.has_value()) {
@@ -195,7 +192,7 @@ void QueryRun::report_hints(const spl2::Query& query, const PipeInput& input) co
   // What can give no rows (`where 1=2`) reads nothing: then nobody knows whether it is empty.
   if (progress.bytes == 0 && progress.has_ended && stdin_only)
     hints.emplace_back("standard input is empty");
-  else if (results_ == 0 && !run_options_.explains_no_rows)
+  else if (results_ == 0 && !run_options_.explains_no_rows && !session_.is_half_of_answer)
     hints.emplace_back(options_.from_ns || options_.to_ns ? "no events match in this time range"
                                                           : "no events match");
   std::set<std::string_view> shown;

@@ -19,6 +19,7 @@ struct Session {
   // Takes what would go to standard output, unless it is null: for commands that show answers in
   // a way of their own.
   std::string* captured = nullptr;
+  bool is_half_of_answer = false;  // Of diff: that it has no rows is worth no hint.
   std::chrono::steady_clock::time_point started = std::chrono::steady_clock::now();
 };
 

@@ -29,6 +29,9 @@ run login --yes <first
 expect_code 0
 [ "$(stat -c %a xdg/lynxdb/credentials)" = 600 ] || fail 'others can read the key'
 
+run keys create brief --scope query --expires 3M
+expect_code 0; expect_err_has 'M means minutes'
+run keys revoke brief
 run keys create shipper --scope ingest --index web --expires 90d
 shipper=$(cat out)
 run ingest --token "$shipper" app.json

@@ -88,6 +88,17 @@ expect_code 4
 cmp -s expected result.json || fail 'a failed query changed the file'
 run query -f app.json '*' -o no/such/file
 expect_code 1; expect_err_has 'no/such/file'
+# Never onto its own input, under whatever name.
+cp app.json own.json; ln -s own.json link.json
+run query level=error own.json -o own.json
+expect_code 2; expect_err_has 'would replace own.json, which the query reads'
+run count -f 'own.js*' -o link.json
+expect_code 2
+run query level=error -o own.json <own.json
+expect_code 2
+run diff '*' own.json -o own.json
+expect_code 2
+cmp -s app.json own.json || fail 'the input was changed'
 run query -f app.json '* | head 1 | fields ms' -o -
 expect_out '{"ms":12}'
 

@@ -24,6 +24,26 @@ expect_code 4; expect_err_has 'did you mean: stats'
 run diff --ago never '*' app.json
 expect_code 2; expect_err_has '--ago'
 
+# The query may name the range itself, and gets its hints once.
+run diff -F csv 'earliest=2026-01-15T10:00:02Z level=* | search latest=2026-01-15T10:00:05Z' app.json
+expect_out_has '2,3,1,50'
+run diff -F csv --tz +02:00 'earliest=2026-01-15T12:00:02 latest=2026-01-15T12:00:04 | timechart span=2s count' app.json
+expect_out_has '2026-01-15T12:00:02+02:00,2,2,0,0'
+run diff '| where _time>"2026-01-15"' app.json
+expect_err_has 'the condition on _time is not moved'
+# shellcheck disable=SC2086
+run diff $range levle=error app.json
+[ "$(grep -c "did you mean 'level'" err)" = 1 ] || fail 'not one hint at the field'
+
+# Each command that asks takes --tz, and last remembers it with the way in which files were read.
+run count --tz +02:00 --from 2026-01-15T12:00:03 '*' app.json
+expect_out '{"count":2}'
+run query --tz +02:00 --source mine '| head 1 | table _time, _source' app.json
+run last
+expect_out '{"_time":"2026-01-15T12:00:00+02:00","_source":"mine"}'
+run -i error app.json
+expect_code 2; expect_err_has 'searches ignore case already'
+
 cp app.json growing.json
 "$lynxdb" watch --every 200ms '| stats count' growing.json >out 2>err &
 watching=$!

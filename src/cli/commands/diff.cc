@@ -10,6 +10,7 @@
 #include "base/units.h"
 #include "cli/command.h"
 #include "cli/diff/compared_rows.h"
+#include "cli/diff/written_range.h"
 #include "cli/exit_code.h"
 #include "cli/query_setup.h"
 #include "cli/run_query.h"
@@ -37,10 +38,12 @@ struct Ranges {
   std::int64_t shift_ns = 0;  // How much earlier the other one is.
 };
 
-Result<Ranges> ranges_of(const Session& session) {
+// `written`: what the query says of its range, which narrows that of the flags.
+Result<Ranges> ranges_of(const Session& session, const TimeRange& written, std::int64_t now_ns) {
   constexpr std::int64_t kUsualLength = 3'600'000'000'000;
-  const std::int64_t now_ns = base::real_clock().wall_ns();
-  const TimeRange range = TRY(time_range(session, now_ns));
+  TimeRange range = TRY(time_range(session, now_ns));
+  range.from_ns = std::max(range.from_ns, written.from_ns);
+  if (written.to_ns) range.to_ns = std::min(range.to_ns.value_or(*written.to_ns), *written.to_ns);
   Ranges ranges;
   ranges.to_ns = range.to_ns.value_or(now_ns);
   ranges.from_ns = range.from_ns.value_or(ranges.to_ns - kUsualLength);
@@ -69,14 +72,22 @@ std::string range_text(std::int64_t from_ns, std::int64_t to_ns) {
 struct Question {
   std::string text;
   AnswerColumns columns;
+  TimeRange range;
 };
 
 // Events cannot be compared, but their number can.
-Question question_of(const std::string& text) {
-  Question question{text, {}};
-  auto parsed = query::parse_query(text);
+Question question_of(const Session& session, const std::string& text, std::int64_t now_ns) {
+  Question question{text, {}, {}};
+  auto parsed = query::parse_query(text, {.zone = session.arguments.zone.value_or("")});
   const auto* query = std::get_if<spl2::Query>(&parsed);
   if (query == nullptr) return question;  // Whoever runs it says what is wrong.
+  const WrittenRange written = written_range(*query, text, now_ns);
+  question.text = written.rest;
+  question.range = written.range;
+  if (written.has_other_bounds)
+    session.console.hint(
+        "the condition on _time is not moved to the earlier range; earliest= and latest= at the "
+        "start of the query are");
   const auto plan = query::describe(*query, {});
   if (!plan.empty() && plan.back().result_type == query::ResultType::kEvents) {
     question.text += "\n| stats count";
@@ -98,8 +109,9 @@ int ask(const Session& given, const std::string& text, std::int64_t from_ns, std
   arguments.to = time_text(to_ns);
   arguments.format = "ndjson";
   arguments.quiet = true;
+  arguments.no_stats = true;
   arguments.fail_on_empty = false;
-  session.console = Console({.quiet = true, .color = given.streams.color_wanted});
+  session.is_half_of_answer = true;
   session.captured = &rows;
   return run_query(session, text);
 }
@@ -112,15 +124,23 @@ int run(const Session& given) {
   session.streams.input = InputKind::kNone;
   if (std::ranges::find(session.arguments.files, "-") != session.arguments.files.end())
     return wrong_arguments(given, kDiffCommand, "standard input cannot be read twice");
-  const Result<Ranges> ranges = ranges_of(session);
+  const std::int64_t now_ns = base::real_clock().wall_ns();
+  const Question question = question_of(session, words.front(), now_ns);
+  const Result<Ranges> ranges = ranges_of(session, question.range, now_ns);
   if (!ranges.has_value()) return usage_error(session, ranges.error());
   const auto [from_ns, to_ns, shift_ns] = *ranges;
-  const Question question = question_of(words.front());
   ComparedRows rows{.before = "", .now = "", .shift_ns = shift_ns};
+  if (session.arguments.zone) {
+    const Result<event::TimeZone> zone = event::TimeZone::named(*session.arguments.zone);
+    if (!zone.has_value()) return usage_error(session, zone.error());
+    rows.zone = *zone;
+  }
   if (const int code = ask(session, question.text, from_ns, to_ns, rows.now); code != kExitOk)
     return code;
+  Session earlier = session;  // Its hints would be the same.
+  earlier.console = Console({.quiet = true, .color = given.streams.color_wanted});
   if (const int code =
-          ask(session, question.text, from_ns - shift_ns, to_ns - shift_ns, rows.before);
+          ask(earlier, question.text, from_ns - shift_ns, to_ns - shift_ns, rows.before);
       code != kExitOk)
     return code;
   const auto compared = compare_rows(rows, question.columns);

@@ -16,6 +16,7 @@ void declare_flags(FlagSet& flags, Arguments& arguments) {
   flags.value("--timeout", "DURATION", arguments.timeout, "stop after this long, with exit code 5");
   flags.value("--max-memory", "SIZE", arguments.max_memory,
               "memory before rows go to disk (default 1gb)");
+  declare_zone_flag(flags, arguments);
   flags.choice("--analyze", {"basic", "full", "trace"}, arguments.analyze,
                "run it, too, and show what each step did");
 }

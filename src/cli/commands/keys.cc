@@ -22,7 +22,8 @@ void declare_flags(FlagSet& flags, Arguments& arguments) {
   flags.list("--index", "NAME", arguments.indexes,
              "create: only these indexes; * stands for any text");
   flags.list("--source", "NAME", arguments.sources, "create: only these sources");
-  flags.value("--expires", "WHEN", arguments.expires, "create: 90d, or a date (never)");
+  flags.value("--expires", "WHEN", arguments.expires,
+              "create: 12h, 90d, 3mon, 1y, or a date (never)");
   flags.value("--description", "TEXT", arguments.description, "create: what it is for");
   flags.value("--name", "NAME", arguments.name, "create: the same as its argument");
   flags.toggle("--root", arguments.root, "create: a key that manages keys");
@@ -60,6 +61,9 @@ std::string request_body(const Arguments& arguments, const std::string& name) {
 int print_new_key(const Session& session, const std::string& key) {
   session.console.note("created " + json_string_member(key, "id") + " with the scope " +
                        json_string_member(key, "scope") + "; the key is shown only once");
+  if (session.arguments.expires && session.arguments.expires->ends_with('M'))
+    session.console.hint("M means minutes, so the key expires at " +
+                         json_string_member(key, "expires_at") + "; months are written as 3mon");
   if (session.arguments.format) return print_object(session, key);
   return print_data(session.console, json_string_member(key, "token") + "\n") ? kExitOk
                                                                               : kExitFailure;

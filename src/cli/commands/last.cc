@@ -32,7 +32,12 @@ int run(const Session& given) {
     arguments.files = last->files;
     arguments.server = last->server;
     arguments.profile = last->profile;
+    arguments.source = last->source;
+    arguments.sourcetype = last->sourcetype;
+    arguments.time_fields = last->time_fields;
+    arguments.lines = last->lines;
   }
+  if (!arguments.zone) arguments.zone = last->zone;
   if (!arguments.since && !arguments.from && !arguments.to) {
     arguments.since = last->since;
     arguments.from = last->from;

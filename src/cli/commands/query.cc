@@ -14,8 +14,6 @@ void declare_flags(FlagSet& flags, Arguments& arguments) {
   declare_input_flags(flags, arguments);
   flags.value("--source", "LABEL", arguments.source, "_source of every event");
   declare_run_flags(flags, arguments);
-  flags.value("--tz", "ZONE", arguments.zone,
-              "time zone of the query, and of times without one (Europe/Berlin, +02:00)");
   flags.toggle("--partial-results", arguments.partial_results,
                "of a cluster: answer without the partitions that nobody leads, and say so");
   flags.toggle("--explain", arguments.explain, "show the plan instead of running it");

@@ -38,22 +38,30 @@ struct Row {
 };
 
 // Times of both answers in one form, and at one place.
-std::string time_json(std::string_view text, std::int64_t shift_ns) {
+struct ShownTimes {
+  std::int64_t shift_ns = 0;
+  const std::optional<event::TimeZone>& zone;
+};
+
+std::string time_json(std::string_view text, const ShownTimes& times) {
   std::string json;
   const std::optional<std::int64_t> ns = event::try_time_expression(text, 0);
   if (!ns) {
     event::append_json_string(text, json);
     return json;
   }
-  event::append_timestamp(*ns + shift_ns, json);
+  if (times.zone)
+    json = local_time(*ns + times.shift_ns, *times.zone);
+  else
+    event::append_timestamp(*ns + times.shift_ns, json);
   return "\"" + json + "\"";
 }
 
-Cell cell_of(std::string_view name, element value, std::int64_t shift_ns) {
+Cell cell_of(std::string_view name, element value, const ShownTimes& times) {
   Cell cell;
   std::string_view text;
   if (name == event::kTime && value.get(text) == simdjson::SUCCESS)
-    cell.json = time_json(text, shift_ns);
+    cell.json = time_json(text, times);
   else
     cell.json = simdjson::minify(value);
   double number = 0;
@@ -62,7 +70,7 @@ Cell cell_of(std::string_view name, element value, std::int64_t shift_ns) {
   return cell;
 }
 
-Result<std::vector<Row>> rows_of(std::string_view lines, std::int64_t shift_ns) {
+Result<std::vector<Row>> rows_of(std::string_view lines, const ShownTimes& times) {
   std::vector<Row> rows;
   simdjson::dom::parser parser;
   while (!lines.empty()) {
@@ -73,7 +81,7 @@ Result<std::vector<Row>> rows_of(std::string_view lines, std::int64_t shift_ns) 
       return Error{ErrorCode::kCorruption, "a row of the answer cannot be read"};
     Row& row = rows.emplace_back();
     for (const auto& [name, value] : object)
-      row.cells.emplace_back(name, cell_of(name, value, shift_ns));
+      row.cells.emplace_back(name, cell_of(name, value, times));
     lines.remove_prefix(std::min(end + 1, lines.size()));
   }
   return rows;
@@ -218,8 +226,8 @@ AnswerColumns answer_columns(const spl2::Query& query) {
 
 Result<std::vector<std::string>> compare_rows(const ComparedRows& rows,
                                               const AnswerColumns& columns) {
-  std::vector<Row> before = TRY(rows_of(rows.before, rows.shift_ns));
-  std::vector<Row> now = TRY(rows_of(rows.now, 0));
+  std::vector<Row> before = TRY(rows_of(rows.before, {rows.shift_ns, rows.zone}));
+  std::vector<Row> now = TRY(rows_of(rows.now, {0, rows.zone}));
   return Comparison(std::move(before), std::move(now), columns).rows();
 }
 

@@ -2,11 +2,13 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "base/result.h"
+#include "cli/local_times.h"
 #include "spl2/ast.h"
 
 namespace lynxdb::cli {
@@ -24,6 +26,7 @@ struct ComparedRows {
   std::string now;
   std::int64_t shift_ns =
       0;  // Added to `_time` of `before`, so that its buckets meet those of now.
+  std::optional<event::TimeZone> zone{};  // In which `_time` is shown.
 };
 
 // JSON objects: the keys, then for each number its `x_before`, `x`, `x_change` and `x_percent`. In
