@@ -5,16 +5,18 @@
 
 namespace lynxdb::query {
 
-void FieldSample::take(std::string_view lines,
+void FieldSample::take(std::uint64_t sequence, std::string_view lines,
                        const std::shared_ptr<const event::InputTraits>& traits) {
   constexpr std::size_t kBytes = 16U << 10U;
-  if (taken_.load(std::memory_order_relaxed) || taken_.exchange(true)) return;
+  if (sequence >= sequence_.load(std::memory_order_relaxed)) return;
   // Whole lines, one at least.
   const std::size_t last = lines.substr(0, kBytes).rfind('\n');
   const std::size_t end = last != std::string_view::npos ? last : lines.find('\n');
   auto copy = std::make_shared<std::string>(lines.substr(0, end));
   copy->reserve(copy->size() + event::EventParser::kPaddingBytes);
   const base::MutexLock lock(mutex_);
+  if (sequence >= sequence_.load()) return;
+  sequence_ = sequence;
   lines_ = std::move(copy);
   traits_ = traits;
 }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <atomic>
+#include <cstdint>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -15,14 +16,15 @@ namespace lynxdb::query {
 // Thread-safe.
 class FieldSample {
  public:
-  // Keeps a copy of the first of these lines. Later calls do nothing.
-  void take(std::string_view lines, const std::shared_ptr<const event::InputTraits>& traits)
-      EXCLUDES(mutex_);
+  // Keeps a copy of the first of these lines, unless it has lines of an earlier batch: workers
+  // come in any order.
+  void take(std::uint64_t sequence, std::string_view lines,
+            const std::shared_ptr<const event::InputTraits>& traits) EXCLUDES(mutex_);
   // The names of their fields, whatever the projection of `options`.
   std::vector<std::string> names(event::ParserOptions options) const EXCLUDES(mutex_);
 
  private:
-  std::atomic<bool> taken_{false};
+  std::atomic<std::uint64_t> sequence_{UINT64_MAX};  // Of the lines kept.
   mutable base::Mutex mutex_;
   std::shared_ptr<std::string> lines_ GUARDED_BY(mutex_);
   std::shared_ptr<const event::InputTraits> traits_ GUARDED_BY(mutex_);
