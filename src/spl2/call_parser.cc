@@ -176,6 +176,8 @@ ExprPtr parse_call(Context& context, std::size_t name_end) {
   if (call.name == "cidrmatch" && call.args[0]->kind != ExprKind::kLiteral)
     context.needs = std::max(context.needs, base::FeatureLevel::kReadableLogs);
   if (call.name == "template") context.needs = std::max(context.needs, base::FeatureLevel::kKeys);
+  if (call.name == "haspattern")
+    context.needs = std::max(context.needs, base::FeatureLevel::kSavedSearches);
   call.call_text = call_text(cursor.text().substr(start, cursor.position() - start));
   return finish(context, std::move(call), start);
 }

@@ -37,6 +37,7 @@ constexpr std::array kFunctions{
     Signature{"lower", 1, 1},
     Signature{"upper", 1, 1},
     Signature{"template", 1, 1},
+    Signature{"haspattern", 2, 2},
     Signature{"trim", 1, 2},
     Signature{"ltrim", 1, 2},
     Signature{"rtrim", 1, 2},

@@ -10,6 +10,7 @@
 #include "expression/functions/unicode_case.h"
 #include "expression/nodes/nodes.h"
 #include "expression/nodes/values.h"
+#include "patterns/message.h"
 #include "patterns/template.h"
 
 namespace lynxdb::query {
@@ -322,6 +323,7 @@ constexpr std::array kFunctions = {
     Function{"contains", 2, 2, build_contains},
     Function{"split", 2, 2, build_split},
     Function{"template", 1, 1, build_template},
+    Function{"haspattern", 2, 2, build_test<patterns::has_pattern>},
 };
 
 }  // namespace

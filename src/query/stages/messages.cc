@@ -6,26 +6,13 @@
 #include <utility>
 #include <vector>
 
-#include "base/ascii.h"
 #include "base/hash.h"
+#include "patterns/message.h"
 #include "patterns/template.h"
 
 namespace lynxdb::query {
-namespace {
 
-// A long one ends behind a word: half a word would make a pattern of its own.
-std::string_view head_of_message(std::string_view text) {
-  constexpr std::size_t kCharactersMax = 1024;
-  while (!text.empty() && base::is_space(text.front())) text.remove_prefix(1);
-  text = text.substr(0, text.find('\n'));
-  for (std::size_t at = 0, characters = 0; text.size() > kCharactersMax && at < text.size(); ++at)
-    if ((static_cast<unsigned char>(text[at]) & 0xc0U) != 0x80U && characters++ == kCharactersMax)
-      text = text.substr(0, std::min(at, text.rfind(' ', at)));
-  while (!text.empty() && base::is_space(text.back())) text.remove_suffix(1);
-  return text;
-}
-
-}  // namespace
+using patterns::head_of_message;
 
 event::ColumnPtr messages_of(std::span<const event::ColumnPtr> columns) {
   const std::size_t rows = columns.front()->size();
