@@ -18,6 +18,7 @@ import tempfile
 
 # Newest first. `data/` has a directory for each of them.
 COMMITS = [
+    "18649ba869ab426cc76added21a8e8ebb875b97b",
     "c1afa8a910d723dc288ab25ef8184efe5935779c",
     "b4437f0f40705840e99e6fb539465144df718afc",
     "73b770794de6405985a49d79af4f3c54eae42b69",
