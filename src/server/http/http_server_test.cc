@@ -10,6 +10,7 @@
 
 #include <atomic>
 #include <condition_variable>
+#include <csignal>
 #include <filesystem>
 #include <mutex>
 #include <thread>
@@ -583,6 +584,7 @@ class HttpsServerTest : public HttpServerTest {
 
   // The answer over TLS, by a client that trusts the certificate of files_.
   std::string ask_securely(std::string_view request) {
+    std::signal(SIGPIPE, SIG_IGN);  // OpenSSL writes to a socket that the server may have closed.
     RawClient client(port());
     const std::unique_ptr<SSL_CTX, void (*)(SSL_CTX*)> context(::SSL_CTX_new(::TLS_client_method()),
                                                                ::SSL_CTX_free);
