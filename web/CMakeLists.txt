@@ -6,7 +6,7 @@ if(LYNXDB_UI AND NOT LYNXDB_SANITIZE)
   foreach(name answers asking cluster events live)
     add_test(NAME page_${name} COMMAND "${LYNXDB_NODE}" "${CMAKE_CURRENT_SOURCE_DIR}/test/run.mjs"
       browser $<TARGET_FILE:lynxdb> ${name})
-    set_tests_properties(page_${name} PROPERTIES TIMEOUT 900)
+    # Chromium and a server keep two processors busy.
+    set_tests_properties(page_${name} PROPERTIES TIMEOUT 900 RUN_SERIAL TRUE)
   endforeach()
-  set_tests_properties(page_cluster PROPERTIES RUN_SERIAL TRUE)
 endif()

@@ -151,12 +151,11 @@ suite(
     return server;
   },
   (self) => {
-    // Megabytes of text for each old event, searched by an expression that has no short cut.
-    const grown = [1, 2, 3].reduce(
-      (text) => `replace(${text}, ".", "abababababababababababababababababababababab")`,
-      "message",
-    );
-    const slow = `| where if(isnull(hard), true, len(replace(${grown}, "(a)(b)", "$2")) > 0)`;
+    // Each old event is made long and rewritten sixty times.
+    let rewritten = `replace(message, ".", "${"ab".repeat(20)}")`;
+    for (let round = 0; round < 60; round += 1)
+      rewritten = `replace(${rewritten}, "(a)(b)", "$1$2")`;
+    const slow = `| where if(isnull(hard), true, len(${rewritten}) > 0)`;
     const running = async () => (await self.server.call("query/running")).queries.length;
 
     self.visit(

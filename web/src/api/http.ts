@@ -22,6 +22,7 @@ export class ApiError extends Error {
 
 export interface Meta {
   took_ms?: number;
+  scanned?: number;
   hints?: string[];
   partial?: boolean;
   missing?: { reason: string; partitions: number[] }[];
@@ -94,6 +95,7 @@ export async function send(path: string, call: Call = {}): Promise<Response> {
   noteClock(response);
   if (response.ok) return response;
   const error = new ApiError(response.status, await failureOf(response));
+  call.signal?.throwIfAborted();
   if (response.status === 401 && key === apiKey.peek()) refusal.value = error;
   throw error;
 }

@@ -22,7 +22,7 @@ function Tile({ mood, title, detail }: { mood: Mood; title: string; detail: stri
 function nodesTile({ nodes, replication_factor, meta_leader }: ClusterStatus, isAlone: boolean) {
   const down = nodes.filter((node) => !isUp(node)).map((node) => node.node_id);
   if (isAlone)
-    return <Tile mood="good" title="The server is up" detail="It is no part of a cluster" />;
+    return <Tile mood="good" title="The server is up" detail="It runs alone, without a cluster" />;
   if (down.length)
     return (
       <Tile

@@ -36,12 +36,17 @@ export function nanosecondAfter(time: string): string {
   return `${seconds}.${String(ns).padStart(9, "0")}Z`;
 }
 
-/** Reads `now`, `-15m` and `2026-01-15 10:30`, with or without seconds and zone. */
+/** Reads `now`, `-15m`, `-1d@d` and `2026-01-15 10:30`, with or without seconds and zone. */
 export function parseTime(text: string, now: number, utc: boolean): number | null {
-  const relative = /^(?:now)?(?:-(\w+))?$/.exec(text.trim());
+  const relative = /^(?:now)?(?:-(\w+))?(?:@([dhm]))?$/.exec(text.trim());
   if (relative && text.trim()) {
-    const back = relative[1] ? spanMs(relative[1]) : 0;
-    return back === null ? null : Math.max(0, now - back);
+    const [, span, unit] = relative;
+    const back = span ? spanMs(span) : 0;
+    if (back === null) return null;
+    const ms = Math.max(0, now - back);
+    if (!unit) return ms;
+    const start = stamp(ms, utc).slice(0, unit === "d" ? 10 : unit === "h" ? 13 : 16);
+    return parseTime(unit === "h" ? `${start}:00` : start, now, utc);
   }
   const absolute = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d+)?)?))?(Z|[+-]\d\d:\d\d)?$/;
   const [, date, time = "00:00", zone = utc ? "Z" : ""] = absolute.exec(text.trim()) ?? [];

@@ -7,13 +7,14 @@ import { cutFields } from "../api/values";
 import { counted, duration, rounded } from "../format/number";
 import { describe, sentence } from "../ui/toast";
 import { entries } from "./events/entries";
+import { fields } from "./fields/field_data";
 import { isConnected, leftOut } from "./live/live";
-import { ANSWER_ROWS, allLoads, answer, failure, fault, retry } from "./loads";
+import { ANSWER_ROWS, allLoads, answer, failure, fault, histogram, retry } from "./loads";
 import { ask, asksForEvents, isLive, text } from "./question";
 
 const SLOW_MS = 3000;
 /** The page does what these advise. */
-const NEEDLESS_HINT = /^(earliest|latest)= is read|newest \d+ (of \d+ )?events/;
+const NEEDLESS_HINT = /^(earliest|latest)= is read/;
 
 function Failure({ error }: { error: ApiError }) {
   const { message, suggestion = "" } = error.failure;
@@ -80,6 +81,7 @@ function answerNotes(): string[] {
   const metas = allLoads.value.map((load) => load.meta.value);
   const missing = metas.find((meta) => meta.partial)?.missing ?? [];
   const tookMs = Math.max(...metas.map((meta) => meta.took_ms ?? 0));
+  const scanned = metas.find((meta) => meta.took_ms === tookMs)?.scanned;
   return [
     isLive.value && !isConnected.value
       ? "The connection is lost. Live goes on where it was once the server is back."
@@ -92,14 +94,15 @@ function answerNotes(): string[] {
         `The newest events of ${counted(partitions.length, "partition")} are missing: ${reason}.`,
     ),
     ...new Set(
-      metas
-        .flatMap((meta) => meta.hints ?? [])
+      allLoads.value
+        .filter((load) => load !== histogram && load !== fields)
+        .flatMap((load) => load.meta.value.hints ?? [])
         .filter((hint) => !NEEDLESS_HINT.test(hint))
         .map(sentence),
     ),
     cutNote.value,
     tookMs > SLOW_MS
-      ? `This took ${duration(tookMs)}. A shorter time range or a word to search for makes it faster.`
+      ? `It took ${duration(tookMs)} to read ${scanned ? counted(scanned, "event") : "the events"}. A shorter time range is faster.`
       : "",
   ].filter(Boolean);
 }

@@ -33,7 +33,7 @@ export const range = computed((): Range => {
   const at = parseTime(askedAt.value, 0, true) ?? now();
   const own = (name: string) => optionOf(text.value, name) ?? "all";
   const ends = hasOwnRange.value ? [own("earliest"), own("latest")] : [from.value, to.value];
-  const [start, end] = ends.map((each) => parseTime(each, at, utc.peek()));
+  const [start, end] = ends.map((each) => parseTime(each, at, utc.value));
   if (start != null && end != null) return { from: start, to: Math.max(end, start + 1) };
   // Only peeked: new events must not start the search again.
   const all = (knowsStoredRange.value && storedRange.peek()) || { from: 0, to: at };
@@ -41,10 +41,16 @@ export const range = computed((): Range => {
   return { from: Math.min(start ?? all.from, last - 1), to: last };
 });
 
+/** A saved search or an address can have a time that only the server reads, such as `@w1`. */
+export const isForServer = (time: string) => time !== "all" && parseTime(time, 0, true) === null;
+
+const written = (time: string, ms: number) =>
+  isForServer(time) && !hasOwnRange.value ? time : iso(ms);
+
 export const queryOf = (q: string): Query => ({
   q: q.trim() ? q : "*",
-  from: iso(range.value.from),
-  to: iso(range.value.to),
+  from: written(from.value, range.value.from),
+  to: written(to.value, range.value.to),
   tz: zone.value,
 });
 

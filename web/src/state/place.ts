@@ -3,12 +3,13 @@ import { computed, signal } from "@preact/signals";
 import { now } from "../api/http";
 import { iso, parseTime } from "../format/time";
 import { formatAddress, type Place, parseAddress } from "./address";
+import { utc } from "./settings";
 
 /** With its relative times made absolute, so that it shows the same events later. */
 export function pinned(place: Place): Place {
   const at = parseTime(place.at, 0, true) ?? now();
   const absolute = (text: string) => {
-    const ms = parseTime(text, at, true);
+    const ms = parseTime(text, at, utc.peek());
     return ms === null ? text : iso(ms);
   };
   return { ...place, from: absolute(place.from), to: absolute(place.to), at: "" };

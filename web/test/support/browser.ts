@@ -25,10 +25,12 @@ export class Visitor {
   constructor(readonly page: Page) {
     page.setDefaultTimeout(PATIENCE_MS);
     page.on("pageerror", (error) => this.faults.push(String(error.stack)));
-    page.on(
-      "console",
-      (line) => /Content Security Policy/.test(line.text()) && this.faults.push(line.text()),
-    );
+    page.on("console", (line) => {
+      // Chromium's own editing tries an inline style when coloured text is typed over.
+      const isOfBrowser = /inline style/.test(line.text()) && !line.location().url.endsWith(".js");
+      if (/Content Security Policy/.test(line.text()) && !isOfBrowser)
+        this.faults.push(line.text());
+    });
   }
 
   static async arrive(browser: Browser, url: string, options: BrowserContextOptions = {}) {

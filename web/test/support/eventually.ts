@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 
-export const PATIENCE_MS = 60_000;
+export const PATIENCE_MS = Number(process.env.PAGE_TEST_PATIENCE_MS ?? 60_000);
 
 /** Tries until nothing is thrown. */
 export async function eventually<T>(attempt: () => Promise<T> | T): Promise<T> {

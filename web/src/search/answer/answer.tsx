@@ -1,6 +1,6 @@
 // Answers that are not events draw themselves.
 import { computed } from "@preact/signals";
-import { cell, cutFields, numberOf } from "../../api/values";
+import { cell, cutFields, numberOf, textOf } from "../../api/values";
 import { withFilter } from "../../spl/pipeline";
 import { VirtualList } from "../../ui/virtual_list";
 import { answer } from "../loads";
@@ -37,8 +37,12 @@ function Numbers({ table: { columns, rows } }: { table: Table }) {
 function Bars({ table: { rows }, name, measure }: { table: Table; name: string; measure: string }) {
   const sizes = rows.map((row) => Math.abs(numberOf(cell(row, measure)) ?? 0));
   const largest = Math.max(...sizes) || 1;
+  const keyLength = Math.max(
+    name.length,
+    ...rows.slice(0, 200).map((row) => textOf(cell(row, name)).length),
+  );
   return (
-    <>
+    <div class="bar-chart" style={{ "--key-width": `${keyLength + 3}ch` }}>
       <div class="bar bar-head faint">
         <span class="clip">{name}</span>
         <span class="clip number">{measure}</span>
@@ -66,7 +70,7 @@ function Bars({ table: { rows }, name, measure }: { table: Table; name: string; 
           );
         }}
       </VirtualList>
-    </>
+    </div>
   );
 }
 

@@ -1,6 +1,7 @@
 import type { EditorView } from "@codemirror/view";
 import { effect } from "@preact/signals";
 import { useLayoutEffect, useRef } from "preact/hooks";
+import { givesEvents } from "../../spl/pipeline";
 import { Icon, IconButton } from "../../ui/icon";
 import { Menu } from "../../ui/menu";
 import { fault } from "../loads";
@@ -14,7 +15,8 @@ let editor: EditorView | undefined;
 
 export const focusQuery = () => editor?.focus();
 
-const run = (q: string) => ask(q === text.peek() ? { q } : { q, tab: "", chart: "" });
+/** Patterns stay open while a search is refined, but a new statistic wants to be seen. */
+const run = (q: string) => ask(q === text.peek() || givesEvents(q) ? { q } : { q, tab: "" });
 
 function History({ close }: { close: () => void }) {
   if (pastQueries.value.length === 0)

@@ -42,7 +42,12 @@ function Trend({ counts }: { counts: number[] }) {
     count ? `M${3 * i + 1} 18v${-Math.max(2, (16 * count) / largest)}` : "",
   );
   return (
-    <svg class="trend" viewBox={`0 0 ${3 * SLOTS} 18`} aria-hidden="true">
+    <svg
+      class="trend"
+      preserveAspectRatio="none"
+      viewBox={`0 0 ${3 * SLOTS} 18`}
+      aria-hidden="true"
+    >
       <path d={bars.join("")} />
     </svg>
   );

@@ -6,7 +6,7 @@ import { utc } from "../../state/settings";
 import { stored } from "../../state/stored";
 import { Icon } from "../../ui/icon";
 import { Menu } from "../../ui/menu";
-import { ask, hasOwnRange, range } from "../question";
+import { ask, hasOwnRange, isForServer, range } from "../question";
 
 const PRESETS = ["-5m", "-15m", "-1h", "-3h", "-12h", "-24h", "-7d", "-30d", "all"];
 const REFRESHES = ["5s", "30s", "1m", "5m"];
@@ -29,7 +29,7 @@ function OwnRange({ close }: { close: () => void }) {
     const [from, to] = texts.map((each) => parseTime(each, now(), utc.value));
     if (from == null || to == null) return setFault("Write 2026-01-15 10:30, -90m or now.");
     if (from >= to) return setFault("The start must be before the end.");
-    const kept = (typed = "", ms: number) => (/^(now|-)/.test(typed) ? typed : iso(ms));
+    const kept = (typed = "", ms: number) => (/^(now|-|@)/.test(typed) ? typed : iso(ms));
     ask({ from: kept(texts[0], from), to: kept(texts[1], to), live: false, selection: "" });
     close();
   };
@@ -84,7 +84,9 @@ function OwnRange({ close }: { close: () => void }) {
 
 export function TimePicker() {
   const { from, to } = place.value;
-  const name = (to === "now" && presetName(from)) || rangeName(range.value, now(), utc.value);
+  const name =
+    (to === "now" && presetName(from)) ||
+    ([from, to].some(isForServer) ? `${from} – ${to}` : rangeName(range.value, now(), utc.value));
   const label = (
     <>
       {hasOwnRange.value ? "As in the query" : name}
