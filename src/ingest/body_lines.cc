@@ -22,9 +22,13 @@ shape::Kinds kinds_of(const BodyHints& says) {
 }
 
 // Arrays are the parser's where it looks for them; it says what is wrong with their elements.
-bool parser_reads_arrays(const BodyHints& says) {
-  return says.format == "json" || says.sourcetype == "json" ||
-         (!says.lines_only && says.type != BodyType::kText);
+bool parser_reads_arrays(const BodyHints& says, std::string_view body) {
+  if (says.format == "json" || says.sourcetype == "json") return true;
+  if (says.lines_only || says.type == BodyType::kText) return false;
+  if (says.type != BodyType::kUnknown) return true;
+  // One that is only nearly JSON it would take for text.
+  const Result<BodyPlan> plan = plan_body(says, body);
+  return !plan.has_value() || plan->format == event::Format::kJson;
 }
 
 Body in_utf8(Body body) {
@@ -41,7 +45,7 @@ Result<Body> body_in_lines(Body body, const BodyHints& says, std::size_t bytes_m
   shape::Shape shape = TRY(shape::look_at({.text = text.substr(0, shape::kBeginningBytes),
                                            .is_all = text.size() <= shape::kBeginningBytes,
                                            .kinds = kinds_of(says)}));
-  if (shape.kind == shape::Kind::kArray && parser_reads_arrays(says))
+  if (shape.kind == shape::Kind::kArray && parser_reads_arrays(says, text))
     shape.kind = shape::Kind::kLines;
   if (shape.is_plain()) return in_utf8(std::move(body));
 

@@ -240,6 +240,11 @@ TEST_F(LinesTest, AreMadeOfTablesAndDocuments) {
   EXPECT_EQ(sink_.values("_raw").back(), "caf\u00e9");
 }
 
+TEST_F(LinesTest, AreMadeOfArraysThatAreNearlyJson) {
+  store(R"([{"ms":1},{"ms":2,"loss":NaN},])", {}, {.type = BodyType::kUnknown});
+  EXPECT_THAT(sink_.values("ms"), ElementsAre("1", "2"));
+}
+
 TEST_F(LinesTest, OfAPartOfAFileHaveNoHeader) {
   store("user,ms\namy,5\nbo,7\n", {}, {.type = BodyType::kText, .is_part = true});
   EXPECT_THAT(sink_.values("_raw"), ElementsAre("user,ms", "amy,5", "bo,7"));

@@ -24,6 +24,10 @@ constexpr std::size_t kLabelledBytesMax = 4 * kRecordBytesMax;
 // Objects that do not end before all that follows is text: each costs another look at it.
 constexpr std::size_t kUnclosedMax = 50;
 
+// Of text that turned out to be no JSON however kindly it is read, before that is tried no more:
+// objects within it would have it read again and again.
+constexpr std::size_t kUnmendedBytesMax = 4 * kRecordBytesMax;
+
 constexpr std::string_view kBetweenDocuments = " \t\r\n\x1e";
 
 std::string_view value_of(std::string_view object, std::string_view wanted) {
@@ -67,8 +71,9 @@ std::string line_at(std::string_view text, std::size_t mistake) {
   return std::string(text.substr(begin, std::min(text.find('\n', begin) - begin, kShownBytes)));
 }
 
-// Behind the bracket that closes the one at the start of `text`, whatever else is wrong.
-std::size_t balanced_end(std::string_view text) {
+// Behind the bracket that closes the one at the start of `text`, whatever else is wrong. With
+// `stops_at_next` at the latest behind the brace of another document, which begins a line.
+std::size_t balanced_end(std::string_view text, bool stops_at_next = false) {
   std::size_t depth = 0;
   for (std::size_t at = 0; at < text.size(); ++at) {
     const char c = text[at];
@@ -76,12 +81,25 @@ std::size_t balanced_end(std::string_view text) {
       for (++at; at < text.size() && text[at] != '"' && text[at] != '\n'; ++at)
         if (text[at] == '\\') ++at;
     } else if (c == '{' || c == '[') {
+      if (stops_at_next && c == '{' && at > 0 && text[at - 1] == '\n') return at + 1;
       ++depth;
     } else if ((c == '}' || c == ']') && --depth == 0) {
       return at + 1;
     }
   }
   return kNone;
+}
+
+// A space for each line break and the indentation behind it.
+std::string in_one_line(std::string_view text) {
+  std::string line;
+  while (true) {
+    const std::size_t end = text.find_first_of("\r\n");
+    line += text.substr(0, end);
+    if (end == kNone) return line;
+    line += ' ';
+    text.remove_prefix(std::min(text.find_first_not_of(" \t\r\n", end), text.size()));
+  }
 }
 
 }  // namespace
@@ -143,7 +161,10 @@ std::size_t JsonDocuments::take_element(std::string_view text, bool is_end, std:
       is_whole ? read == text.size() && std::string_view("}]\"").find(text.back()) == kNone
                : is_cut_at(reader.position(), text.data() + text.size());
   if (is_cut && may_wait) return kNone;
-  if (!is_whole) return take_wrong(text, read, is_end, out);
+  if (!is_whole) {
+    const std::size_t taken = take_nearly_json(text, may_wait, out);
+    return taken != 0 ? taken : take_wrong(text, read, is_end, out);
+  }
   if (place_ == Place::kRecords) {
     add_record(text.substr(0, read));
     if (records_.size() > kHeldRecordBytesMax) give_records(out);
@@ -155,6 +176,34 @@ std::size_t JsonDocuments::take_element(std::string_view text, bool is_end, std:
     out += '\n';
   }
   return read;
+}
+
+// An object with NaN, a comma too many or the like becomes a line, which the parser mends. Takes
+// nothing of other text.
+std::size_t JsonDocuments::take_nearly_json(std::string_view text, bool may_wait,
+                                            std::string& out) {
+  if (text.front() != '{' || unmended_bytes_ > kUnmendedBytesMax) return 0;
+  const std::size_t end = balanced_end(text, true);
+  if (end == kNone && may_wait) return kNone;
+  const std::string_view object = text.substr(0, end);
+  const std::string line = object.ends_with('}') ? in_one_line(object) : std::string();
+  const std::string_view strict = repair_.repaired(line);
+  if (strict.empty()) {
+    unmended_bytes_ += object.size();
+    return 0;
+  }
+  if (place_ == Place::kRecords) {
+    add_record(strict);
+    if (records_.size() > kHeldRecordBytesMax) give_records(out);
+  } else if (place_ == Place::kTop &&
+             find_records(strict, true).found == JsonRecords::Found::kYes) {
+    JsonDocuments records;
+    records.take(strict, out);
+    records.end(out);
+  } else {
+    out.append(line) += '\n';
+  }
+  return object.size();
 }
 
 // `text` begins with a value that is wrong at `mistake`.

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "event/column.h"
+#include "event/parse/json_repair.h"
 #include "shape/converter.h"
 #include "shape/json_records.h"
 
@@ -36,6 +37,7 @@ class JsonDocuments final : public RecordConverter {
   std::size_t take_element(std::string_view text, bool is_end, std::string& out);
   std::size_t take_member(std::string_view text, bool is_end, std::string& out);
   std::size_t take_line(std::string_view text, bool is_end, std::string& out);
+  std::size_t take_nearly_json(std::string_view text, bool may_wait, std::string& out);
   std::size_t take_wrong(std::string_view text, std::size_t mistake, bool is_end, std::string& out);
 
   void add_record(std::string_view element);
@@ -50,6 +52,8 @@ class JsonDocuments final : public RecordConverter {
   std::vector<JsonMember> labels_;
   std::string records_;       // Held until all labels are known.
   std::size_t unclosed_ = 0;  // Objects that never ended.
+  std::size_t unmended_bytes_ = 0;
+  event::JsonRepair repair_;
   event::Arena arena_;
   Trouble trouble_;
 };

@@ -117,17 +117,25 @@ TEST(JsonDocuments, KeepEventsThatHaveLists) {
 }
 
 TEST(JsonDocuments, LoseNothingThatIsBroken) {
-  EXPECT_EQ(lines_of("{\n\"a\": 1\n}\n{\n\"b\": oops\n}\nwords\n{\n\"c\": 3\n}\n"),
-            "{\"a\":1}\n{\n\"b\": oops\n}\nwords\n{\"c\":3}\n");
+  EXPECT_EQ(lines_of("{\n\"a\": 1\n}\n{\n\"b\" oops\n}\nwords\n{\n\"c\": 3\n}\n"),
+            "{\"a\":1}\n{\n\"b\" oops\n}\nwords\n{\"c\":3}\n");
   EXPECT_EQ(lines_of("{\n\"a\": 1\n}\n{\n\"b\": 1,\n"), "{\"a\":1}\n{\n\"b\": 1,\n");
-  EXPECT_EQ(lines_of(R"({"Records":[{"a":1},{"a":x},{"a":3}]})"),
-            "{\"a\":1}\n{\"a\":x}\n{\"a\":3}\n");
+  EXPECT_EQ(lines_of(R"({"Records":[{"a":1},{"a" x},{"a":3}]})"),
+            "{\"a\":1}\n{\"a\" x}\n{\"a\":3}\n");
 }
 
 // Python writes NaN, which is no JSON.
+TEST(JsonDocuments, MayBeNearlyJson) {
+  EXPECT_EQ(lines_of("{\r\n  \"a\": NaN,\r\n  \"b\": 1,\r\n}\r\n{\n\"a\": 1\n}\n"),
+            "{ \"a\": NaN, \"b\": 1, }\n{\"a\":1}\n");
+  EXPECT_EQ(lines_of("{\"Records\": [\n {\n  \"a\": NaN\n }\n], \"owner\": 1}"),
+            "{\"a\":null,\"owner\":1}\n");
+  EXPECT_EQ(lines_of("{\n \"data\": [{\"a\": NaN}, {\"a\": 2}]\n}\n"), "{\"a\":null}\n{\"a\":2}\n");
+}
+
 TEST(JsonDocuments, AreReadBehindManyMistakes) {
   std::string text;
-  for (int i = 0; i < 200; ++i) text += "{\n\"a\": NaN\n}\n{\n\"a\": 1\n}\n";
+  for (int i = 0; i < 200; ++i) text += "{\n\"a\": 1 2\n}\n{\n\"a\": 1\n}\n";
   const std::string lines = lines_of(text);
   std::size_t whole = 0;
   for (std::size_t at = 0; (at = lines.find("{\"a\":1}\n", at)) != std::string::npos; ++at) ++whole;
@@ -135,8 +143,9 @@ TEST(JsonDocuments, AreReadBehindManyMistakes) {
 }
 
 TEST(JsonDocuments, AreNoTextThatBeginsLikeThem) {
-  for (const std::string_view text : {"{main} started\n{main} ended\n", "[INFO] a\n[INFO] b\n",
-                                      "{\"a\":1}\n{\"a\":2}\n", "{\n", "[\n", "{\"a\n", "[1,2]\n"})
+  for (const std::string_view text :
+       {"{main} started\n{main} ended\n", "[INFO] a\n[INFO] b\n", "{\"a\":1}\n{\"a\":2}\n", "{\n",
+        "[\n", "{\"a\n", "[1,2]\n", "[] started\n", "[{}] started\n", "[{user=amy}] started\n"})
     EXPECT_EQ(kind_of(text), Kind::kLines) << text;
 }
 

@@ -32,7 +32,18 @@ struct KindGuess {
 KindGuess look_at_array(std::string_view text) {
   const std::size_t next = text.find_first_not_of(kSpaces, 1);
   if (next == kNone) return {.more_could_tell = true};
-  return {.kind = text[next] == '{' || text[next] == ']' ? Kind::kArray : Kind::kLines};
+  if (text[next] != '{' && text[next] != ']') return {};
+  // The lines of a log may begin with their context: `[] started`, `[{user=amy}] started`.
+  event::JsonReader reader(text);
+  if (reader.skip_value()) {
+    const auto end = static_cast<std::size_t>(reader.position() - text.data());
+    const std::size_t behind = text.find_first_not_of(" \t\r", end);
+    const bool is_context =
+        behind != kNone && behind > end && behind < text.find('\n') && text[behind] != '[';
+    return {.kind = is_context ? Kind::kLines : Kind::kArray};
+  }
+  const std::size_t mark = text.find_first_of("=:\"'\n", next);
+  return {.kind = mark != kNone && text[mark] == '=' ? Kind::kLines : Kind::kArray};
 }
 
 // `text` begins with `{`.

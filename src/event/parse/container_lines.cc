@@ -7,6 +7,7 @@
 #include "event/parse/event_starts.h"
 #include "event/parse/text_level.h"
 #include "event/parse/trace_lines.h"
+#include "event/parse/wrapper.h"
 #include "event/time/timestamp.h"
 
 namespace lynxdb::event {
@@ -80,7 +81,7 @@ bool begins_like_event(std::string_view text) {
   if (is_object_text(text)) return true;
   if (text.starts_with('[')) text.remove_prefix(1);
   const std::string_view word = text.substr(0, text.find_first_of(" ]"));
-  if (!word.empty() && find_level(word).size() == word.size()) return true;
+  if (!word.empty() && (find_level(word).size() == word.size() || is_level(word))) return true;
   constexpr std::int64_t kAnyTime = 1'700'000'000'000'000'000;
   for (const std::int64_t clock_ns : {std::int64_t{0}, kAnyTime}) {
     const auto time = find_timestamp(text, {.receipt_ns = kAnyTime, .clock_before_ns = clock_ns});
@@ -101,6 +102,25 @@ bool are_near(std::string_view time, std::string_view other) {
   const std::optional<FoundTimestamp> a = iso_timestamp_at(time, {});
   const std::optional<FoundTimestamp> b = iso_timestamp_at(other, {});
   return a && b && std::abs(a->ns - b->ns) <= kApartMaxNs;
+}
+
+// `api-1  | TIME text`: the name or the time may lack. The name stands for the stream.
+std::optional<ContainerLine> read_prefixed_line(std::string_view line) {
+  ContainerLine out;
+  out.text = line;
+  if (const std::optional<Wrapper> named = unwrap_name(line)) {
+    out.text = named->event;
+    out.stream = line.substr(0, line.find_first_of(" ]"));
+  }
+  out.time = leading_stamp(out.text);
+  if (out.time.empty()) return out.stream.empty() ? std::nullopt : std::optional(out);
+  out.text.remove_prefix(std::min(out.time.size() + 1, out.text.size()));
+  return out;
+}
+
+std::optional<ContainerLine> read_any_line(std::string_view line) {
+  const std::optional<ContainerLine> of_file = read_container_line(line);
+  return of_file ? of_file : read_prefixed_line(line);
 }
 
 std::string_view take_container_line(std::string_view& lines) {
@@ -126,8 +146,8 @@ std::optional<ContainerLine> read_container_line(std::string_view line) {
 }
 
 bool goes_on_in_container(std::string_view previous, std::string_view line) {
-  const std::optional<ContainerLine> first = read_container_line(previous);
-  const std::optional<ContainerLine> next = read_container_line(line);
+  const std::optional<ContainerLine> first = read_any_line(previous);
+  const std::optional<ContainerLine> next = read_any_line(line);
   if (!first || !next || first->stream != next->stream || first->is_docker != next->is_docker)
     return false;
   // Shippers write Docker's members, too, and leave out the line end: only all lines of an input
@@ -137,7 +157,7 @@ bool goes_on_in_container(std::string_view previous, std::string_view line) {
   const PrintedLine printed = printed_line(*next);
   if (is_object_text(before.text)) return false;
   const bool goes_on = may_end_trace(printed.text) ? is_of_trace(before) : is_of_trace(printed);
-  return goes_on && are_near(first->time, next->time);
+  return goes_on && (first->time == next->time || are_near(first->time, next->time));
 }
 
 std::string_view docker_lines_as_one(std::string_view lines, Arena& arena) {

@@ -10,6 +10,7 @@
 #include "event/parse/syslog_scan.h"
 #include "event/parse/text.h"
 #include "event/parse/trace_lines.h"
+#include "event/parse/wrapper.h"
 #include "event/time/timestamp.h"
 
 namespace lynxdb::event {
@@ -64,7 +65,15 @@ std::string_view without_colour(std::string_view line) {
 
 // Lines of several programs come one among the other: the line before may be of another one.
 bool names_its_program(std::string_view before_time) {
-  return before_time.find('|') != std::string_view::npos || before_time.starts_with("[pod/");
+  if (before_time.starts_with("[pod/")) return true;
+  return before_time.find('|') != std::string_view::npos &&
+         !is_level(before_time.substr(0, before_time.find_first_of(" |")));
+}
+
+// `api-1  | text`. Names without a number may be those of a table in a message.
+bool is_line_of_replica(std::string_view line) {
+  const std::optional<Wrapper> named = unwrap_name(line);
+  return named && !named->container.empty() && base::is_digit(named->container.back());
 }
 
 std::size_t indent_of(std::string_view line) {
@@ -95,9 +104,16 @@ bool is_mark(char c) { return !base::is_alpha(c) && !base::is_digit(c) && c != '
 
 bool says_level(std::string_view word) { return !find_level(word).empty(); }
 
+// `time="`, as logrus writes it, behind other pairs perhaps.
+bool ends_with_quoted_time_key(std::string_view text) {
+  const std::string_view key = text.substr(text.rfind(' ') + 1);
+  return key == "time=\"" || key == "ts=\"" || key == "timestamp=\"" || key == "t=\"";
+}
+
 // The words before the time of a new event: marks, groups in brackets and levels are none, nor are
 // pairs before one that names the time. Nullopt when the time is a quoted one.
 std::optional<std::size_t> words_before(std::string_view text) {
+  if (ends_with_quoted_time_key(text)) text.remove_suffix(1);
   std::string_view rest = text;
   if (text.ends_with('=')) {  // time=..., perhaps behind other pairs; no part of an address.
     if (text.find_first_of("?&/") != std::string_view::npos) return std::nullopt;
@@ -194,6 +210,12 @@ void EventStarts::add_pattern(std::string_view line, const FoundTimestamp& time)
   if (std::find(patterns_.begin(), end, pattern) == end) patterns_[patterns_size_++] = pattern;
 }
 
+EventStarts EventStarts::of_programs(std::string_view line) {
+  EventStarts starts;
+  starts.joins_ = starts.has_pieces_ = starts.has_names_ = unwrap_name(line).has_value();
+  return starts;
+}
+
 EventStarts EventStarts::learn(std::string_view sample, bool has_clocks) {
   constexpr std::size_t kLinesMax = 1'000;
   // Of lines that are not indented and have no time, for each that has one: more are a list.
@@ -203,8 +225,9 @@ EventStarts EventStarts::learn(std::string_view sample, bool has_clocks) {
     starts.joins_ = starts.has_pieces_ = starts.is_slow_log_ = true;
     return starts;
   }
-  const std::optional<ContainerLine> container = read_container_line(first_text_line(sample));
-  starts.has_pieces_ = container.has_value();
+  const std::string_view first = first_text_line(sample);
+  const std::optional<ContainerLine> container = read_container_line(first);
+  starts.has_pieces_ = container.has_value() || !leading_stamp(first).empty();
   if (container && container->is_docker) {
     starts.joins_ = starts.is_docker_ = true;
     return starts;
@@ -236,7 +259,7 @@ EventStarts EventStarts::learn(std::string_view sample, bool has_clocks) {
                                                    ? std::nullopt
                                                    : find_timestamp(text, defaults);
     const std::string_view before = text.substr(0, time ? time->begin : 0);
-    if (names_its_program(before)) return {};
+    if (names_its_program(before)) return of_programs(line);
     const std::size_t words_max = timed == 0 ? kWordsMax : starts.words_before_;
     const std::optional<std::size_t> words = words_before(before);
     if (time && words && *words > words_max) late.add(before, *words);
@@ -277,10 +300,12 @@ bool EventStarts::is_message(std::string_view line) const {
 
 bool EventStarts::begins_otherwise(std::string_view line) const {
   if (is_slow_log_) return line.starts_with(kSlowQueryTime) || line.starts_with(kSlowQueryUser);
-  if (is_docker_) return !is_blank(line);
+  if (is_docker_ || has_names_) return !is_blank(line);
   if (is_blank(line) || indent_of(line) > indent_) return false;
   if (line.front() == '{') return is_document(without_line_end(line));
   if (begins_with_pairs(line) || begins_with_priority(line)) return true;
+  // Compose may print warnings of its own before the first line of a container.
+  if (is_line_of_replica(line)) return true;
   line = without_colour(line);
   const std::optional<FoundTimestamp> time = find_timestamp(line, has_clocks_ ? kAnyDay : kAnyYear);
   if (!time) return false;

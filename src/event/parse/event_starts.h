@@ -84,6 +84,8 @@ class EventStarts {
     }
     return false;
   }
+  // For lines that name their program, as `line` does: only stack traces are joined.
+  static EventStarts of_programs(std::string_view line);
   bool begins_otherwise(std::string_view line) const;
   bool is_message(std::string_view line) const;
   void add_pattern(std::string_view line, const FoundTimestamp& time);
@@ -93,6 +95,7 @@ class EventStarts {
   bool has_clocks_ = false;
   bool is_slow_log_ = false;      // MySQL's log of slow queries.
   bool is_docker_ = false;        // Docker's json-file.
+  bool has_names_ = false;        // Of containers, whose lines come one among the other.
   bool is_java_logging_ = false;  // The message stands below its time.
   bool has_sentences_ = false;    // Times stand in them: `Started at TIME`.
   std::size_t words_before_ = 0;  // Before the time, at most; marks and levels are none.

@@ -175,7 +175,38 @@ TEST(EventStarts, LinesAreEventsWhereNoRuleIsSeen) {
   EXPECT_EQ(events_of("Starting build 2025-01-14 10:00:00\nstep one\nERROR: x\n"), Events{"lines"});
   EXPECT_EQ(events_of("10.0.0.1 - - [15/Jan/2026:10:30:00 +0000] \"GET /a HTTP/1.1\" 200 5\nb\n"),
             Events{"lines"});
-  EXPECT_EQ(events_of("api-1  | 2025-01-14 10:00:00 a\ndb-1   | b\n"), Events{"lines"});
+  EXPECT_EQ(events_of("api-1  | 2025-01-14 10:00:00 a\ndb-1   | b\n").size(), 2U);
+}
+
+TEST(EventStarts, JoinsTracesBehindWhatKubectlAndComposePutBeforeEachLine) {
+  const std::string stamp = "2025-01-14T10:00:00.123456789Z ";
+  for (const std::string& prefix : Events{"api-1  | ", "[pod/api-7d9/api] ", stamp,
+                                          "api-1  | " + stamp, "[pod/api-7d9/api] " + stamp}) {
+    const Events events = {prefix + "2025-01-14 10:00:00 ERROR failed\n" + prefix +
+                               "java.io.IOException: disk\n" + prefix + "\tat a.B.run(B.java:4)",
+                           prefix + " info  padded", prefix + "plain", prefix + R"({"a":1})",
+                           prefix + "  behind JSON"};
+    std::string text;
+    for (const std::string& event : events) text += event + '\n';
+    EXPECT_EQ(events_of(text), events);
+  }
+  EXPECT_EQ(events_of("Attaching to api-1, db-1\napi-1  | 2025-01-14 10:00:00 a\n"
+                      "db-1   | \tat a.B\napi-1 exited with code 1\n")
+                .size(),
+            4U);
+}
+
+TEST(EventStarts, TheTimeMayStandInQuotesOrBehindALevelAndABar) {
+  for (const std::string line : {R"(time="2025-01-14T10:00:00Z" level=error msg=failed)",
+                                 "ERROR | 2025-01-14 10:00:00 | failed"}) {
+    const std::string event = line + "\ngoroutine 1 [running]:\n\tmain.go:4";
+    EXPECT_EQ(events_of(event + "\n" + line), (Events{event, line}));
+  }
+}
+
+TEST(EventStarts, AContainersLineDoesNotJoinAWarningOfCompose) {
+  const EventStarts starts = EventStarts::learn("time=\"2025-01-14T10:00:00Z\" level=warning\n");
+  EXPECT_TRUE(starts.begins("api-1  | started"));
 }
 
 TEST(EventStarts, BeginsInTheMiddleOfAnEvent) {
@@ -226,7 +257,7 @@ TEST(InputTraits, EventsWithoutATimeHaveThatOfANeighbour) {
 
 TEST(InputTraits, ADateInAnExceptionIsNoTime) {
   EXPECT_EQ(times_of("api-1  | 2025-01-14 10:00:01 ERROR failed\n"
-                     "api-1  | a.ExpiredException: expired at 2020-01-01T00:00:00Z\n"),
+                     "db-1   | a.ExpiredException: expired at 2020-01-01T00:00:00Z\n"),
             (Seconds{1, 1}));
 }
 

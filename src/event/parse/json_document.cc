@@ -23,10 +23,15 @@ JsonDocument::Outcome JsonDocument::read(std::string_view text) {
   was_repaired_ = false;
   const Outcome outcome = read_strictly(text);
   if (outcome != Outcome::kNoObject) return outcome;
-  const std::string_view repaired = repair_.repaired(text);
-  if (repaired.empty()) return Outcome::kNoObject;
+  const std::string_view strict = repaired(text);
+  if (strict.empty()) return Outcome::kNoObject;
   was_repaired_ = true;
-  return read_strictly(assembler_.arena().copy(repaired));
+  return read_strictly(strict);
+}
+
+std::string_view JsonDocument::repaired(std::string_view text) {
+  const std::string_view strict = repair_.repaired(text);
+  return strict.empty() ? strict : assembler_.arena().copy(strict);
 }
 
 JsonDocument::Outcome JsonDocument::read_strictly(std::string_view text) {

@@ -48,6 +48,8 @@ class JsonDocument {
   // is none when read strictly is repaired where it can be.
   Outcome read(std::string_view text);
   bool was_repaired() const { return was_repaired_; }
+  // What is nearly a JSON object as a strict one, kept by the arena. Empty when it is none.
+  std::string_view repaired(std::string_view text);
   const JsonEnvelope& envelope() const { return envelope_; }
 
   // An event that the document of the last read() holds as text (docs/guide/ingest.md, "Wrapped

@@ -237,7 +237,8 @@ bool JsonRepair::put_bare() {
   const char* const begin = p_;
   while (p_ != end_ && !ends_bare(*p_)) ++p_;
   const std::string_view word(begin, static_cast<std::size_t>(p_ - begin));
-  if (word.empty() || at_name()) return false;
+  // Two words must not become one: `1 2` is not 12.
+  if (word.empty() || at_name() || !is_one_of(out_.back(), ":,[")) return false;
   if (is_strict(word))
     out_ += word;
   else if (means_nothing(word))

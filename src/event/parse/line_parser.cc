@@ -21,10 +21,19 @@ char first_visible(std::string_view line) {
 // Whether an object can start with this: most lines that are no JSON are told by one byte.
 bool may_be_object(std::string_view text) { return first_visible(text) == '{'; }
 
-// The JSON object that ends the text, or its first line, behind a space, a tab or syslog's
+bool is_one_value(std::string_view text) {
+  JsonReader in(text);
+  in.skip_spaces();
+  if (!in.skip_value()) return false;
+  in.skip_spaces();
+  return in.at_end();
+}
+
+// The JSON object that ends the first line, or else the text, behind a space, a tab or syslog's
 // `@cee:`.
 std::string_view object_at_end(std::string_view text) {
-  if (!text.ends_with('}')) text = text.substr(0, text.find('\n'));
+  const std::string_view first_line = text.substr(0, text.find('\n'));
+  if (first_line.ends_with('}')) text = first_line;
   if (!text.ends_with('}')) return {};
   for (std::size_t at = text.find('{', 1); at != std::string_view::npos;
        at = text.find('{', at + 1)) {
@@ -209,13 +218,10 @@ std::optional<RowHead> LineParser::add_document(std::string_view text, int level
     text = assembler_.arena().copy(with_valid_utf8(text));
   }
   // Checked before anything is added to fields that others have set.
-  JsonReader in(text);
-  in.skip_spaces();
-  if (!in.skip_value()) return std::nullopt;
-  in.skip_spaces();
-  if (!in.at_end()) return std::nullopt;
+  const std::string_view strict = is_one_value(text) ? text : document_.repaired(text);
+  if (strict.empty()) return std::nullopt;
   row_.begin_inside();
-  document_.add_object(text);
+  document_.add_object(strict);
   RowHead head = row_.head(text);
   add_event_inside(document_.event_inside(), head, level);
   return head;

@@ -192,6 +192,8 @@ std::string_view find_level(std::string_view text) {
       const std::string_view name = upper(word, buffer);
       if (is_known_level(name) || std::ranges::find(kInBrackets, name) != kInBrackets.end())
         return word;
+      // Elsewhere than in MySQL's log it is the name of a thread or a module.
+      if (word == "System" && text.substr(end).starts_with("] [MY-")) return word;
     }
     is_first_word = is_first_word && base::is_digit(word.front());
     begin = end;

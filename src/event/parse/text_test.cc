@@ -78,10 +78,12 @@ TEST(Level, StandsWhereProgramsPutIt) {
   const std::vector<std::pair<std::string, std::string>> lines = {
       {time + "|Warn|Shop.Cart|slow", "Warn"},                                   // NLog
       {time + ".123456 [ 7 ] {} <Information> Application: up", "Information"},  // ClickHouse
-      {time + " 0 [Note] [MY-010747] up", "Note"},                               // MySQL
-      {time + "\tinfo\tmain.go:10\tan ERROR", "info"},                           // zap
-      {time + ", Info                  CBS    up", "Info"},                      // Windows
-      {time + " queries: info: client 10.0.0.1#53", "info"},                     // BIND
+      {time + " 0 [System] [MY-010116] up", "System"},
+      {time + " [System] ERROR down", "ERROR"},
+      {time + " 0 [Note] [MY-010747] up", "Note"},            // MySQL
+      {time + "\tinfo\tmain.go:10\tan ERROR", "info"},        // zap
+      {time + ", Info                  CBS    up", "Info"},   // Windows
+      {time + " queries: info: client 10.0.0.1#53", "info"},  // BIND
       {"[1768473000] unbound[5:0] error: no route", "error"},
       {"[15-Jan-2026 10:00:00 UTC] PHP Warning:  Undefined $a", "Warning"},
       {"[15-Jan-2026 10:00:00 UTC] PHP Parse error:  syntax error", "error"},

@@ -136,8 +136,20 @@ std::optional<Wrapper> unwrap(std::string_view text, const TimestampDefaults& de
                                             has_header(text.substr(space + 1)));
     return is_wrapped ? unwrap_timestamp(text, space, defaults) : std::nullopt;
   }
-  if (first == '[') return unwrap_pod(text);
-  return base::is_alpha(first) ? unwrap_compose(text) : std::nullopt;
+  return unwrap_name(text);
+}
+
+std::optional<Wrapper> unwrap_name(std::string_view text) {
+  if (text.starts_with('[')) return unwrap_pod(text);
+  return !text.empty() && base::is_alpha(text.front()) ? unwrap_compose(text) : std::nullopt;
+}
+
+std::string_view leading_stamp(std::string_view line) {
+  constexpr std::size_t kZone = 29;  // Where it stands.
+  if (line.size() <= kZone || line[10] != 'T' || !has_nanoseconds(line)) return {};
+  const std::size_t end = kZone + (line[kZone] == 'Z' ? 1 : std::string_view("+01:00").size());
+  const bool is_apart = end == line.size() || (end < line.size() && line[end] == ' ');
+  return is_apart ? line.substr(0, end) : std::string_view();
 }
 
 }  // namespace lynxdb::event

@@ -26,4 +26,11 @@ struct Wrapper {
 std::optional<Wrapper> unwrap(std::string_view text, const TimestampDefaults& defaults,
                               Arena& arena);
 
+// The same for the name of a container alone: `api-1  | text`, `[pod/api-7d9/api] text`.
+std::optional<Wrapper> unwrap_name(std::string_view text);
+
+// The time with nine digits behind the point that `--timestamps` of kubectl and Docker puts before
+// each line. Empty when `line` begins otherwise.
+std::string_view leading_stamp(std::string_view line);
+
 }  // namespace lynxdb::event

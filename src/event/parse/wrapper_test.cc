@@ -39,6 +39,23 @@ TEST(Wrapper, ContainerFilesHoldEventsOfEveryFormat) {
   EXPECT_EQ(field(chunk.batch, kRaw, 4), "\"2026-01-05T10:00:04Z stdout F \"");
 }
 
+TEST(Wrapper, WhatIsNearlyJsonIsReadInsideToo) {
+  const std::string event = R"({"ua":"a\x22b","took":-,"loss":NaN})";
+  for (const std::string prefix :
+       {"2026-01-05T10:00:00Z stdout F ", "web-1  | ", "<190>Jan  5 10:00:00 web-1 nginx: "})
+    EXPECT_EQ(field(parse(prefix + event).batch, "ua", 0), R"("a\"b")") << prefix;
+  EXPECT_EQ(field(parse(R"({"log":"{\"n\":1,\"loss\":NaN}\n","stream":"stdout"})").batch, "n", 0),
+            "1");
+}
+
+TEST(Wrapper, AnObjectEndsTheFirstLineOfATraceThatEndsWithABrace) {
+  EXPECT_EQ(field(parse(R"({"log":"2026-01-05 10:00:00 ERROR {\"n\":1}\n  at f {\n}\n",)"
+                        R"("stream":"stderr"})")
+                      .batch,
+                  "n", 0),
+            "1");
+}
+
 TEST(Wrapper, PiecesBecomeOneText) {
   Arena arena;
   const std::string lines =
