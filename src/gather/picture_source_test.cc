@@ -440,7 +440,7 @@ TEST(PictureSource, WhatOlderNodesDoNotKnowIsDoneHere) {
   for (const std::string text : {"_level=error | stats count by host", "| stats count by _level",
                                  "_level=error | head 3 | table n"}) {
     FakeNodes nodes;
-    const auto rows = over_nodes(text, nodes, false, base::FeatureLevel::kLevels);
+    const auto rows = over_nodes(text, nodes, false, base::FeatureLevel::kKeys);
     ASSERT_TRUE(rows.has_value()) << text << ": " << rows.error().message;
     EXPECT_EQ(*rows, in_one_place(text)) << text;
     for (const ShareRequest& request : nodes.requested) {

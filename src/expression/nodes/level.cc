@@ -79,6 +79,8 @@ constexpr std::array kSources = {
     LevelSource{"EntryType"},                                 // Windows PowerShell
     LevelSource{"error_severity"},                            // PostgreSQL
     LevelSource{"record.level.name"},                         // Loguru
+    LevelSource{"@level"},                                    // hclog
+    LevelSource{"L", Numbers::kNone, "M"},                    // zap
     LevelSource{"level", Numbers::kSyslog, "short_message"},  // GELF
     LevelSource{"label", Numbers::kNone, "err_code"},         // MySQL
     LevelSource{"s", Numbers::kNone, "t.$date"},              // MongoDB
@@ -123,6 +125,15 @@ std::string_view without_frame(std::string_view text) {
   return text;
 }
 
+// Go's slog tells levels between its four by their distance: `INFO+2`, and below all `DEBUG-4`.
+Level level_with_distance(std::string_view text) {
+  const std::size_t sign = text.find_last_not_of("0123456789");
+  if (sign == std::string_view::npos || sign + 1 == text.size()) return Level::kNone;
+  if (text.substr(0, sign + 1) == "DEBUG-") return Level::kTrace;
+  const auto place = text[sign] == '+' ? spl2::level_place(text.substr(0, sign)) : std::nullopt;
+  return place ? static_cast<Level>(*place) : Level::kNone;
+}
+
 Level level_of_text(std::string_view text, Numbers numbers) {
   constexpr std::size_t kTextBytesMax = 32;
   if (text.empty() || text.size() > kTextBytesMax) return Level::kNone;
@@ -133,7 +144,7 @@ Level level_of_text(std::string_view text, Numbers numbers) {
     return Level::kNone;
   }
   const std::optional<std::size_t> place = spl2::level_place(without_frame(text));
-  return place ? static_cast<Level>(*place) : Level::kNone;
+  return place ? static_cast<Level>(*place) : level_with_distance(text);
 }
 
 Level level_of(ValueView value, Numbers numbers) {

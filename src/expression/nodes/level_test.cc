@@ -44,6 +44,17 @@ TEST(Level, KnowsTheWordsOfManyPrograms) {
     for (const std::string& word : spellings) EXPECT_EQ(level_of_word(word), level) << word;
 }
 
+TEST(Level, KnowsTheLoggersOfGo) {
+  EXPECT_EQ(level_of_word("INFO+2"), "info");
+  EXPECT_EQ(level_of_word("ERROR+4"), "error");
+  EXPECT_EQ(level_of_word("DEBUG-4"), "trace");
+  EXPECT_EQ(level_of_word("banana+2"), "");
+  const Value warn = Value::string("WARN");
+  EXPECT_EQ(level_of_event({{"@level", warn}}), "warn");
+  EXPECT_EQ(level_of_event({{"L", warn}, {"M", Value::string("slow")}}), "warn");
+  EXPECT_EQ(level_of_event({{"L", warn}}), "");
+}
+
 TEST(Level, ReadsNumbersByTheirField) {
   EXPECT_EQ(level_of_number("level", 10), "trace");
   EXPECT_EQ(level_of_number("level", 40), "warn");

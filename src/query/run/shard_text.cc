@@ -37,7 +37,8 @@ bool reads_level(const spl2::Command& command) {
 // trees that nobody can write. Nor is there one where nodes of `level` would not understand it.
 std::string text_of(const PlannedCommands& commands, std::size_t count, base::FeatureLevel level) {
   if (count == 0) return {};
-  for (std::size_t i = 0; i < count && level < base::FeatureLevel::kReadableLogs; ++i)
+  // Older nodes derive `_level` from fewer fields, or not at all.
+  for (std::size_t i = 0; i < count && level < base::FeatureLevel::kSavedSearches; ++i)
     if (reads_level(commands[i].command)) return {};
   spl2::Pipeline pipeline;
   for (std::size_t i = 0; i < count; ++i) pipeline.commands.push_back(commands[i].command);
