@@ -61,15 +61,6 @@ bool wants_input(const std::vector<spl2::SourceName>& names, query::Hints& hints
   return wanted;
 }
 
-Result<event::TimeZone> default_zone(const Session& session) {
-  if (session.arguments.zone) return event::TimeZone::named(*session.arguments.zone);
-  const config::Settings::Value* value = session.settings.find("ingest.default_timezone");
-  if (value == nullptr) return event::TimeZone();
-  Result<event::TimeZone> zone = event::TimeZone::named(value->text);
-  if (!zone.has_value()) zone.error().message = value->origin + ": " + zone.error().message;
-  return zone;
-}
-
 Result<event::ParserOptions> parser_options(const Session& session, std::int64_t now_ns) {
   const config::Settings& settings = session.settings;
   event::ParserOptions options;
@@ -153,6 +144,15 @@ Result<> spool_standard_input(const std::string& directory, std::uint64_t bytes_
 }
 
 }  // namespace
+
+Result<event::TimeZone> default_zone(const Session& session) {
+  if (session.arguments.zone) return event::TimeZone::named(*session.arguments.zone);
+  const config::Settings::Value* value = session.settings.find("ingest.default_timezone");
+  if (value == nullptr) return event::TimeZone();
+  Result<event::TimeZone> zone = event::TimeZone::named(value->text);
+  if (!zone.has_value()) zone.error().message = value->origin + ": " + zone.error().message;
+  return zone;
+}
 
 Mode choose_mode(const Session& session) {
   const Arguments& arguments = session.arguments;

@@ -19,6 +19,9 @@ enum class Mode : std::uint8_t { kFiles, kStandardInput, kServer };
 // server.
 Mode choose_mode(const Session& session);
 
+// Of times without a zone: --tz, else `ingest.default_timezone`, else UTC.
+Result<event::TimeZone> default_zone(const Session& session);
+
 struct PipeInput {
   std::vector<std::string> paths;  // "-" = standard input.
   event::ParserOptions parser;

@@ -91,6 +91,15 @@ printf '2026-01-15 10:00:00 ERROR failed\n\tat a.B\n2026-01-15 10:00:01 INFO don
 run import --transform 'eval a=1' --dry-run trace.log
 expect_code 0; expect_err_has '2 events'; expect_out_has 'failed\n\tat a.B'
 
+run import --transform 'eval a=1' --tz Europe/Berlin --dry-run trace.log
+expect_code 0; expect_out_has '"_time":"2026-01-15T09:00:00Z"'
+run import --tz Europe/Berlin trace.log
+expect_code 2; expect_err_has 'needs --transform'
+
+printf '[2026-01-15 10:00:00] app.ERROR: failed\n#0 main\n[2026-01-15 10:00:01] app.INFO: done\n' >brackets.log
+run import --transform 'eval a=1' --dry-run brackets.log
+expect_code 0; expect_err_has '2 events'; expect_out_has '"level":"ERROR"'
+
 run import --dry-run trace.log
 expect_code 0; expect_err_has '2 events'
 forget

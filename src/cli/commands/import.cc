@@ -12,6 +12,7 @@
 #include "cli/import/document_lines.h"
 #include "cli/import/transformed_lines.h"
 #include "cli/line_batches.h"
+#include "cli/pipe_input.h"
 #include "cli/result_output.h"
 #include "cli/send_files.h"
 #include "cli/server_failure.h"
@@ -32,6 +33,8 @@ void declare_flags(FlagSet& flags, Arguments& arguments) {
               "between the cells of csv (else as the file has it)");
   flags.value("--transform", "SPL2", arguments.transform,
               "commands that each event passes before it is sent: 'eval x=1 | fields - y'");
+  flags.value("--tz", "ZONE", arguments.zone,
+              "with --transform: zone of times without one (ingest.default_timezone)");
   flags.toggle("--dry-run", arguments.dry_run,
                "send nothing: show the first events and count all of them");
 }
@@ -87,12 +90,20 @@ Result<std::string_view> wanted_format(const Session& session) {
 Result<> check_flags(const Session& session) {
   TRY(wanted_format(session));
   TRY(delimiter(session));
-  if (session.arguments.transform) TRY(read_transform(*session.arguments.transform, 0, false));
+  if (session.arguments.transform) {
+    TRY(read_transform(*session.arguments.transform, 0, false));
+    TRY(default_zone(session));
+  } else if (session.arguments.zone) {
+    return Error{ErrorCode::kInvalidArgument, "--tz needs --transform",
+                 "without it the server reads the times, in its ingest.default_timezone"};
+  }
   return {};
 }
 
-event::ParserOptions transform_options(const Session& session, std::int64_t now_ns, bool is_text) {
+Result<event::ParserOptions> transform_options(const Session& session, std::int64_t now_ns,
+                                               bool is_text) {
   event::ParserOptions options;
+  options.zone = TRY(default_zone(session));
   options.format = is_text ? event::Format::kAuto : event::Format::kJson;
   options.receipt_ns = now_ns;
   options.line_bytes_max = kRecordBytesMax;
@@ -119,18 +130,19 @@ Result<ConvertedInput> convert(const Session& session, const Conversion& convers
   } else if (format == "esbulk") {
     beginning.shape.kind = shape::Kind::kLines;
   }
-  // Docker's lines are JSON, but hold text, whose events may have several lines.
+  // Docker's lines are JSON, but hold text, whose events may have several lines. Lines that
+  // begin with `[` and are no array are a log: `[2026-01-15 10:00:00] ...`.
   const bool is_text =
       format == "auto" && beginning.shape.kind == shape::Kind::kLines &&
-      (beginning.shape.has_pieces ||
-       (!is_json(beginning.text) && !has_extension(path, {".json", ".ndjson", ".jsonl"})));
+      (beginning.shape.has_pieces || (!trimmed(beginning.text).starts_with('{') &&
+                                      !has_extension(path, {".json", ".ndjson", ".jsonl"})));
   input = query::convert_lines(std::move(beginning), std::move(input), std::move(options));
   if (format == "esbulk")
     input = std::make_unique<DocumentLines>(std::move(input), source_label(session, path), refuse);
   if (session.arguments.transform) {
     input = std::make_unique<TransformedLines>(
         std::move(input), TRY(read_transform(*session.arguments.transform, now_ns, is_text)),
-        transform_options(session, now_ns, is_text), written_ns);
+        TRY(transform_options(session, now_ns, is_text)), written_ns);
   }
   return ConvertedInput{
       .lines = std::move(input), .has_sources = format == "esbulk", .is_text = is_text};
