@@ -7,6 +7,7 @@ How /query/stream answers is chosen by a word in the query, how /ingest/raw does
 DIRECTORY/ingest: one action a line, each used once, the last one for ever.
 """
 import http.server
+import itertools
 import json
 import os
 import socket
@@ -18,6 +19,7 @@ import urllib.parse
 
 directory = sys.argv[1]
 lock = threading.Lock()
+looks_at_job = itertools.count()
 batches = {}  # Batch id -> lines, as a server with a dedup window keeps them.
 
 
@@ -88,6 +90,12 @@ class Handler(http.server.BaseHTTPRequestHandler):
                 return self.answer(503, {"status": "unhealthy", "reason": "starting"})
         if url.path == "/health":
             return self.answer(200, {"status": "ok"})
+        if url.path.startswith("/api/v1/query/jobs/"):
+            if url.path.endswith("/endless") or next(looks_at_job) < 3:
+                return self.answer(200, {"data": {"status": "running", "progress": {"percent": 40},
+                                                  "partial_results": {"columns": ["n"], "rows": [[4]]}}})
+            return self.answer(200, {"data": {"status": "complete", "results": {"columns": ["n"], "rows": [[10]]},
+                                              "meta": {"partial": True, "hints": ['no field "x"']}}})
         if url.path == "/api/v1/status":
             return self.answer(200, {"data": {"version": "1", "health": "healthy",
                                               "events": {"total": 7, "today": 3}}, "meta": {}})
@@ -178,6 +186,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
             return self.reset()
         elif "cut" in q:
             self.chunk('{"n":0}\n{"n":1}\n')
+        elif "pruned" in q:
+            self.chunk('{"__meta":{"total":0,"scanned":0,"took_ms":1}}\n')
         elif "nothing" in q:
             self.chunk('{"__meta":{"total":0,"scanned":9,"took_ms":1}}\n')
         elif "many" in q:

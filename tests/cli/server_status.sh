@@ -171,4 +171,11 @@ run doctor --config tls.yaml -F csv
 expect_out_has 'certificates,warning,tls.cert_file: cert.pem runs out in '
 run doctor --config wrong.yaml -F csv
 expect_code 1; expect_out_has 'config,failed'
+
+# jobs ID waits for the result, and says what the server says about it.
+run jobs ending --server "$url"
+expect_code 0; expect_out '{"n":10}'
+expect_err_has 'no field "x"'; expect_err_has 'the answer lacks events'
+run jobs endless --timeout 1ms --server "$url"
+expect_code 1; expect_out '{"n":4}'; expect_err_has 'the job is running at 40%'
 finish

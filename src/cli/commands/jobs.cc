@@ -1,9 +1,11 @@
 // lynxdb jobs, top: what the nodes of a server are running, and an end to it.
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cstdlib>
 #include <thread>
 
+#include "base/units.h"
 #include "cli/command.h"
 #include "cli/remote_range.h"
 #include "cli/screen.h"
@@ -104,10 +106,38 @@ std::vector<std::string> rows_of(const std::string& result) {
   return rows;
 }
 
+// The job with all its rows, once it has ended or --timeout has passed.
+CallOutcome await_job(const Session& session, const std::string& id) {
+  using std::chrono::steady_clock;
+  constexpr std::chrono::milliseconds kPauseMax{500};
+  const auto patience = base::parse_duration_setting(session.arguments.timeout.value_or("0s"));
+  if (!patience)
+    return {std::nullopt, "",
+            report_failure(session.console, Error(patience.error()).in("--timeout"))};
+  // --timeout is for the job: a short one must not end the requests about it.
+  Session asking = session;
+  asking.arguments.timeout.reset();
+  const std::string path = "/api/v1/query/jobs/" + client::percent_encoded(id);
+  const auto start = steady_clock::now();
+  for (std::chrono::milliseconds pause{10};; pause = std::min(2 * pause, kPauseMax)) {
+    CallOutcome job = get_from_server(asking, path + "?limit=1");
+    if (!job.data) return job;
+    if (json_string_member(*job.data, "status") != "running" ||
+        (patience->count() != 0 && steady_clock::now() - start >= *patience))
+      return get_from_server(asking, fmt::format("{}?limit={}", path, UINT32_MAX));
+    std::this_thread::sleep_for(pause);
+  }
+}
+
+void report_job_meta(const Session& session, const std::string& meta) {
+  if (member(meta, "partial") == "true")
+    session.console.print("warning: the answer lacks events that cannot be reached");
+  for (const std::string& hint : json_elements(member(meta, "hints")))
+    session.console.hint(json_string_member(R"({"text":)" + hint + "}", "text"));
+}
+
 int show_job(const Session& session, const std::string& id) {
-  const CallOutcome job = get_from_server(
-      session,
-      fmt::format("/api/v1/query/jobs/{}?limit={}", client::percent_encoded(id), UINT32_MAX));
+  const CallOutcome job = await_job(session, id);
   if (!job.data) return job.exit_code;
   if (const auto error = json_member(*job.data, "error"))
     return report_refusal(session.console, client::read_error_object(*error, 0));
@@ -116,6 +146,7 @@ int show_job(const Session& session, const std::string& id) {
       print_rows(session, rows_of(result.value_or(member(*job.data, "partial_results"))));
   if (result && member(*result, "has_more") == "true")
     session.console.print("warning: the query has more rows than a job keeps");
+  report_job_meta(session, member(*job.data, "meta"));
   if (result) return printed;
   session.console.print(fmt::format(
       "warning: the job is {} at {:.0f}%: this is not the whole answer",
@@ -150,6 +181,8 @@ void declare_jobs_flags(FlagSet& flags, Arguments& arguments) {
   flags.value("--to", "TIME", arguments.to, "with --start: events before then");
   flags.value("--status", "STATUS", arguments.status,
               "list only those that are running, complete, failed or cancelled");
+  flags.value("--timeout", "DURATION", arguments.timeout,
+              "with ID: wait only this long, then print what the job has so far");
   flags.toggle("--cancel", arguments.cancel, "end the job ID");
 }
 
