@@ -24,6 +24,9 @@ constexpr std::size_t kPaddedWidthMax = 200;
 // The longest time: "2026-01-15T10:00:00.123456789+02:00".
 constexpr std::size_t kTimeWidthMax = 35;
 
+// A UUID. An id is there to be copied.
+constexpr std::size_t kIdWidthMax = 36;
+
 // Names that people gave are shorter.
 constexpr std::size_t kHeaderWidthMax = 60;
 
@@ -67,6 +70,7 @@ struct TableColumn {
     if (numbers && values) width_min = width;
     if (has_times || name == event::kTime)
       width_min = std::max(width_min, std::min(width, kTimeWidthMax));
+    if (name == "id" && width <= kIdWidthMax) width_min = width;
   }
 };
 

@@ -262,6 +262,16 @@ TEST(TableWriter, CutsCellsOnlyOnATerminal) {
             "text               n\n-----------------  -\nxxxxxxxxxxxxxxxx…  1\n");
 }
 
+TEST(TableWriter, CutsNoId) {
+  WriterOptions options;
+  options.format = OutputFormat::kTable;
+  options.width = 32;
+  options.terminal = true;
+  const auto rows =
+      results({{"id", {text("qry_a38e651a9f2d5774")}}, {"query", {text(std::string(60, 'x'))}}});
+  EXPECT_THAT(written(options, {rows}), testing::HasSubstr("qry_a38e651a9f2d5774  xxxxxxxxx…\n"));
+}
+
 TEST(TableWriter, CutsNeitherTimesNorHeadersNorNumbers) {
   WriterOptions options;
   options.format = OutputFormat::kTable;
