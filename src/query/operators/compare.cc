@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <span>
 #include <utility>
 
 #include "execution/budget_error.h"
@@ -38,7 +39,11 @@ class SideBySide {
   Result<OperatorPtr> run(const OpenPipeline& current, const OpenPipeline& previous) {
     std::vector<EventBatch> batches;
     const std::uint32_t current_rows = TRY(read(current, {}, batches));
+    const std::size_t current_batches = batches.size();
     TRY(read(previous, pairing_.shift, batches));
+    if (pairing_.series_max != 0)
+      hint_at_lost_series(std::span(batches).first(current_batches),
+                          std::span(batches).subspan(current_batches));
     rows_ = event::concat(std::exchange(batches, {}));
     auto out = std::make_unique<RowSpool>(choose_columns(), execution_, "compare");
     const auto keys = resolve_fields(rows_, pairing_.keys);
@@ -105,6 +110,26 @@ class SideBySide {
       batches.push_back(event::compact(*batch));
     }
     return rows;
+  }
+
+  void hint_at_lost_series(std::span<const EventBatch> current,
+                           std::span<const EventBatch> previous) const {
+    const auto series_of = [&](std::span<const EventBatch> batches) {
+      std::set<std::string> names;
+      for (const EventBatch& batch : batches)
+        for (const event::Field& field : batch.fields())
+          if (!is_key(field.name)) names.insert(field.name);
+      return names;
+    };
+    const auto may_have_lost = [&](const auto& side, const auto& other) {
+      return side.size() >= pairing_.series_max && !std::ranges::includes(side, other);
+    };
+    const std::set<std::string> now = series_of(current);
+    const std::set<std::string> before = series_of(previous);
+    if (may_have_lost(now, before) || may_have_lost(before, now))
+      execution_.hints.add(
+          "a series that timechart leaves out on one side counts as empty there; to avoid that, "
+          "give timechart limit=0");
   }
 
   static bool has_numbers(const event::Column& column) {

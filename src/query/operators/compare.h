@@ -1,6 +1,7 @@
 // Two answers to one question, side by side.
 #pragma once
 
+#include <cstdint>
 #include <set>
 #include <string>
 #include <vector>
@@ -32,6 +33,8 @@ struct Pairing {
   // Only `count` is compared, as `previous` and `change`; a pattern that is gone keeps its sample
   // and times.
   bool is_of_patterns = false;
+  // Of a timechart: each side has chosen at most so many series by itself. 0 = all.
+  std::uint64_t series_max = 0;
 };
 
 // Reads both to their ends, into memory.

@@ -76,6 +76,7 @@ struct PairingAfter {
     (*this)(spl2::StatsCommand{command.aggregates, {}});
     pairing.keys.emplace_back(event::kTime);
     if (command.by && command.long_format) pairing.keys.push_back(command.by->output);
+    if (command.by && !command.long_format) pairing.series_max = command.limit;
     pairing.all_are_counts = command.by && pairing.counts.size() == command.aggregates.size();
   }
   void operator()(const spl2::TopCommand& command) const {
@@ -101,8 +102,9 @@ void hint_at_false_pairs(const std::vector<spl2::Command>& commands, bool has_ke
     hints.add("compare pairs events only by their position; put stats or patterns before it");
   const auto drops_groups = [](const spl2::Command& command) {
     const auto* top = std::get_if<spl2::TopCommand>(&command.node);
-    return (top != nullptr && top->limit != 0) || is_filter(command) || command.name == "head" ||
-           command.name == "tail";
+    const auto* facets = std::get_if<spl2::FacetsCommand>(&command.node);
+    return (top != nullptr && top->limit != 0) || (facets != nullptr && facets->limit != 0) ||
+           is_filter(command) || command.name == "head" || command.name == "tail";
   };
   if (const auto found = std::find_if(groups, commands.end(), drops_groups);
       found != commands.end())
