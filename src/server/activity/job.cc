@@ -95,14 +95,20 @@ class JobScan {
 
 }  // namespace
 
+std::vector<std::string> JobWork::hints(const query::RunningQuery& running) const {
+  std::vector<std::string> all = all_hints(*query, running);
+  if (reword != nullptr)
+    for (std::string& hint : all) reword(hint);
+  return all;
+}
+
 Result<> run_job(QueryContext& context, const JobWork& work) {
   JobScan scan(context, work, *TRY(context.view()));
   const auto running =
       TRY(context.start(work.query, work.bounds, std::bind_front(&JobScan::open, &scan)));
   KeptResult result = TRY(work.read(*running, false));
   context.finished(*running);
-  context.activity().complete(std::move(result),
-                              context.meta_json(all_hints(*work.query, *running)));
+  context.activity().complete(std::move(result), context.meta_json(work.hints(*running)));
   return {};
 }
 

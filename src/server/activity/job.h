@@ -14,6 +14,10 @@ struct JobWork {
   TimeBounds bounds;
   // Pulls a query to its end: the job's own, and before that some over a part of its events.
   std::function<Result<KeptResult>(query::RunningQuery&, bool is_partial)> read;
+  // Where the server wrote a part of the query: makes a hint fit what the client asked.
+  void (*reword)(std::string& hint) = nullptr;
+
+  std::vector<std::string> hints(const query::RunningQuery& running) const;
 };
 
 // Completes the context's activity. Errors: those of the query.

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <string_view>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -122,6 +123,15 @@ Result<std::shared_ptr<const spl2::Query>> histogram_query(spl2::Query query,
   if (pipeline.sources.empty()) pipeline.sources = query.main->sources;
   query.main = std::make_shared<const spl2::Pipeline>(std::move(pipeline));
   return std::make_shared<const spl2::Query>(std::move(query));
+}
+
+void reword_histogram_hint(std::string& hint) {
+  for (const std::string_view carried : {", #1", ", #2"})
+    if (const std::size_t at = hint.rfind(carried); at != std::string::npos)
+      hint.erase(at, carried.size());
+  constexpr std::string_view kOfSeries = "timechart: the column ";
+  if (hint.starts_with(kOfSeries))
+    hint = "the series " + hint.substr(kOfSeries.size(), hint.find(';') - kOfSeries.size());
 }
 
 }  // namespace lynxdb::server

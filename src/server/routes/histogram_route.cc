@@ -137,7 +137,7 @@ Result<JobWork> work_of(const QueryContext& context, const Question& question,
   };
   const HistogramShape shape{question.index, span.text, question.zone, question.by,
                              question.series};
-  return JobWork{TRY(histogram_query(query, shape)), bounds, read};
+  return JobWork{TRY(histogram_query(query, shape)), bounds, read, reword_histogram_hint};
 }
 
 Result<Response> run(QueryContext& context, const Question& question, const spl2::Query& query) {
@@ -145,7 +145,7 @@ Result<Response> run(QueryContext& context, const Question& question, const spl2
   const auto running = TRY(context.start(work.query, work.bounds));
   const KeptResult result = TRY(work.read(*running, false));
   context.finished(*running);
-  return data_response(*result.json(0, 0), context.meta_json(all_hints(query, *running)));
+  return data_response(*result.json(0, 0), context.meta_json(work.hints(*running)));
 }
 
 void histogram(Api& api, const ExchangePtr& exchange) {

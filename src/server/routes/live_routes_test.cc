@@ -212,6 +212,21 @@ TEST_F(LiveTest, AHistogramCountsWhatRowByRowCommandsLetThrough) {
   }
 }
 
+TEST_F(LiveTest, HintsOfAHistogramKeepItsQueryToThemselves) {
+  store("k=NULL\nm=1");
+  clock_.advance(std::chrono::seconds(1));
+  const std::pair<std::string, std::string> cases[] = {
+      {"q=|table+m|where+missing%3D1&by=k", R"(the columns are m")"},
+      {"by=k",
+       R"("the series NULL has the events with the value \"NULL\" and those without one")"}};
+  for (const auto& [asked, expected] : cases) {
+    EXPECT_THAT(fetch("/histogram?" + asked).body, HasSubstr(expected));
+    const std::string job = "/query/jobs/" + member(fetch("/histogram?wait=0&" + asked), "job_id");
+    fetch(job + "/stream");
+    EXPECT_THAT(fetch(job).body, HasSubstr(expected));
+  }
+}
+
 TEST_F(LiveTest, AHistogramHasSeriesAlsoAsAJob) {
   store("k=a\nk=a\nk=b\nk=c\nk=a");
   clock_.advance(std::chrono::seconds(1));
