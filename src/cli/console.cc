@@ -51,7 +51,10 @@ void Console::error(std::string_view message, std::string_view suggestion) const
 }
 
 void Console::hint(std::string_view text) const {
-  if (!options_.quiet) write_line(labelled(options_.color, kYellow, "hint:", text));
+  if (options_.take_hint)
+    options_.take_hint(auth::redacted(std::string(text)));
+  else if (!options_.quiet)
+    write_line(labelled(options_.color, kYellow, "hint:", text));
 }
 
 void Console::note(std::string_view text) const {

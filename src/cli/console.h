@@ -1,7 +1,9 @@
 // Everything that is said on standard error: errors, hints, statistics, the log.
 #pragma once
 
+#include <functional>
 #include <string_view>
+#include <utility>
 
 #include "base/error.h"
 
@@ -15,9 +17,11 @@ class Console {
     bool verbose = false;
     bool debug = false;
     bool color = false;  // Standard error is a terminal that wants colours.
+    // Gets the hints in the place of standard error, also when quiet. Must be thread-safe.
+    std::function<void(std::string_view)> take_hint{};
   };
   Console() = default;
-  explicit Console(Options options) : options_(options) {}
+  explicit Console(Options options) : options_(std::move(options)) {}
 
   // "error: what", then "hint: what to do" if there is a suggestion.
   void error(const base::Error& error) const;

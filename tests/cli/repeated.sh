@@ -21,6 +21,8 @@ run diff '* | stats count by level' app.json
 expect_code 0; expect_out ''; expect_err_has 'hint: no events match in either range'
 run diff '* | staats' app.json
 expect_code 4; expect_err_has 'did you mean: stats'
+run diff --server http://127.0.0.1:1 '*' <app.json
+expect_err_has 'does not read standard input'
 run diff --ago never '*' app.json
 expect_code 2; expect_err_has '--ago'
 
@@ -71,6 +73,10 @@ if command -v python3 >/dev/null; then
   printf '%s\n' 'wait every 1s: * | stats count by level' 'wait error      2' 'wait \x1b[H' 'wait every 1s' 'type \x03' |
     python3 "$typist" "$lynxdb" watch -n 1 '* | stats count by level' app.json >out 2>err
   code=$? ran='lynxdb watch on a terminal'
+  expect_code 130; expect_err ''
+  printf '%s\n' "wait did you mean 'level'" 'type \x03' |
+    python3 "$typist" "$lynxdb" watch -n 1 '* | stats count by levle' app.json >out 2>err
+  code=$? ran='lynxdb watch with a hint, on a terminal'
   expect_code 130; expect_err ''
 fi
 finish

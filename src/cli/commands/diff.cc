@@ -120,6 +120,10 @@ int run(const Session& given) {
   const std::vector<std::string>& words = given.arguments.positionals;
   if (words.size() != 1)
     return wrong_arguments(given, kDiffCommand, "diff takes one query, in quotes");
+  if (given.arguments.files.empty() && given.streams.input == InputKind::kData)
+    given.console.hint(
+        "diff asks the server and does not read standard input; for a file: lynxdb diff QUERY "
+        "FILE");
   Session session = given;
   session.streams.input = InputKind::kNone;
   if (std::ranges::find(session.arguments.files, "-") != session.arguments.files.end())

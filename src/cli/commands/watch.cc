@@ -9,6 +9,7 @@
 #include <thread>
 #include <utility>
 
+#include "base/mutex.h"
 #include "cli/command.h"
 #include "cli/exit_code.h"
 #include "cli/query_setup.h"
@@ -35,6 +36,23 @@ std::string title_of(const std::string& query, milliseconds every) {
                      static_cast<double>(every.count()) / 1000, query);
 }
 
+// What a query says beside its rows; on standard error it would be painted over.
+class ScreenHints {
+ public:
+  void add(std::string_view hint) {
+    const base::MutexLock lock(mutex_);
+    lines_ += fmt::format("hint: {}\n", hint);
+  }
+  std::string take() {
+    const base::MutexLock lock(mutex_);
+    return std::exchange(lines_, "");
+  }
+
+ private:
+  base::Mutex mutex_;
+  std::string lines_ GUARDED_BY(mutex_);
+};
+
 int run(const Session& given) {
   const std::vector<std::string>& words = given.arguments.positionals;
   if (words.size() != 1)
@@ -51,10 +69,15 @@ int run(const Session& given) {
   session.streams.input = InputKind::kNone;
   session.arguments.no_stats = true;
   const bool in_place = session.streams.output_is_terminal;
+  ScreenHints hints;
+  const auto take_hint = [&](std::string_view hint) {
+    if (!given.arguments.quiet) hints.add(hint);
+  };
   if (in_place) {
     session.arguments.quiet = true;
     session.arguments.no_color = true;
-    session.console = Console({.quiet = true, .color = given.streams.color_wanted});
+    session.console =
+        Console({.quiet = true, .color = given.streams.color_wanted, .take_hint = take_hint});
   }
   bool answered = false;
   while (true) {
@@ -67,8 +90,9 @@ int run(const Session& given) {
     // A server may be away for a while; what never worked will not.
     if (code == kExitInterrupted || (code != kExitOk && !answered)) return code;
     if (last_query_was_signalled()) return kExitInterrupted;
+    const std::string lines = hints.take() + answer;
     if (in_place && code == kExitOk)
-      show_screen(title_of(words.front(), *every), answer.empty() ? "no events match\n" : answer,
+      show_screen(title_of(words.front(), *every), lines.empty() ? "no events match\n" : lines,
                   !answered);
     answered = true;
     std::this_thread::sleep_until(next);

@@ -8,6 +8,7 @@
 #include <map>
 #include <optional>
 #include <string_view>
+#include <type_traits>
 #include <utility>
 #include <variant>
 
@@ -25,6 +26,7 @@ struct Cell {
   std::string json = "null";
   std::optional<double> number{};
   bool is_whole = false;
+  std::optional<std::int64_t> time_ns{};  // Of `_time`, as it is shown.
 };
 
 struct Row {
@@ -43,27 +45,25 @@ struct ShownTimes {
   const std::optional<event::TimeZone>& zone;
 };
 
-std::string time_json(std::string_view text, const ShownTimes& times) {
-  std::string json;
-  const std::optional<std::int64_t> ns = event::try_time_expression(text, 0);
-  if (!ns) {
-    event::append_json_string(text, json);
-    return json;
+Cell time_cell(std::string_view text, const ShownTimes& times) {
+  Cell cell{.json = "", .time_ns = event::try_time_expression(text, 0)};
+  if (!cell.time_ns) {
+    event::append_json_string(text, cell.json);
+    return cell;
   }
+  *cell.time_ns += times.shift_ns;
   if (times.zone)
-    json = local_time(*ns + times.shift_ns, *times.zone);
+    cell.json = local_time(*cell.time_ns, *times.zone);
   else
-    event::append_timestamp(*ns + times.shift_ns, json);
-  return "\"" + json + "\"";
+    event::append_timestamp(*cell.time_ns, cell.json);
+  cell.json = "\"" + cell.json + "\"";
+  return cell;
 }
 
 Cell cell_of(std::string_view name, element value, const ShownTimes& times) {
-  Cell cell;
   std::string_view text;
-  if (name == event::kTime && value.get(text) == simdjson::SUCCESS)
-    cell.json = time_json(text, times);
-  else
-    cell.json = simdjson::minify(value);
+  if (name == event::kTime && value.get(text) == simdjson::SUCCESS) return time_cell(text, times);
+  Cell cell{.json = simdjson::minify(value)};
   double number = 0;
   if (value.get(number) == simdjson::SUCCESS) cell.number = number;
   cell.is_whole = value.type() == element_type::INT64;
@@ -85,6 +85,32 @@ Result<std::vector<Row>> rows_of(std::string_view lines, const ShownTimes& times
     lines.remove_prefix(std::min(end + 1, lines.size()));
   }
   return rows;
+}
+
+std::vector<std::int64_t> bucket_starts(const std::vector<Row>& rows) {
+  std::set<std::int64_t> starts;
+  for (const Row& row : rows)
+    if (const Cell* cell = row.find(event::kTime); cell != nullptr && cell->time_ns)
+      starts.insert(*cell->time_ns);
+  return {starts.begin(), starts.end()};
+}
+
+// Where the ranges are no whole number of buckets apart: how far the earlier buckets are from the
+// nearest later ones.
+std::int64_t distance_to_buckets(const std::vector<Row>& before, const std::vector<Row>& now) {
+  const std::vector<std::int64_t> earlier = bucket_starts(before);
+  const std::vector<std::int64_t> later = bucket_starts(now);
+  const auto meets = [&](std::int64_t start) { return std::ranges::binary_search(later, start); };
+  if (earlier.empty() || later.empty() || std::ranges::any_of(earlier, meets)) return 0;
+  std::vector<std::int64_t> lengths;
+  for (const auto* starts : {&earlier, &later})
+    for (std::size_t i = 1; i < starts->size(); ++i)
+      lengths.push_back((*starts)[i] - (*starts)[i - 1]);
+  if (lengths.empty()) return 0;
+  std::ranges::sort(lengths);  // The median: not all days have 24 hours.
+  const std::int64_t length = lengths[lengths.size() / 2];
+  const std::int64_t past = ((earlier.front() - later.front()) % length + length) % length;
+  return past < length - past ? -past : length - past;
 }
 
 void add_member(std::string_view name, std::string_view json, std::string& out) {
@@ -111,14 +137,17 @@ std::string percent_json(double change, double earlier) {
 class Comparison {
  public:
   Comparison(std::vector<Row> before, std::vector<Row> now, const AnswerColumns& columns)
-      : before_(std::move(before)), now_(std::move(now)), counts_(columns.counts) {
+      : before_(std::move(before)), now_(std::move(now)), columns_(columns) {
     for (const auto* rows : {&now_, &before_})
       for (const Row& row : *rows) learn(row);
     const auto is_known = [this](const std::string& key) {
       return std::ranges::find(names_, key) != names_.end();
     };
     // A key that was renamed or dropped on the way says nothing.
-    if (!columns.keys.empty() && std::ranges::all_of(columns.keys, is_known)) keys_ = columns.keys;
+    if (!columns.keys.empty() && std::ranges::all_of(columns.keys, is_known))
+      keys_ = columns.keys;
+    else if (!columns.is_total || before_.size() > 1 || now_.size() > 1)
+      keys_ = texts_;
   }
 
   std::vector<std::string> rows() const {
@@ -143,7 +172,7 @@ class Comparison {
   void learn(const Row& row) {
     for (const auto& [name, cell] : row.cells) {
       if (std::ranges::find(names_, name) == names_.end()) names_.push_back(name);
-      if (!cell.number && cell.json != "null") keys_.insert(name);
+      if (!cell.number && cell.json != "null") texts_.insert(name);
     }
   }
 
@@ -156,25 +185,33 @@ class Comparison {
     return key;
   }
 
-  Cell value(const Row* row, const std::string& name) const {
+  // `row`: one of `answer`, or null.
+  Cell value(const std::vector<Row>& answer, const Row* row, const std::string& name) const {
     const Cell* cell = row == nullptr ? nullptr : row->find(name);
     if (cell != nullptr) return *cell;
-    if (row == nullptr && counts_.contains(name))
-      return {.json = "0", .number = 0, .is_whole = true};
-    return {};
+    if (row == nullptr && answer.size() >= columns_.rows_max) return {};
+    const auto has = [&](std::string_view column) {
+      return !answer.empty() && answer.front().find(column) != nullptr;
+    };
+    const bool is_zero = columns_.counts_series ? has(name) || !has("OTHER")
+                                                : row == nullptr && columns_.counts.contains(name);
+    return is_zero ? Cell{.json = "0", .number = 0, .is_whole = true} : Cell{};
   }
 
   std::string joined(const Row* before, const Row* now) const {
     std::string json;
     for (const std::string& name : names_)
-      if (keys_.contains(name))
-        add_member(name, value(now != nullptr ? now : before, name).json, json);
+      if (keys_.contains(name)) {
+        const Cell* key = (now != nullptr ? now : before)->find(name);
+        add_member(name, key != nullptr ? key->json : "null", json);
+      }
     for (const std::string& name : names_) {
       if (keys_.contains(name)) continue;
-      const Cell earlier = value(before, name);
-      const Cell later = value(now, name);
+      const Cell earlier = value(before_, before, name);
+      const Cell later = value(now_, now, name);
       add_member(name + "_before", earlier.json, json);
       add_member(name, later.json, json);
+      if (texts_.contains(name)) continue;
       const bool known = earlier.number && later.number;
       const double change = known ? *later.number - *earlier.number : 0;
       add_member(name + "_change",
@@ -188,31 +225,83 @@ class Comparison {
 
   const std::vector<Row> before_;
   const std::vector<Row> now_;
-  const std::set<std::string>& counts_;
+  const AnswerColumns& columns_;
   std::vector<std::string> names_;
+  std::set<std::string> texts_;  // Columns with anything but numbers.
   std::set<std::string> keys_;
 };
+
+bool is_count(const spl2::Aggregate& aggregate) {
+  return aggregate.function == "count" || aggregate.function == "dc";
+}
+
+template <typename T, typename... Kinds>
+constexpr bool kIsAnyOf = (std::is_same_v<T, Kinds> || ...);
 
 struct ColumnsOfCommand {
   AnswerColumns& columns;
 
   void operator()(const spl2::StatsCommand& command) const {
-    columns = {};
+    columns = {.keys = {}, .counts = {}, .is_total = command.by.empty()};
     for (const spl2::ByKey& key : command.by) columns.keys.insert(key.output);
-    for (const spl2::Aggregate& aggregate : command.aggregates)
-      if (aggregate.function == "count" || aggregate.function == "dc")
-        columns.counts.insert(aggregate.output);
+    add_counts(command.aggregates);
   }
   void operator()(const spl2::TimechartCommand& command) const {
-    columns = {.keys = {std::string(event::kTime)}, .counts = {}};
-    if (command.by && command.long_format) columns.keys.insert(command.by->output);
+    columns = {.keys = {std::string(event::kTime)}, .counts = {}, .has_buckets = command.fill};
+    if (!command.by)
+      add_counts(command.aggregates);
+    else if (command.long_format)
+      columns.keys.insert(command.by->output);
+    else
+      columns.counts_series = (command.use_other || command.limit == 0) &&
+                              std::ranges::all_of(command.aggregates, is_count);
   }
   void operator()(const spl2::TopCommand& command) const {
     columns = {.keys = {command.by.begin(), command.by.end()}, .counts = {"count"}};
     columns.keys.insert(command.field);
+    if (command.limit > 0) columns.rows_max = command.limit;
+  }
+  void operator()(const spl2::PatternsCommand& command) const {
+    columns = {.keys = {command.by.begin(), command.by.end()}, .counts = {"count"}};
+    columns.keys.insert("pattern");
+  }
+  void operator()(const spl2::FacetsCommand& command) const {
+    columns = {.keys = {"field", "value"}, .counts = {"count"}};
+    if (command.limit > 0) columns.rows_max = command.limit;
+  }
+  void operator()(const spl2::XyseriesCommand& command) const {
+    columns = {.keys = {command.x}, .counts = {}};
+  }
+  void operator()(const spl2::RenameCommand& command) const {
+    for (std::set<std::string>* names : {&columns.keys, &columns.counts}) {
+      std::set<std::string> renamed;
+      for (const auto& pair : command.pairs)
+        if (names->erase(pair.from) > 0) renamed.insert(pair.to);
+      for (const auto& pair : command.pairs) names->erase(pair.to);
+      names->merge(renamed);
+    }
+  }
+  void operator()(const spl2::EvalCommand& command) const {
+    for (const auto& assignment : command.assignments) columns.counts.erase(assignment.field);
+    columns.counts_series = false;
   }
   template <typename Other>
-  void operator()(const Other& /*command*/) const {}
+  void operator()([[maybe_unused]] const Other& command) const {
+    if constexpr (kIsAnyOf<Other, spl2::HeadCommand, spl2::TailCommand>) {
+      columns.rows_max = std::min(columns.rows_max, command.count);
+    } else if constexpr (kIsAnyOf<Other, spl2::SearchCommand, spl2::WhereCommand,
+                                  spl2::RegexCommand, spl2::DedupCommand, spl2::JoinCommand>) {
+      columns.rows_max = 0;
+      columns.has_buckets = columns.counts_series = false;
+    } else if constexpr (!kIsAnyOf<Other, spl2::SortCommand, spl2::ReverseCommand>) {
+      columns.counts_series = false;
+    }
+  }
+
+  void add_counts(const std::vector<spl2::Aggregate>& aggregates) const {
+    for (const spl2::Aggregate& aggregate : aggregates)
+      if (is_count(aggregate)) columns.counts.insert(aggregate.output);
+  }
 };
 
 }  // namespace
@@ -228,6 +317,9 @@ Result<std::vector<std::string>> compare_rows(const ComparedRows& rows,
                                               const AnswerColumns& columns) {
   std::vector<Row> before = TRY(rows_of(rows.before, {rows.shift_ns, rows.zone}));
   std::vector<Row> now = TRY(rows_of(rows.now, {0, rows.zone}));
+  if (const std::int64_t distance = columns.has_buckets ? distance_to_buckets(before, now) : 0;
+      distance != 0)
+    before = TRY(rows_of(rows.before, {rows.shift_ns + distance, rows.zone}));
   return Comparison(std::move(before), std::move(now), columns).rows();
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <limits>
 #include <optional>
 #include <set>
 #include <string>
@@ -17,6 +18,11 @@ namespace lynxdb::cli {
 struct AnswerColumns {
   std::set<std::string> keys;    // Empty: those that hold anything but numbers.
   std::set<std::string> counts;  // 0 where a row is missing; the others are unknown there.
+  // An answer with so many rows may have left some out: what it lacks is unknown, not 0.
+  std::uint64_t rows_max = std::numeric_limits<std::uint64_t>::max();
+  bool is_total = false;       // Of stats without `by`: one row, and no keys.
+  bool has_buckets = false;    // The rows are those of a timechart, the empty ones too.
+  bool counts_series = false;  // Each column but `_time` is a count; OTHER has those left out.
 };
 
 AnswerColumns answer_columns(const spl2::Query& query);
@@ -29,8 +35,9 @@ struct ComparedRows {
   std::optional<event::TimeZone> zone{};  // In which `_time` is shown.
 };
 
-// JSON objects: the keys, then for each number its `x_before`, `x`, `x_change` and `x_percent`. In
-// the order of `now`; what was only before comes last. Errors: kCorruption (no JSON objects).
+// JSON objects: the keys, then for each number its `x_before`, `x`, `x_change` and `x_percent`; for
+// other values the first two. In the order of `now`; what was only before comes last. Errors:
+// kCorruption (no JSON objects).
 Result<std::vector<std::string>> compare_rows(const ComparedRows& rows,
                                               const AnswerColumns& columns);
 
