@@ -67,12 +67,12 @@ bool has_input(const StandardStreams& streams, std::span<const std::string> argu
   });
 }
 
-// `lynxdb 'level=error' app.log`: a file behind the word at `position`.
+// `lynxdb 'level=error' app.log`: a file behind the word at `position`, even a missing one.
 bool has_file_behind(std::span<const std::string> arguments, std::size_t position) {
   for (arguments = arguments.subspan(position + 1);;) {
     const std::optional<std::size_t> next = command_position(arguments);
     if (!next) return false;
-    if (names_file(arguments[*next])) return true;
+    if (names_file(arguments[*next]) || looks_like_path(arguments[*next])) return true;
     arguments = arguments.subspan(*next + 1);
   }
 }
@@ -189,7 +189,8 @@ Result<> prepare(Session& session, const Request& request) {
   if (request.query) session.arguments.positionals = {*request.query};
   if (session.arguments.help) return {};
   if (request.command->words_before_files > 0)
-    TRY(take_files(session.arguments, request.command->words_before_files));
+    TRY(take_files(session.arguments, request.command->words_before_files,
+                   !request.command->arguments.starts_with('[')));
   // That of import is the format of what it reads.
   if (session.arguments.format && request.command != &kImportCommand)
     TRY(output::output_format_named(*session.arguments.format));
@@ -198,16 +199,21 @@ Result<> prepare(Session& session, const Request& request) {
   return {};
 }
 
-// `lynxdb count app.log` asks a server for the text "app.log": seldom what is meant.
+// `lynxdb count app.log` asks a server for the text "app.log", and `lynxdb -f *.log` may look for
+// the name of the second file in the first: seldom what is meant.
 void hint_at_file(const Session& session, const Command& command) {
   const Arguments& arguments = session.arguments;
   if (command.words_before_files == 0 || arguments.positionals.empty() || arguments.server ||
-      arguments.profile || choose_mode(session) != Mode::kServer)
+      arguments.profile)
     return;
   const std::string& word = arguments.positionals.back();
-  if (word != "-" && word.find('.') != std::string::npos && names_file(word))
+  if (word == "-" || word.find('.') == std::string::npos || !names_file(word)) return;
+  if (choose_mode(session) == Mode::kServer)
     session.console.hint("this asks a server for '" + word + "'; to read the file, write --file " +
                          word);
+  else if (!arguments.files.empty())
+    session.console.hint("'" + word + "' is taken as the query, not as a file; '*' is the query " +
+                         "for all events");
 }
 
 }  // namespace

@@ -139,12 +139,13 @@ std::string overview_help() {
 }
 
 int wrong_arguments(const Session& session, const Command& command, std::string_view message) {
-  const std::string call = "lynxdb " + std::string(command.name);
   std::string hint = "usage: " + call_text(command) + " [flags]";
-  // As grep takes them: lynxdb query 'level=error' app.log
-  for (const std::string& word : session.arguments.positionals)
-    if (std::error_code ignored; std::filesystem::is_regular_file(word, ignored))
-      hint = "files are named with --file: " + call + " --file " + word + " ...";
+  // `lynxdb status app.log` was meant as grep takes it.
+  const std::vector<std::string>& words = session.arguments.positionals;
+  if (std::error_code ignored; command.arguments.empty() && !words.empty() &&
+                               std::filesystem::is_regular_file(words.front(), ignored))
+    hint = "to search the file for this word: lynxdb query " + std::string(command.name) + " " +
+           words.front();
   session.console.error(message, hint);
   return kExitUsage;
 }

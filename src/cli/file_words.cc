@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <iterator>
+#include <span>
 #include <system_error>
 #include <utility>
 #include <vector>
@@ -12,10 +13,17 @@
 namespace lynxdb::cli {
 namespace {
 
-// "logs/app.log", but not "a=1.5" and "user.name AND x".
-bool looks_like_path(const std::string& word) {
-  return word.find_first_of("./") != std::string::npos &&
-         word.find_first_of(" =<>|\"'(") == std::string::npos;
+// Whether a glob may have made both: a.log and b.log, app.log and app.log.1.
+bool is_sibling(const std::filesystem::path& file, const std::filesystem::path& other) {
+  return file.parent_path() == other.parent_path() &&
+         ((file.has_extension() && file.extension() == other.extension()) ||
+          other.filename().string().starts_with(file.filename().string()));
+}
+
+// `count -f *.log`: there is no query, and none is needed.
+bool are_all_files(std::span<const std::string> words, const std::vector<std::string>& files) {
+  if (files.empty() || !std::ranges::all_of(words, names_file)) return false;
+  return words.size() > 1 || (words.size() == 1 && is_sibling(files.back(), words[0]));
 }
 
 Error no_such_file(const std::string& word) {
@@ -25,6 +33,11 @@ Error no_such_file(const std::string& word) {
 
 }  // namespace
 
+bool looks_like_path(const std::string& word) {
+  return word.find_first_of("./") != std::string::npos &&
+         word.find_first_of(" =<>|\"'(") == std::string::npos;
+}
+
 bool names_file(const std::string& word) {
   if (word == "-") return true;
   std::error_code unreadable;
@@ -33,12 +46,21 @@ bool names_file(const std::string& word) {
          query::expand_inputs({word}).has_value();
 }
 
-Result<> take_files(Arguments& arguments, std::size_t words_max) {
+Result<> take_files(Arguments& arguments, std::size_t words_max, bool needs_words) {
   std::vector<std::string>& words = arguments.positionals;
   const auto is_number = [](const std::string& word) {
     return word.find_first_not_of("0123456789") == std::string::npos;
   };
   if (words_max == 2 && !words.empty() && !is_number(words.front())) words_max = 1;
+  // Of `sample 3 -f *.log`, the number stays.
+  const auto counts = static_cast<std::ptrdiff_t>(words_max - 1);
+  if (!needs_words && !words.empty()) {
+    const std::span<const std::string> rest(words.begin() + counts, words.end());
+    if (are_all_files(rest, arguments.files)) {
+      std::ranges::copy(rest, std::back_inserter(arguments.files));
+      words.erase(words.begin() + counts, words.end());
+    }
+  }
   if (words.size() <= words_max) return {};
   std::vector<std::string> files;
   std::vector<std::string> others;

@@ -10,13 +10,17 @@
 
 namespace lynxdb::cli {
 
+// "logs/app.log", but not "a=1.5" and "user.name AND x".
+bool looks_like_path(const std::string& word);
+
 // Whether a word is the name of a file, or a glob that has some; "-" is standard input.
 bool names_file(const std::string& word);
 
 // Moves what are files from `positionals` to `files`, when there are more words than the command
 // takes: 1, a query; 2, a number that may be left out and a query. Leaves them as they are when
 // that makes no sense: the command says what is wrong. Errors: kInvalidArgument (a word that looks
-// like a file, but is none; no query among files).
-Result<> take_files(Arguments& arguments, std::size_t words_max);
+// like a file, but is none; no query among files). Unless it `needs_words`, all that
+// follows --file may be files.
+Result<> take_files(Arguments& arguments, std::size_t words_max, bool needs_words);
 
 }  // namespace lynxdb::cli

@@ -243,8 +243,9 @@ void RemoteQuery::report_hints(const client::StreamEnd& end) const {
   if (since != nullptr && !arguments.since && !arguments.from && !arguments.to)
     hints.push_back("only events since " + since->text + " (default_since in " + since->origin +
                     ")");
+  // A server also scans nothing where its indexes tell that nothing can match.
   if (received_.load() == 0 && !session_.is_half_of_answer)
-    hints.emplace_back(end.scanned == 0 ? "no events in this index and time range"
+    hints.emplace_back(end.scanned == 0 ? "no events match in this index and time range"
                                         : "no events match");
   std::set<std::string_view> shown;
   for (const std::string& hint : hints)

@@ -13,6 +13,7 @@
 
 #include "cli/pipe_input.h"
 #include "files/line_source.h"
+#include "spl2/ascii_case.h"
 
 namespace lynxdb::cli {
 
@@ -31,10 +32,14 @@ class CapturedOutput final : public output::ByteSink {
   std::string& text_;
 };
 
+std::string ending_of(const std::string& path) {
+  return spl2::to_lower(std::filesystem::path(path).extension().string());
+}
+
 // Of `-o errors.csv`; nullopt when the ending says nothing.
 std::optional<output::OutputFormat> format_of_file(const Session& session) {
   if (writes_to_standard_output(session)) return std::nullopt;
-  const std::string ending = std::filesystem::path(*session.arguments.output).extension();
+  const std::string ending = ending_of(*session.arguments.output);
   if (ending == ".csv") return output::OutputFormat::kCsv;
   if (ending == ".tsv") return output::OutputFormat::kTsv;
   if (ending == ".json" || ending == ".ndjson" || ending == ".jsonl")
@@ -82,7 +87,11 @@ Result<std::unique_ptr<output::ByteSink>> open_output(const Session& session) {
     return Error{ErrorCode::kInvalidArgument,
                  "--output would replace " + *session.arguments.output + ", which the query reads",
                  "write to another file"};
-  if (session.arguments.output->ends_with(".xlsx") || session.arguments.output->ends_with(".xls"))
+  const std::string ending = ending_of(*session.arguments.output);
+  if (ending == ".gz" || ending == ".zst" || ending == ".zip" || ending == ".xz" ||
+      ending == ".bz2")
+    session.console.hint("this file will not be compressed; for that, write ... | gzip >FILE");
+  if (ending == ".xlsx" || ending == ".xls")
     session.console.hint(
         "this file will be text, not a workbook; spreadsheets open what -o NAME.csv writes");
   return TRY(output::file_sink(*session.arguments.output));

@@ -39,6 +39,27 @@ run query '| stats count' -f logs/a.log logs/b.log
 expect_out '{"count":2}'
 run query -f logs/a.log logs/b.log logs/b.log
 expect_code 2; expect_err_has 'no query given, only files'
+run -f logs/a.log logs/b.log
+expect_err_has "'logs/b.log' is taken as the query"
+# These need no query.
+run count -f logs/a.log logs/b.log
+expect_out '{"count":2}'
+run count -f logs/a.log logs/b.log app.json
+expect_out '{"count":7}'
+run sample 3 -f logs/a.log logs/b.log
+expect_out_lines 2
+run fields -f logs/a.log logs/b.log
+expect_out_has '"name":"_raw","type":"string","count":2'
+run count -f logs/a.log app.json
+expect_out '{"count":0}'; expect_err_has "'app.json' is taken as the query"
+run line nosuch.log
+expect_code 2; expect_err_has "no file 'nosuch.log'"
+run status app.json
+expect_code 2; expect_err_has 'lynxdb query status app.json'
+run query '| stats count' app.json -o COUNT.CSV
+[ "$(head -1 COUNT.CSV)" = count ] || fail 'COUNT.CSV is no csv'
+run query '*' app.json -o all.json.gz
+expect_err_has 'will not be compressed'
 run count line logs/a.log logs/b.log
 expect_out '{"count":2}'
 run sample 1 first logs/a.log logs/b.log -F raw

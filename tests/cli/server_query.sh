@@ -54,6 +54,8 @@ expect_code 2
 # No rows.
 run query nothing
 expect_code 0; expect_out ''; expect_err_has 'no events match'
+run query pruned
+expect_err_has 'no events match in this index and time range'
 run query --fail-on-empty nothing
 expect_code 6
 
