@@ -7,7 +7,9 @@
 #include <array>
 
 #include "event/event_batch.h"
+#include "event/time/time_expression.h"
 #include "spl2/name_printer.h"
+#include "spl2/time_bound.h"
 
 namespace lynxdb::spl2 {
 namespace {
@@ -106,6 +108,12 @@ void hint_at_habits(Context& context, const Expr& left, Op op, const Expr& right
     context.hint(right.span, fmt::format("{0} is read as a subtraction; a date needs quotes: "
                                          "\"{0}\"",
                                          written));
+  if (const auto* time = std::get_if<std::string>(&right.literal);
+      time != nullptr && left.name == event::kTime && op != Op::kEq && op != Op::kNe &&
+      !event::try_time_expression(*time, 0) && !time_bound(*time, context.options.zone))
+    context.hint(right.span, fmt::format("\"{}\" is no time; times are written as \"-1h\" or "
+                                         "\"2026-01-15T10:00\"",
+                                         *time));
   if ((op != Op::kEq && op != Op::kNe) || right.kind != ExprKind::kLiteral) return;
   if (const auto* text = std::get_if<std::string>(&right.literal))
     hint_at_network(context, left.name, *text, right.span);

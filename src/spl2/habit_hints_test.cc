@@ -27,6 +27,10 @@ TEST(HabitHints, SayWhatToWrite) {
       {"_time>noonish", "is no time"},
       {"* | search latest=soon", "read as a field"},
       {"where _time>2026-01-15", "a date needs quotes"},
+      {R"(where _time>"yesterday")", "is no time"},
+      {"level=error stats avg(ms) by host", "the command is | stats"},
+      {"a OR b timechart count", "the command is | timechart"},
+      {"regex Failed", "the command is | regex"},
       {"where user!=null", "user IS NOT NULL"},
       {"where 'Total events'>5", "`Total events`"},
   };
@@ -35,8 +39,10 @@ TEST(HabitHints, SayWhatToWrite) {
 }
 
 TEST(HabitHints, LeavePlainSearchesAlone) {
-  for (const char* query : {"10.0.*", "com.example.*", "org.apache.*Exception", R"(C:\data)", "-1",
-                            R"("-Xmx")", ".php", "path=a/8", R"(tags="a,b")", "where a=b-1-2"})
+  for (const char* query :
+       {"10.0.*", "com.example.*", "org.apache.*Exception", R"(C:\data)", "-1", R"("-Xmx")", ".php",
+        "path=a/8", R"(tags="a,b")", "where a=b-1-2", R"(where _time>"12:30")",
+        "cache stats updated", "no stats", R"(a "stats" count)", "no such table users"})
     EXPECT_THAT(hints_of(query), IsEmpty()) << query;
 }
 

@@ -46,29 +46,59 @@ std::string meant_by(std::string_view word) {
   return name != word && is_typing_mistake(word, name) ? name : "";
 }
 
-}  // namespace
-
-void hint_at_meant_command(Context& context, std::size_t start) {
-  const std::size_t end = search_run_end(context, start, false);
-  const std::string word = to_lower(context.cursor.text().substr(start, end - start));
-  const std::string command = meant_by(word);
-  if (command.empty()) return;
+// Whether what stands from `end` to the end of the search is what `command` takes.
+bool takes_rest(const Context& context, const std::string& command, std::size_t end) {
   Context trial = context;
   trial.errors.clear();
   trial.seen_options.clear();
   trial.cursor.seek(end);
   std::vector<Command> commands;
-  const CommandParser parse = find_command(command);
-  if ((command != word && trial.at_command_end()) || !parse(trial, command, commands) ||
-      !trial.at_command_end())
-    return;
+  return find_command(command)(trial, command, commands) && trial.at_command_end();
+}
+
+void hint_at_command(Context& context, Span span, const std::string& word,
+                     const std::string& command) {
   // Advice about the terms of a search that was not meant as one would mislead.
-  std::erase_if(context.hints, [end](const Hint& hint) { return hint.span.offset >= end; });
-  context.hint(context.cursor.span(start, end),
-               command == word
-                   ? fmt::format("'{0}' is looked for as a word: the command is | {0}", word)
-                   : fmt::format("'{}' is looked for as a word: did you mean the command {}?", word,
-                                 command));
+  std::erase_if(context.hints,
+                [&](const Hint& hint) { return hint.span.offset >= span.offset + span.length; });
+  context.hint(span, command == word
+                         ? fmt::format("'{0}' is looked for as a word: the command is | {0}", word)
+                         : fmt::format("'{}' is looked for as a word: did you mean the command {}?",
+                                       word, command));
+}
+
+// `level=error stats count`. Only commands that hardly are words of a message.
+void hint_at_missing_pipe(Context& context, const SearchExpr& search) {
+  constexpr std::array<std::string_view, 7> kNoWords = {
+      "stats", "eventstats", "streamstats", "timechart", "eval", "rex", "dedup"};
+  const SearchExpr& terms = search.kind == SearchKind::kOr ? *search.args.back() : search;
+  if (terms.kind != SearchKind::kAnd) return;
+  const auto term = std::ranges::find_if(terms.args, [&](const SearchPtr& each) {
+    return each->kind == SearchKind::kText && !each->values.front().quoted &&
+           is_one_of(kNoWords, each->values.front().text);
+  });
+  if (term == terms.args.end()) return;
+  const Span span = (*term)->span;
+  const std::string& word = (*term)->values.front().text;
+  if (takes_rest(context, word, span.offset + span.length))
+    hint_at_command(context, span, word, word);
+}
+
+}  // namespace
+
+void hint_at_meant_command(Context& context, std::size_t start, const SearchExpr& search) {
+  const std::size_t end = search_run_end(context, start, false);
+  const std::string word = to_lower(context.cursor.text().substr(start, end - start));
+  const std::string command = meant_by(word);
+  const bool has_more = search.kind == SearchKind::kAnd || search.kind == SearchKind::kOr;
+  // A regular expression often lacks its quotes.
+  const bool is_meant = word == "regex" ? has_more
+                                        : !command.empty() && (has_more || command == word) &&
+                                              takes_rest(context, command, end);
+  if (is_meant)
+    hint_at_command(context, context.cursor.span(start, end), word, command);
+  else
+    hint_at_missing_pipe(context, search);
 }
 
 }  // namespace lynxdb::spl2

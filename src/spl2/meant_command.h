@@ -3,12 +3,13 @@
 
 #include <cstddef>
 
+#include "spl2/ast.h"
 #include "spl2/context.h"
 
 namespace lynxdb::spl2 {
 
 // For a search that starts at `start`, and was read: a hint when its first word is nearly a command
-// and the others are what that command takes.
-void hint_at_meant_command(Context& context, std::size_t start);
+// and the others are what that command takes, or when it ends in a command without a pipe.
+void hint_at_meant_command(Context& context, std::size_t start, const SearchExpr& search);
 
 }  // namespace lynxdb::spl2

@@ -153,7 +153,7 @@ bool PipelineParser::parse_leading_search() {
   const std::size_t start = cursor_.position();
   SearchPtr expr = parse_search(context_, true);
   if (!expr) return false;
-  hint_at_meant_command(context_, start);
+  hint_at_meant_command(context_, start, *expr);
   ++command_count_;
   pipeline_.commands.push_back(
       {.node = SearchCommand{std::move(expr)}, .name = "search", .span = cursor_.span_from(start)});

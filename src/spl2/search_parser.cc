@@ -315,11 +315,8 @@ SearchPtr SearchParser::parse_time_bound(std::string_view field, const SearchPat
     return context_.fail(
         cursor_.span_from(start), fmt::format("{}= takes a time", field),
         "-1h, @d, now, 12:30, 2026-01-15, 2026-01-15T10:00:00Z or 01/15/2026:10:00:00");
-  context_.hint(
-      cursor_.span_from(start),
-      fmt::format(
-          "{}= is read as a bound of the time range: the range of the request does the same",
-          field));
+  context_.hint(cursor_.span_from(start),
+                fmt::format("{}= narrows the time range of the query", field));
   SearchExpr node{.kind = SearchKind::kCompare,
                   .op = field == "earliest" ? Op::kGe : Op::kLt,
                   .field = "_time"};

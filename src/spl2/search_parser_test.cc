@@ -131,9 +131,8 @@ TEST(Search, HintsAtTheCommandThatItLooksLike) {
     EXPECT_THAT(hints_of(text), ElementsAre(HasSubstr("did you mean the command"))) << text;
   for (const char* text : {"regex \"a.*b\"", "regex user=\"a.*\"", "mvexpand items"})
     EXPECT_THAT(hints_of(text), ElementsAre(HasSubstr("the command is |"))) << text;
-  for (const char* text :
-       {"status ok", "staats", "short circuit", "tcp reset", "stable release", "fail 5", "regex",
-        "regex timeout", "states counted", "there x=5", "error | stats count"})
+  for (const char* text : {"status ok", "staats", "short circuit", "tcp reset", "stable release",
+                           "fail 5", "regex", "states counted", "there x=5", "error | stats count"})
     EXPECT_THAT(hints_of(text), IsEmpty()) << text;
 }
 

@@ -54,6 +54,14 @@ for query in '"not" ms=1' 'search regex ms=1' 'regex'; do
   expect_err_lacks 'looked for as a word'
 done
 
+# Fields that commands make are not missed in the events; those that the query reads are listed.
+for query in '| eval x=1 | transaction host | table x, eventcount' '| timechart count by level | sort -error'; do
+  run query -f app.json "$query"
+  expect_err_lacks 'hint'
+done
+run query -f app.json '| stats count by level, program, pid'
+expect_err_has 'the first events have no field pid, program; they have '; expect_err_has 'level, message, ms'
+
 # Commands.
 run qurey '*'
 expect_code 2; expect_err "error: unknown command 'qurey'

@@ -82,9 +82,15 @@ std::set<std::string> fields_read(const spl2::Pipeline& pipeline, Shape shape,
     if (std::holds_alternative<spl2::UnrollCommand>(command.node) ||
         std::holds_alternative<spl2::JoinCommand>(command.node) ||
         std::holds_alternative<spl2::AppendCommand>(command.node) ||
-        std::holds_alternative<spl2::MultisearchCommand>(command.node))
+        std::holds_alternative<spl2::MultisearchCommand>(command.node) ||
+        std::holds_alternative<spl2::TimechartCommand>(command.node) ||
+        std::holds_alternative<spl2::XyseriesCommand>(command.node))
       break;
-    shape = shape_after(command, std::move(shape), cte);
+    // Its rows have the fields of their events, which its shape does not tell.
+    if (std::holds_alternative<spl2::TransactionCommand>(command.node))
+      shape.made.insert({"duration", "eventcount", "earliest_time", "latest_time", "closed"});
+    else
+      shape = shape_after(command, std::move(shape), cte);
   }
   return names;
 }
@@ -100,11 +106,15 @@ bool is_difference_of(std::string_view name, const std::set<std::string>& fields
   }
 }
 
-// Not `ip` for `id`: one letter in three may differ, and case.
+// Not `ip` for `id`: one letter in three may differ, and case. Else `user.name` for `name`.
 std::string nearest(const std::string& name, const std::vector<std::string_view>& known) {
   constexpr std::size_t kLettersPerMistake = 3;
-  const std::string near = base::suggest(name, known).value_or("");
-  return base::edit_distance(name, near) <= name.size() / kLettersPerMistake ? near : "";
+  std::string near = base::suggest(name, known).value_or("");
+  if (!near.empty() && base::edit_distance(name, near) <= name.size() / kLettersPerMistake)
+    return near;
+  const auto nested = std::ranges::find_if(
+      known, [tail = "." + name](std::string_view other) { return other.ends_with(tail); });
+  return nested == known.end() ? "" : std::string(*nested);
 }
 
 std::string some_of(std::span<const std::string_view> names) {
@@ -200,9 +210,14 @@ std::vector<std::string> MissingFields::hints(const std::set<std::string>& known
   for (const std::string& name : missing)
     if (const std::string near = nearest(name, candidates); !near.empty())
       hints.push_back(fmt::format("no field '{}' found; did you mean '{}'?", name, near));
-  if (names_all && !missing.empty() && !others.empty())
-    hints.push_back(
-        fmt::format("the first events have no '{}', but {}", *missing.begin(), some_of(others)));
+  if (!names_all || missing.empty()) return hints;
+  std::vector<std::string_view> all;
+  for (const std::string& name : known)
+    if (is_plain_name(name)) all.push_back(name);
+  const std::vector<std::string_view> lacking(missing.begin(), missing.end());
+  hints.push_back(fmt::format(
+      "the first events have no field {}; {}", some_of(lacking),
+      all.empty() ? "rex takes fields out of their text" : "they have " + some_of(all)));
   return hints;
 }
 

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <iterator>
 #include <limits>
 #include <optional>
 #include <string>
@@ -71,9 +73,25 @@ std::vector<std::int64_t> BucketChoice::choose(Hints& hints) {
         fmt::format("timechart leaves out empty buckets where events are far apart, as "
                     "between {} and {}",
                     from, to));
+  } else if (options_.fill) {
+    hint_at_stray(hints);
   }
   starts_.clear();
   return std::move(rows_);
+}
+
+void BucketChoice::hint_at_stray(Hints& hints) const {
+  const double apart = std::max(static_cast<double>(kAstrayNs), kFarApart * length_ns(span()));
+  const auto before = std::ranges::adjacent_find(starts_, [&](std::int64_t a, std::int64_t b) {
+    return static_cast<double>(b) - static_cast<double>(a) > apart;
+  });
+  if (before == starts_.end()) return;
+  std::string from;
+  std::string to;
+  event::append_timestamp(*before, from);
+  event::append_timestamp(*std::next(before), to);
+  hints.add(fmt::format(
+      "timechart: no events between {} and {}; cont=false leaves empty buckets out", from, to));
 }
 
 // One after the other, as they were taken: near 1970 a bucket of a time zone may start where its

@@ -37,6 +37,8 @@ class BucketChoice {
   void fill();
   // Fills gaps of up to `empty_max` buckets. False when there are too many rows.
   bool fill_gaps(double empty_max);
+  // Of years of empty buckets, as one event of 1970 makes them.
+  void hint_at_stray(Hints& hints) const;
 
   const TimechartOptions& options_;
   std::vector<spl2::TimeSpan> wider_;  // Taken one after the other; each holds whole ones before.
