@@ -311,6 +311,9 @@ def test_partial_results(binary):
         missing = sorted(p for each in meta["missing"] for p in each["partitions"])
         assert missing == list(range(12)), meta
         assert all(each["reason"] for each in meta["missing"]), meta
+        for path in ("histogram?from=-3650d", "fields?sample=10"):
+            status, body = node.request("GET", f"/api/v1/{path}&partial_results=true")
+            assert status == 200 and json.loads(body)["meta"]["partial"] is True, (status, body[:300])
         # The command line warns.
         shown = subprocess.run(
             [binary, "query", "--server", f"http://127.0.0.1:{node.http_port}", "--partial-results",

@@ -41,7 +41,7 @@ let nodes: Server[] = [];
 suite(
   "a cluster",
   async () => {
-    nodes = await startCluster(4);
+    nodes = await startCluster(4, { shard_query_timeout: "4s" });
     const [first] = nodes as [Server];
     await first.ingest(LOGS);
     return first;

@@ -48,4 +48,11 @@ Result<std::uint64_t> count_parameter(const Request& request, std::string_view n
   return count;
 }
 
+Result<bool> flag_parameter(const Request& request, std::string_view name) {
+  const std::string_view text = request.query.get(name);
+  if (text.empty() || text == "false" || text == "0") return false;
+  if (text == "true" || text == "1") return true;
+  return Error{ErrorCode::kInvalidArgument, std::string(name) + " must be true or false"};
+}
+
 }  // namespace lynxdb::server

@@ -24,4 +24,7 @@ Result<std::uint64_t> count_parameter(const Request& request, std::string_view n
                                       std::uint64_t otherwise, std::uint64_t max,
                                       std::uint64_t min = 1);
 
+// true or false from a parameter, false when absent. Errors: kInvalidArgument.
+Result<bool> flag_parameter(const Request& request, std::string_view name);
+
 }  // namespace lynxdb::server

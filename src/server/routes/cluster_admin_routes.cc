@@ -6,19 +6,13 @@
 #include "event/json_object.h"
 #include "event/json_writer.h"
 #include "server/cluster/cluster_admin.h"
+#include "server/query/internal_query.h"
 #include "server/routes/routes.h"
 
 namespace lynxdb::server {
 namespace {
 
 // A parameter that is true, false or absent.
-Result<bool> read_choice(const Request& request, std::string_view name) {
-  const std::string_view text = request.query.get(name);
-  if (text.empty() || text == "false" || text == "0") return false;
-  if (text == "true" || text == "1") return true;
-  return Error{ErrorCode::kInvalidArgument, std::string(name) + " must be true or false"};
-}
-
 void write_names(event::JsonWriter& out, std::string_view name,
                  const std::vector<std::string>& names) {
   out.name(name).begin_array();
@@ -73,9 +67,9 @@ Result<> read_recovery(const Request& request, ClusterWish& wish) {
 
 Result<ClusterWish> read_wish(ClusterWish::Kind kind, const Request& request) {
   ClusterWish wish{.kind = kind, .node = std::string(request.path_parameters.get("node"))};
-  wish.dry_run = TRY(read_choice(request, "dry_run"));
-  wish.force = TRY(read_choice(request, "force"));
-  if (kind == ClusterWish::Kind::kDrain && TRY(read_choice(request, "cancel")))
+  wish.dry_run = TRY(flag_parameter(request, "dry_run"));
+  wish.force = TRY(flag_parameter(request, "force"));
+  if (kind == ClusterWish::Kind::kDrain && TRY(flag_parameter(request, "cancel")))
     wish.kind = ClusterWish::Kind::kKeep;
   if (kind == ClusterWish::Kind::kRecover) TRY(read_recovery(request, wish));
   return wish;

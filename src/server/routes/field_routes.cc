@@ -34,6 +34,7 @@ struct Question {
   std::string text;  // Of a query; "" = all events.
   std::string zone;
   bool names_index = false;
+  bool takes_partial = false;
   std::uint64_t sample = 0;  // 0 = not given.
   std::uint64_t top = kTopValues;
 };
@@ -50,6 +51,7 @@ Result<Question> read_question(const Request& request) {
   question.zone = request.query.get("tz");
   if (!question.zone.empty()) TRY(event::TimeZone::named(question.zone));
   question.names_index = !request.query.get("index").empty();
+  question.takes_partial = TRY(flag_parameter(request, "partial_results"));
   question.sample = TRY(count_parameter(request, "sample", 0, kSampledEvents));
   question.top = TRY(count_parameter(request, "top", kTopValues, kValuesMax, 0));
   // Of one field the limit counts values.
@@ -298,6 +300,7 @@ void answer(Api& api, const ExchangePtr& exchange,
   if (!question.has_value()) return exchange->respond(error_response(question.error()));
   api.query.submit(exchange, api.query.limits().sync_timeout,
                    [&api, make, question = std::move(*question)](QueryContext& context) {
+                     context.set_partial_results(question.takes_partial);
                      Result<Response> response = make(context, question);
                      return response.has_value() ? std::move(*response)
                                                  : api.query.failure(response.error());
@@ -319,7 +322,8 @@ void add_field_routes(Router& router, Api& api) {
          .parameters = std::move(parameters)});
   };
   add("/api/v1/fields", list_fields,
-      {"q", "tz", "sample", "top", "from", "to", "source", "index", "prefix", "limit", "offset"});
+      {"q", "tz", "sample", "top", "from", "to", "source", "index", "prefix", "limit", "offset",
+       "partial_results"});
   add("/api/v1/fields/{name}/values", list_values, {"from", "to", "source", "index", "limit"});
 }
 

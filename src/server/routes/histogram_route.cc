@@ -29,6 +29,7 @@ struct Question {
   std::string by;  // "" = none.
   std::uint64_t series = 0;
   bool is_job = false;
+  bool takes_partial = false;
 };
 
 Result<Question> read_question(const Request& request) {
@@ -45,6 +46,7 @@ Result<Question> read_question(const Request& request) {
   question.by = request.query.get("by");
   if (!question.by.empty()) TRY(spl2_field(question.by));
   question.series = TRY(count_parameter(request, "limit", 10, 100));
+  question.takes_partial = TRY(flag_parameter(request, "partial_results"));
   question.is_job = request.query.find("wait") != nullptr;
   if (question.is_job && request.query.get("wait") != "0")
     return Error{ErrorCode::kInvalidArgument, "wait must be 0, which starts a job"};
@@ -123,8 +125,8 @@ std::string histogram_json(Counts counts, bool has_series, const TimeBounds& bou
   return text;
 }
 
-Result<JobWork> work_of(const QueryContext& context, const Question& question,
-                        const spl2::Query& query) {
+Result<JobWork> work_of(QueryContext& context, const Question& question, const spl2::Query& query) {
+  context.set_partial_results(question.takes_partial);
   const TimeBounds bounds = TRY(context.time_bounds(question.from, question.to, question.zone));
   const event::TimeZone zone = TRY(query::zone_named(question.zone));
   const spl2::TimeSpan span = TRY(interval_for(*bounds.from_ns, *bounds.to_ns, question.buckets));
@@ -175,13 +177,13 @@ void histogram(Api& api, const ExchangePtr& exchange) {
 }  // namespace
 
 void add_histogram_route(Router& router, Api& api) {
-  router.add(
-      {.method = Method::kGet,
-       .pattern = "/api/v1/histogram",
-       .needs = auth::Permission::kQuery,
-       .handler = [&api](const ExchangePtr& exchange) { histogram(api, exchange); },
-       .cancellable = true,
-       .parameters = {{"q", "index", "from", "to", "tz", "buckets", "by", "limit", "wait"}}});
+  router.add({.method = Method::kGet,
+              .pattern = "/api/v1/histogram",
+              .needs = auth::Permission::kQuery,
+              .handler = [&api](const ExchangePtr& exchange) { histogram(api, exchange); },
+              .cancellable = true,
+              .parameters = {{"q", "index", "from", "to", "tz", "buckets", "by", "limit", "wait",
+                              "partial_results"}}});
 }
 
 }  // namespace lynxdb::server

@@ -67,7 +67,7 @@ export function loadHistogram(
   query: Query & { by: string; buckets: number },
   watcher: Watcher<Histogram>,
 ) {
-  const parameters = { ...query, limit: 8 };
+  const parameters = { ...query, limit: 8, partial_results: true };
   const ask = (options: object, signal?: AbortSignal) =>
     request("histogram", { parameters: { ...parameters, ...options }, signal, exact: true });
   return askPatiently({ kind: "histogram", ask }, watcher);
@@ -87,7 +87,10 @@ export interface Fields {
 }
 
 export function loadFields(query: Query & { sample: number }, signal: AbortSignal) {
-  return request<Fields>("fields", { parameters: { ...query, top: 0 }, signal });
+  return request<Fields>("fields", {
+    parameters: { ...query, top: 0, partial_results: true },
+    signal,
+  });
 }
 
 export interface EventAddress {
