@@ -8,6 +8,7 @@
 #include <unordered_set>
 #include <utility>
 
+#include "execution/expression_memory.h"
 #include "scan/row_set.h"
 #include "segment/log_positions.h"
 
@@ -89,7 +90,9 @@ Result<EventBatch> filter_and_fetch(Survivors& survivors, std::vector<std::strin
   for (const ScanFilter* filter : filters_by_cost(scan.request)) {
     if (survivors.none()) return EventBatch();
     TRY(scan.execution.cancellation.check());
+    query::ExpressionMemory made(scan.execution);
     TRY(survivors.apply(*filter));
+    TRY(made.check(filter->keep->command()));
   }
   if (scan.stopped.load(std::memory_order_relaxed)) return EventBatch();
   if (!scan.request.instead_of_raw.empty() && std::erase(fields, event::kRaw) > 0) {
