@@ -27,7 +27,9 @@ enum class FeatureLevel : std::uint32_t {
   // The state holds API keys. Segments say where their rows stood in the log, which a live tail
   // needs. Nodes read patterns, facets and spotlight, and times such as `@d in Europe/Berlin`.
   kKeys = 4,
-  // The state holds saved searches.
+  // The state holds saved searches. Nodes know haspattern(), more spellings of `_level`, and its
+  // scale in min and max. The function max passes over text that is no number, and sums over ids
+  // such as 1234e56. patterns reads `body`, and spotlight compares templates.
   kSavedSearches = 5,
 };
 
