@@ -5,13 +5,17 @@ import { ferryLogs } from "./support/ferries";
 import { ROOT, startServer } from "./support/server";
 
 const [browser, server] = await Promise.all([launchBrowser(), startServer()]);
-await server.ingest([...ferryLogs(60_000, Date.now())], { "X-Source": "ferries" });
+// The outage goes on.
+const logs = [...ferryLogs(90_000, Date.now() + 18 * 60_000)].filter(
+  ({ time }) => Date.parse(time) < Date.now(),
+);
+await server.ingest(logs, { "X-Source": "ferries" });
 const options = { colorScheme: "dark", viewport: { width: 1360, height: 700 } } as const;
-const me = await Visitor.arrive(browser, `${server.url}/ui/`, options);
-await me.run("service=booking cabin");
+const me = await Visitor.arrive(browser, `${server.url}/ui/#from=-40m`, options);
+await me.run('service=booking OR "timed out"');
 await me.click(/^release/);
 await me.page.getByRole("listbox").focus();
-await me.events.nth(4).click();
+await me.events.filter({ hasText: "timed out" }).nth(2).click();
 await me.page.mouse.move(0, 0);
 await me.settle();
 await me.page.screenshot({ path: join(ROOT, "docs/page.png") });

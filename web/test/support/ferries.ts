@@ -17,7 +17,7 @@ export interface Logged {
 const ROUTES = ["kiel-oslo", "dover-calais", "turku-stockholm", "genoa-palermo", "cork-roscoff"];
 const SERVICES = ["web", "web", "booking", "timetable"];
 
-/** `count` events, oldest first and each at a millisecond of its own, in the hour before `endMs`. */
+/** `count` events, oldest first, in the hour before `endMs`. */
 export function* ferryLogs(count: number, endMs: number): Generator<Logged> {
   let seed = 20_260_115;
   const random = () => {
@@ -31,7 +31,8 @@ export function* ferryLogs(count: number, endMs: number): Generator<Logged> {
     const share = i / count;
     if (Math.floor(share * 90) !== tideMinute)
       [tideMinute, tide] = [Math.floor(share * 90), 0.3 * random()];
-    const offset = share + (Math.sin(share * 19) / 110 + Math.sin(share * 131) / 1500);
+    const offset =
+      share + Math.sin(share * 6 * Math.PI) / 110 + Math.sin(share * 42 * Math.PI) / 1500;
     const isOutage = offset > 0.5 && offset < 0.75;
     const fails = isOutage && random() < 0.2 + tide;
     const service = fails ? "booking" : (SERVICES[upTo(SERVICES.length)] ?? "");
@@ -53,9 +54,7 @@ export function* ferryLogs(count: number, endMs: number): Generator<Logged> {
           ? ["info", `held ${2 + upTo(5)} cabins for booking BK-${40_000 + upTo(9000)}`]
           : ["debug", `timetable cache has ${100 + upTo(800)} sailings`];
     yield {
-      time: new Date(
-        endMs - 3_600_000 + Math.floor(Math.min(offset, 0.99999) * 3_600_000),
-      ).toISOString(),
+      time: new Date(endMs - 3_600_000 + Math.floor(offset * 3_600_000)).toISOString(),
       level,
       service,
       host,

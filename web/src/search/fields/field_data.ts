@@ -17,7 +17,8 @@ export const fields = new Load<Fields>();
 /** A field is of use when many events have it, and a few values divide them. */
 function usefulness({ name, type, coverage, distinct }: Field): number {
   if (name === "_level") return Infinity;
-  if (name.startsWith("_") || type === "datetime") return distinct > 1 && distinct <= 50 ? 0.2 : 0;
+  if (/^(_|@?time(stamp)?$|ts$)/.test(name) || type === "datetime")
+    return distinct > 1 && distinct <= 50 ? 0.2 : 0;
   return coverage * (distinct <= 1 ? 0.3 : distinct <= 50 ? 1 : 0.4);
 }
 
