@@ -99,6 +99,7 @@ TEST(Tables, HaveADayAndATimeInTwoColumns) {
         "Start Date;Start Time;n", "StartDate;StartTime;n", "Date;Start Time;n",
         "event_date;time;n"})
     EXPECT_EQ(time_of(std::string(header), day), time) << header;
+  EXPECT_EQ(time_of("Date;Heure;n", "05.01.2026;9h30;1"), "{\"_time\":\"05.01.2026 9h30\"");
   EXPECT_EQ(
       time_of("End Date;End Time;Start Date;Start Time", "05.01.2026;10:00:00;05.01.2026;09:00:00"),
       "{\"_time\":\"05.01.2026 10:00:00\"");

@@ -189,13 +189,16 @@ const char* scan_time_of_day(const char* p, const TimestampText& text, Timestamp
   CivilTime& civil = parts.civil;
   if (const char* after = scan_clock(p, end, ':', civil)) return scan_time_end(after, text, parts);
   const char* after = scan_day(p, end, civil.hour);
-  if (after == nullptr || end - after < 3 || (*after != ':' && *after != '.')) return nullptr;
+  if (after == nullptr || end - after < 3 || (*after != ':' && *after != '.' && *after != 'h'))
+    return nullptr;
   const char separator = *after;
   civil.minute = two_digits(after + 1);
   if (civil.minute < 0) return nullptr;
   after += 3;
   civil.second = 0;
-  const bool has_seconds = end - after >= 3 && *after == separator && two_digits(after + 1) >= 0;
+  // The French 10h30 has none.
+  const bool has_seconds =
+      separator != 'h' && end - after >= 3 && *after == separator && two_digits(after + 1) >= 0;
   if (has_seconds) {
     civil.second = two_digits(after + 1);
     after = scan_optional_fraction(after + 3, end, civil.nanosecond);

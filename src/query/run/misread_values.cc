@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <iterator>
 #include <map>
 #include <set>
 
@@ -15,6 +16,17 @@
 
 namespace lynxdb::query {
 namespace {
+
+// "$5", "12,99 €", "(3)" or "3-": a number as a spreadsheet shows it.
+bool is_amount(std::string_view text) {
+  if (text.find_first_of("0123456789") == std::string_view::npos) return false;
+  std::string rest;
+  std::ranges::copy_if(text, std::back_inserter(rest), [](char c) {
+    return std::string_view("0123456789.,- ").find(c) == std::string_view::npos;
+  });
+  constexpr std::string_view kSigns[] = {"$", "€", "£", "¥", "₹", "()", "($)", "(€)", "(£)"};
+  return rest.empty() ? text.ends_with('-') : std::ranges::find(kSigns, rest) != std::end(kSigns);
+}
 
 class ValueWatch final : public Transform {
  public:
@@ -34,7 +46,11 @@ class ValueWatch final : public Transform {
     const std::size_t before = rows_.fetch_add(batch.rows());
     if (batch.rows() > 0 && !source_.empty()) look_for_path(*resolve_field(batch, "source"));
     if (batch.rows() == 0 || before > kRowsMax) return batch;
-    for (const std::string& field : numbers_) look_for_units(field, *resolve_field(batch, field));
+    for (const std::string& field : numbers_) {
+      const event::ColumnPtr values = resolve_field(batch, field);
+      look_for_units(field, *values);
+      look_for_amounts(field, *values);
+    }
     for (const auto& [field, text] : texts_)
       look_for_case(field, text, *resolve_field(batch, field));
     return batch;
@@ -80,6 +96,19 @@ class ValueWatch final : public Transform {
       hints_.add(fmt::format(
           R"({0} has units, as in '{1}', and so is text; this takes them off: eval {0} = tonumber(replace({0}, "[^0-9.-]", "")))",
           spl2::expression_name(field), text));
+  }
+
+  void look_for_amounts(const std::string& field, const event::Column& values) const {
+    if (values.kind() == event::Kind::kInt || values.kind() == event::Kind::kFloat) return;
+    for (std::size_t row = 0; row < values.size() && !has_told_of_units_; ++row) {
+      const event::ValueView value = values.view(row);
+      if (value.type() == event::Type::kString && value.as_string().size() < 32 &&
+          is_amount(value.as_string()) && !has_told_of_units_.exchange(true))
+        hints_.add(
+            fmt::format("{} has amounts such as '{}', which are text and do not count as numbers; "
+                        "replace() and tonumber() make numbers of them",
+                        spl2::expression_name(field), value.as_string()));
+    }
   }
 
   void look_for_case(const std::string& field, const std::string& text,
