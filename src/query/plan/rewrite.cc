@@ -226,6 +226,15 @@ std::vector<std::string> message_fields(const spl2::PatternsCommand& command) {
   return fields;
 }
 
+// Whether it neither reads `_raw`, nor changes which field is an event's message.
+bool leaves_messages_alone(const spl2::EvalCommand& eval) {
+  const std::vector<std::string> messages = spl2::PatternsCommand{}.text_fields();
+  return std::ranges::none_of(eval.assignments, [&](const auto& each) {
+    return fields_of(*each.expr).may_read(event::kRaw) ||
+           std::ranges::count(messages, each.field) > 0;
+  });
+}
+
 std::vector<std::string> fields_instead_of_raw(const PlannedCommands& commands) {
   for (const PlannedCommand& planned : commands) {
     const auto* patterns = as<spl2::PatternsCommand>(planned.command);
@@ -240,6 +249,8 @@ std::vector<std::string> fields_instead_of_raw(const PlannedCommands& commands) 
       if (!read.may_read(event::kRaw))
         return facets->has_templates ? message_fields({}) : std::vector{std::string(event::kTime)};
     }
+    const auto* eval = as<spl2::EvalCommand>(planned.command);
+    if (eval != nullptr && leaves_messages_alone(*eval)) continue;
     if (!is_filter(planned.command) || fields_read_by_filter(planned.command).may_read(event::kRaw))
       break;
   }
