@@ -140,6 +140,8 @@ suite(
         await me.finds(LOGS.length);
         await me.run(`earliest=${minute(10)} latest=${minute(20)}`);
         await me.finds(between(10, 20));
+        await me.click("Zoom out");
+        await me.finds(between(5, 25));
       },
       { options: { timezoneId: "Asia/Kolkata" } },
     );

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { it } from "node:test";
 import { Visitor } from "./support/browser";
 import { becomes, comesToMatch, eventually } from "./support/eventually";
-import { LOGS, THE_HOUR } from "./support/ferries";
+import { countOf, LOGS, THE_HOUR } from "./support/ferries";
 import {
   end,
   freePort,
@@ -101,7 +101,11 @@ suite(
           /3 of 4 nodes are up\s+Missing: node-4/,
         );
         await me.click("Remove node-4");
-        await comesToMatch(() => me.page.getByRole("dialog").innerText(), /would move|node-4.*\./);
+        await eventually(async () => {
+          const force = me.page.getByLabel("Force it");
+          if (await force.isVisible()) await force.check();
+          assert.match(await me.page.getByRole("dialog").innerText(), /would move/);
+        });
         await me.click("Cancel");
         await Promise.all(nodes.slice(1).map((node) => node.kill()));
         await me.page.goto(`${self.server.url}/ui/${THE_HOUR}`);
@@ -139,6 +143,12 @@ suite(
         await comesToMatch(() => me.page.getByRole("alert").innerText(), /unknown/);
         await me.checkAccessibility("sign-in");
         await signIn(token);
+        await me.finds(LOGS.length);
+        await me.editor.click();
+        await me.page.keyboard.type(" level=error");
+        await me.press("Enter");
+        await me.finds(countOf(({ level }) => level === "error"));
+        await me.page.goBack();
         await me.finds(LOGS.length);
         assert.ok(!me.page.url().includes(token));
         await me.page.reload();

@@ -25,12 +25,19 @@ async function start() {
     {
       time: time(1),
       kind: "hostile",
+      user: "Bob",
       message: HOSTILE,
       "odd `name|": "a*",
       link: "javascript:alert(1)",
       constructor: "c",
     },
-    { time: time(2), kind: "alike", "odd `name|": "ab" },
+    {
+      time: time(2),
+      kind: "alike",
+      "odd `name|": "ab",
+      user: "BOB",
+      items: [{ sku: "mast", note: "oar" }],
+    },
     { time: time(3), kind: "long", message: LONG },
     `{"time":"${time(4)}","kind":"nested","id":9007199254740993,"python":3.10,"http":{"request":{"method":"PUT"}},"items":[{"sku":"oar"}]}`,
     { time: time(5), kind: "wide", ...wide },
@@ -177,6 +184,21 @@ suite(
         }
         assert.equal(await me.page.locator("main img, main a").count(), 0);
         assert.equal(await me.page.evaluate(() => "hacked" in window), false);
+      },
+      { address: ODD },
+    );
+
+    visit(
+      "a click finds what it counted: a value inside JSON, and one spelling among several",
+      async (me) => {
+        await me.run("kind=nested OR kind=alike");
+        await me.events.first().click();
+        await me.click("Include items oar");
+        await me.finds(1);
+        await me.run("kind=hostile OR kind=alike");
+        await me.click(/^user/);
+        await me.click("Include user BOB");
+        await me.finds(1);
       },
       { address: ODD },
     );

@@ -27,6 +27,9 @@ suite("live", startServer, (self) => {
         /^curl (\S+) -d '(.*)'$/.exec(await me.page.locator("pre").first().innerText()) ?? [];
       assert.equal((await fetch(url, { method: "POST", body })).status, 200);
       await comesToMatch(me.firstEvent, /hello/);
+      // The rest of a first file is shown, too.
+      await self.server.ingest(numbered(0, 4, "first"));
+      await me.finds(5);
       assert.deepEqual(
         requests.filter((each) => !each.startsWith(self.server.url)),
         [],

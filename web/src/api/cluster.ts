@@ -84,7 +84,8 @@ export const loadSlow = getter<{ queries: Activity[] }>("query/slow");
 
 export const endQuery = (id: string) => request(`query/running/${id}`, { method: "DELETE" });
 
-export type Change = { kind: "rebalance" } | { kind: "drain" | "keep" | "remove"; node: string };
+export type Change =
+  { kind: "rebalance" } | { kind: "drain" | "keep" | "remove"; node: string; force?: boolean };
 
 export function changeCluster(change: Change, dryRun: boolean, signal?: AbortSignal) {
   const parameters = { dry_run: dryRun, cancel: change.kind === "keep" || undefined };
@@ -92,6 +93,10 @@ export function changeCluster(change: Change, dryRun: boolean, signal?: AbortSig
     return request<Plan>("cluster/rebalance", { method: "POST", parameters, signal });
   const node = `cluster/nodes/${encodeURIComponent(change.node)}`;
   if (change.kind === "remove")
-    return request<Plan>(node, { method: "DELETE", parameters, signal });
+    return request<Plan>(node, {
+      method: "DELETE",
+      parameters: { ...parameters, force: change.force },
+      signal,
+    });
   return request<Plan>(`${node}/drain`, { method: "POST", parameters, signal });
 }

@@ -18,7 +18,7 @@ export type ChartKind = "lines" | "areas" | "bars";
 
 /** Worst first: it lies at the bottom of a stack, where small changes show. */
 export const LEVELS = ["fatal", "error", "warn", "info", "debug", "trace"];
-const PALETTE_SIZE = 8;
+const PALETTE_SIZE = 10;
 
 export function colourOf(name: string, index: number): string {
   if (LEVELS.includes(name.toLowerCase())) return `--chart-${name.toLowerCase()}`;

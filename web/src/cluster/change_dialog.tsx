@@ -22,11 +22,13 @@ const MOVES: Column<Plan["moves"][number]>[] = [
   { name: "Leader", cell: (move) => move.leader },
 ];
 
-export function ChangeDialog({ change, onClose }: { change: Change; onClose: () => void }) {
+export function ChangeDialog({ wanted, onClose }: { wanted: Change; onClose: () => void }) {
+  const [force, setForce] = useState(false);
+  const change = wanted.kind === "remove" ? { ...wanted, force } : wanted;
   const preview = useLoad<Plan>(({ signal }) => changeCluster(change, true, signal), [change]);
   const [state, setState] = useState({ isSent: false, fault: "" });
   const title = VERBS[change.kind] + (change.kind === "rebalance" ? "" : ` ${change.node}`);
-  const plan = preview.data.value;
+  const plan = preview.error.value || preview.busy.value ? undefined : preview.data.value;
   const carryOut = async () => {
     setState({ isSent: true, fault: "" });
     try {
@@ -56,6 +58,12 @@ export function ChangeDialog({ change, onClose }: { change: Change; onClose: () 
       <p role="alert" class="error">
         {state.fault || (preview.error.value && describe(preview.error.value))}
       </p>
+      {change.kind === "remove" && (force || preview.error.value?.status === 409) && (
+        <label>
+          <input type="checkbox" checked={force} onChange={() => setForce(!force)} /> Force it, and
+          go on with fewer copies
+        </label>
+      )}
       <div class="buttons">
         <button type="button" class="button" onClick={onClose}>
           Cancel

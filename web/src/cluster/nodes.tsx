@@ -98,7 +98,7 @@ export function Nodes({ cluster, server }: { cluster: ClusterStatus; server: Ser
         rows={cluster.nodes}
         keyOf={(node) => node.node_id}
       />
-      {change && <ChangeDialog change={change} onClose={() => setChange(null)} />}
+      {change && <ChangeDialog wanted={change} onClose={() => setChange(null)} />}
     </section>
   );
 }

@@ -41,11 +41,15 @@ function nodesTile({ nodes, replication_factor, meta_leader }: ClusterStatus, is
   );
 }
 
-function ingestTile({ partitions }: ClusterStatus, server: ServerStatus) {
+function ingestTile({ partitions, problems }: ClusterStatus, server: ServerStatus) {
   const refusing = Math.max(partitions.leaderless, partitions.under_min_isr);
   if (server.health === "unhealthy")
     return (
-      <Tile mood="bad" title="Events are refused" detail={sentence(server.health_reason ?? "")} />
+      <Tile
+        mood="bad"
+        title="Events are refused"
+        detail={problems.length ? "The reasons are below" : sentence(server.health_reason ?? "")}
+      />
     );
   if (refusing)
     return (

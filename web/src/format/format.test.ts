@@ -35,7 +35,7 @@ test("times are read as they are typed", () => {
     now - 3_600_000,
   ]);
   assert.deepEqual(["-1d@d", "-90m@h"].map(read), [Date.UTC(2026, 0, 14), now - 7_200_000]);
-  assert.deepEqual(["", "-1x", "2026-02-31", "10:30"].map(read), [null, null, null, null]);
+  assert.deepEqual(["", "-1x", "2026-02-31", "25:30"].map(read), [null, null, null, null]);
 });
 
 test("the instant after an event keeps its nanoseconds", () => {

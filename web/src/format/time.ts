@@ -36,7 +36,7 @@ export function nanosecondAfter(time: string): string {
   return `${seconds}.${String(ns).padStart(9, "0")}Z`;
 }
 
-/** Reads `now`, `-15m`, `-1d@d` and `2026-01-15 10:30`, with or without seconds and zone. */
+/** Reads `now`, `-15m`, `-1d@d`, `10:30` and `2026-01-15 10:30`, with or without seconds and zone. */
 export function parseTime(text: string, now: number, utc: boolean): number | null {
   const relative = /^(?:now)?(?:-(\w+))?(?:@([dhm]))?$/.exec(text.trim());
   if (relative && text.trim()) {
@@ -48,6 +48,8 @@ export function parseTime(text: string, now: number, utc: boolean): number | nul
     const start = stamp(ms, utc).slice(0, unit === "d" ? 10 : unit === "h" ? 13 : 16);
     return parseTime(unit === "h" ? `${start}:00` : start, now, utc);
   }
+  if (/^\d\d:\d\d(:\d\d)?$/.test(text.trim()))
+    return parseTime(`${stamp(now, utc).slice(0, 10)} ${text.trim()}`, now, utc);
   const absolute = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d+)?)?))?(Z|[+-]\d\d:\d\d)?$/;
   const [, date, time = "00:00", zone = utc ? "Z" : ""] = absolute.exec(text.trim()) ?? [];
   const ms = Date.parse(`${date}T${time}${zone}`);

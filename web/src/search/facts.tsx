@@ -16,7 +16,7 @@ import { openChanges } from "./time/zoom";
 
 function found(): string {
   const total = histogram.data.value?.total;
-  if (total === undefined) return "";
+  if (total === undefined || main.value.error.value) return "";
   const events = counted(total, "event") + (histogram.progress.value === null ? "" : " so far");
   if (!asksForEvents.value)
     return drawing.value

@@ -1,21 +1,69 @@
+// Makes sure that somebody who has not asked for anything sees events.
+import { effect, untracked } from "@preact/signals";
 import { now } from "../api/http";
-import type { Index } from "../api/search";
-import { iso, type Range, spanMs } from "../format/time";
+import { DAY_MS, iso } from "../format/time";
+import { withIndex } from "../spl/pipeline";
 import type { Place } from "../state/address";
+import { adjust, isFirstVisit, place } from "../state/place";
+import { indexes, isEmpty, isFilling, storedRange } from "../state/session";
+import { isHeld } from "./live/live";
 
-const HOUR_MS = 3_600_000;
+/** The first file may take a while to arrive. A stream that never ends is not followed for ever. */
+const FILLING_MS = 120_000;
+const RECENT = { "-1h": DAY_MS / 24, "-24h": DAY_MS, "-7d": 7 * DAY_MS };
 
-/** What to show somebody who has not asked for anything, so that they see events. */
-export function firstView(indexes: Index[], stored: Range | null): Partial<Place> {
-  const view: Partial<Place> = indexes.some(({ name }) => name !== "main") ? { q: "FROM *" } : {};
-  if (!stored) return view;
-  if (stored.from > now()) return { ...view, from: "all" };
-  if (stored.to > now() - HOUR_MS) return view;
-  const from = ["-24h", "-7d"].find((each) => stored.to > now() - (spanMs(each.slice(1)) ?? 0));
-  return {
-    ...view,
-    ...(from
-      ? { from }
-      : { from: iso(Math.max(stored.from, stored.to - 24 * HOUR_MS)), to: iso(stored.to + 1000) }),
-  };
+function rangeWithEvents(): Pick<Place, "from" | "to"> {
+  const stored = storedRange.value;
+  if (!stored) return { from: "-1h", to: "now" };
+  if (stored.from > now()) return { from: "all", to: "now" };
+  const [from] = Object.entries(RECENT).find(([, ms]) => stored.to > now() - ms) ?? [];
+  // A file of about an hour is shown whole.
+  if (
+    from === "-1h" &&
+    isFilling.value &&
+    stored.from < now() - RECENT[from] &&
+    stored.from > now() - 1.5 * RECENT[from]
+  )
+    return { from: "all", to: "now" };
+  if (from) return { from, to: "now" };
+  return { from: iso(Math.max(stored.from, stored.to - DAY_MS)), to: iso(stored.to + 1000) };
 }
+
+let isWanted = isFirstVisit;
+let filling: { sinceMs: number; events: number; shown: Place } | undefined;
+
+function show(events: number) {
+  const before = place.value;
+  const names = indexes.data.value?.indexes.map(({ name }) => name) ?? [];
+  const view = {
+    q: names.some((name) => name !== "main") ? withIndex("", "*") : "",
+    ...rangeWithEvents(),
+  };
+  const isSame = view.q === before.q && view.from === before.from && view.to === before.to;
+  // This computer's clock may be off.
+  if (!isSame || isFilling.value || Math.abs(now() - Date.parse(before.at)) > 2000)
+    adjust({ ...view, at: iso(now()) });
+  filling = { sinceMs: filling?.sinceMs ?? now(), events, shown: place.value };
+}
+
+function look() {
+  const stored = indexes.data.value?.indexes ?? [];
+  if (isEmpty.value) isFilling.value = true;
+  if (stored.length === 0 || isEmpty.value) return;
+  const events = stored.reduce((sum, index) => sum + (index.event_count ?? 0), 0);
+  if (!filling) {
+    const lacksMain = !stored.some(({ name }) => name === "main");
+    if (place.value.q === "" && (isWanted || isFilling.value)) show(events);
+    else if (place.value.q === "" && lacksMain) adjust({ q: withIndex("", "*") });
+    isWanted = false;
+  } else if (place.value !== filling.shown || now() - filling.sinceMs > FILLING_MS)
+    isFilling.value = false;
+  else if (isFilling.value && events !== filling.events && !isHeld.value) show(events);
+  if (!filling) isFilling.value = false;
+}
+
+/** Gives the function that ends it. */
+export const showFirstEvents = () =>
+  effect(() => {
+    if (indexes.data.value) untracked(look);
+  });

@@ -6,6 +6,7 @@ import { iso, spanMs } from "../format/time";
 import { offsetOfByte } from "../spl/cursor";
 import { Load } from "../state/load";
 import { adjust, part } from "../state/place";
+import { server } from "../state/session";
 import { zone } from "../state/settings";
 import { firstPage, startPages, stopPages, withLevel } from "./events/pages";
 import { FIELD_SAMPLE, fields } from "./fields/field_data";
@@ -85,6 +86,17 @@ export function retry() {
   adjust({ at: iso(now()) });
 }
 
+/** What failed because the server was away is asked again when it is back. */
+function retryWhenBack() {
+  let wasAway = false;
+  return effect(() => {
+    const isAway = server.error.value !== null;
+    const status = failure.peek()?.status ?? 200;
+    if (wasAway && !isAway && (status === 0 || status >= 500)) untracked(retry);
+    wasAway = isAway;
+  });
+}
+
 function refreshRegularly() {
   const pauseMs = isLive.value ? LIVE_REFRESH_MS : spanMs(refreshEvery.value);
   if (!pauseMs) return;
@@ -122,6 +134,7 @@ export function startSearching() {
     }),
     effect(followLive),
     effect(refreshRegularly),
+    retryWhenBack(),
   ];
   return () => {
     for (const end of ends) end();

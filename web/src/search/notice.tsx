@@ -7,14 +7,15 @@ import { cutFields } from "../api/values";
 import { counted, duration, rounded } from "../format/number";
 import { describe, sentence } from "../ui/toast";
 import { entries } from "./events/entries";
-import { fields } from "./fields/field_data";
+import { firstPage } from "./events/pages";
 import { isConnected, leftOut } from "./live/live";
-import { ANSWER_ROWS, allLoads, answer, failure, fault, histogram, retry } from "./loads";
+import { ANSWER_ROWS, allLoads, answer, failure, fault, main, retry } from "./loads";
 import { ask, asksForEvents, isLive, text } from "./question";
 
 const SLOW_MS = 3000;
+const MANY_EVENTS = 100_000;
 /** The page does what these advise. */
-const NEEDLESS_HINT = /^(earliest|latest)= is read/;
+const NEEDLESS_HINT = /^(earliest|latest)= (is read|narrows)/;
 
 function Failure({ error }: { error: ApiError }) {
   const { message, suggestion = "" } = error.failure;
@@ -77,6 +78,12 @@ function progressNote(): ComponentChildren {
   );
 }
 
+function slowNote(tookMs: number, scanned = 0): string {
+  if (scanned < MANY_EVENTS)
+    return `The server took ${duration(tookMs)} to answer. Cluster shows what else it is doing.`;
+  return `It took ${duration(tookMs)} to read ${counted(scanned, "event")}. A shorter time range is faster.`;
+}
+
 function answerNotes(): string[] {
   const metas = allLoads.value.map((load) => load.meta.value);
   const missing = metas.find((meta) => meta.partial)?.missing ?? [];
@@ -95,15 +102,13 @@ function answerNotes(): string[] {
     ),
     ...new Set(
       allLoads.value
-        .filter((load) => load !== histogram && load !== fields)
+        .filter((load) => load === main.value || load === firstPage)
         .flatMap((load) => load.meta.value.hints ?? [])
         .filter((hint) => !NEEDLESS_HINT.test(hint))
         .map(sentence),
     ),
     cutNote.value,
-    tookMs > SLOW_MS
-      ? `It took ${duration(tookMs)} to read ${scanned ? counted(scanned, "event") : "the events"}. A shorter time range is faster.`
-      : "",
+    tookMs > SLOW_MS && missing.length === 0 ? slowNote(tookMs, scanned) : "",
   ].filter(Boolean);
 }
 

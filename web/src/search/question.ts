@@ -3,7 +3,14 @@ import { computed } from "@preact/signals";
 import { now } from "../api/http";
 import type { Query } from "../api/search";
 import { iso, parseTime, type Range } from "../format/time";
-import { eventsQuery, type Filter, givesEvents, optionOf, withFilter } from "../spl/pipeline";
+import {
+  eventsQuery,
+  type Filter,
+  givesEvents,
+  optionOf,
+  withFilter,
+  withoutTimeOptions,
+} from "../spl/pipeline";
 import type { Place } from "../state/address";
 import { go, part, place } from "../state/place";
 import { storedRange } from "../state/session";
@@ -22,6 +29,8 @@ const to = part("to");
 
 export const asksForEvents = computed(() => givesEvents(text.value));
 export const eventsText = computed(() => eventsQuery(text.value));
+/** The events that the list shows: with `dedup` or `head` where the query ends in events. */
+export const listedText = computed(() => (asksForEvents.value ? text.value : eventsText.value));
 /** `earliest=` and `latest=` win over the time picker. */
 export const hasOwnRange = computed(
   () => (optionOf(text.value, "earliest") ?? optionOf(text.value, "latest")) !== undefined,
@@ -65,6 +74,10 @@ export function ask(changes: Partial<Place>) {
     );
   go({ at: iso(now()), event: null, around: false, ...changes });
 }
+
+/** Another time, also in place of one that the query names. */
+export const askFor = (changes: Pick<Place, "from" | "to"> & Partial<Place>) =>
+  ask({ q: withoutTimeOptions(text.peek()), selection: "", ...changes });
 
 /** A narrower question about the same time. */
 export const narrow = (q: string, changes: Partial<Place> = {}) =>

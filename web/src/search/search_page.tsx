@@ -1,4 +1,4 @@
-import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { part } from "../state/place";
 import { Answer } from "./answer/answer";
 import { Changes } from "./changes/changes";
@@ -8,6 +8,7 @@ import { Surroundings } from "./event/surroundings";
 import { EventList } from "./events/event_list";
 import { firstPage } from "./events/pages";
 import { Facts } from "./facts";
+import { fields } from "./fields/field_data";
 import { FieldList } from "./fields/field_list";
 import { Histogram } from "./histogram/histogram";
 import { allLoads, answer, startSearching } from "./loads";
@@ -35,8 +36,17 @@ function Results() {
   if (!isWaiting || shown.current === "patterns" || shown.current === "changes")
     shown.current = wanted;
   const View = VIEWS[shown.current];
+  // The button that asked may be gone with the old answer, and the keyboard's place with it.
+  const section = useRef<HTMLElement>(null);
+  useEffect(() => {
+    const isLost =
+      document.activeElement === document.body && navigator.userActivation?.hasBeenActive;
+    if (isLost) section.current?.focus({ preventScroll: true });
+  }, [isWaiting, shown.current, fields.data.value]);
   return (
     <section
+      ref={section}
+      tabIndex={-1}
       class={`results ${isWaiting ? "stale" : ""}`}
       aria-label="Results"
       aria-busy={load?.busy.value}

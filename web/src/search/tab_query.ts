@@ -3,11 +3,11 @@ import { type Result, runQuery } from "../api/search";
 import { piped } from "../spl/pipeline";
 import { type Load, useLoad } from "../state/load";
 import { tabLoad } from "./loads";
-import { askedAt, eventsText, queryOf } from "./question";
+import { askedAt, listedText, queryOf } from "./question";
 
 /** Runs commands over the events that are found. The page's one line of notices speaks for it. */
 export function useTabQuery(kind: string, commands: string, limit: number): Load<Result> {
-  const query = { ...queryOf(piped(eventsText.value, commands)), limit };
+  const query = { ...queryOf(piped(listedText.value, commands)), limit };
   const load = useLoad<Result>((watcher) => runQuery(kind, query, watcher), [query, askedAt.value]);
   useLayoutEffect(() => {
     tabLoad.value = load;

@@ -1,6 +1,6 @@
-import { apiKey } from "../api/http";
+import { apiKey, now } from "../api/http";
 import { isUp, type Mood } from "../cluster/overview";
-import { zoneName } from "../format/time";
+import { iso, zoneName } from "../format/time";
 import { formatAddress } from "../state/address";
 import { go, part, place } from "../state/place";
 import { server, signOut } from "../state/session";
@@ -22,7 +22,7 @@ function PageLink({
   const onClick = (event: MouseEvent) => {
     if (event.ctrlKey || event.metaKey || event.shiftKey) return;
     event.preventDefault();
-    go({ page: to });
+    go({ page: to, at: iso(now()) });
   };
   return (
     <a
@@ -56,10 +56,17 @@ export function Header() {
   };
   return (
     <header>
+      <button
+        type="button"
+        class="button skip"
+        onClick={() => document.querySelector<HTMLElement>(".results")?.focus()}
+      >
+        Skip to the results
+      </button>
       <b>LynxDB</b>
       <nav aria-label="Pages">
         <PageLink to="search">Search</PageLink>
-        <PageLink to="cluster">Cluster</PageLink>
+        {server.error.value?.status !== 403 && <PageLink to="cluster">Cluster</PageLink>}
       </nav>
       {mood && (
         <PageLink to="cluster" class="health">

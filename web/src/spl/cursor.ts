@@ -5,7 +5,7 @@ import { unquote } from "./quote";
 export type Expected =
   | { kind: "nothing" }
   | { kind: "command"; from: number }
-  | { kind: "value"; from: number; field: string; isSearch: boolean }
+  | { kind: "value"; from: number; field: string; fieldFrom: number; isSearch: boolean }
   | { kind: "name"; from: number; command: string };
 
 export function expectedAt(before: string): Expected {
@@ -21,7 +21,13 @@ export function expectedAt(before: string): Expected {
   const field = tokens.at(-2);
   const compares = command === "search" || command === "where";
   if (compares && previous?.kind === "operator" && field?.kind === "field")
-    return { kind: "value", from, field: unquote(field.text), isSearch: command === "search" };
+    return {
+      kind: "value",
+      from,
+      field: unquote(field.text),
+      fieldFrom: field.from,
+      isSearch: command === "search",
+    };
   if (typed?.kind === "string" || typed?.kind === "number") return { kind: "nothing" };
   // sort -count, eval a=b+c
   if (typed && command !== "search" && typed.text[0] !== "`")

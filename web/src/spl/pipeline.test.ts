@@ -12,12 +12,14 @@ import {
   searchedWords,
   withFilter,
   withIndex,
+  withoutTimeOptions,
 } from "./pipeline";
 
 test("a filter goes behind the commands that choose events", () => {
   for (const [before, after] of [
     ["", "h=a"],
     ["*", "h=a"],
+    ["FROM * | search *", "FROM * | search h=a"],
     ["error", "error h=a"],
     ["error h=a", "error h=a"],
     ["a OR b", "a OR b | search h=a"],
@@ -67,13 +69,28 @@ test("an index is set or replaced", () => {
   assert.deepEqual(
     ["", "a", "| top x", "FROM b | top x", "index=b a"].map((q) => withIndex(q, "web-1")),
     [
-      'FROM "web-1"',
+      'FROM "web-1" | search *',
       'FROM "web-1" | search a',
       'FROM "web-1" | top x',
       'FROM "web-1" | top x',
       'FROM "web-1" | search a',
     ],
   );
+});
+
+test("a time range is taken out of a query", () => {
+  const queries = [
+    "a earliest=-1h b",
+    "earliest=-2h latest=-1h | top x",
+    "FROM w | search latest=now",
+    "| eval latest=1",
+  ];
+  assert.deepEqual(queries.map(withoutTimeOptions), [
+    "a b",
+    "* | top x",
+    "FROM w | search *",
+    "| eval latest=1",
+  ]);
 });
 
 test("only words that are looked for are marked", () => {
@@ -91,6 +108,7 @@ test("completion knows where the cursor is", () => {
     kind: "value",
     from: 6,
     field: "a b",
+    fieldFrom: 0,
     isSearch: true,
   });
   assert.deepEqual(expectedAt("| sort -cou"), { kind: "name", from: 8, command: "sort" });

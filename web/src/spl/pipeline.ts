@@ -1,5 +1,5 @@
 // A query as a row of commands: what it gives, and how a click changes it.
-import { textOf, type Value } from "../api/values";
+import { stringifyExact, textOf, type Value } from "../api/values";
 import { LIST_COMMANDS, ROW_COMMANDS, type Token, tokenize } from "./lexer";
 import { quoteField, quotePieces, quoteString, quoteValue, unquote } from "./quote";
 
@@ -55,6 +55,22 @@ export function optionOf(query: string, name: string): string | undefined {
   return at < 0 ? undefined : unquote(tokens[at + 2]?.text ?? "");
 }
 
+/** Without `earliest=` and `latest=`. */
+export function withoutTimeOptions(query: string): string {
+  let rest = query;
+  for (const { command, tokens } of leadingStages(query).reverse()) {
+    const spans = tokens.flatMap(({ text, from }, i) =>
+      command === "search" && /^(earliest|latest)$/.test(text) && tokens[i + 1]?.text === "="
+        ? [{ from, to: tokens[i + 2]?.to ?? from }]
+        : [],
+    );
+    const isAll = 3 * spans.length >= tokens.filter(({ kind }) => kind !== "command").length;
+    for (const [i, { from, to }] of [...spans.entries()].reverse())
+      rest = rest.slice(0, from) + (isAll && i === 0 ? "* " : "") + rest.slice(to).trimStart();
+  }
+  return rest === query ? query : rest.trim();
+}
+
 export const namesIndex = (query: string) =>
   stagesOf(query)[0]?.command === "from" || optionOf(query, "index") !== undefined;
 
@@ -63,7 +79,8 @@ export function withIndex(query: string, index: string): string {
   const [first] = stagesOf(query);
   if (first?.command === "from") return from + query.slice(endOf([first]));
   const rest = query.replace(/\bindex=\S+\s*/, "").trim();
-  if (rest === "" || rest === "*") return from;
+  // So that words can be typed behind it.
+  if (rest === "" || rest === "*") return `${from} | search *`;
   if (rest.startsWith("|")) return `${from} ${rest}`;
   return `${from} | ${first?.tokens[0]?.kind === "command" ? "" : "search "}${rest}`;
 }
@@ -86,7 +103,7 @@ export function withTerm(query: string, term: string): string {
   const end = endOf(stages);
   const head = query.slice(0, end);
   if (` ${head} `.includes(` ${term} `) && !head.includes(`NOT ${term}`)) return query;
-  return `${head.trim() === "*" ? "" : `${head} `}${term}${query.slice(end)}`;
+  return `${`${head} `.replace(/(^\s*|search )\* $/, "$1")}${term}${query.slice(end)}`;
 }
 
 export interface Filter {
@@ -95,18 +112,42 @@ export interface Filter {
   exclude?: boolean;
   /** The value is the beginning of a longer one. */
   isCut?: boolean;
+  /** The values that are listed beside it, which it must be told from. */
+  among?: Value[];
 }
 
-export function withFilter(query: string, { field, value, exclude, isCut }: Filter): string {
+/** A search takes Bob for bob, and 007 for 7. */
+function isAmbiguous(value: Value, among: Value[]): boolean {
+  const text = textOf(value);
+  const isAlike = (other: string) =>
+    other.toLowerCase() === text.toLowerCase() ||
+    (other !== "" && text !== "" && Number(other) === Number(text));
+  return among.map(textOf).some((other) => other !== text && isAlike(other));
+}
+
+export function withFilter(
+  query: string,
+  { field, value, exclude, isCut, among = [] }: Filter,
+): string {
   const name = quoteField(field);
   // In a search these three are options, not fields.
-  if (/^(earliest|latest|index)$/i.test(field)) {
+  if (/^(earliest|latest|index)$/i.test(field) || isAmbiguous(value, among)) {
     const test = `coalesce(tostring(${name}), "") ${exclude ? "!=" : "="} ${quoteString(textOf(value))}`;
     return withCommand(query, `where ${test}`);
   }
   if (value === null) return withTerm(query, `${exclude ? "" : "NOT "}${name}=*`);
   const written = isCut ? quotePieces([textOf(value), ""]) : quoteValue(value);
   return withTerm(query, `${exclude ? "NOT " : ""}${name}=${written}`);
+}
+
+export const escapeRegex = (text: string) => text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
+
+/** For a value inside a field that holds JSON as text. Without a name it is an element of a list. */
+export function withJsonFilter(query: string, { field, value, exclude }: Filter, name?: string) {
+  const before = name === undefined ? "[\\[,]" : `${escapeRegex(JSON.stringify(name))} *:`;
+  const regex = quoteString(`${before} *${escapeRegex(stringifyExact(value))}\\s*[,}\\]]`);
+  const text = exclude ? `coalesce(${quoteField(field)}, "")` : quoteField(field);
+  return withCommand(query, `where ${exclude ? "NOT " : ""}match(${text}, ${regex})`);
 }
 
 /** The words that a query looks for in the text of events. */

@@ -2,6 +2,7 @@
 import { computed, signal } from "@preact/signals";
 import { now } from "../api/http";
 import { iso, parseTime } from "../format/time";
+import { optionOf, withoutTimeOptions } from "../spl/pipeline";
 import { formatAddress, type Place, parseAddress } from "./address";
 import { utc } from "./settings";
 
@@ -12,7 +13,16 @@ export function pinned(place: Place): Place {
     const ms = parseTime(text, at, utc.peek());
     return ms === null ? text : iso(ms);
   };
-  return { ...place, from: absolute(place.from), to: absolute(place.to), at: "" };
+  const [earliest, latest] = ["earliest", "latest"].map((name) => optionOf(place.q, name));
+  if (!earliest && !latest)
+    return { ...place, from: absolute(place.from), to: absolute(place.to), at: "" };
+  return {
+    ...place,
+    q: withoutTimeOptions(place.q),
+    from: absolute(earliest ?? "all"),
+    to: absolute(latest ?? "now"),
+    at: "",
+  };
 }
 
 /** An address from somebody else shows what they saw. One's own moves on with the time. */

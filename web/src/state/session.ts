@@ -1,5 +1,5 @@
 // The key, and what all pages want to know about the server.
-import { batch, computed, effect } from "@preact/signals";
+import { batch, computed, effect, signal } from "@preact/signals";
 import { loadServerStatus, type ServerStatus } from "../api/cluster";
 import { apiKey, refusal } from "../api/http";
 import { type Index, loadIndexes } from "../api/search";
@@ -16,7 +16,7 @@ export function signIn(key: string, remember: boolean) {
   batch(() => {
     keyOfTab.value = remember ? "" : key;
     keyOfBrowser.value = remember ? key : "";
-    refusal.value = null;
+    refusal.value = indexes.error.value = server.error.value = null;
   });
 }
 
@@ -28,6 +28,9 @@ export function signOut() {
 
 export const indexes = new Load<{ indexes: Index[] }>();
 export const server = new Load<ServerStatus>();
+
+/** The server was empty when the page came, and its first events may still be arriving. */
+export const isFilling = signal(false);
 
 export const isEmpty = computed(
   () => indexes.data.value?.indexes.every((index) => index.event_count === 0) ?? false,
@@ -44,8 +47,14 @@ export const storedRange = computed(() => {
 /** Gives the function that ends it. */
 export function watchServer() {
   const ends = [
-    poll(indexes, loadIndexes, () => (isEmpty.peek() || indexes.error.peek() ? 1000 : 15_000)),
+    poll(indexes, loadIndexes, () =>
+      isEmpty.peek() || isFilling.peek() || indexes.error.peek() ? 1000 : 15_000,
+    ),
     poll(server, loadServerStatus, () => 3000),
+    // A key that may only send events is of no use here.
+    effect(() => {
+      if (indexes.error.value?.status === 403 && apiKey.peek()) refusal.value = indexes.error.value;
+    }),
   ];
   return () => {
     for (const end of ends) end();

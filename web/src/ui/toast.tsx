@@ -18,10 +18,11 @@ export function say(text: string) {
 
 /** The server's messages begin in lower case and have no full stop. */
 export const sentence = (text: string) =>
-  text.charAt(0).toUpperCase() + text.slice(1) + (/[.?!]$/.test(text) ? "" : ".");
+  text.replace(/^[a-z](?=[a-z]*[ :,])/, (first) => first.toUpperCase()) +
+  (/[.?!]$/.test(text) ? "" : ".");
 
 export const describe = ({ failure }: ApiError) =>
-  sentence(failure.suggestion ? `${failure.message}: ${failure.suggestion}` : failure.message);
+  sentence(failure.suggestion ? `${failure.message} (${failure.suggestion})` : failure.message);
 
 export const sayFailure = (error: unknown) => say(describe(asApiError(error)));
 

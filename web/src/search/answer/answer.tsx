@@ -3,6 +3,7 @@ import { computed } from "@preact/signals";
 import { cell, cutFields, numberOf, textOf } from "../../api/values";
 import { withFilter } from "../../spl/pipeline";
 import { VirtualList } from "../../ui/virtual_list";
+import { rankedFields } from "../fields/field_data";
 import { answer } from "../loads";
 import { NothingFound } from "../nothing_found";
 import { eventsText, narrow, tab } from "../question";
@@ -37,6 +38,8 @@ function Numbers({ table: { columns, rows } }: { table: Table }) {
 function Bars({ table: { rows }, name, measure }: { table: Table; name: string; measure: string }) {
   const sizes = rows.map((row) => Math.abs(numberOf(cell(row, measure)) ?? 0));
   const largest = Math.max(...sizes) || 1;
+  // A key that the query computed or renamed is no field of the events.
+  const isField = rankedFields.value.some((field) => field.name === name);
   const keyLength = Math.max(
     name.length,
     ...rows.slice(0, 200).map((row) => textOf(cell(row, name)).length),
@@ -55,11 +58,17 @@ function Bars({ table: { rows }, name, measure }: { table: Table; name: string; 
         {(index) => {
           const row = rows[index] ?? {};
           const by = { field: name, value: cell(row, name), isCut: cutFields(row).includes(name) };
+          const show = () =>
+            narrow(
+              withFilter(eventsText.peek(), { ...by, among: rows.map((each) => cell(each, name)) }),
+              { tab: "" },
+            );
           return (
             <button
               type="button"
               class="bar"
-              onClick={() => narrow(withFilter(eventsText.peek(), by), { tab: "" })}
+              aria-disabled={!isField}
+              onClick={isField ? show : undefined}
             >
               <Cell name={name} value={by.value} />
               <span class="number">

@@ -14,7 +14,7 @@ import { Template } from "../patterns/patterns";
 import { narrow, text } from "../question";
 import { useTabQuery } from "../tab_query";
 import { selectedRange } from "../time/zoom";
-import { type FieldDifferences, rankDifferences } from "./ranking";
+import { type FieldDifferences, rankDifferences, WITH_LABELS } from "./ranking";
 import "./changes.css";
 
 const ROWS = 500;
@@ -65,7 +65,11 @@ export function Changes() {
   const condition = range
     ? `_time >= "${iso(range.from)}" AND _time < "${iso(range.to)}"`
     : '_level IN ("error", "fatal")';
-  const load = useTabQuery("changes", `spotlight ${condition} limit=${ROWS}`, ROWS);
+  const load = useTabQuery(
+    "changes",
+    `${WITH_LABELS} | spotlight ${condition} limit=${ROWS}`,
+    ROWS,
+  );
   const result = load.data.value;
   const fields = useMemo(
     () =>

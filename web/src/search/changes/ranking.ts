@@ -3,8 +3,11 @@ import { cell, cutFields, numberOf, type Row, textOf, type Value } from "../../a
 
 const MORE_FREQUENT_MAX = 4;
 const LESS_FREQUENT_MAX = 2;
-/** In percentage points. Smaller differences are noise, unless one side lacks the value. */
+/** In percentage points. Smaller differences are noise, unless they are a multiple, and of a text. */
 const DIFFERENCE_MIN = 1;
+
+/** `spotlight` passes over fields that begin with _. */
+export const WITH_LABELS = "eval `#_source`=_source, `#_index`=_index";
 
 export interface Difference {
   value: Value;
@@ -19,22 +22,27 @@ export interface FieldDifferences {
   values: Difference[];
 }
 
-/** Jeffreys divergence: from 0 to 5 % says more than from 35 to 30 %. */
+/** Jeffreys divergence: from 0 to 5 % says more than from 30 to 35 %. What grew comes first. */
 const weight = ({ selected, others }: Difference) =>
-  (selected - others) * Math.log((selected + 0.1) / (others + 0.1)) * (selected > others ? 1 : 0.3);
+  (selected - others) *
+  Math.log((selected + 0.1) / (others + 0.1)) *
+  (selected > others ? 1 : 0.02);
 
 export function rankDifferences(rows: Row[]): FieldDifferences[] {
   const ranked = rows
     .map((row) => ({
-      field: textOf(cell(row, "field")),
+      field: textOf(cell(row, "field")).replace(/^#(?=_source$|_index$)/, ""),
       value: cell(row, "value"),
       isCut: cutFields(row).length > 0,
       selected: numberOf(row.selected) ?? 0,
       others: numberOf(row.others) ?? 0,
     }))
     .filter(
-      ({ selected, others }) =>
-        Math.abs(selected - others) >= (selected && others ? DIFFERENCE_MIN : 0.2),
+      ({ value, selected, others }) =>
+        Math.abs(selected - others) >=
+        (numberOf(value) !== null || (selected < 5 * others && others < 5 * selected)
+          ? DIFFERENCE_MIN
+          : 0.2),
     )
     .sort((a, b) => weight(b) - weight(a));
   const fields = new Map<string, Difference[]>();

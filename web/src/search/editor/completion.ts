@@ -18,8 +18,12 @@ async function valueOptions(
   signal: AbortSignal,
 ) {
   const typed = unquote(before.slice(expected.from));
-  // The commands before this one may make the field, or say where it is.
-  const events = eventsQuery(before.slice(0, Math.max(0, before.lastIndexOf("|"))));
+  // What stands before narrows the values, unless it is half of something.
+  const terms = before.slice(0, expected.fieldFrom);
+  const isWhole =
+    expected.isSearch &&
+    !/\b(OR|NOT|AND|search)\s*$|\(|\bOR\b/.test(terms.slice(terms.lastIndexOf("|") + 1));
+  const events = eventsQuery(isWhole ? terms : terms.slice(0, Math.max(0, terms.lastIndexOf("|"))));
   const { data } = await topValues(
     events,
     expected.field,

@@ -1,7 +1,7 @@
 import { useCallback, useMemo, useState } from "preact/hooks";
 import { type Row, textOf } from "../../api/values";
-import { type Filter, withTerm } from "../../spl/pipeline";
-import { quotePieces } from "../../spl/quote";
+import { type Filter, withJsonFilter } from "../../spl/pipeline";
+
 import { copy } from "../../ui/clipboard";
 import { Icon, IconButton } from "../../ui/icon";
 import { VirtualList } from "../../ui/virtual_list";
@@ -12,26 +12,22 @@ import { rowsOfTree, type TreeNode, treeOf } from "./tree";
 
 const FILTER_LENGTH_MAX = 500;
 
-/** What is inside a text is no field, so it is looked for as a phrase. */
-const searchPhrase = ({ value, exclude }: Filter) =>
-  narrow(withTerm(text.peek(), `${exclude ? "NOT " : ""}${quotePieces([textOf(value)])}`));
-
 function Tools({ node }: { node: TreeNode }) {
-  const { field, label, value } = node;
-  if (value === undefined) return null;
+  const { field, label, value, inJson } = node;
+  if (value === undefined || field === undefined) return null;
+  const apply =
+    inJson && ((by: Filter) => narrow(withJsonFilter(text.peek(), { ...by, value }, inJson.name)));
   const written = textOf(value);
   const isLong = written.length > FILTER_LENGTH_MAX;
   const by = {
-    field: field ?? label,
+    field,
     value: isLong ? written.slice(0, FILTER_LENGTH_MAX).replace(/[\ud800-\udbff]$/, "") : value,
     isCut: isLong || node.isCut,
   };
   return (
     <span class="tools">
-      {!Array.isArray(value) && value !== null && (
-        <FilterButtons by={by} apply={field ? undefined : searchPhrase} />
-      )}
-      {field && node.isWhole && (
+      {!Array.isArray(value) && value !== null && <FilterButtons by={by} apply={apply} />}
+      {node.isWhole && (
         <IconButton
           icon="column"
           label={`Column ${field}`}
@@ -42,7 +38,7 @@ function Tools({ node }: { node: TreeNode }) {
       {!node.isCut && (
         <IconButton
           icon="copy"
-          label={`Copy ${field ?? label}`}
+          label={`Copy ${node.isWhole ? field : label}`}
           onClick={() => copy(written, "Value")}
         />
       )}

@@ -45,7 +45,7 @@ export function Surroundings({ address }: { address: EventAddress }) {
     return () => cancelAnimationFrame(frame);
   }, [found]);
   const keyOf = useCallback((at: number) => `${rows[at]?._id} ${at}`, [rows]);
-  const { showsDay, widths } = layoutOf(rows.slice(0, 100), rows.at(-1));
+  const { date, widths } = layoutOf(rows.slice(0, 100), rows.at(-1));
   const host = textOf(cell(rows[match] ?? {}, "host"));
   const hasMore = count < COUNT_MAX && (match >= count || rows.length - match > count);
   return (
@@ -92,7 +92,7 @@ export function Surroundings({ address }: { address: EventAddress }) {
               class={`line ${at === match ? "match" : ""}`}
               onClick={() => go({ event: addressOf(rows[at] ?? {}), around: false })}
             >
-              <EventLine row={rows[at] ?? {}} showsDay={showsDay} wraps={false} />
+              <EventLine row={rows[at] ?? {}} date={date} wraps={false} />
             </button>
           )}
         </VirtualList>

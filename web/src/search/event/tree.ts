@@ -17,8 +17,10 @@ const DEPTH_MAX = 24;
 export interface TreeNode {
   path: string;
   label: string;
-  /** The field that it is, or is an element of. Parts of JSON in a text have none. */
+  /** The field that it is, or is in. */
   field?: string;
+  /** Of a value inside JSON that a field holds as text: its name there, unless it is in a list. */
+  inJson?: { name?: string };
   value?: Value;
   isCut?: boolean;
   /** Of a field that is a list, or JSON in a text. */
@@ -45,12 +47,19 @@ function nested(value: Value): object | undefined {
   }
 }
 
-function partsOf(whole: object, path: string, depth: number, field?: string): TreeNode[] {
+function partsOf(
+  whole: object,
+  path: string,
+  depth: number,
+  field: string,
+  isText: boolean,
+): TreeNode[] {
   return Object.entries(whole).map(([label, part]) => {
     const node = { path: `${path}\n${label}`, label };
     const isBranch = typeof part === "object" && part !== null && !isSpelled(part);
-    if (!isBranch) return { ...node, field, value: part, children: [] };
-    const children = depth < DEPTH_MAX ? partsOf(part, node.path, depth + 1) : [];
+    const inJson = isText ? { name: Array.isArray(whole) ? undefined : label } : undefined;
+    if (!isBranch) return { ...node, field, inJson, value: part, children: [] };
+    const children = depth < DEPTH_MAX ? partsOf(part, node.path, depth + 1, field, isText) : [];
     return children.length
       ? { ...node, children }
       : { ...node, value: JSON.stringify(part), children };
@@ -76,9 +85,7 @@ export function treeOf(row: Row): TreeNode[] {
     }
     const value = cell(row, field);
     const parts = field === "_raw" ? undefined : nested(value);
-    const children = parts
-      ? partsOf(parts, field, 0, Array.isArray(value) ? field : undefined)
-      : [];
+    const children = parts ? partsOf(parts, field, 0, field, !Array.isArray(value)) : [];
     const node = { path: `=${field}`, label: labels.at(-1) ?? "", field, value, children };
     parent.children.push({ ...node, isCut: cut.includes(field), isWhole: true });
   }

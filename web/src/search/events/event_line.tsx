@@ -28,37 +28,47 @@ export function Level({ row }: { row: Row }) {
 const timeOf = (row: Row | undefined) => Date.parse(textOf(cell(row ?? {}, "_time")));
 
 export interface LineLayout {
-  showsDay: boolean;
+  /** How much of it stands before the time of day. */
+  date: "none" | "day" | "year";
   /** For `--columns`. */
   widths: string;
 }
 
 /** Column widths that fit the first rows. */
 export function layoutOf(rows: Row[], last: Row | undefined): LineLayout {
-  const showsDay = [rows[0], last].some(
-    (row) => timeOf(row) && !isSameDay(timeOf(row), now(), utc.value),
+  const times = [rows[0], last].map(timeOf).filter(Boolean);
+  const isOtherYear = times.some(
+    (ms) => stamp(ms, utc.value).slice(0, 4) !== stamp(now(), utc.value).slice(0, 4),
   );
+  const date = isOtherYear
+    ? "year"
+    : times.some((ms) => !isSameDay(ms, now(), utc.value))
+      ? "day"
+      : "none";
   const widths = columns.value.map((name) => {
     const longest = Math.max(name.length + 2, ...rows.map((row) => textOf(cell(row, name)).length));
     return `minmax(4ch, ${Math.min(longest, 36)}ch)`;
   });
-  return { showsDay, widths: `${showsDay ? 19 : 12}ch 5ch ${widths.join(" ")} minmax(30%, 1fr)` };
+  return {
+    date,
+    widths: `${{ none: 12, day: 19, year: 23 }[date]}ch 5ch ${widths.join(" ")} minmax(30%, 1fr)`,
+  };
 }
 
 interface EventLineProps {
   row: Row;
-  showsDay: boolean;
+  date: LineLayout["date"];
   wraps: boolean;
 }
 
-export function EventLine({ row, showsDay, wraps }: EventLineProps) {
+export function EventLine({ row, date, wraps }: EventLineProps) {
   const ms = timeOf(row);
   const { message, others } = lineOf(row, columns.value, wraps ? 1100 : 320);
   return (
     <>
       <time title={stamp(ms, utc.value)}>
-        {showsDay && ms ? `${day(ms, utc.value).padEnd(6)} ` : ""}
-        {stamp(ms, utc.value).slice(11)}
+        {date === "day" && ms ? `${day(ms, utc.value).padEnd(6)} ` : ""}
+        {stamp(ms, utc.value).slice(date === "year" ? 0 : 11)}
       </time>
       <Level row={row} />
       {columns.value.map((name) => (

@@ -86,7 +86,7 @@ export function EventList() {
   const at = cursor.value;
   const keyOf = useCallback((index: number) => all[index]?.key ?? 0, [all]);
   const first = useMemo(() => all.slice(0, 100).map(({ row }) => row), [all]);
-  const { showsDay, widths } = layoutOf(first, all.at(-1)?.row);
+  const { date, widths } = layoutOf(first, all.at(-1)?.row);
   useEffect(
     () => () => {
       list.current = null;
@@ -142,7 +142,7 @@ export function EventList() {
           return note ? (
             <span class="note clip">{note}</span>
           ) : (
-            <EventLine row={row} showsDay={showsDay} wraps={wraps} />
+            <EventLine row={row} date={date} wraps={wraps} />
           );
         }}
       </VirtualList>

@@ -1,5 +1,6 @@
 // What of an event stands in its line.
 import { cell, type Row, textOf } from "../../api/values";
+import { escapeRegex } from "../../spl/pipeline";
 
 /** As the command `patterns` chooses. */
 export const MESSAGE_FIELDS = [
@@ -46,5 +47,3 @@ export function splitAtWords(text: string, words: string[]): string[] {
   const longestFirst = [...words].sort((a, b) => b.length - a.length);
   return text.split(new RegExp(`(${longestFirst.map(escapeRegex).join("|")})`, "i"));
 }
-
-const escapeRegex = (text: string) => text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");

@@ -9,9 +9,9 @@ import { keepsTimeOrder, piped } from "../../spl/pipeline";
 import { Load } from "../../state/load";
 import { entries, entryOf, returnToTop } from "./entries";
 
-const FIRST_PAGE = 100;
+const FIRST_PAGE = 60;
 /** A larger page would take more than a frame to parse. */
-const PAGE_BYTES = 1 << 20;
+const PAGE_BYTES = 400_000;
 const LIST_EVENTS_MAX = 100_000;
 const LIST_BYTES_MAX = 128 << 20;
 

@@ -48,10 +48,13 @@ export function FieldList() {
   const [wanted, setWanted] = useState("");
   const [opened, setOpened] = useState<string[]>([]);
   const all = rankedFields.value;
-  const shown = useMemo(
-    () => all.filter(({ name }) => name.toLowerCase().includes(wanted.toLowerCase())),
-    [all, wanted],
-  );
+  const shown = useMemo(() => {
+    const found = all.filter(({ name }) => name.toLowerCase().includes(wanted.toLowerCase()));
+    // Older events may have a field that the newest lack.
+    return found.length === 0 && wanted
+      ? [{ name: wanted, type: "string", coverage: 0, distinct: 0 }]
+      : found;
+  }, [all, wanted]);
   const keyOf = useCallback((index: number) => shown[index]?.name ?? "", [shown]);
   const toggle = (name: string) =>
     setOpened(opened.includes(name) ? opened.filter((each) => each !== name) : [...opened, name]);
@@ -87,7 +90,9 @@ export function FieldList() {
                 onClick={() => toggle(field.name)}
               >
                 <span class="clip">{field.name}</span>
-                <span class="faint number">{percent(100 * field.coverage)}</span>
+                <span class="faint number">
+                  {field.coverage ? percent(100 * field.coverage) : "look in all"}
+                </span>
               </button>
               {isOpen && <FieldValues field={field} />}
             </>

@@ -16,18 +16,22 @@ const VALUES_SHOWN = 10;
 
 function Actions({ field }: { field: Field }) {
   const name = quoteField(field.name);
+  const count = field.name === "count" ? "events" : "count";
+  const counting = count === "count" ? count : `count AS ${count}`;
   const isMeasure = ["integer", "float"].includes(field.type) && field.distinct > 20;
   const show = (commands: string) =>
     narrow(piped(eventsText.peek(), commands), { tab: "", chart: "", live: false });
   return (
     <div class="actions">
-      <button type="button" onClick={() => show(`stats count by ${name} | sort -count`)}>
+      <button type="button" onClick={() => show(`stats ${counting} by ${name} | sort -${count}`)}>
         Group by
       </button>
       <button
         type="button"
         onClick={() =>
-          show(isMeasure ? `timechart avg(${name}), p95(${name})` : `timechart count by ${name}`)
+          show(
+            isMeasure ? `timechart avg(${name}), p95(${name})` : `timechart ${counting} by ${name}`,
+          )
         }
       >
         Chart
@@ -66,6 +70,7 @@ export function FieldValues({ field }: { field: Field }) {
   return (
     <div class={values.busy.value ? "values stale" : "values"}>
       {values.error.value && <p class="error">{describe(values.error.value)}</p>}
+      {found?.length === 0 && <p class="faint">No event has this field.</p>}
       {!found && values.busy.value && <p class="faint">Counting…</p>}
       {found?.map(({ value, count, isCut }) => (
         <div
@@ -76,7 +81,9 @@ export function FieldValues({ field }: { field: Field }) {
           <span class="clip">{textOf(value).slice(0, 100) || "(empty)"}</span>
           <span class="faint number">{percent((100 * count) / total)}</span>
           <span class="tools">
-            <FilterButtons by={{ field: field.name, value, isCut }} />
+            <FilterButtons
+              by={{ field: field.name, value, isCut, among: found.map((each) => each.value) }}
+            />
           </span>
           <i class="share" style={{ width: `${(100 * count) / total}%` }} />
         </div>

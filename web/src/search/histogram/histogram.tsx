@@ -34,7 +34,13 @@ function timeDataOf({ interval, series = [], buckets }: Counts): TimeData {
 
 function filterBy(name: string, data: TimeData, exclude = false) {
   const field = colouredBy.peek();
-  if (name !== "OTHER") return filter({ field, value: name === "NULL" ? null : name, exclude });
+  if (name !== "OTHER")
+    return filter({
+      field,
+      value: name === "NULL" ? null : name,
+      exclude,
+      among: data.series.map((each) => each.name),
+    });
   const named = data.series.map((each) => each.name).filter((each) => each !== "OTHER");
   narrow(
     named.reduce(
@@ -73,7 +79,11 @@ function Legend({ data }: { data: TimeData }) {
         >
           <Swatch colour={colour} />
           <span class="clip">
-            {name === "NULL" ? "none" : name === "OTHER" ? "others" : name.slice(0, 60)}
+            {name === "NULL"
+              ? "none"
+              : name === "OTHER"
+                ? "others"
+                : name.slice(0, 60) || "(empty)"}
           </span>
           <span class="faint">
             {compact(values.reduce((sum: number, value) => sum + (value ?? 0), 0))}

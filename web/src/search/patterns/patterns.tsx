@@ -1,15 +1,16 @@
 // The events that are found, as templates with counts.
 import { useMemo, useState } from "preact/hooks";
+import { now } from "../../api/http";
 import { rowsOf } from "../../api/search";
 import { counted, percent, rounded } from "../../format/number";
-import { moment } from "../../format/time";
-import { withCommand } from "../../spl/pipeline";
+import { DAY_MS, moment } from "../../format/time";
+import { keepsTimeOrder, piped, withCommand } from "../../spl/pipeline";
 import { go, part } from "../../state/place";
 import { utc } from "../../state/settings";
 import { IconButton } from "../../ui/icon";
 import { VirtualList } from "../../ui/virtual_list";
 import { NothingFound } from "../nothing_found";
-import { eventsText, narrow, range, text } from "../question";
+import { listedText, narrow, range, text } from "../question";
 import { useTabQuery } from "../tab_query";
 import {
   PATTERNS_MAX,
@@ -79,8 +80,12 @@ export function Template({ text }: { text: string }) {
 function PatternRow({ pattern, total }: { pattern: Pattern; total: number }) {
   const { count, firstSeen } = pattern;
   const { from, to } = range.value;
-  const show = () =>
-    narrow(withCommand(eventsText.peek(), patternFilter(pattern, false)), { tab: "" });
+  const show = () => {
+    const q = listedText.peek();
+    narrow((keepsTimeOrder(q) ? withCommand : piped)(q, patternFilter(pattern, false)), {
+      tab: "",
+    });
+  };
   const hide = () => narrow(withCommand(text.peek(), patternFilter(pattern, true)));
   return (
     <>
@@ -89,7 +94,7 @@ function PatternRow({ pattern, total }: { pattern: Pattern; total: number }) {
         <span class="number faint wide-only">{percent((100 * count) / (total || 1))}</span>
         <Trend counts={pattern.trend} />
         <span class={`wide-only clip ${firstSeen > from + (to - from) / 5 ? "" : "faint"}`}>
-          {firstSeen ? moment(firstSeen, to, utc.value) : ""}
+          {firstSeen ? moment(firstSeen, now(), utc.value, to - from < DAY_MS) : ""}
         </span>
         <span class="clip mono">
           <Change pattern={pattern} />{" "}

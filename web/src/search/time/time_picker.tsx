@@ -1,14 +1,25 @@
 import { useState } from "preact/hooks";
 import { now } from "../../api/http";
-import { iso, parseTime, rangeName, spanMs, spanName, stamp, zoneName } from "../../format/time";
+import {
+  iso,
+  moment,
+  parseTime,
+  rangeName,
+  spanMs,
+  spanName,
+  stamp,
+  zoneName,
+} from "../../format/time";
 import { place } from "../../state/place";
+import { server } from "../../state/session";
 import { utc } from "../../state/settings";
 import { stored } from "../../state/stored";
 import { Icon } from "../../ui/icon";
 import { Menu } from "../../ui/menu";
-import { ask, hasOwnRange, isForServer, range } from "../question";
+import { askFor, hasOwnRange, isForServer, range } from "../question";
 
 const PRESETS = ["-5m", "-15m", "-1h", "-3h", "-12h", "-24h", "-7d", "-30d", "all"];
+const OLD_MS = 120_000;
 const REFRESHES = ["5s", "30s", "1m", "5m"];
 
 /** A span such as "30s", or nothing. */
@@ -30,7 +41,7 @@ function OwnRange({ close }: { close: () => void }) {
     if (from == null || to == null) return setFault("Write 2026-01-15 10:30, -90m or now.");
     if (from >= to) return setFault("The start must be before the end.");
     const kept = (typed = "", ms: number) => (/^(now|-|@)/.test(typed) ? typed : iso(ms));
-    ask({ from: kept(texts[0], from), to: kept(texts[1], to), live: false, selection: "" });
+    askFor({ from: kept(texts[0], from), to: kept(texts[1], to), live: false });
     close();
   };
   return (
@@ -83,13 +94,16 @@ function OwnRange({ close }: { close: () => void }) {
 }
 
 export function TimePicker() {
-  const { from, to } = place.value;
+  const { from, to, at } = place.value;
   const name =
     (to === "now" && presetName(from)) ||
     ([from, to].some(isForServer) ? `${from} – ${to}` : rangeName(range.value, now(), utc.value));
+  // The status comes every few seconds, and so this is looked at again.
+  const isOld = server.data.value && to === "now" && now() - Date.parse(at) > OLD_MS;
   const label = (
     <>
       {hasOwnRange.value ? "As in the query" : name}
+      {isOld && <span class="faint">as of {moment(Date.parse(at), now(), utc.value, false)}</span>}
       {refreshEvery.value && <span class="faint">↻ {refreshEvery.value}</span>}
       <Icon name="down" />
     </>
@@ -105,7 +119,7 @@ export function TimePicker() {
                 type="button"
                 aria-current={to === "now" && from === preset}
                 onClick={() => {
-                  ask({ from: preset, to: "now", selection: "" });
+                  askFor({ from: preset, to: "now" });
                   close();
                 }}
               >

@@ -1,18 +1,20 @@
 import { now } from "../../api/http";
 import { iso, type Range } from "../../format/time";
 import type { Place } from "../../state/address";
-import { go, place } from "../../state/place";
-import { ask, range } from "../question";
+import { go, pinned, place } from "../../state/place";
+import { askFor, hasOwnRange, range } from "../question";
 
 const absolute = ({ from, to }: Range) => ({ from: iso(from), to: iso(to) });
 const selectionOf = ({ from, to }: Range) => `${iso(from)}/${iso(to)}`;
 
 let lastZoom: { outer: Pick<Place, "from" | "to" | "at">; inner: Range } | undefined;
 
-export const showRange = (shown: Range) => ask({ ...absolute(shown), live: false, selection: "" });
+export const showRange = (shown: Range) => askFor({ ...absolute(shown), live: false });
+
+const pinnedIfOwn = () => (hasOwnRange.peek() ? pinned(place.peek()) : place.peek());
 
 export function zoomIn(inner: Range) {
-  const { from, to, at } = place.peek();
+  const { from, to, at } = pinnedIfOwn();
   lastZoom = { outer: { from, to, at }, inner };
   showRange(inner);
 }
