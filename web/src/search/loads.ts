@@ -7,12 +7,11 @@ import { offsetOfByte } from "../spl/cursor";
 import { Load } from "../state/load";
 import { adjust, part } from "../state/place";
 import { server } from "../state/session";
-import { zone } from "../state/settings";
+import { refreshEvery, zone } from "../state/settings";
 import { firstPage, startPages, stopPages, withLevel } from "./events/pages";
 import { FIELD_SAMPLE, fields } from "./fields/field_data";
 import { isHeld, LiveSession, liveError } from "./live/live";
 import { askedAt, asksForEvents, eventsText, isLive, queryOf, tab, text } from "./question";
-import { refreshEvery } from "./time/time_picker";
 
 export const ANSWER_ROWS = 10_000;
 const LIVE_REFRESH_MS = 5000;

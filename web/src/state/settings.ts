@@ -4,6 +4,8 @@ import { stored } from "./stored";
 
 export const utc = stored("utc", false);
 export const wrap = stored("wrap", false);
+/** A span such as "30s", or nothing. */
+export const refreshEvery = stored("refresh", "", () => sessionStorage);
 export const zone = computed(() =>
   utc.value ? "UTC" : Intl.DateTimeFormat().resolvedOptions().timeZone,
 );

@@ -12,8 +12,8 @@ import {
 } from "../../format/time";
 import { place } from "../../state/place";
 import { server } from "../../state/session";
-import { utc } from "../../state/settings";
-import { stored } from "../../state/stored";
+import { refreshEvery, utc } from "../../state/settings";
+
 import { Icon } from "../../ui/icon";
 import { Menu } from "../../ui/menu";
 import { askFor, hasOwnRange, isForServer, range } from "../question";
@@ -21,9 +21,6 @@ import { askFor, hasOwnRange, isForServer, range } from "../question";
 const PRESETS = ["-5m", "-15m", "-1h", "-3h", "-12h", "-24h", "-7d", "-30d", "all"];
 const OLD_MS = 120_000;
 const REFRESHES = ["5s", "30s", "1m", "5m"];
-
-/** A span such as "30s", or nothing. */
-export const refreshEvery = stored("refresh", "", () => sessionStorage);
 
 function presetName(from: string): string | null {
   if (from === "all") return "All time";
