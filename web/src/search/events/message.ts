@@ -13,6 +13,8 @@ export const MESSAGE_FIELDS = [
   "Body",
   "_raw",
 ];
+/** Even a wrapped line stays a line. The opened event has the rest. */
+const OTHERS_LENGTH = 320;
 const SHOWN_ELSEWHERE = /^(_|(level|severity|lvl|time|timestamp|@timestamp|ts)$)/i;
 
 export const messageField = (row: Row) =>
@@ -33,10 +35,10 @@ export function lineOf(
   if (field === "_raw") return { message, others: "" };
   let others = "";
   for (const name in row) {
-    if (message.length + others.length >= length) break;
+    if (message.length + others.length >= length || others.length >= OTHERS_LENGTH) break;
     const value = cell(row, name);
     if (value !== null && name !== field && !SHOWN_ELSEWHERE.test(name) && !columns.includes(name))
-      others += ` ${name}=${textOf(value).slice(0, length)}`;
+      others += ` ${name}=${textOf(value).slice(0, OTHERS_LENGTH)}`;
   }
   return { message, others };
 }

@@ -9,7 +9,7 @@ import { withLevel } from "../events/pages";
 
 const EVENTS_MAX = 10_000;
 const BYTES_MAX = 24 << 20;
-const FLUSH_MS = 200;
+const FLUSH_MS = 250;
 
 export const isPaused = signal(false);
 export const isConnected = signal(true);
