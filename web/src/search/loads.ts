@@ -1,6 +1,6 @@
 // Keeps the answers in step with the question.
 import { computed, effect, signal, untracked } from "@preact/signals";
-import { now } from "../api/http";
+import { now, sleep } from "../api/http";
 import { type Histogram, loadFields, loadHistogram, type Result, runQuery } from "../api/search";
 import { iso, spanMs } from "../format/time";
 import { offsetOfByte } from "../spl/cursor";
@@ -15,6 +15,8 @@ import { askedAt, asksForEvents, eventsText, isLive, queryOf, tab, text } from "
 
 export const ANSWER_ROWS = 10_000;
 const LIVE_REFRESH_MS = 5000;
+/** For the result itself, and for the next frame where browser and server share a machine. */
+const HEAD_START_MS = 40;
 
 export const histogram = new Load<Histogram>();
 /** Of a query whose rows are not events. */
@@ -125,11 +127,15 @@ export function startSearching() {
         by: colouredBy.value,
         buckets: innerWidth < 700 ? 60 : 180,
       };
-      histogram.start((watcher) => loadHistogram(query, watcher));
+      histogram.start((watcher) =>
+        sleep(HEAD_START_MS, watcher.signal).then(() => loadHistogram(query, watcher)),
+      );
     }),
     whenAsked(() => {
       const query = { ...queryOf(withLevel(eventsText.value)), sample: FIELD_SAMPLE };
-      fields.start(({ signal }) => loadFields(query, signal));
+      fields.start(({ signal }) =>
+        sleep(2 * HEAD_START_MS, signal).then(() => loadFields(query, signal)),
+      );
     }),
     effect(followLive),
     effect(refreshRegularly),

@@ -8,7 +8,9 @@ import { utc } from "../../state/settings";
 import { columns, text } from "../question";
 import { levelOf, lineOf, messageField, splitAtWords } from "./message";
 
-const words = computed(() => searchedWords(text.value));
+// In two steps, so that lines are drawn again only when the words change.
+const wordsJson = computed(() => JSON.stringify(searchedWords(text.value)));
+const words = computed(() => JSON.parse(wordsJson.value) as string[]);
 
 export function Marked({ text }: { text: string }) {
   return (

@@ -1,6 +1,6 @@
 // Fills the list from a search, one page after the other.
 import { batch, signal } from "@preact/signals";
-import { ApiError, type Reply } from "../../api/http";
+import { ApiError, type Reply, sleep } from "../../api/http";
 import type { Watcher } from "../../api/jobs";
 import { type Query, type Result, rowsOf, runQuery } from "../../api/search";
 import { cell, textOf } from "../../api/values";
@@ -69,6 +69,8 @@ export function startPages(query: Query) {
         },
       },
     );
+    // Reading a large page and drawing it are two tasks, with room for a key between them.
+    if (reply.bytes > PAGE_BYTES) await sleep(0, signal);
     signal.throwIfAborted();
     batch(() => {
       entries.value = [];

@@ -25,7 +25,9 @@ function usefulness({ name, type, coverage, distinct }: Field): number {
 export const rankedFields = computed(() =>
   (fields.data.value?.fields ?? [])
     .filter(({ name, coverage }) => !HIDDEN.includes(name) && coverage > 0)
-    .sort((a, b) => usefulness(b) - usefulness(a) || a.name.localeCompare(b.name)),
+    .map((field) => ({ field, rank: usefulness(field) }))
+    .sort((a, b) => b.rank - a.rank || (a.field.name < b.field.name ? -1 : 1))
+    .map(({ field }) => field),
 );
 
 let lastNames: string[] = [];
