@@ -50,7 +50,7 @@ export function plotOptions(current: () => TimeData, kind: ChartKind, utc: boole
     tzDate: utc ? (ms) => uPlot.tzDate(new Date(ms), "Etc/UTC") : (ms) => new Date(ms),
     legend: { show: false },
     cursor: { show: false },
-    padding: [8, 20, 0, 0],
+    padding: [8, 26, 0, 0],
     scales: {
       x: { range: timeRange },
       y: { range: (_, min, max) => [Math.min(0, min ?? 0), max > 0 ? max * 1.04 : 1] },

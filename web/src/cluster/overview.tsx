@@ -1,11 +1,17 @@
 // One glance: are all nodes there, can events be taken, does anything wait?
 import type { ClusterStatus, ServerStatus } from "../api/cluster";
+import { now } from "../api/http";
 import { bytes, counted, rounded } from "../format/number";
+import { moment } from "../format/time";
+import { utc } from "../state/settings";
 import { sentence } from "../ui/toast";
 
 export type Mood = "good" | "wary" | "bad";
 
 export const isUp = ({ state }: { state: string }) => state === "alive" || state === "draining";
+
+const withOwnTimes = (text: string) =>
+  text.replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, (time) => moment(Date.parse(time), now(), utc.value));
 
 function Tile({ mood, title, detail }: { mood: Mood; title: string; detail: string }) {
   return (
@@ -98,7 +104,7 @@ export function Overview({ cluster, server }: { cluster: ClusterStatus; server: 
         <section class="problems" aria-label="Problems">
           {cluster.problems.map(({ message, advice }) => (
             <p key={message}>
-              <b>{message}.</b> {advice && sentence(advice)}
+              <b>{withOwnTimes(message)}.</b> {advice && sentence(advice)}
             </p>
           ))}
           {cluster.effect && <p>{sentence(cluster.effect)}</p>}
