@@ -41,6 +41,14 @@ class Reader {
   void read(std::string_view name, Address& field) {
     field = parse_address(text_of(name), default_port(*find_setting_key(name))).value();
   }
+  void read(std::string_view name, std::optional<Address>& field) {
+    const std::string text = text_of(name);
+    if (!text.empty()) field = parse_address(text, default_port(*find_setting_key(name)));
+  }
+  void read(std::string_view name, std::vector<Network>& field) {
+    for (const std::string& text : split_list(text_of(name)))
+      if (const auto network = parse_network(text)) field.push_back(*network);
+  }
   // Enumerators stand in the order of the key's choices.
   template <typename Enum>
     requires std::is_enum_v<Enum>
@@ -147,10 +155,49 @@ void read_http(Reader& in, HttpConfig& http) {
   in.read("http.shutdown_timeout", http.shutdown_timeout);
   in.read("http.read_header_timeout", http.read_header_timeout);
   in.read("http.rate_limit", http.rate_limit);
-  for (const std::string& proxy : split_list(in.text_of("http.trusted_proxies")))
-    if (const auto network = parse_network(proxy)) http.trusted_proxies.push_back(*network);
+  in.read("http.trusted_proxies", http.trusted_proxies);
   in.read("http.max_connections", http.max_connections);
   in.read("http.cors_origins", http.cors_origins);
+  in.read("http.path_prefix", http.path_prefix);
+  while (http.path_prefix.ends_with('/')) http.path_prefix.pop_back();
+  if (!http.path_prefix.empty() && !http.path_prefix.starts_with('/'))
+    http.path_prefix.insert(0, "/");
+}
+
+void read_sign_in(Reader& in, SignInConfig& sign_in) {
+  in.read("auth.oidc.issuer", sign_in.oidc.issuer);
+  in.read("auth.oidc.client_id", sign_in.oidc.client_id);
+  in.read("auth.oidc.client_secret", sign_in.oidc.client_secret);
+  in.read("auth.oidc.redirect_url", sign_in.oidc.redirect_url);
+  in.read("auth.oidc.name", sign_in.oidc.name);
+  in.read("auth.oidc.scopes", sign_in.oidc.scopes);
+  in.read("auth.oidc.user_claim", sign_in.oidc.user_claim);
+  in.read("auth.oidc.groups_claim", sign_in.oidc.groups_claim);
+  in.read("auth.oidc.ca_file", sign_in.oidc.ca_file);
+  in.read("auth.oidc.session_duration", sign_in.oidc.session_duration);
+  in.read("auth.proxy.user_header", sign_in.proxy.user_header);
+  in.read("auth.proxy.groups_header", sign_in.proxy.groups_header);
+  in.read("auth.proxy.networks", sign_in.proxy.networks);
+  in.read("auth.groups", sign_in.groups);
+}
+
+void read_doors(Reader& in, ServerConfig& config) {
+  in.read("ingest.allowed_networks", config.ingest.allowed_networks);
+  in.read("syslog.udp", config.syslog.udp);
+  in.read("syslog.tcp", config.syslog.tcp);
+  in.read("syslog.tls", config.syslog.tls);
+  in.read("syslog.client_ca_file", config.syslog.client_ca_file);
+  in.read("syslog.parser", config.syslog.parser);
+  in.read("syslog.index", config.syslog.index);
+  in.read("gelf.udp", config.gelf.udp);
+  in.read("gelf.tcp", config.gelf.tcp);
+  in.read("gelf.index", config.gelf.index);
+  in.read("fluent.listen", config.fluent.listen);
+  in.read("fluent.tls", config.fluent.tls);
+  in.read("fluent.index", config.fluent.index);
+  in.read("fluent.shared_key", config.fluent.shared_key);
+  in.read("otlp.http_listen", config.otlp.http_listen);
+  in.read("otlp.grpc_listen", config.otlp.grpc_listen);
 }
 
 void read_cluster(Reader& in, ClusterConfig& cluster) {
@@ -202,11 +249,8 @@ void read_rest(Reader& in, ServerConfig& config) {
   in.read("auth.root_key_file", config.auth.root_key_file);
   in.read("tail.max_concurrent_sessions", config.tail.max_concurrent_sessions);
   in.read("tail.max_session_duration", config.tail.max_session_duration);
-  in.read("syslog.udp", config.syslog.udp);
-  in.read("syslog.tcp", config.syslog.tcp);
-  in.read("syslog.parser", config.syslog.parser);
-  in.read("syslog.index", config.syslog.index);
-  in.read("otlp.http_listen", config.otlp_http_listen);
+  read_sign_in(in, config.auth.sign_in);
+  read_doors(in, config);
   in.read("no_ui", config.no_ui);
   in.read("views.max_backfill_memory_bytes", config.views_max_backfill_memory_bytes);
 }

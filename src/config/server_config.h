@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -33,11 +34,36 @@ struct TlsConfig {
   std::string ca_file;  // Of the cluster port and etcd only.
 };
 
+struct SignInConfig {
+  struct Oidc {
+    std::string issuer;  // Empty: off.
+    std::string client_id;
+    std::string client_secret;
+    std::string redirect_url;
+    std::string name;
+    std::vector<std::string> scopes;
+    std::string user_claim;
+    std::string groups_claim;
+    std::string ca_file;
+    Duration session_duration{};
+  };
+  struct Proxy {
+    std::string user_header;  // Empty: off.
+    std::string groups_header;
+    std::vector<Network> networks;
+  };
+
+  Oidc oidc;
+  Proxy proxy;
+  std::vector<std::string> groups;  // GROUP=SCOPE
+};
+
 struct AuthConfig {
   bool enabled = false;
   AuthMode mode{};
   bool public_metrics = true;
   std::string root_key_file;
+  SignInConfig sign_in;
 };
 
 struct StorageConfig {
@@ -103,6 +129,7 @@ struct IngestConfig {
   std::uint64_t max_fields_per_event = 0;
   Duration dedup_window{};
   std::uint64_t dedup_max_batches = 0;
+  std::vector<Network> allowed_networks;  // Empty: all.
 };
 
 struct HttpConfig {
@@ -113,6 +140,7 @@ struct HttpConfig {
   std::vector<Network> trusted_proxies;
   std::uint64_t max_connections = 0;
   std::vector<std::string> cors_origins;
+  std::string path_prefix;  // "/logs", or empty.
 };
 
 struct TailConfig {
@@ -121,10 +149,30 @@ struct TailConfig {
 };
 
 struct SyslogConfig {
-  std::string udp;
-  std::string tcp;
+  std::optional<Address> udp;
+  std::optional<Address> tcp;
+  std::optional<Address> tls;
+  std::string client_ca_file;
   std::string parser;
   std::string index;
+};
+
+struct GelfConfig {
+  std::optional<Address> udp;
+  std::optional<Address> tcp;
+  std::string index;
+};
+
+struct FluentConfig {
+  std::optional<Address> listen;
+  bool tls = false;
+  std::string index;
+  std::string shared_key;
+};
+
+struct OtlpConfig {
+  std::optional<Address> http_listen;
+  std::optional<Address> grpc_listen;
 };
 
 struct ClusterConfig {
@@ -174,7 +222,9 @@ struct ServerConfig {
   HttpConfig http;
   TailConfig tail;
   SyslogConfig syslog;
-  std::string otlp_http_listen;
+  GelfConfig gelf;
+  FluentConfig fluent;
+  OtlpConfig otlp;
   bool no_ui = false;
   std::uint64_t views_max_backfill_memory_bytes = 0;
   ClusterConfig cluster;

@@ -43,12 +43,15 @@ Result<> check_query(const QueryConfig& query, const Settings& settings) {
   return {};
 }
 
-Result<> check_http(const Settings& settings) {
-  for (const std::string& proxy : split_list(settings.effective("http.trusted_proxies")))
-    if (!parse_network(proxy))
-      return contradiction(settings, {"http.trusted_proxies"},
-                           "'" + proxy + "' in http.trusted_proxies is no IP address or network",
-                           "expected one such as 10.0.0.7 or 10.0.0.0/8");
+Result<> check_networks(const Settings& settings) {
+  for (const std::string_view key :
+       {"http.trusted_proxies", "ingest.allowed_networks", "auth.proxy.networks"})
+    for (const std::string& network : split_list(settings.effective(key)))
+      if (!parse_network(network))
+        return contradiction(
+            settings, {key},
+            "'" + network + "' in " + std::string(key) + " is no IP address or network",
+            "expected one such as 10.0.0.7 or 10.0.0.0/8");
   return {};
 }
 
@@ -142,7 +145,7 @@ Result<> check_consistent(const ServerConfig& config, const Settings& settings) 
   TRY(check_tls(config.cluster.etcd_tls, "cluster.etcd.tls.", settings));
   TRY(check_storage(config.storage, settings));
   TRY(check_query(config.query, settings));
-  TRY(check_http(settings));
+  TRY(check_networks(settings));
   return check_cluster(config, settings);
 }
 

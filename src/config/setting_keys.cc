@@ -153,12 +153,14 @@ const SettingKey* find_setting_key(std::string_view name) {
 }
 
 std::optional<std::uint16_t> default_port(const SettingKey& key) {
+  if (key.port != 0) return key.port;
   const std::optional<Address> address = parse_address(key.otherwise);
   return address ? std::optional(address->port) : std::nullopt;
 }
 
 std::string shown_value(std::string_view key, const std::string& value) {
-  const bool is_secret = key.ends_with(".token") || key.ends_with(".password");
+  const bool is_secret = key.ends_with(".token") || key.ends_with(".password") ||
+                         key.ends_with(".client_secret") || key.ends_with(".shared_key");
   return is_secret && !value.empty() ? "********" : value;
 }
 

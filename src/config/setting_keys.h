@@ -38,6 +38,7 @@ struct SettingKey {
   // Inclusive bounds of integers, of sizes in bytes, of durations in ns.
   std::uint64_t min = 0;
   std::uint64_t max = std::numeric_limits<std::int64_t>::max();
+  std::uint16_t port = 0;  // Of an address that names none, where the default is "".
   bool has_effect = true;  // Else it is taken, with a warning: other versions serve it.
 };
 

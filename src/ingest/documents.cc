@@ -28,6 +28,7 @@ struct Pending {
 // same text.
 std::string id_in_store(std::string_view index, const Document& document) {
   if (document.id.empty()) return {};
+  if (index.empty()) index = document.index;
   std::string id =
       std::to_string(index.size()) + ":" + std::to_string(document.source.size()) + ":";
   return id.append(index).append(document.source).append(document.id);
@@ -99,7 +100,7 @@ void store_documents(Ingester& ingester, const Documents& request, DocumentsDone
   const std::int64_t receipt_ns = ingester.clock().wall_ns();
   auto options = parser_options(request.origin, ingester.limits(), receipt_ns);
   if (!options.has_value()) return done({.refusal = ingester.refusal(options.error())});
-  if (!options->index) options->index = "main";
+  if (!options->index && !request.name_their_index) options->index = "main";
   ParsedDocuments parsed = parse_documents(request.documents, std::move(*options));
   ingester.counters().failed_events += parsed.outcomes.size() - parsed.rows.size();
   if (parsed.rows.empty()) return done({.documents = std::move(parsed.outcomes)});

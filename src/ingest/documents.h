@@ -19,8 +19,9 @@ namespace lynxdb::ingest {
 // Read before store_documents returns.
 struct Documents {
   std::span<const Document> documents;
-  std::string_view content;  // What the client sent, by which a retry is known.
-  Origin origin;             // All documents go to its index, or to main.
+  std::string_view content;       // What the client sent, by which a retry is known.
+  Origin origin;                  // All documents go to its index, or to main.
+  bool name_their_index = false;  // Unless they are envelopes, which may then name another.
 };
 
 struct DocumentsOutcome {

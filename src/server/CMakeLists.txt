@@ -5,7 +5,7 @@ lynxdb_module(server
           http/body_stream.cc http/chunked_decoder.cc http/client_address.cc http/compression.cc http/errors.cc http/exchange.cc
           http/connection.cc http/front.cc http/http_server.cc http/known_parameters.cc http/message.cc
           http/request_framing.cc http/response_head.cc http/router.cc http/tls_context.cc
-          ingest/ingest_request.cc
+          ingest/ingest_request.cc doors/http_door.cc
           es/es_ingest.cc es/es_response.cc es/probes.cc
           metrics/cluster_status.cc metrics/metrics_text.cc metrics/store_status.cc
           query/internal_query.cc query/query_pool.cc query/query_request.cc query/query_result.cc
@@ -19,7 +19,7 @@ lynxdb_module(server
           metrics/rate_history.cc routes/language_route.cc routes/search_routes.cc searches/search_json.cc searches/search_shelf.cc ui/page.cc
   TESTS   http/http_server_test.cc http/chunked_decoder_test.cc http/client_address_test.cc http/compression_test.cc http/known_parameters_test.cc http/router_test.cc
           query/query_pool_test.cc
-  DEPS    base config io event ingest metadata auth spl2 execution expression query output
+  DEPS    base config io event ingest doors metadata auth spl2 execution expression query output
   LIBS    lynxdb_page Boost::headers OpenSSL::SSL OpenSSL::Crypto ZLIB::ZLIB simdjson::simdjson)
 
 lynxdb_test(server_api_test
@@ -27,6 +27,11 @@ lynxdb_test(server_api_test
           routes/query_routes_test.cc starting_test.cc auth/gate_test.cc auth/restricted_view_test.cc
           routes/auth_routes_test.cc routes/live_routes_test.cc
           routes/page_routes_test.cc routes/search_routes_test.cc ui/page_test.cc
+  LIBS    lynxdb_server)
+
+lynxdb_test(server_doors_test
+  SOURCES ../ingest/testing/memory_sink.cc testing/memory_store.cc
+          doors/http_door_test.cc
   LIBS    lynxdb_server)
 
 lynxdb_compile_alone(routes/histogram_route.cc routes/status_routes.cc)

@@ -11,6 +11,7 @@ HttpOptions http_options(const config::ServerConfig& config) {
   constexpr std::size_t kSlack = 1U << 20U;
   HttpOptions options;
   options.listen = config.listen;
+  options.also_listen = config.otlp.http_listen;
   options.read_header_timeout = config.http.read_header_timeout;
   options.idle_timeout = config.http.idle_timeout;
   options.connections_max = config.http.max_connections;

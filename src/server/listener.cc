@@ -27,7 +27,7 @@ void raise_descriptor_limit(std::uint64_t connections) {
 }  // namespace
 
 Listener::Listener(const config::ServerConfig& config)
-    : has_tls_(config.tls.enabled), front_(config.http.cors_origins) {}
+    : has_tls_(config.tls.enabled), front_(config.http.cors_origins, config.http.path_prefix) {}
 
 Result<std::unique_ptr<Listener>> Listener::start(const config::ServerConfig& config,
                                                   std::shared_ptr<const StartProgress> progress) {

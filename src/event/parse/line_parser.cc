@@ -298,7 +298,7 @@ bool LineParser::end_envelope(std::uint64_t number, bool is_cut, ChunkReport& re
   return true;
 }
 
-// An object is a document of its own, everything else is text.
+// An object is a document of its own, everything else is read as a line is.
 RowHead LineParser::envelope_head(const JsonEnvelope& envelope) {
   Arena& arena = assembler_.arena();
   row_.begin();
@@ -316,11 +316,15 @@ RowHead LineParser::envelope_head(const JsonEnvelope& envelope) {
   if (JsonReader in(event); in.read_string(string)) {
     event = unescaped(string, arena);
   }
-  RowHead head = add_text(assembler_, shown(event), defaults_);
+  // What the fields say: a document in the text would begin the row again.
+  const auto time = row_.time();
+  const std::string_view host = row_.host();
+  const std::string_view source = row_.source();
+  RowHead head = add_event(shown(event), 0);
   head.raw = event;
-  if (const auto time = row_.time()) head.time_ns = time->ns;
-  if (row_.host().data() != nullptr) head.host = row_.host();
-  head.source = row_.source();
+  if (time) head.time_ns = time->ns;
+  if (host.data() != nullptr) head.host = host;
+  head.source = source;
   return head;
 }
 

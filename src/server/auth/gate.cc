@@ -134,8 +134,7 @@ std::optional<Response> Gate::admit(Request& head, const Route& route) {
   if (!refusal) return std::nullopt;
   ++refused_;
   if (head.caller->deny({ErrorCode::kForbidden, refusal->message})) return std::nullopt;
-  Response response =
-      route.refusal != nullptr ? route.refusal(head, *refusal) : error_response(*refusal);
+  Response response = refusal_response(route.refusal, head, *refusal);
   if (refusal->status == 401) add_challenge(head, response);
   return response;
 }

@@ -207,9 +207,11 @@ class Connection final : public ConnectionBase,
       const bool may_send_again =
           outcome == BodyOutcome::kNoMemory || outcome == BodyOutcome::kTimeout;
       if (may_send_again && plan.route->hangs_up) co_return false;
-      if (outcome != BodyOutcome::kRead)
-        co_return co_await refuse(request, body_error(outcome, taken_max, plan.route->body_setting),
+      if (outcome != BodyOutcome::kRead) {
+        const ApiError why = body_error(outcome, taken_max, *plan.route);
+        co_return co_await refuse(request, refusal_response(plan.route->refusal, request, why),
                                   true);
+      }
       request.too_large = request.body_bytes > taken_max;
     }
     co_return co_await answer(std::move(request), std::move(memory), *plan.route);
@@ -244,25 +246,17 @@ class Connection final : public ConnectionBase,
         true);
   }
 
-  static Response body_error(BodyOutcome outcome, std::size_t bytes_max, std::string_view setting) {
-    Response response;
-    switch (outcome) {
-      case BodyOutcome::kTooLarge:
-        return too_large(bytes_max, setting);
-      case BodyOutcome::kNoMemory:
-        response = error_response(ApiError{.status = 429,
-                                           .code = "BACKPRESSURE",
-                                           .message = "too many request bodies are in work"});
-        break;
-      case BodyOutcome::kTimeout:
-        return bad_request(408, "the body came in too slowly");
-      case BodyOutcome::kBad:
-      case BodyOutcome::kRead:
-      case BodyOutcome::kLost:
-        return bad_request(400, "bad chunked framing");
-    }
-    response.close = true;
-    return response;
+  static ApiError body_error(BodyOutcome outcome, std::size_t bytes_max, const Route& route) {
+    if (outcome == BodyOutcome::kTooLarge) return too_large(bytes_max, route.body_setting);
+    if (outcome == BodyOutcome::kNoMemory)
+      return {
+          .status = 429, .code = "BACKPRESSURE", .message = "too many request bodies are in work"};
+    // Shippers drop what gets a 408.
+    if (outcome == BodyOutcome::kTimeout)
+      return {.status = route.refusal != nullptr ? 503 : 408,
+              .code = "BAD_REQUEST",
+              .message = "the body came in too slowly"};
+    return {.status = 400, .code = "BAD_REQUEST", .message = "bad chunked framing"};
   }
 
   // --- Bodies

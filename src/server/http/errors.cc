@@ -19,6 +19,14 @@ Response error_response(const ApiError& error) {
   return response;
 }
 
+Response refusal_response(RefusalWords words, const Request& request, const ApiError& error) {
+  if (words == nullptr) return error_response(error);
+  Response response = words(request, error);
+  if ((response.status == 429 || response.status == 503) && !response.headers.find("Retry-After"))
+    response.headers.add("Retry-After", std::to_string(error.retry_after_s));
+  return response;
+}
+
 ApiError api_error(const Error& error) {
   ApiError out{.status = 400,
                .code = "VALIDATION_ERROR",

@@ -23,6 +23,11 @@ struct ApiError {
 // 429 and 503 get a Retry-After.
 Response error_response(const ApiError& error);
 
+// Words a refusal as the clients of another protocol expect it.
+using RefusalWords = Response (*)(const Request&, const ApiError&);
+// In `words`, or else in the envelope; with its Retry-After.
+Response refusal_response(RefusalWords words, const Request& request, const ApiError& error);
+
 // What an error of a lower layer is to a client who asked for something.
 ApiError api_error(const Error& error);
 inline Response error_response(const Error& error) { return error_response(api_error(error)); }

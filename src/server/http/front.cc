@@ -38,6 +38,14 @@ Response method_not_allowed(const Request& request, std::string_view allowed) {
   return response;
 }
 
+void remove_prefix(std::string_view prefix, std::string& path) {
+  if (prefix.empty() || !path.starts_with(prefix)) return;
+  if (path.size() == prefix.size())
+    path = "/";
+  else if (path[prefix.size()] == '/')
+    path.erase(0, prefix.size());
+}
+
 bool is_compressible(std::string_view content_type) {
   return content_type.starts_with("application/") || content_type.starts_with("text/");
 }
@@ -58,6 +66,7 @@ std::string make_request_id() {
 Front::Plan Front::plan(Request& head) const {
   const std::string_view sent_id = head.headers.get("X-Request-ID");
   head.id = is_request_id(sent_id) ? std::string(sent_id) : make_request_id();
+  remove_prefix(path_prefix_, head.path);
   if (!is_open_.load()) return closed_(head);
   if (std::optional<Response> file = files_ ? files_(head) : std::nullopt)
     return {.route = nullptr, .answer = std::move(file), .hangs_up = false};
@@ -67,8 +76,9 @@ Front::Plan Front::plan(Request& head) const {
     if (shutting_down() && match.route->hangs_up)
       return {.route = nullptr, .answer = std::nullopt, .hangs_up = true};
     if (shutting_down() && !match.route->always) {
-      Response response = error_response(ApiError{
-          .status = 503, .code = "SHUTTING_DOWN", .message = "the server is shutting down"});
+      Response response = refusal_response(
+          match.route->refusal, head,
+          {.status = 503, .code = "SHUTTING_DOWN", .message = "the server is shutting down"});
       response.close = true;
       return {.route = nullptr, .answer = std::move(response), .hangs_up = false};
     }

@@ -32,7 +32,9 @@ struct HttpCounters {
 // Thread-safe once serving.
 class Front {
  public:
-  explicit Front(std::vector<std::string> cors_origins) : cors_origins_(std::move(cors_origins)) {}
+  // All paths are also answered below `path_prefix` ("/logs").
+  explicit Front(std::vector<std::string> cors_origins, std::string path_prefix = "")
+      : cors_origins_(std::move(cors_origins)), path_prefix_(std::move(path_prefix)) {}
 
   Router& router() { return router_; }
   HttpCounters& counters() { return counters_; }
@@ -79,6 +81,7 @@ class Front {
   static void compress(const Request& request, Response& response);
 
   const std::vector<std::string> cors_origins_;
+  const std::string path_prefix_;
   Router router_;
   Guard guard_;
   Files files_;

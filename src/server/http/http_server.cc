@@ -24,7 +24,7 @@ struct HttpServer::Impl {
         front(the_front),
         bodies(options.body_pool_bytes, options.body_reserve_bytes) {}
 
-  Result<> listen();
+  Result<std::uint16_t> listen(const config::Address& address);
   void run();
   void stop(std::chrono::nanoseconds grace);
   asio::awaitable<void> accept(tcp::acceptor& acceptor);
@@ -51,8 +51,9 @@ struct HttpServer::Impl {
   bool stopped = false;  // Under stop_mutex.
 };
 
-Result<> HttpServer::Impl::listen() {
-  const std::string name = config::address_text(options.listen);
+// Gives the port.
+Result<std::uint16_t> HttpServer::Impl::listen(const config::Address& address) {
+  const std::string name = config::address_text(address);
   const auto failure = [&name](const error_code& error) {
     return Error{ErrorCode::kIo, "cannot listen on " + name + ": " + error.message()};
   };
@@ -60,25 +61,25 @@ Result<> HttpServer::Impl::listen() {
   tcp::resolver resolver(context);
   error_code error;
   std::vector<tcp::endpoint> endpoints;
-  if (options.listen.host.empty()) {
-    endpoints.emplace_back(tcp::v6(), options.listen.port);
-    endpoints.emplace_back(tcp::v4(), options.listen.port);
+  if (address.host.empty()) {
+    endpoints.emplace_back(tcp::v6(), address.port);
+    endpoints.emplace_back(tcp::v4(), address.port);
   } else {
-    for (const auto& found :
-         resolver.resolve(options.listen.host, std::to_string(options.listen.port),
-                          tcp::resolver::passive, error))
+    for (const auto& found : resolver.resolve(address.host, std::to_string(address.port),
+                                              tcp::resolver::passive, error))
       endpoints.push_back(found.endpoint());
     // A system without a hosts file does not know it; everybody else does (RFC 6761).
-    if (error && options.listen.host == "localhost") {
-      endpoints.emplace_back(asio::ip::address_v4::loopback(), options.listen.port);
-      endpoints.emplace_back(asio::ip::address_v6::loopback(), options.listen.port);
+    if (error && address.host == "localhost") {
+      endpoints.emplace_back(asio::ip::address_v4::loopback(), address.port);
+      endpoints.emplace_back(asio::ip::address_v6::loopback(), address.port);
       error = {};
     }
     if (error) return failure(error);
   }
-  port = options.listen.port;
+  std::uint16_t taken = address.port;
+  const std::size_t acceptors_before = acceptors.size();
   for (tcp::endpoint endpoint : endpoints) {
-    endpoint.port(port);
+    endpoint.port(taken);
     tcp::acceptor acceptor(context);
     error = {};
     (void)acceptor.open(endpoint.protocol(), error);
@@ -93,12 +94,13 @@ Result<> HttpServer::Impl::listen() {
                             error == boost::system::errc::address_not_available;
     if (error && is_missing && endpoints.size() > 1) continue;
     if (error) return failure(error);
-    port = acceptor.local_endpoint().port();
-    addresses.push_back(config::address_text({endpoint.address().to_string(), port}));
+    taken = acceptor.local_endpoint().port();
+    addresses.push_back(config::address_text({endpoint.address().to_string(), taken}));
     acceptors.push_back(std::move(acceptor));
   }
-  if (acceptors.empty()) return failure(boost::asio::error::address_family_not_supported);
-  return {};
+  if (acceptors.size() == acceptors_before)
+    return failure(boost::asio::error::address_family_not_supported);
+  return taken;
 }
 
 void HttpServer::Impl::run() {
@@ -179,7 +181,8 @@ Result<std::unique_ptr<HttpServer>> HttpServer::start(HttpOptions options, Front
   auto impl = std::make_unique<Impl>(std::move(options), front);
   for (std::size_t i = 0; i < std::max<std::size_t>(1, impl->options.threads); ++i)
     impl->threads.push_back(std::make_unique<IoThread>());
-  TRY(impl->listen());
+  impl->port = TRY(impl->listen(impl->options.listen));
+  if (impl->options.also_listen) TRY(impl->listen(*impl->options.also_listen));
   impl->run();
   return std::unique_ptr<HttpServer>(new HttpServer(std::move(impl)));
 }

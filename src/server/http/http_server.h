@@ -8,6 +8,7 @@
 #include <chrono>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -21,6 +22,7 @@ namespace lynxdb::server {
 
 struct HttpOptions {
   config::Address listen{"localhost", 0};  // Port 0: any free one.
+  std::optional<config::Address> also_listen{};
   std::size_t threads = 1;
   std::chrono::nanoseconds read_header_timeout{std::chrono::seconds(10)};
   std::chrono::nanoseconds idle_timeout{std::chrono::minutes(2)};

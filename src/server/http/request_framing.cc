@@ -74,16 +74,13 @@ Response bad_request(int status, std::string message) {
   return response;
 }
 
-Response too_large(std::size_t bytes_max, std::string_view setting) {
+ApiError too_large(std::size_t bytes_max, std::string_view setting) {
   std::string suggestion = "send smaller requests";
   if (!setting.empty()) suggestion.append(", or raise ").append(setting);
-  Response response = error_response(
-      ApiError{.status = 413,
-               .code = "PAYLOAD_TOO_LARGE",
-               .message = "the body is larger than " + std::to_string(bytes_max) + " bytes",
-               .suggestion = std::move(suggestion)});
-  response.close = true;
-  return response;
+  return {.status = 413,
+          .code = "PAYLOAD_TOO_LARGE",
+          .message = "the body is larger than " + std::to_string(bytes_max) + " bytes",
+          .suggestion = std::move(suggestion)};
 }
 
 Response header_error(const boost::system::error_code& error) {

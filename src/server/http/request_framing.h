@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 
+#include "server/http/errors.h"
 #include "server/http/message.h"
 
 namespace lynxdb::server {
@@ -28,7 +29,7 @@ Method method_of(boost::beast::http::verb verb);
 
 // Answers that end the connection.
 Response bad_request(int status, std::string message);
-Response too_large(std::size_t bytes_max, std::string_view setting);
+ApiError too_large(std::size_t bytes_max, std::string_view setting);
 Response header_error(const boost::system::error_code& error);
 
 }  // namespace lynxdb::server

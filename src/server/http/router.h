@@ -49,8 +49,9 @@ struct Route {
   // Bodies between body_bytes_max and this are read for the handler to refuse (Request::too_large),
   // because its clients want to be told about their contents. 0 = none.
   std::size_t refused_body_bytes_max = 0;
-  // Words the refusal of a key as its clients expect it. Null: the API's own envelope.
-  Response (*refusal)(const Request&, const ApiError&) = nullptr;
+  // For what is refused before the handler: a key, a body, all while the server shuts down. Null:
+  // the API's own envelope.
+  RefusalWords refusal = nullptr;
 };
 
 // Routes are added before the first request; then immutable and thread-safe.

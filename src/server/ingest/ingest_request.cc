@@ -24,13 +24,16 @@ std::string_view label(const Request& request, std::string_view header,
 }  // namespace
 
 std::variant<ingest::Body, ApiError> unpacked(Exchange& exchange, std::size_t bytes_max,
-                                              ingest::IngestCounters& counters) {
+                                              ingest::IngestCounters& counters,
+                                              std::string_view own_encoding) {
   const Request& request = exchange.request();
   const auto refusal = [](int status, std::string_view code, const Error& error) {
     return ApiError{
         .status = status, .code = code, .message = error.message, .suggestion = error.suggestion};
   };
-  Result<ContentCoding> coding = content_coding(request.headers.get("Content-Encoding"));
+  const std::string_view encoding = request.headers.get("Content-Encoding");
+  Result<ContentCoding> coding =
+      content_coding(equals_ignoring_case(encoding, own_encoding) ? "" : encoding);
   if (!coding.has_value()) return refusal(415, "UNSUPPORTED_MEDIA_TYPE", coding.error());
   // A file that somebody sends as it is.
   constexpr std::string_view kGzipMagic = "\x1f\x8b\x08";

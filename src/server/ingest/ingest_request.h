@@ -16,9 +16,11 @@
 
 namespace lynxdb::server {
 
-// The body without its Content-Encoding, of at most `bytes_max`, or why not.
+// The body without its Content-Encoding, of at most `bytes_max`, or why not. `own_encoding`
+// is left on it.
 std::variant<ingest::Body, ApiError> unpacked(Exchange& exchange, std::size_t bytes_max,
-                                              ingest::IngestCounters& counters);
+                                              ingest::IngestCounters& counters,
+                                              std::string_view own_encoding = {});
 
 // Labels and batch id, from headers and parameters.
 ingest::Origin origin_of(const Request& request);

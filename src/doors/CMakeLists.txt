@@ -1,0 +1,18 @@
+# The protocols of shippers, one in each folder: bytes to ingest::Records, and outcomes to answers.
+# Nothing here knows sockets or HTTP.
+lynxdb_module(doors
+  SOURCES ../ingest/records.h
+  TESTS   ../ingest/testing/memory_sink.cc
+  DEPS    base event shape ingest)
+set_target_properties(lynxdb_doors doors_test PROPERTIES UNITY_BUILD_MODE GROUP LINKER_LANGUAGE CXX)
+
+# lynxdb_door(NAME SOURCES ... TESTS ... [LIBS ...]), in the folder of a door.
+function(lynxdb_door name)
+  cmake_parse_arguments(arg "" "" "SOURCES;TESTS;LIBS" ${ARGN})
+  target_sources(lynxdb_doors PRIVATE ${arg_SOURCES})
+  target_sources(doors_test PRIVATE ${arg_TESTS})
+  target_link_libraries(lynxdb_doors PUBLIC ${arg_LIBS})
+  set_source_files_properties(${arg_SOURCES} ${arg_TESTS} TARGET_DIRECTORY lynxdb_doors
+    PROPERTIES UNITY_GROUP ${name})
+endfunction()
+

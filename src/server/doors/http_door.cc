@@ -1,0 +1,76 @@
+#include "server/doors/http_door.h"
+
+#include <utility>
+#include <variant>
+
+#include "server/ingest/ingest_request.h"
+#include "server/routes/routes.h"
+
+namespace lynxdb::server {
+namespace {
+
+// Shippers repeat what gets 429 or 503, and most of them drop what gets 400.
+ApiError door_error(const ingest::Refusal& refusal) {
+  ApiError error = api_error(refusal);
+  if (refusal.reason == ingest::Reason::kTooLarge) {
+    error.status = 413;
+    error.code = "PAYLOAD_TOO_LARGE";
+  } else if (ingest::is_for_now(refusal.reason)) {
+    if (error.status != 429) error.status = 503;
+  } else if (refusal.reason != ingest::Reason::kForbidden) {
+    error.status = 400;
+  }
+  return error;
+}
+
+ApiError decoding_error(const Error& error) {
+  const bool is_too_large = error.code == ErrorCode::kOverloaded;
+  return {.status = is_too_large ? 413 : 400,
+          .code = is_too_large ? "PAYLOAD_TOO_LARGE" : "PARSE_ERROR",
+          .message = error.message,
+          .suggestion = error.suggestion};
+}
+
+void refuse_at_door(const HttpDoor& door, Exchange& exchange, const ApiError& error) {
+  exchange.respond(refusal_response(door.refusal, exchange.request(), error));
+}
+
+void take_at_door(const HttpDoor& door, ingest::Ingester& ingester, const ExchangePtr& exchange) {
+  const Request& request = exchange->request();
+  const ingest::IngestLimits limits = ingester.limits();
+  const auto body =
+      unpacked(*exchange, limits.body_bytes_max, ingester.counters(), door.own_encoding);
+  if (const auto* error = std::get_if<ApiError>(&body))
+    return refuse_at_door(door, *exchange, *error);
+  ingest::Records records(limits);
+  ingest::Origin origin = origin_of(request);
+  const Result<> decoded =
+      door.decode(request, std::get<ingest::Body>(body).view(), limits, records, origin);
+  if (!decoded) return refuse_at_door(door, *exchange, decoding_error(decoded.error()));
+  ingest::store_records(ingester, records, std::move(origin),
+                        [door, exchange](const ingest::RecordsOutcome& outcome) {
+                          if (outcome.refusal)
+                            return refuse_at_door(door, *exchange, door_error(*outcome.refusal));
+                          exchange->respond(door.answer(exchange->request(), outcome));
+                        });
+}
+
+}  // namespace
+
+Route door_route(std::string pattern, const HttpDoor& door, ingest::Ingester& ingester) {
+  const auto handle = [door, &ingester](const ExchangePtr& exchange) {
+    const auto refusal = ingester.submit(exchange->request().client, [door, &ingester, exchange] {
+      take_at_door(door, ingester, exchange);
+    });
+    if (refusal) refuse_at_door(door, *exchange, door_error(*refusal));
+  };
+  return {.method = Method::kPost,
+          .pattern = std::move(pattern),
+          .needs = auth::Permission::kIngest,
+          .handler = handle,
+          .body_bytes_max = ingester.limits().body_bytes_max,
+          .body_setting = kBodySetting,
+          .refusal = door.refusal};
+}
+
+}  // namespace lynxdb::server
