@@ -34,6 +34,8 @@ Rule rule_of(Permission permission) {
       return {"cluster", "change the cluster"};
     case Permission::kAudit:
       return {"audit", "read the audit log"};
+    case Permission::kSessions:
+      return {"sessions", "see and end the sessions of others"};
     case Permission::kKeys:
       break;
   }

@@ -208,6 +208,7 @@ void HttpClient::prepare(const std::string& server, const Request& request, Tran
   curl_easy_reset(easy);  // Options only: connections stay.
   set_connection(easy, server, options_.tls_skip_verify || !options_.tls_pins.empty());
   if (!options_.tls_pins.empty()) set(easy, CURLOPT_PINNEDPUBLICKEY, options_.tls_pins.c_str());
+  if (!options_.ca_file.empty()) set(easy, CURLOPT_CAINFO, options_.ca_file.c_str());
   if (request.wants_certificate) set(easy, CURLOPT_CERTINFO, 1L);
   set_request(easy, request);
   for (const auto& [name, value] : request.headers) transfer.headers.add(name + ": " + value);

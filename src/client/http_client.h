@@ -52,6 +52,7 @@ class HttpClient {
     // Certificate::pin of the certificates that are trusted, and no others; with ; between.
     std::string tls_pins{};
     std::string user_agent = "lynxdb";
+    std::string ca_file{};  // Authorities to trust instead of those in the system's bundle.
   };
 
   explicit HttpClient(Options options);

@@ -182,6 +182,7 @@ class Connection final : public ConnectionBase,
     request.method = method_of(parser.get().method());
     request.method_text = parser.get().method_string();
     for (const auto& field : parser.get()) request.headers.add(field.name_string(), field.value());
+    request.peer = client_;
     request.client = client_address(client_, request.headers, server_.options.trusted_proxies);
     Framing framing;
     std::optional<Response> refusal =

@@ -64,6 +64,7 @@ struct Request {
   Parameters query;
   Headers headers;
   std::string client;  // IP address.
+  std::string peer;    // That of the connection's other end, which may be a proxy.
   std::string id;      // X-Request-ID: the client's, or made here.
   Parameters path_parameters;
   std::shared_ptr<auth::Caller> caller;  // Null: keys are off, or its route is open to all.
