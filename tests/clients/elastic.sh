@@ -12,14 +12,7 @@ set -euo pipefail
 lynxdb=$1 modules=$2 events=${3:-100000}
 here=$(cd "$(dirname "$0")" && pwd)
 type -P node npm curl >/dev/null || { echo 'skipped: npm, node or curl is missing'; exit 77; }
-mkdir -p "$modules"
-# What was installed for this lock file is used again.
-if ! cmp -s "$here/package-lock.json" "$modules/installed"; then
-  cp "$here/package.json" "$here/package-lock.json" "$modules"
-  npm ci --prefix "$modules" --ignore-scripts --no-audit --no-fund >"$modules/npm.log" 2>&1 ||
-    { cat "$modules/npm.log"; echo 'skipped: npm cannot install the clients'; exit 77; }
-  cp "$here/package-lock.json" "$modules/installed"
-fi
+"$here/install.sh" "$modules" || { echo 'skipped: npm cannot install the clients'; exit 77; }
 # shellcheck source=tests/clients/lib.sh
 . "$here/lib.sh"
 
