@@ -7,6 +7,8 @@
 #include <iterator>
 #include <utility>
 
+#include "auth/person.h"
+
 namespace lynxdb::auth {
 namespace {
 
@@ -20,6 +22,7 @@ AuditRecord Caller::record(std::string_view action) const {
   return {.fields = {{"action", std::string(action)},
                      {"key", key == nullptr ? "" : key->name},
                      {"key_id", key == nullptr ? "" : key->id},
+                     {"person", key != nullptr && is_person(*key) ? key->name : ""},
                      {"client", request_.client},
                      {"user_agent", request_.user_agent.substr(0, kShownBytesMax)},
                      {"route", request_.route},
@@ -48,7 +51,7 @@ Result<> Caller::check_bound(std::string_view what, std::string_view name,
                              std::span<const std::string> patterns, std::string_view remedy) const {
   if (covers(patterns, name)) return {};
   return refuse({ErrorCode::kForbidden,
-                 fmt::format("the key '{}' may not {} '{}'", key()->name, what,
+                 fmt::format("the {} '{}' may not {} '{}'", kind_of(*key()), key()->name, what,
                              name.substr(0, kShownBytesMax)),
                  fmt::format("it is bound to {}; {}", fmt::join(patterns, ", "), remedy)},
                 !request_.only_observes);

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "auth/permission.h"
+#include "auth/person.h"
 #include "auth/token.h"
 #include "base/index_name.h"
 #include "base/random_id.h"
@@ -63,6 +64,22 @@ Result<> check_wanted(const ApiKey& key, std::int64_t now_ns) {
   return check_bounds(key);
 }
 
+std::vector<ApiKeyPtr> oldest_first(const metadata::State& state,
+                                    bool (*is_wanted)(const ApiKey&)) {
+  std::vector<ApiKeyPtr> keys;
+  for (const auto& [hash, key] : state.keys)
+    if (is_wanted(*key)) keys.push_back(key);
+  std::ranges::sort(keys, {},
+                    [](const ApiKeyPtr& key) { return std::tie(key->created_ns, key->id); });
+  return keys;
+}
+
+bool is_full(const metadata::State& state) {
+  return state.keys.size() >= metadata::kApiKeysMax &&
+         std::none_of(state.keys.begin(), state.keys.end(),
+                      [](const auto& entry) { return entry.second->is_revoked(); });
+}
+
 }  // namespace
 
 std::string describe(const ApiKey& key) {
@@ -80,23 +97,18 @@ ApiKeyPtr Keyring::find(std::string_view token) const {
 }
 
 std::vector<ApiKeyPtr> Keyring::list() const {
-  const metadata::StatePtr state = metadata_.state();
-  std::vector<ApiKeyPtr> keys;
-  for (const auto& [hash, key] : state->keys) keys.push_back(key);
-  std::ranges::sort(keys, {},
-                    [](const ApiKeyPtr& key) { return std::tie(key->created_ns, key->id); });
-  return keys;
+  return oldest_first(*metadata_.state(), [](const ApiKey& key) { return !is_session(key); });
 }
 
 bool Keyring::is_available() const {
   return metadata_.state()->feature_level >= base::FeatureLevel::kKeys;
 }
 
-IssuedKey Keyring::issue(ApiKey key) const {
+IssuedKey Keyring::issue(ApiKey key, std::string_view id_mark) const {
   constexpr std::int64_t kMillisecondNs = 1'000'000;
   std::string token = make_token();
   key.hash = token_hash(token);
-  key.id = "key_" + base::random_id().substr(0, kIdDigits);
+  key.id = std::string(id_mark) + base::random_id().substr(0, kIdDigits);
   key.prefix = token_prefix(token);
   key.created_ns = clock_.wall_ns() / kMillisecondNs * kMillisecondNs;
   return {std::move(key), std::move(token)};
@@ -113,10 +125,16 @@ Result<> Keyring::propose(const metadata::Command& command) {
   return std::move(error).in("keys cannot be changed now");
 }
 
+Result<> Keyring::store(const metadata::CreateKey& command) {
+  if (is_full(*metadata_.state()))
+    if (const std::vector<ApiKeyPtr> open = sessions(); !open.empty()) TRY(end(*open.front()));
+  return propose(command);
+}
+
 Result<IssuedKey> Keyring::create(ApiKey wanted) {
   TRY(check_wanted(wanted, clock_.wall_ns()));
   IssuedKey issued = issue(std::move(wanted));
-  TRY(propose(metadata::CreateKey{.key = issued.key}));
+  TRY(store({.key = issued.key}));
   return issued;
 }
 
@@ -130,13 +148,73 @@ Result<ApiKeyPtr> Keyring::revoke(std::string_view id) {
                "lynxdb keys list shows the ids"};
 }
 
+std::vector<ApiKeyPtr> Keyring::sessions() const {
+  return oldest_first(*metadata_.state(),
+                      [](const ApiKey& key) { return is_session(key) && !key.is_revoked(); });
+}
+
+// At the earliest time there is: what was revoked first is forgotten first, and ended sessions must
+// not push revoked keys out.
+Result<> Keyring::end(const ApiKey& session) {
+  return propose(metadata::RevokeKey{.hash = session.hash, .time_ns = 1});
+}
+
+Result<> Keyring::end_surplus_sessions(std::string_view newcomer) {
+  // More than one, so that they go faster than they come; few, as somebody is waiting.
+  std::size_t expired_to_end = 2;
+  std::vector<ApiKeyPtr> staying;
+  for (const ApiKeyPtr& session : sessions()) {
+    if (!session->has_expired(clock_.wall_ns())) {
+      staying.push_back(session);
+    } else if (expired_to_end > 0) {
+      --expired_to_end;
+      TRY(end(*session));
+    }
+  }
+  std::size_t of_all = staying.size();
+  auto own = static_cast<std::size_t>(std::ranges::count(staying, newcomer, &ApiKey::name));
+  for (const ApiKeyPtr& session : staying) {
+    if (own < kSessionsOfPersonMax || session->name != newcomer) continue;
+    TRY(end(*session));
+    --own;
+    --of_all;
+  }
+  for (const ApiKeyPtr& session : staying) {
+    if (of_all-- < kSessionsMax) break;
+    TRY(end(*session));
+  }
+  return {};
+}
+
+Result<IssuedKey> Keyring::open_session(ApiKey rights, std::chrono::nanoseconds duration) {
+  // The first key must be the root key, or there would never be one.
+  if (metadata_.state()->keys.empty())
+    return Error{ErrorCode::kUnavailable, "the server has not made its first key yet"};
+  rights.expires_ns = clock_.wall_ns() + duration.count();
+  TRY(check_wanted(rights, clock_.wall_ns()));
+  TRY(end_surplus_sessions(rights.name));
+  IssuedKey issued = issue(std::move(rights), kSessionMark);
+  TRY(store({.key = issued.key}));
+  return issued;
+}
+
+Result<ApiKeyPtr> Keyring::end_session(std::string_view id) {
+  for (const ApiKeyPtr& session : sessions()) {
+    if (session->id != id) continue;
+    TRY(end(*session));
+    return session;
+  }
+  return Error{ErrorCode::kNotFound, fmt::format("no session has the id '{}'", id),
+               "lynxdb keys sessions shows the ids"};
+}
+
 IssuedKey Keyring::draft_root() const { return issue({.name = "root", .is_root = true}); }
 
 Result<bool> Keyring::store_root(const ApiKey& key, bool only_as_first) {
   const metadata::StatePtr state = metadata_.state();
   if (state->keys.contains(key.hash)) return true;
   if (only_as_first && !state->keys.empty()) return false;
-  TRY(propose(metadata::CreateKey{.key = key, .only_as_first = only_as_first}));
+  TRY(store({.key = key, .only_as_first = only_as_first}));
   return true;
 }
 

@@ -1,6 +1,7 @@
 // The API keys of a server or cluster, which live in its metadata.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <optional>
 #include <set>
@@ -14,6 +15,11 @@
 #include "metadata/metadata_store.h"
 
 namespace lynxdb::auth {
+
+// Sessions are keys, too, so they may take only a part of the room. At either limit the oldest
+// ends.
+inline constexpr std::size_t kSessionsMax = metadata::kApiKeysMax / 2;
+inline constexpr std::size_t kSessionsOfPersonMax = 10;
 
 // The only time that the server has the token.
 struct IssuedKey {
@@ -34,7 +40,7 @@ class Keyring {
 
   // Null when there is none. Revoked and expired keys are found, too.
   metadata::ApiKeyPtr find(std::string_view token) const;
-  // Oldest first.
+  // Oldest first, and without sessions.
   std::vector<metadata::ApiKeyPtr> list() const;
   // Whether the feature level allows keys.
   bool is_available() const;
@@ -44,6 +50,13 @@ class Keyring {
   Result<IssuedKey> create(metadata::ApiKey wanted);
   // Errors: kNotFound, kConflict (it is the last root key), kUnavailable.
   Result<metadata::ApiKeyPtr> revoke(std::string_view id);
+
+  // Oldest first: those that have not been ended, of which some may have expired.
+  std::vector<metadata::ApiKeyPtr> sessions() const;
+  // `rights`: from rights_of(). Errors: those of create().
+  Result<IssuedKey> open_session(metadata::ApiKey rights, std::chrono::nanoseconds duration);
+  // Errors: kNotFound, kUnavailable.
+  Result<metadata::ApiKeyPtr> end_session(std::string_view id);
 
   // A root key that is not stored yet, and one try to store it. A try may succeed after it was
   // given up, so all tries are with the same key. False: it was to be the first key, and is not.
@@ -55,7 +68,10 @@ class Keyring {
   void save_uses() EXCLUDES(mutex_);
 
  private:
-  IssuedKey issue(metadata::ApiKey key) const;
+  IssuedKey issue(metadata::ApiKey key, std::string_view id_mark = "key_") const;
+  Result<> store(const metadata::CreateKey& command);
+  Result<> end(const metadata::ApiKey& session);
+  Result<> end_surplus_sessions(std::string_view newcomer);
   Result<> propose(const metadata::Command& command);
 
   metadata::MetadataStore& metadata_;

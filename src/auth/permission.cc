@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <array>
 
+#include "auth/person.h"
+
 namespace lynxdb::auth {
 namespace {
 
@@ -50,9 +52,12 @@ Result<> check_permission(const metadata::ApiKey& key, Permission permission) {
   if (permission <= Permission::kAnyKey || key.is_root) return {};
   const Rule rule = rule_of(permission);
   const auto refusal = [&](std::string_view why, std::string remedy) {
-    return Error{ErrorCode::kForbidden,
-                 fmt::format("the key '{}' may not {}: {}", key.name, rule.activity, why),
-                 std::move(remedy)};
+    return Error{
+        ErrorCode::kForbidden,
+        fmt::format("the {} '{}' may not {}: {}", kind_of(key), key.name, rule.activity, why),
+        is_person(key) && permission != Permission::kKeys
+            ? "auth.groups says which groups may do what"
+            : std::move(remedy)};
   };
   if (permission == Permission::kKeys) return refusal("it is not a root key", "use a root key");
   if (key.scope < KeyScope::kAdmin && key.scope != rule.scope)

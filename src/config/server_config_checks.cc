@@ -3,6 +3,8 @@
 #include <chrono>
 #include <initializer_list>
 
+#include "config/sign_in_checks.h"
+
 namespace lynxdb::config {
 namespace {
 
@@ -145,6 +147,7 @@ Result<> check_consistent(const ServerConfig& config, const Settings& settings) 
   TRY(check_tls(config.cluster.etcd_tls, "cluster.etcd.tls.", settings));
   TRY(check_storage(config.storage, settings));
   TRY(check_query(config.query, settings));
+  TRY(check_sign_in(config.auth, settings));
   TRY(check_networks(settings));
   return check_cluster(config, settings);
 }

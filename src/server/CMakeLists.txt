@@ -1,7 +1,7 @@
 # The HTTP API: http/ is the protocol, routes/ one file per family of routes, the rest what they do.
 lynxdb_module(server
   SOURCES http_options.cc listener.cc server.cc starting.cc
-          auth/cross_site.cc auth/exposure.cc auth/gate.cc auth/key_json.cc auth/restricted_view.cc
+          auth/cross_site.cc auth/exposure.cc auth/gate.cc auth/key_json.cc auth/people.cc auth/restricted_view.cc
           http/body_stream.cc http/chunked_decoder.cc http/client_address.cc http/compression.cc http/errors.cc http/exchange.cc
           http/connection.cc http/front.cc http/http_server.cc http/known_parameters.cc http/message.cc
           http/request_framing.cc http/response_head.cc http/router.cc http/tls_context.cc
@@ -12,14 +12,14 @@ lynxdb_module(server
           query/query_service.cc
           routes/cluster_admin_routes.cc routes/cluster_routes.cc routes/es_routes.cc routes/explain_route.cc routes/field_routes.cc routes/histogram_route.cc
           routes/ingest_routes.cc routes/list_response.cc routes/metrics_route.cc routes/query_routes.cc routes/source_routes.cc
-          routes/status_routes.cc routes/auth_routes.cc routes/event_route.cc routes/job_routes.cc routes/tail_route.cc
+          routes/status_routes.cc routes/auth_routes.cc routes/sign_in_routes.cc routes/event_route.cc routes/job_routes.cc routes/tail_route.cc
           query/cut_values.cc query/histogram_query.cc
           activity/activities.cc activity/activity.cc activity/inquiry.cc activity/job.cc
           live/event_streams.cc live/shared_views.cc live/tail_cursor.cc live/tail_query.cc live/tail_session.cc
           metrics/rate_history.cc routes/language_route.cc routes/search_routes.cc searches/search_json.cc searches/search_shelf.cc ui/page.cc
   TESTS   http/http_server_test.cc http/chunked_decoder_test.cc http/client_address_test.cc http/compression_test.cc http/known_parameters_test.cc http/router_test.cc
           query/query_pool_test.cc
-  DEPS    base config io event ingest doors metadata auth spl2 execution expression query output
+  DEPS    base config io event ingest doors metadata auth signin spl2 execution expression query output
   LIBS    lynxdb_page Boost::headers OpenSSL::SSL OpenSSL::Crypto ZLIB::ZLIB simdjson::simdjson)
 
 lynxdb_test(server_api_test

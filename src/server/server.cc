@@ -154,7 +154,7 @@ class RunningServer final : public Server {
     inquiries_.reset();
     search_work_.reset();
     query_.stop();
-    gate_.authority().stop(std::min<std::chrono::nanoseconds>(grace, std::chrono::seconds(2)));
+    gate_.stop(std::min<std::chrono::nanoseconds>(grace, std::chrono::seconds(2)));
   }
 
  private:

@@ -19,6 +19,14 @@ bool is_local_url(std::string_view url) {
   return address && is_local_host(address->host);
 }
 
+bool is_plain_beyond_here(std::string_view url) {
+  constexpr std::string_view kPlain = "http://";
+  if (!url.starts_with(kPlain)) return false;
+  url.remove_prefix(kPlain.size());
+  const auto address = config::parse_address(url.substr(0, url.find('/')), 80);
+  return !address || !is_local_host(address->host);
+}
+
 }  // namespace
 
 std::vector<std::string> exposure_warnings(const config::ServerConfig& config,
@@ -38,6 +46,12 @@ std::vector<std::string> exposure_warnings(const config::ServerConfig& config,
     warnings.push_back("keys do not protect the cluster port " +
                        config::address_text(cluster.listen) +
                        ": set cluster.tls, or let only the nodes reach it");
+  const config::SignInConfig::Oidc& oidc = config.auth.sign_in.oidc;
+  if (config.auth.enabled && !oidc.issuer.empty())
+    for (const std::string& url : {oidc.issuer, oidc.redirect_url})
+      if (is_plain_beyond_here(url))
+        warnings.push_back("whoever is on the way to " + url +
+                           " can take over a sign-in: use https");
   return warnings;
 }
 

@@ -5,10 +5,12 @@
 #include <utility>
 
 #include "auth/caller.h"
+#include "auth/person.h"
 #include "auth/token.h"
 #include "event/json_object.h"
 #include "server/auth/cross_site.h"
 #include "server/auth/exposure.h"
+#include "server/auth/people.h"
 
 namespace lynxdb::server {
 namespace {
@@ -73,10 +75,16 @@ void add_question(const Request& request, auth::AuditRecord& record) {
 }  // namespace
 
 Gate::Gate(auth::Authority::Options options, std::vector<std::string> cors_origins)
-    : log_(options.log), cors_origins_(std::move(cors_origins)), authority_(std::move(options)) {}
+    : log_(options.log),
+      cors_origins_(std::move(cors_origins)),
+      authority_(std::move(options)),
+      people_(std::make_unique<People>(authority_.clock(), log_)) {}
+
+Gate::~Gate() = default;
 
 void Gate::configure(const config::ServerConfig& config, const std::vector<std::string>& urls) {
   has_public_metrics_ = config.auth.public_metrics;
+  people_->configure(config.auth.enabled ? config.auth.sign_in : config::SignInConfig());
   authority_.set_mode(!config.auth.enabled                             ? auth::Mode::kOff
                       : config.auth.mode == config::AuthMode::kObserve ? auth::Mode::kObserve
                                                                        : auth::Mode::kEnforce);
@@ -93,9 +101,16 @@ std::vector<std::string> Gate::warnings() const {
   return warnings_;
 }
 
-std::optional<ApiError> Gate::check_key(const Request& head, bool has_token,
-                                        const metadata::ApiKey* key, auth::Permission needs) {
-  if (!has_token) return missing_key(head);
+void Gate::stop(std::chrono::nanoseconds patience) {
+  people_->stop();
+  authority_.stop(patience);
+}
+
+Result<> Gate::check_own_site(const Request& request) const {
+  return check_site(request.headers, true, cors_origins_);
+}
+
+std::optional<ApiError> Gate::check_key(const metadata::ApiKey* key) {
   // Shippers drop what gets a 401.
   if (key == nullptr && !authority_.knows_keys())
     return ApiError{.status = 503,
@@ -103,12 +118,29 @@ std::optional<ApiError> Gate::check_key(const Request& head, bool has_token,
                     .message = "this node does not know the key, and cannot ask its cluster"};
   if (key == nullptr) return invalid_key("the API key is unknown");
   const std::int64_t now_ns = authority_.clock().wall_ns();
+  if (auth::is_session(*key) && (key->is_revoked() || key->has_expired(now_ns)))
+    return ApiError{.status = 401,
+                    .code = "INVALID_TOKEN",
+                    .message = "the session has ended",
+                    .suggestion = "sign in again"};
   if (key->is_revoked()) return invalid_key("the API key was revoked");
   if (key->has_expired(now_ns)) return invalid_key("the API key has expired");
   authority_.keys().note_use(*key, now_ns);
-  if (const Result<> allowed = auth::check_permission(*key, needs); !allowed)
-    return api_error(allowed.error());
   return std::nullopt;
+}
+
+Gate::Claim Gate::claim_of(const Request& head) {
+  const auth::Credentials sent = credentials_of(head);
+  // A proxy may pass on the password or token that was meant for itself.
+  if (!auth::holds_token(sent.token))
+    if (const auto setup = people_->setup(); !setup->named_by_proxy(head).empty()) {
+      const Result<metadata::ApiKeyPtr> key = setup->key_by_proxy(head);
+      if (!key) return {.is_ambient = true, .refusal = api_error(key.error())};
+      return {.key = *key, .is_ambient = true};
+    }
+  if (sent.token.empty()) return {.is_ambient = sent.is_basic, .refusal = missing_key(head)};
+  const metadata::ApiKeyPtr key = authority_.keys().find(sent.token);
+  return {.key = key, .is_ambient = sent.is_basic, .refusal = check_key(key.get())};
 }
 
 std::optional<Response> Gate::admit(Request& head, const Route& route) {
@@ -116,10 +148,9 @@ std::optional<Response> Gate::admit(Request& head, const Route& route) {
   if (mode == auth::Mode::kOff || route.needs == auth::Permission::kNone ||
       (route.needs == auth::Permission::kMetrics && has_public_metrics_))
     return std::nullopt;
-  const auth::Credentials sent = credentials_of(head);
-  const metadata::ApiKeyPtr key = sent.token.empty() ? nullptr : authority_.keys().find(sent.token);
+  const Claim claim = claim_of(head);
   head.caller = std::make_shared<auth::Caller>(
-      auth::Caller::Request{.key = key,
+      auth::Caller::Request{.key = claim.key,
                             .needs = route.needs,
                             .only_observes = mode == auth::Mode::kObserve,
                             .client = head.client,
@@ -127,10 +158,9 @@ std::optional<Response> Gate::admit(Request& head, const Route& route) {
                             .route = head.method_text + " " + route.pattern},
       authority_.audit());
   // First, so that another page does not even learn whether a key is valid.
-  const Result<> from_here = check_site(head.headers, sent.is_basic, cors_origins_);
-  const std::optional<ApiError> refusal =
-      from_here ? check_key(head, !sent.token.empty(), key.get(), route.needs)
-                : api_error(from_here.error());
+  Result<> allowed = check_site(head.headers, claim.is_ambient, cors_origins_);
+  if (allowed && !claim.refusal) allowed = auth::check_permission(*claim.key, route.needs);
+  const std::optional<ApiError> refusal = allowed ? claim.refusal : api_error(allowed.error());
   if (!refusal) return std::nullopt;
   ++refused_;
   if (head.caller->deny({ErrorCode::kForbidden, refusal->message})) return std::nullopt;
@@ -144,11 +174,15 @@ std::function<bool()> Gate::watch(const Request& request) {
   const auth::Mode mode = request.caller == nullptr         ? auth::Mode::kOff
                           : request.caller->only_observes() ? auth::Mode::kObserve
                                                             : auth::Mode::kEnforce;
-  return [this, mode, token = has_key ? credentials_of(request).token : ""] {
+  Request head;
+  head.headers = request.headers;
+  head.peer = request.peer;
+  return [this, mode, head,
+          before = has_key ? std::optional(*request.caller->key()) : std::nullopt] {
     if (authority_.mode() != mode) return false;
-    if (token.empty()) return true;
-    const metadata::ApiKeyPtr key = authority_.keys().find(token);
-    return key != nullptr && !key->is_revoked() && !key->has_expired(authority_.clock().wall_ns());
+    if (!before) return true;
+    const Claim now = claim_of(head);
+    return !now.refusal && now.key->scope == before->scope && now.key->indexes == before->indexes;
   };
 }
 

@@ -3,6 +3,7 @@
 
 #include <atomic>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -15,10 +16,13 @@
 
 namespace lynxdb::server {
 
+class People;  // people.h
+
 // Thread-safe, but configure() is for one thread at a time.
 class Gate {
  public:
   Gate(auth::Authority::Options options, std::vector<std::string> cors_origins);
+  ~Gate();
 
   // `urls`: where the server listens. Logs the warnings that are new.
   void configure(const config::ServerConfig& config, const std::vector<std::string>& urls)
@@ -32,15 +36,27 @@ class Gate {
   // Once a request that has a caller is answered.
   static void audit(const Request& request, const Response& response);
 
+  // For routes that are open to all, but not to other pages. Errors: kForbidden.
+  Result<> check_own_site(const Request& request) const;
+  // Once no more requests come. Idempotent.
+  void stop(std::chrono::nanoseconds patience);
+
   auth::Authority& authority() { return authority_; }
+  People& people() { return *people_; }
   // How strangers can get in (exposure.h).
   std::vector<std::string> warnings() const EXCLUDES(mutex_);
   // Requests that admit() refused, or would have.
   std::uint64_t refused() const { return refused_; }
 
  private:
-  std::optional<ApiError> check_key(const Request& head, bool has_token,
-                                    const metadata::ApiKey* key, auth::Permission needs);
+  struct Claim {
+    metadata::ApiKeyPtr key{};  // Null: none that is known.
+    bool is_ambient = false;    // A browser makes it by itself, whichever page asks.
+    std::optional<ApiError> refusal{};
+  };
+  // Who the request says it is from, and whether that holds.
+  Claim claim_of(const Request& head);
+  std::optional<ApiError> check_key(const metadata::ApiKey* key);
 
   const base::Log log_;
   const std::vector<std::string> cors_origins_;
@@ -49,6 +65,7 @@ class Gate {
   mutable base::Mutex mutex_;
   std::vector<std::string> warnings_ GUARDED_BY(mutex_);
   auth::Authority authority_;
+  const std::unique_ptr<People> people_;  // Last: its threads use the authority.
 };
 
 }  // namespace lynxdb::server

@@ -105,7 +105,7 @@ Result<> set_target(std::string_view target, Request& request) {
 }
 
 std::string_view reason_phrase(int status) {
-  constexpr std::array<std::pair<int, std::string_view>, 29> kPhrases = {{
+  constexpr std::array<std::pair<int, std::string_view>, 30> kPhrases = {{
       {100, "Continue"},
       {200, "OK"},
       {201, "Created"},
@@ -133,6 +133,7 @@ std::string_view reason_phrase(int status) {
       {499, "Client Closed Request"},
       {500, "Internal Server Error"},
       {501, "Not Implemented"},
+      {502, "Bad Gateway"},
       {503, "Service Unavailable"},
       {505, "HTTP Version Not Supported"},
   }};

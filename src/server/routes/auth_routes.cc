@@ -2,6 +2,7 @@
 #include <utility>
 
 #include "auth/caller.h"
+#include "auth/person.h"
 #include "event/json_writer.h"
 #include "server/auth/gate.h"
 #include "server/auth/key_json.h"
@@ -82,6 +83,7 @@ void auth_status(Api& api, const ExchangePtr& exchange) {
   std::string text;
   event::JsonWriter out(text);
   out.begin_object().member("mode", to_string(api.gate.authority().mode()));
+  if (key != nullptr && auth::is_person(*key)) out.member("person", key->name);
   out.name("key").raw(key == nullptr ? "null" : key_json(*key, api.clock.wall_ns())).end_object();
   exchange->respond(data_response(text));
 }
@@ -127,6 +129,11 @@ void list_refusals(Api& api, const ExchangePtr& exchange) {
 
 }  // namespace
 
+Response keys_are_off() {
+  return error_response(Error{ErrorCode::kNotFound, "this server does not use keys",
+                              "start it with --auth, or set auth.enabled"});
+}
+
 void add_auth_routes(Router& router, Api& api) {
   using enum auth::Permission;
   const auto add = [&](Method method, const std::string& path, auth::Permission needs,
@@ -134,8 +141,7 @@ void add_auth_routes(Router& router, Api& api) {
                        std::vector<std::string_view> parameters = {}) {
     const auto with_keys_on = [&api, handle](const ExchangePtr& exchange) {
       if (exchange->request().caller != nullptr) return handle(api, exchange);
-      exchange->respond(error_response(Error{ErrorCode::kNotFound, "this server does not use keys",
-                                             "start it with --auth, or set auth.enabled"}));
+      exchange->respond(keys_are_off());
     };
     router.add({.method = method,
                 .pattern = "/api/v1/auth" + path,

@@ -65,6 +65,7 @@ void add_cluster_routes(Router& router, Api& api);
 void add_cluster_admin_routes(Router& router, Api& api);
 void add_metrics_route(Router& router, Api& api);
 void add_auth_routes(Router& router, Api& api);
+void add_sign_in_routes(Router& router, Api& api);
 void add_search_routes(Router& router, Api& api);
 void add_language_route(Router& router);
 
@@ -84,6 +85,7 @@ inline void add_all_routes(Router& router, Api& api) {
   add_cluster_admin_routes(router, api);
   add_metrics_route(router, api);
   add_auth_routes(router, api);
+  add_sign_in_routes(router, api);
   add_search_routes(router, api);
   add_language_route(router);
 }
@@ -93,6 +95,9 @@ void answer_query(Api& api, const ExchangePtr& exchange, const QueryRequest& req
 
 // The answer to a request that is wrong in itself: kParse is about its JSON.
 Response request_failure(const Error& error);
+
+// The answer of a route about keys while the server uses none.
+Response keys_are_off();
 
 // What is stored, without the events of the audit log.
 StoreStatus store_status(const Api& api);

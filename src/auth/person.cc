@@ -1,0 +1,73 @@
+#include "auth/person.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <optional>
+#include <set>
+
+#include "auth/permission.h"
+#include "auth/token.h"
+#include "base/utf8.h"
+
+namespace lynxdb::auth {
+namespace {
+
+constexpr std::size_t kPersonNameBytesMax = 256;
+constexpr std::size_t kGroupsShownMax = 10;
+
+bool is_fit_as_name(std::string_view text) {
+  return !text.empty() && text.size() <= kPersonNameBytesMax && base::is_utf8(text) &&
+         !holds_token(text) &&
+         std::ranges::none_of(text, [](unsigned char c) { return c < ' ' || c == 0x7f; });
+}
+
+bool fits(const config::GroupRule& rule, std::string_view name,
+          std::span<const std::string> groups) {
+  if (rule.is_person) return matches_pattern(rule.pattern, name);
+  return rule.pattern == "*" || std::ranges::any_of(groups, [&](const std::string& group) {
+           return matches_pattern(rule.pattern, group);
+         });
+}
+
+Error not_let_in(std::string_view name, std::span<const std::string> groups) {
+  std::vector<std::string_view> shown;
+  for (const std::string& group : groups)
+    if (shown.size() < kGroupsShownMax && is_fit_as_name(group)) shown.emplace_back(group);
+  if (shown.size() < groups.size()) shown.emplace_back("...");
+  return {ErrorCode::kForbidden,
+          fmt::format("the account '{}' is in no group that may use LynxDB ({})", name,
+                      groups.empty() ? "no groups were sent"
+                                     : fmt::format("its groups: {}", fmt::join(shown, ", "))),
+          "ask whoever runs this server to add one of your groups to auth.groups"};
+}
+
+}  // namespace
+
+Result<metadata::ApiKey> rights_of(std::string_view name, std::span<const std::string> groups,
+                                   std::span<const config::GroupRule> rules) {
+  if (!is_fit_as_name(name))
+    return Error{ErrorCode::kForbidden,
+                 "a person's name must be 1 to 256 bytes of UTF-8 without control characters"};
+  std::optional<metadata::KeyScope> best;
+  std::set<std::string> indexes;
+  bool has_all = false;
+  for (const config::GroupRule& rule : rules) {
+    const metadata::KeyScope scope = TRY(scope_named(rule.scope));
+    if (scope < best || !fits(rule, name, groups)) continue;
+    if (scope != best) {
+      indexes.clear();
+      has_all = false;
+    }
+    best = scope;
+    has_all |= rule.indexes.empty();
+    indexes.insert(rule.indexes.begin(), rule.indexes.end());
+  }
+  if (!best) return not_let_in(name, groups);
+  if (has_all) indexes.clear();
+  return metadata::ApiKey{
+      .name = std::string(name), .scope = *best, .indexes = {indexes.begin(), indexes.end()}};
+}
+
+}  // namespace lynxdb::auth

@@ -1,0 +1,94 @@
+#include "server/auth/people.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "auth/person.h"
+#include "config/values.h"
+
+namespace lynxdb::server {
+namespace {
+
+constexpr std::size_t kSignInThreads = 4;
+constexpr std::size_t kSignInsWaitingMax = 64;
+
+signin::Provider::Options provider_options(const config::SignInConfig::Oidc& oidc) {
+  return {.issuer = oidc.issuer,
+          .client_id = oidc.client_id,
+          .client_secret = oidc.client_secret,
+          .redirect_url = oidc.redirect_url,
+          .scopes = oidc.scopes,
+          .user_claim = oidc.user_claim,
+          .groups_claim = oidc.groups_claim,
+          .ca_file = oidc.ca_file};
+}
+
+// One of two would be the client's own.
+Result<> check_sent_once(const Headers& headers, const std::string& name) {
+  const auto is_it = [&](const auto& field) { return equals_ignoring_case(field.first, name); };
+  if (std::ranges::count_if(headers.all(), is_it) < 2) return {};
+  return Error{ErrorCode::kForbidden, "the request has the header " + name + " twice",
+               "the proxy must replace that header, not add to it"};
+}
+
+}  // namespace
+
+std::string_view SignInSetup::named_by_proxy(const Request& head) const {
+  if (config.proxy.user_header.empty()) return "";
+  const std::optional<config::IpAddress> peer = config::parse_ip(head.peer);
+  const bool is_trusted =
+      peer && std::ranges::any_of(config.proxy.networks, [&](const config::Network& network) {
+        return network.has(*peer);
+      });
+  return is_trusted ? head.headers.get(config.proxy.user_header) : "";
+}
+
+Result<metadata::ApiKeyPtr> SignInSetup::key_by_proxy(const Request& head) const {
+  TRY(check_sent_once(head.headers, config.proxy.user_header));
+  TRY(check_sent_once(head.headers, config.proxy.groups_header));
+  const std::vector<std::string> groups =
+      config::split_list(head.headers.get(config.proxy.groups_header));
+  metadata::ApiKey key = TRY(auth::rights_of(named_by_proxy(head), groups, rules));
+  key.id = std::string(auth::kProxyMark) + key.name;
+  return metadata::ApiKeyPtr(std::make_shared<metadata::ApiKey>(std::move(key)));
+}
+
+void People::configure(const config::SignInConfig& config) {
+  const auto setup = std::make_shared<SignInSetup>();
+  setup->config = config;
+  for (const std::string& text : config.groups)
+    if (auto rule = config::parse_group_rule(text)) setup->rules.push_back(*std::move(rule));
+  if (!config.oidc.issuer.empty())
+    setup->provider =
+        std::make_unique<signin::Provider>(provider_options(config.oidc), transport_, clock_);
+  const base::MutexLock lock(mutex_);
+  setup_ = setup;
+  if (setup->provider == nullptr) return;
+  if (work_ == nullptr)
+    work_ = std::make_unique<ingest::WorkQueue>(kSignInThreads, kSignInsWaitingMax);
+  work_->try_submit([this, setup] {
+    if (const auto tried = setup->provider->begin(); !tried)
+      log_(base::Severity::kWarning,
+           "nobody can sign in for now: " + tried.error().message +
+               (tried.error().suggestion.empty() ? "" : "; " + tried.error().suggestion));
+  });
+}
+
+std::shared_ptr<const SignInSetup> People::setup() const {
+  const base::MutexLock lock(mutex_);
+  return setup_;
+}
+
+bool People::submit(std::function<void()> work) {
+  const base::MutexLock lock(mutex_);
+  return work_ != nullptr && work_->try_submit(std::move(work));
+}
+
+void People::stop() {
+  transport_.stop();
+  std::unique_ptr<ingest::WorkQueue> ending;  // Waited for without the lock.
+  const base::MutexLock lock(mutex_);
+  ending.swap(work_);
+}
+
+}  // namespace lynxdb::server

@@ -1,0 +1,60 @@
+// How people get in: by an OpenID Connect provider, or by the header of a trusted proxy.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/clock.h"
+#include "base/log.h"
+#include "base/mutex.h"
+#include "config/group_rule.h"
+#include "config/server_config.h"
+#include "ingest/work_queue.h"
+#include "metadata/api_key.h"
+#include "server/http/message.h"
+#include "signin/provider.h"
+
+namespace lynxdb::server {
+
+// One version of the settings.
+struct SignInSetup {
+  config::SignInConfig config;
+  std::vector<config::GroupRule> rules;
+  std::unique_ptr<signin::Provider> provider;  // Null: there is none.
+
+  // Whom a proxy has named, if the request's peer is a trusted one; else "".
+  std::string_view named_by_proxy(const Request& head) const;
+  // The key of that person. Errors: kForbidden.
+  Result<metadata::ApiKeyPtr> key_by_proxy(const Request& head) const;
+};
+
+// Thread-safe, but configure() and stop() are for one thread at a time.
+class People {
+ public:
+  // `clock` must outlive it.
+  People(const base::Clock& clock, base::Log log) : clock_(clock), log_(std::move(log)) {}
+  ~People() { stop(); }
+
+  // Does not wait for the provider: one that does not answer gets a warning in the log.
+  void configure(const config::SignInConfig& config) EXCLUDES(mutex_);
+  // Never null. Must not outlive this.
+  std::shared_ptr<const SignInSetup> setup() const EXCLUDES(mutex_);
+
+  // Runs what waits for the provider, on threads that do nothing else. False when too many wait.
+  bool submit(std::function<void()> work) EXCLUDES(mutex_);
+  // Breaks off the calls that are under way. Idempotent.
+  void stop() EXCLUDES(mutex_);
+
+ private:
+  const base::Clock& clock_;
+  const base::Log log_;
+  signin::HttpTransport transport_;
+  mutable base::Mutex mutex_;
+  std::shared_ptr<const SignInSetup> setup_ GUARDED_BY(mutex_) = std::make_shared<SignInSetup>();
+  std::unique_ptr<ingest::WorkQueue> work_ GUARDED_BY(mutex_);  // From the first provider on.
+};
+
+}  // namespace lynxdb::server

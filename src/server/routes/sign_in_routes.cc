@@ -1,0 +1,217 @@
+// /auth/sign-in and /auth/session(s): people sign in with a provider, and their sessions end.
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "auth/caller.h"
+#include "auth/person.h"
+#include "event/json_object.h"
+#include "event/json_writer.h"
+#include "server/auth/gate.h"
+#include "server/auth/key_json.h"
+#include "server/auth/people.h"
+#include "server/routes/list_response.h"
+#include "server/routes/routes.h"
+
+namespace lynxdb::server {
+namespace {
+
+constexpr std::size_t kArrivalBytesMax = std::size_t{32} << 10U;
+
+std::string provider_name(const config::SignInConfig::Oidc& oidc) {
+  if (!oidc.name.empty()) return oidc.name;
+  const std::string host = oidc.issuer.substr(oidc.issuer.find("//") + 2);
+  return host.substr(0, host.find('/'));
+}
+
+Response never_cached(Response response) {
+  response.headers.add("Cache-Control", "no-store");
+  return response;
+}
+
+void show_ways_in(Api& api, const ExchangePtr& exchange) {
+  const auto setup = api.gate.people().setup();
+  std::string text;
+  event::JsonWriter out(text);
+  out.begin_object();
+  if (setup->provider != nullptr)
+    out.member("provider", provider_name(setup->config.oidc))
+        .member("page", setup->config.oidc.redirect_url);
+  out.member("proxy", !setup->named_by_proxy(exchange->request()).empty()).end_object();
+  exchange->respond(never_cached(data_response(text)));
+}
+
+auth::AuditRecord record_about(std::string_view person, const char* action,
+                               const Request& request) {
+  constexpr std::size_t kShownBytesMax = 200;
+  return {.fields = {{"action", action},
+                     {"key", std::string(person.substr(0, kShownBytesMax))},
+                     {"person", std::string(person.substr(0, kShownBytesMax))},
+                     {"client", request.client},
+                     {"user_agent",
+                      std::string(request.headers.get("User-Agent").substr(0, kShownBytesMax))}}};
+}
+
+void audit_session(Api& api, const char* action, const Request& request,
+                   const metadata::ApiKey& session) {
+  auth::AuditRecord record = record_about(session.name, action, request);
+  record.fields.emplace_back("key_id", session.id);
+  record.fields.emplace_back("target", auth::describe(session));
+  api.gate.authority().audit()->add(record);
+}
+
+Response refuse_sign_in(Api& api, const Request& request, std::string_view person,
+                        const ApiError& why) {
+  auth::AuditRecord record = record_about(person, "refused", request);
+  record.fields.emplace_back("wanted", "sign-in");
+  record.fields.emplace_back("reason", why.message);
+  record.fields.emplace_back("mode", "enforce");
+  api.gate.authority().audit()->add_refusal(std::move(record));
+  return error_response(why);
+}
+
+// Never 503, which balancers send again to another node: a code is good only once.
+ApiError sign_in_failure(const Error& error) {
+  if (error.code == ErrorCode::kForbidden) return api_error(error);
+  return {.status = 502,
+          .code = "SIGN_IN_FAILED",
+          .message = error.message,
+          .suggestion = error.suggestion};
+}
+
+Response begin_sign_in(Api& api, const SignInSetup& setup, const Request& request) {
+  const Result<signin::Departure> departure = setup.provider->begin();
+  if (!departure) return refuse_sign_in(api, request, "", sign_in_failure(departure.error()));
+  std::string text;
+  event::JsonWriter out(text);
+  out.begin_object().member("url", departure->url).member("attempt", departure->attempt);
+  out.end_object();
+  return data_response(text);
+}
+
+Result<signin::Arrival> read_arrival(std::string_view body) {
+  constexpr auto kMembers = std::to_array<std::string_view>({"attempt", "answer"});
+  const auto members = TRY(event::read_json_object(body, event::RepeatedMember::kRefused));
+  TRY(event::check_known(members, kMembers));
+  std::string attempt;
+  Parameters answer;
+  for (const event::JsonMember& member : members) {
+    if (member.value.type() != event::Type::kString)
+      return Error{ErrorCode::kInvalidArgument, member.name + " must be text"};
+    if (member.name == "attempt") attempt = member.value.as_string();
+    if (member.name == "answer") answer = parse_query_string(member.value.as_string());
+  }
+  const auto said = [&answer](std::string_view name) { return std::string(answer.get(name)); };
+  return signin::Arrival{.attempt = std::move(attempt),
+                         .state = said("state"),
+                         .code = said("code"),
+                         .issuer = said("iss"),
+                         .error = said("error"),
+                         .error_description = said("error_description")};
+}
+
+Response finish_sign_in(Api& api, const SignInSetup& setup, const Request& request) {
+  const Result<signin::Arrival> arrival = read_arrival(request.body_view());
+  if (!arrival) return request_failure(arrival.error());
+  const Result<signin::Identity> person = setup.provider->finish(*arrival);
+  if (!person) return refuse_sign_in(api, request, "", sign_in_failure(person.error()));
+  const Result<metadata::ApiKey> rights =
+      auth::rights_of(person->name, person->groups, setup.rules);
+  const Result<auth::IssuedKey> session =
+      rights ? api.gate.authority().keys().open_session(*rights, setup.config.oidc.session_duration)
+             : rights.error();
+  if (!session) return refuse_sign_in(api, request, person->name, sign_in_failure(session.error()));
+  audit_session(api, "sign-in", request, session->key);
+  std::string meta;
+  event::JsonWriter(meta).begin_object().member("sign_out_url", person->sign_out_url).end_object();
+  Response response =
+      data_response(key_json(session->key, api.clock.wall_ns(), session->token), meta);
+  response.status = 201;
+  return response;
+}
+
+template <Response (*Step)(Api&, const SignInSetup&, const Request&)>
+void with_provider(Api& api, const ExchangePtr& exchange) {
+  const auto setup = api.gate.people().setup();
+  if (setup->provider == nullptr)
+    return exchange->respond(
+        error_response(Error{ErrorCode::kNotFound, "this node has no provider to sign in with",
+                             "set auth.oidc.issuer"}));
+  if (const Result<> from_here = api.gate.check_own_site(exchange->request()); !from_here)
+    return exchange->respond(error_response(from_here.error()));
+  const bool is_taken = api.gate.people().submit([&api, setup, exchange] {
+    if (!exchange->cancelled())
+      exchange->respond(never_cached(Step(api, *setup, exchange->request())));
+  });
+  if (!is_taken)
+    exchange->respond(error_response(
+        Error{ErrorCode::kOverloaded, "too many sign-ins are waiting for the provider"}));
+}
+
+Result<> sign_out(Api& api, const Request& request) {
+  const metadata::ApiKey* key = request.caller->key();
+  if (key == nullptr || !auth::is_session(*key))
+    return Error{ErrorCode::kNotFound, "the request belongs to no session"};
+  TRY(api.gate.authority().keys().end_session(key->id));
+  audit_session(api, "sign-out", request, *key);
+  return {};
+}
+
+Result<> end_session(Api& api, const Request& request) {
+  const std::string_view id = request.path_parameters.get("id");
+  const auto ended = api.gate.authority().keys().end_session(id);
+  if (ended) request.caller->set_target("ended " + auth::describe(**ended));
+  return ended ? Result<>() : ended.error();
+}
+
+template <Result<> (*End)(Api&, const Request&)>
+void change_sessions(Api& api, const ExchangePtr& exchange) {
+  const bool is_taken = api.gate.authority().submit([&api, exchange] {
+    const Result<> done = End(api, exchange->request());
+    Response nothing;
+    nothing.status = 204;
+    exchange->respond(done ? std::move(nothing) : error_response(done.error()));
+  });
+  if (!is_taken)
+    exchange->respond(
+        error_response(Error{ErrorCode::kUnavailable, "too many changes of keys are waiting"}));
+}
+
+void list_sessions(Api& api, const ExchangePtr& exchange) {
+  const auto page = read_list_page(exchange->request());
+  if (!page) return exchange->respond(error_response(page.error()));
+  const std::int64_t now_ns = api.clock.wall_ns();
+  std::vector<std::string> items;
+  for (const metadata::ApiKeyPtr& session : api.gate.authority().keys().sessions())
+    if (!session->has_expired(now_ns)) items.push_back(key_json(*session, now_ns));
+  exchange->respond(list_response(*page, "sessions", items, "", ""));
+}
+
+}  // namespace
+
+void add_sign_in_routes(Router& router, Api& api) {
+  using enum auth::Permission;
+  const auto add = [&](Method method, const std::string& path, auth::Permission needs,
+                       void (*handle)(Api&, const ExchangePtr&),
+                       std::vector<std::string_view> parameters = {}) {
+    const auto handler = [&api, needs, handle](const ExchangePtr& exchange) {
+      if (needs == kNone || exchange->request().caller != nullptr) return handle(api, exchange);
+      exchange->respond(keys_are_off());
+    };
+    router.add({.method = method,
+                .pattern = "/api/v1/auth" + path,
+                .needs = needs,
+                .handler = handler,
+                .body_bytes_max = method == Method::kPost ? kArrivalBytesMax : 0,
+                .cancellable = method != Method::kDelete,
+                .parameters = std::move(parameters)});
+  };
+  add(Method::kGet, "/sign-in", kNone, show_ways_in);
+  add(Method::kPost, "/sign-in", kNone, with_provider<begin_sign_in>);
+  add(Method::kPost, "/session", kNone, with_provider<finish_sign_in>);
+  add(Method::kDelete, "/session", kAnyKey, change_sessions<sign_out>);
+  add(Method::kGet, "/sessions", kSessions, list_sessions, {"limit", "offset"});
+  add(Method::kDelete, "/sessions/{id}", kSessions, change_sessions<end_session>);
+}
+
+}  // namespace lynxdb::server

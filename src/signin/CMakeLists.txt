@@ -1,0 +1,5 @@
+# Who a person is, as an OpenID Connect provider says. Nothing here knows keys, or requests to us.
+lynxdb_module(signin
+  SOURCES answers.cc claims.cc json.cc provider.cc signature.cc transport.cc
+  DEPS    base client
+  LIBS    OpenSSL::Crypto absl::strings simdjson::simdjson)
