@@ -92,6 +92,23 @@ void set_sources(std::span<const Document> documents, ParsedDocuments& parsed) {
     parsed.batch.set(event::kSource, std::move(column));
 }
 
+void set_missing_hosts(std::span<const Document> documents, ParsedDocuments& parsed) {
+  if (std::ranges::all_of(documents, [](const Document& one) { return one.fallback_host.empty(); }))
+    return;
+  const event::ColumnPtr* said = parsed.batch.find(event::kHost);
+  event::LabelColumn hosts;
+  for (std::size_t row = 0; row < parsed.rows.size(); ++row) {
+    const std::string_view fallback = documents[parsed.rows[row]].fallback_host;
+    if (said != nullptr && !(*said)->is_null(row))
+      hosts.append((*said)->view(row).as_string());
+    else if (!fallback.empty())
+      hosts.append(fallback);
+    else
+      hosts.append_null();
+  }
+  if (event::ColumnPtr column = hosts.finish()) parsed.batch.set(event::kHost, std::move(column));
+}
+
 }  // namespace
 
 ParsedDocuments parse_documents(std::span<const Document> documents, event::ParserOptions options) {
@@ -111,6 +128,7 @@ ParsedDocuments parse_documents(std::span<const Document> documents, event::Pars
   if (parsed.rows.empty()) return parsed;
   parsed.batch = parser.batch();
   set_sources(documents, parsed);
+  set_missing_hosts(documents, parsed);
   return parsed;
 }
 

@@ -18,7 +18,8 @@ struct Document {
   std::string_view source{};  // Its `_source`; "" = as the request, or the document, says.
   // The client's own, "" = none. Of events with the same id, index and source, the first is stored.
   std::string_view id{};
-  std::string_view index{};  // Of a document with an id that names its own index.
+  std::string_view index{};          // Of a document with an id that names its own index.
+  std::string_view fallback_host{};  // Its `host` if it names none.
 };
 
 struct DocumentOutcome {

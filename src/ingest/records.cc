@@ -138,8 +138,9 @@ bool Records::add(const Record& given) {
                       .json_bytes = text_.size() - begin,
                       .source_bytes = source.size(),
                       .index_bytes = index.size(),
-                      .id_bytes = record.id.size()});
-  text_.append(source).append(index).append(record.id);
+                      .id_bytes = record.id.size(),
+                      .host_bytes = record.fallback_host.size()});
+  text_.append(source).append(index).append(record.id).append(record.fallback_host);
   return true;
 }
 
@@ -164,6 +165,7 @@ std::vector<Document> Records::documents() const {
     document.source = take(entry.source_bytes);
     document.index = take(entry.index_bytes);
     document.id = take(entry.id_bytes);
+    document.fallback_host = take(entry.host_bytes);
   }
   return documents;
 }

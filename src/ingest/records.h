@@ -33,6 +33,9 @@ struct Record {
   std::string_view index{};  // "" = main.
   // Of records with the same id, index and source, the first is stored.
   std::string_view id{};
+  // The host if neither `host` nor the message names one. It decides the partition, so each try of
+  // a batch must have the same.
+  std::string_view fallback_host{};
 };
 
 // The records of one request, copied.
@@ -59,11 +62,12 @@ class Records {
 
  private:
   struct Entry {
-    std::size_t begin = 0;  // In text_: the JSON, the source, the index, the id.
+    std::size_t begin = 0;  // In text_: the JSON, the source, the index, the id, the host.
     std::size_t json_bytes = 0;
     std::size_t source_bytes = 0;
     std::size_t index_bytes = 0;
     std::size_t id_bytes = 0;
+    std::size_t host_bytes = 0;
     bool is_refused = false;
   };
   // About what storing a record takes beside its text.
