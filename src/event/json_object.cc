@@ -11,6 +11,9 @@
 namespace lynxdb::event {
 namespace {
 
+// Each is compared with all before it.
+constexpr std::size_t kObjectMembersMax = 1000;
+
 class ObjectReader {
  public:
   explicit ObjectReader(std::string_view text) : in_(text) {}
@@ -23,7 +26,7 @@ class ObjectReader {
     while (!in_.take('}')) {
       if (!is_first && !in_.take(',')) return false;
       is_first = false;
-      if (!read_member(members)) return false;
+      if (!read_member(members) || members.size() > kObjectMembersMax) return false;
       in_.skip_spaces();
     }
     in_.skip_spaces();
@@ -71,11 +74,9 @@ class ObjectReader {
 }  // namespace
 
 Result<std::vector<JsonMember>> read_json_object(std::string_view text, RepeatedMember repeated) {
-  constexpr std::size_t kMembersMax = 1000;
   std::vector<JsonMember> members;
   ObjectReader reader(text);
-  if (!simdjson::validate_utf8(text.data(), text.size()) || !reader.read(members) ||
-      members.size() > kMembersMax)
+  if (!simdjson::validate_utf8(text.data(), text.size()) || !reader.read(members))
     return Error{ErrorCode::kParse, "the body is no JSON object"};
   if (repeated == RepeatedMember::kRefused && !reader.repeated().empty())
     return Error{ErrorCode::kInvalidArgument, "'" + reader.repeated() + "' is given twice"};
