@@ -148,6 +148,8 @@ class BatchAssembler {
   // What was set so far is of a wrapper, what follows of the event in it: the event's values take
   // the place of the wrapper's, also where only absent fields are set.
   void begin_event_inside() { ++row_serial_; }
+  // Changes with each row, and with each event inside another.
+  std::uint64_t serial() const { return row_serial_; }
   bool has(Slot slot) const { return slots_[slot].row == row_serial_; }
   // Only for slots with is_field(). A null takes back what was set before.
   void set(Slot slot, ValueView value) {

@@ -135,6 +135,7 @@ RowHead LineParser::add_event(std::string_view text, int level) {
   }
   if (text.front() == '<') {
     if (auto head = add_syslog(text, level)) return *head;
+    if (const auto header = syslog_.add_bare_pri(text)) return add_wrapped(*header, level);
     return add_text(assembler_, text, defaults_);
   }
   if (const auto wrapper = unwrap(text, defaults_, assembler_.arena())) {
@@ -302,7 +303,8 @@ bool LineParser::end_envelope(std::uint64_t number, bool is_cut, ChunkReport& re
 RowHead LineParser::envelope_head(const JsonEnvelope& envelope) {
   Arena& arena = assembler_.arena();
   row_.begin();
-  if (envelope.event.front() == '{') {
+  const bool is_raw = options_.sourcetype == "raw";
+  if (envelope.event.front() == '{' && !is_raw) {
     document_.add_object(envelope.event);
     const JsonDocument::EventInside inside = document_.event_inside();
     if (!envelope.fields.empty()) document_.add_object(envelope.fields);
@@ -320,8 +322,15 @@ RowHead LineParser::envelope_head(const JsonEnvelope& envelope) {
   const auto time = row_.time();
   const std::string_view host = row_.host();
   const std::string_view source = row_.source();
-  RowHead head = add_event(shown(event), 0);
+  const std::uint64_t serial = assembler_.serial();
+  RowHead head = is_raw ? RowHead{} : add_event(shown(event), 0);
   head.raw = event;
+  // An event inside a wrapper has replaced all of its names; the fields win over it, too.
+  if (assembler_.serial() != serial && !envelope.fields.empty()) {
+    assembler_.begin_event_inside();
+    row_.begin_inside();
+    document_.add_object(envelope.fields);
+  }
   if (time) head.time_ns = time->ns;
   if (host.data() != nullptr) head.host = host;
   head.source = source;

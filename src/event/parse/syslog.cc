@@ -4,6 +4,7 @@
 #include <array>
 #include <string>
 
+#include "base/ascii.h"
 #include "event/parse/syslog_scan.h"
 #include "event/parse/text.h"
 
@@ -58,6 +59,20 @@ std::optional<Wrapper> SyslogReader::add_with_pri(std::string_view line) {
 std::optional<Wrapper> SyslogReader::add_without_pri(std::string_view line) {
   Header header;
   if (!scan_rfc3164(line, false, header)) return std::nullopt;
+  return add(header);
+}
+
+std::optional<Wrapper> SyslogReader::add_bare_pri(std::string_view line) {
+  Header header;
+  header.priority = take_priority(line);
+  if (!header.priority) return std::nullopt;
+  header.message = line;
+  const std::optional<SyslogTag> tag = take_tag(line);
+  if (tag && base::is_alpha(tag->app_name.front()) && !is_level(tag->app_name)) {
+    header.app_name = tag->app_name;
+    header.procid = tag->procid;
+    header.message = line;
+  }
   return add(header);
 }
 

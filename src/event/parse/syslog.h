@@ -25,6 +25,8 @@ class SyslogReader {
 
   std::optional<Wrapper> add_with_pri(std::string_view line);
   std::optional<Wrapper> add_without_pri(std::string_view line);
+  // `<PRI>MSG` or `<PRI>TAG: MSG`, as libraries send it: for lines that add_with_pri() refused.
+  std::optional<Wrapper> add_bare_pri(std::string_view line);
 
  private:
   struct Header;

@@ -321,6 +321,17 @@ TEST(Syslog, HeaderWinsForTheHostAlone) {
   EXPECT_EQ(field_of("<13>1 - - su - - - host=other", kHost), "\"other\"");
 }
 
+TEST(Syslog, APriorityWithoutAHeaderGivesItsFields) {
+  EXPECT_EQ(field_of("<11>disk full", "level"), "\"err\"");
+  EXPECT_EQ(field_of("<11>disk full", "message"), "\"disk full\"");
+  EXPECT_EQ(field_of("<14>WARN slow", "level"), "\"WARN\"");
+  EXPECT_EQ(field_of("<189>devname=fw-1 action=deny", "devname"), "\"fw-1\"");
+  EXPECT_EQ(field_of("<14>{\"a\":1}", "a"), "1");
+  EXPECT_EQ(field_of("<14>shop[7]: paid", "app_name"), "\"shop\"");
+  EXPECT_EQ(field_of("<14>ERROR: unpaid", "app_name"), "null");
+  EXPECT_EQ(field_of("<13>1 - web app - - [cut a=\"", "severity"), "5");
+}
+
 TEST(Syslog, RefusesOtherLines) {
   for (const std::string_view line :
        {"<192>Jan  5 10:00:00 web su: x", "<>Jan  5 10:00:00 web su: x", "<13>hello",
