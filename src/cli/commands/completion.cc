@@ -62,7 +62,8 @@ std::string words_after(const Command& command) {
   if (command.name == "config")
     return "init validate get path reload add-profile list-profiles remove-profile " +
            setting_names();
-  if (command.name == "keys") return "create list revoke rotate-root refused status";
+  if (command.name == "keys")
+    return "create list revoke rotate-root refused status sessions sign-out";
   return "";
 }
 

@@ -129,6 +129,35 @@ int revoke(const Session& session, const std::string& which) {
   return revoked.exit_code;
 }
 
+int sessions(const Session& session, const std::string& /*operand*/) {
+  const CallOutcome open = get_from_server(session, "/api/v1/auth/sessions");
+  if (!open.data) return open.exit_code;
+  std::vector<std::string> rows = listed(open, "sessions");
+  if (rows.empty()) session.console.hint("nobody is signed in");
+  if (session.streams.output_is_terminal && !session.arguments.format)
+    std::ranges::transform(rows, rows.begin(), short_row);
+  return print_rows(session, rows);
+}
+
+// One session by its id, or all of a person.
+int sign_out(const Session& session, const std::string& whom) {
+  const CallOutcome open = get_from_server(session, "/api/v1/auth/sessions");
+  if (!open.data) return open.exit_code;
+  bool is_found = false;
+  for (const std::string& one : listed(open, "sessions")) {
+    const std::string id = json_string_member(one, "id");
+    if (id != whom && json_string_member(one, "name") != whom) continue;
+    is_found = true;
+    const CallOutcome ended =
+        ask_server(session, "DELETE", "/api/v1/auth/sessions/" + client::percent_encoded(id));
+    if (!ended.data) return ended.exit_code;
+    session.console.note("ended " + id + " of '" + json_string_member(one, "name") + "'");
+  }
+  if (is_found) return kExitOk;
+  session.console.error("'" + whom + "' is not signed in", "lynxdb keys sessions shows who is");
+  return kExitFailure;
+}
+
 Result<> replace_saved_key(const Session& session, const std::string& token) {
   const std::string old = TRY(server_target(session)).token;
   SavedLogins logins = TRY(SavedLogins::load());
@@ -181,6 +210,8 @@ constexpr auto kActions = std::to_array<Action>({
     {"rotate-root", "rotate-root", "", rotate_root},
     {"refused", "refused", "", refused},
     {"status", "status", "", status},
+    {"sessions", "sessions", "", sessions},
+    {"sign-out", "sign-out", "the name of a person or the id of a session", sign_out},
 });
 
 int run(const Session& session) {
@@ -205,12 +236,13 @@ int run(const Session& session) {
 
 }  // namespace
 
-const Command kKeysCommand = {"keys",
-                              "auth",
-                              "create NAME|list|revoke KEY|rotate-root|refused|status",
-                              "make, list and revoke API keys; see who is refused",
-                              declare_flags,
-                              run,
-                              true};
+const Command kKeysCommand = {
+    "keys",
+    "auth",
+    "create NAME|list|revoke KEY|rotate-root|refused|status|sessions|sign-out WHO",
+    "make, list and revoke API keys; see who is refused or signed in",
+    declare_flags,
+    run,
+    true};
 
 }  // namespace lynxdb::cli

@@ -37,6 +37,7 @@ export interface ServerStatus {
   events: { total: number };
   uploads: { pending: number; pending_bytes: number };
   queries: { jobs: { queued: number } };
+  auth: { mode: string };
   /** A single server has none. */
   cluster?: ClusterStatus;
 }

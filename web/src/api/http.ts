@@ -27,6 +27,7 @@ export interface Meta {
   partial?: boolean;
   missing?: { reason: string; partitions: number[] }[];
   silent_nodes?: string[];
+  sign_out_url?: string;
 }
 
 export interface Reply<T> {
@@ -51,6 +52,12 @@ export interface Call {
 export const apiKey = signal("");
 /** Why the server wants another key. */
 export const refusal = signal<ApiError | null>(null);
+
+let keyIsNewUntil = 0;
+/** Behind a balancer, the next node may need a moment to learn of a key that was just made. */
+export function expectNewKey() {
+  keyIsNewUntil = performance.now() + 3000;
+}
 
 /** The page is at PREFIX/ui/, whatever a proxy has made the prefix. */
 export const serverUrl = () => new URL("..", location.href).href.replace(/\/$/, "");
@@ -96,6 +103,10 @@ export async function send(path: string, call: Call = {}): Promise<Response> {
   if (response.ok) return response;
   const error = new ApiError(response.status, await failureOf(response));
   call.signal?.throwIfAborted();
+  if (response.status === 401 && performance.now() < keyIsNewUntil) {
+    await new Promise((resolve) => setTimeout(resolve, 100));
+    return send(path, call);
+  }
   if (response.status === 401 && key === apiKey.peek()) refusal.value = error;
   throw error;
 }

@@ -7,7 +7,7 @@ import { showFirstEvents } from "../search/first_view";
 import { text } from "../search/question";
 import { SearchPage } from "../search/search_page";
 
-import { isEmpty, watchServer } from "../state/session";
+import { isArriving, isEmpty, watchServer } from "../state/session";
 import { Toast } from "../ui/toast";
 import { Header, page } from "./header";
 import { Help } from "./shortcuts";
@@ -33,4 +33,13 @@ effect(() => {
   document.title = name ? `${name} · LynxDB` : "LynxDB";
 });
 
-export const App = () => (refusal.value ? <SignIn /> : <SignedIn />);
+export const App = () =>
+  isArriving.value ? (
+    <main class="sign-in">
+      <p role="status">Signing in…</p>
+    </main>
+  ) : refusal.value ? (
+    <SignIn />
+  ) : (
+    <SignedIn />
+  );

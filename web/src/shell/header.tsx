@@ -3,7 +3,7 @@ import { isUp, type Mood } from "../cluster/overview";
 import { iso, zoneName } from "../format/time";
 import { formatAddress } from "../state/address";
 import { go, part, place } from "../state/place";
-import { server, signOut } from "../state/session";
+import { server, signOut, visitor } from "../state/session";
 import { switchTheme, theme, utc } from "../state/settings";
 import { IconButton } from "../ui/icon";
 import { showsHelp } from "./shortcuts";
@@ -51,6 +51,7 @@ function health(): [Mood, string] | null {
 
 export function Header() {
   const [mood, summary] = health() ?? [];
+  const { person, key } = visitor.data.value ?? {};
   const switchZone = () => {
     utc.value = !utc.value;
   };
@@ -82,6 +83,11 @@ export function Header() {
       >
         {zoneName(utc.value)}
       </button>
+      {person && (
+        <span class="person" title={`${person} (${key?.scope})`}>
+          {person}
+        </span>
+      )}
       {apiKey.value && (
         <button type="button" class="quiet" onClick={signOut}>
           Sign out

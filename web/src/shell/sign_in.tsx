@@ -1,50 +1,62 @@
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { apiKey, refusal } from "../api/http";
+import { loadWaysIn, type WaysIn } from "../api/people";
+import { useLoad } from "../state/load";
 import { signIn } from "../state/session";
 import { sentence } from "../ui/toast";
+import { ProviderButton } from "./provider_button";
 
-export function SignIn() {
+function trouble() {
+  const error = refusal.value;
+  if (!error || error.failure.code === "AUTH_REQUIRED") return "";
+  const { message, suggestion } = error.failure;
+  return sentence(message) + (suggestion && error.status !== 401 ? ` ${sentence(suggestion)}` : "");
+}
+
+function Ways(ways: WaysIn) {
   const [isMalformed, setMalformed] = useState(false);
-  const input = useRef<HTMLInputElement>(null);
-  useLayoutEffect(() => input.current?.focus(), []);
+  const form = useRef<HTMLFormElement>(null);
+  useLayoutEffect(() => form.current?.querySelector<HTMLElement>("button, input")?.focus(), []);
   const onSubmit = (event: SubmitEvent) => {
     event.preventDefault();
-    const form = new FormData(event.currentTarget as HTMLFormElement);
-    const key = String(form.get("key")).trim();
-    if (/^[!-~]+$/.test(key)) signIn(key, form.has("remember"));
+    const given = new FormData(event.currentTarget as HTMLFormElement);
+    const key = String(given.get("key")).trim();
+    if (/^[!-~]+$/.test(key)) signIn(key, given.has("remember"));
     else setMalformed(true);
   };
   return (
-    <main class="sign-in">
-      <form class="form" onSubmit={onSubmit}>
-        <h1>Sign in to LynxDB</h1>
-        <label>
-          API key{" "}
-          <input
-            ref={input}
-            name="key"
-            type="password"
-            class="mono"
-            autocomplete="current-password"
-            required
-          />
-        </label>
-        <p role="alert" class="error">
-          {isMalformed
-            ? "That is no API key."
-            : apiKey.value && sentence(refusal.value?.message ?? "")}
-        </p>
-        <label class="check">
-          <input type="checkbox" name="remember" /> Stay signed in on this computer
-        </label>
-        <button type="submit" class="button primary">
-          Sign in
+    <form ref={form} class="form" onSubmit={onSubmit}>
+      <h1>Sign in to LynxDB</h1>
+      <p role="alert" class="error">
+        {isMalformed ? "That is no API key." : trouble()}
+      </p>
+      {ways.proxy && apiKey.value && (
+        <button type="button" class="button primary" onClick={() => signIn("", false)}>
+          Continue without the key
         </button>
-        <p class="faint">
-          Whoever has the root key can make you one:{" "}
-          <code>lynxdb keys create NAME --scope query</code>
-        </p>
-      </form>
-    </main>
+      )}
+      {ways.provider && <ProviderButton {...ways} />}
+      <label>
+        API key{" "}
+        <input name="key" type="password" class="mono" autocomplete="current-password" required />
+      </label>
+      <label class="check">
+        <input type="checkbox" name="remember" /> Stay signed in on this computer
+      </label>
+      <button type="submit" class={ways.provider ? "button" : "button primary"}>
+        {ways.provider ? "Sign in with the key" : "Sign in"}
+      </button>
+      <p class="faint">
+        Whoever has the root key can make you one:{" "}
+        <code>lynxdb keys create NAME --scope query</code>
+      </p>
+    </form>
   );
+}
+
+export function SignIn() {
+  const { data, error } = useLoad(loadWaysIn, []);
+  // A node of an older version knows only keys.
+  const ways = error.value ? { proxy: false } : data.value;
+  return <main class="sign-in">{ways && <Ways {...ways} />}</main>;
 }

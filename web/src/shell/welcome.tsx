@@ -1,11 +1,12 @@
 // What a server without events shows.
 import { apiKey, serverUrl } from "../api/http";
+import { visitor } from "../state/session";
 import { copy } from "../ui/clipboard";
 import { IconButton } from "../ui/icon";
 
 function ways() {
   const url = serverUrl();
-  const key = apiKey.value ? ' -H "Authorization: Bearer $KEY"' : "";
+  const key = apiKey.value || visitor.data.value?.person ? ' -H "Authorization: Bearer $KEY"' : "";
   return [
     {
       title: "One event, to try it",

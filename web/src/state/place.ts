@@ -4,6 +4,7 @@ import { now } from "../api/http";
 import { iso, parseTime } from "../format/time";
 import { optionOf, withoutTimeOptions } from "../spl/pipeline";
 import { formatAddress, type Place, parseAddress } from "./address";
+import "./journey";
 import { utc } from "./settings";
 
 /** With its relative times made absolute, so that it shows the same events later. */

@@ -1,26 +1,57 @@
 // The key, and what all pages want to know about the server.
 import { batch, computed, effect, signal } from "@preact/signals";
 import { loadServerStatus, type ServerStatus } from "../api/cluster";
-import { apiKey, refusal } from "../api/http";
+import { apiKey, asApiError, expectNewKey, refusal } from "../api/http";
+import { endSession, loadVisitor, openSession, type Visitor } from "../api/people";
 import { type Index, loadIndexes } from "../api/search";
+import { arrival } from "./journey";
 import { Load, poll } from "./load";
 import { stored } from "./stored";
 
 const keyOfTab = stored("key", "", () => sessionStorage);
 const keyOfBrowser = stored("key", "");
+/** The key that a sign-in with the provider has made. */
+const session = stored("session", "");
+export const providerSignOut = stored("provider-sign-out", "");
 effect(() => {
-  apiKey.value = keyOfTab.value || keyOfBrowser.value;
+  apiKey.value = keyOfTab.value || keyOfBrowser.value || session.value;
 });
 
 export function signIn(key: string, remember: boolean) {
   batch(() => {
     keyOfTab.value = remember ? "" : key;
     keyOfBrowser.value = remember ? key : "";
+    session.value = "";
+    visitor.data.value = undefined;
     refusal.value = indexes.error.value = server.error.value = null;
   });
 }
 
-export function signOut() {
+export const isArriving = signal(arrival !== null);
+
+async function arrive(attempt: string, answer: string) {
+  try {
+    const { data, meta } = await openSession(attempt, answer);
+    expectNewKey();
+    signIn("", false);
+    session.value = data.token;
+    providerSignOut.value = meta.sign_out_url ?? "";
+  } catch (error) {
+    refusal.value = asApiError(error);
+  }
+  isArriving.value = false;
+}
+if (arrival) arrive(arrival.attempt, arrival.answer);
+
+export function signOutOfProvider() {
+  const url = providerSignOut.value;
+  providerSignOut.value = "";
+  if (/^https?:/.test(url)) location.assign(url);
+}
+
+export async function signOut() {
+  // If the server cannot be told, the key is forgotten all the same, and nobody else has it.
+  if (session.value) await endSession().catch(() => {});
   signIn("", false);
   // Nothing that the key has read stays in memory.
   location.reload();
@@ -28,6 +59,10 @@ export function signOut() {
 
 export const indexes = new Load<{ indexes: Index[] }>();
 export const server = new Load<ServerStatus>();
+export const visitor = new Load<Visitor>();
+const usesKeys = computed(
+  () => server.error.value?.status === 403 || (server.data.value?.auth.mode ?? "off") !== "off",
+);
 
 /** The server was empty when the page came, and its first events may still be arriving. */
 export const isFilling = signal(false);
@@ -51,9 +86,12 @@ export function watchServer() {
       isEmpty.peek() || isFilling.peek() || indexes.error.peek() ? 1000 : 15_000,
     ),
     poll(server, loadServerStatus, () => 3000),
-    // A key that may only send events is of no use here.
+    // Who may only send events, or nothing, has no use for the page.
     effect(() => {
-      if (indexes.error.value?.status === 403 && apiKey.peek()) refusal.value = indexes.error.value;
+      if (indexes.error.value?.status === 403) refusal.value = indexes.error.value;
+    }),
+    effect(() => {
+      if (usesKeys.value) visitor.start(loadVisitor);
     }),
   ];
   return () => {

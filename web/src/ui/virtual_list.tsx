@@ -67,7 +67,8 @@ export function VirtualList(props: VirtualListProps) {
     };
   const items = list.getVirtualItems();
   const lastIndex = items.at(-1)?.index ?? 0;
-  useLayoutEffect(() => props.onSight?.(lastIndex), [lastIndex, count]);
+  // After each drawing: other rows may have taken the place of as many.
+  useLayoutEffect(() => props.onSight?.(lastIndex));
 
   return (
     <div ref={scroller} {...props.attributes}>
