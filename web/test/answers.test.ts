@@ -36,9 +36,9 @@ suite(
         const reading = (name: string) =>
           `${name} ${countOf(({ service, time }) => service === name && time < minute(10))}`;
         await becomes(readings, ["booking", "timetable", "web"].map(reading));
-        await me.click("web");
+        await me.button("web").click({ modifiers: ["Shift"] });
         await becomes(readings, ["booking", "timetable"].map(reading));
-        await me.button("timetable").click({ modifiers: ["Shift"] });
+        await me.click("timetable");
         await becomes(readings, [reading("timetable")]);
         const pictures = new Set<string>();
         for (const kind of ["Lines", "Areas", "Bars"]) {

@@ -111,6 +111,7 @@ suite(
         `scrolling shows each event once and in order: ${query || "all"}`,
         async (me) => {
           await me.run(query);
+          await me.finds(wanted.length);
           const seen: string[] = [];
           await eventually(async () => {
             const rows = await me.page.getByRole("listbox").evaluate(async (list) => {

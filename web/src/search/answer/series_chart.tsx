@@ -49,13 +49,13 @@ export function SeriesChart({ data }: { data: TimeData }) {
             key={name}
             type="button"
             aria-pressed={!hidden.includes(name)}
-            onClick={({ shiftKey }) => (shiftKey ? isolate : toggle)(name)}
+            onClick={({ shiftKey }) => (shiftKey ? toggle : isolate)(name)}
           >
             <Swatch colour={colour} />
             <span class="clip">{name}</span>
           </button>
         ))}
-        <span class="faint advice">Click to hide, Shift-click to show only one</span>
+        <span class="faint advice">Click to show only one, Shift-click to hide it</span>
       </div>
     </div>
   );

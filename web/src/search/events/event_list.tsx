@@ -81,6 +81,7 @@ function Footer() {
 }
 
 export function EventList() {
+  const mayLoad = !nextPage.error.value && !nextPage.busy.value;
   const all = entries.value;
   const wraps = wrap.value;
   const at = cursor.value;
@@ -109,8 +110,7 @@ export function EventList() {
         keyOf={keyOf}
         handle={list}
         onSight={(index) => {
-          if (all.length - index < Math.min(500, all.length / 3) && !nextPage.error.peek())
-            loadNextPage();
+          if (all.length - index < Math.min(500, all.length / 3) && mayLoad) loadNextPage();
         }}
         attributes={{
           class: "scroll",
