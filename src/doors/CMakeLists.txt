@@ -1,9 +1,10 @@
 # The protocols of shippers, one in each folder: bytes to ingest::Records, and outcomes to answers.
 # Nothing here knows sockets or HTTP.
 lynxdb_module(doors
-  SOURCES ../ingest/records.h
+  SOURCES json_body.cc
   TESTS   ../ingest/testing/memory_sink.cc
-  DEPS    base event shape ingest)
+  DEPS    base event shape ingest
+  LIBS    simdjson::simdjson)
 set_target_properties(lynxdb_doors doors_test PROPERTIES UNITY_BUILD_MODE GROUP LINKER_LANGUAGE CXX)
 
 # lynxdb_door(NAME SOURCES ... TESTS ... [LIBS ...]), in the folder of a door.
@@ -16,3 +17,5 @@ function(lynxdb_door name)
     PROPERTIES UNITY_GROUP ${name})
 endfunction()
 
+add_subdirectory(loki)
+add_subdirectory(otlp)

@@ -6,6 +6,7 @@ lynxdb_module(server
           http/connection.cc http/front.cc http/http_server.cc http/known_parameters.cc http/message.cc
           http/request_framing.cc http/response_head.cc http/router.cc http/tls_context.cc
           ingest/ingest_request.cc doors/http_door.cc
+          doors/loki_routes.cc doors/otlp_grpc.cc doors/otlp_grpc_call.cc doors/otlp_routes.cc
           es/es_ingest.cc es/es_response.cc es/probes.cc
           metrics/cluster_status.cc metrics/metrics_text.cc metrics/store_status.cc
           query/internal_query.cc query/query_pool.cc query/query_request.cc query/query_result.cc
@@ -20,7 +21,7 @@ lynxdb_module(server
   TESTS   http/http_server_test.cc http/chunked_decoder_test.cc http/client_address_test.cc http/compression_test.cc http/known_parameters_test.cc http/router_test.cc
           query/query_pool_test.cc
   DEPS    base config io event ingest doors metadata auth signin spl2 execution expression query output
-  LIBS    lynxdb_page Boost::headers OpenSSL::SSL OpenSSL::Crypto ZLIB::ZLIB simdjson::simdjson)
+  LIBS    lynxdb_page Boost::headers gRPC::grpc++ OpenSSL::SSL OpenSSL::Crypto ZLIB::ZLIB simdjson::simdjson)
 
 lynxdb_test(server_api_test
   SOURCES ../ingest/testing/memory_sink.cc testing/memory_store.cc routes/es_routes_test.cc routes/http_guide_test.cc routes/ingest_routes_test.cc

@@ -46,7 +46,17 @@ Result<> Listener::listen(const config::ServerConfig& config) {
   options.threads = std::max(1U, std::thread::hardware_concurrency());
   options.tls = TRY(tls_context(config));
   http_ = TRY(HttpServer::start(std::move(options), front_));
+  if (!config.otlp.grpc_listen) return {};
+  std::optional<CertificateFiles> certificates;
+  if (has_tls_) certificates = TRY(certificate_files(config));
+  grpc_ = TRY(OtlpGrpcServer::start(config, certificates, front_, http_->bodies()));
   return {};
+}
+
+void Listener::stop(std::chrono::nanoseconds grace) {
+  const auto end = std::chrono::steady_clock::now() + grace;
+  if (grpc_ != nullptr) grpc_->stop(grace);
+  http_->stop(end - std::chrono::steady_clock::now());
 }
 
 std::vector<std::string> Listener::urls() const {
@@ -64,15 +74,18 @@ Result<> Listener::reload(const config::ServerConfig& config) {
 Result<std::shared_ptr<SSL_CTX>> Listener::tls_context(const config::ServerConfig& config) {
   std::shared_ptr<SSL_CTX> none;
   if (!config.tls.enabled) return none;
-  CertificateFiles files{config.tls.cert_file, config.tls.key_file};
-  if (files.certificate.empty()) {
-    const std::string directory = config.data_dir.empty() ? temporary_directory() : config.data_dir;
-    files = TRY(self_signed_certificate(directory));
+  const CertificateFiles files = TRY(certificate_files(config));
+  if (config.tls.cert_file.empty())
     fingerprint_ = TRY(server::certificate_fingerprint(files.certificate));
-  }
   std::shared_ptr<SSL_CTX> context = TRY(load_tls_context(files));
   certificate_end_s_ = certificate_end_s(context.get());
   return context;
+}
+
+Result<CertificateFiles> Listener::certificate_files(const config::ServerConfig& config) {
+  if (!config.tls.cert_file.empty())
+    return CertificateFiles{config.tls.cert_file, config.tls.key_file};
+  return self_signed_certificate(config.data_dir.empty() ? temporary_directory() : config.data_dir);
 }
 
 std::optional<double> Listener::certificate_days_left() const {

@@ -12,6 +12,7 @@
 
 #include "base/result.h"
 #include "config/server_config.h"
+#include "server/doors/otlp_grpc.h"
 #include "server/http/front.h"
 #include "server/http/http_server.h"
 #include "server/starting.h"
@@ -37,12 +38,13 @@ class Listener {
   std::optional<double> certificate_days_left() const;
   // Takes over changed certificates.
   Result<> reload(const config::ServerConfig& config);
-  void stop(std::chrono::nanoseconds grace) { http_->stop(grace); }
+  void stop(std::chrono::nanoseconds grace);
 
  private:
   explicit Listener(const config::ServerConfig& config);
   Result<> listen(const config::ServerConfig& config);
   Result<std::shared_ptr<SSL_CTX>> tls_context(const config::ServerConfig& config);
+  Result<CertificateFiles> certificate_files(const config::ServerConfig& config);
   std::string temporary_directory();
 
   const bool has_tls_;
@@ -51,6 +53,7 @@ class Listener {
   std::string temporary_directory_;
   Front front_;
   std::unique_ptr<HttpServer> http_;
+  std::unique_ptr<OtlpGrpcServer> grpc_;  // Null without otlp.grpc_listen.
 };
 
 }  // namespace lynxdb::server

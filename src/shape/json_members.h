@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <string>
 #include <string_view>
 
 #include "event/parse/json_reader.h"
@@ -39,6 +40,19 @@ void for_each_element(std::string_view array, const auto& visit) {
     visit(value);
     reader.skip_spaces();
   } while (reader.take(','));
+}
+
+// Appends `"name":` to the members of an object, with or without its opening brace before them.
+inline void begin_member(std::string_view name, std::string& members) {
+  if (!members.empty() && members.back() != '{') members += ',';
+  event::append_json_string(name, members);
+  members += ':';
+}
+
+// The same for whole members.
+inline void append_members(std::string_view more, std::string& members) {
+  if (!more.empty() && !members.empty() && members.back() != '{') members += ',';
+  members += more;
 }
 
 }  // namespace lynxdb::shape

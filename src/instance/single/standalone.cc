@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "cluster/rpc/rpc_log.h"
 #include "instance/feature_levels.h"
 #include "instance/node_context.h"
 #include "instance/object_access.h"
@@ -21,7 +22,10 @@ namespace {
 class Standalone final : public Instance {
  public:
   explicit Standalone(Log log) : log_(std::move(log)) {}
-  ~Standalone() override { (void)stop(); }
+  ~Standalone() override {
+    (void)stop();
+    cluster::set_rpc_log({});
+  }
 
   Result<> open(config::ServerConfig config, StartOptions start);
 
@@ -52,6 +56,8 @@ Result<> Standalone::open(config::ServerConfig config, StartOptions start) {
   data_ =
       TRY(storage::DataDirectory::open(config.data_dir, base::real_clock(), std::move(objects)));
   const auto progress = std::make_shared<server::StartProgress>();
+  if (config.otlp.grpc_listen)
+    cluster::set_rpc_log([this](std::string_view line) { log_(Severity::kWarning, line); });
   auto listener = TRY(server::Listener::start(config, progress));
   if (!data_->mended().empty())
     log_(Severity::kWarning, "the metadata was damaged: " + data_->mended());

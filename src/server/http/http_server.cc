@@ -190,6 +190,8 @@ Result<std::unique_ptr<HttpServer>> HttpServer::start(HttpOptions options, Front
 std::uint16_t HttpServer::port() const { return impl_->port; }
 std::vector<std::string> HttpServer::addresses() const { return impl_->addresses; }
 
+BodyBudget& HttpServer::bodies() { return impl_->bodies; }
+
 void HttpServer::set_tls(std::shared_ptr<SSL_CTX> tls) {
   const base::MutexLock lock(impl_->tls_mutex);
   impl_->options.tls = std::move(tls);

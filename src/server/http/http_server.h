@@ -51,6 +51,9 @@ class HttpServer {
   // Every address listened on, "127.0.0.1:3100".
   std::vector<std::string> addresses() const;
 
+  // For requests that come in by another way.
+  BodyBudget& bodies();
+
   // Of connections to come.
   void set_tls(std::shared_ptr<SSL_CTX> tls);
 

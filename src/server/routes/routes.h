@@ -52,6 +52,8 @@ inline constexpr std::size_t kSmallBodyBytes = 1U << 20U;
 
 void add_ingest_routes(Router& router, Api& api);
 void add_es_routes(Router& router, Api& api);
+void add_otlp_routes(Router& router, Api& api);
+void add_loki_routes(Router& router, Api& api);
 void add_query_routes(Router& router, Api& api);
 void add_tail_route(Router& router, Api& api);
 void add_job_routes(Router& router, Api& api);
@@ -72,6 +74,8 @@ void add_language_route(Router& router);
 inline void add_all_routes(Router& router, Api& api) {
   add_ingest_routes(router, api);
   add_es_routes(router, api);
+  add_otlp_routes(router, api);
+  add_loki_routes(router, api);
   add_query_routes(router, api);
   add_tail_route(router, api);
   add_job_routes(router, api);

@@ -1,0 +1,3 @@
+lynxdb_door(loki
+  SOURCES json_push.cc labels.cc protobuf_push.cc push.cc stream_writer.cc
+  LIBS    PkgConfig::SNAPPY protozero)

@@ -1,0 +1,63 @@
+#include "doors/loki/stream_writer.h"
+
+#include <initializer_list>
+#include <utility>
+
+#include "event/value.h"
+#include "shape/json_members.h"
+
+namespace lynxdb::doors::loki {
+namespace {
+
+constexpr std::string_view kSourceWithoutService = "loki";
+
+// The value of the first of `names` that is a label.
+std::string_view first_of(std::span<const Label> labels,
+                          std::initializer_list<std::string_view> names) {
+  for (const std::string_view name : names)
+    for (const Label& label : labels)
+      if (label.name == name && !label.value.empty()) return label.value;
+  return {};
+}
+
+}  // namespace
+
+void StreamWriter::begin_stream(std::span<const Label> labels) {
+  labels_.clear();
+  for (const Label& label : labels) {
+    if (label.value.empty()) continue;
+    shape::begin_member(label.name, labels_);
+    event::append_json_string(label.value, labels_);
+  }
+  refusal_ = labels_.empty() ? "its stream has no label; give it one, such as job" : "";
+  host_ = first_of(labels, {"host", "hostname", "host_name", "nodename", "node_name"});
+  source_ = first_of(labels, {"service_name", "service", "app", "application", "container",
+                              "container_name", "job"});
+  if (source_.empty()) source_ = kSourceWithoutService;
+}
+
+void StreamWriter::add(std::optional<std::int64_t> time_ns, std::string_view line,
+                       std::string_view metadata) {
+  if (is_full()) return;
+  if (!refusal_.empty()) return refuse(refusal_);
+  if (!time_ns) return refuse("its time is no number of nanoseconds between 1970 and 2262");
+  all_have_times_ = all_have_times_ && *time_ns != 0;
+  // Of two fields with one name the later one counts.
+  fields_ = metadata;
+  shape::append_members(labels_, fields_);
+  if (!tenant_.empty()) {
+    shape::begin_member("tenant", fields_);
+    event::append_json_string(tenant_, fields_);
+  }
+  records_.add({.time_ns = *time_ns == 0 ? std::nullopt : time_ns,
+                .message = line,
+                .fields = fields_,
+                .host = host_,
+                .source = source_});
+}
+
+void StreamWriter::refuse(std::string why) {
+  if (!is_full()) records_.refuse(std::move(why));
+}
+
+}  // namespace lynxdb::doors::loki

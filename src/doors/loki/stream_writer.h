@@ -1,0 +1,50 @@
+// Where the two encodings of a push meet: each reads streams, and this makes records of them.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "base/result.h"
+#include "doors/loki/labels.h"
+#include "ingest/records.h"
+
+namespace lynxdb::doors::loki {
+
+class StreamWriter {
+ public:
+  // `tenant` must outlive it.
+  StreamWriter(ingest::Records& records, std::string_view tenant)
+      : records_(records), tenant_(tenant) {}
+
+  // Of the entries that follow. Without a label they are refused.
+  void begin_stream(std::span<const Label> labels);
+  void begin_refused_stream(std::string why) { refusal_ = std::move(why); }
+
+  // `time_ns`: nullopt when it cannot be read, 0 when there is none. `metadata`: members of a JSON
+  // object.
+  void add(std::optional<std::int64_t> time_ns, std::string_view line, std::string_view metadata);
+  void refuse(std::string why);
+  // Nothing more is added then: readers may stop.
+  bool is_full() const { return records_.is_too_large(); }
+
+  bool all_have_times() const { return all_have_times_; }
+
+ private:
+  ingest::Records& records_;
+  const std::string_view tenant_;
+  std::string refusal_;  // Of all entries of the stream; "" = none.
+  std::string labels_;
+  std::string host_;
+  std::string source_;
+  std::string fields_;
+  bool all_have_times_ = true;
+};
+
+// The readers. Errors: kParse.
+Result<> read_json_push(std::string_view body, StreamWriter& writer);
+Result<> read_protobuf_push(std::string_view body, StreamWriter& writer);
+
+}  // namespace lynxdb::doors::loki

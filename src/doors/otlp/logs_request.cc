@@ -1,0 +1,15 @@
+#include "doors/otlp/logs_request.h"
+
+#include "doors/otlp/record_writer.h"
+
+namespace lynxdb::doors::otlp {
+
+Result<LogsRequest> read_logs(std::string_view body, Encoding encoding, ingest::Records& records) {
+  if (body.empty()) return LogsRequest{};
+  RecordWriter writer(records);
+  TRY(encoding == Encoding::kJson ? read_json_logs(body, writer)
+                                  : read_protobuf_logs(body, writer));
+  return LogsRequest{.is_unique = writer.spans_time()};
+}
+
+}  // namespace lynxdb::doors::otlp

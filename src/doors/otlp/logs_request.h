@@ -1,0 +1,25 @@
+// OpenTelemetry's ExportLogsServiceRequest as records (docs/guide/protocols/otlp.md).
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+
+#include "base/result.h"
+#include "ingest/records.h"
+
+namespace lynxdb::doors::otlp {
+
+enum class Encoding : std::uint8_t { kProtobuf, kJson };
+
+struct LogsRequest {
+  // Whether the same bytes again can only be a retry. The protocol has no ids, and a program may
+  // well say the same twice within one tick of its clock; but it cannot go back in time to do so.
+  // So this holds when all records have a time, and not all the same one.
+  bool is_unique = false;
+};
+
+// Adds each log record of `body` to `records`, or refuses it there. Stops when they are too large.
+// Errors: kParse.
+Result<LogsRequest> read_logs(std::string_view body, Encoding encoding, ingest::Records& records);
+
+}  // namespace lynxdb::doors::otlp

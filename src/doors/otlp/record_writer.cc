@@ -1,0 +1,85 @@
+#include "doors/otlp/record_writer.h"
+
+#include <algorithm>
+#include <limits>
+#include <utility>
+
+#include "base/ascii.h"
+#include "doors/json_values.h"
+#include "shape/json_members.h"
+
+namespace lynxdb::doors::otlp {
+namespace {
+
+constexpr std::string_view kSourceWithoutService = "otlp";
+
+void append_text_field(std::string_view name, std::string_view text, std::string& out) {
+  if (text.empty()) return;
+  shape::begin_member(name, out);
+  event::append_json_string(text, out);
+}
+
+void append_number_field(std::string_view name, std::uint64_t number, std::string& out) {
+  if (number == 0) return;
+  shape::begin_member(name, out);
+  out += std::to_string(number);
+}
+
+// Zeros are how some say that there is no trace.
+void append_id_field(std::string_view name, std::string_view hex, std::string& out) {
+  if (hex.find_first_not_of('0') == std::string_view::npos) return;
+  std::string lower(hex);
+  for (char& c : lower)
+    if (base::is_alpha(c)) c = static_cast<char>(c | 0x20);
+  append_text_field(name, lower, out);
+}
+
+}  // namespace
+
+void RecordWriter::set_resource(std::string members) {
+  resource_ = std::move(members);
+  service_.clear();
+  host_.clear();
+  event::Arena arena;
+  shape::for_each_member('{' + resource_ + '}', [&](std::string_view name, std::string_view value) {
+    if (name == "service.name") service_ = json_text(value, arena);
+    if (name == "host.name") host_ = json_text(value, arena);
+  });
+  if (service_.empty()) service_ = kSourceWithoutService;
+}
+
+void RecordWriter::add(const LogRecord& record) {
+  if (is_full()) return;
+  const std::uint64_t time_ns = record.time_ns != 0 ? record.time_ns : record.observed_time_ns;
+  if (time_ns > std::uint64_t{std::numeric_limits<std::int64_t>::max()})
+    return refuse("its time, " + std::to_string(time_ns) + " ns, is after the year 2262");
+  if (!first_time_ns_) first_time_ns_ = time_ns;
+  all_have_times_ = all_have_times_ && time_ns != 0;
+  times_differ_ = times_differ_ || time_ns != *first_time_ns_;
+  write_fields(record);
+  records_.add(
+      {.time_ns = time_ns == 0 ? std::nullopt : std::optional(static_cast<std::int64_t>(time_ns)),
+       .message = record.body.empty() ? record.event_name : record.body,
+       .fields = fields_,
+       .host = host_,
+       .source = service_});
+}
+
+// Of two fields with one name the later one counts.
+void RecordWriter::write_fields(const LogRecord& record) {
+  fields_ = resource_;
+  shape::append_members(scope_, fields_);
+  shape::append_members(record.attributes, fields_);
+  if (record.time_ns != 0 && record.observed_time_ns != 0 &&
+      record.observed_time_ns != record.time_ns)
+    append_text_field("observed_time_unix_nano", std::to_string(record.observed_time_ns), fields_);
+  append_number_field("severity_number", record.severity_number, fields_);
+  append_text_field("severity_text", record.severity_text, fields_);
+  append_text_field("event_name", record.event_name, fields_);
+  append_number_field("dropped_attributes_count", record.dropped_attributes_count, fields_);
+  append_number_field("flags", record.flags, fields_);
+  append_id_field("trace_id", record.trace_id, fields_);
+  append_id_field("span_id", record.span_id, fields_);
+}
+
+}  // namespace lynxdb::doors::otlp

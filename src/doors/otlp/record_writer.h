@@ -1,0 +1,64 @@
+// Where the two encodings of OTLP meet: each reads log records, and this makes ours of them. Their
+// fields have the names that a file of OTLP gives them (shape/otlp_records.h).
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "base/result.h"
+#include "ingest/records.h"
+
+namespace lynxdb::doors::otlp {
+
+// 0 and "" = not given.
+struct LogRecord {
+  std::uint64_t time_ns = 0;
+  std::uint64_t observed_time_ns = 0;
+  std::uint64_t severity_number = 0;
+  std::uint64_t dropped_attributes_count = 0;
+  std::uint64_t flags = 0;
+  std::string_view severity_text{};
+  std::string_view event_name{};
+  std::string_view body{};        // A string as it is, other values as JSON.
+  std::string_view attributes{};  // Members of a JSON object.
+  std::string_view trace_id{};    // Hex.
+  std::string_view span_id{};
+};
+
+class RecordWriter {
+ public:
+  explicit RecordWriter(ingest::Records& records) : records_(records) {}
+
+  // Of the records that follow: members of a JSON object.
+  void set_resource(std::string members);
+  void set_scope(std::string members) { scope_ = std::move(members); }
+
+  void add(const LogRecord& record);
+  void refuse(std::string why) { records_.refuse(std::move(why)); }
+  // Nothing more is added then: readers may stop.
+  bool is_full() const { return records_.is_too_large(); }
+
+  // See LogsRequest::is_unique.
+  bool spans_time() const { return all_have_times_ && times_differ_; }
+
+ private:
+  void write_fields(const LogRecord& record);
+
+  ingest::Records& records_;
+  std::string resource_;
+  std::string scope_;
+  std::string service_;
+  std::string host_;
+  std::string fields_;
+  std::optional<std::uint64_t> first_time_ns_;
+  bool all_have_times_ = true;
+  bool times_differ_ = false;
+};
+
+// The readers. Errors: kParse.
+Result<> read_json_logs(std::string_view body, RecordWriter& writer);
+Result<> read_protobuf_logs(std::string_view body, RecordWriter& writer);
+
+}  // namespace lynxdb::doors::otlp

@@ -1,0 +1,62 @@
+// Loki's push, and the question for readiness that its clients ask.
+#include "doors/loki/push.h"
+#include "server/doors/door_words.h"
+#include "server/doors/http_door.h"
+#include "server/routes/routes.h"
+
+namespace lynxdb::server {
+namespace {
+
+Response loki_response(int status, std::string_view line) {
+  Response response;
+  response.status = status;
+  response.content_type = kPlainText;
+  if (!line.empty()) response.body = std::string(line) + '\n';
+  return response;
+}
+
+// Promtail names no Content-Encoding: the type alone says that there is snappy.
+Result<> decode_loki(const Request& request, std::string_view body,
+                     const ingest::IngestLimits& limits, ingest::Records& records,
+                     ingest::Origin& origin) {
+  const doors::loki::PushOptions options{.encoding = has_media_type(request, "application/json")
+                                                         ? doors::loki::Encoding::kJson
+                                                         : doors::loki::Encoding::kSnappyProtobuf,
+                                         .tenant = request.headers.get("X-Scope-OrgID"),
+                                         .unpacked_bytes_max = limits.body_bytes_max};
+  const doors::loki::Push push = TRY(doors::loki::read_push(body, options, records));
+  if (push.is_unique) know_by_content(records, origin);
+  return {};
+}
+
+Response answer_loki(const Request& /*request*/, const ingest::RecordsOutcome& outcome) {
+  return loki_response(outcome.refused == 0 ? 204 : 400, doors::loki::refused_entries(outcome));
+}
+
+Response refuse_loki(const Request& /*request*/, const ApiError& error) {
+  return loki_response(doors::loki::http_status(error.status), one_line(error));
+}
+
+Response readiness(const Api& api) {
+  const Health health = health_of(api);
+  if (health.state != HealthState::kUnhealthy) return loki_response(200, "ready");
+  return loki_response(503, "not ready: " + health.reason);
+}
+
+}  // namespace
+
+void add_loki_routes(Router& router, Api& api) {
+  router.add(door_route("/loki/api/v1/push",
+                        {.decode = decode_loki,
+                         .answer = answer_loki,
+                         .refusal = refuse_loki,
+                         .own_encoding = "snappy"},
+                        api.ingest));
+  router.add({.method = Method::kGet,
+              .pattern = "/ready",
+              .needs = auth::Permission::kNone,
+              .handler = [&api](const ExchangePtr& exchange) { exchange->respond(readiness(api)); },
+              .always = true});
+}
+
+}  // namespace lynxdb::server

@@ -1,0 +1,134 @@
+#include "server/doors/otlp_grpc.h"
+
+#include <grpcpp/resource_quota.h>
+#include <grpcpp/security/server_credentials.h>
+#include <grpcpp/server.h>
+#include <grpcpp/server_builder.h>
+
+#include <algorithm>
+#include <limits>
+#include <string>
+#include <thread>
+#include <vector>
+
+#include "base/mutex.h"
+#include "server/doors/otlp_grpc_call.h"
+#include "server/http/http_server.h"
+
+namespace lynxdb::server {
+namespace {
+
+constexpr int kCallsOfConnectionMax = 100;
+constexpr unsigned kCertificateRefreshS = 5;
+// Clients that ping more often than this are cut off; gRPC's own default is five minutes.
+constexpr int kPingIntervalMsMin = 5000;
+
+int as_argument(std::uint64_t number) {
+  return static_cast<int>(std::min<std::uint64_t>(number, std::numeric_limits<int>::max()));
+}
+
+// gRPC does not say why it cannot listen, and is content with one of the addresses of a name. So
+// our own listener tries them first.
+Result<std::vector<std::string>> free_addresses(const config::Address& address) {
+  Front nobody({}, "");
+  nobody.close([](const Request& /*head*/) {
+    return Front::Plan{.route = nullptr, .answer = std::nullopt, .hangs_up = true};
+  });
+  HttpOptions options;
+  options.listen = address;
+  const std::unique_ptr<HttpServer> trial = TRY(HttpServer::start(std::move(options), nobody));
+  std::vector<std::string> addresses = trial->addresses();
+  if (address.host.empty()) addresses.resize(1);  // To gRPC either one means both families.
+  return addresses;
+}
+
+std::shared_ptr<grpc::ServerCredentials> grpc_credentials(
+    const std::optional<CertificateFiles>& files) {
+  if (!files) return grpc::InsecureServerCredentials();
+  grpc::experimental::TlsServerCredentialsOptions options(
+      std::make_shared<grpc::experimental::FileWatcherCertificateProvider>(
+          files->key, files->certificate, kCertificateRefreshS));
+  options.watch_identity_key_cert_pairs();
+  return grpc::experimental::TlsServerCredentials(options);
+}
+
+void set_grpc_limits(const config::ServerConfig& config, const BodyBudget& bodies,
+                     grpc::ServerBuilder& builder) {
+  // For messages that are on their way in. At this limit gRPC cancels calls, which come again.
+  builder.SetResourceQuota(grpc::ResourceQuota().Resize(bodies.reserve.limit_bytes()));
+  builder.SetMaxReceiveMessageSize(as_argument(config.ingest.max_body_bytes));
+  builder.AddChannelArgument(GRPC_ARG_ENABLE_PER_MESSAGE_DECOMPRESSION, 0);
+  builder.AddChannelArgument(GRPC_ARG_MAX_CONCURRENT_STREAMS, kCallsOfConnectionMax);
+  builder.AddChannelArgument(GRPC_ARG_HTTP2_MIN_RECV_PING_INTERVAL_WITHOUT_DATA_MS,
+                             kPingIntervalMsMin);
+  builder.AddChannelArgument(GRPC_ARG_KEEPALIVE_PERMIT_WITHOUT_CALLS, 1);
+  const auto idle = std::chrono::ceil<std::chrono::milliseconds>(config.http.idle_timeout);
+  builder.AddChannelArgument(GRPC_ARG_MAX_CONNECTION_IDLE_MS,
+                             as_argument(static_cast<std::uint64_t>(idle.count())));
+}
+
+class RunningGrpcServer final : public OtlpGrpcServer, private grpc::CallbackGenericService {
+ public:
+  RunningGrpcServer(const config::ServerConfig& config, Front& front, BodyBudget& bodies)
+      : calls_{.front = front,
+               .bodies = bodies,
+               .trusted_proxies = config.http.trusted_proxies,
+               .message_timeout = config.http.idle_timeout,
+               .open_max = config.http.max_connections} {}
+  ~RunningGrpcServer() override { stop(std::chrono::nanoseconds(0)); }
+
+  Result<> listen(const config::ServerConfig& config,
+                  const std::optional<CertificateFiles>& certificates) {
+    const std::vector<std::string> addresses = TRY(free_addresses(*config.otlp.grpc_listen));
+    grpc::ServerBuilder builder;
+    set_grpc_limits(config, calls_.bodies, builder);
+    // Two servers on one port would each get some of the calls.
+    builder.AddChannelArgument(GRPC_ARG_ALLOW_REUSEPORT, 0);
+    const std::shared_ptr<grpc::ServerCredentials> credentials = grpc_credentials(certificates);
+    for (const std::string& address : addresses) builder.AddListeningPort(address, credentials);
+    builder.RegisterCallbackGenericService(this);
+    const base::MutexLock lock(mutex_);
+    server_ = builder.BuildAndStart();
+    if (server_ == nullptr) return Error{ErrorCode::kIo, "cannot listen on " + addresses.front()};
+    return {};
+  }
+
+  void stop(std::chrono::nanoseconds grace) override {
+    const base::MutexLock lock(mutex_);
+    if (server_ == nullptr) return;
+    // Shutdown() alone would also wait for clients that only keep their connection.
+    const auto end = std::chrono::steady_clock::now() + grace;
+    while (calls_.open > 0 && std::chrono::steady_clock::now() < end)
+      std::this_thread::sleep_for(std::chrono::milliseconds(5));
+    const std::chrono::nanoseconds for_last_bytes =
+        std::min<std::chrono::nanoseconds>(grace, std::chrono::milliseconds(200));
+    server_->Shutdown(std::chrono::system_clock::now() + for_last_bytes);
+    server_.reset();
+  }
+
+ private:
+  grpc::ServerGenericBidiReactor* CreateReactor(
+      grpc::GenericCallbackServerContext* context) override {
+    return begin_grpc_call(*context, calls_);
+  }
+
+  GrpcCalls calls_;
+  base::Mutex mutex_;
+  std::unique_ptr<grpc::Server> server_ GUARDED_BY(mutex_);
+};
+
+}  // namespace
+
+Result<std::unique_ptr<OtlpGrpcServer>> OtlpGrpcServer::start(
+    const config::ServerConfig& config, const std::optional<CertificateFiles>& certificates,
+    Front& front, BodyBudget& bodies) {
+  auto server = std::make_unique<RunningGrpcServer>(config, front, bodies);
+  if (Result<> listens = server->listen(config, certificates); !listens) {
+    Error error = listens.error();
+    error.suggestion = "choose a free port, or leave the setting empty";
+    return std::move(error).in("otlp.grpc_listen");
+  }
+  return std::unique_ptr<OtlpGrpcServer>(std::move(server));
+}
+
+}  // namespace lynxdb::server

@@ -1,0 +1,31 @@
+// One call of LogsService.Export, from its metadata to its status.
+#pragma once
+
+#include <grpcpp/generic/async_generic_service.h>
+
+#include <atomic>
+#include <chrono>
+#include <cstddef>
+#include <vector>
+
+#include "config/network.h"
+#include "server/http/body_memory.h"
+#include "server/http/front.h"
+
+namespace lynxdb::server {
+
+// What all calls share. It outlives them.
+struct GrpcCalls {
+  Front& front;
+  BodyBudget& bodies;
+  std::vector<config::Network> trusted_proxies;
+  std::chrono::nanoseconds message_timeout;  // Until the request is there as a whole.
+  std::size_t open_max = 0;
+  std::atomic<std::size_t> open{0};
+};
+
+// Deletes itself when the call is over.
+grpc::ServerGenericBidiReactor* begin_grpc_call(grpc::GenericCallbackServerContext& context,
+                                                GrpcCalls& calls);
+
+}  // namespace lynxdb::server
