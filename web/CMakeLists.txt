@@ -3,10 +3,8 @@
 if(LYNXDB_UI AND NOT LYNXDB_SANITIZE)
   add_test(NAME page_check COMMAND "${LYNXDB_NPM}" run check WORKING_DIRECTORY "${CMAKE_CURRENT_SOURCE_DIR}")
   add_test(NAME page_units COMMAND "${LYNXDB_NODE}" "${CMAKE_CURRENT_SOURCE_DIR}/test/run.mjs" unit)
-  foreach(name answers asking cluster events live)
-    add_test(NAME page_${name} COMMAND "${LYNXDB_NODE}" "${CMAKE_CURRENT_SOURCE_DIR}/test/run.mjs"
-      browser $<TARGET_FILE:lynxdb> ${name})
-    # Chromium and a server keep two processors busy.
-    set_tests_properties(page_${name} PROPERTIES TIMEOUT 900 RUN_SERIAL TRUE)
-  endforeach()
+  add_test(NAME page_browser
+    COMMAND "${LYNXDB_NODE}" "${CMAKE_CURRENT_SOURCE_DIR}/test/run.mjs" browser $<TARGET_FILE:lynxdb>)
+  # Chromium and the servers keep two processors busy.
+  set_tests_properties(page_browser PROPERTIES TIMEOUT 900 RUN_SERIAL TRUE)
 endif()

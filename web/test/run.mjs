@@ -3,7 +3,8 @@
 //   node test/run.mjs unit                  the tests beside the sources
 //   node test/run.mjs browser BINARY [NAME] test/*.test.ts, or those with NAME in theirs
 //   node test/run.mjs budgets BINARY ...    test/budgets.ts; picture: test/picture.ts
-import { spawnSync } from "node:child_process";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -40,8 +41,10 @@ const env = {
   PAGE_TEST_BINARY: resolve(binary),
   PAGE_TEST_ROOT: resolve(web, ".."),
 };
-const failed = sources.filter((source) => {
-  const outfile = join(folder, "bundle.mjs");
+
+/** Suites run side by side, as they mostly wait; each prints what it said when it is done. */
+async function passes(source, number) {
+  const outfile = join(folder, `bundle-${number}.mjs`);
   buildSync({
     entryPoints: [source],
     outfile,
@@ -52,8 +55,19 @@ const failed = sources.filter((source) => {
     sourcemap: "inline",
   });
   const words = ["--enable-source-maps", "--test-reporter=spec", outfile, ...rest];
-  return spawnSync(process.execPath, words, { stdio: "inherit", env }).status !== 0;
-});
+  const child = spawn(process.execPath, words, {
+    stdio: sources.length > 1 ? "pipe" : "inherit",
+    env,
+  });
+  const said = [];
+  for (const stream of [child.stdout, child.stderr]) stream?.on("data", (text) => said.push(text));
+  const [status] = await once(child, "close");
+  process.stdout.write(Buffer.concat(said));
+  return status === 0;
+}
+
+const passed = await Promise.all(sources.map(passes));
+const failed = sources.filter((_, number) => !passed[number]);
 rmSync(folder, { recursive: true });
 for (const source of failed) console.error(`failed: ${source}`);
-process.exit(failed.length > 0 ? 1 : 0);
+process.exitCode = failed.length > 0 ? 1 : 0;

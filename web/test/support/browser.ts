@@ -7,9 +7,11 @@ import { type Browser, type BrowserContextOptions, chromium, type Page } from "p
 import { becomes, PATIENCE_MS } from "./eventually";
 
 export function launchBrowser(args: string[] = []): Promise<Browser> {
-  const onPath = (process.env.PATH ?? "")
-    .split(delimiter)
-    .map((folder) => join(folder, "chromium"));
+  const folders = (process.env.PATH ?? "").split(delimiter);
+  // The shell is the same engine, and opens a profile in half the time.
+  const onPath = ["chromium-headless-shell", "chromium"].flatMap((name) =>
+    folders.map((folder) => join(folder, name)),
+  );
   const executablePath = process.env.CHROMIUM ?? onPath.find(existsSync);
   assert.ok(
     executablePath,
