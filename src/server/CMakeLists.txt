@@ -25,14 +25,21 @@ lynxdb_module(server
 
 lynxdb_test(server_api_test
   SOURCES ../ingest/testing/memory_sink.cc testing/memory_store.cc routes/es_routes_test.cc routes/http_guide_test.cc routes/ingest_routes_test.cc
-          routes/query_routes_test.cc starting_test.cc auth/gate_test.cc auth/restricted_view_test.cc
+          routes/query_routes_test.cc starting_test.cc auth/gate_test.cc auth/people_test.cc auth/restricted_view_test.cc
           routes/auth_routes_test.cc routes/live_routes_test.cc
           routes/page_routes_test.cc routes/search_routes_test.cc ui/page_test.cc
   LIBS    lynxdb_server)
 
 lynxdb_test(server_doors_test
   SOURCES ../ingest/testing/memory_sink.cc testing/memory_store.cc
+          doors/otlp_grpc_test.cc doors/otlp_loki_test.cc
           doors/http_door_test.cc
   LIBS    lynxdb_server)
+
+if(LYNXDB_SANITIZE MATCHES thread)
+  # What gRPC's own locks order is not seen in a library that is not instrumented.
+  set_tests_properties(server_doors_test PROPERTIES ENVIRONMENT
+    "TSAN_OPTIONS=ignore_noninstrumented_modules=1:suppressions=${CMAKE_SOURCE_DIR}/scripts/tsan.supp")
+endif()
 
 lynxdb_compile_alone(routes/histogram_route.cc routes/status_routes.cc)

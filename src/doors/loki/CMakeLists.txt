@@ -1,3 +1,4 @@
 lynxdb_door(loki
   SOURCES json_push.cc labels.cc protobuf_push.cc push.cc stream_writer.cc
+  TESTS   push_test.cc
   LIBS    PkgConfig::SNAPPY protozero)

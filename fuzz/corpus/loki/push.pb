@@ -1,0 +1,5 @@
+
+@
+{job="web", host="a"}'
+ … Ípaid user=ann
+traceabc

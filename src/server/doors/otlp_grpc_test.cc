@@ -1,0 +1,144 @@
+// OTLP over gRPC has the keys and limits of the HTTP route, in the codes of gRPC.
+#include <grpcpp/create_channel.h>
+#include <grpcpp/generic/generic_stub.h>
+
+#include <filesystem>
+#include <fstream>
+#include <future>
+#include <iterator>
+#include <thread>
+
+#include "doors/records_testing.h"
+#include "server/testing/keys_fixture.h"
+
+namespace lynxdb::server::testing {
+namespace {
+
+class OtlpGrpcTest : public KeysTest {
+ protected:
+  struct Call {
+    std::string message = logs("paid");
+    std::string token{};  // "" = the root key.
+    grpc_compression_algorithm compression = GRPC_COMPRESS_NONE;
+    std::string method = "/opentelemetry.proto.collector.logs.v1.LogsService/Export";
+  };
+
+  // The fixture's first server is replaced by one that has gRPC at the port that it leaves.
+  void SetUp() override {
+    config_.otlp.grpc_listen = config::Address{"127.0.0.1", server().port()};
+    config_.ingest.max_body_bytes = 100'000;
+    restart();
+  }
+
+  static std::string logs(const std::string& line) {
+    using doors::testing::pb_bytes;
+    const auto record = [&](std::uint64_t ns) {
+      return pb_bytes(2, doors::testing::pb_fixed64(1, ns) + pb_bytes(5, pb_bytes(1, line)));
+    };
+    return pb_bytes(1, pb_bytes(2, record(kNow - 1) + record(kNow)));
+  }
+
+  grpc::Status send(const Call& call) {
+    grpc::ChannelArguments arguments;
+    arguments.SetInt(GRPC_ARG_ENABLE_HTTP_PROXY, 0);
+    grpc::GenericStub stub(grpc::CreateCustomChannel(
+        "ipv4:" + config::address_text(*config_.otlp.grpc_listen), credentials_, arguments));
+    grpc::ClientContext context;
+    context.AddMetadata("authorization", "Bearer " + (call.token.empty() ? root_ : call.token));
+    context.set_compression_algorithm(call.compression);
+    const grpc::Slice bytes(call.message);
+    grpc::CompletionQueue queue;
+    const auto reader =
+        stub.PrepareUnaryCall(&context, call.method, grpc::ByteBuffer(&bytes, 1), &queue);
+    reader->StartCall();
+    grpc::ByteBuffer reply;
+    grpc::Status status;
+    reader->Finish(&reply, &status, nullptr);
+    void* tag = nullptr;
+    bool is_ok = false;
+    queue.Next(&tag, &is_ok);
+    return status;
+  }
+  grpc::StatusCode code(const Call& call) { return send(call).error_code(); }
+  std::string stored() { return query_with(root_, "FROM main | stats count").body; }
+
+  std::shared_ptr<grpc::ChannelCredentials> credentials_ = grpc::InsecureChannelCredentials();
+};
+
+TEST_F(OtlpGrpcTest, StoresARepeatedRequestOnceHoweverItIsPacked) {
+  for (const auto compression : {GRPC_COMPRESS_NONE, GRPC_COMPRESS_GZIP, GRPC_COMPRESS_DEFLATE})
+    EXPECT_EQ(code({.message = logs(std::string(1000, 'x')), .compression = compression}),
+              grpc::OK);
+  EXPECT_EQ(code({.message = ""}), grpc::OK);
+  EXPECT_EQ(stored(), "{\"count\":2}\n");
+}
+
+TEST_F(OtlpGrpcTest, RefusesForEverWhatIsCutTooLargeOrNoLogs) {
+  const grpc::Status cut = send({.message = logs("paid").substr(0, 20)});
+  EXPECT_EQ(cut.error_code(), grpc::INVALID_ARGUMENT);
+  EXPECT_THAT(cut.error_message(), ::testing::StartsWith("the request is cut"));
+  const std::string large = logs(std::string(100'000, 'x'));
+  EXPECT_EQ(code({.message = large}), grpc::RESOURCE_EXHAUSTED);
+  const grpc::Status bomb = send({.message = large, .compression = GRPC_COMPRESS_GZIP});
+  EXPECT_EQ(bomb.error_code(), grpc::RESOURCE_EXHAUSTED);
+  // Only our own limit gives details: gRPC has not unpacked it.
+  EXPECT_FALSE(bomb.error_details().empty());
+  EXPECT_THAT(bomb.error_details(), ::testing::Not(::testing::HasSubstr("RetryInfo")));
+  EXPECT_EQ(code({.method = "/opentelemetry.proto.collector.trace.v1.TraceService/Export"}),
+            grpc::UNIMPLEMENTED);
+  EXPECT_EQ(stored(), "{\"count\":0}\n");
+}
+
+TEST_F(OtlpGrpcTest, WantsAKeyThatMayWriteThere) {
+  EXPECT_EQ(code({.token = "wrong"}), grpc::UNAUTHENTICATED);
+  EXPECT_EQ(code({.token = make_key("reader", R"("scope":"query")")}), grpc::PERMISSION_DENIED);
+  EXPECT_EQ(code({.token = make_key("shop", R"("scope":"ingest","indexes":["shop"])")}),
+            grpc::PERMISSION_DENIED);
+  EXPECT_EQ(code({.token = make_key("all", R"("scope":"ingest")")}), grpc::OK);
+}
+
+TEST_F(OtlpGrpcTest, AsksForTheRequestAgainWhileItCannotBeStored) {
+  store_.fail_appends(Error{ErrorCode::kOverloaded, "not now"});
+  const grpc::Status busy = send({});
+  EXPECT_EQ(busy.error_code(), grpc::UNAVAILABLE);
+  EXPECT_THAT(busy.error_details(), ::testing::HasSubstr("google.rpc.RetryInfo"));
+  store_.fail_appends(std::nullopt);
+  server().begin_shutdown();
+  EXPECT_EQ(code({}), grpc::UNAVAILABLE);
+}
+
+TEST_F(OtlpGrpcTest, AnswersWhatIsUnderWayBeforeItStops) {
+  store_.hold_appends();
+  auto under_way = std::async(std::launch::async, [&] { return code({}); });
+  while (std::ranges::count(store_.values("_raw"), "paid") < 2) std::this_thread::yield();
+  server().begin_shutdown();
+  auto stopping = std::async(std::launch::async, [&] { server().stop(std::chrono::minutes(1)); });
+  EXPECT_EQ(code({}), grpc::UNAVAILABLE);
+  store_.release_appends();
+  EXPECT_EQ(under_way.get(), grpc::OK);
+}
+
+TEST_F(OtlpGrpcTest, ShowsTheCertificateOfTheServer) {
+  config_.tls.enabled = true;
+  config_.data_dir = ::testing::TempDir() + "otlp-grpc-" + make_request_id();
+  std::filesystem::create_directory(config_.data_dir);
+  restart();
+  EXPECT_EQ(code({}), grpc::UNAVAILABLE);
+  std::ifstream certificate(config_.data_dir + "/tls-cert.pem");
+  grpc::SslCredentialsOptions options;
+  options.pem_root_certs.assign(std::istreambuf_iterator<char>(certificate), {});
+  credentials_ = grpc::SslCredentials(options);
+  EXPECT_EQ(code({}), grpc::OK);
+  std::filesystem::remove_all(config_.data_dir);
+}
+
+TEST_F(OtlpGrpcTest, ATakenPortIsAnErrorAtTheStart) {
+  const auto second = Listener::start(config_, nullptr);
+  ASSERT_FALSE(second.has_value());
+  EXPECT_EQ(second.error().message, "otlp.grpc_listen: cannot listen on " +
+                                        config::address_text(*config_.otlp.grpc_listen) +
+                                        ": Address already in use");
+}
+
+}  // namespace
+}  // namespace lynxdb::server::testing
