@@ -29,15 +29,16 @@ class GateTest : public testing::KeysTest {
 
   // Who gets in beside root, as the guide says; not by what the route says of itself.
   static Who allowed(const Route& route) {
-    if (has(route, "^(/api/v1)?/health$"))
+    if (has(route, "^(/api/v1)?/health$|/auth/sign-in$") ||
+        (has(route, "/auth/session$") && route.method == Method::kPost))
       return {"none", "wrong", "revoked", "expired", "ingest", "query", "admin", "full", "bound"};
     if (has(route, "^/api/v1/auth/(keys|rotate-root)")) return {};
     if (stores(route)) return {"ingest", "admin", "full"};
     if (reads(route)) return {"query", "admin", "full", "bound"};
     if (has(route, "^/metrics|^/api/v1/(stats|status|cluster/(status|partitions|rates))$"))
       return {"query", "admin", "full"};
-    if (has(route, "^/api/v1/(cluster|auth/refused)")) return {"admin", "full"};
-    EXPECT_TRUE(route.vague || has(route, "/(auth/status|language)$"))
+    if (has(route, "^/api/v1/(cluster|auth/refused|auth/sessions)")) return {"admin", "full"};
+    EXPECT_TRUE(route.vague || has(route, "/(auth/status|auth/session|language)$"))
         << "who may use " << route.pattern << "?";
     if (route.method == Method::kPut || route.method == Method::kPost)
       return {"ingest", "admin", "full", "bound"};
@@ -101,7 +102,10 @@ TEST_F(GateTest, EveryRouteWantsAKeyThatFits) {
       if (may.contains(who)) {
         EXPECT_THAT(
             response.status,
-            ::testing::AnyOf(200, 201, has(*route, "/(events|jobs|running|queries)/") ? 404 : 409));
+            ::testing::AnyOf(200, 201,
+                             has(*route, "/(events|jobs|running|queries)/|/auth/(session|sign-in)")
+                                 ? 404
+                                 : 409));
         continue;
       }
       EXPECT_EQ(response.status, invalid.contains(who) ? 401 : 403);
