@@ -7,7 +7,7 @@ lynxdb_module(server
           http/request_framing.cc http/response_head.cc http/router.cc http/tls_context.cc
           ingest/ingest_request.cc doors/http_door.cc
           doors/loki_routes.cc doors/otlp_grpc.cc doors/otlp_grpc_call.cc doors/otlp_routes.cc
-          es/es_ingest.cc es/es_response.cc es/probes.cc
+          es/es_ingest.cc es/es_response.cc es/es_search.cc es/probes.cc
           metrics/cluster_status.cc metrics/metrics_text.cc metrics/store_status.cc
           query/internal_query.cc query/query_pool.cc query/query_request.cc query/query_result.cc
           query/query_service.cc
@@ -20,7 +20,7 @@ lynxdb_module(server
           metrics/rate_history.cc routes/language_route.cc routes/search_routes.cc searches/search_json.cc searches/search_shelf.cc ui/page.cc
   TESTS   http/http_server_test.cc http/chunked_decoder_test.cc http/client_address_test.cc http/compression_test.cc http/known_parameters_test.cc http/router_test.cc
           query/query_pool_test.cc
-  DEPS    base config io event ingest doors metadata auth signin spl2 execution expression query output
+  DEPS    base config io event ingest doors metadata auth signin spl2 execution expression query output elastic
   LIBS    lynxdb_page Boost::headers gRPC::grpc++ OpenSSL::SSL OpenSSL::Crypto ZLIB::ZLIB simdjson::simdjson)
 
 lynxdb_test(server_api_test

@@ -47,6 +47,13 @@ void add_challenge(const Request& head, Response& response) {
                                                : "Basic realm=\"lynxdb\", charset=\"UTF-8\"");
 }
 
+// Its body counts with any method, and may be several lines of JSON.
+bool is_elasticsearch_search(std::string_view target) {
+  std::string path = percent_decoded(target, false);
+  if (path.ends_with('/')) path.pop_back();
+  return path.ends_with("/_search") || path.ends_with("/_msearch") || path.ends_with("/_count");
+}
+
 // What was asked, from the address and from a body of JSON.
 void add_question(const Request& request, auth::AuditRecord& record) {
   std::string query;
@@ -59,8 +66,10 @@ void add_question(const Request& request, auth::AuditRecord& record) {
   };
   for (const auto& [name, value] : request.path_parameters.all()) add(name, value);
   for (const auto& [name, value] : request.query.all()) add(name, value);
-  // The body of a GET means nothing to its route, and must not take the place of what does.
-  if (request.method == Method::kPost)
+  // The body of a GET means nothing to our own routes, and must not take the place of what does.
+  if (is_elasticsearch_search(request.path)) {
+    add(query.empty() ? "query" : "body", request.body_view());
+  } else if (request.method == Method::kPost) {
     if (const auto members =
             event::read_json_object(request.body_view(), event::RepeatedMember::kLastWins))
       for (const event::JsonMember& member : *members)
@@ -68,6 +77,7 @@ void add_question(const Request& request, auth::AuditRecord& record) {
           add(member.name, member.value.type() == event::Type::kString
                                ? std::string_view(member.value.as_string())
                                : member.json);
+  }
   record.fields.emplace_back("query", std::move(query));
   record.fields.emplace_back("parameters", std::move(parameters));
 }

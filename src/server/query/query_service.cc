@@ -266,7 +266,8 @@ query::QueryOptions QueryService::query_options(const QueryView& view) {
 }
 
 void QueryService::submit(const ExchangePtr& exchange, std::chrono::nanoseconds timeout,
-                          std::function<Response(QueryContext&)> work, const std::string& text) {
+                          std::function<Response(QueryContext&)> work, const std::string& text,
+                          RefusalWords words) {
   const auto answer = [exchange, work = std::move(work)](QueryContext& context) {
     Response response = work(context);
     if (response.status >= 400)
@@ -277,17 +278,19 @@ void QueryService::submit(const ExchangePtr& exchange, std::chrono::nanoseconds 
     response.headers.add("X-Query-ID", context.id());
     exchange->respond(std::move(response));
   };
-  submit_streaming(exchange, timeout, answer, text);
+  submit_streaming(exchange, timeout, answer, text, words);
 }
 
 void QueryService::submit_streaming(const ExchangePtr& exchange, std::chrono::nanoseconds timeout,
                                     std::function<void(QueryContext&)> work,
-                                    const std::string& text) {
+                                    const std::string& text, RefusalWords words) {
   const Request& request = exchange->request();
   const QueryJobPtr job = make_job(
       activities_.add({.kind = "query", .text = text.empty() ? request.path : text}, request),
       request, timeout,
-      [exchange](const ApiError& error) { exchange->respond(error_response(error)); },
+      [exchange, words](const ApiError& error) {
+        exchange->respond(refusal_response(words, exchange->request(), error));
+      },
       std::move(work));
   // The job is dropped with its last run; the exchange must not keep it.
   exchange->set_on_cancel([weak = std::weak_ptr(job)] {

@@ -155,12 +155,14 @@ class QueryService {
 
   // Runs `work` on the pool within `timeout` (0 = no limit) and answers with what it returns, or
   // with the refusal. A client who leaves cancels the context's queries. `text`: for the list of
-  // running queries; "" is the request's path.
+  // running queries; "" is the request's path. `words`: for refusals; null: the API's own.
   void submit(const ExchangePtr& exchange, std::chrono::nanoseconds timeout,
-              std::function<Response(QueryContext&)> work, const std::string& text = "");
+              std::function<Response(QueryContext&)> work, const std::string& text = "",
+              RefusalWords words = nullptr);
   // The same for work that answers by itself (streams).
   void submit_streaming(const ExchangePtr& exchange, std::chrono::nanoseconds timeout,
-                        std::function<void(QueryContext&)> work, const std::string& text = "");
+                        std::function<void(QueryContext&)> work, const std::string& text = "",
+                        RefusalWords words = nullptr);
   // Answers 202 with the job, or the refusal. `work` completes the context's activity, or fails.
   void submit_job(const ExchangePtr& exchange, Activity::About about,
                   std::function<Result<>(QueryContext&)> work);

@@ -1,11 +1,12 @@
-// What Elasticsearch's clients and shippers use: _bulk, single documents, and the questions that
-// they ask before they start.
+// What Elasticsearch's clients and shippers use: _bulk, single documents, searches, and the
+// questions that they ask before they start.
 #include <array>
 #include <utility>
 
 #include "event/json_writer.h"
 #include "server/es/es_ingest.h"
 #include "server/es/es_response.h"
+#include "server/es/es_search.h"
 #include "server/es/probes.h"
 #include "server/routes/routes.h"
 
@@ -47,6 +48,34 @@ std::string nodes_json(const Api& api, const Request& request) {
   return text;
 }
 
+// All members that typed clients insist on. Shards stand for nothing here.
+std::string cluster_health_json(const Api& api) {
+  const HealthState state = health_of(api).state;
+  std::string text;
+  event::JsonWriter out(text);
+  out.begin_object().member("cluster_name", "lynxdb");
+  out.member("status", state == HealthState::kHealthy    ? "green"
+                       : state == HealthState::kDegraded ? "yellow"
+                                                         : "red");
+  out.member("timed_out", false);
+  for (const char* name :
+       {"number_of_nodes", "number_of_data_nodes", "active_primary_shards", "active_shards"})
+    out.member(name, 1);
+  for (const char* name :
+       {"relocating_shards", "initializing_shards", "unassigned_shards",
+        "unassigned_primary_shards", "delayed_unassigned_shards", "number_of_pending_tasks",
+        "number_of_in_flight_fetch", "task_max_waiting_in_queue_millis"})
+    out.member(name, 0);
+  out.name("active_shards_percent_as_number").raw("100.0").end_object();
+  return text;
+}
+
+void refuse_esql(QueryService& /*service*/, const ExchangePtr& exchange) {
+  exchange->respond(es_error_response(
+      exchange->request(),
+      {.message = "ES|QL is not supported; use a Lucene query, or SPL2 at /api/v1/query"}));
+}
+
 Response probe_response(const Request& request, const Probe& probe) {
   const bool is_text = probe.pattern.starts_with("/_cat/");
   const bool as_json = request.query.get("format") == "json" ||
@@ -66,6 +95,7 @@ class EsRoutes {
     for (const std::string_view base : kBases) {
       add_base(std::string(base));
       add_stores(std::string(base));
+      add_searches(std::string(base));
       add_nodes(std::string(base));
       for (const Probe& probe : es_probes()) add_probe(std::string(base), probe);
     }
@@ -76,12 +106,9 @@ class EsRoutes {
   // Vague: the path says nothing about being one of ours.
   void add(Method method, std::string pattern, Handler handler, std::size_t body_bytes_max = 0) {
     const bool only_asks = method == Method::kGet || method == Method::kHead;
-    const auto needs = pattern.ends_with("/_search") ? auth::Permission::kQuery
-                       : only_asks                   ? auth::Permission::kAnyKey
-                                                     : auth::Permission::kIngest;
     router_.add({.method = method,
                  .pattern = std::move(pattern),
-                 .needs = needs,
+                 .needs = only_asks ? auth::Permission::kAnyKey : auth::Permission::kIngest,
                  .handler = std::move(handler),
                  .body_bytes_max = body_bytes_max,
                  .vague = true,
@@ -149,7 +176,37 @@ class EsRoutes {
     add_document(Method::kPost, base + "/{index}/_create");
   }
 
+  void add_search(Method method, std::string pattern,
+                  void (*answer)(QueryService&, const ExchangePtr&)) {
+    router_.add({.method = method,
+                 .pattern = std::move(pattern),
+                 .needs = auth::Permission::kQuery,
+                 .handler = [&service = api_.query,
+                             answer](const ExchangePtr& exchange) { answer(service, exchange); },
+                 .body_bytes_max = kSmallBodyBytes,
+                 .cancellable = true,
+                 .vague = true,
+                 .refusal = es_error_response});
+  }
+
+  void add_searches(const std::string& base) {
+    for (const std::string& path : {base, base + "/{index}"}) {
+      for (const Method method : {Method::kGet, Method::kPost}) {
+        add_search(method, path + "/_search", es_search);
+        add_search(method, path + "/_msearch", es_multi_search);
+        add_search(method, path + "/_count", es_count);
+        add_search(method, path + "/_field_caps", es_field_caps);
+      }
+      add_search(Method::kGet, path + "/_mapping", es_mapping);
+    }
+    add_search(Method::kPost, base + "/_query", refuse_esql);
+  }
+
   void add_nodes(const std::string& base) {
+    for (const char* path : {"/_cluster/health", "/_cluster/health/{index}"})
+      add(Method::kGet, base + path, [this_api = &api_](const ExchangePtr& exchange) {
+        exchange->respond(es_response(exchange->request(), 200, cluster_health_json(*this_api)));
+      });
     for (const char* path : {"/_nodes", "/_nodes/{kind}", "/_nodes/{node}/{kind}"})
       add(Method::kGet, base + path, [this_api = &api_](const ExchangePtr& exchange) {
         const Request& request = exchange->request();

@@ -1,0 +1,76 @@
+// The conditions on one field, which the query DSL and query strings have in common.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/result.h"
+#include "elastic/query/condition.h"
+#include "elastic/query/dates.h"
+#include "elastic/query/fields.h"
+#include "elastic/query/text_patterns.h"
+
+namespace lynxdb::elastic {
+
+struct Bound {
+  std::string value;
+  bool is_inclusive = true;
+};
+
+// What to highlight: group 1 of the regular expression.
+struct Mark {
+  std::string field;
+  std::string regex;
+};
+
+// Makes those of one search, and keeps count. Texts are UTF-8. Errors: kInvalidArgument.
+class Clauses {
+ public:
+  static constexpr std::size_t kClausesMax = 1024;
+
+  explicit Clauses(std::int64_t now_ns) : now_ns_(now_ns) {}
+
+  // Words in a text field, else the whole value. `text` may hold wildcards (text_patterns.h).
+  Result<Condition> text(const Field& field, std::string_view text);
+  Result<Condition> one_of(const Field& field, std::span<const std::string> values);
+  Result<Condition> near(const Field& field, std::string_view phrase, std::size_t slop);
+  Result<Condition> fuzzy(const Field& field, std::string_view word,
+                          std::optional<std::size_t> edits);
+  Result<Condition> regex(const Field& field, std::string_view pattern, bool ignores_case = false);
+  Result<Condition> exists(const Field& field);
+  // With a `format`, the bounds are dates whatever they look like.
+  Result<Condition> range(const Field& field, const std::optional<Bound>& lower,
+                          const std::optional<Bound>& upper,
+                          const std::optional<DateFormat>& format = std::nullopt);
+
+  std::int64_t now_ns() const { return now_ns_; }
+  // Also true of `ts` and its kin, once a range has taken them for dates.
+  bool is_event_time(const Field& field) const;
+
+  // Of all clauses so far. Whoever negates some drops theirs.
+  std::vector<Mark>& marks() { return marks_; }
+
+ private:
+  Result<> count_clause();
+  Result<Condition> matching(const Field& field, std::string regex, std::string wider = "");
+  Result<Condition> date_range(const Field& field, const std::optional<Bound>& lower,
+                               const std::optional<Bound>& upper, const DateFormat& format);
+
+  std::int64_t now_ns_;
+  std::size_t clauses_ = 0;
+  std::size_t regex_bytes_ = 0;
+  std::set<std::string> time_names_;
+  std::vector<Mark> marks_;
+};
+
+// Events whose field has one of the values, in any case. These may hold kAnyRun.
+Condition stored_among(std::string_view name, std::span<const std::string> values);
+// Events in an index, or from a source, of that name. `name` may hold kAnyRun.
+Condition index_named(std::string_view name);
+
+}  // namespace lynxdb::elastic

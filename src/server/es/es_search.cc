@@ -1,0 +1,157 @@
+#include "server/es/es_search.h"
+
+#include <fmt/format.h>
+
+#include <utility>
+
+#include "elastic/mapping.h"
+#include "elastic/search.h"
+#include "server/es/es_response.h"
+
+namespace lynxdb::server {
+namespace {
+
+// Of a request's body, in the list of running queries.
+constexpr std::size_t kShownBodyBytes = 4096;
+constexpr std::size_t kFieldPatternsBytesMax = 16U << 10U;
+
+class ContextEvents final : public elastic::Events {
+ public:
+  explicit ContextEvents(QueryContext& context) : context_(context) {}
+
+  Result<> run(const std::string& text, const elastic::TimeRange& range,
+               const Take& take) override {
+    TimeBounds bounds;
+    if (range.from_ns > 0) bounds.from_ns = range.from_ns;
+    if (range.to_ns != elastic::TimeRange::kNoEnd) bounds.to_ns = range.to_ns;
+    const auto running = TRY(context_.start_text(text, bounds));
+    while (const std::optional<event::EventBatch> batch = TRY(running->next())) TRY(take(*batch));
+    context_.finished(*running);
+    return {};
+  }
+
+ private:
+  QueryContext& context_;
+};
+
+// Grafana shows the reason and nothing else, so the remedy is a part of it.
+ingest::EsFailure search_failure(QueryService& service, const Error& error) {
+  service.count_failure(error);
+  ApiError api = query_error(error);
+  if (error.code == ErrorCode::kTimeout)
+    api.suggestion = "narrow the time range, or raise query.sync_timeout";
+  ingest::EsFailure failure = es_failure(api);
+  if (api.status == 404) failure.type = "index_not_found_exception";
+  if (error.code == ErrorCode::kTimeout) failure.type = "timeout_exception";
+  failure.reason = api.suggestion.empty() ? api.message : api.message + "; " + api.suggestion;
+  return failure;
+}
+
+elastic::SearchRequest search_request(const Request& request, const QueryContext& context) {
+  return {std::string(request.path_parameters.get("index")), request.body_view(),
+          request.query.all(), context.now_ns(), context.limits().rows_max};
+}
+
+using EsAnswer = Result<std::string> (*)(QueryService&, QueryContext&, const Request&);
+
+void submit_es(QueryService& service, const ExchangePtr& exchange, EsAnswer answer) {
+  const Request& request = exchange->request();
+  const std::string body(request.body_view().substr(0, kShownBodyBytes));
+  const auto work = [&service, exchange, answer](QueryContext& context) {
+    const Request& asked = exchange->request();
+    Result<std::string> json = answer(service, context, asked);
+    if (json) return es_response(asked, 200, *std::move(json));
+    const ingest::EsFailure failure = search_failure(service, json.error());
+    return es_error_response(asked, query_error(json.error()), ingest::es_error_json(failure));
+  };
+  service.submit(exchange, service.limits().sync_timeout, work,
+                 body.empty() ? request.path : request.path + " " + body, es_error_response);
+}
+
+Result<std::string> one_search(QueryService& /*service*/, QueryContext& context,
+                               const Request& request) {
+  ContextEvents events(context);
+  const std::string members = TRY(elastic::answer_search(search_request(request, context), events));
+  return fmt::format(R"({{"took":{},{}}})", context.took_ms(), members);
+}
+
+// A search that fails has its error in the place of its answer: of a request that fails as a whole,
+// Grafana shows the status only.
+Result<std::string> many_searches(QueryService& service, QueryContext& context,
+                                  const Request& request) {
+  ContextEvents events(context);
+  std::string answers;
+  for (const Result<elastic::SearchRequest>& search :
+       TRY(elastic::split_searches(search_request(request, context)))) {
+    const std::int64_t began_ms = context.took_ms();
+    const auto answer = [&]() -> Result<std::string> {
+      if (!search) return search.error();
+      if (answers.size() <= elastic::kAnswerBytesMax)
+        return elastic::answer_search(*search, events);
+      return elastic::invalid("the answers before this one are too large", "send it by itself");
+    };
+    const Result<std::string> members = answer();
+    if (!members && members.error().code == ErrorCode::kCancelled) return members.error();
+    if (!answers.empty()) answers += ',';
+    answers += members ? fmt::format(R"({{"took":{},{},"status":200}})",
+                                     context.took_ms() - began_ms, *members)
+                       : ingest::es_error_json(search_failure(service, members.error()));
+  }
+  return fmt::format(R"({{"took":{},"responses":[{}]}})", context.took_ms(), answers);
+}
+
+Result<std::string> count_of(QueryService& /*service*/, QueryContext& context,
+                             const Request& request) {
+  ContextEvents events(context);
+  return elastic::answer_count(search_request(request, context), events);
+}
+
+Result<elastic::Mapping> sampled_mapping(QueryContext& context, const Request& request) {
+  ContextEvents events(context);
+  return elastic::Mapping::of(
+      TRY(elastic::IndexPattern::read(request.path_parameters.get("index"))),
+      request.query.get("ignore_unavailable") == "true", events);
+}
+
+Result<std::string> mapping_of(QueryService& /*service*/, QueryContext& context,
+                               const Request& request) {
+  return TRY(sampled_mapping(context, request)).mapping_json();
+}
+
+Result<std::string> field_caps_of(QueryService& /*service*/, QueryContext& context,
+                                  const Request& request) {
+  std::string patterns(request.query.get("fields"));
+  if (request.body_bytes > 0) {
+    const elastic::Json body = TRY(elastic::Json::parse(request.body_view()));
+    TRY(body.expect({"fields"}));
+    if (const elastic::Json* fields = body.find("fields"))
+      for (const elastic::Json& field : fields->items()) patterns += "," + TRY(field.text());
+  }
+  if (patterns.empty()) return elastic::invalid("[fields] is missing", "add ?fields=*");
+  if (patterns.size() > kFieldPatternsBytesMax) return elastic::invalid("[fields] is too long");
+  return TRY(sampled_mapping(context, request)).field_caps_json(patterns);
+}
+
+}  // namespace
+
+void es_search(QueryService& service, const ExchangePtr& exchange) {
+  submit_es(service, exchange, one_search);
+}
+
+void es_multi_search(QueryService& service, const ExchangePtr& exchange) {
+  submit_es(service, exchange, many_searches);
+}
+
+void es_count(QueryService& service, const ExchangePtr& exchange) {
+  submit_es(service, exchange, count_of);
+}
+
+void es_mapping(QueryService& service, const ExchangePtr& exchange) {
+  submit_es(service, exchange, mapping_of);
+}
+
+void es_field_caps(QueryService& service, const ExchangePtr& exchange) {
+  submit_es(service, exchange, field_caps_of);
+}
+
+}  // namespace lynxdb::server
