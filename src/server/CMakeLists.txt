@@ -7,6 +7,7 @@ lynxdb_module(server
           http/request_framing.cc http/response_head.cc http/router.cc http/tls_context.cc
           ingest/ingest_request.cc doors/http_door.cc
           doors/loki_routes.cc doors/otlp_grpc.cc doors/otlp_grpc_call.cc doors/otlp_routes.cc
+          http/upload_pump.cc doors/datadog_routes.cc doors/hec_routes.cc doors/journal_route.cc
           es/es_ingest.cc es/es_response.cc es/es_search.cc es/probes.cc
           metrics/cluster_status.cc metrics/metrics_text.cc metrics/store_status.cc
           query/internal_query.cc query/query_pool.cc query/query_request.cc query/query_result.cc
@@ -21,7 +22,7 @@ lynxdb_module(server
   TESTS   http/http_server_test.cc http/chunked_decoder_test.cc http/client_address_test.cc http/compression_test.cc http/known_parameters_test.cc http/router_test.cc
           query/query_pool_test.cc
   DEPS    base config io event ingest doors metadata auth signin spl2 execution expression query output elastic
-  LIBS    lynxdb_page Boost::headers gRPC::grpc++ OpenSSL::SSL OpenSSL::Crypto ZLIB::ZLIB simdjson::simdjson)
+  LIBS    lynxdb_page Boost::headers gRPC::grpc++ OpenSSL::SSL OpenSSL::Crypto ZLIB::ZLIB PkgConfig::ZSTD simdjson::simdjson)
 
 lynxdb_test(server_api_test
   SOURCES ../ingest/testing/memory_sink.cc testing/memory_store.cc routes/es_routes_test.cc routes/http_guide_test.cc routes/ingest_routes_test.cc
@@ -33,6 +34,7 @@ lynxdb_test(server_api_test
 lynxdb_test(server_doors_test
   SOURCES ../ingest/testing/memory_sink.cc testing/memory_store.cc
           doors/otlp_grpc_test.cc doors/otlp_loki_test.cc
+          doors/datadog_routes_test.cc doors/hec_routes_test.cc doors/journal_route_test.cc http/upload_test.cc
           doors/http_door_test.cc
   LIBS    lynxdb_server)
 
@@ -43,3 +45,4 @@ if(LYNXDB_SANITIZE MATCHES thread)
 endif()
 
 lynxdb_compile_alone(routes/histogram_route.cc routes/status_routes.cc)
+add_subdirectory(sockets)

@@ -10,6 +10,7 @@
 #include "server/metrics/rate_history.h"
 #include "server/routes/routes.h"
 #include "server/searches/search_shelf.h"
+#include "server/sockets/socket_doors.h"
 #include "server/ui/page.h"
 
 namespace lynxdb::server {
@@ -74,6 +75,7 @@ class RunningServer final : public Server {
                .catch_up = parts.catch_up},
               config.http.cors_origins),
         ingest_(parts.sink, parts.clock, ingest_limits(config), cores()),
+        socket_doors_(ingest_, gate_, info_.log),
         activities_(parts.clock,
                     {info_.node_name, config.query.job_ttl, config.query.job_gc_interval,
                      parts.ask_nodes, [this] { return rates_.line(); }}),
@@ -104,6 +106,7 @@ class RunningServer final : public Server {
              .cluster_id = info_.cluster_id,
              .node_name = info_.node_name,
              .certificate_days_left = [this] { return listener_->certificate_days_left(); }} {
+    api_.write_door_metrics = [this](MetricsText& out) { socket_doors_.write_metrics(out); };
     add_all_routes(listener_->front().router(), api_);
     listener_->front().set_files(std::bind_front(page_response, page_files()));
     gate_.configure(config, listener_->urls());
@@ -121,6 +124,8 @@ class RunningServer final : public Server {
   }
   ~RunningServer() override { stop(std::chrono::nanoseconds(0)); }
 
+  SocketDoors& socket_doors() { return socket_doors_; }
+
   std::uint16_t port() const override { return listener_->port(); }
   const Router& router() const override { return listener_->front().router(); }
   std::vector<std::string> urls() const override { return listener_->urls(); }
@@ -134,6 +139,7 @@ class RunningServer final : public Server {
 
   Result<> reload(const config::ServerConfig& config) override {
     TRY(listener_->reload(config));
+    TRY(socket_doors_.reload(config));
     gate_.configure(config, listener_->urls());
     ingest_.set_limits(ingest_limits(config));
     query_.set_limits(query_limits(config));
@@ -142,12 +148,16 @@ class RunningServer final : public Server {
 
   void begin_shutdown() override {
     listener_->front().begin_shutdown();
+    socket_doors_.begin_stop();
     tails_.stop();
     job_streams_.stop();
   }
 
   void stop(std::chrono::nanoseconds grace) override {
     begin_shutdown();
+    const auto began = std::chrono::steady_clock::now();
+    socket_doors_.stop(grace);
+    grace -= std::min<std::chrono::nanoseconds>(grace, std::chrono::steady_clock::now() - began);
     listener_->stop(grace);
     tails_.join();
     job_streams_.join();
@@ -163,6 +173,7 @@ class RunningServer final : public Server {
   const std::unique_ptr<Listener> listener_;
   Gate gate_;
   ingest::Ingester ingest_;
+  SocketDoors socket_doors_;
   Activities activities_;
   QueryService query_;
   std::optional<ingest::WorkQueue> inquiries_{std::in_place, kInquiryThreads, kInquiriesWaitingMax};
@@ -184,6 +195,7 @@ Result<std::unique_ptr<Server>> Server::start(const config::ServerConfig& config
   Listener& door = *listener;
   auto server =
       std::make_unique<RunningServer>(config, parts, std::move(info), std::move(listener));
+  TRY(server->socket_doors().open(config));
   door.open();
   return std::unique_ptr<Server>(std::move(server));
 }

@@ -27,6 +27,32 @@ bool is_plain_beyond_here(std::string_view url) {
   return !address || !is_local_host(address->host);
 }
 
+// Syslog and GELF have no keys at all.
+void warn_of_doors(const config::ServerConfig& config, std::vector<std::string>& warnings) {
+  const auto is_everyone = [](const config::Network& network) {
+    constexpr config::IpAddress kAnyV4{0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff};
+    constexpr unsigned kBitsBeforeV4 = 96;
+    return network.bits <= kBitsBeforeV4 && network.has(kAnyV4);
+  };
+  const std::vector<config::Network>& allowed = config.ingest.allowed_networks;
+  if (!allowed.empty() && std::ranges::none_of(allowed, is_everyone)) return;
+  const auto warn = [&](const std::string& setting, const std::optional<config::Address>& address,
+                        const std::string& index, const std::string& other_remedy = "") {
+    if (!address || is_local_host(address->host)) return;
+    warnings.push_back("anyone who reaches " + setting + " at " + config::address_text(*address) +
+                       " can write to the index " + index + " without a key: set " + other_remedy +
+                       "ingest.allowed_networks");
+  };
+  warn("syslog.udp", config.syslog.udp, config.syslog.index);
+  warn("syslog.tcp", config.syslog.tcp, config.syslog.index);
+  if (config.syslog.client_ca_file.empty())
+    warn("syslog.tls", config.syslog.tls, config.syslog.index, "syslog.client_ca_file or ");
+  warn("gelf.udp", config.gelf.udp, config.gelf.index);
+  warn("gelf.tcp", config.gelf.tcp, config.gelf.index);
+  if (config.fluent.shared_key.empty())
+    warn("fluent.listen", config.fluent.listen, config.fluent.index, "fluent.shared_key or ");
+}
+
 }  // namespace
 
 std::vector<std::string> exposure_warnings(const config::ServerConfig& config,
@@ -52,6 +78,7 @@ std::vector<std::string> exposure_warnings(const config::ServerConfig& config,
       if (is_plain_beyond_here(url))
         warnings.push_back("whoever is on the way to " + url +
                            " can take over a sign-in: use https");
+  if (config.auth.enabled) warn_of_doors(config, warnings);
   return warnings;
 }
 

@@ -79,6 +79,7 @@ Response metrics_response(Api& api) {
               "Requests without a fitting key, also while keys are only observed.",
               api.gate.refused());
   write_ingest(out, api.ingest.counters());
+  api.write_door_metrics(out);
   write_queries(out, api.query);
   out.gauge("tail_sessions", "Live tails.", api.tails.active());
   write_store(out, store_status(api));

@@ -19,6 +19,7 @@ namespace lynxdb::server {
 class ClusterAdmin;   // server/cluster/cluster_admin.h
 class EventStreams;   // server/live/event_streams.h
 class Gate;           // server/auth/gate.h
+class MetricsText;    // server/metrics/metrics_text.h
 class SearchShelf;    // server/searches/search_shelf.h
 struct QueryRequest;  // server/query/query_request.h
 
@@ -42,6 +43,7 @@ struct Api {
   std::string node_name;
   // Of the certificate that HTTPS shows; negative: it ran out. Nothing without HTTPS.
   std::function<std::optional<double>()> certificate_days_left;
+  std::function<void(MetricsText&)> write_door_metrics{};  // Of the ports beside HTTP.
   std::chrono::steady_clock::time_point started = std::chrono::steady_clock::now();
 };
 
@@ -54,6 +56,9 @@ void add_ingest_routes(Router& router, Api& api);
 void add_es_routes(Router& router, Api& api);
 void add_otlp_routes(Router& router, Api& api);
 void add_loki_routes(Router& router, Api& api);
+void add_hec_routes(Router& router, Api& api);
+void add_journal_route(Router& router, Api& api);
+void add_datadog_routes(Router& router, Api& api);
 void add_query_routes(Router& router, Api& api);
 void add_tail_route(Router& router, Api& api);
 void add_job_routes(Router& router, Api& api);
@@ -76,6 +81,9 @@ inline void add_all_routes(Router& router, Api& api) {
   add_es_routes(router, api);
   add_otlp_routes(router, api);
   add_loki_routes(router, api);
+  add_hec_routes(router, api);
+  add_journal_route(router, api);
+  add_datadog_routes(router, api);
   add_query_routes(router, api);
   add_tail_route(router, api);
   add_job_routes(router, api);

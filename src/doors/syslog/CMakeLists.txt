@@ -1,0 +1,3 @@
+lynxdb_door(syslog
+  SOURCES frames.cc messages.cc
+  TESTS   syslog_test.cc)

@@ -1,0 +1,94 @@
+// Keeps what a port has read until it is stored. A batch that the store cannot take now is repeated
+// under the same id, so it is neither lost nor doubled when a partition changes its leader.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <deque>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "ingest/records.h"
+#include "server/sockets/event_loop.h"
+#include "server/sockets/port_report.h"
+
+namespace lynxdb::server::sockets {
+
+// A sender that waits to hear of its batch.
+class Waiter {
+ public:
+  virtual ~Waiter() = default;
+  // Errors: the batch can never be stored.
+  virtual void hear(const Result<>& stored) = 0;
+};
+
+// Belongs to the thread of its loop.
+class BatchQueue {
+ public:
+  struct Options {
+    ingest::Origin origin{};
+    // Longer would lose more in a crash; shorter would use up the ids by which retries are known.
+    std::chrono::nanoseconds linger{std::chrono::milliseconds(200)};
+    std::size_t full_bytes = 16U << 20U;
+  };
+
+  // `on_room` is called when a batch has left. `ingester` must outlive the appends of its sink.
+  BatchQueue(Options options, std::shared_ptr<EventLoop> loop, ingest::Ingester& ingester,
+             PortReport& report, std::function<void()> on_room);
+
+  const ingest::IngestLimits& limits() const { return limits_; }
+
+  // The batch that all senders share. Call added() after adding up to about 100 KB of theirs.
+  ingest::Records& shared();
+  void added();
+  // A batch of its own, behind all that was added so far.
+  void push(ingest::Records records);
+  // A batch that is stored at once, beside the others. It is given up when `waiter` is gone.
+  void push_awaited(ingest::Records records, std::string id, std::weak_ptr<Waiter> waiter);
+
+  // Nothing more should be read.
+  bool is_full() const;
+  // For the last read before the port closes, when senders cannot wait any more.
+  void widen();
+  void flush();
+  bool is_empty() const { return !open_ && in_order_.empty() && awaited_ == 0; }
+  // Of which no sender will know that they were not stored.
+  std::size_t unanswered_events() const;
+
+ private:
+  struct Batch {
+    ingest::Records records;
+    ingest::Origin origin;
+    std::optional<std::weak_ptr<Waiter>> waiter{};
+    std::chrono::nanoseconds pause{std::chrono::milliseconds(50)};  // Before the next try.
+  };
+  using BatchPtr = std::shared_ptr<Batch>;
+
+  BatchPtr make_batch(ingest::Records records, std::string id);
+  void enqueue(ingest::Records records);
+  void send(const BatchPtr& batch);
+  void settle(const BatchPtr& batch, const ingest::RecordsOutcome& outcome);
+  void count(const Batch& batch, const ingest::RecordsOutcome& outcome);
+  void remove(const BatchPtr& batch);
+  void flush_if_due();
+  std::size_t bytes() const;
+
+  Options options_;
+  const std::shared_ptr<EventLoop> loop_;
+  ingest::Ingester& ingester_;
+  PortReport& report_;
+  const std::function<void()> on_room_;
+  ingest::IngestLimits limits_;
+  std::optional<ingest::Records> open_;
+  std::size_t open_counted_ = 0;
+  Instant open_until_{};
+  bool has_timer_ = false;
+  // Only the first is under way, so the events of a sender are stored in their order.
+  std::deque<BatchPtr> in_order_;
+  std::size_t awaited_ = 0;
+  std::size_t batch_bytes_ = 0;
+};
+
+}  // namespace lynxdb::server::sockets

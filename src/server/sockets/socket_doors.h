@@ -1,0 +1,43 @@
+// The ports for syslog, GELF and Fluent Forward that the configuration opens.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "base/log.h"
+#include "base/result.h"
+#include "config/server_config.h"
+#include "ingest/ingester.h"
+#include "server/metrics/metrics_text.h"
+
+namespace lynxdb::server {
+
+class Gate;
+
+// For one thread at a time, but write_metrics(), which is thread-safe.
+class SocketDoors {
+ public:
+  // Both must outlive it.
+  SocketDoors(ingest::Ingester& ingester, Gate& gate, base::Log log);
+  ~SocketDoors();  // Stops at once.
+
+  // Once, before all else. Errors: kIo (an address is taken), kInvalidArgument (certificates, an
+  // index).
+  Result<> open(const config::ServerConfig& config);
+  // Takes over changed certificates. Errors: kInvalidArgument; then the old ones stay.
+  Result<> reload(const config::ServerConfig& config);
+
+  // Asks senders to end their connections, and reads what they have written.
+  void begin_stop();
+  // Stores what was read, within `grace`. Idempotent.
+  void stop(std::chrono::nanoseconds grace);
+
+  void write_metrics(MetricsText& out) const;
+
+ private:
+  struct Impl;
+  std::unique_ptr<Impl> impl_;
+};
+
+}  // namespace lynxdb::server

@@ -1,0 +1,46 @@
+#include "doors/syslog/frames.h"
+#include "doors/syslog/messages.h"
+#include "server/sockets/protocols.h"
+
+namespace lynxdb::server::sockets {
+namespace {
+
+class SyslogSession final : public Session {
+ public:
+  explicit SyslogSession(Link& link)
+      : frames_(link.queue.limits().line_bytes_max),
+        add_([&queue = link.queue, messages = doors::syslog::Messages(link.peer)](
+                 std::string_view text, bool is_cut) {
+          messages.add(text, is_cut, queue.shared());
+          queue.added();
+        }) {}
+
+  Result<> take(std::string_view bytes) override {
+    frames_.feed(bytes, add_);
+    return {};
+  }
+  void end(bool by_sender) override { frames_.finish(by_sender, add_); }
+  std::size_t held_bytes() const override { return frames_.held_bytes(); }
+
+ private:
+  doors::syslog::Frames frames_;
+  const doors::syslog::OnFrame add_;
+};
+
+class SyslogDatagrams final : public DatagramReader {
+ public:
+  void take(std::string_view datagram, const Peer& peer, BatchQueue& queue) override {
+    doors::syslog::Messages(peer.text).add(datagram, false, queue.shared());
+    queue.added();
+  }
+};
+
+}  // namespace
+
+std::unique_ptr<Session> make_syslog_session(Link& link) {
+  return std::make_unique<SyslogSession>(link);
+}
+
+std::unique_ptr<DatagramReader> make_syslog_reader() { return std::make_unique<SyslogDatagrams>(); }
+
+}  // namespace lynxdb::server::sockets
