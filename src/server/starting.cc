@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "event/json_writer.h"
+#include "server/doors/hec_routes.h"
 #include "server/http/errors.h"
 #include "server/metrics/store_status.h"
 #include "server/routes/metrics_page.h"
@@ -49,12 +50,14 @@ Front::Plan answer_while_starting(const Request& request, const StartStage& stag
   if (request.path == "/metrics")
     return {.route = nullptr, .answer = metrics_while_starting(stage), .hangs_up = false};
   const bool is_health = request.path == "/health" || request.path == "/api/v1/health";
-  Response response =
-      is_health ? health_response(stage)
-                : error_response(ApiError{.status = 503,
-                                          .code = "STARTING",
-                                          .message = "the server is starting: " + stage.reason});
-  return {.route = nullptr, .answer = std::move(response), .hangs_up = false};
+  const ApiError why{
+      .status = 503, .code = "STARTING", .message = "the server is starting: " + stage.reason};
+  std::optional<Response> response =
+      is_health ? health_response(stage) : hec_while_starting(request, why);
+  if (!response) response = error_response(why);
+  // systemd-journal-upload ends at a refusal, and systemd soon stops starting it again.
+  const bool may_wait = request.method == Method::kPost && request.path == "/upload";
+  return {.route = nullptr, .answer = std::move(response), .may_wait = may_wait};
 }
 
 }  // namespace lynxdb::server

@@ -44,13 +44,18 @@ std::size_t JournalExport::take_records(std::string_view text, bool is_end, std:
     if (bytes == kNone) break;
     at += bytes;
   }
-  if (is_end && at == text.size()) end_entry(out);
+  if (is_end && at == text.size()) {
+    const std::size_t before = out.size();
+    end_entry(out);
+    last_entry_bytes_ = out.size() - before;
+  }
   return at;
 }
 
 std::size_t JournalExport::take_field(std::string_view text, bool is_end, std::string& out) {
   const std::size_t line_end = text.find('\n');
   if (line_end == kNone && !is_end && text.size() <= kRecordBytesMax) return kNone;
+  if (line_end == kNone && is_end) is_cut_ = true;
   const std::string_view line = text.substr(0, line_end);
   const std::size_t bytes = line_end == kNone ? text.size() : line_end + 1;
   if (line.empty()) {
@@ -75,7 +80,10 @@ std::size_t JournalExport::take_field(std::string_view text, bool is_end, std::s
 // 0: there is no such value.
 std::size_t JournalExport::take_long_value(std::string_view text, std::string_view name,
                                            bool is_end) {
-  if (text.size() < kLengthBytes) return is_end ? 0 : kNone;
+  if (text.size() < kLengthBytes) {
+    is_cut_ = is_end;
+    return is_end ? 0 : kNone;
+  }
   const std::uint64_t length = little_endian(text.substr(0, kLengthBytes));
   text.remove_prefix(kLengthBytes);
   constexpr std::uint64_t kLengthMax = std::uint64_t{1} << 40U;  // Else it is no length.
@@ -87,6 +95,7 @@ std::size_t JournalExport::take_long_value(std::string_view text, std::string_vi
   }
   if (text.size() <= length) {
     if (!is_end) return kNone;
+    is_cut_ = true;
     add(name, text);  // What a writer that died left.
     return kLengthBytes + text.size();
   }

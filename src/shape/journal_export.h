@@ -19,6 +19,10 @@ class JournalExport final : public RecordConverter {
   static bool begins(std::string_view text);
 
   Trouble trouble() const override { return trouble_; }
+  // The input has ended inside a field.
+  bool is_cut() const { return is_cut_ || left_out_ > 0; }
+  // Once it is cut: how many bytes at the end of the lines come of the last entry.
+  std::size_t last_entry_bytes() const { return last_entry_bytes_; }
 
  private:
   std::size_t take_records(std::string_view text, bool is_end, std::string& out) override;
@@ -32,6 +36,8 @@ class JournalExport final : public RecordConverter {
   RecordFields fields_;
   std::size_t entry_bytes_ = 0;
   std::size_t left_out_ = 0;  // Bytes yet to come of a value that is left out.
+  bool is_cut_ = false;
+  std::size_t last_entry_bytes_ = 0;
   Trouble trouble_;
 };
 

@@ -19,6 +19,8 @@ namespace {
 auth::Credentials credentials_of(const Request& head) {
   const std::string_view own = head.headers.get("X-LynxDB-Token");
   if (!own.empty()) return {.token = std::string(own)};
+  if (const std::string_view datadog = head.headers.get("DD-API-KEY"); !datadog.empty())
+    return {.token = std::string(datadog)};
   return auth::read_authorization(head.headers.get("Authorization"));
 }
 

@@ -9,20 +9,6 @@
 namespace lynxdb::server {
 namespace {
 
-// Shippers repeat what gets 429 or 503, and most of them drop what gets 400.
-ApiError door_error(const ingest::Refusal& refusal) {
-  ApiError error = api_error(refusal);
-  if (refusal.reason == ingest::Reason::kTooLarge) {
-    error.status = 413;
-    error.code = "PAYLOAD_TOO_LARGE";
-  } else if (ingest::is_for_now(refusal.reason)) {
-    if (error.status != 429) error.status = 503;
-  } else if (refusal.reason != ingest::Reason::kForbidden) {
-    error.status = 400;
-  }
-  return error;
-}
-
 ApiError decoding_error(const Error& error) {
   const bool is_too_large = error.code == ErrorCode::kOverloaded;
   return {.status = is_too_large ? 413 : 400,
@@ -56,6 +42,19 @@ void take_at_door(const HttpDoor& door, ingest::Ingester& ingester, const Exchan
 }
 
 }  // namespace
+
+ApiError door_error(const ingest::Refusal& refusal) {
+  ApiError error = api_error(refusal);
+  if (refusal.reason == ingest::Reason::kTooLarge) {
+    error.status = 413;
+    error.code = "PAYLOAD_TOO_LARGE";
+  } else if (ingest::is_for_now(refusal.reason)) {
+    if (error.status != 429) error.status = 503;
+  } else if (refusal.reason != ingest::Reason::kForbidden) {
+    error.status = 400;
+  }
+  return error;
+}
 
 Route door_route(std::string pattern, const HttpDoor& door, ingest::Ingester& ingester) {
   const auto handle = [door, &ingester](const ExchangePtr& exchange) {

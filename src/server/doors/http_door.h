@@ -29,6 +29,9 @@ struct HttpDoor {
   std::string_view own_encoding{};
 };
 
+// Shippers repeat what gets 429 or 503, and most of them drop what gets 400.
+ApiError door_error(const ingest::Refusal& refusal);
+
 // POST to `pattern`, for keys that may ingest.
 Route door_route(std::string pattern, const HttpDoor& door, ingest::Ingester& ingester);
 

@@ -1,6 +1,7 @@
 #include "server/http/compression.h"
 
 #include <zlib.h>
+#include <zstd.h>
 
 #include <algorithm>
 #include <cctype>
@@ -58,6 +59,19 @@ std::size_t next_size(const std::string& out, std::size_t bytes_max) {
   return out.size() < out.capacity() ? std::min(next, out.capacity()) : next;
 }
 
+Result<> make_room(std::string& out, std::size_t bytes_max, const HasRoom& has_room) {
+  const std::size_t next = next_size(out, bytes_max);
+  if (has_room && !has_room(next))
+    return Error{ErrorCode::kOutOfBudget, "too many request bodies are in work"};
+  out.resize(next);
+  return {};
+}
+
+Error too_large_unpacked(std::size_t bytes_max) {
+  return Error{ErrorCode::kOverloaded,
+               "the body is larger than " + std::to_string(bytes_max) + " bytes unpacked"};
+}
+
 // What the last four bytes of a gzip stream say that it comes to.
 std::size_t said_bytes(std::string_view packed) {
   constexpr std::size_t kLeast = 18;
@@ -78,19 +92,12 @@ Result<std::string> inflate_all(std::string_view packed, int window, std::size_t
   if (window == kGzipWindow) out.reserve(std::min(said_bytes(packed), bytes_max + 1));
   std::size_t size = 0;
   while (true) {
-    if (size == out.size()) {
-      const std::size_t next = next_size(out, bytes_max);
-      if (has_room && !has_room(next))
-        return Error{ErrorCode::kOutOfBudget, "too many request bodies are in work"};
-      out.resize(next);
-    }
+    if (size == out.size()) TRY(make_room(out, bytes_max, has_room));
     in->next_out = reinterpret_cast<Bytef*>(out.data() + size);
     in->avail_out = static_cast<uInt>(out.size() - size);
     const int status = ::inflate(in.get(), Z_NO_FLUSH);
     size = out.size() - in->avail_out;
-    if (size > bytes_max)
-      return Error{ErrorCode::kOverloaded,
-                   "the body is larger than " + std::to_string(bytes_max) + " bytes unpacked"};
+    if (size > bytes_max) return too_large_unpacked(bytes_max);
     if (status == Z_STREAM_END) {
       if (in->avail_in == 0) break;
       // Another gzip member; anything else behind the end is none of the body.
@@ -103,6 +110,33 @@ Result<std::string> inflate_all(std::string_view packed, int window, std::size_t
   return out;
 }
 
+Result<std::string> unpack_zstd(std::string_view packed, std::size_t bytes_max,
+                                const HasRoom& has_room) {
+  // The window is memory beside the budget. 16 MB is twice what level 19 asks for.
+  constexpr int kWindowBitsMax = 24;
+  const std::unique_ptr<ZSTD_DCtx, decltype(&::ZSTD_freeDCtx)> context(::ZSTD_createDCtx(),
+                                                                       ::ZSTD_freeDCtx);
+  LYNXDB_CHECK(context != nullptr);
+  ::ZSTD_DCtx_setParameter(context.get(), ZSTD_d_windowLogMax, kWindowBitsMax);
+  ZSTD_inBuffer in{packed.data(), packed.size(), 0};
+  std::string out;
+  std::size_t size = 0;
+  while (true) {
+    if (size == out.size()) TRY(make_room(out, bytes_max, has_room));
+    ZSTD_outBuffer room{out.data(), out.size(), size};
+    const std::size_t wanted = ::ZSTD_decompressStream(context.get(), &room, &in);
+    if (::ZSTD_isError(wanted) != 0)
+      return Error{ErrorCode::kInvalidArgument,
+                   malformed().message + ": " + ::ZSTD_getErrorName(wanted)};
+    size = room.pos;
+    if (size > bytes_max) return too_large_unpacked(bytes_max);
+    if (in.pos == in.size && wanted == 0) break;
+    if (in.pos == in.size && size < out.size()) return malformed();
+  }
+  out.resize(size);
+  return out;
+}
+
 }  // namespace
 
 Result<ContentCoding> content_coding(std::string_view header) {
@@ -110,8 +144,14 @@ Result<ContentCoding> content_coding(std::string_view header) {
   if (coding.empty() || coding == "identity") return ContentCoding::kIdentity;
   if (coding == "gzip" || coding == "x-gzip") return ContentCoding::kGzip;
   if (coding == "deflate") return ContentCoding::kDeflate;
+  if (coding == "zstd") return ContentCoding::kZstd;
   return Error{ErrorCode::kInvalidArgument, "unsupported Content-Encoding '" + coding + "'",
-               "send gzip, deflate, or no Content-Encoding"};
+               "send gzip, deflate, zstd, or no Content-Encoding"};
+}
+
+bool is_packed(std::string_view content_encoding) {
+  const Result<ContentCoding> coding = content_coding(content_encoding);
+  return !coding.has_value() || *coding != ContentCoding::kIdentity;
 }
 
 std::size_t unpacked_bytes(std::string_view packed, std::string_view content_encoding) {
@@ -128,6 +168,8 @@ Result<std::string> unpack(std::string_view packed, ContentCoding coding, std::s
     out = packed;
   } else if (coding == ContentCoding::kGzip) {
     out = TRY(inflate_all(packed, kGzipWindow, bytes_max, has_room));
+  } else if (coding == ContentCoding::kZstd) {
+    out = TRY(unpack_zstd(packed, bytes_max, has_room));
   } else {
     // "deflate" means zlib, but some send it without the frame.
     auto zlib = inflate_all(packed, kZlibWindow, bytes_max, has_room);

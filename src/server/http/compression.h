@@ -11,10 +11,12 @@
 
 namespace lynxdb::server {
 
-enum class ContentCoding : std::uint8_t { kIdentity, kGzip, kDeflate };
+enum class ContentCoding : std::uint8_t { kIdentity, kGzip, kDeflate, kZstd };
 
 // Of a Content-Encoding header. kInvalidArgument for codings we do not read.
 Result<ContentCoding> content_coding(std::string_view header);
+// Whether it names any, known or not.
+bool is_packed(std::string_view content_encoding);
 
 // What a body with this Content-Encoding says, or is likely, to come to; 0 when it is not packed.
 std::size_t unpacked_bytes(std::string_view packed, std::string_view content_encoding);
@@ -24,7 +26,7 @@ using HasRoom = std::function<bool(std::size_t bytes)>;
 
 // The whole body, `padding` zero bytes behind it. Errors: kOverloaded when it is longer than
 // `bytes_max` (never more than that is unpacked), kOutOfBudget when there is no room, and
-// kInvalidArgument when it is malformed or cut. Several gzip members may follow each other.
+// kInvalidArgument when it is malformed or cut. Members and frames may follow each other.
 Result<std::string> unpack(std::string_view packed, ContentCoding coding, std::size_t bytes_max,
                            std::size_t padding, const HasRoom& has_room = {});
 

@@ -23,6 +23,7 @@
 #include "server/http/errors.h"
 #include "server/http/request_framing.h"
 #include "server/http/response_head.h"
+#include "server/http/upload_pump.h"
 
 namespace lynxdb::server {
 namespace {
@@ -37,6 +38,7 @@ using SteadyTime = std::chrono::steady_clock::time_point;
 
 // How soon a client's leaving is seen while its answer is made.
 constexpr auto kWatchInterval = 20ms;
+constexpr auto kAskAgainTime = 500ms;
 constexpr std::size_t kFirstReadBytes = 4U << 10U;  // What an idle connection costs.
 constexpr std::size_t kReadBytes = 64U << 10U;
 constexpr std::size_t kBodyStepBytes = 1U << 20U;  // What a Content-Length is believed at once.
@@ -81,6 +83,7 @@ beast::tcp_stream& transport(Tls& stream) { return stream.next_layer(); }
 // One client, request after request. Belongs to its thread.
 template <typename Stream>
 class Connection final : public ConnectionBase,
+                         private UploadWire,
                          public std::enable_shared_from_this<Connection<Stream>> {
  public:
   Connection(ConnectionContext& server, IoThread& thread, Stream stream, std::string client)
@@ -194,10 +197,14 @@ class Connection final : public ConnectionBase,
       ++counters().requests_bad;
       co_return co_await refuse(request, std::move(*refusal), true);
     }
+    const std::string path = request.path;
     Front::Plan plan = server_.front.plan(request);
+    if (plan.may_wait) plan = co_await await_route(request, path, std::move(plan));
     if (plan.hangs_up) co_return false;
     if (plan.answer)
       co_return co_await refuse(request, std::move(*plan.answer), framing.has_body());
+    if (plan.route->upload && !is_packed(request.headers.get("Content-Encoding")))
+      co_return co_await serve_upload(request, framing, *plan.route);
     BodyMemory memory(server_.bodies);
     if (framing.has_body()) {
       const std::size_t taken_max =
@@ -216,6 +223,19 @@ class Connection final : public ConnectionBase,
       request.too_large = request.body_bytes > taken_max;
     }
     co_return co_await answer(std::move(request), std::move(memory), *plan.route);
+  }
+
+  // Asks again while the answer is "not yet". `path`: as it was sent.
+  asio::awaitable<Front::Plan> await_route(Request& request, const std::string& path,
+                                           Front::Plan plan) {
+    const SteadyTime end = std::chrono::steady_clock::now() + server_.options.upload_hold;
+    while (plan.may_wait && std::chrono::steady_clock::now() < end) {
+      if (!co_await pause(kAskAgainTime) || client_left())
+        co_return Front::Plan{.route = nullptr, .answer = std::nullopt, .hangs_up = true};
+      request.path = path;
+      plan = server_.front.plan(request);
+    }
+    co_return plan;
   }
 
   // Between requests a connection holds as little as possible.
@@ -262,13 +282,16 @@ class Connection final : public ConnectionBase,
 
   // --- Bodies
 
+  asio::awaitable<bool> ask_for_body(const Request& request) {
+    constexpr std::string_view kContinue = "HTTP/1.1 100 Continue\r\n\r\n";
+    if (!request.headers.find("Expect") || buffer_.size() > 0 || http_1_0_) co_return true;
+    co_return co_await write({asio::buffer(kContinue), {}});
+  }
+
   asio::awaitable<BodyOutcome> read_body(Request& request, const Framing& framing,
                                          std::size_t bytes_max, BodyMemory& memory) {
     if (framing.length > bytes_max) co_return BodyOutcome::kTooLarge;
-    if (request.headers.find("Expect") && buffer_.size() == 0 && !http_1_0_) {
-      constexpr std::string_view kContinue = "HTTP/1.1 100 Continue\r\n\r\n";
-      if (!co_await write({asio::buffer(kContinue), {}})) co_return BodyOutcome::kLost;
-    }
+    if (!co_await ask_for_body(request)) co_return BodyOutcome::kLost;
     body_started_ = std::chrono::steady_clock::now();
     auto body = std::make_shared<std::string>();
     const std::string_view encoding = request.headers.get("Content-Encoding");
@@ -336,7 +359,7 @@ class Connection final : public ConnectionBase,
     while (true) {
       if (!co_await has_room(memory, body.size() + kReadBytes, std::string::npos))
         co_return BodyOutcome::kNoMemory;
-      std::string_view in(static_cast<const char*>(buffer_.data().data()), buffer_.size());
+      std::string_view in = received();
       const std::size_t before = in.size();
       const ChunkedDecoder::State state = decoder.feed(in, body, bytes_max + 1 - body.size());
       buffer_.consume(before - in.size());
@@ -365,6 +388,37 @@ class Connection final : public ConnectionBase,
     if (error && ran_out_ && !closing_) co_return std::pair(BodyOutcome::kTimeout, std::size_t{0});
     if (error) co_return std::pair(BodyOutcome::kLost, std::size_t{0});
     co_return std::pair(BodyOutcome::kRead, size);
+  }
+
+  // --- Uploads
+
+  asio::awaitable<bool> serve_upload(const Request& request, const Framing& framing,
+                                     const Route& route) {
+    if (framing.has_body() && !co_await ask_for_body(request)) co_return false;
+    const std::shared_ptr<Upload> upload = route.upload(request);
+    UploadPump pump(server_, *this, framing, *upload);
+    std::optional<Upload::Step> end = co_await pump.run();
+    if (!end) co_return false;
+    if (end->next == Upload::Step::Next::kRefusal)
+      end->answer = refusal_response(route.refusal, request, end->refusal);
+    co_return co_await refuse(request, std::move(end->answer), !pump.is_read());
+  }
+
+  std::string_view received() const override {
+    return {static_cast<const char*>(buffer_.data().data()), buffer_.size()};
+  }
+  void consume(std::size_t bytes) override { buffer_.consume(bytes); }
+  std::function<void()> waker() override { return Waker{thread_.context, signal_}; }
+
+  asio::awaitable<bool> receive(std::chrono::nanoseconds patience) override {
+    be_patient(patience);
+    error_code error;
+    const std::size_t size =
+        co_await stream_.async_read_some(buffer_.prepare(kReadBytes), into(error));
+    stop_waiting();
+    buffer_.commit(size);
+    counters().bytes_received += size;
+    co_return !closing_ && (!error || (ran_out_ && error == asio::error::operation_aborted));
   }
 
   // --- Answers
@@ -427,20 +481,22 @@ class Connection final : public ConnectionBase,
 
   // Until somebody wakes the connection, or it is time to look after the client.
   asio::awaitable<void> wait(bool watched) {
+    co_await pause(watched ? std::chrono::nanoseconds(kWatchInterval) : 1h);
+  }
+
+  asio::awaitable<bool> pause(std::chrono::nanoseconds time) override {
     transport(stream_).expires_never();
-    if (signal_->woken) {
-      signal_->woken = false;
-      co_return;
-    }
-    signal_->timer.expires_after(watched ? std::chrono::nanoseconds(kWatchInterval) : 1h);
+    if (std::exchange(signal_->woken, false) || closing_) co_return !closing_;
+    signal_->timer.expires_after(time);
     error_code error;
     waiting_ = true;
     co_await signal_->timer.async_wait(into(error));
     waiting_ = false;
     signal_->woken = false;
+    co_return !closing_;
   }
 
-  bool client_left() {
+  bool client_left() override {
     pollfd watched{transport(stream_).socket().native_handle(), POLLRDHUP, 0};
     return ::poll(&watched, 1, 0) > 0 &&
            (watched.revents & (POLLRDHUP | POLLHUP | POLLERR | POLLNVAL)) != 0;

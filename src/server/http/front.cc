@@ -86,7 +86,8 @@ Front::Plan Front::plan(Request& head) const {
       if (std::optional<Response> refusal = guard_.admit(head, *match.route)) {
         if (refusal->status == 503 && match.route->hangs_up)
           return {.route = nullptr, .answer = std::nullopt, .hangs_up = true};
-        return {.route = nullptr, .answer = std::move(refusal), .hangs_up = false};
+        const bool may_wait = refusal->status == 503 && match.route->upload;
+        return {.route = nullptr, .answer = std::move(refusal), .may_wait = may_wait};
       }
     if (match.route->parameters)
       if (const auto known = check_parameters(head.query, *match.route->parameters); !known)

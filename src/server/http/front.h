@@ -61,6 +61,7 @@ class Front {
     const Route* route = nullptr;
     std::optional<Response> answer;
     bool hangs_up = false;
+    bool may_wait = false;  // The answer is "not yet", to a client that would give up: ask again.
   };
   Plan plan(Request& head) const;
 

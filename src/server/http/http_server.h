@@ -36,6 +36,11 @@ struct HttpOptions {
   std::size_t body_reserve_bytes = std::size_t{100} << 20U;
   // How long a body waits, unread, for both to have room; then 429.
   std::chrono::nanoseconds body_wait{std::chrono::seconds(10)};
+  // How long an upload (upload.h) that cannot go on is held open. systemd ends a journal's upload
+  // that stands still for 3 minutes.
+  std::chrono::nanoseconds upload_hold{std::chrono::minutes(2)};
+  // How long it may send nothing: it may follow the log of a quiet machine.
+  std::chrono::nanoseconds upload_silence{std::chrono::hours(1)};
   std::shared_ptr<SSL_CTX> tls;  // Null: plain HTTP.
 };
 

@@ -16,6 +16,7 @@
 namespace lynxdb::server {
 
 class Exchange;  // exchange.h
+class Upload;    // upload.h
 using ExchangePtr = std::shared_ptr<Exchange>;
 // Called on a connection's thread, which it must not keep: longer work goes to a pool. Answers,
 // now or later, through the exchange.
@@ -52,6 +53,9 @@ struct Route {
   // For what is refused before the handler: a key, a body, all while the server shuts down. Null:
   // the API's own envelope.
   RefusalWords refusal = nullptr;
+  // Takes a body while it comes in, instead of the handler, and without body_bytes_max. A body that
+  // has a Content-Encoding still goes to the handler.
+  std::function<std::shared_ptr<Upload>(const Request&)> upload{};
 };
 
 // Routes are added before the first request; then immutable and thread-safe.

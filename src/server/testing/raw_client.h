@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include <chrono>
+#include <cstdio>
 #include <cstdlib>
 #include <string>
 #include <string_view>
@@ -159,6 +160,15 @@ inline std::string post(std::string_view target, std::string_view body,
   return "POST " + std::string(target) +
          " HTTP/1.1\r\nHost: test\r\nContent-Length: " + std::to_string(body.size()) + "\r\n" +
          std::string(headers) + "\r\n" + std::string(body);
+}
+// The head of a request whose body follows in chunks; an empty one ends it.
+inline std::string chunked_post(std::string_view target, std::string_view headers = "") {
+  return get(target, "Transfer-Encoding: chunked\r\n" + std::string(headers)).replace(0, 3, "POST");
+}
+inline std::string chunk(std::string_view bytes) {
+  char size[32];
+  std::snprintf(size, sizeof size, "%zx\r\n", bytes.size());
+  return size + std::string(bytes) + "\r\n";
 }
 
 }  // namespace lynxdb::server::testing

@@ -1,0 +1,28 @@
+// Any bytes as Splunk's events, a channel or a question for acknowledgments: what is taken can be
+// stored, and every answer is JSON.
+#include <cstdint>
+#include <string_view>
+
+#include "base/check.h"
+#include "doors/hec/channel.h"
+#include "doors/hec/events.h"
+#include "event/json_object.h"
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  using namespace lynxdb;
+  const auto is_json = [](const std::string& text) {
+    return event::read_json_object(text, event::RepeatedMember::kLastWins).has_value();
+  };
+  const std::string_view text(reinterpret_cast<const char*>(data), size);
+  ingest::Records records({});
+  const doors::hec::Events events = doors::hec::read_events(text, {}, records);
+  LYNXDB_CHECK(events.fault ? is_json(json_of(*events.fault)) : records.size() > 0);
+  const ingest::ParsedDocuments parsed = ingest::parse_documents(records.documents(), {});
+  // Beyond 1024 levels the parser takes nothing for JSON.
+  LYNXDB_CHECK(parsed.rows.size() == records.size() || size > 2000);
+
+  (void)doors::hec::channel_named(text);
+  const Result<std::string> answer = doors::hec::Acks("c", 0).answer("channel", text);
+  LYNXDB_CHECK(!answer.has_value() || is_json(*answer));
+  return 0;
+}

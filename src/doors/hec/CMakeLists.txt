@@ -1,0 +1,4 @@
+# Splunk's HTTP Event Collector.
+lynxdb_door(hec
+  SOURCES answer.cc channel.cc events.cc
+  TESTS   channel_test.cc events_test.cc)

@@ -1,0 +1,174 @@
+#include "doors/hec/events.h"
+
+#include <string>
+#include <utility>
+
+#include "base/index_name.h"
+#include "doors/json_values.h"
+
+namespace lynxdb::doors::hec {
+namespace {
+
+// The members of one object, as JSON; "" = absent.
+struct Envelope {
+  std::string_view event, time, host, source, sourcetype, index, fields;
+};
+
+Envelope envelope_of(std::string_view object) {
+  Envelope envelope;
+  shape::for_each_member(object, [&](std::string_view name, std::string_view value) {
+    if (name == "event") envelope.event = value;
+    if (name == "time") envelope.time = value;
+    if (name == "host") envelope.host = value;
+    if (name == "source") envelope.source = value;
+    if (name == "sourcetype") envelope.sourcetype = value;
+    if (name == "index") envelope.index = value;
+    if (name == "fields" && value != "null") envelope.fields = value;
+  });
+  return envelope;
+}
+
+// What Docker's driver puts around a line of a container, as JSON.
+struct DockerEvent {
+  std::string_view line, stream, tag, attrs;
+};
+
+std::optional<DockerEvent> docker_event(std::string_view event) {
+  if (!event.starts_with(R"({"line":)")) return std::nullopt;
+  DockerEvent docker;
+  bool has_others = false;
+  shape::for_each_member(event, [&](std::string_view name, std::string_view value) {
+    if (name == "line")
+      docker.line = value;
+    else if (name == "source")
+      docker.stream = value;
+    else if (name == "tag")
+      docker.tag = value;
+    else if (name == "attrs")
+      docker.attrs = value;
+    else
+      has_others = true;
+  });
+  if (has_others || (docker.stream != R"("stdout")" && docker.stream != R"("stderr")"))
+    return std::nullopt;
+  return docker;
+}
+
+bool is_flat(std::string_view value) {
+  bool is_nested = value.starts_with('{');
+  shape::for_each_element(value, [&](std::string_view element) {
+    is_nested = is_nested || element.starts_with('{') || element.starts_with('[');
+  });
+  return !is_nested;
+}
+
+// The OpenTelemetry Collector's levels get the names that they have over OTLP.
+std::string_view field_name(std::string_view name) {
+  if (name == "otel.log.severity.text") return "severity_text";
+  return name == "otel.log.severity.number" ? "severity_number" : name;
+}
+
+class EventReader {
+ public:
+  EventReader(const ingest::Record& defaults, ingest::Records& records)
+      : defaults_(defaults), records_(records) {}
+
+  // Adds the event, or says what is wrong with it.
+  std::optional<Answer> read(std::string_view object) {
+    if (!object.starts_with('{')) return Answer{Code::kInvalidFormat, "an event is no JSON object"};
+    const Envelope envelope = envelope_of(object);
+    if (envelope.event.empty()) return Answer{Code::kEventRequired};
+    if (envelope.event == R"("")" || envelope.event == "null") return Answer{Code::kEventBlank};
+    ingest::Record record = defaults_;
+    set_label(record.host, envelope.host);
+    set_label(record.source, envelope.source);
+    set_label(record.sourcetype, envelope.sourcetype);
+    set_label(record.index, envelope.index);
+    if (!record.index.empty() && !base::is_index_name(record.index))
+      return Answer{Code::kIncorrectIndex,
+                    "the name of an index has up to 128 letters, digits, '_', '.' and '-'"};
+    if (!read_time(json_text(envelope.time, arena_), record))
+      return Answer{Code::kInvalidFormat, "'time' is no time; send seconds since 1970"};
+    fields_.clear();
+    read_message(envelope.event, record);
+    if (!read_fields(envelope.fields))
+      return Answer{Code::kInvalidFields,
+                    "'fields' must be an object of strings, numbers, bools and lists of them"};
+    record.fields = fields_;
+    records_.add(record);
+    return std::nullopt;
+  }
+
+  bool is_unmistakable() const {
+    constexpr std::int64_t kMillisecondNs = 1'000'000;
+    return all_have_times_ && first_ns_ && (times_differ_ || *first_ns_ % kMillisecondNs != 0);
+  }
+
+ private:
+  void set_label(std::string_view& label, std::string_view value) {
+    if (const std::string_view text = json_text(value, arena_); !text.empty()) label = text;
+  }
+
+  // Senders that have no time leave it out, or write 0.
+  bool read_time(std::string_view text, ingest::Record& record) {
+    const std::optional<std::int64_t> time_ns = time_in(text);
+    if (!time_ns) {
+      if (!text.empty() && !number_in(text)) return false;
+      all_have_times_ = false;
+      return true;
+    }
+    record.time_ns = time_ns;
+    if (!first_ns_) first_ns_ = time_ns;
+    times_differ_ = times_differ_ || time_ns != first_ns_;
+    return true;
+  }
+
+  void read_message(std::string_view event, ingest::Record& record) {
+    const std::optional<DockerEvent> docker = docker_event(event);
+    record.message = json_text(docker ? docker->line : event, arena_);
+    if (!docker) return;
+    append_member("stream", docker->stream, fields_);
+    if (!docker->tag.empty()) append_member("tag", docker->tag, fields_);
+    if (!docker->attrs.empty()) append_member("attrs", docker->attrs, fields_);
+    if (record.source.empty()) set_label(record.source, docker->tag);
+  }
+
+  bool read_fields(std::string_view fields) {
+    bool fits = fields.empty() || fields.starts_with('{');
+    shape::for_each_member(fields, [&](std::string_view name, std::string_view value) {
+      fits = fits && is_flat(value);
+      append_member(field_name(name), value, fields_);
+    });
+    return fits;
+  }
+
+  const ingest::Record& defaults_;
+  ingest::Records& records_;
+  event::Arena arena_;  // Texts without their escapes: no more than the body.
+  std::string fields_;
+  std::optional<std::int64_t> first_ns_;
+  bool times_differ_ = false;
+  bool all_have_times_ = true;
+};
+
+}  // namespace
+
+Events read_events(std::string_view body, const ingest::Record& defaults,
+                   ingest::Records& records) {
+  EventReader reader(defaults, records);
+  JsonValues values(body);
+  std::optional<Answer> fault;
+  while (!fault && !records.is_too_large()) {
+    const std::string_view object = values.next();
+    if (object.empty()) break;
+    fault = reader.read(object);
+  }
+  if (values.is_broken()) fault = Answer{Code::kInvalidFormat, values.fault()};
+  if (fault)
+    fault->event_number = records.size();
+  else if (records.size() == 0)
+    fault = Answer{Code::kNoData};
+  return {.fault = std::move(fault), .is_unmistakable = reader.is_unmistakable()};
+}
+
+}  // namespace lynxdb::doors::hec

@@ -1,0 +1,62 @@
+// Datadog's intake of logs, and its check of a key.
+#include "doors/datadog/logs.h"
+#include "doors/json_values.h"
+#include "server/doors/door_words.h"
+#include "server/doors/http_door.h"
+#include "server/routes/routes.h"
+
+namespace lynxdb::server {
+namespace {
+
+namespace datadog = doors::datadog;
+
+Result<> decode_datadog(const Request& request, std::string_view body, const ingest::IngestLimits&,
+                        ingest::Records& records, ingest::Origin&) {
+  const datadog::Shared shared{
+      .ddtags = request.query.get("ddtags"),
+      .ddsource = request.query.get("ddsource"),
+      .service = request.query.get("service"),
+      .hostname = request.query.get("hostname"),
+      .time_ns = doors::time_in(request.headers.get("dd-message-timestamp"))};
+  if (!has_media_type(request, "text/plain")) return datadog::read_logs(body, shared, records);
+  datadog::read_text_logs(body, shared, records);
+  return {};
+}
+
+Response datadog_answer(const Request&, const ingest::RecordsOutcome& outcome) {
+  Response response;
+  response.status = 202;
+  response.body = datadog::accepted_json(outcome);
+  return response;
+}
+
+Response datadog_refusal(const Request&, const ApiError& error) {
+  Response response;
+  response.status = error.code == "INVALID_TOKEN" ? 403 : error.status;
+  response.body = datadog::error_json(
+      response.status, reason_phrase(response.status),
+      error.code == "AUTH_REQUIRED" ? "send an API key in the header DD-API-KEY" : one_line(error));
+  return response;
+}
+
+void confirm_datadog_key(const ExchangePtr& exchange) {
+  Response response;
+  response.body = R"({"valid":true})";
+  exchange->respond(std::move(response));
+}
+
+}  // namespace
+
+void add_datadog_routes(Router& router, Api& api) {
+  const HttpDoor door{
+      .decode = decode_datadog, .answer = datadog_answer, .refusal = datadog_refusal};
+  for (const char* pattern : {"/api/v2/logs", "/v1/input"})
+    router.add(door_route(pattern, door, api.ingest));
+  router.add({.method = Method::kGet,
+              .pattern = "/api/v1/validate",
+              .needs = auth::Permission::kIngest,
+              .handler = confirm_datadog_key,
+              .refusal = datadog_refusal});
+}
+
+}  // namespace lynxdb::server
