@@ -68,8 +68,10 @@ bool parse_arguments(Context& context, const AggregateName& name, Aggregate& agg
   Cursor& cursor = context.cursor;
   std::vector<ExprPtr> arguments;
   bool was_eval = false;
-  if (cursor.peek() == '*' && name.canonical == "count")
-    return context.fail_here("expected ')'", "count");
+  if (name.canonical == "count" && cursor.accept('*')) {
+    aggregate.output = "count";
+    return cursor.accept(')') || context.fail_here("expected ')'");
+  }
   if (cursor.peek() != ')') {
     do {
       ExprPtr argument = parse_aggregate_argument(context, &was_eval);
@@ -163,12 +165,17 @@ bool parse_aggregate_clause(Context& context, std::string_view command, Aggregat
   Cursor& cursor = context.cursor;
   const Span first = context.token_span();
   bool after_comma = false;
+  bool has_by = false;
   while (!context.at_command_end()) {
     if (at_option(context)) {
       if (!read_option()) return false;
-    } else if (clause.by.empty() && cursor.next_is("by") && !after_comma) {
-      cursor.accept_keyword("by");
-      if (!parse_by_keys(context, clause.by)) return false;
+    } else if (command == "chart" && clause.by.empty() && cursor.accept_keyword("over")) {
+      if (!parse_by_key(context, clause.by.emplace_back())) return false;
+    } else if (!has_by && !after_comma && cursor.accept_keyword("by")) {
+      has_by = true;
+      std::vector<ByKey> keys;
+      if (!parse_by_keys(context, keys)) return false;
+      clause.by.insert(clause.by.end(), keys.begin(), keys.end());
     } else if (!clause.by.empty()) {
       return context.fail_here(fmt::format("unexpected text in {}", command));
     } else {

@@ -16,8 +16,9 @@ struct AggregateClause {
 };
 
 // Reads to the end of the command: aggregates, `by` keys and options in any order but that keys end
-// what follows `by`. `read_option` is called with the cursor on `name =`. False, with an error
-// recorded, on a mistake, without an aggregate, and when two outputs have one name.
+// what follows `by`; for chart, `over` names the first key. `read_option` is called with the cursor
+// on `name =`. False, with an error recorded, on a mistake, without an aggregate, and when two
+// outputs have one name.
 bool parse_aggregate_clause(Context& context, std::string_view command, AggregateClause& clause,
                             const std::function<bool()>& read_option);
 

@@ -17,6 +17,9 @@
 namespace lynxdb::spl2 {
 namespace {
 
+// Of functions that nodes of the newest level may lack: they run where the query was asked.
+constexpr base::FeatureLevel kNoLevelYet{base::number_of(base::kNewestFeatureLevel) + 1};
+
 std::string count_text(std::size_t count) {
   return count == 1 ? "1 argument" : fmt::format("{} arguments", count);
 }
@@ -178,6 +181,9 @@ ExprPtr parse_call(Context& context, std::size_t name_end) {
   if (call.name == "template") context.needs = std::max(context.needs, base::FeatureLevel::kKeys);
   if (call.name == "haspattern")
     context.needs = std::max(context.needs, base::FeatureLevel::kSavedSearches);
+  if (call.name == "printf" || call.name == "urldecode" ||
+      (call.name == "tostring" && call.args.size() > 1))
+    context.needs = kNoLevelYet;
   call.call_text = call_text(cursor.text().substr(start, cursor.position() - start));
   return finish(context, std::move(call), start);
 }

@@ -119,7 +119,7 @@ TEST(Commands, StatsSaysWhatIsWrong) {
   EXPECT_EQ(error_of("stats count, count"), "two columns are named 'count'; AS another_name");
   EXPECT_EQ(error_of("stats count AS x, sum(y) AS z by x"),
             "two columns are named 'x'; AS another_name");
-  EXPECT_EQ(error_of("stats count(*)"), "expected ')' before '*'; count");
+  EXPECT_EQ(canonical("stats count(*)"), canonical("stats count"));
   EXPECT_EQ(error_of("stats avg(x, y)"), "avg() takes 1 argument, not 2");
   EXPECT_EQ(error_of("stats perc(x)"), "perc() takes a field and a number, not 1; perc(field, 95)");
   EXPECT_EQ(error_of("stats perc(x, 101)"),
@@ -175,12 +175,10 @@ TEST(Commands, TopTakesOneFieldAndGroups) {
   EXPECT_THAT(top.by, ElementsAre("host", "user"));
   EXPECT_EQ(only_command<TopCommand>("top limit=3 f").limit, 3U);
   EXPECT_TRUE(only_command<TopCommand>("rare f").rare);
-  EXPECT_EQ(error_of("top a, b"),
-            "top takes one field: unexpected text before ','; top a by another_field");
+  EXPECT_EQ(error_of("top a, a"), "top: two columns are named 'a'");
   EXPECT_EQ(error_of("top"), "top needs a field at the end");
   for (const char* twice : {"top 1 limit=2 k", "top limit=2 1 k", "top 1 2 k", "rare 3 k limit=3"})
     EXPECT_EQ(error_of(twice), "the limit is given twice") << twice;
-  EXPECT_EQ(error_of("top limit=0 k"), "the limit must be at least 1");
   EXPECT_EQ(error_of("top k by a by b"), "'by' is given twice: its keys are one list; by a, b");
   EXPECT_EQ(error_of("top k limit=2 limt=3"), "top has no option 'limt'; limit");
 }
@@ -193,7 +191,7 @@ TEST(Commands, RexFindsItsGroups) {
   EXPECT_EQ(rex.max_match, 0U);
   EXPECT_THAT(error_of("rex \"a(b)\""), HasSubstr("rex needs a named group; (?P<name>"));
   EXPECT_THAT(error_of("rex \"(?P<a>x)(?!y)\""), HasSubstr("look-around"));
-  EXPECT_THAT(error_of("rex mode=sed \"s/a/b/\""), HasSubstr("not supported yet"));
+  EXPECT_THAT(error_of("rex mode=sed \"y/a/b/\""), HasSubstr("takes s/regex/new/"));
   EXPECT_EQ(marked_by_error("rex field=x \"a(b)\""), "\"a(b)\"");
 }
 
@@ -257,7 +255,7 @@ TEST(Commands, UnknownOnesGetASuggestion) {
   EXPECT_THAT(error_of("unpack_json"), HasSubstr("not supported yet"));
   EXPECT_THAT(error_of("pack_json into x"), HasSubstr("not supported yet"));
   EXPECT_THAT(error_of("a | makeresults"), HasSubstr("not supported yet"));
-  EXPECT_THAT(error_of("a | chart count over x by y"), HasSubstr("not supported yet; stats"));
+  EXPECT_THAT(error_of("a | union x"), HasSubstr("not supported yet; multisearch"));
   EXPECT_EQ(error_of("a | tstats count"), "command 'tstats' is not supported; stats");
   EXPECT_EQ(error_of("a | lookup x"), "command 'lookup' is not supported; join field [ ... ]");
   EXPECT_EQ(error_of("a | `macro(1)`"), "macros are not supported; write the macro's text");

@@ -38,11 +38,33 @@ bool parse_streamstats_command(Context& context, std::string_view word,
                                std::vector<Command>& commands);
 bool parse_timechart_command(Context& context, std::string_view word,
                              std::vector<Command>& commands);
-bool parse_top_command(Context& context, std::string_view word, std::vector<Command>& commands);
 bool parse_xyseries_command(Context& context, std::string_view word,
                             std::vector<Command>& commands);
 bool parse_transaction_command(Context& context, std::string_view word,
                                std::vector<Command>& commands);
+
+// top_command.cc, chart_command.cc
+bool parse_top_command(Context& context, std::string_view word, std::vector<Command>& commands);
+bool parse_chart_command(Context& context, std::string_view word, std::vector<Command>& commands);
+
+// table_commands.cc
+bool parse_totals_command(Context& context, std::string_view word, std::vector<Command>& commands);
+bool parse_transpose_command(Context& context, std::string_view word,
+                             std::vector<Command>& commands);
+bool parse_accum_command(Context& context, std::string_view word, std::vector<Command>& commands);
+bool parse_delta_command(Context& context, std::string_view word, std::vector<Command>& commands);
+bool parse_filldown_command(Context& context, std::string_view word,
+                            std::vector<Command>& commands);
+
+// eval_commands.cc
+bool parse_convert_command(Context& context, std::string_view word, std::vector<Command>& commands);
+bool parse_makemv_command(Context& context, std::string_view word, std::vector<Command>& commands);
+bool parse_nomv_command(Context& context, std::string_view word, std::vector<Command>& commands);
+bool parse_replace_command(Context& context, std::string_view word, std::vector<Command>& commands);
+bool parse_spath_command(Context& context, std::string_view word, std::vector<Command>& commands);
+bool parse_strcat_command(Context& context, std::string_view word, std::vector<Command>& commands);
+// `rex` holds the script of mode=sed in place of a regex.
+bool add_sed_command(Context& context, const RexCommand& rex, std::vector<Command>& commands);
 
 // log_commands.cc
 bool parse_patterns_command(Context& context, std::string_view word,

@@ -204,6 +204,7 @@ Failure fail_operand(Context& context) {
   if (c == '[')
     return context.fail_here("a subsearch cannot stand in an expression: expected a value",
                              "join or a CTE");
+  if (c == '.' && is_name_start(cursor.at(cursor.position() + 1))) return fail_leading_dot(context);
   if (c == '!') return context.fail_here("expected a value", "NOT");
   if (c == '|' && cursor.at(cursor.position() + 1) == '|')
     return context.fail(cursor.span(cursor.position(), cursor.position() + 2),

@@ -79,7 +79,6 @@ bool parse_rename_pair(Context& context, RenameCommand& command, std::set<std::s
   return context.allows_names(command.pairs.size());
 }
 
-// rex writes the named groups of its regex.
 bool set_regex(Context& context, RexCommand& command) {
   Cursor& cursor = context.cursor;
   const std::size_t start = cursor.position();
@@ -87,6 +86,11 @@ bool set_regex(Context& context, RexCommand& command) {
   if (!regex) return false;
   command.regex = *std::move(regex);
   command.regex_span = cursor.span_from(start);
+  return true;
+}
+
+// rex writes the named groups of its regex.
+bool find_groups(Context& context, RexCommand& command) {
   command.ascii_words = has_ascii_words(context);
   RegexScan scan = scan_regex(command.regex);
   if (!check_regex(context, command.regex, command.regex_span)) return false;
@@ -98,13 +102,11 @@ bool set_regex(Context& context, RexCommand& command) {
 }
 
 bool parse_rex_option(Context& context, RexCommand& command) {
-  const Span span = context.token_span();
   const std::optional<std::string> name =
       read_option_name(context, "rex", {"field", "max_match", "mode"});
   if (!name) return false;
   if (*name == "mode")
-    return context.fail(span, "rex mode=sed is not supported yet",
-                        "eval field = replace(field, \"regex\", \"new\")");
+    return context.cursor.accept_keyword("sed") || context.fail_here("expected sed");
   if (*name == "max_match") {
     const std::optional<std::uint64_t> count = read_count(context);
     if (count) command.max_match = *count;
@@ -125,23 +127,6 @@ Literal fill_value(const OptionValue& value) {
   return value.text;
 }
 
-bool set_bin_span(Context& context, BinCommand& command) {
-  const std::optional<OptionValue> value = read_value(context);
-  if (!value) return false;
-  command.time_span = parse_time_span(value->text);
-  if (command.time_span) return true;
-  const std::optional<Literal> number = parse_number(value->text);
-  const auto* whole = number ? std::get_if<std::int64_t>(&*number) : nullptr;
-  const auto* real = number ? std::get_if<double>(&*number) : nullptr;
-  if (whole != nullptr)
-    command.number_span = static_cast<double>(*whole);
-  else if (real != nullptr)
-    command.number_span = *real;
-  command.number_span_is_int = whole != nullptr;
-  if (command.number_span && *command.number_span > 0) return true;
-  return context.fail(value->span, fmt::format("'{}' is no span", value->text), "5m, 1h or 100");
-}
-
 }  // namespace
 
 bool parse_eval_command(Context& context, std::string_view, std::vector<Command>& commands) {
@@ -160,6 +145,10 @@ bool parse_eval_command(Context& context, std::string_view, std::vector<Command>
 
 bool parse_fields_command(Context& context, std::string_view word, std::vector<Command>& commands) {
   Cursor& cursor = context.cursor;
+  if (word == "extract" && (context.at_command_end() || at_option(context)))
+    return context.fail(context.token_span(),
+                        "key=value pairs are fields already; other forms need a regex",
+                        R"re(rex "total = (?<total>\d+)")re");
   FieldsCommand command;
   command.table = word == "table";
   if (!command.table && cursor.accept('-'))
@@ -200,6 +189,9 @@ bool parse_rex_command(Context& context, std::string_view, std::vector<Command>&
     }
   }
   if (command.regex_span.length == 0) return context.fail_here("rex needs a regex in quotes");
+  if (std::ranges::count(context.seen_options, "mode") > 0)
+    return add_sed_command(context, command, commands);
+  if (!find_groups(context, command)) return false;
   commands.push_back({.node = std::move(command), .name = "rex"});
   return true;
 }
@@ -235,7 +227,7 @@ bool parse_bin_command(Context& context, std::string_view, std::vector<Command>&
     if (at_option(context)) {
       const std::optional<std::string> name = read_option_name(context, "bin", {"span", "tz"});
       if (!name) return false;
-      if (!(*name == "tz" ? read_zone(context, command.zone) : set_bin_span(context, command)))
+      if (!(*name == "tz" ? read_zone(context, command.zone) : read_bin_span(context, command)))
         return false;
     } else if (command.field.empty()) {
       std::optional<FieldName> field = parse_field_name(context, false);

@@ -8,6 +8,7 @@
 #include "spl2/call_text.h"
 #include "spl2/expression_nodes.h"
 #include "spl2/expression_parser.h"
+#include "spl2/habit_hints.h"
 #include "spl2/option_parser.h"
 
 namespace lynxdb::spl2 {
@@ -45,30 +46,10 @@ Failure fail_name(Context& context) {
     const std::string_view word = cursor.word_at(cursor.position());
     return context.fail_here("expected a field name", fmt::format("\"{}\"", word));
   }
+  if (c == '.' && is_name_start(cursor.at(cursor.position() + 1))) return fail_leading_dot(context);
   if (c == '*')
     return context.fail_here("expected a field name: '*' works in fields and table only");
   return context.fail_here("expected a field name");
-}
-
-bool parse_by_key(Context& context, ByKey& key) {
-  Cursor& cursor = context.cursor;
-  cursor.skip_space();
-  const std::size_t start = cursor.position();
-  const std::size_t call_end = call_name_end(cursor, start);
-  if (call_end > start) {
-    key.expr = parse_call(context, call_end);
-    if (!key.expr) return false;
-    key.output = key.expr->call_text;
-  } else {
-    std::optional<FieldName> field = parse_field_name(context, false);
-    if (!field) return false;
-    Expr node{.kind = ExprKind::kField, .name = field->name};
-    key.expr = finish(context, std::move(node), start);
-    key.output = std::move(field->name);
-  }
-  if (!parse_alias(context, key.output)) return false;
-  key.span = cursor.span_from(start);
-  return true;
 }
 
 }  // namespace
@@ -87,6 +68,12 @@ std::optional<FieldName> parse_field_name(Context& context, bool globs) {
   return FieldName{.name = std::string(name),
                    .glob = name.find('*') != std::string_view::npos,
                    .span = cursor.span_from(start)};
+}
+
+bool read_field(Context& context, std::string& name) {
+  std::optional<FieldName> field = parse_field_name(context, false);
+  if (field) name = std::move(field->name);
+  return field.has_value();
 }
 
 bool parse_field_list(Context& context, bool globs, std::string_view stop,
@@ -134,6 +121,27 @@ Failure fail_second_by(Context& context, std::string_view last) {
   const std::size_t end = next.find_first_of(" \t\r\n,|]");
   return context.fail(span, "'by' is given twice: its keys are one list",
                       fmt::format("by {}, {}", last, next.empty() ? "k" : next.substr(0, end)));
+}
+
+bool parse_by_key(Context& context, ByKey& key) {
+  Cursor& cursor = context.cursor;
+  cursor.skip_space();
+  const std::size_t start = cursor.position();
+  const std::size_t call_end = call_name_end(cursor, start);
+  if (call_end > start) {
+    key.expr = parse_call(context, call_end);
+    if (!key.expr) return false;
+    key.output = key.expr->call_text;
+  } else {
+    std::optional<FieldName> field = parse_field_name(context, false);
+    if (!field) return false;
+    Expr node{.kind = ExprKind::kField, .name = field->name};
+    key.expr = finish(context, std::move(node), start);
+    key.output = std::move(field->name);
+  }
+  if (!parse_alias(context, key.output)) return false;
+  key.span = cursor.span_from(start);
+  return true;
 }
 
 bool parse_by_keys(Context& context, std::vector<ByKey>& keys) {

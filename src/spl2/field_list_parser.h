@@ -11,6 +11,7 @@ namespace lynxdb::spl2 {
 
 // A name, quoted or not, or an aggregate's text. nullopt, with an error recorded, if there is none.
 std::optional<FieldName> parse_field_name(Context& context, bool globs);
+bool read_field(Context& context, std::string& name);
 
 // Fields separated by commas (or spaces, with a hint) up to the end of the command, an option, `[`
 // or the keyword `stop`. False, with an error recorded, on a mistake. May be empty.
@@ -26,6 +27,7 @@ bool parse_alias(Context& context, std::string& name);
 
 // At a second `by` behind the key `last`.
 Failure fail_second_by(Context& context, std::string_view last);
+bool parse_by_key(Context& context, ByKey& key);
 // The keys behind `by`.
 bool parse_by_keys(Context& context, std::vector<ByKey>& keys);
 

@@ -10,10 +10,7 @@
 namespace lynxdb::spl2 {
 
 bool parse_search_command(Context& context, std::string_view, std::vector<Command>& commands) {
-  SearchPtr expr = parse_search(context, commands.empty());
-  if (!expr) return false;
-  commands.push_back({.node = SearchCommand{std::move(expr)}, .name = "search"});
-  return true;
+  return parse_search_with_joins(context, commands);
 }
 
 bool parse_where_command(Context& context, std::string_view, std::vector<Command>& commands) {

@@ -25,7 +25,9 @@ constexpr std::array kFunctions{
     Signature{"isnull", 1, 1},
     Signature{"isnotnull", 1, 1},
     Signature{"tonumber", 1, 2, kBase, 1},
-    Signature{"tostring", 1, 1},
+    Signature{"tostring", 1, 2},
+    Signature{"printf", 1, kAny},
+    Signature{"urldecode", 1, 1},
     Signature{"tobool", 1, 1},
     Signature{"isnum", 1, 1},
     Signature{"isint", 1, 1},
@@ -106,8 +108,6 @@ struct Missing {
 };
 
 constexpr std::array kMissingFunctions{
-    Missing{"urldecode", {}},
-    Missing{"printf", {}},
     Missing{"md5", {}},
     Missing{"sha1", {}},
     Missing{"sha256", {}},
@@ -124,7 +124,7 @@ constexpr std::array kMissingFunctions{
     Missing{"ifnull", "coalesce(a, b)"},
     Missing{"nvl", "coalesce(a, b)"},
     Missing{"regexp_match", "match(text, regex)"},
-    Missing{"searchmatch", "| search ..."},
+    Missing{"searchmatch", "ilike(_raw, \"%word%\"), or | search ..."},
     Missing{"in", "field IN (a, b)"},
     Missing{"eval", "write the expression itself"},
     Missing{"date_trunc", "time_bucket(_time, \"1h\")"},
@@ -132,14 +132,14 @@ constexpr std::array kMissingFunctions{
 };
 
 constexpr std::array kMissingAggregates{
-    Missing{"estdc", "dc(field)"},
     Missing{"earliest_time", "min(_time)"},
     Missing{"latest_time", "max(_time)"},
     Missing{"rate", {}},
-    Missing{"per_second", {}},
-    Missing{"per_minute", {}},
-    Missing{"per_hour", {}},
-    Missing{"per_day", {}},
+    Missing{"per_second", "timechart span=1m count | eval rate = count / 60"},
+    Missing{"per_minute", "timechart span=1m count"},
+    Missing{"per_hour", "timechart span=1h count"},
+    Missing{"per_day", "timechart span=1d count"},
+    Missing{"sparkline", "timechart count by field"},
     Missing{"c", "count(field)"},
     Missing{"variance", "var(field)"},
     Missing{"stddev", "stdev(field)"},
@@ -199,7 +199,8 @@ std::optional<AggregateName> find_aggregate(std::string_view name) {
   if (name == "count")
     return AggregateName{.canonical = "count", .percentile = {}, .arguments_min = 0};
   if (name == "mean") return AggregateName{.canonical = "avg", .percentile = {}};
-  if (name == "distinct_count") return AggregateName{.canonical = "dc", .percentile = {}};
+  if (name == "distinct_count" || name == "estdc")
+    return AggregateName{.canonical = "dc", .percentile = {}};
   if (name == "median") return AggregateName{.canonical = "perc", .percentile = 50};
   if (name == "perc" || name == "percentile")
     return AggregateName{

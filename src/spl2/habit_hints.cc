@@ -52,6 +52,14 @@ bool looks_like_list(const SearchPattern& value) {
          std::ranges::all_of(text, [](char c) { return c == ',' || is_name_char(c); });
 }
 
+// `level:error`, as Lucene has it. Not `12:30`, `http://x` and `std::move`.
+bool looks_like_lucene_term(std::string_view text) {
+  const std::size_t colon = text.find(':');
+  return colon != std::string_view::npos && colon > 1 && colon == text.rfind(':') &&
+         colon + 1 < text.size() && text[colon + 1] != '/' && text[colon + 1] != '\\' &&
+         std::ranges::all_of(text.substr(0, colon), is_name_start);
+}
+
 void hint_at_network(Context& context, const std::string& field, const std::string& text,
                      Span span) {
   if (looks_like_network(text))
@@ -70,6 +78,11 @@ void hint_at_word(Context& context, const SearchPattern& word, Span span) {
   else if (is_bare && text[0] == '.' && text.find("==") != std::string::npos)
     context.hint(span, fmt::format("fields have no dot in front: write {}=VALUE",
                                    text.substr(1, text.find("==") - 1)));
+  else if (const std::size_t colon = text.find(':'); !word.quoted && looks_like_lucene_term(text))
+    context.hint(span, fmt::format("'{}' is looked for as text; to test a field, write {}{}{}",
+                                   text, text.substr(0, colon),
+                                   text[colon + 1] == '<' || text[colon + 1] == '>' ? "" : "=",
+                                   text.substr(colon + 1)));
   else if (looks_like_regex(text))
     context.hint(span, fmt::format("a search knows only the wildcard *; for a regular expression, "
                                    "write | regex \"{}\"",
@@ -89,6 +102,14 @@ void hint_at_value(Context& context, const SearchExpr& term, const SearchPattern
 }
 
 }  // namespace
+
+Failure fail_leading_dot(Context& context) {
+  const Cursor& cursor = context.cursor;
+  const std::size_t dot = cursor.position();
+  const std::size_t end = cursor.expression_name_end(dot + 1);
+  return context.fail(cursor.span(dot, end), "fields have no dot in front",
+                      std::string(cursor.text().substr(dot + 1, end - dot - 1)));
+}
 
 void hint_at_habits(Context& context, const SearchExpr& term) {
   if (term.kind == SearchKind::kText) hint_at_word(context, term.values.front(), term.span);

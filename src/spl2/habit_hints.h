@@ -11,4 +11,7 @@ void hint_at_habits(Context& context, const SearchExpr& term);
 // Of a comparison.
 void hint_at_habits(Context& context, const Expr& left, Op op, const Expr& right);
 
+// At `.level`, as jq has it.
+Failure fail_leading_dot(Context& context);
+
 }  // namespace lynxdb::spl2

@@ -16,6 +16,9 @@ using ::testing::IsEmpty;
 TEST(HabitHints, SayWhatToWrite) {
   const std::pair<const char*, const char*> cases[] = {
       {"error -timeout", "NOT timeout"},
+      {"level:error", "write level=error"},
+      {"status:>=500", "write status>=500"},
+      {"a OR b c", "(a OR b) c"},
       {"!timeout", "NOT timeout"},
       {"Failed.*root", R"(| regex "Failed.*root")"},
       {R"("port \d+")", R"(| regex "port \d+")"},
@@ -39,11 +42,41 @@ TEST(HabitHints, SayWhatToWrite) {
 }
 
 TEST(HabitHints, LeavePlainSearchesAlone) {
-  for (const char* query :
-       {"10.0.*", "com.example.*", "org.apache.*Exception", R"(C:\data)", "-1", R"("-Xmx")", ".php",
-        "path=a/8", R"(tags="a,b")", "where a=b-1-2", R"(where _time>"12:30")",
-        "cache stats updated", "no stats", R"(a "stats" count)", "no such table users"})
+  for (const char* query : {"10.0.*",
+                            "com.example.*",
+                            "org.apache.*Exception",
+                            R"(C:\data)",
+                            "-1",
+                            R"("-Xmx")",
+                            ".php",
+                            "path=a/8",
+                            R"(tags="a,b")",
+                            "where a=b-1-2",
+                            R"(where _time>"12:30")",
+                            "cache stats updated",
+                            "no stats",
+                            R"(a "stats" count)",
+                            "no such table users",
+                            "12:30",
+                            "http://a",
+                            "std::move",
+                            "error:",
+                            R"("a:b")",
+                            "(a b) OR c",
+                            "(a OR b) c"})
     EXPECT_THAT(hints_of(query), IsEmpty()) << query;
+}
+
+TEST(HabitHints, FieldsHaveNoDotInFront) {
+  for (const char* query : {"where .user.id > 5", "stats count by .user.id"})
+    EXPECT_EQ(error_of(query), "fields have no dot in front; user.id") << query;
+}
+
+// Nodes of the last release must be able to read what they are sent.
+TEST(HabitHints, SplunkCommandsStandForOlderOnes) {
+  EXPECT_EQ(canonical("| chart estdc(u) AS n over a"), canonical("stats dc(u) AS n by a"));
+  EXPECT_GT(query_of("eval a = tostring(b, \"hex\")").needs, base::kNewestFeatureLevel);
+  EXPECT_EQ(query_of("eval a = tostring(b)").needs, base::FeatureLevel::kFirst);
 }
 
 TEST(HabitHints, ABarBetweenWordsWasMeantAsOr) {

@@ -33,8 +33,8 @@ bool is_typing_mistake(std::string_view word, std::string_view command) {
 // The command that `word` may have been meant for, or "".
 std::string meant_by(std::string_view word) {
   // Commands that are words at the start of a query, though nobody looks for them.
-  constexpr std::array<std::string_view, 6> kNeedPipe = {"regex",    "unroll", "mvexpand",
-                                                         "patterns", "facets", "spotlight"};
+  constexpr std::array<std::string_view, 7> kNeedPipe = {
+      "chart", "regex", "unroll", "mvexpand", "patterns", "facets", "spotlight"};
   if (is_one_of(kNeedPipe, word)) return std::string(word);
   // They hold pipelines, which are not to be read twice; `from` is no command here.
   constexpr std::array<std::string_view, 4> kLeftOut = {"append", "join", "multisearch", "from"};

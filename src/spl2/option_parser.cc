@@ -81,6 +81,29 @@ std::optional<std::uint64_t> read_count(Context& context, std::uint64_t min,
   return count;
 }
 
+bool read_bin_span(Context& context, BinCommand& command) {
+  const std::optional<OptionValue> value = read_value(context);
+  if (!value) return false;
+  command.time_span = parse_time_span(value->text);
+  if (command.time_span) return true;
+  const std::optional<Literal> number = parse_number(value->text);
+  const auto* whole = number ? std::get_if<std::int64_t>(&*number) : nullptr;
+  const auto* real = number ? std::get_if<double>(&*number) : nullptr;
+  if (whole != nullptr)
+    command.number_span = static_cast<double>(*whole);
+  else if (real != nullptr)
+    command.number_span = *real;
+  command.number_span_is_int = whole != nullptr;
+  if (command.number_span && *command.number_span > 0) return true;
+  return context.fail(value->span, fmt::format("'{}' is no span", value->text), "5m, 1h or 100");
+}
+
+bool read_text(Context& context, std::string& text) {
+  std::optional<OptionValue> value = read_value(context);
+  if (value) text = std::move(value->text);
+  return value.has_value();
+}
+
 bool read_bool(Context& context, bool& value) {
   const std::optional<OptionValue> text = read_value(context);
   if (!text) return false;

@@ -31,9 +31,12 @@ std::optional<OptionValue> read_value(Context& context);
 // `what`: the number's name in errors.
 std::optional<std::uint64_t> read_count(Context& context, std::uint64_t min = 0,
                                         std::string_view what = "the number");
+bool read_text(Context& context, std::string& text);
 bool read_bool(Context& context, bool& value);
 std::optional<std::int64_t> read_duration(Context& context);
 std::optional<TimeSpan> read_time_span(Context& context);
+// A duration or a number.
+bool read_bin_span(Context& context, BinCommand& command);
 // The value of tz=.
 bool read_zone(Context& context, std::string& zone);
 // What a command without tz= has: the zone of the query.

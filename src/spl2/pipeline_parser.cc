@@ -151,12 +151,11 @@ bool PipelineParser::parse_start() {
 bool PipelineParser::parse_leading_search() {
   command_ = "the search";
   const std::size_t start = cursor_.position();
-  SearchPtr expr = parse_search(context_, true);
-  if (!expr) return false;
-  hint_at_meant_command(context_, start, *expr);
+  std::vector<Command>& commands = pipeline_.commands;
+  if (!parse_search_with_joins(context_, commands)) return false;
+  hint_at_meant_command(context_, start, *std::get<SearchCommand>(commands.front().node).expr);
   ++command_count_;
-  pipeline_.commands.push_back(
-      {.node = SearchCommand{std::move(expr)}, .name = "search", .span = cursor_.span_from(start)});
+  for (Command& command : commands) command.span = cursor_.span_from(start);
   take_index();
   return true;
 }
@@ -165,7 +164,7 @@ void PipelineParser::take_index() {
   auto* search = std::get_if<SearchCommand>(&pipeline_.commands.front().node);
   if (search == nullptr || pipeline_.explicit_from) return;
   pipeline_.explicit_from = take_index_sources(context_, search->expr, pipeline_.sources);
-  if (!search->expr) pipeline_.commands.clear();
+  if (!search->expr) pipeline_.commands.erase(pipeline_.commands.begin());
 }
 
 bool PipelineParser::parse_from() {
@@ -273,6 +272,9 @@ bool PipelineParser::parse_command(std::string_view written) {
   const std::size_t before = commands.size();
   context_.seen_options.clear();
   if (!parse(context_, command_, commands)) return false;
+  if (commands.size() > 2 * context_.options.commands_max)
+    return context_.fail(span, fmt::format("the commands of a pipeline stand for at most {} steps",
+                                           2 * context_.options.commands_max));
   for (std::size_t i = before; i < commands.size(); ++i) {
     commands[i].span = cursor_.span_from(start);
     note_made_fields(context_, commands[i]);

@@ -2,14 +2,16 @@
 
 #include <utility>
 
+#include "spl2/ascii_case.h"
 #include "spl2/command_parsers.h"
 #include "spl2/field_list_parser.h"
 #include "spl2/option_parser.h"
+#include "spl2/rewriter.h"
 
 namespace lynxdb::spl2 {
 namespace {
 
-// `N` or `limit=N`; `count` is left alone if neither is there.
+// `N`, `limit=N` or, as in a shell, `-n N`; `count` is left alone if neither is there.
 bool parse_row_count(Context& context, std::string_view word, std::uint64_t& count) {
   if (context.at_command_end()) return true;
   if (at_option(context)) {
@@ -17,6 +19,9 @@ bool parse_row_count(Context& context, std::string_view word, std::uint64_t& cou
     if (!read_option_name(context, word, {"limit"})) return false;
     context.hint(span, fmt::format("limit= is not needed: write {} N", word));
   }
+  Cursor& cursor = context.cursor;
+  if (cursor.peek() == '-' && cursor.at(cursor.position() + 1) == 'n')
+    cursor.seek(cursor.position() + 2);
   const std::optional<std::uint64_t> number = read_count(context);
   if (!number) return false;
   count = *number;
@@ -32,13 +37,39 @@ bool accept_sign(Cursor& cursor, bool& descending) {
   return true;
 }
 
-bool parse_sort_key(Context& context, SortKey& key) {
+// What a sort needs before and behind it.
+struct SortHelpers {
+  Rewriter out;
+  Names made{};
+};
+
+// A field, or Splunk's num(f), auto(f), str(f) and ip(f).
+bool parse_sorted_field(Context& context, SortHelpers& helpers, std::string& name) {
+  Cursor& cursor = context.cursor;
+  const std::string kind = to_lower(cursor.peek_word());
+  const std::size_t end = cursor.position() + kind.size();
+  if (cursor.at(end) != '(' || (kind != "num" && kind != "auto" && kind != "str" && kind != "ip"))
+    return read_field(context, name);
+  cursor.seek(end + 1);
+  if (!read_field(context, name)) return false;
+  if (!cursor.accept(')')) return context.fail_here("expected ')'");
+  if (kind == "num" || kind == "auto") return true;
+  Rewriter& out = helpers.out;
+  ExprPtr text = out.binary(out.value("_"), Op::kConcat, out.field(name));
+  if (kind == "ip") {  // Three digits for each part.
+    text = out.call("replace", {text, out.value(R"((\d+))"), out.value("00$1")});
+    text = out.call("replace", {text, out.value(R"(0*(\d{3}))"), out.value("$1")});
+  }
+  name = helpers.made.emplace_back(fmt::format("_sort_key{}", helpers.made.size()));
+  out.eval(name, std::move(text));
+  return true;
+}
+
+bool parse_sort_key(Context& context, SortHelpers& helpers, SortKey& key) {
   Cursor& cursor = context.cursor;
   const std::size_t start = (cursor.skip_space(), cursor.position());
   const bool sign = accept_sign(cursor, key.descending);
-  std::optional<FieldName> field = parse_field_name(context, false);
-  if (!field) return false;
-  key.field = std::move(field->name);
+  if (!parse_sorted_field(context, helpers, key.field)) return false;
   key.of_levels = context.level_fields.contains(key.field);
   if (!sign && !context.at_command_end()) {
     if (cursor.accept_keyword("desc"))
@@ -50,17 +81,21 @@ bool parse_sort_key(Context& context, SortKey& key) {
   return true;
 }
 
-bool parse_sort_keys(Context& context, std::vector<SortKey>& keys) {
+bool parse_sort_keys(Context& context, std::vector<Command>& commands) {
+  SortHelpers helpers{Rewriter(context, commands)};
+  std::vector<SortKey> keys;
   Cursor& cursor = context.cursor;
   bool after_comma = false;
   do {
     SortKey key;
-    if (!parse_sort_key(context, key)) return false;
+    if (!parse_sort_key(context, helpers, key)) return false;
     if (!keys.empty() && !after_comma) context.hint(key.span, "separate sort keys with commas");
     keys.push_back(std::move(key));
     if (!context.allows_names(keys.size())) return false;
     after_comma = cursor.accept(',');
-  } while (after_comma || !context.at_command_end());
+  } while (after_comma || !(context.at_command_end() || at_option(context)));
+  helpers.out.add("sort", SortCommand{std::move(keys)});
+  if (!helpers.made.empty()) helpers.out.remove(helpers.made);
   return true;
 }
 
@@ -91,9 +126,11 @@ bool parse_sort_command(Context& context, std::string_view, std::vector<Command>
   if (context.at_command_end()) return context.fail_here("sort needs a field", "sort -field");
   if (cursor.next_is("by") && is_space(cursor.at(cursor.position() + 2)))
     return context.fail(context.token_span(), "sort takes its fields without 'by'", "sort field");
-  SortCommand command;
-  if (!parse_sort_keys(context, command.keys)) return false;
-  commands.push_back({.node = std::move(command), .name = "sort"});
+  const auto read_limit = [&] {
+    return !at_option(context) ||
+           (read_option_name(context, "sort", {"limit"}) && (limit = read_count(context)));
+  };
+  if (!read_limit() || !parse_sort_keys(context, commands) || !read_limit()) return false;
   if (limit.value_or(0) > 0) commands.push_back({.node = HeadCommand{*limit}, .name = "head"});
   return true;
 }
@@ -106,7 +143,13 @@ bool parse_dedup_command(Context& context, std::string_view word, std::vector<Co
     if (!count) return false;
     command.count = *count;
   }
-  if (!parse_names(context, word, "", command.fields)) return false;
+  if (!parse_names(context, word, "sortby", command.fields)) return false;
+  if (context.cursor.accept_keyword("sortby")) {
+    if (context.at_command_end())
+      command.fields.emplace_back("sortby");
+    else if (!parse_sort_keys(context, commands))
+      return false;
+  }
   commands.push_back({.node = std::move(command), .name = "dedup"});
   return true;
 }

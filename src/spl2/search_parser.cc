@@ -3,12 +3,15 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "event/time/time_expression.h"
 #include "spl2/ascii_case.h"
 #include "spl2/habit_hints.h"
 #include "spl2/level_conditions.h"
+#include "spl2/pipeline_parser.h"
+#include "spl2/rewriter.h"
 #include "spl2/search_pattern.h"
 #include "spl2/time_bound.h"
 
@@ -17,8 +20,9 @@ namespace {
 
 class SearchParser {
  public:
-  SearchParser(Context& context, bool leading)
-      : context_(context), cursor_(context.cursor), leading_(leading) {}
+  // `joins`: gets the commands that subsearches stand for; null where none may stand.
+  SearchParser(Context& context, bool leading, std::vector<Command>* joins = nullptr)
+      : context_(context), cursor_(context.cursor), leading_(leading), joins_(joins) {}
 
   SearchPtr parse_or() { return parse_list(SearchKind::kOr); }
 
@@ -26,6 +30,8 @@ class SearchParser {
   SearchPtr parse_list(SearchKind kind);
   SearchPtr parse_not();
   SearchPtr parse_term();
+  bool is_subsearch_at(std::size_t position) const;
+  SearchPtr parse_subsearch_term(bool negated);
   SearchPtr parse_parentheses();
   SearchPtr parse_phrase();
   SearchPtr parse_word();
@@ -53,6 +59,8 @@ class SearchParser {
   Context& context_;
   Cursor& cursor_;
   bool leading_;
+  std::vector<Command>* joins_;
+  bool has_bare_and_ = false;  // Outside of parentheses, in the OR that is being read.
 };
 
 // AND OR NOT count in upper case only, and not as the name of a field: `NOT=5`.
@@ -92,7 +100,8 @@ SearchPtr SearchParser::parse_list(SearchKind kind) {
   SearchExpr node{.kind = kind};
   cursor_.skip_space();
   const std::size_t start = cursor_.position();
-  for (;;) {
+  bool is_one_operand = true;
+  for (;; is_one_operand = false) {
     if (!is_or && !node.args.empty())
       for (const std::string_view word : {"and", "or", "&&"}) hint_at_operator_word(word);
     SearchPtr operand = is_or ? parse_list(SearchKind::kAnd) : parse_not();
@@ -107,10 +116,54 @@ SearchPtr SearchParser::parse_list(SearchKind kind) {
       break;
   }
   if (node.args.size() == 1) return node.args.front();
+  if (!is_or && !is_one_operand) has_bare_and_ = true;
+  if (is_or && !is_one_operand && joins_ != nullptr && !joins_->empty())
+    return context_.fail(cursor_.span_from(start), "a subsearch cannot stand beside OR",
+                         "(a OR b) [ ... ]");
+  if (is_or && has_bare_and_)
+    context_.hint(cursor_.span(cursor_.position(), cursor_.position()),
+                  "AND binds tighter than OR: a OR b c is a OR (b c); for the other reading, write "
+                  "(a OR b) c");
   return finish(std::move(node), start);
 }
 
+// Not `[17]`, which was meant as text.
+bool SearchParser::is_subsearch_at(std::size_t position) const {
+  return joins_ != nullptr && cursor_.at(position) == '[' &&
+         cursor_.at(search_run_end(context_, position + 1, false)) != ']';
+}
+
+// The term itself lets all events pass.
+SearchPtr SearchParser::parse_subsearch_term(bool negated) {
+  const std::size_t start = cursor_.position();
+  Rewriter out(context_, *joins_);
+  const PipelinePtr written = parse_subsearch(context_);
+  if (!written) return nullptr;
+  Names keys = known_columns(written->commands).value_or(Names());
+  std::erase_if(keys, [](const std::string& name) { return name.starts_with('_'); });
+  if (keys.empty())
+    return context_.fail(cursor_.span_from(start),
+                         "a subsearch in a search must name the fields to match",
+                         "[search ... | fields host], or quotes around text in brackets");
+  Pipeline sub = *written;
+  Rewriter inner(context_, sub.commands);
+  inner.table(keys);
+  inner.add("dedup", DedupCommand{1, keys});
+  if (negated) inner.eval("_found", inner.value(true));
+  out.add("join", JoinCommand{negated ? JoinCommand::Type::kLeft : JoinCommand::Type::kInner, keys,
+                              std::make_shared<const Pipeline>(std::move(sub))});
+  if (negated) {
+    out.where(out.call("isnull", {out.field("_found")}));
+    out.remove({"_found"});
+  }
+  return finish({.kind = SearchKind::kAll}, start);
+}
+
 SearchPtr SearchParser::parse_not() {
+  if (is_subsearch_at(cursor_.after_space(cursor_.position()))) {
+    cursor_.skip_space();
+    return parse_subsearch_term(false);
+  }
   if (!next_is_operator_word("NOT")) {
     hint_at_operator_word("not");
     return parse_term();
@@ -119,7 +172,9 @@ SearchPtr SearchParser::parse_not() {
   if (!guard.allowed()) return nullptr;
   const std::size_t start = cursor_.position();
   cursor_.seek(start + 3);
-  SearchPtr operand = parse_not();
+  cursor_.skip_space();
+  if (is_subsearch_at(cursor_.position())) return parse_subsearch_term(true);
+  SearchPtr operand = SearchParser(context_, leading_).parse_not();
   if (!operand) return nullptr;
   SearchExpr node{.kind = SearchKind::kNot};
   node.args.push_back(std::move(operand));
@@ -140,8 +195,8 @@ SearchPtr SearchParser::parse_term() {
     return context_.fail(cursor_.span(start, close + 1), "text in brackets needs quotes",
                          fmt::format("\"{}\"", cursor_.text().substr(start, close + 1 - start)));
   if (c == '[')
-    return context_.fail(context_.token_span(), "a subsearch cannot stand in a search",
-                         "join or a CTE");
+    return context_.fail(context_.token_span(), "a subsearch cannot stand here",
+                         "a [ ... ] or a NOT [ ... ], outside of parentheses");
   if (c == ']') return context_.fail_here("expected a search term");
   return parse_word();
 }
@@ -150,7 +205,7 @@ SearchPtr SearchParser::parse_parentheses() {
   const NestingGuard guard(context_);
   if (!guard.allowed()) return nullptr;
   cursor_.accept('(');
-  SearchPtr inner = parse_or();
+  SearchPtr inner = SearchParser(context_, leading_).parse_or();
   if (!inner) return nullptr;
   if (!cursor_.accept(')')) return context_.fail_here("expected ')'");
   return inner;
@@ -396,6 +451,15 @@ bool finds_escaped_text(const Context& context) {
 
 SearchPtr parse_search(Context& context, bool leading) {
   return SearchParser(context, leading).parse_or();
+}
+
+bool parse_search_with_joins(Context& context, std::vector<Command>& commands) {
+  std::vector<Command> joins;
+  SearchPtr expr = SearchParser(context, commands.empty(), &joins).parse_or();
+  if (!expr) return false;
+  commands.push_back({.node = SearchCommand{std::move(expr)}, .name = "search"});
+  std::ranges::move(joins, std::back_inserter(commands));
+  return true;
 }
 
 }  // namespace lynxdb::spl2

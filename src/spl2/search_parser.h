@@ -11,6 +11,10 @@ namespace lynxdb::spl2 {
 // Null, with an error recorded, if the text is no search.
 SearchPtr parse_search(Context& context, bool leading);
 
+// The same as a command. `[subsearch]` and `NOT [subsearch]` among its terms become joins behind
+// it.
+bool parse_search_with_joins(Context& context, std::vector<Command>& commands);
+
 // Whether text terms are looked for as JSON writes them, too (SearchExpr::finds_escaped).
 bool finds_escaped_text(const Context& context);
 

@@ -147,7 +147,8 @@ TEST(Search, ReportsWhatIsNoSearch) {
   EXPECT_EQ(error_of("f IN (a, b"), "expected ',' or ')' at the end");
   EXPECT_EQ(error_of("\"open"), "the \" is never closed");
   EXPECT_EQ(error_of("\"a b\"=5"), "a text in quotes is no field name; `a b`");
-  EXPECT_EQ(error_of("host=a [search x]"), "a subsearch cannot stand in a search; join or a CTE");
+  EXPECT_THAT(error_of("host=a [search x]"), HasSubstr("must name the fields to match"));
+  EXPECT_THAT(error_of("(a [search x | fields b])"), HasSubstr("cannot stand here"));
   EXPECT_EQ(error_of("host IN ([search x])"),
             "a subsearch cannot stand in a search; join or a CTE");
 }

@@ -1,4 +1,4 @@
-// tonumber, tostring, tobool, typeof and the type tests.
+// tonumber, tostring, printf, urldecode, tobool, typeof and the type tests.
 #include <array>
 #include <charconv>
 #include <cmath>
@@ -6,6 +6,7 @@
 
 #include "execution/expression_memory.h"
 #include "expression/functions/call.h"
+#include "expression/functions/formatting.h"
 #include "expression/functions/function.h"
 #include "expression/nodes/nodes.h"
 #include "expression/nodes/values.h"
@@ -77,8 +78,36 @@ void tostring(Arguments arguments, ColumnBuilder& out) {
   append_made(text_of(arguments[0], scratch), out);
 }
 
-Result<ExpressionPtr> build_tostring(FunctionArguments arguments, const FunctionContext&) {
-  return make_call(std::move(arguments), {.row = tostring, .lists = ListMode::kWhole});
+void append_text_or_null(const std::optional<std::string>& text, ColumnBuilder& out) {
+  if (!text) return out.append_null();
+  append_made(*text, out);
+}
+
+Result<ExpressionPtr> build_tostring(FunctionArguments arguments, const FunctionContext& context) {
+  if (arguments.size() == 1)
+    return make_call(std::move(arguments), {.row = tostring, .lists = ListMode::kWhole});
+  if (const auto style = constant_argument(arguments, 1);
+      style && !is_number_style(event::text(*style)))
+    return context.at_argument(1, Error{ErrorCode::kInvalidArgument, "tostring() has no such style",
+                                        R"("commas", "duration" or "hex")"});
+  const auto row = [](Arguments values, ColumnBuilder& out) {
+    append_text_or_null(styled_number(values[0], event::text(values[1])), out);
+  };
+  return make_call(std::move(arguments), {.row = row});
+}
+
+Result<ExpressionPtr> build_printf(FunctionArguments arguments, const FunctionContext&) {
+  const auto row = [](Arguments values, ColumnBuilder& out) {
+    append_text_or_null(printed(event::text(values[0]), values.subspan(1)), out);
+  };
+  return make_call(std::move(arguments), {.row = row});
+}
+
+Result<ExpressionPtr> build_urldecode(FunctionArguments arguments, const FunctionContext&) {
+  const auto row = [](Arguments values, ColumnBuilder& out) {
+    append_made(url_decoded(event::text(values[0])), out);
+  };
+  return make_call(std::move(arguments), {.row = row});
 }
 
 void tobool(Arguments arguments, ColumnBuilder& out) {
@@ -117,7 +146,9 @@ Result<ExpressionPtr> build_type_test(FunctionArguments arguments, const Functio
 
 constexpr std::array kFunctions = {
     Function{"tonumber", 1, 2, build_tonumber},
-    Function{"tostring", 1, 1, build_tostring},
+    Function{"tostring", 1, 2, build_tostring},
+    Function{"printf", 1, kManyArguments, build_printf},
+    Function{"urldecode", 1, 1, build_urldecode},
     Function{"tobool", 1, 1, build_tobool},
     Function{"typeof", 1, 1, build_typeof},
     Function{"isnum", 1, 1, build_type_test<Type::kInt, Type::kFloat>},

@@ -1,0 +1,189 @@
+// Commands about a result as a whole table: totals, transpose, and from one row to the next.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "spl2/command_parsers.h"
+#include "spl2/field_list_parser.h"
+#include "spl2/option_parser.h"
+#include "spl2/rewriter.h"
+
+namespace lynxdb::spl2 {
+namespace {
+
+bool has_name(const Names& names, const std::string& name) {
+  return std::ranges::find(names, name) != names.end();
+}
+
+struct Totals {
+  bool of_rows = true;
+  bool of_columns = false;
+  std::string name = "Total";
+  std::string label = "Total";
+  std::string label_field{};
+  Names fields{};
+};
+
+bool read_totals(Context& context, std::string_view word, Totals& totals) {
+  while (!context.at_command_end()) {
+    if (!at_option(context)) {
+      if (!parse_names(context, word, "", totals.fields)) return false;
+      continue;
+    }
+    const std::optional<std::string> name =
+        read_option_name(context, word, {"row", "col", "fieldname", "labelfield", "label"});
+    if (!name) return false;
+    const bool is_read = *name == "row"         ? read_bool(context, totals.of_rows)
+                         : *name == "col"       ? read_bool(context, totals.of_columns)
+                         : *name == "label"     ? read_text(context, totals.label)
+                         : *name == "fieldname" ? read_field(context, totals.name)
+                                                : read_field(context, totals.label_field);
+    if (!is_read) return false;
+  }
+  return context.allows_names(totals.fields.size());
+}
+
+void add_row_totals(Rewriter& out, const Totals& totals) {
+  std::vector<ExprPtr> numbers;
+  ExprPtr sum;
+  for (const std::string& name : totals.fields) {
+    numbers.push_back(out.call("tonumber", {out.field(name)}));
+    const ExprPtr term = out.call("coalesce", {numbers.back(), out.value(0)});
+    sum = sum ? out.binary(sum, Op::kAdd, term) : term;
+  }
+  const ExprPtr has_number = out.call("isnotnull", {out.call("coalesce", std::move(numbers))});
+  out.eval(totals.name, out.call("case", {has_number, sum}));
+}
+
+// The last row is doubled, and its copy takes the sums.
+void add_column_totals(Rewriter& out, const Totals& totals, Names columns) {
+  EventstatsCommand sums{{out.aggregate("count", nullptr, "_rows")}, {}};
+  for (const std::string& name : columns)
+    if (has_name(totals.fields, name))
+      sums.aggregates.push_back(out.aggregate("sum", out.field(name), "_sum_" + name));
+  out.add("eventstats", std::move(sums));
+  out.add("streamstats",
+          StreamstatsCommand{.aggregates = {out.aggregate("count", nullptr, "_row")}, .by = {}});
+  const ExprPtr is_last = out.binary(out.field("_row"), Op::kEq, out.field("_rows"));
+  const ExprPtr both = out.call("mvappend", {out.value(0), out.value(1)});
+  out.eval("_copy", out.call("if", {is_last, both, out.value(0)}));
+  out.add("unroll", UnrollCommand{"_copy"});
+  const ExprPtr is_copy = out.binary(out.field("_copy"), Op::kEq, out.value(1));
+  for (const std::string& name : columns) {
+    const ExprPtr total = name == totals.label_field      ? out.value(totals.label)
+                          : has_name(totals.fields, name) ? out.field("_sum_" + name)
+                                                          : out.value({});
+    out.eval(name, out.call("if", {is_copy, total, out.field(name)}));
+  }
+  if (!totals.label_field.empty() && !has_name(columns, totals.label_field)) {
+    out.eval(totals.label_field, out.call("case", {is_copy, out.value(totals.label)}));
+    columns.push_back(totals.label_field);
+  }
+  out.table(columns);
+}
+
+// `f [AS g]`
+bool read_field_and_alias(Context& context, std::string& field, std::string& alias) {
+  return read_field(context, field) && parse_alias(context, alias);
+}
+
+}  // namespace
+
+bool parse_totals_command(Context& context, std::string_view word, std::vector<Command>& commands) {
+  Rewriter out(context, commands);
+  Totals totals{.of_rows = word == "addtotals", .of_columns = word != "addtotals"};
+  if (!read_totals(context, word, totals)) return false;
+  if (totals.fields.empty() && !own_columns(context, word, commands, totals.fields)) return false;
+  if (totals.of_rows) {
+    add_row_totals(out, totals);
+    totals.fields.push_back(totals.name);
+  }
+  if (!totals.of_columns) return true;
+  const std::optional<Names> columns = needed_columns(context, word, commands);
+  if (columns) add_column_totals(out, totals, *columns);
+  return columns.has_value();
+}
+
+bool parse_transpose_command(Context& context, std::string_view word,
+                             std::vector<Command>& commands) {
+  Rewriter out(context, commands);
+  std::optional<std::uint64_t> rows = 0;
+  if (is_digit(context.cursor.peek()) && !(rows = read_count(context))) return false;
+  std::string first_column = "column";
+  std::string header;
+  while (at_option(context)) {
+    const auto name = read_option_name(context, word, {"column_name", "header_field"});
+    if (!name || !read_field(context, *name == "column_name" ? first_column : header)) return false;
+  }
+  std::optional<Names> columns = needed_columns(context, word, commands);
+  if (!columns) return false;
+  std::erase(*columns, header);
+  if (columns->empty()) return context.fail(out.span(), "transpose needs another column");
+  if (*rows > 0) out.add("head", HeadCommand{*rows});
+  out.add("streamstats",
+          StreamstatsCommand{.aggregates = {out.aggregate("count", nullptr, "_row")}, .by = {}});
+  out.eval("_row", header.empty() ? out.binary(out.value("row "), Op::kConcat, out.field("_row"))
+                                  : out.field(header));
+  out.unpivot(*columns);
+  out.eval(first_column, out.field(Rewriter::kName));
+  out.add("xyseries", XyseriesCommand{first_column, "_row", Rewriter::kValue, out.span()});
+  return true;
+}
+
+bool parse_accum_command(Context& context, std::string_view, std::vector<Command>& commands) {
+  Rewriter out(context, commands);
+  std::string name;
+  std::string alias;
+  if (!read_field_and_alias(context, name, alias)) return false;
+  const ExprPtr field = out.field(name);
+  out.add("streamstats",
+          StreamstatsCommand{.aggregates = {out.aggregate("sum", field, "_sum")}, .by = {}});
+  out.eval(alias.empty() ? name : alias,
+           out.call("case", {out.call("isnotnull", {field}), out.field("_sum")}));
+  out.remove({"_sum"});
+  return true;
+}
+
+bool parse_delta_command(Context& context, std::string_view word, std::vector<Command>& commands) {
+  Rewriter out(context, commands);
+  std::string name;
+  std::string alias;
+  std::optional<std::uint64_t> back = 1;
+  const auto read_option = [&] {
+    return !at_option(context) ||
+           (read_option_name(context, word, {"p"}) && (back = read_count(context, 1, "p")));
+  };
+  if (!read_option() || !read_field_and_alias(context, name, alias) || !read_option()) return false;
+  // first() would pass over a null; a text that is no number makes the difference null.
+  const ExprPtr earlier = out.call("coalesce", {out.field(name), out.value("none")});
+  out.add("streamstats", StreamstatsCommand{*back,
+                                            false,
+                                            {out.aggregate("first", earlier, "_earlier"),
+                                             out.aggregate("count", nullptr, "_rows")},
+                                            {}});
+  const ExprPtr is_full =
+      out.binary(out.field("_rows"), Op::kEq, out.value(static_cast<std::int64_t>(*back)));
+  out.eval(
+      alias.empty() ? fmt::format("delta({})", name) : alias,
+      out.call("case", {is_full, out.binary(out.field(name), Op::kSub, out.field("_earlier"))}));
+  out.remove({"_earlier", "_rows"});
+  return true;
+}
+
+bool parse_filldown_command(Context& context, std::string_view word,
+                            std::vector<Command>& commands) {
+  Rewriter out(context, commands);
+  Names names;
+  if (!(context.at_command_end() ? own_columns(context, word, commands, names)
+                                 : parse_names(context, word, "", names)))
+    return false;
+  StreamstatsCommand command;
+  for (const std::string& name : names)
+    if (std::ranges::count(command.aggregates, name, &Aggregate::output) == 0)
+      command.aggregates.push_back(out.aggregate("last", out.field(name), name));
+  out.add("streamstats", std::move(command));
+  return true;
+}
+
+}  // namespace lynxdb::spl2
