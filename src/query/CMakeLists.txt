@@ -30,7 +30,7 @@ lynxdb_module(query
           plan/field_usage.cc plan/plan.cc plan/rewrite.cc plan/scan_filters.cc plan/shape.cc
           run/command_compiler.cc run/parallel.cc run/pipeline_builder.cc run/profile.cc run/shard_text.cc
           run/compare_readings.cc run/context_readings.cc run/misread_values.cc
-          run/missing_fields.cc run/unquoted_values.cc transforms/written_forms.cc
+          run/missing_fields.cc run/unquoted_values.cc transforms/written_forms.cc run/usual_names.cc
   DEPS    base event patterns spl2 execution expression groups)
 
 lynxdb_test(query_operator_test

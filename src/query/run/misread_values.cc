@@ -32,7 +32,9 @@ class ValueWatch final : public Transform {
  public:
   explicit ValueWatch(Hints& hints) : hints_(hints) {}
 
-  bool is_idle() const { return numbers_.empty() && texts_.empty() && source_.empty(); }
+  bool is_idle() const {
+    return numbers_.empty() && texts_.empty() && program_.empty() && source_.empty();
+  }
 
   void operator()(const auto&) {}
   void operator()(const spl2::SearchCommand& command) { collect(*command.expr); }
@@ -53,6 +55,7 @@ class ValueWatch final : public Transform {
     }
     for (const auto& [field, text] : texts_)
       look_for_case(field, text, *resolve_field(batch, field));
+    if (!program_.empty()) look_for_part_of_program(*resolve_field(batch, "app_name"));
     return batch;
   }
 
@@ -62,6 +65,9 @@ class ValueWatch final : public Transform {
       numbers_.insert(search.field);
     if ((search.field == "source" || search.field == "_source") && search.op == spl2::Op::kEq)
       source_ = search.values.front().text;
+    if (search.op == spl2::Op::kEq && !search.values.front().has_wildcard() &&
+        search.field == "app_name")
+      program_ = search.values.front().text;
     for (const spl2::SearchPtr& arg : search.args) collect(*arg);
   }
 
@@ -129,6 +135,17 @@ class ValueWatch final : public Transform {
                       spl2::expression_name(field), spl2::in_quotes(near), spl2::in_quotes(text)));
   }
 
+  // Syslog has `sshd(pam_unix)` and `postfix/smtpd`.
+  void look_for_part_of_program(const event::Column& names) const {
+    for (std::size_t row = 0; row < names.size(); ++row) {
+      const event::ValueView name = names.view(row);
+      if (name.type() == event::Type::kString && name.as_string().starts_with(program_) &&
+          name.as_string().find_first_of("(/", program_.size()) == program_.size())
+        return hints_.add(fmt::format("events have app_name={}; app_name={}* finds these, too",
+                                      spl2::in_quotes(name.as_string()), program_));
+    }
+  }
+
   void look_for_path(const event::Column& sources) const {
     if (event::text(sources.view(0)).ends_with("/" + source_))
       hints_.add(fmt::format("a file's source is its whole path; source=*/{} finds it", source_));
@@ -136,6 +153,7 @@ class ValueWatch final : public Transform {
 
   Hints& hints_;
   std::string source_;
+  std::string program_;
   std::set<std::string> numbers_;
   std::map<std::string, std::string> texts_;
   mutable std::atomic<std::size_t> rows_{0};

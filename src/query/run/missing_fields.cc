@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <cctype>
 #include <span>
 #include <string_view>
 #include <utility>
@@ -12,6 +13,8 @@
 #include "base/suggest.h"
 #include "expression/nodes/field.h"
 #include "query/plan/field_usage.h"
+#include "query/run/usual_names.h"
+#include "spl2/ascii_case.h"
 #include "spl2/name_printer.h"
 
 namespace lynxdb::query {
@@ -136,6 +139,24 @@ std::string missing_column_hint(const spl2::Command& command, const std::string&
                                   : fmt::format("did you mean '{}'?", near));
 }
 
+// "" where no other name comes to mind. Case beats meaning, which beats spelling: `pid` is `procid`
+// rather than `uid`.
+std::string other_name_hint(const std::string& name, const std::vector<std::string_view>& known) {
+  if (const std::string_view expression = date_part_expression(name); !expression.empty())
+    return fmt::format("no field '{0}' found; this makes it: | eval {0} = {1}", name, expression);
+  std::string near = nearest(name, known);
+  const std::string usual = usual_name_for(name, known);
+  const bool is_other_field = !usual.empty() && !usual.starts_with('_');
+  if (near.empty() || (is_other_field && !spl2::equal_ignoring_case(near, name))) near = usual;
+  return near.empty() ? "" : fmt::format("no field '{}' found; did you mean '{}'?", name, near);
+}
+
+std::string rex_hint(const std::string& name) {
+  return fmt::format(
+      R"re(if the text has '{0} = 42' or '{0}: 42', this makes a field of it: | rex "{0}\s*[=:]\s*(?<{0}>[^\s,;]+)")re",
+      name);
+}
+
 }  // namespace
 
 std::vector<std::string> missing_column_hints(const spl2::Command& command, const Shape& before) {
@@ -177,7 +198,7 @@ TransformPtr MissingFields::watch() const {
 }
 
 std::vector<std::string> MissingFields::hints(const std::set<std::string>& known,
-                                              bool names_all) const {
+                                              bool of_files) const {
   std::set<std::string> read;
   std::set<std::string> missing;
   for (const auto& field : reads_) {
@@ -207,17 +228,25 @@ std::vector<std::string> MissingFields::hints(const std::set<std::string>& known
   std::vector<std::string_view> candidates = others;
   for (const std::string& name : made_)
     if (!read.contains(name)) candidates.push_back(name);
-  for (const std::string& name : missing)
-    if (const std::string near = nearest(name, candidates); !near.empty())
-      hints.push_back(fmt::format("no field '{}' found; did you mean '{}'?", name, near));
-  if (!names_all || missing.empty()) return hints;
+  std::string unexplained;
+  for (const std::string& name : missing) {
+    if (std::string hint = other_name_hint(name, candidates); !hint.empty())
+      hints.push_back(std::move(hint));
+    else if (unexplained.empty())
+      unexplained = name;
+  }
+  if (missing.empty() || (!of_files && (known.empty() || unexplained.empty()))) return hints;
   std::vector<std::string_view> all;
   for (const std::string& name : known)
     if (is_plain_name(name)) all.push_back(name);
   const std::vector<std::string_view> lacking(missing.begin(), missing.end());
   hints.push_back(fmt::format(
-      "the first events have no field {}; {}", some_of(lacking),
+      "the {} events have no field {}; {}", of_files ? "first" : "sampled", some_of(lacking),
       all.empty() ? "rex takes fields out of their text" : "they have " + some_of(all)));
+  const bool names_a_group = std::ranges::all_of(unexplained, [](char c) {
+    return c == '_' || std::isalnum(static_cast<unsigned char>(c)) != 0;
+  });
+  if (!unexplained.empty() && names_a_group) hints.push_back(rex_hint(unexplained));
   return hints;
 }
 

@@ -27,9 +27,9 @@ class MissingFields {
   // Lets all rows through, with an eye on the fields that the pipeline reads. Null: it reads none.
   TransformPtr watch() const;
 
-  // `known`: fields that events have, as far as the sources can tell. `names_all`: also where no
-  // other name is near. That is for files; a node sees only its part of the events.
-  std::vector<std::string> hints(const std::set<std::string>& known, bool names_all) const;
+  // `known`: fields that events have, as far as the sources can tell. `of_files`: they are those of
+  // the first events; else a node has taken them from a sample of its part.
+  std::vector<std::string> hints(const std::set<std::string>& known, bool of_files) const;
 
  private:
   struct Read;
