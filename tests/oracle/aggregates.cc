@@ -146,7 +146,9 @@ Value range(const std::vector<Value>& numbers) {
     if (difference < 9223372036854775808.0)
       return Value::of_int(static_cast<std::int64_t>(difference));
   }
-  return Value::of_float(to_double(high) - to_double(low));
+  const double difference = to_double(high) - to_double(low);
+  const bool may_be_times = to_double(low) >= 1e8 && to_double(high) <= 4e9;
+  return Value::of_float(may_be_times ? std::round(difference * 1e6) / 1e6 : difference);
 }
 
 Value sum_of_squares(const std::vector<Value>& numbers) {

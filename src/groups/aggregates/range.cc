@@ -1,4 +1,6 @@
 // range: the largest number minus the smallest; int when both are ints and it fits, else float.
+#include <cmath>
+
 #include "execution/interrupted.h"
 #include "groups/aggregates/makers.h"
 #include "groups/aggregates/states_base.h"
@@ -36,6 +38,16 @@ double as_double(ValueView v) {
   return v.type() == Type::kInt ? static_cast<double>(v.as_int()) : v.as_float();
 }
 
+// Times count as epoch seconds, which a float holds to the microsecond: further digits of their
+// difference are noise.
+double distance_between(double low, double high) {
+  constexpr double kEpochMin = 1e8;
+  constexpr double kEpochMax = 4e9;
+  constexpr double kMicrosPerSecond = 1e6;
+  if (low < kEpochMin || high > kEpochMax) return high - low;
+  return std::round((high - low) * kMicrosPerSecond) / kMicrosPerSecond;
+}
+
 class RangeStates final : public ScalarStates {
  public:
   void resize(std::size_t groups) override { states_.resize(groups); }
@@ -65,7 +77,7 @@ class RangeStates final : public ScalarStates {
     if (state.min.type() == Type::kInt && state.max.type() == Type::kInt &&
         !__builtin_sub_overflow(state.max.as_int(), state.min.as_int(), &whole))
       return Value::integer(whole);
-    return Value::floating(as_double(state.max) - as_double(state.min));
+    return Value::floating(distance_between(as_double(state.min), as_double(state.max)));
   }
 
   void encode(std::size_t group, std::string& out) const override {
