@@ -103,6 +103,8 @@ void declare_time_field_flag(FlagSet& flags, Arguments& arguments);
 void declare_repeated_query_flags(FlagSet& flags, Arguments& arguments);
 // --timeout, --max-memory, --output, --fail-on-empty, --tz.
 void declare_run_flags(FlagSet& flags, Arguments& arguments);
+// All that `query` and `run` take.
+void declare_query_flags(FlagSet& flags, Arguments& arguments);
 void declare_zone_flag(FlagSet& flags, Arguments& arguments);
 
 }  // namespace lynxdb::cli

@@ -11,14 +11,7 @@ namespace lynxdb::cli {
 namespace {
 
 void declare_flags(FlagSet& flags, Arguments& arguments) {
-  declare_input_flags(flags, arguments);
-  flags.value("--source", "LABEL", arguments.source, "_source of every event");
-  declare_run_flags(flags, arguments);
-  flags.toggle("--partial-results", arguments.partial_results,
-               "of a cluster: answer without the partitions that nobody leads, and say so");
-  flags.toggle("--explain", arguments.explain, "show the plan instead of running it");
-  flags.choice("--analyze", {"basic", "full", "trace"}, arguments.analyze,
-               "run it, then show what each step did");
+  declare_query_flags(flags, arguments);
   flags.unbuilt("--copy");
   flags.unbuilt("-D");
 }

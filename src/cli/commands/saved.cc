@@ -25,19 +25,8 @@ void declare_save_flags(FlagSet& flags, Arguments& arguments) {
   flags.value("--timeout", "DURATION", arguments.timeout, "how long to wait (30s)");
 }
 
-void declare_flags_of_run(FlagSet& flags, Arguments& arguments) {
-  declare_input_flags(flags, arguments);
-  flags.value("--source", "LABEL", arguments.source, "_source of every event");
-  declare_run_flags(flags, arguments);
-  flags.toggle("--partial-results", arguments.partial_results,
-               "of a cluster: answer without the partitions that nobody leads, and say so");
-  flags.toggle("--explain", arguments.explain, "show the plan instead of running it");
-  flags.choice("--analyze", {"basic", "full", "trace"}, arguments.analyze,
-               "run it, then show what each step did");
-}
-
 void declare_flags(FlagSet& flags, Arguments& arguments) {
-  declare_flags_of_run(flags, arguments);
+  declare_query_flags(flags, arguments);
   flags.toggle("--force", arguments.force, "delete: without asking");
 }
 
@@ -152,7 +141,7 @@ const Command kSavedCommand = {"saved",
                                true};
 const Command kSaveCommand = {
     "save", "", "NAME QUERY", "save a search on a server", declare_save_flags, save, true};
-const Command kRunCommand = {"run", "",  "NAME", "run a saved search", declare_flags_of_run,
+const Command kRunCommand = {"run", "",  "NAME", "run a saved search", declare_query_flags,
                              run,   true};
 
 }  // namespace lynxdb::cli
