@@ -22,8 +22,9 @@ lynxdb_module(cli
           commands/keys.cc commands/login.cc keys/profiles.cc keys/root_key_output.cc keys/saved_logins.cc user_files.cc
           commands/jobs.cc commands/saved.cc commands/tail.cc log_line_writer.cc screen.cc
           "${LYNXDB_BUILD_INFO}"
+          shell/command_syntax.cc
   TESTS   demo/picture_test.cc diff/compared_rows_test.cc flags_test.cc json_rows_test.cc line_batches_test.cc
-          shell/completion_test.cc shell/query_reader_test.cc
+          shell/command_syntax_test.cc shell/completion_test.cc shell/query_reader_test.cc
   DEPS    base config client io event shape auth spl2 execution expression files query output server instance
   LIBS    PkgConfig::EDIT)
 add_dependencies(lynxdb_cli lynxdb_build_info)

@@ -188,9 +188,13 @@ Result<> prepare(Session& session, const Request& request) {
   session.console = Console(console_options(session.arguments, session.streams));
   if (request.query) session.arguments.positionals = {*request.query};
   if (session.arguments.help) return {};
-  if (request.command->words_before_files > 0)
-    TRY(take_files(session.arguments, request.command->words_before_files,
-                   !request.command->arguments.starts_with('[')));
+  if (const std::size_t words = request.command->words_before_files; words > 0) {
+    const bool needs_words = !request.command->arguments.starts_with('[');
+    const bool names_server = session.arguments.server || session.arguments.profile;
+    if (!needs_words && !names_server && choose_mode(session) == Mode::kServer)
+      take_lone_files(session.arguments, words);
+    TRY(take_files(session.arguments, words, needs_words));
+  }
   // That of import is the format of what it reads.
   if (session.arguments.format && request.command != &kImportCommand)
     TRY(output::output_format_named(*session.arguments.format));
@@ -199,7 +203,7 @@ Result<> prepare(Session& session, const Request& request) {
   return {};
 }
 
-// `lynxdb count app.log` asks a server for the text "app.log", and `lynxdb -f *.log` may look for
+// `lynxdb query app.log` asks a server for the text "app.log", and `lynxdb -f *.log` may look for
 // the name of the second file in the first: seldom what is meant.
 void hint_at_file(const Session& session, const Command& command) {
   const Arguments& arguments = session.arguments;

@@ -26,6 +26,10 @@ bool are_all_files(std::span<const std::string> words, const std::vector<std::st
   return words.size() > 1 || (words.size() == 1 && is_sibling(files.back(), words[0]));
 }
 
+bool is_count(const std::string& word) {
+  return word.find_first_not_of("0123456789") == std::string::npos;
+}
+
 Error no_such_file(const std::string& word) {
   return {ErrorCode::kInvalidArgument, "no file '" + word + "'",
           "if it is a part of the query, put quotes around the whole query"};
@@ -46,12 +50,23 @@ bool names_file(const std::string& word) {
          query::expand_inputs({word}).has_value();
 }
 
+void take_lone_files(Arguments& arguments, std::size_t words_max) {
+  std::vector<std::string>& words = arguments.positionals;
+  const bool has_count = words_max == 2 && !words.empty() && is_count(words.front());
+  const auto first = words.begin() + (has_count ? 1 : 0);
+  const auto is_file = [](const std::string& word) {
+    std::error_code unreadable;
+    return looks_like_path(word) && names_file(word) &&
+           !std::filesystem::is_directory(word, unreadable);
+  };
+  if (!std::all_of(first, words.end(), is_file)) return;
+  std::move(first, words.end(), std::back_inserter(arguments.files));
+  words.erase(first, words.end());
+}
+
 Result<> take_files(Arguments& arguments, std::size_t words_max, bool needs_words) {
   std::vector<std::string>& words = arguments.positionals;
-  const auto is_number = [](const std::string& word) {
-    return word.find_first_not_of("0123456789") == std::string::npos;
-  };
-  if (words_max == 2 && !words.empty() && !is_number(words.front())) words_max = 1;
+  if (words_max == 2 && !words.empty() && !is_count(words.front())) words_max = 1;
   // Of `sample 3 -f *.log`, the number stays.
   const auto counts = static_cast<std::ptrdiff_t>(words_max - 1);
   if (!needs_words && !words.empty()) {

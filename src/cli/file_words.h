@@ -16,6 +16,10 @@ bool looks_like_path(const std::string& word);
 // Whether a word is the name of a file, or a glob that has some; "-" is standard input.
 bool names_file(const std::string& word);
 
+// `count app.log` and `sample 3 *.log`: if all words behind the number are paths of files, moves
+// them to `files`.
+void take_lone_files(Arguments& arguments, std::size_t words_max);
+
 // Moves what are files from `positionals` to `files`, when there are more words than the command
 // takes: 1, a query; 2, a number that may be left out and a query. Leaves them as they are when
 // that makes no sense: the command says what is wrong. Errors: kInvalidArgument (a word that looks

@@ -46,6 +46,10 @@ run count -f logs/a.log logs/b.log
 expect_out '{"count":2}'
 run count -f logs/a.log logs/b.log app.json
 expect_out '{"count":7}'
+run count app.json
+expect_out '{"count":5}'
+run sample 3 logs/a.log logs/b.log
+expect_out_lines 2
 run sample 3 -f logs/a.log logs/b.log
 expect_out_lines 2
 run fields -f logs/a.log logs/b.log
@@ -68,8 +72,8 @@ run sample line logs/a.log -F raw
 expect_out 'first line'
 run fields _raw logs/a.log -F csv
 expect_out_has '_raw,string,1'
-# One word alone stays a filter, for a server if there is no other input.
-LYNXDB_SERVER=http://127.0.0.1:1 run count app.json
+# The only word of query stays the query, for a server if there is no other input.
+LYNXDB_SERVER=http://127.0.0.1:1 run query app.json
 expect_code 3; expect_err_has 'to read the file, write --file app.json'
 
 # The time limit holds for finding the files, too.

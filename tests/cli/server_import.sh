@@ -122,7 +122,7 @@ expect_code 2; expect_err_has 'one character'
 run import --transform 'stats count' orders.csv
 expect_code 2; expect_err_has 'stats needs more than one event'
 run import --transform 'evil x=1' orders.csv
-expect_code 2; expect_err_has 'eval'
+expect_code 2; expect_err_has 'did you mean: eval'
 printf 'a,b\n1,"x\n' >open.csv
 run import open.csv
 expect_code 1; expect_err_has 'a quote is not closed in the record that begins in line 2'

@@ -17,6 +17,10 @@ expect_out '{"count":2}
 {"ms":12}'
 ask '* | stats count' exit slow
 expect_out '{"count":5}'
+ask '* | stats count;' 'help head'
+expect_out '{"count":5}
+| head [N]
+  the first rows'
 ask '* |' 'staats count'
 expect_code 4; expect_out ''
 expect_err "parse error: unknown command 'staats'

@@ -11,6 +11,7 @@
 #include "cli/exit_code.h"
 #include "cli/last_query.h"
 #include "cli/run_query.h"
+#include "cli/shell/command_syntax.h"
 #include "cli/shell/history_file.h"
 #include "cli/shell/known_fields.h"
 #include "cli/shell/line_editor.h"
@@ -24,7 +25,7 @@ constexpr std::string_view kHelp =
     "  Tab         completes commands, functions and fields\n"
     "  Up, Ctrl-R  earlier queries\n"
     "  Ctrl-C      drops the line, or stops the query\n"
-    "  help        this text\n"
+    "  help        this text; also: help commands, help stats\n"
     "  exit        leaves, as Ctrl-D does\n\n"
     "To search for one of these two words, put it in quotes: \"exit\".\n"
     "`lynxdb examples` shows queries to start from.\n";
@@ -34,6 +35,13 @@ std::string trimmed(const std::string& text) {
   const std::size_t begin = text.find_first_not_of(kSpaces);
   if (begin == std::string::npos) return "";
   return text.substr(begin, text.find_last_not_of(kSpaces) + 1 - begin);
+}
+
+// As SQL shells have it at the end of a query.
+std::string without_semicolon(const std::string& query) {
+  std::string text = trimmed(query);
+  if (text.ends_with(';')) text.pop_back();
+  return trimmed(text);
 }
 
 class Shell {
@@ -62,11 +70,14 @@ int Shell::run() {
                      [this] { return editor_ == nullptr || LineEditor::has_more(); });
   int code = kExitOk;
   while (const std::optional<std::string> query = reader.next()) {
-    const std::string text = trimmed(*query);
+    const std::string text = without_semicolon(*query);
+    if (text.empty()) continue;
     if (text == "exit" || text == "quit") break;
     remember(text);
     if (text == "help")
       print_data(session_.console, kHelp);
+    else if (const std::optional<std::string> syntax = help_on_command(text))
+      print_data(session_.console, *syntax);
     else
       code = run_one(text);
   }

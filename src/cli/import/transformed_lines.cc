@@ -63,7 +63,8 @@ Result<std::vector<query::TransformPtr>> read_transform(const std::string& given
   if (const auto* errors = std::get_if<std::vector<spl2::ParseError>>(&parsed))
     return Error{ErrorCode::kInvalidArgument, "--transform: " + errors->at(0).message,
                  text.starts_with("not ") ? "the operators are AND, OR and NOT, in upper case"
-                                          : errors->at(0).suggestion};
+                 : errors->at(0).suggestion.empty() ? ""
+                                                    : "did you mean: " + errors->at(0).suggestion};
   query::CompileContext context;
   context.now_ns = now_ns;
   std::vector<query::TransformPtr> steps;
