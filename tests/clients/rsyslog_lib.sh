@@ -5,7 +5,7 @@ export PATH=$PATH:/usr/sbin
 type -P rsyslogd curl >/dev/null && compgen -G '/usr/lib/*/rsyslog/omelasticsearch.so' >/dev/null ||
   { echo 'skipped: the packages rsyslog-elasticsearch and curl are not installed'; exit 77; }
 
-# write_config MODE PORT: `ids` as docs/guide/ingest.md has it, or `none`; rsyslog sends to that port.
+# write_config MODE PORT: `ids` as docs/guide/shippers/rsyslog.md has it, or `none`; rsyslog sends to that port.
 write_config() {
   local ids='' retry=''
   mkdir -p "$work/rsyslog"
