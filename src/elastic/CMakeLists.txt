@@ -8,5 +8,6 @@ lynxdb_module(elastic
           query/clauses.cc query/condition.cc query/dates.cc query/fields.cc query/inexact_patterns.cc
           query/lucene_regex.cc query/query_dsl.cc query/query_string.cc query/sort_keys.cc
           query/text_patterns.cc
+  TESTS   search_test.cc query/dates_test.cc
   DEPS    base event spl2 expression
   LIBS    simdjson::simdjson)

@@ -52,3 +52,9 @@ for version in 7 8 9; do
   expect_all 5000 0
   stop_server TERM
 done
+
+echo '--- client 9, searches'
+rm -rf "$work/data"
+start_server
+node "$here/search.mjs" "$modules" "$url" || die 'the searches failed'
+stop_server TERM

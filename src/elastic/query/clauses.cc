@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "elastic/json.h"
+#include "expression/patterns/regex.h"
 #include "spl2/level_scale.h"
 #include "spl2/name_printer.h"
 
@@ -125,7 +126,9 @@ Result<Condition> Clauses::fuzzy(const Field& field, std::string_view word,
 }
 
 Result<Condition> Clauses::regex(const Field& field, std::string_view pattern, bool ignores_case) {
-  return matching(field, TRY(lucene_regex(pattern, extent_of(field), ignores_case)));
+  std::string regex = TRY(lucene_regex(pattern, extent_of(field), ignores_case));
+  TRY(query::Regex::compile(regex));
+  return matching(field, std::move(regex));
 }
 
 Result<Condition> Clauses::exists(const Field& field) {
