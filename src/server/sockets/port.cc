@@ -18,10 +18,8 @@ Result<> Port::start() {
   Result<Bound> bound = bind_sockets(*loop_, options_.address, transport_);
   if (!bound) return Error(bound.error()).in(options_.name);
   address_ = bound->address;
-  thread_ = std::thread([this, sockets = std::move(bound->sockets)]() mutable {
-    loop_->post([&] { open(std::move(sockets)); });
-    run();
-  });
+  open(std::move(bound->sockets));
+  thread_ = std::thread([this] { run(); });
   return {};
 }
 

@@ -27,7 +27,7 @@ struct PortOptions {
 };
 
 // The public functions are for one thread at a time. A class that derives must call stop() in its
-// destructor; what it overrides is called on the port's thread.
+// destructor; what it overrides is called on the port's thread, but open() before that begins.
 class Port {
  public:
   virtual ~Port() = default;
