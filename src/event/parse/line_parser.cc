@@ -325,8 +325,9 @@ RowHead LineParser::envelope_head(const JsonEnvelope& envelope) {
   const std::uint64_t serial = assembler_.serial();
   RowHead head = is_raw ? RowHead{} : add_event(shown(event), 0);
   head.raw = event;
-  // An event inside a wrapper has replaced all of its names; the fields win over it, too.
-  if (assembler_.serial() != serial && !envelope.fields.empty()) {
+  // An access log, or an event inside a wrapper, has replaced all of its names; the fields win over
+  // these, too.
+  if ((assembler_.serial() != serial || head.sourcetype == "clf") && !envelope.fields.empty()) {
     assembler_.begin_event_inside();
     row_.begin_inside();
     document_.add_object(envelope.fields);
