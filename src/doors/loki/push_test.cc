@@ -96,6 +96,14 @@ TEST(LokiPush, MetadataIsAlsoTakenAsLokiGivesItBack) {
               ElementsAre(IsSupersetOf({"a=1", "b=2", "n=5", "_source=loki"})));
 }
 
+TEST(LokiPush, ALabelWinsOverTheLineAndTheMetadata) {
+  EXPECT_THAT(
+      events(R"({"streams":[{"stream":{"job":"web","source":"out","status":"up"},"values":[
+      ["1","10.0.0.7 - - [15/Jan/2026:10:30:00 +0000] \"GET /a HTTP/1.1\" 200 512",
+       {"source":"db","job":"7"}]]}]})"),
+      ElementsAre(IsSupersetOf({"_source=out", "metadata.source=db", "job=web", "status=up"})));
+}
+
 TEST(LokiPush, EntriesThatCannotBeAreRefusedAlone) {
   EXPECT_THAT(events(R"({"streams":[{"stream":{},"values":[["1","a"]]},
                   {"stream":{"job":"j"},"values":[["noon","b"],["1"],["1","ok"]]}]})"),

@@ -3,6 +3,7 @@
 #include <initializer_list>
 #include <utility>
 
+#include "doors/taken_names.h"
 #include "event/value.h"
 #include "shape/json_members.h"
 
@@ -31,8 +32,8 @@ void StreamWriter::begin_stream(std::span<const Label> labels) {
   }
   refusal_ = labels_.empty() ? "its stream has no label; give it one, such as job" : "";
   host_ = first_of(labels, {"host", "hostname", "host_name", "nodename", "node_name"});
-  source_ = first_of(labels, {"service_name", "service", "app", "application", "container",
-                              "container_name", "job"});
+  source_ = first_of(labels, {"source", "service_name", "service", "app", "application",
+                              "container", "container_name", "job"});
   if (source_.empty()) source_ = kSourceWithoutService;
 }
 
@@ -43,7 +44,8 @@ void StreamWriter::add(std::optional<std::int64_t> time_ns, std::string_view lin
   if (!time_ns) return refuse("its time is no number of nanoseconds between 1970 and 2262");
   all_have_times_ = all_have_times_ && *time_ns != 0;
   // Of two fields with one name the later one counts.
-  fields_ = metadata;
+  fields_.clear();
+  append_with_free_names(metadata, "metadata.", !host_.empty(), fields_);
   shape::append_members(labels_, fields_);
   if (!tenant_.empty()) {
     shape::begin_member("tenant", fields_);

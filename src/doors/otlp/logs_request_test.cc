@@ -128,6 +128,22 @@ TEST(OtlpLogs, AnAttributeOfTheRecordWinsOverThatOfItsResource) {
   EXPECT_THAT(events(request, Encoding::kProtobuf), ElementsAre(Contains("env=own")));
 }
 
+TEST(OtlpLogs, TheSeverityIsTheLevelWhateverTheBodySays) {
+  const std::string body = pb_bytes(5, pb_bytes(1, "ERROR budget is fine"));
+  EXPECT_THAT(protobuf_event(body + pb_bytes(3, "INFO")), Contains("level=info"));
+  EXPECT_THAT(protobuf_event(body + pb_varint(2, 16)), Contains("level=warn"));
+  EXPECT_THAT(protobuf_event(body), Contains("level=ERROR"));
+}
+
+TEST(OtlpLogs, AttributesWithTheNamesOfBuiltInFieldsAreKept) {
+  const std::string record =
+      pair(6, "host", pb_bytes(1, "db")) + pair(6, "source", pb_bytes(1, "cache"));
+  EXPECT_THAT(protobuf_event(record), IsSupersetOf({"host=db", "attributes.source=cache"}));
+  const std::string resource = pb_bytes(1, pair(1, "host.name", pb_bytes(1, "web")));
+  EXPECT_THAT(events(pb_bytes(1, resource + pb_bytes(2, pb_bytes(2, record))), Encoding::kProtobuf),
+              ElementsAre(IsSupersetOf({"host=web", "attributes.host=db"})));
+}
+
 TEST(OtlpLogs, UnknownFieldsOfProtobufAreSkipped) {
   EXPECT_THAT(protobuf_event(pb_varint(99, 1) + pb_varint(5, 1) +
                              pb_bytes(5, pb_varint(8, 3) + pb_bytes(1, "hi"))),

@@ -172,7 +172,7 @@ std::string scope_members(std::string_view scope) {
 void read_resource_logs(std::string_view message, RecordWriter& writer) {
   std::string resource;
   append_pairs(last_field(message, 1), 1, 0, resource);
-  writer.set_resource(std::move(resource));
+  writer.set_resource(resource);
   for_each_field(message, 2, [&](std::string_view scope_logs) {
     writer.set_scope(scope_members(last_field(scope_logs, 1)));
     for_each_field(scope_logs, 2, [&](std::string_view record) {

@@ -1,11 +1,13 @@
 #include "doors/otlp/record_writer.h"
 
 #include <algorithm>
+#include <array>
 #include <limits>
 #include <utility>
 
 #include "base/ascii.h"
 #include "doors/json_values.h"
+#include "doors/taken_names.h"
 #include "shape/json_members.h"
 
 namespace lynxdb::doors::otlp {
@@ -25,27 +27,46 @@ void append_number_field(std::string_view name, std::uint64_t number, std::strin
   out += std::to_string(number);
 }
 
+std::string in_lower_case(std::string_view text) {
+  std::string lower(text);
+  for (char& c : lower)
+    if (base::is_alpha(c)) c = static_cast<char>(c | 0x20);
+  return lower;
+}
+
+std::string level_of(const LogRecord& record) {
+  constexpr std::array<std::string_view, 6> kLevels = {"trace", "debug", "info",
+                                                       "warn",  "error", "fatal"};
+  if (!record.severity_text.empty()) return in_lower_case(record.severity_text);
+  const std::uint64_t number = record.severity_number;
+  return std::string(number >= 1 && number <= 4 * kLevels.size() ? kLevels[(number - 1) / 4] : "");
+}
+
 // Zeros are how some say that there is no trace.
 void append_id_field(std::string_view name, std::string_view hex, std::string& out) {
   if (hex.find_first_not_of('0') == std::string_view::npos) return;
-  std::string lower(hex);
-  for (char& c : lower)
-    if (base::is_alpha(c)) c = static_cast<char>(c | 0x20);
-  append_text_field(name, lower, out);
+  append_text_field(name, in_lower_case(hex), out);
 }
 
 }  // namespace
 
-void RecordWriter::set_resource(std::string members) {
-  resource_ = std::move(members);
+void RecordWriter::set_resource(std::string_view members) {
   service_.clear();
   host_.clear();
   event::Arena arena;
-  shape::for_each_member('{' + resource_ + '}', [&](std::string_view name, std::string_view value) {
-    if (name == "service.name") service_ = json_text(value, arena);
-    if (name == "host.name") host_ = json_text(value, arena);
-  });
+  shape::for_each_member('{' + std::string(members) + '}',
+                         [&](std::string_view name, std::string_view value) {
+                           if (name == "service.name") service_ = json_text(value, arena);
+                           if (name == "host.name") host_ = json_text(value, arena);
+                         });
   if (service_.empty()) service_ = kSourceWithoutService;
+  resource_.clear();
+  append_with_free_names(members, "resource.", !host_.empty(), resource_);
+}
+
+void RecordWriter::set_scope(std::string_view members) {
+  scope_.clear();
+  append_with_free_names(members, "otel.scope.", !host_.empty(), scope_);
 }
 
 void RecordWriter::add(const LogRecord& record) {
@@ -67,9 +88,12 @@ void RecordWriter::add(const LogRecord& record) {
 
 // Of two fields with one name the later one counts.
 void RecordWriter::write_fields(const LogRecord& record) {
-  fields_ = resource_;
+  fields_.clear();
+  // Or else a word in the body would be taken for the level.
+  append_text_field("level", level_of(record), fields_);
+  shape::append_members(resource_, fields_);
   shape::append_members(scope_, fields_);
-  shape::append_members(record.attributes, fields_);
+  append_with_free_names(record.attributes, "attributes.", !host_.empty(), fields_);
   if (record.time_ns != 0 && record.observed_time_ns != 0 &&
       record.observed_time_ns != record.time_ns)
     append_text_field("observed_time_unix_nano", std::to_string(record.observed_time_ns), fields_);

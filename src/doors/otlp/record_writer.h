@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "base/result.h"
 #include "ingest/records.h"
@@ -32,8 +33,8 @@ class RecordWriter {
   explicit RecordWriter(ingest::Records& records) : records_(records) {}
 
   // Of the records that follow: members of a JSON object.
-  void set_resource(std::string members);
-  void set_scope(std::string members) { scope_ = std::move(members); }
+  void set_resource(std::string_view members);
+  void set_scope(std::string_view members);
 
   void add(const LogRecord& record);
   void refuse(std::string why) { records_.refuse(std::move(why)); }

@@ -54,7 +54,7 @@ std::shared_ptr<grpc::ServerCredentials> grpc_credentials(
 
 void set_grpc_limits(const config::ServerConfig& config, const BodyBudget& bodies,
                      grpc::ServerBuilder& builder) {
-  // For messages that are on their way in. At this limit gRPC cancels calls, which come again.
+  // For messages that are on their way in. At this limit gRPC cancels calls.
   builder.SetResourceQuota(grpc::ResourceQuota().Resize(bodies.reserve.limit_bytes()));
   builder.SetMaxReceiveMessageSize(as_argument(config.ingest.max_body_bytes));
   builder.AddChannelArgument(GRPC_ARG_ENABLE_PER_MESSAGE_DECOMPRESSION, 0);
