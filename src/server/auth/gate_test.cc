@@ -27,14 +27,25 @@ class GateTest : public testing::KeysTest {
                "^/api/v1/(query|queries|tail|events|histogram|fields|sources|indexes)|/_search$");
   }
 
+  // Protocols of others. Their own tests have the bodies that they want; here it is who gets in.
+  static bool is_door(const Route& route) {
+    return has(route, "/(collector|hec)(/|$)|/v[12]/(logs|input|validate|push)$|^/upload$");
+  }
+  static bool is_window(const Route& route) {
+    return has(route, "/_(m?search|count|field_caps|query)$") ||
+           (route.method == Method::kGet && has(route, "/_mapping$"));
+  }
+
   // Who gets in beside root, as the guide says; not by what the route says of itself.
   static Who allowed(const Route& route) {
-    if (has(route, "^(/api/v1)?/health$|/auth/sign-in$") ||
+    if (has(route, "^(/api/v1)?/health$|^/ready$|/auth/sign-in$") ||
+        (is_door(route) && (route.method == Method::kOptions || has(route, "/health"))) ||
         (has(route, "/auth/session$") && route.method == Method::kPost))
       return {"none", "wrong", "revoked", "expired", "ingest", "query", "admin", "full", "bound"};
     if (has(route, "^/api/v1/auth/(keys|rotate-root)")) return {};
+    if (is_door(route)) return {"ingest", "admin", "full", "bound"};
     if (stores(route)) return {"ingest", "admin", "full"};
-    if (reads(route)) return {"query", "admin", "full", "bound"};
+    if (reads(route) || is_window(route)) return {"query", "admin", "full", "bound"};
     if (has(route, "^/metrics|^/api/v1/(stats|status|cluster/(status|partitions|rates))$"))
       return {"query", "admin", "full"};
     if (has(route, "^/api/v1/(cluster|auth/refused|auth/sessions)")) return {"admin", "full"};
@@ -99,6 +110,12 @@ TEST_F(GateTest, EveryRouteWantsAKeyThatFits) {
       const bool shows = response.body.find("private") != std::string::npos;
       that_show_events += shows && who == "query" ? 1 : 0;
       EXPECT_FALSE(shows && (who == "bound" || who == "ingest" || invalid.contains(who)));
+      if (who == "bound") EXPECT_EQ(events_of_clients(), before);
+      if (may.contains(who) && (is_door(*route) || is_window(*route))) {
+        EXPECT_TRUE(response.status < 500 && response.status != 401 &&
+                    (response.status != 403 || who == "bound"));
+        continue;
+      }
       if (may.contains(who)) {
         EXPECT_THAT(
             response.status,
@@ -108,7 +125,9 @@ TEST_F(GateTest, EveryRouteWantsAKeyThatFits) {
                                  : 409));
         continue;
       }
-      EXPECT_EQ(response.status, invalid.contains(who) ? 401 : 403);
+      // Splunk and Datadog answer a bad key with 403.
+      const bool says_403 = who != "none" && has(*route, "/(collector|hec|v2/logs|input|validate)");
+      EXPECT_EQ(response.status, invalid.contains(who) && !says_403 ? 401 : 403);
       EXPECT_EQ(events_of_clients(), before);
     }
   }
@@ -122,7 +141,8 @@ TEST_F(GateTest, ObservingAnswersEveryoneButKeepsKeysAndAuditLogClosed) {
   config_.auth.mode = config::AuthMode::kObserve;
   reload();
   for (const Route* route : server().router().routes())
-    EXPECT_EQ(visit(*route, "").status == 401, has(*route, "/auth/(keys|rotate-root|refused)"))
+    EXPECT_EQ(visit(*route, "").status == 401,
+              has(*route, "/auth/(keys|rotate-root|refused|sessions)"))
         << route->pattern;
   EXPECT_EQ(query_with("", "FROM _audit").status, 403);
   EXPECT_EQ(call(make_key("a"), "GET", "/api/v1/auth/keys").status, 403);
