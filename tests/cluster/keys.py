@@ -20,10 +20,13 @@ def call(node: Node, token: str, method: str, path: str, body: object = None) ->
 
 def set_mode(cluster: Cluster, mode: str) -> None:
     cluster.other_settings = cluster.other_settings.partition("auth.mode")[0] + f"auth.mode: {mode}\n"
+    cluster.other_settings += f"auth.oidc.client_secret: secret-to-{mode}\n"
     for node in cluster.nodes:
         node.write_config()
         node.signal(signal.SIGHUP)
         await_true(mode, lambda: f"reloaded: auth.mode = {mode}" in node.log_text())
+        await_true("a masked secret", lambda: "client_secret = ****" in node.log_text())
+        assert "secret-to-" not in node.log_text()
 
 
 def switch_on(cluster: Cluster, root_file: Path) -> str:

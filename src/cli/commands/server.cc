@@ -151,7 +151,8 @@ class Running {
     else if (changes.applied.empty() && changes.waiting.empty())
       log_.write(LogLevel::kInfo, "reloaded: nothing has changed");
     for (const std::string& key : changes.applied)
-      log_.write(LogLevel::kInfo, "reloaded: " + key + " = " + settings_.effective(key));
+      log_.write(LogLevel::kInfo,
+                 "reloaded: " + key + " = " + config::shown_value(key, settings_.effective(key)));
     for (const std::string& key : changes.waiting)
       log_.write(LogLevel::kWarn, "changed, but needs a restart: " + key);
     return {};
