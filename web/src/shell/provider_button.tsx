@@ -30,7 +30,7 @@ export function ProviderButton({ provider, page = "" }: WaysIn) {
         Sign in with {provider}
       </button>
       {providerSignOut.value && !apiKey.value && (
-        <button type="button" class="quiet" onClick={signOutOfProvider}>
+        <button type="button" class="button" onClick={signOutOfProvider}>
           Sign out of {provider}, too
         </button>
       )}
