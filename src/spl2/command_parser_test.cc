@@ -54,7 +54,7 @@ TEST(Commands, HeadAndTailCountRows) {
   EXPECT_EQ(only_command<TailCommand>("tail 3").count, 3U);
   EXPECT_EQ(query_of("limit 5").main->commands[0].name, "head");
   EXPECT_THAT(hints_of("head limit=10"), ElementsAre(HasSubstr("head N")));
-  EXPECT_EQ(error_of("head -5"), "expected a whole number, not '-5'");
+  EXPECT_EQ(error_of("head -5"), "expected a whole number, not '-5'; head 5");
   EXPECT_EQ(error_of("head x"), "expected a whole number, not 'x'");
   EXPECT_EQ(error_of("head 99999999999999999999"),
             "expected a whole number, not '99999999999999999999'");

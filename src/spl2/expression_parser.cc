@@ -159,6 +159,10 @@ ExprPtr parse_string_literal(Context& context) {
   const std::size_t start = context.cursor.position();
   std::optional<std::string> value = parse_string(context);
   if (!value) return nullptr;
+  // In Splunk, single quotes name a field.
+  if (context.cursor.at(start) == '\'' && context.made_fields.contains(*value))
+    context.hint(context.cursor.span_from(start),
+                 fmt::format("\"{0}\" is a text here; the field is `{0}`, in backticks", *value));
   Expr node{.kind = ExprKind::kLiteral};
   node.literal = *std::move(value);
   return finish(context, std::move(node), start);

@@ -8,6 +8,7 @@
 #include "spl2/expression_parser.h"
 #include "spl2/field_list_parser.h"
 #include "spl2/option_parser.h"
+#include "spl2/rewriter.h"
 #include "spl2/search_parser.h"
 #include "spl2/search_pattern.h"
 
@@ -175,8 +176,13 @@ bool parse_transaction_command(Context& context, std::string_view word,
       return context.fail_here("unexpected text in transaction");
     }
   }
-  if (command.fields.empty()) return context.fail_here("transaction needs a field");
-  commands.push_back({.node = std::move(command), .name = "transaction"});
+  const bool has_key = !command.fields.empty();
+  if (!has_key && !command.startswith && !command.endswith)
+    return context.fail_here("transaction needs a field");
+  Rewriter out(context, commands);
+  if (!has_key) out.eval(command.fields.emplace_back("_all_events"), out.value(1));
+  out.add("transaction", command);
+  if (!has_key) out.remove(command.fields);
   return true;
 }
 

@@ -19,6 +19,7 @@ TEST(HabitHints, SayWhatToWrite) {
       {"level:error", "write level=error"},
       {"status:>=500", "write status>=500"},
       {"a OR b c", "(a OR b) c"},
+      {"stats avg(ms) | eval r = round('avg(ms)', 1)", "`avg(ms)`, in backticks"},
       {"!timeout", "NOT timeout"},
       {"Failed.*root", R"(| regex "Failed.*root")"},
       {R"("port \d+")", R"(| regex "port \d+")"},

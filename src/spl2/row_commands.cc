@@ -22,6 +22,12 @@ bool parse_row_count(Context& context, std::string_view word, std::uint64_t& cou
   Cursor& cursor = context.cursor;
   if (cursor.peek() == '-' && cursor.at(cursor.position() + 1) == 'n')
     cursor.seek(cursor.position() + 2);
+  if (cursor.peek() == '-' && is_digit(cursor.at(cursor.position() + 1))) {
+    const std::string_view digits = cursor.word_at(cursor.position() + 1);
+    return context.fail(cursor.span(cursor.position(), cursor.position() + 1 + digits.size()),
+                        fmt::format("expected a whole number, not '-{}'", digits),
+                        fmt::format("{} {}", word, digits));
+  }
   const std::optional<std::uint64_t> number = read_count(context);
   if (!number) return false;
   count = *number;

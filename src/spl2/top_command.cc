@@ -62,9 +62,14 @@ class Top {
 
   bool read_option() {
     const std::optional<std::string> name = read_option_name(
-        context_, word_, {"limit", "showcount", "showperc", "countfield", "percentfield"});
+        context_, word_,
+        {"limit", "showcount", "showperc", "countfield", "percentfield", "useother"});
     if (!name) return false;
     if (*name == "limit") return read_limit();
+    if (bool has_other = false; *name == "useother")
+      return read_bool(context_, has_other) &&
+             (!has_other || context_.fail(out_.span(), fmt::format("{} has no row OTHER", word_),
+                                          "limit=0, for all values"));
     Column& column = name->find("count") != std::string::npos ? count_ : percent_;
     return name->starts_with("show") ? read_bool(context_, column.is_shown)
                                      : read_field(context_, column.name);

@@ -62,6 +62,9 @@ done
 run query -f app.json '| stats count by level, program, pid'
 expect_err_has 'the first events have no field pid, program; they have '; expect_err_has 'level, message, ms'
 
+run query -f app.json '| where level=error'
+expect_err_has 'level="error"'; expect_err_lacks '| rex'
+
 # Commands.
 run qurey '*'
 expect_code 2; expect_err "error: unknown command 'qurey'

@@ -197,8 +197,8 @@ TransformPtr MissingFields::watch() const {
   return reads_.empty() ? nullptr : std::make_shared<Watch>(reads_);
 }
 
-std::vector<std::string> MissingFields::hints(const std::set<std::string>& known,
-                                              bool of_files) const {
+std::vector<std::string> MissingFields::hints(const std::set<std::string>& known, bool of_files,
+                                              bool may_be_in_text) const {
   std::set<std::string> read;
   std::set<std::string> missing;
   for (const auto& field : reads_) {
@@ -246,7 +246,8 @@ std::vector<std::string> MissingFields::hints(const std::set<std::string>& known
   const bool names_a_group = std::ranges::all_of(unexplained, [](char c) {
     return c == '_' || std::isalnum(static_cast<unsigned char>(c)) != 0;
   });
-  if (!unexplained.empty() && names_a_group) hints.push_back(rex_hint(unexplained));
+  if (may_be_in_text && !unexplained.empty() && names_a_group)
+    hints.push_back(rex_hint(unexplained));
   return hints;
 }
 

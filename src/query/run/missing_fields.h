@@ -28,8 +28,10 @@ class MissingFields {
   TransformPtr watch() const;
 
   // `known`: fields that events have, as far as the sources can tell. `of_files`: they are those of
-  // the first events; else a node has taken them from a sample of its part.
-  std::vector<std::string> hints(const std::set<std::string>& known, bool of_files) const;
+  // the first events; else a node has taken them from a sample of its part. `may_be_in_text`: also
+  // show a rex that would make the field.
+  std::vector<std::string> hints(const std::set<std::string>& known, bool of_files,
+                                 bool may_be_in_text) const;
 
  private:
   struct Read;

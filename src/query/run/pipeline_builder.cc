@@ -379,6 +379,7 @@ Source::Progress PipelineBuilder::progress() const {
 
 std::vector<std::string> PipelineBuilder::hints() const {
   std::vector<std::string> hints = unquoted_.hints();
+  const bool lacks_quotes = !hints.empty();
   if (!readings_.empty()) std::ranges::move(readings_.front()->hints(), std::back_inserter(hints));
   if (missing_.empty()) return hints;
   std::set<std::string> known;
@@ -388,7 +389,7 @@ std::vector<std::string> PipelineBuilder::hints() const {
       for (std::string& name : source->known_fields()) known.insert(std::move(name));
   }
   for (const MissingFields& missing : missing_)
-    for (std::string& hint : missing.hints(known, !options_.newest_first))
+    for (std::string& hint : missing.hints(known, !options_.newest_first, !lacks_quotes))
       if (std::ranges::find(hints, hint) == hints.end()) hints.push_back(std::move(hint));
   return hints;
 }
