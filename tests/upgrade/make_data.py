@@ -16,11 +16,13 @@ import shutil
 import sys
 import tempfile
 import threading
+from pathlib import Path
 
 import stored
 from stored import PATIENCE, Alone, ask, await_flushed, metric, send
 
 import cluster as c
+import keys_and_searches
 import release
 from facts import Facts, level_of
 
@@ -181,9 +183,13 @@ def only_log(binary):
         story.tell([server], special_requests())
         story.tell_facts([server])
         server.kill()
+        root_file = Path(directory, "root-key")
+        server.start('flush_idle_timeout: "1h"', more=[f'auth: {{enabled: true, root_key_file: "{root_file}"}}'])
+        access = keys_and_searches.make(server, root_file)
+        server.kill()
         pack("log", directory)
         server.start('flush_idle_timeout: "1h"')
-        story.write("log", directory, server)
+        story.write("log", directory, server, access=access)
 
 
 def lengthen_metadata(server, storage):
@@ -283,6 +289,7 @@ def cluster_story(binary, name, spare):
             await_flushed(*nodes)
             story.tell_facts(nodes, 3)
         await_flushed(*nodes)
+        access = make_keys(cluster, nodes)
         fill_log(cluster, nodes)
         # All at once die with events that are only in their logs.
         cluster.storage_settings[1] = 'flush_idle_timeout: "1h"'
@@ -294,7 +301,7 @@ def cluster_story(binary, name, spare):
         story.tell_facts(nodes, 3)
         for node in nodes:
             node.kill()
-        more = {"nodes": [node.number for node in nodes]}
+        more = {"nodes": [node.number for node in nodes], "access": access}
         if cluster.etcd:
             more["etcd"] = etcd_keys(cluster.etcd)
         pack(name, cluster.directory)
@@ -302,6 +309,25 @@ def cluster_story(binary, name, spare):
             node.start()
         cluster.await_whole(nodes, PATIENCE)
         story.write(name, cluster.directory, nodes[0], **more)
+
+
+def make_keys(cluster, nodes):
+    """Keys are on for as long as it takes."""
+    def restart():
+        for node in nodes:
+            node.stop(PATIENCE)
+        for node in nodes:
+            node.start()
+        c.await_true("nodes that answer", lambda: all(node.is_healthy() for node in nodes), PATIENCE)
+
+    root_file = Path(cluster.directory, "root-key")
+    cluster.other_settings = f'auth: {{enabled: true, root_key_file: "{root_file}"}}\n'
+    restart()
+    access = keys_and_searches.make(nodes[0], root_file)
+    cluster.other_settings = ""
+    restart()
+    cluster.await_whole(nodes, PATIENCE)
+    return access
 
 
 def fill_log(cluster, nodes):

@@ -18,6 +18,7 @@ import tempfile
 
 # Newest first. `data/` has a directory for each of them.
 COMMITS = [
+    "4a181e981d9a64906183f4d5e5f7940cb16b73a3",
     "18649ba869ab426cc76added21a8e8ebb875b97b",
     "c1afa8a910d723dc288ab25ef8184efe5935779c",
     "b4437f0f40705840e99e6fb539465144df718afc",

@@ -2,23 +2,28 @@
 
 Each archive in data/ (make_data.py) is unpacked and started with BINARY. The questions beside it must have
 the answers that the release gave: as the directory is found, after new events, a flush, merges, an orderly
-restart and a death. What the release's clients had sent and send again is not stored twice.
+restart and a death. Its keys and saved searches must be as they were. What the release's clients had sent and
+send again is not stored twice.
 """
 
 import glob
 import json
 import os
 import re
+import subprocess
 import sys
 import tempfile
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 import stored
 from stored import BORDER, PATIENCE, Alone, ask, await_flushed, send
 
 import cluster as c
 from etcd import etcd_is_here
+from keys_and_searches import seen_with
 
+AT_A_TIME = 3
 QUIET = ['flush_idle_timeout: "1h"']
 BUSY = ['flush_idle_timeout: "200ms"', 'compaction_interval: "500ms"', "l0_threshold: 2"]
 
@@ -41,6 +46,9 @@ class OneServer:
 
     def start(self, storage):
         self.server.start(*storage)
+
+    def start_with_keys(self):
+        self.server.start(*QUIET, more=["auth.enabled: true"])
 
     def stop(self):
         self.server.stop()
@@ -77,6 +85,12 @@ class SeveralNodes:
         for node in self.servers:
             node.start()
         self.cluster.await_whole(self.servers, PATIENCE)
+
+    def start_with_keys(self):
+        self.cluster.other_settings = "auth.enabled: true\n"
+        for node in self.servers:
+            node.start()
+        c.await_true("nodes that answer", lambda: all(node.is_healthy() for node in self.servers), PATIENCE)
 
     def stop(self):
         for node in self.servers:
@@ -158,19 +172,34 @@ def opens(binary, archive):
         system.start(QUIET)
         check.send_again()
         check.answers("after a death")
+        if "access" in about:
+            system.kill()
+            system.start_with_keys()
+            seen = seen_with(system.servers[-1], about["access"]["tokens"])
+            assert holds(seen, about["access"]["seen"]), f"keys and saved searches: {seen}"
+
+
+def open_alone(program, name):
+    """In a process of its own, so that several can wait at a time."""
+    return subprocess.run([sys.executable, __file__, program, name], capture_output=True, text=True, check=False)
 
 
 if __name__ == "__main__":
     program = os.path.abspath(sys.argv[1])
-    archives = sorted(glob.glob(os.path.join(stored.HERE, "data", "*", "*.tar.xz")))
-    assert archives, "no archives"
-    for each in archives:
-        name = re.sub(r"^.*/(.*/.*)\.tar\.xz$", r"\1", each)
-        if sys.argv[2:] and name not in sys.argv[2:] and os.path.basename(name) not in sys.argv[2:]:
-            continue
-        if name.endswith("/etcd") and not etcd_is_here():
-            print(f"skipped {name}: etcd (etcd-server) is missing and could not be installed")
-            continue
+    archives = {re.sub(r"^.*/(.*/.*)\.tar\.xz$", r"\1", each): each
+                for each in sorted(glob.glob(os.path.join(stored.HERE, "data", "*", "*.tar.xz")))}
+    names = [name for name in archives
+             if not sys.argv[2:] or name in sys.argv[2:] or os.path.basename(name) in sys.argv[2:]]
+    assert names, "no archives"
+    if any(name.endswith("/etcd") for name in names) and not etcd_is_here():
+        print("skipped those with etcd: etcd-server is missing and could not be installed")
+        names = [name for name in names if not name.endswith("/etcd")]
+    if len(names) == 1:
         began = time.monotonic()
-        opens(program, each)
-        print(f"ok {name} ({time.monotonic() - began:.1f} s)", flush=True)
+        opens(program, archives[names[0]])
+        sys.exit(print(f"ok {names[0]} ({time.monotonic() - began:.1f} s)"))
+    with ThreadPoolExecutor(AT_A_TIME) as pool:
+        runs = list(pool.map(lambda name: open_alone(program, name), names))
+    for name, run in zip(names, runs):
+        print(run.stdout + (f"{run.stderr}FAILED {name}\n" if run.returncode else ""), end="")
+    sys.exit(any(run.returncode for run in runs))
