@@ -24,6 +24,15 @@ void raise_descriptor_limit(std::uint64_t connections) {
   ::setrlimit(RLIMIT_NOFILE, &limit);
 }
 
+// Each takes as many connections as HTTP does.
+std::uint64_t stream_doors(const config::ServerConfig& config) {
+  std::uint64_t doors = 0;
+  for (const auto& address :
+       {config.syslog.tcp, config.syslog.tls, config.gelf.tcp, config.fluent.listen})
+    if (address) ++doors;
+  return doors;
+}
+
 }  // namespace
 
 Listener::Listener(const config::ServerConfig& config)
@@ -41,7 +50,7 @@ Result<std::unique_ptr<Listener>> Listener::start(const config::ServerConfig& co
 }
 
 Result<> Listener::listen(const config::ServerConfig& config) {
-  raise_descriptor_limit(config.http.max_connections);
+  raise_descriptor_limit(config.http.max_connections * (1 + stream_doors(config)));
   HttpOptions options = http_options(config);
   options.threads = std::max(1U, std::thread::hardware_concurrency());
   options.tls = TRY(tls_context(config));
