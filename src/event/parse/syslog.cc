@@ -122,6 +122,7 @@ bool SyslogReader::scan_rfc3164(std::string_view text, bool has_pri, Header& hea
     header.host = host;
     text = after_host;
     skip_spaces(text);
+    if (has_pri && text.starts_with(": %")) text.remove_prefix(2);  // Cisco's firewalls.
   } else if (!has_pri && !is_heroku && !has_pid(host)) {
     return false;
   }

@@ -321,6 +321,11 @@ TEST(Syslog, HeaderWinsForTheHostAlone) {
   EXPECT_EQ(field_of("<13>1 - - su - - - host=other", kHost), "\"other\"");
 }
 
+TEST(Syslog, CiscosFirewallsPutAColonBehindTheHost) {
+  EXPECT_EQ(field_of("<166>Jan 05 2026 10:00:00 asa-1 : %ASA-6-302013: Built", "app_name"),
+            "\"%ASA-6-302013\"");
+}
+
 TEST(Syslog, APriorityWithoutAHeaderGivesItsFields) {
   EXPECT_EQ(field_of("<11>disk full", "level"), "\"err\"");
   EXPECT_EQ(field_of("<11>disk full", "message"), "\"disk full\"");
