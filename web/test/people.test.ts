@@ -1,15 +1,16 @@
 // People sign in with a real provider, on three nodes that nginx takes in turn below a prefix; or
 // nginx itself says who they are.
 import assert from "node:assert/strict";
-import type { ChildProcess } from "node:child_process";
+import { type ChildProcess, execFile } from "node:child_process";
 import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, describe, it } from "node:test";
+import { promisify } from "node:util";
 import type { Browser } from "playwright-core";
 import { launchBrowser, Visitor } from "./support/browser";
 import { becomes, comesToMatch, eventually } from "./support/eventually";
 import { startProvider } from "./support/provider";
-import { end, freePort, launch, Server, scratch } from "./support/server";
+import { BINARY, end, freePort, launch, Server, scratch } from "./support/server";
 
 const PROXY = "127.0.0.2";
 const folder = mkdtempSync(join(scratch, "people-"));
@@ -102,6 +103,13 @@ describe("people", () => {
     await me.finds(2);
     const [{ name, scope, indexes }] = (await call("auth/sessions")).sessions;
     assert.deepEqual([name, scope, indexes], ["ana@example.com", "query", ["main"]]);
+    const { url, key } = nodes[0] as Server;
+    const words = ["keys", "sign-out", name, "--server", url];
+    await promisify(execFile)(BINARY, words, { env: { HOME: folder, LYNXDB_TOKEN: key } });
+    await me.page.reload();
+    await comesToMatch(alertOf(me), /session has ended/);
+    // The provider still knows her.
+    await me.click("Sign in with Harbour ID");
     await me.click("Sign out");
     await me.button("Sign in with Harbour ID").waitFor();
     await becomes(async () => (await call("auth/sessions")).sessions.length, 0);
