@@ -70,7 +70,7 @@ TEST(Search, TakesTheTotalFromAHistogramOfTimes) {
 TEST(Search, EndsAtItsLimits) {
   EXPECT_THAT(refusal_of(with_words(repeated("(", 5000))), HasSubstr("32 parentheses"));
   EXPECT_THAT(refusal_of(with_words(repeated("a:b ", 1025))), HasSubstr("1024 clauses"));
-  EXPECT_THAT(refusal_of(with_words(repeated("a", 25) + "~")), HasSubstr("24 characters"));
+  EXPECT_THAT(refusal_of(with_words(repeated("a", 21) + "~")), HasSubstr("20 characters"));
   EXPECT_THAT(refusal_of(with_words(R"(\"a b c d e f g h\"~9)")), HasSubstr("too many ways"));
   EXPECT_THAT(refusal_of(repeated("[", 5000) + repeated("]", 5000)), HasSubstr("levels deep"));
   EXPECT_THAT(refusal_of(R"({"aggs":{"1":{"filters":{"filters":[)" +

@@ -1,4 +1,6 @@
 // Buckets as answers show them.
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <cmath>
 
@@ -19,10 +21,9 @@ void write_term(event::JsonWriter& out, const event::Value& key) {
 
 // Without the noise of binary fractions: three intervals of 0.1 are 0.3.
 double histogram_key(const Grouping& grouping, std::int64_t place) {
-  const double per_one = 1 / grouping.interval;
-  const auto steps = static_cast<double>(place);
-  return grouping.offset +
-         (per_one == std::round(per_one) ? steps / per_one : steps * grouping.interval);
+  const double key = grouping.offset + static_cast<double>(place) * grouping.interval;
+  if (key == std::round(key)) return key;
+  return *Json{.scalar = fmt::format("{:.15g}", key)}.number();
 }
 
 void write_key(event::JsonWriter& out, const Grouping& grouping, const event::Value& key) {

@@ -33,6 +33,14 @@ Condition level_equal(std::string_view text) {
        all_of({negation(stored_exists(kShownLevelField)), stored_equal(spl2::kLevelField, text)})});
 }
 
+// Much quicker than a regular expression. `message` stands for other fields where it is missing.
+std::string wider_search_in(const Field& field, std::string_view text) {
+  if (field.name == event::kRaw) return wider_search(text);
+  const std::string search = wider_search(text, spl2::expression_name(field.name));
+  return field.is_stored || search.empty() ? search
+                                           : fmt::format("({} OR NOT {}=*)", search, field.name);
+}
+
 // `sign`: '<' or '>'
 Condition compared(const Field& field, char sign, const Bound& bound) {
   const std::string op = std::string(1, sign) + (bound.is_inclusive ? "=" : "");
@@ -95,8 +103,7 @@ Result<Condition> Clauses::text(const Field& field, std::string_view text) {
     return range(field, Bound{std::string(text)}, Bound{std::string(text)});
   if (field.kind == Field::Kind::kText) {
     if (text.find_first_not_of(" \t\r\n") == std::string_view::npos) return Condition::none();
-    return matching(field, text_regex(text, Extent::kWords),
-                    field.name == event::kRaw ? wider_search(text) : "");
+    return matching(field, text_regex(text, Extent::kWords), wider_search_in(field, text));
   }
   Condition by_regex = TRY(matching(field, text_regex(text, Extent::kWholeValue)));
   if (needs_regex) return by_regex;

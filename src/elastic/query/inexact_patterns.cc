@@ -14,7 +14,7 @@ namespace lynxdb::elastic {
 namespace {
 
 // The regular expressions grow quickly with all of these.
-constexpr std::size_t kFuzzyCharactersMax = 24;
+constexpr std::size_t kFuzzyCharactersMax = 20;
 constexpr std::size_t kEditsMax = 2;
 constexpr std::size_t kSlopMax = 50;
 constexpr std::size_t kPlacementsMax = 20'000;

@@ -106,7 +106,7 @@ std::string text_regex(std::string_view text, Extent extent) {
 }
 
 // Searches know the case of A to Z only, so other letters that have one end a piece.
-std::string wider_search(std::string_view text) {
+std::string wider_search(std::string_view text, std::string_view field) {
   constexpr std::uint32_t kFirstWithoutCase = 0x2e80;
   constexpr std::uint32_t kLastWithoutCase = 0x9fff;
   std::vector<std::string> pieces(1);
@@ -121,7 +121,9 @@ std::string wider_search(std::string_view text) {
       pieces.emplace_back();
   }
   if (pieces.back().empty()) pieces.pop_back();
-  for (std::string& piece : pieces) piece = search_value(piece);
+  for (std::string& piece : pieces)
+    piece = field.empty() ? search_value(piece)
+                          : fmt::format("{}={}", field, search_value(kAnyRun + piece + kAnyRun));
   return pieces.empty() ? "" : fmt::format("({})", fmt::join(pieces, " AND "));
 }
 

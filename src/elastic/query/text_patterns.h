@@ -34,7 +34,8 @@ Result<std::string> fuzzy_regex(std::string_view word, std::optional<std::size_t
 Result<std::string> lucene_regex(std::string_view pattern, Extent extent, bool ignores_case);
 
 // Terms of a search that finds all lines in which text_regex finds the words; "" if there are none.
-std::string wider_search(std::string_view text);
+// `field`: in SPL2; empty: the line.
+std::string wider_search(std::string_view text, std::string_view field = "");
 // A value of a search, in quotes. Only kAnyRun is a wildcard in it.
 std::string search_value(std::string_view text);
 
