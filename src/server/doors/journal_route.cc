@@ -52,6 +52,11 @@ class JournalUpload final : public Upload, public std::enable_shared_from_this<J
         origin_(origin_of(request)),
         entries_(api.ingest.limits().line_bytes_max) {
     if (origin_.source.empty()) origin_.source = "journal";
+    // Unless it is named, a time beyond the retention gives way to that of receipt, and a backlog
+    // of months would be today's.
+    const ingest::IngestLimits limits = ingester_.limits();
+    for (const std::string& name : limits.time_fields) origin_.time_fields.push_back(name);
+    origin_.time_fields.emplace_back("__REALTIME_TIMESTAMP");
   }
 
   void take(std::string piece, bool is_last) override {
