@@ -412,6 +412,7 @@ class Connection final : public ConnectionBase,
 
   asio::awaitable<bool> receive(std::chrono::nanoseconds patience) override {
     be_patient(patience);
+    expire_after(server_.options.idle_timeout);  // A thread that is late must not end the upload.
     error_code error;
     const std::size_t size =
         co_await stream_.async_read_some(buffer_.prepare(kReadBytes), into(error));
