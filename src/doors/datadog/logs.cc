@@ -40,7 +40,7 @@ struct Log {
 class LogReader {
  public:
   LogReader(const Shared& shared, ingest::Records& records) : shared_(shared), records_(records) {
-    shared_tags_.add(shared.ddtags);
+    read_tags("");
   }
 
   void read(std::string_view object) {
@@ -57,16 +57,14 @@ class LogReader {
   }
 
   void add(const Log& log) {
-    Tags tags = shared_tags_;
-    tags.add(log.ddtags);
+    if (log.ddtags != ddtags_) read_tags(log.ddtags);
     const auto first_of = [&](std::string_view own, std::string_view shared, std::string_view tag) {
-      return !own.empty() ? own : !shared.empty() ? shared : tags.find(tag);
+      return !own.empty() ? own : !shared.empty() ? shared : tags_.find(tag);
     };
     const std::string_view service = first_of(log.service, shared_.service, "service");
     const std::string_view ddsource = first_of(log.ddsource, shared_.ddsource, "source");
     // Of two fields with one name the later one counts.
-    fields_.clear();
-    tags.append_fields(fields_);
+    fields_ = tag_fields_;
     append_text_member("service", service, fields_);
     append_text_member("ddsource", ddsource, fields_);
     // The agent's status only tells stdout from stderr. As `severity` it gives way to the `level`
@@ -82,6 +80,15 @@ class LogReader {
   }
 
  private:
+  void read_tags(std::string_view ddtags) {
+    ddtags_ = ddtags;
+    tags_ = {};
+    tags_.add(ddtags);
+    tags_.add(shared_.ddtags);
+    tag_fields_.clear();
+    tags_.append_fields(tag_fields_);
+  }
+
   void read_member(std::string_view name, std::string_view value, Log& log) {
     const bool is_text = value.starts_with('"');
     if (name == "message") return read_message(value, log);
@@ -118,7 +125,10 @@ class LogReader {
 
   const Shared& shared_;
   ingest::Records& records_;
-  Tags shared_tags_;
+  // Of the last log: the next one mostly has the same.
+  std::string_view ddtags_;
+  Tags tags_;
+  std::string tag_fields_;
   event::Arena arena_;  // Texts without their escapes: about as much as the body.
   std::string fields_;
 };
