@@ -115,7 +115,7 @@ TEST_F(ServerConfigTest, SettingsWithoutEffectAreWarnedOf) {
         << key.name;
     without_effect += key.has_effect ? 0 : 1;
   }
-  EXPECT_EQ(without_effect, 12U);
+  EXPECT_EQ(without_effect, 7U);
   Settings flags;
   ASSERT_TRUE(flags.set_flag("no-ui", "true").has_value());
   EXPECT_THAT(flags.warnings(), ElementsAre("--no-ui: no_ui has no effect in this version"));
