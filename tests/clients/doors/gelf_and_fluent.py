@@ -28,4 +28,6 @@ SHIPPERS = [
     Shipper("fluent-node", Promise.AT_LEAST_ONCE, node, setting="fluent.listen", programs=["node"],
             settings=lambda directory: {"fluent.shared_key": "shared"}),
     Shipper("fluent-python", Promise.MAY_LOSE, python, setting="fluent.listen"),
+    # Stands in for Fluent Bit and Fluentd, which Debian does not have.
+    Shipper("fluent-chunks", Promise.EXACTLY_ONCE, python, setting="fluent.listen"),
 ]
