@@ -39,7 +39,8 @@ void check_chunked(std::string_view text) {
 }
 
 void check_packed(std::string_view text) {
-  for (const ContentCoding coding : {ContentCoding::kGzip, ContentCoding::kDeflate}) {
+  for (const ContentCoding coding :
+       {ContentCoding::kGzip, ContentCoding::kDeflate, ContentCoding::kZstd}) {
     const auto unpacked = unpack(text, coding, kBodyMax, kBodyPaddingBytes);
     LYNXDB_CHECK(!unpacked.has_value() || unpacked->size() <= kBodyMax + kBodyPaddingBytes);
   }
