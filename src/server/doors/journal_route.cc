@@ -178,6 +178,7 @@ void add_journal_route(Router& router, Api& api) {
        .needs = auth::Permission::kIngest,
        .handler = [&api](const ExchangePtr& exchange) { take_packed_journal(api, exchange); },
        .body_bytes_max = api.ingest.limits().body_bytes_max,
+       .vague = true,  // To other methods it is the name of an Elasticsearch index.
        .body_setting = kBodySetting,
        .refusal = journal_refusal,
        .upload = [&api](const Request& head) -> std::shared_ptr<Upload> {

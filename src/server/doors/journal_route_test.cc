@@ -128,6 +128,10 @@ TEST_F(JournalRoute, MeetsOtherAndPackedBodies) {
   EXPECT_EQ(store_.events(), 150U);
 }
 
+TEST_F(JournalRoute, LeavesAnElasticsearchIndexOfItsNameAlone) {
+  EXPECT_EQ(ask(post("/upload", "{}").replace(0, 4, "PUT")).status, 200);
+}
+
 using JournalKeys = KeysTest;
 
 TEST_F(JournalKeys, OneThatMayNotIsRefusedAndOneThatIsRevokedEndsItsUpload) {
