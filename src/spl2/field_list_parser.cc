@@ -14,7 +14,8 @@
 namespace lynxdb::spl2 {
 namespace {
 
-constexpr std::string_view kCommaHint = "separate the fields of a list with commas";
+constexpr std::string_view kCommaHint =
+    "spaces between fields work; commas are the usual way to write a list";
 
 bool at_call(const Cursor& cursor) {
   const std::size_t end = call_name_end(cursor, cursor.position());

@@ -28,6 +28,9 @@ bool parse_regex_command(Context& context, std::string_view, std::vector<Command
   if (!at_quote()) {
     std::optional<FieldName> field = parse_field_name(context, false);
     if (!field) return false;
+    if (context.at_command_end())
+      return context.fail(field->span, "a regex needs quotes",
+                          fmt::format("regex \"{}\"", field->name));
     command.field = std::move(field->name);
     const Cursor::Operator op = cursor.comparison_at((cursor.skip_space(), cursor.position()));
     if (op.op != Op::kEq && op.op != Op::kNe)

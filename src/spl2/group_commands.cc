@@ -22,6 +22,10 @@ bool parse_plain_clause(Context& context, std::string_view word, AggregateClause
 }
 
 bool read_timechart_option(Context& context, TimechartCommand& command) {
+  if (context.cursor.next_is("bins") || context.cursor.next_is("minspan"))
+    return context.fail(context.token_span(),
+                        "timechart takes the length of its buckets, or fits up to 100 by itself",
+                        "span=5m");
   const std::optional<std::string> name = read_option_name(
       context, "timechart", {"span", "limit", "useother", "usenull", "cont", "format", "tz"});
   if (!name) return false;

@@ -8,6 +8,7 @@
 
 #include "event/event_batch.h"
 #include "event/time/time_expression.h"
+#include "spl2/ascii_case.h"
 #include "spl2/name_printer.h"
 #include "spl2/time_bound.h"
 
@@ -39,11 +40,6 @@ bool looks_like_regex(std::string_view text) {
           text.find('.') == any);
 }
 
-bool looks_like_date(std::string_view text) {
-  return text.size() == 10 && text[4] == '-' && text[7] == '-' &&
-         std::ranges::count_if(text, is_digit) == 8;
-}
-
 // `WARN,ERROR`
 bool looks_like_list(const SearchPattern& value) {
   const std::string& text = value.text;
@@ -66,6 +62,24 @@ void hint_at_network(Context& context, const std::string& field, const std::stri
     context.hint(span, fmt::format("{0} is compared as text; for the addresses in this network, "
                                    "write | where cidrmatch(\"{0}\", {1})",
                                    text, expression_name(field)));
+}
+
+// `took>500ms`
+void hint_at_units(Context& context, const std::string& field, Op op, std::string_view text,
+                   Span span) {
+  constexpr std::string_view kUnits = " ns us µs ms s sec m min h d b kb mb gb tb kib mib gib % ";
+  const std::size_t digits = text.find_first_not_of("0123456789.");
+  if (op == Op::kEq || op == Op::kNe || field == event::kTime || digits == 0 ||
+      digits == std::string_view::npos ||
+      kUnits.find(" " + to_lower(text.substr(digits)) + " ") == std::string_view::npos)
+    return;
+  context.hint(
+      span,
+      fmt::format(
+          R"({0} is compared as text, in which 9 comes after 10; if all values are in {1}, write | where tonumber(replace({2}, "[^0-9.-]", "")) {3}{4} {5})",
+          text, text.substr(digits), expression_name(field),
+          op == Op::kLt || op == Op::kLe ? '<' : '>', op == Op::kLe || op == Op::kGe ? "=" : "",
+          text.substr(0, digits)));
 }
 
 void hint_at_word(Context& context, const SearchPattern& word, Span span) {
@@ -103,6 +117,11 @@ void hint_at_value(Context& context, const SearchExpr& term, const SearchPattern
 
 }  // namespace
 
+bool looks_like_date(std::string_view text) {
+  return text.size() == 10 && text[4] == '-' && text[7] == '-' &&
+         std::ranges::count_if(text, is_digit) == 8;
+}
+
 Failure fail_leading_dot(Context& context) {
   const Cursor& cursor = context.cursor;
   const std::size_t dot = cursor.position();
@@ -113,6 +132,8 @@ Failure fail_leading_dot(Context& context) {
 
 void hint_at_habits(Context& context, const SearchExpr& term) {
   if (term.kind == SearchKind::kText) hint_at_word(context, term.values.front(), term.span);
+  if (term.kind == SearchKind::kCompare)
+    hint_at_units(context, term.field, term.op, term.values.front().text, term.span);
   if (term.kind == SearchKind::kIn || term.op == Op::kEq || term.op == Op::kNe)
     for (const SearchPattern& value : term.values) hint_at_value(context, term, value);
 }
@@ -135,6 +156,8 @@ void hint_at_habits(Context& context, const Expr& left, Op op, const Expr& right
     context.hint(right.span, fmt::format("\"{}\" is no time; times are written as \"-1h\" or "
                                          "\"2026-01-15T10:00\"",
                                          *time));
+  if (const auto* text = std::get_if<std::string>(&right.literal))
+    hint_at_units(context, left.name, op, *text, right.span);
   if ((op != Op::kEq && op != Op::kNe) || right.kind != ExprKind::kLiteral) return;
   if (const auto* text = std::get_if<std::string>(&right.literal))
     hint_at_network(context, left.name, *text, right.span);

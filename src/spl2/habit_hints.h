@@ -11,6 +11,9 @@ void hint_at_habits(Context& context, const SearchExpr& term);
 // Of a comparison.
 void hint_at_habits(Context& context, const Expr& left, Op op, const Expr& right);
 
+// `2026-01-15`
+bool looks_like_date(std::string_view text);
+
 // At `.level`, as jq has it.
 Failure fail_leading_dot(Context& context);
 

@@ -35,6 +35,11 @@ TEST(HabitHints, SayWhatToWrite) {
       {"level=error stats avg(ms) by host", "the command is | stats"},
       {"a OR b timechart count", "the command is | timechart"},
       {"regex Failed", "the command is | regex"},
+      {"took>500ms", R"(| where tonumber(replace(took, "[^0-9.-]", "")) > 500)"},
+      {R"(where size<="1.5GB")", "<= 1.5"},
+      {"error staats count", "did you mean | stats?"},
+      {"count by level", "did you mean | stats count"},
+      {"error avg(ms)", "did you mean | stats avg"},
       {"where user!=null", "user IS NOT NULL"},
       {"where 'Total events'>5", "`Total events`"},
   };
@@ -56,6 +61,10 @@ TEST(HabitHints, LeavePlainSearchesAlone) {
                             R"(where _time>"12:30")",
                             "cache stats updated",
                             "no stats",
+                            "retry count",
+                            "killed by signal",
+                            "version>1.2b3",
+                            "took=500ms",
                             R"(a "stats" count)",
                             "no such table users",
                             "12:30",
@@ -78,6 +87,22 @@ TEST(HabitHints, SplunkCommandsStandForOlderOnes) {
   EXPECT_EQ(canonical("| chart estdc(u) AS n over a"), canonical("stats dc(u) AS n by a"));
   EXPECT_GT(query_of("eval a = tostring(b, \"hex\")").needs, base::kNewestFeatureLevel);
   EXPECT_EQ(query_of("eval a = tostring(b)").needs, base::FeatureLevel::kFirst);
+}
+
+TEST(HabitHints, ATimeOfDayBelongsToItsDate) {
+  EXPECT_EQ(canonical("earliest=2005-12-05 12:00 a"), canonical("earliest=2005-12-05T12:00 a"));
+  EXPECT_EQ(canonical("_time<2005-12-05 9:00:30"), canonical("_time<2005-12-05T09:00:30"));
+  EXPECT_NE(canonical(R"(earliest=2005-12-05 "12:00")"), canonical("earliest=2005-12-05T12:00"));
+  EXPECT_EQ(canonical("earliest=0 a"), canonical("* a"));
+}
+
+TEST(HabitHints, ErrorsLeadToWhatWorks) {
+  EXPECT_EQ(error_of("| regex err.r"), R"(a regex needs quotes; regex "err.r")");
+  EXPECT_THAT(error_of("| timechart bins=10 count"), HasSubstr("span=5m"));
+}
+
+TEST(HabitHints, ThreeBackticksEncloseAComment) {
+  EXPECT_EQ(canonical("a ```why | not``` b | head 1 ```one```"), canonical("a b | head 1"));
 }
 
 TEST(HabitHints, ABarBetweenWordsWasMeantAsOr) {

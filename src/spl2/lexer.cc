@@ -53,6 +53,10 @@ std::size_t Cursor::after_space(std::size_t position) const {
     } else if (comment_at(position)) {
       const std::size_t line_end = text_.find('\n', position);
       position = line_end == std::string_view::npos ? text_.size() : line_end;
+    } else if (text_.substr(position).starts_with("```")) {  // Splunk's comment.
+      const std::size_t close = text_.find("```", position + 3);
+      if (close == std::string_view::npos) break;
+      position = close + 3;
     } else {
       break;
     }

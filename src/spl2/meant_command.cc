@@ -11,6 +11,7 @@
 #include "base/suggest.h"
 #include "spl2/ascii_case.h"
 #include "spl2/command_table.h"
+#include "spl2/functions.h"
 #include "spl2/search_parser.h"
 
 namespace lynxdb::spl2 {
@@ -68,20 +69,48 @@ void hint_at_command(Context& context, Span span, const std::string& word,
 }
 
 // `level=error stats count`. Only commands that hardly are words of a message.
-void hint_at_missing_pipe(Context& context, const SearchExpr& search) {
+bool hint_at_missing_pipe(Context& context, const SearchExpr& search) {
   constexpr std::array<std::string_view, 7> kNoWords = {
       "stats", "eventstats", "streamstats", "timechart", "eval", "rex", "dedup"};
   const SearchExpr& terms = search.kind == SearchKind::kOr ? *search.args.back() : search;
-  if (terms.kind != SearchKind::kAnd) return;
+  if (terms.kind != SearchKind::kAnd) return false;
   const auto term = std::ranges::find_if(terms.args, [&](const SearchPtr& each) {
     return each->kind == SearchKind::kText && !each->values.front().quoted &&
            is_one_of(kNoWords, each->values.front().text);
   });
-  if (term == terms.args.end()) return;
+  if (term == terms.args.end()) return false;
   const Span span = (*term)->span;
   const std::string& word = (*term)->values.front().text;
-  if (takes_rest(context, word, span.offset + span.length))
-    hint_at_command(context, span, word, word);
+  if (!takes_rest(context, word, span.offset + span.length)) return false;
+  hint_at_command(context, span, word, word);
+  return true;
+}
+
+// `error staats count`, `count by level`. That the rest reads as aggregates tells them from words.
+void hint_at_aggregation(Context& context, const SearchExpr& search) {
+  const SearchExpr& terms = search.kind == SearchKind::kOr ? *search.args.back() : search;
+  if (terms.kind != SearchKind::kAnd) return;
+  const auto word_of = [](const SearchPtr& term) {
+    const bool is_word = term->kind == SearchKind::kText && !term->values.front().quoted;
+    return is_word ? to_lower(term->values.front().text) : "";
+  };
+  const bool has_by =
+      std::ranges::any_of(terms.args, [&](const SearchPtr& term) { return word_of(term) == "by"; });
+  const auto first = std::ranges::find_if(
+      terms.args, [&](const SearchPtr& term) { return find_aggregate(word_of(term)).has_value(); });
+  if (first == terms.args.end() || !takes_rest(context, "stats", (*first)->span.offset)) return;
+  const Span span = (*first)->span;
+  if (first != terms.args.begin()) {
+    const std::string before = word_of(*(first - 1));
+    const std::string command = before.empty() ? "" : meant_by(before);
+    if (command.ends_with("stats") || command == "timechart")
+      return context.hint(
+          (*(first - 1))->span,
+          fmt::format("'{}' is looked for as a word: did you mean | {}?", before, command));
+  }
+  if (has_by || context.cursor.at(span.offset + span.length) == '(')
+    context.hint(span, fmt::format("'{0}' is looked for as a word: did you mean | stats {0} ...?",
+                                   word_of(*first)));
 }
 
 }  // namespace
@@ -97,8 +126,8 @@ void hint_at_meant_command(Context& context, std::size_t start, const SearchExpr
                                               takes_rest(context, command, end);
   if (is_meant)
     hint_at_command(context, context.cursor.span(start, end), word, command);
-  else
-    hint_at_missing_pipe(context, search);
+  else if (!hint_at_missing_pipe(context, search))
+    hint_at_aggregation(context, search);
 }
 
 }  // namespace lynxdb::spl2

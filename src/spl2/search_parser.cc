@@ -43,6 +43,7 @@ class SearchParser {
   SearchPtr parse_like(SearchExpr node, std::size_t start);
   SearchPtr parse_time_bound(std::string_view field, const SearchPattern& value, std::size_t start);
   bool is_time_bound(const std::string& field, const SearchPattern& value, std::size_t start);
+  SearchPattern with_time_of_day(SearchPattern date);
   SearchPattern plain_time(SearchPattern value, std::size_t start);
   std::optional<SearchPattern> parse_value(bool in_list, bool like);
   std::optional<std::string_view> read_quoted();
@@ -322,9 +323,9 @@ SearchPtr SearchParser::parse_symbol(std::string field, std::size_t start, Curso
   std::optional<SearchPattern> value = parse_value(false, false);
   if (!value) return nullptr;
   if (op.op == Op::kEq && is_time_bound(field, *value, start))
-    return parse_time_bound(field, *value, start);
+    return parse_time_bound(field, with_time_of_day(*std::move(value)), start);
   if (field == "_time" && op.op != Op::kEq && op.op != Op::kNe)
-    value = plain_time(*std::move(value), start);
+    value = plain_time(with_time_of_day(*std::move(value)), start);
   SearchExpr node{.kind = SearchKind::kCompare, .op = op.op, .field = std::move(field)};
   if (node.field == "_time" && names_zone(value->text))
     context_.needs = std::max(context_.needs, base::FeatureLevel::kKeys);
@@ -348,6 +349,20 @@ bool SearchParser::is_time_bound(const std::string& field, const SearchPattern& 
   return false;
 }
 
+// In `earliest=2026-01-15 12:00`, the time of day is no word to look for.
+SearchPattern SearchParser::with_time_of_day(SearchPattern date) {
+  if (context_.options.is_from_node || date.quoted || !looks_like_date(date.text)) return date;
+  const std::size_t start = cursor_.after_space(cursor_.position());
+  const std::size_t end = search_run_end(context_, start, false);
+  const std::string_view word = cursor_.text().substr(start, end - start);
+  const std::size_t colon = word.find_first_not_of("0123456789");
+  if ((colon != 1 && colon != 2) || word[colon] != ':') return date;
+  const std::string time = fmt::format("{}T{}{}", date.text, colon == 1 ? "0" : "", word);
+  if (!time_bound(time, context_.options.zone)) return date;
+  cursor_.seek(end);
+  return bare_pattern(time);
+}
+
 // `_time>12:30` takes the times that `earliest=` takes.
 SearchPattern SearchParser::plain_time(SearchPattern value, std::size_t start) {
   if (context_.options.is_from_node || event::try_time_expression(value.text, 0)) return value;
@@ -365,6 +380,7 @@ SearchPtr SearchParser::parse_time_bound(std::string_view field, const SearchPat
                                          std::size_t start) {
   if (value.text == "now" && cursor_.text().substr(cursor_.position(), 2) == "()")
     cursor_.seek(cursor_.position() + 2);
+  if (field == "earliest" && value.text == "0") return finish({.kind = SearchKind::kAll}, start);
   const std::optional<std::string> time = time_bound(value.text, context_.options.zone);
   if (!time)
     return context_.fail(
