@@ -23,6 +23,7 @@
 #include "output/number_text.h"
 #include "query/explain.h"
 #include "query/parse_query.h"
+#include "query/run/found_events.h"
 
 namespace lynxdb::cli {
 namespace {
@@ -244,7 +245,7 @@ void RemoteQuery::report_hints(const client::StreamEnd& end) const {
     hints.push_back("only events since " + since->text + " (default_since in " + since->origin +
                     ")");
   // A server also scans nothing where its indexes tell that nothing can match.
-  if (received_.load() == 0 && !session_.is_half_of_answer)
+  if (received_.load() == 0 && !session_.is_half_of_answer && !query::explains_no_rows(hints))
     hints.emplace_back(end.scanned == 0 ? "no events match in this index and time range"
                                         : "no events match");
   std::set<std::string_view> shown;

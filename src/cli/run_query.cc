@@ -19,6 +19,7 @@
 #include "output/number_text.h"
 #include "query/engine.h"
 #include "query/explain.h"
+#include "query/run/found_events.h"
 
 namespace lynxdb::cli {
 namespace {
@@ -192,7 +193,8 @@ void QueryRun::report_hints(const spl2::Query& query, const PipeInput& input) co
   // What can give no rows (`where 1=2`) reads nothing: then nobody knows whether it is empty.
   if (progress.bytes == 0 && progress.has_ended && stdin_only)
     hints.emplace_back("standard input is empty");
-  else if (results_ == 0 && !run_options_.explains_no_rows && !session_.is_half_of_answer)
+  else if (results_ == 0 && !run_options_.explains_no_rows && !session_.is_half_of_answer &&
+           !query::explains_no_rows(hints))
     hints.emplace_back(options_.from_ns || options_.to_ns ? "no events match in this time range"
                                                           : "no events match");
   std::set<std::string_view> shown;

@@ -31,6 +31,7 @@ lynxdb_module(query
           run/command_compiler.cc run/parallel.cc run/pipeline_builder.cc run/profile.cc run/shard_text.cc
           run/compare_readings.cc run/context_readings.cc run/misread_values.cc
           run/missing_fields.cc run/unquoted_values.cc transforms/written_forms.cc run/usual_names.cc
+          run/found_events.cc
   DEPS    base event patterns spl2 execution expression groups)
 
 lynxdb_test(query_operator_test

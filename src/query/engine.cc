@@ -32,6 +32,7 @@ RunningQuery::~RunningQuery() { impl_->execution.cancellation.cancel(); }
 Result<std::optional<event::EventBatch>> RunningQuery::next() {
   if (impl_->finished) return std::optional<event::EventBatch>();
   Result<std::optional<event::EventBatch>> batch = impl_->rows->next();
+  if (batch) impl_->builder.see_result(*batch);
   if (!batch || !*batch) impl_->finished = true;
   return batch;
 }

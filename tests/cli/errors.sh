@@ -62,6 +62,15 @@ done
 run query -f app.json '| stats count by level, program, pid'
 expect_err_has 'the first events have no field pid, program; they have '; expect_err_has 'level, message, ms'
 
+printf '2026-01-15 10:0%s:00 ERROR disk full\n' 0 9 >plain.log
+run query -f plain.log 'level=error | top 3 message'
+expect_err_has 'use | patterns'; expect_err_has 'the search finds events'; expect_err_lacks 'no events match'
+run query -f plain.log 'level=info | top 3 message'
+expect_err_has 'no events match'
+# Files end with their events, not now.
+run query -f plain.log --from 2026-01-15 '| timechart count | stats count'
+expect_out '{"count":55}'
+
 run query -f app.json '| where level=error'
 expect_err_has 'level="error"'; expect_err_lacks '| rex'
 

@@ -8,6 +8,7 @@
 #include <map>
 #include <set>
 
+#include "event/time/time_expression.h"
 #include "expression/nodes/field.h"
 #include "patterns/template.h"
 #include "query/plan/rewrite.h"
@@ -169,6 +170,21 @@ TransformPtr watch_misread_values(const spl2::Pipeline& pipeline, Hints& hints) 
     if (!is_filter(command)) break;  // Behind it, values may be others.
   }
   return watch->is_idle() ? nullptr : watch;
+}
+
+void hint_at_reversed_range(const spl2::Command& command, std::int64_t now_ns, Hints& hints) {
+  const auto* search = std::get_if<spl2::SearchCommand>(&command.node);
+  if (search == nullptr || search->expr->kind != spl2::SearchKind::kAnd) return;
+  std::int64_t from = INT64_MIN;
+  std::int64_t to = INT64_MAX;
+  for (const spl2::SearchPtr& term : search->expr->args) {
+    if (term->kind != spl2::SearchKind::kCompare || term->field != event::kTime) continue;
+    const auto time = event::try_time_expression(term->values.front().text, now_ns);
+    if (time && (term->op == spl2::Op::kGe || term->op == spl2::Op::kGt))
+      from = std::max(from, *time);
+    if (time && term->op == spl2::Op::kLt) to = std::min(to, *time);
+  }
+  if (from >= to) hints.add("the time range is empty: earliest must be before latest");
 }
 
 }  // namespace lynxdb::query

@@ -11,4 +11,7 @@ namespace lynxdb::query {
 // Lets all events through. Null: the pipeline has nothing to look out for.
 TransformPtr watch_misread_values(const spl2::Pipeline& pipeline, Hints& hints);
 
+// Of a search whose `earliest` is not before its `latest`.
+void hint_at_reversed_range(const spl2::Command& command, std::int64_t now_ns, Hints& hints);
+
 }  // namespace lynxdb::query

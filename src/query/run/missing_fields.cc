@@ -19,6 +19,16 @@
 
 namespace lynxdb::query {
 
+bool has_value_in(const event::EventBatch& batch, std::span<const std::string> columns) {
+  return std::ranges::any_of(columns, [&](const std::string& name) {
+    const event::ColumnPtr* column = batch.find(name);
+    if (column == nullptr || (*column)->kind() == event::Kind::kNull) return false;
+    std::size_t row = 0;
+    while (row < batch.rows() && (*column)->is_null(row)) ++row;
+    return row < batch.rows();
+  });
+}
+
 struct MissingFields::Read {
   std::string name;
   std::vector<std::string> stored;  // Where its values may come from.
@@ -31,22 +41,12 @@ class MissingFields::Watch final : public Transform {
 
   Result<event::EventBatch> apply(event::EventBatch batch) const override {
     for (const auto& read : reads_)
-      if (!read->exists.load(std::memory_order_relaxed) && has_value(batch, *read))
+      if (!read->exists.load(std::memory_order_relaxed) && has_value_in(batch, read->stored))
         read->exists.store(true, std::memory_order_relaxed);
     return batch;
   }
 
  private:
-  static bool has_value(const event::EventBatch& batch, const Read& read) {
-    return std::ranges::any_of(read.stored, [&](const std::string& name) {
-      const event::ColumnPtr* column = batch.find(name);
-      if (column == nullptr || (*column)->kind() == event::Kind::kNull) return false;
-      std::size_t row = 0;
-      while (row < batch.rows() && (*column)->is_null(row)) ++row;
-      return row < batch.rows();
-    });
-  }
-
   const std::vector<std::shared_ptr<Read>> reads_;
 };
 
@@ -112,6 +112,8 @@ bool is_difference_of(std::string_view name, const std::set<std::string>& fields
 // Not `ip` for `id`: one letter in three may differ, and case. Else `user.name` for `name`.
 std::string nearest(const std::string& name, const std::vector<std::string_view>& known) {
   constexpr std::size_t kLettersPerMistake = 3;
+  for (const std::string_view other : known)
+    if (spl2::equal_ignoring_case(other, name)) return std::string(other);
   std::string near = base::suggest(name, known).value_or("");
   if (!near.empty() && base::edit_distance(name, near) <= name.size() / kLettersPerMistake)
     return near;
@@ -148,6 +150,7 @@ std::string other_name_hint(const std::string& name, const std::vector<std::stri
   const std::string usual = usual_name_for(name, known);
   const bool is_other_field = !usual.empty() && !usual.starts_with('_');
   if (near.empty() || (is_other_field && !spl2::equal_ignoring_case(near, name))) near = usual;
+  if (near == event::kRaw) return fmt::format("no field '{}' found; {}", name, kRawTextAdvice);
   return near.empty() ? "" : fmt::format("no field '{}' found; did you mean '{}'?", name, near);
 }
 
@@ -197,18 +200,25 @@ TransformPtr MissingFields::watch() const {
   return reads_.empty() ? nullptr : std::make_shared<Watch>(reads_);
 }
 
+std::set<std::string> MissingFields::names() const {
+  std::set<std::string> names;
+  for (const auto& field : reads_) names.insert(field->name);
+  return names;
+}
+
+std::set<std::string> MissingFields::missing(const std::set<std::string>& known) const {
+  const auto is_known = [&](const std::string& name) { return known.contains(name); };
+  std::set<std::string> names;
+  for (const auto& field : reads_)
+    if (!field->exists.load() && std::ranges::none_of(field->stored, is_known))
+      names.insert(field->name);
+  return names;
+}
+
 std::vector<std::string> MissingFields::hints(const std::set<std::string>& known, bool of_files,
                                               bool may_be_in_text) const {
-  std::set<std::string> read;
-  std::set<std::string> missing;
-  for (const auto& field : reads_) {
-    read.insert(field->name);
-    const bool exists =
-        field->exists.load() || std::ranges::any_of(field->stored, [&](const std::string& name) {
-          return known.contains(name);
-        });
-    if (!exists) missing.insert(field->name);
-  }
+  const std::set<std::string> read = names();
+  std::set<std::string> missing = this->missing(known);
   std::vector<std::string> hints;
   if (missing.empty()) return hints;
 
@@ -228,6 +238,12 @@ std::vector<std::string> MissingFields::hints(const std::set<std::string>& known
   std::vector<std::string_view> candidates = others;
   for (const std::string& name : made_)
     if (!read.contains(name)) candidates.push_back(name);
+  // But for its case: `ms>5 | sort -Ms`.
+  for (const std::string& name : read)
+    if (!missing.contains(name) && std::ranges::any_of(missing, [&](const std::string& other) {
+          return spl2::equal_ignoring_case(name, other);
+        }))
+      candidates.push_back(name);
   std::string unexplained;
   for (const std::string& name : missing) {
     if (std::string hint = other_name_hint(name, candidates); !hint.empty())

@@ -4,6 +4,7 @@
 
 #include <memory>
 #include <set>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -17,6 +18,9 @@ namespace lynxdb::query {
 // misspelt column behind stats. Nothing where the columns depend on the data.
 std::vector<std::string> missing_column_hints(const spl2::Command& command, const Shape& before);
 
+// Whether one of these columns has a value in some row.
+bool has_value_in(const event::EventBatch& batch, std::span<const std::string> columns);
+
 // Of one pipeline. Belongs to the query's thread; the transform that it makes is thread-safe and
 // keeps what it needs alive.
 class MissingFields {
@@ -26,6 +30,11 @@ class MissingFields {
 
   // Lets all rows through, with an eye on the fields that the pipeline reads. Null: it reads none.
   TransformPtr watch() const;
+
+  // The fields of events that the pipeline names.
+  std::set<std::string> names() const;
+  // Those of them that are neither in `known` nor were seen.
+  std::set<std::string> missing(const std::set<std::string>& known) const;
 
   // `known`: fields that events have, as far as the sources can tell. `of_files`: they are those of
   // the first events; else a node has taken them from a sample of its part. `may_be_in_text`: also

@@ -53,9 +53,12 @@ PipelineBuilder::PipelineBuilder(std::shared_ptr<const spl2::Query> query,
 Shape PipelineBuilder::main_shape() const { return shape_of(*query_->main, ctes_.lookup()); }
 
 CompileContext PipelineBuilder::context(const spl2::Command& command, const Shape& before) const {
+  // Files end where their events end, not now. Readings that are compared need the same span.
+  const bool fits_events = std::holds_alternative<spl2::TimechartCommand>(command.node) &&
+                           !options_.newest_first && !options_.to_ns && !is_reading_;
   return {.now_ns = options_.now_ns,
           .upstream_columns = before.made,
-          .from_ns = options_.from_ns,
+          .from_ns = fits_events ? std::nullopt : options_.from_ns,
           .to_ns = options_.to_ns,
           .newest_first = options_.newest_first,
           .command_span = command.span};
@@ -100,6 +103,7 @@ Result<> PipelineBuilder::check_pipeline(const spl2::Pipeline& pipeline,
     TRY(check_command(command, context(command, shape), execution_));
     for (std::string& hint : missing_column_hints(command, shape))
       execution_.hints.add(std::move(hint));
+    hint_at_reversed_range(command, options_.now_ns, execution_.hints);
     if (const auto* join = std::get_if<spl2::JoinCommand>(&command.node))
       TRY(check_pipeline(*join->sub, start.sources));
     if (const auto* append = std::get_if<spl2::AppendCommand>(&command.node))
@@ -222,6 +226,7 @@ Result<OperatorPtr> PipelineBuilder::open_pipeline(const spl2::Pipeline& pipelin
     rows = TRY(add_rereading(plan, next - 1, needed_behind[next - 1]));
   } else if (!plan.sources.empty()) {
     OpenShard shard = TRY(open_shard(plan));
+    if (&pipeline == query_->main.get()) watch_found_events(plan, shard);
     watch_fields(pipeline, plan, shard);
     next = plan.transforms;
     if (shard.stage != nullptr) {
@@ -281,6 +286,7 @@ Result<OperatorPtr> PipelineBuilder::open_reading(const Sources& sources, const 
     return source;
   };
   readings_.push_back(std::make_unique<PipelineBuilder>(query_, options, open, execution_));
+  readings_.back()->is_reading_ = true;
   return readings_.back()->open_pipeline({sources, true, reading.commands, {}}, reading.needed, {});
 }
 
@@ -290,12 +296,26 @@ void PipelineBuilder::watch_fields(const spl2::Pipeline& pipeline, const Plan& p
   if (std::ranges::any_of(plan.sources, &spl2::SourceName::cte)) return;
   if (TransformPtr values = watch_misread_values(pipeline, execution_.hints))
     shard.transforms.insert(shard.transforms.begin(), std::move(values));
+  if (shard.remote != nullptr) return;  // Other nodes may have what this one lacks.
   const ShapeOfCte cte = ctes_.lookup();
   MissingFields missing(pipeline, Shape(), cte);
   TransformPtr watch = missing.watch();
   if (watch == nullptr) return;
   shard.transforms.insert(shard.transforms.begin(), std::move(watch));
   missing_.push_back(std::move(missing));
+}
+
+void PipelineBuilder::watch_found_events(const Plan& plan, OpenShard& shard) {
+  const std::size_t filters = FoundEvents::filters_of(plan);
+  if (filters == plan.commands.size()) return;
+  spl2::Pipeline behind;
+  for (std::size_t i = filters; i < plan.commands.size(); ++i)
+    behind.commands.push_back(plan.commands[i].command);
+  found_.emplace(plan, MissingFields(behind, plan.shapes[filters], ctes_.lookup()).names(),
+                 shard.remote != nullptr);
+  if (const Shape shape = main_shape(); shape.columns) found_->expect_columns(*shape.columns);
+  shard.transforms.insert(shard.transforms.begin() + static_cast<std::ptrdiff_t>(filters),
+                          found_->watch());
 }
 
 Result<OperatorPtr> PipelineBuilder::add_operator(const Plan& plan, std::size_t i,
@@ -377,20 +397,29 @@ Source::Progress PipelineBuilder::progress() const {
   return sum;
 }
 
+void PipelineBuilder::see_result(const std::optional<EventBatch>& batch) {
+  if (found_ && batch) found_->see_result(*batch);
+  if (found_ && !batch) found_->end_result();
+}
+
 std::vector<std::string> PipelineBuilder::hints() const {
   std::vector<std::string> hints = unquoted_.hints();
   const bool lacks_quotes = !hints.empty();
   if (!readings_.empty()) std::ranges::move(readings_.front()->hints(), std::back_inserter(hints));
-  if (missing_.empty()) return hints;
   std::set<std::string> known;
-  {
+  if (!missing_.empty()) {
     const base::MutexLock lock(mutex_);
     for (const SourcePtr& source : opened_)
       for (std::string& name : source->known_fields()) known.insert(std::move(name));
   }
-  for (const MissingFields& missing : missing_)
-    for (std::string& hint : missing.hints(known, !options_.newest_first, !lacks_quotes))
+  std::set<std::string> told;
+  for (const MissingFields& missing : missing_) {
+    std::vector<std::string> advice = missing.hints(known, !options_.newest_first, !lacks_quotes);
+    if (!advice.empty()) told.merge(missing.missing(known));
+    for (std::string& hint : advice)
       if (std::ranges::find(hints, hint) == hints.end()) hints.push_back(std::move(hint));
+  }
+  if (found_) std::ranges::move(found_->hints(told), std::back_inserter(hints));
   return hints;
 }
 

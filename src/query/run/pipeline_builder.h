@@ -4,6 +4,7 @@
 
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -11,6 +12,7 @@
 #include "groups/remote_groups.h"
 #include "query/plan/plan.h"
 #include "query/rows/batch_store.h"
+#include "query/run/found_events.h"
 #include "query/run/missing_fields.h"
 #include "query/run/profile.h"
 #include "query/run/query_options.h"
@@ -44,6 +46,8 @@ class PipelineBuilder {
   Shape main_shape() const;
   Source::Progress progress() const EXCLUDES(mutex_);
   std::vector<StepProfile> profile() const;
+  // Each batch of the main pipeline's result, then nullopt: for hints().
+  void see_result(const std::optional<event::EventBatch>& batch);
   // What only shows when rows have been read; Execution has the others.
   std::vector<std::string> hints() const EXCLUDES(mutex_);
 
@@ -57,6 +61,7 @@ class PipelineBuilder {
   Result<OperatorPtr> add_rereading(const Plan& plan, std::size_t i, const FieldSet& needed);
   Result<OperatorPtr> open_reading(const Sources& sources, const Reading& reading);
   void watch_fields(const spl2::Pipeline& pipeline, const Plan& plan, OpenShard& shard);
+  void watch_found_events(const Plan& plan, OpenShard& shard);
   Result<SourcePtr> open_source(const Plan& plan);
   Result<SourcePtr> open_stored(const Sources& names, const ScanRequest& request);
   Result<SourcePtr> open_cte(const std::string& name);
@@ -75,7 +80,9 @@ class PipelineBuilder {
   std::map<std::string, std::shared_ptr<BatchStore>> stores_;
   std::vector<StepCountersPtr> steps_;
   std::vector<std::unique_ptr<PipelineBuilder>> readings_;
+  bool is_reading_ = false;  // One of another builder's readings_.
   UnquotedValues unquoted_;
+  std::optional<FoundEvents> found_;
   std::vector<MissingFields> missing_;     // Of each pipeline that reads events.
   RemoteGroups* remote_groups_ = nullptr;  // Of the source opened last.
 

@@ -7,6 +7,11 @@
 
 namespace lynxdb::query {
 
+// For those who ask plain text for a `message`. Grouping by _raw would count timestamps.
+inline constexpr std::string_view kRawTextAdvice =
+    "_raw is the whole line, with its time; to count messages, use | patterns in place of top or "
+    "stats";
+
 // The one of `known`, or else the built-in field, that means what `name` usually does; or "".
 std::string usual_name_for(std::string_view name, std::span<const std::string_view> known);
 

@@ -69,10 +69,12 @@ std::vector<std::int64_t> BucketChoice::choose(Hints& hints) {
     std::string to;
     event::append_timestamp(largest_.from, from);
     event::append_timestamp(largest_.to, to);
-    hints.add(
-        fmt::format("timechart leaves out empty buckets where events are far apart, as "
-                    "between {} and {}",
-                    from, to));
+    hints.add(fmt::format(
+        "timechart leaves out empty buckets where events are far apart, as "
+        "between {} and {}{}",
+        from, to,
+        gaps_ == 1 ? ""
+                   : fmt::format(": all {} gaps of more than {:.0f} buckets", gaps_, empty_max_)));
   } else if (options_.fill) {
     hint_at_stray(hints);
   }
@@ -120,6 +122,9 @@ void BucketChoice::fill() {
   const double apart = options_.span_fitted ? static_cast<double>(kAstrayNs) / length_ns(span())
                                             : std::numeric_limits<double>::infinity();
   if (wider_.empty() && fill_gaps(apart)) return;
+  // Nights and weekends keep their rows if it is enough to leave out the years before a stray.
+  const double astray = std::max(kFarApart, static_cast<double>(kAstrayNs) / length_ns(span()));
+  if (wider_.empty() && fill_gaps(astray) && gaps_ <= kFarGapsMax) return;
   do {
     if (fill_gaps(kFarApart) && gaps_ <= kFarGapsMax) return;
   } while (widen());
@@ -131,6 +136,7 @@ bool BucketChoice::fill_gaps(double empty_max) {
   const double length = length_ns(span());
   rows_.clear();
   gaps_ = 0;
+  empty_max_ = empty_max;
   largest_ = {};
   for (const std::int64_t start : starts_) {
     if (!rows_.empty()) {

@@ -45,6 +45,7 @@ class BucketChoice {
   std::set<std::int64_t> starts_;      // Of the buckets with events.
   std::vector<std::int64_t> rows_;
   std::size_t gaps_ = 0;  // That were not filled.
+  double empty_max_ = 0;  // Each has more buckets than this.
   Gap largest_;           // Of these.
 };
 

@@ -1,0 +1,115 @@
+#include "query/run/found_events.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <atomic>
+#include <map>
+
+#include "expression/nodes/field.h"
+#include "query/run/missing_fields.h"
+#include "query/run/usual_names.h"
+
+namespace lynxdb::query {
+namespace {
+
+constexpr std::string_view kNoRowsHint = "no rows: ";
+
+// What all events have in place of that field, or "".
+std::string substitute_hint(const std::string& name) {
+  if (const std::string_view expression = date_part_expression(name); !expression.empty())
+    return fmt::format("this makes {0}: | eval {0} = {1}", name, expression);
+  const std::string usual = usual_name_for(name, {});
+  if (usual == event::kRaw) return fmt::format("in plain text, {}", kRawTextAdvice);
+  return usual.empty() ? "" : fmt::format("in place of {}, try {}", name, usual);
+}
+
+}  // namespace
+
+bool explains_no_rows(const std::vector<std::string>& hints) {
+  return std::ranges::any_of(hints,
+                             [](const std::string& hint) { return hint.starts_with(kNoRowsHint); });
+}
+
+class FoundEvents::Watch final : public Transform {
+ public:
+  struct Field {
+    std::vector<std::string> stored;
+    mutable std::atomic<bool> exists{false};
+  };
+
+  Result<event::EventBatch> apply(event::EventBatch batch) const override {
+    if (batch.rows() > 0 && !has_events) has_events = true;
+    for (const auto& [name, field] : fields)
+      if (!field.exists && has_value_in(batch, field.stored)) field.exists = true;
+    return batch;
+  }
+
+  std::map<std::string, Field> fields;
+  mutable std::atomic<bool> has_events{false};
+};
+
+FoundEvents::FoundEvents(const Plan& plan, const std::set<std::string>& fields, bool is_partial)
+    : watch_(std::make_shared<Watch>()), is_partial_(is_partial) {
+  const auto is_scanned = [&](const std::string& name) {
+    return plan.scan.all_fields ||
+           std::ranges::find(plan.scan.fields, name) != plan.scan.fields.end();
+  };
+  // A field that the result does not depend on is not read, and would seem to be missing.
+  for (const std::string& name : fields)
+    if (is_scanned(name)) watch_->fields[name].stored = stored_fields_of(name);
+}
+
+std::size_t FoundEvents::filters_of(const Plan& plan) {
+  std::size_t filters = 0;
+  while (filters < plan.transforms && is_filter(plan.commands[filters].command)) ++filters;
+  return filters;
+}
+
+TransformPtr FoundEvents::watch() const { return watch_; }
+
+void FoundEvents::expect_columns(const std::vector<std::string>& columns) {
+  null_columns_.insert(columns.begin(), columns.end());
+}
+
+void FoundEvents::see_result(const event::EventBatch& batch) {
+  has_rows_ = true;
+  std::erase_if(null_columns_,
+                [&](const std::string& name) { return has_value_in(batch, {&name, 1}); });
+}
+
+std::string FoundEvents::no_rows_hint(const std::vector<std::string>& lacking) const {
+  if (lacking.empty() && watch_->has_events)
+    return "the search finds events, but the commands behind it keep none";
+  if (lacking.empty()) return "the search finds nothing, or the commands behind it keep nothing";
+  if (is_partial_)
+    return fmt::format("the search finds nothing, its events lack {}, or later commands drop them",
+                       fmt::join(lacking, " or "));
+  return fmt::format("the search finds events, but they have no field {}",
+                     fmt::join(lacking, ", "));
+}
+
+std::vector<std::string> FoundEvents::hints(const std::set<std::string>& told) const {
+  std::vector<std::string> hints;
+  if (!has_ended_ || (!watch_->has_events && !is_partial_)) return hints;
+  std::vector<std::string> lacking;
+  for (const auto& [name, field] : watch_->fields)
+    if (!field.exists) lacking.push_back(name);
+  if (!has_rows_) hints.push_back(std::string(kNoRowsHint) + no_rows_hint(lacking));
+  for (const auto& [name, field] : watch_->fields) {
+    if (told.contains(name)) continue;
+    const bool is_lacking = !field.exists && !is_partial_;
+    if (has_rows_ && is_lacking && !null_columns_.empty())
+      hints.push_back(fmt::format("the events found have no field {}", name));
+    else if (has_rows_ && null_columns_.contains(name))
+      hints.push_back(fmt::format("{} is null in all rows of the result", name));
+    else if (has_rows_ || field.exists)
+      continue;
+    if (std::string hint = substitute_hint(name); !field.exists && !hint.empty())
+      hints.push_back(std::move(hint));
+  }
+  return hints;
+}
+
+}  // namespace lynxdb::query
