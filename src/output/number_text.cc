@@ -42,7 +42,13 @@ bool has_long_fraction(std::string_view number) {
   constexpr std::size_t kWritten = 6;  // Microseconds, degrees of a map.
   const std::size_t point = number.find('.');
   if (point == std::string_view::npos) return false;
-  return std::min(number.find('e'), number.size()) - point - 1 > kWritten;
+  // People seldom write or round to more; a division leaves 15 to 17.
+  constexpr std::ptrdiff_t kWrittenDigits = 11;
+  number = number.substr(0, number.find('e'));
+  const std::size_t first = std::min(number.find_first_of("123456789"), number.size());
+  return number.size() - point - 1 > kWritten &&
+         std::ranges::count_if(number.substr(first), [](char c) { return c != '.'; }) >
+             kWrittenDigits;
 }
 
 std::string duration_text(std::chrono::nanoseconds duration) {

@@ -25,6 +25,8 @@ TEST(NumberText, RoundsToWhatPeopleRead) {
   EXPECT_EQ(rounded_number("1.5e+21"), "1.5e+21");
   EXPECT_TRUE(has_long_fraction("375.916666666667"));
   EXPECT_FALSE(has_long_fraction("52.520008"));
+  EXPECT_FALSE(has_long_fraction("52.5200066"));
+  EXPECT_FALSE(has_long_fraction("375.9166667"));
   EXPECT_FALSE(has_long_fraction("12345678901"));
 }
 

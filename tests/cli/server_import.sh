@@ -82,6 +82,14 @@ run import --transform 'code=error | eval ms=took*1000' --dry-run orders.csv
 expect_code 0; expect_err_has ' event'
 run import --transform 'not code=error' --dry-run orders.csv
 expect_code 2; expect_err_has 'NOT, in upper case'
+for transform in 'search not error' 'error not b'; do
+  run import --transform "$transform" --dry-run orders.csv
+  expect_code 0; expect_err_has 'NOT, in upper case'
+done
+run import --transform 'where Took>1' --dry-run orders.csv
+expect_code 0; expect_err_has "did you mean 'took'?"
+run import --transform 'regex err.r' --dry-run orders.csv
+expect_code 2; expect_err_has 'regex "err.r"'
 
 printf 'v,note,w\n1.0,"1.0, 2.0",2.0\n' >versions.csv
 run import --transform 'eval a=1' --dry-run versions.csv

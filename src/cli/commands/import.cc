@@ -91,7 +91,8 @@ Result<> check_flags(const Session& session) {
   TRY(wanted_format(session));
   TRY(delimiter(session));
   if (session.arguments.transform) {
-    TRY(read_transform(*session.arguments.transform, 0, false));
+    const ImportTransform transform = TRY(read_transform(*session.arguments.transform, 0, false));
+    for (const std::string& hint : transform.hints) session.console.hint(hint);
     TRY(default_zone(session));
   } else if (session.arguments.zone) {
     return Error{ErrorCode::kInvalidArgument, "--tz needs --transform",
@@ -142,7 +143,8 @@ Result<ConvertedInput> convert(const Session& session, const Conversion& convers
   if (session.arguments.transform) {
     input = std::make_unique<TransformedLines>(
         std::move(input), TRY(read_transform(*session.arguments.transform, now_ns, is_text)),
-        TRY(transform_options(session, now_ns, is_text)), written_ns);
+        TRY(transform_options(session, now_ns, is_text)), written_ns,
+        [&session](const std::string& hint) { session.console.hint(hint); });
   }
   return ConvertedInput{
       .lines = std::move(input), .has_sources = format == "esbulk", .is_text = is_text};

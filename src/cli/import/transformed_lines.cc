@@ -49,41 +49,59 @@ void append_with_marked_zeros(std::string_view json, std::string& out) {
   out += json.substr(copied);
 }
 
-}  // namespace
-
-Result<std::vector<query::TransformPtr>> read_transform(const std::string& given,
-                                                        std::int64_t now_ns, bool is_text) {
-  // Written as behind a query, or by itself.
+// Written as behind a query, or as a query. A first word that is near no command begins a search.
+Result<spl2::Query> parse_transform(const std::string& given) {
   const std::size_t begin = std::min(given.find_first_not_of(" \t\r\n"), given.size());
-  std::string text = given.substr(given[begin] == '|' ? begin + 1 : begin);
-  if (given[begin] != '|' && begins_with_search(text)) text.insert(0, "search ");
-  // Neither the line as it was, nor what the server will say of it.
-  auto parsed =
-      spl2::parse("| " + text + " | fields - _index, _sourcetype" + (is_text ? "" : ", _raw"));
-  if (const auto* errors = std::get_if<std::vector<spl2::ParseError>>(&parsed))
+  const bool has_pipe = given[begin] == '|';
+  const std::string text = given.substr(has_pipe ? begin + 1 : begin);
+  auto parsed = spl2::parse((!has_pipe && begins_with_search(text) ? "| search " : "| ") + text);
+  using Errors = std::vector<spl2::ParseError>;
+  if (const auto* errors = std::get_if<Errors>(&parsed);
+      errors != nullptr && !has_pipe && !text.starts_with("not ") &&
+      errors->at(0).message.starts_with("unknown command") && errors->at(0).span.offset == 2 &&
+      errors->at(0).suggestion.empty())
+    parsed = spl2::parse("| search " + text);
+  if (const auto* errors = std::get_if<Errors>(&parsed))
     return Error{ErrorCode::kInvalidArgument, "--transform: " + errors->at(0).message,
                  text.starts_with("not ") ? "the operators are AND, OR and NOT, in upper case"
                  : errors->at(0).suggestion.empty() ? ""
                                                     : "did you mean: " + errors->at(0).suggestion};
+  return std::get<spl2::Query>(std::move(parsed));
+}
+
+}  // namespace
+
+Result<ImportTransform> read_transform(const std::string& text, std::int64_t now_ns, bool is_text) {
+  const spl2::Query parsed = TRY(parse_transform(text));
+  // Neither the line as it was, nor what the server will say of it.
+  const spl2::Query last = TRY(parse_transform(is_text ? "fields - _index, _sourcetype"
+                                                       : "fields - _index, _sourcetype, _raw"));
+  std::vector<spl2::Command> commands = parsed.main->commands;
+  commands.push_back(last.main->commands.front());
   query::CompileContext context;
   context.now_ns = now_ns;
   std::vector<query::TransformPtr> steps;
-  for (const spl2::Command& command : std::get<spl2::Query>(parsed).main->commands) {
+  for (const spl2::Command& command : commands) {
     if (!query::is_transform(command))
       return Error{ErrorCode::kInvalidArgument,
                    "--transform: " + std::string(command.name) + " needs more than one event",
                    "commands such as eval, rex, where, rename and fields see one at a time"};
     steps.push_back(TRY(query::compile_transform(command, context)));
   }
-  return steps;
+  std::vector<std::string> hints;
+  for (const spl2::Hint& hint : parsed.hints) hints.push_back(hint.message);
+  return ImportTransform{std::move(steps), std::move(hints),
+                         query::MissingFields(*parsed.main, query::Shape(), {})};
 }
 
 TransformedLines::TransformedLines(std::unique_ptr<query::ByteStream> input,
-                                   std::vector<query::TransformPtr> steps,
-                                   const event::ParserOptions& parser,
-                                   std::optional<std::int64_t> written_ns)
+                                   ImportTransform transform, const event::ParserOptions& parser,
+                                   std::optional<std::int64_t> written_ns,
+                                   std::function<void(const std::string&)> hint)
     : ConvertedLines(std::move(input)),
-      steps_(std::move(steps)),
+      transform_(std::move(transform)),
+      watch_(transform_.fields.watch()),
+      hint_(std::move(hint)),
       written_ns_(written_ns),
       parser_(parser),
       probe_(parser) {}
@@ -100,7 +118,12 @@ Result<> TransformedLines::take_lines(std::string_view lines, std::string& out) 
   return {};
 }
 
-Result<> TransformedLines::end_lines(std::string& out) { return take_events(last_event_, out); }
+Result<> TransformedLines::end_lines(std::string& out) {
+  TRY(take_events(last_event_, out));
+  if (first_fields_.empty()) return {};
+  for (const std::string& hint : transform_.fields.hints(first_fields_, true, false)) hint_(hint);
+  return {};
+}
 
 Result<> TransformedLines::take_events(std::string_view lines, std::string& out) {
   if (lines.empty()) return {};
@@ -112,7 +135,10 @@ Result<> TransformedLines::take_events(std::string_view lines, std::string& out)
   if (parsed.last_time_ns) time_before_ns_ = parsed.last_time_ns;
   if (!parsed.errors.empty()) return Error{ErrorCode::kParse, parsed.errors.front().message};
   event::EventBatch batch = parsed.batch;
-  for (const query::TransformPtr& step : steps_) {
+  if (first_fields_.empty())
+    for (const event::Field& field : batch.fields()) first_fields_.insert(field.name);
+  if (watch_ != nullptr) batch = TRY(watch_->apply(std::move(batch)));
+  for (const query::TransformPtr& step : transform_.steps) {
     if (batch.rows() == 0) return {};
     batch = TRY(step->apply(std::move(batch)));
   }

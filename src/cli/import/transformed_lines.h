@@ -1,8 +1,10 @@
 // Lines of JSON or text, each changed or dropped by commands of SPL2 before it is sent.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -11,27 +13,37 @@
 #include "event/parse/event_parser.h"
 #include "execution/operator.h"
 #include "execution/spill.h"
+#include "query/run/missing_fields.h"
 
 namespace lynxdb::cli {
+
+struct ImportTransform {
+  std::vector<query::TransformPtr> steps;
+  std::vector<std::string> hints;  // About its text.
+  query::MissingFields fields;
+};
 
 // The steps of commands that see one event at a time (eval, rex, where, fields, rename...). Errors:
 // kInvalidArgument, with a message for the user. `is_text`: the events are lines of a log, which
 // keep their text.
-Result<std::vector<query::TransformPtr>> read_transform(const std::string& text,
-                                                        std::int64_t now_ns, bool is_text);
+Result<ImportTransform> read_transform(const std::string& text, std::int64_t now_ns, bool is_text);
 
-// `written_ns`: the last change of the file.
+// `written_ns`: the last change of the file. `hint` is told at the end of fields that no event had.
 class TransformedLines final : public ConvertedLines {
  public:
-  TransformedLines(std::unique_ptr<query::ByteStream> input, std::vector<query::TransformPtr> steps,
-                   const event::ParserOptions& parser, std::optional<std::int64_t> written_ns);
+  TransformedLines(std::unique_ptr<query::ByteStream> input, ImportTransform transform,
+                   const event::ParserOptions& parser, std::optional<std::int64_t> written_ns,
+                   std::function<void(const std::string&)> hint);
 
  private:
   Result<> take_lines(std::string_view lines, std::string& out) override;
   Result<> end_lines(std::string& out) override;
   Result<> take_events(std::string_view lines, std::string& out);
 
-  const std::vector<query::TransformPtr> steps_;
+  const ImportTransform transform_;
+  const query::TransformPtr watch_;  // May be null.
+  const std::function<void(const std::string&)> hint_;
+  std::set<std::string> first_fields_;
   const std::optional<std::int64_t> written_ns_;
   event::EventParser parser_;
   event::TimeProbe probe_;

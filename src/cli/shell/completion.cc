@@ -96,6 +96,8 @@ Completion complete_query(std::string_view before, const std::vector<std::string
     }
     if (takes_aggregates(place.command))
       for (const std::string_view name : spl2::aggregate_names()) offer(name, "(");
+    if (takes_aggregates(place.command))
+      for (const std::string_view name : {"p50", "p75", "p90", "p95", "p99"}) offer(name, "(");
     if (takes_functions(place.command))
       for (const std::string_view name : spl2::function_names()) offer(name, "(");
   }

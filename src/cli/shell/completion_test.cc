@@ -32,6 +32,7 @@ TEST(Completion, OffersFieldsAndFunctionsInCommands) {
   EXPECT_THAT(offered("status=1 stat"), ElementsAre("statement", "status"));
   EXPECT_THAT(offered("* | stats av"), ElementsAre("avg("));
   EXPECT_THAT(offered("* | stats avg(status), percent"), Not(Contains("percent ")));
+  EXPECT_THAT(offered("* | stats p9"), ElementsAre("p90(", "p95(", "p99("));
   EXPECT_THAT(offered("* | eval x=low"), ElementsAre("lower("));
   EXPECT_THAT(offered("* | sort low"), IsEmpty());
   EXPECT_THAT(offered("* | stats count by lev"), ElementsAre("Level"));
