@@ -165,9 +165,7 @@ Result<std::string> answer_search(const SearchRequest& request, Events& events) 
         .end_object();
   out.name("max_score").null().name("hits").raw(hits).end_object();
   if (aggregations.is_empty()) return text;
-  write_aggregations(out.name("aggregations").begin_object(), aggregations, all,
-                     question.has_typed_keys);
-  out.end_object();
+  out.name("aggregations").raw(TRY(aggregations_json(aggregations, all, question.has_typed_keys)));
   return text;
 }
 

@@ -133,7 +133,7 @@ def shows_text_and_other_indexes(server: Server, events: list[Event]) -> None:
     for index in ("web", "app", "web:app", "w*,nothing", "*,-logs-*"):
         assert_same(search(server, logs(query(end=END_MS)), index)["hits"]["hits"], [
             {"_index": "web:app", "_source": {"message": lines[0], "level": "WARNING", "_level": "warn"}},
-            {"_source": {"message": "pino", "level": 50, "_level": "error"}}], index)
+            {"_source": {"message": "pino", "level": "error", "_level": "error"}}], index)
     for text in ("message:full", "message:pino", "_level:error", "level:warning"):
         assert ask(server, "GET", f"/web/_count?q={text}")["count"] == 1, text
     assert ask(server, "GET", "/_count")["count"] == len(events) + 2

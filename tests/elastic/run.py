@@ -15,6 +15,8 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."
 import aggregations
 import cluster as c
 import grafana
+import limits
+import mixed
 import query_strings
 from logs import Json, ask, generate, msearch, search, store
 
@@ -53,14 +55,18 @@ def alone(binary: str) -> None:
     events = generate(600)
     with tempfile.TemporaryDirectory() as directory:
         # A server that stops writes segments, so that half of the events are in memory later.
-        with running(binary, directory) as server:
+        with running(binary, directory, "--query.sync_timeout", "1s") as server:
             store(server, events[:300])
+            limits.ends_in_time(server)
         with running(binary, directory) as server:
             store(server, events[300:])
             for check in grafana.CHECKS:
                 check(server, events)
             query_strings.check(server, events, combinations=30)
             aggregations.check(server, events, depth=2)
+            mixed.check(server)
+            limits.ends_without_client(server, server.port)
+            limits.refuses_large_answers(server)
 
 
 def cluster(binary: str) -> None:
@@ -75,6 +81,7 @@ def cluster(binary: str) -> None:
             check(third, events)
         query_strings.check(first, events, combinations=150)
         aggregations.check(second, events, depth=3)
+        mixed.check(third)
 
 
 def keeps_to_keys(binary: str) -> None:

@@ -90,7 +90,8 @@ Result<Grouping> read_grouping(const Json& named, const Json& body, Clauses& cla
     grouping.kind = Grouping::Kind::kFilters;
     TRY(read_filters(body, clauses, grouping));
   }
-  if (const Json* order = body.find("order")) {
+  if (const Json* order = body.find("order");
+      order != nullptr && !(order->is_object() && order->children.empty())) {
     grouping.order.clear();
     for (const Json& item : order->items())
       for (const Json& member : TRY(item.members()))

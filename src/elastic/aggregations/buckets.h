@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
 #include <vector>
 
 #include "elastic/aggregations/aggregation.h"
@@ -37,8 +38,8 @@ struct Bucket {
 Result<Bucket> collect_buckets(const Aggregations& aggregations, const std::string& from_clause,
                                const Condition& condition, bool wants_count, Events& events);
 
-// As members of an object. `has_typed_keys`: "sterms#name".
-void write_aggregations(event::JsonWriter& out, const Aggregations& aggregations,
-                        const Bucket& bucket, bool has_typed_keys);
+// An object. `has_typed_keys`: "sterms#name". Errors: kInvalidArgument beyond kAnswerBytesMax.
+Result<std::string> aggregations_json(const Aggregations& aggregations, const Bucket& all,
+                                      bool has_typed_keys);
 
 }  // namespace lynxdb::elastic

@@ -95,6 +95,11 @@ std::optional<std::size_t> cell_of(const Metric& metric, std::string_view part) 
   return place < metric.aggregates.size() ? std::optional(metric.first_cell + place) : std::nullopt;
 }
 
+bool is_deviation_bound(const Metric& metric, std::string_view part) {
+  return metric.kind == Metric::Kind::kExtendedStats &&
+         (part == "std_upper" || part == "std_lower");
+}
+
 void write_percentiles(event::JsonWriter& out, const Metric& metric, Cells cells) {
   out.name("values");
   metric.is_keyed ? out.begin_object() : out.begin_array();
@@ -159,9 +164,17 @@ Result<Metric> Metric::read(const std::string& name, const Json& body) {
   return metric;
 }
 
-bool Metric::has_figure(std::string_view part) const { return cell_of(*this, part).has_value(); }
+bool Metric::has_figure(std::string_view part) const {
+  return is_deviation_bound(*this, part) || cell_of(*this, part).has_value();
+}
 
 std::optional<double> Metric::figure(std::string_view part, Cells cells) const {
+  if (is_deviation_bound(*this, part)) {
+    const std::optional<double> mean = figure("avg", cells);
+    const std::optional<double> deviation = figure("std_deviation", cells);
+    if (!mean || !deviation) return std::nullopt;
+    return *mean + (part == "std_upper" ? sigma : -sigma) * *deviation;
+  }
   const std::optional<std::size_t> place = cell_of(*this, part);
   const std::optional<double> number = place ? number_in(cells[*place]) : std::nullopt;
   const bool starts_at_zero = kind == Kind::kCount || part == "count" || part == "sum";
@@ -201,7 +214,8 @@ Result<TopMetrics> TopMetrics::read(const std::string& name, const Json& body) {
   return top;
 }
 
-void TopMetrics::write(event::JsonWriter& out, std::span<const Row> rows) const {
+void TopMetrics::write(event::JsonWriter& out, std::span<const Row> rows,
+                       const std::set<std::size_t>& number_columns) const {
   const auto write_value = [&](const event::Value& value) {
     value.type() == event::Type::kTimestamp ? out.string(DateFormat().write(value.as_int()))
                                             : out.value(value);
@@ -212,8 +226,14 @@ void TopMetrics::write(event::JsonWriter& out, std::span<const Row> rows) const 
     write_value(row.front());
     out.end_array().name("metrics").begin_object();
     for (std::size_t i = 0; i < field_names.size(); ++i) {
+      const event::Value& value = row[i + 1];
       out.name(field_names[i]);
-      write_value(row[i + 1]);
+      if (!number_columns.contains(i + 1) || number_in(value))
+        write_value(value);
+      else if (const Result<double> number = Json{.scalar = event::text(value)}.number())
+        out.value(event::ValueView::floating(*number));
+      else
+        out.null();
     }
     out.end_object().end_object();
   }

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -53,7 +54,9 @@ struct TopMetrics {
   static Result<TopMetrics> read(const std::string& name, const Json& body);
 
   using Row = std::vector<event::Value>;  // As `expressions`.
-  void write(event::JsonWriter& out, std::span<const Row> rows) const;
+  // In `number_columns`, what is no number is written as null.
+  void write(event::JsonWriter& out, std::span<const Row> rows,
+             const std::set<std::size_t>& number_columns) const;
 };
 
 }  // namespace lynxdb::elastic

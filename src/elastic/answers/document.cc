@@ -48,9 +48,9 @@ struct NestedWriter {
 
 std::string document_commands() {
   const auto expression = [](std::string_view name) { return Field::named(name)->expression; };
-  return fmt::format("| eval {} = {}, {} = _level, {} = {}", own_name("message"),
-                     expression(kMessageField), own_name("level"), own_name("index"),
-                     expression(event::kIndex));
+  return fmt::format("| eval {} = {}, {} = _level, {} = {}, {} = {}", own_name("message"),
+                     expression(kMessageField), own_name("level"), own_name("shown_level"),
+                     expression(kShownLevelField), own_name("index"), expression(event::kIndex));
 }
 
 Document document_of(const event::EventBatch& batch, std::size_t row) {
@@ -59,7 +59,8 @@ Document document_of(const event::EventBatch& batch, std::size_t row) {
     const std::string_view name = field.name;
     const bool is_hidden = name == event::kTime || name == event::kRaw || name == event::kId ||
                            name == event::kIndex || name == event::kSource ||
-                           name == event::kSourcetype || name.starts_with(kOwnColumns);
+                           name == event::kSourcetype || name == kShownLevelField ||
+                           name.starts_with(kOwnColumns);
     if (!is_hidden && !field.column->is_null(row)) document.emplace(name, field.column->view(row));
   }
   const auto add = [&](std::string_view name, std::string_view column) {
@@ -68,7 +69,7 @@ Document document_of(const event::EventBatch& batch, std::size_t row) {
   };
   document.insert_or_assign(std::string(kTimestampField), cell(batch, event::kTime, row));
   add(kMessageField, own_column("message"));
-  add(kShownLevelField, own_column("level"));
+  add(kShownLevelField, own_column("shown_level"));
   add(spl2::kLevelField, own_column("level"));
   add("source", event::kSource);
   return document;

@@ -134,9 +134,14 @@ void HitShape::write_source(event::JsonWriter& out, const Document& document) co
   }
   out.name("_source").begin_object();
   write_nested(out, names, [&](std::size_t i) {
-    values[i].type() == event::Type::kTimestamp
-        ? out.string(DateFormat{DateFormat::Kind::kIsoNanos}.write(values[i].as_int()))
-        : out.value(values[i]);
+    // Grafana gives a column the type of its first value, and drops the values of other types.
+    const bool must_be_text = names[i] == kMessageField || names[i] == kShownLevelField;
+    if (values[i].type() == event::Type::kTimestamp)
+      out.string(DateFormat{DateFormat::Kind::kIsoNanos}.write(values[i].as_int()));
+    else if (must_be_text && values[i].type() != event::Type::kString)
+      out.string(event::text(values[i]));
+    else
+      out.value(values[i]);
   });
   out.end_object();
 }

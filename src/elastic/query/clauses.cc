@@ -27,10 +27,9 @@ Condition stored_equal(std::string_view name, std::string_view text) {
 
 Condition stored_exists(std::string_view name) { return stored_equal(name, {&kAnyRun, 1}); }
 
+// Grafana shows the field of levels as `level`, also if it is `_level`, and filters by that name.
 Condition level_equal(std::string_view text) {
-  return any_of(
-      {stored_equal(kShownLevelField, text),
-       all_of({negation(stored_exists(kShownLevelField)), stored_equal(spl2::kLevelField, text)})});
+  return any_of({stored_equal(kShownLevelField, text), stored_equal(spl2::kLevelField, text)});
 }
 
 // Much quicker than a regular expression. `message` stands for other fields where it is missing.
@@ -66,9 +65,12 @@ Condition stored_among(std::string_view name, std::span<const std::string> value
                                          spl2::expression_name(name), fmt::join(quoted, ", ")));
 }
 
+bool names_audit_log(std::string_view name) { return name.substr(0, name.find(':')) == "_audit"; }
+
 Condition index_named(std::string_view name) {
-  std::vector<Condition> ways{stored_equal(event::kIndex, name),
-                              stored_equal(event::kSource, name)};
+  std::vector<Condition> ways{stored_equal(event::kIndex, name)};
+  // Any shipper can choose its source, and must not add to the audit log that way.
+  if (!names_audit_log(name)) ways.push_back(stored_equal(event::kSource, name));
   // As hits show it.
   if (const std::size_t colon = name.find(':'); colon != std::string_view::npos)
     ways.push_back(all_of({stored_equal(event::kIndex, name.substr(0, colon)),

@@ -70,6 +70,8 @@ class Clauses {
 
 // Events whose field has one of the values, in any case. These may hold kAnyRun.
 Condition stored_among(std::string_view name, std::span<const std::string> values);
+// `_audit`, or `_audit:SOURCE` as hits show it.
+bool names_audit_log(std::string_view name);
 // Events in an index, or from a source, of that name. `name` may hold kAnyRun.
 Condition index_named(std::string_view name);
 

@@ -20,9 +20,13 @@ constexpr auto kTextFields = std::to_array<std::string_view>(
 constexpr std::string_view kMessageExpression =
     R"(coalesce(message, if(startswith(_raw, "{"), )"
     R"(coalesce(msg, log, MESSAGE, Message, body, Body, short_message), null), _raw))";
-// With `_id` it tells an event from all others.
+// Grafana knows no numbers for levels, and one of them hides the names in all other rows.
+constexpr std::string_view kLevelExpression =
+    "if(isnum(level), coalesce(_level, level), coalesce(level, _level))";
+// With `_id` it tells an event from all others. No source can pass for the audit log.
 constexpr std::string_view kIndexExpression =
-    R"(if(isnull(_source), _index, if(_index = "main", _source, _index . ":" . _source)))";
+    R"(if(isnull(_source), _index, if(_index = "main" AND NOT startswith(_source, "_"), _source, )"
+    R"(_index . ":" . _source)))";
 
 }  // namespace
 
@@ -40,7 +44,8 @@ Result<Field> Field::named(std::string_view name) {
   if (name == kTimestampField || name == "_time" || name == "_timestamp")
     return Field{Kind::kTime, own, "_time"};
   if (name == kMessageField) return Field{words, own, std::string(kMessageExpression), false};
-  if (name == kShownLevelField) return Field{Kind::kLevel, own, "coalesce(level, _level)", false};
+  if (name == kShownLevelField)
+    return Field{Kind::kLevel, own, std::string(kLevelExpression), false};
   if (name == "_index") return Field{Kind::kIndex, own, std::string(kIndexExpression), false};
   const bool is_text = std::ranges::find(kTextFields, name) != kTextFields.end();
   return Field{is_text ? words : Kind::kKeyword, own, spl2::expression_name(name)};

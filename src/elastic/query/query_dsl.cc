@@ -219,12 +219,14 @@ Result<IndexPattern> IndexPattern::read(std::string_view text) {
   for (std::string_view rest = pattern.text; !rest.empty();) {
     std::string name(rest.substr(0, rest.find(',')));
     rest.remove_prefix(std::min(name.size() + 1, rest.size()));
+    name.erase(0, name.find_first_not_of(' '));
+    name.erase(name.find_last_not_of(' ') + 1);
     if (name.empty()) continue;
     if (name.front() == '<')
       return invalid("date math in index names is not supported", "use a pattern such as logs-*");
     if (name == "_all") name = "*";
     // No pattern finds the audit log.
-    if (name == "_audit") pattern.from_clause = R"(FROM *, "_audit")";
+    if (names_audit_log(name)) pattern.from_clause = R"(FROM *, "_audit")";
     pattern.has_wildcard |= name.find('*') != std::string::npos;
     std::ranges::replace(name, '*', kAnyRun);
     if (name.front() == '-')
@@ -232,6 +234,9 @@ Result<IndexPattern> IndexPattern::read(std::string_view text) {
     else
       included.push_back(name == std::string{kAnyRun} ? Condition() : index_named(name));
   }
+  if (included.empty())
+    return invalid(fmt::format("the index pattern [{}] includes nothing", pattern.text),
+                   "begin it with a name or with *, as in *,-old");
   pattern.condition = all_of({any_of(std::move(included)), negation(any_of(std::move(excluded)))});
   return pattern;
 }

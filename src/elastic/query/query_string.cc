@@ -39,6 +39,7 @@ class QueryStringParser {
   struct Clause {
     Sign sign = Sign::kNone;  // Of a group: that of its first clause.
     Condition condition;
+    Condition rest{};  // Of a group: what follows its first AND.
   };
 
   char peek() const { return at_ < text_.size() ? text_[at_] : '\0'; }
@@ -64,17 +65,22 @@ class QueryStringParser {
   }
 
   // What begins with NOT holds for the whole list, unless an OR stands beside it: Grafana adds
-  // `NOT "text"` to any query to hide lines.
+  // `NOT "text"` to any query to hide lines. So does what follows AND in `a b AND key:"value"`,
+  // which is how it adds a filter.
   Result<Condition> list(Fields fields) {
     std::vector<Condition> required;
     std::vector<Condition> optional;
     bool has_must = false;
-    for (bool follows_or = false;;) {
+    for (bool is_first = true, follows_or = false;; is_first = false) {
       Clause next = TRY(group(fields));
       const bool precedes_or = accept_operator("OR", "||");
       const bool is_required =
           next.sign == Sign::kMust || (next.sign == Sign::kNot && !follows_or && !precedes_or);
       has_must |= next.sign == Sign::kMust;
+      if (is_first || follows_or || precedes_or)
+        next.condition = all_of({std::move(next.condition), std::move(next.rest)});
+      else
+        required.push_back(std::move(next.rest));
       (is_required ? required : optional).push_back(std::move(next.condition));
       follows_or = precedes_or;
       if (!follows_or && at_list_end()) break;
@@ -86,11 +92,11 @@ class QueryStringParser {
   Result<Clause> group(Fields fields) {
     Clause first = TRY(clause(fields));
     std::vector<Condition> parts;
-    parts.push_back(std::move(first.condition));
     while (accept_operator("AND", "&&") || (joins_with_and_ && !at_list_end() &&
                                             !at_operator("OR") && text_.substr(at_, 2) != "||"))
       parts.push_back(TRY(clause(fields)).condition);
-    return Clause{first.sign, all_of(std::move(parts))};
+    first.rest = all_of(std::move(parts));
+    return first;
   }
 
   Result<Clause> clause(Fields fields) {

@@ -86,6 +86,10 @@ std::string anchored(std::string_view inner, Extent extent, bool ignores_case) {
 
 std::string text_regex(std::string_view text, Extent extent) {
   if (extent == Extent::kWholeValue) return whole_value_regex(text);
+  // Elasticsearch takes `java.io.IOException` for one word, which `java.*Exception` finds.
+  const std::string any_run = text.find('.') == std::string_view::npos
+                                  ? fmt::format("{}*", kWordCharacter)
+                                  : fmt::format(R"((?:{}|\.)*)", kWordCharacter);
   std::string inner;
   bool starts_word = false;
   bool ends_word = false;
@@ -98,8 +102,9 @@ std::string text_regex(std::string_view text, Extent extent) {
     ends_word = is_wildcard(character) || is_word_character(character);
     if (inner.empty()) starts_word = ends_word;
     if (std::exchange(is_after_space, false)) inner += kBetweenWords;
-    inner += is_wildcard(character) ? std::string(kWordCharacter) : written_regex(character);
-    if (character.front() == kAnyRun) inner += '*';
+    inner += character.front() == kAnyRun         ? any_run
+             : character.front() == kAnyCharacter ? std::string(kWordCharacter)
+                                                  : written_regex(character);
   }
   return fmt::format("(?i){}({}){}", starts_word ? word_start() : "", inner,
                      ends_word ? word_end() : "");

@@ -85,6 +85,9 @@ Result<std::string> many_searches(QueryService& service, QueryContext& context,
        TRY(elastic::split_searches(search_request(request, context)))) {
     const std::int64_t began_ms = context.took_ms();
     const auto answer = [&]() -> Result<std::string> {
+      // Reading a search takes time, too, and some need no query that would notice.
+      if (context.cancelled()) return Error{ErrorCode::kCancelled, "query cancelled"};
+      if (context.is_overdue()) return Error{ErrorCode::kTimeout, "query timed out"};
       if (!search) return search.error();
       if (answers.size() <= elastic::kAnswerBytesMax)
         return elastic::answer_search(*search, events);
