@@ -107,6 +107,22 @@ TEST(GelfMessages, HaveBothTextsInRaw) {
             "failed here");
 }
 
+// Comparing at every place would take minutes.
+TEST(GelfMessages, MayHaveLongTextsThatNearlyMatch) {
+  ingest::Records records({});
+  add_message(R"({"short_message":")" + std::string(2U << 20U, 'a') + R"(b","full_message":")" +
+                  std::string(5U << 20U, 'a') + "\"}",
+              "10.0.0.7", records);
+  EXPECT_EQ(records.size(), 1);
+}
+
+TEST(GelfMessages, HaveASeverityHoweverItsNumberIsWritten) {
+  for (const std::string level : {"3", "3.0", "\"3\""})
+    EXPECT_EQ(stored(R"({"short_message":"a","level":)" + level + "}").first("severity"), "3")
+        << level;
+  EXPECT_EQ(stored(R"({"short_message":"a","level":50})").first("level"), "50");
+}
+
 TEST(GelfMessages, NeedNoneOfTheirMembers) {
   const Stored event = stored("{\"message\":\"caf\xe9\",\n\"__index\":\"x\",\"timestamp\":-1}\0"sv);
   EXPECT_EQ(event.first("message"), "caf\xef\xbf\xbd");

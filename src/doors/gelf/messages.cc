@@ -4,6 +4,7 @@
 #include <charconv>
 #include <cmath>
 #include <cstdint>
+#include <cstring>
 #include <optional>
 #include <string>
 
@@ -63,18 +64,31 @@ bool take(const event::JsonMember& member, Said& said) {
   return true;
 }
 
+// Some libraries write it in quotes, or as `3.0`.
+bool is_severity(std::string_view text) {
+  if (text.ends_with(".0")) text.remove_suffix(2);
+  return text.size() == 1 && text[0] >= '0' && text[0] <= '7';
+}
+
 // As `severity` the number gives `_level`, unless the text has a level: Docker marks all that a
 // program prints as info.
-std::string_view field_name(const event::JsonMember& member) {
-  if (member.name == "level" && member.value.type() == event::Type::kInt) return "severity";
+void write_field(const event::JsonMember& member, event::JsonWriter& out) {
   const std::string_view name = member.name;
-  return name.substr(std::min(name.find_first_not_of('_'), name.size()));
+  if (name == "level" && is_severity(text_of(member)))
+    out.name("severity").raw(text_of(member).substr(0, 1));
+  else
+    out.name(name.substr(std::min(name.find_first_not_of('_'), name.size()))).raw(member.json);
+}
+
+// In linear time: with find(), two texts from one small datagram can take minutes.
+bool contains(std::string_view text, std::string_view part) {
+  if (part.empty() || part.size() > text.size()) return part.empty();
+  return ::memmem(text.data(), text.size(), part.data(), part.size()) != nullptr;
 }
 
 // Both are searched, so both are the event's text.
 std::string whole_text(const Said& said) {
-  if (said.full_message.find(said.short_message) != std::string_view::npos)
-    return std::string(said.full_message);
+  if (contains(said.full_message, said.short_message)) return std::string(said.full_message);
   std::string text(said.short_message);
   if (!said.full_message.empty()) text.append("\n").append(said.full_message);
   return text;
@@ -100,7 +114,7 @@ void add_message(std::string_view json, std::string_view peer, ingest::Records& 
   std::string fields;
   event::JsonWriter out(fields);
   for (const event::JsonMember& member : *members)
-    if (!take(member, said)) out.name(field_name(member)).raw(member.json);
+    if (!take(member, said)) write_field(member, out);
   out.member("peer_address", peer);
   const bool has_text = std::ranges::any_of(
       *members, [](const event::JsonMember& member) { return member.name == "short_message"; });
