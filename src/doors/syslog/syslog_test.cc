@@ -76,7 +76,7 @@ TEST(SyslogMessages, AHeaderGivesItsFields) {
 TEST(SyslogMessages, TheSenderIsTheHostWhereNoneIsNamed) {
   for (const std::string_view message :
        {"<189>123: *Mar  1 18:46:11.123 UTC: %SYS-5-CONFIG_I: text"sv, "<13>1 - - app - - - x"sv,
-        "<13>hello\0"sv, "<13>1 - web app - - [cut a=\""sv}) {
+        "<13>hello\0"sv}) {
     const Stored event = stored(message);
     EXPECT_EQ(event.first("host"), "10.0.0.7") << message;
     EXPECT_EQ(event.first("level"), "notice") << message;

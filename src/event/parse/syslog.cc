@@ -47,18 +47,27 @@ void set_int(BatchAssembler& assembler, Slot slot, std::int64_t value) {
 
 std::optional<Wrapper> SyslogReader::add_with_pri(std::string_view line) {
   Header header;
-  std::string_view rest = line;
-  header.priority = take_priority(rest);
-  if (!header.priority) return std::nullopt;
-  const bool fits =
-      scan_rfc5424(rest, header) || scan_rfc3164(rest, true, header) || scan_cisco(rest, header);
-  if (!fits) return std::nullopt;
+  if (!scan_with_pri(line, defaults_, header)) return std::nullopt;
   return add(header);
+}
+
+std::optional<std::int64_t> SyslogReader::time_of(std::string_view line,
+                                                  const TimestampDefaults& defaults) {
+  Header header;
+  return scan_with_pri(line, defaults, header) ? header.time_ns : std::nullopt;
+}
+
+bool SyslogReader::scan_with_pri(std::string_view text, const TimestampDefaults& defaults,
+                                 Header& header) {
+  header.priority = take_priority(text);
+  return header.priority &&
+         (scan_rfc5424(text, defaults, header) || scan_rfc3164(text, true, defaults, header) ||
+          scan_cisco(text, defaults, header));
 }
 
 std::optional<Wrapper> SyslogReader::add_without_pri(std::string_view line) {
   Header header;
-  if (!scan_rfc3164(line, false, header)) return std::nullopt;
+  if (!scan_rfc3164(line, false, defaults_, header)) return std::nullopt;
   return add(header);
 }
 
@@ -76,12 +85,13 @@ std::optional<Wrapper> SyslogReader::add_bare_pri(std::string_view line) {
   return add(header);
 }
 
-bool SyslogReader::scan_rfc5424(std::string_view text, Header& header) const {
+bool SyslogReader::scan_rfc5424(std::string_view text, const TimestampDefaults& defaults,
+                                Header& header) {
   if (!text.starts_with("1 ")) return false;
   text.remove_prefix(2);
   const std::string_view time = take_word(text);
   if (time != "-") {
-    const std::optional<FoundTimestamp> found = iso_timestamp_at(time, defaults_);
+    const std::optional<FoundTimestamp> found = iso_timestamp_at(time, defaults);
     if (!found || found->end != time.size()) return false;
     header.time_ns = found->ns;
   }
@@ -91,7 +101,12 @@ bool SyslogReader::scan_rfc5424(std::string_view text, Header& header) const {
   header.msgid = take_word(text);
   if (header.msgid.empty() || text.empty()) return false;
   const std::optional<std::size_t> data_size = structured_data_size(text);
-  if (!data_size) return false;
+  if (!data_size) {
+    // Senders cut long messages anywhere. The whole pairs are fields, and all of it is the message.
+    if (!text.starts_with('[')) return false;
+    header.structured_data = header.message = text;
+    return true;
+  }
   header.structured_data = text.substr(0, *data_size);
   text.remove_prefix(*data_size);
   if (!text.empty() && text.front() == ' ') text.remove_prefix(1);
@@ -100,12 +115,13 @@ bool SyslogReader::scan_rfc5424(std::string_view text, Header& header) const {
   return true;
 }
 
-bool SyslogReader::scan_rfc3164(std::string_view text, bool has_pri, Header& header) const {
-  std::optional<FoundTimestamp> time = bsd_timestamp_at(text, defaults_);
+bool SyslogReader::scan_rfc3164(std::string_view text, bool has_pri,
+                                const TimestampDefaults& defaults, Header& header) {
+  std::optional<FoundTimestamp> time = bsd_timestamp_at(text, defaults);
   // ISO times in files belong to all kinds of formats; after a PRI they can only be syslog's.
   const bool is_heroku = !time && !has_pri && is_heroku_line(text);
   if (!time && (has_pri || is_heroku || is_iso_syslog(text)))
-    time = iso_timestamp_at(text, defaults_);
+    time = iso_timestamp_at(text, defaults);
   if (!time) return false;
   header.time_ns = time->ns;
   text.remove_prefix(time->end);
@@ -138,7 +154,8 @@ bool SyslogReader::scan_rfc3164(std::string_view text, bool has_pri, Header& hea
 }
 
 // The time may lack, or be that since the start: `45: 1d02h: %SYS-5-CONFIG_I: Configured`.
-bool SyslogReader::scan_cisco(std::string_view text, Header& header) const {
+bool SyslogReader::scan_cisco(std::string_view text, const TimestampDefaults& defaults,
+                              Header& header) {
   constexpr std::size_t kHeaderMax = 128;
   const std::size_t end = text.substr(0, kHeaderMax).find(": %");
   if (end == std::string_view::npos) return false;
@@ -155,7 +172,7 @@ bool SyslogReader::scan_cisco(std::string_view text, Header& header) const {
     }
     // Marks of a clock that was not set.
     if (before.starts_with('*') || before.starts_with('.')) before.remove_prefix(1);
-    const std::optional<FoundTimestamp> time = find_timestamp(before, defaults_);
+    const std::optional<FoundTimestamp> time = find_timestamp(before, defaults);
     if (time && time->begin == 0) header.time_ns = time->ns;
   }
   text.remove_prefix(end + 2);

@@ -28,12 +28,20 @@ class SyslogReader {
   // `<PRI>MSG` or `<PRI>TAG: MSG`, as libraries send it: for lines that add_with_pri() refused.
   std::optional<Wrapper> add_bare_pri(std::string_view line);
 
+  // What add_with_pri() would take for the time of the line.
+  static std::optional<std::int64_t> time_of(std::string_view line,
+                                             const TimestampDefaults& defaults);
+
  private:
   struct Header;
 
-  bool scan_rfc5424(std::string_view text, Header& header) const;
-  bool scan_rfc3164(std::string_view text, bool has_pri, Header& header) const;
-  bool scan_cisco(std::string_view text, Header& header) const;
+  static bool scan_with_pri(std::string_view text, const TimestampDefaults& defaults,
+                            Header& header);
+  static bool scan_rfc5424(std::string_view text, const TimestampDefaults& defaults,
+                           Header& header);
+  static bool scan_rfc3164(std::string_view text, bool has_pri, const TimestampDefaults& defaults,
+                           Header& header);
+  static bool scan_cisco(std::string_view text, const TimestampDefaults& defaults, Header& header);
   Wrapper add(const Header& header);
   void set_header(const Header& header);
   void set_structured_data(std::string_view data);

@@ -48,7 +48,7 @@ struct StructuredParam {
   std::string_view value;  // With its escapes.
 };
 
-// Walks structured data whose size structured_data_size() found.
+// Walks structured data, up to the first pair that is cut or malformed.
 class StructuredData {
  public:
   explicit StructuredData(std::string_view data) : rest_(data) {}

@@ -334,13 +334,21 @@ TEST(Syslog, APriorityWithoutAHeaderGivesItsFields) {
   EXPECT_EQ(field_of("<14>{\"a\":1}", "a"), "1");
   EXPECT_EQ(field_of("<14>shop[7]: paid", "app_name"), "\"shop\"");
   EXPECT_EQ(field_of("<14>ERROR: unpaid", "app_name"), "null");
-  EXPECT_EQ(field_of("<13>1 - web app - - [cut a=\"", "severity"), "5");
+}
+
+TEST(Syslog, AHeaderCountsThoughItsStructuredDataIsCut) {
+  const std::string_view line = R"(<13>1 - web shop - - [a@1 k="v" long="cu)";
+  EXPECT_EQ(field_of(line, "host"), "\"web\"");
+  EXPECT_EQ(field_of(line, "app_name"), "\"shop\"");
+  EXPECT_EQ(field_of(line, "sd.a@1.k"), "\"v\"");
+  EXPECT_EQ(field_of(line, "sd.a@1.long"), "null");
+  EXPECT_EQ(field_of("<13>1 - web shop - - [cu", "message"), "\"[cu\"");
 }
 
 TEST(Syslog, RefusesOtherLines) {
   for (const std::string_view line :
        {"<192>Jan  5 10:00:00 web su: x", "<>Jan  5 10:00:00 web su: x", "<13>hello",
-        "<13>1 yesterday web app - - - x", "<13>1 - web app - - [bad", "<13>2 - - - - - -"}) {
+        "<13>1 yesterday web app - - - x", "<13>1 - web app - - bad", "<13>2 - - - - - -"}) {
     EXPECT_EQ(field_of(line, kSourcetype), "\"text\"") << line;
   }
 }
