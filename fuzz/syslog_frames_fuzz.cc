@@ -39,7 +39,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   lynxdb::ingest::Records records({});
   const syslog::Messages messages("10.0.0.7");
   for (const auto& [text, is_cut] : frames) messages.add(text, is_cut, records);
-  messages.add(stream, false, records);
+  constexpr std::int64_t kNow = 1'768'473'000'000'000'000;
+  messages.add(stream, false, records, {.times = {.receipt_ns = kNow}, .oldest_ns = kNow});
   check_valid_records(records);
   return 0;
 }

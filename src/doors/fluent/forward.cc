@@ -50,7 +50,8 @@ Result<Message> read_message(std::string_view value) {
     message.is_single = true;
   }
   read_options(value, message);
-  if (!is_packed || message.compression == "text") message.compression = {};
+  if (!is_packed || message.entries.empty() || message.compression == "text")
+    message.compression = {};
   if (message.chunk.size() > kChunkIdBytesMax)
     return no_message("the id of a chunk is longer than 1024 bytes");
   return message;

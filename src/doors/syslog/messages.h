@@ -2,12 +2,21 @@
 // same fields.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 
+#include "event/time/timestamp.h"
 #include "ingest/records.h"
 
 namespace lynxdb::doors::syslog {
+
+// A header with a time before `oldest_ns` is taken for that of a clock that was never set, and its
+// message gets the time of receipt: the store would refuse it, and syslog cannot tell the sender.
+struct Arrival {
+  event::TimestampDefaults times{};
+  std::int64_t oldest_ns = 0;  // 0: all times are believed.
+};
 
 // Of one sender. Belongs to one thread.
 class Messages {
@@ -16,7 +25,8 @@ class Messages {
   explicit Messages(std::string_view peer);
 
   // One frame or datagram, which may hold line breaks. Nothing is added for a blank one.
-  void add(std::string_view text, bool is_cut, ingest::Records& records) const;
+  void add(std::string_view text, bool is_cut, ingest::Records& records,
+           const Arrival& arrival = {}) const;
 
  private:
   std::string peer_;

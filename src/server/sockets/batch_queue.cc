@@ -32,6 +32,9 @@ BatchQueue::BatchQueue(Options options, std::shared_ptr<EventLoop> loop, ingest:
 ingest::Records& BatchQueue::shared() {
   if (open_) return *open_;
   limits_ = ingester_.limits();
+  const auto own = limits_.index_retention.find(options_.origin.index);
+  retention_ = own == limits_.index_retention.end() ? limits_.retention : own->second;
+  if (!ingester_.is_sure_of_time()) retention_ = {};
   // It is no body: however small those must be, it is never too large.
   ingest::IngestLimits limits = limits_;
   limits.body_bytes_max = kClosingBytes;

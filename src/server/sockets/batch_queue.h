@@ -39,6 +39,9 @@ class BatchQueue {
              PortReport& report, std::function<void()> on_room);
 
   const ingest::IngestLimits& limits() const { return limits_; }
+  std::int64_t now_ns() const { return ingester_.clock().wall_ns(); }
+  // The store refuses older events of the shared batch. 0: it refuses none.
+  std::chrono::nanoseconds retention() const { return retention_; }
 
   // The batch that all senders share. Call added() after adding up to about 100 KB of theirs.
   ingest::Records& shared();
@@ -81,6 +84,7 @@ class BatchQueue {
   PortReport& report_;
   const std::function<void()> on_room_;
   ingest::IngestLimits limits_;
+  std::chrono::nanoseconds retention_{0};
   std::optional<ingest::Records> open_;
   std::size_t open_counted_ = 0;
   Instant open_until_{};

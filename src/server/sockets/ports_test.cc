@@ -127,6 +127,20 @@ TEST_F(Ports, AStopGivesUpOnAStoreThatTakesNothing) {
   EXPECT_EQ(counters().dropped, 1);
 }
 
+TEST_F(Ports, SyslogOfADeviceWhoseClockWasNeverSetIsKept) {
+  ingester_.set_limits({.retention = 24h, .index_retention = {{"net", 7 * 24h}}});
+  options_.queue.origin.index = "net";
+  Sender(tcp()).send(
+      "<189>12: sw-1: *Mar  1 00:00:11.123 UTC: %SYS-5-RESTART: up\n"
+      "<13>1 1970-01-01T00:00:05Z cam boot - - - up\n"
+      "<13>Jan  1 00:00:05 ap boot: up\n"
+      "<13>Jan 12 08:00:00 web shop: late\n");
+  stop();
+  EXPECT_THAT(sink_.values("host"), ElementsAre("sw-1", "cam", "ap", "web"));
+  const std::string now = "2026-01-15T10:30:00Z";
+  EXPECT_THAT(sink_.values("_time"), ElementsAre(now, now, now, "2026-01-12T08:00:00Z"));
+}
+
 TEST_F(Ports, OnlyAllowedNetworksMaySend) {
   options_.allowed = {config::parse_network("10.0.0.0/8").value()};
   EXPECT_EQ(Sender(tcp()).receive(), "");
@@ -235,6 +249,10 @@ TEST_F(Ports, AChunkIsAcknowledgedOnceStoredAndStoredOnce) {
   again.send(
       pack::array({pack::text("app"), pack::text(""), pack::map({{"chunk", pack::text("e")}})}));
   EXPECT_EQ(again.receive(), ack("e"));
+  again.send(
+      pack::array({pack::text("app"), pack::text(""),
+                   pack::map({{"chunk", pack::text("z")}, {"compressed", pack::text("gzip")}})}));
+  EXPECT_EQ(again.receive(), ack("z"));
   EXPECT_THAT(sink_.values("_raw"), ElementsAre("a", "a", "b"));
 }
 

@@ -5,14 +5,24 @@
 namespace lynxdb::server::sockets {
 namespace {
 
+void add_syslog(const doors::syslog::Messages& messages, std::string_view text, bool is_cut,
+                BatchQueue& queue) {
+  ingest::Records& records = queue.shared();
+  const std::int64_t now_ns = queue.now_ns();
+  const std::int64_t kept_ns = queue.retention().count();
+  messages.add(text, is_cut, records,
+               {.times = {.receipt_ns = now_ns, .zone = queue.limits().zone},
+                .oldest_ns = kept_ns > 0 ? now_ns - kept_ns : 0});
+  queue.added();
+}
+
 class SyslogSession final : public Session {
  public:
   explicit SyslogSession(Link& link)
       : frames_(link.queue.limits().line_bytes_max),
         add_([&queue = link.queue, messages = doors::syslog::Messages(link.peer)](
                  std::string_view text, bool is_cut) {
-          messages.add(text, is_cut, queue.shared());
-          queue.added();
+          add_syslog(messages, text, is_cut, queue);
         }) {}
 
   Result<> take(std::string_view bytes) override {
@@ -30,8 +40,7 @@ class SyslogSession final : public Session {
 class SyslogDatagrams final : public DatagramReader {
  public:
   void take(std::string_view datagram, const Peer& peer, BatchQueue& queue) override {
-    doors::syslog::Messages(peer.text).add(datagram, false, queue.shared());
-    queue.added();
+    add_syslog(doors::syslog::Messages(peer.text), datagram, false, queue);
   }
 };
 
