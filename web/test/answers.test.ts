@@ -160,6 +160,53 @@ suite(
       { address: "#from=-24h" },
     );
 
+    visit("errors are compared with the rest, also after a click on them", async (me) => {
+      await me.run("level=error");
+      await me.click("What changed?");
+      await comesToMatch(
+        () => me.page.getByRole("region", { name: "release" }).innerText(),
+        /5\.2\.0\s+100 %/,
+      );
+      await comesToMatch(
+        () => me.page.getByRole("region", { name: "ms", exact: true }).innerText(),
+        /median\s+3,0\d\d\s+\d\d/,
+      );
+    });
+
+    visit("a value between two gaps is drawn, and a cut table is sorted as a whole", async (me) => {
+      await me.run("level=error | head 1 | timechart span=1m avg(ms)");
+      const isDrawn = () =>
+        me.page.locator(".series-chart canvas").evaluate((canvas: HTMLCanvasElement) => {
+          const { data = [] } =
+            canvas.getContext("2d")?.getImageData(0, 0, canvas.width, canvas.height) ?? {};
+          return data.some((red, i) => i % 4 === 0 && (data[i + 1] ?? 0) - red > 80);
+        });
+      await becomes(isDrawn, true);
+      await me.run(
+        '| eval copy=split("a b c d e f", " ") | mvexpand copy | sort ms | table host, copy, ms',
+      );
+      await comesToMatch(me.notice, /first 10,000 rows/);
+      await me.page.getByRole("columnheader", { name: "ms" }).getByRole("button").click();
+      const slowest = Math.max(...LOGS.map(({ ms }) => ms ?? 0));
+      await becomes(
+        () => me.page.getByRole("cell").nth(2).locator("span").getAttribute("title"),
+        String(slowest),
+      );
+    });
+
+    visit("a time in the query means the same to somebody in another zone", async (me) => {
+      await me.run(`earliest="${minute(10).slice(0, 19).replace("T", " ")}" latest=now`);
+      const later = countOf(({ time }) => time >= minute(10));
+      await comesToMatch(me.facts, /\d events/);
+      await comesToMatch(() => me.page.url(), /start=/);
+      const other = await Visitor.arrive(self.browser, me.page.url(), {
+        timezoneId: "America/New_York",
+      });
+      await other.run("trace_id=*");
+      await other.finds(later);
+      await other.leave();
+    });
+
     visit("a search is saved with a name for everybody, replaced and deleted", async (me) => {
       for (const [query, verb] of [
         ["level=warn", "Save"],

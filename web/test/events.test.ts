@@ -82,6 +82,20 @@ suite(
       await me.page.getByRole("slider", { name: "Result over time" }).waitFor();
     });
 
+    visit("a number shows its spread, and a misspelt field is mended by a click", async (me) => {
+      await me.run("servce=booking");
+      await me.click("Use service");
+      await me.finds(countOf(({ service }) => service === "booking"));
+      await me.click(/^ms/);
+      const slowest = Math.max(...LOGS.map(({ ms }) => ms ?? 0));
+      await becomes(
+        () => me.page.locator(".spread dd span").last().getAttribute("title"),
+        String(slowest),
+      );
+      await me.click(/more values$/);
+      await becomes(() => me.page.locator(".values .value").count(), 100);
+    });
+
     visit(
       "of a thousand fields only those in sight are drawn",
       async (me) => {

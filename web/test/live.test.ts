@@ -165,9 +165,11 @@ suite(
       "the histogram fills meanwhile, the page says so, and a newer query ends it",
       async (me) => {
         await me.run("level=error");
+        const errors = (await me.facts()).replace(/, .*/, "");
         await me.editor.fill(slow);
         await me.press("Enter");
         await comesToMatch(me.facts, /\d events so far/);
+        assert.notEqual(await me.facts(), `${errors} so far`);
         assert.match(await me.notice(), /Still reading/);
         assert.ok((await running()) > 0);
         await me.run("level=warn");

@@ -21,6 +21,15 @@ function tickName(ms: number, stepMs: number, utc: boolean): string {
   return text.slice(11, stepMs >= 60_000 ? 16 : stepMs >= 1000 ? 19 : 23);
 }
 
+/** A value between two gaps makes no line. */
+const lonePoints: uPlot.Series.Points.Filter = (plot, series, showsAll) => {
+  const values = Array.from<number | null | undefined>(plot.data[series] ?? []);
+  const lone = values.flatMap((value, i) =>
+    value != null && values[i - 1] == null && values[i + 1] == null ? [i] : [],
+  );
+  return showsAll || lone.length === 0 ? null : lone;
+};
+
 export function plotOptions(current: () => TimeData, kind: ChartKind, utc: boolean) {
   const axis = {
     stroke: styleOf("--faint"),
@@ -31,7 +40,11 @@ export function plotOptions(current: () => TimeData, kind: ChartKind, utc: boole
   const bars = uPlot.paths.bars?.({ size: [0.86, Infinity], align: 1 });
   const series = current().series.map(({ colour }): uPlot.Series => {
     const paint = styleOf(colour);
-    const points = { show: kind !== "bars" && current().times.length < 3, fill: paint };
+    const points = {
+      show: kind !== "bars" && current().times.length < 3,
+      filter: kind === "lines" ? lonePoints : null,
+      fill: paint,
+    };
     if (kind === "bars") return { fill: paint, width: 0, paths: bars, points };
     return {
       stroke: paint,

@@ -17,9 +17,11 @@ import { openChanges } from "./time/zoom";
 function found(): string {
   const total = histogram.data.value?.total;
   if (total === undefined || main.value.error.value) return "";
+  if (histogram.isBehind.value && histogram.progress.value !== null)
+    return histogram.busy.value ? "Counting…" : "";
   const events = counted(total, "event") + (histogram.progress.value === null ? "" : " so far");
   if (!asksForEvents.value)
-    return drawing.value
+    return drawing.value && !main.value.isBehind.value
       ? `${counted(drawing.value.table.rows.length, "row")} from ${events}`
       : events;
   if (

@@ -5,9 +5,12 @@ import type { ApiError } from "../api/http";
 import { rowsOf } from "../api/search";
 import { cutFields } from "../api/values";
 import { counted, duration, rounded } from "../format/number";
+import { withFieldRenamed } from "../spl/pipeline";
 import { describe, sentence } from "../ui/toast";
+import { isEdited } from "./editor/editor";
 import { entries } from "./events/entries";
 import { firstPage } from "./events/pages";
+import { fields } from "./fields/field_data";
 import { isConnected, leftOut } from "./live/live";
 import { ANSWER_ROWS, allLoads, answer, failure, fault, main, retry } from "./loads";
 import { ask, asksForEvents, isLive, text } from "./question";
@@ -17,6 +20,16 @@ const MANY_EVENTS = 100_000;
 /** The page does what these advise. */
 const NEEDLESS_HINT = /^(earliest|latest)= (is read|narrows)/;
 
+const MISSPELT_FIELD = /field '([^']+)'.*did you mean '([^']+)'/;
+
+/** Gone once something else is being typed, which it would throw away. */
+const UseInstead = ({ word, q }: { word: string; q: string }) =>
+  isEdited.value ? null : (
+    <button type="button" class="link" onClick={() => ask({ q })}>
+      Use {word}
+    </button>
+  );
+
 function Failure({ error }: { error: ApiError }) {
   const { message, suggestion = "" } = error.failure;
   const at = fault.value;
@@ -24,10 +37,7 @@ function Failure({ error }: { error: ApiError }) {
     const mended = text.value.slice(0, at.from) + suggestion + text.value.slice(at.to);
     return (
       <>
-        {sentence(message)}{" "}
-        <button type="button" class="link" onClick={() => ask({ q: mended })}>
-          Use {suggestion}
-        </button>
+        {sentence(message)} <UseInstead word={suggestion} q={mended} />
       </>
     );
   }
@@ -66,7 +76,11 @@ function progressNote(): ComponentChildren {
   if (!loads.some((load) => load.busy.value))
     return `Stopped after ${done} % of the events, so this is incomplete.`;
   const stop = () => {
-    for (const load of loads) load.stop();
+    for (const load of allLoads.peek()) {
+      if (load === fields || !load.busy.peek()) continue;
+      load.progress.value ??= 0;
+      load.stop();
+    }
   };
   return (
     <>
@@ -112,6 +126,18 @@ function answerNotes(): string[] {
   ].filter(Boolean);
 }
 
+function AnswerNotes() {
+  const notes = answerNotes();
+  const [, typed, meant] = notes.map((note) => MISSPELT_FIELD.exec(note)).find(Boolean) ?? [];
+  const mended = typed && meant ? withFieldRenamed(text.value, typed, meant) : text.value;
+  if (mended === text.value) return notes.length > 0 ? notes.join(" ") : null;
+  return (
+    <>
+      {notes.join(" ")} <UseInstead word={meant ?? ""} q={mended} />
+    </>
+  );
+}
+
 export function Notice() {
   const error = failure.value;
   return (
@@ -121,7 +147,7 @@ export function Notice() {
           <Failure error={error} />
         </span>
       ) : (
-        (progressNote() ?? answerNotes().join(" "))
+        (progressNote() ?? <AnswerNotes />)
       )}
     </div>
   );

@@ -26,12 +26,14 @@ function wantedView(): keyof typeof VIEWS {
   return asksForEvents.value ? "events" : "answer";
 }
 
+const Stopped = () => <p class="placeholder">Stopped before there was anything to show.</p>;
+
 /** The last result stays until the next one has something to show, also one of another kind. */
 function Results() {
   const wanted = wantedView();
   const load = wanted === "events" ? firstPage : wanted === "answer" ? answer : null;
   const isWaiting =
-    load !== null && (load.busy.value || load.error.value !== null) && load.progress.value === null;
+    load !== null && (load.error.value !== null || (load.busy.value && load.isBehind.value));
   const shown = useRef(wanted);
   if (!isWaiting || shown.current === "patterns" || shown.current === "changes")
     shown.current = wanted;
@@ -51,7 +53,7 @@ function Results() {
       aria-label="Results"
       aria-busy={load?.busy.value}
     >
-      <View />
+      {load?.isEmptyHanded ? <Stopped /> : <View />}
     </section>
   );
 }

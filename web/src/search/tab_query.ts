@@ -6,8 +6,13 @@ import { tabLoad } from "./loads";
 import { askedAt, listedText, queryOf } from "./question";
 
 /** Runs commands over the events that are found. The page's one line of notices speaks for it. */
-export function useTabQuery(kind: string, commands: string, limit: number): Load<Result> {
-  const query = { ...queryOf(piped(listedText.value, commands)), limit };
+export function useTabQuery(
+  kind: string,
+  commands: string,
+  limit: number,
+  events = listedText.value,
+): Load<Result> {
+  const query = { ...queryOf(piped(events, commands)), limit };
   const load = useLoad<Result>((watcher) => runQuery(kind, query, watcher), [query, askedAt.value]);
   useLayoutEffect(() => {
     tabLoad.value = load;

@@ -10,8 +10,10 @@ import {
   optionOf,
   piped,
   searchedWords,
+  withFieldRenamed,
   withFilter,
   withIndex,
+  withoutLevel,
   withoutTimeOptions,
 } from "./pipeline";
 
@@ -120,4 +122,18 @@ test("completion knows where the cursor is", () => {
     "c",
   ]);
   assert.equal(offsetOfByte("é😀 x", 7), 4);
+});
+
+test("a plain level is taken out, and one that is part of more stays", () => {
+  assert.equal(withoutLevel("host=a _level=error"), "host=a");
+  assert.equal(withoutLevel("level=error | eval a=1"), "* | eval a=1");
+  for (const query of ["NOT level=debug", "level=error OR status=500", "(level=a b) c"])
+    assert.equal(withoutLevel(query), query);
+});
+
+test("a field is renamed wherever it is no value", () => {
+  assert.equal(
+    withFieldRenamed('lv=lv "lv" | stats count by lv', "lv", "a b"),
+    '`a b`=lv "lv" | stats count by `a b`',
+  );
 });

@@ -55,12 +55,12 @@ export function optionOf(query: string, name: string): string | undefined {
   return at < 0 ? undefined : unquote(tokens[at + 2]?.text ?? "");
 }
 
-/** Without `earliest=` and `latest=`. */
-export function withoutTimeOptions(query: string): string {
+/** Without the terms `name=value` of its searches that `isUnwanted` picks by their place. */
+function withoutTerms(query: string, isUnwanted: (tokens: Token[], at: number) => boolean): string {
   let rest = query;
   for (const { command, tokens } of leadingStages(query).reverse()) {
-    const spans = tokens.flatMap(({ text, from }, i) =>
-      command === "search" && /^(earliest|latest)$/.test(text) && tokens[i + 1]?.text === "="
+    const spans = tokens.flatMap(({ from }, i) =>
+      command === "search" && tokens[i + 1]?.text === "=" && isUnwanted(tokens, i)
         ? [{ from, to: tokens[i + 2]?.to ?? from }]
         : [],
     );
@@ -69,6 +69,45 @@ export function withoutTimeOptions(query: string): string {
       rest = rest.slice(0, from) + (isAll && i === 0 ? "* " : "") + rest.slice(to).trimStart();
   }
   return rest === query ? query : rest.trim();
+}
+
+/** Without `earliest=` and `latest=`. */
+export const withoutTimeOptions = (query: string) =>
+  withoutTerms(query, (tokens, at) => /^(earliest|latest)$/.test(tokens[at]?.text ?? ""));
+
+export const LEVEL_FIELD = /level|severity|^lvl$|^priority$/i;
+
+/** Without a plain `level=error`, which leaves nothing to compare errors with. */
+export const withoutLevel = (query: string) =>
+  withoutTerms(
+    query,
+    (tokens, at) =>
+      LEVEL_FIELD.test(tokens[at]?.text ?? "") &&
+      tokens[at]?.depth === 0 &&
+      tokens[at - 1]?.text !== "NOT" &&
+      !tokens.some(({ text, depth }) => depth === 0 && /^(AND|OR)$/.test(text)),
+  );
+
+export function withFieldRenamed(query: string, name: string, other: string): string {
+  const tokens = tokenize(query);
+  const names = tokens.filter(
+    ({ text, kind }, i) =>
+      kind !== "string" &&
+      unquote(text) === name &&
+      !(tokens[i]?.command === "search" && tokens[i - 1]?.kind === "operator"),
+  );
+  return names.reduceRight(
+    (rest, { from, to }) => rest.slice(0, from) + quoteField(other) + rest.slice(to),
+    query,
+  );
+}
+
+/** Sorted by one column, instead of how its last command sorted it. */
+export function withSort(query: string, field: string, sign: number): string {
+  const stages = stagesOf(query);
+  const kept =
+    stages.at(-1)?.command === "sort" ? query.slice(0, endOf(stages.slice(0, -1))) : query;
+  return piped(kept, `sort ${sign < 0 ? "-" : ""}${quoteField(field)}`);
 }
 
 export const namesIndex = (query: string) =>

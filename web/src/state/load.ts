@@ -13,6 +13,8 @@ export class Load<T> {
   readonly busy = signal(false);
   /** How much a long query has read, in percent. It stays when the query is stopped. */
   readonly progress = signal<number | null>(null);
+  /** What is shown belongs to the question before: the last one has given nothing yet. */
+  readonly isBehind = signal(false);
   private running: AbortController | undefined;
 
   /** Cancels the one before. */
@@ -23,13 +25,16 @@ export class Load<T> {
     const update = (change: () => void) => signal.aborted || batch(change);
     update(() => {
       this.busy.value = true;
+      this.isBehind.value = true;
       this.progress.value = null;
     });
     const onProgress: Watcher<T>["onProgress"] = ({ percent, partial }) =>
       update(() => {
         this.progress.value = percent;
         this.error.value = null;
-        if (partial !== undefined) this.data.value = partial;
+        if (partial === undefined) return;
+        this.data.value = partial;
+        this.isBehind.value = false;
       });
     try {
       const { data, meta } = await untracked(() => loader({ signal, onProgress }));
@@ -48,6 +53,11 @@ export class Load<T> {
     this.busy.value = false;
   }
 
+  /** It was stopped before it had anything to show. */
+  get isEmptyHanded(): boolean {
+    return this.isBehind.value && !this.busy.value && this.error.value === null;
+  }
+
   /** Stops, and forgets what there was to say about the last answer. */
   rest() {
     batch(() => {
@@ -59,6 +69,7 @@ export class Load<T> {
 
   private finish(error: ApiError | null) {
     this.error.value = error;
+    if (!error) this.isBehind.value = false;
     this.busy.value = false;
     this.progress.value = null;
   }

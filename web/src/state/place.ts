@@ -26,12 +26,28 @@ export function pinned(place: Place): Place {
   };
 }
 
+/** A time in the query is read in the zone of whoever typed it, so the address says what it meant. */
+function addressOf(place: Place): string {
+  if (withoutTimeOptions(place.q) === place.q) return formatAddress(place);
+  const { from, to } = pinned(place);
+  return `${formatAddress(place)}&${new URLSearchParams({ start: from, end: to })}`;
+}
+
 /** An address from somebody else shows what they saw. One's own moves on with the time. */
 function arrive(isReload: boolean): Place {
   let found = parseAddress(location.hash);
-  if (history.state === null && found.at && !found.live) found = pinned(found);
+  if (history.state === null && found.at && !found.live) {
+    const meant = new URLSearchParams(location.hash.slice(1));
+    const { from, to, ...rest } = pinned(found);
+    const isOwn = rest.q !== found.q;
+    found = {
+      ...rest,
+      from: (isOwn && meant.get("start")) || from,
+      to: (isOwn && meant.get("end")) || to,
+    };
+  }
   if (isReload || !found.at || found.live) found.at = iso(now());
-  history.replaceState("visited", "", formatAddress(found));
+  history.replaceState("visited", "", addressOf(found));
   return found;
 }
 
@@ -54,8 +70,9 @@ let pendingWrite: ReturnType<typeof setTimeout> | undefined;
 function writeAddress() {
   clearTimeout(pendingWrite);
   pendingWrite = undefined;
-  history.replaceState("visited", "", formatAddress(place.peek()));
+  history.replaceState("visited", "", addressOf(place.peek()));
 }
+utc.subscribe(writeAddress);
 
 /** A step that Back undoes. */
 export function go(changes: Partial<Place>) {
@@ -64,7 +81,7 @@ export function go(changes: Partial<Place>) {
   if (formatAddress({ ...next, at: "" }) === formatAddress({ ...before, at: "" }))
     return adjust(changes);
   if (pendingWrite) writeAddress();
-  history.pushState("visited", "", formatAddress(next));
+  history.pushState("visited", "", addressOf(next));
   place.value = next;
 }
 

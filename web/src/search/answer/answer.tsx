@@ -74,7 +74,10 @@ function Bars({ table: { rows }, name, measure }: { table: Table; name: string; 
               <span class="number">
                 <Cell name={measure} value={cell(row, measure)} isMeasure />
               </span>
-              <i style={{ width: `${(100 * (sizes[index] ?? 0)) / largest}%` }} />
+              <i
+                class={(numberOf(cell(row, measure)) ?? 0) < 0 ? "negative" : ""}
+                style={{ width: `${(100 * (sizes[index] ?? 0)) / largest}%` }}
+              />
             </button>
           );
         }}

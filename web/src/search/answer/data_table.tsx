@@ -2,7 +2,10 @@
 import { useMemo, useState } from "preact/hooks";
 import { cell, numberOf, textOf, type Value } from "../../api/values";
 import { rounded } from "../../format/number";
+import { withSort } from "../../spl/pipeline";
 import { VirtualList } from "../../ui/virtual_list";
+import { answer } from "../loads";
+import { narrow, text } from "../question";
 import { Cell } from "./cell";
 import { isNumeric, type Table } from "./shape";
 
@@ -26,7 +29,9 @@ export function DataTable({ table }: { table: Table }) {
           Math.min(name.length + 2, 40),
           Math.min(isNumber ? 20 : 90, Math.max(...lengths) + 3),
         );
-        return { name, width, class: isNumber ? "cell number" : "cell", isNumber };
+        const isMeasure =
+          isNumber && table.rows.some((row) => (numberOf(cell(row, name)) ?? 0) % 1);
+        return { name, width, class: isNumber ? "cell number" : "cell", isNumber, isMeasure };
       }),
     [table],
   );
@@ -37,6 +42,11 @@ export function DataTable({ table }: { table: Table }) {
       return Number(a === null) - Number(b === null) || order.sign * compare(a, b);
     });
   }, [table, order]);
+  const sortBy = (name: string, sign: number) => {
+    setOrder({ name, sign });
+    // The rows that belong at the top may not be here.
+    if (answer.data.peek()?.has_more) narrow(withSort(text.peek(), name, sign));
+  };
   const header = (
     <div role="row" class="table-row table-head" aria-rowindex={1}>
       {columns.map(({ name, isNumber, ...column }) => {
@@ -52,7 +62,7 @@ export function DataTable({ table }: { table: Table }) {
               type="button"
               class="clip"
               title={name}
-              onClick={() => setOrder({ name, sign: -sign || (isNumber ? -1 : 1) })}
+              onClick={() => sortBy(name, -sign || (isNumber ? -1 : 1))}
             >
               {name}
             </button>
@@ -82,7 +92,11 @@ export function DataTable({ table }: { table: Table }) {
         {(index) =>
           columns.map(({ name, ...column }) => (
             <div key={name} role="cell" class={column.class}>
-              <Cell name={name} value={cell(rows[index] ?? {}, name)} />
+              <Cell
+                name={name}
+                value={cell(rows[index] ?? {}, name)}
+                isMeasure={column.isMeasure}
+              />
             </div>
           ))
         }

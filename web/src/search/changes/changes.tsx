@@ -5,21 +5,28 @@ import { rowsOf } from "../../api/search";
 import { textOf } from "../../api/values";
 import { percent } from "../../format/number";
 import { iso, rangeName } from "../../format/time";
-import { type Filter, withCommand } from "../../spl/pipeline";
+import { type Filter, LEVEL_FIELD, withCommand, withoutLevel } from "../../spl/pipeline";
 import { go, part } from "../../state/place";
 import { utc } from "../../state/settings";
 import { FilterButtons } from "../fields/filter_buttons";
 import { patternFilter } from "../patterns/pattern_query";
 import { Template } from "../patterns/patterns";
-import { narrow, text } from "../question";
+import { listedText, narrow, text } from "../question";
 import { useTabQuery } from "../tab_query";
 import { selectedRange } from "../time/zoom";
 import { type FieldDifferences, rankDifferences, WITH_LABELS } from "./ranking";
+import { ShiftCard, useShifts } from "./shifts";
 import "./changes.css";
 
 const ROWS = 500;
 const FIELDS_SHOWN = 24;
-const LEVEL_FIELD = /level|severity|^lvl$|^priority$/i;
+/** A number that moved is more often a symptom than a cause. */
+const CARDS_BEFORE_SHIFTS = 4;
+
+const NOTHING_IN_TIME =
+  "Nothing stands out. Choose a time with events both inside and outside it, or widen the search.";
+const NOTHING_IN_ERRORS =
+  "Nothing stands out. The search has to find both errors and other events: widen it, or drag over the histogram.";
 const selection = part("selection");
 
 function FieldCard({ field, values }: FieldDifferences) {
@@ -65,10 +72,13 @@ export function Changes() {
   const condition = range
     ? `_time >= "${iso(range.from)}" AND _time < "${iso(range.to)}"`
     : '_level IN ("error", "fatal")';
+  const events = range ? listedText.value : withoutLevel(listedText.value);
+  const shifts = useShifts(events, condition);
   const load = useTabQuery(
     "changes",
     `${WITH_LABELS} | spotlight ${condition} limit=${ROWS}`,
     ROWS,
+    events,
   );
   const result = load.data.value;
   const fields = useMemo(
@@ -78,7 +88,17 @@ export function Changes() {
       ),
     [result],
   );
-  const hasSelected = fields.some(({ values }) => values.some(({ selected }) => selected > 0));
+  const hasSelected =
+    shifts.length > 0 || fields.some(({ values }) => values.some(({ selected }) => selected > 0));
+  const cards = fields
+    .filter(({ field }) => !shifts.some((shift) => shift.field === field))
+    .slice(0, FIELDS_SHOWN)
+    .map((each) => <FieldCard key={each.field} {...each} />);
+  cards.splice(
+    CARDS_BEFORE_SHIFTS,
+    0,
+    ...shifts.map((each) => <ShiftCard key={each.field} {...each} />),
+  );
   return (
     <>
       <div class="toolbar">
@@ -100,15 +120,11 @@ export function Changes() {
           class={`scroll differences ${load.busy.value ? "stale" : ""}`}
           aria-label="Differences"
         >
-          {fields.slice(0, FIELDS_SHOWN).map((each) => (
-            <FieldCard key={each.field} {...each} />
-          ))}
+          {cards}
         </section>
       ) : (
         <p class="placeholder">
-          {load.busy.value
-            ? "Comparing…"
-            : result && "Nothing stands out: both sides look alike, or one has no events."}
+          {load.busy.value ? "Comparing…" : result && (range ? NOTHING_IN_TIME : NOTHING_IN_ERRORS)}
         </p>
       )}
     </>

@@ -1,4 +1,5 @@
 // The line to type in.
+
 import {
   acceptCompletion,
   autocompletion,
@@ -9,6 +10,7 @@ import {
 } from "@codemirror/autocomplete";
 import { history, historyKeymap, insertNewline, standardKeymap } from "@codemirror/commands";
 import { type Command, EditorView, keymap, placeholder } from "@codemirror/view";
+import { signal } from "@preact/signals";
 import { pastQueries } from "../question";
 import { complete } from "./completion";
 import { highlighting } from "./highlight";
@@ -53,6 +55,9 @@ const takeCompletion: Command = (view) => {
   return acceptCompletion(view);
 };
 
+/** The editor holds something else than the query that was asked last. */
+export const isEdited = signal(false);
+
 export function createEditor(host: HTMLElement, onRun: (text: string) => void): EditorView {
   // In a shadow root CodeMirror needs no <style>, which the content security policy forbids.
   const root = host.attachShadow({ mode: "open" });
@@ -72,6 +77,9 @@ export function createEditor(host: HTMLElement, onRun: (text: string) => void): 
       highlighting,
       history(),
       EditorView.lineWrapping,
+      EditorView.updateListener.of(({ docChanged }) => {
+        if (docChanged) isEdited.value = true;
+      }),
       EditorView.contentAttributes.of({ "aria-label": "Query", tabindex: "0" }),
       placeholder("Words, field=value, | stats count by host"),
       autocompletion({

@@ -8,7 +8,7 @@ import { fault } from "../loads";
 import { ask, pastQueries, text } from "../question";
 import { TimePicker } from "../time/time_picker";
 import { zoomOut } from "../time/zoom";
-import { createEditor, setText } from "./editor";
+import { createEditor, isEdited, setText } from "./editor";
 import { markFault } from "./highlight";
 
 let editor: EditorView | undefined;
@@ -16,7 +16,10 @@ let editor: EditorView | undefined;
 export const focusQuery = () => editor?.focus();
 
 /** Patterns stay open while a search is refined, but a new statistic wants to be seen. */
-const run = (q: string) => ask(q === text.peek() || givesEvents(q) ? { q } : { q, tab: "" });
+function run(q: string) {
+  ask(q === text.peek() || givesEvents(q) ? { q } : { q, tab: "" });
+  isEdited.value = false;
+}
 
 function History({ close }: { close: () => void }) {
   if (pastQueries.value.length === 0)
@@ -48,7 +51,10 @@ export function QueryBar() {
     const view = createEditor(host.current, run);
     editor = view;
     const ends = [
-      effect(() => setText(view, text.value)),
+      effect(() => {
+        setText(view, text.value);
+        isEdited.value = false;
+      }),
       effect(() => {
         const at = fault.value;
         view.dispatch({

@@ -22,6 +22,10 @@ function usefulness({ name, type, coverage, distinct }: Field): number {
   return coverage * (distinct <= 1 ? 0.3 : distinct <= 50 ? 1 : 0.4);
 }
 
+/** A duration or a size, whose single values say little. */
+export const isMeasure = ({ type, distinct }: Field) =>
+  ["integer", "float"].includes(type) && distinct > 20;
+
 export const rankedFields = computed(() =>
   (fields.data.value?.fields ?? [])
     .filter(({ name, coverage }) => !HIDDEN.includes(name) && coverage > 0)
@@ -41,6 +45,10 @@ export const knownFields = computed(() => {
 export interface TopValue {
   value: Value;
   count: number;
+  /** In percent of the events that have the field. */
+  share: number;
+  /** How many different values there are. */
+  among: number;
   isCut: boolean;
 }
 
@@ -54,12 +62,15 @@ export async function topValues(
   const matching = prefix ? withTerm(events, `${name}=${quotePieces([prefix, ""])}`) : events;
   const q = piped(
     matching,
-    `where isnotnull(${name}) | stats count AS _events by ${name} | sort -_events | head ${limit}`,
+    `where isnotnull(${name}) | stats count AS _events by ${name} | ` +
+      `eventstats sum(_events) AS _all, count AS _values | sort -_events | head ${limit}`,
   );
   const valuesOf = (result: Result) =>
     rowsOf(result).map((row) => ({
       value: cell(row, field),
       count: numberOf(cell(row, "_events")) ?? 0,
+      share: (100 * (numberOf(row._events) ?? 0)) / (numberOf(row._all) ?? 1),
+      among: numberOf(row._values) ?? 0,
       isCut: cutFields(row).length > 0,
     }));
   const reply = await runQuery(

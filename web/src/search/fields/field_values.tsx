@@ -1,24 +1,50 @@
 // An opened field: its most frequent values, and what can be made of it.
-import type { Field } from "../../api/search";
-import { textOf } from "../../api/values";
-import { percent, rounded } from "../../format/number";
+import { useState } from "preact/hooks";
+import { type Field, type Result, rowsOf, runQuery } from "../../api/search";
+import { cell, textOf } from "../../api/values";
+import { counted, percent, rounded } from "../../format/number";
 import { piped } from "../../spl/pipeline";
 import { quoteField } from "../../spl/quote";
 import { useLoad } from "../../state/load";
 import { go } from "../../state/place";
 import { describe } from "../../ui/toast";
-import { histogram } from "../loads";
+import { Cell } from "../answer/cell";
 import { columns, eventsText, isLive, narrow, queryOf, toggleColumn } from "../question";
-import { type TopValue, topValues } from "./field_data";
+import { isMeasure, type TopValue, topValues } from "./field_data";
 import { FilterButtons } from "./filter_buttons";
 
 const VALUES_SHOWN = 10;
+const VALUES_SHOWN_MAX = 100;
+const SPREAD = ["min", "median", "p95", "max"];
+
+function Spread({ field }: { field: string }) {
+  const events = eventsText.value;
+  const measures = SPREAD.map((each) => `${each}(${quoteField(field)}) AS ${each}`);
+  const query = { ...queryOf(piped(events, `stats ${measures.join(", ")}`)), limit: 1 };
+  const load = useLoad<Result>(
+    (watcher) => runQuery("spread", query, watcher),
+    [isLive.value ? events : query],
+  );
+  const [row = {}] = load.data.value ? rowsOf(load.data.value) : [];
+  return (
+    <dl class="spread">
+      {SPREAD.map((each) => (
+        <div key={each}>
+          <dt class="faint">{each}</dt>
+          <dd>
+            <Cell name={each} value={cell(row, each)} isMeasure />
+          </dd>
+        </div>
+      ))}
+    </dl>
+  );
+}
 
 function Actions({ field }: { field: Field }) {
   const name = quoteField(field.name);
   const count = field.name === "count" ? "events" : "count";
   const counting = count === "count" ? count : `count AS ${count}`;
-  const isMeasure = ["integer", "float"].includes(field.type) && field.distinct > 20;
+
   const show = (commands: string) =>
     narrow(piped(eventsText.peek(), commands), { tab: "", chart: "", live: false });
   return (
@@ -30,7 +56,9 @@ function Actions({ field }: { field: Field }) {
         type="button"
         onClick={() =>
           show(
-            isMeasure ? `timechart avg(${name}), p95(${name})` : `timechart ${counting} by ${name}`,
+            isMeasure(field)
+              ? `timechart avg(${name}), p95(${name})`
+              : `timechart usenull=false ${counting} by ${name}`,
           )
         }
       >
@@ -58,36 +86,43 @@ function Actions({ field }: { field: Field }) {
 
 export function FieldValues({ field }: { field: Field }) {
   const events = eventsText.value;
+  const [limit, setLimit] = useState(VALUES_SHOWN);
   const values = useLoad<TopValue[]>(
-    (watcher) => topValues(events, field.name, { limit: VALUES_SHOWN }, watcher),
-    [isLive.value ? events : queryOf(events)],
+    (watcher) => topValues(events, field.name, { limit }, watcher),
+    [isLive.value ? events : queryOf(events), limit],
   );
   const found = values.data.value;
-  const total = Math.max(
-    histogram.data.value?.total ?? 0,
-    ...(found ?? []).map(({ count }) => count),
-  );
+  const more = (found?.[0]?.among ?? 0) - (found?.length ?? 0);
   return (
     <div class={values.busy.value ? "values stale" : "values"}>
       {values.error.value && <p class="error">{describe(values.error.value)}</p>}
       {found?.length === 0 && <p class="faint">No event has this field.</p>}
       {!found && values.busy.value && <p class="faint">Counting…</p>}
-      {found?.map(({ value, count, isCut }) => (
+      {isMeasure(field) && <Spread field={field.name} />}
+      {found?.map(({ value, count, share, isCut }) => (
         <div
           key={textOf(value)}
           class="value has-tools"
           title={`${textOf(value)}\n${rounded(count)} events`}
         >
           <span class="clip">{textOf(value).slice(0, 100) || "(empty)"}</span>
-          <span class="faint number">{percent((100 * count) / total)}</span>
+          <span class="faint number">{percent(share)}</span>
           <span class="tools">
             <FilterButtons
               by={{ field: field.name, value, isCut, among: found.map((each) => each.value) }}
             />
           </span>
-          <i class="share" style={{ width: `${(100 * count) / total}%` }} />
+          <i class="share" style={{ width: `${share}%` }} />
         </div>
       ))}
+      {more > 0 && limit < VALUES_SHOWN_MAX && (
+        <button type="button" class="link" onClick={() => setLimit(VALUES_SHOWN_MAX)}>
+          {counted(more, "more value")}
+        </button>
+      )}
+      {more > 0 && limit === VALUES_SHOWN_MAX && (
+        <p class="faint">Group by shows {rounded(more)} more.</p>
+      )}
       <Actions field={field} />
     </div>
   );

@@ -100,7 +100,7 @@ function Legend({ data }: { data: TimeData }) {
 }
 
 export function Histogram() {
-  const counts = histogram.data.value;
+  const counts = histogram.isEmptyHanded ? undefined : histogram.data.value;
   const data = useMemo(() => counts && timeDataOf(counts), [counts]);
   const compares = tab.value === "changes";
   return (

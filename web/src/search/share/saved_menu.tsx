@@ -43,7 +43,8 @@ function SavedSearches({ close }: { close: () => void }) {
       <form
         onSubmit={(event) => {
           event.preventDefault();
-          save().catch(showFault);
+          if (namesake) setFault("A search has this name. Replace changes it for everybody.");
+          else save().catch(showFault);
         }}
       >
         <input
@@ -53,7 +54,11 @@ function SavedSearches({ close }: { close: () => void }) {
           value={name}
           onInput={({ currentTarget }) => setName(currentTarget.value)}
         />
-        <button type="submit" class="button">
+        <button
+          type={namesake ? "button" : "submit"}
+          class="button"
+          onClick={() => namesake && save().catch(showFault)}
+        >
           {namesake ? "Replace" : "Save"}
         </button>
       </form>

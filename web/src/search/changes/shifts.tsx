@@ -1,0 +1,83 @@
+// Durations and sizes whose usual value differs between a selection and the other events.
+import { type Result, rowsOf, runQuery } from "../../api/search";
+import { numberOf } from "../../api/values";
+import { rounded } from "../../format/number";
+import { piped } from "../../spl/pipeline";
+import { quoteField } from "../../spl/quote";
+import { useLoad } from "../../state/load";
+import { isMeasure, rankedFields } from "../fields/field_data";
+import { askedAt, queryOf } from "../question";
+
+const FIELDS_COMPARED = 20;
+const FACTOR_MIN = 1.5;
+const MEASURES = ["median", "p95"];
+
+interface Shift {
+  field: string;
+  values: { measure: string; selected: number; others: number }[];
+}
+
+const factorOf = ({ values }: Shift) =>
+  Math.max(
+    ...values.map(({ selected, others }) =>
+      selected === others
+        ? 1
+        : Math.max(selected, others) / Math.max(0, Math.min(selected, others)),
+    ),
+  );
+
+function shiftsOf(result: Result, fields: string[]): Shift[] {
+  const [selected, others] = [1, 0].map((side) => rowsOf(result).find((row) => row._side === side));
+  const shifts = fields.map((field, i) => ({
+    field,
+    values: MEASURES.flatMap((measure) => {
+      const [a, b] = [selected, others].map((row) => numberOf(row?.[`${measure}_${i}`] ?? null));
+      return a == null || b == null ? [] : [{ measure, selected: a, others: b }];
+    }),
+  }));
+  return shifts
+    .filter((each) => factorOf(each) >= FACTOR_MIN)
+    .sort((a, b) => factorOf(b) - factorOf(a));
+}
+
+export function useShifts(events: string, condition: string): Shift[] {
+  const fields = rankedFields.value
+    .filter(isMeasure)
+    .slice(0, FIELDS_COMPARED)
+    .map(({ name }) => name);
+  const measures = fields.flatMap((field, i) =>
+    MEASURES.map((measure) => `${measure}(${quoteField(field)}) AS ${measure}_${i}`),
+  );
+  const commands = `eval _side=if(${condition}, 1, 0) | stats ${measures.join(", ")} by _side`;
+  const query = { ...queryOf(piped(events, commands)), limit: 2 };
+  const load = useLoad<Shift[]>(
+    async ({ signal }) => {
+      if (fields.length === 0) return { data: [], meta: {}, bytes: 0 };
+      const reply = await runQuery("shifts", query, { signal });
+      return { ...reply, data: shiftsOf(reply.data, fields) };
+    },
+    [query, askedAt.value],
+  );
+  return load.isBehind.value ? [] : (load.data.value ?? []);
+}
+
+export function ShiftCard({ field, values }: Shift) {
+  const largest = Math.max(...values.flatMap(({ selected, others }) => [selected, others])) || 1;
+  const width = (value: number) => ({ width: `${Math.max(0, (100 * value) / largest)}%` });
+  return (
+    <section class="difference" aria-label={field}>
+      <h2 class="clip">{field}</h2>
+      {values.map(({ measure, selected, others }) => (
+        <div key={measure}>
+          <span class="mono">{measure}</span>
+          <span class="shares" aria-hidden="true">
+            <i style={width(selected)} />
+            <i style={width(others)} />
+          </span>
+          <span class="clip number">{rounded(selected)}</span>
+          <span class="clip number faint">{rounded(others)}</span>
+        </div>
+      ))}
+    </section>
+  );
+}
