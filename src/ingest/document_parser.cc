@@ -35,7 +35,13 @@ class DocumentParser {
     const Body lines = lines_of(wanted);
     event::EventParser parser(options_);
     event::ParsedChunk chunk = parser.parse(lines.view(), lines.bytes);
+    if (!chunk.rest.empty()) {
+      const auto left = static_cast<std::size_t>(std::ranges::count(chunk.rest, '\n'));
+      parsed_.outcomes.resize(wanted[wanted.size() - left]);
+      wanted = wanted.first(wanted.size() - left);
+    }
     if (chunk.counts.errors > chunk.errors.size()) {
+      options_.cells_max = 0;  // Together they are known to fit.
       parse(wanted.first(wanted.size() / 2));
       parse(wanted.subspan(wanted.size() / 2));
       return;
@@ -69,7 +75,7 @@ class DocumentParser {
   }
 
   const std::span<const Document> documents_;
-  const event::ParserOptions options_;
+  event::ParserOptions options_;
   ParsedDocuments& parsed_;
   std::vector<event::EventBatch> batches_;
 };

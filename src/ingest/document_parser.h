@@ -41,7 +41,8 @@ struct ParsedDocuments {
   std::vector<DocumentOutcome> outcomes;  // One for each document: refused, or kStored so far.
 };
 
-// `options`: its format is not used.
+// `options`: its format is not used. With its cells_max, `outcomes` may end before the documents
+// do.
 ParsedDocuments parse_documents(std::span<const Document> documents, event::ParserOptions options);
 
 }  // namespace lynxdb::ingest

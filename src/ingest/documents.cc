@@ -7,6 +7,7 @@
 
 #include "ingest/event_ids.h"
 #include "ingest/expiry.h"
+#include "ingest/parts.h"
 
 namespace lynxdb::ingest {
 namespace {
@@ -81,6 +82,7 @@ IngestBatch batch_of(const Documents& request, ParsedDocuments& parsed, std::int
   IngestBatch batch;
   batch.batch = std::move(parsed.batch);
   batch.batch_id = request.origin.batch_id;
+  batch.continues = request.continues;
   batch.content_crc = content_crc(request.origin, request.content);
   const std::span<const Document> documents = request.documents;
   const bool has_ids = std::ranges::any_of(
@@ -101,7 +103,9 @@ void store_documents(Ingester& ingester, const Documents& request, DocumentsDone
   auto options = parser_options(request.origin, ingester.limits(), receipt_ns);
   if (!options.has_value()) return done({.refusal = ingester.refusal(options.error())});
   if (!options->index && !request.name_their_index) options->index = "main";
+  if (request.on_early_end) options->cells_max = kBatchCellsMax;
   ParsedDocuments parsed = parse_documents(request.documents, std::move(*options));
+  if (parsed.outcomes.size() < request.documents.size()) request.on_early_end();
   ingester.counters().failed_events += parsed.outcomes.size() - parsed.rows.size();
   if (parsed.rows.empty()) return done({.documents = std::move(parsed.outcomes)});
   if (const Result<> allowed = check_labels(request.origin.check_write, parsed.batch); !allowed) {

@@ -22,6 +22,10 @@ struct Documents {
   std::string_view content;       // What the client sent, by which a retry is known.
   Origin origin;                  // All documents go to its index, or to main.
   bool name_their_index = false;  // Unless they are envelopes, which may then name another.
+  // If set, only the first documents are taken where all would make too large a batch (parts.h).
+  // It is called then, before `done`, whose outcome is of those alone.
+  std::function<void()> on_early_end{};
+  bool continues = false;  // See IngestBatch.
 };
 
 struct DocumentsOutcome {

@@ -10,18 +10,10 @@
 #include "ingest/event_ids.h"
 #include "ingest/expiry.h"
 #include "ingest/line_report.h"
+#include "ingest/parts.h"
 
 namespace lynxdb::ingest {
 namespace {
-
-// A request of more events times different fields is stored as several batches. Ordinary logs stay
-// below: a value takes a few bytes of a body.
-constexpr std::size_t kBatchCellsMax = std::size_t{2} << 20U;
-
-// Clients cannot send a line break in an id: no batch of theirs has the id of such a part.
-std::string part_id(const std::string& batch_id, std::size_t part) {
-  return batch_id.empty() || part == 0 ? batch_id : batch_id + '\n' + std::to_string(part);
-}
 
 // What all parts of a request have in common.
 struct Reading {

@@ -4,12 +4,16 @@
 #include <xxhash.h>
 
 #include <algorithm>
+#include <memory>
+#include <span>
 #include <utility>
 
 #include "event/column.h"
 #include "event/parse/json_reader.h"
 #include "event/value.h"
 #include "ingest/documents.h"
+#include "ingest/parts.h"
+#include "shape/json_members.h"
 
 namespace lynxdb::ingest {
 namespace {
@@ -80,10 +84,37 @@ std::string_view beginning(std::string_view text, std::size_t bytes) {
   return text.substr(0, bytes);
 }
 
-struct Numbered {
-  std::vector<std::size_t> numbers;  // Of the records that became documents.
-  RecordsOutcome outcome;
-};
+// A value of JSON that is longer than `bytes`, as a string of about that length.
+void append_cut_value(std::string_view json, std::size_t bytes, std::string& out) {
+  if (!json.starts_with('"')) return event::append_json_string(beginning(json, bytes / 2), out);
+  std::size_t end = 1;
+  for (std::size_t next = 1; next < bytes;) {
+    end = next;
+    next += json[next] != '\\' ? 1 : json[next + 1] == 'u' ? 6 : 2;
+  }
+  out.append(beginning(json, end)) += '"';
+}
+
+// The longest values are cut first. Where that is not enough, the last members are left out.
+std::string cut_fields(std::string_view fields, std::size_t bytes_max) {
+  constexpr std::size_t kValueBytesLeast = 64;
+  std::string members(fields);
+  for (std::size_t value_bytes = bytes_max; members.size() > bytes_max;
+       value_bytes = value_bytes * 3 / 4) {
+    const std::string object = '{' + std::exchange(members, {}) + '}';
+    const bool is_last = value_bytes < 2 * kValueBytesLeast;
+    shape::for_each_member(object, [&](std::string_view name, std::string_view value) {
+      const std::size_t begin = members.size();
+      members.append(members.empty() ? "\"" : ",\"").append(name).append("\":");
+      if (value.size() > std::max(value_bytes, kValueBytesLeast))
+        append_cut_value(value, std::max(value_bytes, kValueBytesLeast), members);
+      else
+        members += value;
+      if (is_last && members.size() > bytes_max) members.resize(begin);
+    });
+  }
+  return members;
+}
 
 void note_refused(RecordsOutcome& outcome, std::size_t number, Reason reason,
                   std::string_view why) {
@@ -92,18 +123,86 @@ void note_refused(RecordsOutcome& outcome, std::size_t number, Reason reason,
     outcome.first_refused = {.number = number, .reason = reason, .message = std::string(why)};
 }
 
-RecordsOutcome outcome_of(const Numbered& sent, const DocumentsOutcome& stored) {
-  RecordsOutcome outcome = sent.outcome;
-  outcome.refusal = stored.refusal;
-  for (std::size_t i = 0; i < stored.documents.size(); ++i) {
-    const DocumentOutcome& document = stored.documents[i];
-    if (document.state == DocumentOutcome::State::kRefused)
-      note_refused(outcome, sent.numbers[i], document.reason, document.message);
-    else if (document.state != DocumentOutcome::State::kFailed)
-      ++outcome.stored;
+// The records of a request become batches, one after the other: mostly one.
+class RecordStore : public std::enable_shared_from_this<RecordStore> {
+ public:
+  RecordStore(Ingester& ingester, Origin origin, RecordsDone done)
+      : ingester_(ingester), origin_(std::move(origin)), done_(std::move(done)) {}
+
+  void start(const Records& records) {
+    std::size_t number = 0;
+    for (const Document& document : records.documents()) {
+      if (records.is_refused(number))
+        note_refused(outcome_, number, Reason::kMalformed, document.json);
+      else
+        numbers_.push_back(number);
+      ++number;
+    }
+    ingester_.counters().failed_events += outcome_.refused;
+    store_part(accepted_documents(records), records.text(), [&] {
+      kept_ = records;
+      kept_documents_ = accepted_documents(*kept_);
+      digest_ = batch_id_of("", records.text());
+    });
   }
-  return outcome;
-}
+
+ private:
+  std::vector<Document> accepted_documents(const Records& records) const {
+    std::vector<Document> documents = records.documents();
+    std::size_t accepted = 0;
+    for (std::size_t number = 0; number < documents.size(); ++number) {
+      if (!origin_.source.empty()) documents[number].source = {};
+      if (!records.is_refused(number)) documents[accepted++] = documents[number];
+    }
+    documents.resize(accepted);
+    return documents;
+  }
+
+  void store_part(std::span<const Document> documents, std::string_view content,
+                  std::function<void()> on_early_end) {
+    Origin origin = origin_;
+    origin.batch_id = part_id(origin_.batch_id, parts_++);
+    store_documents(
+        ingester_,
+        {.documents = documents,
+         .content = content,
+         .origin = std::move(origin),
+         .name_their_index = true,
+         .on_early_end = std::move(on_early_end),
+         .continues = outcome_.stored > 0},
+        [self = shared_from_this()](const DocumentsOutcome& part) { self->go_on(part); });
+  }
+
+  void go_on(const DocumentsOutcome& part) {
+    outcome_.refusal = part.refusal;
+    for (const DocumentOutcome& document : part.documents) {
+      const std::size_t number = numbers_[taken_++];
+      if (document.state == DocumentOutcome::State::kRefused)
+        note_refused(outcome_, number, document.reason, document.message);
+      else if (document.state != DocumentOutcome::State::kFailed)
+        ++outcome_.stored;
+    }
+    if (outcome_.refusal || taken_ == numbers_.size()) return done_(outcome_);
+    // What is offered is copied, so not all the rest is.
+    const std::size_t offered = std::min(2 * part.documents.size(), numbers_.size() - taken_);
+    ingester_.run_soon([self = shared_from_this(), offered] {
+      self->store_part(std::span(self->kept_documents_).subspan(self->taken_, offered),
+                       self->digest_, [] {});
+    });
+  }
+
+  Ingester& ingester_;
+  const Origin origin_;
+  const RecordsDone done_;
+  std::vector<std::size_t> numbers_;  // Of the records that became documents.
+  std::size_t taken_ = 0;             // Of these.
+  std::size_t parts_ = 0;
+  RecordsOutcome outcome_;
+  // Only of a request that has several parts.
+  std::optional<Records> kept_;
+  std::vector<Document> kept_documents_;
+  std::string digest_;
+};
 
 }  // namespace
 
@@ -112,7 +211,8 @@ Records::Records(const IngestLimits& limits)
       bytes_max_(std::max(kBytesMaxLeast, kBytesPerBodyByte * limits.body_bytes_max)) {}
 
 bool Records::has_room() {
-  is_too_large_ = is_too_large_ || text_.size() + entries_.size() * kBytesPerRecord > bytes_max_;
+  is_too_large_ =
+      is_too_large_ || text_.size() + cut_bytes_ + entries_.size() * kBytesPerRecord > bytes_max_;
   return !is_too_large_;
 }
 
@@ -122,7 +222,19 @@ bool Records::add(const Record& given) {
   std::string_view& message = record.message;
   while (message.ends_with('\n') || message.ends_with('\r')) message.remove_suffix(1);
   const std::size_t begin = text_.size();
-  append_record(record, false, text_);
+  const bool is_cut = message.size() > line_bytes_max_;
+  if (is_cut) message = beginning(message, line_bytes_max_);
+  if (record.fields.size() <= line_bytes_max_) append_record(record, is_cut, text_);
+  // Fields may then have half of the event.
+  std::string fields;
+  if (record.fields.size() > line_bytes_max_ / 2 &&
+      std::max(record.fields.size(), text_.size() - begin) > line_bytes_max_) {
+    fields = cut_fields(record.fields, line_bytes_max_ / 2);
+    cut_bytes_ += record.fields.size() - fields.size();
+    record.fields = fields;
+    text_.resize(begin);
+    append_record(record, true, text_);
+  }
   while (text_.size() - begin > line_bytes_max_ && !message.empty()) {
     // Escapes make the line longer than the message, so what is too much is cut in proportion.
     const std::size_t line_bytes = text_.size() - begin;
@@ -177,28 +289,7 @@ void store_records(Ingester& ingester, const Records& records, Origin origin, Re
                      .error = {ErrorCode::kInvalidArgument,
                                "the events are too large once each has the fields that they share",
                                "send smaller batches, or raise ingest.max_body_size"}}});
-  Numbered sent;
-  std::vector<Document> documents;
-  std::size_t number = 0;
-  for (Document document : records.documents()) {
-    if (!origin.source.empty()) document.source = {};
-    if (records.is_refused(number)) {
-      note_refused(sent.outcome, number, Reason::kMalformed, document.json);
-    } else {
-      documents.push_back(document);
-      sent.numbers.push_back(number);
-    }
-    ++number;
-  }
-  ingester.counters().failed_events += sent.outcome.refused;
-  store_documents(ingester,
-                  {.documents = documents,
-                   .content = records.text(),
-                   .origin = std::move(origin),
-                   .name_their_index = true},
-                  [sent = std::move(sent), done = std::move(done)](const DocumentsOutcome& stored) {
-                    done(outcome_of(sent, stored));
-                  });
+  std::make_shared<RecordStore>(ingester, std::move(origin), std::move(done))->start(records);
 }
 
 std::string batch_id_of(std::string_view sender, std::string_view content) {

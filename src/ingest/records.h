@@ -43,8 +43,8 @@ class Records {
  public:
   explicit Records(const IngestLimits& limits);
 
-  // A message that would make its event longer than ingest.max_line_bytes is cut, and the event
-  // gets `_truncated`. False, and nothing is added, once the records take several times
+  // A message and values that would make their event longer than ingest.max_line_bytes are cut, and
+  // the event gets `_truncated`. False, and nothing is added, once the records take several times
   // ingest.max_body_size, which fields that many records share can do: stop then. store_records
   // refuses them as too large.
   bool add(const Record& record);
@@ -79,6 +79,7 @@ class Records {
   std::size_t bytes_max_;
   std::string text_;
   std::vector<Entry> entries_;
+  std::size_t cut_bytes_ = 0;  // Of fields. They count, or reading shared ones would have no end.
   bool is_too_large_ = false;
 };
 
@@ -101,7 +102,8 @@ using RecordsDone = std::function<void(const RecordsOutcome&)>;
 
 // Parses on the caller's thread, which should be one of the ingester's (Ingester::submit). The
 // labels of `origin` win over those of the records. A batch with Origin::batch_id is stored once.
-// `ingester` must outlive the call of `done`.
+// Very many different fields make several batches (parts.h), and a refusal may come after the
+// first. `ingester` must outlive the call of `done`.
 void store_records(Ingester& ingester, const Records& records, Origin origin, RecordsDone done);
 
 // A batch id for protocols in which the same bytes from the same `sender` are the same batch.

@@ -1,6 +1,7 @@
 // What doors decode becomes events with the same fields, limits and retries.
 #include "ingest/records.h"
 
+#include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -69,7 +70,7 @@ TEST_F(RecordsTest, EachNamesItsIndexUnlessTheRequestDoes) {
   ASSERT_TRUE(outcome.first_refused);
   EXPECT_EQ(outcome.first_refused->number, 1U);
   store({{.message = "d", .index = "shop"}}, {.index = "other"});
-  expect("_index", {"shop", "main", "other"});
+  expect("_index", {"main", "shop", "other"});
 }
 
 TEST_F(RecordsTest, AMessageCannotChooseItsIndex) {
@@ -100,6 +101,47 @@ TEST_F(RecordsTest, LongMessagesAreCutNotLost) {
   const std::string kept = sink_.values("_raw").front();
   EXPECT_GT(kept.size(), 900U);
   EXPECT_TRUE(kept.ends_with("é"));
+}
+
+TEST_F(RecordsTest, LongValuesAreCutNotLostWithTheirEvent) {
+  ingester_.set_limits({.line_bytes_max = 1000});
+  std::string trace;
+  std::string list;
+  std::string many;
+  for (int i = 0; i < 500; ++i) {
+    trace += R"(é\n\u0001)";
+    list += R"("x",)";
+    many += ",\"k" + std::to_string(i) + "\":1";
+  }
+  for (const std::string& fields :
+       {R"("trace":")" + trace + R"(","user":"ann")", R"("list":[)" + list + R"(1],"user":"bo")",
+        R"("user":"cy")" + many})
+    EXPECT_EQ(store({{.message = "failed", .fields = fields}}).stored, 1U);
+  expect("_raw", {"failed", "failed", "failed"});
+  expect("user", {"ann", "bo", "cy"});
+  expect("_truncated", {"true", "true", "true"});
+  EXPECT_THAT(sink_.values("trace").front(), ::testing::StartsWith("é\n\x01é"));
+}
+
+// In one batch they would take gigabytes, and names beyond its limit would be lost.
+TEST_F(RecordsTest, ManyDifferentFieldsAreAllKeptAndStoredOnce) {
+  Records records(ingester_.limits());
+  for (int i = 0; i < 2100; ++i) {
+    std::string fields = "\"n\":1";
+    for (const char name : {'a', 'b', 'c', 'd'}) fields += fmt::format(",\"{}{}\":7", name, i);
+    records.add({.message = "m", .fields = fields, .index = i % 10 == 9 ? "no name" : ""});
+    if (i < 300)
+      records.add({.message = "m", .fields = fmt::format(R"("e{0}":1,"f{0}":1,"g{0}":1)", i)});
+  }
+  for (int attempt = 0; attempt < 2; ++attempt) {
+    const RecordsOutcome outcome = store(records, {.batch_id = "wide"});
+    EXPECT_EQ(outcome.stored, 2190U);
+    EXPECT_EQ(outcome.refused, 210U);
+  }
+  const std::vector<std::string> last = sink_.values("d2098");
+  ASSERT_EQ(last.size(), 2190U);
+  EXPECT_LT(sink_.cells_max(), 3U << 20U);
+  EXPECT_EQ(last.back(), "7");
 }
 
 TEST_F(RecordsTest, TheFirstRefusedRecordIsTold) {
