@@ -58,7 +58,11 @@ std::vector<std::string> group_names(Member claim) {
   simdjson::dom::object by_name;
   if (claim.get(by_name) != simdjson::SUCCESS) return texts_of(claim);
   std::vector<std::string> names;
-  for (const auto& member : by_name) names.emplace_back(member.key);
+  for (const auto& [name, value] : by_name) {
+    bool is_member = !value.is_null();
+    if (value.is_bool()) is_member = value.get_bool().value_unsafe();
+    if (is_member) names.emplace_back(name);
+  }
   return names;
 }
 

@@ -64,7 +64,7 @@ TEST(IdToken, IsRefusedForEachWrongClaim) {
 TEST(Claims, AreFoundByNameOrPathInEachForm) {
   const auto groups = [](std::string_view claim) {
     return read_claims(R"({"list":["a",7,"b"],"one":"a, b","https://x.io/g":["c"],)"
-                       R"("realm":{"roles":["d"]},"object":{"e":{}}})",
+                       R"("realm":{"roles":["d"]},"object":{"e":{},"f":false,"g":null,"h":true}})",
                        "email", claim)
         .value()
         .groups;
@@ -73,7 +73,7 @@ TEST(Claims, AreFoundByNameOrPathInEachForm) {
   EXPECT_THAT(*groups("one"), ElementsAre("a, b"));
   EXPECT_THAT(*groups("https://x.io/g"), ElementsAre("c"));
   EXPECT_THAT(*groups("realm.roles"), ElementsAre("d"));
-  EXPECT_THAT(*groups("object"), ElementsAre("e"));
+  EXPECT_THAT(*groups("object"), ElementsAre("e", "h"));
   for (const char* claim : {"none", "realm.none", "list.a", "realm.", "."})
     EXPECT_FALSE(groups(claim)) << claim;
 }
