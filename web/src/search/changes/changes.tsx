@@ -29,8 +29,10 @@ const NOTHING_IN_ERRORS =
   "Nothing stands out. The search has to find both errors and other events: widen it, or drag over the histogram.";
 const selection = part("selection");
 
+const messagesOf = (field: string) => /^template\((\w+)\)$/.exec(field)?.[1];
+
 function FieldCard({ field, values }: FieldDifferences) {
-  const messages = /^template\((\w+)\)$/.exec(field)?.[1];
+  const messages = messagesOf(field);
   const filterPattern = ({ value, exclude = false }: Filter) =>
     narrow(
       withCommand(
@@ -90,8 +92,13 @@ export function Changes() {
   );
   const hasSelected =
     shifts.length > 0 || fields.some(({ values }) => values.some(({ selected }) => selected > 0));
+  // Their medians or patterns say more than their single values.
+  const summarised = [
+    ...shifts.map(({ field }) => field),
+    ...fields.map(({ field }) => messagesOf(field)),
+  ];
   const cards = fields
-    .filter(({ field }) => !shifts.some((shift) => shift.field === field))
+    .filter(({ field }) => !summarised.includes(field))
     .slice(0, FIELDS_SHOWN)
     .map((each) => <FieldCard key={each.field} {...each} />);
   cards.splice(
