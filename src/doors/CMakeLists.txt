@@ -5,7 +5,7 @@ lynxdb_module(doors
   TESTS   ../ingest/testing/memory_sink.cc
   DEPS    base event shape ingest
   LIBS    simdjson::simdjson)
-set_target_properties(lynxdb_doors doors_test PROPERTIES UNITY_BUILD_MODE GROUP LINKER_LANGUAGE CXX)
+set_target_properties(lynxdb_doors doors_test PROPERTIES UNITY_BUILD_MODE GROUP)
 
 # lynxdb_door(NAME SOURCES ... TESTS ... [LIBS ...]), in the folder of a door.
 function(lynxdb_door name)

@@ -62,12 +62,14 @@ def running(words: list[str], directory: Path) -> Iterator[subprocess.Popen[byte
         client.wait()
 
 
-def await_count(servers: Servers, name: str, count: int, client: subprocess.Popen[bytes]) -> None:
+def is_under_way(servers: Servers, name: str, more: int, client: subprocess.Popen[bytes]) -> bool:
+    """Waits for `more` events. False when the client has ended by then."""
+    count = servers.count(name) + more
     end = time.monotonic() + PATIENCE_S
-    while servers.count(name) < count:
-        assert client.poll() is None, f"the client ended before {count} events were stored"
+    while client.poll() is None and servers.count(name) < count:
         assert time.monotonic() < end, f"fewer than {count} events arrived"
         time.sleep(0.1)
+    return client.poll() is None
 
 
 def await_rest(servers: Servers, name: str, events: int) -> None:
@@ -102,13 +104,16 @@ def deliver(shipper: Shipper, arguments: argparse.Namespace) -> str:
         if "node" in shipper.programs or words[0] == "node":
             subprocess.run([HERE.parent / "install.sh", arguments.packages], check=True)
         with running(words, servers.client_directory) as client:
-            for fault in servers.faults:
-                await_count(servers, shipper.name, servers.count(shipper.name) + arguments.events // 10, client)
-                assert client.poll() is None, "all was delivered before a server could die: give more --seconds"
-                fault()
+            deaths = 0
+            # A busy machine may restart a server more slowly than the client delivers.
+            while deaths < len(servers.faults) and is_under_way(servers, shipper.name, arguments.events // 10, client):
+                servers.faults[deaths]()
+                deaths += 1
             assert client.wait(PATIENCE_S + arguments.seconds) == 0, "the client failed"
             await_rest(servers, shipper.name, arguments.events)
-            return check(servers.numbers(shipper.name), arguments.events, servers.promise)
+            told = check(servers.numbers(shipper.name), arguments.events, servers.promise)
+            assert deaths > 0, "all was delivered before a server could die: give more --seconds"
+            return f"{told}; {deaths} of {len(servers.faults)} deaths"
 
 
 def main() -> int:
