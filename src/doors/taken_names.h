@@ -19,8 +19,8 @@ inline void append_with_free_names(std::string_view members, std::string_view pr
   };
   if (!may_have("\"_") && !may_have("\"source\"") && !may_have("\"host\""))
     return shape::append_members(members, out);
-  constexpr std::array<std::string_view, 7> kTaken = {"source", "_source", "_time",      "_raw",
-                                                      "_index", "_id",     "_sourcetype"};
+  constexpr std::array<std::string_view, 8> kTaken = {
+      "source", "_source", "_time", "_raw", "_index", "_id", "_sourcetype", "_timestamp"};
   const std::string object = '{' + std::string(members) + '}';
   shape::for_each_member(object, [&](std::string_view name, std::string_view value) {
     if (std::ranges::find(kTaken, name) != kTaken.end() || (has_host && name == "host"))

@@ -53,6 +53,7 @@ class Records {
 
   std::size_t size() const { return entries_.size(); }  // With those that were refused.
   std::size_t bytes() const { return text_.size(); }
+  std::size_t line_bytes_max() const { return line_bytes_max_; }
   bool is_too_large() const { return is_too_large_; }
   std::string_view text() const { return text_; }  // The same for the same records.
 

@@ -24,16 +24,19 @@ std::string_view first_of(std::span<const Label> labels,
 }  // namespace
 
 void StreamWriter::begin_stream(std::span<const Label> labels) {
-  labels_.clear();
+  std::string members;
   for (const Label& label : labels) {
-    if (label.value.empty()) continue;
-    shape::begin_member(label.name, labels_);
-    event::append_json_string(label.value, labels_);
+    if (label.value.empty() || label.name == "source" || room().is_used_up(members)) continue;
+    shape::begin_member(room().fitting(label.name), members);
+    event::append_json_string(room().fitting(label.value), members);
   }
-  refusal_ = labels_.empty() ? "its stream has no label; give it one, such as job" : "";
+  labels_.clear();
+  append_with_free_names(members, "label.", false, labels_);
   host_ = first_of(labels, {"host", "hostname", "host_name", "nodename", "node_name"});
   source_ = first_of(labels, {"source", "service_name", "service", "app", "application",
                               "container", "container_name", "job"});
+  refusal_ =
+      labels_.empty() && source_.empty() ? "its stream has no label; give it one, such as job" : "";
   if (source_.empty()) source_ = kSourceWithoutService;
 }
 

@@ -9,6 +9,7 @@
 
 #include "base/result.h"
 #include "doors/loki/labels.h"
+#include "doors/json_room.h"
 #include "ingest/records.h"
 
 namespace lynxdb::doors::loki {
@@ -29,6 +30,7 @@ class StreamWriter {
   void refuse(std::string why);
   // Nothing more is added then: readers may stop.
   bool is_full() const { return records_.is_too_large(); }
+  JsonRoom room() const { return {records_.line_bytes_max()}; }
 
   bool all_have_times() const { return all_have_times_; }
 

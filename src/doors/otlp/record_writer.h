@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "base/result.h"
+#include "doors/json_room.h"
 #include "ingest/records.h"
 
 namespace lynxdb::doors::otlp {
@@ -40,6 +41,7 @@ class RecordWriter {
   void refuse(std::string why) { records_.refuse(std::move(why)); }
   // Nothing more is added then: readers may stop.
   bool is_full() const { return records_.is_too_large(); }
+  JsonRoom room() const { return {records_.line_bytes_max()}; }
 
   // See LogsRequest::is_unique.
   bool spans_time() const { return all_have_times_ && times_differ_; }

@@ -160,6 +160,25 @@ TEST_F(OtlpHttpTest, StoresRecordsOfOneInstantEachTimeTheyCome) {
   EXPECT_EQ(store_.events(), 4U);
 }
 
+// As JSON they would be 30 MB, more than all events of this request may have.
+TEST_F(OtlpHttpTest, LeavesOutOfAttributesWhatNoEventCouldKeep) {
+  using doors::testing::pb_bytes;
+  config_.ingest.max_body_bytes = 6U << 20U;
+  config_.ingest.max_line_bytes = 1000;
+  const auto attribute = [](const std::string& key, const std::string& value) {
+    return pb_bytes(6, pb_bytes(1, key) + pb_bytes(2, pb_bytes(1, value)));
+  };
+  const std::string records =
+      pb_bytes(2, attribute("dump", std::string(5'000'000, '\x01')) + attribute("user", "ann")) +
+      pb_bytes(2, attribute("user", "bo"));
+  EXPECT_EQ(ask_post("/v1/logs", pb_bytes(1, pb_bytes(2, records)),
+                     "Content-Type: application/x-protobuf\r\n")
+                .status,
+            200);
+  EXPECT_THAT(store_.values("user"), ::testing::ElementsAre("ann", "bo"));
+  EXPECT_THAT(store_.values("_truncated"), ::testing::ElementsAre("true", ""));
+}
+
 TEST_F(OtlpHttpTest, HasNoRouteForTracesAndMetrics) {
   EXPECT_EQ(ask_post("/v1/traces", "{}").status, 404);
   EXPECT_EQ(ask_post("/otlp/v1/metrics", "{}").status, 404);
@@ -174,6 +193,15 @@ TEST_F(LokiHttpTest, KeepsTheSamePushOfTwoTenants) {
                   .status,
               204);
   EXPECT_THAT(store_.values("tenant"), ::testing::ElementsAre("a", "a", "b", "b"));
+}
+
+TEST_F(LokiHttpTest, KeepsLabelsThatAreNamedLikeBuiltInFields) {
+  const std::string push = R"({"streams":[{"stream":{"_index":"a","_timestamp":"b"},"values":)"
+                           R"([["0","x"]]},{"stream":{"source":"c"},"values":[["0","y"]]}]})";
+  EXPECT_EQ(ask_post("/loki/api/v1/push", push, "Content-Type: application/json\r\n").status, 204);
+  EXPECT_THAT(store_.values("label._index"), ::testing::ElementsAre("a", ""));
+  EXPECT_THAT(store_.values("label._timestamp"), ::testing::ElementsAre("b", ""));
+  EXPECT_THAT(store_.values("_source"), ::testing::ElementsAre("loki", "c"));
 }
 
 TEST_F(LokiHttpTest, TakesDeflateAndGivesUpOtherEncodingsWith400) {
