@@ -52,10 +52,27 @@ std::shared_ptr<grpc::ServerCredentials> grpc_credentials(
   return grpc::experimental::TlsServerCredentials(options);
 }
 
+// When its quota is used up gRPC resets calls, which clients take for RESOURCE_EXHAUSTED, and they
+// drop the batch. So calls are refused for now before requests of the usual sizes can use it up.
+struct ArrivalLimits {
+  std::size_t calls_max = 0;
+  std::size_t quota_bytes = 0;
+};
+
+ArrivalLimits arrival_limits(const config::ServerConfig& config, const BodyBudget& bodies) {
+  constexpr std::size_t kCallsLeast = 16;
+  constexpr std::size_t kUsualBytesMax = std::size_t{4} << 20U;
+  constexpr std::size_t kBufferBytes = std::size_t{1} << 20U;
+  const std::size_t call_bytes =
+      std::min<std::size_t>(config.ingest.max_body_bytes, kUsualBytesMax) + kBufferBytes;
+  const std::size_t calls = std::max(kCallsLeast, bodies.pool.limit_bytes() / call_bytes);
+  return {.calls_max = calls, .quota_bytes = calls * call_bytes + bodies.reserve.limit_bytes()};
+}
+
 void set_grpc_limits(const config::ServerConfig& config, const BodyBudget& bodies,
                      grpc::ServerBuilder& builder) {
-  // For messages that are on their way in. At this limit gRPC cancels calls.
-  builder.SetResourceQuota(grpc::ResourceQuota().Resize(bodies.reserve.limit_bytes()));
+  builder.SetResourceQuota(
+      grpc::ResourceQuota().Resize(arrival_limits(config, bodies).quota_bytes));
   builder.SetMaxReceiveMessageSize(as_argument(config.ingest.max_body_bytes));
   builder.AddChannelArgument(GRPC_ARG_ENABLE_PER_MESSAGE_DECOMPRESSION, 0);
   builder.AddChannelArgument(GRPC_ARG_MAX_CONCURRENT_STREAMS, kCallsOfConnectionMax);
@@ -74,7 +91,8 @@ class RunningGrpcServer final : public OtlpGrpcServer, private grpc::CallbackGen
                .bodies = bodies,
                .trusted_proxies = config.http.trusted_proxies,
                .message_timeout = config.http.idle_timeout,
-               .open_max = config.http.max_connections} {}
+               .open_max = config.http.max_connections,
+               .arriving_max = arrival_limits(config, bodies).calls_max} {}
   ~RunningGrpcServer() override { stop(std::chrono::nanoseconds(0)); }
 
   Result<> listen(const config::ServerConfig& config,

@@ -46,7 +46,14 @@ Request head_of_call(const grpc::CallbackServerContext& context, const GrpcCalls
 }
 
 // gRPC would unpack a message without any limit, so it is left to the route. gRPC does not say then
-// whether the message is packed, but no request in protobuf begins as gzip or zlib do.
+// whether the message is packed, but no request in protobuf begins as these formats do.
+std::string_view packing_of(std::string_view message) {
+  if (message.starts_with("\x1f\x8b")) return "gzip";
+  if (message.starts_with('\x78')) return "deflate";
+  if (message.starts_with("\x28\xb5\x2f\xfd")) return "zstd";
+  return message.starts_with("\xff\x06") ? "snappy" : "identity";
+}
+
 void set_message(const grpc::ByteBuffer& message, Request& request) {
   std::vector<grpc::Slice> slices;
   (void)message.Dump(&slices);
@@ -55,8 +62,7 @@ void set_message(const grpc::ByteBuffer& message, Request& request) {
   body.reserve(message.Length() + kBodyPaddingBytes);
   for (const grpc::Slice& slice : slices) body.append(slice.begin(), slice.end());
   request.body_bytes = body.size();
-  if (body.starts_with("\x1f\x8b")) request.headers.add("Content-Encoding", "gzip");
-  if (body.starts_with('\x78')) request.headers.add("Content-Encoding", "deflate");
+  request.headers.add("Content-Encoding", packing_of(body));
   body.append(kBodyPaddingBytes, '\0');
 }
 
@@ -86,6 +92,10 @@ class ExportCall final : public grpc::ServerGenericBidiReactor,
     if (plan.answer) return answer(request_, *plan.answer);
     if (plan.route == nullptr) return fail({grpc::StatusCode::UNAVAILABLE, "not now"});
     route_ = plan.route;
+    if (++calls_.arriving > calls_.arriving_max) {
+      --calls_.arriving;
+      return refuse_for_now();
+    }
     StartRead(&message_);
     timer_.Set(std::chrono::system_clock::now() + calls_.message_timeout,
                [call = weak_from_this()](bool is_due) {
@@ -96,14 +106,10 @@ class ExportCall final : public grpc::ServerGenericBidiReactor,
 
   void OnReadDone(bool has_message) override {
     is_read_ = true;
+    --calls_.arriving;
     if (!has_message) return fail({grpc::StatusCode::INVALID_ARGUMENT, "the call has no request"});
     BodyMemory memory(calls_.bodies);
-    if (!memory.grow(message_.Length(), 0)) {
-      Response refusal = refusal_response(
-          route_->refusal, request_,
-          {.status = 429, .code = "BACKPRESSURE", .message = "too many requests are being read"});
-      return answer(request_, refusal);
-    }
+    if (!memory.grow(message_.Length(), 0)) return refuse_for_now();
     set_message(message_, request_);
     message_.Clear();
     route_->handler(std::make_shared<Exchange>(
@@ -122,6 +128,13 @@ class ExportCall final : public grpc::ServerGenericBidiReactor,
   }
 
  private:
+  void refuse_for_now() {
+    Response refusal = refusal_response(
+        route_->refusal, request_,
+        {.status = 429, .code = "BACKPRESSURE", .message = "too many requests are being read"});
+    answer(request_, refusal);
+  }
+
   void answer(const Request& request, Response& response) {
     calls_.front.finish(request, response);
     finish(response);

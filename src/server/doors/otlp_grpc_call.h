@@ -1,6 +1,10 @@
 // One call of LogsService.Export, from its metadata to its status.
 #pragma once
 
+// clang-format off
+#include "base/mutex.h"  // Before gRPC: Abseil has macros of the same names.
+// clang-format on
+
 #include <grpcpp/generic/async_generic_service.h>
 
 #include <atomic>
@@ -21,7 +25,9 @@ struct GrpcCalls {
   std::vector<config::Network> trusted_proxies;
   std::chrono::nanoseconds message_timeout;  // Until the request is there as a whole.
   std::size_t open_max = 0;
+  std::size_t arriving_max = 0;
   std::atomic<std::size_t> open{0};
+  std::atomic<std::size_t> arriving{0};  // Calls whose request is being read.
 };
 
 // Deletes itself when the call is over.

@@ -1,7 +1,12 @@
 // OTLP over gRPC has the keys and limits of the HTTP route, in the codes of gRPC.
+// clang-format off
+#include "base/mutex.h"  // Before gRPC: Abseil has macros of the same names.
+// clang-format on
+
 #include <grpcpp/create_channel.h>
 #include <grpcpp/generic/generic_stub.h>
 
+#include <array>
 #include <filesystem>
 #include <fstream>
 #include <future>
@@ -38,11 +43,15 @@ class OtlpGrpcTest : public KeysTest {
     return pb_bytes(1, pb_bytes(2, record(kNow - 1) + record(kNow)));
   }
 
-  grpc::Status send(const Call& call) {
+  std::shared_ptr<grpc::Channel> channel() {
     grpc::ChannelArguments arguments;
     arguments.SetInt(GRPC_ARG_ENABLE_HTTP_PROXY, 0);
-    grpc::GenericStub stub(grpc::CreateCustomChannel(
-        "ipv4:" + config::address_text(*config_.otlp.grpc_listen), credentials_, arguments));
+    return grpc::CreateCustomChannel("ipv4:" + config::address_text(*config_.otlp.grpc_listen),
+                                     credentials_, arguments);
+  }
+
+  grpc::Status send(const Call& call) {
+    grpc::GenericStub stub(channel());
     grpc::ClientContext context;
     context.AddMetadata("authorization", "Bearer " + (call.token.empty() ? root_ : call.token));
     context.set_compression_algorithm(call.compression);
@@ -105,6 +114,49 @@ TEST_F(OtlpGrpcTest, AsksForTheRequestAgainWhileItCannotBeStored) {
   store_.fail_appends(std::nullopt);
   server().begin_shutdown();
   EXPECT_EQ(code({}), grpc::UNAVAILABLE);
+}
+
+TEST_F(OtlpGrpcTest, TakesZstdAndSaysThatItDoesNotTakeSnappy) {
+  const std::string plain = logs("paid");
+  // A frame of one block that is stored as it is.
+  const std::string frame = std::string("\x28\xb5\x2f\xfd\x20") + static_cast<char>(plain.size()) +
+                            static_cast<char>(plain.size() << 3U | 1U) +
+                            static_cast<char>(plain.size() >> 5U) + '\0' + plain;
+  EXPECT_EQ(code({.message = frame}), grpc::OK);
+  EXPECT_EQ(stored(), "{\"count\":2}\n");
+  const grpc::Status snappy = send({.message = std::string("\xff\x06\0\0sNaPpY", 10)});
+  EXPECT_EQ(snappy.error_code(), grpc::INVALID_ARGUMENT);
+  EXPECT_THAT(snappy.error_message(), ::testing::HasSubstr("'snappy'; send gzip"));
+}
+
+TEST_F(OtlpGrpcTest, AsksForTheRequestAgainWhileTooManyAreArriving) {
+  config_.query.global_query_pool_bytes = 16U << 20U;
+  restart();
+  struct Silent {
+    grpc::ClientContext context;
+    std::unique_ptr<grpc::GenericClientAsyncReaderWriter> stream;
+    grpc::Status status;
+  };
+  grpc::GenericStub stub(channel());
+  grpc::CompletionQueue queue;
+  void* tag = nullptr;
+  bool is_ok = false;
+  std::array<Silent, 90> calls;
+  for (Silent& call : calls) {
+    call.context.AddMetadata("authorization", "Bearer " + root_);
+    call.stream = stub.PrepareCall(&call.context, Call().method, &queue);
+    call.stream->StartCall(&call);
+    queue.Next(&tag, &is_ok);
+  }
+  for (Silent& call : calls) call.stream->Finish(&call.status, &call);
+  queue.Next(&tag, &is_ok);
+  const grpc::Status& refused = static_cast<Silent*>(tag)->status;
+  EXPECT_EQ(refused.error_code(), grpc::UNAVAILABLE);
+  EXPECT_THAT(refused.error_details(), ::testing::HasSubstr("google.rpc.RetryInfo"));
+  for (Silent& call : calls) call.context.TryCancel();
+  for (std::size_t ended = 1; ended < calls.size(); ++ended) queue.Next(&tag, &is_ok);
+  while (code({}) == grpc::UNAVAILABLE) std::this_thread::yield();
+  EXPECT_EQ(stored(), "{\"count\":2}\n");
 }
 
 TEST_F(OtlpGrpcTest, AnswersWhatIsUnderWayBeforeItStops) {
