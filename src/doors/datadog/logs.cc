@@ -1,25 +1,14 @@
 #include "doors/datadog/logs.h"
 
-#include <strings.h>
-
 #include <algorithm>
 
+#include "doors/datadog/levels.h"
 #include "doors/datadog/tags.h"
 #include "doors/json_values.h"
 #include "event/json_writer.h"
 
 namespace lynxdb::doors::datadog {
 namespace {
-
-bool is_level(std::string_view status) {
-  constexpr std::string_view kLevels[] = {"info",  "error",     "warn",  "warning",
-                                          "debug", "notice",    "trace", "critical",
-                                          "alert", "emergency", "fatal"};
-  return std::ranges::any_of(kLevels, [status](std::string_view level) {
-    return level.size() == status.size() &&
-           ::strncasecmp(level.data(), status.data(), level.size()) == 0;
-  });
-}
 
 bool has_members(std::string_view object) { return object.find('"') != std::string_view::npos; }
 
@@ -40,6 +29,9 @@ struct Log {
 class LogReader {
  public:
   LogReader(const Shared& shared, ingest::Records& records) : shared_(shared), records_(records) {
+    // Once: what adds nothing to the records would cost time for each log, and meet no limit.
+    shared_tags_.add(shared.ddtags);
+    shared_tags_ = shared_tags_.distinct();
     read_tags("");
   }
 
@@ -69,8 +61,9 @@ class LogReader {
     append_text_member("ddsource", ddsource, fields_);
     // The agent's status only tells stdout from stderr. As `severity` it gives way to the `level`
     // of the message, and leaves the `status` of an access log alone.
-    if (log.message->find("\"severity\":") == std::string_view::npos)
-      append_text_member("severity", log.status, fields_);
+    if (!log.status.empty())
+      append_text_member(severity_hides_level(*log.message) ? "ddstatus" : "severity", log.status,
+                         fields_);
     if (!log.attributes.empty()) fields_.append(fields_.empty() ? "" : ",").append(log.attributes);
     records_.add({.time_ns = log.time_ns ? log.time_ns : shared_.time_ns,
                   .message = *log.message,
@@ -84,7 +77,7 @@ class LogReader {
     ddtags_ = ddtags;
     tags_ = {};
     tags_.add(ddtags);
-    tags_.add(shared_.ddtags);
+    tags_.add(shared_tags_);
     tag_fields_.clear();
     tags_.append_fields(tag_fields_);
   }
@@ -125,6 +118,7 @@ class LogReader {
 
   const Shared& shared_;
   ingest::Records& records_;
+  Tags shared_tags_;
   // Of the last log: the next one mostly has the same.
   std::string_view ddtags_;
   Tags tags_;

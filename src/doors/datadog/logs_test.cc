@@ -42,6 +42,25 @@ TEST_F(DatadogLogs, WhatTheMessageSaysOfItselfIsKept) {
   expect("severity", {"info", "ERROR", ""});
 }
 
+TEST_F(DatadogLogs, TheStatusHidesNoLevelAndIsNeverLost) {
+  ASSERT_TRUE(send(R"([{"message":"{\"levelname\":\"ERROR\"}","status":"info"},
+                       {"message":"{\"log\":{\"level\":\"error\"}}","status":"info"},
+                       {"message":"n=1 severity=ERROR","status":"info"},
+                       {"message":"{\"cve\":{\"severity\":9}}","status":"error"},
+                       {"message":"down","status":"emerg"}])"));
+  expect("severity", {"", "", "ERROR", "error", "emerg"});
+  expect("ddstatus", {"info", "info", "info", "", ""});
+}
+
+TEST_F(DatadogLogs, RepeatedTagsOfTheRequestAreReadOnce) {
+  std::string tags;
+  for (int i = 0; i < 999; ++i) tags += "host:" + std::to_string(i) + ",";
+  tags += "env:prod";
+  ASSERT_TRUE(send(R"({"message":"a","ddtags":"team:a"})", {.ddtags = tags}));
+  expect("host", {"0"});
+  expect("env", {"prod"});
+}
+
 TEST_F(DatadogLogs, AttributesWinOverTagsAndTheLogOverItsRequest) {
   ASSERT_TRUE(send(R"({"message":"a","env":"own","http":{"code":200},"hostname":"h"}
                       {"message":"b","ddtags":"service:tagged"})",

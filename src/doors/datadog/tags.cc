@@ -1,6 +1,7 @@
 #include "doors/datadog/tags.h"
 
 #include <algorithm>
+#include <set>
 
 #include "event/value.h"
 
@@ -15,6 +16,8 @@ std::string_view without_spaces(std::string_view text) {
   return text;
 }
 
+bool is_label(std::string_view name) { return name == "host" || name == "source"; }
+
 }  // namespace
 
 void Tags::add(std::string_view list) {
@@ -28,6 +31,19 @@ void Tags::add(std::string_view list) {
     else if (!tag.empty())
       tags_.push_back({kNameless, tag});
   }
+}
+
+void Tags::add(const Tags& others) {
+  tags_.insert(tags_.end(), others.tags_.begin(), others.tags_.end());
+  tags_.resize(std::min(tags_.size(), kTagsMax));
+}
+
+Tags Tags::distinct() const {
+  Tags kept;
+  std::set<Tag> seen;
+  for (const Tag& tag : tags_)
+    if (seen.insert(is_label(tag.name) ? Tag{tag.name, {}} : tag).second) kept.tags_.push_back(tag);
+  return kept;
 }
 
 std::string_view Tags::find(std::string_view name) const {
@@ -55,7 +71,7 @@ void Tags::append_fields(std::string& members) const {
     const std::string_view name = first->name;
     const auto end =
         std::find_if(first, sorted.end(), [name](const Tag& tag) { return tag.name != name; });
-    if (name != "host" && name != "source") append_field({first, end}, members);
+    if (!is_label(name)) append_field({first, end}, members);
     first = end;
   }
 }

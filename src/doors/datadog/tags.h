@@ -14,6 +14,9 @@ class Tags {
   // Any bytes. Beyond kTagsMax, tags are left out: an event takes no more fields by default.
   static constexpr std::size_t kTagsMax = 1000;
   void add(std::string_view list);
+  void add(const Tags& others);
+  // Without those that change nothing: repeats, and a second `host` or `source`.
+  Tags distinct() const;
 
   // The first value of that name, or "".
   std::string_view find(std::string_view name) const;
