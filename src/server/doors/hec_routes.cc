@@ -159,6 +159,11 @@ class HecCall {
 
 using HecWork = void (HecCall::*)(const ingest::Body&) const;
 
+// Packed or not: the answer to a list of ids is five times as long as the list.
+std::size_t hec_body_bytes_max(const ingest::Ingester& ingester, HecWork work) {
+  return work == &HecCall::confirm ? kSmallBodyBytes : ingester.limits().body_bytes_max;
+}
+
 Handler hec_handler(ingest::Ingester& ingester, std::shared_ptr<hec::Acks> acks, HecWork work) {
   return [&ingester, acks = std::move(acks), work](const ExchangePtr& exchange) {
     auto channel = hec_channel(exchange->request());
@@ -166,7 +171,8 @@ Handler hec_handler(ingest::Ingester& ingester, std::shared_ptr<hec::Acks> acks,
       return exchange->respond(hec_response(*fault));
     const HecCall call(ingester, acks, exchange, std::get<std::string>(std::move(channel)));
     const auto refusal = ingester.submit(exchange->request().client, [=, &ingester] {
-      const auto body = unpacked(*exchange, ingester.limits().body_bytes_max, ingester.counters());
+      const auto body =
+          unpacked(*exchange, hec_body_bytes_max(ingester, work), ingester.counters());
       if (const auto* error = std::get_if<ApiError>(&body)) return call.refuse(*error);
       (call.*work)(std::get<ingest::Body>(body));
     });
@@ -189,7 +195,7 @@ void add_hec_base(Router& router, Api& api, const std::string& base,
                 .pattern = base + path,
                 .needs = auth::Permission::kIngest,
                 .handler = hec_handler(api.ingest, acks, work),
-                .body_bytes_max = stores ? api.ingest.limits().body_bytes_max : kSmallBodyBytes,
+                .body_bytes_max = hec_body_bytes_max(api.ingest, work),
                 .body_setting = stores ? kBodySetting : "",
                 .refusal = hec_refusal});
     if (stores)

@@ -102,6 +102,12 @@ TEST_F(HecRoutes, AnAckIsTrueAfterARestart) {
   EXPECT_EQ(said("/services/collector/ack", "{}", kHecChannel), "400/6");
 }
 
+TEST_F(HecRoutes, APackedListOfAcksHasTheLimitOfAPlainOne) {
+  const std::string question = gzip(R"({"acks":[1)" + std::string(2U << 20U, ' ') + "]}");
+  EXPECT_EQ(said("/services/collector/ack", question, kHecChannel + "Content-Encoding: gzip\r\n"),
+            "413/6");
+}
+
 TEST_F(HecRoutes, WhatShouldComeAgainIsBusy) {
   for (const ErrorCode code : {ErrorCode::kOverloaded, ErrorCode::kUnavailable, ErrorCode::kIo}) {
     store_.fail_appends(Error{code, "not now"});
