@@ -49,6 +49,7 @@ std::size_t JournalExport::take_records(std::string_view text, bool is_end, std:
     end_entry(out);
     last_entry_bytes_ = out.size() - before;
   }
+  taken_bytes_ += at;
   return at;
 }
 
@@ -105,16 +106,25 @@ std::size_t JournalExport::take_long_value(std::string_view text, std::string_vi
 }
 
 void JournalExport::add(std::string_view name, std::string_view value) {
+  if (line_bytes_max_ > 0) {
+    constexpr std::size_t kKeptBytesLeast = 4096;
+    const bool is_full = json_bytes_ > line_bytes_max_;
+    value = value.substr(0, std::max(line_bytes_max_ / (is_full ? 16 : 1), kKeptBytesLeast));
+  }
   if (entry_bytes_ + value.size() > kRecordBytesMax)
     return note("what an entry has beyond 16 MB is left out");
   constexpr std::size_t kFieldBytes = 100;  // Beside its value, about.
-  entry_bytes_ += value.size() + kFieldBytes;
-  event::append_json_string(value, fields_.add(name));
+  std::string& json = fields_.add(name);
+  const std::size_t before = json.size();
+  event::append_json_string(value, json);
+  json_bytes_ += json.size() - before;
+  entry_bytes_ += (line_bytes_max_ > 0 ? json.size() - before : value.size()) + kFieldBytes;
 }
 
 void JournalExport::end_entry(std::string& out) {
   if (fields_.size() > 0) fields_.give(out);
   entry_bytes_ = 0;
+  json_bytes_ = 0;
 }
 
 void JournalExport::note(std::string_view what) {

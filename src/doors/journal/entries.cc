@@ -95,12 +95,13 @@ Result<std::vector<ingest::Document>> Entries::take(std::string_view piece, bool
   export_.take(piece, lines_);
   if (is_last) export_.end(lines_);
   if (is_last && is_cut()) lines_.resize(lines_.size() - export_.last_entry_bytes());
-  open_bytes_ = lines_.ends_with("}\n") ? piece.size() : open_bytes_ + piece.size();
+  given_bytes_ += piece.size();
   return documents();
 }
 
 std::size_t Entries::held_bytes() const {
-  return std::min(open_bytes_, 2 * shape::kRecordBytesMax);
+  const std::size_t waiting = given_bytes_ - export_.taken_bytes();
+  return std::min(waiting + export_.entry_bytes(), 2 * shape::kRecordBytesMax);
 }
 
 std::vector<ingest::Document> Entries::documents() {

@@ -18,7 +18,8 @@ namespace lynxdb::doors::journal {
 class Entries {
  public:
   // The longest values of an entry beyond `line_bytes_max` are cut, and it gets `_truncated`.
-  explicit Entries(std::size_t line_bytes_max) : line_bytes_max_(line_bytes_max) {}
+  explicit Entries(std::size_t line_bytes_max)
+      : line_bytes_max_(line_bytes_max), export_(line_bytes_max) {}
 
   // The entries that end in `piece`, with their cursors as ids; valid until the next call. Any
   // bytes. What is no field becomes a document that is no object, for the store to refuse.
@@ -29,7 +30,7 @@ class Entries {
 
   // After the last piece: it ended inside a field, and that entry is left out.
   bool is_cut() const { return export_.is_cut(); }
-  // At most what is kept of the entry that has not ended yet.
+  // About what is kept of the entry that has not ended yet.
   std::size_t held_bytes() const;
 
  private:
@@ -40,7 +41,7 @@ class Entries {
   shape::JournalExport export_;
   std::size_t name_bytes_ = 0;  // Of the first field, while it lasts.
   bool has_begun_ = false;
-  std::size_t open_bytes_ = 0;
+  std::size_t given_bytes_ = 0;
   std::string lines_;
 };
 

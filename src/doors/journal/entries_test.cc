@@ -65,12 +65,31 @@ TEST(JournalEntries, ACursorInAValueIsNone) {
               ElementsAre(::testing::StartsWith(" {")));
 }
 
-TEST(JournalEntries, WhatIsKeptOfAnEndlessOneIsBounded) {
+TEST(JournalEntries, NothingIsKeptOfAnEndlessValue) {
   Entries entries(1000);
   ASSERT_TRUE(entries.take(kFirst + "DUMP\n\0\0\0\0\1\0\0\0"s, false));
   const std::string piece(1U << 20U, 'x');
   for (int i = 0; i < 40; ++i) EXPECT_TRUE(entries.take(piece, false).value().empty());
-  EXPECT_EQ(entries.held_bytes(), 2 * shape::kRecordBytesMax);
+  EXPECT_EQ(entries.held_bytes(), 0U);
+}
+
+TEST(JournalEntries, OnlyTheOpenOneCountsAsHeld) {
+  Entries entries(100'000);
+  const std::string field = "A=" + std::string(50'000, 'x') + "\n";
+  ASSERT_TRUE(entries.take(field + "\n", false));
+  EXPECT_EQ(entries.held_bytes(), 0U);
+  ASSERT_TRUE(entries.take(field + field.substr(0, 20'000), false));
+  EXPECT_THAT(entries.held_bytes(),
+              ::testing::AllOf(::testing::Ge(70'000U), ::testing::Lt(71'000U)));
+}
+
+TEST(JournalEntries, LittleIsKeptOfBinaryValuesThatWillBeCut) {
+  Entries entries(1000);
+  const std::string dump = "DUMP\n\0\0\x10\0\0\0\0\0"s + std::string(1U << 20U, '\0') + "\n";
+  ASSERT_TRUE(entries.take(dump + dump, false));
+  EXPECT_LT(entries.held_bytes(), 100'000U);
+  EXPECT_THAT(seen(entries, {"MESSAGE=crashed\n\n"}),
+              ElementsAre(::testing::EndsWith(R"("MESSAGE":"crashed","_truncated":true})")));
 }
 
 TEST(JournalEntries, OtherTextIsRefused) {

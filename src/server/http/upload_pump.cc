@@ -62,7 +62,9 @@ boost::asio::awaitable<bool> UploadPump::gather(std::string& piece, BodyMemory& 
   Time due = Time::max();
   while (!is_read_ && piece.size() < kUploadPieceBytes && steady_now() < due) {
     if (!may_go_on()) co_return false;
-    const std::size_t bytes = upload_.held_bytes() + piece.size() + kUploadStepBytes;
+    // A quiet upload may last an hour, and must not keep memory from other bodies meanwhile.
+    const std::size_t step_bytes = wire_.received().empty() ? 0 : kUploadStepBytes;
+    const std::size_t bytes = upload_.held_bytes() + piece.size() + step_bytes;
     if (!memory.grow(kCopiesOfAPiece * bytes, 0)) {
       // Waiting with memory in hand could make all uploads wait for each other.
       if (!piece.empty()) break;

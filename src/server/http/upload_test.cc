@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include <atomic>
+#include <list>
 #include <thread>
 
 #include "server/http/http_server.h"
@@ -99,6 +100,18 @@ TEST_F(UploadTest, IsHeldOnlySoLong) {
   EXPECT_EQ(connect().ask(testing::post("/up", "a")).status, 503);
   tally_.held_bytes = options_.body_pool_bytes;
   EXPECT_EQ(connect().ask(testing::post("/up", "a")).status, 429);
+}
+
+TEST_F(UploadTest, ThatIsQuietTakesNoMemoryFromOthers) {
+  options_.upload_hold = 100ms;
+  const testing::RawClient starter = connect();
+  std::list<testing::RawClient> quiet;
+  for (int i = 0; i < 10; ++i) {
+    quiet.emplace_back(server_->port());
+    ASSERT_EQ(quiet.back().ask(testing::chunked_post("/up", "Expect: 100-continue\r\n")).status,
+              100);
+  }
+  EXPECT_EQ(connect().ask(testing::post("/up", "a")).status, 200);
 }
 
 TEST_F(UploadTest, EndsInSilenceOrAtBadFraming) {
