@@ -87,7 +87,7 @@ class HecCall {
     origin.index = request.headers.get("X-Index");
     ingest::Records records(ingester_.limits());
     const hec::Events events =
-        hec::read_events(body.view(),
+        hec::read_events(without_byte_order_mark(body.view()),
                          {.time_ns = doors::time_in(request.query.get("time")),
                           .host = request.query.get("host"),
                           .source = request.query.get("source"),

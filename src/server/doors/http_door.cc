@@ -31,7 +31,8 @@ void take_at_door(const HttpDoor& door, ingest::Ingester& ingester, const Exchan
   ingest::Records records(limits);
   ingest::Origin origin = origin_of(request);
   const Result<> decoded =
-      door.decode(request, std::get<ingest::Body>(body).view(), limits, records, origin);
+      door.decode(request, without_byte_order_mark(std::get<ingest::Body>(body).view()), limits,
+                  records, origin);
   if (!decoded) return refuse_at_door(door, *exchange, decoding_error(decoded.error()));
   ingest::store_records(ingester, records, std::move(origin),
                         [door, exchange](const ingest::RecordsOutcome& outcome) {
@@ -54,6 +55,13 @@ ApiError door_error(const ingest::Refusal& refusal) {
     error.status = 400;
   }
   return error;
+}
+
+std::string_view without_byte_order_mark(std::string_view body) {
+  constexpr std::string_view kMark = "\xef\xbb\xbf";
+  if (!body.starts_with(kMark)) return body;
+  const std::string_view rest = body.substr(kMark.size());
+  return rest.starts_with('{') || rest.starts_with('[') ? rest : body;
 }
 
 Route door_route(std::string pattern, const HttpDoor& door, ingest::Ingester& ingester) {

@@ -32,6 +32,9 @@ struct HttpDoor {
 // Shippers repeat what gets 429 or 503, and most of them drop what gets 400.
 ApiError door_error(const ingest::Refusal& refusal);
 
+// JSON from Windows may begin with a byte order mark.
+std::string_view without_byte_order_mark(std::string_view body);
+
 // POST to `pattern`, for keys that may ingest.
 Route door_route(std::string pattern, const HttpDoor& door, ingest::Ingester& ingester);
 

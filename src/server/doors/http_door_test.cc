@@ -15,6 +15,13 @@ TEST_F(HttpDoorTest, PathsAreAlsoAnsweredBelowThePrefix) {
   EXPECT_EQ(rows("| stats count"), "{\"count\":2}\n");
 }
 
+TEST_F(HttpDoorTest, JsonMayBeginWithAByteOrderMark) {
+  const std::string mark = "\xef\xbb\xbf";
+  EXPECT_EQ(ask_post("/services/collector", mark + R"({"event":"one"})").status, 200);
+  EXPECT_EQ(ask_post("/api/v2/logs", mark + R"([{"message":"two"}])").status, 202);
+  EXPECT_THAT(store_.values("_raw"), ::testing::ElementsAre("one", "two"));
+}
+
 TEST_F(HttpDoorTest, ASecondAddressServesTheSameRoutes) {
   config_.otlp.http_listen = config::Address{"127.0.0.1", 0};
   const std::vector<std::string> urls = server().urls();
