@@ -1,5 +1,6 @@
 #include "cli/remote_query.h"
 
+#include <algorithm>
 #include <atomic>
 #include <memory>
 #include <optional>
@@ -10,6 +11,7 @@
 #include "base/clock.h"
 #include "cli/exit_code.h"
 #include "cli/json_rows.h"
+#include "cli/other_indexes.h"
 #include "cli/progress_line.h"
 #include "cli/query_setup.h"
 #include "cli/query_watch.h"
@@ -53,6 +55,8 @@ struct Shape {
   bool aggregate = false;
   std::optional<std::vector<std::string>> columns;
   std::vector<std::string> hints;
+  bool names_no_index = false;
+  bool groups_by_origin = false;
 };
 
 Shape shape_of(const std::string& text, const query::QueryOptions& options) {
@@ -61,11 +65,21 @@ Shape shape_of(const std::string& text, const query::QueryOptions& options) {
   const auto* query = std::get_if<spl2::Query>(&parsed);
   if (query == nullptr) return shape;
   for (const spl2::Hint& hint : query->hints) shape.hints.push_back(hint.message);
+  shape.names_no_index = names_no_index(*query);
+  shape.groups_by_origin = groups_by_origin(*query);
   const std::vector<query::PipelineDescription> plan = query::describe(*query, options);
   if (plan.empty()) return shape;
   shape.aggregate = plan.back().result_type != query::ResultType::kEvents || asks_for_table(*query);
   shape.columns = plan.back().columns;
   return shape;
+}
+
+// What `stats` without keys gives for no events.
+bool counts_nothing(std::string_view row, const std::vector<std::string>& columns) {
+  return std::ranges::all_of(columns, [&](const std::string& column) {
+    const std::string value = json_member(row, column).value_or("null");
+    return value == "0" || value == "null";
+  });
 }
 
 // Rows pass through as they are: the server writes them as the ndjson writer would.
@@ -95,8 +109,9 @@ class RemoteQuery {
   Result<> finish_output();
   QueryWatch::Options watch_options();
   int failure(const Error& error, const QueryWatch& watch) const;
-  void report(const client::StreamEnd& end) const;
+  void report(const client::StreamEnd& end);
   void report_hints(const client::StreamEnd& end) const;
+  void report_other_indexes();
   void report_statistics(const client::StreamEnd& end) const;
   std::string timeout_text() const {
     return "query timed out after " + session_.arguments.timeout.value_or("its time limit");
@@ -114,7 +129,8 @@ class RemoteQuery {
   std::unique_ptr<output::OutputBuffer> buffer_;
   std::unique_ptr<output::Writer> writer_;  // Null when lines pass through.
   std::unique_ptr<JsonRows> rows_;
-  std::vector<std::string> hints_;
+  Shape shape_;
+  bool has_found_ = false;
   std::optional<client::ServerError> refusal_;
   std::atomic<std::uint64_t> received_{0};
 };
@@ -163,10 +179,9 @@ QueryWatch::Options RemoteQuery::watch_options() {
 }
 
 Result<client::StreamEnd> RemoteQuery::receive(const std::string& body) {
-  Shape shape = shape_of(text_, options_);
-  hints_ = std::move(shape.hints);
-  writer_options_.aggregate_result = shape.aggregate;
-  writer_options_.columns = std::move(shape.columns);
+  shape_ = shape_of(text_, options_);
+  writer_options_.aggregate_result = shape_.aggregate;
+  writer_options_.columns = shape_.columns;
   buffer_ = std::make_unique<output::OutputBuffer>(*sink_);
   if (!takes_lines(writer_options_)) {
     writer_ = output::make_writer(writer_options_, *buffer_, spill_);
@@ -195,7 +210,8 @@ Result<client::StreamEnd> RemoteQuery::receive(const std::string& body) {
 }
 
 Result<> RemoteQuery::take_row(std::string_view line) {
-  received_.fetch_add(1, std::memory_order_relaxed);
+  const bool is_first = received_.fetch_add(1, std::memory_order_relaxed) == 0;
+  has_found_ = !is_first || !shape_.columns || !counts_nothing(line, *shape_.columns);
   if (rows_ != nullptr) return rows_->add(line);
   buffer_->append(line);
   buffer_->append('\n');
@@ -230,14 +246,15 @@ int RemoteQuery::failure(const Error& error, const QueryWatch& watch) const {
   return report_failure(console_, error);
 }
 
-void RemoteQuery::report(const client::StreamEnd& end) const {
+void RemoteQuery::report(const client::StreamEnd& end) {
   if (!end.partial.empty()) console_.print("warning: " + end.partial);
   report_hints(end);
+  report_other_indexes();
   report_statistics(end);
 }
 
 void RemoteQuery::report_hints(const client::StreamEnd& end) const {
-  std::vector<std::string> hints = hints_;
+  std::vector<std::string> hints = shape_.hints;
   hints.insert(hints.end(), end.hints.begin(), end.hints.end());
   const config::Settings::Value* since = session_.settings.find("default_since");
   const Arguments& arguments = session_.arguments;
@@ -251,6 +268,12 @@ void RemoteQuery::report_hints(const client::StreamEnd& end) const {
   std::set<std::string_view> shown;
   for (const std::string& hint : hints)
     if (shown.insert(hint).second) console_.hint(hint);
+}
+
+void RemoteQuery::report_other_indexes() {
+  if (!shape_.names_no_index || (has_found_ && !shape_.groups_by_origin)) return;
+  if (session_.arguments.quiet || session_.is_half_of_answer) return;
+  if (const std::string hint = other_indexes_hint(client_); !hint.empty()) console_.hint(hint);
 }
 
 void RemoteQuery::report_statistics(const client::StreamEnd& end) const {

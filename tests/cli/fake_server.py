@@ -190,6 +190,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
             self.chunk('{"__meta":{"total":0,"scanned":0,"took_ms":1}}\n')
         elif "nothing" in q:
             self.chunk('{"__meta":{"total":0,"scanned":9,"took_ms":1}}\n')
+        elif "zero" in q:
+            self.chunk('{"count":0}\n{"__meta":{"total":1,"scanned":9,"took_ms":1}}\n')
         elif "many" in q:
             for n in range(100000):
                 self.chunk('{"n":%d,"text":"%s"}\n' % (n, "x" * 100))

@@ -59,6 +59,20 @@ expect_err_has 'no events match in this index and time range'
 run query --fail-on-empty nothing
 expect_code 6
 
+# Other indexes are named where leaving them out may mislead.
+for query in nothing 'zero | stats count' '| stats count by source' '| top index' '| timechart count by _source'; do
+  run query "$query"
+  expect_code 0; expect_err_has 'only main was searched; there is also web: begin with index=web or index=*'
+done
+forget_requests
+for query in '*' '| stats count' '| stats count by host' 'FROM main | search nothing' 'index=web nothing' \
+  'nothing | append [FROM web]'; do
+  run query "$query"
+  expect_code 0; expect_err_lacks 'only main'; expect_err_lacks 'is read as FROM'
+done
+run query -q nothing
+requests | grep -q /indexes && fail 'the indexes were asked for in vain'
+
 # Failures.
 run query 'level=error | staats count'
 expect_code 4; expect_out ''
