@@ -127,7 +127,7 @@ class Chart {
     const bool hides_null = counts && x_ != "_time";
     const ExprPtr no_key = out_.value("(chart: no key)");
     if (hides_null) out_.eval(x_, out_.call("coalesce", {out_.field(x_), no_key}));
-    out_.add("xyseries", XyseriesCommand{x_, y_, cells, clause_.by[1].span});
+    out_.add("chart", XyseriesCommand{x_, y_, cells, clause_.by[1].span});
     if (counts) out_.add("fillnull", FillnullCommand{});
     if (hides_null) out_.eval(x_, out_.call("nullif", {out_.field(x_), no_key}));
     out_.sort({x_});

@@ -56,6 +56,48 @@ void add_row_totals(Rewriter& out, const Totals& totals) {
   out.eval(totals.name, out.call("case", {has_number, sum}));
 }
 
+// Where the xyseries of a chart stands, if the commands behind it leave the sums of its rows alone.
+std::optional<std::size_t> find_chart(const std::vector<Command>& commands) {
+  Names assigned;
+  for (std::size_t i = commands.size(); i-- > 0;) {
+    const auto& node = commands[i].node;
+    if (const auto* pivot = std::get_if<XyseriesCommand>(&node)) {
+      std::erase(assigned, pivot->x);
+      return commands[i].name == "chart" && assigned.empty() ? std::optional(i) : std::nullopt;
+    }
+    const auto* fill = std::get_if<FillnullCommand>(&node);
+    if (const auto* eval = std::get_if<EvalCommand>(&node)) {
+      for (const auto& each : eval->assignments) assigned.push_back(each.field);
+    } else if (!std::holds_alternative<SortCommand>(node) &&
+               !std::holds_alternative<HeadCommand>(node) &&
+               (fill == nullptr || fill->value != FillnullCommand().value)) {
+      break;
+    }
+  }
+  return std::nullopt;
+}
+
+// The columns of a chart depend on the data, so its cells are summed while they are still rows:
+// each is doubled, and the copy is the cell of the total.
+void add_chart_totals(Rewriter& out, const Totals& totals, std::vector<Command>& commands,
+                      std::size_t chart) {
+  const std::vector<Command> rest(commands.begin() + static_cast<std::ptrdiff_t>(chart),
+                                  commands.end());
+  commands.erase(commands.begin() + static_cast<std::ptrdiff_t>(chart), commands.end());
+  const auto& pivot = std::get<XyseriesCommand>(rest.front().node);
+  const ExprPtr cell = out.field(pivot.value);
+  out.add("eventstats",
+          EventstatsCommand{{out.aggregate("sum", out.call("tonumber", {cell}), "_total")},
+                            out.keys({pivot.x})});
+  out.eval("_copy", out.call("mvappend", {out.value(0), out.value(1)}));
+  out.add("unroll", UnrollCommand{"_copy"});
+  const ExprPtr is_copy = out.binary(out.field("_copy"), Op::kEq, out.value(1));
+  out.eval(pivot.y, out.call("if", {is_copy, out.value(totals.name), out.field(pivot.y)}));
+  out.eval(pivot.value, out.call("if", {is_copy, out.field("_total"), cell}));
+  out.sort({"_copy"});
+  commands.insert(commands.end(), rest.begin(), rest.end());
+}
+
 // The last row is doubled, and its copy takes the sums.
 void add_column_totals(Rewriter& out, const Totals& totals, Names columns) {
   EventstatsCommand sums{{out.aggregate("count", nullptr, "_rows")}, {}};
@@ -94,6 +136,12 @@ bool parse_totals_command(Context& context, std::string_view word, std::vector<C
   Rewriter out(context, commands);
   Totals totals{.of_rows = word == "addtotals", .of_columns = word != "addtotals"};
   if (!read_totals(context, word, totals)) return false;
+  if (totals.fields.empty() && totals.of_rows && !totals.of_columns) {
+    if (const std::optional<std::size_t> chart = find_chart(commands)) {
+      add_chart_totals(out, totals, commands, *chart);
+      return true;
+    }
+  }
   if (totals.fields.empty() && !own_columns(context, word, commands, totals.fields)) return false;
   if (totals.of_rows) {
     add_row_totals(out, totals);

@@ -90,13 +90,25 @@ std::string FoundEvents::no_rows_hint(const std::vector<std::string>& lacking) c
                      fmt::join(lacking, ", "));
 }
 
-std::vector<std::string> FoundEvents::hints(const std::set<std::string>& told) const {
-  std::vector<std::string> hints;
-  if (!has_ended_ || (!watch_->has_events && !is_partial_)) return hints;
+void FoundEvents::add_hints(const std::set<std::string>& told,
+                            std::vector<std::string>& hints) const {
+  if (!has_ended_ || (!watch_->has_events && !is_partial_)) return;
   std::vector<std::string> lacking;
   for (const auto& [name, field] : watch_->fields)
     if (!field.exists) lacking.push_back(name);
-  if (!has_rows_) hints.push_back(std::string(kNoRowsHint) + no_rows_hint(lacking));
+  if (!has_rows_) {
+    const bool is_told =
+        !lacking.empty() &&
+        std::ranges::all_of(lacking, [&](const std::string& name) { return told.contains(name); });
+    const auto reason = std::ranges::find_if(hints, [&](const std::string& hint) {
+      return is_told && hint.find("no field") != std::string::npos &&
+             hint.find(lacking.front()) != std::string::npos;
+    });
+    if (reason != hints.end())
+      reason->insert(0, kNoRowsHint);
+    else
+      hints.push_back(std::string(kNoRowsHint) + no_rows_hint(lacking));
+  }
   for (const auto& [name, field] : watch_->fields) {
     if (told.contains(name)) continue;
     const bool is_lacking = !field.exists && !is_partial_;
@@ -109,7 +121,6 @@ std::vector<std::string> FoundEvents::hints(const std::set<std::string>& told) c
     if (std::string hint = substitute_hint(name); !field.exists && !hint.empty())
       hints.push_back(std::move(hint));
   }
-  return hints;
 }
 
 }  // namespace lynxdb::query

@@ -31,8 +31,8 @@ class FoundEvents {
   void see_result(const event::EventBatch& batch);
   void end_result() { has_ended_ = true; }
 
-  // `told`: fields that other hints call missing.
-  std::vector<std::string> hints(const std::set<std::string>& told) const;
+  // `told`: fields that one of `hints` calls missing already.
+  void add_hints(const std::set<std::string>& told, std::vector<std::string>& hints) const;
 
  private:
   class Watch;

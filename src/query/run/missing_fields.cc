@@ -251,7 +251,7 @@ std::vector<std::string> MissingFields::hints(const std::set<std::string>& known
     else if (unexplained.empty())
       unexplained = name;
   }
-  if (missing.empty() || (!of_files && (known.empty() || unexplained.empty()))) return hints;
+  if (unexplained.empty() || (!of_files && known.empty())) return hints;
   std::vector<std::string_view> all;
   for (const std::string& name : known)
     if (is_plain_name(name)) all.push_back(name);
@@ -262,8 +262,7 @@ std::vector<std::string> MissingFields::hints(const std::set<std::string>& known
   const bool names_a_group = std::ranges::all_of(unexplained, [](char c) {
     return c == '_' || std::isalnum(static_cast<unsigned char>(c)) != 0;
   });
-  if (may_be_in_text && !unexplained.empty() && names_a_group)
-    hints.push_back(rex_hint(unexplained));
+  if (may_be_in_text && names_a_group) hints.push_back(rex_hint(unexplained));
   return hints;
 }
 

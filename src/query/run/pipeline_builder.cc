@@ -389,7 +389,8 @@ Source::Progress PipelineBuilder::progress() const {
   Source::Progress sum;
   for (const SourcePtr& source : opened_) {
     const Source::Progress one = source->progress();
-    sum.events += one.events;
+    // Each reading of files goes over the same events.
+    sum.events = options_.newest_first ? sum.events + one.events : std::max(sum.events, one.events);
     sum.bytes += one.bytes;
     sum.bytes_total += one.bytes_total;
     sum.has_ended = sum.has_ended || one.has_ended;
@@ -413,13 +414,16 @@ std::vector<std::string> PipelineBuilder::hints() const {
       for (std::string& name : source->known_fields()) known.insert(std::move(name));
   }
   std::set<std::string> told;
+  // Behind `head 0`, or in an empty file, nothing shows which fields there are.
+  const bool has_read = options_.newest_first || progress().events > 0;
   for (const MissingFields& missing : missing_) {
+    if (!has_read) break;
     std::vector<std::string> advice = missing.hints(known, !options_.newest_first, !lacks_quotes);
     if (!advice.empty()) told.merge(missing.missing(known));
     for (std::string& hint : advice)
       if (std::ranges::find(hints, hint) == hints.end()) hints.push_back(std::move(hint));
   }
-  if (found_) std::ranges::move(found_->hints(told), std::back_inserter(hints));
+  if (found_) found_->add_hints(told, hints);
   return hints;
 }
 
