@@ -1,5 +1,7 @@
 #include "spl2/index_source.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 namespace lynxdb::spl2 {
@@ -48,6 +50,9 @@ bool take_index_sources(Context& context, SearchPtr& expr, std::vector<SourceNam
     return false;
   }
   add_sources(*first, sources);
+  std::string names;
+  for (const SourceName& source : sources) names += (names.empty() ? "" : ", ") + source.name;
+  context.hint(first->span, fmt::format("index= is read as FROM {}", names));
   expr = list ? without_first(*expr) : nullptr;
   return true;
 }

@@ -72,7 +72,7 @@ TEST(Pipeline, ReadsAnIndexConditionAsSourceWithAHint) {
   EXPECT_EQ(canonical("index=web"), "FROM web");
   EXPECT_EQ(canonical("index IN (a, b*) x | stats count"), "FROM a, b* | search x | stats count");
   EXPECT_EQ(canonical("(index=a OR index=b) x"), "FROM a, b | search x");
-  EXPECT_THAT(hints_of("index=web error"), ElementsAre());
+  EXPECT_THAT(hints_of("index=web error"), ElementsAre("index= is read as FROM web"));
   EXPECT_EQ(canonical("FROM a | search index=b"), "FROM a | search index=b");
   EXPECT_EQ(canonical("index=\"a b*\""), "FROM \"a b*\"");
   EXPECT_TRUE(query_of("FROM \"a b*\"").main->sources[0].glob);

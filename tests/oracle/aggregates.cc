@@ -2,7 +2,6 @@
 
 #include <cmath>
 #include <map>
-#include <regex>
 
 #include "spl2/level_scale.h"
 
@@ -99,13 +98,6 @@ Value largest(const std::vector<Value>& values) {
   for (const Value& v : values)
     if (v.kind != Kind::kString || !as_number(v).is_null()) others.push_back(v);
   return extreme(others.empty() ? values : others, true);
-}
-
-Value as_plain_number(const Value& v) {
-  static const std::regex kPlain(R"(-?(0|[1-9][0-9]*)(\.[0-9]*[1-9])?)");
-  if (v.kind != Kind::kString || v.text == "-0") return v;
-  const auto digits = std::ranges::count_if(v.text, [](char c) { return c != '-' && c != '.'; });
-  return digits <= 15 && std::regex_match(v.text, kPlain) ? parse_number(v.text) : v;
 }
 
 Value extreme_level(const std::vector<Value>& values, bool is_max) {
@@ -224,8 +216,8 @@ Value aggregate(const spl2::Aggregate& spec, const Rows& rows, const Context& co
   if (f == "sum") return sum(numbers);
   if (f == "avg") return average(numbers);
   if (spec.of_levels && (f == "min" || f == "max")) return extreme_level(values, f == "max");
-  if (f == "min") return as_plain_number(extreme(values, false));
-  if (f == "max") return as_plain_number(largest(values));
+  if (f == "min") return extreme(values, false);
+  if (f == "max") return largest(values);
   if (f == "dc") return Value::of_int(static_cast<std::int64_t>(by_text(values).size()));
   if (f == "values") return distinct_values(values);
   if (f == "list") return Value::of_list(values);

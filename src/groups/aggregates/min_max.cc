@@ -1,8 +1,5 @@
-// min and max by the sort order of the data model. Text that is no number counts only where there
-// is nothing else: for min because it sorts last, for max by a rule. States keep the value's type;
-// the result makes a number of text that plainly spells one.
-#include <algorithm>
-
+// min and max by the sort order of the data model; the value keeps its type. Text that is no number
+// counts only where there is nothing else: for min because it sorts last, for max by a rule.
 #include "execution/interrupted.h"
 #include "expression/nodes/values.h"
 #include "groups/aggregates/makers.h"
@@ -26,21 +23,6 @@ using event::ValueView;
 bool precedes_among_equals(ValueView a, ValueView b) {
   if (a.type() != b.type()) return a.type() < b.type();
   return a.type() == Type::kString && a.as_string() < b.as_string();
-}
-
-// Not 007, 1.10, 1e3 or a long id, which a number (or a reader's double) would not give back.
-bool spells_plain_number(std::string_view text) {
-  constexpr std::size_t kDigitsMax = 15;
-  const auto is_digits = [](std::string_view part) {
-    return !part.empty() && std::ranges::all_of(part, [](char c) { return c >= '0' && c <= '9'; });
-  };
-  if (text == "-0") return false;
-  if (text.starts_with('-')) text.remove_prefix(1);
-  const std::size_t point = text.find('.');
-  const std::string_view whole = text.substr(0, point);
-  if (!is_digits(whole) || (whole.size() > 1 && whole.front() == '0')) return false;
-  if (point == std::string_view::npos) return text.size() <= kDigitsMax;
-  return is_digits(text.substr(point + 1)) && text.back() != '0' && text.size() <= kDigitsMax + 1;
 }
 
 template <bool kMax>
@@ -86,12 +68,7 @@ class MinMaxStates final : public ScalarStates {
       consider(mapping[g], from.store_.view(g));
   }
 
-  Value current(std::size_t group) const override {
-    const ValueView best = store_.view(group);
-    if (of_levels_ || best.type() != Type::kString || !spells_plain_number(best.as_string()))
-      return best.to_value();
-    return event::parse_number(best.as_string()).value_or(best).to_value();
-  }
+  Value current(std::size_t group) const override { return store_.view(group).to_value(); }
 
   void encode(std::size_t group, std::string& out) const override {
     put_scalar(store_.view(group), out);

@@ -59,19 +59,12 @@ TEST(Aggregates, AverageIsAFloatOfUsableValues) {
             R"j({"a":0.2})j");
 }
 
-TEST(Aggregates, MinAndMaxFollowTheSortOrder) {
-  EXPECT_EQ(only("min(x), max(x)", kMixed), R"j({"min(x)":1,"max(x)":4})j");
+TEST(Aggregates, MinAndMaxFollowTheSortOrderAndKeepTheType) {
+  EXPECT_EQ(only("min(x), max(x)", kMixed), R"j({"min(x)":1,"max(x)":"4"})j");
   EXPECT_EQ(only("min(x), max(x)", {R"j({"x":"10"})j", R"j({"x":9})j"}),
-            R"j({"min(x)":9,"max(x)":10})j");
+            R"j({"min(x)":9,"max(x)":"10"})j");
   EXPECT_EQ(only("min(x), max(x)", {R"j({"x":"5"})j", R"j({"x":5})j", R"j({"x":5.0})j"}),
             R"j({"min(x)":5,"max(x)":5})j");
-}
-
-TEST(Aggregates, MinAndMaxGiveANumberWhereNoSpellingIsLost) {
-  for (const std::string text : {"2882", "0", "-12", "0.25", "-1.5", "999999999999999"})
-    EXPECT_EQ(only("max(x) AS m", {"{\"x\":\"" + text + "\"}"}), "{\"m\":" + text + "}");
-  for (const std::string text : {"007", "1.10", "1e3", "+5", "-0", ".5", "5.", "1234567890123456"})
-    EXPECT_EQ(only("min(x) AS m", {"{\"x\":\"" + text + "\"}"}), "{\"m\":\"" + text + "\"}");
 }
 
 TEST(Aggregates, MaxLeavesOutTextBesideOtherValues) {
@@ -79,7 +72,7 @@ TEST(Aggregates, MaxLeavesOutTextBesideOtherValues) {
   EXPECT_EQ(only("min(x), max(x), range(x)", lines), R"j({"min(x)":7,"max(x)":12,"range(x)":5})j");
   EXPECT_EQ(only("max(x) AS m", {R"j({"x":"n/a"})j", R"j({"x":"-"})j"}), R"j({"m":"n/a"})j");
   EXPECT_EQ(only("max(x) AS m", {R"j({"x":[3,"z"]})j", R"j({"x":"10"})j", R"j({"x":2.5})j"}),
-            R"j({"m":10})j");
+            R"j({"m":"10"})j");
 }
 
 TEST(Aggregates, MaxOfTextFollowsTheLevelOfTheCluster) {
