@@ -16,8 +16,7 @@ lynxdb_module(query
           transforms/search_conditions.cc transforms/search_matcher.cc transforms/text_pattern.cc
           transforms/time_range.cc transforms/unroll.cc transforms/where.cc
           operators/append.cc operators/dedup.cc operators/distinct_values.cc operators/eventstats.cc
-          operators/fillnull_all.cc operators/group_join.cc operators/head.cc
-          operators/input_order.cc operators/join.cc
+          operators/fillnull_all.cc operators/group_join.cc operators/head.cc operators/join.cc
           operators/join_build.cc operators/join_probe.cc operators/join_rows.cc operators/reverse.cc
           operators/sort.cc operators/streamstats.cc operators/streamstats_groups.cc
           operators/streamstats_on_disk.cc operators/streamstats_window.cc operators/tail.cc

@@ -72,20 +72,12 @@ run query --no-stats -f app.json '| top limit=5 hosst'
 expect_err "hint: no rows: no field 'hosst' found; did you mean 'host'?"
 run query -f app.json '| head 0 | table host'
 expect_err_lacks 'no field'
-# context keeps the order of the input, whatever the times, and counts each event once.
-printf '2026-01-15 10:0%s\n' '5:00 a' '6:00 hit' '7:00 b' >late.log
-printf '2026-01-15 10:0%s\n' '1:00 hit' '1:00 c' '1:00 d' >early.log
-run query -F csv 'hit | context before=1 after=1 | table context_id, context, _raw' late.log early.log
-expect_out 'context_id,context,_raw
-1,before,2026-01-15 10:05:00 a
-1,match,2026-01-15 10:06:00 hit
-1,after,2026-01-15 10:07:00 b
-2,match,2026-01-15 10:01:00 hit
-2,after,2026-01-15 10:01:00 c'
-expect_err_has 'Scanned 6 events'
-run query 'hit | context before=0 after=0' late.log
-expect_out_has '{"context":"match","context_id":1,"_time":'; expect_out_lines 1
-grep -q ordinal out && fail 'a hidden field shows'
+# context says how to get the order of the file, and counts each event once.
+printf '2026-01-15 10:0%s\n' '5:00 a' '6:00 hit' '7:00 b' >three.log
+run query 'hit | context' three.log
+expect_err_has 'add | reverse'; expect_err_has 'Scanned 3 events'
+run query -F raw 'hit | context | reverse' three.log
+expect_out "$(cat three.log)"; expect_err_lacks 'add | reverse'
 # Files end with their events, not now.
 run query -f plain.log --from 2026-01-15 '| timechart count | stats count'
 expect_out '{"count":55}'

@@ -29,9 +29,10 @@ bool reverses_ties(const Plan& plan, std::size_t sort, bool newest_first) {
     const bool picks_rows = std::holds_alternative<spl2::HeadCommand>(node) ||
                             std::holds_alternative<spl2::TailCommand>(node) ||
                             std::holds_alternative<spl2::DedupCommand>(node);
-    if (std::holds_alternative<spl2::ContextCommand>(node)) continue;
-    if (std::holds_alternative<spl2::UnrollCommand>(node) ||
-        (!picks_rows && !is_transform(plan.commands[i].command)))
+    if (std::holds_alternative<spl2::ContextCommand>(node))
+      newest_first = true;
+    else if (std::holds_alternative<spl2::UnrollCommand>(node) ||
+             (!picks_rows && !is_transform(plan.commands[i].command)))
       return false;
   }
   const spl2::SortKey& last =

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "expression/nodes/field.h"
-#include "query/operators/input_order.h"
 #include "query/operators/operators.h"
 #include "query/plan/scan_filters.h"
 #include "query/run/command_compiler.h"
@@ -92,12 +91,10 @@ Result<OperatorPtr> open_rereading(const spl2::ContextCommand& command, const Re
   }
   rows =
       make_transform_operator(read_stretches(parts, *around, reading), {around}, parts.execution);
-  if (parts.options.newest_first)
-    return make_context(std::move(rows), std::move(filters), command, parts.execution);
-  rows = make_sort(make_input_numbers(std::move(rows)), {{"_time", true, {}}}, std::nullopt,
-                   parts.execution, Ties::kReversed);
-  return make_context_in_input_order(
-      make_context(std::move(rows), std::move(filters), command, parts.execution), parts.execution);
+  if (!parts.options.newest_first)
+    rows = make_sort(std::move(rows), {{"_time", true, {}}}, std::nullopt, parts.execution,
+                     Ties::kReversed);
+  return make_context(std::move(rows), std::move(filters), command, parts.execution);
 }
 
 }  // namespace lynxdb::query

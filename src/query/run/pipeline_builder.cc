@@ -104,6 +104,10 @@ Result<> PipelineBuilder::check_pipeline(const spl2::Pipeline& pipeline,
     for (std::string& hint : missing_column_hints(command, shape))
       execution_.hints.add(std::move(hint));
     hint_at_reversed_range(command, options_.now_ns, execution_.hints);
+    if (!options_.newest_first && &command == &pipeline.commands.back() &&
+        std::holds_alternative<spl2::ContextCommand>(command.node))
+      execution_.hints.add(
+          "context gives the newest event first: add | reverse to read on as in the file");
     if (const auto* join = std::get_if<spl2::JoinCommand>(&command.node))
       TRY(check_pipeline(*join->sub, start.sources));
     if (const auto* append = std::get_if<spl2::AppendCommand>(&command.node))
