@@ -8,8 +8,8 @@
 #include <string_view>
 
 #include "base/result.h"
-#include "doors/loki/labels.h"
 #include "doors/json_room.h"
+#include "doors/loki/labels.h"
 #include "ingest/records.h"
 
 namespace lynxdb::doors::loki {
