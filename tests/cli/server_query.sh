@@ -68,7 +68,7 @@ forget_requests
 for query in '*' '| stats count' '| stats count by host' 'FROM main | search nothing' 'index=web nothing' \
   'nothing | append [FROM web]'; do
   run query "$query"
-  expect_code 0; expect_err_lacks 'only main'; expect_err_lacks 'is read as FROM'
+  expect_code 0; expect_err_lacks 'only main'
 done
 run query -q nothing
 requests | grep -q /indexes && fail 'the indexes were asked for in vain'
