@@ -60,7 +60,7 @@ expect_out 'count
 
 # A damaged segment is named by answer and log, and can be dropped. A stop flushes.
 kill $server_pid; wait $server_pid 2>/dev/null
-object=$(cd data/objects && find segments -type f | head -1)
+object=$(cd data/objects && find segments -type f -print -quit)
 [ -n "$object" ] || fail 'there is no segment'
 printf 'XXXXXXXX' | dd of="data/objects/$object" bs=1 seek=30 conv=notrunc status=none
 start_server
