@@ -31,9 +31,11 @@ enum class FeatureLevel : std::uint32_t {
   // scale in min and max. The function max passes over text that is no number, and sums over ids
   // such as 1234e56. patterns reads `body`, and spotlight compares templates.
   kSavedSearches = 5,
+  // dc counts exactly up to a million values, and nodes know estdc.
+  kExactCounts = 6,
 };
 
-inline constexpr FeatureLevel kNewestFeatureLevel = FeatureLevel::kSavedSearches;
+inline constexpr FeatureLevel kNewestFeatureLevel = FeatureLevel::kExactCounts;
 
 constexpr std::uint32_t number_of(FeatureLevel level) { return static_cast<std::uint32_t>(level); }
 
