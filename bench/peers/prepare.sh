@@ -22,16 +22,7 @@ if [ ! -d "$work/npm/node_modules/chdb" ]; then
 fi
 duckdb_library=$(find "$work/npm/node_modules" -name libduckdb.so | head -1)
 chdb_library=$(find "$work/npm/node_modules" -name libchdb.so | head -1)
-for program in sql_peer access_logs; do
-  [ "$work/$program" -nt "$root/bench/peers/$program.cc" ] ||
-    clang++-19 -O2 -std=c++20 "$root/bench/peers/$program.cc" -ldl -o "$work/$program"
-done
+[ "$work/sql_peer" -nt "$root/bench/peers/sql_peer.cc" ] ||
+  clang++-19 -O2 -std=c++20 "$root/bench/peers/sql_peer.cc" -ldl -o "$work/sql_peer"
 
-if [ -z "$data" ]; then
-  data=$work/data-$lines
-  if [ ! -f "$data/complete" ]; then
-    step "making up $lines lines"
-    mkdir -p "$data"
-    "$work/access_logs" "$lines" "$data" && touch "$data/complete"
-  fi
-fi
+[ -n "$data" ] || data=$("$root/bench/peers/access_logs" "$lines")

@@ -1,8 +1,8 @@
 // sql_peer duckdb|chdb LIBRARY [--database PATH] [--time N] SQL
 //
 // Runs one statement, in memory or over a database on disk, and prints its rows, tab-separated.
-// With
-// --time it runs it once to warm up and N times more, and prints the milliseconds of each of these.
+// With --time it runs it N + 1 times first, and prints the wall and CPU milliseconds of each run to
+// standard error.
 // The peers come as shared libraries from npm; only the few functions of their C interfaces that
 // are needed are declared here and looked up when it runs.
 #include <dlfcn.h>
@@ -12,6 +12,7 @@
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
+#include <ctime>
 #include <functional>
 #include <string>
 
@@ -38,14 +39,15 @@ Function* symbol(const char* name) {
 using Run = std::function<void(bool print)>;
 
 void run_timed(const Run& run, int times) {
-  if (times == 0) return run(true);
-  run(false);
-  for (int i = 0; i < times; ++i) {
+  for (int i = 0; times > 0 && i <= times; ++i) {
+    const std::clock_t cpu = std::clock();
     const auto begin = std::chrono::steady_clock::now();
     run(false);
     const std::chrono::duration<double, std::milli> took = std::chrono::steady_clock::now() - begin;
-    std::printf("%.3f\n", took.count());
+    std::fprintf(stderr, "%.3f %.3f\n", took.count(),
+                 static_cast<double>(std::clock() - cpu) * 1000 / CLOCKS_PER_SEC);
   }
+  run(true);
 }
 
 void run_duckdb(const char* path, const char* sql, int times) {

@@ -1,0 +1,169 @@
+"""What bench/store asks of each shape of logs, in SPL2 and in DuckDB's SQL.
+
+`{0[field]}` stands for the value of a field in the first of a few lines from the middle of the data.
+"""
+
+import json
+from dataclasses import dataclass, replace
+from pathlib import Path
+
+from .logs import lines_from_middle
+
+
+@dataclass(frozen=True)
+class Question:
+    name: str
+    spl: str
+    sql: str
+    # How answers are compared: "" for all cells in order, "total" for the sum of the counts, or the name of the
+    # one field of the events that is the first column in SQL.
+    compare: str = ""
+
+
+@dataclass(frozen=True)
+class Shape:
+    clickhouse_columns: str
+    questions: list[Question]
+    is_json: bool = True
+
+
+def questions_about(shape: Shape, file: Path) -> list[Question]:
+    lines = [json.loads(line) for line in lines_from_middle(file, 3)] if shape.is_json else []
+    return [replace(question, spl=question.spl.format(*lines), sql=question.sql.format(*lines))
+            for question in shape.questions]
+
+
+def count(name: str, spl: str, where: str) -> Question:
+    return Question(name, f"{spl} | stats count", f"SELECT count(*) FROM logs WHERE {where}")
+
+
+def top(name: str, key: str, spl: str = "", where: str = "true") -> Question:
+    return Question(name, f"{spl} | stats count by {key} | sort -count, {key} | head 10",
+                    f"SELECT {key}, count(*) c FROM logs WHERE {where} GROUP BY {key} ORDER BY c DESC, {key} LIMIT 10")
+
+
+def distinct(name: str, field: str) -> Question:
+    return Question(name, f"| stats dc({field})", f"SELECT count(DISTINCT {field}) FROM logs")
+
+
+def newest(name: str, spl: str, where: str, field: str, time: str = "time") -> Question:
+    return Question(name, f"{spl} | head 10",
+                    f"SELECT {field} AS k, * FROM logs WHERE {where} ORDER BY {time} DESC LIMIT 10", field)
+
+
+def largest(name: str, field: str) -> Question:
+    return Question(name, f"* | sort -{field} | head 10",
+                    f"SELECT {field} AS k, * FROM logs ORDER BY {field} DESC LIMIT 10", field)
+
+
+def timechart(name: str, by: str, time: str = "time") -> Question:
+    return Question(name, f"| timechart span=1m count by {by}",
+                    f"SELECT count(*), time_bucket(INTERVAL 1 minute, {time}) t, {by} FROM logs GROUP BY t, {by}"
+                    f" ORDER BY t, {by}", "total")
+
+
+def p95(name: str, value: str, key: str, spl: str = "", where: str = "true") -> Question:
+    return Question(name, f"{spl} | stats count, p95({value}) by {key} | sort -count, {key} | head 10",
+                    f"SELECT {key}, count(*) c, quantile_cont({value}, 0.95) FROM logs WHERE {where} GROUP BY {key}"
+                    f" ORDER BY c DESC, {key} LIMIT 10")
+
+
+def captured(name: str, field: str, before: str, value: str, after: str = "", count_distinct: bool = False) -> Question:
+    rex = f'| rex field={field} "{before}(?<x>{value}){after}"'
+    rows = f"(SELECT regexp_extract({field}, '{before}({value}){after}', 1) x FROM logs) WHERE x != ''"
+    if count_distinct:
+        return Question(name, f"{rex} | stats dc(x)", f"SELECT count(DISTINCT x) FROM {rows}")
+    return Question(name, f"{rex} | where isnotnull(x) | stats count by x | sort -count, x | head 10",
+                    f"SELECT x, count(*) c FROM {rows} GROUP BY x ORDER BY c DESC, x LIMIT 10")
+
+
+def regex(name: str, field: str, pattern: str) -> Question:
+    return count(name, f'| regex {field}="{pattern}"', f"regexp_matches({field}, '{pattern}')")
+
+
+def typed(time: str, **columns: str) -> str:
+    return ", ".join([time, *(f"{name} {kind}" for name, kind in columns.items())])
+
+
+FEW = "LowCardinality(String)"
+TIME = "time DateTime64(3)"
+WIDE_KINDS = [("count", "UInt16"), ("ms", "Float64"), ("flag", "Bool"), ("variant", FEW), ("build", FEW), ("ref", "String")]
+
+SHAPES = {
+    "access": Shape(
+        typed(TIME, host=FEW, source=FEW, level=FEW, status="UInt16", method=FEW, uri="String", duration_ms="Float64",
+              bytes="UInt32", user="String", client_ip="String", user_agent=FEW, message="String"),
+        [top("count by status", "status"),
+         p95("p95 by uri of 5xx", "duration_ms", "uri", "status>=500", "status >= 500"),
+         count("rare phrase", '"connection refused"', "message LIKE '%connection refused%'"),
+         timechart("by minute and level", "level"),
+         distinct("distinct users", "user"),
+         captured("count by captured shard", "message", "shard=", "[0-9]+"),
+         newest("newest 10 of a filter", "status=503 method=POST", "status = 503 AND method = 'POST'", "user"),
+         Question("heavy users", "| stats count, avg(duration_ms), sum(bytes) by user | sort -count, user | head 10",
+                  "SELECT user, count(*) c, avg(duration_ms), sum(bytes) FROM logs GROUP BY user"
+                  " ORDER BY c DESC, user LIMIT 10")]),
+    "shop": Shape(
+        typed(TIME, host=FEW, service=FEW, level=FEW, request_id="String", order_id="UInt32", email="String",
+              country=FEW, price="Float64", took_ms="UInt32", message="String"),
+        [newest("one uuid", 'request_id="{0[request_id]}"', "request_id = '{0[request_id]}'", "email"),
+         count("three order ids", "| where order_id IN ({0[order_id]}, {1[order_id]}, {2[order_id]})",
+               "order_id IN ({0[order_id]}, {1[order_id]}, {2[order_id]})"),
+         captured("distinct captured orders", "message", "Order ORD-", "[0-9]+", count_distinct=True),
+         captured("count by captured letter", "message", "aisle ", "[A-Z]"),
+         count("common word", "done", "message LIKE '%done%'"),
+         count("wildcard", "email=*@example.org", "email LIKE '%@example.org'"),
+         top("top e-mail addresses", "email"),
+         Question("revenue by country", "| stats sum(price) by country | sort country",
+                  "SELECT country, sum(price) FROM logs GROUP BY country ORDER BY country"),
+         newest("newest 10 of a filter", "level=error service=payment", "level = 'error' AND service = 'payment'",
+                "request_id")]),
+    "kubernetes": Shape(
+        typed("time DateTime64(9)", stream=FEW, log="String",
+              kubernetes=f"Tuple(pod_name {FEW}, namespace_name {FEW}, pod_id {FEW}, host {FEW}, container_name {FEW},"
+                         f" docker_id {FEW}, container_image {FEW}, labels Tuple(app {FEW}, hash {FEW}))"),
+        [top("pods with errors", "kubernetes.pod_name", "stream=stderr", "stream = 'stderr'"),
+         count("rare phrase", '"out of memory"', "log LIKE '%out of memory%'"),
+         regex("regular expression", "log", "took [0-9][0-9][0-9]+ms"),
+         captured("count by captured address", "log", "reach ", "[0-9.]+", ":"),
+         timechart("by minute and namespace", "kubernetes.namespace_name"),
+         newest("newest 10 of a pod", 'kubernetes.pod_name="{0[kubernetes][pod_name]}"',
+                "kubernetes.pod_name = '{0[kubernetes][pod_name]}'", "stream")]),
+    "otel": Shape(
+        typed("timestamp DateTime64(3)", severity_text=FEW, severity_number="UInt8", body="String", trace_id="String",
+              span_id="String", resource=f"Tuple(service {FEW}, version {FEW}, instance {FEW}, sdk {FEW})",
+              attributes=f"Tuple(route {FEW}, status_code UInt16, duration_ms Float64, client String)"),
+        [newest("one trace", 'trace_id="{0[trace_id]}"', "trace_id = '{0[trace_id]}'", "span_id", "timestamp"),
+         p95("p95 by route", "attributes.duration_ms", "attributes.route"),
+         distinct("distinct clients", "attributes.client"),
+         top("errors by service", "resource.service", "severity_number>=17", "severity_number >= 17"),
+         top("top messages", "body"),
+         count("exception", "TimeoutException", "body LIKE '%TimeoutException%'")]),
+    "security": Shape(
+        typed("time DateTime64(6)", host=FEW, app=FEW, pid="String", message="String"),
+        [top("failures by host", "host", '"Failed password"', "message LIKE '%Failed password%'"),
+         captured("top captured attackers", "message", "Failed password for .* from ", "[0-9.]+"),
+         captured("count by captured port", "message", "DPT=", "[0-9]+"),
+         count("rare phrase", '"BREAK-IN ATTEMPT"', "message LIKE '%BREAK-IN ATTEMPT%'"),
+         regex("regular expression", "message", "(root|admin) from 1[0-9][0-9]"),
+         newest("newest 10 of a filter", 'host=srv-40 "Accepted publickey"',
+                "host = 'srv-40' AND message LIKE '%Accepted publickey%'", "message")], is_json=False),
+    "traces": Shape(
+        typed(TIME, trace_id="String", span_id="String", parent_id="String", service=FEW, name=FEW, kind=FEW,
+              duration_us="UInt32", status=FEW, statement="String"),
+        [count("three span ids", '| where span_id IN ("{0[span_id]}", "{1[span_id]}", "{2[span_id]}")',
+               "span_id IN ('{0[span_id]}', '{1[span_id]}', '{2[span_id]}')"),
+         top("largest traces", "trace_id"),
+         distinct("distinct traces", "trace_id"),
+         p95("p95 by operation", "duration_us", "name"),
+         largest("slowest spans", "duration_us"),
+         top("top statements", "statement", "kind=client", "kind = 'client'")]),
+    "wide": Shape(
+        typed(TIME, host=FEW, request_id="String", tenant="String", plan=FEW, status="UInt16", duration_ms="Float64",
+              **{f"{WIDE_KINDS[n % 6][0]}_{n}": WIDE_KINDS[n % 6][1] for n in range(7, 300)}),
+        [newest("one uuid", 'request_id="{0[request_id]}"', "request_id = '{0[request_id]}'", "tenant"),
+         newest("newest 10 of a filter", "status=500 plan=team", "status = 500 AND plan = 'team'", "request_id"),
+         top("top tenants", "tenant"),
+         p95("p95 by variant", "ms_151", "variant_201", "count_60>100", "count_60 > 100"),
+         largest("slowest requests", "duration_ms")]),
+}

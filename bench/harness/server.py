@@ -1,0 +1,88 @@
+"""One LynxDB server as a child process, and what the system says it uses."""
+
+import http.client
+import json
+import socket
+import subprocess
+import threading
+import time
+from collections.abc import Callable, Sequence
+from pathlib import Path
+from typing import Any
+
+
+def free_port() -> int:
+    with socket.socket() as probe:
+        probe.bind(("127.0.0.1", 0))
+        return int(probe.getsockname()[1])
+
+
+class Server:
+    """Runs inside `with`. Leaving stops it with SIGTERM, which flushes."""
+
+    def __init__(self, binary: str, directory: Path, flags: Sequence[str] = (), wrapper: Sequence[str] = ()) -> None:
+        self.binary = binary
+        self.port = free_port()
+        self.url = f"http://127.0.0.1:{self.port}"
+        self._command = [*wrapper, binary, "server", "--quiet", "--addr", f"127.0.0.1:{self.port}",
+                         "--data-dir", str(directory), "--retention", "0", *flags]
+        self._connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=600)
+
+    def __enter__(self) -> "Server":
+        self.process = subprocess.Popen(self._command, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL)
+        while not self._is_up():
+            if self.process.poll() is not None:
+                raise RuntimeError("the server ended at its start")
+            time.sleep(0.01)
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self._connection.close()
+        self.process.terminate()
+        self.process.wait()
+
+    def _is_up(self) -> bool:
+        try:
+            self.request("GET", "/health")
+        except (OSError, RuntimeError):
+            self._connection.close()
+            return False
+        return True
+
+    def request(self, method: str, path: str, body: bytes | None = None, accept: str = "application/json") -> bytes:
+        self._connection.request(method, path, body, {"Accept": accept})
+        response = self._connection.getresponse()
+        answer = response.read()
+        if response.status != 200:
+            raise RuntimeError(f"{path}: {response.status} {answer[:500]!r}")
+        return answer
+
+    def query(self, text: str, accept: str = "application/json") -> bytes:
+        return self.request("POST", "/api/v1/query", json.dumps({"q": text, "limit": 10_000}).encode(), accept)
+
+    def rows(self, text: str) -> list[dict[str, Any]]:
+        rows = map(json.loads, self.query(text, "application/x-ndjson").splitlines())
+        return [row for row in rows if "__meta" not in row]
+
+    def ingest(self, path: Path) -> None:
+        subprocess.run([self.binary, "ingest", "--quiet", "--server", self.url, path], check=True)
+
+    def cpu_seconds(self) -> float:
+        # The clock of another process, as clock_getcpuclockid(3) names it.
+        return time.clock_gettime(~self.process.pid << 3 | 2)
+
+    def own_memory_mb(self) -> float:
+        """Resident memory without mapped files."""
+        for line in Path(f"/proc/{self.process.pid}/status").read_text().splitlines():
+            if line.startswith("RssAnon:"):
+                return int(line.split()[1]) / 1024
+        raise RuntimeError("the server has ended")
+
+    def most_memory_mb(self, work: Callable[[], object]) -> float:
+        most = self.own_memory_mb()
+        worker = threading.Thread(target=work)
+        worker.start()
+        while worker.is_alive():
+            most = max(most, self.own_memory_mb())
+            worker.join(0.002)
+        return max(most, self.own_memory_mb())

@@ -1,0 +1,21 @@
+"""Builds the small C++ programs of bench/ when their sources have changed."""
+
+import subprocess
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+WORK = ROOT / "build" / "bench"
+
+
+def built(name: str, sources: list[Path], *libraries: str) -> Path:
+    program = WORK / name
+    if not program.exists() or any(source.stat().st_mtime > program.stat().st_mtime for source in sources):
+        WORK.mkdir(parents=True, exist_ok=True)
+        units = [source for source in sources if source.suffix == ".cc"]
+        subprocess.run(["clang++-19", "-O2", "-std=c++20", *map(str, units), *libraries, "-o", str(program)], check=True)
+    return program
+
+
+def release_binary() -> str:
+    done = subprocess.run([ROOT / "scripts" / "build"], check=True, stdout=subprocess.PIPE, text=True)
+    return done.stdout.splitlines()[-1]

@@ -1,0 +1,22 @@
+// Each shape appends one line, without its end.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "random.h"
+
+namespace logs {
+
+using Shape = void(Random& random, std::uint32_t ms_of_day, std::string& out);
+
+Shape access;      // A web server's requests as JSON.
+Shape combined;    // The same requests in combined log format.
+Shape kubernetes;  // Container output with the metadata that Fluent Bit adds.
+Shape otel;        // OpenTelemetry log records, nested.
+Shape security;    // Syslog text of sshd, sudo, cron and a firewall.
+Shape shop;        // An online shop: uuids, random ids, prices, SQL and e-mail addresses.
+Shape traces;      // Spans.
+Shape wide;        // Events with 300 fields.
+
+}  // namespace logs
