@@ -14,6 +14,7 @@
 
 namespace lynxdb::query {
 
+class CpuShare;    // execution/cpu_turns.h
 class SpillSpace;  // execution/spill.h
 
 // Advice and warnings for the user, collected from all threads; each text once, at most 100.
@@ -69,6 +70,7 @@ struct Execution {
   // Of the timechart that ran last, where its events decided how long the buckets are.
   std::atomic<std::int64_t> fitted_span_ns{0};
   std::size_t threads = 1;  // Workers for the parallel part.
+  CpuShare* cpu = nullptr;  // Null: they take no turns with those of other queries.
 };
 
 inline constexpr std::size_t kBatchRows =

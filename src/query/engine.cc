@@ -13,6 +13,7 @@ struct RunningQuery::Impl {
         builder(std::move(query), options, std::move(open), execution) {
     execution.now_ns = options.now_ns;
     execution.threads = options.threads;
+    execution.cpu = options.cpu;
     if (options.timeout)
       execution.cancellation.set_deadline(std::chrono::steady_clock::now() + *options.timeout);
   }

@@ -5,6 +5,7 @@
 #include <thread>
 
 #include "base/mutex.h"
+#include "execution/cpu_turns.h"
 #include "execution/expression_memory.h"
 
 namespace lynxdb::query {
@@ -38,6 +39,14 @@ Result<std::optional<EventBatch>> next_transformed(Source& source,
                         : TRY(apply_within(transforms, *std::move(batch), execution));
   rows.set_sequence(sequence, next_sequence);
   return std::optional<EventBatch>(std::move(rows));
+}
+
+// The same as a step of its own: what follows may wait for others.
+Result<std::optional<EventBatch>> next_in_turn(Source& source,
+                                               const std::vector<TransformPtr>& transforms,
+                                               Execution& execution) {
+  const TurnScope turn(execution.cpu);
+  return next_transformed(source, transforms, execution);
 }
 
 // Hands out what workers made in batches of the size that operators look at cancellation for.
@@ -75,7 +84,7 @@ class SerialScan final : public Operator {
   Result<std::optional<EventBatch>> next() override {
     for (;;) {
       if (std::optional<EventBatch> piece = pieces_.next()) return piece;
-      std::optional<EventBatch> batch = TRY(next_transformed(*source_, transforms_, execution_));
+      std::optional<EventBatch> batch = TRY(next_in_turn(*source_, transforms_, execution_));
       if (!batch) return batch;
       pieces_.put(*std::move(batch));
     }
@@ -147,7 +156,7 @@ class ParallelScan final : public Operator {
 
   void work() EXCLUDES(mutex_) {
     for (;;) {
-      Result<std::optional<EventBatch>> batch = next_transformed(*source_, transforms_, execution_);
+      Result<std::optional<EventBatch>> batch = next_in_turn(*source_, transforms_, execution_);
       const std::size_t bytes = batch && *batch ? counted_bytes(**batch) : 0;
       const base::MutexLock lock(mutex_);
       const bool done = !batch || !*batch || stopped_ || !deliver(std::move(**batch), bytes);
@@ -308,9 +317,12 @@ class ParallelAggregation final : public AggregationOperator {
 
 Result<> aggregate_share(Source& source, const std::vector<TransformPtr>& transforms,
                          PartialAggregation& part, Execution& execution) {
-  while (std::optional<EventBatch> batch = TRY(next_transformed(source, transforms, execution)))
+  for (;;) {
+    const TurnScope turn(execution.cpu);
+    const std::optional<EventBatch> batch = TRY(next_transformed(source, transforms, execution));
+    if (!batch) return {};
     if (batch->rows() > 0) TRY(part.consume(*batch));
-  return {};
+  }
 }
 
 }  // namespace

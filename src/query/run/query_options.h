@@ -33,6 +33,7 @@ struct QueryOptions {
   // share, beside their own limits. Both may be null, and must outlive the query.
   const Cancellation* cancellation = nullptr;
   base::MemoryBudget* memory_pool = nullptr;
+  CpuShare* cpu = nullptr;  // Execution::cpu; outlives the query.
 };
 
 // Opens what a pipeline reads (never CTEs: the engine runs those itself). Called once per pipeline

@@ -7,8 +7,12 @@ namespace lynxdb::server {
 
 using Refusal = QueryJob::Refusal;
 
-QueryPool::QueryPool(std::size_t running_max, std::size_t waiting_max)
-    : running_max_(running_max), waiting_max_(waiting_max), watch_([this] { watch(); }) {}
+QueryPool::QueryPool(std::size_t running_max, std::size_t waiting_max,
+                     std::function<bool()> has_memory)
+    : has_memory_(std::move(has_memory)),
+      running_max_(running_max),
+      waiting_max_(waiting_max),
+      watch_([this] { watch(); }) {}
 
 QueryPool::~QueryPool() { stop(); }
 
@@ -16,6 +20,7 @@ void QueryPool::set_limits(std::size_t running_max, std::size_t waiting_max) {
   const base::MutexLock lock(mutex_);
   running_max_ = running_max;
   waiting_max_ = waiting_max;
+  admit_tried();
   ready_.notify_all();
 }
 
@@ -26,11 +31,11 @@ void QueryPool::submit(const QueryJobPtr& job) {
     const std::size_t free = running_max_ > running_.size() ? running_max_ - running_.size() : 0;
     if (stopping_) {
       refusal = Refusal::kStopping;
-    } else if (waiting_.size() >= free + waiting_max_) {
+    } else if (waiting_.size() + on_trial_.size() >= free + waiting_max_) {
       refusal = Refusal::kQueueFull;
     } else {
       waiting_.push_back(job);
-      if (idle_threads_ < waiting_.size() && threads_.size() < running_max_)
+      if (idle_threads_ < waiting_.size() && threads_.size() < 2 * running_max_)
         threads_.emplace_back([this] { work(); });
       ready_.notify_one();
       queued_.notify_one();
@@ -46,7 +51,23 @@ std::size_t QueryPool::running() {
 
 std::size_t QueryPool::waiting() {
   const base::MutexLock lock(mutex_);
-  return waiting_.size();
+  return waiting_.size() + on_trial_.size();
+}
+
+bool QueryPool::may_begin() const {
+  if (waiting_.empty()) return false;
+  if (running_.size() < running_max_) return true;
+  const auto is_heavy = [](const QueryJobPtr& job) { return job->cpu.is_heavy(); };
+  return on_trial_.size() < running_max_ && std::ranges::any_of(running_, is_heavy) &&
+         has_memory_();
+}
+
+// They came before all that still wait.
+void QueryPool::admit_tried() {
+  for (; !on_trial_.empty() && running_.size() < running_max_; on_trial_.pop_front()) {
+    on_trial_.front()->cpu.set_on_trial(false);
+    running_.push_back(on_trial_.front());
+  }
 }
 
 void QueryPool::work() {
@@ -55,13 +76,15 @@ void QueryPool::work() {
     {
       const base::MutexLock lock(mutex_);
       ++idle_threads_;
-      while (!stopping_ && (waiting_.empty() || running_.size() >= running_max_))
-        ready_.wait(mutex_);
+      while (!stopping_ && !may_begin()) ready_.wait(mutex_);
       --idle_threads_;
       if (stopping_) return;
       job = std::move(waiting_.front());
       waiting_.pop_front();
-      running_.push_back(job);
+      job->cpu.set_on_trial(true);
+      on_trial_.push_back(job);
+      admit_tried();
+      if (may_begin()) ready_.notify_one();
     }
     bool was_stopped = false;
     if (job->cancellation.cancelled()) {
@@ -75,6 +98,8 @@ void QueryPool::work() {
     if (was_stopped) job->refused(Refusal::kStopping);
     const base::MutexLock lock(mutex_);
     std::erase(running_, job);
+    std::erase(on_trial_, job);
+    admit_tried();
     ready_.notify_one();
   }
 }
@@ -102,6 +127,7 @@ void QueryPool::watch() {
       if (stopping_) return;
       queued_.wait_until(mutex_, std::chrono::steady_clock::now() + kInterval);
       expired = take_expired();
+      if (may_begin()) ready_.notify_one();  // One that runs has become heavy.
     }
     for (const QueryJobPtr& job : expired) job->refused(Refusal::kWaitedTooLong);
   }
@@ -116,6 +142,7 @@ void QueryPool::stop() {
     waiting.swap(waiting_);
     threads.swap(threads_);
     for (const QueryJobPtr& job : running_) job->cancellation.cancel();
+    for (const QueryJobPtr& job : on_trial_) job->cancellation.cancel();
     ready_.notify_all();
     queued_.notify_all();
   }

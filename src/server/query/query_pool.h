@@ -1,4 +1,8 @@
 // Runs queries: a few at a time, the others wait in a bounded queue, each up to its deadline.
+//
+// Nobody knows beforehand that a query is light. So while heavy ones hold places, as many of those
+// that wait as there are places run on trial: a light one is answered, a heavy one soon stands
+// still until it has a place (execution/cpu_turns.h).
 #pragma once
 
 #include <chrono>
@@ -11,6 +15,7 @@
 #include <vector>
 
 #include "base/mutex.h"
+#include "execution/cpu_turns.h"
 #include "execution/execution.h"
 
 namespace lynxdb::server {
@@ -20,7 +25,8 @@ struct QueryJob {
   enum class Refusal : std::uint8_t { kQueueFull, kWaitedTooLong, kStopping };
 
   std::chrono::steady_clock::time_point deadline;
-  query::Cancellation cancellation;      // Set when nobody wants the answer any more.
+  query::Cancellation cancellation;  // Set when nobody wants the answer any more.
+  query::CpuShare cpu;
   std::function<void()> run;             // On a thread of the pool; looks at `cancellation`.
   std::function<void(Refusal)> refused;  // Instead of run.
 };
@@ -29,7 +35,10 @@ using QueryJobPtr = std::shared_ptr<QueryJob>;
 // Thread-safe. Threads are made when they are needed and kept.
 class QueryPool {
  public:
-  QueryPool(std::size_t running_max, std::size_t waiting_max);
+  // `has_memory`: for one more on trial. It is called under a lock.
+  QueryPool(
+      std::size_t running_max, std::size_t waiting_max,
+      std::function<bool()> has_memory = [] { return true; });
   ~QueryPool();  // stop()
 
   void set_limits(std::size_t running_max, std::size_t waiting_max) EXCLUDES(mutex_);
@@ -38,7 +47,7 @@ class QueryPool {
   void submit(const QueryJobPtr& job) EXCLUDES(mutex_);
 
   std::size_t running() EXCLUDES(mutex_);
-  std::size_t waiting() EXCLUDES(mutex_);
+  std::size_t waiting() EXCLUDES(mutex_);  // Also those on trial.
 
   // Refuses what waits and comes, cancels what runs, and waits for it to end. Idempotent.
   void stop() EXCLUDES(mutex_);
@@ -47,7 +56,10 @@ class QueryPool {
   void work() EXCLUDES(mutex_);
   void watch() EXCLUDES(mutex_);
   std::vector<QueryJobPtr> take_expired() REQUIRES(mutex_);
+  bool may_begin() const REQUIRES(mutex_);
+  void admit_tried() REQUIRES(mutex_);
 
+  const std::function<bool()> has_memory_;
   base::Mutex mutex_;
   base::CondVar ready_;   // Work, or the end.
   base::CondVar queued_;  // For the watch.
@@ -55,6 +67,7 @@ class QueryPool {
   std::size_t waiting_max_ GUARDED_BY(mutex_);
   std::deque<QueryJobPtr> waiting_ GUARDED_BY(mutex_);
   std::vector<QueryJobPtr> running_ GUARDED_BY(mutex_);
+  std::deque<QueryJobPtr> on_trial_ GUARDED_BY(mutex_);
   std::size_t idle_threads_ GUARDED_BY(mutex_) = 0;
   bool stopping_ GUARDED_BY(mutex_) = false;
   std::vector<std::thread> threads_ GUARDED_BY(mutex_);
