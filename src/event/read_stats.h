@@ -30,6 +30,11 @@ struct ScanCounters {
   Count tail_batches_skipped[kSkips] = {};
   Count rows_read{0};   // That filters looked at.
   Count bytes_read{0};  // Of the column chunks that rows were taken from.
+  // Of segments in S3.
+  Count fetch_requests{0};
+  Count fetch_bytes{0};
+  Count fetch_cache_hits{0};  // Blocks that a scan read and did not have to fetch, each once.
+  Count fetch_wait_us{0};     // In which a worker of a scan waited for the store.
   // Pieces of work of this node's scans: how far they are.
   Count slices_total{0};
   Count slices_done{0};

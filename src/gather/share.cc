@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/hash.h"
+#include "execution/cpu_turns.h"
 #include "scan/store_parts.h"
 
 namespace lynxdb::gather {
@@ -207,6 +208,7 @@ std::optional<std::size_t> ShareAnswer::room_for(std::size_t size) {
 }
 
 Result<std::optional<std::string>> ShareAnswer::next() {
+  query::TurnScope::leave();
   while (true) {
     TRY(task_.execution.cancellation.check());
     std::string bytes;
@@ -243,6 +245,10 @@ void ShareAnswer::report(const ShareReport& report) {
   event::ScanCounters& counters = task_.picture->counters();
   counters.rows_read += report.rows_read;
   counters.bytes_read += report.bytes_read;
+  counters.fetch_requests += report.fetch_requests;
+  counters.fetch_bytes += report.fetch_bytes;
+  counters.fetch_cache_hits += report.fetch_cache_hits;
+  counters.fetch_wait_us += report.fetch_wait_us;
   counters.segments_total += work_.segments;
   for (std::size_t i = 0; i < event::kSkips; ++i) {
     counters.segments_skipped[i] += report.segments_skipped[i];

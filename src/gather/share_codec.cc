@@ -190,13 +190,17 @@ Result<Frame> decode_frame(std::string_view bytes) {
   return Frame{static_cast<FrameKind>(kind), in.take(in.remaining())};
 }
 
-std::string encode(const ShareReport& report) {
+std::string encode(const ShareReport& report, base::FeatureLevel level) {
   std::string out;
   base::put_varint(report.rows_read, out);
   base::put_varint(report.bytes_read, out);
   for (const std::uint64_t skipped : report.segments_skipped) base::put_varint(skipped, out);
   for (const std::uint64_t skipped : report.row_groups_skipped) base::put_varint(skipped, out);
   metadata::put_strings(report.hints, out);
+  if (level < base::FeatureLevel::kExactCounts) return out;
+  for (const std::uint64_t count :
+       {report.fetch_requests, report.fetch_bytes, report.fetch_cache_hits, report.fetch_wait_us})
+    base::put_varint(count, out);
   return out;
 }
 
@@ -208,6 +212,10 @@ Result<ShareReport> decode_share_report(std::string_view bytes) {
   for (std::uint64_t& skipped : report.segments_skipped) skipped = in.varint();
   for (std::uint64_t& skipped : report.row_groups_skipped) skipped = in.varint();
   report.hints = metadata::read_strings(in);
+  if (in.remaining() > 0)
+    for (std::uint64_t* count : {&report.fetch_requests, &report.fetch_bytes,
+                                 &report.fetch_cache_hits, &report.fetch_wait_us})
+      *count = in.varint();
   if (in.failed() || in.remaining() > 0) return malformed("the end of an answer");
   return report;
 }

@@ -35,6 +35,11 @@ struct ShareReport {
   std::uint64_t segments_skipped[event::kSkips] = {};
   std::uint64_t row_groups_skipped[event::kSkips] = {};
   std::vector<std::string> hints;
+  // As in event::ScanCounters; from FeatureLevel::kExactCounts on.
+  std::uint64_t fetch_requests = 0;
+  std::uint64_t fetch_bytes = 0;
+  std::uint64_t fetch_cache_hits = 0;
+  std::uint64_t fetch_wait_us = 0;
 };
 
 enum class FrameKind : std::uint8_t { kRows = 1, kGroups = 2, kEnd = 3 };
@@ -52,7 +57,8 @@ std::string encode_frame(FrameKind kind, std::string_view payload);
 // Takes any bytes. Errors: kCorruption.
 Result<Frame> decode_frame(std::string_view bytes);
 
-std::string encode(const ShareReport& report);
+// `level`: of the request.
+std::string encode(const ShareReport& report, base::FeatureLevel level);
 Result<ShareReport> decode_share_report(std::string_view bytes);
 
 }  // namespace lynxdb::gather

@@ -101,12 +101,26 @@ TEST(ShareCodec, AReportComesBackAsItWas) {
   report.rows_read = 5;
   report.segments_skipped[2] = 300;
   report.hints = {"careful"};
-  const auto got = decode_share_report(encode(report));
+  report.fetch_requests = 7;
+  report.fetch_wait_us = 20'000;
+  const std::string bytes = encode(report, base::FeatureLevel::kExactCounts);
+  const auto got = decode_share_report(bytes);
   ASSERT_TRUE(got.has_value());
   EXPECT_EQ(got->rows_read, 5U);
   EXPECT_EQ(got->segments_skipped[2], 300U);
   EXPECT_EQ(got->hints, report.hints);
-  EXPECT_FALSE(decode_share_report(encode(report) + "x").has_value());
+  EXPECT_EQ(got->fetch_requests, 7U);
+  EXPECT_EQ(got->fetch_wait_us, 20'000U);
+  EXPECT_FALSE(decode_share_report(bytes + "x").has_value());
+}
+
+TEST(ShareCodec, AReportTellsOlderNodesNothingOfTheObjectStore) {
+  ShareReport report;
+  report.fetch_requests = 7;
+  const std::string bytes = encode(report, base::FeatureLevel::kSavedSearches);
+  EXPECT_EQ(bytes, std::string(11, '\0'));
+  EXPECT_TRUE(decode_share_report(bytes).has_value());
+  EXPECT_EQ(encode(report, base::FeatureLevel::kExactCounts), bytes + std::string("\7\0\0\0", 4));
 }
 
 }  // namespace

@@ -2,11 +2,13 @@
 
 #include <algorithm>
 #include <limits>
+#include <memory>
 #include <thread>
 #include <utility>
 
 #include "base/mutex.h"
 #include "event/batch_codec.h"
+#include "execution/cpu_turns.h"
 #include "execution/spill.h"
 #include "gather/share_view.h"
 #include "query/run/parallel.h"
@@ -57,6 +59,10 @@ ShareReport report_of(const event::ScanCounters& counters) {
   ShareReport report;
   report.rows_read = counters.rows_read;
   report.bytes_read = counters.bytes_read;
+  report.fetch_requests = counters.fetch_requests;
+  report.fetch_bytes = counters.fetch_bytes;
+  report.fetch_cache_hits = counters.fetch_cache_hits;
+  report.fetch_wait_us = counters.fetch_wait_us;
   for (std::size_t i = 0; i < event::kSkips; ++i) {
     report.segments_skipped[i] = counters.segments_skipped[i];
     report.row_groups_skipped[i] = counters.row_groups_skipped[i];
@@ -85,11 +91,22 @@ struct ShareRunner::Running {
   query::Cancellation cancellation{};
   Deadline deadline{};
   event::ScanCounters counters{};
+  base::MemoryBudget* memory = nullptr;
+  query::CpuShare* cpu = nullptr;
 };
 
 Result<> ShareRunner::run(const std::vector<storage::TailBatchPtr>& tail, std::string_view request,
                           Deadline deadline, const cluster::ShareOutput& out) {
   Running running{.request = TRY(decode_share_request(request)), .tail = tail};
+  const bool is_tail = running.request.scan.window.has_value();
+  Room& room = is_tail ? tails_ : queries_;
+  const std::size_t others = room.running++;
+  const std::shared_ptr<void> place(nullptr, [&room](void*) { --room.running; });
+  if (others >= options_.running_max)
+    return Error{ErrorCode::kOverloaded, "this node runs too many queries of others"};
+  query::CpuShare cpu;
+  running.cpu = is_tail ? nullptr : &cpu;
+  running.memory = &room.memory;
   running.deadline = deadline;
   running.cancellation.set_deadline(deadline);
   const Attention attention(out.cancelled, running.cancellation);
@@ -109,7 +126,9 @@ Result<> ShareRunner::send_rows(Running& running, const cluster::ShareOutput& ou
   query::ScanRequest scan = running.request.scan;
   scan.filters = TRY(query::read_filters(scan, running.request.now_ns));
   query::SpillSpace spill(options_.spill_directory, options_.spill_bytes_max);
-  query::Execution execution(running.request.memory_bytes, spill, &running.cancellation, &memory_);
+  query::Execution execution(running.request.memory_bytes, spill, &running.cancellation,
+                             running.memory);
+  execution.cpu = running.cpu;
   execution.now_ns = running.request.now_ns;
   execution.cancellation.set_deadline(running.deadline);
   // Who wants few rows wants none that are read ahead.
@@ -129,7 +148,7 @@ Result<> ShareRunner::send_rows(Running& running, const cluster::ShareOutput& ou
   }
   ShareReport report = report_of(running.counters);
   report.hints = execution.hints.list();
-  (void)out.send(encode_frame(FrameKind::kEnd, encode(report)));
+  (void)out.send(encode_frame(FrameKind::kEnd, encode(report, running.request.scan.level)));
   return {};
 }
 
@@ -145,7 +164,8 @@ Result<> ShareRunner::send_groups(Running& running, const cluster::ShareOutput& 
   options.to_ns = share.scan.query_to_ns;
   options.newest_first = true;
   options.cancellation = &running.cancellation;
-  options.memory_pool = &memory_;
+  options.memory_pool = running.memory;
+  options.cpu = running.cpu;
   options.timeout = std::max(
       std::chrono::duration_cast<milliseconds>(running.deadline - std::chrono::steady_clock::now()),
       milliseconds(0));
@@ -167,7 +187,7 @@ Result<> ShareRunner::send_groups(Running& running, const cluster::ShareOutput& 
   if (!wanted) return Error{ErrorCode::kCancelled, "nobody wants the groups"};
   ShareReport report = report_of(running.counters);
   report.hints = std::move(hints);
-  (void)out.send(encode_frame(FrameKind::kEnd, encode(report)));
+  (void)out.send(encode_frame(FrameKind::kEnd, encode(report, running.request.scan.level)));
   return {};
 }
 

@@ -2,6 +2,7 @@
 // segments, which every node can read.
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <string>
 #include <string_view>
@@ -17,8 +18,11 @@
 namespace lynxdb::gather {
 
 struct ShareRunnerOptions {
-  std::size_t threads = 1;         // Of one share.
-  std::uint64_t memory_bytes = 0;  // Of all shares together.
+  std::size_t threads = 1;  // Of one share.
+  // Of all shares of queries together. Live tails have as many places of their own, and a quarter
+  // of that memory.
+  std::size_t running_max = SIZE_MAX;
+  std::uint64_t memory_bytes = 0;
   std::string spill_directory;
   std::uint64_t spill_bytes_max = 0;
 };
@@ -29,15 +33,22 @@ class ShareRunner {
   using Deadline = std::chrono::steady_clock::time_point;
 
   ShareRunner(scan::SegmentOpener& segments, ShareRunnerOptions options)
-      : segments_(segments), options_(std::move(options)), memory_(options_.memory_bytes) {}
+      : segments_(segments),
+        options_(std::move(options)),
+        queries_{base::MemoryBudget(options_.memory_bytes)},
+        tails_{base::MemoryBudget(options_.memory_bytes / 4)} {}
 
   // Frames: rows or groups, then one kEnd. Errors: those of the query; kCancelled, kTimeout,
-  // kCorruption.
+  // kCorruption; kOverloaded when too many run.
   Result<> run(const std::vector<storage::TailBatchPtr>& tail, std::string_view request,
                Deadline deadline, const cluster::ShareOutput& out);
 
  private:
   struct Running;
+  struct Room {
+    base::MemoryBudget memory;
+    std::atomic<std::size_t> running{0};
+  };
 
   Result<> send_rows(Running& running, const cluster::ShareOutput& out);
   Result<> send_groups(Running& running, const cluster::ShareOutput& out);
@@ -46,7 +57,8 @@ class ShareRunner {
 
   scan::SegmentOpener& segments_;
   const ShareRunnerOptions options_;
-  base::MemoryBudget memory_;
+  Room queries_;
+  Room tails_;
 };
 
 }  // namespace lynxdb::gather

@@ -6,30 +6,6 @@
 #include "storage/object_source.h"
 
 namespace lynxdb::instance {
-namespace {
-
-// An S3 object read through the cache.
-class CachedBytes final : public segment::ByteSource {
- public:
-  CachedBytes(io::RangeCache& cache, std::string key, std::uint64_t size_bytes)
-      : cache_(cache), key_(std::move(key)), size_bytes_(size_bytes) {}
-
-  std::uint64_t size() const override { return size_bytes_; }
-  Result<segment::SharedBytes> read(std::uint64_t offset, std::uint64_t size) override {
-    auto bytes = cache_.read(key_, size_bytes_, {.offset = offset, .size = size});
-    if (!bytes) return storage::object_read_error(std::move(bytes).error(), key_);
-    return segment::SharedBytes::of(*std::move(bytes));
-  }
-  // Whole blocks are fetched anyway.
-  std::uint64_t gap_bytes() const override { return io::RangeCache::kBlockBytes; }
-
- private:
-  io::RangeCache& cache_;
-  const std::string key_;
-  const std::uint64_t size_bytes_;
-};
-
-}  // namespace
 
 ObjectAccess::ObjectAccess(const config::ServerConfig& config, io::ObjectStore& objects)
     : objects_(objects),
@@ -44,6 +20,7 @@ Result<std::unique_ptr<ObjectAccess>> ObjectAccess::open(const config::ServerCon
   access->cache_ = TRY(io::RangeCache::open(files, config.data_dir + "/cache", objects,
                                             {.memory_bytes = config.storage.cache_max_bytes,
                                              .disk_bytes = config.storage.segment_cache_bytes}));
+  access->remote_ = std::make_unique<scan::RemoteSegments>(*access->cache_);
   return access;
 }
 
@@ -55,8 +32,7 @@ Result<std::shared_ptr<segment::ByteSource>> ObjectAccess::open_bytes(
     const metadata::SegmentEntry& entry) {
   if (cache_ == nullptr && local_directory_.empty()) return storage::object_source(objects_, entry);
   if (!local_directory_.empty()) return mapped_bytes(entry);
-  return std::shared_ptr<segment::ByteSource>(
-      std::make_shared<CachedBytes>(*cache_, entry.object_key, entry.size_bytes));
+  return remote_->bytes_of(entry);
 }
 
 bool ObjectAccess::forget(std::string_view object_key) {

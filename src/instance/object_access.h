@@ -14,6 +14,7 @@
 #include "io/range_cache.h"
 #include "io/resident_spans.h"
 #include "metadata/state.h"
+#include "scan/remote_segments.h"
 #include "segment/byte_source.h"
 
 namespace lynxdb::instance {
@@ -34,6 +35,7 @@ class ObjectAccess {
   bool forget(std::string_view object_key);
   // Of S3 objects; else null.
   io::RangeCache* cache() { return cache_.get(); }
+  scan::RemoteSegments* remote() { return remote_.get(); }
 
  private:
   ObjectAccess(const config::ServerConfig& config, io::ObjectStore& objects);
@@ -44,6 +46,7 @@ class ObjectAccess {
   const std::string local_directory_;  // "" when the objects are no files of this machine.
   io::ResidentSpans mapped_spans_;
   std::unique_ptr<io::RangeCache> cache_;
+  std::unique_ptr<scan::RemoteSegments> remote_;
 };
 
 }  // namespace lynxdb::instance

@@ -7,6 +7,7 @@
 #include "io/file.h"
 #include "io/local_object_store.h"
 #include "s3/s3_object_store.h"
+#include "scan/remote_segments.h"
 
 namespace lynxdb::instance {
 namespace {
@@ -92,6 +93,8 @@ s3::S3Options s3_options(const config::StorageConfig& config) {
           .prefix = config.s3_prefix,
           .endpoint = config.s3_endpoint,
           .force_path_style = config.s3_force_path_style,
+          // Uploads never wait for a connection because queries read ahead.
+          .connections_max = s3::S3Options().connections_max + scan::RemoteSegments::kRequestsMax,
           .stall_max = in_ms(config.remote_fetch_timeout)};
 }
 

@@ -1,5 +1,5 @@
 lynxdb_module(io
-  SOURCES block_files.cc fault_file.cc file.cc local_object_store.cc object_store.cc object_walk.cc range_cache.cc
+  SOURCES block_files.cc fault_file.cc file.cc local_object_store.cc object_store.cc object_walk.cc range_cache.cc range_cache_flights.cc
           directory_lock.cc disk_space.cc mapped_region.cc memory_file.cc record_log_reader.cc record_log_writer.cc
           resident_spans.cc whole_file.cc
   TESTS   directory_lock_test.cc fault_file_test.cc file_test.cc local_object_store_test.cc

@@ -138,6 +138,11 @@ std::optional<std::string> BlockFiles::read(const BlockId& id) {
   return std::nullopt;
 }
 
+bool BlockFiles::has(const BlockId& id) const {
+  const base::MutexLock lock(mutex_);
+  return entries_.contains(id);
+}
+
 void BlockFiles::write(const BlockId& id, std::string_view bytes) {
   const std::string file = encode(id, bytes);
   if (file.size() > bytes_max_) return;

@@ -35,6 +35,7 @@ class BlockFiles {
 
   // Nothing when it is not there, cannot be read or is damaged (then it is removed).
   std::optional<std::string> read(const BlockId& id) EXCLUDES(mutex_);
+  bool has(const BlockId& id) const EXCLUDES(mutex_);
   // Best effort: a full or failing disk only means that the block is not kept.
   void write(const BlockId& id, std::string_view bytes) EXCLUDES(mutex_);
   void forget(std::string_view key) EXCLUDES(mutex_);

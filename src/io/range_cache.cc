@@ -25,63 +25,31 @@ RangeCache::RangeCache(std::unique_ptr<BlockFiles> files, ObjectStore& store, Li
     : files_(std::move(files)), store_(store), limits_(limits) {}
 
 Result<std::string> RangeCache::read(std::string_view key, std::uint64_t object_bytes,
-                                     ByteRange range) {
+                                     ByteRange range, Observer* observer) {
   if (range.offset > object_bytes || range.size > object_bytes - range.offset) {
     return Error{ErrorCode::kInvalidArgument, "a range outside the object " + std::string(key)};
   }
   std::string result;
   if (range.size == 0) return result;
   result.reserve(static_cast<std::size_t>(range.size));
-  const std::string name(key);
   const std::uint64_t end = range.offset + range.size;
-  const auto take = [&](const std::string& block, std::uint64_t offset) {
-    const std::uint64_t from = std::max(range.offset, offset) - offset;
-    const std::uint64_t to = std::min<std::uint64_t>(end - offset, block.size());
+  BlockId id{std::string(key), range.offset / kBlock * kBlock};
+  const auto take = [&](const std::string& block) {
+    const std::uint64_t from = std::max(range.offset, id.offset) - id.offset;
+    const std::uint64_t to = std::min<std::uint64_t>(end - id.offset, block.size());
     result.append(block, static_cast<std::size_t>(from), static_cast<std::size_t>(to - from));
+    id.offset += kBlock;
   };
-  for (std::uint64_t offset = range.offset / kBlock * kBlock; offset < end;) {
-    if (const Block block = find({name, offset}, block_bytes(object_bytes, offset))) {
-      take(*block, offset);
-      offset += kBlock;
+  while (id.offset < end) {
+    if (const Block block = find(id, block_bytes(object_bytes, id.offset))) {
+      if (observer != nullptr) observer->found(key, id.offset);
+      take(*block);
       continue;
     }
-    std::uint64_t missing_end = offset + kBlock;
-    Block next;
-    while (missing_end < end) {
-      next = find({name, missing_end}, block_bytes(object_bytes, missing_end));
-      if (next) break;
-      missing_end += kBlock;
-    }
-    for (const Block& block : TRY(fetch(name, object_bytes, offset, missing_end))) {
-      take(*block, offset);
-      offset += kBlock;
-    }
-    if (next) {  // Found already, so it is not looked for again.
-      take(*next, offset);
-      offset += kBlock;
-    }
+    for (const Block& block : TRY(bring({key, object_bytes}, id.offset, end, observer)))
+      take(*block);
   }
   return result;
-}
-
-Result<std::list<RangeCache::Block>> RangeCache::fetch(const std::string& key,
-                                                       std::uint64_t object_bytes,
-                                                       std::uint64_t begin, std::uint64_t end) {
-  if (auto refusal = refusal_()) return *std::move(refusal);
-  end = std::min(end, object_bytes);
-  const std::string bytes = TRY(store_.get(key, {begin, end - begin}));
-  std::list<Block> blocks;
-  for (std::uint64_t offset = begin; offset < end; offset += kBlock) {
-    auto block = std::make_shared<const std::string>(
-        bytes.substr(static_cast<std::size_t>(offset - begin),
-                     static_cast<std::size_t>(block_bytes(object_bytes, offset))));
-    files_->write({key, offset}, *block);
-    keep({key, offset}, block);
-    blocks.push_back(std::move(block));
-  }
-  const base::MutexLock lock(mutex_);
-  stats_.misses += blocks.size();
-  return blocks;
 }
 
 RangeCache::Block RangeCache::find(const BlockId& id, std::uint64_t size) {
@@ -104,14 +72,13 @@ RangeCache::Block RangeCache::find_any(const BlockId& id) {
   auto bytes = files_->read(id);
   if (!bytes) return nullptr;
   auto block = std::make_shared<const std::string>(std::move(*bytes));
-  keep(id, block);
   const base::MutexLock lock(mutex_);
+  keep(id, block);
   ++stats_.disk_hits;
   return block;
 }
 
 void RangeCache::keep(const BlockId& id, Block block) {
-  const base::MutexLock lock(mutex_);
   if (block->size() > limits_.memory_bytes || blocks_.contains(id)) return;
   while (stats_.memory_bytes + block->size() > limits_.memory_bytes) {
     drop(blocks_.find(uses_.back()));
@@ -136,6 +103,12 @@ void RangeCache::add(std::string_view key, std::string_view bytes) {
 }
 
 void RangeCache::forget(std::string_view key) {
+  {
+    const base::MutexLock lock(mutex_);
+    auto flight = flights_.lower_bound(BlockId{std::string(key), 0});
+    for (; flight != flights_.end() && flight->first.key == key; flight = flights_.erase(flight))
+      flight->second->is_forgotten = true;
+  }
   files_->forget(key);
   const base::MutexLock lock(mutex_);
   auto cached = blocks_.lower_bound(BlockId{std::string(key), 0});

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "base/stop_scope.h"
 #include "s3/bulk_delete.h"
 #include "s3/checksum.h"
 #include "s3/curl_client.h"
@@ -100,7 +101,9 @@ template <typename T>
 Result<T> S3ObjectStore::finish(std::string_view operation, std::string_view key,
                                 Result<T> result) {
   if (result) return result;
-  if (result.error().code != ErrorCode::kNotFound) {
+  // A query that has its rows breaks off what it was reading ahead: nothing is wrong with the
+  // store.
+  if (result.error().code != ErrorCode::kNotFound && !base::must_stop()) {
     errors_.fetch_add(1, std::memory_order_relaxed);
   }
   return std::move(result).error().in(fmt::format("S3 {} {}", operation, key));

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <chrono>
+#include <iterator>
 #include <utility>
 
 #include "storage/object_source.h"
@@ -55,17 +56,31 @@ Result<std::shared_ptr<const segment::SegmentReader>> SegmentOpener::open(
   }
   const auto reader = *std::move(opened);
   if (unopened_.erase(entry.object_key) > 0) damaged_.erase(entry.object_key);
-  if (const auto old = by_id_.find(entry.id); old != by_id_.end()) {
-    recent_.erase(old->second);
-    by_id_.erase(old);
-  }
-  recent_.push_front({.id = entry.id, .object_key = entry.object_key, .reader = reader});
+  if (const auto old = by_id_.find(entry.id); old != by_id_.end()) drop(old->second);
+  std::size_t chunks = 0;
+  for (const segment::RowGroup& group : reader->footer().row_groups) chunks += group.columns.size();
+  recent_.push_front(
+      {.id = entry.id, .object_key = entry.object_key, .reader = reader, .chunks = chunks});
   by_id_[entry.id] = recent_.begin();
-  if (recent_.size() > kReadersMax) {
-    by_id_.erase(recent_.back().id);
-    recent_.pop_back();
-  }
+  chunks_ += chunks;
+  while (is_overfull()) drop(std::prev(recent_.end()));
   return reader;
+}
+
+bool SegmentOpener::is_open(const metadata::SegmentEntry& entry) const {
+  const base::MutexLock lock(mutex_);
+  return by_id_.contains(entry.id);
+}
+
+bool SegmentOpener::is_overfull() const {
+  return recent_.size() > kReadersMax &&
+         (remote_ == nullptr || recent_.size() > kRemoteReadersMax || chunks_ > kRemoteChunksMax);
+}
+
+void SegmentOpener::drop(std::list<Open>::iterator open) {
+  chunks_ -= open->chunks;
+  by_id_.erase(open->id);
+  recent_.erase(open);
 }
 
 Error SegmentOpener::failed(Error error, std::string_view object_key, bool is_staged) {

@@ -14,6 +14,7 @@
 #include "base/mutex.h"
 #include "base/result.h"
 #include "metadata/state.h"
+#include "scan/remote_segments.h"
 #include "segment/byte_source.h"
 #include "segment/number_dictionaries.h"
 #include "segment/segment_reader.h"
@@ -31,15 +32,27 @@ using ForgetBytes = std::function<bool(std::string_view object_key)>;
 class SegmentOpener {
  public:
   static constexpr std::size_t kReadersMax = 256;
+  // Readers of remote segments hold no file and cost a request. More of them are kept, as long as
+  // their footers together describe no more chunks than this (some 64 MB).
+  static constexpr std::size_t kRemoteReadersMax = 8192;
+  static constexpr std::size_t kRemoteChunksMax = 400'000;
 
-  // `clock` outlives it.
+  // `clock` and `remote` outlive it. `remote`: where `open_bytes` has its bytes from; null if they
+  // are in files or memory.
   explicit SegmentOpener(OpenBytes open_bytes, ForgetBytes forget_bytes = {},
-                         const base::Clock& clock = base::real_clock())
-      : open_bytes_(std::move(open_bytes)), forget_bytes_(std::move(forget_bytes)), clock_(clock) {}
+                         const base::Clock& clock = base::real_clock(),
+                         RemoteSegments* remote = nullptr)
+      : open_bytes_(std::move(open_bytes)),
+        forget_bytes_(std::move(forget_bytes)),
+        clock_(clock),
+        remote_(remote) {}
 
   // Errors: kCorruption (also when the object is not the segment of the manifest), the source's.
   Result<std::shared_ptr<const segment::SegmentReader>> open(const metadata::SegmentEntry& entry)
       EXCLUDES(mutex_);
+
+  bool is_open(const metadata::SegmentEntry& entry) const EXCLUDES(mutex_);
+  RemoteSegments* remote() const { return remote_; }
 
   // What a query is told that met this error in a segment. Damage is noted; that of cached bytes,
   // or bytes that changed on their way, only when they are fetched anew and damaged again.
@@ -58,6 +71,7 @@ class SegmentOpener {
     metadata::SegmentId id;
     std::string object_key;
     std::shared_ptr<const segment::SegmentReader> reader;
+    std::size_t chunks = 0;
   };
 
   Result<std::shared_ptr<const segment::SegmentReader>> open_anew(
@@ -65,11 +79,14 @@ class SegmentOpener {
   std::shared_ptr<const segment::SegmentReader> known(const metadata::SegmentEntry& entry)
       EXCLUDES(mutex_);
 
+  bool is_overfull() const REQUIRES(mutex_);
+  void drop(std::list<Open>::iterator open) REQUIRES(mutex_);
   bool is_fetched_anew(std::string_view object_key) REQUIRES(mutex_);
 
   const OpenBytes open_bytes_;
   const ForgetBytes forget_bytes_;
   const base::Clock& clock_;
+  RemoteSegments* const remote_;
   segment::NumberDictionaries dictionaries_;
   mutable base::Mutex mutex_;
   std::map<std::string, std::string> damaged_ GUARDED_BY(mutex_);
@@ -77,6 +94,7 @@ class SegmentOpener {
   std::map<std::string, base::Clock::Monotonic, std::less<>> forgotten_ GUARDED_BY(mutex_);
   std::list<Open> recent_ GUARDED_BY(mutex_);  // The one used last first.
   std::map<metadata::SegmentId, std::list<Open>::iterator> by_id_ GUARDED_BY(mutex_);
+  std::size_t chunks_ GUARDED_BY(mutex_) = 0;
 };
 
 }  // namespace lynxdb::scan

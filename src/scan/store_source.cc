@@ -9,10 +9,13 @@
 
 #include "base/mutex.h"
 #include "base/stop_scope.h"
+#include "execution/cpu_turns.h"
 #include "scan/newest_first.h"
+#include "scan/read_ahead.h"
 #include "scan/store_parts.h"
 #include "scan/unit.h"
 #include "scan/unit_scan.h"
+#include "scan/waves.h"
 
 namespace lynxdb::scan {
 namespace {
@@ -51,10 +54,13 @@ EventBatch without_order(EventBatch batch, bool wants_time) {
 class StoreSource final : public query::Source {
  public:
   StoreSource(storage::ReadView view, query::ScanRequest request, query::Execution& execution,
-              event::ScanCounters& counters, KeepOrder keep_order)
+              event::ScanCounters& counters, KeepOrder keep_order, const TimeRange& wave,
+              std::shared_ptr<FetchAccount> account)
       : view_(std::move(view)),
         request_(std::move(request)),
         keeps_order_(keep_order == KeepOrder::kYes),
+        wave_(wave),
+        account_(std::move(account)),
         scan_{.request = request_,
               .indexes = {},
               .view = view_,
@@ -66,6 +72,7 @@ class StoreSource final : public query::Source {
               .stopped = stopped_} {}
 
   Result<> plan(SegmentOpener& opener, std::vector<std::string> indexes);
+  std::uint64_t batches() const { return slices_.size(); }
 
   Result<std::optional<EventBatch>> next() override;
   void stop() override { stopped_.store(true, std::memory_order_relaxed); }
@@ -76,7 +83,12 @@ class StoreSource final : public query::Source {
 
  private:
   TimeRange visible(std::string_view index) const;
+  // What metadata alone tells is counted by the first wave.
+  event::ScanCounters& counted() {
+    return wave_.high_ns == kAllTime.high_ns ? scan_.counters : uncounted_;
+  }
   void look_at_units();
+  Result<> add_segments(SegmentOpener& opener);
   // Null: opened by `opener`.
   Result<> add_segment(SegmentOpener& opener, const storage::SegmentEntry& entry,
                        std::shared_ptr<const segment::SegmentReader> reader = nullptr);
@@ -94,6 +106,9 @@ class StoreSource final : public query::Source {
   SegmentOpener* opener_ = nullptr;  // Once planned.
   const query::ScanRequest request_;
   const bool keeps_order_;
+  const TimeRange wave_;  // Other events are left to other sources.
+  const std::shared_ptr<FetchAccount> account_;
+  event::ScanCounters uncounted_;
   FindingsRoom findings_room_;
   PlaceColumns places_;
   std::atomic<bool> stopped_{false};
@@ -104,6 +119,7 @@ class StoreSource final : public query::Source {
   std::vector<TimeSlice> slices_;
   std::atomic<std::size_t> next_slice_{0};
   std::atomic<std::uint64_t> events_{0};
+  std::optional<ReadAhead> ahead_;  // Last: it uses much of the above.
 };
 
 // Of an index: the query's range, without what has expired.
@@ -116,7 +132,7 @@ TimeRange StoreSource::visible(std::string_view index) const {
 Result<> StoreSource::add_segment(SegmentOpener& opener, const storage::SegmentEntry& entry,
                                   std::shared_ptr<const segment::SegmentReader> reader) {
   if (!is_in_window(entry, request_)) return {};
-  event::ScanCounters& counters = scan_.counters;
+  event::ScanCounters& counters = counted();
   ++counters.segments_total;
   if (!scan_.wants_index(entry.index)) {
     skip(counters.segments_skipped, event::Skip::kIndex);
@@ -127,6 +143,7 @@ Result<> StoreSource::add_segment(SegmentOpener& opener, const storage::SegmentE
     skip(counters.segments_skipped, event::Skip::kTime);
     return {};
   }
+  if (overlap(wave_, {entry.time_min_ns, entry.time_max_ns}).is_empty()) return {};
   const bool is_staged = reader != nullptr;
   if (!is_staged) {
     auto opened = opener.open(entry);
@@ -137,12 +154,14 @@ Result<> StoreSource::add_segment(SegmentOpener& opener, const storage::SegmentE
   if (sample_.size() < kSampleSegments) sample_.push_back(reader);
   for (std::size_t i = 0; i < footer.row_groups.size(); ++i) {
     const segment::RowGroup& group = footer.row_groups[i];
-    ++counters.row_groups_total;
-    const TimeRange time = overlap(range, {group.time_min_ns, group.time_max_ns});
+    const TimeRange in_wave = overlap(wave_, {group.time_min_ns, group.time_max_ns});
+    if (in_wave.is_empty()) continue;
+    ++scan_.counters.row_groups_total;
+    const TimeRange time = overlap(range, in_wave);
     if (time.is_empty()) {
-      skip(counters.row_groups_skipped, event::Skip::kTime);
+      skip(scan_.counters.row_groups_skipped, event::Skip::kTime);
     } else if (const auto why = skip_row_group(footer, group, request_)) {
-      skip(counters.row_groups_skipped, *why);
+      skip(scan_.counters.row_groups_skipped, *why);
     } else {
       units_.push_back({.time = time,
                         .rows = group.rows,
@@ -155,18 +174,36 @@ Result<> StoreSource::add_segment(SegmentOpener& opener, const storage::SegmentE
   return {};
 }
 
+Result<> StoreSource::add_segments(SegmentOpener& opener) {
+  std::vector<metadata::SegmentPtr> remote;
+  if (opener.remote() != nullptr) remote = wanted_segments(view_, scan_.indexes, request_);
+  std::erase_if(remote, [&](const metadata::SegmentPtr& entry) {
+    return overlap(wave_, {entry->time_min_ns, entry->time_max_ns}).is_empty();
+  });
+  const FetchScope fetching(*account_);
+  FootersAhead footers(opener, std::move(remote), *account_, [this] { return must_stop(); });
+  for (const auto& [id, entry] : view_.state().segments) {
+    if (!request_.wants_segment(id.value())) continue;
+    TRY(scan_.execution.cancellation.check());
+    footers.advance_to(*entry);
+    TRY(add_segment(opener, *entry));
+  }
+  return {};
+}
+
 void StoreSource::add_tail(const storage::TailBatchPtr& tail) {
   const auto& window = request_.window;
   if (window && !window->overlaps(tail->partition.value(), tail->base_offset, tail->end_offset()))
     return;
-  ++scan_.counters.tail_batches_total;
+  ++counted().tail_batches_total;
   // Rows of several indexes with borders of their own: the widest of these.
   TimeRange range = visible({});
   for (const std::string& index : scan_.indexes)
     range.low_ns = std::min(range.low_ns, visible(index).low_ns);
   const TimeRange time = overlap(range, {tail->time_min_ns, tail->time_max_ns});
-  if (time.is_empty()) return skip(scan_.counters.tail_batches_skipped, event::Skip::kTime);
-  units_.push_back({.time = time, .rows = tail->rows, .tail = tail});
+  if (time.is_empty()) return skip(counted().tail_batches_skipped, event::Skip::kTime);
+  if (const TimeRange in_wave = overlap(wave_, time); !in_wave.is_empty())
+    units_.push_back({.time = in_wave, .rows = tail->rows, .tail = tail});
 }
 
 // Row groups of ordinary logs are many, and much alike: their names are not looked at.
@@ -204,11 +241,7 @@ Result<> StoreSource::plan(SegmentOpener& opener, std::vector<std::string> index
   const base::StopScope scope(asks);
   opener_ = &opener;
   scan_.indexes = std::move(indexes);
-  for (const auto& [id, entry] : view_.state().segments) {
-    if (!request_.wants_segment(id.value())) continue;
-    TRY(scan_.execution.cancellation.check());
-    TRY(add_segment(opener, *entry));
-  }
+  TRY(add_segments(opener));
   if (request_.wants_unflushed()) {
     for (const storage::StagedSegmentPtr& staged : view_.staged())
       TRY(add_segment(opener, staged->entry(), staged->reader()));
@@ -234,6 +267,9 @@ Result<> StoreSource::plan(SegmentOpener& opener, std::vector<std::string> index
   findings_ = std::vector<UnitFindings>(units_.size());
   for (const TimeSlice& slice : slices_)
     for (const std::uint32_t i : slice.units) findings_[i].expect_slice();
+  if (opener.remote() != nullptr)
+    ahead_.emplace(*opener.remote(), request_, units_, slices_, *account_,
+                   [this] { return must_stop(); });
   return {};
 }
 
@@ -264,6 +300,7 @@ Result<EventBatch> StoreSource::scan_slice(const TimeSlice& slice) {
       return opener_->failed(std::move(scanned).error(), unit.object_key, unit.is_staged);
     EventBatch part = TRY(std::move(scanned));
     findings_[i].slice_done(findings_room_);
+    if (ahead_) ahead_->scanned(i, part.rows() > 0);
     if (part.rows() > 0) parts.push_back(std::move(part));
   }
   if (parts.empty()) return EventBatch();
@@ -282,6 +319,9 @@ Result<std::optional<EventBatch>> StoreSource::next() {
   if (slice >= slices_.size()) return std::optional<EventBatch>();
   const auto asks = [this] { return must_stop(); };
   const base::StopScope scope(asks);
+  query::TurnScope::take();
+  const FetchScope fetching(*account_);
+  if (ahead_) ahead_->begin_slice(slice);
   Result<EventBatch> scanned = scan_slice(slices_[slice]);
   const query::Cancellation& cancellation = scan_.execution.cancellation;
   // Who waited for the object store until the time was over is told of the store.
@@ -312,8 +352,24 @@ Result<query::SourcePtr> open_store_source(storage::ReadView view, SegmentOpener
                                            const query::ScanRequest& request,
                                            query::Execution& execution,
                                            event::ScanCounters& counters, KeepOrder keep_order) {
-  auto source =
-      std::make_shared<StoreSource>(std::move(view), request, execution, counters, keep_order);
+  std::vector<metadata::SegmentPtr> unopened;
+  if (opener.remote() != nullptr && !request.any_order)
+    unopened = wanted_segments(view, indexes, request);
+  std::erase_if(unopened,
+                [&](const metadata::SegmentPtr& entry) { return opener.is_open(*entry); });
+  auto account = std::make_shared<FetchAccount>(counters);
+  if (std::vector<TimeRange> waves = cut_into_waves(unopened); waves.size() > 1) {
+    return open_in_waves(std::move(waves), [=, &opener, &execution, &counters](TimeRange wave) {
+      const auto source = std::make_shared<StoreSource>(view, request, execution, counters,
+                                                        keep_order, wave, account);
+      return Wave{source, [=, &opener]() -> Result<std::uint64_t> {
+                    TRY(source->plan(opener, indexes));
+                    return source->batches();
+                  }};
+    });
+  }
+  auto source = std::make_shared<StoreSource>(std::move(view), request, execution, counters,
+                                              keep_order, kAllTime, std::move(account));
   TRY(source->plan(opener, std::move(indexes)));
   return query::SourcePtr(std::move(source));
 }

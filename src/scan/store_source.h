@@ -33,8 +33,8 @@ std::vector<std::string> select_indexes(const std::set<std::string>& known,
 enum class KeepOrder : std::uint8_t { kNo, kYes };
 
 // Opens the segments that may hold events for `request` (their footers) and gives a source over
-// them and the tail. `opener`, `counters` and `execution` outlive the source.
-// Errors: those of SegmentOpener::open.
+// them and the tail; remote segments may be opened only when it gets to them (waves.h). `opener`,
+// `counters` and `execution` outlive the source. Errors: those of SegmentOpener::open.
 Result<query::SourcePtr> open_store_source(storage::ReadView view, SegmentOpener& opener,
                                            const std::vector<spl2::SourceName>& names,
                                            const query::ScanRequest& request,

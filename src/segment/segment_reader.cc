@@ -165,6 +165,11 @@ Result<EventBatch> SegmentReader::read_rows(std::size_t row_group,
   return decode(row_group, TRY(read_chunks(row_group, fields)), fields, &rows);
 }
 
+std::vector<ByteRange> SegmentReader::ranges(std::size_t row_group,
+                                             std::span<const std::string> fields) const {
+  return ranges_of(chunks_for(footer_, group_at(row_group), fields));
+}
+
 std::vector<std::string> SegmentReader::field_names(std::size_t row_group) const {
   std::vector<std::string> names;
   for (const ColumnChunk& chunk : group_at(row_group).columns)

@@ -50,6 +50,8 @@ class SegmentReader {
   // The same of the rows named (ascending).
   Result<event::EventBatch> read_rows(std::size_t row_group, std::span<const std::string> fields,
                                       const RowIds& rows) const;
+  // Where the chunks lie that these two read.
+  std::vector<ByteRange> ranges(std::size_t row_group, std::span<const std::string> fields) const;
   // Names of the columns that the row group has, built-in and others, in the footer's order.
   std::vector<std::string> field_names(std::size_t row_group) const;
 

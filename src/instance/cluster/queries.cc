@@ -9,6 +9,7 @@ namespace {
 
 gather::ShareRunnerOptions share_runner_options(const config::ServerConfig& config) {
   return {.threads = std::max(1U, std::thread::hardware_concurrency()),
+          .running_max = config.cluster.max_concurrent_shard_queries,
           .memory_bytes = config.query.global_query_pool_bytes,
           .spill_directory = config.query.spill_dir,
           .spill_bytes_max = config.query.max_temp_dir_bytes};
@@ -20,14 +21,16 @@ Queries::Queries(const config::ServerConfig& config, ObjectAccess& objects,
                  cluster::ClusterMetadata& metadata, Copies& copies)
     : segments_(
           [&objects](const metadata::SegmentEntry& entry) { return objects.open_bytes(entry); },
-          [&objects](std::string_view object_key) { return objects.forget(object_key); }),
+          [&objects](std::string_view object_key) { return objects.forget(object_key); },
+          base::real_clock(), objects.remote()),
       shares_(segments_, share_runner_options(config)),
       pictures_(metadata, copies.calls(), copies.leaders(), config.cluster.node_id),
       reader_(pictures_, copies.store(), segments_, config) {
   copies.leaders().set_share_runner(
       [this](const auto& tail, const std::string& request, cluster::Deadline deadline,
              const cluster::ShareOutput& out) { return shares_.run(tail, request, deadline, out); },
-      config.cluster.max_concurrent_shard_queries);
+      // The runner has as many places for live tails as for queries.
+      2 * config.cluster.max_concurrent_shard_queries);
 }
 
 }  // namespace lynxdb::instance

@@ -76,7 +76,8 @@ Result<> Standalone::open(config::ServerConfig config, StartOptions start) {
   TRY(settle_level(config));
   segments_ = std::make_unique<scan::SegmentOpener>(
       [this](const metadata::SegmentEntry& entry) { return access_->open_bytes(entry); },
-      [this](std::string_view object_key) { return access_->forget(object_key); });
+      [this](std::string_view object_key) { return access_->forget(object_key); },
+      base::real_clock(), access_->remote());
   sink_ = std::make_unique<StoreSink>(*store_, append_to(*store_));
   reader_ = std::make_unique<StoreReader>(*store_, *segments_);
   if (const std::string name = objects_name(config.storage); !name.empty()) {

@@ -125,7 +125,7 @@ class TailSession : TailParts {
                                                      query::LogWindow window) {
     if (const auto& caller = stream.request().caller)
       view = restricted_view(std::move(view), *caller);
-    query::QueryOptions options = service.query_options(*view);
+    query::QueryOptions options = service.tail_options(*view);
     options.cancellation = &stream.cancellation();
     options.now_ns = cursor_.now_ms * kMsNs;
     if (cursor_.is_catching_up)

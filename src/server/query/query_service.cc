@@ -46,6 +46,11 @@ void write_stats(event::JsonWriter& out, const QueryView& view, std::uint64_t sp
   out.member("rows_read", counters.rows_read.load());
   out.member("bytes_read", counters.bytes_read.load());
   out.member("spilled_bytes", spilled_bytes);
+  out.name("object_store").begin_object();
+  out.member("requests", counters.fetch_requests.load());
+  out.member("bytes", counters.fetch_bytes.load());
+  out.member("cache_hits", counters.fetch_cache_hits.load());
+  out.member("wait_ms", counters.fetch_wait_us.load() / 1000).end_object();
   if (const auto work = view.work(); !work.empty()) write_nodes(out, work);
   out.end_object();
 }
@@ -155,6 +160,7 @@ Result<std::unique_ptr<query::RunningQuery>> QueryContext::start(
   QueryView* view = TRY(this->view());
   query::QueryOptions options = service_.query_options(*view);
   options.cancellation = &job_.cancellation;
+  options.cpu = &job_.cpu;
   options.now_ns = now_ns_;
   options.from_ns = bounds.from_ns;
   options.to_ns = bounds.to_ns;
@@ -230,8 +236,10 @@ QueryService::QueryService(EventReader& reader, Activities& activities, const ba
       activities_(activities),
       clock_(clock),
       memory_(pool_bytes),
+      tail_memory_(pool_bytes / 4),
       limits_(limits),
-      pool_(limits.running_max, limits.waiting_max) {}
+      pool_(limits.running_max, limits.waiting_max,
+            [this] { return memory_.used_bytes() < memory_.limit_bytes() / 2; }) {}
 
 void QueryService::set_limits(QueryLimits limits) {
   pool_.set_limits(limits.running_max, limits.waiting_max);
@@ -262,6 +270,12 @@ query::QueryOptions QueryService::query_options(const QueryView& view) {
   options.spill_bytes_max = limits.spill_bytes_max;
   options.newest_first = true;
   options.describes_shards = view.spreads();
+  return options;
+}
+
+query::QueryOptions QueryService::tail_options(const QueryView& view) {
+  query::QueryOptions options = query_options(view);
+  options.memory_pool = &tail_memory_;
   return options;
 }
 

@@ -168,10 +168,11 @@ class QueryService {
   void submit_job(const ExchangePtr& exchange, Activity::About about,
                   std::function<Result<>(QueryContext&)> work);
 
-  // For queries that run elsewhere than on the pool, within the same limits of memory.
+  // For live tails. They take no place on the pool and no turns, and have memory of their own: a
+  // quarter of what queries have.
   EventReader& reader() { return reader_; }
   spl2::ParseOptions parse_options(const std::string& zone) const;
-  query::QueryOptions query_options(const QueryView& view);
+  query::QueryOptions tail_options(const QueryView& view);
 
   // The answer to an error that a query met, which is counted.
   Response failure(const Error& error);
@@ -188,6 +189,7 @@ class QueryService {
 
  private:
   friend class QueryContext;
+  query::QueryOptions query_options(const QueryView& view);
   ApiError refusal(QueryJob::Refusal why);
   // `refuse` is called in the place of `work`, and when the activity is cancelled.
   QueryJobPtr make_job(const ActivityPtr& activity, const Request& request,
@@ -202,6 +204,7 @@ class QueryService {
   SlowQuery slow_query_;
   std::function<void(const Error&)> store_failure_;
   base::MemoryBudget memory_;
+  base::MemoryBudget tail_memory_;
   mutable base::Mutex mutex_;
   QueryLimits limits_ GUARDED_BY(mutex_);
   QueryPool pool_;  // Last: its jobs use all of the above.

@@ -1,0 +1,31 @@
+// Which bytes of its segment the scan of a row group (unit_scan.h) will read, for who fetches them
+// ahead. A wrong guess costs time, and changes no answer.
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "base/result.h"
+#include "execution/scan_request.h"
+#include "io/range_cache.h"
+#include "scan/unit.h"
+
+namespace lynxdb::scan {
+
+inline io::RangeCache::Object object_of(const Unit& unit) {
+  return {unit.object_key, unit.reader->size_bytes()};
+}
+
+// Whether some columns are read only where rows pass.
+bool picks_rows(const query::ScanRequest& request);
+
+// The text index, if it is asked.
+std::optional<io::ByteRange> index_range(const Unit& unit, const query::ScanRequest& request);
+// Asks it. False: no column is read. Errors: the reader's.
+Result<bool> index_may_have_rows(const Unit& unit, const query::ScanRequest& request);
+
+// The columns that decide first which rows pass; `with_rest`: and those read of such rows.
+std::vector<io::ByteRange> column_ranges(const Unit& unit, const query::ScanRequest& request,
+                                         bool with_rest);
+
+}  // namespace lynxdb::scan

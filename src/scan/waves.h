@@ -1,0 +1,34 @@
+// A scan that goes newest first may be over after a few rows. Where it takes a request to open a
+// segment, it is planned in waves: stretches of time with more and more segments, each opened when
+// the one before has been read.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <limits>
+#include <vector>
+
+#include "base/result.h"
+#include "execution/operator.h"
+#include "metadata/state.h"
+#include "scan/unit.h"
+
+namespace lynxdb::scan {
+
+inline constexpr TimeRange kAllTime{std::numeric_limits<std::int64_t>::min(),
+                                    std::numeric_limits<std::int64_t>::max()};
+
+// Newest first; together they are kAllTime. A single one where `unopened` are few.
+std::vector<TimeRange> cut_into_waves(const std::vector<metadata::SegmentPtr>& unopened);
+
+struct Wave {
+  query::SourcePtr source;
+  // Before the first batch is asked for; gives their number. Ends soon after source->stop().
+  std::function<Result<std::uint64_t>()> plan;
+};
+
+// The batches of all waves, numbered through. The first wave is planned here. Errors: its plan's.
+Result<query::SourcePtr> open_in_waves(std::vector<TimeRange> times,
+                                       std::function<Wave(const TimeRange&)> make);
+
+}  // namespace lynxdb::scan
