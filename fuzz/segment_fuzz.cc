@@ -55,7 +55,7 @@ void check_segment(const std::string& bytes) {
     if (some) touch(*some);
     for (const std::string& field : (*reader)->field_names(i)) {
       const FieldExcerpt excerpt{field, kPattern};
-      const auto part = (*reader)->read(i, std::span(&field, 1), nullptr, &excerpt);
+      const auto part = (*reader)->read(i, std::span(&field, 1), &excerpt);
       if (part) touch(*part);
     }
     for (const std::string& literal : kLiterals) {

@@ -132,7 +132,7 @@ TEST(Excerpts, HaveTheFirstMatchOfTheWholeText) {
       if (!runs) continue;
       const segment::FieldExcerpt excerpt{"message", *runs};
       const std::vector<std::string> wanted = {"message", "user"};
-      const auto read = segment::decode_row_group(named, wanted, nullptr, nullptr, &excerpt);
+      const auto read = segment::decode_row_group(named, wanted, nullptr, &excerpt);
       ASSERT_TRUE(read) << read.error().message;
       const Column& whole = **batch.find("message");
       const Column& parts = **read->find("message");

@@ -16,7 +16,6 @@
 #include "metadata/state.h"
 #include "scan/remote_segments.h"
 #include "segment/byte_source.h"
-#include "segment/number_dictionaries.h"
 #include "segment/segment_reader.h"
 
 namespace lynxdb::scan {
@@ -63,9 +62,6 @@ class SegmentOpener {
   // opened.
   std::map<std::string, std::string> damaged() const EXCLUDES(mutex_);
 
-  // For all scans over these segments.
-  segment::NumberDictionaries& dictionaries() { return dictionaries_; }
-
  private:
   struct Open {
     metadata::SegmentId id;
@@ -87,7 +83,6 @@ class SegmentOpener {
   const ForgetBytes forget_bytes_;
   const base::Clock& clock_;
   RemoteSegments* const remote_;
-  segment::NumberDictionaries dictionaries_;
   mutable base::Mutex mutex_;
   std::map<std::string, std::string> damaged_ GUARDED_BY(mutex_);
   std::set<std::string, std::less<>> unopened_ GUARDED_BY(mutex_);  // Of those: nothing was read.

@@ -118,8 +118,7 @@ class RowGroupSurvivors final : public Survivors {
   RowGroupSurvivors(const Unit& unit, RowSet rows, EventBatch known, const UnitScan& scan)
       : Survivors(std::move(rows), scan.places, std::move(known)),
         unit_(unit),
-        counters_(scan.counters),
-        dictionaries_(scan.dictionaries) {
+        counters_(scan.counters) {
     if (const auto& excerpt = scan.request.excerpt) excerpt_ = {excerpt->field, excerpt->pattern};
   }
 
@@ -127,9 +126,9 @@ class RowGroupSurvivors final : public Survivors {
   Result<EventBatch> read(std::span<const std::string> fields, RowSet& rows) override {
     const segment::Footer& footer = unit_.reader->footer();
     const bool whole = rows.is_all_of(footer.row_groups[unit_.row_group].rows);
-    EventBatch batch = TRY(whole ? unit_.reader->read(unit_.row_group, fields, dictionaries_,
-                                                      excerpt_ ? &*excerpt_ : nullptr)
-                                 : unit_.reader->read_rows(unit_.row_group, fields, rows.list()));
+    EventBatch batch =
+        TRY(whole ? unit_.reader->read(unit_.row_group, fields, excerpt_ ? &*excerpt_ : nullptr)
+                  : unit_.reader->read_rows(unit_.row_group, fields, rows.list()));
     // Every event of a segment has the segment's index.
     if (std::find(fields.begin(), fields.end(), event::kIndex) != fields.end() &&
         batch.find(event::kIndex) == nullptr) {
@@ -168,7 +167,6 @@ class RowGroupSurvivors final : public Survivors {
 
   const Unit& unit_;
   event::ScanCounters& counters_;
-  segment::NumberDictionaries* dictionaries_;
   std::optional<segment::FieldExcerpt> excerpt_;
 };
 

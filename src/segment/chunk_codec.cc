@@ -125,12 +125,11 @@ Result<std::vector<std::string>> ChunkReader::needs() const {
   return TRY(take_head(in)).needs;
 }
 
-Result<ColumnPtr> ChunkReader::column(const EventBatch* siblings,
-                                      NumberDictionaries* dictionaries) const {
+Result<ColumnPtr> ChunkReader::column(const EventBatch* siblings) const {
   base::ByteReader in(content_);
   const Head head = TRY(take_head(in));
   const std::vector<ColumnPtr> columns = TRY(needed(head, rows_, siblings));
-  return whole(in, take_column(in, rows_, std::nullopt, columns, dictionaries));
+  return whole(in, take_column(in, rows_, std::nullopt, columns));
 }
 
 Result<ColumnPtr> ChunkReader::excerpts(const base::RunPattern& pattern,

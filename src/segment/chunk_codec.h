@@ -31,7 +31,6 @@ namespace lynxdb::segment {
 class LiteralQuery;  // encoding/text_hits.h
 struct Stretch;
 struct TextHits;
-class NumberDictionaries;  // number_dictionaries.h
 
 // The most rows of one chunk; decoders refuse more, encoders must not be asked.
 inline constexpr std::size_t kChunkRowsMax = 1U << 20U;
@@ -87,11 +86,8 @@ class ChunkReader {
   Result<std::vector<std::string>> needs() const;
 
   // All rows. A chunk of repeated strings gives a kDictionary column: filters and groups can work
-  // on its codes. `siblings` must have the columns of needs(), with rows() rows. With
-  // `dictionaries` texts that differ in a number alone may come as a column over one of these,
-  // whose entries are more than the rows.
-  Result<event::ColumnPtr> column(const event::EventBatch* siblings = nullptr,
-                                  NumberDictionaries* dictionaries = nullptr) const;
+  // on its codes. `siblings` must have the columns of needs(), with rows() rows.
+  Result<event::ColumnPtr> column(const event::EventBatch* siblings = nullptr) const;
 
   // All rows, of texts no more than what a search for `pattern` has to see; null when that would be
   // no less. `siblings`: as text_hits, for pattern.first; `fetch`: gives a column of needs() by

@@ -63,8 +63,7 @@ Result<ChunkReader> open_chunk(const NamedChunk& chunk, Column::Owner owner) {
 // Decodes columns and those that they need, each once.
 class Decoding {
  public:
-  Decoding(Column::Owner owner, Wanted wanted, NumberDictionaries* dictionaries)
-      : owner_(std::move(owner)), wanted_(wanted), dictionaries_(dictionaries) {}
+  Decoding(Column::Owner owner, Wanted wanted) : owner_(std::move(owner)), wanted_(wanted) {}
 
   Result<void> add(const NamedChunk& chunk) {
     Result<ChunkReader> reader = open_chunk(chunk, owner_);
@@ -95,8 +94,8 @@ class Decoding {
     for (const std::string& needed : TRY(entry.reader.needs())) {
       siblings.set(needed, TRY(column(needed, depth + 1)));
     }
-    Result<ColumnPtr> column = wanted_ ? entry.reader.rows_at(*wanted_, &siblings)
-                                       : entry.reader.column(&siblings, dictionaries_);
+    Result<ColumnPtr> column =
+        wanted_ ? entry.reader.rows_at(*wanted_, &siblings) : entry.reader.column(&siblings);
     if (!column) return std::move(column).error().in(name);
     entry.column = *column;
     return column;
@@ -110,7 +109,6 @@ class Decoding {
 
   Column::Owner owner_;
   Wanted wanted_;
-  NumberDictionaries* dictionaries_;
   std::optional<std::size_t> rows_;
   std::map<std::string, Entry, std::less<>> entries_;
 };
@@ -191,9 +189,9 @@ Result<ColumnPtr> Decoding::excerpt(const FieldExcerpt& excerpt,
 }
 
 Result<EventBatch> decode(std::span<const NamedChunk> chunks, std::span<const std::string> wanted,
-                          const Column::Owner& owner, Wanted rows, NumberDictionaries* dictionaries,
+                          const Column::Owner& owner, Wanted rows,
                           const FieldExcerpt* excerpt = nullptr) {
-  Decoding decoding(owner, rows, dictionaries);
+  Decoding decoding(owner, rows);
   for (const NamedChunk& chunk : chunks) TRY(decoding.add(chunk));
   if (rows && !rows->empty()) LYNXDB_CHECK(rows->back() < decoding.stored_rows());
   EventBatch batch(decoding.rows());
@@ -239,14 +237,14 @@ std::vector<EncodedChunk> encode_row_group(const EventBatch& batch, Compression 
 
 Result<EventBatch> decode_row_group(std::span<const NamedChunk> chunks,
                                     std::span<const std::string> wanted, const Column::Owner& owner,
-                                    NumberDictionaries* dictionaries, const FieldExcerpt* excerpt) {
-  return decode(chunks, wanted, owner, std::nullopt, dictionaries, excerpt);
+                                    const FieldExcerpt* excerpt) {
+  return decode(chunks, wanted, owner, std::nullopt, excerpt);
 }
 
 Result<EventBatch> decode_row_group(std::span<const NamedChunk> chunks,
                                     std::span<const std::string> wanted, const Column::Owner& owner,
                                     std::span<const std::uint32_t> rows) {
-  return decode(chunks, wanted, owner, rows, nullptr);
+  return decode(chunks, wanted, owner, rows);
 }
 
 Result<std::vector<std::uint32_t>> rows_that_may_hold(std::span<const NamedChunk> chunks,

@@ -34,13 +34,12 @@ struct NamedChunk {
 };
 
 // The columns `wanted`, in their order. `chunks` holds theirs and all that these need, directly or
-// not. With `rows` (each above the one before): only these. `dictionaries`: as ChunkReader::column.
+// not. With `rows` (each above the one before): only these.
 // A wanted name without a chunk is left out. Errors: kCorruption, also when chunks disagree about
 // the number of rows, need each other in a circle, or need one that is not there.
 Result<event::EventBatch> decode_row_group(std::span<const NamedChunk> chunks,
                                            std::span<const std::string> wanted,
                                            const event::Column::Owner& owner,
-                                           NumberDictionaries* dictionaries = nullptr,
                                            const FieldExcerpt* excerpt = nullptr);
 Result<event::EventBatch> decode_row_group(std::span<const NamedChunk> chunks,
                                            std::span<const std::string> wanted,

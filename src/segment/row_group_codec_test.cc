@@ -176,7 +176,7 @@ TEST(RowGroupDecoding, EndsEarlyWhereNobodyWaits) {
   const std::vector<NamedChunk> all = named(batch, chunks);
   const auto decode = [&](const auto& asks) {
     const base::StopScope scope(asks);
-    return decode_row_group(all, names_of(batch), nullptr, nullptr);
+    return decode_row_group(all, names_of(batch), nullptr);
   };
   std::size_t asked = 0;
   ASSERT_TRUE(decode([&] { return ++asked == 0; }).has_value());

@@ -42,10 +42,9 @@ class SegmentReader {
   // --- Columns of one row group (0 <= row_group < footer().row_groups.size()).
 
   // The fields named, in that order, of all rows; names that the row group lacks are left out.
-  // Reads the chunks named (and those they need), joined where they lie close. `dictionaries`: as
-  // ChunkReader::column; `excerpt`: as decode_row_group.
+  // Reads the chunks named (and those they need), joined where they lie close. `excerpt`: as
+  // decode_row_group.
   Result<event::EventBatch> read(std::size_t row_group, std::span<const std::string> fields,
-                                 NumberDictionaries* dictionaries = nullptr,
                                  const FieldExcerpt* excerpt = nullptr) const;
   // The same of the rows named (ascending).
   Result<event::EventBatch> read_rows(std::size_t row_group, std::span<const std::string> fields,
@@ -89,7 +88,6 @@ class SegmentReader {
   // `rows`: null for all.
   Result<event::EventBatch> decode(std::size_t row_group, const Chunks& chunks,
                                    std::span<const std::string> fields, const RowIds* rows,
-                                   NumberDictionaries* dictionaries = nullptr,
                                    const FieldExcerpt* excerpt = nullptr) const;
 
   std::shared_ptr<ByteSource> source_;

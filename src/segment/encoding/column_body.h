@@ -26,7 +26,6 @@
 #include "segment/encoding/siblings.h"
 #include "segment/encoding/templates.h"
 #include "segment/encoding/text_hits.h"
-#include "segment/number_dictionaries.h"
 
 namespace lynxdb::segment {
 
@@ -54,12 +53,10 @@ void put_column(const event::Column& column, const BodyOptions& options, std::st
 // Which rows are wanted: all, or some in ascending order.
 using WantedRows = std::optional<std::span<const std::uint32_t>>;
 
-// Row i of `siblings` belongs to the i-th row wanted. `dictionaries`: as ChunkReader::column.
-// Errors: kCorruption.
+// Row i of `siblings` belongs to the i-th row wanted. Errors: kCorruption.
 Result<event::ColumnPtr> take_column(base::ByteReader& in, std::size_t rows,
                                      const WantedRows& wanted,
-                                     std::span<const event::ColumnPtr> siblings,
-                                     NumberDictionaries* dictionaries = nullptr);
+                                     std::span<const event::ColumnPtr> siblings);
 
 // The dictionary of a column of strings that has one; null for others.
 Result<event::ColumnPtr> take_dictionary(base::ByteReader& in, std::size_t rows,

@@ -63,7 +63,6 @@ class Templates::Impl {
                                              std::span<const TextHits* const> siblings,
                                              const FetchSibling& fetch,
                                              std::span<const std::uint32_t> rows) const;
-  Result<std::optional<NumberedValues>> numbered() const;
   Result<TextHits> hits(const LiteralQuery& query, Stretch stretch,
                         std::span<const TextHits* const> siblings,
                         std::span<const std::uint32_t> rows) const;
@@ -355,24 +354,6 @@ Result<std::optional<TextValues>> Templates::Impl::excerpts(
   return std::optional(TRY(render(codes, slots, {columns, rows}, &excerpts)));
 }
 
-Result<std::optional<NumberedValues>> Templates::Impl::numbered() const {
-  constexpr std::optional<NumberedValues> kOther;
-  if (templates_.size() != 1 || specs_.size() != 1 || !has_number(specs_[0].kind)) return kOther;
-  NumberedValues found{{"", specs_[0], ""}, {}};
-  bool behind = false;
-  for (const Part& part : templates_[0]) {
-    (behind ? found.texts.behind : found.texts.before) += part.literal;
-    if (part.slot == 0) continue;
-    if (behind) return kOther;
-    behind = true;
-  }
-  if (!behind) return kOther;
-  TRY(codes_.all());  // There is one code, but damage may hold others.
-  TRY(check_counts({codes_.size()}));
-  found.numbers = TRY(values_[0]->all()).numbers;
-  return std::optional(std::move(found));
-}
-
 // --- Searching -----------------------------------------------------------------------------------
 
 // What the parts of each template have in common: all but what slots of text and of hexadecimal
@@ -517,8 +498,6 @@ Result<std::optional<TextValues>> Templates::excerpts(const base::RunPattern& pa
                                                       std::span<const std::uint32_t> rows) const {
   return impl_->excerpts(pattern, siblings, fetch, rows);
 }
-
-Result<std::optional<NumberedValues>> Templates::numbered() const { return impl_->numbered(); }
 
 Result<TextHits> Templates::hits(const LiteralQuery& query, Stretch stretch,
                                  std::span<const TextHits* const> siblings,

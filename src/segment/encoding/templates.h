@@ -28,7 +28,6 @@
 #include "segment/encoding/template_format.h"
 #include "segment/encoding/text_hits.h"
 #include "segment/encoding/text_values.h"
-#include "segment/number_dictionaries.h"
 
 namespace lynxdb::segment {
 
@@ -42,12 +41,6 @@ struct EncodedTemplates {
 std::optional<EncodedTemplates> encode_templates(std::span<const std::string_view> values,
                                                  const Siblings& siblings, bool inner_dictionary,
                                                  Compression compression);
-
-// Texts of one template with one slot, for a number; and the number of each.
-struct NumberedValues {
-  NumberedTexts texts;
-  std::vector<std::int64_t> numbers;
-};
 
 // Gives the column that texts refer to by this number.
 using FetchSibling = std::function<Result<event::ColumnPtr>(std::size_t)>;
@@ -67,8 +60,6 @@ class Templates {
                                              std::span<const TextHits* const> siblings,
                                              const FetchSibling& fetch,
                                              std::span<const std::uint32_t> rows) const;
-  // As Texts::numbered.
-  Result<std::optional<NumberedValues>> numbered() const;
   // As Texts::hits.
   Result<TextHits> hits(const LiteralQuery& query, Stretch stretch,
                         std::span<const TextHits* const> siblings,

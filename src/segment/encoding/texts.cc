@@ -143,11 +143,6 @@ Result<std::optional<TextValues>> Texts::excerpts(const base::RunPattern& patter
   return templates_->excerpts(pattern, siblings, fetch, rows);
 }
 
-Result<std::optional<NumberedValues>> Texts::numbered() const {
-  if (templates_ == nullptr) return std::optional<NumberedValues>();
-  return templates_->numbered();
-}
-
 Result<TextHits> Texts::hits(const LiteralQuery& query, Stretch stretch,
                              std::span<const TextHits* const> siblings,
                              std::span<const std::uint32_t> rows) const {

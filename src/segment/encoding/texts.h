@@ -74,9 +74,6 @@ class Texts {
                                              const FetchSibling& fetch,
                                              std::span<const std::uint32_t> rows) const;
 
-  // The strings as numbers, when they differ in nothing else; rows without a text of their own.
-  Result<std::optional<NumberedValues>> numbered() const;
-
   // Which values of `stretch` may hold the literal. `siblings`: the hits of the columns referred
   // to, in the stretch of their rows; `rows`: where in that each value is, empty when value i is
   // row i.
