@@ -1,0 +1,41 @@
+"""Several servers on this machine as one cluster, with a directory as their object store."""
+
+import json
+import time
+from collections.abc import Iterator, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack, contextmanager
+from pathlib import Path
+from typing import Any
+
+from .server import Server, free_port
+
+
+def cluster_status(node: Server) -> dict[str, Any]:
+    status: dict[str, Any] = json.loads(node.request("GET", "/api/v1/cluster/status"))["data"]
+    return status
+
+
+@contextmanager
+def running_nodes(binary: str, directory: Path, count: int, flags: Sequence[str] = ()) -> Iterator[list[Server]]:
+    """One node is a single server."""
+    if count == 1:
+        with Server(binary, directory, flags) as server:
+            yield [server]
+        return
+    (directory / "objects").mkdir(parents=True)
+    addresses = [f"127.0.0.1:{free_port()}" for _ in range(count)]
+    nodes = [Server(binary, directory / f"node-{number}",
+                    ["--cluster.node_id", f"node-{number}", "--cluster.listen", address, "--cluster.seeds",
+                     ",".join(addresses), "--storage.object_store", f"file://{directory}/objects", *flags])
+             for number, address in enumerate(addresses)]
+    with ExitStack() as stack:
+        with ThreadPoolExecutor(count) as pool:  # None is up before most are.
+            list(pool.map(stack.enter_context, nodes))
+        while any(cluster_status(node)["status"] != "healthy" for node in nodes):
+            time.sleep(0.1)
+        try:
+            yield nodes
+        finally:
+            for node in nodes:  # One by one, each would first hand over to the others.
+                node.process.kill()
