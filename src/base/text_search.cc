@@ -81,6 +81,37 @@ LYNXDB_INLINE const char* find_pair(const Pair& pair, const char* begin, const c
   }
 }
 
+// Bit i: whether (p[i] | fold) is `wanted`, of 16 bytes.
+LYNXDB_INLINE std::uint32_t short_equal_folded(const char* p, unsigned char fold,
+                                               unsigned char wanted) {
+  ShortBlock block;
+  std::memcpy(&block, p, sizeof block);
+  return LYNXDB_MASK_OF((block | fold) == wanted, ShortBlockBits, std::uint16_t);
+}
+
+// The same for fewer than 32 places, as most fields and messages have.
+template <typename Fits>
+LYNXDB_INLINE const char* find_pair_among_few(const Pair& pair, const char* begin, const char* end,
+                                              const Fits& fits) {
+  const auto places = static_cast<std::size_t>(end - begin);
+  if (places < kShortBlockBytes) {
+    for (const char* p = begin; p != end; ++p) {
+      if ((static_cast<unsigned char>(p[pair.first]) | pair.first_fold) == pair.first_byte &&
+          fits(p))
+        return p;
+    }
+    return nullptr;
+  }
+  const auto pairs_at = [&](std::size_t at) {
+    return (short_equal_folded(begin + at + pair.first, pair.first_fold, pair.first_byte) &
+            short_equal_folded(begin + at + pair.second, pair.second_fold, pair.second_byte))
+           << at;
+  };
+  for (auto mask = pairs_at(0) | pairs_at(places - kShortBlockBytes); mask != 0; mask &= mask - 1)
+    if (fits(begin + std::countr_zero(mask))) return begin + std::countr_zero(mask);
+  return nullptr;
+}
+
 LYNXDB_INLINE std::size_t count_byte_blocks(std::string_view text, char wanted) {
   std::size_t count = 0;
   std::size_t i = 0;
@@ -184,19 +215,10 @@ bool SubstringFinder::fits_at(const char* p) const {
   return true;
 }
 
-std::size_t SubstringFinder::find_naive(std::string_view haystack, std::size_t from) const {
-  for (std::size_t at = from; at + needle_.size() <= haystack.size(); ++at) {
-    if (fits_at(haystack.data() + at)) return at;
-  }
-  return npos;
-}
-
 std::size_t SubstringFinder::find(std::string_view haystack, std::size_t from) const {
   if (from > haystack.size() || haystack.size() - from < needle_.size()) return npos;
   if (needle_.empty()) return from;
   const std::size_t places = haystack.size() - from - needle_.size() + 1;
-  if (places < kBlockBytes) return find_naive(haystack, from);
-
   const Pair pair{.first = first_,
                   .second = second_,
                   .first_byte = static_cast<unsigned char>(needle_[first_]),
@@ -205,8 +227,9 @@ std::size_t SubstringFinder::find(std::string_view haystack, std::size_t from) c
                   .second_fold = static_cast<unsigned char>(folds_[second_])};
   const char* begin = haystack.data() + from;
   const auto fits = [this](const char* p) { return fits_at(p); };
-  const char* found = avx2_ ? find_pair_avx2(pair, begin, begin + places, fits)
-                            : find_pair(pair, begin, begin + places, fits);
+  const char* found = places < kBlockBytes ? find_pair_among_few(pair, begin, begin + places, fits)
+                      : avx2_              ? find_pair_avx2(pair, begin, begin + places, fits)
+                                           : find_pair(pair, begin, begin + places, fits);
   return found == nullptr ? npos : static_cast<std::size_t>(found - haystack.data());
 }
 

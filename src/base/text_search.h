@@ -36,7 +36,6 @@ class SubstringFinder {
   friend struct TextSearchAccess;
 
   bool fits_at(const char* p) const;
-  std::size_t find_naive(std::string_view haystack, std::size_t from) const;
 
   std::string needle_;
   std::string folds_;      // Per byte of the needle: 0x20 where a letter's case is ignored, else 0.
