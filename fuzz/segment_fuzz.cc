@@ -22,13 +22,16 @@ using namespace lynxdb::segment;  // NOLINT(google-build-using-namespace)
 
 const std::vector<std::string> kLiterals = {"refused", "GET /", "0123456789abcdef"};
 
-// "refused [0-9.]+ ", as rex asks for it.
-const base::RunPattern kPattern = [] {
-  base::RunPattern::Step digits;
-  for (const char digit : std::string_view("0123456789."))
-    digits.bytes.bytes[static_cast<unsigned char>(digit)] = true;
-  digits.behind = " ";
-  return base::RunPattern{.first = "refused ", .steps = {digits}};
+// A space, and digits behind it.
+const base::MatchAutomaton kPattern = [] {
+  constexpr unsigned kSpace = 2;
+  constexpr unsigned kDigit = 4;
+  base::MatchAutomaton automaton;
+  automaton.taking[' '] = kSpace;
+  for (std::size_t digit = '0'; digit <= '9'; ++digit) automaton.taking[digit] = kDigit;
+  automaton.ways = {{{.next = {0, kDigit, kDigit}, .first = kSpace, .last = kDigit},
+                     {.next = {0, 0, kSpace | kDigit}, .first = kDigit, .last = kSpace}}};
+  return automaton;
 }();
 
 // What is read must be within its bounds; the values themselves are for the sanitizers.
@@ -54,9 +57,11 @@ void check_segment(const std::string& bytes) {
         (*reader)->read_rows(i, (*reader)->field_names(i), {static_cast<std::uint32_t>(rows / 2)});
     if (some) touch(*some);
     for (const std::string& field : (*reader)->field_names(i)) {
-      const FieldExcerpt excerpt{field, kPattern};
-      const auto part = (*reader)->read(i, std::span(&field, 1), &excerpt);
-      if (part) touch(*part);
+      const auto windows = (*reader)->read_windows(i, field, kPattern);
+      if (!windows || *windows == nullptr) continue;
+      event::EventBatch parts((*windows)->size());
+      parts.set(field, *windows);
+      touch(parts);
     }
     for (const std::string& literal : kLiterals) {
       const auto found = (*reader)->rows_containing(i, std::span(&literal, 1));

@@ -4,17 +4,25 @@
 #include <algorithm>
 #include <cstdint>
 #include <limits>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "base/feature_level.h"
-#include "base/run_pattern.h"
+#include "base/match_automaton.h"
 #include "execution/int_range.h"
 #include "execution/operator.h"
 #include "execution/store_part.h"
 
 namespace lynxdb::query {
+
+// A stored field whose texts are matched with patterns, and read in no other way. A source may give
+// any part of a text in which these have the same matches.
+struct MatchedField {
+  std::string field;
+  std::shared_ptr<const base::MatchAutomaton> automaton;
+};
 
 // A condition that every event must meet to come out of the pipeline.
 struct ScanFilter {
@@ -26,13 +34,8 @@ struct ScanFilter {
   std::optional<IntRange> ints{};
   // As the query says it, canonical.
   std::string text{};
-};
-
-// Texts of this stored field are searched for the first match of the pattern, and for nothing else:
-// what does not matter for that may be missing in them, all of it where there is no match.
-struct ScanExcerpt {
-  std::string field;
-  base::RunPattern pattern;
+  // Those of `fields` in which it only matches patterns.
+  std::vector<MatchedField> matched{};
 };
 
 // Everything here is permission, not duty: the pipeline filters again, so a source that ignores all
@@ -46,7 +49,8 @@ struct ScanRequest {
   std::vector<std::string> raw_contains;
   // All must hold.
   std::vector<ScanFilter> filters;
-  std::optional<ScanExcerpt> excerpt;
+  // Those of `fields` in which the whole pipeline only matches patterns.
+  std::vector<MatchedField> matched;
   // `_raw`, the largest field by far, is not read of events that have one of these.
   std::vector<std::string> instead_of_raw{};
   // Events outside from <= _time < to cannot pass.

@@ -27,7 +27,7 @@ lynxdb_module(query
           stages/stats.cc stages/time_key.cc stages/timechart.cc stages/timechart_buckets.cc
           stages/timechart_long_rows.cc
           stages/timechart_rows.cc stages/timechart_series.cc stages/timechart_span.cc stages/top.cc
-          plan/field_usage.cc plan/plan.cc plan/rewrite.cc plan/scan_filters.cc plan/shape.cc
+          plan/field_usage.cc plan/matched_fields.cc plan/plan.cc plan/rewrite.cc plan/scan_filters.cc plan/shape.cc
           run/command_compiler.cc run/parallel.cc run/pipeline_builder.cc run/profile.cc run/shard_text.cc
           run/compare_readings.cc run/context_readings.cc run/misread_values.cc
           run/missing_fields.cc run/unquoted_values.cc transforms/written_forms.cc run/usual_names.cc
@@ -49,7 +49,8 @@ lynxdb_test(query_plan_test
   LIBS    lynxdb_query)
 
 lynxdb_test(query_stage_test
-  SOURCES stages/aggregates_test.cc stages/row_aggregates_test.cc stages/stages_test.cc
+  SOURCES stages/aggregates_test.cc stages/estimates_test.cc stages/many_groups_test.cc
+          stages/row_aggregates_test.cc stages/stages_test.cc
   LIBS    lynxdb_query)
 
 lynxdb_compile_alone(operators/dedup.cc operators/join.cc operators/streamstats.cc operators/streamstats_on_disk.cc

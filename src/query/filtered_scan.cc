@@ -58,7 +58,7 @@ Result<SourcePtr> open_filtered(const std::string& filter, const std::string& fi
   const spl2::Command& command = parsed.main->commands.front();
   if (!request.all_fields && std::ranges::find(request.fields, field) == request.fields.end())
     request.fields.push_back(field);
-  if (request.excerpt && request.excerpt->field == field) request.excerpt.reset();
+  std::erase_if(request.matched, [&](const MatchedField& each) { return each.field == field; });
   request.rows_wanted = 0;  // Rows that do not pass must not count.
   const std::vector<ScanFilter> filters = scan_filters({{.command = command}}, 0);
   request.filters.insert(request.filters.begin(), filters.begin(), filters.end());

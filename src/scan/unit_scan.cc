@@ -44,6 +44,7 @@ class Survivors {
   }
 
   Result<> apply(const ScanFilter& filter) {
+    const std::vector<std::string> lent = TRY(fetch_windows(filter.matched));
     TRY(fetch(filter.fields));
     const std::size_t before = batch_.rows();
     batch_.set(kPlaceColumn, places_.first(before));
@@ -54,7 +55,21 @@ class Survivors {
       rows_.keep((*column)->int_values());
     }
     batch_.remove(kPlaceColumn);
+    for (const std::string& field : lent) batch_.remove(field);
     return {};
+  }
+
+  // Adds parts of texts that will do for these patterns, where that saves work. Gives their fields.
+  Result<std::vector<std::string>> fetch_windows(std::span<const query::MatchedField> matched) {
+    std::vector<std::string> added;
+    for (const query::MatchedField& each : matched) {
+      if (batch_.find(each.field) != nullptr || none()) continue;
+      ColumnPtr column = TRY(read_windows(each, rows_));
+      if (column == nullptr) continue;
+      batch_.set(each.field, std::move(column));
+      added.push_back(each.field);
+    }
+    return added;
   }
 
   // Adds the fields that are not there yet; those that the unit lacks stay out.
@@ -79,6 +94,9 @@ class Survivors {
 
  private:
   virtual Result<EventBatch> read(std::span<const std::string> fields, RowSet& rows) = 0;
+  virtual Result<ColumnPtr> read_windows(const query::MatchedField& /*matched*/, RowSet& /*rows*/) {
+    return ColumnPtr();
+  }
 
   RowSet rows_;
   PlaceColumns& places_;
@@ -91,10 +109,14 @@ Result<EventBatch> filter_and_fetch(Survivors& survivors, std::vector<std::strin
     if (survivors.none()) return EventBatch();
     TRY(scan.execution.cancellation.check());
     query::ExpressionMemory made(scan.execution);
+    for (const query::MatchedField& each : scan.request.matched)
+      if (std::ranges::count(filter->fields, each.field) > 0)
+        TRY(survivors.fetch_windows({&each, 1}));
     TRY(survivors.apply(*filter));
     TRY(made.check(filter->keep->command()));
   }
   if (scan.stopped.load(std::memory_order_relaxed)) return EventBatch();
+  TRY(survivors.fetch_windows(scan.request.matched));
   if (!scan.request.instead_of_raw.empty() && std::erase(fields, event::kRaw) > 0) {
     TRY(survivors.fetch(fields));
     const auto all_have = [&](const std::string& field) { return survivors.all_have(field); };
@@ -113,22 +135,22 @@ void add_order_fields(OrderColumns order, std::vector<std::string>& fields) {
 
 // --- Row groups
 
+// Windows of texts pay where at least one of so many rows is wanted.
+constexpr std::size_t kRowsPerWindowed = 8;
+
 class RowGroupSurvivors final : public Survivors {
  public:
   RowGroupSurvivors(const Unit& unit, RowSet rows, EventBatch known, const UnitScan& scan)
       : Survivors(std::move(rows), scan.places, std::move(known)),
         unit_(unit),
-        counters_(scan.counters) {
-    if (const auto& excerpt = scan.request.excerpt) excerpt_ = {excerpt->field, excerpt->pattern};
-  }
+        counters_(scan.counters) {}
 
  private:
   Result<EventBatch> read(std::span<const std::string> fields, RowSet& rows) override {
     const segment::Footer& footer = unit_.reader->footer();
     const bool whole = rows.is_all_of(footer.row_groups[unit_.row_group].rows);
-    EventBatch batch =
-        TRY(whole ? unit_.reader->read(unit_.row_group, fields, excerpt_ ? &*excerpt_ : nullptr)
-                  : unit_.reader->read_rows(unit_.row_group, fields, rows.list()));
+    EventBatch batch = TRY(whole ? unit_.reader->read(unit_.row_group, fields)
+                                 : unit_.reader->read_rows(unit_.row_group, fields, rows.list()));
     // Every event of a segment has the segment's index.
     if (std::find(fields.begin(), fields.end(), event::kIndex) != fields.end() &&
         batch.find(event::kIndex) == nullptr) {
@@ -137,6 +159,18 @@ class RowGroupSurvivors final : public Survivors {
     add_order(fields, footer, batch);
     counters_.bytes_read += chunk_bytes(fields, footer);
     return batch;
+  }
+
+  // Windows are made of all rows; of few rows the whole texts cost less.
+  Result<ColumnPtr> read_windows(const query::MatchedField& matched, RowSet& rows) override {
+    const segment::Footer& footer = unit_.reader->footer();
+    const std::size_t all = footer.row_groups[unit_.row_group].rows;
+    if (rows.size() < all / kRowsPerWindowed) return ColumnPtr();
+    const ColumnPtr column =
+        TRY(unit_.reader->read_windows(unit_.row_group, matched.field, *matched.automaton));
+    if (column == nullptr) return column;
+    counters_.bytes_read += chunk_bytes({&matched.field, 1}, footer);
+    return rows.is_all_of(all) ? column : event::take(column, rows.list());
   }
 
   std::uint64_t chunk_bytes(std::span<const std::string> fields,
@@ -167,7 +201,6 @@ class RowGroupSurvivors final : public Survivors {
 
   const Unit& unit_;
   event::ScanCounters& counters_;
-  std::optional<segment::FieldExcerpt> excerpt_;
 };
 
 // The times of the unit's rows, newest first.

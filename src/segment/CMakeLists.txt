@@ -1,13 +1,14 @@
 lynxdb_module(segment
   SOURCES byte_source.cc footer.cc footer_decode.cc range_reader.cc segment_reader.cc segment_writer.cc sparse_events.cc
-          text_index_builder.cc text_index_lookup.cc
+          row_group_encoder.cc text_index_builder.cc text_index_lookup.cc
           chunk_codec.cc chunk_stats.cc row_group_codec.cc
           encoding/bit_packing.cc encoding/codes.cc encoding/column_body.cc
           encoding/column_body_writer.cc encoding/compression.cc encoding/distinct_texts.cc
           encoding/floats.cc encoding/integers.cc encoding/integers_writer.cc encoding/null_rows.cc
-          encoding/slot_values.cc encoding/template_excerpts.cc encoding/template_matcher.cc encoding/template_parser.cc encoding/template_renderer.cc
+          encoding/slot_values.cc encoding/template_matcher.cc encoding/template_parser.cc encoding/template_renderer.cc
           encoding/template_rules.cc encoding/template_tokens.cc encoding/templates.cc
           encoding/templates_writer.cc encoding/text_blocks.cc encoding/text_hits.cc encoding/texts.cc log_positions.cc
+          row_group_windows.cc encoding/match_walk.cc encoding/template_layout.cc encoding/template_words.cc encoding/text_windows.cc
   TESTS   encoding/template_matcher_test.cc encoding/text_hits_test.cc
           footer_test.cc segment_format_test.cc segment_test.cc segment_test_support.cc sparse_events_test.cc text_index_test.cc mapped_source_test.cc
           chunk_codec_test.cc chunk_format_test.cc row_group_codec_test.cc
@@ -15,5 +16,5 @@ lynxdb_module(segment
   DEPS    base io event
   LIBS    PkgConfig::LZ4 PkgConfig::ZSTD)
 
-lynxdb_compile_alone(chunk_format_test.cc encoding/integers_test.cc encoding/integers_writer.cc encoding/null_rows.cc
+lynxdb_compile_alone(row_group_encoder.cc chunk_format_test.cc encoding/integers_test.cc encoding/integers_writer.cc encoding/null_rows.cc
   encoding/template_renderer.cc encoding/templates_writer.cc row_group_codec_test.cc)

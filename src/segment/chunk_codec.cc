@@ -132,13 +132,10 @@ Result<ColumnPtr> ChunkReader::column(const EventBatch* siblings) const {
   return whole(in, take_column(in, rows_, std::nullopt, columns));
 }
 
-Result<ColumnPtr> ChunkReader::excerpts(const base::RunPattern& pattern,
-                                        std::span<const TextHits* const> siblings,
-                                        const FetchSibling& fetch) const {
+Result<StoredTexts> ChunkReader::stored_texts() const {
   base::ByteReader in(content_);
   const Head head = TRY(take_head(in));
-  LYNXDB_CHECK(siblings.size() == head.needs.size());
-  return take_excerpts(in, rows_, pattern, siblings, fetch);
+  return take_stored_texts(in, rows_, head.needs.size());
 }
 
 Result<ColumnPtr> ChunkReader::rows_at(std::span<const std::uint32_t> rows,

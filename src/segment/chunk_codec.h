@@ -22,12 +22,9 @@
 #include "event/column.h"
 #include "event/event_batch.h"
 
-namespace lynxdb::base {
-struct RunPattern;
-}
-
 namespace lynxdb::segment {
 
+struct StoredTexts;  // encoding/column_body.h
 class LiteralQuery;  // encoding/text_hits.h
 struct Stretch;
 struct TextHits;
@@ -89,12 +86,8 @@ class ChunkReader {
   // on its codes. `siblings` must have the columns of needs(), with rows() rows.
   Result<event::ColumnPtr> column(const event::EventBatch* siblings = nullptr) const;
 
-  // All rows, of texts no more than what a search for `pattern` has to see; null when that would be
-  // no less. `siblings`: as text_hits, for pattern.first; `fetch`: gives a column of needs() by
-  // its place, with rows() rows.
-  Result<event::ColumnPtr> excerpts(
-      const base::RunPattern& pattern, std::span<const TextHits* const> siblings,
-      const std::function<Result<event::ColumnPtr>(std::size_t)>& fetch) const;
+  // Its strings without decoding any, for those who read them in their own way.
+  Result<StoredTexts> stored_texts() const;
 
   // The rows named, in their order: each above the one before and below rows(). Reads no more
   // blocks than needed.

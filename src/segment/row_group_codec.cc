@@ -17,48 +17,10 @@ namespace {
 using event::Column;
 using event::ColumnPtr;
 using event::EventBatch;
-using event::Field;
-using event::Kind;
 using Wanted = std::optional<std::span<const std::uint32_t>>;
 
 // Chains of references are as long as texts are nested in texts: a few.
 constexpr std::size_t kDepthMax = 64;
-
-bool holds_strings(const Column& column) {
-  return column.kind() == Kind::kString || column.kind() == Kind::kDictionary;
-}
-
-// The first rows tell how long strings are: short ones are found in long ones.
-std::size_t text_bytes(const Column& column) {
-  constexpr std::size_t kSample = 256;
-  std::size_t bytes = 0;
-  for (std::size_t row = 0; row < std::min(kSample, column.size()); ++row) {
-    bytes += column.view(row).as_string().size();
-  }
-  return bytes;
-}
-
-// Fields with strings, each before those that may refer to it.
-std::vector<std::size_t> text_order(const EventBatch& batch) {
-  std::vector<std::pair<std::size_t, std::size_t>> order;  // Length, field.
-  for (std::size_t i = 0; i < batch.field_count(); ++i) {
-    const Field& field = batch.fields()[i];
-    if (!holds_strings(*field.column)) continue;
-    const std::size_t length = field.name == event::kRaw ? SIZE_MAX : text_bytes(*field.column);
-    order.emplace_back(length, i);
-  }
-  std::sort(order.begin(), order.end());
-  std::vector<std::size_t> fields;
-  for (const auto& [length, field] : order) fields.push_back(field);
-  return fields;
-}
-
-Result<ChunkReader> open_chunk(const NamedChunk& chunk, Column::Owner owner) {
-  const bool checked = chunk.mark != nullptr && chunk.mark->is_good();
-  Result<ChunkReader> reader = ChunkReader::open(chunk.bytes, std::move(owner), checked);
-  if (reader && !checked && chunk.mark != nullptr) chunk.mark->set();
-  return reader;
-}
 
 // Decodes columns and those that they need, each once.
 class Decoding {
@@ -75,9 +37,6 @@ class Decoding {
     entries_.insert_or_assign(std::string(chunk.name), Entry{std::move(*reader), nullptr});
     return {};
   }
-
-  // The column, or less of its texts (FieldExcerpt), which is for nobody else.
-  Result<ColumnPtr> excerpt(const FieldExcerpt& excerpt, std::span<const NamedChunk> chunks);
 
   std::size_t rows() const { return wanted_ ? wanted_->size() : rows_.value_or(0); }
   std::size_t stored_rows() const { return rows_.value_or(0); }
@@ -123,14 +82,6 @@ class Searching {
     found_.clear();
     return *TRY(find(name, query, 0));
   }
-  // Valid until the next call of either.
-  Result<std::vector<const TextHits*>> hits_of_all(std::span<const std::string> names,
-                                                   const LiteralQuery& query) {
-    found_.clear();
-    std::vector<const TextHits*> all;
-    for (const std::string& name : names) all.push_back(TRY(find(name, query, 1)));
-    return all;
-  }
   bool has(std::string_view name) const { return chunk(name) != nullptr; }
 
  private:
@@ -175,70 +126,32 @@ class Searching {
   std::map<std::string, TextHits> found_;
 };
 
-Result<ColumnPtr> Decoding::excerpt(const FieldExcerpt& excerpt,
-                                    std::span<const NamedChunk> chunks) {
-  const ChunkReader& reader = entries_.find(excerpt.field)->second.reader;
-  const std::vector<std::string> needs = TRY(reader.needs());
-  Searching searching(chunks, {0, stored_rows()});
-  const std::vector<const TextHits*> hits =
-      TRY(searching.hits_of_all(needs, LiteralQuery(excerpt.pattern.first)));
-  const auto fetch = [&](std::size_t sibling) { return column(needs[sibling], 1); };
-  Result<ColumnPtr> found = reader.excerpts(excerpt.pattern, hits, fetch);
-  if (!found) return std::move(found).error().in(excerpt.field);
-  return *found != nullptr ? found : column(excerpt.field);
-}
-
 Result<EventBatch> decode(std::span<const NamedChunk> chunks, std::span<const std::string> wanted,
-                          const Column::Owner& owner, Wanted rows,
-                          const FieldExcerpt* excerpt = nullptr) {
+                          const Column::Owner& owner, Wanted rows) {
   Decoding decoding(owner, rows);
   for (const NamedChunk& chunk : chunks) TRY(decoding.add(chunk));
   if (rows && !rows->empty()) LYNXDB_CHECK(rows->back() < decoding.stored_rows());
   EventBatch batch(decoding.rows());
   for (const std::string& name : wanted) {
     if (!decoding.has(name)) continue;
-    const bool whole = excerpt == nullptr || name != excerpt->field;
-    batch.set(name, TRY(whole ? decoding.column(name) : decoding.excerpt(*excerpt, chunks)));
+    batch.set(name, TRY(decoding.column(name)));
   }
   return batch;
 }
 
 }  // namespace
 
-namespace {
-
-// Texts are searched for what other columns hold. Where there are very many, those that few rows
-// have cost more time than they save room.
-bool is_worth_a_look(const Column& column, std::size_t columns) {
-  constexpr std::size_t kManyColumns = 256;
-  constexpr std::size_t kFewRows = 100;  // One of so many.
-  return columns <= kManyColumns ||
-         (column.size() - column.null_count()) * kFewRows >= column.size();
-}
-
-}  // namespace
-
-std::vector<EncodedChunk> encode_row_group(const EventBatch& batch, Compression compression) {
-  std::vector<EncodedChunk> chunks(batch.field_count());
-  EventBatch siblings(batch.rows());
-  for (std::size_t i = 0; i < batch.field_count(); ++i) {
-    const Field& field = batch.fields()[i];
-    if (holds_strings(*field.column)) continue;
-    chunks[i] = encode_chunk(*field.column, {compression, nullptr});
-    if (is_worth_a_look(*field.column, batch.field_count())) siblings.set(field.name, field.column);
-  }
-  for (const std::size_t i : text_order(batch)) {
-    const Field& field = batch.fields()[i];
-    chunks[i] = encode_chunk(*field.column, {compression, &siblings});
-    if (is_worth_a_look(*field.column, batch.field_count())) siblings.set(field.name, field.column);
-  }
-  return chunks;
+Result<ChunkReader> open_chunk(const NamedChunk& chunk, Column::Owner owner) {
+  const bool checked = chunk.mark != nullptr && chunk.mark->is_good();
+  Result<ChunkReader> reader = ChunkReader::open(chunk.bytes, std::move(owner), checked);
+  if (reader && !checked && chunk.mark != nullptr) chunk.mark->set();
+  return reader;
 }
 
 Result<EventBatch> decode_row_group(std::span<const NamedChunk> chunks,
-                                    std::span<const std::string> wanted, const Column::Owner& owner,
-                                    const FieldExcerpt* excerpt) {
-  return decode(chunks, wanted, owner, std::nullopt, excerpt);
+                                    std::span<const std::string> wanted,
+                                    const Column::Owner& owner) {
+  return decode(chunks, wanted, owner, std::nullopt);
 }
 
 Result<EventBatch> decode_row_group(std::span<const NamedChunk> chunks,

@@ -8,19 +8,11 @@
 #include <vector>
 
 #include "base/result.h"
-#include "base/run_pattern.h"
 #include "event/event_batch.h"
 #include "segment/check_mark.h"
 #include "segment/chunk_codec.h"
 
 namespace lynxdb::segment {
-
-// Of texts in this field nothing is wanted but the first match of the pattern, with its runs:
-// decoders may leave out what does not matter for it, and give "" where there is none.
-struct FieldExcerpt {
-  std::string field;
-  base::RunPattern pattern;
-};
 
 // One chunk for each field of `batch`, in their order. Texts may refer to other columns; `_raw` of
 // JSON events mostly consists of references. A chunk's `needs` never lead back to itself.
@@ -33,14 +25,16 @@ struct NamedChunk {
   CheckMark* mark = nullptr;
 };
 
+// Compares its checksum, unless its mark says that this was done. Errors: kCorruption.
+Result<ChunkReader> open_chunk(const NamedChunk& chunk, event::Column::Owner owner);
+
 // The columns `wanted`, in their order. `chunks` holds theirs and all that these need, directly or
 // not. With `rows` (each above the one before): only these.
 // A wanted name without a chunk is left out. Errors: kCorruption, also when chunks disagree about
 // the number of rows, need each other in a circle, or need one that is not there.
 Result<event::EventBatch> decode_row_group(std::span<const NamedChunk> chunks,
                                            std::span<const std::string> wanted,
-                                           const event::Column::Owner& owner,
-                                           const FieldExcerpt* excerpt = nullptr);
+                                           const event::Column::Owner& owner);
 Result<event::EventBatch> decode_row_group(std::span<const NamedChunk> chunks,
                                            std::span<const std::string> wanted,
                                            const event::Column::Owner& owner,

@@ -11,6 +11,7 @@
 #include "base/text_search.h"
 #include "segment/range_reader.h"
 #include "segment/row_group_codec.h"
+#include "segment/row_group_windows.h"
 #include "segment/text_index.h"
 
 namespace lynxdb::segment {
@@ -136,13 +137,13 @@ Result<SegmentReader::Chunks> SegmentReader::read_chunks(
 }
 
 Result<EventBatch> SegmentReader::decode(std::size_t row_group, const Chunks& chunks,
-                                         std::span<const std::string> fields, const RowIds* rows,
-                                         const FieldExcerpt* excerpt) const {
+                                         std::span<const std::string> fields,
+                                         const RowIds* rows) const {
   const RowGroup& group = group_at(row_group);
   if (chunks.named.empty()) return EventBatch(rows != nullptr ? rows->size() : group.rows);
   Result<EventBatch> batch = rows != nullptr
                                  ? decode_row_group(chunks.named, fields, chunks.owner, *rows)
-                                 : decode_row_group(chunks.named, fields, chunks.owner, excerpt);
+                                 : decode_row_group(chunks.named, fields, chunks.owner);
   TRY(source_->check());
   if (batch && batch->rows() != (rows != nullptr ? rows->size() : group.rows))
     batch = Error{ErrorCode::kCorruption, "a column has another number of rows than its group"};
@@ -150,9 +151,9 @@ Result<EventBatch> SegmentReader::decode(std::size_t row_group, const Chunks& ch
   return batch;
 }
 
-Result<EventBatch> SegmentReader::read(std::size_t row_group, std::span<const std::string> fields,
-                                       const FieldExcerpt* excerpt) const {
-  return decode(row_group, TRY(read_chunks(row_group, fields)), fields, nullptr, excerpt);
+Result<EventBatch> SegmentReader::read(std::size_t row_group,
+                                       std::span<const std::string> fields) const {
+  return decode(row_group, TRY(read_chunks(row_group, fields)), fields, nullptr);
 }
 
 Result<EventBatch> SegmentReader::read_rows(std::size_t row_group,
@@ -165,6 +166,17 @@ Result<EventBatch> SegmentReader::read_rows(std::size_t row_group,
 std::vector<ByteRange> SegmentReader::ranges(std::size_t row_group,
                                              std::span<const std::string> fields) const {
   return ranges_of(chunks_for(footer_, group_at(row_group), fields));
+}
+
+Result<ColumnPtr> SegmentReader::read_windows(std::size_t row_group, const std::string& field,
+                                              const base::MatchAutomaton& automaton) const {
+  const Chunks chunks = TRY(read_chunks(row_group, std::span(&field, 1)));
+  Result<ColumnPtr> column = decode_windows(chunks.named, field, automaton, chunks.owner);
+  TRY(source_->check());
+  if (column && *column != nullptr && (*column)->size() != group_at(row_group).rows)
+    column = Error{ErrorCode::kCorruption, "a column has another number of rows than its group"};
+  if (!column) return std::move(column).error().in(fmt::format("row group {}", row_group));
+  return column;
 }
 
 std::vector<std::string> SegmentReader::field_names(std::size_t row_group) const {

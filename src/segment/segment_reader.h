@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/match_automaton.h"
 #include "base/result.h"
 #include "event/event_batch.h"
 #include "segment/byte_source.h"
@@ -42,15 +43,17 @@ class SegmentReader {
   // --- Columns of one row group (0 <= row_group < footer().row_groups.size()).
 
   // The fields named, in that order, of all rows; names that the row group lacks are left out.
-  // Reads the chunks named (and those they need), joined where they lie close. `excerpt`: as
-  // decode_row_group.
-  Result<event::EventBatch> read(std::size_t row_group, std::span<const std::string> fields,
-                                 const FieldExcerpt* excerpt = nullptr) const;
+  // Reads the chunks named (and those they need), joined where they lie close.
+  Result<event::EventBatch> read(std::size_t row_group, std::span<const std::string> fields) const;
   // The same of the rows named (ascending).
   Result<event::EventBatch> read_rows(std::size_t row_group, std::span<const std::string> fields,
                                       const RowIds& rows) const;
   // Where the chunks lie that these two read.
   std::vector<ByteRange> ranges(std::size_t row_group, std::span<const std::string> fields) const;
+  // One field of all rows for a reader that only matches patterns in it: as decode_windows, so null
+  // where `read` does no worse.
+  Result<event::ColumnPtr> read_windows(std::size_t row_group, const std::string& field,
+                                        const base::MatchAutomaton& automaton) const;
   // Names of the columns that the row group has, built-in and others, in the footer's order.
   std::vector<std::string> field_names(std::size_t row_group) const;
 
@@ -87,8 +90,7 @@ class SegmentReader {
                           const std::optional<RowIds>& rows) const;
   // `rows`: null for all.
   Result<event::EventBatch> decode(std::size_t row_group, const Chunks& chunks,
-                                   std::span<const std::string> fields, const RowIds* rows,
-                                   const FieldExcerpt* excerpt = nullptr) const;
+                                   std::span<const std::string> fields, const RowIds* rows) const;
 
   std::shared_ptr<ByteSource> source_;
   Footer footer_;

@@ -52,6 +52,28 @@ void LikePattern::choose_shape() {
                   ignore_case_ ? base::LetterCase::kIgnoreAscii : base::LetterCase::kExact);
 }
 
+std::optional<RegexTree> LikePattern::tree() const {
+  constexpr std::size_t kPartsMax = 256;
+  const RegexTree any_byte{.kind = RegexTree::Kind::kBytes, .bytes = RegexTree::Bytes().set()};
+  const bool exact = pieces_.size() == 1;
+  RegexTree tree;
+  if (exact || !pieces_.front().bytes.empty())
+    tree.parts.push_back(RegexTree::of(RegexTree::Assertion::kTextBegin));
+  for (const Piece& piece : pieces_) {
+    if (tree.parts.size() + piece.bytes.size() > kPartsMax) return std::nullopt;
+    if (&piece != pieces_.data() && !piece.bytes.empty() && !tree.parts.empty())
+      tree.parts.push_back(RegexTree::repeated(any_byte, 0, RegexTree::kNoLimit));
+    for (std::size_t i = 0; i < piece.bytes.size(); ++i) {
+      const bool any = !piece.any_character.empty() && piece.any_character[i];
+      tree.parts.push_back(any ? RegexTree::any_character()
+                               : RegexTree::of_byte(piece.bytes[i], ignore_case_));
+    }
+  }
+  if (exact || !pieces_.back().bytes.empty())
+    tree.parts.push_back(RegexTree::of(RegexTree::Assertion::kTextEnd));
+  return tree;
+}
+
 bool LikePattern::matches(std::string_view text) const {
   if (finder_) return finder_->contains(text);
   return ignore_case_ ? matches_folded(text) : matches_shape(text);

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/text_search.h"
+#include "expression/patterns/regex_tree.h"
 
 namespace lynxdb::query {
 
@@ -18,6 +19,8 @@ class LikePattern {
  public:
   explicit LikePattern(std::string_view pattern, bool ignore_case = false);
   bool matches(std::string_view text) const;
+  // A regular expression that is found in the texts that fit. Nullopt for a long pattern.
+  std::optional<RegexTree> tree() const;
 
  private:
   // The pattern between two `%`: literal bytes, and where `_` stands among them.

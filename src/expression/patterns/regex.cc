@@ -195,12 +195,6 @@ Result<RegexPtr> Regex::compile(std::string_view pattern, bool ascii_words) {
   return RegexPtr(regex);
 }
 
-std::optional<base::RunPattern> Regex::runs() const {
-  if (direct_) return direct_->runs();
-  if (!literal_) return std::nullopt;
-  return base::RunPattern{.first = literal_->needle(), .steps = {}};
-}
-
 // On ASCII both engines find the same.
 const re2::RE2& Regex::engine_for(std::string_view text, TextNotes& notes) const {
   if (word_engine_ == nullptr) return *engine_;

@@ -1,216 +1,259 @@
 #include "expression/patterns/regex_direct.h"
 
 #include <algorithm>
-#include <utility>
+#include <array>
+#include <cstring>
 
 #include "base/ascii.h"
 
 namespace lynxdb::query {
 namespace {
 
-constexpr std::size_t kStepsMax = 8;
+// One search in one text.
+class Backtracking {
+ public:
+  using Found = DirectMatcher::Found;
 
-bool is_ascii(char c) { return static_cast<unsigned char>(c) < 0x80; }
+  // NOLINTNEXTLINE(cppcoreguidelines-pro-type-member-init): the arrays are written before use.
+  Backtracking(const RegexProgram& program, std::string_view text, std::size_t start)
+      : program_(program),
+        begin_(text.data()),
+        end_(text.data() + text.size()),
+        start_(text.data() + start),
+        furthest_(start_) {}
 
-// Bytes that stand for themselves outside of classes.
-bool is_plain(char c) {
-  return is_ascii(c) && std::string_view("\\^$.|?*+()[]{}").find(c) == std::string_view::npos;
+  // The first match that begins at one of the places from `at` to `last`. Without one, `at` is left
+  // at the last place that is ruled out.
+  Found first_match(const char*& at, const char* last) {
+    for (;; ++at) {
+      if (may_begin(program_.steps.front(), at)) {
+        const Found found = match_at(at);
+        if (found != Found::kNo) return found;
+        // From later places in the run, no other places behind it are reached.
+        if (program_.first_run) at = run_end(program_.steps[*program_.first_run], at, end_);
+      }
+      if (at >= last) return Found::kNo;
+    }
+  }
+
+  void give(std::span<std::string_view> groups) const {
+    for (std::size_t i = 0; i < std::min(groups.size(), program_.groups); ++i) {
+      const char* const begin = edges_[2 * i];
+      groups[i] =
+          begin == nullptr ? std::string_view() : std::string_view(begin, edges_[2 * i + 1]);
+    }
+  }
+
+ private:
+  using Kind = RegexStep::Kind;
+
+  // Steps and bytes that a search may take: at first, and for each byte that it has come to.
+  static constexpr std::size_t kWorkAtFirst = 512;
+  static constexpr std::size_t kWorkPerByte = 12;
+  static constexpr std::size_t kChoicesMax = 256;
+
+  // Where to go back to. Of a run: it ended at `at`, and may end elsewhere up to `limit`. Of kSave:
+  // what the edge was before.
+  struct Choice {
+    const RegexStep* step;
+    const char* at;
+    const char* limit;
+  };
+
+  static unsigned char byte_at(const char* at) { return static_cast<unsigned char>(*at); }
+
+  bool may_begin(const RegexStep& step, const char* at) const {
+    return at == end_ ? step.may_end : step.may_begin[byte_at(at)];
+  }
+
+  static const char* run_end(const RegexStep& step, const char* at, const char* limit) {
+    while (at != limit && step.takes[byte_at(at)]) ++at;
+    return at;
+  }
+
+  const char* ahead(const char* at, std::size_t bytes) const {
+    return at + std::min(bytes, static_cast<std::size_t>(end_ - at));
+  }
+
+  bool is_word_at(const char* at) const {
+    return at != end_ && (base::is_alphanumeric(*at) || *at == '_');
+  }
+
+  bool holds(RegexTree::Assertion assertion, const char* at) const {
+    switch (assertion) {
+      case RegexTree::Assertion::kTextBegin:
+        return at == begin_;
+      case RegexTree::Assertion::kTextEnd:
+        return at == end_;
+      case RegexTree::Assertion::kLineBegin:
+        return at == begin_ || at[-1] == '\n';
+      case RegexTree::Assertion::kLineEnd:
+        return at == end_ || *at == '\n';
+      default:
+        return ((at != begin_ && is_word_at(at - 1)) != is_word_at(at)) ==
+               (assertion == RegexTree::Assertion::kWordEdge);
+    }
+  }
+
+  // These give false for a step that fails, and when the search gives up.
+
+  bool remember(const RegexStep* step, const char* at, const char* limit = nullptr) {
+    if (choice_count_ == kChoicesMax) return give_up();
+    choices_[choice_count_++] = {step, at, limit};
+    return true;
+  }
+
+  bool give_up() {
+    gave_up_ = true;
+    return false;
+  }
+
+  bool take_text(const RegexStep& step, const char*& at) {
+    const std::size_t size = step.text.size();
+    if (static_cast<std::size_t>(end_ - at) < size || *at != step.text.front()) return false;
+    if (size > 1 && std::memcmp(at, step.text.data(), size) != 0) return false;
+    at += size;
+    return true;
+  }
+
+  bool take_run(const RegexStep& step, const char*& at) {
+    const bool lazy = step.kind == Kind::kLazyRun;
+    const char* const from = at;
+    const char* const limit = ahead(at, lazy ? step.min : step.max);
+    at = run_end(step, at, limit);
+    if (step.wide && at != limit && byte_at(at) >= 0x80) return give_up();
+    const auto taken = static_cast<std::size_t>(at - from);
+    work_ += taken;
+    if (taken < step.min) return false;
+    if (lazy) return remember(&step, at, ahead(from, step.max));
+    return !step.gives_back || taken == step.min || remember(&step, at, from + step.min);
+  }
+
+  // Moves the end of a run to the next place where what follows may begin.
+  bool move_run(const Choice& choice, const char*& at) {
+    const RegexStep& step = *choice.step;
+    const RegexStep& next = choice.step[1];
+    while (at != choice.limit) {
+      ++work_;
+      if (step.kind == Kind::kRun) {
+        --at;
+      } else if (step.takes[byte_at(at)]) {
+        ++at;
+      } else {
+        return step.wide && byte_at(at) >= 0x80 && give_up();
+      }
+      if (may_begin(next, at)) return remember(&step, at, choice.limit);
+    }
+    return false;
+  }
+
+  // The step to go on with, and in `at` its place; null when there is none.
+  const RegexStep* go_back(const char*& at) {
+    furthest_ = std::max(furthest_, at);
+    if (work_ > kWorkAtFirst + kWorkPerByte * static_cast<std::size_t>(furthest_ - start_))
+      give_up();
+    while (choice_count_ > 0 && !gave_up_) {
+      const Choice choice = choices_[--choice_count_];
+      if (choice.step->kind == Kind::kSave) {
+        edges_[choice.step->target] = choice.at;
+        continue;
+      }
+      at = choice.at;
+      if (choice.step->kind == Kind::kFork) return &program_.steps[choice.step->other];
+      if (move_run(choice, at)) return choice.step + 1;
+      furthest_ = std::max(furthest_, at);
+    }
+    return nullptr;
+  }
+
+  Found match_at(const char* at) {
+    for (std::size_t edge = 2; edge < 2 * program_.groups; ++edge) edges_[edge] = nullptr;
+    edges_[0] = at;
+    const RegexStep* const steps = program_.steps.data();
+    for (const RegexStep* step = steps; step != nullptr; ++work_) {
+      const RegexStep* next = step + 1;
+      bool fits = true;
+      switch (step->kind) {
+        case Kind::kText:
+          fits = take_text(*step, at);
+          break;
+        case Kind::kRun:
+        case Kind::kLazyRun:
+          fits = take_run(*step, at);
+          break;
+        case Kind::kSave:
+          fits = choice_count_ == 0 || remember(step, edges_[step->target]);
+          edges_[step->target] = at;
+          break;
+        case Kind::kFork:
+          next = steps + step->target;
+          if (!may_begin(*next, at))
+            next = steps + step->other;
+          else if (may_begin(steps[step->other], at))
+            fits = remember(step, at);
+          break;
+        case Kind::kJump:
+          next = steps + step->target;
+          break;
+        case Kind::kAssertion:
+          fits = holds(step->assertion, at);
+          break;
+        case Kind::kMatch:
+          edges_[1] = at;
+          return Found::kYes;
+      }
+      step = fits ? next : go_back(at);
+    }
+    return gave_up_ ? Found::kUnknown : Found::kNo;
+  }
+
+  const RegexProgram& program_;
+  const char* const begin_;
+  const char* const end_;
+  const char* const start_;
+  const char* furthest_;
+  std::size_t work_ = 0;
+  bool gave_up_ = false;
+  std::size_t choice_count_ = 0;
+  std::array<const char*, 2 * RegexProgram::kGroupsMax> edges_;
+  std::array<Choice, kChoicesMax> choices_;
+};
+
+// The first place from `from` on where a match may begin whose landmark is at `mark` or behind it.
+const char* earliest_before(const RegexLandmark& landmark, const char* mark, const char* from) {
+  const char* const limit =
+      mark - std::min(landmark.before_bytes_max, static_cast<std::size_t>(mark - from));
+  while (mark != limit && landmark.before[static_cast<unsigned char>(mark[-1])]) --mark;
+  return mark;
 }
 
 }  // namespace
 
-// Reads a pattern front to back; whatever it does not know makes it give up.
-class DirectPattern {
- public:
-  DirectPattern(std::string_view pattern, bool ascii_words)
-      : rest_(pattern), ascii_words_(ascii_words) {}
-
-  std::optional<DirectMatcher> compile() {
-    const std::optional<std::string> first = text();
-    if (!first || first->empty()) return std::nullopt;
-    DirectMatcher matcher(*first);
-    while (!rest_.empty()) {
-      DirectMatcher::Step step;
-      if (matcher.steps_.size() == kStepsMax || !group(step)) return std::nullopt;
-      std::optional<std::string> behind = text();
-      if (!behind) return std::nullopt;
-      // An empty text is the end, or another group follows at once.
-      if (behind->empty() ? !rest_.empty() : step.bytes.has(behind->front())) return std::nullopt;
-      step.behind = *std::move(behind);
-      matcher.steps_.push_back(std::move(step));
-    }
-    if (matcher.steps_.empty()) return std::nullopt;
-    return matcher;
-  }
-
- private:
-  using ByteSet = DirectMatcher::ByteSet;
-
-  bool take(std::string_view expected) {
-    if (!rest_.starts_with(expected)) return false;
-    rest_.remove_prefix(expected.size());
-    return true;
-  }
-
-  // Up to a group or the end; nullopt when something else stands there.
-  std::optional<std::string> text() {
-    std::string text;
-    while (!rest_.empty() && rest_.front() != '(') {
-      if (rest_.front() == '\\') {
-        const std::optional<char> escaped = punctuation();
-        if (!escaped) return std::nullopt;
-        text += *escaped;
-      } else if (is_plain(rest_.front())) {
-        text += rest_.front();
-        rest_.remove_prefix(1);
-      } else {
-        return std::nullopt;
-      }
-    }
-    return text;
-  }
-
-  // An escaped byte that is itself.
-  std::optional<char> punctuation() {
-    if (rest_.size() < 2 || base::is_alphanumeric(rest_[1]) || rest_[1] == '_' ||
-        !is_ascii(rest_[1]) || rest_[1] <= ' ' || rest_[1] == 0x7f)
-      return std::nullopt;
-    const char c = rest_[1];
-    rest_.remove_prefix(2);
-    return c;
-  }
-
-  bool group(DirectMatcher::Step& step) {
-    if (!take("(")) return false;
-    if (take("?<") || take("?P<")) {
-      const std::size_t end = rest_.find('>');
-      if (end == std::string_view::npos) return false;
-      rest_.remove_prefix(end + 1);
-    }
-    if (!byte_class(step.bytes)) return false;
-    step.may_be_empty = rest_.starts_with('*');
-    return (take("+") || take("*")) && take(")");
-  }
-
-  bool byte_class(ByteSet& set) {
-    if (!take("[")) return escaped_class(set);
-    const bool negated = take("^");
-    has_letters_ = false;
-    bool first = true;
-    while (first || !rest_.starts_with(']')) {
-      if (rest_.empty() || !member(set)) return false;
-      first = false;
-    }
-    rest_.remove_prefix(1);
-    if (negated) negate(set);
-    set.other_characters = set.other_characters || has_letters_;
-    return true;
-  }
-
-  // One byte, a range of them, or \d and the like.
-  bool member(ByteSet& set) {
-    if (rest_.starts_with('[')) return false;  // Maybe [:alpha:].
-    if (escaped_class(set)) return true;
-    const std::optional<char> low = byte();
-    if (!low) return false;
-    if (!rest_.starts_with('-') || rest_.starts_with("-]")) return add(set, *low, *low);
-    rest_.remove_prefix(1);
-    const std::optional<char> high = byte();
-    return high && *low <= *high && add(set, *low, *high);
-  }
-
-  std::optional<char> byte() {
-    if (rest_.starts_with('\\')) return punctuation();
-    if (rest_.empty() || !is_ascii(rest_.front()) || rest_.front() == '[') return std::nullopt;
-    const char c = rest_.front();
-    rest_.remove_prefix(1);
-    return c;
-  }
-
-  bool escaped_class(ByteSet& set) {
-    if (rest_.size() < 2 || rest_[0] != '\\') return false;
-    const char kind = rest_[1];
-    ByteSet named;
-    switch (kind) {
-      case 'd':
-      case 'D':
-        add(named, '0', '9');
-        break;
-      case 'w':
-      case 'W':
-        add(named, '0', '9');
-        add(named, 'a', 'z');
-        add(named, 'A', 'Z');
-        add(named, '_', '_');
-        break;
-      case 's':
-      case 'S':
-        for (const char c : {'\t', '\n', '\f', '\r', ' '}) add(named, c, c);
-        break;
-      default:
-        return false;
-    }
-    if (kind < 'a') negate(named);
-    // Both \w and \W, and what is left of them, have some of the characters beyond ASCII.
-    if (!ascii_words_ && (kind == 'w' || kind == 'W')) has_letters_ = named.other_characters = true;
-    for (std::size_t i = 0; i < set.bytes.size(); ++i)
-      set.bytes[i] = set.bytes[i] || named.bytes[i];
-    set.other_characters = set.other_characters || named.other_characters;
-    rest_.remove_prefix(2);
-    return true;
-  }
-
-  static bool add(ByteSet& set, unsigned char low, unsigned char high) {
-    for (std::size_t c = low; c <= high; ++c) set.bytes[c] = true;
-    return true;
-  }
-
-  static void negate(ByteSet& set) {
-    for (std::size_t i = 0; i < 128; ++i) set.bytes[i] = !set.bytes[i];
-    set.other_characters = !set.other_characters;
-  }
-
-  std::string_view rest_;
-  bool ascii_words_;
-  bool has_letters_ = false;  // The class that is read names \w or \W.
-};
-
 std::optional<DirectMatcher> DirectMatcher::compile(std::string_view pattern, bool ascii_words) {
-  return DirectPattern(pattern, ascii_words).compile();
+  const std::optional<RegexTree> tree = parse_regex(pattern, ascii_words);
+  std::optional<RegexProgram> program = tree ? RegexProgram::compile(*tree) : std::nullopt;
+  if (!program) return std::nullopt;
+  return DirectMatcher(*std::move(program));
 }
 
 DirectMatcher::Found DirectMatcher::find(std::string_view text, std::span<std::string_view> groups,
                                          std::size_t start) const {
-  std::size_t patience = 4 * text.size();
-  for (;; ++start) {
-    start = first_.find(text, start);
-    if (start == base::SubstringFinder::npos) return Found::kNo;
-    std::size_t end = start;
-    const Found found = match_at(text, start, groups, end);
-    if (found != Found::kNo) return found;
-    if (end - start > patience) return Found::kUnknown;
-    patience -= end - start;
+  Backtracking search(program_, text, start);
+  const char* at = text.data() + start;
+  Found found = Found::kNo;
+  if (const std::optional<RegexLandmark>& landmark = program_.landmark) {
+    while (found == Found::kNo) {
+      const std::size_t mark = landmark->finder.find(text, start);
+      if (mark == base::SubstringFinder::npos) return Found::kNo;
+      at = earliest_before(*landmark, text.data() + mark, text.data() + start);
+      found = search.first_match(at, text.data() + mark);
+      start = static_cast<std::size_t>(at - text.data()) + 1;
+    }
+  } else {
+    found = search.first_match(at, program_.anchored ? at : text.data() + text.size());
   }
-}
-
-DirectMatcher::Found DirectMatcher::match_at(std::string_view text, std::size_t begin,
-                                             std::span<std::string_view> groups,
-                                             std::size_t& end) const {
-  std::size_t at = begin + first_.needle().size();
-  for (std::size_t i = 0; i < steps_.size(); ++i) {
-    const Step& step = steps_[i];
-    const std::size_t run = at;
-    while (at < text.size() && step.bytes.has(text[at])) ++at;
-    end = at;
-    if (step.bytes.other_characters && at < text.size() && !is_ascii(text[at]))
-      return Found::kUnknown;
-    if (at == run && !step.may_be_empty) return Found::kNo;
-    if (i + 1 < groups.size()) groups[i + 1] = text.substr(run, at - run);
-    if (!text.substr(at).starts_with(step.behind)) return Found::kNo;
-    at += step.behind.size();
-  }
-  if (!groups.empty()) groups[0] = text.substr(begin, at - begin);
-  return Found::kYes;
+  if (found == Found::kYes) search.give(groups);
+  return found;
 }
 
 }  // namespace lynxdb::query

@@ -1,55 +1,41 @@
-// Matching without an engine gives what the engine gives, or says that it does not know.
+// Matching without an engine gives what RE2 gives, or says that it does not know.
 #include "expression/patterns/regex_direct.h"
 
 #include <gtest/gtest.h>
+#include <re2/re2.h>
 
 #include <array>
 #include <random>
 
-#include "expression/patterns/regex.h"
+#include "base/sanitized_testing.h"
 
 namespace lynxdb::query {
 namespace {
 
 using Found = DirectMatcher::Found;
 
-bool is_direct(std::string_view pattern) { return DirectMatcher::compile(pattern).has_value(); }
-
-TEST(DirectMatcher, TakesTextsAndGroupsOfOneClass) {
-  for (const char* pattern :
-       {"shard=(?<s>[0-9]+)", "a(?P<s>\\d+)", "a([^b]*)", "took (\\d+)\\.(\\d+) ms", "x([]a]+)",
-        "x([^]a-]+)", "\\[([\\w.-]+)\\]", "a(\\S+) b"})
-    EXPECT_TRUE(is_direct(pattern)) << pattern;
+TEST(DirectMatcher, AnswersUsualPatternsItself) {
+  const std::string_view line =
+      "Failed password for invalid user pi from 10.2.3.4 port 22: <a.b@example.org> took 1.5 ms";
+  const std::pair<const char*, const char*> cases[] = {
+      {R"(port (?<p>\d+))", "22"},
+      {R"(for (?:invalid user )?(\S+) from)", "pi"},
+      {R"(([\w.]+)@\w+\.(?:com|org))", "a.b"},
+      {R"(\b(\d{1,3}(?:\.\d{1,3}){3})\b)", "10.2.3.4"},
+      {R"((?i)^FAILED (.*?) FOR)", "password"},
+      {R"(.* (\S+) ms$)", "1.5"}};
+  for (const auto& [pattern, captured] : cases) {
+    std::array<std::string_view, 2> groups;
+    ASSERT_EQ(DirectMatcher::compile(pattern).value().find(line, groups, 0), Found::kYes)
+        << pattern;
+    EXPECT_EQ(groups[1], captured) << pattern;
+  }
 }
 
-TEST(DirectMatcher, LeavesTheRestToTheEngine) {
-  for (const char* pattern : {"",
-                              "abc",
-                              "([0-9]+)",
-                              "a([0-9]+)?",
-                              "a([0-9]+?)",
-                              "a([0-9]{2})",
-                              "a([0-9])",
-                              "a(b+)",
-                              "^a([0-9]+)",
-                              "a([0-9]+)$",
-                              "a([0-9]+)5",
-                              "a([0-9]+)([a-z]+)",
-                              "(?i)a([0-9]+)",
-                              "a(?:[0-9]+)",
-                              "a|b([0-9]+)",
-                              "ab*([0-9]+)",
-                              "a.([0-9]+)",
-                              "a([[:digit:]]+)",
-                              "a(.+)",
-                              "a([0-9]+|x)",
-                              "\\Qa\\E([0-9]+)",
-                              "\xc3\xa4([0-9]+)",
-                              "a([\xc3\xa4]+)",
-                              "a(\\pN+)",
-                              "a([\\x41]+)",
-                              "a([0-9]+) b*"})
-    EXPECT_FALSE(is_direct(pattern)) << pattern;
+TEST(DirectMatcher, LeavesRareAndLargePatternsToTheEngine) {
+  for (const char* pattern : {"a([[:digit:]]+)", "\\Qa\\E", "a([\xc3\xa4]+)", "(?i)\xc3\xa4",
+                              "a(\\pN+)", "\\x41", "(a*)*", "(a|)+", "(a|bc){500}", "a{01}"})
+    EXPECT_FALSE(DirectMatcher::compile(pattern).has_value()) << pattern;
 }
 
 TEST(DirectMatcher, AsksTheEngineAboutBytesBeyondAsciiInOpenClasses) {
@@ -67,90 +53,97 @@ TEST(DirectMatcher, AsksTheEngineAboutBytesBeyondAsciiInOpenClasses) {
   EXPECT_EQ(DirectMatcher::compile("a=(\\w+)", true)->find("a=\xc3\xa4", groups, 0), Found::kNo);
 }
 
-// Every start nearly matches: looking on from each would take the square of the text's size.
 TEST(DirectMatcher, GivesUpWhereItWouldTakeLong) {
-  const std::string text(1'000'000, 'a');
-  EXPECT_EQ(DirectMatcher::compile("a([a-z]+)!")->find(text, {}, 0), Found::kUnknown);
+  const std::string text = std::string(200'000, 'a') + "?!";
+  for (const char* pattern : {"a([a-z]+)[!=]", "(a+)+$", "(a|aa)*b?$", "a.*?a.*?a.*?[bc]"})
+    EXPECT_EQ(DirectMatcher::compile(pattern)->find(text, {}, 0), Found::kUnknown) << pattern;
 }
 
-class Random {
+class RandomPatterns {
  public:
-  explicit Random(std::uint32_t seed) : random_(seed) {}
+  explicit RandomPatterns(std::uint32_t seed) : random_(seed) {}
 
   std::size_t below(std::size_t n) { return random_() % n; }
-  template <std::size_t kSize>
-  std::string_view one_of(const std::array<std::string_view, kSize>& choices) {
-    return choices[below(kSize)];
-  }
 
-  std::string pattern() {
-    static constexpr std::array<std::string_view, 12> kTexts{"a", "b",   "aa",  "ab", "1", " ",
-                                                             "=", "\\.", "\\[", "a1", "-", "]"};
-    static constexpr std::array<std::string_view, 20> kClasses{
-        "[0-9]", "\\d",   "\\D",   "\\w",    "\\W",    "\\s",  "\\S",  "[a]",  "[^a]",  "[ab1]",
-        "[^ ]",  "[^\n]", "[a-b]", "[^\\d]", "[\\w.]", "[-a]", "[a-]", "[]a]", "[^]1]", "[a-b-1]"};
-    static constexpr std::array<std::string_view, 5> kRepeats{"+", "+", "+", "*", "+?"};
-    std::string pattern(one_of(kTexts));
-    for (std::size_t groups = 1 + below(3); groups > 0; --groups) {
-      pattern += below(2) == 0 ? "(" : "(?P<g" + std::to_string(groups) + ">";
-      pattern += one_of(kClasses);
-      pattern += one_of(kRepeats);
-      pattern += ')';
-      if (below(3) != 0) pattern += one_of(kTexts);
+  std::string pattern(std::size_t depth = 0) {
+    std::string all;
+    for (std::size_t parts = below(depth == 0 ? 6 : 4); parts > 0; --parts) {
+      if (below(12) == 0)
+        all += one_of({"^", "$", "\\b", "\\B", "\\A", "\\z", "(?i)", "(?m)", "(?s)", "(?U)", "|"});
+      all += depth < 2 && below(3) == 0 ? group(depth) : std::string(atom());
+      if (below(3) == 0)
+        all += one_of({"+", "+", "*", "?", "+?", "*?", "??", "{2}", "{1,3}", "{2,}", "{0,2}?"});
     }
-    return pattern;
+    return all;
   }
 
   std::string text() {
-    static constexpr std::array<std::string_view, 13> kPieces{
-        "a", "a", "b", "1", " ", "=", ".", "[", "-", "]", "\n", "\xc3\xa4", "\xff"};
-    std::string text;
-    for (std::size_t pieces = below(30); pieces > 0; --pieces) text += one_of(kPieces);
-    return text;
+    const bool is_ascii = below(3) != 0;
+    std::string all;
+    for (std::size_t pieces = below(below(8) == 0 ? 80 : 16); pieces > 0; --pieces) {
+      if (!is_ascii && below(5) == 0)
+        all += one_of({"\xc3\xa4", "\xff", "\xc3", "\xe2\x84\xaa", "\xc5\xbf"});
+      all += one_of({"a", "a", "b", "ab", "A", "1", " ", "=", ".", "-", "]", "\n", "k", "{", "_"});
+    }
+    return all;
   }
 
  private:
+  std::string_view one_of(std::initializer_list<std::string_view> choices) {
+    return choices.begin()[below(choices.size())];
+  }
+
+  std::string_view atom() {
+    if (below(2) == 0)
+      return one_of(
+          {"a", "b", "ab", "1", " ", "=", "\\.", "-", "]", "K", "s", "\\n", "\xc3\xa4", "{"});
+    return one_of({".",    "\\d",  "\\D",   "\\w",   "\\W",     "\\s",    "\\S",
+                   "[a]",  "[^a]", "[ab1]", "[^ ]",  "[a-k]",   "[^\\d]", "[\\w.]",
+                   "[-a]", "[a-]", "[]a]",  "[^]1]", "[a-b-1]", "[^\\W]", "[\\d-b]"});
+  }
+
+  std::string group(std::size_t depth) {
+    std::string all(one_of({"(", "(", "(", "(?:", "(?i:", "(?-i:"}));
+    all += pattern(depth + 1);
+    while (below(3) == 0) all += "|" + pattern(depth + 1);
+    return all + ")";
+  }
+
   std::mt19937 random_;
 };
 
 TEST(DirectMatcher, AgreesWithTheEngineOnAnyPatternAndText) {
-  Random random(17);
-  std::size_t direct = 0;
+  constexpr std::size_t kPatterns = base::testing::kIsSanitized ? 500 : 2500;
+  RandomPatterns random(17);
   std::size_t matches = 0;
-  std::size_t unknown = 0;
-  for (int round = 0; round < 6000; ++round) {
+  std::size_t misses = 0;
+  for (std::size_t round = 0; round < kPatterns; ++round) {
     const std::string pattern = random.pattern();
-    const bool ascii_words = random.below(2) == 0;
-    const std::optional<DirectMatcher> matcher = DirectMatcher::compile(pattern, ascii_words);
+    const re2::RE2 engine(pattern, re2::RE2::Quiet);
+    const std::optional<DirectMatcher> matcher =
+        engine.ok() ? DirectMatcher::compile(pattern, true) : std::nullopt;
     if (!matcher) continue;
-    ++direct;
-    // A pattern that begins with a group is left to the engine.
-    const Result<RegexPtr> engine = Regex::compile("(?:" + pattern + ")", ascii_words);
-    ASSERT_TRUE(engine.has_value()) << pattern;
-    for (int i = 0; i < 30; ++i) {
+    const int count = engine.NumberOfCapturingGroups() + 1;
+    for (int i = 0; i < 20; ++i) {
       const std::string text = random.text();
-      const std::size_t start = random.below(text.size() + 1);
-      SCOPED_TRACE(pattern + " in '" + text + "' from " + std::to_string(start));
-      std::array<std::string_view, 4> expected;
-      const bool expected_match = (*engine)->find(text, expected, start);
-      std::array<std::string_view, 4> groups;
+      const std::size_t start = random.below(2) * random.below(text.size() + 1);
+      std::vector<std::string_view> groups(count);
       const Found found = matcher->find(text, groups, start);
-      if (found == Found::kUnknown) {
-        ++unknown;
-        continue;
-      }
-      ASSERT_EQ(found == Found::kYes, expected_match);
-      if (!expected_match) continue;
-      ++matches;
-      for (std::size_t g = 0; g <= (*engine)->group_count(); ++g) {
-        ASSERT_EQ(groups[g].data(), expected[g].data()) << g;
-        ASSERT_EQ(groups[g].size(), expected[g].size()) << g;
+      if (found == Found::kUnknown) continue;
+      std::vector<re2::StringPiece> expected(count);
+      const bool is_match =
+          engine.Match(text, start, text.size(), re2::RE2::UNANCHORED, expected.data(), count);
+      ASSERT_EQ(found == Found::kYes, is_match) << pattern << " in '" << text << "' from " << start;
+      ++(is_match ? matches : misses);
+      for (int g = 0; is_match && g < count; ++g) {
+        ASSERT_TRUE(groups[g].data() == expected[g].data() &&
+                    groups[g].size() == expected[g].size())
+            << "group " << g << " of " << pattern << " in '" << text << "' from " << start;
       }
     }
   }
-  EXPECT_GT(direct, 1000U);
-  EXPECT_GT(matches, 1000U);
-  EXPECT_GT(unknown, 100U);
+  EXPECT_GT(matches, 3 * kPatterns);
+  EXPECT_GT(misses, 3 * kPatterns);
 }
 
 }  // namespace

@@ -7,7 +7,7 @@
 #include "event/time/timestamp.h"
 #include "expression/compile.h"
 #include "expression/nodes/field.h"
-#include "expression/patterns/regex.h"
+#include "query/plan/matched_fields.h"
 #include "query/plan/scan_filters.h"
 #include "query/transforms/search.h"
 
@@ -114,9 +114,11 @@ void limit_sorts(PlannedCommands& commands) {
     const auto* head = as<spl2::HeadCommand>(commands[next].command);
     if (head == nullptr) continue;
     commands[i].row_limit = head->count;
-    const auto& keys = as<spl2::SortCommand>(commands[i].command)->keys;
-    if (i > 0 && as<spl2::StatsCommand>(commands[i - 1].command) != nullptr && !keys.empty())
-      commands[i - 1].first_rows = {keys[0].field, keys[0].descending, head->count};
+    if (i == 0 || as<spl2::StatsCommand>(commands[i - 1].command) == nullptr) continue;
+    FirstRows first{{}, head->count};
+    for (const spl2::SortKey& key : as<spl2::SortCommand>(commands[i].command)->keys)
+      first.order.push_back({key.of_levels ? "" : key.field, key.descending});
+    commands[i - 1].first_rows = std::move(first);
   }
 }
 
@@ -188,37 +190,7 @@ void narrow(const spl2::Expr& condition, std::int64_t now_ns, ScanRequest& reque
         request.to_ns, *bound == std::numeric_limits<std::int64_t>::max() ? *bound : *bound + 1);
 }
 
-// --- Excerpts
-
-// What all commands but `except` read.
-FieldSet read_by_others(const PlannedCommands& commands, const FieldSet& needed,
-                        std::size_t except) {
-  FieldSet read = needed;
-  for (std::size_t i = commands.size(); i-- > 0;)
-    if (i != except) read = fields_before(commands[i].command, std::move(read));
-  return read;
-}
-
-// For the first rex, when it alone reads its field.
-std::optional<ScanExcerpt> excerpt_for_rex(const PlannedCommands& commands,
-                                           const FieldSet& needed) {
-  const auto rex = std::ranges::find_if(commands, [](const PlannedCommand& planned) {
-    return as<spl2::RexCommand>(planned.command) != nullptr;
-  });
-  if (rex == commands.end()) return std::nullopt;
-  const auto& command = *as<spl2::RexCommand>(rex->command);
-  if (command.max_match != 1 || stored_fields_of(command.field).size() != 1) return std::nullopt;
-  // The groups of a rex are not made anew: rows without a match keep what they had.
-  FieldSet read =
-      read_by_others(commands, needed, static_cast<std::size_t>(rex - commands.begin()));
-  for (const std::string& group : command.groups) read.add(group);
-  if (read.all() || stored_fields(read).contains(command.field)) return std::nullopt;
-  const Result<RegexPtr> regex = Regex::compile(command.regex, command.ascii_words);
-  if (!regex) return std::nullopt;
-  std::optional<base::RunPattern> runs = (*regex)->runs();
-  if (!runs) return std::nullopt;
-  return ScanExcerpt{command.field, *std::move(runs)};
-}
+// --- Messages
 
 std::vector<std::string> message_fields(const spl2::PatternsCommand& command) {
   std::vector<std::string> fields = command.text_fields();
@@ -268,7 +240,7 @@ ScanRequest scan_request(const PlannedCommands& commands, const FieldSet& needed
   request.all_fields = read.all();
   const std::set<std::string> stored = stored_fields(read);
   request.fields.assign(stored.begin(), stored.end());
-  request.excerpt = excerpt_for_rex(commands, needed);
+  request.matched = matched_fields(commands, needed);
   request.instead_of_raw = fields_instead_of_raw(commands);
 
   for (const PlannedCommand& planned : commands) {

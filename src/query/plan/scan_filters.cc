@@ -7,6 +7,7 @@
 
 #include "expression/compile.h"
 #include "expression/nodes/field.h"
+#include "query/plan/matched_fields.h"
 #include "query/transforms/scalar_condition.h"
 #include "query/transforms/transforms.h"
 #include "spl2/printer.h"
@@ -48,7 +49,8 @@ void add(const spl2::SearchExpr& expr, std::int64_t now_ns, std::vector<ScanFilt
   filters.push_back({.fields = list_of(stored_fields(fields_of(expr))),
                      .keep = std::move(*keep),
                      .ints = ints_of(expr, now_ns),
-                     .text = spl2::to_text(expr)});
+                     .text = spl2::to_text(expr),
+                     .matched = matched_fields(expr)});
 }
 
 // --- where
@@ -100,7 +102,8 @@ void add(const spl2::Expr& expr, std::int64_t now_ns, std::vector<ScanFilter>& f
   filters.push_back({.fields = list_of(stored_fields(read)),
                      .keep = make_where(std::move(*condition)),
                      .ints = ints_of(expr, now_ns),
-                     .text = spl2::to_text(expr)});
+                     .text = spl2::to_text(expr),
+                     .matched = matched_fields(expr)});
 }
 
 }  // namespace
@@ -112,7 +115,14 @@ std::vector<ScanFilter> scan_filters(const PlannedCommands& commands, std::int64
       add(*search->expr, now_ns, filters);
     } else if (const auto* where = std::get_if<spl2::WhereCommand>(&planned.command.node)) {
       add(*where->expr, now_ns, filters);
-    } else if (!std::holds_alternative<spl2::RegexCommand>(planned.command.node)) {
+    } else if (const auto* regex = std::get_if<spl2::RegexCommand>(&planned.command.node)) {
+      Result<TransformPtr> keep = make_regex(*regex);
+      if (!keep) continue;
+      filters.push_back({.fields = list_of(stored_fields(fields_before(planned.command, {}))),
+                         .keep = std::move(*keep),
+                         .text = spl2::to_text(planned.command),
+                         .matched = matched_fields(*regex)});
+    } else {
       break;
     }
   }

@@ -1,3 +1,5 @@
+#include <algorithm>
+#include <bit>
 #include <cstdint>
 #include <memory>
 #include <span>
@@ -78,12 +80,19 @@ class RexTransform final : public Transform {
     const std::vector<event::ColumnPtr> before = fields_before(batch);
     // What is left out ends the query.
     const bool fits = take_expression_memory(source.size() * group_count() * kViewBytes);
-    Found found = !fits                   ? Found(0, group_count())
-                  : holds_strings(source) ? find_in_strings(source)
-                                          : find_in_values(source);
-    found.resize(source.size());
-    for (std::size_t g = 0; g < group_count(); ++g)
-      batch.set(regex_->named_groups()[g].name, column_of(found, g, source, before[g]), true);
+    const bool by_entry =
+        source.kind() == event::Kind::kDictionary && source.dictionary()->size() <= source.size();
+    Found found = !fits ? Found(0, group_count())
+                  : holds_strings(source)
+                      ? find_in_strings(by_entry ? *source.dictionary() : source)
+                      : find_in_values(source);
+    found.resize(by_entry ? source.dictionary()->size() : source.size());
+    for (std::size_t g = 0; g < group_count(); ++g) {
+      event::ColumnPtr column = by_entry && before[g] == nullptr
+                                    ? dictionary_of(std::move(found.groups[g]), source)
+                                    : column_of(found, g, source, by_entry, before[g]);
+      batch.set(regex_->named_groups()[g].name, std::move(column), true);
+    }
   }
 
   // What the first match in each text gave: a view per named group, null data for none.
@@ -115,30 +124,15 @@ class RexTransform final : public Transform {
     return true;
   }
 
-  // One search per distinct value, where the column has fewer of them than rows.
   Found find_in_strings(const event::Column& source) const {
     std::vector<std::string_view> scratch(regex_->group_count() + 1);
     const bool coded = source.kind() == event::Kind::kDictionary;
     const std::span<const std::string_view> texts =
         coded ? source.dictionary()->string_values() : source.string_values();
-    if (!coded || texts.size() > source.size()) {
-      Found found(source.size(), group_count());
-      for (std::size_t row = 0; row < source.size() && !interrupted(); ++row)
-        if (!source.is_null(row))
-          find_one(texts[coded ? source.codes()[row] : row], row, scratch, found);
-      return found;
-    }
-    Found of_entry(texts.size(), group_count());
-    for (std::size_t i = 0; i < texts.size() && !interrupted(); ++i)
-      find_one(texts[i], i, scratch, of_entry);
     Found found(source.size(), group_count());
-    for (std::size_t row = 0; row < source.size(); ++row) {
-      if (source.is_null(row)) continue;
-      const std::uint32_t code = source.codes()[row];
-      found.matched[row] = of_entry.matched[code];
-      for (std::size_t g = 0; g < found.groups.size(); ++g)
-        found.groups[g][row] = of_entry.groups[g][code];
-    }
+    for (std::size_t row = 0; row < source.size() && !interrupted(); ++row)
+      if (!source.is_null(row))
+        find_one(texts[coded ? source.codes()[row] : row], row, scratch, found);
     return found;
   }
 
@@ -164,9 +158,31 @@ class RexTransform final : public Transform {
     return capture.empty() ? std::string_view("") : arena.copy(capture);
   }
 
-  // Rows without a match keep what they had.
+  // The captures in the entries of a dictionary stay one, so that groups are found by code.
+  static event::ColumnPtr dictionary_of(std::vector<std::string_view> entries,
+                                        const event::Column& source) {
+    const auto is_missing = [](std::string_view entry) { return entry.data() == nullptr; };
+    if (std::ranges::all_of(entries, is_missing)) return event::Column::nulls(source.size());
+    const std::span<const std::uint32_t> codes = source.codes();
+    event::NullBitmap nulls = source.null_bitmap();
+    for (std::size_t first = 0; first < codes.size(); first += 64) {
+      // Without a branch for each row, which would often be guessed wrong.
+      std::uint64_t missing = 0;
+      for (std::size_t i = 0; i < std::min<std::size_t>(64, codes.size() - first); ++i) {
+        const std::size_t code = std::min<std::size_t>(codes[first + i], entries.size() - 1);
+        missing |= std::uint64_t{is_missing(entries[code])} << i;
+      }
+      for (; missing != 0; missing &= missing - 1) nulls.set(first + std::countr_zero(missing));
+    }
+    std::ranges::transform(entries, entries.begin(), with_data);
+    return event::Column::dictionary(
+        {codes.begin(), codes.end()},
+        event::Column::strings(std::move(entries), string_owners(source)), std::move(nulls));
+  }
+
+  // Rows without a match keep what they had. `by_entry`: what was found is of the dictionary.
   static event::ColumnPtr column_of(Found& found, std::size_t group, const event::Column& source,
-                                    const event::ColumnPtr& before) {
+                                    bool by_entry, const event::ColumnPtr& before) {
     std::vector<event::Column::Owner> owners;
     if (found.made != nullptr)
       owners.push_back(found.made);
@@ -182,13 +198,14 @@ class RexTransform final : public Transform {
     }
     event::ColumnBuilder builder;
     for (const event::Column::Owner& owner : owners) builder.add_owner(owner);
-    for (std::size_t row = 0; row < views.size(); ++row) {
-      if (found.matched[row] == 0)
+    for (std::size_t row = 0; row < source.size(); ++row) {
+      const std::size_t at = by_entry ? source.codes()[row] : row;
+      if (source.is_null(row) || found.matched[at] == 0)
         builder.append(before->view(row));
-      else if (views[row].data() == nullptr)
+      else if (views[at].data() == nullptr)
         builder.append_null();
       else
-        builder.append_borrowed_string(views[row]);
+        builder.append_borrowed_string(views[at]);
     }
     return builder.finish();
   }

@@ -23,9 +23,11 @@
 #include "event/column.h"
 #include "segment/chunk_codec.h"
 #include "segment/chunk_stats.h"
+#include "segment/encoding/null_rows.h"
 #include "segment/encoding/siblings.h"
 #include "segment/encoding/templates.h"
 #include "segment/encoding/text_hits.h"
+#include "segment/encoding/texts.h"
 
 namespace lynxdb::segment {
 
@@ -62,11 +64,13 @@ Result<event::ColumnPtr> take_column(base::ByteReader& in, std::size_t rows,
 Result<event::ColumnPtr> take_dictionary(base::ByteReader& in, std::size_t rows,
                                          std::size_t siblings);
 
-// A column of strings with less of each: Texts::excerpts. Null when it gives nothing.
-Result<event::ColumnPtr> take_excerpts(base::ByteReader& in, std::size_t rows,
-                                       const base::RunPattern& pattern,
-                                       std::span<const TextHits* const> siblings,
-                                       const FetchSibling& fetch);
+// A column, parsed as far as its strings go. Borrows its bytes.
+struct StoredTexts {
+  BodyType type = BodyType::kNothing;
+  std::optional<NullRows> nulls{};  // Both of kStrings only.
+  std::optional<Texts> texts{};
+};
+Result<StoredTexts> take_stored_texts(base::ByteReader& in, std::size_t rows, std::size_t siblings);
 
 // Which rows' text may hold the literal, of those in `stretch`. `siblings`: the same of the columns
 // referred to.

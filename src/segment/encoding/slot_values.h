@@ -40,6 +40,8 @@ class SlotValues {
                                   bool inner_dictionary);
 
   std::size_t size() const { return count_; }
+  // Only of kText.
+  const Texts& texts() const { return *texts_; }
   Result<SlotData> all() const;
   // By position: ascending, each below size().
   Result<SlotData> at(std::span<const std::uint32_t> positions) const;

@@ -8,6 +8,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace lynxdb::segment {
@@ -36,6 +37,14 @@ struct SlotSpec {
   std::uint32_t sibling = 0;  // Of a reference: which of the columns that the chunk needs.
   friend bool operator==(const SlotSpec&, const SlotSpec&) = default;
 };
+
+// Fixed text, and the slot behind it.
+struct TemplatePart {
+  std::string_view literal;
+  std::uint32_t slot = 0;  // 0: none; otherwise slot - 1.
+  bool skipped = false;    // Of a window (match_walk.h): the slot's value is not written.
+};
+using TemplateParts = std::vector<TemplatePart>;
 
 inline constexpr std::uint32_t kSlotsMax = 1024;
 inline constexpr std::uint32_t kTemplatesMax = 8192;

@@ -1,220 +1,297 @@
 #include "segment/encoding/template_renderer.h"
 
 #include <algorithm>
-#include <array>
 #include <cstring>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
 
+#include "base/byte_block.h"
+#include "base/stop_scope.h"
 #include "segment/encoding/floats.h"
+#include "segment/encoding/limits.h"
+#include "segment/encoding/row_strings.h"
+#include "segment/encoding/slot_text.h"
 
 namespace lynxdb::segment {
 namespace {
 
-constexpr std::size_t kRoomBytes = std::size_t{256} << 10U;
+// Memory for strings that are written front to back, one at a time. Writers keep the place where
+// the current string goes on themselves, so that it stays in a register.
+class TextRoom {
+ public:
+  // Where the next string begins, with room for `bytes`.
+  char* begin(std::size_t bytes) { return more(begin_, bytes); }
+  // Room for `bytes` more of the current string, which has come to `at` and may move.
+  char* more(char* at, std::size_t bytes) {
+    return static_cast<std::size_t>(end_ - at) < bytes + kRenderSlack ? grow(at, bytes) : at;
+  }
+  // The length of the current string.
+  std::size_t size(const char* at) const { return static_cast<std::size_t>(at - begin_); }
+  // The current string, which ends at `at`.
+  std::string_view finish(char* at) {
+    const std::string_view text(begin_, size(at));
+    begin_ = at;
+    return text;
+  }
 
-struct Pairs {
-  std::array<char, 512> hex{};
-  std::array<char, 200> decimal{};
+  std::shared_ptr<const void> owner() const { return blocks_; }
+
+ private:
+  using Blocks = std::vector<std::unique_ptr<char[]>>;
+  static constexpr std::size_t kBlockBytes = std::size_t{256} << 10U;
+
+  __attribute__((noinline)) char* grow(char* at, std::size_t bytes) {
+    const std::size_t kept = size(at);
+    const std::size_t room = std::max(kBlockBytes, 2 * (kept + bytes) + kRenderSlack);
+    char* const block = blocks_->emplace_back(std::make_unique_for_overwrite<char[]>(room)).get();
+    if (kept != 0) std::memcpy(block, begin_, kept);
+    begin_ = block;
+    end_ = block + room;
+    return block + kept;
+  }
+
+  std::shared_ptr<Blocks> blocks_ = std::make_shared<Blocks>();
+  char* begin_ = nullptr;
+  char* end_ = nullptr;
 };
 
-constexpr Pairs make_pairs() {
-  constexpr std::string_view kDigits = "0123456789abcdef";
-  Pairs pairs;
-  for (std::size_t i = 0; i < 256; ++i) {
-    pairs.hex[2 * i] = kDigits[i / 16];
-    pairs.hex[2 * i + 1] = kDigits[i % 16];
+// `text`, behind which kRenderSlack bytes can be read.
+LYNXDB_INLINE char* put_literal(std::string_view text, char* out) {
+  std::memcpy(out, text.data(), kRenderSlack);
+  for (std::size_t done = kRenderSlack; done < text.size(); done += kRenderSlack) {
+    std::memcpy(out + done, text.data() + done, kRenderSlack);
+    __asm__ volatile("");  // Or the loop becomes a call.
   }
-  for (std::size_t i = 0; i < 100; ++i) {
-    pairs.decimal[2 * i] = kDigits[i / 10];
-    pairs.decimal[2 * i + 1] = kDigits[i % 10];
+  return out + text.size();
+}
+
+template <std::size_t kBytes>
+LYNXDB_INLINE void copy_ends(std::string_view text, char* out) {
+  std::memcpy(out, text.data(), kBytes);
+  std::memcpy(out + text.size() - kBytes, text.data() + text.size() - kBytes, kBytes);
+}
+
+LYNXDB_INLINE char* put_any_text(std::string_view text, char* out) {
+  if (text.size() > 32) {
+    std::memcpy(out, text.data(), text.size());
+  } else if (text.size() >= 16) {
+    copy_ends<16>(text, out);
+  } else if (text.size() >= 8) {
+    copy_ends<8>(text, out);
+  } else if (text.size() >= 4) {
+    copy_ends<4>(text, out);
+  } else if (!text.empty()) {
+    copy_ends<1>(text, out);
+    out[text.size() / 2] = text[text.size() / 2];
   }
-  return pairs;
+  return out + text.size();
 }
 
-constexpr Pairs kPairs = make_pairs();
-
-// Exactly `digits` digits that end at `end`; false when the number has more.
-bool put_padded(std::uint64_t number, std::size_t digits, char* out) {
-  char* at = out + digits;
-  while (at - out >= 2) {
-    at -= 2;
-    std::memcpy(at, &kPairs.decimal[number % 100 * 2], 2);
-    number /= 100;
+// Templates become steps, in which all is decided that is the same for each row.
+class Rendering {
+ public:
+  Rendering(const TemplateLayout& layout, std::span<const TemplateParts> templates,
+            std::span<const SlotData> slots, const Siblings& siblings)
+      : siblings_(siblings), bytes_left_(layout.text_bytes), sources_(layout.specs.size()) {
+    for (std::size_t slot = 0; slot < sources_.size(); ++slot)
+      open(layout.specs[slot], slots[slot], sources_[slot]);
+    for (const TemplateParts& parts : templates) add(parts);
   }
-  if (at != out) {
-    *--at = static_cast<char>('0' + number % 10);
-    number /= 10;
-  }
-  return number == 0;
-}
 
-std::size_t digits_of(std::uint64_t number) {
-  std::size_t digits = 1;
-  for (; number >= 10'000; number /= 10'000) digits += 4;
-  return digits + (number >= 10) + (number >= 100) + (number >= 1000);
-}
-
-char* put_integer(std::uint64_t number, char* out) {
-  if (number < 10) {
-    *out = static_cast<char>('0' + number);
-    return out + 1;
-  }
-  if (number < 1000) {
-    const std::uint64_t hundreds = number / 100;
-    *out = static_cast<char>('0' + hundreds);
-    out += hundreds != 0;
-    std::memcpy(out, &kPairs.decimal[(number - hundreds * 100) * 2], 2);
-    return out + 2;
-  }
-  const std::size_t digits = digits_of(number);
-  put_padded(number, digits, out);
-  return out + digits;
-}
-
-char* put_address(std::uint64_t number, char* out) {
-  for (unsigned shift = 32; shift > 0;) {
-    shift -= 8;
-    out = put_integer((number >> shift) & 0xffU, out);
-    if (shift > 0) *out++ = '.';
-  }
-  return out;
-}
-
-constexpr std::array<std::uint64_t, kNumberDigitsMax + 1> make_powers() {
-  std::array<std::uint64_t, kNumberDigitsMax + 1> powers{1};
-  for (std::size_t i = 1; i < powers.size(); ++i) powers[i] = powers[i - 1] * 10;
-  return powers;
-}
-
-constexpr auto kPowersOfTen = make_powers();
-
-template <unsigned Digits>
-char* put_decimal(std::uint64_t number, char* out) {
-  constexpr std::uint64_t kPower = kPowersOfTen[Digits];
-  out = put_integer(number / kPower, out);
-  *out++ = '.';
-  put_padded(number % kPower, Digits, out);
-  return out + Digits;
-}
-
-char* put_decimal(std::uint64_t number, unsigned digits, char* out) {
-  // Divisions by what is known here are multiplications.
-  switch (digits) {
-    case 1:
-      return put_decimal<1>(number, out);
-    case 2:
-      return put_decimal<2>(number, out);
-    case 3:
-      return put_decimal<3>(number, out);
-    default:
-      break;
-  }
-  out = put_integer(number / kPowersOfTen[digits], out);
-  *out++ = '.';
-  put_padded(number % kPowersOfTen[digits], digits, out);
-  return out + digits;
-}
-
-char* put_time(std::int64_t ns, unsigned digits, char* out) {
-  const event::CivilTime time = event::civil_of(ns);
-  const std::array<std::int32_t, 6> fields = {time.year, time.month,  time.day,
-                                              time.hour, time.minute, time.second};
-  constexpr std::string_view kBehind = "--T::";
-  for (std::size_t i = 0; i < fields.size(); ++i) {
-    const std::size_t size = i == 0 ? 4 : 2;
-    put_padded(static_cast<std::uint64_t>(fields[i]), size, out);
-    out += size;
-    if (i < kBehind.size()) *out++ = kBehind[i];
-  }
-  if (digits > 0) {
-    *out++ = '.';
-    const auto fraction = static_cast<std::uint64_t>(time.nanosecond);
-    put_padded(fraction / kPowersOfTen[kTimeDigitsMax - digits], digits, out);
-    out += digits;
-  }
-  *out++ = 'Z';
-  return out;
-}
-
-}  // namespace
-
-char* TextRoom::grow(char* at, std::size_t bytes) {
-  const std::size_t kept = size(at);
-  const std::size_t room = std::max(kRoomBytes, 2 * (kept + bytes) + kSlack);
-  blocks_.push_back(std::make_unique_for_overwrite<char[]>(room));
-  char* const block = blocks_.back().get();
-  if (kept != 0) std::memcpy(block, begin_, kept);
-  begin_ = block;
-  end_ = block + room;
-  return block + kept;
-}
-
-char* render_number(const SlotSpec& spec, std::int64_t value, char* out) {
-  if (value < 0) return nullptr;
-  const auto number = static_cast<std::uint64_t>(value);
-  switch (spec.kind) {
-    case SlotKind::kInteger:
-      return put_integer(number, out);
-    case SlotKind::kPadded:
-      return put_padded(number, spec.size, out) ? out + spec.size : nullptr;
-    case SlotKind::kDecimal:
-      return put_decimal(number, spec.size, out);
-    case SlotKind::kAddress:
-      return number > 0xffffffffU ? nullptr : put_address(number, out);
-    case SlotKind::kTime:
-      return put_time(value, spec.size, out);
-    default:
-      return nullptr;
-  }
-}
-
-namespace {
-
-char* append_text(std::string_view text, TextRoom& room, char* at, std::size_t behind) {
-  return render_text(text, room.more(at, text.size() + behind));
-}
-
-char* append_number(const SlotSpec& spec, std::int64_t value, TextRoom& room, char* at,
-                    std::size_t behind) {
-  return render_number(spec, value, room.more(at, kNumberCharsMax + behind));
-}
-
-}  // namespace
-
-char* render_reference(const SlotSpec& spec, event::ValueView value, std::string& scratch,
-                       TextRoom& room, char* at, std::size_t behind) {
-  switch (spec.kind) {
-    case SlotKind::kSameText:
-      if (value.type() == event::Type::kString)
-        return append_text(value.as_string(), room, at, behind);
-      if (value.type() == event::Type::kInt && value.as_int() >= 0)
-        return append_number({SlotKind::kInteger, 0, 0}, value.as_int(), room, at, behind);
-      scratch.clear();
-      event::append_text(value, scratch);
-      return append_text(scratch, room, at, behind);
-    case SlotKind::kSameJson:
-      if (value.type() != event::Type::kString) return nullptr;
-      scratch.clear();
-      event::append_json_string(value.as_string(), scratch);
-      return append_text(std::string_view(scratch).substr(1, scratch.size() - 2), room, at, behind);
-    case SlotKind::kSameDecimal: {
-      if (value.type() != event::Type::kFloat) return nullptr;
-      const auto number = as_decimal(value.as_float(), spec.size);
-      if (!number) return nullptr;
-      return append_number({SlotKind::kDecimal, spec.size, 0}, *number, room, at, behind);
+  Result<TextValues> run(std::span<const std::uint32_t> codes) {
+    TextValues result{std::vector<std::string_view>(codes.size()), room_.owner()};
+    for (std::size_t i = 0; i < codes.size(); ++i) {
+      if (i % kRowsPerLook == 0 && base::must_stop()) return stopped_decoding();
+      if (i + RowStrings::kFar < codes.size()) {
+        for (const RowStrings& column : far_)
+          column.prefetch(siblings_.row(i + RowStrings::kFar),
+                          siblings_.row(i + RowStrings::kNear));
+      }
+      const Program program = programs_[codes[i]];
+      const std::size_t row = siblings_.row(i);
+      char* at = room_.begin(program.bytes);
+      for (const Step& step : std::span(steps_.data() + program.first, program.steps)) {
+        at = put_value(step, row, program.bytes, put_literal(step.literal, at));
+        if (at == nullptr) return corrupt("a value that does not fit its template");
+      }
+      if (room_.size(at) > bytes_left_) return corrupt("more text than announced");
+      bytes_left_ -= room_.size(at);
+      result.values[i] = room_.finish(at);
     }
-    case SlotKind::kSameTime:
-      if (value.type() != event::Type::kTimestamp) return nullptr;
-      return append_number({SlotKind::kTime, spec.size, 0}, value.as_int(), room, at, behind);
-    default:
-      return nullptr;
+    return result;
   }
-}
 
-char* render_hex(const char* bytes, std::size_t size, char* out) {
-  for (std::size_t i = 0; i < size; ++i, out += 2) {
-    std::memcpy(out, &kPairs.hex[std::size_t{static_cast<unsigned char>(bytes[i])} * 2], 2);
+ private:
+  enum class Action : std::uint8_t {
+    kNothing,
+    kSkip,
+    kInteger,
+    kAddress,
+    kOtherNumber,
+    kHex,
+    kText,
+    kSameString,
+    kSameInteger,
+    kOtherReference,
+  };
+
+  // Where the values of a slot come from.
+  struct Source {
+    Action action = Action::kNothing;
+    SlotSpec spec;
+    std::size_t next = 0;  // Of its own values.
+    const std::int64_t* numbers = nullptr;
+    const char* bytes = nullptr;
+    const std::string_view* texts = nullptr;
+    const event::Column* column = nullptr;
+    std::optional<RowStrings> strings;
+    slot_text::TimeWriter times;
+  };
+
+  struct Step {
+    std::string_view literal;
+    Source* source = nullptr;
+    Action action = Action::kNothing;
+  };
+
+  struct Program {
+    std::size_t first = 0;
+    std::size_t steps = 0;
+    std::size_t bytes = 0;  // Room for all that has a bound.
+  };
+
+  void open(const SlotSpec& spec, const SlotData& data, Source& source) {
+    source.spec = spec;
+    source.numbers = data.numbers.data();
+    source.bytes = data.bytes.data();
+    source.texts = data.texts.values.data();
+    source.action = spec.kind == SlotKind::kInteger   ? Action::kInteger
+                    : spec.kind == SlotKind::kAddress ? Action::kAddress
+                    : spec.kind == SlotKind::kHex     ? Action::kHex
+                    : spec.kind == SlotKind::kText    ? Action::kText
+                    : is_reference(spec.kind)         ? Action::kOtherReference
+                                                      : Action::kOtherNumber;
+    if (!is_reference(spec.kind) || spec.sibling >= siblings_.columns.size()) return;
+    source.column = siblings_.columns[spec.sibling].get();
+    if (source.column == nullptr || spec.kind != SlotKind::kSameText) return;
+    if (source.column->kind() == event::Kind::kInt) {
+      source.action = Action::kSameInteger;
+      source.numbers = source.column->int_values().data();
+    } else if (source.strings.emplace(*source.column).any()) {
+      source.action = Action::kSameString;
+      if (source.strings->are_far_apart()) far_.push_back(*source.strings);
+    }
   }
-  return out;
+
+  void add(const TemplateParts& parts) {
+    Program program{.first = steps_.size(), .steps = parts.size()};
+    for (const TemplatePart& part : parts) {
+      Step& step = steps_.emplace_back(Step{.literal = part.literal});
+      program.bytes += part.literal.size();
+      if (part.slot == 0) continue;
+      step.source = &sources_[part.slot - 1];
+      step.action = part.skipped ? Action::kSkip : step.source->action;
+      program.bytes += step.action == Action::kHex ? std::size_t{step.source->spec.size} * 2
+                                                   : slot_text::kNumberBytesMax;
+    }
+    programs_.push_back(program);
+  }
+
+  // These give the end of what they wrote at `at`, or null for what comes from damage. `bytes`: the
+  // room that must be left behind it.
+
+  LYNXDB_INLINE char* put_value(const Step& step, std::size_t row, std::size_t bytes, char* at) {
+    Source* const source = step.source;
+    switch (step.action) {
+      case Action::kNothing:
+        return at;
+      case Action::kSkip:
+        ++source->next;
+        return at;
+      case Action::kInteger: {
+        const std::int64_t number = source->numbers[source->next++];
+        return number < 0 ? nullptr : slot_text::put_integer(number, at);
+      }
+      case Action::kAddress:
+        return slot_text::put_address(source->numbers[source->next++], at);
+      case Action::kOtherNumber:
+        return put_number(*source, source->numbers[source->next++], at);
+      case Action::kHex:
+        return slot_text::put_hex(source->bytes + source->next++ * source->spec.size,
+                                  source->spec.size, at);
+      case Action::kText:
+        return put_text(source->texts[source->next++], bytes, at);
+      case Action::kSameString:
+        return put_text(source->strings->at(row), bytes, at);
+      case Action::kSameInteger:
+        if (source->numbers[row] >= 0 && !source->column->null_bitmap().test(row))
+          return slot_text::put_integer(source->numbers[row], at);
+        break;
+      case Action::kOtherReference:
+        break;
+    }
+    return put_reference(*source, source->column->view(row), bytes, at);
+  }
+
+  LYNXDB_INLINE char* put_text(std::string_view text, std::size_t bytes, char* at) {
+    if (room_.size(at) + text.size() > bytes_left_) return nullptr;
+    return put_any_text(text, room_.more(at, text.size() + bytes));
+  }
+
+  static char* put_number(Source& source, std::int64_t value, char* at) {
+    if (value < 0) return nullptr;
+    const auto number = static_cast<std::uint64_t>(value);
+    const std::size_t size = source.spec.size;
+    switch (source.spec.kind) {
+      case SlotKind::kPadded:
+        return number < slot_text::kPowersOfTen[size] ? slot_text::put_padded(number, size, at)
+                                                      : nullptr;
+      case SlotKind::kDecimal:
+      case SlotKind::kSameDecimal:
+        return slot_text::put_decimal(number, size, at);
+      default:
+        return source.times.put(number, size, at);
+    }
+  }
+
+  char* put_reference(Source& source, event::ValueView value, std::size_t bytes, char* at) {
+    scratch_.clear();
+    switch (source.spec.kind) {
+      case SlotKind::kSameText:
+        event::append_text(value, scratch_);
+        return put_text(scratch_, bytes, at);
+      case SlotKind::kSameJson:
+        if (value.type() != event::Type::kString) return nullptr;
+        event::append_json_string(value.as_string(), scratch_);
+        return put_text(std::string_view(scratch_).substr(1, scratch_.size() - 2), bytes, at);
+      case SlotKind::kSameDecimal:
+        if (value.type() != event::Type::kFloat) return nullptr;
+        return put_number(source, as_decimal(value.as_float(), source.spec.size).value_or(-1), at);
+      default:
+        if (value.type() != event::Type::kTimestamp) return nullptr;
+        return put_number(source, value.as_int(), at);
+    }
+  }
+
+  const Siblings siblings_;
+  std::size_t bytes_left_;
+  std::vector<Source> sources_;  // Of each slot.
+  std::vector<RowStrings> far_;
+  std::vector<Step> steps_;
+  std::vector<Program> programs_;  // Of each template.
+  TextRoom room_;
+  std::string scratch_;
+};
+
+}  // namespace
+
+Result<TextValues> render_templates(const TemplateLayout& layout,
+                                    std::span<const TemplateParts> templates,
+                                    std::span<const std::uint32_t> codes,
+                                    std::span<const SlotData> slots, const Siblings& siblings) {
+  return Rendering(layout, templates, slots, siblings).run(codes);
 }
 
 }  // namespace lynxdb::segment

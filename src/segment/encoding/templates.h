@@ -12,7 +12,6 @@
 #pragma once
 
 #include <cstdint>
-#include <functional>
 #include <memory>
 #include <optional>
 #include <span>
@@ -22,7 +21,6 @@
 
 #include "base/bytes.h"
 #include "base/result.h"
-#include "base/run_pattern.h"
 #include "segment/chunk_codec.h"
 #include "segment/encoding/siblings.h"
 #include "segment/encoding/template_format.h"
@@ -42,8 +40,7 @@ std::optional<EncodedTemplates> encode_templates(std::span<const std::string_vie
                                                  const Siblings& siblings, bool inner_dictionary,
                                                  Compression compression);
 
-// Gives the column that texts refer to by this number.
-using FetchSibling = std::function<Result<event::ColumnPtr>(std::size_t)>;
+struct TemplateLayout;  // template_layout.h
 
 // Encoded strings. Borrows its bytes. Thread-safe. Errors: kCorruption.
 class Templates {
@@ -55,15 +52,12 @@ class Templates {
   // As Texts::all and Texts::at.
   Result<TextValues> all(const Siblings& siblings) const;
   Result<TextValues> at(std::span<const std::uint32_t> rows, const Siblings& siblings) const;
-  // As Texts::excerpts.
-  Result<std::optional<TextValues>> excerpts(const base::RunPattern& pattern,
-                                             std::span<const TextHits* const> siblings,
-                                             const FetchSibling& fetch,
-                                             std::span<const std::uint32_t> rows) const;
   // As Texts::hits.
   Result<TextHits> hits(const LiteralQuery& query, Stretch stretch,
                         std::span<const TextHits* const> siblings,
                         std::span<const std::uint32_t> rows) const;
+
+  const TemplateLayout& layout() const;
 
  private:
   class Impl;

@@ -135,14 +135,6 @@ Result<TextValues> Texts::at(std::span<const std::uint32_t> rows, const Siblings
   return result;
 }
 
-Result<std::optional<TextValues>> Texts::excerpts(const base::RunPattern& pattern,
-                                                  std::span<const TextHits* const> siblings,
-                                                  const FetchSibling& fetch,
-                                                  std::span<const std::uint32_t> rows) const {
-  if (templates_ == nullptr) return std::optional<TextValues>();
-  return templates_->excerpts(pattern, siblings, fetch, rows);
-}
-
 Result<TextHits> Texts::hits(const LiteralQuery& query, Stretch stretch,
                              std::span<const TextHits* const> siblings,
                              std::span<const std::uint32_t> rows) const {

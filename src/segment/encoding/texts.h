@@ -66,13 +66,16 @@ class Texts {
   Result<TextValues> all(const Siblings& siblings) const;
   Result<TextValues> at(std::span<const std::uint32_t> rows, const Siblings& siblings) const;
 
-  // Instead of all strings what a search for `pattern` has to see of each, as ExcerptFinder says;
-  // nullopt when that is no less. `siblings`: where pattern.first may be in the columns referred
-  // to; `rows`: the row of each value, empty when value i is row i.
-  Result<std::optional<TextValues>> excerpts(const base::RunPattern& pattern,
-                                             std::span<const TextHits* const> siblings,
-                                             const FetchSibling& fetch,
-                                             std::span<const std::uint32_t> rows) const;
+  // Of a dictionary: its entries, still encoded.
+  const Texts& entries() const { return *entries_; }
+  // Null unless the strings are templates.
+  const TemplateLayout* template_layout() const {
+    return templates_ == nullptr ? nullptr : &templates_->layout();
+  }
+  // Whether they are, or the entries of their dictionary.
+  bool has_templates() const {
+    return (has_dictionary() ? entries() : *this).templates_ != nullptr;
+  }
 
   // Which values of `stretch` may hold the literal. `siblings`: the hits of the columns referred
   // to, in the stretch of their rows; `rows`: where in that each value is, empty when value i is

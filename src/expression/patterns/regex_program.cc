@@ -1,0 +1,253 @@
+#include "expression/patterns/regex_program.h"
+
+#include <algorithm>
+#include <span>
+#include <utility>
+
+namespace lynxdb::query {
+namespace {
+
+ByteTable table_of(const RegexTree::Bytes& bytes) {
+  ByteTable table{};
+  for (std::size_t c = 0; c < table.size(); ++c) table[c] = bytes[c];
+  return table;
+}
+
+// The byte that is all a tree takes; with `any_case` also a small letter with its capital.
+std::optional<char> only_byte(const RegexTree& tree, bool any_case = false) {
+  if (tree.kind != RegexTree::Kind::kBytes || tree.wide || tree.bytes.none()) return std::nullopt;
+  std::size_t last = tree.bytes.size() - 1;
+  while (!tree.bytes[last]) --last;
+  const auto byte = static_cast<char>(last);
+  if (tree.bytes.count() == 1 || (any_case && tree.bytes == RegexTree::of_byte(byte, true).bytes))
+    return byte;
+  return std::nullopt;
+}
+
+class StepWriter {
+ public:
+  // False when the pattern is none for steps.
+  bool write(const RegexTree& tree) {
+    if (steps_.size() > kStepsMax || ++written_ > kTreesMax) return false;
+    switch (tree.kind) {
+      case RegexTree::Kind::kSequence:
+        return std::ranges::all_of(tree.parts, [&](const RegexTree& part) { return write(part); });
+      case RegexTree::Kind::kChoice:
+        return write_choice(tree.parts);
+      case RegexTree::Kind::kRepeat:
+        return write_repeat(tree);
+      case RegexTree::Kind::kGroup:
+        return write_group(tree);
+      case RegexTree::Kind::kBytes:
+        write_bytes(tree);
+        return true;
+      case RegexTree::Kind::kAssertion:
+        add({.kind = Kind::kAssertion, .assertion = tree.assertion});
+        return true;
+    }
+    return false;
+  }
+
+  std::vector<RegexStep> finish() && {
+    add({.kind = Kind::kMatch});
+    look_ahead();
+    return std::move(steps_);
+  }
+
+ private:
+  using Kind = RegexStep::Kind;
+  static constexpr std::size_t kStepsMax = 256;
+  static constexpr std::size_t kTreesMax = 4096;
+
+  std::uint32_t add(RegexStep step, const RegexTree::Bytes& first = {}) {
+    steps_.push_back(std::move(step));
+    first_.push_back(first);
+    text_is_open_ = false;
+    return static_cast<std::uint32_t>(steps_.size() - 1);
+  }
+
+  // The next step, for others to lead to.
+  std::uint32_t label() {
+    text_is_open_ = false;
+    return static_cast<std::uint32_t>(steps_.size());
+  }
+
+  void write_bytes(const RegexTree& set) {
+    const std::optional<char> byte = only_byte(set);
+    if (!byte) return write_run(set, 1, 1, false);
+    if (!text_is_open_) add({.kind = Kind::kText}, set.bytes);
+    steps_.back().text += *byte;
+    text_is_open_ = true;
+  }
+
+  void write_run(const RegexTree& set, std::size_t min, std::size_t max, bool lazy) {
+    add({.kind = lazy && min != max ? Kind::kLazyRun : Kind::kRun,
+         .wide = set.wide,
+         .min = min,
+         .max = max,
+         .takes = table_of(set.bytes)},
+        set.possible_bytes());
+  }
+
+  bool write_group(const RegexTree& tree) {
+    const auto edge = static_cast<std::uint32_t>(2 * tree.group);
+    add({.kind = Kind::kSave, .target = edge});
+    if (!write(tree.parts.front())) return false;
+    add({.kind = Kind::kSave, .target = edge + 1});
+    return true;
+  }
+
+  bool write_choice(std::span<const RegexTree> parts) {
+    std::vector<std::uint32_t> jumps;
+    for (const RegexTree& part : parts.first(parts.size() - 1)) {
+      const std::uint32_t fork = add({.kind = Kind::kFork, .target = label() + 1});
+      if (!write(part)) return false;
+      jumps.push_back(add({.kind = Kind::kJump}));
+      steps_[fork].other = label();
+    }
+    if (!write(parts.back())) return false;
+    for (const std::uint32_t jump : jumps) steps_[jump].target = label();
+    return true;
+  }
+
+  bool write_repeat(const RegexTree& tree) {
+    const RegexTree& part = tree.parts.front();
+    if (part.kind == RegexTree::Kind::kBytes) {
+      write_run(part, tree.min, tree.max, tree.lazy);
+      return true;
+    }
+    if (tree.max > 1 && part.may_be_empty()) return false;
+    for (std::size_t i = 0; i < tree.min; ++i)
+      if (!write(part)) return false;
+    const bool loops = tree.max == RegexTree::kNoLimit;
+    std::vector<std::uint32_t> forks;
+    for (std::size_t i = 0; i < (loops ? 1 : tree.max - tree.min); ++i) {
+      forks.push_back(add({.kind = Kind::kFork, .target = label() + 1}));
+      if (!write(part)) return false;
+    }
+    if (loops) add({.kind = Kind::kJump, .target = forks.front()});
+    for (const std::uint32_t fork : forks) {
+      steps_[fork].other = label();
+      if (tree.lazy) std::swap(steps_[fork].target, steps_[fork].other);
+    }
+    return true;
+  }
+
+  // Adds what the steps may begin with that are reached from step i without taking a byte.
+  bool inherit(std::size_t i) {
+    RegexStep& step = steps_[i];
+    const auto before = std::pair(first_[i], step.may_end);
+    const auto from = [&](std::size_t next) {
+      first_[i] |= first_[next];
+      step.may_end = step.may_end || steps_[next].may_end;
+    };
+    if (step.kind == Kind::kFork) from(step.other);
+    if (step.kind == Kind::kFork || step.kind == Kind::kJump)
+      from(step.target);
+    else if (step.kind != Kind::kText && step.min == 0)
+      from(i + 1);
+    return before != std::pair(first_[i], step.may_end);
+  }
+
+  void look_ahead() {
+    const std::vector<RegexTree::Bytes> own = first_;
+    first_.back().set();
+    steps_.back().may_end = true;
+    for (bool changed = true; changed;) {
+      changed = false;
+      for (std::size_t i = steps_.size() - 1; i-- > 0;) changed = inherit(i) || changed;
+    }
+    for (std::size_t i = 0; i < steps_.size(); ++i) {
+      RegexStep& step = steps_[i];
+      step.may_begin = table_of(first_[i]);
+      step.gives_back = step.kind == Kind::kRun && (own[i] & first_[i + 1]).any();
+    }
+  }
+
+  std::vector<RegexStep> steps_;
+  std::vector<RegexTree::Bytes> first_;  // Of each step.
+  bool text_is_open_ = false;            // The next byte may join the last step.
+  std::size_t written_ = 0;
+};
+
+// --- Landmarks
+
+// What each match consists of, front to back.
+void flatten(const RegexTree& tree, std::vector<const RegexTree*>& parts) {
+  if (tree.kind != RegexTree::Kind::kSequence && tree.kind != RegexTree::Kind::kGroup)
+    return parts.push_back(&tree);
+  for (const RegexTree& part : tree.parts) flatten(part, parts);
+}
+
+// Adds the bytes that `tree` can take; gives at least as many as it takes at most.
+std::size_t measure(const RegexTree& tree, RegexTree::Bytes& bytes) {
+  constexpr std::size_t kAny = std::size_t{1} << 31U;
+  if (tree.kind == RegexTree::Kind::kBytes) {
+    bytes |= tree.possible_bytes();
+    return tree.wide ? 4 : 1;
+  }
+  std::size_t size = 0;
+  for (const RegexTree& part : tree.parts) size = std::min(kAny, size + measure(part, bytes));
+  if (tree.kind == RegexTree::Kind::kRepeat) size *= std::min(kAny, tree.max);
+  return std::min(kAny, size);
+}
+
+// The longest text; of long ones the first, as less stands before it.
+std::optional<RegexLandmark> landmark_of(std::span<const RegexTree* const> parts) {
+  constexpr std::size_t kLongEnough = 6;
+  std::string best;
+  std::size_t best_at = 0;
+  for (std::size_t at = 0; at < parts.size() && best.size() < kLongEnough; ++at) {
+    const std::size_t begin = at;
+    std::string text;
+    for (; at < parts.size(); ++at) {
+      const std::optional<char> byte = only_byte(*parts[at], true);
+      if (!byte) break;
+      text += *byte;
+    }
+    if (text.size() <= best.size()) continue;
+    best = std::move(text);
+    best_at = begin;
+  }
+  if (best.empty()) return std::nullopt;
+  const bool exact = std::ranges::all_of(parts.subspan(best_at, best.size()), [](const auto* part) {
+    return only_byte(*part).has_value();
+  });
+  RegexLandmark landmark{base::SubstringFinder(
+      best, exact ? base::LetterCase::kExact : base::LetterCase::kIgnoreAscii)};
+  RegexTree::Bytes before;
+  for (const RegexTree* part : parts.first(best_at))
+    landmark.before_bytes_max += measure(*part, before);
+  landmark.before = table_of(before);
+  return landmark;
+}
+
+std::size_t last_group(const RegexTree& tree) {
+  std::size_t last = tree.group;
+  for (const RegexTree& part : tree.parts) last = std::max(last, last_group(part));
+  return last;
+}
+
+}  // namespace
+
+std::optional<RegexProgram> RegexProgram::compile(const RegexTree& tree) {
+  RegexProgram program;
+  program.groups = last_group(tree) + 1;
+  StepWriter writer;
+  if (program.groups > kGroupsMax || !writer.write(tree)) return std::nullopt;
+  program.steps = std::move(writer).finish();
+
+  std::size_t first = 0;
+  while (program.steps[first].kind == RegexStep::Kind::kSave) ++first;
+  const RegexStep& step = program.steps[first];
+  program.anchored = step.kind == RegexStep::Kind::kAssertion &&
+                     step.assertion == RegexTree::Assertion::kTextBegin;
+  if (step.max == RegexTree::kNoLimit) program.first_run = first;
+
+  std::vector<const RegexTree*> parts;
+  flatten(tree, parts);
+  if (!program.anchored) program.landmark = landmark_of(parts);
+  return program;
+}
+
+}  // namespace lynxdb::query

@@ -1,0 +1,173 @@
+#include "query/plan/matched_fields.h"
+
+#include <map>
+#include <optional>
+#include <span>
+#include <string>
+#include <utility>
+
+#include "expression/nodes/field.h"
+#include "expression/patterns/like_pattern.h"
+#include "expression/patterns/match_automata.h"
+#include "query/transforms/written_forms.h"
+
+namespace lynxdb::query {
+namespace {
+
+// Texts that are the pieces with anything between them.
+std::optional<RegexTree> tree_of_pieces(std::span<const std::string> pieces, bool ignore_case) {
+  std::string like;
+  for (const std::string& piece : pieces) {
+    if (&piece != pieces.data()) like += '%';
+    for (const char c : piece) {
+      if (c == '%' || c == '_' || c == '\\') like += '\\';
+      like += c;
+    }
+  }
+  return LikePattern(like, ignore_case).tree();
+}
+
+// What an operator or a function with this second argument looks for in its first.
+std::optional<RegexTree> tree_of_test(const spl2::Expr& test, const std::string& pattern) {
+  using Pieces = std::vector<std::string>;
+  const auto calls = [&](std::string_view name) {
+    return test.kind == spl2::ExprKind::kCall && test.name == name;
+  };
+  if (test.kind == spl2::ExprKind::kRegex || calls("match"))
+    return parse_regex(pattern, test.ascii_words);
+  if (test.kind == spl2::ExprKind::kLike || calls("like")) return LikePattern(pattern).tree();
+  if (test.kind == spl2::ExprKind::kILike || calls("ilike"))
+    return LikePattern(pattern, true).tree();
+  if (calls("contains")) return tree_of_pieces(Pieces{"", pattern, ""}, false);
+  if (calls("startswith")) return tree_of_pieces(Pieces{pattern, ""}, false);
+  if (calls("endswith")) return tree_of_pieces(Pieces{"", pattern}, false);
+  return std::nullopt;
+}
+
+// Sorts what is read into patterns and all else. Nesting is bounded by the parser.
+class FieldUses {
+ public:
+  void add(const FieldSet& read) { others_.add(read); }
+
+  void add(const spl2::Expr& expr) {
+    if (expr.kind == spl2::ExprKind::kField) others_.add(expr.name);
+    if (!expr.call_text.empty()) others_.add(expr.call_text);
+    if (expr.args.size() == 2 && expr.args[0]->kind == spl2::ExprKind::kField &&
+        expr.args[1]->kind == spl2::ExprKind::kLiteral) {
+      if (const auto* pattern = std::get_if<std::string>(&expr.args[1]->literal))
+        return match(expr.args[0]->name, tree_of_test(expr, *pattern));
+    }
+    for (const spl2::ExprPtr& arg : expr.args) add(*arg);
+  }
+
+  void add(const spl2::SearchExpr& expr) {
+    using Kind = spl2::SearchKind;
+    if (!expr.args.empty()) {
+      for (const spl2::SearchPtr& arg : expr.args) add(*arg);
+    } else if (expr.kind == Kind::kText || expr.kind == Kind::kCase) {
+      add_words(expr);
+    } else if (expr.kind == Kind::kLike) {
+      match(expr.field, LikePattern(expr.values.front().text, true).tree());
+    } else if (expr.kind == Kind::kCompare && expr.values.front().has_wildcard() &&
+               (expr.op == spl2::Op::kEq || expr.op == spl2::Op::kNe)) {
+      match(expr.field, tree_of_pieces(expr.values.front().pieces, true));
+    } else {
+      others_.add(fields_of(expr));
+    }
+  }
+
+  void add(const spl2::RegexCommand& regex) {
+    match(regex.field, parse_regex(regex.regex, regex.ascii_words));
+  }
+
+  // False for commands of other kinds, which may join or move texts without naming them.
+  bool add_command(const spl2::Command& command) {
+    if (const auto* search = std::get_if<spl2::SearchCommand>(&command.node)) {
+      add(*search->expr);
+    } else if (const auto* where = std::get_if<spl2::WhereCommand>(&command.node)) {
+      add(*where->expr);
+    } else if (const auto* regex = std::get_if<spl2::RegexCommand>(&command.node)) {
+      add(*regex);
+    } else if (const auto* rex = std::get_if<spl2::RexCommand>(&command.node)) {
+      match(rex->field, parse_regex(rex->regex, rex->ascii_words));
+    } else if (const auto* eval = std::get_if<spl2::EvalCommand>(&command.node)) {
+      for (const auto& assignment : eval->assignments) add(*assignment.expr);
+    } else {
+      return false;
+    }
+    return true;
+  }
+
+  std::vector<MatchedField> matched() const {
+    std::vector<MatchedField> fields;
+    for (const auto& [field, trees] : patterns_) {
+      if (fields.size() == kFieldsMax) break;
+      if (others_.may_read(field)) continue;
+      if (auto automaton = match_automaton(trees)) fields.push_back({field, std::move(automaton)});
+    }
+    return fields;
+  }
+
+ private:
+  static constexpr std::size_t kFieldsMax = 8;
+
+  void add_words(const spl2::SearchExpr& expr) {
+    const bool ignore_case = expr.kind == spl2::SearchKind::kText;
+    std::vector<spl2::SearchPattern> forms = {expr.values.front()};
+    if (expr.finds_escaped) {
+      forms = written_forms(expr.values.front(), ignore_case ? base::LetterCase::kIgnoreAscii
+                                                             : base::LetterCase::kExact);
+    }
+    for (spl2::SearchPattern& form : forms) {
+      form.pieces.emplace(form.pieces.begin());
+      form.pieces.emplace_back();
+      match(std::string(event::kRaw), tree_of_pieces(form.pieces, ignore_case));
+    }
+  }
+
+  void match(const std::string& field, std::optional<RegexTree> tree) {
+    // Other built-in fields are derived from what is stored, or are read by the scan itself.
+    if (!tree || (field.starts_with('_') && field != event::kRaw)) return others_.add(field);
+    patterns_[field].push_back(*std::move(tree));
+    for (const std::string& stored : stored_fields_of(field))
+      if (stored != field) others_.add(stored);
+  }
+
+  std::map<std::string, std::vector<RegexTree>> patterns_;
+  FieldSet others_;
+};
+
+template <typename Condition>
+std::vector<MatchedField> matched_by(const Condition& condition) {
+  FieldUses uses;
+  uses.add(condition);
+  return uses.matched();
+}
+
+}  // namespace
+
+std::vector<MatchedField> matched_fields(const PlannedCommands& commands, const FieldSet& needed) {
+  FieldUses uses;
+  std::size_t first_other = 0;
+  while (first_other < commands.size() && uses.add_command(commands[first_other].command))
+    ++first_other;
+  FieldSet read = needed;
+  for (std::size_t i = commands.size(); i-- > first_other;)
+    read = fields_before(commands[i].command, std::move(read));
+  uses.add(read);
+  return uses.matched();
+}
+
+std::vector<MatchedField> matched_fields(const spl2::Expr& condition) {
+  return matched_by(condition);
+}
+
+std::vector<MatchedField> matched_fields(const spl2::SearchExpr& condition) {
+  return matched_by(condition);
+}
+
+std::vector<MatchedField> matched_fields(const spl2::RegexCommand& condition) {
+  return matched_by(condition);
+}
+
+}  // namespace lynxdb::query

@@ -1,0 +1,22 @@
+// The stored fields in which a query does nothing but match patterns: by rex, regex, match(), LIKE,
+// contains() and its kin, wildcards, and words of a search.
+#pragma once
+
+#include <vector>
+
+#include "execution/scan_request.h"
+#include "query/plan/field_usage.h"
+#include "query/plan/rewrite.h"
+#include "spl2/ast.h"
+
+namespace lynxdb::query {
+
+// Of a pipeline behind which `needed` is read.
+std::vector<MatchedField> matched_fields(const PlannedCommands& commands, const FieldSet& needed);
+
+// Of one condition.
+std::vector<MatchedField> matched_fields(const spl2::Expr& condition);
+std::vector<MatchedField> matched_fields(const spl2::SearchExpr& condition);
+std::vector<MatchedField> matched_fields(const spl2::RegexCommand& condition);
+
+}  // namespace lynxdb::query

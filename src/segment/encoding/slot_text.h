@@ -1,0 +1,149 @@
+// The values of template slots as text. Each function writes at `out`, may write up to 8 bytes
+// beyond what it means to, and gives the end. Those that give null refuse a value which their slot
+// cannot have: it comes from damage alone.
+#pragma once
+
+#include <array>
+#include <bit>
+#include <cstddef>
+#include <cstdint>
+#include <cstring>
+#include <string_view>
+
+#include "event/time/civil.h"
+#include "segment/encoding/template_format.h"
+
+namespace lynxdb::segment::slot_text {
+
+static_assert(std::endian::native == std::endian::little);
+
+// At most this many bytes come of a number or a time.
+inline constexpr std::size_t kNumberBytesMax = 48;
+
+inline constexpr auto kPowersOfTen = [] {
+  std::array<std::uint64_t, kNumberDigitsMax + 1> powers{1};
+  for (std::size_t i = 1; i < powers.size(); ++i) powers[i] = powers[i - 1] * 10;
+  return powers;
+}();
+inline constexpr std::uint64_t kEightDigits = kPowersOfTen[8];
+
+// The eight digits of a number below kEightDigits, one in each byte, found side by side.
+inline std::uint64_t digits_of(std::uint64_t number) {
+  const std::uint64_t fours = number / 10'000 | (number % 10'000) << 32U;
+  const std::uint64_t hundreds = (fours * 10'486 >> 20U) & 0x7f'0000'007fU;
+  const std::uint64_t twos = hundreds | (fours - hundreds * 100) << 16U;
+  const std::uint64_t tens = (twos * 103 >> 10U) & 0x000f'000f'000f'000fU;
+  return tens | (twos - tens * 10) << 8U;
+}
+
+// The last 1 to 8 of these.
+inline char* put_digits(std::uint64_t digits, std::size_t count, char* out) {
+  const std::uint64_t text = (digits | 0x3030'3030'3030'3030U) >> (64 - 8 * count);
+  std::memcpy(out, &text, sizeof text);
+  return out + count;
+}
+
+// The last `count` digits, 1 or more.
+inline char* put_padded(std::uint64_t number, std::size_t count, char* out) {
+  if (count <= 8) return put_digits(digits_of(number % kEightDigits), count, out);
+  out = put_padded(number / kEightDigits, count - 8, out);
+  return put_digits(digits_of(number % kEightDigits), 8, out);
+}
+
+inline char* put_short_integer(std::uint64_t number, char* out) {
+  const std::uint64_t digits = digits_of(number);
+  const auto zeros = static_cast<std::size_t>(std::countr_zero(digits | 1ULL << 56U)) / 8;
+  return put_digits(digits, 8 - zeros, out);
+}
+
+inline char* put_integer(std::uint64_t number, char* out) {
+  if (number < kEightDigits) return put_short_integer(number, out);
+  const std::uint64_t high = number / kEightDigits;
+  if (high < kEightDigits) return put_padded(number, 8, put_short_integer(high, out));
+  return put_padded(number, 16, put_short_integer(high / kEightDigits, out));
+}
+
+inline char* put_decimal(std::uint64_t number, std::size_t fraction, char* out) {
+  // Divisions by what is known here are multiplications.
+  const std::uint64_t whole = fraction == 1   ? number / 10
+                              : fraction == 2 ? number / 100
+                              : fraction == 3 ? number / 1000
+                                              : number / kPowersOfTen[fraction];
+  out = put_integer(whole, out);
+  *out = '.';
+  return put_padded(number, fraction, out + 1);
+}
+
+inline char* put_address(std::uint64_t number, char* out) {
+  struct Octet {
+    std::array<char, 4> text;  // With a point behind it.
+    std::uint32_t size;
+  };
+  static constexpr auto kOctets = [] {
+    std::array<Octet, 256> octets{};
+    for (unsigned i = 0; i < octets.size(); ++i) {
+      Octet& octet = octets[i];
+      for (const unsigned power : {100U, 10U, 1U})
+        if (i >= power || power == 1)
+          octet.text[octet.size++] = static_cast<char>('0' + i / power % 10);
+      octet.text[octet.size++] = '.';
+    }
+    return octets;
+  }();
+  if (number > UINT32_MAX) return nullptr;
+  for (const unsigned shift : {24U, 16U, 8U, 0U}) {
+    const Octet& octet = kOctets[(number >> shift) & 0xffU];
+    std::memcpy(out, octet.text.data(), octet.text.size());
+    out += octet.size;
+  }
+  return out - 1;
+}
+
+inline char* put_hex(const char* bytes, std::size_t size, char* out) {
+  static constexpr auto kPairs = [] {
+    constexpr std::string_view kDigits = "0123456789abcdef";
+    std::array<std::array<char, 2>, 256> pairs{};
+    for (std::size_t i = 0; i < pairs.size(); ++i) pairs[i] = {kDigits[i / 16], kDigits[i % 16]};
+    return pairs;
+  }();
+  for (std::size_t i = 0; i < size; ++i, out += 2)
+    std::memcpy(out, kPairs[static_cast<unsigned char>(bytes[i])].data(), 2);
+  return out;
+}
+
+// Writes times; keeps the text of the last one's minute, which the next one mostly shares.
+class TimeWriter {
+ public:
+  char* put(std::uint64_t ns, std::size_t fraction, char* out) {
+    constexpr std::uint64_t kSecond = kPowersOfTen[kTimeDigitsMax];
+    if (ns / (60 * kSecond) != minute_) write_minute(ns / (60 * kSecond), ns);
+    std::memcpy(out, text_.data(), kMinuteBytes);
+    out = put_padded(ns / kSecond % 60, 2, out + kMinuteBytes);
+    if (fraction > 0) {
+      *out = '.';
+      put_padded(ns % kSecond, kTimeDigitsMax, out + 1);
+      out += 1 + fraction;
+    }
+    *out = 'Z';
+    return out + 1;
+  }
+
+ private:
+  static constexpr std::size_t kMinuteBytes = 17;  // 2006-01-02T15:04:
+
+  void write_minute(std::uint64_t minute, std::uint64_t ns) {
+    minute_ = minute;
+    const event::CivilTime time = event::civil_of(static_cast<std::int64_t>(ns));
+    const std::array fields = {time.year, time.month, time.day, time.hour, time.minute};
+    char* at = text_.data();
+    for (std::size_t i = 0; i < fields.size(); ++i) {
+      at = put_padded(static_cast<std::uint64_t>(fields[i]), i == 0 ? 4 : 2, at);
+      *at++ = "--T::"[i];
+    }
+  }
+
+  std::uint64_t minute_ = UINT64_MAX;
+  std::array<char, kMinuteBytes + 8> text_{};
+};
+
+}  // namespace lynxdb::segment::slot_text
