@@ -4,21 +4,24 @@
 #include <cstring>
 
 #include "base/ascii.h"
+#include "base/byte_block.h"
 #include "segment/encoding/floats.h"
 
 namespace lynxdb::segment {
 namespace {
 
-// What is kept of templates, and how many are tried on a text, before parsing it is the better way.
-constexpr std::size_t kPatternsMax = 1024;
+// What is kept of templates, and how many parts may fail on a text, before parsing it is the better
+// way.
+constexpr std::size_t kPatternsMax = 4096;
 constexpr std::size_t kPartsInAllMax = 65'536;
-constexpr std::size_t kTriesMax = 64;
-constexpr std::size_t kLongTriesMax = 12;  // Of those whose first literal fits.
+constexpr std::size_t kOthersMax = 128;
+constexpr std::size_t kMissesMax = 512;
+constexpr std::size_t kNoEnd = std::string_view::npos;
 // How far before a value it may be that another column's text begins.
 constexpr std::size_t kBackMax = 64;
 
 // memcmp without a call: literals and values are short.
-bool same_bytes(const char* a, const char* b, std::size_t size) {
+LYNXDB_INLINE bool same_bytes(const char* a, const char* b, std::size_t size) {
   using Word = std::uint64_t;
   const auto differ = [&](std::size_t at, std::size_t bytes) {
     Word x = 0;
@@ -40,7 +43,7 @@ bool same_bytes(const char* a, const char* b, std::size_t size) {
   return !differ(size - sizeof(Word), sizeof(Word));
 }
 
-bool stands_at(std::string_view text, std::size_t at, std::string_view what) {
+LYNXDB_INLINE bool stands_at(std::string_view text, std::size_t at, std::string_view what) {
   return text.size() - at >= what.size() && same_bytes(text.data() + at, what.data(), what.size());
 }
 
@@ -120,10 +123,10 @@ bool take_time(std::string_view text, Token& token) {
 bool take_hex(std::string_view text, Token& token) {
   const std::size_t size = std::size_t{token.size} * 2;
   if (text.size() - token.begin < size) return false;
-  for (std::size_t i = 0; i < size; ++i) {
-    const std::uint8_t c = char_class(text[token.begin + i]);
-    if (c == 0 || (c & kOtherChar) != 0) return false;
-  }
+  bool all_hex = true;
+  for (std::size_t i = 0; i < size; ++i)
+    all_hex &= (char_class(text[token.begin + i]) & (kDigitChar | kHexChar)) != 0;
+  if (!all_hex) return false;
   token.end = token.begin + size;
   return token.end == text.size() || !is_word_char(text[token.end]);
 }
@@ -173,7 +176,7 @@ bool is_usual(std::string_view text, const Token& token, const TokenRule* rule) 
     case SlotKind::kPadded:
       return text[token.begin] == '0' || (rule != nullptr && rule->padded == size);
     case SlotKind::kHex:
-      return (rule != nullptr && rule->hex == token.size) ||
+      return (rule != nullptr && (rule->uuid || rule->hex == token.size)) ||
              word_at(text, token.begin).classes == (kDigitChar | kHexChar);
     case SlotKind::kText: {
       if (rule != nullptr && rule->text) return true;
@@ -187,92 +190,132 @@ bool is_usual(std::string_view text, const Token& token, const TokenRule* rule) 
   }
 }
 
-std::optional<std::size_t> end_of(bool taken, const Token& token) {
-  return taken ? std::optional(token.end) : std::nullopt;
-}
+std::size_t end_of(bool taken, const Token& token) { return taken ? token.end : kNoEnd; }
 
 }  // namespace
 
 TemplateMatcher::TemplateMatcher(const TemplateRules& rules, const Siblings& siblings)
     : rules_(rules), siblings_(siblings) {
   for (const event::ColumnPtr& column : siblings.columns) strings_.emplace_back(*column);
+  by_first_byte_.fill(kNoPart);
+}
+
+// What is frequent is mostly met early, so new parts go to the back.
+std::uint32_t TemplateMatcher::place(std::uint32_t first, const Part& part) {
+  std::uint32_t last = kNoPart;
+  std::size_t others = 0;
+  for (std::uint32_t at = first; at != kNoPart; at = parts_[at].other) {
+    const Part& known = parts_[at];
+    if (known.is_end == part.is_end && known.slot == part.slot && known.spec == part.spec &&
+        known.literal == part.literal)
+      return at;
+    if (++others == kOthersMax) return kNoPart;
+    last = at;
+  }
+  const auto added = static_cast<std::uint32_t>(parts_.size());
+  parts_.push_back(part);
+  if (last != kNoPart) parts_[last].other = added;
+  return added;
 }
 
 void TemplateMatcher::learn(std::uint32_t number, std::string_view text,
                             std::span<const Piece> pieces, std::span<const std::uint32_t> slots) {
   if (number < known_.size() && known_[number]) return;
-  if (patterns_.size() == kPatternsMax || parts_ + pieces.size() > kPartsInAllMax) return;
+  if (templates_ == kPatternsMax || parts_.size() + pieces.size() >= kPartsInAllMax) return;
   known_.resize(std::max<std::size_t>(known_.size(), number + std::size_t{1}));
   known_[number] = true;
-  parts_ += pieces.size();
-  Pattern pattern;
-  pattern.number = number;
-  pattern.other_texts = rules_.texts;
+  ++templates_;
+  const bool has_literal = pieces.empty() ? !text.empty() : pieces.front().token.begin > 0;
+  std::uint32_t& root = by_first_byte_[has_literal ? static_cast<unsigned char>(text[0]) : 256];
+  std::uint32_t before = kNoPart;
+  const auto follow = [&](const Part& part) {
+    const auto first = [&]() -> std::uint32_t& {
+      return before == kNoPart ? root : parts_[before].next;
+    };
+    const std::uint32_t placed = place(first(), part);
+    if (first() == kNoPart) first() = placed;
+    before = placed;
+    return placed != kNoPart;
+  };
   std::size_t end = 0;
   for (std::size_t i = 0; i < pieces.size(); ++i) {
     const Piece& piece = pieces[i];
-    Part part{text.substr(end, piece.token.begin - end), piece.spec, slots[i], nullptr};
-    if (is_reference(piece.spec.kind)) {
-      std::erase(pattern.other_texts, piece.spec.sibling);
-    } else {
-      part.rule = rules_.find(piece.context);
-    }
-    pattern.parts.push_back(part);
+    if (!follow({.literal = text.substr(end, piece.token.begin - end),
+                 .spec = piece.spec,
+                 .slot = slots[i],
+                 .rule = is_reference(piece.spec.kind) ? nullptr : rules_.find(piece.context)}))
+      return;
     end = piece.token.end;
   }
-  pattern.end = text.substr(end);
-  const std::string_view first = pieces.empty() ? pattern.end : pattern.parts.front().literal;
-  const std::size_t list = first.empty() ? 256 : static_cast<unsigned char>(first.front());
-  by_first_byte_[list].push_back(static_cast<std::uint32_t>(patterns_.size()));
-  patterns_.push_back(std::move(pattern));
+  follow({.literal = text.substr(end), .spec = {}, .slot = number, .is_end = true});
 }
 
 std::optional<std::uint32_t> TemplateMatcher::match(std::string_view text, std::size_t row) {
   row_ = siblings_.row(row);
   noted_ = false;
-  const std::size_t lists[] = {text.empty() ? 256U : static_cast<unsigned char>(text.front()), 256};
-  std::size_t tries = 0;
-  std::size_t long_tries = 0;
-  for (const std::size_t list : lists) {
-    std::vector<std::uint32_t>& patterns = by_first_byte_[list];
-    for (std::size_t i = 0; i < patterns.size(); ++i) {
-      const Pattern& pattern = patterns_[patterns[i]];
-      if (++tries > kTriesMax) return std::nullopt;
-      if (!pattern.parts.empty() && !stands_at(text, 0, pattern.parts.front().literal)) continue;
-      if (++long_tries > kLongTriesMax) return std::nullopt;
-      if (!fits(pattern, text)) continue;
-      move_forward(patterns, i);
-      return pattern.number;
+  if (!text.empty()) {
+    const std::uint32_t first = by_first_byte_[static_cast<unsigned char>(text.front())];
+    if (const auto number = match_from(first, text)) return number;
+  }
+  return match_from(by_first_byte_[256], text);
+}
+
+LYNXDB_INLINE std::size_t TemplateMatcher::take_reference(const Part& part, std::string_view text,
+                                                          std::size_t at) {
+  const RowStrings& strings = strings_[part.spec.sibling];
+  if (!strings.any()) return take_number(part, text, at);
+  std::string_view value = strings.at(row_);
+  if (value.empty()) return kNoEnd;
+  if (part.spec.kind == SlotKind::kSameJson) {
+    scratch_.clear();
+    event::append_json_string(value, scratch_);
+    if (scratch_.size() == value.size() + 2) return kNoEnd;  // It is kSameText.
+    value = std::string_view(scratch_).substr(1, scratch_.size() - 2);
+  } else if (value.data() == text.data() + at && value.size() <= text.size() - at) {
+    return at + value.size();  // A field that was cut out of this text.
+  }
+  return stands_at(text, at, value) ? at + value.size() : kNoEnd;
+}
+
+std::optional<std::uint32_t> TemplateMatcher::match_from(std::uint32_t first,
+                                                         std::string_view text) {
+  values_.clear();
+  forks_.clear();
+  std::size_t at = 0;
+  std::size_t misses = 0;
+  for (std::uint32_t tried = first; misses < kMissesMax;) {
+    if (tried == kNoPart) {
+      if (forks_.empty()) break;
+      tried = forks_.back().part;
+      at = forks_.back().at;
+      values_.resize(forks_.back().values);
+      forks_.pop_back();
     }
-    if (list == 256) break;
+    const Part& part = parts_[tried];
+    if (stands_at(text, at, part.literal)) {
+      const std::size_t begin = at + part.literal.size();
+      const std::size_t values = values_.size();
+      if (part.is_end && begin == text.size()) return part.slot;
+      const std::size_t end = part.is_end                    ? kNoEnd
+                              : is_reference(part.spec.kind) ? take_reference(part, text, begin)
+                                                             : take(part, text, begin);
+      if (end != kNoEnd) {
+        if (part.other != kNoPart) forks_.push_back({part.other, at, values});
+        at = end;
+        tried = part.next;
+        continue;
+      }
+    }
+    ++misses;
+    tried = part.other;
   }
   return std::nullopt;
 }
 
-// What fits often gets to the front soon, and stays there.
-void TemplateMatcher::move_forward(std::vector<std::uint32_t>& patterns, std::size_t place) {
-  if (place > 0) std::swap(patterns[place], patterns[place / 2]);
-}
-
-bool TemplateMatcher::fits(const Pattern& pattern, std::string_view text) {
-  values_.clear();
-  std::size_t at = 0;
-  for (const Part& part : pattern.parts) {
-    if (!stands_at(text, at, part.literal)) return false;
-    at += part.literal.size();
-    const auto end = is_reference(part.spec.kind) ? take_reference(part, text, at)
-                                                  : take(pattern, part, text, at);
-    if (!end) return false;
-    at = *end;
-  }
-  return text.size() - at == pattern.end.size() && stands_at(text, at, pattern.end);
-}
-
-std::optional<std::size_t> TemplateMatcher::take(const Pattern& pattern, const Part& part,
-                                                 std::string_view text, std::size_t at) {
+std::size_t TemplateMatcher::take(const Part& part, std::string_view text, std::size_t at) {
   Token token{.kind = part.spec.kind, .size = part.spec.size, .begin = at};
-  if (!take_token(text, token) || !is_usual(text, token, part.rule)) return std::nullopt;
-  if (may_be_reference(pattern, part, text, token)) return std::nullopt;
+  if (!take_token(text, token) || !is_usual(text, token, part.rule)) return kNoEnd;
+  if (may_be_reference(part, text, token)) return kNoEnd;
   values_.push_back(
       {part.slot, part.spec.kind, token.number, text.substr(at, token.end - token.begin)});
   return token.end;
@@ -293,18 +336,21 @@ void TemplateMatcher::note_first_bytes() {
 
 // Whether the parser might have found in the row's other columns what is a value here, or has it
 // in its middle: a number within a path.
-bool TemplateMatcher::may_be_reference(const Pattern& pattern, const Part& part,
-                                       std::string_view text, const Token& token) {
-  if (!pattern.other_texts.empty()) {
+bool TemplateMatcher::may_be_reference(const Part& part, std::string_view text,
+                                       const Token& token) {
+  if (!rules_.texts.empty()) {
     note_first_bytes();
     const std::size_t back = std::min(part.literal.size(), kBackMax);
     std::size_t at = token.begin;
     while (token.begin - at < back && text[at - 1] != ' ') --at;
     for (; at <= token.begin; ++at) {
       if (!first_bytes_[static_cast<unsigned char>(text[at])]) continue;
-      for (const std::uint32_t sibling : pattern.other_texts) {
+      if (at > 0 && is_word_char(text[at - 1]) && is_word_char(text[at])) continue;
+      for (const std::uint32_t sibling : rules_.texts) {
         const std::string_view other = strings_[sibling].at(row_);
-        if (other.size() >= kSameTextMin && stands_at(text, at, other)) return true;
+        if (other.size() >= kSameTextMin && stands_at(text, at, other) &&
+            same_text(text, at, other))
+          return true;
       }
     }
   }
@@ -313,26 +359,12 @@ bool TemplateMatcher::may_be_reference(const Pattern& pattern, const Part& part,
   return same_value(text, token, column->view(row_)).has_value();
 }
 
-std::optional<std::size_t> TemplateMatcher::take_reference(const Part& part, std::string_view text,
-                                                           std::size_t at) {
-  const RowStrings& strings = strings_[part.spec.sibling];
-  if (strings.any()) {
-    std::string_view value = strings.at(row_);
-    if (value.empty()) return std::nullopt;
-    if (part.spec.kind == SlotKind::kSameJson) {
-      scratch_.clear();
-      event::append_json_string(value, scratch_);
-      if (scratch_.size() == value.size() + 2) return std::nullopt;  // It is kSameText.
-      value = std::string_view(scratch_).substr(1, scratch_.size() - 2);
-    }
-    if (!stands_at(text, at, value)) return std::nullopt;
-    return at + value.size();
-  }
+std::size_t TemplateMatcher::take_number(const Part& part, std::string_view text, std::size_t at) {
   const event::ValueView value = siblings_.columns[part.spec.sibling]->view(row_);
   Token token{.size = part.spec.size, .begin = at};
   switch (value.type()) {
     case event::Type::kInt:
-      if (part.spec.kind != SlotKind::kSameText) return std::nullopt;
+      if (part.spec.kind != SlotKind::kSameText) return kNoEnd;
       return end_of(take_integer(text, token) && token.number == value.as_int(), token);
     case event::Type::kFloat:
       if (part.spec.kind == SlotKind::kSameDecimal) {
@@ -343,14 +375,14 @@ std::optional<std::size_t> TemplateMatcher::take_reference(const Part& part, std
       scratch_.clear();
       event::append_text(value, scratch_);
       if (part.spec.kind != SlotKind::kSameText || !stands_at(text, at, scratch_)) {
-        return std::nullopt;
+        return kNoEnd;
       }
       return at + scratch_.size();
     case event::Type::kTimestamp:
-      if (part.spec.kind != SlotKind::kSameTime) return std::nullopt;
+      if (part.spec.kind != SlotKind::kSameTime) return kNoEnd;
       return end_of(take_time(text, token) && token.number == value.as_int(), token);
     default:
-      return std::nullopt;
+      return kNoEnd;
   }
 }
 

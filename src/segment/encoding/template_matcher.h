@@ -1,6 +1,7 @@
 // Recognises texts of templates that were met before: whether the literals stand where they did and
 // the values between them are what the slots take. That is several times as fast as looking for
-// values anew (template_parser.h), and most rows of a log look like an earlier one.
+// values anew (template_parser.h), and most rows of a log look like an earlier one. Templates that
+// begin alike share these parts in a tree, so a text is read once however many there are.
 #pragma once
 
 #include <array>
@@ -47,38 +48,44 @@ class TemplateMatcher {
   std::span<const Value> values() const { return values_; }
 
  private:
-  // A literal and the slot behind it.
+  static constexpr std::uint32_t kNoPart = 0xffffffffU;
+
+  // A literal and the slot behind it, or the literal that ends a template.
   struct Part {
     std::string_view literal;
     SlotSpec spec;
-    std::uint32_t slot = 0;
+    std::uint32_t slot = 0;  // Of an end: the number of the template.
+    bool is_end = false;
+    std::uint32_t next = kNoPart;     // The likeliest of those that may follow.
+    std::uint32_t other = kNoPart;    // What may stand here instead.
     const TokenRule* rule = nullptr;  // How the parser takes tokens here; not of references.
   };
-  struct Pattern {
-    std::uint32_t number = 0;
-    std::vector<Part> parts;
-    std::string_view end;                    // The literal behind the last slot.
-    std::vector<std::uint32_t> other_texts;  // Columns that it does not refer to.
+  // Where matching goes on when the part that was taken leads nowhere.
+  struct Fork {
+    std::uint32_t part = 0;
+    std::size_t at = 0;
+    std::size_t values = 0;
   };
 
-  bool fits(const Pattern& pattern, std::string_view text);
-  // Where the value that stands at `at` ends; nullopt when it is none for the part.
-  std::optional<std::size_t> take(const Pattern& pattern, const Part& part, std::string_view text,
-                                  std::size_t at);
+  // The same part among `first` and its others, to which it is added if it is new; kNoPart when
+  // these are too many.
+  std::uint32_t place(std::uint32_t first, const Part& part);
+  std::optional<std::uint32_t> match_from(std::uint32_t first, std::string_view text);
+  // Where the value that stands at `at` ends; kNoEnd when it is none for the part.
+  std::size_t take(const Part& part, std::string_view text, std::size_t at);
+  std::size_t take_reference(const Part& part, std::string_view text, std::size_t at);
+  std::size_t take_number(const Part& part, std::string_view text, std::size_t at);
   void note_first_bytes();
-  std::optional<std::size_t> take_reference(const Part& part, std::string_view text,
-                                            std::size_t at);
-  bool may_be_reference(const Pattern& pattern, const Part& part, std::string_view text,
-                        const Token& token);
-  void move_forward(std::vector<std::uint32_t>& patterns, std::size_t place);
+  bool may_be_reference(const Part& part, std::string_view text, const Token& token);
 
   const TemplateRules& rules_;
   const Siblings siblings_;
   std::vector<RowStrings> strings_;  // Of all siblings.
-  std::vector<Pattern> patterns_;
-  // By the first byte of the texts, the likely ones first; the last list: of any first byte.
-  std::array<std::vector<std::uint32_t>, 257> by_first_byte_;
-  std::size_t parts_ = 0;
+  std::vector<Part> parts_;
+  // First parts by the first byte of the texts; the last: of any first byte.
+  std::array<std::uint32_t, 257> by_first_byte_{};
+  std::vector<Fork> forks_;
+  std::size_t templates_ = 0;
   std::vector<bool> known_;              // By number.
   std::size_t row_ = 0;                  // Of the siblings.
   bool noted_ = false;                   // first_bytes_ is of row_.

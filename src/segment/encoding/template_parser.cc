@@ -1,7 +1,5 @@
 #include "segment/encoding/template_parser.h"
 
-#include <algorithm>
-
 namespace lynxdb::segment {
 TemplateParser::TemplateParser(const TemplateRules& rules, const Siblings& siblings)
     : rules_(rules), siblings_(siblings) {
@@ -11,26 +9,22 @@ TemplateParser::TemplateParser(const TemplateRules& rules, const Siblings& sibli
   }
 }
 
-void TemplateParser::take_row(std::size_t row) {
+void TemplateParser::take_row(std::size_t row, std::size_t bytes_max) {
   row_ = siblings_.row(row);
-  for (const RowText& row_text : row_texts_) {
-    first_bytes_[static_cast<unsigned char>(row_text.text.front())] = false;
-  }
-  first_bytes_['\\'] = false;
+  for (const RowText& row_text : row_texts_) by_first_byte_[row_text.first_byte] = 0;
   row_texts_.clear();
   for (const TextColumn& column : text_columns_) {
     const std::string_view text = column.strings.at(row_);
-    if (text.size() < kSameTextMin) continue;
-    row_texts_.push_back({column.sibling, text});
-    const char first = text.front();
-    first_bytes_[static_cast<unsigned char>(first)] = true;
+    if (text.size() < kSameTextMin || text.size() > bytes_max) continue;
+    const auto list = [&](unsigned char first) {
+      row_texts_.push_back({text, column.sibling, by_first_byte_[first], first});
+      by_first_byte_[first] = static_cast<std::uint32_t>(row_texts_.size());
+    };
+    const auto first = static_cast<unsigned char>(text.front());
+    list(first);
     // JSON escapes begin with a backslash, whatever they stand for.
-    const bool special = first == '"' || static_cast<unsigned char>(first) < ' ';
-    if (special) first_bytes_['\\'] = true;
+    if (first == '"' || first < ' ') list('\\');
   }
-  std::sort(row_texts_.begin(), row_texts_.end(), [](const RowText& a, const RowText& b) {
-    return a.text.size() != b.text.size() ? a.text.size() > b.text.size() : a.sibling < b.sibling;
-  });
 }
 
 void TemplateParser::add(const SlotSpec& spec, const Token& token, std::string_view context) {
@@ -38,21 +32,37 @@ void TemplateParser::add(const SlotSpec& spec, const Token& token, std::string_v
   last_end_ = token.end;
 }
 
+// The longest text that stands there; of equal ones that of the first column.
 bool TemplateParser::take_reference(std::string_view text, std::size_t at) {
-  for (const RowText& row_text : row_texts_) {
-    const auto same = same_text(text, at, row_text.text);
-    if (!same) continue;
-    Token token;
-    token.begin = at;
-    token.end = at + same->size;
-    add({same->kind, 0, row_text.sibling}, token, {});
-    return true;
+  const RowText* best = nullptr;
+  SameText found;
+  for (std::uint32_t i = by_first_byte_[static_cast<unsigned char>(text[at])]; i != 0;) {
+    const RowText& row_text = row_texts_[i - 1];
+    i = row_text.before;
+    if (best != nullptr && row_text.text.size() < best->text.size()) continue;
+    if (const auto same = same_text(text, at, row_text.text)) {
+      best = &row_text;
+      found = *same;
+    }
   }
-  return false;
+  if (best == nullptr) return false;
+  add({found.kind, 0, best->sibling}, {.begin = at, .end = at + found.size}, {});
+  return true;
+}
+
+std::size_t TemplateParser::take_uuid(std::size_t at) {
+  for (const std::uint8_t bytes : kUuidGroupBytes) {
+    const Token token{
+        .kind = SlotKind::kHex, .size = bytes, .begin = at, .end = at + std::size_t{bytes} * 2};
+    add({SlotKind::kHex, bytes, 0}, token, kUuidContext);
+    at = token.end + 1;
+  }
+  return last_end_;
 }
 
 // Takes what `word` begins with or contains; gives where to go on.
 std::size_t TemplateParser::take_word(std::string_view text, const Word& word) {
+  if (begins_uuid(text, word)) return take_uuid(word.begin);
   const std::string_view context = context_of(text, last_end_, word.begin);
   const TokenRule* rule = rules_.find(context);
   if (rule != nullptr && rule->text) {
@@ -93,11 +103,11 @@ std::size_t TemplateParser::take_word(std::string_view text, const Word& word) {
 const std::vector<Piece>* TemplateParser::parse(std::string_view text, std::size_t row) {
   pieces_.clear();
   last_end_ = 0;
-  take_row(row);
+  take_row(row, text.size());
   for (std::size_t at = 0; at < text.size();) {
     if (pieces_.size() + 1 >= kTemplatePartsMax) return nullptr;
     const bool in_word = at > 0 && is_word_char(text[at - 1]) && is_word_char(text[at]);
-    if (first_bytes_[static_cast<unsigned char>(text[at])] && !in_word &&
+    if (by_first_byte_[static_cast<unsigned char>(text[at])] != 0 && !in_word &&
         take_reference(text, at)) {
       at = last_end_;
       continue;

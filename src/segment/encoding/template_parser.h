@@ -35,8 +35,9 @@ class TemplateParser {
   const std::vector<Piece>* parse(std::string_view text, std::size_t row);
 
  private:
-  void take_row(std::size_t row);
+  void take_row(std::size_t row, std::size_t bytes_max);
   bool take_reference(std::string_view text, std::size_t at);
+  std::size_t take_uuid(std::size_t at);
   std::size_t take_word(std::string_view text, const Word& word);
   void add(const SlotSpec& spec, const Token& token, std::string_view context);
 
@@ -44,16 +45,18 @@ class TemplateParser {
   const Siblings siblings_;
   std::size_t row_ = 0;
   struct RowText {
-    std::uint32_t sibling;
     std::string_view text;
+    std::uint32_t sibling;
+    std::uint32_t before;  // Another with this first byte, as in by_first_byte_.
+    unsigned char first_byte;
   };
   struct TextColumn {
     std::uint32_t sibling;
     RowStrings strings;
   };
   std::vector<TextColumn> text_columns_;
-  std::vector<RowText> row_texts_;       // Longest first.
-  std::array<bool, 256> first_bytes_{};  // Of row_texts_.
+  std::vector<RowText> row_texts_;
+  std::array<std::uint32_t, 256> by_first_byte_{};  // The last of row_texts_, from 1; 0: none.
   std::vector<Piece> pieces_;
   std::size_t last_end_ = 0;
 };

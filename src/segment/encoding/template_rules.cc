@@ -2,15 +2,16 @@
 
 #include <algorithm>
 #include <map>
+#include <unordered_set>
 
 #include "segment/encoding/floats.h"
 #include "segment/encoding/template_parser.h"
+#include "segment/encoding/template_words.h"
 
 namespace lynxdb::segment {
 namespace {
 
 constexpr std::size_t kContextBytesMax = 16;
-constexpr std::size_t kSampleRows = 1000;
 
 bool ends_context(char c) { return c == ' ' || c == ',' || c == '\t' || c == '{' || c == '['; }
 
@@ -25,6 +26,27 @@ struct Sightings {
 bool is_number(event::Type type) {
   return type == event::Type::kInt || type == event::Type::kFloat ||
          type == event::Type::kTimestamp;
+}
+
+// Each row of the sample is parsed twice and compared with all its other columns: of long or wide
+// rows there are fewer.
+std::vector<std::size_t> sample_of(std::span<const std::string_view> values,
+                                   const Siblings& siblings) {
+  constexpr std::size_t kRowsMin = 64;
+  constexpr std::size_t kRowsMax = 1000;
+  constexpr std::size_t kBytes = std::size_t{192} << 10U;
+  constexpr std::size_t kCells = 20'000;
+  std::size_t bytes = 0;
+  std::size_t seen = 0;
+  for (std::size_t row = 0; row < values.size(); row += values.size() / kRowsMin + 1, ++seen)
+    bytes += values[row].size();
+  const std::size_t rows =
+      std::clamp(std::min(kBytes * seen / (bytes + 1), kCells / (siblings.columns.size() + 1)),
+                 kRowsMin, kRowsMax);
+  std::vector<std::size_t> sample;
+  const std::size_t stride = std::max<std::size_t>(1, values.size() / rows);
+  for (std::size_t row = 0; row < values.size(); row += stride) sample.push_back(row);
+  return sample;
 }
 
 // --- Strings -------------------------------------------------------------------------------------
@@ -59,15 +81,27 @@ std::vector<std::uint32_t> found_texts(std::span<const std::string_view> values,
 
 // --- Numbers -------------------------------------------------------------------------------------
 
-void look_at(const Piece& piece, std::string_view text, std::size_t row, const Siblings& siblings,
-             Sightings& seen) {
-  ++seen.tokens;
-  const Token& token = piece.token;
-  if (token.zeros_ahead) ++seen.padded[token.size];
-  if (token.kind == SlotKind::kHex) ++seen.hex[token.size];
+struct RowNumber {
+  std::uint32_t sibling;
+  event::ValueView value;
+};
+
+void numbers_of(const Siblings& siblings, std::size_t row, std::vector<RowNumber>& numbers) {
+  numbers.clear();
   for (std::uint32_t i = 0; i < siblings.columns.size(); ++i) {
     const event::ValueView value = siblings.columns[i]->view(siblings.row(row));
-    if (is_number(value.type()) && same_value(text, token, value)) ++seen.same_as[i];
+    if (is_number(value.type())) numbers.push_back({i, value});
+  }
+}
+
+void look_at(const Token& token, std::string_view text, std::span<const RowNumber> numbers,
+             Sightings& seen) {
+  ++seen.tokens;
+  if (token.zeros_ahead) ++seen.padded[token.size];
+  if (token.kind == SlotKind::kHex) ++seen.hex[token.size];
+  if (token.kind == SlotKind::kHex || token.kind == SlotKind::kText) return;
+  for (const auto& [sibling, value] : numbers) {
+    if (same_value(text, token, value)) ++seen.same_as[sibling];
   }
 }
 
@@ -88,6 +122,41 @@ TokenRule rule_for(const Sightings& seen) {
   rule.padded = most_frequent(seen.padded, std::max<std::size_t>(2, seen.tokens / 100)).value_or(0);
   rule.hex = most_frequent(seen.hex, std::max<std::size_t>(2, seen.tokens / 4)).value_or(0);
   return rule;
+}
+
+std::uint64_t hash_of_literals(std::string_view text, std::span<const Piece> pieces) {
+  std::uint64_t hash = 0;
+  std::size_t end = 0;
+  for (const Piece& piece : pieces) {
+    hash = hash * 31 + base::xxh3(text.substr(end, piece.token.begin - end));
+    end = piece.token.end;
+  }
+  return hash * 31 + base::xxh3(text.substr(end));
+}
+
+// Gives the number of templates that the sample had before.
+std::size_t learn_numbers(std::span<const std::string_view> values,
+                          std::span<const std::size_t> sample, const Siblings& siblings,
+                          TemplateRules& rules) {
+  TextMap<Sightings> sightings;
+  std::unordered_set<std::uint64_t> templates;
+  TemplateParser parser(rules, siblings);
+  std::vector<RowNumber> numbers;
+  for (const std::size_t row : sample) {
+    const auto* pieces = parser.parse(values[row], row);
+    if (pieces == nullptr) continue;
+    templates.insert(hash_of_literals(values[row], *pieces));
+    numbers_of(siblings, row, numbers);
+    for (const Piece& piece : *pieces) {
+      if (is_reference(piece.spec.kind)) continue;
+      look_at(piece.token, values[row], numbers, sightings[std::string(piece.context)]);
+    }
+  }
+  for (const auto& [context, seen] : sightings) {
+    TokenRule& rule = rules.of_context[context];
+    if (!rule.text) rule = rule_for(seen);
+  }
+  return templates.size();
 }
 
 }  // namespace
@@ -153,23 +222,15 @@ std::optional<SlotSpec> same_value(std::string_view text, const Token& token,
 }
 
 TemplateRules learn_rules(std::span<const std::string_view> values, const Siblings& siblings) {
-  std::vector<std::size_t> sample;
-  const std::size_t stride = std::max<std::size_t>(1, values.size() / kSampleRows);
-  for (std::size_t row = 0; row < values.size(); row += stride) sample.push_back(row);
-
+  const std::vector<std::size_t> sample = sample_of(values, siblings);
   TemplateRules rules;
   rules.texts = found_texts(values, sample, siblings);
-  TextMap<Sightings> sightings;
-  TemplateParser parser(rules, siblings);
-  for (const std::size_t row : sample) {
-    const auto* pieces = parser.parse(values[row], row);
-    if (pieces == nullptr) continue;
-    for (const Piece& piece : *pieces) {
-      if (is_reference(piece.spec.kind)) continue;
-      look_at(piece, values[row], row, siblings, sightings[std::string(piece.context)]);
-    }
-  }
-  for (const auto& [context, seen] : sightings) rules.of_context[context] = rule_for(seen);
+  constexpr std::size_t kRowsPerUsualTemplate = 16;
+  const std::size_t templates = learn_numbers(values, sample, siblings, rules);
+  if (templates > sample.size() / kRowsPerUsualTemplate &&
+      learn_varying_words(values, sample, siblings, rules))
+    learn_numbers(values, sample, siblings, rules);
+  rules.of_context[std::string(kUuidContext)].uuid = true;
   return rules;
 }
 

@@ -24,12 +24,16 @@ namespace lynxdb::segment {
 // usually follows is decided by it. Not further back than `from`, where the last value ended.
 std::string_view context_of(std::string_view text, std::size_t from, std::size_t token);
 
+// The context of the groups of UUIDs, wherever they stand. No text has it: it is too long.
+inline constexpr std::string_view kUuidContext = "a group of a UUID";
+
 // How tokens behind one context are to be taken.
 struct TokenRule {
   std::optional<std::uint32_t> sibling;  // Compare with this column first.
   std::uint8_t padded = 0;               // Numbers of this many digits are kPadded.
   std::uint8_t hex = 0;                  // Words of this many bytes are kHex.
   bool text = false;                     // Words are kText, with digits or without.
+  bool uuid = false;                     // Of kUuidContext.
 };
 
 // For maps that are asked by view.

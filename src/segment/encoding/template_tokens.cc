@@ -147,6 +147,18 @@ std::optional<Token> hex_token(const Word& word) {
                .end = word.end};
 }
 
+bool begins_uuid(std::string_view text, const Word& word) {
+  Word group = word;
+  for (std::size_t i = 0;; ++i) {
+    if (group.end - group.begin != std::size_t{kUuidGroupBytes[i]} * 2 ||
+        (group.classes & kOtherChar) != 0)
+      return false;
+    if (i + 1 == kUuidGroupBytes.size()) return true;
+    if (group.end == text.size() || text[group.end] != '-') return false;
+    group = word_at(text, group.end + 1);
+  }
+}
+
 std::optional<Token> token_in(std::string_view text, const Word& word) {
   const std::size_t size = word.end - word.begin;
   if (word.classes == (kDigitChar | kHexChar)) {

@@ -59,6 +59,11 @@ std::optional<Token> token_in(std::string_view text, const Word& word);
 // `word` as one token of hexadecimal digits, whatever they are; nullopt when it is none.
 std::optional<Token> hex_token(const Word& word);
 
+// A UUID is five groups of so many bytes in hexadecimal digits, with a minus between them.
+inline constexpr std::array<std::uint8_t, 5> kUuidGroupBytes = {4, 2, 2, 2, 6};
+// Whether one in lower case begins with `word`.
+bool begins_uuid(std::string_view text, const Word& word);
+
 // The value of `text`, exactly a time of the form that kTime renders; nullopt for anything else.
 std::optional<std::int64_t> exact_time(std::string_view text, unsigned digits);
 
