@@ -1,6 +1,7 @@
 #include "segment/encoding/codes.h"
 
 #include <algorithm>
+#include <array>
 
 #include "base/byte_block.h"
 #include "segment/encoding/bit_packing.h"
@@ -61,6 +62,26 @@ std::string packed_form(std::span<const std::uint32_t> codes) {
 
 }  // namespace
 
+void unpack_at(std::string_view packed, unsigned width, std::size_t count,
+               std::span<const std::uint32_t> places, std::span<std::uint32_t> out) {
+  // A whole group costs about as much as so many single values.
+  constexpr std::size_t kSinglesPerGroup = 8;
+  const std::size_t group_bytes = packed_group_bytes(width);
+  std::array<std::uint32_t, kPackedGroup> values;
+  for (std::size_t i = 0; i < places.size();) {
+    const std::size_t group = places[i] / kPackedGroup;
+    const std::size_t end = (group + 1) * kPackedGroup;
+    if (end > count || i + kSinglesPerGroup >= places.size() ||
+        places[i + kSinglesPerGroup] >= end) {
+      out[i] = static_cast<std::uint32_t>(packed_at(packed, width, count, places[i]));
+      ++i;
+      continue;
+    }
+    unpack(packed.substr(group * group_bytes, group_bytes), width, std::span(values));
+    for (; i < places.size() && places[i] < end; ++i) out[i] = values[places[i] % kPackedGroup];
+  }
+}
+
 void put_codes(std::span<const std::uint32_t> codes, std::string& out) {
   std::string best = packed_form(codes);
   if (codes.size() <= kFreeValuesMax && count_runs(codes) <= codes.size() / 8) {
@@ -115,14 +136,15 @@ Result<std::vector<std::uint32_t>> Codes::checked(std::vector<std::uint32_t> cod
   return codes;
 }
 
-Result<std::vector<std::uint32_t>> Codes::all() const {
-  std::vector<std::uint32_t> codes(count_);
+Result<std::vector<std::uint32_t>> Codes::first(std::size_t count) const {
+  count = std::min(count_, (count + kPackedGroup - 1) / kPackedGroup * kPackedGroup);
+  std::vector<std::uint32_t> codes(count);
   if (run_codes_.empty()) {
-    unpack(packed_, width_, std::span(codes));
+    unpack(packed_.substr(0, packed_bytes(count, width_)), width_, std::span(codes));
   } else {
-    std::size_t row = 0;
-    for (std::size_t run = 0; run < run_codes_.size(); ++run) {
-      while (row < run_ends_[run]) codes[row++] = run_codes_[run];
+    for (std::size_t run = 0, row = 0; row < count; ++run) {
+      for (const std::size_t end = std::min<std::size_t>(run_ends_[run], count); row < end; ++row)
+        codes[row] = run_codes_[run];
     }
   }
   return checked(std::move(codes));
@@ -130,14 +152,14 @@ Result<std::vector<std::uint32_t>> Codes::all() const {
 
 Result<std::vector<std::uint32_t>> Codes::at(std::span<const std::uint32_t> rows) const {
   std::vector<std::uint32_t> codes(rows.size());
+  if (run_codes_.empty()) {
+    unpack_at(packed_, width_, count_, rows, codes);
+    return checked(std::move(codes));
+  }
   std::size_t run = 0;
   for (std::size_t i = 0; i < rows.size(); ++i) {
-    if (run_codes_.empty()) {
-      codes[i] = static_cast<std::uint32_t>(packed_at(packed_, width_, count_, rows[i]));
-    } else {
-      while (rows[i] >= run_ends_[run]) ++run;
-      codes[i] = run_codes_[run];
-    }
+    while (rows[i] >= run_ends_[run]) ++run;
+    codes[i] = run_codes_[run];
   }
   return checked(std::move(codes));
 }

@@ -19,6 +19,11 @@ namespace lynxdb::segment {
 
 void put_codes(std::span<const std::uint32_t> codes, std::string& out);
 
+// Of `count` packed values of up to 32 bits those at `places`, which ascend; `out` has room for
+// them.
+void unpack_at(std::string_view packed, unsigned width, std::size_t count,
+               std::span<const std::uint32_t> places, std::span<std::uint32_t> out);
+
 // Encoded codes. Borrows its bytes. Thread-safe.
 class Codes {
  public:
@@ -26,8 +31,10 @@ class Codes {
   static Result<Codes> parse(base::ByteReader& in, std::size_t count, std::uint64_t limit);
 
   std::size_t size() const { return count_; }
-  // Errors (both): kCorruption for a code that is not below the limit.
-  Result<std::vector<std::uint32_t>> all() const;
+  // Errors (all three): kCorruption for a code that is not below the limit.
+  Result<std::vector<std::uint32_t>> all() const { return first(count_); }
+  // So many at least.
+  Result<std::vector<std::uint32_t>> first(std::size_t count) const;
   // By position: ascending, each below size().
   Result<std::vector<std::uint32_t>> at(std::span<const std::uint32_t> rows) const;
 

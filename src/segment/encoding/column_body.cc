@@ -91,7 +91,7 @@ Result<ColumnPtr> take_strings(base::ByteReader& in, std::size_t count, Picks pi
                                std::span<const ColumnPtr> siblings) {
   const Texts texts = TRY(Texts::parse(in, count, {}, siblings.size()));
   // A few rows are not worth a dictionary of thousands.
-  if (texts.has_dictionary() && picks.all) {
+  if (texts.has_dictionary() && (picks.all || picks.positions.size() >= texts.dictionary_size())) {
     const TextValues entries = TRY(texts.dictionary());
     std::vector<std::uint32_t> codes = TRY(fetch(texts.codes(), picks));
     return Column::dictionary(spread(std::move(codes), picks),

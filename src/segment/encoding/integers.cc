@@ -6,6 +6,7 @@
 #include "base/byte_block.h"
 #include "base/check.h"
 #include "segment/encoding/bit_packing.h"
+#include "segment/encoding/codes.h"
 #include "segment/encoding/integers_format.h"
 #include "segment/encoding/limits.h"
 
@@ -256,16 +257,19 @@ Result<std::vector<std::int64_t>> Integers::at(std::span<const std::uint32_t> ro
   if (form_ == Form::kFrames || form_ == Form::kDeltas) return at_blocks(rows);
   std::vector<std::int64_t> result(rows.size(), static_cast<std::int64_t>(origin_));
   if (form_ == Form::kConstant) return result;
-  std::size_t run = 0;
-  for (std::size_t i = 0; i < rows.size(); ++i) {
-    if (form_ == Form::kRuns) {
+  if (form_ == Form::kRuns) {
+    std::size_t run = 0;
+    for (std::size_t i = 0; i < rows.size(); ++i) {
       while (rows[i] >= static_cast<std::uint64_t>(ends_[run])) ++run;
       result[i] = values_[run];
-    } else {
-      const std::uint64_t code = packed_at(codes_, code_width_, count_, rows[i]);
-      if (code >= values_.size()) return corrupt("a code outside of its dictionary");
-      result[i] = values_[code];
     }
+    return result;
+  }
+  std::vector<std::uint32_t> codes(rows.size());
+  unpack_at(codes_, code_width_, count_, rows, codes);
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    if (codes[i] >= values_.size()) return corrupt("a code outside of its dictionary");
+    result[i] = values_[codes[i]];
   }
   return result;
 }

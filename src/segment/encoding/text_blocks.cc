@@ -1,5 +1,6 @@
 #include "segment/encoding/text_blocks.h"
 
+#include <numeric>
 #include <utility>
 
 #include "base/stop_scope.h"
@@ -105,7 +106,6 @@ Result<TextValues> TextBlocks::all() const {
 }
 
 Result<TextValues> TextBlocks::at(std::span<const std::uint32_t> rows) const {
-  const std::vector<std::int64_t> lengths = TRY(checked_lengths());
   const auto rooms = std::make_shared<std::vector<std::unique_ptr<char[]>>>();
   TextValues result{std::vector<std::string_view>(rows.size()), rooms};
   std::vector<std::string_view> strings;
@@ -117,8 +117,11 @@ Result<TextValues> TextBlocks::at(std::span<const std::uint32_t> rows) const {
       rooms->push_back(std::make_unique_for_overwrite<char[]>(blocks_[block].size));
       TRY(decompress(blocks_[block], rooms->back().get()));
       strings.resize(count);
-      if (!cut(rooms->back().get(), blocks_[block].size, std::span(lengths).subspan(first, count),
-               strings.data())) {
+      std::vector<std::uint32_t> of_block(count);
+      std::iota(of_block.begin(), of_block.end(), static_cast<std::uint32_t>(first));
+      // Negative ones are too long for their block.
+      const std::vector<std::int64_t> lengths = TRY(lengths_.at(of_block));
+      if (!cut(rooms->back().get(), blocks_[block].size, lengths, strings.data())) {
         return corrupt("strings that do not fill their block");
       }
       for (; i < rows.size() && rows[i] < first + count; ++i) {

@@ -59,6 +59,7 @@ class Texts {
   // The distinct strings, when they are stored as such; codes then say which string each value is.
   bool has_dictionary() const { return codes_.has_value(); }
   Result<TextValues> dictionary() const;
+  std::size_t dictionary_size() const { return entry_count_; }
   const Codes& codes() const { return *codes_; }
 
   // The strings, when they are not: all, or by position (ascending). `siblings` has the columns
