@@ -7,6 +7,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/feature_level.h"
@@ -16,6 +17,8 @@
 #include "execution/store_part.h"
 
 namespace lynxdb::query {
+
+struct RowCondition;  // query/plan/row_condition.h
 
 // A stored field whose texts are matched with patterns, and read in no other way. A source may give
 // any part of a text in which these have the same matches.
@@ -36,7 +39,26 @@ struct ScanFilter {
   std::string text{};
   // Those of `fields` in which it only matches patterns.
   std::vector<MatchedField> matched{};
+  // The same in parts; null: there is only `keep`.
+  std::shared_ptr<const RowCondition> condition{};
 };
+
+// Of the events that pass the filters only the first few matter.
+struct ScanLimit {
+  struct Key {
+    std::string field;
+    bool descending = false;
+    bool of_levels = false;
+  };
+
+  std::uint64_t rows = 0;
+  // First by these keys of a sort, then as the events come, or the other way round.
+  std::vector<Key> order{};
+  bool reverses_ties = false;
+};
+
+// A field without values, by which a batch says that all of its rows pass ScanRequest::filters.
+inline constexpr std::string_view kFilteredField = "\x01passed";
 
 // Everything here is permission, not duty: the pipeline filters again, so a source that ignores all
 // of it is slower but right.
@@ -49,6 +71,13 @@ struct ScanRequest {
   std::vector<std::string> raw_contains;
   // All must hold.
   std::vector<ScanFilter> filters;
+  // So many commands at the start ask nothing but what is in `filters`. If there are any, batches
+  // may have kFilteredField; these commands then let them through, and such batches may lack those
+  // of `fields` that nobody else reads.
+  std::size_t whole_filters = 0;
+  std::vector<std::string> only_filtered_by{};
+  // For a source that applies the filters and the time range exactly.
+  std::optional<ScanLimit> limit{};
   // Those of `fields` in which the whole pipeline only matches patterns.
   std::vector<MatchedField> matched;
   // `_raw`, the largest field by far, is not read of events that have one of these.

@@ -59,6 +59,9 @@ Result<SourcePtr> open_filtered(const std::string& filter, const std::string& fi
   if (!request.all_fields && std::ranges::find(request.fields, field) == request.fields.end())
     request.fields.push_back(field);
   std::erase_if(request.matched, [&](const MatchedField& each) { return each.field == field; });
+  // Its events alone tell which fields there are, and the filter here sees them once more.
+  std::erase_if(request.only_filtered_by, [](const auto& name) { return name != event::kRaw; });
+  std::erase(request.only_filtered_by, field);
   request.rows_wanted = 0;  // Rows that do not pass must not count.
   const std::vector<ScanFilter> filters = scan_filters({{.command = command}}, 0);
   request.filters.insert(request.filters.begin(), filters.begin(), filters.end());

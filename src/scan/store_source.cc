@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <map>
 #include <numeric>
 #include <string_view>
 #include <unordered_set>
@@ -10,10 +11,12 @@
 #include "base/mutex.h"
 #include "base/stop_scope.h"
 #include "execution/cpu_turns.h"
+#include "scan/best_rows.h"
 #include "scan/newest_first.h"
 #include "scan/read_ahead.h"
 #include "scan/store_parts.h"
 #include "scan/unit.h"
+#include "scan/unit_reader.h"
 #include "scan/unit_scan.h"
 #include "scan/waves.h"
 
@@ -51,6 +54,19 @@ EventBatch without_order(EventBatch batch, bool wants_time) {
   return batch;
 }
 
+// In the order in which their rows come where these are equal in all else (time_slices.cc).
+std::vector<Unit> newest_first(std::vector<Unit> units) {
+  std::vector<std::size_t> places(units.size());
+  std::iota(places.begin(), places.end(), std::size_t{0});
+  std::ranges::sort(places, [&](std::size_t a, std::size_t b) {
+    return std::pair(units[b].time.high_ns, a) < std::pair(units[a].time.high_ns, b);
+  });
+  std::vector<Unit> sorted;
+  sorted.reserve(units.size());
+  for (const std::size_t place : places) sorted.push_back(std::move(units[place]));
+  return sorted;
+}
+
 class StoreSource final : public query::Source {
  public:
   StoreSource(storage::ReadView view, query::ScanRequest request, query::Execution& execution,
@@ -67,8 +83,16 @@ class StoreSource final : public query::Source {
               .execution = execution,
               .counters = counters,
               .findings_room = findings_room_,
-              .places = places_,
-              .stopped = stopped_} {}
+              .stopped = stopped_,
+              .fields = request_.fields} {
+    // Rows that are merged with those of other nodes must be like them. And with a window, rows of
+    // one time do not come as they stand.
+    marks_batches_ = request_.whole_filters > 0 && !keeps_order_;
+    if (marks_batches_)
+      for (const std::string& field : request_.only_filtered_by) std::erase(scan_.fields, field);
+    if (request_.limit && !request_.window && (request_.limit->order.empty() || !keeps_order_))
+      limit_ = &*request_.limit;
+  }
 
   Result<> plan(SegmentOpener& opener, std::vector<std::string> indexes);
   std::uint64_t batches() const { return slices_.size(); }
@@ -96,7 +120,15 @@ class StoreSource final : public query::Source {
     ++counts[static_cast<std::size_t>(why)];
   }
 
-  Result<EventBatch> scan_slice(const TimeSlice& slice);
+  void plan_top();
+  std::uint64_t first_slice_rows() const;
+  Result<EventBatch> scan_slice(std::size_t slice, std::uint64_t rows_max);
+  Result<EventBatch> scan_top(std::uint32_t unit);
+  Result<EventBatch> fetch_best(const BestRows& best);
+  EventBatch joined(std::vector<EventBatch> parts, OrderColumns order) const;
+  // Gives `use` a reader of the unit, and tells the opener of its failures.
+  template <typename Use>
+  Result<> with_reader(std::uint32_t unit, const Use& use);
   bool must_stop() const {
     return stopped_.load(std::memory_order_relaxed) || !scan_.execution.cancellation.check();
   }
@@ -108,8 +140,11 @@ class StoreSource final : public query::Source {
   const TimeRange wave_;  // Other events are left to other sources.
   const std::shared_ptr<FetchAccount> account_;
   event::ScanCounters uncounted_;
+  bool marks_batches_ = false;               // With kFilteredField.
+  const query::ScanLimit* limit_ = nullptr;  // The request's, where it is used.
+  std::optional<BestRows> top_;              // Of all units, where the limit has an order.
+  std::atomic<std::size_t> top_units_done_{0};
   FindingsRoom findings_room_;
-  PlaceColumns places_;
   std::atomic<bool> stopped_{false};
   UnitScan scan_;
   std::vector<std::shared_ptr<const segment::SegmentReader>> sample_;  // For known_fields().
@@ -247,18 +282,15 @@ Result<> StoreSource::plan(SegmentOpener& opener, std::vector<std::string> index
     for (const storage::TailBatchPtr& tail : view_.tail()) add_tail(tail);
   }
 
-  if (request_.any_order) {
+  if (limit_ != nullptr) units_ = newest_first(std::move(units_));
+  if (limit_ != nullptr && !limit_->order.empty()) {
+    plan_top();
+  } else if (request_.any_order) {
     for (std::uint32_t i = 0; i < units_.size(); ++i)
       slices_.push_back({.time = units_[i].time, .units = {i}});
   } else {
-    std::uint64_t aim = kSliceRows;
-    if (request_.rows_wanted > 0) {
-      aim = std::clamp(request_.rows_wanted, kSliceRowsMin, kSliceRows);
-    } else if (request_.passing_wanted > 0 && request_.passing_wanted < kSliceRows) {
-      aim = std::clamp(request_.passing_wanted * kReadPerPassing, kSliceRowsMin, kSliceRows);
-    }
     if (request_.all_fields) look_at_units();
-    slices_ = make_slices(units_, aim, kSliceRows);
+    slices_ = make_slices(units_, first_slice_rows(), kSliceRows);
   }
   scan_.counters.slices_total += slices_.size();
   findings_ = std::vector<UnitFindings>(units_.size());
@@ -270,6 +302,21 @@ Result<> StoreSource::plan(SegmentOpener& opener, std::vector<std::string> index
   return {};
 }
 
+// A slice for each unit; first those that may have the best rows, which then rule out the others.
+void StoreSource::plan_top() {
+  top_.emplace(*limit_, scan_.execution.cancellation);
+  for (const std::uint32_t i : most_promising_first(units_, *limit_))
+    slices_.push_back({.time = units_[i].time, .units = {i}});
+}
+
+std::uint64_t StoreSource::first_slice_rows() const {
+  // Of a row group no more is read than it takes to find the rows, whatever the slice holds.
+  if (limit_ != nullptr && !units_.empty() && units_.front().tail == nullptr) return kSliceRows;
+  if (request_.rows_wanted > 0) return std::clamp(request_.rows_wanted, kSliceRowsMin, kSliceRows);
+  if (request_.passing_wanted == 0 || request_.passing_wanted >= kSliceRows) return kSliceRows;
+  return std::clamp(request_.passing_wanted * kReadPerPassing, kSliceRowsMin, kSliceRows);
+}
+
 // Those of segments and batches in which no event passes the filters, too.
 std::vector<std::string> StoreSource::known_fields() const {
   std::vector<std::string> names;
@@ -278,31 +325,94 @@ std::vector<std::string> StoreSource::known_fields() const {
   for (const storage::TailBatchPtr& tail : view_.tail())
     if (tail->events != nullptr)
       for (const event::Field& field : tail->events->fields()) names.push_back(field.name);
+  // Nobody else has seen these.
+  for (const std::string& field : request_.only_filtered_by) {
+    const auto may_have = [&](const Unit& unit) {
+      return unit.tail == nullptr ? unit.reader->footer().column_named(field).has_value()
+                                  : unit.tail->events == nullptr;
+    };
+    if (std::ranges::any_of(units_, may_have)) names.push_back(field);
+  }
   std::erase_if(names, is_hidden);
   return names;
 }
 
-Result<EventBatch> StoreSource::scan_slice(const TimeSlice& slice) {
+template <typename Use>
+Result<> StoreSource::with_reader(std::uint32_t i, const Use& use) {
+  TRY(scan_.execution.cancellation.check());
+  const Unit& unit = units_[i];
+  if (unit.tail != nullptr) return use(*TRY(open_tail_reader(unit, scan_, findings_[i])));
+  Result<> done = use(*open_row_group_reader(unit, scan_, findings_[i]));
+  if (!done) return opener_->failed(std::move(done).error(), unit.object_key, unit.is_staged);
+  return {};
+}
+
+// `rows_max`: 0 for all.
+Result<EventBatch> StoreSource::scan_slice(std::size_t number, std::uint64_t rows_max) {
+  const TimeSlice& slice = slices_[number];
   const OrderColumns order = slice.units.size() > 1 || keeps_order_ || request_.window
                                  ? OrderColumns::kYes
                                  : OrderColumns::kNo;
+  // Most units of a slice have none of its first few rows.
+  std::optional<BestRows> best;
+  if (rows_max > 0 && slice.units.size() > 1)
+    best.emplace(query::ScanLimit{.rows = rows_max}, scan_.execution.cancellation);
   std::vector<EventBatch> parts;
   for (const std::uint32_t i : slice.units) {
-    TRY(scan_.execution.cancellation.check());
-    const Unit& unit = units_[i];
-    const TimeRange time = overlap(slice.time, unit.time);
-    auto scanned = unit.tail == nullptr ? scan_row_group(unit, time, scan_, order, findings_[i])
-                                        : scan_tail(unit, time, scan_, order, findings_[i]);
-    if (!scanned && unit.tail == nullptr)
-      return opener_->failed(std::move(scanned).error(), unit.object_key, unit.is_staged);
-    EventBatch part = TRY(std::move(scanned));
-    findings_[i].slice_done(findings_room_);
-    if (ahead_) ahead_->scanned(i, part.rows() > 0);
-    if (part.rows() > 0) parts.push_back(std::move(part));
+    bool has_rows = false;
+    TRY(with_reader(i, [&](UnitReader& reader) -> Result<> {
+      query::RowMask rows = TRY(passing_rows(reader, units_[i], overlap(slice.time, units_[i].time),
+                                             scan_, findings_[i], number == 0 ? rows_max : 0));
+      has_rows = rows.any();
+      if (!has_rows) return {};
+      if (rows_max > 0) reader.keep_first(rows_max, rows);
+      if (best) return best->add(i, reader, rows);
+      parts.push_back(TRY(fetch_rows(reader, rows, scan_, order)));
+      return {};
+    }));
+    if (ahead_) ahead_->scanned(i, has_rows);
+    if (!best) findings_[i].slice_done(findings_room_);
   }
+  if (!best) return joined(std::move(parts), order);
+  Result<EventBatch> batch = fetch_best(*best);
+  for (const std::uint32_t i : slice.units) findings_[i].slice_done(findings_room_);
+  return batch;
+}
+
+// All rows come in the batch of the slice that is done last.
+Result<EventBatch> StoreSource::scan_top(std::uint32_t i) {
+  if (top_->may_gain_from(units_[i])) {
+    TRY(with_reader(i, [&](UnitReader& reader) -> Result<> {
+      const query::RowMask rows =
+          TRY(passing_rows(reader, units_[i], units_[i].time, scan_, findings_[i], 0));
+      return rows.any() ? top_->add(i, reader, rows) : Result<>();
+    }));
+  }
+  if (ahead_) ahead_->scanned(i, false);
+  return ++top_units_done_ == units_.size() ? fetch_best(*top_) : EventBatch();
+}
+
+Result<EventBatch> StoreSource::fetch_best(const BestRows& best) {
+  const std::map<std::uint32_t, segment::RowIds> rows_by_unit = best.rows_by_unit();
+  const OrderColumns order =
+      rows_by_unit.size() > 1 || keeps_order_ ? OrderColumns::kYes : OrderColumns::kNo;
+  std::vector<EventBatch> parts;
+  for (const auto& [unit, rows] : rows_by_unit) {
+    TRY(with_reader(unit, [&](UnitReader& reader) -> Result<> {
+      query::RowMask mask(reader.rows(), false);
+      for (const std::uint32_t row : rows) mask.set(row);
+      // Few rows must not keep the blocks of text alive that they were cut from.
+      parts.push_back(event::compact(TRY(fetch_rows(reader, mask, scan_, order))));
+      return {};
+    }));
+  }
+  return joined(std::move(parts), order);
+}
+
+EventBatch StoreSource::joined(std::vector<EventBatch> parts, OrderColumns order) const {
   if (parts.empty()) return EventBatch();
   if (order == OrderColumns::kNo) return std::move(parts.front());
-  const auto& fields = request_.fields;
+  const auto& fields = scan_.fields;
   const bool wants_time =
       request_.all_fields || std::find(fields.begin(), fields.end(), event::kTime) != fields.end();
   // Compaction orders rows of one time by their segments, not by their places in the log.
@@ -312,14 +422,21 @@ Result<EventBatch> StoreSource::scan_slice(const TimeSlice& slice) {
 
 Result<std::optional<EventBatch>> StoreSource::next() {
   if (stopped_.load(std::memory_order_relaxed)) return std::optional<EventBatch>();
-  const std::size_t slice = next_slice_.fetch_add(1, std::memory_order_relaxed);
+  // Looked at first: these rows are then all of slices before the one that is taken here.
+  const std::uint64_t given = events_.load();
+  const bool is_head = limit_ != nullptr && !top_;
+  const std::size_t slice = next_slice_.fetch_add(1);
   if (slice >= slices_.size()) return std::optional<EventBatch>();
   const auto asks = [this] { return must_stop(); };
   const base::StopScope scope(asks);
   query::TurnScope::take();
   const FetchScope fetching(*account_);
-  if (ahead_) ahead_->begin_slice(slice);
-  Result<EventBatch> scanned = scan_slice(slices_[slice]);
+  Result<EventBatch> scanned = EventBatch();
+  if (!is_head || given < limit_->rows) {
+    if (ahead_) ahead_->begin_slice(slice);
+    scanned = top_ ? scan_top(slices_[slice].units.front())
+                   : scan_slice(slice, is_head ? limit_->rows - given : 0);
+  }
   const query::Cancellation& cancellation = scan_.execution.cancellation;
   // Who waited for the object store until the time was over is told of the store.
   const bool waited = !scanned && scanned.error().code == ErrorCode::kUnavailable;
@@ -328,6 +445,8 @@ Result<std::optional<EventBatch>> StoreSource::next() {
   EventBatch batch = TRY(std::move(scanned));
   ++scan_.counters.slices_done;
   events_ += batch.rows();
+  if (marks_batches_ && batch.rows() > 0)
+    batch.set(query::kFilteredField, Column::nulls(batch.rows()));
   batch.set_sequence(slice);
   return std::optional<EventBatch>(std::move(batch));
 }

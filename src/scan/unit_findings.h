@@ -1,5 +1,5 @@
 // What several slices of one unit need and the first of them finds out: its times, the rows that
-// hold the query's literals, the events of a batch that is parked.
+// pass the query's filters, the events of a batch that is parked.
 #pragma once
 
 #include <atomic>
@@ -11,7 +11,7 @@
 #include "base/mutex.h"
 #include "base/result.h"
 #include "event/column.h"
-#include "segment/segment_reader.h"
+#include "query/transforms/row_mask.h"
 #include "storage/read_view.h"
 
 namespace lynxdb::scan {
@@ -36,8 +36,6 @@ class FindingsRoom {
 // one looks wait for it.
 class UnitFindings {
  public:
-  using Found = std::shared_ptr<const segment::FoundRows>;
-
   UnitFindings() = default;
   // Before the first slice begins.
   void expect_slice() { ++slices_left_; }
@@ -52,15 +50,19 @@ class UnitFindings {
     return found;
   }
 
-  // `find` gives a Result<segment::FoundRows>. Only who found them has the fields.
+  // Whether a slice other than the one that asks is still to come, or under way.
+  bool is_shared() const { return slices_left_ > 1 || has_passing_; }
+
+  // `find` gives a Result<query::RowMask>, and may ask for the other findings.
   template <typename Find>
-  Result<Found> matches(FindingsRoom& room, Find&& find) EXCLUDES(mutex_) {
+  Result<query::RowMask> passing(FindingsRoom& room, Find&& find) EXCLUDES(passing_mutex_, mutex_) {
+    const base::MutexLock finding(passing_mutex_);
+    if (passing_) return *passing_;
+    query::RowMask found = TRY(find());
     const base::MutexLock lock(mutex_);
-    if (matches_ != nullptr) return matches_;
-    auto found = std::make_shared<const segment::FoundRows>(TRY(find()));
-    if (slices_left_ > 1 && keep(found->rows.size() * sizeof(std::uint32_t), room))
-      matches_ = std::make_shared<const segment::FoundRows>(found->rows, event::EventBatch());
-    return Found(std::move(found));
+    if (slices_left_ > 1 && keep(found.rows() / 8, room)) passing_ = found;
+    has_passing_ = passing_.has_value();
+    return found;
   }
 
   // Of a batch that is not flushed; read once where it is parked.
@@ -75,11 +77,12 @@ class UnitFindings {
   }
 
   // The last slice takes the findings with it.
-  void slice_done(FindingsRoom& room) EXCLUDES(mutex_) {
-    const base::MutexLock lock(mutex_);
+  void slice_done(FindingsRoom& room) EXCLUDES(passing_mutex_, mutex_) {
     if (--slices_left_ > 0) return;
+    const base::MutexLock finding(passing_mutex_);
+    const base::MutexLock lock(mutex_);
     times_ = nullptr;
-    matches_ = nullptr;
+    passing_.reset();
     events_ = nullptr;
     room.give(std::exchange(bytes_, 0));
   }
@@ -91,9 +94,11 @@ class UnitFindings {
     return true;
   }
 
+  base::Mutex passing_mutex_;  // Taken before the other.
+  std::optional<query::RowMask> passing_ GUARDED_BY(passing_mutex_);
+  std::atomic<bool> has_passing_{false};
   base::Mutex mutex_;
   event::ColumnPtr times_ GUARDED_BY(mutex_);
-  Found matches_ GUARDED_BY(mutex_);
   storage::EventsPtr events_ GUARDED_BY(mutex_);
   std::size_t bytes_ GUARDED_BY(mutex_) = 0;
   std::atomic<std::size_t> slices_left_{0};

@@ -1,5 +1,5 @@
-// Reads one unit: the rows of a time range that pass the query's filters, and of these the fields
-// that the query reads.
+// Reads one unit: first which rows of a time range pass the query's filters, then of these, or of
+// the few that are wanted in the end, the fields that the query reads.
 #pragma once
 
 #include <atomic>
@@ -23,17 +23,6 @@ inline constexpr std::string_view kPartitionColumn = "\x01partition";
 
 inline bool is_hidden(std::string_view name) { return name.starts_with('\x01'); }
 
-// Columns of the ints 0, 1, 2...: row groups mostly have the same number of rows, so one is made
-// for all. Thread-safe.
-class PlaceColumns {
- public:
-  event::ColumnPtr first(std::size_t count) EXCLUDES(mutex_);
-
- private:
-  base::Mutex mutex_;
-  event::ColumnPtr last_ GUARDED_BY(mutex_);
-};
-
 // What is the same for all units of a scan. Outlives their scans; thread-safe.
 struct UnitScan {
   const query::ScanRequest& request;
@@ -42,8 +31,9 @@ struct UnitScan {
   query::Execution& execution;
   event::ScanCounters& counters;
   FindingsRoom& findings_room;
-  PlaceColumns& places;
   const std::atomic<bool>& stopped;  // Nobody wants the rows any more: they may be left out.
+  // Those of the request's that are to come out, unless it wants all.
+  std::vector<std::string> fields{};
 
   bool wants_index(std::string_view name) const;
 };
@@ -57,14 +47,19 @@ enum class OrderColumns : std::uint8_t {
   kYes,  // `_time` and the two above, as far as they are stored.
 };
 
-// Rows newest first; of one time those with the higher offset first. Field names that are not
-// stored are left out. `findings` are those of this unit. Errors: the reader's, kCancelled,
-// kTimeout.
-Result<event::EventBatch> scan_row_group(const Unit& unit, const TimeRange& time,
-                                         const UnitScan& scan, OrderColumns order,
-                                         UnitFindings& findings);
-Result<event::EventBatch> scan_tail(const Unit& unit, const TimeRange& time, const UnitScan& scan,
-                                    OrderColumns order, UnitFindings& findings);
+class UnitReader;  // unit_reader.h
+
+// The rows within `time` that pass the filters. With `enough` other than 0 perhaps only the first
+// of them, so many at least. `findings` are those of this unit. Errors, here and below: the
+// reader's, kCancelled, kTimeout, kOutOfBudget.
+Result<query::RowMask> passing_rows(UnitReader& reader, const Unit& unit, const TimeRange& time,
+                                    const UnitScan& scan, UnitFindings& findings,
+                                    std::uint64_t enough);
+
+// What the query reads of these rows. Rows newest first; of one time those with the higher offset
+// first. Field names that are not stored are left out.
+Result<event::EventBatch> fetch_rows(UnitReader& reader, const query::RowMask& rows,
+                                     const UnitScan& scan, OrderColumns order);
 
 // Whether the footer alone tells that no row of the row group can pass, and why.
 std::optional<event::Skip> skip_row_group(const segment::Footer& footer,

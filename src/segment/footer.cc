@@ -16,14 +16,16 @@ void put_range(ByteRange range, std::string& out) {
   base::put_varint(range.size, out);
 }
 
+bool is_indexed(const ColumnChunk& chunk) { return chunk.value_index.size != 0; }
+
 void put_column(const ColumnChunk& chunk, std::string& out) {
   const bool bounded = !chunk.min.is_null() || !chunk.max.is_null();
   base::put_varint(chunk.column, out);
   put_range(chunk.bytes, out);
-  base::put_fixed(
-      static_cast<std::uint8_t>(static_cast<unsigned>(chunk.type) | (chunk.mixed ? kMixedFlag : 0) |
-                                (bounded ? kBoundsFlag : 0)),
-      out);
+  base::put_fixed(static_cast<std::uint8_t>(
+                      static_cast<unsigned>(chunk.type) | (chunk.mixed ? kMixedFlag : 0) |
+                      (bounded ? kBoundsFlag : 0) | (is_indexed(chunk) ? kIndexedFlag : 0)),
+                  out);
   base::put_varint(chunk.null_count, out);
   base::put_varint(chunk.distinct, out);
   if (bounded) {
@@ -32,6 +34,7 @@ void put_column(const ColumnChunk& chunk, std::string& out) {
   }
   base::put_varint(chunk.needs.size(), out);
   for (const std::uint32_t column : chunk.needs) base::put_varint(column, out);
+  if (is_indexed(chunk)) put_range(chunk.value_index, out);
 }
 
 void put_row_group(const RowGroup& group, std::string& out) {
@@ -82,7 +85,10 @@ std::string encode_footer(const Footer& footer) {
   const std::uint32_t crc = base::crc32c(out);
   base::put_fixed(static_cast<std::uint32_t>(out.size()), out);
   base::put_fixed(crc, out);
-  return out += kSegmentMagic;
+  const bool has_indexes = std::ranges::any_of(footer.row_groups, [](const RowGroup& group) {
+    return std::ranges::any_of(group.columns, is_indexed);
+  });
+  return out += has_indexes ? kIndexedSegmentMagic : kSegmentMagic;
 }
 
 }  // namespace lynxdb::segment

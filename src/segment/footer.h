@@ -52,6 +52,7 @@ struct ColumnChunk {
   event::Value max;
   // Columns (places in Footer::columns) without which the chunk cannot be decoded.
   std::vector<std::uint32_t> needs;
+  ByteRange value_index;  // value_index.h; size 0: none.
 };
 
 struct RowGroup {

@@ -120,6 +120,7 @@ Result<ColumnChunk> FooterDecoder::read_chunk(std::uint64_t rows) {
   chunk.needs.reserve(needs);
   for (std::size_t i = 0; i < needs; ++i) chunk.needs.push_back(number());
   if (in_.failed()) return damaged("cut short");
+  if ((type & kIndexedFlag) != 0) chunk.value_index = TRY(read_range());
   if (chunk.column >= footer_.columns.size() || chunk.null_count > rows || chunk.bytes.size == 0)
     return damaged("bad column");
   return chunk;
@@ -186,7 +187,7 @@ Result<std::uint64_t> footer_bytes(std::string_view trailer, std::uint64_t file_
   const std::string_view magic = in.take(kSegmentMagic.size());
   if (magic.substr(0, kMagicNameBytes) != kSegmentMagic.substr(0, kMagicNameBytes))
     return Error{ErrorCode::kCorruption, "not a segment"};
-  if (magic != kSegmentMagic)
+  if (magic != kSegmentMagic && magic != kIndexedSegmentMagic)
     return Error{ErrorCode::kCorruption,
                  fmt::format("segment of unknown version {}", int{magic.back()} - '0')};
   const std::uint64_t bytes = std::uint64_t{body_bytes} + kTrailerBytes;

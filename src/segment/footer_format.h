@@ -3,12 +3,17 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <string_view>
 
 namespace lynxdb::segment {
 
 // In the byte that names a chunk's type.
 inline constexpr unsigned kTypeBits = 0x0f;
-inline constexpr unsigned kBoundsFlag = 0x40;  // min and max follow.
-inline constexpr unsigned kMixedFlag = 0x80;   // Values of several types.
+inline constexpr unsigned kIndexedFlag = 0x20;  // The range of a value index follows.
+inline constexpr unsigned kBoundsFlag = 0x40;   // min and max follow.
+inline constexpr unsigned kMixedFlag = 0x80;    // Values of several types.
+
+// In the trailer of a segment that has value indexes, in place of kSegmentMagic.
+inline constexpr std::string_view kIndexedSegmentMagic = "LYNXSEG2";
 
 }  // namespace lynxdb::segment

@@ -160,24 +160,20 @@ Result<EventBatch> decode_row_group(std::span<const NamedChunk> chunks,
   return decode(chunks, wanted, owner, rows);
 }
 
-Result<std::vector<std::uint32_t>> rows_that_may_hold(std::span<const NamedChunk> chunks,
-                                                      const std::string& name,
-                                                      std::span<const std::string> literals,
-                                                      std::size_t begin, std::size_t end) {
+Result<std::vector<std::uint8_t>> literal_hits(std::span<const NamedChunk> chunks,
+                                               const std::string& name,
+                                               std::span<const std::string> literals,
+                                               std::size_t begin, std::size_t end) {
   Searching searching(chunks, {begin, end});
-  std::vector<std::uint32_t> rows;
-  if (!searching.has(name)) return rows;
+  if (!searching.has(name)) return std::vector<std::uint8_t>();
   const std::string first = literals.empty() ? std::string() : literals[0];
   TextHits left = TRY(searching.hits(name, LiteralQuery(first)));
   for (std::size_t i = 1; i < literals.size() && left.any(); ++i) {
     const TextHits hits = TRY(searching.hits(name, LiteralQuery(literals[i])));
-    if (!hits.any()) return rows;
+    if (!hits.any()) return std::vector<std::uint8_t>();
     for (std::size_t row = 0; row < left.text.size(); ++row) left.text[row] &= hits.text[row];
   }
-  for (std::size_t row = 0; row < left.text.size(); ++row) {
-    if (left.text[row] != 0) rows.push_back(static_cast<std::uint32_t>(begin + row));
-  }
-  return rows;
+  return std::move(left.text);
 }
 
 }  // namespace lynxdb::segment

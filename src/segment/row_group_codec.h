@@ -40,12 +40,13 @@ Result<event::EventBatch> decode_row_group(std::span<const NamedChunk> chunks,
                                            const event::Column::Owner& owner,
                                            std::span<const std::uint32_t> rows);
 
-// Rows of [begin, end) whose text form of the column `name` may hold every one of `literals` (ASCII
-// case ignored), ascending; those left out do not. Looks at dictionaries, templates and digits, and
-// builds no text. None when the column is not there. Errors: as decode_row_group.
-Result<std::vector<std::uint32_t>> rows_that_may_hold(std::span<const NamedChunk> chunks,
-                                                      const std::string& name,
-                                                      std::span<const std::string> literals,
-                                                      std::size_t begin, std::size_t end);
+// For each row of [begin, end) whether the text form of the column `name` holds every one of
+// `literals` (ASCII case ignored): 0, kMayHold or kHolds (encoding/text_hits.h). Empty: none does,
+// or the column is not there. Looks at dictionaries, templates and digits, and builds no text.
+// Errors: as decode_row_group.
+Result<std::vector<std::uint8_t>> literal_hits(std::span<const NamedChunk> chunks,
+                                               const std::string& name,
+                                               std::span<const std::string> literals,
+                                               std::size_t begin, std::size_t end);
 
 }  // namespace lynxdb::segment

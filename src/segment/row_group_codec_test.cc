@@ -204,7 +204,12 @@ TEST(RowGroupSearch, FindsDigitsOfIdsInAnyStretchOfRows) {
   const std::vector<EncodedChunk> chunks = encode_row_group(batch, Compression::kZstd);
   const std::vector<NamedChunk> all = named(batch, chunks);
   const auto found = [&](const std::string& literal, std::size_t begin, std::size_t end) {
-    return *rows_that_may_hold(all, "_raw", std::span(&literal, 1), begin, end);
+    const std::vector<std::uint8_t> hits =
+        *literal_hits(all, "_raw", std::span(&literal, 1), begin, end);
+    std::vector<std::uint32_t> rows;
+    for (std::size_t i = 0; i < hits.size(); ++i)
+      if (hits[i] != 0) rows.push_back(static_cast<std::uint32_t>(begin + i));
+    return rows;
   };
   for (const std::size_t row : {0U, 1U, 700U, 1400U, 2999U}) {
     for (const std::string& literal :

@@ -9,10 +9,12 @@
 
 #include "base/check.h"
 #include "base/text_search.h"
+#include "segment/encoding/text_hits.h"
 #include "segment/range_reader.h"
 #include "segment/row_group_codec.h"
 #include "segment/row_group_windows.h"
 #include "segment/text_index.h"
+#include "segment/value_index.h"
 
 namespace lynxdb::segment {
 
@@ -23,8 +25,6 @@ namespace {
 
 // What `open` reads at once: the footers of most segments fit.
 constexpr std::uint64_t kFirstReadBytes = 64U << 10U;
-// More rows than this are looked for in the encoded text before their text is built.
-constexpr std::size_t kRowsToBuild = 64;
 
 // The chunks of the columns named, and of those that they need, directly or not. Each once.
 std::vector<const ColumnChunk*> chunks_for(const Footer& footer, const RowGroup& group,
@@ -196,49 +196,46 @@ Result<std::optional<RowIds>> SegmentReader::candidates(
   return row_ids(std::move(*found), group.rows);
 }
 
-Result<RowIds> SegmentReader::narrowed(std::size_t row_group, const Chunks& chunks,
-                                       std::span<const std::string> literals,
-                                       const std::optional<RowIds>& rows) const {
-  const std::size_t begin = rows ? rows->front() : 0;
-  const std::size_t end = rows ? rows->back() + std::size_t{1} : group_at(row_group).rows;
-  Result<RowIds> holding =
-      rows_that_may_hold(chunks.named, std::string(event::kRaw), literals, begin, end);
+Result<std::vector<std::uint8_t>> SegmentReader::literal_hits(std::size_t row_group,
+                                                              const std::string& field,
+                                                              std::span<const std::string> literals,
+                                                              std::size_t begin,
+                                                              std::size_t end) const {
+  const Chunks chunks = TRY(read_chunks(row_group, std::span(&field, 1)));
+  auto hits = segment::literal_hits(chunks.named, field, literals, begin, end);
   TRY(source_->check());
-  if (!holding) return std::move(holding).error().in(fmt::format("row group {}", row_group));
-  if (!rows) return holding;
-  RowIds both;
-  std::ranges::set_intersection(*rows, *holding, std::back_inserter(both));
-  return both;
-}
-
-Result<FoundRows> SegmentReader::find_rows(std::size_t row_group,
-                                           std::span<const std::string> literals) const {
-  std::optional<RowIds> rows = TRY(candidates(row_group, literals));
-  if (rows && rows->empty()) return FoundRows();
-  const std::string raw_name(event::kRaw);
-  const Chunks chunks = TRY(read_chunks(row_group, std::span(&raw_name, 1)));
-  if (!rows || rows->size() > kRowsToBuild) {
-    rows = TRY(narrowed(row_group, chunks, literals, rows));
-  }
-  if (rows->empty()) return FoundRows();
-  // What `_raw` needs is decoded with it.
-  const bool few = rows->size() <= kRowsToBuild;
-  std::vector<std::string> fields;
-  for (const NamedChunk& chunk : chunks.named)
-    if (few || chunk.name == raw_name) fields.emplace_back(chunk.name);
-  EventBatch batch = TRY(decode(row_group, chunks, fields, &*rows));
-  const ColumnPtr* raw = batch.find(event::kRaw);
-  if (raw == nullptr) return FoundRows();
-  const RowIds places = places_that_hold(**raw, literals);
-  FoundRows found;
-  for (const std::uint32_t place : places) found.rows.push_back((*rows)[place]);
-  if (few) found.fields = places.size() == rows->size() ? std::move(batch) : batch.take(places);
-  return found;
+  if (!hits) return std::move(hits).error().in(fmt::format("row group {}", row_group));
+  return hits;
 }
 
 Result<RowIds> SegmentReader::rows_containing(std::size_t row_group,
                                               std::span<const std::string> literals) const {
-  return TRY(find_rows(row_group, literals)).rows;
+  const std::optional<RowIds> rows = TRY(candidates(row_group, literals));
+  if (rows && rows->empty()) return RowIds();
+  const std::uint32_t begin = rows ? rows->front() : 0;
+  const std::size_t end = rows ? rows->back() + std::size_t{1} : group_at(row_group).rows;
+  const std::string raw_name(event::kRaw);
+  const std::vector<std::uint8_t> hits =
+      TRY(literal_hits(row_group, raw_name, literals, begin, end));
+  RowIds holding;
+  RowIds in_doubt;
+  for (std::uint32_t i = 0; i < hits.size(); ++i)
+    if (hits[i] != 0) (hits[i] == kHolds ? holding : in_doubt).push_back(begin + i);
+  if (in_doubt.empty()) return holding;
+  const EventBatch batch = TRY(read_rows(row_group, std::span(&raw_name, 1), in_doubt));
+  if (const ColumnPtr* raw = batch.find(event::kRaw))
+    for (const std::uint32_t place : places_that_hold(**raw, literals))
+      holding.push_back(in_doubt[place]);
+  std::ranges::sort(holding);
+  return holding;
+}
+
+Result<std::uint32_t> SegmentReader::blocks_with_values(
+    std::size_t row_group, const ColumnChunk& chunk, std::span<const std::uint64_t> hashes) const {
+  Result<std::uint32_t> blocks = find_in_value_index(*source_, chunk.value_index, hashes);
+  TRY(source_->check());
+  if (!blocks) return std::move(blocks).error().in(fmt::format("row group {}", row_group));
+  return blocks;
 }
 
 }  // namespace lynxdb::segment

@@ -21,12 +21,6 @@ namespace lynxdb::segment {
 // Rows of a row group, ascending.
 using RowIds = std::vector<std::uint32_t>;
 
-// Rows that were found by their text, and what was decoded of them on the way.
-struct FoundRows {
-  RowIds rows;
-  event::EventBatch fields;  // One row for each; some of their fields, or none.
-};
-
 // Thread-safe; keeps the footer, and which chunks' checksums it compared lately. Columns it gives
 // out stand on their own and may outlive it. Errors: kCorruption (of this segment's bytes), those
 // of the source, and kCancelled for columns and full text when base::must_stop().
@@ -64,12 +58,21 @@ class SegmentReader {
   // every row may hold them.
   Result<std::optional<RowIds>> candidates(std::size_t row_group,
                                            std::span<const std::string> literals) const;
+  // For each row of [begin, end) whether the text of `field` holds every one of `literals`, as far
+  // as its encoded form tells: literal_hits() of row_group_codec.h.
+  Result<std::vector<std::uint8_t>> literal_hits(std::size_t row_group, const std::string& field,
+                                                 std::span<const std::string> literals,
+                                                 std::size_t begin, std::size_t end) const;
   // Exactly the rows that hold every one of `literals`; asks the index first, then looks at the
-  // encoded text, and builds the text of what is left. `find_rows` gives the fields of few rows,
-  // too.
+  // encoded text, and builds the text of what is left in doubt.
   Result<RowIds> rows_containing(std::size_t row_group,
                                  std::span<const std::string> literals) const;
-  Result<FoundRows> find_rows(std::size_t row_group, std::span<const std::string> literals) const;
+
+  // --- Ids.
+
+  // find_in_value_index() for a chunk of the row group that has an index.
+  Result<std::uint32_t> blocks_with_values(std::size_t row_group, const ColumnChunk& chunk,
+                                           std::span<const std::uint64_t> hashes) const;
 
  private:
   SegmentReader(std::shared_ptr<ByteSource> source, Footer footer);
@@ -83,11 +86,6 @@ class SegmentReader {
   const RowGroup& group_at(std::size_t row_group) const;
   // The chunks of these fields and of those that they need.
   Result<Chunks> read_chunks(std::size_t row_group, std::span<const std::string> fields) const;
-  // Those of `rows` (all, if none are given) whose encoded text, in `chunks`, may hold the
-  // literals.
-  Result<RowIds> narrowed(std::size_t row_group, const Chunks& chunks,
-                          std::span<const std::string> literals,
-                          const std::optional<RowIds>& rows) const;
   // `rows`: null for all.
   Result<event::EventBatch> decode(std::size_t row_group, const Chunks& chunks,
                                    std::span<const std::string> fields, const RowIds* rows) const;

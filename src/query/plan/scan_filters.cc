@@ -2,12 +2,14 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <set>
 #include <utility>
 
 #include "expression/compile.h"
 #include "expression/nodes/field.h"
 #include "query/plan/matched_fields.h"
+#include "query/plan/row_condition.h"
 #include "query/transforms/scalar_condition.h"
 #include "query/transforms/transforms.h"
 #include "spl2/printer.h"
@@ -44,13 +46,12 @@ void add(const spl2::SearchExpr& expr, std::int64_t now_ns, std::vector<ScanFilt
     for (const spl2::SearchPtr& arg : expr.args) add(*arg, now_ns, filters);
     return;
   }
-  Result<TransformPtr> keep = make_search(expr, now_ns);
-  if (!keep) return;
   filters.push_back({.fields = list_of(stored_fields(fields_of(expr))),
-                     .keep = std::move(*keep),
+                     .keep = *make_search(expr, now_ns),
                      .ints = ints_of(expr, now_ns),
                      .text = spl2::to_text(expr),
-                     .matched = matched_fields(expr)});
+                     .matched = matched_fields(expr),
+                     .condition = std::make_shared<RowCondition>(row_condition(expr, now_ns))});
 }
 
 // --- where
@@ -90,23 +91,39 @@ std::optional<IntRange> ints_of(const spl2::Expr& expr, std::int64_t now_ns) {
   return order_condition(left ? expr.op : mirrored(expr.op), number, now_ns, true)->ints();
 }
 
+// Null: it is none for a source.
+ExpressionPtr compiled_filter(const spl2::Expr& expr, std::int64_t now_ns) {
+  const FieldSet read = fields_of(expr);
+  if (read.all() || read.names().empty()) return nullptr;
+  Result<ExpressionPtr> compiled = compile(expr, now_ns);
+  return compiled ? std::move(*compiled) : nullptr;
+}
+
 void add(const spl2::Expr& expr, std::int64_t now_ns, std::vector<ScanFilter>& filters) {
   if (expr.kind == spl2::ExprKind::kAnd) {
     for (const spl2::ExprPtr& arg : expr.args) add(*arg, now_ns, filters);
     return;
   }
-  const FieldSet read = fields_of(expr);
-  if (read.all() || read.names().empty()) return;
-  Result<ExpressionPtr> condition = compile(expr, now_ns);
-  if (!condition) return;
-  filters.push_back({.fields = list_of(stored_fields(read)),
-                     .keep = make_where(std::move(*condition)),
-                     .ints = ints_of(expr, now_ns),
-                     .text = spl2::to_text(expr),
-                     .matched = matched_fields(expr)});
+  ExpressionPtr compiled = compiled_filter(expr, now_ns);
+  if (compiled == nullptr) return;
+  std::optional<RowCondition> parts = row_condition(expr, now_ns);
+  filters.push_back(
+      {.fields = list_of(stored_fields(fields_of(expr))),
+       .keep = make_where(std::move(compiled)),
+       .ints = ints_of(expr, now_ns),
+       .text = spl2::to_text(expr),
+       .matched = matched_fields(expr),
+       .condition = parts ? std::make_shared<RowCondition>(*std::move(parts)) : nullptr});
 }
 
 }  // namespace
+
+bool has_all_parts_as_filters(const spl2::Expr& condition, std::int64_t now_ns) {
+  if (condition.kind != spl2::ExprKind::kAnd) return compiled_filter(condition, now_ns) != nullptr;
+  return std::ranges::all_of(condition.args, [&](const spl2::ExprPtr& part) {
+    return has_all_parts_as_filters(*part, now_ns);
+  });
+}
 
 std::vector<ScanFilter> scan_filters(const PlannedCommands& commands, std::int64_t now_ns) {
   std::vector<ScanFilter> filters;

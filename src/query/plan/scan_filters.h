@@ -15,6 +15,9 @@ namespace lynxdb::query {
 // their ANDed parts, each for itself. Parts that cannot be compiled are left out.
 std::vector<ScanFilter> scan_filters(const PlannedCommands& commands, std::int64_t now_ns);
 
+// Whether no part of this condition of `where` is left out. Those of a search never are.
+bool has_all_parts_as_filters(const spl2::Expr& condition, std::int64_t now_ns);
+
 // What a source has to read for these.
 std::set<std::string> stored_fields(const FieldSet& read);
 

@@ -53,8 +53,8 @@ class FoundEvents::Watch final : public Transform {
 FoundEvents::FoundEvents(const Plan& plan, const std::set<std::string>& fields, bool is_partial)
     : watch_(std::make_shared<Watch>()), is_partial_(is_partial) {
   const auto is_scanned = [&](const std::string& name) {
-    return plan.scan.all_fields ||
-           std::ranges::find(plan.scan.fields, name) != plan.scan.fields.end();
+    return plan.scan.all_fields || (std::ranges::count(plan.scan.fields, name) > 0 &&
+                                    std::ranges::count(plan.scan.only_filtered_by, name) == 0);
   };
   // A field that the result does not depend on is not read, and would seem to be missing.
   for (const std::string& name : fields)

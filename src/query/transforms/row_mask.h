@@ -1,6 +1,7 @@
 // The rows of a batch that are still wanted: one bit per row.
 #pragma once
 
+#include <algorithm>
 #include <bit>
 #include <cstddef>
 #include <cstdint>
@@ -39,6 +40,29 @@ class RowMask {
     for (std::size_t i = 0; i < words_.size(); ++i) words_[i] &= ~other.words_[i];
   }
 
+  // Takes out the rows outside of [begin, end), or those within.
+  void keep_stretch(std::size_t begin, std::size_t end) {
+    clear_stretch(0, begin);
+    clear_stretch(end, rows_);
+  }
+  void clear_stretch(std::size_t begin, std::size_t end) {
+    end = std::min(end, rows_);
+    for (; begin < end && begin % 64 != 0; ++begin) clear(begin);
+    for (; begin + 64 <= end; begin += 64) words_[begin / 64] = 0;
+    for (; begin < end; ++begin) clear(begin);
+  }
+  // The first row that is set, and the one behind the last; there must be one.
+  std::size_t begin_row() const {
+    std::size_t i = 0;
+    while (words_[i] == 0) ++i;
+    return i * 64 + static_cast<std::size_t>(std::countr_zero(words_[i]));
+  }
+  std::size_t end_row() const {
+    std::size_t i = words_.size() - 1;
+    while (words_[i] == 0) --i;
+    return i * 64 + static_cast<std::size_t>(std::bit_width(words_[i]));
+  }
+
   // Word i covers rows [64 i, 64 i + 64). `and_word` clears the rows whose bit is 0 in `word`.
   std::size_t word_count() const { return words_.size(); }
   std::uint64_t word(std::size_t i) const { return words_[i]; }
@@ -48,20 +72,22 @@ class RowMask {
   template <typename Keep>
   void filter(Keep&& keep) {
     for (std::size_t i = 0; i < words_.size(); ++i) {
+      std::uint64_t kept = 0;
       for (std::uint64_t rest = words_[i]; rest != 0; rest &= rest - 1) {
-        const std::size_t row = i * 64 + static_cast<std::size_t>(std::countr_zero(rest));
-        if (!keep(row)) clear(row);
+        const auto bit = static_cast<std::size_t>(std::countr_zero(rest));
+        kept |= static_cast<std::uint64_t>(static_cast<bool>(keep(i * 64 + bit))) << bit;
       }
+      words_[i] = kept;
     }
   }
 
   std::vector<std::uint32_t> selected() const {
-    std::vector<std::uint32_t> rows;
-    rows.reserve(count());
+    std::vector<std::uint32_t> rows(count());
+    std::uint32_t* next = rows.data();
     for (std::size_t i = 0; i < words_.size(); ++i) {
       for (std::uint64_t rest = words_[i]; rest != 0; rest &= rest - 1)
-        rows.push_back(static_cast<std::uint32_t>(i * 64) +
-                       static_cast<std::uint32_t>(std::countr_zero(rest)));
+        *next++ =
+            static_cast<std::uint32_t>(i * 64) + static_cast<std::uint32_t>(std::countr_zero(rest));
     }
     return rows;
   }

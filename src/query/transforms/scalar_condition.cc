@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "base/check.h"
+#include "query/transforms/mask_kernels.h"
 
 namespace lynxdb::query {
 namespace {
@@ -15,37 +16,23 @@ bool passes(event::ValueView value, const ScalarCondition& condition) {
   return false;
 }
 
-// Written so that the compiler compares several values at once.
-void keep_ints(std::span<const std::int64_t> values, IntRange range, RowMask& mask) {
-  const bool none = range.low > range.high;
-  const auto low = static_cast<std::uint64_t>(range.low);
-  const std::uint64_t width = none ? 0 : static_cast<std::uint64_t>(range.high) - low;
-  for (std::size_t i = 0; i < mask.word_count(); ++i) {
-    if (none || mask.word(i) == 0) {
-      mask.and_word(i, 0);
-      continue;
-    }
-    const std::size_t begin = i * 64;
-    const std::size_t size = std::min<std::size_t>(64, values.size() - begin);
-    std::uint64_t bits = 0;
-    for (std::size_t j = 0; j < size; ++j) {
-      const bool in = static_cast<std::uint64_t>(values[begin + j]) - low <= width;
-      bits |= static_cast<std::uint64_t>(in) << j;
-    }
-    mask.and_word(i, bits);
-  }
-}
-
 void keep_dictionary(const event::Column& column, const ScalarCondition& condition, RowMask& mask) {
   const std::span<const std::string_view> entries = column.dictionary()->string_values();
   const std::span<const std::uint32_t> codes = column.codes();
-  if (entries.size() > column.size()) {
+  if (entries.size() > mask.count()) {
     mask.filter([&](std::size_t row) { return condition.text(entries[codes[row]]); });
     return;
   }
   std::vector<std::uint8_t> passing(entries.size());
   for (std::size_t i = 0; i < entries.size(); ++i) passing[i] = condition.text(entries[i]) ? 1 : 0;
-  mask.filter([&](std::size_t row) { return passing[codes[row]] != 0; });
+  keep_codes(codes, passing, mask);
+}
+
+void keep_bools(const event::Column& column, const ScalarCondition& condition, RowMask& mask) {
+  RowMask trues = mask;
+  keep_bits(column.bool_values(), 0xff, trues);
+  if (!condition.boolean(false)) mask = trues;
+  if (!condition.boolean(true)) mask.subtract(trues);
 }
 
 }  // namespace
@@ -91,11 +78,20 @@ void keep_passing(const event::Column& column, const ScalarCondition& condition,
       keep_dictionary(column, condition, mask);
       return;
     case event::Kind::kInt:
-      if (const std::optional<IntRange> range = condition.ints()) {
-        keep_ints(column.int_values(), *range, mask);
-        return;
-      }
+      if (const auto range = condition.ints())
+        return keep_within(column.int_values(), *range, mask);
+      if (const auto* list = condition.int_list()) keep_likely(column.int_values(), *list, mask);
       break;
+    case event::Kind::kFloat:
+      if (const auto range = condition.floats())
+        return keep_within(column.float_values(), range->low, range->high, mask);
+      break;
+    case event::Kind::kTimestamp:
+      if (const auto range = condition.timestamps())
+        return keep_within(column.int_values(), *range, mask);
+      break;
+    case event::Kind::kBool:
+      return keep_bools(column, condition, mask);
     default:
       break;
   }

@@ -5,6 +5,7 @@
 #include <memory>
 #include <optional>
 #include <string_view>
+#include <vector>
 
 #include "event/column.h"
 #include "execution/int_range.h"
@@ -12,6 +13,12 @@
 #include "spl2/ast.h"
 
 namespace lynxdb::query {
+
+// Both ends included.
+struct FloatRange {
+  double low = 0;
+  double high = 0;
+};
 
 // A question about a value that is neither null nor a list. Immutable, thread-safe.
 class ScalarCondition {
@@ -25,6 +32,10 @@ class ScalarCondition {
   bool scalar(event::ValueView value) const;
   // The ints for which the answer is yes, when they are a range.
   virtual std::optional<IntRange> ints() const { return std::nullopt; }
+  // The same when they are a list, and of floats and timestamps.
+  virtual const std::vector<std::int64_t>* int_list() const { return nullptr; }
+  virtual std::optional<FloatRange> floats() const { return std::nullopt; }
+  virtual std::optional<IntRange> timestamps() const { return std::nullopt; }
 };
 
 using ScalarConditionPtr = std::unique_ptr<const ScalarCondition>;

@@ -1,5 +1,6 @@
 // The tests behind f=v, f IN (...), f<v and f LIKE v (docs/guide/search.md).
 #include <algorithm>
+#include <bitset>
 #include <cmath>
 #include <limits>
 #include <string>
@@ -102,6 +103,27 @@ IntRange ints_that_fit(spl2::Op op, ValueView bound) {
   }
 }
 
+// Nullopt for an int that no float is.
+std::optional<FloatRange> floats_that_fit(spl2::Op op, ValueView bound) {
+  constexpr std::int64_t kExactMax = std::int64_t{1} << 53U;
+  constexpr double kEnd = std::numeric_limits<double>::infinity();
+  const bool is_int = bound.type() == event::Type::kInt;
+  if (is_int && (bound.as_int() > kExactMax || bound.as_int() < -kExactMax)) return std::nullopt;
+  const double value = is_int ? static_cast<double>(bound.as_int()) : bound.as_float();
+  switch (op) {
+    case spl2::Op::kLt:
+      return FloatRange{-kEnd, std::nextafter(value, -kEnd)};
+    case spl2::Op::kLe:
+      return FloatRange{-kEnd, value};
+    case spl2::Op::kGt:
+      return FloatRange{std::nextafter(value, kEnd), kEnd};
+    case spl2::Op::kGe:
+      return FloatRange{value, kEnd};
+    default:
+      return FloatRange{value, value};
+  }
+}
+
 // Bytes with ASCII letters folded, as memcmp would; the second text is folded already.
 int compare_folded(std::string_view text, std::string_view folded) {
   const std::size_t size = std::min(text.size(), folded.size());
@@ -136,6 +158,9 @@ class EqualsCondition final : public ScalarCondition {
     if (wildcard_) return std::nullopt;
     return number_ ? ints_that_fit(spl2::Op::kEq, *number_) : kNoInts;
   }
+  std::optional<FloatRange> floats() const override {
+    return number_ ? floats_that_fit(spl2::Op::kEq, *number_) : std::nullopt;
+  }
 
  private:
   WildcardPattern pattern_;
@@ -157,10 +182,12 @@ class AnyOfCondition final : public ScalarCondition {
       if (const auto time = time_of(value, now_ns)) times_.insert(*time);
       if (const auto number = number_of(value)) add_number(*number);
     }
+    int_list_.assign(ints_.begin(), ints_.end());
+    for (const std::string& text : texts_) outlines_.set(outline_of(text));
   }
 
   bool text(std::string_view text) const override {
-    if (texts_.contains(fold_ascii(text))) return true;
+    if (outlines_.test(outline_of(text)) && texts_.contains(fold_ascii(text))) return true;
     return any_pattern([&](const ScalarCondition& condition) { return condition.text(text); });
   }
 
@@ -177,7 +204,22 @@ class AnyOfCondition final : public ScalarCondition {
     return any_pattern([&](const ScalarCondition& condition) { return condition.timestamp(ns); });
   }
 
+  const std::vector<std::int64_t>* int_list() const override {
+    return patterns_.empty() ? &int_list_ : nullptr;
+  }
+
  private:
+  static constexpr std::size_t kOutlines = 4096;
+
+  // Of the length and a few bytes, in any case: most texts are told apart without being folded.
+  static std::size_t outline_of(std::string_view text) {
+    std::size_t outline = text.size();
+    if (text.empty()) return outline;
+    for (const std::size_t at : {std::size_t{0}, text.size() / 3, text.size() / 2, text.size() - 1})
+      outline = outline * 37 + (static_cast<unsigned char>(text[at]) | 0x20U);
+    return outline % kOutlines;
+  }
+
   // Numbers are kept as ints where they are whole, so that 5, 5.0 and 5e0 are one.
   void add_number(ValueView number) {
     const IntRange same = ints_that_fit(spl2::Op::kEq, number);
@@ -199,7 +241,9 @@ class AnyOfCondition final : public ScalarCondition {
   }
 
   std::unordered_set<std::string> texts_;
+  std::bitset<kOutlines> outlines_;  // Of texts_.
   std::unordered_set<std::int64_t> ints_;
+  std::vector<std::int64_t> int_list_;  // The same.
   std::unordered_set<double> floats_;
   std::unordered_set<std::int64_t> times_;
   std::vector<ScalarConditionPtr> patterns_;
@@ -235,6 +279,12 @@ class OrderCondition final : public ScalarCondition {
 
   std::optional<IntRange> ints() const override {
     return number_ ? std::optional(ints_that_fit(op_, *number_)) : std::nullopt;
+  }
+  std::optional<FloatRange> floats() const override {
+    return number_ ? floats_that_fit(op_, *number_) : std::nullopt;
+  }
+  std::optional<IntRange> timestamps() const override {
+    return time_ ? std::optional(ints_that_fit(op_, *time_)) : std::nullopt;
   }
 
  private:

@@ -77,7 +77,7 @@ class Templates::Impl {
 
   explicit Impl(Codes codes) : layout_{{}, {}, {}, {}, std::move(codes)} {}
   Result<std::vector<SlotData>> slots_at(std::span<const std::uint32_t> rows,
-                                         std::span<const std::uint32_t> codes) const;
+                                         std::span<const std::uint32_t> templates) const;
 
   TemplateLayout layout_;
 };
@@ -123,38 +123,39 @@ Result<TextValues> Templates::Impl::all(const Siblings& siblings) const {
   return render_templates(layout_, layout_.templates, codes, slots, siblings);
 }
 
-// The values that `rows` use: those before them are counted, not decoded.
+// The values that `rows`, of these `templates`, use: those before them are counted, not decoded.
 Result<std::vector<SlotData>> Templates::Impl::slots_at(
-    std::span<const std::uint32_t> rows, std::span<const std::uint32_t> codes) const {
+    std::span<const std::uint32_t> rows, std::span<const std::uint32_t> templates) const {
+  const bool is_one = layout_.templates.size() == 1;
+  std::vector<std::uint32_t> codes;
+  if (!is_one && !rows.empty()) codes = TRY(layout_.codes.first(rows.back()));
   std::vector<std::vector<std::uint32_t>> positions(layout_.specs.size());
   Counts next(layout_.specs.size());
   std::size_t row = 0;
-  for (const std::uint32_t wanted : rows) {
-    layout_.count_values(codes.subspan(row, wanted - row), next);
-    row = std::size_t{wanted} + 1;
-    for (const Part& part : layout_.templates[codes[wanted]]) {
-      if (part.slot == 0) continue;
-      positions[part.slot - 1].push_back(static_cast<std::uint32_t>(next[part.slot - 1]++));
+  for (std::size_t i = 0; i < rows.size(); row = std::size_t{rows[i++]} + 1) {
+    const Template& parts = layout_.templates[templates[i]];
+    if (!is_one) layout_.count_values(std::span(codes).subspan(row, rows[i] - row), next);
+    for (const Part& part : parts)
+      if (is_one && part.slot != 0) next[part.slot - 1] += rows[i] - row;
+    for (const Part& part : parts) {
+      if (part.slot == 0 || !layout_.values[part.slot - 1]) continue;
+      const std::size_t position = next[part.slot - 1]++;
+      if (position >= layout_.values[part.slot - 1]->size())
+        return corrupt("a slot with fewer values than its templates use");
+      positions[part.slot - 1].push_back(static_cast<std::uint32_t>(position));
     }
   }
-  layout_.count_values(codes.subspan(row), next);
-  TRY(layout_.check_counts(next));
   std::vector<SlotData> slots(layout_.specs.size());
-  for (std::size_t slot = 0; slot < layout_.specs.size(); ++slot) {
-    if (!layout_.values[slot] || positions[slot].empty()) continue;
-    slots[slot] = TRY(layout_.values[slot]->at(positions[slot]));
-  }
+  for (std::size_t slot = 0; slot < layout_.specs.size(); ++slot)
+    if (!positions[slot].empty()) slots[slot] = TRY(layout_.values[slot]->at(positions[slot]));
   return slots;
 }
 
 Result<TextValues> Templates::Impl::at(std::span<const std::uint32_t> rows,
                                        const Siblings& siblings) const {
-  const std::vector<std::uint32_t> codes = TRY(layout_.codes.all());
-  const std::vector<SlotData> slots = TRY(slots_at(rows, codes));
-  std::vector<std::uint32_t> wanted;
-  wanted.reserve(rows.size());
-  for (const std::uint32_t row : rows) wanted.push_back(codes[row]);
-  return render_templates(layout_, layout_.templates, wanted, slots, siblings);
+  const std::vector<std::uint32_t> templates = TRY(layout_.codes.at(rows));
+  const std::vector<SlotData> slots = TRY(slots_at(rows, templates));
+  return render_templates(layout_, layout_.templates, templates, slots, siblings);
 }
 
 // --- Searching -----------------------------------------------------------------------------------
@@ -166,16 +167,17 @@ TextHits Templates::Impl::template_hits(const LiteralQuery& query,
   TextHits hits = TextHits::zeros(layout_.templates.size());
   for (std::size_t i = 0; i < layout_.templates.size(); ++i) {
     LiteralWalk walk(query);
-    bool special = false;
     for (const Part& part : layout_.templates[i]) {
       walk.take_text(part.literal);
-      special = special || query.in_json(part.literal);
+      hits.text[i] |= query.hit_of(part.literal);
+      hits.json[i] |= query.json_hit_of(part.literal);
       if (part.slot == 0) continue;
       begun[part.slot - 1] |= walk.begun();
       walk.take_slot(layout_.specs[part.slot - 1]);
     }
-    hits.text[i] = walk.may_hold() ? 1 : 0;
-    hits.json[i] = walk.may_hold() || special ? 1 : 0;
+    if (!walk.may_hold()) continue;
+    hits.text[i] |= kMayHold;
+    hits.json[i] |= kMayHold;
   }
   return hits;
 }

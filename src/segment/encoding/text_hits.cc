@@ -68,6 +68,18 @@ constexpr std::array<bool, 256> kSpecialInJson = make_special_in_json();
 
 bool is_special_in_json(char c) { return kSpecialInJson[static_cast<unsigned char>(c)]; }
 
+// Bit c: `first` stands behind the backslash in what JSON writes for the control character c.
+std::uint32_t controls_escaped_with(char first) {
+  std::uint32_t controls = 0;
+  std::string escaped;
+  for (char c = 0; c < 0x20; ++c) {
+    escaped.clear();
+    event::append_json_string({&c, 1}, escaped);
+    if (escaped.find(first) != std::string::npos) controls |= 1U << static_cast<unsigned>(c);
+  }
+  return controls;
+}
+
 // Values whose digits are looked at together.
 constexpr std::size_t kHexAtOnce = 512;
 // Stands between them: no digit.
@@ -97,23 +109,67 @@ bool begins_with_rest(std::string_view value, std::string_view needle, std::uint
 
 bool TextHits::any() const {
   const auto has_one = [](const std::vector<std::uint8_t>& hits) {
-    return !hits.empty() && std::memchr(hits.data(), 1, hits.size()) != nullptr;
+    return !hits.empty() && (std::memchr(hits.data(), kHolds, hits.size()) != nullptr ||
+                             std::memchr(hits.data(), kMayHold, hits.size()) != nullptr);
   };
   return has_one(json) || has_one(text);
 }
 
 LiteralQuery::LiteralQuery(std::string_view literal)
-    : finder_(literal.substr(0, kLiteralBytesMax), base::LetterCase::kIgnoreAscii) {}
+    : finder_(literal.substr(0, kLiteralBytesMax), base::LetterCase::kIgnoreAscii),
+      text_hit_(literal.size() <= kLiteralBytesMax ? kHolds : kMayHold),
+      is_plain_(std::ranges::none_of(needle(), is_special_in_json)) {
+  json_hit_ = is_plain_ ? text_hit_ : kMayHold;
+  if (is_plain_ && !needle().empty()) risky_controls_ = controls_escaped_with(needle().front());
+}
 
-bool LiteralQuery::in_json(std::string_view text) const {
-  return in_text(text) || std::ranges::any_of(text, is_special_in_json);
+// Whether JSON may write the needle, or a part of it, where the text does not have it.
+bool LiteralQuery::has_risky_escape(std::string_view text) const {
+  if (!is_plain_) return std::ranges::any_of(text, is_special_in_json);
+  if (risky_controls_ == 0) return false;
+  for (std::size_t at = 0; (at = base::find_json_special(text, at)) < text.size(); ++at) {
+    const auto c = static_cast<unsigned char>(text[at]);
+    if (c < 0x20 && ((risky_controls_ >> c) & 1U) != 0) return true;
+  }
+  return false;
+}
+
+std::uint8_t LiteralQuery::json_hit_of(std::string_view part) const {
+  if (in_text(part)) return json_hit_;
+  return has_risky_escape(part) ? kMayHold : 0;
+}
+
+// One search over all of them: values without the needle cost next to nothing.
+void LiteralQuery::mark_adjacent(std::span<const std::string_view> values, std::size_t first,
+                                 TextHits& hits) const {
+  const char* const begin = values.front().data();
+  const auto end_of = [&](std::size_t i) {
+    return static_cast<std::size_t>(values[i].data() - begin) + values[i].size();
+  };
+  const std::string_view all(begin, end_of(values.size() - 1));
+  if (has_risky_escape(all))
+    for (std::size_t i = 0; i < values.size(); ++i)
+      hits.json[first + i] = has_risky_escape(values[i]) ? kMayHold : 0;
+  std::size_t i = 0;
+  for (std::size_t at = finder_.find(all); at != base::SubstringFinder::npos;) {
+    while (end_of(i) <= at) ++i;
+    if (at + needle().size() <= end_of(i)) {
+      hits.text[first + i] = text_hit_;
+      hits.json[first + i] = json_hit_;
+    }
+    at = finder_.find(all, end_of(i));
+  }
 }
 
 TextHits LiteralQuery::hits_of(std::span<const std::string_view> values) const {
+  if (needle().empty()) return TextHits::all(values.size(), true);
   TextHits hits = TextHits::zeros(values.size());
-  for (std::size_t i = 0; i < values.size(); ++i) {
-    hits.text[i] = in_text(values[i]) ? 1 : 0;
-    hits.json[i] = in_json(values[i]) ? 1 : 0;
+  const auto follows = [&](std::size_t i) {
+    return values[i - 1].data() + values[i - 1].size() == values[i].data();
+  };
+  for (std::size_t begin = 0, end = 0; begin < values.size(); begin = end) {
+    for (++end; end < values.size() && follows(end);) ++end;
+    mark_adjacent(values.subspan(begin, end - begin), begin, hits);
   }
   return hits.any() ? std::move(hits) : TextHits::none();
 }

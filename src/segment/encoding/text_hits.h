@@ -23,10 +23,15 @@ struct Stretch {
   std::size_t size() const { return end - begin; }
 };
 
-// For each value of a stretch 1 or 0; 0 is certain, 1 is not. Empty vectors: 0 for each.
+// What is known of a text, besides 0: it does not hold the literal. Those of the parts of a text
+// are joined by `|`, those of several literals by `&`.
+inline constexpr std::uint8_t kMayHold = 1;
+inline constexpr std::uint8_t kHolds = 3;
+
+// One of these for each value of a stretch. Empty vectors: 0 for each.
 struct TextHits {
-  std::vector<std::uint8_t> text;  // The text may hold the literal.
-  // The text as JSON writes it may hold it: as above, or it has characters that JSON escapes.
+  std::vector<std::uint8_t> text;
+  // Of the text as JSON writes it, once or several times over.
   std::vector<std::uint8_t> json;
 
   static TextHits none() { return {}; }
@@ -48,7 +53,10 @@ class LiteralQuery {
   explicit LiteralQuery(std::string_view literal);
 
   bool in_text(std::string_view text) const { return finder_.contains(text); }
-  bool in_json(std::string_view text) const;
+  bool in_json(std::string_view text) const { return json_hit_of(text) != 0; }
+  // What a text that has this part is known to do: as it is, and as JSON writes it.
+  std::uint8_t hit_of(std::string_view part) const { return in_text(part) ? text_hit_ : 0; }
+  std::uint8_t json_hit_of(std::string_view part) const;
   TextHits hits_of(std::span<const std::string_view> values) const;
   // Of values of `digits` hexadecimal digits each, back to back in `bytes`, two digits a byte:
   // those that hold the literal, and those that begin with what is left of it behind its first i
@@ -60,7 +68,17 @@ class LiteralQuery {
   const std::string& needle() const { return finder_.needle(); }
 
  private:
+  bool has_risky_escape(std::string_view text) const;
+  // `values` lie back to back in memory; the first is value `first` of `hits`.
+  void mark_adjacent(std::span<const std::string_view> values, std::size_t first,
+                     TextHits& hits) const;
+
   base::SubstringFinder finder_;
+  std::uint8_t text_hit_ = kHolds;  // Of a text in which the needle is found.
+  std::uint8_t json_hit_ = kHolds;
+  bool is_plain_ = true;  // JSON writes the needle as it is.
+  // Of a plain needle, bit c: it may begin within the escape of the control character c.
+  std::uint32_t risky_controls_ = 0;
 };
 
 // Follows a text part by part and says whether the literal may stand in it where it touches a part

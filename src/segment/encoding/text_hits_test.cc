@@ -144,5 +144,33 @@ TEST(TextHits, KnowThatJsonWritesSomeTextsDifferently) {
   EXPECT_FALSE(query.in_json("a b"));
 }
 
+TEST(TextHits, AreSureOnlyOfWhatTheTextHoldsHoweverOftenJsonWritesIt) {
+  std::mt19937_64 random(2);
+  const auto some = [&](std::size_t size, std::string_view letters) {
+    std::string text;
+    while (text.size() < size) text += letters[random() % letters.size()];
+    return text;
+  };
+  for (int i = 0; i < 2000; ++i) {
+    const std::string all = some(12, "nNd1\n\x1d\"\\\xff");
+    const std::string_view view = all;
+    const std::vector<std::string_view> values{view.substr(0, 4), view.substr(4, 0),
+                                               view.substr(4, 5), view.substr(10)};
+    const LiteralQuery query(some(1 + random() % 2, "nd1\"\\"));
+    TextHits hits = query.hits_of(values);
+    if (!hits.any()) hits = TextHits::zeros(values.size());
+    for (std::size_t value = 0; value < values.size(); ++value) {
+      std::string text(values[value]);
+      ASSERT_EQ(hits.text[value], query.in_text(text) ? kHolds : 0) << all;
+      for (int times = 0; times < 2; ++times) {
+        std::string json;
+        event::append_json_string(text, json);
+        text = json.substr(1, json.size() - 2);
+        ASSERT_NE(hits.json[value], query.in_text(text) ? 0 : kHolds) << text;
+      }
+    }
+  }
+}
+
 }  // namespace
 }  // namespace lynxdb::segment

@@ -1,0 +1,144 @@
+#include "scan/best_rows.h"
+
+#include <algorithm>
+#include <numeric>
+#include <utility>
+
+#include "base/stop_scope.h"
+#include "expression/nodes/field.h"
+#include "scan/row_group_lookup.h"
+
+namespace lynxdb::scan {
+namespace {
+
+using query::SortKeys;
+
+// The number of a row's unit, then that of the row in it.
+constexpr std::string_view kOriginColumn = "\x01origin";
+constexpr unsigned kUnitShift = 32;
+
+// No row of the unit comes before this value; null when none is known. Nulls sort lowest, and texts
+// not as their bounds do.
+event::Value best_value(const Unit& unit, const query::ScanLimit::Key& key) {
+  if (unit.reader == nullptr || key.of_levels) return {};
+  const segment::ColumnChunk* chunk = chunk_of(unit, key.field);
+  if (chunk == nullptr || (!key.descending && chunk->null_count > 0)) return {};
+  if (chunk->null_count > 0 && query::stored_fields_of(key.field).size() > 1) return {};
+  const bool has_order = chunk->type == event::Type::kInt || chunk->type == event::Type::kFloat ||
+                         chunk->type == event::Type::kTimestamp;
+  return !has_order ? event::Value() : key.descending ? chunk->max : chunk->min;
+}
+
+}  // namespace
+
+BestRows::BestRows(query::ScanLimit limit, const query::Cancellation& cancellation)
+    : limit_(std::move(limit)), cancellation_(cancellation) {
+  for (const query::ScanLimit::Key& key : limit_.order) {
+    keys_.push_back({key.field, key.descending, {}, key.of_levels});
+    for (std::string& field : query::stored_fields_of(key.field))
+      if (std::ranges::count(key_fields_, field) == 0) key_fields_.push_back(std::move(field));
+  }
+  whole_order_ = keys_;
+  // As newest_first.h.
+  for (const std::string_view name : {event::kTime, kOffsetColumn})
+    whole_order_.push_back({std::string(name), !limit_.reverses_ties, {}});
+  for (const std::string_view name : {kPartitionColumn, kOriginColumn})
+    whole_order_.push_back({std::string(name), limit_.reverses_ties, {}});
+}
+
+std::shared_ptr<const event::EventBatch> BestRows::worst() const {
+  const base::MutexLock lock(mutex_);
+  return worst_;
+}
+
+bool BestRows::may_gain_from(const Unit& unit) const {
+  const auto last = worst();
+  const event::Value best = last == nullptr ? event::Value() : best_value(unit, limit_.order[0]);
+  if (best.is_null()) return true;
+  event::EventBatch bound(1);
+  bound.set(keys_[0].field, event::Column::constant(best, 1));
+  const auto first_key = std::span(keys_).first(1);
+  return SortKeys::compare(SortKeys(bound, first_key), 0, SortKeys(*last, first_key), 0) <= 0;
+}
+
+segment::RowIds BestRows::best_of(const event::EventBatch& batch) const {
+  const SortKeys keys(batch, keys_);
+  const auto last = worst();
+  const SortKeys known = last == nullptr ? SortKeys() : SortKeys(*last, keys_);
+  const auto before = [&](std::uint32_t a, std::uint32_t b) {
+    const int order = SortKeys::compare(keys, a, keys, b);
+    return order != 0 ? order < 0 : limit_.reverses_ties ? a > b : a < b;
+  };
+  segment::RowIds heap;  // The worst on top.
+  for (std::uint32_t i = 0; i < batch.rows(); ++i) {
+    const auto row = static_cast<std::uint32_t>(limit_.reverses_ties ? batch.rows() - 1 - i : i);
+    if (heap.size() < limit_.rows) {
+      if (last != nullptr && SortKeys::compare(keys, row, known, 0) > 0) continue;
+      heap.push_back(row);
+    } else {
+      if (!before(row, heap.front())) continue;
+      std::ranges::pop_heap(heap, before);
+      heap.back() = row;
+    }
+    std::ranges::push_heap(heap, before);
+  }
+  std::ranges::sort(heap);
+  return heap;
+}
+
+Result<> BestRows::add(std::uint32_t unit, UnitReader& reader, const query::RowMask& mask) {
+  segment::RowIds rows = reader.in_order(mask);
+  if (!keys_.empty()) {
+    segment::RowIds best = best_of(TRY(reader.read(key_fields_, rows)));
+    for (std::uint32_t& place : best) place = rows[place];
+    rows = std::move(best);
+  }
+  if (rows.empty()) return {};
+  std::vector<std::string> fields = key_fields_;
+  for (const std::string_view name : {event::kTime, kOffsetColumn, kPartitionColumn})
+    if (std::ranges::count(fields, name) == 0) fields.emplace_back(name);
+  event::EventBatch batch = TRY(reader.read(fields, rows));
+  std::vector<std::int64_t> origins;
+  for (const std::uint32_t row : rows) origins.push_back(std::int64_t{unit} << kUnitShift | row);
+  batch.set(kOriginColumn, event::Column::ints(std::move(origins)));
+  return merge(std::move(batch));
+}
+
+Result<> BestRows::merge(event::EventBatch rows) {
+  const base::MutexLock lock(mutex_);
+  if (best_.rows() > 0) rows = event::concat(std::vector{best_, std::move(rows)});
+  if (base::must_stop()) return Error{ErrorCode::kCancelled, "nobody wants the rows"};
+  segment::RowIds order = TRY(SortKeys(rows, whole_order_).sorted_rows(cancellation_));
+  order.resize(std::min<std::size_t>(order.size(), limit_.rows));
+  best_ = event::compact(rows.take(order));
+  if (best_.rows() == limit_.rows)
+    worst_ = std::make_shared<const event::EventBatch>(best_.slice(best_.rows() - 1, 1));
+  return {};
+}
+
+std::map<std::uint32_t, segment::RowIds> BestRows::rows_by_unit() const {
+  const base::MutexLock lock(mutex_);
+  std::map<std::uint32_t, segment::RowIds> rows;
+  if (best_.rows() == 0) return rows;
+  for (const std::int64_t origin : (*best_.find(kOriginColumn))->int_values())
+    rows[static_cast<std::uint32_t>(origin >> kUnitShift)].push_back(
+        static_cast<std::uint32_t>(origin));
+  return rows;
+}
+
+std::vector<std::uint32_t> most_promising_first(std::span<const Unit> units,
+                                                const query::ScanLimit& limit) {
+  const query::ScanLimit::Key& key = limit.order.front();
+  std::vector<event::Value> best;
+  for (const Unit& unit : units) best.push_back(best_value(unit, key));
+  std::vector<std::uint32_t> order(units.size());
+  std::iota(order.begin(), order.end(), 0U);
+  std::ranges::sort(order, [&](std::uint32_t a, std::uint32_t b) {
+    if (best[a].is_null() != best[b].is_null()) return best[a].is_null();
+    const int sign = event::sort_compare(best[a], best[b]);
+    return sign == 0 ? a < b : key.descending == (sign > 0);
+  });
+  return order;
+}
+
+}  // namespace lynxdb::scan

@@ -1,0 +1,23 @@
+// What a row group says of a condition without parts before any value is decoded: by its bounds,
+// its indexes, and its encoded text.
+#pragma once
+
+#include <string_view>
+
+#include "base/result.h"
+#include "query/plan/row_condition.h"
+#include "scan/unit.h"
+
+namespace lynxdb::scan {
+
+// Null: no row has the field.
+const segment::ColumnChunk* chunk_of(const Unit& unit, std::string_view field);
+bool is_dictionary(const Unit& unit, const segment::ColumnChunk& chunk);
+
+// As UnitReader::rule_out and UnitReader::settle.
+Result<> rule_out_by_indexes(const Unit& unit, const query::RowCondition& condition,
+                             query::RowMask& mask);
+Result<> settle_by_encoded_text(const Unit& unit, const query::RowCondition& condition,
+                                query::RowMask& mask, query::RowMask& passing);
+
+}  // namespace lynxdb::scan
