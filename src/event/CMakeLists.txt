@@ -1,5 +1,5 @@
 lynxdb_module(event
-  SOURCES parse/array_lines.cc parse/json_layout.cc parse/layout_path.cc
+  SOURCES parse/array_lines.cc parse/json_layout.cc parse/json_routes.cc parse/layout_path.cc
           parse/batch_assembler.cc parse/clf.cc parse/document_row.cc parse/event_parser.cc
           parse/json_document.cc parse/json_reader.cc parse/key_value.cc
           parse/label_column.cc parse/line_parser.cc parse/raw_filter.cc parse/syslog.cc

@@ -321,6 +321,19 @@ ColumnPtr slice(const ColumnPtr& column, std::size_t begin, std::size_t size) {
 
 namespace {
 
+// Those of a column that is not mixed, as rows from `begin` on.
+void append_nulls(const Column& column, std::size_t begin, NullBitmap& nulls) {
+  if (column.kind() == Kind::kNull)
+    for (std::size_t row = 0; row < column.size(); ++row) nulls.set(begin + row);
+  const std::span<const std::uint64_t> words = column.null_bitmap().words();
+  for (std::size_t i = 0; i < words.size(); ++i) {
+    for (std::uint64_t word = words[i]; word != 0; word &= word - 1) {
+      const std::size_t row = i * 64 + static_cast<std::size_t>(std::countr_zero(word));
+      if (row < column.size()) nulls.set(begin + row);
+    }
+  }
+}
+
 template <typename T>
 void append_values(std::vector<T>& out, std::span<const T> values, std::size_t rows) {
   if (values.empty())
@@ -384,11 +397,14 @@ ColumnPtr concat(std::span<const ColumnPtr> columns) {
   std::vector<Value> values;
   std::vector<Column::Owner> owners;
   const bool dictionary = kind == Kind::kString && same_dictionary(columns);
+  std::size_t total = 0;
+  for (const ColumnPtr& column : columns) total += column->size();
+  if (kind == Kind::kInt || kind == Kind::kTimestamp) ints.reserve(total);
+  if (kind == Kind::kFloat) floats.reserve(total);
+  if (kind == Kind::kString && !dictionary) strings.reserve(total);
   for (const ColumnPtr& column : columns) {
     const ColumnPtr part = dictionary ? column : flatten(column);
-    if (kind != Kind::kMixed && part->null_count() > 0)
-      for (std::size_t row = 0; row < part->size(); ++row)
-        if (part->is_null(row)) nulls.set(rows + row);
+    if (kind != Kind::kMixed) append_nulls(*part, rows, nulls);
     if (dictionary) {
       append_values(codes, part->codes(), part->size());
     } else {

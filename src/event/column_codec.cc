@@ -78,14 +78,15 @@ NullBitmap bitmap(std::string_view bits) {
 // so that what a null row happens to hold never shows.
 void put_integers(const Column& column, std::string& out) {
   const auto values = column.int_values();
+  const bool has_nulls = column.null_bitmap().any();
   std::int64_t least = std::numeric_limits<std::int64_t>::max();
   for (std::size_t row = 0; row < values.size(); ++row) {
-    if (!column.is_null(row)) least = std::min(least, values[row]);
+    if (!has_nulls || !column.is_null(row)) least = std::min(least, values[row]);
   }
   const auto base = static_cast<std::uint64_t>(least);
   base::put_fixed(base, out);
-  const auto distance = [&](std::size_t row) {
-    return column.is_null(row) ? 0 : static_cast<std::uint64_t>(values[row]) - base;
+  const auto distance = [&column, values, has_nulls, base](std::size_t row) {
+    return has_nulls && column.is_null(row) ? 0 : static_cast<std::uint64_t>(values[row]) - base;
   };
   put_packed(values.size(), distance, out);
 }
@@ -102,6 +103,10 @@ Result<std::vector<std::int64_t>> take_integers(base::ByteReader& in, std::size_
 
 void put_floats(const Column& column, std::string& out) {
   const auto values = column.float_values();
+  if (!values.empty() && !column.null_bitmap().any()) {
+    out.append(reinterpret_cast<const char*>(values.data()), values.size_bytes());
+    return;
+  }
   for (std::size_t row = 0; row < values.size(); ++row) {
     base::put_fixed(column.is_null(row) ? 0 : std::bit_cast<std::uint64_t>(values[row]), out);
   }
@@ -118,7 +123,8 @@ Result<std::vector<double>> take_floats(base::ByteReader& in, std::size_t rows) 
 // The digits of each row behind the floats.
 void put_written_floats(const Column& column, std::string& out) {
   put_floats(column, out);
-  for (const std::uint8_t digits : column.fraction_digits()) base::put_fixed(digits, out);
+  const auto digits = column.fraction_digits();
+  out.append(reinterpret_cast<const char*>(digits.data()), digits.size());
 }
 
 Result<ColumnPtr> take_written_floats(base::ByteReader& in, std::size_t rows, NullBitmap nulls) {

@@ -22,6 +22,14 @@ inline std::uint8_t packed_width(std::uint64_t bits) {
   return bits <= 0xff ? 1 : bits <= 0xffff ? 2 : bits <= 0xffffffff ? 4 : 8;
 }
 
+template <typename Stored, typename ValueAt>
+void pack_as(std::size_t count, ValueAt value_at, char* to) {
+  for (std::size_t i = 0; i < count; ++i) {
+    const auto value = static_cast<Stored>(value_at(i));
+    std::memcpy(to + i * sizeof value, &value, sizeof value);
+  }
+}
+
 // `value_at(i)` gives the i-th value, twice.
 template <typename ValueAt>
 void put_packed(std::size_t count, ValueAt value_at, std::string& out) {
@@ -31,11 +39,11 @@ void put_packed(std::size_t count, ValueAt value_at, std::string& out) {
   base::put_fixed(width, out);
   const std::size_t begin = out.size();
   out.resize(begin + count * width);
-  char* to = out.data() + begin;
-  for (std::size_t i = 0; i < count; ++i, to += width) {
-    const std::uint64_t value = value_at(i);
-    std::memcpy(to, &value, width);
-  }
+  char* const to = out.data() + begin;
+  if (width == 1) return pack_as<std::uint8_t>(count, value_at, to);
+  if (width == 2) return pack_as<std::uint16_t>(count, value_at, to);
+  if (width == 4) return pack_as<std::uint32_t>(count, value_at, to);
+  pack_as<std::uint64_t>(count, value_at, to);
 }
 
 template <typename Stored, typename T>

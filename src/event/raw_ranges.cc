@@ -33,8 +33,9 @@ RawRanges find_raw_ranges(const Column& column, const Column& raw) {
   std::size_t bytes_inside = 0;
   const auto texts = column.string_values();
   const auto raws = raw.string_values();
+  const bool has_nulls = column.null_bitmap().any() || raw.null_bitmap().any();
   for (std::size_t row = 0; row < texts.size(); ++row) {
-    if (column.is_null(row) || raw.is_null(row)) continue;
+    if (has_nulls && (column.is_null(row) || raw.is_null(row))) continue;
     const std::uint64_t begin = begin_in(raws[row], texts[row]);
     ranges.begins[row] = begin;
     most |= begin;
@@ -46,13 +47,14 @@ RawRanges find_raw_ranges(const Column& column, const Column& raw) {
 
 void put_raw_ranges(const Column& column, const RawRanges& ranges, std::string& out) {
   const auto texts = column.string_values();
-  const auto text = [&](std::size_t row) {
-    return column.is_null(row) ? std::string_view() : texts[row];
+  const std::span<const std::uint64_t> begins = ranges.begins;
+  const auto size = [&column, texts, has_nulls = column.null_bitmap().any()](std::size_t row) {
+    return has_nulls && column.is_null(row) ? 0 : texts[row].size();
   };
-  put_packed(texts.size(), [&](std::size_t row) { return ranges.begins[row]; }, out);
-  put_packed(texts.size(), [&](std::size_t row) { return text(row).size(); }, out);
+  put_packed(texts.size(), [begins](std::size_t row) { return begins[row]; }, out);
+  put_packed(texts.size(), size, out);
   for (std::size_t row = 0; row < texts.size(); ++row) {
-    if (ranges.begins[row] == 0) out.append(text(row));
+    if (begins[row] == 0 && size(row) != 0) out.append(texts[row]);
   }
 }
 

@@ -14,6 +14,7 @@ namespace lynxdb::event {
 namespace {
 
 constexpr std::string_view kDockerHead = R"({"log":")";
+constexpr std::size_t kCriHeadBytesMax = 48;  // Time, stream and the first tag.
 
 // Whether the character at `at` stands behind a backslash that escapes it.
 bool is_escaped_at(std::string_view text, std::size_t at) {
@@ -146,17 +147,22 @@ std::optional<ContainerLine> read_container_line(std::string_view line) {
 }
 
 bool goes_on_in_container(std::string_view previous, std::string_view line) {
-  const std::optional<ContainerLine> first = read_any_line(previous);
   const std::optional<ContainerLine> next = read_any_line(line);
-  if (!first || !next || first->stream != next->stream || first->is_docker != next->is_docker)
+  if (!next) return false;
+  const PrintedLine printed = printed_line(*next);
+  // Most lines are of no trace, and then only a piece of CRI's goes on in them.
+  const bool may_be_of_trace = may_end_trace(printed.text) || is_of_trace(printed);
+  if (!may_be_of_trace && (next->is_docker || previous.substr(0, kCriHeadBytesMax).find(" P") ==
+                                                  std::string_view::npos))
     return false;
+  const std::optional<ContainerLine> first = read_any_line(previous);
+  if (!first || first->stream != next->stream || first->is_docker != next->is_docker) return false;
   // Shippers write Docker's members, too, and leave out the line end: only all lines of an input
   // tell whether one is a piece (shape/container_pieces.h).
   if (first->is_partial) return !first->is_docker;
   const PrintedLine before = printed_line(*first);
-  const PrintedLine printed = printed_line(*next);
   if (is_object_text(before.text)) return false;
-  const bool goes_on = may_end_trace(printed.text) ? is_of_trace(before) : is_of_trace(printed);
+  const bool goes_on = may_end_trace(printed.text) ? is_of_trace(before) : may_be_of_trace;
   return goes_on && (first->time == next->time || are_near(first->time, next->time));
 }
 

@@ -47,7 +47,7 @@ struct EventParser::Impl {
         filter(options.raw_contains),
         knows_layouts(options.format == Format::kAuto || options.format == Format::kJson),
         line_parser(options),
-        layout_path(options, line_parser.assembler(), line_parser.document_row()) {}
+        layout_path(options, line_parser) {}
 
   ParsedChunk parse(std::string_view lines, const Column::Owner& owner, const ChunkPlace& place);
   bool may_only_count(std::string_view lines) const;

@@ -60,9 +60,6 @@ class JsonDocument {
     // object counts.
     bool is_container_line = false;
     bool is_journal_entry = false;
-
-    // Documents of the same names hold events, too.
-    bool is_by_names() const { return is_container_line || is_journal_entry; }
   };
   EventInside event_inside();
 

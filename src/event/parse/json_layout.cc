@@ -13,8 +13,7 @@
 namespace lynxdb::event {
 namespace {
 
-constexpr std::size_t kDepthMax = 16;       // Deeper objects become JSON text.
-constexpr std::size_t kNameBytesMax = 256;  // Longer names are the full parser's business.
+constexpr std::size_t kDepthMax = 16;  // Deeper objects become JSON text.
 
 // A lesson costs a second scan of a line, so lessons are paid for by matches. Lines passed over pay
 // a little: where every line looks different, one in sixteen is learned.
@@ -62,6 +61,7 @@ class LayoutLearner {
       const std::size_t path_size = path_.size();
       if (!name() || !value(depth)) return false;
       path_.resize(path_size);
+      nesting_.dots[path_size] = false;
       skip_space();
       const char separator = *p_++;
       if (separator == '}') return true;
@@ -78,13 +78,15 @@ class LayoutLearner {
     p_ = scan_string(p_, slice, seen);
     if (p_ == nullptr || slice.kind != JsonKind::kString || slice.size == 0) return false;
     if (path_.empty()) {
-      only_envelope_names_ = only_envelope_names_ && is_envelope_name(slice.text());
+      nesting_.may_be_envelope = is_envelope_name(slice.text());
+      only_envelope_names_ = only_envelope_names_ && nesting_.may_be_envelope;
       has_event_ = has_event_ || slice.text() == "event";
     } else {
+      nesting_.dots[path_.size()] = true;
       path_ += '.';
     }
     path_ += slice.text();
-    if (path_.size() > kNameBytesMax) return false;
+    if (path_.size() > JsonLayout::kNameBytesMax) return false;
     skip_space();
     if (*p_++ != ':') return false;
     skip_space();
@@ -101,6 +103,7 @@ class LayoutLearner {
     literal_begin_ = p_;
     if (!known_.insert(path_).second || known_.size() > fields_max_) return false;
     layout_.names_.push_back(path_);
+    layout_.nestings_.push_back(nesting_);
     return true;
   }
 
@@ -114,6 +117,7 @@ class LayoutLearner {
   const char* literal_begin_;
   const std::size_t fields_max_;
   std::string path_;
+  JsonLayout::Nesting nesting_;
   std::unordered_set<std::string> known_;
   bool only_envelope_names_ = true;
   bool has_event_ = false;
@@ -139,28 +143,16 @@ void JsonLayout::add_literal(std::string_view text) {
   literals_.push_back(literal);
 }
 
-// Whole blocks first: each that fits lies within the line, since a literal holds no LF but as its
-// last byte, so the next one may be read.
-LYNXDB_INLINE bool JsonLayout::literal_fits(const Literal& literal, const char* p) const {
-  const char* expected = bytes_.data() + literal.offset;
-  for (std::uint32_t i = 0; i < literal.whole_blocks; ++i) {
-    if (base::bytes_different(p, expected) != 0) return false;
-    p += base::kBlockBytes;
-    expected += base::kBlockBytes;
-  }
-  return (base::bytes_different(p, expected) & literal.mask) == 0;
-}
-
 LYNXDB_INLINE const char* JsonLayout::match_inlined(const char* line, JsonSlice* values) const {
   const char* p = line;
   base::ByteBlock seen{};
   const std::size_t count = names_.size();
   for (std::size_t i = 0; i < count; ++i) {
-    if (!literal_fits(literals_[i], p)) return nullptr;
+    if (!literal_fits(bytes_.data(), literals_[i], p)) return nullptr;
     p = scan_value(p + literals_[i].size, values[i], seen);
     if (p == nullptr) return nullptr;
   }
-  if (!literal_fits(literals_[count], p)) return nullptr;
+  if (!literal_fits(bytes_.data(), literals_[count], p)) return nullptr;
   p += literals_[count].size;
   if (has_non_ascii(seen) && !simdjson::validate_utf8(line, static_cast<std::size_t>(p - line))) {
     return nullptr;
@@ -182,6 +174,8 @@ const char* JsonLayout::match(const char* line, JsonSlice* values) const {
 
 JsonLayouts::JsonLayouts(std::size_t fields_max) : fields_max_(fields_max), credit_(kCreditMax) {}
 
+void JsonLayouts::reward() { credit_ = std::min(credit_ + kMatchPay, kCreditMax); }
+
 std::optional<JsonLayouts::Match> JsonLayouts::match_at(std::size_t place, const char* line) {
   Entry& entry = entries_[place];
   const char* end = entry.layout->match(line, values_.data());
@@ -189,7 +183,7 @@ std::optional<JsonLayouts::Match> JsonLayouts::match_at(std::size_t place, const
   entries_[last_].likely_next = place;
   last_ = place;
   entry.last_use = ++uses_;
-  credit_ = std::min(credit_ + kMatchPay, kCreditMax);
+  reward();
   return Match{
       .layout = place, .line_end = end, .values = {values_.data(), entry.layout->names().size()}};
 }

@@ -11,6 +11,7 @@
 // surrogate pair, an array of objects) does not match: the caller then parses the line in full.
 #pragma once
 
+#include <bitset>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -19,6 +20,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/byte_block.h"
 #include "event/parse/json_slice.h"
 
 namespace lynxdb::event {
@@ -45,6 +47,16 @@ class JsonLayout {
 
  private:
   friend class LayoutLearner;
+  friend class JsonRoutes;
+
+  static constexpr std::size_t kNameBytesMax = 256;  // Longer names are the full parser's business.
+
+  // Where a value stands, beyond what its flattened name says.
+  struct Nesting {
+    std::bitset<kNameBytesMax + 1> dots;  // Those of the name that stand for an object's brace.
+    bool may_be_envelope = false;         // Its outermost name is one that envelopes have.
+    friend bool operator==(const Nesting&, const Nesting&) = default;
+  };
 
   // A literal as it is compared: whole blocks, then one that counts only where `mask` is set.
   struct Literal {
@@ -57,11 +69,23 @@ class JsonLayout {
   JsonLayout() = default;
   void add_literal(std::string_view text);
 
-  bool literal_fits(const Literal& literal, const char* p) const;
+  // Whole blocks first: each that fits lies within the line, since a literal holds no LF but as its
+  // last byte, so the next one may be read.
+  LYNXDB_INLINE static bool literal_fits(const char* bytes, const Literal& literal, const char* p) {
+    const char* expected = bytes + literal.offset;
+    for (std::uint32_t i = 0; i < literal.whole_blocks; ++i) {
+      if (base::bytes_different(p, expected) != 0) return false;
+      p += base::kBlockBytes;
+      expected += base::kBlockBytes;
+    }
+    return (base::bytes_different(p, expected) & literal.mask) == 0;
+  }
+
   const char* match_inlined(const char* line, JsonSlice* values) const;
   const char* match_avx2(const char* line, JsonSlice* values) const;
 
   std::vector<std::string> names_;
+  std::vector<Nesting> nestings_;  // Of each name.
   std::vector<Literal> literals_;  // One before each value, one at the end.
   std::string bytes_;              // Of all literals, each padded to whole blocks.
 };
@@ -86,6 +110,9 @@ class JsonLayouts {
   // replaced another one), nullopt if nothing was learned: not possible, or not worth while because
   // nearly every line looks different.
   std::optional<std::size_t> learn(std::string_view line);
+
+  // A line was read by what these layouts have taught elsewhere: lessons are worth while.
+  void reward();
 
   const JsonLayout& layout(std::size_t place) const { return *entries_[place].layout; }
 

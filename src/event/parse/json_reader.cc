@@ -1,5 +1,6 @@
 #include "event/parse/json_reader.h"
 
+#include <algorithm>
 #include <array>
 #include <bit>
 #include <bitset>
@@ -273,7 +274,9 @@ std::string_view unescaped_copy(std::string_view raw, Arena& arena) {
   const char* const end = p + raw.size();
   while (p != end) {
     if (*p != '\\') {
-      *out++ = *p++;
+      const char* const plain_end = find_special(p + 1, end);
+      out = std::copy(p, plain_end, out);
+      p = plain_end;
     } else if (p[1] == 'u') {
       out = put_utf8(unescape_code(p, end), out);
     } else {

@@ -19,6 +19,11 @@ ValueView read_scalar(JsonReader& reader, Arena& arena) {
   return value;
 }
 
+// Whether it may be a JSON object in a string, whose fields are the full parser's business.
+bool may_be_event(const JsonSlice& value) {
+  return value.kind == JsonKind::kEscapedString && *value.begin == '{';
+}
+
 // At most 18 digits.
 std::int64_t read_int(std::string_view text) {
   const bool negative = text.front() == '-';
@@ -42,21 +47,24 @@ const LayoutPath::Bindings& LayoutPath::bindings(std::size_t layout) {
   if (bindings) return *bindings;
   bindings.emplace();
   const std::vector<std::string>& names = layouts_.layout(layout).names();
+  bool has_stream = false;
   for (std::size_t i = 0; i < names.size(); ++i) {
     const Slot slot = assembler_.slot(names[i]);
     const NameRole role = slot == BatchAssembler::kNoSlot ? NameRole() : assembler_.role(slot);
+    if (role.holder == NameRole::Holder::kLog) bindings->container_log = i;
+    has_stream = has_stream || role.holder == NameRole::Holder::kStream;
     if (role.may_hold_event()) bindings->holders.push_back(i);
     if (slot != BatchAssembler::kNoSlot && !is_read(role)) continue;
     bindings->values.push_back(
         {.value = i, .slot = slot, .only_field = role.is_field && !role.has_meaning()});
   }
+  if (!has_stream) bindings->container_log.reset();
   return *bindings;
 }
 
-// Whether a value may be a JSON object in a string, whose fields are the full parser's business.
 bool LayoutPath::holds_event(const Bindings& bindings, std::span<const JsonSlice> values) {
   for (const std::size_t i : bindings.holders) {
-    if (values[i].kind == JsonKind::kEscapedString && *values[i].begin == '{') return true;
+    if (may_be_event(values[i])) return true;
   }
   return false;
 }
@@ -103,9 +111,11 @@ bool LayoutPath::add_directly(Slot slot, const JsonSlice& value) {
   }
 }
 
-void LayoutPath::add(const Binding& binding, const JsonSlice& value) {
+// `is_final`: no event inside may bring another value of this name.
+void LayoutPath::add(const Binding& binding, const JsonSlice& value, bool is_final) {
   const Slot slot = binding.slot;
-  if (binding.only_field && add_directly(slot, value)) return;
+  if (slot == BatchAssembler::kNoSlot) return assembler_.note_refused_name();
+  if (is_final && binding.only_field && add_directly(slot, value)) return;
   switch (value.kind) {
     case JsonKind::kString:
       return row_.add(slot, ValueView::string(value.text()));
@@ -121,29 +131,104 @@ void LayoutPath::add(const Binding& binding, const JsonSlice& value) {
   }
 }
 
-const char* LayoutPath::append_line(const char* line) {
+std::optional<std::string_view> LayoutPath::raw_of(const char* line, const char* line_end) const {
+  std::string_view raw(line, static_cast<std::size_t>(line_end - line) - 1);
+  if (raw.ends_with('\r')) raw.remove_suffix(1);
+  if (raw.size() > options_.line_bytes_max) return std::nullopt;
+  return raw;
+}
+
+void LayoutPath::end_row(std::string_view raw, const JsonSlice* container_log) {
+  RowHead head = row_.head(raw);
+  if (container_log != nullptr && container_log->kind == JsonKind::kString)
+    parser_.add_container_event(container_log->text(), head);
+  if (container_log != nullptr && container_log->kind == JsonKind::kEscapedString)
+    parser_.add_container_event(shown_copy(container_log->text(), assembler_.arena()), head);
+  assembler_.end_row(head);
+}
+
+const char* LayoutPath::append_by_layout(const char* line) {
   const std::optional<JsonLayouts::Match> match = layouts_.match(line);
   if (!match) return nullptr;
-  std::string_view raw(line, static_cast<std::size_t>(match->line_end - line) - 1);
-  if (raw.ends_with('\r')) raw.remove_suffix(1);
-  if (raw.size() > options_.line_bytes_max) return nullptr;
-
+  const std::optional<std::string_view> raw = raw_of(line, match->line_end);
+  if (!raw) return nullptr;
   const Bindings& known = bindings(match->layout);
-  if (holds_event(known, match->values)) return nullptr;
+  const JsonSlice* const log = known.container_log ? &match->values[*known.container_log] : nullptr;
+  if (log == nullptr && holds_event(known, match->values)) return nullptr;
   row_.begin();
-  for (const Binding& binding : known.values) {
-    if (binding.slot == BatchAssembler::kNoSlot) {
-      assembler_.note_refused_name();
-    } else {
-      add(binding, match->values[binding.value]);
-    }
-  }
-  assembler_.end_row(row_.head(raw));
+  for (const Binding& binding : known.values)
+    add(binding, match->values[binding.value], log == nullptr);
+  end_row(*raw, log);
   return match->line_end;
 }
 
+void LayoutPath::bind(std::uint32_t number) {
+  const Slot slot = assembler_.slot(routes_.name(number));
+  const NameRole role = slot == BatchAssembler::kNoSlot ? NameRole() : assembler_.role(slot);
+  members_[number] = {.binding = {.slot = slot, .only_field = role.is_field && !role.has_meaning()},
+                      .is_bound = true,
+                      .is_read = slot == BatchAssembler::kNoSlot || is_read(role),
+                      .holder = role.holder};
+}
+
+const char* LayoutPath::append_by_route(const char* line) {
+  using Holder = NameRole::Holder;
+  const std::optional<JsonRoutes::Match> match = routes_.match(line);
+  if (!match) return nullptr;
+  const std::optional<std::string_view> raw = raw_of(line, match->line_end);
+  if (!raw) return nullptr;
+  members_.resize(routes_.members());
+  std::array<const JsonSlice*, NameRole::kHolders> holders{};
+  const auto holder = [&](Holder which) -> auto& {
+    return holders[static_cast<std::size_t>(which)];
+  };
+  for (const auto& [slice, number] : match->values) {
+    if (!members_[number].is_bound) bind(number);
+    holder(members_[number].holder) = &slice;
+  }
+  // As JsonDocument::event_inside.
+  const JsonSlice* const log = holder(Holder::kStream) != nullptr ? holder(Holder::kLog) : nullptr;
+  if (log == nullptr) {
+    if (holder(Holder::kJournalMessage) != nullptr && holder(Holder::kJournalTime) != nullptr)
+      return nullptr;
+    for (const Holder which : {Holder::kLog, Holder::kMessage, Holder::kJournalMessage})
+      if (holder(which) != nullptr && may_be_event(*holder(which))) return nullptr;
+  }
+  row_.begin();
+  for (const auto& [slice, number] : match->values)
+    if (members_[number].is_read) add(members_[number].binding, slice, log == nullptr);
+  end_row(*raw, log);
+  layouts_.reward();
+  return match->line_end;
+}
+
+// A layout that fits is quicker than a route, but all of them are tried on a line that fits none.
+const char* LayoutPath::append_line(const char* line) {
+  constexpr std::size_t kRoutedWeight = 4;
+  constexpr std::size_t kRoutedMax = 32;
+  constexpr std::size_t kRoutesFirstLines = 2048;
+  if (routes_first_ > 0) {
+    --routes_first_;
+    const char* const end = append_by_route(line);
+    return end != nullptr ? end : append_by_layout(line);
+  }
+  if (const char* const end = append_by_layout(line)) {
+    routed_ -= routed_ > 0 ? 1 : 0;
+    return end;
+  }
+  const char* const end = append_by_route(line);
+  if (end != nullptr && (routed_ += kRoutedWeight) > kRoutedMax) {
+    routed_ = 0;
+    routes_first_ = kRoutesFirstLines;
+  }
+  return end;
+}
+
 void LayoutPath::learn(std::string_view line) {
-  if (const std::optional<std::size_t> place = layouts_.learn(line)) bindings_[*place].reset();
+  const std::optional<std::size_t> place = layouts_.learn(line);
+  if (!place) return;
+  bindings_[*place].reset();
+  if (!routes_.learn(layouts_.layout(*place))) members_.clear();
 }
 
 }  // namespace lynxdb::event

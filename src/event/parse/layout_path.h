@@ -15,6 +15,8 @@
 #include "event/parse/document_row.h"
 #include "event/parse/event_parser.h"
 #include "event/parse/json_layout.h"
+#include "event/parse/json_routes.h"
+#include "event/parse/line_parser.h"
 
 namespace lynxdb::event {
 
@@ -22,11 +24,19 @@ namespace lynxdb::event {
 class LayoutPath {
  public:
   // All must outlive it.
-  LayoutPath(const ParserOptions& options, BatchAssembler& assembler, DocumentRow& row)
-      : options_(options), assembler_(assembler), row_(row), layouts_(options.fields_max) {}
+  LayoutPath(const ParserOptions& options, LineParser& parser)
+      : options_(options),
+        parser_(parser),
+        assembler_(parser.assembler()),
+        row_(parser.document_row()),
+        layouts_(options.fields_max),
+        routes_(options.fields_max) {}
 
   // Slots may have changed: to be called when the assembler begins a chunk.
-  void begin_chunk() { bindings_.fill(std::nullopt); }
+  void begin_chunk() {
+    bindings_.fill(std::nullopt);
+    members_.clear();
+  }
 
   // Appends the line at `line` as a row if its layout is known. The answer is the place behind its
   // LF, null if the full parser must read it. Preconditions as JsonLayout::match.
@@ -45,21 +55,42 @@ class LayoutPath {
   struct Bindings {
     std::vector<Binding> values;
     std::vector<std::size_t> holders;  // Values that may be events (JsonDocument::event_inside).
+    std::optional<std::size_t> container_log;  // The value that is one, by the names.
   };
 
+  // The same of a member of the routes.
+  struct Member {
+    Binding binding;
+    bool is_bound = false;
+    bool is_read = false;
+    NameRole::Holder holder = NameRole::Holder::kNone;
+  };
+
+  const char* append_by_layout(const char* line);
+  const char* append_by_route(const char* line);
+  // Without its line end; nullopt when it is too long.
+  std::optional<std::string_view> raw_of(const char* line, const char* line_end) const;
+  void bind(std::uint32_t number);
   // Whether a value of this name can make a difference to the row.
   bool is_read(const NameRole& role) const;
   const Bindings& bindings(std::size_t layout);
   static bool holds_event(const Bindings& bindings, std::span<const JsonSlice> values);
-  void add(const Binding& binding, const JsonSlice& value);
+  void add(const Binding& binding, const JsonSlice& value, bool is_final);
+  void end_row(std::string_view raw, const JsonSlice* container_log);
   bool add_directly(Slot slot, const JsonSlice& value);
   void add_list(Slot slot, std::string_view array);
 
   const ParserOptions& options_;
+  LineParser& parser_;
   BatchAssembler& assembler_;
   DocumentRow& row_;
   JsonLayouts layouts_;
   std::array<std::optional<Bindings>, JsonLayouts::kMax> bindings_;  // Per layout, made when used.
+  JsonRoutes routes_;
+  std::vector<Member> members_;  // Of routes_, bound when used.
+  // Rises with each line that routes knew and layouts did not.
+  std::size_t routed_ = 0;
+  std::size_t routes_first_ = 0;  // For so many more lines.
   std::vector<ValueView> elements_;
 };
 

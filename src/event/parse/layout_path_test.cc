@@ -6,6 +6,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <random>
 #include <string>
 #include <vector>
 
@@ -174,6 +175,50 @@ TEST(LayoutPath, CountsTheEventsThatTheFullParserCounts) {
     EXPECT_EQ(counted.counts.events, parsed.counts.events);
     EXPECT_EQ(counted.counts.errors, 1U);
     EXPECT_EQ(counted.batch.rows(), parsed.batch.rows());
+  }
+}
+
+// Each of the members is there or not, so that hardly two lines have one layout.
+std::vector<std::string> lines_of_some(const std::vector<std::string>& members,
+                                       std::uint32_t seed) {
+  std::mt19937 random(seed);
+  std::vector<std::string> lines;
+  for (int i = 0; i < 120; ++i) {
+    std::string line;
+    // Some begin in the middle, which leads back to members that a line has had.
+    const std::size_t first = random() % 8 == 0 ? random() % members.size() : 0;
+    const std::size_t count = members.size() + (random() % 8 == 0 ? 2 : 0);
+    for (std::size_t k = 0; k < count; ++k)
+      if (random() % 3 != 0)
+        line += (line.empty() ? "" : ",") + members[(first + k) % members.size()];
+    lines.push_back("{" + line + "}\n");
+  }
+  return lines;
+}
+
+TEST(LayoutPath, GivesTheSameEventsWhenMembersComeAndGo) {
+  const std::vector<std::vector<std::string>> kinds = {
+      {R"("n":1)", R"("f": 2.50)", R"("a":{"b":true,"c":"é"})", R"("l":[1,"x"])", R"("z":null)",
+       R"("e":{})"},
+      {R"("a":{"b.c":1,"x":2})", R"("a.b":{"c":3,"x":4})", R"("a":5)", R"("a.x":"\n")"},
+      {R"("event":"text")", R"("host":"h")", R"("other":1)", R"("index":"i")",
+       R"("time":1700000000)"},
+      {R"("n":1)", R"("log":"WARN n=2 new=3\n")", R"("stream":"stdout")", R"("level":"info")",
+       R"("time":"2026-01-05T10:00:00Z")"},
+      {R"("log":"{\"n\":2,\"host\":\"in\"}")", R"("n":1)", R"("stream":"stderr")",
+       R"("host":"out")"},
+      {R"("MESSAGE":"k=v")", R"("n":1)", R"("__REALTIME_TIMESTAMP":"1700000000000000")",
+       R"("log":7)", R"("stream":null)"}};
+  for (std::uint32_t kind = 0; kind < kinds.size(); ++kind) {
+    SCOPED_TRACE(kind);
+    const std::vector<std::string> lines = lines_of_some(kinds[kind], kind);
+    ParserOptions options = options_for();
+    expect_same_together_and_alone(lines, options);
+    options.projection = {.all = false, .fields = {"n", "a.x", "host", "level", "_time"}};
+    expect_same_together_and_alone(lines, options);
+    options = options_for();
+    options.fields_max = 3;
+    expect_same_together_and_alone(lines, options);
   }
 }
 

@@ -269,8 +269,9 @@ bool LineParser::parse_json(std::string_view text, std::string_view raw, std::ui
       return false;
     case JsonDocument::Outcome::kDocument: {
       const JsonDocument::EventInside inside = document_.event_inside();
-      was_document_ = !is_cut && !document_.was_repaired() && !inside.is_by_names() &&
-                      inside.text.data() == nullptr;
+      was_document_ =
+          !is_cut && !document_.was_repaired() &&
+          (inside.is_container_line || (!inside.is_journal_entry && inside.text.data() == nullptr));
       RowHead head = row_.head(raw);
       add_event_inside(inside, head, 0);
       end_row(head, is_cut, report);

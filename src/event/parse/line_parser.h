@@ -65,6 +65,11 @@ class LineParser {
   bool parse_json(std::string_view text, std::string_view raw, std::uint64_t number, bool is_cut,
                   ChunkReport& report);
 
+  // Adds the event that a container's document holds as `log` to the row, which has its fields.
+  void add_container_event(std::string_view text, RowHead& head) {
+    add_event_inside({.text = text, .is_container_line = true}, head, 0);
+  }
+
  private:
   // Wrappers in wrappers, such as a container's time behind the name of its pod.
   static constexpr int kLevelsMax = 4;
