@@ -7,6 +7,31 @@ namespace {
 
 // A group larger than this gives its memory back.
 constexpr std::size_t kBufferKeptBytes = std::size_t{8} << 20U;
+// From this size on a write of its own costs less than a copy.
+constexpr std::size_t kLargePartBytes = std::size_t{256} << 10U;
+
+Result<> write_records(std::span<const RecordParts> records, std::uint64_t sequence,
+                       std::uint32_t salt, std::string& buffer, File& file) {
+  buffer.clear();
+  for (const RecordParts& record : records) {
+    const RecordHeader header{
+        .size_bytes = static_cast<std::uint32_t>(record.head.size() + record.body.size()),
+        .payload_crc = base::crc32c(record.body, base::crc32c(record.head, salt)),
+        .sequence = sequence++,
+        .type = record.type};
+    put_record_header(header, salt, buffer);
+    for (const std::string_view part : {record.head, record.body}) {
+      if (part.size() < kLargePartBytes) {
+        buffer += part;
+        continue;
+      }
+      if (!buffer.empty()) TRY(file.append(buffer));
+      buffer.clear();
+      TRY(file.append(part));
+    }
+  }
+  return buffer.empty() ? Result<>() : file.append(buffer);
+}
 
 }  // namespace
 
@@ -38,31 +63,23 @@ Result<RecordLogWriter> RecordLogWriter::resume(FileSystem& files, const std::st
 
 Result<> RecordLogWriter::append(std::span<const RecordParts> records) {
   if (broken_) return Error{ErrorCode::kIo, "the log can no longer be written"};
-  buffer_.clear();
-  std::uint64_t sequence = next_sequence_;
+  std::uint64_t bytes = 0;
   for (const RecordParts& record : records) {
     const std::size_t size = record.head.size() + record.body.size();
     if (size > kRecordPayloadBytesMax) {
       return Error{ErrorCode::kInvalidArgument,
                    "a record of " + std::to_string(size) + " bytes is too large for the log"};
     }
-    const RecordHeader header{
-        .size_bytes = static_cast<std::uint32_t>(size),
-        .payload_crc = base::crc32c(record.body, base::crc32c(record.head, salt_)),
-        .sequence = sequence++,
-        .type = record.type};
-    put_record_header(header, salt_, buffer_);
-    buffer_ += record.head;
-    buffer_ += record.body;
+    bytes += kRecordHeaderBytes + size;
   }
-  auto appended = file_->append(buffer_);
+  auto appended = write_records(records, next_sequence_, salt_, buffer_, *file_);
+  if (buffer_.capacity() > kBufferKeptBytes) buffer_ = {};
   if (!appended) {
     broken_ = !file_->truncate(size_bytes_).has_value();
     return std::move(appended).error();
   }
-  size_bytes_ += buffer_.size();
-  next_sequence_ = sequence;
-  if (buffer_.capacity() > kBufferKeptBytes) buffer_ = {};
+  size_bytes_ += bytes;
+  next_sequence_ += records.size();
   return {};
 }
 
