@@ -10,8 +10,9 @@
 
 #include "base/check.h"
 #include "base/hash.h"
+#include "segment/encoding/prefetch.h"
 #include "segment/log_positions.h"
-#include "segment/row_group_codec.h"
+#include "segment/row_group_encoder.h"
 #include "segment/sparse_events.h"
 #include "segment/text_index.h"
 
@@ -34,12 +35,12 @@ struct SegmentWriter::Impl {
   Result<ByteRange> put_part(std::string_view bytes);
   std::uint32_t column_number(const std::string& name);
   Result<> write_row_group();
-  Result<> write_columns(const EventBatch& batch, RowGroup& group);
-  Result<> write_text_index(const EventBatch& batch, RowGroup& group);
+  Result<> write_parts(const EventBatch& batch, RowGroup& group);
+  std::string make_text_index(const EventBatch& batch);
   Result<> copy_chunks(std::string_view bytes, const Footer& from, RowGroup& group);
   void add_group(RowGroup group);
   // How many rows the next row group may have if some are of `batch`.
-  std::size_t rows_max_with(const EventBatch& batch);
+  std::size_t rows_max_with(const EventBatch& batch, std::size_t bytes_each);
   SegmentInfo info() const;
 
   ByteSink& sink;
@@ -116,10 +117,13 @@ std::uint32_t SegmentWriter::Impl::column_number(const std::string& name) {
   return place->second;
 }
 
-Result<> SegmentWriter::Impl::write_columns(const EventBatch& batch, RowGroup& group) {
+Result<> SegmentWriter::Impl::write_parts(const EventBatch& batch, RowGroup& group) {
   EventBatch packed = batch;
   pack_log_offsets(packed);
-  const std::vector<EncodedChunk> chunks = encode_row_group(packed, options.compression);
+  std::string index;
+  const std::vector<EncodedChunk> chunks =
+      encode_chunks(packed, options.compression, options.threads ? options.threads() : 1,
+                    [&] { index = make_text_index(batch); });
   LYNXDB_CHECK(chunks.size() == batch.field_count());
   for (std::size_t i = 0; i < chunks.size(); ++i) {
     const std::uint32_t column = column_number(batch.fields()[i].name);
@@ -128,22 +132,24 @@ Result<> SegmentWriter::Impl::write_columns(const EventBatch& batch, RowGroup& g
     group.columns.push_back(std::move(chunk));
   }
   std::ranges::sort(group.columns, {}, &ColumnChunk::column);
+  if (!index.empty()) group.text_index = TRY(put_part(index));
   return {};
 }
 
-Result<> SegmentWriter::Impl::write_text_index(const EventBatch& batch, RowGroup& group) {
+// Empty without a `_raw`.
+std::string SegmentWriter::Impl::make_text_index(const EventBatch& batch) {
   const ColumnPtr* raw = batch.find(event::kRaw);
   if (raw == nullptr) return {};
   // A `_raw` that is no text in some row has a text form, which a search would look into.
   for (std::size_t row = 0; row < batch.rows(); ++row) {
+    prefetch_text((*raw)->string_values(), row);
     const event::ValueView value = (*raw)->view(row);
     const std::string other = value.type() == event::Type::kString ? "" : event::text(value);
     const std::string_view text = other.empty() && !value.is_null() ? value.as_string() : other;
     text_index.add(text);
     footer.raw_bytes += text.size();
   }
-  group.text_index = TRY(put_part(text_index.finish()));
-  return {};
+  return text_index.finish();
 }
 
 Result<> SegmentWriter::Impl::write_row_group() {
@@ -160,8 +166,7 @@ Result<> SegmentWriter::Impl::write_row_group() {
   const std::span<const std::int64_t> times = times_of(batch)->int_values();
   group.time_max_ns = times.front();
   group.time_min_ns = times.back();
-  TRY(write_columns(batch, group));
-  TRY(write_text_index(batch, group));
+  TRY(write_parts(batch, group));
   add_group(std::move(group));
   return {};
 }
@@ -235,9 +240,15 @@ SegmentWriter::SegmentWriter(ByteSink& sink, WriterOptions options)
 
 SegmentWriter::~SegmentWriter() = default;
 
-std::size_t SegmentWriter::Impl::rows_max_with(const EventBatch& batch) {
+std::size_t SegmentWriter::Impl::rows_max_with(const EventBatch& batch, std::size_t bytes_each) {
   pending_names.add(batch);
-  return std::min(options.row_group_rows, pending_names.rows_max(options.row_group_cells));
+  const std::size_t most =
+      std::min(options.row_group_rows, pending_names.rows_max(options.row_group_cells));
+  const std::size_t fit = std::clamp<std::size_t>(options.row_group_bytes / bytes_each, 1, most);
+  if (options.rows_expected <= footer.rows + fit) return most;
+  // Only the last two share their rows: full row groups are read fastest.
+  const std::uint64_t left = options.rows_expected - footer.rows;
+  return left < fit + fit / 2 ? static_cast<std::size_t>(left + 1) / 2 : most;
 }
 
 Result<> SegmentWriter::add(const EventBatch& batch) {
@@ -246,7 +257,7 @@ Result<> SegmentWriter::add(const EventBatch& batch) {
   TRY(writer.check_order(batch));
   const std::size_t bytes_each = batch.memory_bytes() / batch.rows() + 1;
   for (std::size_t begin = 0; begin < batch.rows();) {
-    const std::size_t rows_max = writer.rows_max_with(batch);
+    const std::size_t rows_max = writer.rows_max_with(batch, bytes_each);
     if (writer.pending_rows >= rows_max) {
       TRY(writer.write_row_group());
       continue;

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -61,6 +62,11 @@ struct WriterOptions {
   std::size_t row_group_cells = std::size_t{8} << 20U;
   // SegmentInfo::raw_bytes, where it is known and row groups are copied; else they are counted.
   std::optional<std::uint64_t> raw_bytes{};
+  // Of all that add() will be given, where it is known. The last row group is then not left
+  // small, which a merge would have to encode again.
+  std::uint64_t rows_expected = 0;
+  // Asked before each row group: how many threads may encode it. Unset: one.
+  std::function<std::size_t()> threads{};
 };
 
 struct SegmentInfo {

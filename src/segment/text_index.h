@@ -40,8 +40,6 @@ class TextIndexBuilder {
  private:
   struct Work;
 
-  void note(std::uint32_t slot);
-
   std::unique_ptr<Work> work_;
   std::uint32_t rows_ = 0;
 };

@@ -39,12 +39,18 @@ __attribute__((always_inline)) inline unsigned char lower_ascii(unsigned char c)
 
 // The slot of a gram (its first byte lowest) in an index of 2^kSlotBitsMax slots. Smaller indexes
 // drop low bits. A part of the format. The mixer is Prospector's "low bias 32" (C. Wellons).
-__attribute__((always_inline)) inline std::uint32_t widest_slot(std::uint32_t gram) {
+template <typename Gram>  // One, or a vector of them.
+__attribute__((always_inline)) inline void to_widest_slot(Gram& gram) {
   gram ^= gram >> 16U;
   gram *= 0x7feb352dU;
   gram ^= gram >> 15U;
   gram *= 0x846ca68bU;
-  return gram >> (32 - kSlotBitsMax);
+  gram >>= 32 - kSlotBitsMax;
+}
+
+inline std::uint32_t widest_slot(std::uint32_t gram) {
+  to_widest_slot(gram);
+  return gram;
 }
 
 inline std::size_t block_count(std::size_t rows, std::size_t block_rows) {

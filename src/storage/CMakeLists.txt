@@ -5,7 +5,7 @@ lynxdb_module(storage
           flush.cc flush_split.cc staged_segment.cc staging.cc uploader.cc group_commit.cc memtable.cc partition_log.cc
           local_replicator.cc log_replay.cc recent_batches.cc recovery.cc replicated.cc
           manifest/manifest.cc manifest/manifest_mirror.cc parking.cc
-          object_source.cc row_order.cc segment_builder.cc store.cc tail.cc tail_reading.cc time_bucket.cc
+          object_source.cc gather_column.cc row_order.cc segment_builder.cc store.cc tail.cc tail_reading.cc time_bucket.cc
           wal/log_index.cc wal/log_reader.cc wal/wal.cc wal/wal_files.cc wal/wal_record.cc
   TESTS   compaction/compaction_plan_test.cc compaction/compaction_test.cc data_directory_test.cc
           dedup_window_test.cc

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <limits>
 #include <map>
+#include <thread>
 #include <utility>
 
 namespace lynxdb::storage {
@@ -141,12 +142,25 @@ Result<> Flusher::build_all(std::span<const TailBatchPtr> batches, std::span<Flu
   return {};
 }
 
+// One, which leaves the other cores to queries, until events come in faster than it writes them.
+std::size_t Flusher::threads() const {
+  constexpr unsigned kThreadsMax = 4;
+  const FlushOptions& options = context_.options.flush;
+  const std::size_t spare_bytes = options.threshold_bytes - options.begin_bytes();
+  const bool is_behind = tail_.size().bytes > options.begin_bytes() + spare_bytes / 4;
+  return is_behind ? std::clamp(std::thread::hardware_concurrency(), 1U, kThreadsMax) : 1;
+}
+
 Result<StagedSegmentPtr> Flusher::build(std::span<const TailBatchPtr> batches,
                                         const FlushPart& part) {
   std::vector<const event::EventBatch*> events;
   for (const TailBatchPtr& batch : batches) events.push_back(batch->events.get());
-  const auto builder = TRY(
-      SegmentBuilder::create(context_, {part.index, part.bucket, 0, parts_of(batches, part.rows)}));
+  const auto builder =
+      TRY(SegmentBuilder::create(context_, {.index = part.index,
+                                            .bucket = part.bucket,
+                                            .parts = parts_of(batches, part.rows),
+                                            .rows_expected = part.rows.size(),
+                                            .threads = [this] { return threads(); }}));
   const bool has_positions = metadata_.state()->feature_level >= base::FeatureLevel::kKeys;
   for (std::span<const RowRef> rest = part.rows; !rest.empty();) {
     event::EventBatch rows = gather(events, rest);

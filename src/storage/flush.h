@@ -71,6 +71,7 @@ class Flusher {
   Result<std::string> keep(const metadata::CommitFlush& command) REQUIRES(mutex_);
   Result<> build_all(std::span<const TailBatchPtr> batches, std::span<FlushPart> parts,
                      std::vector<StagedSegmentPtr>& segments);
+  std::size_t threads() const;
   Result<StagedSegmentPtr> build(std::span<const TailBatchPtr> batches, const FlushPart& part);
 
   const SegmentContext& context_;

@@ -5,26 +5,21 @@
 #include <unordered_set>
 
 #include "segment/sparse_events.h"
+#include "storage/gather_column.h"
 
 namespace lynxdb::storage {
-namespace {
-
-// Rows of one batch among those that are gathered.
-struct Share {
-  std::vector<std::uint32_t> rows;
-  std::uint32_t begin = 0;  // Where they are once all shares stand one after the other.
-};
-
-}  // namespace
 
 void sort_newest_first(std::span<const TailBatchPtr> batches, std::vector<RowRef>& rows) {
-  std::sort(rows.begin(), rows.end(), [&](const RowRef& a, const RowRef& b) {
+  const auto comes_first = [&](const RowRef& a, const RowRef& b) {
     if (a.time_ns != b.time_ns) return a.time_ns > b.time_ns;
     const Offset offset_a = batches[a.batch]->base_offset + a.row;
     const Offset offset_b = batches[b.batch]->base_offset + b.row;
     if (offset_a != offset_b) return offset_a > offset_b;
     return batches[a.batch]->partition < batches[b.batch]->partition;
-  });
+  };
+  // Most logs come oldest first.
+  std::ranges::reverse(rows);
+  if (!std::ranges::is_sorted(rows, comes_first)) std::sort(rows.begin(), rows.end(), comes_first);
 }
 
 namespace {
@@ -49,32 +44,37 @@ std::size_t count_at_once(std::span<const event::EventBatch* const> batches,
 event::EventBatch gather(std::span<const event::EventBatch* const> batches,
                          std::span<const RowRef> rows) {
   rows = rows.first(count_at_once(batches, rows));
-  std::unordered_map<std::uint32_t, std::size_t> share_of;
-  std::vector<Share> shares;
-  std::vector<std::uint32_t> batch_of_share;
-  std::vector<std::uint32_t> order;  // Share first; then the place within all of them.
-  std::vector<std::uint32_t> place;
-  for (const RowRef& row : rows) {
-    const auto [known, is_new] = share_of.try_emplace(row.batch, shares.size());
-    if (is_new) {
-      shares.emplace_back();
-      batch_of_share.push_back(row.batch);
+  constexpr std::uint32_t kUnused = event::kNoRow;
+  std::vector<std::uint32_t> source_of(batches.size(), kUnused);
+  std::vector<const event::EventBatch*> sources;
+  std::vector<SourceRow> places(rows.size());
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    std::uint32_t& source = source_of[rows[i].batch];
+    if (source == kUnused) {
+      source = static_cast<std::uint32_t>(sources.size());
+      sources.push_back(batches[rows[i].batch]);
     }
-    order.push_back(static_cast<std::uint32_t>(known->second));
-    place.push_back(static_cast<std::uint32_t>(shares[known->second].rows.size()));
-    shares[known->second].rows.push_back(row.row);
+    places[i] = {source, rows[i].row};
   }
-  std::vector<event::EventBatch> parts;
-  std::uint32_t begin = 0;
-  for (std::size_t i = 0; i < shares.size(); ++i) {
-    shares[i].begin = begin;
-    begin += static_cast<std::uint32_t>(shares[i].rows.size());
-    parts.push_back(
-        segment::without_empty_columns(batches[batch_of_share[i]]->take(shares[i].rows)));
+
+  std::vector<event::Field> fields;
+  std::vector<std::vector<event::ColumnPtr>> columns;  // Of each field in each source.
+  std::unordered_map<std::string_view, std::size_t> numbers;
+  for (std::size_t source = 0; source < sources.size(); ++source) {
+    for (const event::Field& field : sources[source]->fields()) {
+      const auto [number, is_new] = numbers.try_emplace(field.name, fields.size());
+      if (is_new) {
+        fields.push_back({.name = field.name, .column = nullptr});
+        columns.emplace_back(sources.size());
+      }
+      columns[number->second][source] = field.column;
+    }
   }
-  if (parts.size() == 1) return std::move(parts.front());
-  for (std::size_t i = 0; i < rows.size(); ++i) place[i] += shares[order[i]].begin;
-  return event::concat(parts).take(place);
+  for (std::size_t i = 0; i < fields.size(); ++i)
+    fields[i].column = gather_column(columns[i], places);
+  event::EventBatch batch(rows.size());
+  batch.replace_fields(std::move(fields));
+  return segment::without_empty_columns(batch);
 }
 
 }  // namespace lynxdb::storage

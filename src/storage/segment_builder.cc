@@ -46,6 +46,8 @@ SegmentBuilder::SegmentBuilder(const SegmentContext& context, SegmentPlan plan, 
   writer.compression = context.options.flush.compression;
   writer.row_group_rows = context.options.flush.row_group_rows;
   writer.raw_bytes = plan_.raw_bytes;
+  writer.rows_expected = plan_.rows_expected;
+  writer.threads = plan_.threads;
   writer_ = std::make_unique<segment::SegmentWriter>(sink_, std::move(writer));
 }
 

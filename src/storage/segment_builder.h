@@ -1,6 +1,7 @@
 // Builds one segment in a staging file, and stages it or puts it into the object store.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -25,7 +26,10 @@ struct SegmentPlan {
   std::string bucket;  // bucket_name
   std::uint32_t level = 0;
   std::vector<metadata::SegmentPart> parts;  // By partition.
-  std::optional<std::uint64_t> raw_bytes{};  // As segment::WriterOptions has it.
+  // As segment::WriterOptions has them.
+  std::optional<std::uint64_t> raw_bytes{};
+  std::uint64_t rows_expected = 0;
+  std::function<std::size_t()> threads{};
 };
 
 // A segment in the store, ready to be committed. `guard` keeps it from being taken for an orphan:

@@ -75,12 +75,15 @@ UnpackGroup group_unpacker(unsigned width) {
 
 void pack_group(std::span<const std::uint64_t> values, unsigned width, char* out) {
   std::array<std::uint32_t, kLanes * 32> words{};
-  for (std::size_t i = 0; i < kPackedGroup; ++i) {
-    const std::size_t bit = i / kLanes * width;
-    const std::uint64_t shifted = values[i] << (bit % 32);
-    const std::size_t word = bit / 32 * kLanes + i % kLanes;
-    words[word] |= static_cast<std::uint32_t>(shifted);
-    if (bit % 32 + width > 32) words[word + kLanes] |= static_cast<std::uint32_t>(shifted >> 32U);
+  for (std::size_t step = 0; step < kSteps; ++step) {
+    const std::uint64_t* const from = &values[step * kLanes];
+    std::uint32_t* const to = &words[step * width / 32 * kLanes];
+    const unsigned shift = step * width % 32;
+    for (std::size_t lane = 0; lane < kLanes; ++lane)
+      to[lane] |= static_cast<std::uint32_t>(from[lane]) << shift;
+    if (shift + width <= 32) continue;
+    for (std::size_t lane = 0; lane < kLanes; ++lane)
+      to[kLanes + lane] = static_cast<std::uint32_t>(from[lane]) >> (32 - shift);
   }
   std::memcpy(out, words.data(), packed_group_bytes(width));
 }
@@ -102,16 +105,18 @@ std::uint32_t group_value(const char* group, unsigned width, std::size_t i) {
 // --- Tails ---------------------------------------------------------------------------------------
 
 void pack_tail(std::span<const std::uint64_t> values, unsigned width, char* out) {
-  std::size_t bit = 0;
+  std::uint64_t word = 0;
+  unsigned bits = 0;  // In `word`.
   for (const std::uint64_t value : values) {
-    for (unsigned done = 0; done < width;) {
-      const unsigned shift = (bit + done) % 8;
-      char& byte = out[(bit + done) / 8];
-      byte = static_cast<char>(static_cast<unsigned char>(byte) | ((value >> done) << shift));
-      done += 8 - shift;
+    word |= value << bits;
+    if (bits + width >= 64) {
+      std::memcpy(out, &word, sizeof word);
+      out += sizeof word;
+      word = bits == 0 ? 0 : value >> (64 - bits);
     }
-    bit += width;
+    bits = (bits + width) % 64;
   }
+  if (bits > 0) std::memcpy(out, &word, (bits + 7) / 8);
 }
 
 std::uint64_t tail_value(std::string_view tail, unsigned width, std::size_t i) {

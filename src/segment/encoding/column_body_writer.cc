@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <array>
+#include <numeric>
 
 #include "segment/encoding/codes.h"
 #include "segment/encoding/column_body.h"
@@ -16,20 +17,25 @@ using event::Column;
 using event::Kind;
 
 std::vector<std::uint32_t> present_rows(const Column& column) {
-  std::vector<std::uint32_t> rows;
-  rows.reserve(column.size());
-  const bool some_null = column.has_nulls();
-  for (std::size_t row = 0; row < column.size(); ++row) {
-    if (!some_null || !column.is_null(row)) rows.push_back(static_cast<std::uint32_t>(row));
+  std::vector<std::uint32_t> rows(column.size());
+  if (!column.has_nulls()) {
+    std::iota(rows.begin(), rows.end(), 0U);
+    return rows;
   }
+  std::size_t count = 0;
+  for (std::size_t row = 0; row < column.size(); ++row) {
+    rows[count] = static_cast<std::uint32_t>(row);
+    count += column.is_null(row) ? 0 : 1;
+  }
+  rows.resize(count);
   return rows;
 }
 
 template <typename T>
 std::vector<T> values_of(std::span<const T> values, std::span<const std::uint32_t> rows) {
-  std::vector<T> result;
-  result.reserve(rows.size());
-  for (const std::uint32_t row : rows) result.push_back(values[row]);
+  if (rows.size() == values.size()) return {values.begin(), values.end()};
+  std::vector<T> result(rows.size());
+  for (std::size_t i = 0; i < rows.size(); ++i) result[i] = values[rows[i]];
   return result;
 }
 
@@ -64,21 +70,24 @@ BodyType body_type(const Column& column) {
 }
 
 void put_bools(const Column& column, std::span<const std::uint32_t> rows, std::string& out) {
-  std::vector<std::uint32_t> codes;
-  codes.reserve(rows.size());
-  for (const std::uint32_t row : rows) codes.push_back(column.bool_values()[row] != 0 ? 1 : 0);
+  const std::span<const std::uint8_t> values = column.bool_values();
+  std::vector<std::uint32_t> codes(rows.size());
+  for (std::size_t i = 0; i < rows.size(); ++i) codes[i] = values[rows[i]] != 0 ? 1 : 0;
   put_codes(codes, out);
 }
 
 void put_strings(const Column& column, std::span<const std::uint32_t> rows,
                  const BodyOptions& options, std::string& out) {
   const RowStrings strings(column);
-  std::vector<std::string_view> values;
-  values.reserve(rows.size());
-  for (const std::uint32_t row : rows) values.push_back(strings.at(row));
-  const std::optional<DistinctTexts> distinct = column.kind() == Kind::kDictionary
-                                                    ? distinct_texts(column)
-                                                    : distinct_texts(std::span(values));
+  std::span<const std::string_view> values = column.string_values();
+  std::vector<std::string_view> present;
+  if (values.size() != rows.size()) {
+    present.resize(rows.size());
+    for (std::size_t i = 0; i < rows.size(); ++i) present[i] = strings.at(rows[i]);
+    values = present;
+  }
+  const std::optional<DistinctTexts> distinct =
+      column.kind() == Kind::kDictionary ? distinct_texts(column) : distinct_texts(values);
   if (distinct && options.distinct != nullptr) *options.distinct = distinct->entries.size();
   if (distinct && !distinct->entries.empty() && options.text_bounds != nullptr)
     *options.text_bounds = TextBounds{distinct->entries.front(), distinct->entries.back()};

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "base/hash.h"
+#include "segment/encoding/prefetch.h"
 
 namespace lynxdb::segment {
 namespace {
@@ -68,6 +69,17 @@ std::uint64_t hash_of(std::string_view text, std::uint64_t key) {
   return folded_product(a ^ key, b ^ ~key ^ size * 0x9e3779b97f4a7c15U);
 }
 
+// Without a call for short ones.
+bool same_text_bytes(std::string_view a, std::string_view b) {
+  const std::size_t size = a.size();
+  if (size != b.size() || size < 4 || size > 16) return a == b;
+  const auto differ = [&]<typename Word>(Word, std::size_t at) {
+    return word_of<Word>(a.data() + at) ^ word_of<Word>(b.data() + at);
+  };
+  if (size >= 8) return (differ(std::uint64_t{}, 0) | differ(std::uint64_t{}, size - 8)) == 0;
+  return (differ(std::uint32_t{}, 0) | differ(std::uint32_t{}, size - 4)) == 0;
+}
+
 // An open-addressing table from string to number in order of appearance.
 class Numbering {
  public:
@@ -82,7 +94,7 @@ class Numbering {
         hashes_.push_back(hash);
         return slots_[at];
       }
-      if (hashes_[entry] == hash && entries_[entry] == text) return entry;
+      if (hashes_[entry] == hash && same_text_bytes(entries_[entry], text)) return entry;
     }
   }
 
@@ -151,6 +163,7 @@ std::optional<DistinctTexts> distinct_texts(std::span<const std::string_view> va
   std::vector<std::uint32_t> codes;
   codes.reserve(values.size());
   for (const std::string_view value : values) {
+    prefetch_begin(values, codes.size());
     codes.push_back(numbering.number(value));
     if (codes.size() == kRowsBeforeFirstJudgement &&
         numbering.entries().size() + kRepeatedMin > kRowsBeforeFirstJudgement) {

@@ -37,7 +37,7 @@ std::optional<unsigned> common_digits(std::span<const double> values) {
   const std::size_t stride = values.size() / std::max<std::size_t>(size, 1);
   for (unsigned digits = 0; digits <= kDecimalDigitsMax; ++digits) {
     std::size_t misses = 0;
-    for (std::size_t i = 0; i < size; ++i) {
+    for (std::size_t i = 0; i < size && misses <= size / 50; ++i) {
       misses += as_decimal(values[i * stride], digits) ? 0 : 1;
     }
     if (misses <= size / 50) return digits;
@@ -120,26 +120,32 @@ std::optional<std::uint8_t> printed_digits(std::span<const double> values,
 }
 
 void put_values(std::span<const double> values, Compression compression, std::string& out) {
-  std::string best = bits_form(values);
   if (values.empty()) {
-    out += best;
+    out += bits_form(values);
     return;
   }
-  if (const auto digits = common_digits(values)) {
-    std::string decimals = decimals_form(values, *digits);
-    if (decimals.size() < best.size()) best = std::move(decimals);
-  } else {
-    std::string split = split_form(values, compression);
-    if (split.size() < best.size()) best = std::move(split);
+  const std::optional<unsigned> digits = common_digits(values);
+  const std::string other =
+      digits ? decimals_form(values, *digits) : split_form(values, compression);
+  // Bits can do better than many short decimals only by a dictionary or runs, as these do.
+  constexpr std::size_t kMany = 1024;
+  if (digits && values.size() >= kMany && other.size() <= 3 * values.size()) {
+    out += other;
+    return;
   }
-  out += best;
+  const std::string bits = bits_form(values);
+  out += other.size() < bits.size() ? other : bits;
 }
 
 }  // namespace
 
 std::optional<std::int64_t> as_decimal(double value, unsigned digits) {
   LYNXDB_DCHECK(digits <= kDecimalDigitsMax);
-  const double scaled = std::nearbyint(value * kPowersOfTen[digits]);
+  // Rounds without a call, which std::nearbyint is before SSE4.1: so large a sum has no fraction.
+  constexpr double kNoFraction = 0x1.8p52;
+  const double product = value * kPowersOfTen[digits];
+  const double scaled =
+      std::fabs(product) < 0x1p51 ? product + kNoFraction - kNoFraction : std::nearbyint(product);
   if (!(std::fabs(scaled) < kExactMax)) return std::nullopt;  // Also NaN and infinity.
   // Minus zero and NaN have bits that no quotient of integers has.
   if (!same_bits((scaled + 0.0) / kPowersOfTen[digits], value)) return std::nullopt;

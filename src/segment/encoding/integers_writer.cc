@@ -30,8 +30,13 @@ struct Plan {
 };
 
 Plan plan_for(std::span<const std::uint64_t> values) {
+  // Neighbours are mostly of one width: with one counter each would wait for the one before.
+  constexpr std::size_t kCounters = 4;
+  std::array<std::array<std::uint16_t, 65>, kCounters> counted{};
+  for (std::size_t i = 0; i < values.size(); ++i) ++counted[i % kCounters][bit_width(values[i])];
   std::array<std::size_t, 65> of_width{};
-  for (const std::uint64_t value : values) ++of_width[bit_width(value)];
+  for (const auto& counts : counted)
+    for (std::size_t width = 0; width < counts.size(); ++width) of_width[width] += counts[width];
   unsigned widest = 64;
   while (widest > 0 && of_width[widest] == 0) --widest;
   Plan best{widest, 0, 0, values.size() * widest};
@@ -47,6 +52,7 @@ Plan plan_for(std::span<const std::uint64_t> values) {
 }
 
 void put_packed_block(std::span<const std::uint64_t> values, const Plan& plan, std::string& out) {
+  if (plan.patches == 0) return pack(values, plan.width, out);
   const std::uint64_t mask =
       plan.width >= 64 ? ~std::uint64_t{0} : (std::uint64_t{1} << plan.width) - 1;
   std::vector<std::uint64_t> low(values.size());
@@ -78,18 +84,20 @@ struct Scaled {
 
 Scaled scaled(Values values) {
   Scaled result;
-  result.origin = static_cast<std::uint64_t>(*std::min_element(values.begin(), values.end()));
+  std::int64_t least = values.front();
+  for (const std::int64_t value : values) least = std::min(least, value);
+  result.origin = static_cast<std::uint64_t>(least);
+  result.values.resize(values.size());
+  for (std::size_t i = 0; i < values.size(); ++i)
+    result.values[i] = static_cast<std::uint64_t>(values[i]) - result.origin;
   std::uint64_t divisor = 0;
-  for (const std::int64_t value : values) {
+  for (const std::uint64_t distance : result.values) {
     if (divisor == 1) break;
-    divisor = std::gcd(divisor, static_cast<std::uint64_t>(value) - result.origin);
+    if (divisor == 0 || distance % divisor != 0) divisor = std::gcd(divisor, distance);
   }
   result.scale = std::max<std::uint64_t>(divisor, 1);
-  result.values.reserve(values.size());
-  for (const std::int64_t value : values) {
-    const std::uint64_t distance = static_cast<std::uint64_t>(value) - result.origin;
-    result.values.push_back(result.scale == 1 ? distance : distance / result.scale);
-  }
+  if (result.scale != 1)
+    for (std::uint64_t& distance : result.values) distance /= result.scale;
   return result;
 }
 
@@ -100,46 +108,69 @@ struct BlockValues {
   std::vector<std::uint64_t> values;
 };
 
-BlockValues frame(std::span<const std::uint64_t> values) {
-  BlockValues result;
-  result.base = *std::min_element(values.begin(), values.end());
+void frame(std::span<const std::uint64_t> values, BlockValues& result) {
+  std::uint64_t least = values.front();
+  for (const std::uint64_t value : values) least = std::min(least, value);
+  result.base = least;
   result.values.resize(values.size());
-  for (std::size_t i = 0; i < values.size(); ++i) result.values[i] = values[i] - result.base;
-  return result;
+  for (std::size_t i = 0; i < values.size(); ++i) result.values[i] = values[i] - least;
 }
 
-BlockValues deltas(std::span<const std::uint64_t> values) {
-  BlockValues result;
+void deltas(std::span<const std::uint64_t> values, BlockValues& result) {
   result.base = values.front();
   result.values.resize(values.size());
   std::int64_t least = values.size() > 1 ? std::numeric_limits<std::int64_t>::max() : 0;
   for (std::size_t i = 1; i < values.size(); ++i) {
     least = std::min(least, static_cast<std::int64_t>(values[i] - values[i - 1]));
   }
-  result.step = static_cast<std::uint64_t>(least);
-  for (std::size_t i = 1; i < values.size(); ++i) {
-    result.values[i] = values[i] - values[i - 1] - result.step;
-  }
-  return result;
+  const auto step = static_cast<std::uint64_t>(least);
+  result.step = step;
+  result.values[0] = 0;
+  for (std::size_t i = 1; i < values.size(); ++i)
+    result.values[i] = values[i] - values[i - 1] - step;
 }
 
-template <typename Split>
-std::string blocks(const Scaled& from, Split split, std::uint8_t form, std::size_t bytes_max) {
+void split_block(const Scaled& from, std::size_t begin, std::uint8_t form, BlockValues& block) {
+  const auto values =
+      std::span(from.values).subspan(begin, std::min(kIntegerBlock, from.values.size() - begin));
+  form == kDeltasForm ? deltas(values, block) : frame(values, block);
+}
+
+// Of many blocks a few tell which form is smaller.
+std::uint8_t smaller_form(const Scaled& from) {
+  constexpr std::size_t kBlocksTried = 4;
+  const std::size_t blocks = (from.values.size() + kIntegerBlock - 1) / kIntegerBlock;
+  const std::size_t stride = std::max<std::size_t>(blocks / kBlocksTried, 1) * kIntegerBlock;
+  BlockValues block;
+  const auto bytes_as = [&](std::uint8_t form) {
+    std::size_t bytes = 0;
+    for (std::size_t begin = 0; begin < from.values.size(); begin += stride) {
+      split_block(from, begin, form, block);
+      const Plan plan = plan_for(block.values);
+      bytes += (form == kDeltasForm ? sizeof block.step : 0) +
+               packed_bytes(block.values.size(), plan.width) +
+               packed_bytes(plan.patches, kPatchRowBits) +
+               packed_bytes(plan.patches, plan.patch_width);
+    }
+    return bytes;
+  };
+  return bytes_as(kDeltasForm) < bytes_as(kFramesForm) ? kDeltasForm : kFramesForm;
+}
+
+std::string blocks(const Scaled& from, std::uint8_t form) {
   std::string heads;
   std::string data;
   base::put_fixed(form, heads);
   base::put_fixed(from.origin, heads);
   base::put_varint(from.scale, heads);
-  const std::span<const std::uint64_t> all(from.values);
-  for (std::size_t begin = 0; begin < all.size(); begin += kIntegerBlock) {
-    const BlockValues block =
-        split(all.subspan(begin, std::min(kIntegerBlock, all.size() - begin)));
+  BlockValues block;
+  for (std::size_t begin = 0; begin < from.values.size(); begin += kIntegerBlock) {
+    split_block(from, begin, form, block);
     const Plan plan = plan_for(block.values);
     base::put_fixed(block.base, heads);
     if (form == kDeltasForm) base::put_fixed(block.step, heads);
     put_plan(plan, heads);
     put_packed_block(block.values, plan, data);
-    if (heads.size() + data.size() >= bytes_max) return {};
   }
   return heads + data;
 }
@@ -171,34 +202,34 @@ std::string runs_form(Values values) {
   return out;
 }
 
-// The distinct values, ascending; nullopt when there are more than kDistinctMax.
-std::optional<std::vector<std::int64_t>> distinct_values(Values values) {
+// Empty when there are more than `distinct_max` values, or its codes alone take `bytes_max`.
+std::string dictionary_form(Values values, std::size_t distinct_max, std::size_t bytes_max) {
   constexpr std::size_t kSlots = 4 * kDistinctMax;
-  std::vector<std::int64_t> slots(kSlots);
-  std::vector<bool> used(kSlots);
+  std::vector<std::uint16_t> slots(kSlots);  // Places in `found`, from 1.
   std::vector<std::int64_t> found;
+  std::vector<std::uint64_t> codes;
+  codes.reserve(values.size());
   for (const std::int64_t value : values) {
     std::size_t slot = base::mix64(static_cast<std::uint64_t>(value)) % kSlots;
-    while (used[slot] && slots[slot] != value) slot = (slot + 1) % kSlots;
-    if (used[slot]) continue;
-    if (found.size() == kDistinctMax) return std::nullopt;
-    used[slot] = true;
-    slots[slot] = value;
-    found.push_back(value);
+    while (slots[slot] != 0 && found[slots[slot] - 1U] != value) slot = (slot + 1) % kSlots;
+    if (slots[slot] == 0) {
+      if (found.size() == distinct_max ||
+          packed_bytes(values.size(), bit_width(found.size())) >= bytes_max)
+        return {};
+      found.push_back(value);
+      slots[slot] = static_cast<std::uint16_t>(found.size());
+    }
+    codes.push_back(slots[slot] - 1U);
   }
-  std::sort(found.begin(), found.end());
-  return found;
-}
+  std::vector<std::int64_t> distinct = found;
+  std::ranges::sort(distinct);
+  for (std::int64_t& value : found)
+    value = std::ranges::lower_bound(distinct, value) - distinct.begin();
+  for (std::uint64_t& code : codes) code = static_cast<std::uint64_t>(found[code]);
 
-std::string dictionary_form(Values values, const std::vector<std::int64_t>& distinct) {
   std::string out(1, static_cast<char>(kDictionaryForm));
   base::put_varint(distinct.size(), out);
   put_simple(distinct, out);
-  std::vector<std::uint64_t> codes(values.size());
-  for (std::size_t i = 0; i < values.size(); ++i) {
-    const auto found = std::lower_bound(distinct.begin(), distinct.end(), values[i]);
-    codes[i] = static_cast<std::uint64_t>(found - distinct.begin());
-  }
   const unsigned width = bit_width(distinct.size() - 1);
   base::put_fixed(static_cast<std::uint8_t>(width), out);
   pack(codes, width, out);
@@ -217,17 +248,10 @@ std::string constant_form(Values values) {
   return out;
 }
 
-// Keeps the smaller one; an empty candidate was given up.
-void take_smaller(std::string& best, std::string candidate) {
-  if (!candidate.empty() && candidate.size() < best.size()) best = std::move(candidate);
-}
-
 std::string simple_form(Values values) {
   if (is_constant(values)) return constant_form(values);
   const Scaled from = scaled(values);
-  std::string best = blocks(from, frame, kFramesForm, std::numeric_limits<std::size_t>::max());
-  take_smaller(best, blocks(from, deltas, kDeltasForm, best.size()));
-  return best;
+  return blocks(from, smaller_form(from));
 }
 
 void put_simple(Values values, std::string& out) { out += simple_form(values); }
@@ -239,13 +263,14 @@ void put_integers(Values values, std::string& out) {
   // A run takes two numbers and a dictionary one for each entry: no gain in short runs of values.
   constexpr std::size_t kWorthTrying = 64;
   if (best.size() > kWorthTrying && values.size() <= kFreeValuesMax) {
-    if (count_runs(values) <= values.size() / 4) take_smaller(best, runs_form(values));
-    if (const auto distinct = distinct_values(values);
-        distinct && distinct->size() <= values.size() / 4) {
-      std::string candidate = dictionary_form(values, *distinct);
-      // Frames are read faster: a dictionary must be worth it.
-      if (candidate.size() < best.size() / 10 * 9) best = std::move(candidate);
+    if (count_runs(values) <= values.size() / 4) {
+      if (std::string runs = runs_form(values); runs.size() < best.size()) best = std::move(runs);
     }
+    // Frames are read faster: a dictionary must be worth it.
+    const std::size_t bytes_max = best.size() / 10 * 9;
+    std::string codes =
+        dictionary_form(values, std::min(kDistinctMax, values.size() / 4), bytes_max);
+    if (!codes.empty() && codes.size() < bytes_max) best = std::move(codes);
   }
   out += best;
 }

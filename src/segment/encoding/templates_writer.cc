@@ -1,8 +1,10 @@
 #include <algorithm>
+#include <array>
 #include <string>
 
 #include "segment/encoding/codes.h"
 #include "segment/encoding/limits.h"
+#include "segment/encoding/prefetch.h"
 #include "segment/encoding/slot_values.h"
 #include "segment/encoding/template_matcher.h"
 #include "segment/encoding/template_parser.h"
@@ -18,6 +20,7 @@ using Strings = std::span<const std::string_view>;
 // Templates that so many rows made one for themselves are none.
 constexpr std::size_t kRowsPerTemplateMin = 4;
 constexpr std::size_t kSampleRows = 2000;
+constexpr std::size_t kSampleBytes = std::size_t{2} << 20U;
 
 // --- Rows to templates ---------------------------------------------------------------------------
 
@@ -76,9 +79,7 @@ std::optional<std::uint32_t> Builder::slot_of(const Piece& piece) {
   return slot;
 }
 
-std::uint8_t hex_digit(char c) {
-  return static_cast<std::uint8_t>(c <= '9' ? c - '0' : c - 'a' + 10);
-}
+std::uint8_t hex_digit(char c) { return static_cast<std::uint8_t>((c & 15) + 9 * (c >> 6)); }
 
 void Builder::put_value(SlotKind kind, std::int64_t number, std::string_view token,
                         SlotData& data) {
@@ -86,9 +87,10 @@ void Builder::put_value(SlotKind kind, std::int64_t number, std::string_view tok
   if (kind == SlotKind::kText) {
     data.texts.values.push_back(token);
   } else if (kind == SlotKind::kHex) {
-    for (std::size_t i = 0; i < token.size(); i += 2) {
-      data.bytes.push_back(static_cast<char>(hex_digit(token[i]) * 16 + hex_digit(token[i + 1])));
-    }
+    std::array<char, kHexBytesMax> bytes;
+    for (std::size_t i = 0; i < token.size() / 2; ++i)
+      bytes[i] = static_cast<char>(hex_digit(token[2 * i]) * 16 + hex_digit(token[2 * i + 1]));
+    data.bytes.append(bytes.data(), token.size() / 2);
   } else {
     data.numbers.push_back(number);
   }
@@ -203,26 +205,28 @@ std::optional<EncodedTemplates> encode(Strings values, const TemplateRules& rule
       std::min<std::size_t>(kTemplatesMax - 1, values.size() / kRowsPerTemplateMin + 4);
   Builder builder(rules, siblings, templates_max);
   for (std::size_t row = 0; row < values.size(); ++row) {
+    prefetch_text(values, row);
     if (!builder.add(values[row], row)) return std::nullopt;
   }
   return builder.encode(inner_dictionary, compression);
 }
 
-// Whether a part of the strings gets clearly smaller: templates take longer to read than blocks.
-bool pays(Strings values, const TemplateRules& rules, const Siblings& siblings,
-          bool inner_dictionary, Compression compression) {
-  const std::size_t begin = (values.size() - std::min(values.size(), kSampleRows)) / 2;
-  const Strings sample = values.subspan(begin, std::min(values.size(), kSampleRows));
+// Of a part of the strings, if it gets clearly smaller: templates take longer to read than blocks.
+std::optional<EncodedTemplates> encode_sample(Strings values, std::size_t sample_rows,
+                                              const TemplateRules& rules, const Siblings& siblings,
+                                              bool inner_dictionary, Compression compression) {
+  const std::size_t begin = (values.size() - sample_rows) / 2;
+  const Strings sample = values.subspan(begin, sample_rows);
   std::vector<std::uint32_t> rows;
   for (std::size_t i = 0; i < sample.size(); ++i) {
     rows.push_back(static_cast<std::uint32_t>(siblings.row(begin + i)));
   }
-  const auto templates =
-      encode(sample, rules, {siblings.columns, rows}, inner_dictionary, compression);
-  if (!templates) return false;
+  auto templates = encode(sample, rules, {siblings.columns, rows}, inner_dictionary, compression);
+  if (!templates) return std::nullopt;
   std::string blocks;
   put_text_blocks(sample, compression, blocks);
-  return templates->bytes.size() < blocks.size() / 10 * 9;
+  if (templates->bytes.size() >= blocks.size() / 10 * 9) return std::nullopt;
+  return templates;
 }
 
 }  // namespace
@@ -235,7 +239,12 @@ std::optional<EncodedTemplates> encode_templates(Strings values, const Siblings&
   for (const std::string_view value : values) text_bytes += value.size();
   if (text_bytes > kTextBytesMax) return std::nullopt;
   const TemplateRules rules = learn_rules(values, siblings);
-  if (!pays(values, rules, siblings, inner_dictionary, compression)) return std::nullopt;
+  constexpr std::size_t kSampleRowsMin = 256;
+  const std::size_t sample_rows = std::min(
+      values.size(),
+      std::clamp(kSampleBytes / (text_bytes / values.size() + 1), kSampleRowsMin, kSampleRows));
+  auto sample = encode_sample(values, sample_rows, rules, siblings, inner_dictionary, compression);
+  if (!sample || sample_rows == values.size()) return sample;
   return encode(values, rules, siblings, inner_dictionary, compression);
 }
 

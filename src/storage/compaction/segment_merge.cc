@@ -10,6 +10,9 @@
 namespace lynxdb::storage {
 namespace {
 
+// Row groups of very many columns end long before they have all their rows.
+constexpr std::size_t kLargeCells = std::size_t{2} << 20U;
+
 // Where the merge stands in one input. A row group is read when its first row may be next.
 struct Cursor {
   std::size_t input = 0;
@@ -68,10 +71,14 @@ class Merge {
   // Whether the row group, of which no row was given out, could be copied and was.
   Result<bool> copied(const Cursor& cursor) {
     const segment::RowGroup& group = group_of(cursor);
-    const bool is_alone = cursors_.empty() || cursors_.top().time_ns < group.time_min_ns;
-    if (!is_alone || !is_large(group.rows) || group.rows > row_group_rows_) return false;
+    Cursor last = cursor;
+    last.time_ns = group.time_min_ns;
+    const bool is_alone = cursors_.empty() || ComesLater()(cursors_.top(), last);
+    const bool is_wide = group.rows * group.columns.size() >= kLargeCells;
+    if (!is_alone || !(is_large(group.rows) || is_wide) || group.rows > row_group_rows_)
+      return false;
     const std::size_t before = uncut_rows_ % row_group_rows_;
-    if (before > 0 && !is_large(before)) {
+    if (before > 0 && !is_large(before) && !is_wide) {
       // Rows of a small row group, and this one: one of both, or two of half their size each.
       const bool is_one = before + group.rows <= row_group_rows_;
       cut_at_ =
