@@ -19,8 +19,10 @@ constexpr std::size_t kReadBytes = std::size_t{256} << 10U;
 Result<std::optional<LineBatch>> LineBatches::next() {
   if (!traits_) TRY(learn_traits());
   LineBatch batch;
+  batch.body.reserve(last_bytes_ + last_bytes_ / 8);
   while (true) {
     const Taken taken = take_line(batch);
+    last_bytes_ = batch.body.size();
     if (taken == Taken::kBatchFull) return std::optional(dated(std::move(batch)));
     if (taken == Taken::kLine) continue;
     if (at_end_) break;

@@ -99,7 +99,8 @@ class LineBatches {
   std::size_t position_ = 0;  // Where the next line begins.
   std::size_t searched_ = 0;  // No line end before this.
   bool at_end_ = false;
-  bool passing_over_ = false;  // Within a line that is too long.
+  bool passing_over_ = false;   // Within a line that is too long.
+  std::size_t last_bytes_ = 0;  // Of the batch before: the next one is about as large.
   std::uint64_t line_number_ = 0;
   std::vector<std::uint64_t> too_long_;
 };

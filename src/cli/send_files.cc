@@ -11,6 +11,7 @@
 #include <cstring>
 #include <deque>
 #include <functional>
+#include <future>
 #include <map>
 #include <memory>
 #include <optional>
@@ -264,13 +265,22 @@ Result<> Ingest::send_file(const std::string& path) {
                        .open_again = std::move(open_again),
                        .written_ns = opened->written_ns(),
                        .name = path});
-  while (const std::optional<LineBatch> batch = TRY(batches.next())) {
+  // The next batch of a file is read while the server stores this one. That of a pipe may take
+  // hours, and a converter tells of its lines as it reads them.
+  const bool reads_ahead = file.size() > 0 && !convert_;
+  for (std::optional<LineBatch> batch = TRY(batches.next()); batch;) {
     if (batch->is_last) journal.add_end(batch->numbers.back());
-    const BatchSender::Outcome outcome = TRY(sender_.send(*batch));
-    count(outcome, path_);
-    count_too_long(batches.take_too_long(), path_);
+    const std::vector<std::uint64_t> too_long = batches.take_too_long();
+    const std::uint64_t bytes = bytes_before + input->input_bytes();
+    auto sent = std::async(reads_ahead ? std::launch::async : std::launch::deferred,
+                           [&] { return sender_.send(*batch); });
+    Result<std::optional<LineBatch>> next = std::optional<LineBatch>();
+    if (reads_ahead) next = batches.next();
+    count(TRY(sent.get()), path_);
+    count_too_long(too_long, path_);
     committed_line_ = batch->numbers.back();
-    bytes_.store(bytes_before + input->input_bytes());
+    bytes_.store(bytes);
+    batch = TRY(reads_ahead ? std::move(next) : batches.next());
   }
   count_too_long(batches.take_too_long(), path_);
   journal.release();

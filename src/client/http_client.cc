@@ -136,6 +136,7 @@ void set_connection(CURL* easy, const std::string& server, bool skip_verify) {
   set(easy, CURLOPT_TCP_NODELAY, 1L);
   set(easy, CURLOPT_TCP_KEEPALIVE, 1L);
   set(easy, CURLOPT_BUFFERSIZE, 256L << 10U);
+  set(easy, CURLOPT_UPLOAD_BUFFERSIZE, 256L << 10U);
   if (is_loopback(server)) set(easy, CURLOPT_PROXY, "");
   if (!skip_verify) return;
   set(easy, CURLOPT_SSL_VERIFYPEER, 0L);
