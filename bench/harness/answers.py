@@ -1,6 +1,7 @@
 """Whether LynxDB and a peer gave the same answer."""
 
 import math
+import re
 from typing import Any
 
 from .questions import Question
@@ -13,8 +14,7 @@ ESTIMATE_TOLERANCE = 0.03
 def same_cell(ours: Any, theirs: str, may_be_estimate: bool) -> bool:
     if isinstance(ours, (int, float)):
         return math.isclose(ours, float(theirs), rel_tol=ESTIMATE_TOLERANCE if may_be_estimate else 1e-9)
-    # ClickHouse escapes quotes in its tab-separated rows.
-    return bool(ours == theirs or ours == theirs.replace("\\'", "'"))
+    return bool(ours == re.sub(r"\\(.)", lambda escape: {"n": "\n", "t": "\t"}.get(escape[1], escape[1]), theirs))
 
 
 def agree(question: Question, ours: list[dict[str, Any]], theirs: list[list[str]]) -> bool:

@@ -73,8 +73,9 @@ def captured(name: str, field: str, before: str, value: str, after: str = "", co
     rows = f"(SELECT regexp_extract({field}, '{before}({value}){after}', 1) x FROM logs) WHERE x != ''"
     if count_distinct:
         return Question(name, f"{rex} | stats dc(x)", f"SELECT count(DISTINCT x) FROM {rows}")
+    order = "length(x), x" if value == "[0-9]+" else "x"  # LynxDB sorts digits as numbers.
     return Question(name, f"{rex} | where isnotnull(x) | stats count by x | sort -count, x | head 10",
-                    f"SELECT x, count(*) c FROM {rows} GROUP BY x ORDER BY c DESC, x LIMIT 10")
+                    f"SELECT x, count(*) c FROM {rows} GROUP BY x ORDER BY c DESC, {order} LIMIT 10")
 
 
 def regex(name: str, field: str, pattern: str) -> Question:

@@ -4,6 +4,7 @@ import http.client
 import json
 import socket
 import subprocess
+import tempfile
 import threading
 import time
 from collections.abc import Callable, Sequence
@@ -29,10 +30,12 @@ class Server:
         self._connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=600)
 
     def __enter__(self) -> "Server":
-        self.process = subprocess.Popen(self._command, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL)
+        self._log = tempfile.TemporaryFile("w+")
+        self.process = subprocess.Popen(self._command, stdin=subprocess.DEVNULL, stdout=self._log, stderr=self._log)
         while not self._is_up():
             if self.process.poll() is not None:
-                raise RuntimeError("the server ended at its start")
+                self._log.seek(0)
+                raise RuntimeError(f"the server ended at its start: {self._log.read()}")
             time.sleep(0.01)
         return self
 
@@ -40,6 +43,7 @@ class Server:
         self._connection.close()
         self.process.terminate()
         self.process.wait()
+        self._log.close()
 
     def _is_up(self) -> bool:
         try:

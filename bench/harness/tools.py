@@ -16,6 +16,6 @@ def built(name: str, sources: list[Path], *libraries: str) -> Path:
     return program
 
 
-def release_binary() -> str:
-    done = subprocess.run([ROOT / "scripts" / "build"], check=True, stdout=subprocess.PIPE, text=True)
+def release_binary(*build_options: str) -> str:
+    done = subprocess.run([ROOT / "scripts" / "build", *build_options], check=True, stdout=subprocess.PIPE, text=True)
     return done.stdout.splitlines()[-1]

@@ -15,6 +15,7 @@
 #include <ctime>
 #include <functional>
 #include <string>
+#include <string_view>
 
 namespace {
 
@@ -50,6 +51,14 @@ void run_timed(const Run& run, int times) {
   run(true);
 }
 
+// With escapes, as ClickHouse prints it.
+void print_cell(std::string_view text) {
+  for (const char letter : text) {
+    if (letter == '\n' || letter == '\t' || letter == '\\' || letter == '\'') std::putchar('\\');
+    std::putchar(letter == '\n' ? 'n' : (letter == '\t' ? 't' : letter));
+  }
+}
+
 void run_duckdb(const char* path, const char* sql, int times) {
   struct Result {  // duckdb_result: opaque to us, 48 bytes in the C interface.
     std::uint64_t words[16] = {};
@@ -64,7 +73,11 @@ void run_duckdb(const char* path, const char* sql, int times) {
     fail("cannot connect");
   const auto run = [&](bool print) {
     Result result;
-    if (symbol<int(void*, const char*, Result*)>("duckdb_query")(connection, sql, &result) != 0)
+    // duckdb_value_varchar cannot print uuids and structs.
+    const std::string text =
+        print && times > 0 ? "SELECT COLUMNS(*)::VARCHAR FROM (" + std::string(sql) + ")" : sql;
+    if (symbol<int(void*, const char*, Result*)>("duckdb_query")(connection, text.c_str(),
+                                                                 &result) != 0)
       fail(symbol<const char*(Result*)>("duckdb_result_error")(&result));
     if (!print) return symbol<void(Result*)>("duckdb_destroy_result")(&result);
     const std::uint64_t rows = symbol<std::uint64_t(Result*)>("duckdb_row_count")(&result);
@@ -74,7 +87,8 @@ void run_duckdb(const char* path, const char* sql, int times) {
     for (std::uint64_t row = 0; row < rows; ++row) {
       for (std::uint64_t column = 0; column < columns; ++column) {
         char* text = value(&result, column, row);
-        std::printf("%s%s", column == 0 ? "" : "\t", text != nullptr ? text : "");
+        if (column > 0) std::putchar('\t');
+        print_cell(text != nullptr ? text : "");
         release(text);
       }
       std::putchar('\n');
