@@ -1,14 +1,16 @@
 # Rows put into groups and computed per group, within memory or on disk. keys/: what rows are grouped by,
 # numbered; aggregates/: what is computed of them, one file each. Neither includes what is above it.
 lynxdb_module(groups
-  SOURCES aggregation.cc aggregation_groups.cc aggregation_partitions.cc aggregation_rows.cc compile_spec.cc
+  SOURCES aggregation.cc aggregation_gather.cc aggregation_groups.cc aggregation_partitions.cc aggregation_rows.cc
+          compile_spec.cc first_groups.cc group_rows.cc shared_groups.cc
           aggregates/aggregate.cc aggregates/chronological.cc aggregates/count.cc aggregates/distinct.cc
-          aggregates/exact_sum.cc aggregates/hyperloglog.cc aggregates/list.cc aggregates/min_max.cc
+          aggregates/distinct_hashes.cc aggregates/exact_sum.cc aggregates/hyperloglog.cc aggregates/list.cc aggregates/min_max.cc
           aggregates/percentile.cc aggregates/positional.cc aggregates/quantile_sketch.cc aggregates/range.cc
           aggregates/scalar_store.cc aggregates/states_base.cc aggregates/sum.cc aggregates/value_counts.cc
           aggregates/values.cc aggregates/variance.cc
-          keys/byte_codec.cc keys/group_table.cc keys/group_table_interner.cc keys/group_table_order.cc
-          keys/group_table_texts.cc keys/key_encoder.cc keys/key_table.cc
+          keys/byte_codec.cc keys/group_table.cc keys/group_table_columns.cc keys/group_table_interner.cc
+          keys/group_table_order.cc keys/group_table_texts.cc keys/key_encoder.cc keys/key_table.cc keys/pair_table.cc
+          keys/value_hash.cc keys/word_table.cc
   TESTS   aggregates/exact_sum_test.cc aggregates/sketches_test.cc keys/group_table_test.cc keys/key_encoder_test.cc
   DEPS    base event spl2 execution expression)
 

@@ -1,8 +1,11 @@
 #include "groups/aggregation.h"
 
+#include <algorithm>
+
 #include "base/hash.h"
 #include "execution/expression_memory.h"
 #include "groups/aggregation_impl.h"
+#include "groups/shared_groups.h"
 
 namespace lynxdb::query {
 
@@ -25,17 +28,30 @@ Result<> append_block(std::unique_ptr<SpillFile>& file, std::string& block, Spil
 
 }  // namespace
 
+Result<> append_groups(const GroupSet& groups, std::unique_ptr<SpillFile>& file,
+                       Execution& execution) {
+  std::string block;
+  for (std::uint32_t group = 0; group < groups.size(); ++group) {
+    groups.encode(group, block);
+    if (block.size() < kBlockBytes && group + 1 < groups.size()) continue;
+    TRY(execution.cancellation.check());
+    const auto written = append_block(file, block, execution.spill);
+    if (!written) return Error(written.error()).in(groups.spec().command);
+  }
+  return {};
+}
+
 // --- GroupFiles ----------------------------------------------------------------------------------
 
 GroupFiles::GroupFiles(Execution& execution, const AggregationSpec& spec, unsigned splits)
     : execution_(execution), command_(spec.command), splits_(splits) {
-  files_.resize(spec.keys.empty() ? 1 : splits == 0 ? kSpillPartitions : kSplitPartitions);
+  files_.resize(spec.keys.empty() ? 1 : splits == 0 ? kGroupPartitions : kSplitPartitions);
 }
 
 std::size_t GroupFiles::partition_of(const GroupTable& table, std::uint32_t group) const {
   if (files_.size() == 1) return 0;
-  const std::uint64_t hash = table.sort_hash(group);
-  return (splits_ == 0 ? hash : base::mix64(hash + splits_)) % files_.size();
+  const std::uint64_t hash = table.hash(group);
+  return splits_ == 0 ? group_partition(hash) : base::mix64(hash + splits_) % files_.size();
 }
 
 Result<> GroupFiles::add(const GroupSet& groups) {
@@ -83,9 +99,36 @@ Result<> PartialAggregation::Impl::spill() {
   return {};
 }
 
+Result<> PartialAggregation::Impl::share(SharedGroups& with) {
+  TRY(with.merge(*groups));
+  groups = std::make_unique<GroupSet>(spec);
+  memory.clear();
+  return {};
+}
+
+Result<> PartialAggregation::Impl::add(const event::EventBatch& batch) {
+  GroupRows rows(*spec, batch);
+  std::size_t done = 0;
+  while (done < rows.size && !(shared && shared->wants(*groups, own_rows))) {
+    const std::size_t sample = shared ? shared->limits().sample_rows : 0;
+    const std::size_t count =
+        std::min(rows.size - done, own_rows < sample ? sample - own_rows : rows.size);
+    groups->add(rows, done, done + count);
+    done += count;
+    own_rows += count;
+  }
+  if (done == rows.size) return {};
+  // Groups that were left half made must not be read.
+  TRY(execution.cancellation.check());
+  if (groups->size() > 0) TRY(share(*shared));
+  return shared->add(std::move(rows), done);
+}
+
 PartialAggregation::PartialAggregation(std::shared_ptr<const AggregationSpec> spec,
-                                       Execution& execution)
-    : impl_(std::make_unique<Impl>(std::move(spec), execution)) {}
+                                       Execution& execution, std::shared_ptr<SharedGroups> shared)
+    : impl_(std::make_unique<Impl>(std::move(spec), execution)) {
+  impl_->shared = std::move(shared);
+}
 
 PartialAggregation::~PartialAggregation() = default;
 
@@ -94,9 +137,9 @@ Result<> PartialAggregation::consume(const event::EventBatch& batch) {
   if (batch.rows() == 0) return {};
   ExpressionMemory made(impl_->execution);
   if (!impl_->spec->prepare)
-    impl_->groups->add(batch);
+    TRY(impl_->add(batch));
   else
-    for (const event::EventBatch& rows : impl_->spec->prepare(batch)) impl_->groups->add(rows);
+    for (const event::EventBatch& rows : impl_->spec->prepare(batch)) TRY(impl_->add(rows));
   TRY(made.check(impl_->spec->command));
   return impl_->settle();
 }
@@ -105,6 +148,15 @@ Result<> PartialAggregation::merge_encoded(std::string_view groups) {
   TRY(impl_->execution.cancellation.check());
   TRY(impl_->groups->merge_encoded(groups));
   return impl_->settle();
+}
+
+AggregationParts make_parts(const std::shared_ptr<const AggregationSpec>& spec,
+                            Execution& execution, std::size_t workers) {
+  const std::shared_ptr<SharedGroups> shared = SharedGroups::make(spec, execution, workers);
+  AggregationParts parts;
+  for (std::size_t i = 0; i < workers; ++i)
+    parts.push_back(std::make_unique<PartialAggregation>(spec, execution, shared));
+  return parts;
 }
 
 }  // namespace lynxdb::query

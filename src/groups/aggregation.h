@@ -39,16 +39,21 @@ struct AggregationSpec {
   // The first keys come in an order in which equal texts are neighbours (numbers by value, else by
   // text), whatever their types; the others as usual.
   std::size_t keys_by_text = 0;
-  // Permission, not duty.
+  // Permissions, not duties.
   std::optional<FirstRows> first_rows{};
+  bool any_order = false;  // Rows need not be sorted.
   // If set, it makes the rows that are grouped out of those that come. Thread-safe.
   std::function<std::vector<event::EventBatch>(const event::EventBatch&)> prepare{};
 };
 
+class SharedGroups;  // shared_groups.h
+
 // One worker's share of a group-by: consumes batches, spills within the budget. Not thread-safe.
 class PartialAggregation {
  public:
-  PartialAggregation(std::shared_ptr<const AggregationSpec> spec, Execution& execution);
+  // `shared`, if given, takes the groups over when they become many.
+  PartialAggregation(std::shared_ptr<const AggregationSpec> spec, Execution& execution,
+                     std::shared_ptr<SharedGroups> shared = nullptr);
   ~PartialAggregation();
   Result<> consume(const event::EventBatch& batch);
   // Adds groups as encode_groups() wrote them, of an equal spec. Takes any bytes. Errors:
@@ -64,8 +69,13 @@ class PartialAggregation {
 
 using AggregationParts = std::vector<std::unique_ptr<PartialAggregation>>;
 
+// Shares for that many workers, which keep their groups together when these become many.
+AggregationParts make_parts(const std::shared_ptr<const AggregationSpec>& spec,
+                            Execution& execution, std::size_t workers);
+
 // Merges the workers' shares and gives rows: key columns in order, then aggregates; sorted
-// ascending by the keys; without keys exactly one row. Columns are `named`, batches are ordered().
+// ascending by the keys, unless any_order; without keys exactly one row. Columns are `named`,
+// batches are ordered().
 OperatorPtr merge_aggregation(std::shared_ptr<const AggregationSpec> spec,
                               std::vector<std::unique_ptr<PartialAggregation>> parts,
                               Execution& execution);

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "groups/aggregation.h"
+#include "groups/group_rows.h"
 #include "groups/keys/group_table.h"
 
 namespace lynxdb::query {
@@ -21,6 +22,8 @@ class GroupSet {
 
   // Adds the rows of a batch; some are left out once interrupted().
   void add(const event::EventBatch& batch);
+  // The same of rows [begin, end).
+  void add(const GroupRows& rows, std::size_t begin, std::size_t end);
   // With `execution` large states are merged side by side, on its threads. Leaves anything once
   // interrupted().
   void merge(const GroupSet& other, Execution* execution = nullptr);
@@ -40,22 +43,18 @@ class GroupSet {
   std::vector<std::uint32_t> groups_of(const event::EventBatch& batch);
   // The keys of that group, for each row; no lists.
   std::vector<event::ColumnPtr> first_keys(const event::EventBatch& batch) const;
-  // The groups that AggregationSpec::first_rows asks for, or more; in no order.
-  std::vector<std::uint32_t> first_groups() const;
   // The rows of these groups: keys, then aggregates.
   event::EventBatch rows(std::span<const std::uint32_t> groups, Hints& hints) const;
   std::size_t memory_bytes() const;
 
  private:
-  std::vector<event::ColumnPtr> key_columns(const event::EventBatch& batch) const;
-  // Adds the rows of groups_. Some are left out once interrupted().
+  // Adds the rows of groups_, from origin.first on. Some are left out once interrupted().
   void update(AggregateStates& states, const event::Column* argument, RowOrigin origin) const;
 
   std::shared_ptr<const AggregationSpec> spec_;
   GroupTable table_;
   std::vector<std::unique_ptr<AggregateStates>> states_;
   std::vector<std::uint32_t> groups_;  // Scratch of add.
-  bool needs_time_ = false;
 };
 
 }  // namespace lynxdb::query

@@ -11,14 +11,30 @@
 
 namespace lynxdb::query {
 
-// Spilled groups lie in this many files, by a hash of their key: a group's shares from all workers
-// and all spills meet in one of them, which is then merged in memory. Keys that sort as equal meet
-// there, too. Without keys there is one group and one file.
-inline constexpr std::size_t kSpillPartitions = 64;
-// A file whose groups do not fit in memory is spread over this many, and so on: 64 * 16^4 parts.
+// Spilled or shared groups lie in this many partitions, by a hash of their key: a group's shares
+// from all workers and all spills meet in one of them, which is then merged in memory. Without keys
+// there is one group and one file.
+inline constexpr std::size_t kGroupPartitions = 32;
+// `hash`: of GroupTable. Its low bits are for the tables within a partition.
+inline std::size_t group_partition(std::uint64_t hash) {
+  return (hash >> 32U) * kGroupPartitions >> 32U;
+}
+// A file whose groups do not fit in memory is spread over this many, and so on: 32 * 16^4 parts.
 // Groups that do not fit then are few groups, or one, with huge states.
 inline constexpr std::size_t kSplitPartitions = 16;
 inline constexpr unsigned kSplitsMax = 4;
+
+// The groups of one partition: what is in memory and in all files together.
+struct GroupPartition {
+  std::unique_ptr<GroupSet> groups{};  // May be null.
+  base::MemoryReservation memory{};
+  std::vector<std::unique_ptr<SpillFile>> files{};  // Finished.
+  unsigned splits = 0;
+};
+
+// Writes all groups to `file`, which is made if it is null and there are any.
+Result<> append_groups(const GroupSet& groups, std::unique_ptr<SpillFile>& file,
+                       Execution& execution);
 
 // Where groups go that do not fit in memory.
 class GroupFiles {
@@ -53,12 +69,17 @@ struct PartialAggregation::Impl {
   Result<> settle();
   // Writes all groups to the files and starts afresh.
   Result<> spill();
+  Result<> add(const event::EventBatch& batch);
+  // Hands all groups in memory over and starts afresh.
+  Result<> share(SharedGroups& with);
 
   std::shared_ptr<const AggregationSpec> spec;
   Execution& execution;
   std::unique_ptr<GroupSet> groups;
   base::MemoryReservation memory;
-  std::unique_ptr<GroupFiles> files;  // Null until the first spill.
+  std::unique_ptr<GroupFiles> files;     // Null until the first spill.
+  std::shared_ptr<SharedGroups> shared;  // May be null.
+  std::size_t own_rows = 0;              // Added to `groups`.
 };
 
 }  // namespace lynxdb::query

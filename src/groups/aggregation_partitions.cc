@@ -6,6 +6,7 @@
 
 #include "execution/budget_error.h"
 #include "execution/expression_memory.h"
+#include "groups/shared_groups.h"
 
 namespace lynxdb::query {
 
@@ -19,13 +20,18 @@ MergedGroups::MergedGroups(std::shared_ptr<const AggregationSpec> spec,
 
 Result<> MergedGroups::prepare() {
   if (std::exchange(prepared_, true)) return {};
-  spilled_ = std::any_of(parts_.begin(), parts_.end(),
-                         [](const auto& part) { return part->impl().spilled(); });
-  if (!spilled_) TRY(merge_in_memory());
-  if (!spilled_) return {};
+  std::shared_ptr<SharedGroups> shared;
+  for (const auto& part : parts_) {
+    if (part->impl().shared && part->impl().shared->is_used()) shared = part->impl().shared;
+    partitioned_ = partitioned_ || shared || part->impl().spilled();
+  }
+  if (shared) TRY(merge_in(*shared));
+  if (!partitioned_) TRY(merge_in_memory());
+  if (!partitioned_) return {};
 
   for (const auto& part : parts_) {
-    TRY(part->impl().spill());
+    if (!shared) TRY(part->impl().spill());
+    if (!part->impl().spilled()) continue;
     std::vector<std::unique_ptr<SpillFile>> files = TRY(part->impl().files->finish());
     partitions_.resize(files.size());
     for (std::size_t p = 0; p < files.size(); ++p)
@@ -35,7 +41,47 @@ Result<> MergedGroups::prepare() {
   return {};
 }
 
-// Adds up the shares in the first one; gives up (spilled_) when they do not fit together.
+// All that the parts have in memory, also where they shared with others.
+Result<> MergedGroups::merge_in(SharedGroups& shared) {
+  partitions_.resize(kGroupPartitions);
+  const auto take_files = [&](std::vector<GroupPartition>& taken, std::size_t p) {
+    std::ranges::move(taken[p].files, std::back_inserter(partitions_[p].files));
+  };
+  for (const auto& part : parts_) {
+    TRY(part->impl().share(shared));
+    SharedGroups* const other = part->impl().shared.get();
+    if (other == nullptr || other == &shared || !other->is_used()) continue;
+    std::vector<GroupPartition> taken = TRY(other->finish());
+    for (std::size_t p = 0; p < kGroupPartitions; ++p) {
+      if (taken[p].groups) TRY(shared.merge(*taken[p].groups));
+      take_files(taken, p);
+      taken[p] = {};
+    }
+  }
+  std::vector<GroupPartition> taken = TRY(shared.finish());
+  for (std::size_t p = 0; p < kGroupPartitions; ++p) {
+    partitions_[p].groups = std::move(taken[p].groups);
+    partitions_[p].memory = std::move(taken[p].memory);
+    take_files(taken, p);
+  }
+  return {};
+}
+
+Result<> MergedGroups::spill_partitions() {
+  for (GroupPartition& partition : partitions_) {
+    if (!partition.groups) continue;
+    std::unique_ptr<SpillFile> file;
+    TRY(append_groups(*partition.groups, file, execution_));
+    partition.groups.reset();
+    partition.memory.clear();
+    if (!file) continue;
+    TRY(file->finish());
+    partition.files.push_back(std::move(file));
+  }
+  return {};
+}
+
+// Adds up the shares in the first one; gives up (partitioned_) when they do not fit together.
 Result<> MergedGroups::merge_in_memory() {
   while (parts_.size() > 1) {
     TRY(execution_.cancellation.check());
@@ -46,7 +92,7 @@ Result<> MergedGroups::merge_in_memory() {
     parts_.pop_back();
     TRY(first.settle());
     if (first.spilled()) {
-      spilled_ = true;
+      partitioned_ = true;
       return {};
     }
   }
@@ -61,27 +107,30 @@ Result<> MergedGroups::merge_in_memory() {
 }
 
 Result<const GroupSet*> MergedGroups::load(std::size_t partition) {
-  if (!spilled_ || loaded_ == partition) return groups_.get();
+  if (!partitioned_ || loaded_ == partition) return groups_.get();
+  if (partitions_[partition].files.empty() && partitions_[partition].groups)
+    return partitions_[partition].groups.get();
+  if (!partitions_[partition].files.empty()) TRY(spill_partitions());
   while (!TRY(read_or_split(partition)));
   loaded_ = partition;
   return groups_.get();
 }
 
 void MergedGroups::unload() {
-  if (!spilled_) return;
+  if (!partitioned_) return;
   loaded_.reset();
   groups_.reset();
   memory_.clear();
 }
 
 void MergedGroups::drop(std::size_t partition) {
-  if (spilled_) partitions_[partition].files.clear();
+  if (partitioned_) partitions_[partition] = {};
 }
 
 Result<bool> MergedGroups::read_or_split(std::size_t partition) {
   loaded_.reset();
   groups_ = std::make_unique<GroupSet>(spec_);
-  const Partition& shares = partitions_[partition];
+  const GroupPartition& shares = partitions_[partition];
   for (std::size_t i = 0; i < shares.files.size(); ++i) {
     TRY(shares.files[i]->rewind());
     while (const std::optional<std::string> block = TRY(shares.files[i]->next_bytes())) {
@@ -97,7 +146,7 @@ Result<bool> MergedGroups::read_or_split(std::size_t partition) {
 
 // The groups in memory hold the files before `file`, and that one up to where it stands.
 Result<> MergedGroups::split(std::size_t partition, std::size_t file) {
-  Partition whole = std::move(partitions_[partition]);
+  GroupPartition whole = std::move(partitions_[partition]);
   if (groups_->size() < 2 || whole.splits == kSplitsMax)
     return out_of_memory(execution_.memory, spec_->command);
   GroupFiles parts(execution_, *spec_, whole.splits + 1);
@@ -120,10 +169,10 @@ Result<> MergedGroups::split(std::size_t partition, std::size_t file) {
   }
   TRY(write());
 
-  std::vector<Partition> split_up;
+  std::vector<GroupPartition> split_up;
   for (std::unique_ptr<SpillFile>& part : TRY(parts.finish())) {
     if (!part) continue;
-    split_up.push_back({.files = {}, .splits = whole.splits + 1});
+    split_up.push_back({.splits = whole.splits + 1});
     split_up.back().files.push_back(std::move(part));
   }
   const auto place =

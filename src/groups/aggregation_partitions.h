@@ -1,5 +1,5 @@
-// The workers' shares put together, partition by partition: one partition when all groups are in
-// memory, else those of the spill files.
+// The workers' shares put together, partition by partition: one partition when the groups are few,
+// else those of the shared groups and the spill files.
 #pragma once
 
 #include <memory>
@@ -18,27 +18,32 @@ class MergedGroups {
 
   // Call it first; more calls do nothing. Errors: kOutOfBudget, kIo, kCancelled...
   Result<> prepare();
+  // For rows: leaves out groups that AggregationSpec::first_rows does not need, and makes one
+  // partition of all, as far as memory allows. Errors: as prepare().
+  Result<> gather();
   // May become more when a partition is loaded for the first time.
-  std::size_t partitions() const { return spilled_ ? partitions_.size() : 1; }
-  // The groups of one partition, complete: no other partition has one of them, or one that sorts as
-  // equal. Valid until the next call. Partitions may be read several times. One that does not fit
+  std::size_t partitions() const { return partitioned_ ? partitions_.size() : 1; }
+  // The groups of one partition, complete: no other partition has one of them.
+  // Valid until the next call. Partitions may be read several times. One that does not fit
   // in memory is split: its first part takes its place, the others follow.
   Result<const GroupSet*> load(std::size_t partition);
   // Forgets the loaded groups, to make room.
   void unload();
-  // A partition that nobody will load again gives its files back.
+  // A partition that nobody will load again gives its memory and files back.
   void drop(std::size_t partition);
 
   const AggregationSpec& spec() const { return *spec_; }
   Execution& execution() { return execution_; }
 
  private:
-  struct Partition {
-    std::vector<std::unique_ptr<SpillFile>> files;  // One share each.
-    unsigned splits = 0;
-  };
-
   Result<> merge_in_memory();
+  Result<> merge_in(SharedGroups& shared);
+  // Moves what partitions have in memory to their files.
+  Result<> spill_partitions();
+  Result<> keep_first_groups();
+  // False, with nothing done, when that saves little or needs too much memory. Thread-safe.
+  Result<bool> keep_first_groups(GroupPartition& partition);
+  Result<> unite();
   // Whether the groups of the partition fit in memory; splits it if not.
   Result<bool> read_or_split(std::size_t partition);
   Result<> split(std::size_t partition, std::size_t file);
@@ -49,8 +54,8 @@ class MergedGroups {
   std::vector<std::unique_ptr<PartialAggregation>> parts_;
   Execution& execution_;
   bool prepared_ = false;
-  bool spilled_ = false;
-  std::vector<Partition> partitions_;  // When spilled.
+  bool partitioned_ = false;
+  std::vector<GroupPartition> partitions_;  // When partitioned.
   std::optional<std::size_t> loaded_;
   std::unique_ptr<GroupSet> groups_;
   base::MemoryReservation memory_;

@@ -1,12 +1,14 @@
 // Merged groups as rows, ascending by key; only the first ones where no others are used.
 #include <algorithm>
 #include <cstdint>
+#include <numeric>
 #include <optional>
 #include <span>
 #include <vector>
 
 #include "execution/expression_memory.h"
 #include "groups/aggregation_partitions.h"
+#include "groups/first_groups.h"
 
 namespace lynxdb::query {
 
@@ -89,6 +91,7 @@ class SortedRows final : public Operator {
   Result<> start() {
     started_ = true;
     TRY(groups_->prepare());
+    TRY(groups_->gather());
     const ExpressionMemory scope(groups_->execution());  // For interrupted().
     if (groups_->partitions() == 1) {
       only_ = TRY(groups_->load(0));
@@ -109,7 +112,7 @@ class SortedRows final : public Operator {
   }
 
   static std::vector<std::uint32_t> sorted(const GroupSet& groups) {
-    return groups.table().sorted(groups.first_groups(), groups.spec().keys_by_text);
+    return groups.table().sorted(first_groups(groups), groups.spec().keys_by_text);
   }
 
   // Rows from `begin` on of the groups in this order. Batch by batch: nobody waits for all of them
@@ -131,7 +134,7 @@ class SortedRows final : public Operator {
   }
 
   std::size_t block_bytes() const {
-    return std::clamp(groups_->execution().memory.limit_bytes() / (8 * kSpillPartitions),
+    return std::clamp(groups_->execution().memory.limit_bytes() / (16 * kGroupPartitions),
                       kRunBlockBytesMin, kRunBlockBytesMax);
   }
 
@@ -196,6 +199,35 @@ class SortedRows final : public Operator {
   std::vector<SortedRun> runs_;
 };
 
+// Partition by partition, as the groups lie there.
+class UnsortedRows final : public Operator {
+ public:
+  explicit UnsortedRows(std::unique_ptr<MergedGroups> groups) : groups_(std::move(groups)) {}
+
+  Result<std::optional<EventBatch>> next() override {
+    TRY(groups_->prepare());
+    for (; partition_ < groups_->partitions(); begin_ = 0, groups_->drop(partition_++)) {
+      const GroupSet& groups = *TRY(groups_->load(partition_));
+      if (begin_ == groups.size()) continue;
+      std::vector<std::uint32_t> some(std::min(kBatchRows, groups.size() - begin_));
+      std::iota(some.begin(), some.end(), static_cast<std::uint32_t>(begin_));
+      begin_ += some.size();
+      const ExpressionMemory scope(groups_->execution());  // For interrupted().
+      EventBatch batch = groups.rows(some, groups_->execution().hints);
+      TRY(groups_->execution().cancellation.check());
+      batch.set_sequence(sequence_++);
+      return std::optional(std::move(batch));
+    }
+    return std::optional<EventBatch>();
+  }
+
+ private:
+  std::unique_ptr<MergedGroups> groups_;
+  std::size_t partition_ = 0;
+  std::size_t begin_ = 0;
+  std::uint64_t sequence_ = 0;
+};
+
 }  // namespace
 
 OperatorPtr sorted_rows(std::unique_ptr<MergedGroups> groups) {
@@ -205,7 +237,9 @@ OperatorPtr sorted_rows(std::unique_ptr<MergedGroups> groups) {
 OperatorPtr merge_aggregation(std::shared_ptr<const AggregationSpec> spec,
                               std::vector<std::unique_ptr<PartialAggregation>> parts,
                               Execution& execution) {
-  return sorted_rows(std::make_unique<MergedGroups>(std::move(spec), std::move(parts), execution));
+  auto groups = std::make_unique<MergedGroups>(std::move(spec), std::move(parts), execution);
+  if (groups->spec().any_order) return std::make_unique<UnsortedRows>(std::move(groups));
+  return sorted_rows(std::move(groups));
 }
 
 }  // namespace lynxdb::query

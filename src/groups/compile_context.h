@@ -22,6 +22,7 @@ struct CompileContext {
   bool newest_first = false;
   // Of the command's rows, as the commands behind it use them.
   std::optional<FirstRows> first_rows{};
+  bool any_order = false;
   // The command in the query's text, for mistakes that only its rows show.
   base::TextSpan command_span{};
 };

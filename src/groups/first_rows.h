@@ -3,14 +3,18 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 namespace lynxdb::query {
 
-// Only the first `count` rows by the order of one column will be used: rows that stand behind that
-// many others may be left out. Those that stand level with the last one may not.
+// Only the first `count` rows of a stable sort by `order` will be used: rows that stand behind that
+// many others may be left out.
 struct FirstRows {
-  std::string column;
-  bool descending = false;
+  struct By {
+    std::string column;  // Empty: something that the group-by cannot know.
+    bool descending = false;
+  };
+  std::vector<By> order;
   std::uint64_t count = 0;
 };
 

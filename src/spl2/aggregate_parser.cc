@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <unordered_set>
 #include <utility>
 
@@ -121,6 +122,13 @@ bool parse_aggregate(Context& context, Aggregate& aggregate, const Aggregate* be
   aggregate.function = known->canonical;
   aggregate.percentile = known->percentile.value_or(0);
   aggregate.level = context.options.level;
+  if (name == "estdc") {
+    // Below that level dc estimates in the same way, and all nodes know it.
+    if (aggregate.level < base::FeatureLevel::kExactCounts)
+      aggregate.function = "dc";
+    else
+      context.needs = std::max(context.needs, base::FeatureLevel::kExactCounts);
+  }
   if (call_end == start) {
     if (name != "count")
       return context.fail(cursor.span_from(start),

@@ -121,7 +121,7 @@ class Chart {
   void pivot() {
     const std::string cells = name_cells();
     const bool counts = std::ranges::all_of(clause_.aggregates, [](const Aggregate& each) {
-      return each.function == "count" || each.function == "dc";
+      return each.function == "count" || each.function == "dc" || each.function == "estdc";
     });
     // fillnull makes empty cells 0, and must not do so with the key of the row of nulls.
     const bool hides_null = counts && x_ != "_time";

@@ -99,8 +99,8 @@ constexpr std::array<std::string_view, 19> kAggregates{
     "count",          "sum",        "avg",    "mean",     "min",    "max", "dc",
     "distinct_count", "values",     "list",   "stdev",    "stdevp", "var", "varp",
     "perc",           "percentile", "median", "earliest", "latest"};
-constexpr std::array<std::string_view, 5> kMoreAggregates{"first", "last", "mode", "range",
-                                                          "sumsq"};
+constexpr std::array<std::string_view, 6> kMoreAggregates{"first", "last",  "mode",
+                                                          "range", "sumsq", "estdc"};
 
 struct Missing {
   std::string_view name;
@@ -199,8 +199,7 @@ std::optional<AggregateName> find_aggregate(std::string_view name) {
   if (name == "count")
     return AggregateName{.canonical = "count", .percentile = {}, .arguments_min = 0};
   if (name == "mean") return AggregateName{.canonical = "avg", .percentile = {}};
-  if (name == "distinct_count" || name == "estdc")
-    return AggregateName{.canonical = "dc", .percentile = {}};
+  if (name == "distinct_count") return AggregateName{.canonical = "dc", .percentile = {}};
   if (name == "median") return AggregateName{.canonical = "perc", .percentile = 50};
   if (name == "perc" || name == "percentile")
     return AggregateName{

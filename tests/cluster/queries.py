@@ -239,6 +239,28 @@ def test_few_answers(binary):
         compare(alone, cluster.nodes[:2], QUERIES, "in segments and in memory")
 
 
+def test_distinct_counts(binary):
+    """Exact from feature level 6 on. Below it nodes send what those of older versions know."""
+    events = [{"timestamp": START + i, "host": f"web-{i % 30}", "user": f"user-{i % 39_989}"}
+              for i in range(45_000)]
+    for level in (5, NEWEST_FEATURE_LEVEL):
+        settings = ["partition_count: 12", f"feature_level_max: {level}"]
+        with c.Cluster(binary, cluster_settings=settings) as cluster:
+            cluster.start()
+            for node in cluster.nodes:
+                c.await_true(f"level {level}", lambda node=node: feature_level(node) == level)
+            ingest(cluster.nodes[0], events)
+
+            def counted():
+                status, whole = ask(cluster.nodes[1], "| stats dc(user), estdc(user)")
+                return whole if status == 200 else None
+            whole = c.await_true("distinct counts", counted)
+            [[exact, estimate]] = whole["data"]["rows"]
+            assert estimate != 39_989 and abs(estimate - 39_989) < 400, whole
+            assert exact == (estimate if level == 5 else 39_989), whole
+            assert ("are estimates" in json.dumps(whole["meta"])) == (level == 5), whole
+
+
 def test_lost_nodes(binary):
     """Nodes are killed while queries run and events are written and flushed: each answer is right,
     or there is none."""
@@ -395,6 +417,7 @@ def test_scripts(binary):
 
 if __name__ == "__main__":
     c.run_tests({
+        "distinct_counts": test_distinct_counts,
         "few_answers": test_few_answers,
         "partial_results": test_partial_results,
         "same_answers": test_same_answers,

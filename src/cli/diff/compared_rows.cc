@@ -232,7 +232,8 @@ class Comparison {
 };
 
 bool is_count(const spl2::Aggregate& aggregate) {
-  return aggregate.function == "count" || aggregate.function == "dc";
+  return aggregate.function == "count" || aggregate.function == "dc" ||
+         aggregate.function == "estdc";
 }
 
 template <typename T, typename... Kinds>

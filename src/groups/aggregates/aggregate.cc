@@ -26,6 +26,11 @@ StatesPtr make_count(const spl2::Aggregate& aggregate) {
   return make_count_states(aggregate.counts_condition ? CountWhat::kTrue : CountWhat::kValues);
 }
 
+StatesPtr make_dc(const spl2::Aggregate& aggregate) {
+  const bool is_exact = aggregate.level >= base::FeatureLevel::kExactCounts;
+  return make_dc_states(is_exact ? kExactDistinctMax : kGroupValuesMax, true);
+}
+
 template <StatesPtr (*kMake)()>
 StatesPtr plain(const spl2::Aggregate&) {
   return kMake();
@@ -50,7 +55,9 @@ constexpr std::array kFamilies = {
            [](const spl2::Aggregate& a) {
              return make_max_states(!has_level_3_rules(a), a.of_levels);
            }},
-    Family{"dc", plain<make_dc_states>, true},
+    Family{"dc", make_dc, true},
+    Family{"estdc", [](const spl2::Aggregate&) { return make_dc_states(kGroupValuesMax, false); },
+           true},
     Family{"values", plain<make_values_states>},
     Family{"list", plain<make_list_states>},
     Family{"stdev", variance<Variance::kStdev>},

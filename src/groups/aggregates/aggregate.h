@@ -29,7 +29,7 @@ struct RowOrigin {
 };
 
 // The states of one aggregate for many groups, numbered from 0. Belongs to one thread at a time.
-// All merges are exact but for dc and percentiles beyond 10,000 values of a group (HyperLogLog,
+// All merges are exact but for distinct counts and percentiles of large groups (HyperLogLog,
 // quantile sketch), and even these do not depend on how rows were cut into partials or in which
 // order partials are merged: the same rows give the same result on any number of threads and nodes.
 class AggregateStates {
@@ -44,12 +44,14 @@ class AggregateStates {
                       const RowOrigin& origin) = 0;
   // Group i of `other` is merged into group mapping[i]. `other` is of the same aggregate.
   virtual void merge(const AggregateStates& other, std::span<const std::uint32_t> mapping) = 0;
-  // The values of these groups, one row each; may add hints (values/list cut at 10,000).
+  // The values of these groups, one row each; may add hints (estimates, lists that are cut).
   virtual event::ColumnPtr finish(std::span<const std::uint32_t> groups, Hints& hints) const = 0;
   // The same of all groups.
   event::ColumnPtr finish(Hints& hints) const;
   // The result of one group so far (streamstats).
   virtual event::Value current(std::size_t group) const = 0;
+  // Says so if that result is an estimate which nobody asked for.
+  virtual void hint_at_estimate(std::size_t /*group*/, Hints& /*hints*/) const {}
 
   // Bytes of the states of groups [first, last), appended to `out`; decode appends them as new
   // groups.
@@ -72,7 +74,7 @@ class AggregateStates {
 // must be one of is_aggregate().
 std::unique_ptr<AggregateStates> make_states(const spl2::Aggregate& aggregate);
 
-// count and dc give 0 where others give null: cells that timechart fills.
+// count, dc and estdc give 0 where others give null: cells that timechart fills.
 bool counts(const spl2::Aggregate& aggregate);
 
 // Whether make_states knows the function, by its canonical name.
@@ -83,5 +85,7 @@ bool needs_time(const spl2::Aggregate& aggregate);
 
 // At most this many values per group are kept exactly or listed (docs/guide/aggregates.md).
 inline constexpr std::size_t kGroupValuesMax = 10'000;
+// dc counts this many exactly, from FeatureLevel::kExactCounts on.
+inline constexpr std::size_t kExactDistinctMax = 1'000'000;
 
 }  // namespace lynxdb::query

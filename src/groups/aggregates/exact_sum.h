@@ -117,8 +117,10 @@ inline bool ExactSum::to_fixed(double v, Int128& fixed) {
     return v == 0;
   }
   const std::uint64_t mantissa = (bits & 0xfffffffffffffULL) | 0x10000000000000ULL;
-  const Int128 magnitude = static_cast<Int128>(mantissa) << shift;
-  fixed = (bits >> 63U) != 0 ? -magnitude : magnitude;
+  // One multiplication is cheaper than a shift and a negation of 128 bits.
+  const std::int64_t sign = static_cast<std::int64_t>(bits) >> 63U;
+  fixed = static_cast<Int128>((static_cast<std::int64_t>(mantissa) ^ sign) - sign) *
+          (std::int64_t{1} << shift);
   return true;
 }
 

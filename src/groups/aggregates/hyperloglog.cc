@@ -1,7 +1,5 @@
 #include "groups/aggregates/hyperloglog.h"
 
-#include <algorithm>
-#include <array>
 #include <cmath>
 #include <limits>
 #include <numbers>
@@ -11,8 +9,6 @@
 namespace lynxdb::query {
 
 namespace {
-
-constexpr unsigned kRankMax = 64 - HyperLogLog::kPrecision + 1;
 
 // The two series of Ertl's estimator; both converge in a few dozen steps.
 double sigma(double x) {
@@ -44,17 +40,14 @@ double tau(double x) {
 }  // namespace
 
 void HyperLogLog::merge(const HyperLogLog& other) {
-  for (std::size_t i = 0; i < kRegisters; ++i)
-    registers_[i] = std::max(registers_[i], other.registers_[i]);
+  for (std::size_t i = 0; i < kRegisters; ++i) raise(i, other.registers_[i]);
 }
 
 std::uint64_t HyperLogLog::estimate() const {
-  std::array<std::uint32_t, kRankMax + 1> with_rank{};
-  for (const std::uint8_t rank : registers_) ++with_rank[rank];
   constexpr auto kCount = static_cast<double>(kRegisters);
-  double z = kCount * tau(1 - with_rank[kRankMax] / kCount);
-  for (unsigned rank = kRankMax - 1; rank >= 1; --rank) z = 0.5 * (z + with_rank[rank]);
-  z += kCount * sigma(with_rank[0] / kCount);
+  double z = kCount * tau(1 - with_rank_[kRankMax] / kCount);
+  for (unsigned rank = kRankMax - 1; rank >= 1; --rank) z = 0.5 * (z + with_rank_[rank]);
+  z += kCount * sigma(with_rank_[0] / kCount);
   return static_cast<std::uint64_t>(std::llround(kCount * kCount / (2 * std::numbers::ln2 * z)));
 }
 
@@ -65,8 +58,9 @@ void HyperLogLog::encode(std::string& out) const {
 Result<> HyperLogLog::decode(std::string_view& bytes) {
   if (bytes.size() < kRegisters) return corrupt_state();
   for (std::size_t i = 0; i < kRegisters; ++i) {
-    registers_[i] = static_cast<std::uint8_t>(bytes[i]);
-    if (registers_[i] > kRankMax) return corrupt_state();
+    const auto rank = static_cast<std::uint8_t>(bytes[i]);
+    if (rank > kRankMax) return corrupt_state();
+    raise(i, rank);
   }
   bytes.remove_prefix(kRegisters);
   return {};

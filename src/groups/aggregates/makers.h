@@ -24,7 +24,8 @@ StatesPtr make_min_states(bool of_levels);
 // where there is nothing else.
 StatesPtr make_max_states(bool text_counts, bool of_levels);
 StatesPtr make_range_states();
-StatesPtr make_dc_states();
+// Exact up to `exact_max` values of a group. With `hints` the user is told of estimates.
+StatesPtr make_dc_states(std::size_t exact_max, bool hints);
 StatesPtr make_values_states();
 StatesPtr make_mode_states();
 StatesPtr make_list_states();

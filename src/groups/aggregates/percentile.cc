@@ -1,5 +1,7 @@
 // perc: linear interpolation between ranks (n-1)*N/100; exact up to 10,000 values per group, then a
 // sketch (quantile_sketch.h).
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <cmath>
 
@@ -19,6 +21,14 @@ using event::Value;
 // that the cells of one group are visited many at a time while they are in the cache.
 class Distribution {
  public:
+  // False, with nothing done, where memory may grow.
+  bool add_in_place(double v) {
+    if (values_.size() >= std::min(values_.capacity(), sketch_ ? kBufferedMax : kGroupValuesMax))
+      return false;
+    values_.push_back(v);
+    return true;
+  }
+
   void add(double v) {
     values_.push_back(v);
     if (values_.size() > (sketch_ ? kBufferedMax : kGroupValuesMax)) [[unlikely]]
@@ -40,6 +50,11 @@ class Distribution {
     if (count == 0) return {};
     const double rank = static_cast<double>(count - 1) * p / 100;
     return Value::floating(sketch_ ? sketch_->at_rank(rank) : exact_at(rank));
+  }
+
+  double relative_error() const {
+    if (sketch_) flush();
+    return sketch_ ? sketch_->relative_error() : 0;
   }
 
   void encode(std::string& out) const {
@@ -68,7 +83,8 @@ class Distribution {
   static constexpr std::size_t kBufferedMax = 1024;
 
   double exact_at(double rank) const {
-    std::vector<double> values = values_;
+    if (values_.size() == 1) return values_[0];
+    std::vector<double>& values = values_;
     const auto below = static_cast<std::ptrdiff_t>(rank);
     std::nth_element(values.begin(), values.begin() + below, values.end());
     const double low = values[static_cast<std::size_t>(below)];
@@ -94,6 +110,13 @@ class Distribution {
   mutable std::unique_ptr<QuantileSketch> sketch_;
 };
 
+void hint_at_percentile_error(double relative_error, Hints& hints) {
+  if (relative_error == 0) return;
+  hints.add(fmt::format(
+      "percentiles of more than {} values are estimates, within {} % of the exact value",
+      kGroupValuesMax, std::ceil(relative_error * 1000) / 10));
+}
+
 class PercentileStates final : public ScalarStates {
  public:
   explicit PercentileStates(double percentile) : percentile_(percentile) {}
@@ -102,8 +125,11 @@ class PercentileStates final : public ScalarStates {
 
   void update(std::span<const std::uint32_t> groups, const event::Column* argument,
               const RowOrigin& origin) override {
+    const StatesAhead ahead(states_, groups);
     const auto add = [&](std::size_t i, auto v) {
+      ahead.at(i);
       Distribution& state = states_[groups[i]];
+      if (state.add_in_place(static_cast<double>(v) + 0.0)) return;
       const std::size_t before = state.heap_bytes();
       state.add(static_cast<double>(v) + 0.0);
       heap_bytes_ += state.heap_bytes() - before;
@@ -122,6 +148,18 @@ class PercentileStates final : public ScalarStates {
   }
 
   Value current(std::size_t group) const override { return states_[group].percentile(percentile_); }
+  void hint_at_estimate(std::size_t group, Hints& hints) const override {
+    hint_at_percentile_error(states_[group].relative_error(), hints);
+  }
+
+  using AggregateStates::finish;
+  event::ColumnPtr finish(std::span<const std::uint32_t> groups, Hints& hints) const override {
+    double error = 0;
+    for (const std::uint32_t group : groups)
+      error = std::max(error, states_[group].relative_error());
+    hint_at_percentile_error(error, hints);
+    return ScalarStates::finish(groups, hints);
+  }
 
   void encode(std::size_t group, std::string& out) const override { states_[group].encode(out); }
   Result<> decode_append(std::string_view& bytes) override {

@@ -130,6 +130,14 @@ double QuantileSketch::at_rank(double rank) const {
   return low;
 }
 
+double QuantileSketch::relative_error() const {
+  constexpr int kMantissaBits = 52;
+  if (shift_ == 0) return 0;
+  const int octaves_log2 = static_cast<int>(shift_) - kMantissaBits;
+  // There are 4096 octaves: no cell has more than two, from x to 4x.
+  return octaves_log2 > 0 ? 3 : std::ldexp(1.0, octaves_log2);
+}
+
 void QuantileSketch::encode(std::string& out) const {
   put_varint(shift_, out);
   put_varint(cells_, out);

@@ -12,8 +12,9 @@
 // double as HdrHistogram (G. Tene) has it. A t-digest (T. Dunning) is as small, but its result
 // depends on the order of merges.
 //
-// Error: values spread over d octaves (powers of two) have about kCellsMax / d cells per octave, so
-// a result is off by at most 0.04 * d % of its value before interpolation, far less after it.
+// Error: a result lies in the cell of the exact one, so relative_error() is the width of a cell.
+// With values in d octaves (powers of two) that is at most d / 1024: one bit finer, there were more
+// than kCellsMax cells.
 #pragma once
 
 #include <cstdint>
@@ -37,6 +38,8 @@ class QuantileSketch {
   std::uint64_t count() const { return count_; }
   // The value at `rank`, 0 <= rank <= count() - 1; between whole ranks linearly interpolated.
   double at_rank(double rank) const;
+  // The value at a whole rank is off by no more than this part of it; 0: exact.
+  double relative_error() const;
 
   void encode(std::string& out) const;
   Result<> decode(std::string_view& bytes);

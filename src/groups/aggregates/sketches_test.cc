@@ -4,6 +4,7 @@
 
 #include <cmath>
 #include <random>
+#include <set>
 
 #include "base/hash.h"
 #include "groups/aggregates/hyperloglog.h"
@@ -85,9 +86,38 @@ TEST(QuantileSketch, IsCloseInValueAndRank) {
   }
 }
 
+// What docs/guide/aggregates.md promises.
+TEST(QuantileSketch, IsWithinItsStatedErrorWhichIsAThousandthForEachOctave) {
+  constexpr std::size_t kCount = 20'000;
+  for (const auto& [name, draw] : distributions()) {
+    SCOPED_TRACE(name);
+    std::mt19937_64 random(2);
+    QuantileSketch sketch;
+    std::vector<double> values;
+    std::set<std::pair<bool, int>> octaves;
+    for (std::size_t i = 0; i < kCount; ++i) {
+      values.push_back(draw(random));
+      sketch.add(values.back());
+      if (values.back() != 0) octaves.emplace(values.back() < 0, std::ilogb(values.back()));
+    }
+    std::sort(values.begin(), values.end());
+    EXPECT_LE(sketch.relative_error(), 0.001 * static_cast<double>(octaves.size()));
+    for (std::size_t below = 0; below + 1 < kCount; below += 555) {
+      const double exact = values[below] + (values[below + 1] - values[below]) * 0.25;
+      const double size = values[below] * values[below + 1] >= 0
+                              ? std::fabs(exact)
+                              : std::max(-values[below], values[below + 1]);
+      EXPECT_LE(std::fabs(sketch.at_rank(static_cast<double>(below) + 0.25) - exact),
+                (sketch.relative_error() + 1e-15) * size)
+          << below;
+    }
+  }
+}
+
 TEST(QuantileSketch, IsExactWithFewDistinctValues) {
   QuantileSketch sketch;
   for (int i = 0; i < 100'000; ++i) sketch.add(i % 1000);
+  EXPECT_EQ(sketch.relative_error(), 0);
   EXPECT_EQ(sketch.at_rank(0), 0);
   EXPECT_EQ(sketch.at_rank(99'999), 999);
   EXPECT_EQ(sketch.at_rank(49'999.5), 499.5);

@@ -10,7 +10,7 @@ namespace lynxdb::query {
 
 // The int whose text form is exactly `text` ("42", "-7"; not "042", "+1", "-0", "4.0").
 inline std::optional<std::int64_t> canonical_int(std::string_view text) {
-  if (text.empty() || text.size() > 20) return std::nullopt;
+  if (text.empty() || text.size() > 20 || text.front() > '9') return std::nullopt;
   const bool negative = text.front() == '-';
   if (negative) text.remove_prefix(1);
   if (text.empty() || text.size() > 19) return std::nullopt;

@@ -1,10 +1,11 @@
 #include "groups/keys/group_table.h"
 
-#include <bit>
+#include <algorithm>
 
 #include "execution/expression_memory.h"
 #include "execution/interrupted.h"
 #include "groups/keys/byte_codec.h"
+#include "groups/keys/value_hash.h"
 
 namespace lynxdb::query {
 
@@ -21,9 +22,8 @@ constexpr std::uint8_t kNoType = 0xff;
 // About what a row that a list adds takes for each key.
 constexpr std::size_t kExplodedBytes = 64;
 
-// Pairs of few values (hosts by status, buckets by level) are found by index, in at most 32 KiB.
-constexpr std::uint32_t kSmallBefore = 256;
-constexpr std::uint32_t kSmallCodes = 32;
+// Groups that are merged between two looks at the query.
+constexpr std::uint32_t kMergedAtOnce = 4096;
 
 // The type of all values of a column, or nullopt when they differ.
 std::optional<Type> only_type(const Column& column) {
@@ -55,63 +55,49 @@ std::uint32_t bit_of(Type type) { return 1U << static_cast<unsigned>(type); }
 GroupTable::GroupTable(std::size_t keys)
     : keys_(keys), size_(keys == 0 ? 1 : 0), row_codes_(keys) {}
 
-std::uint32_t GroupTable::number_pair(Key& key, std::uint32_t before, std::uint32_t code) {
-  if (before < kSmallBefore && code < kSmallCodes) {
-    const std::size_t index = std::size_t{before} * kSmallCodes + code;
-    if (index >= key.small_pairs.size())
-      key.small_pairs.resize((std::size_t{before} + 1) * kSmallCodes, KeyInterner::kNone);
-    std::uint32_t& number = key.small_pairs[index];
-    if (number == KeyInterner::kNone) number = key.pair_count++;
-    return number;
+std::uint32_t* GroupTable::row_codes(std::size_t key, std::span<std::uint32_t> groups) {
+  if (key == 0) return groups.data();
+  if (row_codes_[key].size() < groups.size()) row_codes_[key].resize(groups.size());
+  return row_codes_[key].data();
+}
+
+// The types of new groups are still to be filled in.
+void GroupTable::number_rows(std::span<std::uint32_t> groups) {
+  if (keys_.empty()) return std::fill(groups.begin(), groups.end(), 0U);
+  if (keys_.size() > 1) row_codes_[0].assign(groups.begin(), groups.end());
+  std::size_t numbers = keys_[0].interner.size();
+  for (std::size_t k = 1; k < keys_.size(); ++k) {
+    keys_[k].pairs.number(groups, row_codes_[k].data(), numbers, keys_[k].interner.size());
+    numbers = keys_[k].pairs.size();
   }
-  const std::uint64_t pair = (static_cast<std::uint64_t>(before) << 32U) | code;
-  const auto [place, added] = key.pairs.try_emplace(pair, key.pair_count);
-  if (added) ++key.pair_count;
-  return place->second;
+  // New groups appear in the order of their numbers.
+  for (std::size_t i = 0; keys_.size() > 1 && size_ < numbers; ++i) {
+    if (groups[i] != size_) continue;
+    for (std::size_t k = 0; k < keys_.size(); ++k) keys_[k].codes.push_back(row_codes_[k][i]);
+    ++size_;
+  }
+  size_ = numbers;
+  for (Key& key : keys_) key.types.resize(size_, kNoType);
 }
 
 void GroupTable::assign(std::span<const ColumnPtr> columns, std::size_t first,
                         std::span<std::uint32_t> groups) {
-  const std::size_t count = groups.size();
-  if (keys_.empty()) {
-    std::fill(groups.begin(), groups.end(), 0U);
-    return;
-  }
-  keys_[0].interner.encode(*columns[0], first, count, groups.data());
-  if (keys_.size() > 1) row_codes_[0].assign(groups.begin(), groups.end());
-  for (std::size_t k = 1; k < keys_.size(); ++k) {
-    Key& key = keys_[k];
-    std::vector<std::uint32_t>& codes = row_codes_[k];
-    codes.resize(count);
-    key.interner.encode(*columns[k], first, count, codes.data());
-    // Neighbours often share their combination.
-    std::uint32_t before = 0;
-    std::uint32_t code = KeyInterner::kNone;
-    std::uint32_t number = 0;
-    for (std::size_t i = 0; i < count; ++i) {
-      if (groups[i] != before || codes[i] != code) {
-        before = groups[i];
-        code = codes[i];
-        number = number_pair(key, before, code);
-      }
-      groups[i] = number;
-    }
-  }
-  close_groups();
-  if (keys_.size() > 1) {
-    for (std::size_t i = 0; i < count; ++i)
-      if (keys_[0].codes[groups[i]] == KeyInterner::kNone)
-        for (std::size_t k = 0; k < keys_.size(); ++k) keys_[k].codes[groups[i]] = row_codes_[k][i];
-  }
+  for (std::size_t k = 0; k < keys_.size(); ++k)
+    keys_[k].interner.encode(*columns[k], first, groups.size(), row_codes(k, groups));
+  number_rows(groups);
   for (std::size_t k = 0; k < keys_.size(); ++k) note_types(keys_[k], *columns[k], first, groups);
 }
 
-// Makes room for what was numbered since; codes and types of new groups are still to be filled in.
-void GroupTable::close_groups() {
-  size_ = keys_.size() == 1 ? keys_[0].interner.size() : keys_.back().pair_count;
-  for (Key& key : keys_) {
-    if (keys_.size() > 1) key.codes.resize(size_, KeyInterner::kNone);
-    key.types.resize(size_, kNoType);
+void GroupTable::assign_values(std::span<const std::vector<ValueView>> keys,
+                               std::span<std::uint32_t> groups) {
+  for (std::size_t k = 0; k < keys_.size(); ++k)
+    keys_[k].interner.encode(keys[k], row_codes(k, groups));
+  number_rows(groups);
+  for (std::size_t k = 0; k < keys_.size(); ++k) {
+    for (std::size_t i = 0; i < groups.size(); ++i) {
+      lower_type(keys_[k], groups[i], keys[k][i].type());
+      keys_[k].types_seen |= bit_of(keys[k][i].type());
+    }
   }
 }
 
@@ -142,27 +128,24 @@ void GroupTable::note_types(Key& key, const Column& column, std::size_t first,
   }
 }
 
-std::uint32_t GroupTable::number_row(std::span<const std::uint32_t> codes) {
-  std::uint32_t group = codes.empty() ? 0 : codes[0];
-  for (std::size_t k = 1; k < keys_.size(); ++k) group = number_pair(keys_[k], group, codes[k]);
-  if (keys_.empty()) return group;
-  close_groups();
-  if (keys_.size() > 1)
-    for (std::size_t k = 0; k < keys_.size(); ++k) keys_[k].codes[group] = codes[k];
-  return group;
-}
-
 std::vector<std::uint32_t> GroupTable::merge(const GroupTable& other) {
   std::vector<std::vector<std::uint32_t>> code_maps;
   for (std::size_t k = 0; k < keys_.size(); ++k)
     code_maps.push_back(keys_[k].interner.merge(other.keys_[k].interner));
   std::vector<std::uint32_t> mapping(other.size());
-  std::vector<std::uint32_t> codes(keys_.size());
-  for (std::uint32_t g = 0; g < other.size() && !interrupted(); ++g) {
-    for (std::size_t k = 0; k < keys_.size(); ++k) codes[k] = code_maps[k][other.code(k, g)];
-    mapping[g] = number_row(codes);
+  for (std::uint32_t begin = 0; begin < other.size() && !interrupted_now();
+       begin += kMergedAtOnce) {
+    const std::span<std::uint32_t> groups = std::span(mapping).subspan(
+        begin, std::min<std::size_t>(kMergedAtOnce, other.size() - begin));
+    for (std::size_t k = 0; k < keys_.size(); ++k) {
+      std::uint32_t* const codes = row_codes(k, groups);
+      for (std::uint32_t i = 0; i < groups.size(); ++i)
+        codes[i] = code_maps[k][other.code(k, begin + i)];
+    }
+    number_rows(groups);
     for (std::size_t k = 0; k < keys_.size(); ++k)
-      lower_type(keys_[k], mapping[g], static_cast<Type>(other.keys_[k].types[g]));
+      for (std::size_t i = 0; i < groups.size(); ++i)
+        lower_type(keys_[k], groups[i], static_cast<Type>(other.keys_[k].types[begin + i]));
   }
   for (std::size_t k = 0; k < keys_.size(); ++k) keys_[k].types_seen |= other.keys_[k].types_seen;
   return mapping;
@@ -190,25 +173,17 @@ void GroupTable::encode_key(std::uint32_t group, std::string& out) const {
 }
 
 Result<std::uint32_t> GroupTable::decode_key(std::string_view& bytes) {
-  std::vector<std::uint32_t> codes(keys_.size());
-  std::vector<Type> types(keys_.size());
-  for (std::size_t k = 0; k < keys_.size(); ++k) {
-    const ValueView value = TRY(get_scalar(bytes));
-    types[k] = value.type();
-    codes[k] = keys_[k].interner.intern(value);
-  }
-  const std::uint32_t group = number_row(codes);
-  for (std::size_t k = 0; k < keys_.size(); ++k) {
-    lower_type(keys_[k], group, types[k]);
-    keys_[k].types_seen |= bit_of(types[k]);
-  }
+  std::vector<std::vector<ValueView>> values(keys_.size());
+  for (std::vector<ValueView>& of_key : values) of_key.push_back(TRY(get_scalar(bytes)));
+  std::uint32_t group = 0;
+  assign_values(values, std::span(&group, 1));
   return group;
 }
 
-std::uint64_t GroupTable::sort_hash(std::uint32_t group) const {
+std::uint64_t GroupTable::hash(std::uint32_t group) const {
   std::uint64_t hash = 0;
   for (std::size_t k = 0; k < keys_.size(); ++k)
-    hash = base::mix64(hash * 31 + keys_[k].interner.sort_hash(code(k, group)));
+    hash = with_key_hash(hash, keys_[k].interner.hash(code(k, group)));
   return hash;
 }
 
@@ -216,8 +191,7 @@ std::size_t GroupTable::memory_bytes() const {
   std::size_t bytes = 0;
   for (const Key& key : keys_)
     bytes += key.interner.memory_bytes() + key.codes.capacity() * sizeof(std::uint32_t) +
-             key.types.capacity() + bytes_of(key.pairs) +
-             key.small_pairs.capacity() * sizeof(std::uint32_t);
+             key.types.capacity() + key.pairs.memory_bytes();
   return bytes;
 }
 

@@ -14,6 +14,7 @@
 #include "base/result.h"
 #include "event/column.h"
 #include "groups/keys/group_table_interner.h"
+#include "groups/keys/pair_table.h"
 
 namespace lynxdb::query {
 
@@ -27,6 +28,9 @@ class GroupTable {
   // key, without lists.
   void assign(std::span<const event::ColumnPtr> keys, std::size_t first,
               std::span<std::uint32_t> groups);
+  // The same of values: those of key k are keys[k].
+  void assign_values(std::span<const std::vector<event::ValueView>> keys,
+                     std::span<std::uint32_t> groups);
   // Group g of `other` is group result[g] here, made where it is new. Once interrupted() the result
   // means nothing.
   std::vector<std::uint32_t> merge(const GroupTable& other);
@@ -57,8 +61,8 @@ class GroupTable {
   // The key of one group as bytes, and back: the group with that key, made if it is new.
   void encode_key(std::uint32_t group, std::string& out) const;
   Result<std::uint32_t> decode_key(std::string_view& bytes);
-  // The same for keys that sort as equal, in every process.
-  std::uint64_t sort_hash(std::uint32_t group) const;
+  // What add_key_hashes() makes of the rows of that group.
+  std::uint64_t hash(std::uint32_t group) const;
 
   std::size_t memory_bytes() const;
 
@@ -68,17 +72,15 @@ class GroupTable {
     std::vector<std::uint32_t> codes;  // Per group; of a single key it would count 0, 1, 2...
     std::vector<std::uint8_t> types;   // Per group, the lowest type seen.
     std::uint32_t types_seen = 0;      // Bit per type.
-    WordMap pairs;  // (number of the keys before, code) -> number; not of the first.
-    std::vector<std::uint32_t> small_pairs;  // The same where both are small, as a table.
-    std::uint32_t pair_count = 0;
+    PairTable pairs;  // Of the number of the keys before, and the code; not of the first.
   };
 
-  std::uint32_t number_pair(Key& key, std::uint32_t before, std::uint32_t code);
-  std::uint32_t number_row(std::span<const std::uint32_t> codes);
+  // The groups of the rows whose codes are in row_codes_; those of the first key in `groups`.
+  void number_rows(std::span<std::uint32_t> groups);
+  std::uint32_t* row_codes(std::size_t key, std::span<std::uint32_t> groups);
   void note_types(Key& key, const event::Column& column, std::size_t first,
                   std::span<const std::uint32_t> groups);
   void lower_type(Key& key, std::uint32_t group, event::Type type);
-  void close_groups();
   std::vector<std::uint32_t> ranks(std::size_t key, bool by_text,
                                    std::span<const std::uint32_t> groups) const;
 

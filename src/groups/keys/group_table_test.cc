@@ -12,6 +12,7 @@
 #include "execution/expression_memory.h"
 #include "execution/interrupted.h"
 #include "execution/spill.h"
+#include "groups/keys/value_hash.h"
 
 namespace lynxdb::query {
 namespace {
@@ -143,8 +144,7 @@ TEST(GroupTable, NumbersTextsOfAnyLengthAsAMapDoes) {
   EXPECT_EQ(tables[0].size(), models[0].size());
 }
 
-// Against a plain model: groups by text, lowest type, order by sort_compare.
-// A column over a dictionary of texts that are known to be distinct; some rows are null.
+// A column over a dictionary; some rows are null.
 event::ColumnPtr over(const event::ColumnPtr& dictionary, std::mt19937& random, std::size_t rows) {
   std::vector<std::uint32_t> codes(rows);
   event::NullBitmap nulls;
@@ -158,7 +158,7 @@ event::ColumnPtr over(const event::ColumnPtr& dictionary, std::mt19937& random, 
 event::ColumnPtr distinct_dictionary(const std::string& before, std::size_t size) {
   auto texts = std::make_shared<std::vector<std::string>>();
   for (std::size_t i = 0; i < size; ++i) texts->push_back(before + std::to_string(i));
-  return Column::distinct_strings({texts->begin(), texts->end()}, {texts});
+  return Column::strings({texts->begin(), texts->end()}, {texts});
 }
 
 // Columns as they come, each either over one of two distinct dictionaries or of plain strings:
@@ -245,6 +245,55 @@ TEST(GroupTable, StopsWithinItsLongLoopsWhenTheQueryWasCancelled) {
   EXPECT_EQ(checked.error().code, ErrorCode::kCancelled);
 }
 
+// Pairs are found by index while they are few or dense, and by hash from then on.
+TEST(GroupTable, NumbersCombinationsOfIntsAsAMapDoes) {
+  std::mt19937 random(3);
+  GroupTable table(3);
+  std::map<std::vector<std::string>, std::uint32_t> model;
+  for (const unsigned values : {1U, 2U, 5U, 17U, 40U, 300U, 100'000U, 5U, 17U}) {
+    std::vector<event::ColumnPtr> columns;
+    for (int k = 0; k < 3; ++k) {
+      std::vector<std::int64_t> ints(400);
+      event::NullBitmap nulls;
+      for (std::size_t row = 0; row < ints.size(); ++row) {
+        ints[row] = static_cast<std::int64_t>(random() % values) - k;
+        if (k == 1 && random() % 9 == 0) nulls.set(row);
+      }
+      columns.push_back(Column::ints(std::move(ints), std::move(nulls)));
+    }
+    std::vector<std::uint32_t> groups(400);
+    table.assign(columns, 0, groups);
+    std::vector<std::uint64_t> hashes(groups.size());
+    for (const auto& column : columns) add_key_hashes(*column, hashes);
+    for (std::size_t row = 0; row < groups.size(); ++row) {
+      std::vector<std::string> id;
+      for (const auto& column : columns) id.push_back(identity(column->value(row)));
+      const auto next = static_cast<std::uint32_t>(model.size());
+      ASSERT_EQ(groups[row], model.try_emplace(id, next).first->second) << values;
+      ASSERT_EQ(table.hash(groups[row]), hashes[row]);
+    }
+  }
+}
+
+// Rows go to the partition that has their group.
+TEST(GroupTable, HashesAGroupAsItsRowsOfAnyKindOfColumn) {
+  std::mt19937 random(4);
+  const event::ColumnPtr coded = over(distinct_dictionary("", 20), random, 50);
+  for (const event::ColumnPtr& column :
+       {Column::mixed(random_values(random, 300)), coded, event::flatten(coded),
+        over(distinct_dictionary("a long text ", 90), random, 50), Column::nulls(2),
+        Column::timestamps({0, 0, 7, 0}), Column::floats({2, 0.5, 1e18}), Column::bools({0, 1})}) {
+    GroupTable table(1);
+    std::vector<std::uint32_t> groups(column->size());
+    table.assign(std::span(&column, 1), 0, groups);
+    std::vector<std::uint64_t> hashes(groups.size());
+    add_key_hashes(*column, hashes);
+    for (std::size_t row = 0; row < groups.size(); ++row)
+      ASSERT_EQ(table.hash(groups[row]), hashes[row]) << identity(column->value(row));
+  }
+}
+
+// Against a plain model: groups by text, lowest type, order by sort_compare.
 TEST(GroupTable, AgreesWithAModelOnAnyMixOfTypes) {
   std::mt19937 random(99);
   for (int round = 0; round < 40; ++round) {
@@ -289,7 +338,6 @@ TEST(GroupTable, AgreesWithAModelOnAnyMixOfTypes) {
       for (std::size_t k = 0; k < keys; ++k) EXPECT_EQ(printed[k]->value(row), model[id][k]);
       if (row == 0) continue;
       int order_of_keys = 0;  // Key by key: by value, then by text.
-      bool equal_values = true;
       for (std::size_t k = 0; k < keys && order_of_keys == 0; ++k) {
         const event::ValueView before = printed[k]->view(row - 1);
         const event::ValueView here = printed[k]->view(row);
@@ -297,10 +345,6 @@ TEST(GroupTable, AgreesWithAModelOnAnyMixOfTypes) {
         if (order_of_keys == 0) order_of_keys = event::text(before).compare(event::text(here));
       }
       EXPECT_LE(order_of_keys, 0);
-      for (std::size_t k = 0; k < keys; ++k)
-        equal_values =
-            equal_values && sort_compare(printed[k]->view(row - 1), printed[k]->view(row)) == 0;
-      if (equal_values) EXPECT_EQ(table.sort_hash(order[row - 1]), table.sort_hash(order[row]));
     }
   }
 }

@@ -7,7 +7,7 @@ namespace lynxdb::query {
 namespace {
 
 // Reserved in steps, so that most insertions do not touch the shared budget.
-constexpr std::size_t kStepBytes = 16U << 10U;
+constexpr std::size_t kKeyStepBytes = 16U << 10U;
 
 }  // namespace
 
@@ -24,7 +24,7 @@ bool KeyTable::make_room(const Entry& entry) {
   const Entries& part = entries_.part(part_of(entry));
   if (part.size() + 1 > part.max_load()) needed += (part.size() + 1) * kSlotBytes;
   if (needed <= memory_.bytes()) return true;
-  return memory_.resize(needed + std::max(kStepBytes, needed / 8)) || memory_.resize(needed);
+  return memory_.resize(needed + std::max(kKeyStepBytes, needed / 8)) || memory_.resize(needed);
 }
 
 std::optional<KeyTable::Found> KeyTable::find_or_insert(std::string_view key) {

@@ -117,7 +117,7 @@ class Streamstats final : public Operator {
     event::ColumnBuilder builder;
     builder.reserve(rows.size());
     const auto show = [&](std::uint32_t group) {
-      const event::Value value = groups_->current(call, group);
+      const event::Value value = groups_->current(call, group, execution_.hints);
       // A list per row (values, list) can be far larger than the row.
       if (!take_expression_memory(made_bytes(value))) return false;
       builder.append(value);

@@ -35,8 +35,10 @@ bool StreamGroups::add(std::size_t call, std::uint32_t group, const event::Colum
   return true;
 }
 
-event::Value StreamGroups::current(std::size_t call, std::uint32_t group) const {
-  return window_ == 0 ? all_rows_[call]->current(group) : last_rows_[call][group].current();
+event::Value StreamGroups::current(std::size_t call, std::uint32_t group, Hints& hints) const {
+  if (window_ > 0) return last_rows_[call][group].current(hints);
+  all_rows_[call]->hint_at_estimate(group, hints);
+  return all_rows_[call]->current(group);
 }
 
 std::size_t StreamGroups::memory_bytes() const {

@@ -27,7 +27,7 @@ class StreamGroups {
   // Adds row origin.first of the call's argument to a group. False when memory does not suffice.
   bool add(std::size_t call, std::uint32_t group, const event::Column* argument,
            const RowOrigin& origin);
-  event::Value current(std::size_t call, std::uint32_t group) const;
+  event::Value current(std::size_t call, std::uint32_t group, Hints& hints) const;
 
   std::size_t size() const { return table_.size(); }
   const GroupTable& table() const { return table_; }

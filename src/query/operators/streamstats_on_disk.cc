@@ -239,7 +239,7 @@ Result<> StreamstatsOnDisk::run(StreamGroups& groups, const EventBatch& entries)
     origin.first = row;
     for (std::size_t i = 0; i < builders.size(); ++i) {
       const auto append = [&] {
-        const event::Value value = groups.current(i, group_of[row]);
+        const event::Value value = groups.current(i, group_of[row], execution_.hints);
         bytes += made_bytes(value);
         builders[i].append(value);
       };

@@ -80,13 +80,17 @@ Result<> SlidingAggregate::decode(std::string_view& bytes) {
   return {};
 }
 
-event::Value SlidingAggregate::current() const {
-  if (older_.empty()) return newer_total_->current(0);
-  if (newer_.empty()) return older_.back()->current(0);
+event::Value SlidingAggregate::current(Hints& hints) const {
+  const auto result = [&](const AggregateStates& states) {
+    states.hint_at_estimate(0, hints);
+    return states.current(0);
+  };
+  if (older_.empty()) return result(*newer_total_);
+  if (newer_.empty()) return result(*older_.back());
   const std::unique_ptr<AggregateStates> both = fresh();
   both->merge(*older_.back(), kOnlyGroup);
   both->merge(*newer_total_, kOnlyGroup);
-  return both->current(0);
+  return result(*both);
 }
 
 }  // namespace lynxdb::query

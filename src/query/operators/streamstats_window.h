@@ -31,7 +31,7 @@ class SlidingAggregate {
   // aggregates (values, list) take memory by the square of the rows. Nothing else may follow then.
   [[nodiscard]] bool pop(std::size_t bytes_max);
   std::size_t rows() const { return older_.size() + newer_.size(); }
-  event::Value current() const;
+  event::Value current(Hints& hints) const;
   // aggregate := count:varint state* (older)  count:varint state* (newer)  state (newer total)
   void encode(std::string& out) const;
   // Into a fresh one; advances `bytes`. Error: kCorruption.

@@ -44,8 +44,9 @@ namespace {
 
 // Aggregates whose result says nothing about the order of rows.
 bool ignores_order(const spl2::Aggregate& aggregate) {
-  static constexpr std::array<std::string_view, 12> kNames{
-      "avg", "count", "dc", "max", "min", "perc", "range", "stdev", "stdevp", "sum", "var", "varp"};
+  static constexpr std::array<std::string_view, 13> kNames{
+      "avg",   "count", "dc",     "estdc", "max", "min", "perc",
+      "range", "stdev", "stdevp", "sum",   "var", "varp"};
   return std::find(kNames.begin(), kNames.end(), aggregate.function) != kNames.end();
 }
 
@@ -60,6 +61,16 @@ bool ignores_order(const spl2::Command& command) {
     return all_ignore(timechart->aggregates);
   // Counts, ordered by their values.
   return is_aggregating(command);
+}
+
+// Tells stats whose rows only go, row by row, into other groups.
+void allow_any_order(PlannedCommands& commands) {
+  bool is_ignored = false;
+  for (std::size_t i = commands.size(); i-- > 0;) {
+    const spl2::Command& command = commands[i].command;
+    commands[i].any_order = is_ignored && std::holds_alternative<spl2::StatsCommand>(command.node);
+    if (!is_transform(command)) is_ignored = ignores_order(command);
+  }
 }
 
 }  // namespace
@@ -94,6 +105,7 @@ Plan make_plan(const spl2::Pipeline& pipeline, const FieldSet& needed,
   push_down_filters(plan.commands);
   limit_sorts(plan.commands);
   drop_dead_evals(plan.commands, needed);
+  allow_any_order(plan.commands);
   plan.scan = scan_request(plan.commands, needed, now_ns);
 
   spl2::Pipeline start = pipeline;

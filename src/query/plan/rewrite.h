@@ -20,6 +20,8 @@ struct PlannedCommand {
   std::optional<std::uint64_t> row_limit{};
   // Of stats: what the sort behind it leaves of its rows.
   std::optional<FirstRows> first_rows{};
+  // Of stats: the commands behind it answer the same for any order of its rows.
+  bool any_order = false;
 };
 
 using PlannedCommands = std::vector<PlannedCommand>;

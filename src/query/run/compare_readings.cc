@@ -69,7 +69,8 @@ struct PairingAfter {
     pairing = {};
     for (const spl2::ByKey& key : command.by) pairing.keys.push_back(key.output);
     for (const spl2::Aggregate& each : command.aggregates)
-      if (each.function == "count" || each.function == "dc" || each.function == "sum")
+      if (each.function == "count" || each.function == "dc" || each.function == "estdc" ||
+          each.function == "sum")
         pairing.counts.insert(each.output);
   }
   void operator()(const spl2::TimechartCommand& command) const {

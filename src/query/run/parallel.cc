@@ -255,9 +255,6 @@ class AggregationOperator : public Operator {
   using Parts = AggregationParts;
   virtual Result<Parts> consume() = 0;
   std::shared_ptr<const AggregationSpec> spec() const { return stage_->spec(); }
-  std::unique_ptr<PartialAggregation> make_part() {
-    return std::make_unique<PartialAggregation>(stage_->spec(), execution_);
-  }
   Execution& execution() { return execution_; }
 
  private:
@@ -273,8 +270,7 @@ class SerialAggregation final : public AggregationOperator {
 
  private:
   Result<Parts> consume() override {
-    Parts parts;
-    parts.push_back(make_part());
+    Parts parts = make_parts(spec(), execution(), 1);
     std::uint64_t sequence = 0;
     while (std::optional<EventBatch> batch = TRY(input_->next())) {
       TRY(execution().cancellation.check());
@@ -345,9 +341,7 @@ OperatorPtr make_parallel_scan(SourcePtr source, std::vector<TransformPtr> trans
 Result<AggregationParts> aggregate_rows(Source& source, const std::vector<TransformPtr>& transforms,
                                         const std::shared_ptr<const AggregationSpec>& spec,
                                         Execution& execution) {
-  AggregationParts parts;
-  for (std::size_t i = 0; i < execution.threads; ++i)
-    parts.push_back(std::make_unique<PartialAggregation>(spec, execution));
+  AggregationParts parts = make_parts(spec, execution, execution.threads);
   if (parts.size() == 1) {
     TRY(aggregate_share(source, transforms, *parts.front(), execution));
     return parts;

@@ -203,6 +203,7 @@ Result<OpenShard> PipelineBuilder::open_shard(const Plan& plan) {
   const PlannedCommand& aggregation = plan.commands[plan.transforms];
   CompileContext compile_context = context(aggregation.command, plan.shapes[plan.transforms]);
   compile_context.first_rows = aggregation.first_rows;
+  compile_context.any_order = aggregation.any_order;
   shard.stage = TRY(compile_stage(aggregation.command, compile_context));
   return shard;
 }
@@ -329,6 +330,7 @@ Result<OperatorPtr> PipelineBuilder::add_operator(const Plan& plan, std::size_t 
   const spl2::Command& command = planned.command;
   CompileContext compile_context = context(command, plan.shapes[i]);
   compile_context.first_rows = planned.first_rows;
+  compile_context.any_order = planned.any_order;
   const StepCountersPtr counters = step(command, "coordinator");
   if (input != nullptr) {
     // Rows that go in are counted at the input.

@@ -129,7 +129,7 @@ TEST(Stats, LeavesOutOnlyRowsThatTheSortBehindDrops) {
       const bool descending = count % 20 == 0;
       SCOPED_TRACE(column + ' ' + std::to_string(count));
       HarnessOptions options{.parts = 3, .rows_per_batch = 500};
-      options.context.first_rows = FirstRows{column, descending, count};
+      options.context.first_rows = FirstRows{{{column, descending}}, count};
       const auto rows = Harness(options).stage(command, lines);
       EXPECT_EQ(first_by(column, descending, count, rows),
                 first_by(column, descending, count, all));
@@ -137,7 +137,7 @@ TEST(Stats, LeavesOutOnlyRowsThatTheSortBehindDrops) {
     }
   }
   HarnessOptions tight{.parts = 2, .rows_per_batch = 500, .memory_bytes = 150'000};
-  tight.context.first_rows = FirstRows{"count", true, 20};
+  tight.context.first_rows = FirstRows{{{"count", true}}, 20};
   Harness harness(tight);
   EXPECT_EQ(first_by("count", true, 20, harness.stage(command, lines)),
             first_by("count", true, 20, all));

@@ -39,6 +39,7 @@ StagePtr make_finishing_stage(AggregationSpec spec, FinishRows finish) {
 Result<StagePtr> make_stage(const spl2::StatsCommand& command, const CompileContext& context) {
   AggregationSpec spec = TRY(compile_spec(command.aggregates, command.by, "stats", context));
   spec.first_rows = context.first_rows;
+  spec.any_order = context.any_order;
   return StagePtr(std::make_shared<StatsStage>(std::move(spec)));
 }
 

@@ -247,7 +247,7 @@ Result<StagePtr> make_stage(const spl2::TopCommand& command, const CompileContex
   // One more for events without the field, which do not count.
   if (command.by.empty() && command.limit != 0 &&
       command.limit < std::numeric_limits<std::uint64_t>::max())
-    spec.first_rows = FirstRows{std::string(kCount), !command.rare, command.limit + 1};
+    spec.first_rows = FirstRows{{{std::string(kCount), !command.rare}}, command.limit + 1};
   // Of the events, not of the elements of their lists, is what percent is a share.
   count.argument = std::make_shared<const spl2::Expr>();  // Counts what is not null.
   count.output = kOrdinalField;

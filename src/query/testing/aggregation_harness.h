@@ -1,11 +1,14 @@
 // For tests of stats-like commands: a command's text and JSON rows in, JSON rows out.
 #pragma once
 
+#include <optional>
 #include <random>
+#include <thread>
 
 #include "execution/spill.h"
 #include "execution/testing/batch_builder.h"
 #include "groups/aggregation.h"
+#include "groups/shared_groups.h"
 #include "query/operators/operators.h"
 #include "query/stages/stage.h"
 #include "spl2/parser.h"
@@ -18,6 +21,8 @@ struct HarnessOptions {
   std::size_t memory_bytes = 1U << 30U;
   std::uint32_t seed = 1;  // Of the spread of batches over workers.
   CompileContext context{};
+  // If set, the workers run side by side, and share their groups beyond these limits.
+  std::optional<SharedGroups::Limits> sharing{};
 };
 
 // The last command of a pipeline.
@@ -47,6 +52,7 @@ class Harness {
                                  const std::vector<event::EventBatch>& batches) {
     const Result<StagePtr> made = stage_of(command_of(text));
     if (!made) return {"error: " + made.error().message};
+    if (options_.sharing) return shared_stage(**made, batches);
     std::vector<std::unique_ptr<PartialAggregation>> parts;
     for (std::size_t i = 0; i < options_.parts; ++i)
       parts.push_back(std::make_unique<PartialAggregation>((*made)->spec(), execution_));
@@ -80,6 +86,28 @@ class Harness {
   Execution& execution() { return execution_; }
 
  private:
+  std::vector<std::string> shared_stage(const AggregatingStage& stage,
+                                        const std::vector<event::EventBatch>& batches) {
+    execution_.threads = options_.parts;
+    const auto make_shared_groups = [&] {
+      return std::make_shared<SharedGroups>(stage.spec(), execution_, *options_.sharing);
+    };
+    const auto shared = make_shared_groups();
+    AggregationParts parts;
+    std::vector<std::thread> workers;
+    for (std::size_t i = 0; i < options_.parts; ++i) {
+      // The third stands for rows that are read later, in the place of a lost node.
+      parts.push_back(std::make_unique<PartialAggregation>(stage.spec(), execution_,
+                                                           i == 2 ? make_shared_groups() : shared));
+      workers.emplace_back([&, i, part = parts.back().get()] {
+        for (std::size_t b = i; b < batches.size(); b += options_.parts)
+          EXPECT_TRUE(part->consume(batches[b]));
+      });
+    }
+    for (std::thread& worker : workers) worker.join();
+    return rows_of(stage.finish(std::move(parts), execution_));
+  }
+
   std::vector<event::EventBatch> batches_of(const std::vector<std::string>& lines) const {
     std::vector<event::EventBatch> batches;
     for (std::size_t i = 0; i < lines.size(); i += options_.rows_per_batch) {

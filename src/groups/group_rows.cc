@@ -1,0 +1,65 @@
+#include "groups/group_rows.h"
+
+#include <algorithm>
+
+#include "expression/nodes/field.h"
+#include "groups/keys/group_table.h"
+
+namespace lynxdb::query {
+
+using event::ColumnPtr;
+
+namespace {
+
+// A value for each row that repeats its event, null for the others.
+ColumnPtr repeats(const ExplodedKeys& keys, std::size_t rows) {
+  if (keys.repeats.empty()) return event::Column::nulls(rows);
+  event::ColumnBuilder builder;
+  builder.reserve(keys.repeats.size());
+  for (const bool repeat : keys.repeats)
+    builder.append(repeat ? event::ValueView::boolean(true) : event::ValueView());
+  return builder.finish();
+}
+
+}  // namespace
+
+std::vector<ColumnPtr> key_columns(const AggregationSpec& spec, const event::EventBatch& batch) {
+  std::vector<ColumnPtr> columns;
+  columns.reserve(spec.keys.size());
+  for (const AggregationSpec::Key& key : spec.keys) columns.push_back(key.expr->evaluate(batch));
+  return columns;
+}
+
+GroupRows::GroupRows(const AggregationSpec& spec, const event::EventBatch& batch)
+    : sequence(batch.sequence()) {
+  ExplodedKeys exploded = explode_lists(key_columns(spec, batch));
+  size = exploded.exploded ? exploded.rows.size() : batch.rows();
+  const auto of_rows = [&](const ColumnPtr& column) {
+    return exploded.exploded ? event::take(column, exploded.rows) : column;
+  };
+  for (const AggregationSpec::Call& call : spec.calls) {
+    if (call.repeats_of_last_key)
+      arguments.push_back(repeats(exploded, size));
+    else
+      arguments.push_back(call.argument ? of_rows(call.argument->evaluate(batch)) : nullptr);
+    if (!time && needs_time(call.aggregate)) time = of_rows(resolve_field(batch, event::kTime));
+  }
+  keys = std::move(exploded.columns);
+  batch_rows = std::move(exploded.rows);
+}
+
+void GroupRows::reorder(std::span<const std::uint32_t> order) {
+  const auto move_rows = [&](ColumnPtr& column) {
+    if (column) column = event::take(column, order);
+  };
+  std::ranges::for_each(keys, move_rows);
+  std::ranges::for_each(arguments, move_rows);
+  move_rows(time);
+  std::vector<std::uint32_t> rows(order.begin(), order.end());
+  if (!batch_rows.empty())
+    for (std::uint32_t& row : rows) row = batch_rows[row];
+  batch_rows = std::move(rows);
+  size = order.size();
+}
+
+}  // namespace lynxdb::query

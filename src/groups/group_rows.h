@@ -1,0 +1,31 @@
+// The keys and arguments of a group-by, computed for the rows of one batch.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <vector>
+
+#include "event/event_batch.h"
+#include "groups/aggregation.h"
+
+namespace lynxdb::query {
+
+// An event with lists in its keys has one row for each combination of their elements.
+struct GroupRows {
+  GroupRows(const AggregationSpec& spec, const event::EventBatch& batch);
+
+  // Row i becomes what was row order[i].
+  void reorder(std::span<const std::uint32_t> order);
+
+  std::size_t size = 0;
+  std::vector<event::ColumnPtr> keys;       // Without lists.
+  std::vector<event::ColumnPtr> arguments;  // Of each call; null where it has none.
+  event::ColumnPtr time;                    // Null if no call needs it.
+  std::uint64_t sequence = 0;
+  std::vector<std::uint32_t> batch_rows;  // Empty: 0, 1, 2...
+};
+
+std::vector<event::ColumnPtr> key_columns(const AggregationSpec& spec,
+                                          const event::EventBatch& batch);
+
+}  // namespace lynxdb::query

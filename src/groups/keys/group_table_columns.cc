@@ -1,0 +1,167 @@
+// KeyInterner's loops over the rows of each kind of column.
+#include <algorithm>
+
+#include "groups/keys/group_table_interner.h"
+
+namespace lynxdb::query {
+
+using event::Column;
+using event::Kind;
+using event::Type;
+using event::ValueView;
+
+namespace {
+
+// In dictionary_codes_: among the entries that are about to be numbered.
+constexpr std::uint32_t kPending = KeyInterner::kNone - 1;
+
+}  // namespace
+
+// Calls encode(values, count, codes) for the rows that are not null, many at a time.
+template <typename T, typename Encode>
+void KeyInterner::encode_present(const Column& column, std::span<const T> values, std::size_t first,
+                                 std::size_t count, std::uint32_t* codes, Encode&& encode) {
+  const event::NullBitmap& nulls = column.null_bitmap();
+  if (!nulls.any()) {
+    for (std::size_t begin = 0; begin < count; begin += kKeysAtOnce)
+      encode(values.data() + first + begin, std::min(kKeysAtOnce, count - begin), codes + begin);
+    return;
+  }
+  T present[kKeysAtOnce];
+  std::size_t rows[kKeysAtOnce];
+  std::uint32_t found[kKeysAtOnce];
+  std::size_t size = 0;
+  const auto flush = [&] {
+    encode(present, size, found);
+    for (std::size_t i = 0; i < size; ++i) codes[rows[i]] = found[i];
+    size = 0;
+  };
+  for (std::size_t i = 0; i < count; ++i) {
+    const bool is_null = nulls.test(first + i);
+    if (null_ == kNone && is_null) {
+      flush();
+      null_code();
+    }
+    codes[i] = null_;
+    present[size] = values[first + i];
+    rows[size] = i;
+    size += is_null ? 0 : 1;
+    if (size == kKeysAtOnce) flush();
+  }
+  flush();
+}
+
+void KeyInterner::encode_timestamps(const Column& column, std::size_t first, std::size_t count,
+                                    std::uint32_t* codes) {
+  // Neighbours are often in one bucket.
+  std::int64_t last = 0;
+  std::uint32_t last_code = kNone;
+  encode_present(column, column.int_values(), first, count, codes,
+                 [&](const std::int64_t* times, std::size_t size, std::uint32_t* out) {
+                   std::uint64_t difference = last_code == kNone ? 1 : 0;
+                   for (std::size_t i = 0; i < size; ++i)
+                     difference |= static_cast<std::uint64_t>(times[i] ^ last);
+                   if (difference == 0) return std::fill(out, out + size, last_code);
+                   for (std::size_t i = 0; i < size; ++i) {
+                     if (last_code == kNone || times[i] != last)
+                       last_code = timestamp_code(times[i]);
+                     last = times[i];
+                     out[i] = last_code;
+                   }
+                 });
+}
+
+void KeyInterner::intern_new_entries() {
+  std::string_view texts[kKeysAtOnce];
+  std::uint32_t codes[kKeysAtOnce];
+  const std::span<const std::string_view> entries = dictionary_->string_values();
+  for (std::size_t begin = 0; begin < new_entries_.size(); begin += kKeysAtOnce) {
+    const std::size_t count = std::min(kKeysAtOnce, new_entries_.size() - begin);
+    for (std::size_t i = 0; i < count; ++i) {
+      texts[i] = entries[new_entries_[begin + i]];
+      __builtin_prefetch(texts[i].data());
+    }
+    encode_texts(texts, count, codes);
+    for (std::size_t i = 0; i < count; ++i) dictionary_codes_[new_entries_[begin + i]] = codes[i];
+  }
+  new_entries_.clear();
+}
+
+// The entries that the rows use first, each once, in the order of the rows.
+void KeyInterner::encode_dictionary(const Column& column, std::size_t first, std::size_t count,
+                                    std::uint32_t* codes) {
+  if (column.dictionary() != dictionary_) {
+    dictionary_ = column.dictionary();
+    dictionary_codes_.assign(dictionary_->size(), kNone);
+    unnumbered_ = dictionary_->size();
+  }
+  const std::uint32_t* entries = column.codes().data() + first;
+  std::uint32_t* const of_entry = dictionary_codes_.data();
+  const bool nulls = column.null_bitmap().any();
+  const auto is_null = [&](std::size_t i) { return nulls && column.null_bitmap().test(first + i); };
+  // Often the first rows have all entries.
+  for (std::size_t i = 0; i < count && (unnumbered_ > 0 || (nulls && null_ == kNone)); ++i) {
+    if (is_null(i)) {
+      if (null_ != kNone) continue;
+      intern_new_entries();
+      null_code();
+    } else if (of_entry[entries[i]] == kNone) {
+      of_entry[entries[i]] = kPending;
+      --unnumbered_;
+      new_entries_.push_back(entries[i]);
+    }
+  }
+  intern_new_entries();
+  if (!nulls) {
+    for (std::size_t i = 0; i < count; ++i) codes[i] = of_entry[entries[i]];
+    return;
+  }
+  for (std::size_t i = 0; i < count; ++i) codes[i] = is_null(i) ? null_ : of_entry[entries[i]];
+}
+
+void KeyInterner::encode(const Column& column, std::size_t first, std::size_t count,
+                         std::uint32_t* codes) {
+  switch (column.kind()) {
+    case Kind::kInt:
+      return encode_present(column, column.int_values(), first, count, codes,
+                            [this](auto... arguments) { encode_wholes(arguments...); });
+    case Kind::kString:
+      return encode_present(column, column.string_values(), first, count, codes,
+                            [this](auto... arguments) { encode_texts(arguments...); });
+    case Kind::kTimestamp:
+      return encode_timestamps(column, first, count, codes);
+    case Kind::kDictionary:
+      return encode_dictionary(column, first, count, codes);
+    case Kind::kNull:
+      if (count > 0) std::fill(codes, codes + count, null_code());
+      return;
+    case Kind::kBool:
+    case Kind::kFloat:
+    case Kind::kMixed:
+    case Kind::kList:
+      for (std::size_t i = 0; i < count; ++i) codes[i] = intern(column.view(first + i));
+      return;
+  }
+}
+
+void KeyInterner::encode(std::span<const ValueView> scalars, std::uint32_t* codes) {
+  std::string_view texts[kKeysAtOnce];
+  std::int64_t wholes[kKeysAtOnce];
+  for (std::size_t begin = 0, count = 0; begin < scalars.size(); begin += count) {
+    const Type type = scalars[begin].type();
+    const std::size_t most = std::min(kKeysAtOnce, scalars.size() - begin);
+    for (count = 1; count < most && scalars[begin + count].type() == type;) ++count;
+    const std::span<const ValueView> run = scalars.subspan(begin, count);
+    if (type == Type::kString) {
+      std::ranges::transform(run, texts, &ValueView::as_string);
+      encode_texts(texts, count, codes + begin);
+    } else if (type == Type::kInt) {
+      std::ranges::transform(run, wholes, &ValueView::as_int);
+      encode_wholes(wholes, count, codes + begin);
+    } else {
+      std::ranges::transform(run, codes + begin, [this](ValueView v) { return intern(v); });
+    }
+  }
+}
+
+}  // namespace lynxdb::query

@@ -1,0 +1,18 @@
+#include "groups/keys/word_table.h"
+
+namespace lynxdb::query {
+
+void WordTable::grow() {
+  std::vector<Slot> old(slots_.size() * 2);
+  old.swap(slots_);
+  mask_ = slots_.size() - 1;
+  used_max_ = slots_.size() / 8 * 5;
+  for (const Slot& slot : old) {
+    if (slot.code == kNoCode) continue;
+    std::size_t i = key(slot.word, slot.tag).hash & mask_;
+    while (slots_[i].code != kNoCode) i = (i + 1) & mask_;
+    slots_[i] = slot;
+  }
+}
+
+}  // namespace lynxdb::query

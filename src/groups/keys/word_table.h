@@ -1,0 +1,88 @@
+// Codes of keys of up to 12 bytes: numbers, short texts, pairs of codes.
+//
+// Keys lie in the table itself, so that finding one takes one line of memory. Many are looked for
+// at once, so that their lines are on their way together.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <span>
+#include <vector>
+
+namespace lynxdb::query {
+
+inline constexpr std::uint32_t kNoCode = 0xffffffffU;
+// Keys that are looked for together, at most.
+inline constexpr std::size_t kKeysAtOnce = 128;
+
+// Not thread-safe.
+class WordTable {
+ public:
+  struct Key {
+    std::uint64_t word;
+    std::uint32_t tag;
+    std::uint32_t hash;
+  };
+  static Key key(std::uint64_t word, std::uint32_t tag = 0) {
+    __extension__ using Wide = unsigned __int128;
+    const Wide product = static_cast<Wide>(word ^ 0xa0761d6478bd642fULL) *
+                         (0xe7037ed1a0b428dbULL ^ (std::uint64_t{tag} << 16U));
+    const auto folded = static_cast<std::uint64_t>(product ^ (product >> 64U));
+    return {word, tag, static_cast<std::uint32_t>((folded * 0x9e3779b97f4a7c15ULL) >> 32U)};
+  }
+
+  WordTable() : slots_(kFirstSlots) {}
+
+  void prefetch(const Key& key) const { __builtin_prefetch(&slots_[key.hash & mask_]); }
+
+  // The code of a key that lies where it is looked for first, as most do; else kNoCode. Without a
+  // branch, which would go wrong often.
+  std::uint32_t peek(const Key& key) const {
+    const Slot& slot = slots_[key.hash & mask_];
+    const std::uint64_t difference = (slot.word ^ key.word) | (slot.tag ^ key.tag);
+    return slot.code | (0U - static_cast<std::uint32_t>(difference != 0));
+  }
+
+  // The code of the key. When it is new, `add` gives it, and leaves this table alone.
+  template <typename Add>
+  std::uint32_t find_or_add(const Key& key, Add&& add) {
+    std::size_t i = key.hash & mask_;
+    for (; slots_[i].code != kNoCode; i = (i + 1) & mask_)
+      if (slots_[i].word == key.word && slots_[i].tag == key.tag) return slots_[i].code;
+    const std::uint32_t code = add();
+    slots_[i] = {key.word, key.tag, code};
+    if (++used_ > used_max_) grow();
+    return code;
+  }
+
+  std::size_t memory_bytes() const { return slots_.capacity() * sizeof(Slot); }
+
+ private:
+  struct alignas(16) Slot {
+    std::uint64_t word = 0;
+    std::uint32_t tag = 0;
+    std::uint32_t code = kNoCode;
+  };
+  static constexpr std::size_t kFirstSlots = 4;
+
+  void grow();
+
+  std::vector<Slot> slots_;  // A power of two.
+  std::size_t mask_ = kFirstSlots - 1;
+  std::size_t used_ = 0;
+  std::size_t used_max_ = kFirstSlots / 2;
+};
+
+// Calls resolve(i), which gives the code, for each i whose code is kNoCode; in order.
+template <typename Resolve>
+void resolve_missing(std::uint32_t* codes, std::size_t count, Resolve&& resolve) {
+  std::uint8_t missing[kKeysAtOnce];
+  std::size_t size = 0;
+  for (std::size_t i = 0; i < count; ++i) {
+    missing[size] = static_cast<std::uint8_t>(i);
+    size += codes[i] == kNoCode ? 1 : 0;
+  }
+  for (const std::size_t i : std::span(missing, size)) codes[i] = resolve(i);
+}
+
+}  // namespace lynxdb::query

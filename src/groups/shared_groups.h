@@ -1,0 +1,69 @@
+// Many groups, kept once for all workers: in partitions by a hash of their key, each with a lock.
+//
+// A worker begins with groups of its own, which is fastest while they are few. Many would be in
+// memory once for each worker, and their merge would take as long as their making.
+#pragma once
+
+#include <array>
+#include <atomic>
+#include <memory>
+#include <mutex>
+#include <vector>
+
+#include "groups/aggregation_impl.h"
+
+namespace lynxdb::query {
+
+// Thread-safe. Errors: kOutOfBudget, kIo, kCancelled, kTimeout.
+class SharedGroups {
+ public:
+  struct Limits {
+    // A worker shares if a key hardly repeats in this many first rows,
+    std::size_t sample_rows = 0;
+    // or has more values than this, or if its groups take more memory than that.
+    std::size_t own_values_max = 0;
+    std::size_t own_bytes_max = 0;
+    // Shared groups beyond this go to disk, even if the query may use more.
+    std::size_t resident_bytes_max = 0;
+  };
+
+  // For that many workers; null where they are better off without.
+  static std::shared_ptr<SharedGroups> make(std::shared_ptr<const AggregationSpec> spec,
+                                            Execution& execution, std::size_t workers);
+  SharedGroups(std::shared_ptr<const AggregationSpec> spec, Execution& execution, Limits limits);
+
+  const Limits& limits() const { return limits_; }
+  bool is_used() const { return is_used_.load(std::memory_order_relaxed); }
+  // Whether a worker should hand over the groups that it made of `rows` rows.
+  bool wants(const GroupSet& own, std::size_t rows) const;
+
+  Result<> merge(const GroupSet& groups);
+  // Adds the rows from `first` on.
+  Result<> add(GroupRows rows, std::size_t first);
+  // Gives everything away, once nobody adds any more.
+  Result<std::vector<GroupPartition>> finish();
+
+ private:
+  struct Part {
+    std::mutex mutex;  // base::Mutex cannot be tried.
+    std::unique_ptr<GroupSet> groups;
+    base::MemoryReservation memory;
+    std::unique_ptr<SpillFile> file;  // Null until the first spill.
+  };
+
+  // Accounts for the groups of a locked part, or spills them.
+  Result<> settle(Part& part);
+
+  const std::shared_ptr<const AggregationSpec> spec_;
+  Execution& execution_;
+  const Limits limits_;
+  std::array<Part, kGroupPartitions> parts_;
+  std::atomic<bool> is_used_{false};
+  std::atomic<std::size_t> resident_bytes_{0};
+  std::atomic<std::size_t> turns_{0};
+};
+
+// What the groups of one command may keep in memory before they go to disk.
+std::size_t resident_group_bytes_max(const Execution& execution);
+
+}  // namespace lynxdb::query

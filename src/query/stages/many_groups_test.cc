@@ -1,0 +1,141 @@
+// What is done for many groups changes no answer: sharing them between workers, spilling some,
+// choosing the first before rows are made, and leaving them unsorted.
+#include <fmt/format.h>
+#include <gmock/gmock.h>
+
+#include <algorithm>
+#include <random>
+
+#include "query/testing/aggregation_harness.h"
+
+namespace lynxdb::query {
+namespace {
+
+using testing::Harness;
+using testing::HarnessOptions;
+
+// Keys of every type; many are equal as text, or in order only.
+std::string any_key(std::mt19937& random, unsigned values) {
+  const unsigned n = static_cast<unsigned>(random() % values);
+  switch (random() % 12) {
+    case 0:
+      return random() % 4 == 0 ? "null" : n % 2 == 0 ? "true" : "\"true\"";
+    case 1:
+      return fmt::format("{}", n);
+    case 2:
+      return fmt::format("\"{}\"", n);
+    case 3:
+      return fmt::format("\"{}.0\"", n);
+    case 4:
+      return fmt::format("{}.5", n);
+    case 5:
+      return fmt::format("[\"u{}\",{}]", n, n);
+    case 6:
+      return fmt::format("\"-1{:022}\"", n);
+    case 7:
+      return fmt::format("\"u{}\"", n);
+    default:
+      return fmt::format("\"/api/v1/orders/{}\"", n * 7919);
+  }
+}
+
+std::vector<std::string> lines_of_many_groups(unsigned seed) {
+  std::mt19937 random(seed);
+  std::vector<std::string> lines;
+  for (int i = 0; i < 1200; ++i) {
+    const std::string key = any_key(random, 60);
+    const std::string other = any_key(random, 2);
+    const std::string value = any_key(random, 5);
+    lines.push_back(
+        fmt::format(R"({{"_time":{},"k":{},"g":{},"x":{}}})", i % 97, key, other, value));
+  }
+  return lines;
+}
+
+std::vector<HarnessOptions> ways_to_share() {
+  constexpr std::size_t kNever = std::size_t{1} << 30U;
+  const auto with = [](SharedGroups::Limits limits, std::size_t memory_bytes = kNever) {
+    return HarnessOptions{
+        .parts = 3, .rows_per_batch = 100, .memory_bytes = memory_bytes, .sharing = limits};
+  };
+  return {with({1, kNever, kNever, kNever}), with({30, 150, kNever, kNever}),
+          with({kNever, 20, kNever, 100'000}), with({kNever, 60, kNever, kNever}, 400'000)};
+}
+
+TEST(ManyGroups, AreTheSameWhenWorkersShareThem) {
+  const std::vector<std::string> lines = lines_of_many_groups(1);
+  for (const char* command :
+       {"stats count, sum(x), dc(x), p90(x), values(x), list(x), first(x), latest(x) by k",
+        "stats count(x), max(x) by g, k", "top limit=3 k", "rare limit=2 g by k",
+        "timechart span=30s limit=4 count by k", "timechart dc(x) by k"}) {
+    const auto expected = Harness({.rows_per_batch = 100}).stage(command, lines);
+    ASSERT_GT(expected.size(), 1U) << command << expected[0];
+    for (const HarnessOptions& options : ways_to_share())
+      EXPECT_EQ(Harness(options).stage(command, lines), expected) << command;
+  }
+}
+
+TEST(ManyGroups, GoToDiskBeyondTheirLimitThoughTheQueryHasMemory) {
+  const std::vector<std::string> lines = lines_of_many_groups(2);
+  Harness roomy(ways_to_share()[0]);
+  Harness limited(ways_to_share()[2]);
+  EXPECT_EQ(limited.stage("stats list(x) by k, g", lines),
+            roomy.stage("stats list(x) by k, g", lines));
+  EXPECT_EQ(roomy.spilled_bytes(), 0U);
+  EXPECT_GT(limited.spilled_bytes(), 0U);
+}
+
+TEST(ManyGroups, AreAllThereInAnyOrder) {
+  const std::vector<std::string> lines = lines_of_many_groups(3);
+  auto expected = Harness().stage("stats count by k, g", lines);
+  std::ranges::sort(expected);
+  std::vector<HarnessOptions> ways = ways_to_share();
+  ways.push_back({.parts = 2});
+  ways.push_back({.parts = 2, .rows_per_batch = 100, .memory_bytes = 50'000});
+  for (HarnessOptions& options : ways) {
+    options.context.any_order = true;
+    auto rows = Harness(options).stage("stats count by k, g", lines);
+    std::ranges::sort(rows);
+    EXPECT_EQ(rows, expected);
+  }
+}
+
+std::vector<std::string> sorted_head(const std::vector<std::string>& rows, const FirstRows& first) {
+  std::vector<spl2::SortKey> keys;
+  for (const FirstRows::By& by : first.order) keys.push_back({by.column, by.descending, {}});
+  Harness harness;
+  const OperatorPtr sorted = make_sort(testing::operator_of({testing::batch_of_json(rows, 0)}),
+                                       keys, first.count, harness.execution());
+  return *testing::drain(*sorted);
+}
+
+TEST(ManyGroups, KeepTheFirstOfAnySortWithTiesInTheOrderOfRows) {
+  const std::vector<std::string> lines = lines_of_many_groups(4);
+  const std::string command = "stats count, sum(x) AS s, max(x) AS m, values(x) AS v by k, g";
+  const auto all = Harness().stage(command, lines);
+  const std::vector<std::vector<FirstRows::By>> orders = {
+      {{"count", true}},
+      {{"count", false}},
+      {{"count", false}, {"k", true}},
+      {{"g", false}, {"s", true}},
+      {{"s", false}},
+      {{"m", true}, {"count", true}, {"g", true}},
+      {{"count", true}, {"v", true}, {"k", false}}};
+  std::size_t turn = 0;
+  for (const auto& order : orders) {
+    for (const std::uint64_t count : {1U, 25U}) {
+      SCOPED_TRACE(fmt::format("{} of order {}", count, turn / 2));
+      const FirstRows first{order, count};
+      const auto expected = sorted_head(all, first);
+      for (HarnessOptions options : {HarnessOptions{.parts = 2}, ways_to_share()[turn++ % 4]}) {
+        options.context.first_rows = first;
+        const auto rows = Harness(options).stage(command, lines);
+        EXPECT_EQ(sorted_head(rows, first), expected);
+        if (!options.sharing) EXPECT_LT(rows.size(), count + 40);
+      }
+    }
+  }
+}
+
+}  // namespace
+}  // namespace lynxdb::query
