@@ -1,6 +1,8 @@
 #include "segment/encoding/null_rows.h"
 
+#include <algorithm>
 #include <bit>
+#include <cstring>
 
 #include "segment/encoding/compression.h"
 #include "segment/encoding/limits.h"
@@ -56,30 +58,39 @@ Result<NullRows> NullRows::parse(base::ByteReader& in, std::size_t rows) {
     return corrupt("unknown form of null rows");
   }
   if (in.failed()) return corrupt("null bits end early");
-  for (std::size_t i = 0; i < bits.size(); ++i) {
-    for (unsigned byte = static_cast<unsigned char>(bits[i]); byte != 0; byte &= byte - 1) {
-      result.bitmap_.set(i * 8 + static_cast<std::size_t>(std::countr_zero(byte)));
-      ++result.nulls_;
-    }
-  }
+  result.words_.resize((rows + 63) / 64);
+  if (size > 0) std::memcpy(result.words_.data(), bits.data(), size);
+  for (const std::uint64_t word : result.words_)
+    result.nulls_ += static_cast<std::size_t>(std::popcount(word));
   if (rows % 8 != 0 && static_cast<unsigned char>(bits.back()) >> (rows % 8) != 0) {
     return corrupt("null bits behind the last row");
   }
   return result;
 }
 
+event::NullBitmap NullRows::bitmap() const {
+  event::NullBitmap bitmap;
+  if (!any()) return bitmap;
+  // One bit makes room for all; the words are this function's own, and are then written at once.
+  bitmap.set(rows_ - 1);
+  std::ranges::copy(words_, const_cast<std::uint64_t*>(bitmap.words().data()));
+  return bitmap;
+}
+
 std::vector<std::uint32_t> NullRows::present_rows() const {
-  std::vector<std::uint32_t> result;
-  result.reserve(present());
-  for (std::size_t row = 0; row < rows_; ++row) {
-    if (!test(row)) result.push_back(static_cast<std::uint32_t>(row));
+  std::vector<std::uint32_t> result(present());
+  std::size_t found = 0;
+  for (std::size_t word = 0; found < result.size(); ++word) {
+    std::uint64_t rest = any() ? ~words_[word] : ~std::uint64_t{0};
+    for (; rest != 0 && found < result.size(); rest &= rest - 1)
+      result[found++] = static_cast<std::uint32_t>(word * 64 + std::countr_zero(rest));
   }
   return result;
 }
 
 std::size_t NullRows::present_before(std::size_t row) const {
   std::size_t nulls = 0;
-  const std::span<const std::uint64_t> words = bitmap_.words();
+  const std::span<const std::uint64_t> words = words_;
   for (std::size_t word = 0; word < words.size() && word * 64 < row; ++word) {
     const std::size_t bits = row - word * 64;
     const std::uint64_t before = bits < 64 ? (std::uint64_t{1} << bits) - 1 : ~std::uint64_t{0};
@@ -90,9 +101,13 @@ std::size_t NullRows::present_before(std::size_t row) const {
 
 NullRows::Selection NullRows::select(std::span<const std::uint32_t> rows) const {
   Selection result;
+  if (!any()) {
+    result.positions.assign(rows.begin(), rows.end());
+    return result;
+  }
   result.positions.reserve(rows.size());
   result.targets.reserve(rows.size());
-  const std::span<const std::uint64_t> words = bitmap_.words();
+  const std::span<const std::uint64_t> words = words_;
   std::size_t nulls_before = 0;  // In the words before `word`.
   std::size_t word = 0;
   for (std::size_t i = 0; i < rows.size(); ++i) {

@@ -28,9 +28,9 @@ class NullRows {
   static Result<NullRows> parse(base::ByteReader& in, std::size_t rows);
 
   bool any() const { return nulls_ != 0; }
-  bool test(std::size_t row) const { return bitmap_.test(row); }
+  bool test(std::size_t row) const { return any() && ((words_[row / 64] >> (row % 64)) & 1U) != 0; }
   std::size_t present() const { return rows_ - nulls_; }
-  const event::NullBitmap& bitmap() const { return bitmap_; }
+  event::NullBitmap bitmap() const;
 
   // The rows that are not null.
   std::vector<std::uint32_t> present_rows() const;
@@ -40,7 +40,7 @@ class NullRows {
   // that says which of `rows` are null.
   struct Selection {
     std::vector<std::uint32_t> positions;
-    std::vector<std::uint32_t> targets;  // Where in `rows`.
+    std::vector<std::uint32_t> targets;  // Where in `rows`; empty when no row at all is null.
     event::NullBitmap nulls;
   };
   Selection select(std::span<const std::uint32_t> rows) const;
@@ -50,7 +50,7 @@ class NullRows {
 
   std::size_t rows_ = 0;
   std::size_t nulls_ = 0;
-  event::NullBitmap bitmap_;
+  std::vector<std::uint64_t> words_;  // Bit r: row r is null. May be empty when none is.
 };
 
 }  // namespace lynxdb::segment
