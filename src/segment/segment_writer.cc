@@ -15,6 +15,7 @@
 #include "segment/row_group_encoder.h"
 #include "segment/sparse_events.h"
 #include "segment/text_index.h"
+#include "segment/value_index.h"
 
 namespace lynxdb::segment {
 
@@ -37,6 +38,7 @@ struct SegmentWriter::Impl {
   Result<> write_row_group();
   Result<> write_parts(const EventBatch& batch, RowGroup& group);
   std::string make_text_index(const EventBatch& batch);
+  Result<> write_value_indexes(const EventBatch& batch, RowGroup& group);
   Result<> copy_chunks(std::string_view bytes, const Footer& from, RowGroup& group);
   void add_group(RowGroup group);
   // How many rows the next row group may have if some are of `batch`.
@@ -131,8 +133,21 @@ Result<> SegmentWriter::Impl::write_parts(const EventBatch& batch, RowGroup& gro
     for (const std::string& need : chunks[i].needs) chunk.needs.push_back(column_number(need));
     group.columns.push_back(std::move(chunk));
   }
+  if (options.indexes_values) TRY(write_value_indexes(batch, group));
   std::ranges::sort(group.columns, {}, &ColumnChunk::column);
   if (!index.empty()) group.text_index = TRY(put_part(index));
+  return {};
+}
+
+// The chunks of `group` stand as the fields of `batch` do.
+Result<> SegmentWriter::Impl::write_value_indexes(const EventBatch& batch, RowGroup& group) {
+  for (std::size_t i = 0; i < batch.field_count(); ++i) {
+    const event::Field& field = batch.fields()[i];
+    if (field.name == event::kRaw || field.name == kLogOffset) continue;
+    ColumnChunk& chunk = group.columns[i];
+    const std::string index = build_value_index(*field.column, chunk.bytes.size);
+    if (!index.empty()) chunk.value_index = TRY(put_part(index));
+  }
   return {};
 }
 
@@ -189,7 +204,10 @@ ByteRange range_of(const RowGroup& group) {
     begin = std::min(begin, part.offset);
     end = std::max(end, part.offset + part.size);
   };
-  for (const ColumnChunk& chunk : group.columns) cover(chunk.bytes);
+  for (const ColumnChunk& chunk : group.columns) {
+    cover(chunk.bytes);
+    cover(chunk.value_index);
+  }
   cover(group.text_index);
   return end == 0 ? ByteRange{} : ByteRange{begin, end - begin};
 }
@@ -210,6 +228,10 @@ Result<> SegmentWriter::Impl::copy_chunks(std::string_view bytes, const Footer& 
     chunk.column = column_number(name);
     chunk.bytes = TRY(put_part(content));
     for (std::uint32_t& need : chunk.needs) need = column_number(from.columns[need]);
+    if (chunk.value_index.size == 0) continue;
+    const std::string_view index = bytes.substr(chunk.value_index.offset, chunk.value_index.size);
+    TRY(check_value_index(index));
+    chunk.value_index = TRY(put_part(index));
   }
   std::ranges::sort(group.columns, {}, &ColumnChunk::column);
   if (group.text_index.size == 0) return {};
@@ -289,7 +311,10 @@ Result<> SegmentWriter::copy_row_group(ByteSource& source, const Footer& from,
     return Error{ErrorCode::kInvalidArgument, "rows are not in descending order of time"};
   TRY(cut());
   const ByteRange range = range_of(group);
-  for (ColumnChunk& chunk : group.columns) chunk.bytes.offset -= range.offset;
+  for (ColumnChunk& chunk : group.columns) {
+    chunk.bytes.offset -= range.offset;
+    chunk.value_index.offset -= chunk.value_index.size == 0 ? 0 : range.offset;
+  }
   group.text_index.offset -= group.text_index.size == 0 ? 0 : range.offset;
   const SharedBytes bytes = TRY(source.read(range.offset, range.size));
   TRY(writer.copy_chunks(bytes.view, from, group));

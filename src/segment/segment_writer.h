@@ -67,6 +67,8 @@ struct WriterOptions {
   std::uint64_t rows_expected = 0;
   // Asked before each row group: how many threads may encode it. Unset: one.
   std::function<std::size_t()> threads{};
+  // Columns of ids get an index (value_index.h). From FeatureLevel::kExactCounts on.
+  bool indexes_values = false;
 };
 
 struct SegmentInfo {

@@ -155,13 +155,15 @@ Result<StagedSegmentPtr> Flusher::build(std::span<const TailBatchPtr> batches,
                                         const FlushPart& part) {
   std::vector<const event::EventBatch*> events;
   for (const TailBatchPtr& batch : batches) events.push_back(batch->events.get());
+  const base::FeatureLevel level = metadata_.state()->feature_level;
   const auto builder =
       TRY(SegmentBuilder::create(context_, {.index = part.index,
                                             .bucket = part.bucket,
                                             .parts = parts_of(batches, part.rows),
+                                            .feature_level = level,
                                             .rows_expected = part.rows.size(),
                                             .threads = [this] { return threads(); }}));
-  const bool has_positions = metadata_.state()->feature_level >= base::FeatureLevel::kKeys;
+  const bool has_positions = level >= base::FeatureLevel::kKeys;
   for (std::span<const RowRef> rest = part.rows; !rest.empty();) {
     event::EventBatch rows = gather(events, rest);
     if (has_positions) add_log_positions(batches, rest, rows);

@@ -48,6 +48,7 @@ SegmentBuilder::SegmentBuilder(const SegmentContext& context, SegmentPlan plan, 
   writer.raw_bytes = plan_.raw_bytes;
   writer.rows_expected = plan_.rows_expected;
   writer.threads = plan_.threads;
+  writer.indexes_values = plan_.feature_level >= base::FeatureLevel::kExactCounts;
   writer_ = std::make_unique<segment::SegmentWriter>(sink_, std::move(writer));
 }
 

@@ -182,7 +182,8 @@ Result<UploadedSegment> Compactor::merge(const CompactionJob& job) {
     rows += input->rows;
   }
   const auto builder = TRY(SegmentBuilder::create(
-      context_, {job.inputs.front()->index, job.bucket, job.level, joined_parts(job), raw_bytes}));
+      context_, {job.inputs.front()->index, job.bucket, job.level, joined_parts(job),
+                 metadata_.state()->feature_level, raw_bytes}));
   MergedSegment sink(job, *builder, sources, readers,
                      [&](std::uint64_t some) { return rate_.wait(bytes * some / rows); });
   TRY(merge_segments(readers, context_.options.flush.row_group_rows, sink));
