@@ -2,12 +2,15 @@
 // first, wherever they are: not flushed yet, in one segment, in many that overlap.
 #include "scan/store_source.h"
 
+#include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <atomic>
 #include <map>
 #include <random>
 
+#include "base/hash.h"
 #include "event/parse/event_parser.h"
 #include "execution/spill.h"
 #include "query/engine.h"
@@ -59,8 +62,10 @@ class Stored {
 
   void flushed(const EventBatch& batch, const std::string& index = "main") {
     segment::StringSink sink;
-    segment::SegmentWriter writer(
-        sink, {.segment_id = "s", .index = index, .row_group_rows = row_group_rows_});
+    segment::SegmentWriter writer(sink, {.segment_id = "s",
+                                         .index = index,
+                                         .row_group_rows = row_group_rows_,
+                                         .indexes_values = true});
     LYNXDB_CHECK(writer.add(batch.take(newest_first(batch))).has_value());
     const auto info = writer.finish(
         {{.partition = 0, .begin = end_, .end = end_ + batch.rows(), .rows = batch.rows()}});
@@ -126,21 +131,16 @@ struct Answer {
 };
 
 // Rows as the query prints them: values of all fields in print order.
-Answer ask(Stored& stored, const std::string& text, event::ScanCounters& counters,
-           std::size_t threads = 2) {
+Answer ask(const std::string& text, query::OpenSource open) {
   auto parsed = spl2::parse(text);
   auto* query = std::get_if<spl2::Query>(&parsed);
   LYNXDB_CHECK(query != nullptr);
   query::QueryOptions options;
-  options.threads = threads;
+  options.threads = 2;
   options.now_ns = kStart;
   options.newest_first = true;
-  auto running = query::start(std::make_shared<spl2::Query>(std::move(*query)), options,
-                              [&](const std::vector<spl2::SourceName>& names,
-                                  const query::ScanRequest& request, query::Execution& execution) {
-                                return open_store_source(stored.view(), stored.opener(), names,
-                                                         request, execution, counters);
-                              });
+  auto running =
+      query::start(std::make_shared<spl2::Query>(std::move(*query)), options, std::move(open));
   LYNXDB_CHECK(running.has_value());
   Answer answer;
   while (true) {
@@ -160,6 +160,12 @@ Answer ask(Stored& stored, const std::string& text, event::ScanCounters& counter
   }
   answer.hints = (*running)->hints();
   return answer;
+}
+
+Answer ask(Stored& stored, const std::string& text, event::ScanCounters& counters) {
+  return ask(text, [&](const auto& names, const auto& request, query::Execution& execution) {
+    return open_store_source(stored.view(), stored.opener(), names, request, execution, counters);
+  });
 }
 
 std::vector<std::string> rows_of(Stored& stored, const std::string& text) {
@@ -334,6 +340,131 @@ TEST_P(StoreSourceOracle, TheAnswerDoesNotDependOnWhereEventsAre) {
 }
 
 INSTANTIATE_TEST_SUITE_P(Seeds, StoreSourceOracle, ::testing::Range(1U, 11U));
+
+// Gives all events, whatever is asked: the pipeline does all the work.
+class PlainSource final : public query::Source {
+ public:
+  explicit PlainSource(EventBatch events) : events_(std::move(events)) {}
+  Result<std::optional<EventBatch>> next() override {
+    return is_given_.exchange(true) ? std::optional<EventBatch>() : events_;
+  }
+  Progress progress() const override { return {}; }
+
+ private:
+  const EventBatch events_;
+  std::atomic<bool> is_given_{false};
+};
+
+std::string id_of(std::size_t n) { return fmt::format("R-{:016x}", base::mix64(n + 1)); }
+std::uint64_t order_of(std::size_t n) { return base::mix64(n + 7) % 900'000'000'000; }
+
+std::string shop_line(std::size_t n, std::mt19937& random) {
+  const std::vector<std::string> messages = {"query Done in 5 ms",     "said \\\"done\\\" to a/b",
+                                             "trace:\\n\\tat one.Two", "größe 42 don",
+                                             "bell \\u001done more",   "page rendered"};
+  std::string more = fmt::format(
+      R"(,"id":"{}","order":{},"price":{}.{},"paid":{},"level":"{}","message":"{} #{}")", id_of(n),
+      order_of(n), random() % 50, random() % 10, random() % 3 == 0,
+      random() % 9 == 0 ? "ERROR" : "info", messages[random() % messages.size()], random() % 9000);
+  if (random() % 4 != 0) more += fmt::format(R"(,"user":{{"mail":"u{}@x{}.org"}})", n, n % 3);
+  if (random() % 3 == 0) more += fmt::format(R"(,"size":{})", random() % 20);
+  // Within JSON text, and of several types, in one segment alone.
+  if (n > 2300 && n % 50 == 0) more += R"(,"code":"7","body":"{\"a\":1}")";
+  if (n % 50 == 1) more += R"(,"code":7)";
+  return line(static_cast<std::int64_t>(n % 2300 / 5), n, more);
+}
+
+// Two segments and a tail, all of the same times.
+class StoreShortcuts : public ::testing::Test {
+ protected:
+  StoreShortcuts() {
+    std::mt19937 random(1);
+    std::vector<EventBatch> all;
+    std::size_t n = 0;
+    for (const std::size_t count : {2300U, 2300U, 200U}) {
+      std::string lines;
+      for (std::size_t i = 0; i < count; ++i) lines += shop_line(n++, random);
+      all.push_back(parse(lines));
+      all.back().set(event::kIndex, event::Column::constant(event::Value::string("main"), count));
+      count > 200 ? stored_.flushed(all.back()) : stored_.unflushed(all.back());
+    }
+    const EventBatch joined = event::concat(all);
+    events_ = joined.take(newest_first(joined));
+  }
+
+  void expect_plain_answer(const std::string& text) {
+    const auto open = [&](const auto&, const auto&, auto&) -> Result<query::SourcePtr> {
+      return query::SourcePtr(std::make_shared<PlainSource>(events_));
+    };
+    EXPECT_EQ(rows_of(stored_, text), ask(text, open).rows) << text;
+  }
+
+  Stored stored_{2200};
+  EventBatch events_;
+};
+
+TEST_F(StoreShortcuts, FiltersKeepTheRowsThatThePipelineWould) {
+  std::string lower = id_of(3000);
+  lower[0] = 'r';
+  for (const std::string& filter : std::vector<std::string>{
+           "id=" + lower,
+           fmt::format("id IN ({}, {}, none)", id_of(5), id_of(4700)),
+           fmt::format("order={}", order_of(77)),
+           fmt::format("NOT order={}", order_of(77)),
+           fmt::format("order IN ({}, {}.0, x) OR id={}", order_of(9), order_of(2400), id_of(1)),
+           fmt::format(R"(| where id = "{}" OR {} = order)", id_of(8), order_of(3333)),
+           fmt::format(R"(| where order IN ("{}", 5))", order_of(12)),
+           "user.mail=*@x1.org",
+           "user.mail=U12*",
+           "message=*DONE*",
+           "id=*ff*",
+           "done",
+           "one",
+           "tat",
+           "NOT done",
+           "done OR rendered level=error",
+           R"("\"done\" to a/b")",
+           "größe",
+           "TERM(one)",
+           "CASE(Done)",
+           "do*ms",
+           "price>=12.5 price<30",
+           "price=7",
+           "paid=true",
+           "paid!=true size IN (3, 4)",
+           "size!=3",
+           "NOT size=3",
+           "code=7",
+           "body.a=1",
+           "index=main",
+           "_time>=1768473200",
+           "| where NOT size > 3 OR level = \"ERROR\"",
+           "| where size > 3 AND 1 = 0",
+           "level=error | regex message=\"#1\" | where size < 9"}) {
+    expect_plain_answer(filter + " | stats count, sum(n)");
+    expect_plain_answer(filter + " | head 7 | table n, level");
+  }
+}
+
+TEST_F(StoreShortcuts, TheFirstRowsAreThoseOfAFullSort) {
+  for (const std::string text :
+       {"| head 3", "level=error | head 5", "size=1 | fields n", "n<30 | head 20 | table n",
+        "| sort -price | head 5", "| sort size | head 30 | table n",
+        "| sort -size, id | head 9 | table n", "done | sort -level | head 12 | table n",
+        "| sort _time | head 25 | table n", "| sort -_time | head 25 | table n",
+        "| sort -code | head 70 | table n", "| sort -body.a | head 3 | table n",
+        "| sort -order | head 1 | table n", "| table n, price | sort price | head 4",
+        "| eval price = n | sort -price | head 4 | table n", "n<3 | sort -n | head 9 | table n"})
+    expect_plain_answer(text);
+}
+
+TEST_F(StoreShortcuts, AnIdIsLookedForInFewRows) {
+  event::ScanCounters counters;
+  const Answer answer = ask(stored_, "id=" + id_of(900) + " | stats count", counters);
+  EXPECT_THAT(answer.rows, ElementsAre("count=1 "));
+  EXPECT_THAT(answer.hints, ElementsAre());
+  EXPECT_LT(counters.rows_read, 1000U);
+}
 
 }  // namespace
 }  // namespace lynxdb::scan

@@ -9,6 +9,7 @@
 #include "expression/nodes/field.h"
 #include "query/plan/matched_fields.h"
 #include "query/plan/scan_filters.h"
+#include "query/transforms/scalar_condition.h"
 #include "query/transforms/search.h"
 
 namespace lynxdb::query {
@@ -23,18 +24,18 @@ FieldSet fields_read_by_filter(const spl2::Command& command) {
   return fields_before(command, FieldSet());
 }
 
-// The row-by-row commands that give as many rows as they get.
-bool keeps_row_count(const spl2::Command& command) {
-  return is_transform(command) && !is_filter(command) &&
-         as<spl2::UnrollCommand>(command) == nullptr;
-}
-
 bool reads_none_of(const FieldSet& read, const std::vector<std::string>& made) {
   return std::none_of(made.begin(), made.end(),
                       [&](const std::string& name) { return read.may_read(name); });
 }
 
-// Whether a filter that reads `read` gives the same rows before `command` as behind it.
+}  // namespace
+
+bool keeps_row_count(const spl2::Command& command) {
+  return is_transform(command) && !is_filter(command) &&
+         as<spl2::UnrollCommand>(command) == nullptr;
+}
+
 bool commutes(const FieldSet& read, const spl2::Command& command) {
   if (as<spl2::SortCommand>(command) != nullptr || as<spl2::ReverseCommand>(command) != nullptr)
     return true;
@@ -58,8 +59,6 @@ bool commutes(const FieldSet& read, const spl2::Command& command) {
   }
   return false;
 }
-
-}  // namespace
 
 bool is_filter(const spl2::Command& command) {
   return as<spl2::SearchCommand>(command) != nullptr ||
@@ -190,6 +189,20 @@ void narrow(const spl2::Expr& condition, std::int64_t now_ns, ScanRequest& reque
         request.to_ns, *bound == std::numeric_limits<std::int64_t>::max() ? *bound : *bound + 1);
 }
 
+// `earliest` and `latest` come as such comparisons.
+void narrow(const spl2::SearchExpr& search, std::int64_t now_ns, ScanRequest& request) {
+  if (search.kind == spl2::SearchKind::kAnd)
+    for (const spl2::SearchPtr& arg : search.args) narrow(*arg, now_ns, request);
+  if (search.kind != spl2::SearchKind::kCompare || search.field != event::kTime ||
+      search.op == spl2::Op::kEq || search.op == spl2::Op::kNe)
+    return;
+  const std::optional<IntRange> times =
+      order_condition(search.op, search.values.front(), now_ns, false)->timestamps();
+  if (!times) return;
+  request.from_ns = std::max(request.from_ns, times->low);
+  if (times->high < request.to_ns) request.to_ns = times->high + 1;
+}
+
 // --- Messages
 
 std::vector<std::string> message_fields(const spl2::PatternsCommand& command) {
@@ -249,6 +262,8 @@ ScanRequest scan_request(const PlannedCommands& commands, const FieldSet& needed
     if (const auto* search = as<spl2::SearchCommand>(command))
       for (std::string& literal : required_literals(*search->expr))
         request.raw_contains.push_back(std::move(literal));
+    if (const auto* search = as<spl2::SearchCommand>(command))
+      narrow(*search->expr, now_ns, request);
     if (const auto* where = as<spl2::WhereCommand>(command)) narrow(*where->expr, now_ns, request);
   }
 

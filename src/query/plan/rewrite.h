@@ -30,6 +30,10 @@ using PlannedCommands = std::vector<PlannedCommand>;
 bool is_transform(const spl2::Command& command);
 // Only leaves rows out.
 bool is_filter(const spl2::Command& command);
+// The row-by-row commands that give as many rows as they get.
+bool keeps_row_count(const spl2::Command& command);
+// Whether a filter that reads `read` gives the same rows before `command` as behind it.
+bool commutes(const FieldSet& read, const spl2::Command& command);
 
 // Constant conditions: `where true` goes; after `where false` nothing is read (head 0).
 void fold_conditions(PlannedCommands& commands, std::int64_t now_ns);

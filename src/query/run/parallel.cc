@@ -3,6 +3,7 @@
 #include <atomic>
 #include <map>
 #include <thread>
+#include <utility>
 
 #include "base/mutex.h"
 #include "execution/cpu_turns.h"
@@ -102,11 +103,13 @@ class SerialScan final : public Operator {
 // one that has the reader's next batch never does, so nobody waits for ever.
 class ParallelScan final : public Operator {
  public:
-  ParallelScan(SourcePtr source, std::vector<TransformPtr> transforms, Execution& execution)
+  ParallelScan(SourcePtr source, std::vector<TransformPtr> transforms, Execution& execution,
+               bool wants_few)
       : source_(std::move(source)),
         transforms_(std::move(transforms)),
         execution_(execution),
         ready_max_(4 * execution.threads),
+        begins_alone_(wants_few),
         memory_(execution.memory) {}
 
   ~ParallelScan() override {
@@ -122,9 +125,16 @@ class ParallelScan final : public Operator {
   ParallelScan& operator=(const ParallelScan&) = delete;
 
   Result<std::optional<EventBatch>> next() override EXCLUDES(mutex_) {
-    if (workers_.empty()) start();
+    if (std::exchange(begins_alone_, false)) {
+      std::optional<EventBatch> first = TRY(next_in_turn(*source_, transforms_, execution_));
+      if (!first) return first;
+      const base::MutexLock lock(mutex_);
+      next_sequence_ = first->next_sequence();
+      pieces_.put(*std::move(first));
+    }
     for (;;) {
       if (std::optional<EventBatch> piece = pieces_.next()) return piece;
+      if (workers_.empty()) start();
       std::optional<EventBatch> batch;
       {
         const base::MutexLock lock(mutex_);
@@ -220,6 +230,7 @@ class ParallelScan final : public Operator {
   std::vector<TransformPtr> transforms_;
   Execution& execution_;
   const std::size_t ready_max_;
+  bool begins_alone_;
   Pieces pieces_;
 
   base::Mutex mutex_;
@@ -332,10 +343,11 @@ Result<EventBatch> apply_all(const std::vector<TransformPtr>& transforms, EventB
 }
 
 OperatorPtr make_parallel_scan(SourcePtr source, std::vector<TransformPtr> transforms,
-                               Execution& execution) {
+                               Execution& execution, bool wants_few) {
   if (execution.threads <= 1)
     return std::make_unique<SerialScan>(std::move(source), std::move(transforms), execution);
-  return std::make_unique<ParallelScan>(std::move(source), std::move(transforms), execution);
+  return std::make_unique<ParallelScan>(std::move(source), std::move(transforms), execution,
+                                        wants_few);
 }
 
 Result<AggregationParts> aggregate_rows(Source& source, const std::vector<TransformPtr>& transforms,
@@ -351,15 +363,16 @@ Result<AggregationParts> aggregate_rows(Source& source, const std::vector<Transf
   std::vector<Result<>> results(parts.size());
   const std::size_t none = parts.size();
   std::atomic<std::size_t> failed_first{none};
+  const auto work = [&](std::size_t i) {
+    results[i] = aggregate_share(source, transforms, *parts[i], execution);
+    if (results[i]) return;
+    std::size_t expected = none;
+    failed_first.compare_exchange_strong(expected, i);
+    source.stop();
+  };
   std::vector<std::thread> workers;
-  for (std::size_t i = 0; i < parts.size(); ++i)
-    workers.emplace_back([&, i] {
-      results[i] = aggregate_share(source, transforms, *parts[i], execution);
-      if (results[i]) return;
-      std::size_t expected = none;
-      failed_first.compare_exchange_strong(expected, i);
-      source.stop();
-    });
+  for (std::size_t i = 1; i < parts.size(); ++i) workers.emplace_back(work, i);
+  work(0);
   for (std::thread& worker : workers) worker.join();
   if (failed_first != none) return results[failed_first].error();
   return parts;

@@ -17,9 +17,10 @@ Result<event::EventBatch> apply_all(const std::vector<TransformPtr>& transforms,
                                     event::EventBatch batch);
 
 // Rows in source order. Holds at most a few batches per worker: a worker that runs ahead waits for
-// the reader. With execution.threads == 1 everything runs in the caller's thread.
+// the reader. With execution.threads == 1 everything runs in the caller's thread; so does the
+// first batch for who `wants_few` rows, and may need no other.
 OperatorPtr make_parallel_scan(SourcePtr source, std::vector<TransformPtr> transforms,
-                               Execution& execution);
+                               Execution& execution, bool wants_few = false);
 
 // Consumes the whole source, one partial aggregation per worker.
 Result<AggregationParts> aggregate_rows(Source& source, const std::vector<TransformPtr>& transforms,

@@ -4,6 +4,7 @@
 
 #include "execution/error_place.h"
 #include "query/operators/operators.h"
+#include "query/plan/store_shortcuts.h"
 #include "query/run/command_compiler.h"
 #include "query/run/misread_values.h"
 #include "query/run/parallel.h"
@@ -130,6 +131,7 @@ Result<SourcePtr> PipelineBuilder::open_stored(const Sources& names, const ScanR
     narrowed.to_ns = std::min(narrowed.to_ns, options_.to_ns.value_or(narrowed.to_ns));
     narrowed.rows_wanted = 0;  // Rows outside the range do not count.
     const std::string time(event::kTime);
+    std::erase(narrowed.only_filtered_by, time);
     if (!narrowed.all_fields &&
         std::find(narrowed.fields.begin(), narrowed.fields.end(), time) == narrowed.fields.end())
       narrowed.fields.push_back(time);
@@ -195,9 +197,11 @@ Result<OpenShard> PipelineBuilder::open_shard(const Plan& plan) {
   shard.remote = std::exchange(remote_groups_, nullptr);
   for (std::size_t i = 0; i < plan.transforms; ++i) {
     const spl2::Command& command = plan.commands[i].command;
-    shard.transforms.push_back(profiled(
-        unquoted_.watch(command, TRY(compile_transform(command, context(command, plan.shapes[i])))),
-        step(command, "shard")));
+    TransformPtr transform =
+        unquoted_.watch(command, TRY(compile_transform(command, context(command, plan.shapes[i]))));
+    if (i < plan.scan.whole_filters)
+      transform = unless_filtered(std::move(transform), i + 1 == plan.scan.whole_filters);
+    shard.transforms.push_back(profiled(std::move(transform), step(command, "shard")));
   }
   if (!plan.partial_aggregation) return shard;
   const PlannedCommand& aggregation = plan.commands[plan.transforms];
@@ -209,8 +213,9 @@ Result<OpenShard> PipelineBuilder::open_shard(const Plan& plan) {
 }
 
 Result<OpenShard> PipelineBuilder::open_main_shard() {
-  return open_shard(
-      make_plan(*query_->main, FieldSet::everything(), {}, options_.now_ns, ctes_.lookup()));
+  Plan plan = make_plan(*query_->main, FieldSet::everything(), {}, options_.now_ns, ctes_.lookup());
+  if (options_.newest_first) plan_store_shortcuts(plan, FieldSet::everything(), options_.now_ns);
+  return open_shard(plan);
 }
 
 Result<OperatorPtr> PipelineBuilder::open_pipeline(const spl2::Pipeline& pipeline,
@@ -218,6 +223,7 @@ Result<OperatorPtr> PipelineBuilder::open_pipeline(const spl2::Pipeline& pipelin
                                                    const Sources& default_sources) {
   Plan plan = make_plan(pipeline, needed, default_sources, options_.now_ns, ctes_.lookup());
   plan.scan.level = query_->level;
+  if (options_.newest_first) plan_store_shortcuts(plan, needed, options_.now_ns);
   if (options_.describes_shards) describe_shard(plan, options_);
   // Fields that are read behind each command: what subsearches must deliver.
   std::vector<FieldSet> needed_behind(plan.commands.size() + 1, needed);
@@ -241,7 +247,9 @@ Result<OperatorPtr> PipelineBuilder::open_pipeline(const spl2::Pipeline& pipelin
                    step(plan.commands[next].command, "shard + coordinator"));
       ++next;
     } else {
-      rows = make_parallel_scan(std::move(shard.source), std::move(shard.transforms), execution_);
+      const bool wants_few = plan.scan.limit && plan.scan.limit->order.empty();
+      rows = make_parallel_scan(std::move(shard.source), std::move(shard.transforms), execution_,
+                                wants_few);
     }
   }
   for (; next < plan.commands.size(); ++next)

@@ -1,0 +1,107 @@
+#include "query/plan/store_shortcuts.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "expression/nodes/field.h"
+#include "query/plan/scan_filters.h"
+
+namespace lynxdb::query {
+namespace {
+
+// Of more rows than these few are left out.
+constexpr std::uint64_t kLimitRowsMax = kBatchRows;
+
+class UnlessFiltered final : public Transform {
+ public:
+  UnlessFiltered(TransformPtr filter, bool is_last)
+      : filter_(std::move(filter)), is_last_(is_last) {}
+
+  Result<event::EventBatch> apply(event::EventBatch batch) const override {
+    if (batch.find(kFilteredField) == nullptr) return filter_->apply(std::move(batch));
+    if (is_last_) batch.remove(kFilteredField);
+    return batch;
+  }
+  std::string_view command() const override { return filter_->command(); }
+
+ private:
+  const TransformPtr filter_;
+  const bool is_last_;
+};
+
+// `level = error`: the pipeline looks at the rows to tell whether quotes were forgotten.
+bool compares_two_fields(const spl2::Expr& expr) {
+  const auto is_field = [](const spl2::ExprPtr& arg) {
+    return arg->kind == spl2::ExprKind::kField;
+  };
+  if (expr.kind == spl2::ExprKind::kCompare) return std::ranges::all_of(expr.args, is_field);
+  return std::ranges::any_of(expr.args, [](const auto& arg) { return compares_two_fields(*arg); });
+}
+
+bool is_whole_filter(const spl2::Command& command, std::int64_t now_ns) {
+  // A mistake in a regular expression has ended the query before it is planned.
+  if (std::holds_alternative<spl2::SearchCommand>(command.node) ||
+      std::holds_alternative<spl2::RegexCommand>(command.node))
+    return true;
+  const auto* where = std::get_if<spl2::WhereCommand>(&command.node);
+  return where != nullptr && !compares_two_fields(*where->expr) &&
+         has_all_parts_as_filters(*where->expr, now_ns);
+}
+
+std::vector<std::string> only_filtered_by(const Plan& plan, FieldSet behind) {
+  for (std::size_t i = plan.commands.size(); i-- > plan.scan.whole_filters;)
+    behind = fields_before(plan.commands[i].command, std::move(behind));
+  if (behind.all() || plan.scan.all_fields) return {};
+  std::set<std::string> kept = stored_fields(behind);
+  // Whether events have `a.b` within the JSON text of `a` shows in that text alone.
+  for (std::size_t i = 0; i < plan.scan.whole_filters; ++i) {
+    const FieldSet read = fields_before(plan.commands[i].command, FieldSet());
+    for (const std::string& name : read.names())
+      for (std::string& stored : stored_fields_of(name))
+        if (stored != name && name.starts_with(stored)) kept.insert(std::move(stored));
+  }
+  std::vector<std::string> fields = plan.scan.fields;
+  std::erase_if(fields, [&](const std::string& field) { return kept.contains(field); });
+  return fields;
+}
+
+std::optional<ScanLimit> limit_of(const Plan& plan) {
+  const PlannedCommands& commands = plan.commands;
+  std::size_t next = plan.scan.whole_filters;
+  while (next < commands.size() && keeps_row_count(commands[next].command)) ++next;
+  if (next == commands.size()) return std::nullopt;
+  if (const auto* head = std::get_if<spl2::HeadCommand>(&commands[next].command.node))
+    return ScanLimit{.rows = head->count};
+  const auto* sort = std::get_if<spl2::SortCommand>(&commands[next].command.node);
+  if (sort == nullptr || !commands[next].row_limit || sort->keys.empty()) return std::nullopt;
+  ScanLimit limit{.rows = *commands[next].row_limit,
+                  .reverses_ties = reverses_ties(plan, next, true)};
+  FieldSet keys;
+  for (const spl2::SortKey& key : sort->keys) {
+    limit.order.push_back({key.field, key.descending, key.of_levels});
+    keys.add(key.field);
+  }
+  // Behind `fields` a name means a column, even where events would have it by another name.
+  const bool are_plain = stored_fields(keys) == keys.names();
+  for (std::size_t i = plan.scan.whole_filters; i < next; ++i)
+    if (!are_plain || !commutes(keys, commands[i].command)) return std::nullopt;
+  return limit;
+}
+
+}  // namespace
+
+void plan_store_shortcuts(Plan& plan, const FieldSet& needed, std::int64_t now_ns) {
+  ScanRequest& scan = plan.scan;
+  while (scan.whole_filters < plan.transforms &&
+         is_whole_filter(plan.commands[scan.whole_filters].command, now_ns))
+    ++scan.whole_filters;
+  if (scan.whole_filters > 0) scan.only_filtered_by = only_filtered_by(plan, needed);
+  scan.limit = limit_of(plan);
+  if (scan.limit && (scan.limit->rows == 0 || scan.limit->rows > kLimitRowsMax)) scan.limit.reset();
+}
+
+TransformPtr unless_filtered(TransformPtr filter, bool is_last) {
+  return std::make_shared<UnlessFiltered>(std::move(filter), is_last);
+}
+
+}  // namespace lynxdb::query
