@@ -66,7 +66,11 @@ void keep_needed(std::vector<std::uint8_t>& fraction_digits, const NullBitmap& n
 
 ColumnPtr Column::floats(std::vector<double> values, NullBitmap nulls,
                          std::vector<std::uint8_t> fraction_digits) {
-  for (std::size_t row = 0; row < values.size(); ++row) {
+  // Without a branch, as nearly all are finite: only an exponent of ones carries into the sign.
+  std::uint64_t carries = 0;
+  for (const double v : values)
+    carries |= (std::bit_cast<std::uint64_t>(v) & 0x7ff0000000000000ULL) + 0x0010000000000000ULL;
+  for (std::size_t row = 0; carries >> 63U != 0 && row < values.size(); ++row) {
     if (std::isfinite(values[row])) continue;
     values[row] = 0;
     nulls.set(row);

@@ -6,6 +6,7 @@
 #include <cmath>
 #include <cstring>
 
+#include "base/byte_block.h"
 #include "base/check.h"
 #include "segment/encoding/limits.h"
 
@@ -103,6 +104,38 @@ std::vector<double> joined(std::string_view bytes) {
 // Of a decimal that prints `digits` digits: those that it does not need are zeros.
 std::uint8_t digits_to_keep(std::int64_t integer, std::uint8_t digits) {
   return integer % 10 == 0 ? digits : 0;
+}
+
+// Vectors can convert and divide integers of 32 bits, which most decimals have.
+template <typename Integer>
+LYNXDB_INLINE void divide_as(std::span<const std::int64_t> integers, double divisor,
+                             std::uint8_t digits, FloatValues& out) {
+  double* const values = out.values.data();
+  for (std::size_t i = 0; i < integers.size(); ++i)
+    values[i] = static_cast<double>(static_cast<Integer>(integers[i])) / divisor;
+  if (digits == 0) return;
+  std::uint8_t* const kept = out.fraction_digits.data();
+  for (std::size_t i = 0; i < integers.size(); ++i)
+    kept[i] = static_cast<Integer>(integers[i]) % 10 == 0 ? digits : 0;
+}
+
+LYNXDB_INLINE void divide_decimals(std::span<const std::int64_t> integers, double divisor,
+                                   std::uint8_t digits, FloatValues& out) {
+  std::uint64_t bits = 0;
+  for (const std::int64_t integer : integers)
+    bits |= static_cast<std::uint64_t>(integer) + (1U << 31U);
+  if (bits >> 32U == 0) return divide_as<std::int32_t>(integers, divisor, digits, out);
+  divide_as<std::int64_t>(integers, divisor, digits, out);
+}
+
+void divide_plain(std::span<const std::int64_t> integers, double divisor, std::uint8_t digits,
+                  FloatValues& out) {
+  divide_decimals(integers, divisor, digits, out);
+}
+
+LYNXDB_TARGET_AVX2 void divide_avx2(std::span<const std::int64_t> integers, double divisor,
+                                    std::uint8_t digits, FloatValues& out) {
+  divide_decimals(integers, divisor, digits, out);
 }
 
 // The digits that all values were printed with, as far as they are decimals; nullopt when they
@@ -223,14 +256,13 @@ Result<Floats> Floats::parse_decimals(base::ByteReader& in, std::size_t count, b
 
 FloatValues Floats::convert(std::span<const std::int64_t> integers) const {
   FloatValues out{std::vector<double>(integers.size()), {}};
-  for (std::size_t i = 0; i < integers.size(); ++i) {
-    out.values[i] =
-        decimal_ ? static_cast<double>(integers[i]) / divisor_ : std::bit_cast<double>(integers[i]);
+  if (!decimal_) {
+    std::ranges::transform(integers, out.values.begin(),
+                           [](std::int64_t bits) { return std::bit_cast<double>(bits); });
+    return out;
   }
-  if (printed_digits_ == 0) return out;
-  out.fraction_digits.resize(integers.size());
-  for (std::size_t i = 0; i < integers.size(); ++i)
-    out.fraction_digits[i] = digits_to_keep(integers[i], printed_digits_);
+  if (printed_digits_ != 0) out.fraction_digits.resize(integers.size());
+  (base::has_avx2() ? divide_avx2 : divide_plain)(integers, divisor_, printed_digits_, out);
   return out;
 }
 
