@@ -80,7 +80,7 @@ class Distribution {
   }
 
  private:
-  static constexpr std::size_t kBufferedMax = 1024;
+  static constexpr std::size_t kBufferedMax = 4095;
 
   double exact_at(double rank) const {
     if (values_.size() == 1) return values_[0];
@@ -98,7 +98,7 @@ class Distribution {
   void flush() const {
     const bool first = !sketch_;
     if (first) sketch_ = std::make_unique<QuantileSketch>();
-    for (const double v : values_) sketch_->add(v);
+    sketch_->add(values_);
     values_.clear();
     if (!first) return;
     values_.shrink_to_fit();

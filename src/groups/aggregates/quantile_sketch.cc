@@ -1,8 +1,10 @@
 #include "groups/aggregates/quantile_sketch.h"
 
 #include <algorithm>
+#include <array>
 #include <bit>
 #include <cmath>
+#include <ranges>
 
 #include "base/hash.h"
 #include "groups/keys/byte_codec.h"
@@ -17,18 +19,56 @@ constexpr std::uint64_t kSign = std::uint64_t{1} << 63U;
 // Order-preserving: a < b exactly when ordered_bits(a) < ordered_bits(b) (one zero only).
 std::uint64_t ordered_bits(double v) {
   const auto bits = std::bit_cast<std::uint64_t>(v + 0.0);
-  return (bits & kSign) != 0 ? ~bits : bits | kSign;
+  return bits ^ (static_cast<std::uint64_t>(static_cast<std::int64_t>(bits) >> 63U) | kSign);
+}
+
+// Cells of this shift are 2048 to an octave. From here on each further one about halves them.
+constexpr unsigned kFineShift = 41;
+
+// A shift that these values need at least, and mostly the one that they need: found with a bit for
+// each fine cell, which costs far less than to come there by filling and coarsening.
+unsigned least_shift(std::span<const double> values) {
+  constexpr std::size_t kWordsPerOctave = 32;
+  std::array<std::uint16_t, 4096> place_of_octave{};  // From 1.
+  std::vector<std::uint64_t> words;
+  for (const double v : values) {
+    const std::uint64_t cell = ordered_bits(v) >> kFineShift;
+    std::uint16_t& place = place_of_octave[cell / 64 / kWordsPerOctave];
+    if (place == 0) {
+      words.resize(words.size() + kWordsPerOctave);
+      place = static_cast<std::uint16_t>(words.size() / kWordsPerOctave);
+    }
+    words[(place - 1U) * kWordsPerOctave + cell / 64 % kWordsPerOctave] |= std::uint64_t{1}
+                                                                           << (cell % 64);
+  }
+  constexpr std::array<std::uint64_t, 6> kFirstOfPair = {0x5555555555555555, 0x1111111111111111,
+                                                         0x0101010101010101, 0x0001000100010001,
+                                                         0x0000000100000001, 0x0000000000000001};
+  unsigned steps = 0;
+  for (; steps < kFirstOfPair.size(); ++steps) {
+    std::size_t cells = 0;
+    for (std::uint64_t& word : words) {
+      cells += static_cast<std::size_t>(std::popcount(word));
+      word = (word | word >> (1U << steps)) & kFirstOfPair[steps];
+    }
+    if (cells <= QuantileSketch::kCellsMax) break;
+  }
+  return steps == 0 ? 0 : kFineShift + steps;
 }
 
 }  // namespace
 
 QuantileSketch::QuantileSketch() : slots_(kFirstSlots) {}
 
+inline std::size_t QuantileSketch::find_slot(const Cell* slots, std::size_t mask,
+                                             std::uint64_t key) {
+  std::size_t slot = (key * 0x9e3779b97f4a7c15ULL) >> std::countl_zero(std::uint64_t{mask});
+  while (slots[slot].key != key && slots[slot].count != 0) slot = (slot + 1) & mask;
+  return slot;
+}
+
 QuantileSketch::Cell& QuantileSketch::slot_of(std::uint64_t key) {
-  const std::size_t mask = slots_.size() - 1;
-  std::size_t slot = (key * 0x9e3779b97f4a7c15ULL) >> (64 - std::bit_width(mask));
-  while (slots_[slot].count != 0 && slots_[slot].key != key) slot = (slot + 1) & mask;
-  return slots_[slot];
+  return slots_[find_slot(slots_.data(), slots_.size() - 1, key)];
 }
 
 void QuantileSketch::add_cell(double low, double high, std::uint64_t count) {
@@ -43,10 +83,32 @@ void QuantileSketch::add_cell(double low, double high, std::uint64_t count) {
   }
   cell = {key, count, low + 0.0, high + 0.0};
   ++cells_;
-  if (cells_ > kCellsMax)
-    coarsen_to(needed_shift());
-  else if (cells_ * 2 > slots_.size())
-    grow();
+  while (cells_ > kCellsMax) coarsen_to(shift_ >= kFineShift ? shift_ + 1 : needed_shift());
+  if (cells_ * 2 > slots_.size()) grow();
+}
+
+void QuantileSketch::add(std::span<const double> values) {
+  if (count_ == 0 && shift_ == 0 && values.size() > kCellsMax) {
+    shift_ = least_shift(values);
+    if (shift_ > 0) slots_.resize(2 * kCellsMax);
+  }
+  for (std::size_t i = 0; i < values.size();) {
+    // As long as the cells are there, nothing but they changes.
+    Cell* const slots = slots_.data();
+    const unsigned shift = shift_;
+    const std::size_t mask = slots_.size() - 1;
+    const std::size_t begin = i;
+    for (; i < values.size(); ++i) {
+      const double v = values[i];
+      Cell& cell = slots[find_slot(slots, mask, ordered_bits(v) >> shift)];
+      if (cell.count == 0) break;
+      ++cell.count;
+      cell.min = std::min(cell.min, v);
+      cell.max = std::max(cell.max, v);
+    }
+    count_ += i - begin;
+    if (i < values.size()) add(values[i++]);
+  }
 }
 
 void QuantileSketch::grow() {
@@ -106,6 +168,32 @@ std::vector<QuantileSketch::Cell> QuantileSketch::sorted_cells() const {
   return cells;
 }
 
+std::vector<QuantileSketch::Cell> QuantileSketch::cells_around(std::uint64_t rank,
+                                                               std::uint64_t& before) const {
+  constexpr unsigned kBucketBits = 10;
+  std::vector<Cell> cells(cells_ + 1);
+  std::size_t size = 0;
+  for (const Cell& cell : slots_) {
+    cells[size] = cell;
+    size += cell.count != 0 ? 1 : 0;
+  }
+  cells.resize(size);
+  if (cells.empty()) return cells;
+  const auto [lowest, highest] = std::ranges::minmax(cells | std::views::transform(&Cell::key));
+  const auto width = static_cast<unsigned>(std::bit_width(highest - lowest));
+  const auto bucket_of = [low = lowest, down = std::max(width, kBucketBits) - kBucketBits](
+                             const Cell& cell) { return (cell.key - low) >> down; };
+  std::array<std::uint64_t, std::size_t{1} << kBucketBits> counts{};
+  for (const Cell& cell : cells) counts[bucket_of(cell)] += cell.count;
+  std::size_t first = 0;
+  while (first + 1 < counts.size() && before + counts[first] <= rank) before += counts[first++];
+  std::size_t last = first + 1;
+  while (last < counts.size() && counts[last] == 0) ++last;
+  std::erase_if(cells, [&](const Cell& cell) { return bucket_of(cell) - first > last - first; });
+  std::ranges::sort(cells, {}, &Cell::key);
+  return cells;
+}
+
 double QuantileSketch::at_rank(double rank) const {
   const auto below = static_cast<std::uint64_t>(rank);
   const auto value_of = [](const Cell& cell, std::uint64_t i) {
@@ -116,7 +204,7 @@ double QuantileSketch::at_rank(double rank) const {
   double low = 0;
   std::uint64_t seen = 0;
   bool found_low = false;
-  for (const Cell& cell : sorted_cells()) {
+  for (const Cell& cell : cells_around(below, seen)) {
     if (!found_low && below < seen + cell.count) {
       low = value_of(cell, below - seen);
       found_low = true;

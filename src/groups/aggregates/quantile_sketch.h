@@ -18,6 +18,7 @@
 #pragma once
 
 #include <cstdint>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -33,6 +34,7 @@ class QuantileSketch {
   QuantileSketch();
 
   void add(double v) { add_cell(v, v, 1); }  // Finite.
+  void add(std::span<const double> values);
   void merge(const QuantileSketch& other);
 
   std::uint64_t count() const { return count_; }
@@ -55,11 +57,15 @@ class QuantileSketch {
 
   // `low` and `high` lie in one cell.
   void add_cell(double low, double high, std::uint64_t count);
+  static std::size_t find_slot(const Cell* slots, std::size_t mask, std::uint64_t key);
   Cell& slot_of(std::uint64_t key);
   void grow();
   void coarsen_to(unsigned shift);
   unsigned needed_shift() const;
   std::vector<Cell> sorted_cells() const;
+  // In order: some that hold the ranks `rank` and `rank` + 1. `before`: the values in front of
+  // them.
+  std::vector<Cell> cells_around(std::uint64_t rank, std::uint64_t& before) const;
 
   std::vector<Cell> slots_;
   std::size_t cells_ = 0;

@@ -123,6 +123,22 @@ TEST(QuantileSketch, IsExactWithFewDistinctValues) {
   EXPECT_EQ(sketch.at_rank(49'999.5), 499.5);
 }
 
+TEST(QuantileSketch, TakesManyValuesAtOnceAsOneByOne) {
+  for (const auto& [name, draw] : distributions()) {
+    SCOPED_TRACE(name);
+    std::mt19937_64 random(4);
+    std::vector<double> values{0.0};
+    while (values.size() < 10'001) values.push_back(draw(random));
+    QuantileSketch single;
+    for (const double v : values) single.add(v);
+    QuantileSketch many;
+    many.add(values);
+    EXPECT_EQ(many.relative_error(), single.relative_error());
+    for (double rank = 0; rank <= 10'000; rank += 312.5)
+      ASSERT_EQ(many.at_rank(rank), single.at_rank(rank));
+  }
+}
+
 TEST(QuantileSketch, DoesNotDependOnOrderOrGrouping) {
   for (const auto& [name, draw] : distributions()) {
     SCOPED_TRACE(name);
@@ -133,7 +149,10 @@ TEST(QuantileSketch, DoesNotDependOnOrderOrGrouping) {
     for (const double v : values) one.add(v);
     std::shuffle(values.begin(), values.end(), random);
     std::vector<QuantileSketch> parts(7);
-    for (const double v : values) parts[random() % 7 == 0 ? random() % 7 : 0].add(v);
+    const std::span<const double> all = values;
+    parts[0].add(all.first(10'001));
+    parts[0].add(all.subspan(10'001, 29'999));
+    for (const double v : all.subspan(40'000)) parts[random() % 7].add(v);
     for (std::size_t i = parts.size() - 1; i > 0; --i) {
       std::string bytes;
       parts[i].encode(bytes);

@@ -1,4 +1,5 @@
 // sum, avg and sumsq: exact sums (exact_sum.h), rounded once.
+#include <algorithm>
 #include <optional>
 #include <span>
 #include <utility>
@@ -30,6 +31,11 @@ struct alignas(32) SumState {
   std::uint32_t exact = 0;  // Which of them.
 };
 
+// States that stay in the cache; of more, this many are fetched together.
+constexpr std::size_t kCachedSums = 4096;
+constexpr std::size_t kSumsAtOnce = 128;
+static_assert(kCachedSums <= base::ChunkedArray<SumState>::kChunk);
+
 template <SumKind kKind>
 class SumStates final : public ScalarStates {
  public:
@@ -37,16 +43,17 @@ class SumStates final : public ScalarStates {
 
   void update(std::span<const std::uint32_t> groups, const event::Column* argument,
               const RowOrigin& origin) override {
+    const bool is_plain = !argument->null_bitmap().any();
+    if (is_plain && argument->kind() == event::Kind::kInt)
+      return add_all(groups, argument->int_values().data() + origin.first);
+    if (is_plain && argument->kind() == event::Kind::kFloat)
+      return add_all(groups, argument->float_values().data() + origin.first);
     const StatesAhead ahead(states_, groups);
-    SumState* const flat = states_.flat();
-    const auto add = [&](std::size_t i, auto v) {
+    const auto add_row = [&](std::size_t i, auto v) {
       ahead.at(i);
-      SumState& state = flat != nullptr ? flat[groups[i]] : states_[groups[i]];
-      if (!add_short(state, v)) [[unlikely]]
-        add_exactly(state, v);
-      ++state.count;
+      add(states_[groups[i]], v);
     };
-    visit_numbers(*argument, origin.first, groups.size(), skips_names(), add, add);
+    visit_numbers(*argument, origin.first, groups.size(), skips_names(), add_row, add_row);
   }
 
   void merge(const AggregateStates& other, std::span<const std::uint32_t> mapping) override {
@@ -98,6 +105,42 @@ class SumStates final : public ScalarStates {
   }
 
  private:
+  template <typename V>
+  void add_all(std::span<const std::uint32_t> groups, const V* values) {
+    if (states_.size() == 1) return add_to_only_group(std::span(values, groups.size()));
+    if (states_.size() <= kCachedSums) {
+      SumState* const states = states_.flat();
+      for (std::size_t i = 0; i < groups.size(); ++i) add(states[groups[i]], values[i]);
+      return;
+    }
+    SumState* states[kSumsAtOnce];
+    for (std::size_t begin = 0; begin < groups.size(); begin += kSumsAtOnce) {
+      const std::size_t count = std::min(kSumsAtOnce, groups.size() - begin);
+      for (std::size_t i = 0; i < count; ++i) {
+        states[i] = &states_[groups[begin + i]];
+        __builtin_prefetch(states[i], 1);
+      }
+      for (std::size_t i = 0; i < count; ++i) add(*states[i], values[begin + i]);
+    }
+  }
+
+  // In registers, as far as the short form does.
+  template <typename V>
+  void add_to_only_group(std::span<const V> values) {
+    std::size_t i = 0;
+    SumState state = states_[0];
+    for (; i < values.size() && add_short(state, values[i]); ++i) ++state.count;
+    states_[0] = state;
+    for (; i < values.size(); ++i) add(states_[0], values[i]);
+  }
+
+  template <typename V>
+  __attribute__((always_inline)) void add(SumState& state, V v) {
+    if (!add_short(state, v)) [[unlikely]]
+      add_exactly(state, v);
+    ++state.count;
+  }
+
   // False, with nothing done, where the short form does not do.
   static bool add_short(SumState& state, std::int64_t v) {
     if (state.form != SumState::kInts) return false;
@@ -124,12 +167,15 @@ class SumStates final : public ScalarStates {
   }
   // Whether the state has that form; one without values may take any.
   static bool becomes(SumState& state, SumState::Form form) {
-    if (state.count == 0 && state.form != SumState::kExact) state.form = form;
-    return state.form == form;
+    if (state.form == form) [[likely]]
+      return true;
+    if (state.count != 0 || state.form == SumState::kExact) return false;
+    state.form = form;
+    return true;
   }
 
   template <typename V>
-  void add_exactly(SumState& state, V v) {
+  __attribute__((noinline)) void add_exactly(SumState& state, V v) {
     change(state, [&](ExactSum& sum) {
       if constexpr (kKind == SumKind::kSumOfSquares)
         sum.add_square(v);

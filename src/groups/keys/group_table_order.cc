@@ -23,14 +23,26 @@ struct OwnedValue {
   std::uint32_t owner = 0;  // Index of what is sorted.
 };
 
-// Sorts the groups where no two have one rank; else false, with nothing done.
-bool place_by_rank(std::span<const std::uint32_t> ranks, std::vector<std::uint32_t>& groups) {
-  std::vector<std::uint32_t> placed(groups.size(), kNoRank);
-  for (const std::uint32_t group : groups)
-    if (ranks[group] >= placed.size() || std::exchange(placed[ranks[group]], group) != kNoRank)
-      return false;
+// Whether ranks decide alone: no two texts of the key share one.
+bool ranks_decide(const GroupTable& table, std::size_t key, std::span<const std::uint32_t> ranks,
+                  std::span<const std::uint32_t> groups) {
+  std::vector<std::uint32_t> code_of_rank(groups.size(), kNoCode);
+  return std::ranges::all_of(groups, [&](std::uint32_t group) {
+    if (ranks[group] >= code_of_rank.size()) return false;
+    const std::uint32_t code = table.code(key, group);
+    const std::uint32_t before = std::exchange(code_of_rank[ranks[group]], code);
+    return before == kNoCode || before == code;
+  });
+}
+
+// Stable. Ranks are below the number of groups.
+void count_sort(std::span<const std::uint32_t> ranks, std::vector<std::uint32_t>& groups) {
+  std::vector<std::uint32_t> next(groups.size() + 1);
+  for (const std::uint32_t group : groups) ++next[ranks[group] + 1];
+  std::partial_sum(next.begin(), next.end(), next.begin());
+  std::vector<std::uint32_t> placed(groups.size());
+  for (const std::uint32_t group : groups) placed[next[ranks[group]]++] = group;
   groups = std::move(placed);
-  return true;
 }
 
 }  // namespace
@@ -85,7 +97,13 @@ std::vector<std::uint32_t> GroupTable::sorted(std::vector<std::uint32_t> groups,
                                               std::size_t keys_by_text) const {
   std::vector<std::vector<std::uint32_t>> rank;
   for (std::size_t k = 0; k < keys_.size(); ++k) rank.push_back(ranks(k, k < keys_by_text, groups));
-  if (keys_.size() == 1 && place_by_rank(rank[0], groups)) return groups;
+  bool by_ranks = true;
+  for (std::size_t k = 0; k < keys_.size(); ++k)
+    by_ranks = by_ranks && !interrupted_now() && ranks_decide(*this, k, rank[k], groups);
+  if (by_ranks) {
+    for (std::size_t k = keys_.size(); k-- > 0 && !interrupted_now();) count_sort(rank[k], groups);
+    return groups;
+  }
   const auto less = [&](std::uint32_t a, std::uint32_t b) {
     for (std::size_t k = 0; k < keys_.size(); ++k) {
       if (rank[k][a] != rank[k][b]) return rank[k][a] < rank[k][b];

@@ -31,6 +31,11 @@ class Sortable {
       return a.value_.as_string().compare(b.value_.as_string());
     }
     if (a.is_text_ != b.is_text_) return a.is_text_ ? 1 : -1;
+    const event::Type type = a.value_.type();
+    if (type == b.value_.type() && (type == event::Type::kInt || type == event::Type::kTimestamp))
+      return a.value_.as_int() == b.value_.as_int()  ? 0
+             : a.value_.as_int() < b.value_.as_int() ? -1
+                                                     : 1;
     return sort_compare(a.value_, b.value_);
   }
 

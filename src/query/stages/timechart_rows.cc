@@ -71,8 +71,11 @@ class TimechartRows final : public Operator {
     std::string scratch;
     for (std::size_t p = 0; p < groups_->partitions(); ++p) {
       const GroupSet& groups = *TRY(groups_->load(p));
+      std::vector<bool> seen(groups.table().interner(0).size());
       for (std::uint32_t g = 0; g < groups.size(); ++g) {
         if (g % kBatchRows == 0) TRY(execution_.cancellation.check());
+        if (seen[groups.table().code(0, g)]) continue;
+        seen[groups.table().code(0, g)] = true;
         const event::ValueView bucket = groups.table().value(0, g, scratch);
         if (bucket.is_null())
           execution_.hints.add(std::string(kUntimedHint));
@@ -136,17 +139,23 @@ class TimechartRows final : public Operator {
   Result<std::vector<ColumnPtr>> cells_of(const GroupTable& table) const {
     event::ColumnBuilder buckets;
     event::ColumnBuilder columns;
+    // Many groups share each bucket and each series.
+    std::vector<std::optional<std::int64_t>> row_of_code(table.interner(0).size());
+    std::vector<std::optional<std::uint32_t>> column_of_code(wide_ ? table.interner(1).size() : 1);
     std::string scratch;
     for (std::uint32_t group = 0; group < table.size(); ++group) {
       if (group % kBatchRows == 0) TRY(execution_.cancellation.check());
-      const event::ValueView bucket = table.value(0, group, scratch);
-      const std::uint32_t column =
-          bucket.is_null() ? SeriesChoice::kDropped : column_of(table, group);
+      std::optional<std::int64_t>& row = row_of_code[table.code(0, group)];
+      if (!row && !table.interner(0).is_null(table.code(0, group)))
+        row = choice_.row_of(table.value(0, group, scratch).as_int());
+      std::optional<std::uint32_t>& known = column_of_code[wide_ ? table.code(1, group) : 0];
+      if (!known) known = column_of(table, group);
+      const std::uint32_t column = row ? *known : SeriesChoice::kDropped;
       if (column == SeriesChoice::kDropped) {
         buckets.append_null();
         columns.append_null();
       } else {
-        buckets.append_timestamp(choice_.row_of(bucket.as_int()));
+        buckets.append_timestamp(*row);
         columns.append_int(column);
       }
     }
@@ -170,25 +179,25 @@ class TimechartRows final : public Operator {
     std::uint32_t cells = 0;
     std::size_t bytes = 0;
     std::size_t rows = 0;
+    std::size_t ungathered = 0;  // Loaded cells in front of position_.
+    const auto gather = [&] {
+      if (ungathered > 0) gathered.push_back(loaded_.slice(position_ - ungathered, ungathered));
+      ungathered = 0;
+    };
     for (; rows < size && bytes < kGatheredBytesMax; ++rows) {
       while (TRY(load_cells())) {
         const std::size_t end = end_of_bucket(buckets_[begin_ + rows]);
-        const EventBatch run = loaded_.slice(position_, end - position_);
-        for (std::size_t i = 0; i < run.rows(); ++i) {
-          const event::ValueView column = run.fields()[1].column->view(i);
-          if (column.is_null()) continue;
-          picks[static_cast<std::size_t>(column.as_int()) * size + rows] =
-              cells + static_cast<std::uint32_t>(i);
+        bytes += (end - position_) * cell_bytes_;
+        for (; position_ < end; ++position_, ++cells, ++ungathered) {
+          const event::ValueView column = loaded_.fields()[1].column->view(position_);
+          if (!column.is_null())
+            picks[static_cast<std::size_t>(column.as_int()) * size + rows] = cells;
         }
-        cells += static_cast<std::uint32_t>(run.rows());
-        if (run.rows() > 0) {
-          bytes += run.memory_bytes();
-          gathered.push_back(run);
-        }
-        position_ = end;
         if (position_ < loaded_.rows()) break;
+        gather();
       }
     }
+    gather();
     EventBatch batch = pivot(event::concat(gathered), picks, size, rows);
     begin_ += rows;
     return batch;
@@ -201,6 +210,7 @@ class TimechartRows final : public Operator {
       cells_ended_ = !batch;
       position_ = 0;
       loaded_ = batch ? *std::move(batch) : EventBatch();
+      cell_bytes_ = loaded_.memory_bytes() / std::max<std::size_t>(loaded_.rows(), 1);
     }
     return !cells_ended_;
   }
@@ -254,7 +264,8 @@ class TimechartRows final : public Operator {
   OperatorPtr cells_;               // Rows (bucket, column, aggregates), ascending.
   bool cells_ended_ = false;
   EventBatch loaded_;
-  std::size_t position_ = 0;  // Of the next one among the loaded cells.
+  std::size_t cell_bytes_ = 0;  // Of a loaded cell, on average.
+  std::size_t position_ = 0;    // Of the next one among the loaded cells.
 
   std::size_t begin_ = 0;
   std::uint64_t sequence_ = 0;

@@ -47,13 +47,14 @@ Result<> SeriesChoice::add(const GroupSet& groups, const event::Column& cells) {
     event::ColumnBuilder names;
     event::ColumnBuilder totals;
     for (; begin < table.size() && names.size() < kBatchRows; ++begin) {
-      if (table.value(0, begin, scratch).is_null()) continue;
-      if (table.value(1, begin, scratch).is_null()) {
+      if (table.interner(0).is_null(table.code(0, begin))) continue;
+      if (table.interner(1).is_null(table.code(1, begin))) {
         nulls_ = true;
         continue;
       }
       const ValueView number = to_number(cells.view(begin));
-      names.append_string(table.text(1, begin));
+      const ValueView name = table.interner(1).value(table.code(1, begin), Type::kString, scratch);
+      names.append_string(name.as_string());
       const bool counts = number.type() == Type::kInt || number.type() == Type::kFloat;
       totals.append(counts ? number : ValueView());
     }
