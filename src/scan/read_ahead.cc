@@ -16,9 +16,11 @@ constexpr std::size_t kReachGrowth = 3;
 constexpr std::size_t kReachMax = 4 * RemoteSegments::kRequestsMax;
 // One row group with rows says nothing about the next: it may be the needle.
 constexpr int kWithRowsMin = 2;
+constexpr std::uint64_t kWholeIndexBytesMax = std::uint64_t{1} << 20U;
 
 bool wants_few(const query::ScanRequest& request) {
-  return request.rows_wanted > 0 || request.passing_wanted > 0;
+  return request.rows_wanted > 0 || request.passing_wanted > 0 ||
+         (request.limit && request.limit->order.empty());
 }
 
 }  // namespace
@@ -53,17 +55,20 @@ ReadAhead::ReadAhead(RemoteSegments& remote, const query::ScanRequest& request,
       bytes_max_(remote.ahead_bytes_max()),
       items_(units.size()),
       reach_(wants_few(request) ? kFirstReachForFew : kFirstReach),
-      had_rows_(wants_few(request) ? 0xc000 : 0),
       fetches_(remote.pool(), std::move(must_stop)) {
   std::vector<bool> is_listed(units.size());
   for (const TimeSlice& slice : slices) {
     for (const std::uint32_t i : slice.units) {
-      if (is_listed[i] || units[i].reader == nullptr || units[i].is_staged) continue;
+      if (is_listed[i] || !is_remote(i)) continue;
       is_listed[i] = true;
       order_.push_back(i);
     }
     needed_by_.push_back(order_.size());
   }
+}
+
+bool ReadAhead::is_remote(std::uint32_t unit) const {
+  return units_[unit].reader != nullptr && !units_[unit].is_staged;
 }
 
 void ReadAhead::begin_slice(std::size_t slice) {
@@ -74,7 +79,7 @@ void ReadAhead::begin_slice(std::size_t slice) {
 }
 
 void ReadAhead::scanned(std::uint32_t unit, bool had_rows) {
-  if (units_[unit].reader == nullptr || units_[unit].is_staged) return;
+  if (!is_remote(unit)) return;
   const base::MutexLock lock(mutex_);
   set_bytes(unit, 0);
   if (std::exchange(items_[unit].is_scanned, true)) return;
@@ -82,6 +87,26 @@ void ReadAhead::scanned(std::uint32_t unit, bool had_rows) {
   // Who has found some of a few rows may be content with them: the next slice tells.
   reach_ = std::min(kReachMax, reach_ + (had_rows && wants_few(request_) ? 1 : kReachGrowth));
   if (!had_rows || !wants_few(request_)) advance();
+}
+
+void ReadAhead::come_back(std::uint32_t unit) {
+  if (!is_remote(unit)) return;
+  const base::MutexLock lock(mutex_);
+  set_bytes(unit, 0);
+  items_[unit] = {};
+  late_.push_back(unit);
+  advance_late();
+}
+
+void ReadAhead::passed(std::uint32_t unit) {
+  const base::MutexLock lock(mutex_);
+  set_bytes(unit, 0);
+  items_[unit].is_scanned = true;
+  advance_late();
+}
+
+void ReadAhead::advance_late() {
+  for (; !late_.empty() && bytes_ < 2 * bytes_max_; late_.pop_front()) plan(late_.front(), true);
 }
 
 void ReadAhead::advance() {
@@ -105,7 +130,7 @@ void ReadAhead::plan(std::uint32_t i, bool with_rest) {
   item.has_rest = with_rest || !picks_rows(request_);
   const Unit& unit = units_[i];
   std::vector<io::ByteRange> ranges = column_ranges(unit, request_, item.has_rest);
-  if (const auto index = index_range(unit, request_)) ranges.push_back(*index);
+  for (const io::ByteRange& index : index_ranges(unit, request_)) ranges.push_back(index);
   const std::uint64_t missing = cache_.missing_bytes(object_of(unit), ranges);
   if (missing == 0) return;
   set_bytes(i, std::max(item.bytes, missing));
@@ -119,14 +144,14 @@ Result<> ReadAhead::fetch(std::uint32_t i, bool with_rest) {
   }
   const Unit& unit = units_[i];
   FetchScope scope(account_, FetchScope::Reader::kAhead);
-  if (const auto index = index_range(unit, request_)) {
-    // Its pages are asked for in several rounds, and lie all over it.
-    constexpr std::uint64_t kWholeIndexBytesMax = std::uint64_t{1} << 20U;
-    if (index->size <= kWholeIndexBytesMax)
-      TRY(cache_.fetch(object_of(unit), {&*index, 1}, &scope));
-    if (!TRY(index_may_have_rows(unit, request_))) {
+  if (std::vector<io::ByteRange> indexes = index_ranges(unit, request_); !indexes.empty()) {
+    // Pages are asked for in several rounds, and lie all over an index: small ones come whole.
+    std::erase_if(indexes, [](io::ByteRange index) { return index.size > kWholeIndexBytesMax; });
+    const std::uint64_t index_bytes = cache_.missing_bytes(object_of(unit), indexes);
+    TRY(cache_.fetch(object_of(unit), indexes, &scope));
+    if (!TRY(indexes_leave_rows(unit, request_))) {
       const base::MutexLock lock(mutex_);
-      set_bytes(i, std::min(items_[i].bytes, index->size));
+      set_bytes(i, index_bytes);
       return {};
     }
   }

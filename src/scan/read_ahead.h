@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <optional>
 #include <span>
@@ -51,6 +52,10 @@ class ReadAhead {
 
   void begin_slice(std::size_t slice) EXCLUDES(mutex_);
   void scanned(std::uint32_t unit, bool had_rows) EXCLUDES(mutex_);
+  // The rest of a unit that was scanned will be read after all: it has some of the first few rows.
+  void come_back(std::uint32_t unit) EXCLUDES(mutex_);
+  // That is done; or the unit is not scanned at all.
+  void passed(std::uint32_t unit) EXCLUDES(mutex_);
 
  private:
   struct Item {
@@ -59,7 +64,9 @@ class ReadAhead {
     bool is_scanned = false;
   };
 
+  bool is_remote(std::uint32_t unit) const;
   void advance() REQUIRES(mutex_);
+  void advance_late() REQUIRES(mutex_);
   void plan(std::uint32_t unit, bool with_rest) REQUIRES(mutex_);
   Result<> fetch(std::uint32_t unit, bool with_rest) EXCLUDES(mutex_);
   void set_bytes(std::uint32_t unit, std::uint64_t bytes) REQUIRES(mutex_);
@@ -73,15 +80,16 @@ class ReadAhead {
   std::vector<std::size_t> needed_by_;  // For each slice, how many of these up to and with it.
 
   base::Mutex mutex_;
-  std::vector<Item> items_ GUARDED_BY(mutex_);  // Of each unit.
+  std::vector<Item> items_ GUARDED_BY(mutex_);         // Of each unit.
+  std::deque<std::uint32_t> late_ GUARDED_BY(mutex_);  // To come back to; not planned yet.
   // Places in `order_`.
   std::size_t needed_ GUARDED_BY(mutex_) = 0;
   std::size_t planned_ GUARDED_BY(mutex_) = 0;
   std::size_t rest_planned_ GUARDED_BY(mutex_) = 0;
   std::size_t reach_ GUARDED_BY(mutex_);
   std::uint64_t bytes_ GUARDED_BY(mutex_) = 0;
-  std::uint16_t had_rows_ GUARDED_BY(mutex_);  // A bit for each of the units scanned last.
-  Fetches fetches_;                            // Last: its jobs use all of the above.
+  std::uint16_t had_rows_ GUARDED_BY(mutex_) = 0;  // A bit for each of the units scanned last.
+  Fetches fetches_;                                // Last: its jobs use all of the above.
 };
 
 }  // namespace lynxdb::scan

@@ -123,7 +123,7 @@ class StoreSource final : public query::Source {
   void plan_top();
   std::uint64_t first_slice_rows() const;
   Result<EventBatch> scan_slice(std::size_t slice, std::uint64_t rows_max);
-  Result<EventBatch> scan_top(std::uint32_t unit);
+  Result<EventBatch> scan_top(std::size_t slice);
   Result<EventBatch> fetch_best(const BestRows& best);
   EventBatch joined(std::vector<EventBatch> parts, OrderColumns order) const;
   // Gives `use` a reader of the unit, and tells the opener of its failures.
@@ -350,6 +350,7 @@ Result<> StoreSource::with_reader(std::uint32_t i, const Use& use) {
 // `rows_max`: 0 for all.
 Result<EventBatch> StoreSource::scan_slice(std::size_t number, std::uint64_t rows_max) {
   const TimeSlice& slice = slices_[number];
+  if (ahead_) ahead_->begin_slice(number);
   const OrderColumns order = slice.units.size() > 1 || keeps_order_ || request_.window
                                  ? OrderColumns::kYes
                                  : OrderColumns::kNo;
@@ -380,15 +381,19 @@ Result<EventBatch> StoreSource::scan_slice(std::size_t number, std::uint64_t row
 }
 
 // All rows come in the batch of the slice that is done last.
-Result<EventBatch> StoreSource::scan_top(std::uint32_t i) {
+Result<EventBatch> StoreSource::scan_top(std::size_t slice) {
+  const std::uint32_t i = slices_[slice].units.front();
   if (top_->may_gain_from(units_[i])) {
+    if (ahead_) ahead_->begin_slice(slice);
     TRY(with_reader(i, [&](UnitReader& reader) -> Result<> {
       const query::RowMask rows =
           TRY(passing_rows(reader, units_[i], units_[i].time, scan_, findings_[i], 0));
       return rows.any() ? top_->add(i, reader, rows) : Result<>();
     }));
+    if (ahead_) ahead_->scanned(i, false);
+  } else if (ahead_) {
+    ahead_->passed(i);
   }
-  if (ahead_) ahead_->scanned(i, false);
   return ++top_units_done_ == units_.size() ? fetch_best(*top_) : EventBatch();
 }
 
@@ -396,6 +401,8 @@ Result<EventBatch> StoreSource::fetch_best(const BestRows& best) {
   const std::map<std::uint32_t, segment::RowIds> rows_by_unit = best.rows_by_unit();
   const OrderColumns order =
       rows_by_unit.size() > 1 || keeps_order_ ? OrderColumns::kYes : OrderColumns::kNo;
+  if (ahead_)
+    for (const auto& [unit, rows] : rows_by_unit) ahead_->come_back(unit);
   std::vector<EventBatch> parts;
   for (const auto& [unit, rows] : rows_by_unit) {
     TRY(with_reader(unit, [&](UnitReader& reader) -> Result<> {
@@ -405,6 +412,7 @@ Result<EventBatch> StoreSource::fetch_best(const BestRows& best) {
       parts.push_back(event::compact(TRY(fetch_rows(reader, mask, scan_, order))));
       return {};
     }));
+    if (ahead_) ahead_->passed(unit);
   }
   return joined(std::move(parts), order);
 }
@@ -432,11 +440,8 @@ Result<std::optional<EventBatch>> StoreSource::next() {
   query::TurnScope::take();
   const FetchScope fetching(*account_);
   Result<EventBatch> scanned = EventBatch();
-  if (!is_head || given < limit_->rows) {
-    if (ahead_) ahead_->begin_slice(slice);
-    scanned = top_ ? scan_top(slices_[slice].units.front())
-                   : scan_slice(slice, is_head ? limit_->rows - given : 0);
-  }
+  if (!is_head || given < limit_->rows)
+    scanned = top_ ? scan_top(slice) : scan_slice(slice, is_head ? limit_->rows - given : 0);
   const query::Cancellation& cancellation = scan_.execution.cancellation;
   // Who waited for the object store until the time was over is told of the store.
   const bool waited = !scanned && scanned.error().code == ErrorCode::kUnavailable;
@@ -469,7 +474,8 @@ Result<query::SourcePtr> open_store_source(storage::ReadView view, SegmentOpener
                                            query::Execution& execution,
                                            event::ScanCounters& counters, KeepOrder keep_order) {
   std::vector<metadata::SegmentPtr> unopened;
-  if (opener.remote() != nullptr && !request.any_order)
+  const bool may_end_early = !request.any_order && (!request.limit || request.limit->order.empty());
+  if (opener.remote() != nullptr && may_end_early)
     unopened = wanted_segments(view, indexes, request);
   std::erase_if(unopened,
                 [&](const metadata::SegmentPtr& entry) { return opener.is_open(*entry); });

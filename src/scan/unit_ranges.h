@@ -2,7 +2,6 @@
 // ahead. A wrong guess costs time, and changes no answer.
 #pragma once
 
-#include <optional>
 #include <vector>
 
 #include "base/result.h"
@@ -16,15 +15,15 @@ inline io::RangeCache::Object object_of(const Unit& unit) {
   return {unit.object_key, unit.reader->size_bytes()};
 }
 
-// Whether some columns are read only where rows pass.
+// Whether some columns are read only where rows pass the filters, or are among the first few.
 bool picks_rows(const query::ScanRequest& request);
 
-// The text index, if it is asked.
-std::optional<io::ByteRange> index_range(const Unit& unit, const query::ScanRequest& request);
-// Asks it. False: no column is read. Errors: the reader's.
-Result<bool> index_may_have_rows(const Unit& unit, const query::ScanRequest& request);
+// The indexes that are asked before any column is read.
+std::vector<io::ByteRange> index_ranges(const Unit& unit, const query::ScanRequest& request);
+// Asks them. False: no column is read. Errors: the reader's.
+Result<bool> indexes_leave_rows(const Unit& unit, const query::ScanRequest& request);
 
-// The columns that decide first which rows pass; `with_rest`: and those read of such rows.
+// The columns that decide which rows are wanted; `with_rest`: and those read of such rows.
 std::vector<io::ByteRange> column_ranges(const Unit& unit, const query::ScanRequest& request,
                                          bool with_rest);
 
