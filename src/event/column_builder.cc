@@ -186,7 +186,7 @@ void ColumnBuilder::append_string(std::string_view v) {
 void ColumnBuilder::append_borrowed_string(std::string_view v) {
   if (kind_ == Kind::kNull) become(Kind::kString);
   if (kind_ != Kind::kString) return append(ValueView::string(v));
-  strings_.push_back(v);
+  strings_.emplace_back(v.data(), v.size());
   ++rows_;
 }
 

@@ -41,6 +41,27 @@ storage::PartitionId partition_of(const ingest::IngestBatch& request, const even
   return store.partition_of(has_id ? request.event_ids[row] : request.batch_id);
 }
 
+// The same of all rows, asked once for each host where these are codes.
+std::vector<storage::PartitionId> partitions_of(const ingest::IngestBatch& request,
+                                                const storage::Store& store) {
+  const event::ColumnPtr* hosts = request.batch.find(event::kHost);
+  const bool has_codes = hosts != nullptr && (*hosts)->kind() == event::Kind::kDictionary;
+  std::vector<std::optional<storage::PartitionId>> of_code(
+      has_codes ? (*hosts)->dictionary()->size() : 0);
+  std::optional<storage::PartitionId> of_request;
+  std::vector<storage::PartitionId> partitions;
+  partitions.reserve(request.batch.rows());
+  for (std::uint32_t row = 0; row < request.batch.rows(); ++row) {
+    const bool has_host = hosts != nullptr && !(*hosts)->is_null(row);
+    std::optional<storage::PartitionId> of_row;
+    auto& known = has_host ? (has_codes ? of_code[(*hosts)->codes()[row]] : of_row)
+                           : (request.event_ids.empty() ? of_request : of_row);
+    if (!known) known = partition_of(request, hosts, row, store);
+    partitions.push_back(*known);
+  }
+  return partitions;
+}
+
 // Those that have expired are cut, too: a retry must have the same parts, whenever it comes.
 std::vector<Part> split(const ingest::IngestBatch& request, const storage::Store& store) {
   const EventBatch& batch = request.batch;
@@ -48,20 +69,20 @@ std::vector<Part> split(const ingest::IngestBatch& request, const storage::Store
       std::max<std::size_t>(batch.memory_bytes() / std::max<std::size_t>(batch.rows(), 1), 1);
   const std::size_t rows_max =
       std::clamp<std::size_t>(kPartBytesMax / row_bytes, 1, storage::kAppendRowsMax);
-  const event::ColumnPtr* hosts = batch.find(event::kHost);
+  const std::vector<storage::PartitionId> partitions = partitions_of(request, store);
   std::vector<Part> parts;
   std::map<storage::PartitionId, std::size_t> open;  // The part that a partition's rows go to.
   // Each partition knows the ids of its own: so the parts of others, which a retry at another node
   // may cut differently (an index that is one too many), do not matter.
   std::map<storage::PartitionId, std::uint32_t> parts_of;
   for (std::uint32_t row = 0; row < batch.rows(); ++row) {
-    const storage::PartitionId partition = partition_of(request, hosts, row, store);
-    const auto found = open.find(partition);
-    if (found == open.end() || parts[found->second].rows.size() == rows_max) {
-      open[partition] = parts.size();
+    const storage::PartitionId partition = partitions[row];
+    const auto [part, is_new] = open.try_emplace(partition);
+    if (is_new || parts[part->second].rows.size() == rows_max) {
+      part->second = parts.size();
       parts.push_back({.partition = partition, .rows = {}, .number = parts_of[partition]++});
     }
-    parts[open[partition]].rows.push_back(row);
+    parts[part->second].rows.push_back(row);
   }
   return parts;
 }

@@ -30,6 +30,8 @@ constexpr std::size_t kColumnsMin = 32;
 constexpr std::size_t kCellsMax = std::size_t{32} << 20U;
 // Room made at once for a column that was full before; beyond it columns grow as they fill.
 constexpr std::size_t kRowsReservedMax = 65'536;
+// So many rows tell which columns most rows have.
+constexpr std::size_t kRowsThatTell = 64;
 // Learned names are dropped between chunks when there are more than this.
 constexpr std::size_t kSlotsKept = 4'096;
 
@@ -281,11 +283,18 @@ void BatchAssembler::end_row(const RowHead& head) {
     append(slot, state);
   }
   if (wants_time_) times_.append(head.time_ns);
-  if (wants_raw_) raws_.push_back(head.raw);
+  if (wants_raw_) raws_.emplace_back(head.raw.data(), head.raw.size());
   append_labels(head);
   if (row_dropped_fields_) ++fields_dropped_;
   if (row_refused_names_) ++names_refused_;
-  ++rows_;
+  if (++rows_ == kRowsThatTell) reserve_columns();
+}
+
+// Growing by steps would copy each value, and leave up to half of the room unused.
+void BatchAssembler::reserve_columns() {
+  const std::size_t rows = std::min({rows_expected_, rows_max_, kRowsReservedMax});
+  for (FieldBuilder& field : fields_)
+    if (field.scalars.size() > rows_ / 2) field.scalars.reserve(rows);
 }
 
 // --- A chunk -------------------------------------------------------------------------------------

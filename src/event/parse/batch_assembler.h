@@ -151,6 +151,8 @@ class BatchAssembler {
   // Changes with each row, and with each event inside another.
   std::uint64_t serial() const { return row_serial_; }
   bool has(Slot slot) const { return slots_[slot].row == row_serial_; }
+  // Whether the row, or an event inside it, has set the slot.
+  bool was_set(Slot slot) const { return slots_[slot].row >= row_begin_; }
   // Only for slots with is_field(). A null takes back what was set before.
   void set(Slot slot, ValueView value) {
     if (value.is_null() && !has(slot)) return;
@@ -230,6 +232,7 @@ class BatchAssembler {
   bool wants_below(std::string_view name) const;
   SlotState* touch(Slot slot);
   void append(Slot slot, const SlotState& state);
+  void reserve_columns();
   void append_list(FieldBuilder& field, const SlotState& state);
   ColumnPtr finish_field(FieldBuilder& field, std::span<const Column::Owner> owners);
   std::string_view label(std::string_view value);

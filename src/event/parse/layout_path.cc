@@ -32,6 +32,26 @@ std::int64_t read_int(std::string_view text) {
   return negative ? -value : value;
 }
 
+// What JsonReader makes of the usual float: few digits, no exponent, no zero at the end.
+bool append_short_decimal(std::string_view text, ColumnBuilder& column) {
+  constexpr std::size_t kBytesMax = 15;
+  static constexpr std::array<double, kBytesMax> kPowers = {
+      1e0, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9, 1e10, 1e11, 1e12, 1e13, 1e14};
+  if (text.size() > kBytesMax || text.back() == '0') return false;
+  std::int64_t mantissa = 0;
+  std::size_t point = 0;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    if (text[i] == '.') {
+      point = i;
+      continue;
+    }
+    if (text[i] < '0' || text[i] > '9') return false;
+    mantissa = mantissa * 10 + (text[i] - '0');
+  }
+  column.append_float(static_cast<double>(mantissa) / kPowers[text.size() - 1 - point]);
+  return true;
+}
+
 }  // namespace
 
 bool LayoutPath::is_read(const NameRole& role) const {
@@ -99,6 +119,7 @@ bool LayoutPath::add_directly(Slot slot, const JsonSlice& value) {
       column->append_int(read_int(value.text()));
       return true;
     case JsonKind::kFloat: {
+      if (append_short_decimal(value.text(), *column)) return true;
       JsonReader reader(value.text());
       column->append(with_marked_zero(read_scalar(reader, assembler_.arena()), value.text()));
       return true;
@@ -115,7 +136,11 @@ bool LayoutPath::add_directly(Slot slot, const JsonSlice& value) {
 void LayoutPath::add(const Binding& binding, const JsonSlice& value, bool is_final) {
   const Slot slot = binding.slot;
   if (slot == BatchAssembler::kNoSlot) return assembler_.note_refused_name();
-  if (is_final && binding.only_field && add_directly(slot, value)) return;
+  if (binding.only_field && is_final && add_directly(slot, value)) return;
+  if (binding.only_field && !is_final && may_put_off_) {
+    put_off_.emplace_back(&binding, &value);
+    return;
+  }
   switch (value.kind) {
     case JsonKind::kString:
       return row_.add(slot, ValueView::string(value.text()));
@@ -138,12 +163,21 @@ std::optional<std::string_view> LayoutPath::raw_of(const char* line, const char*
   return raw;
 }
 
+void LayoutPath::begin_row(std::string_view raw) {
+  row_.begin();
+  // Which fields are too many depends on their order. None is where each takes three bytes or more.
+  may_put_off_ = raw.size() / 3 + kFixedSlots < options_.fields_max;
+}
+
 void LayoutPath::end_row(std::string_view raw, const JsonSlice* container_log) {
   RowHead head = row_.head(raw);
   if (container_log != nullptr && container_log->kind == JsonKind::kString)
     parser_.add_container_event(container_log->text(), head);
   if (container_log != nullptr && container_log->kind == JsonKind::kEscapedString)
     parser_.add_container_event(shown_copy(container_log->text(), assembler_.arena()), head);
+  for (const auto& [binding, value] : put_off_)
+    if (!assembler_.was_set(binding->slot)) add(*binding, *value, true);
+  put_off_.clear();
   assembler_.end_row(head);
 }
 
@@ -155,7 +189,7 @@ const char* LayoutPath::append_by_layout(const char* line) {
   const Bindings& known = bindings(match->layout);
   const JsonSlice* const log = known.container_log ? &match->values[*known.container_log] : nullptr;
   if (log == nullptr && holds_event(known, match->values)) return nullptr;
-  row_.begin();
+  begin_row(*raw);
   for (const Binding& binding : known.values)
     add(binding, match->values[binding.value], log == nullptr);
   end_row(*raw, log);
@@ -194,7 +228,7 @@ const char* LayoutPath::append_by_route(const char* line) {
     for (const Holder which : {Holder::kLog, Holder::kMessage, Holder::kJournalMessage})
       if (holder(which) != nullptr && may_be_event(*holder(which))) return nullptr;
   }
-  row_.begin();
+  begin_row(*raw);
   for (const auto& [slice, number] : match->values)
     if (members_[number].is_read) add(members_[number].binding, slice, log == nullptr);
   end_row(*raw, log);

@@ -9,6 +9,7 @@
 #include <optional>
 #include <span>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "event/parse/batch_assembler.h"
@@ -76,6 +77,7 @@ class LayoutPath {
   const Bindings& bindings(std::size_t layout);
   static bool holds_event(const Bindings& bindings, std::span<const JsonSlice> values);
   void add(const Binding& binding, const JsonSlice& value, bool is_final);
+  void begin_row(std::string_view raw);
   void end_row(std::string_view raw, const JsonSlice* container_log);
   bool add_directly(Slot slot, const JsonSlice& value);
   void add_list(Slot slot, std::string_view array);
@@ -91,6 +93,10 @@ class LayoutPath {
   // Rises with each line that routes knew and layouts did not.
   std::size_t routed_ = 0;
   std::size_t routes_first_ = 0;  // For so many more lines.
+  // Fields of the row that go straight to their columns once the event inside has not replaced
+  // them.
+  std::vector<std::pair<const Binding*, const JsonSlice*>> put_off_;
+  bool may_put_off_ = false;
   std::vector<ValueView> elements_;
 };
 

@@ -21,7 +21,15 @@ constexpr std::string_view kShortInfo = "INF";
 constexpr std::array<std::string_view, 4> kInBrackets = {kShortInfo, "NOTE", "INFORMATION",
                                                          "EMERGENCY"};
 
-bool is_word_char(char c) { return base::is_alpha(c) || base::is_digit(c) || c == '_'; }
+bool is_word_char(char c) {
+  static constexpr std::array<bool, 256> kWordChars = [] {
+    std::array<bool, 256> table{};
+    for (std::size_t i = 0; i < table.size(); ++i)
+      table[i] = base::is_alphanumeric(static_cast<char>(i)) || i == '_';
+    return table;
+  }();
+  return kWordChars[static_cast<unsigned char>(c)];
+}
 bool is_upper(char c) { return c >= 'A' && c <= 'Z'; }
 
 bool is_one_of(std::string_view word, const auto& levels) {
@@ -32,6 +40,7 @@ bool is_one_of(std::string_view word, const auto& levels) {
 
 // `word` is in upper case.
 bool is_known_level(std::string_view word) {
+  if (word.size() < 3 || !is_upper(word[1])) return false;
   return is_one_of(word, kLevels) || is_one_of(word, kShortLevels);
 }
 
@@ -49,8 +58,9 @@ bool is_bracketed(std::string_view text, std::size_t begin, std::size_t end) {
   constexpr std::string_view kOpen = "[(<|";
   constexpr std::string_view kClose = "])>|";
   while (end < text.size() && text[end] == ' ') ++end;
-  const std::size_t kind = end < text.size() ? kClose.find(text[end]) : std::string_view::npos;
-  if (kind == std::string_view::npos) return false;
+  if (end == text.size() || is_word_char(text[end])) return false;
+  const auto kind = static_cast<std::size_t>(std::ranges::find(kClose, text[end]) - kClose.begin());
+  if (kind == kClose.size()) return false;
   while (begin > 0 && text[begin - 1] == ' ') --begin;
   if (text[end] == ']' && begin > 0 && text[begin - 1] == ':') {
     --begin;

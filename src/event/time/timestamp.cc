@@ -30,6 +30,7 @@ constexpr std::array<bool, 256> make_delimiters() {
 constexpr std::array<bool, 256> kDelimiters = make_delimiters();
 
 bool is_delimiter(char c) { return kDelimiters[static_cast<unsigned char>(c)]; }
+bool may_precede_time(char c) { return is_delimiter(c) || c == ':'; }
 bool opens_word(char c) { return c == '[' || c == '(' || c == '<' || c == '"' || c == '\''; }
 
 std::size_t digit_run(const char* p, const char* end) {
@@ -296,6 +297,12 @@ std::optional<FoundTimestamp> search(std::string_view line, const TimestampDefau
   bool at_word_start = false;
   std::int64_t ns = 0;
   for (std::size_t i = 0; i < limit; ++i) {
+    if (i > 0 && !may_precede_time(line[i - 1])) {
+      at_word_start = false;
+      do ++i;
+      while (i < limit && !may_precede_time(line[i - 1]));
+      if (i == limit) break;
+    }
     const char* p = text.begin + i;
     const bool after_space = i == 0 || is_space(p[-1]);
     if (after_space && !is_space(*p)) ++words;
