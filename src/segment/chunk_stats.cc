@@ -1,9 +1,11 @@
 #include "segment/chunk_stats.h"
 
 #include <algorithm>
+#include <cstring>
 #include <string>
 #include <string_view>
 
+#include "segment/encoding/prefetch.h"
 #include "segment/encoding/row_strings.h"
 
 namespace lynxdb::segment {
@@ -49,11 +51,35 @@ Value upper_bound_of(std::string_view text) {
   return Value::string(std::move(bound));
 }
 
+// Eight bytes at a time and without a call: most strings differ early.
+bool sorts_before(std::string_view a, std::string_view b) {
+  std::size_t at = 0;
+  for (; at + 8 <= std::min(a.size(), b.size()); at += 8) {
+    std::uint64_t x = 0;
+    std::uint64_t y = 0;
+    std::memcpy(&x, &a[at], sizeof x);
+    std::memcpy(&y, &b[at], sizeof y);
+    if (x != y) return __builtin_bswap64(x) < __builtin_bswap64(y);
+  }
+  return a.substr(at) < b.substr(at);
+}
+
+// Cut behind the first byte that no bound has.
 TextBounds text_bounds(const Column& column) {
   const RowStrings strings(column);
-  const auto found =
-      bounds<std::string_view>(column, [&](std::size_t row) { return strings.at(row); });
-  return {found.min, found.max};
+  std::optional<TextBounds> found;
+  for (std::size_t row = 0; row < column.size(); ++row) {
+    prefetch_begin(column.string_values(), row, ChunkStats::kBoundBytesMax);
+    if (column.is_null(row)) continue;
+    const std::string_view text = strings.at(row).substr(0, ChunkStats::kBoundBytesMax + 1);
+    if (!found) found = TextBounds{text, text};
+    if (sorts_before(text, found->min)) {
+      found->min = text;
+    } else if (sorts_before(found->max, text)) {
+      found->max = text;
+    }
+  }
+  return *found;
 }
 
 void set_bounds(const Column& column, const std::optional<TextBounds>& texts, ChunkStats& stats) {

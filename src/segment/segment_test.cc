@@ -67,6 +67,26 @@ EventBatch random_events(std::size_t rows, std::uint64_t seed) {
   return batch;
 }
 
+TEST(Segment, HasTheSameBytesHoweverManyThreadsWriteIt) {
+  for (const EventBatch& batch : {random_events(300, 1), events_of(json_lines(300, 2))}) {
+    WriterOptions options;
+    options.row_group_rows = 200;
+    const std::string alone = segment_of({batch}, options).bytes;
+    options.threads = [] { return 3; };
+    EXPECT_TRUE(segment_of({batch}, options).bytes == alone);
+  }
+}
+
+TEST(Segment, EndsWithNoSmallRowGroupWhenItsRowsAreKnown) {
+  WriterOptions options;
+  options.row_group_rows = 100;
+  options.rows_expected = 310;
+  const auto reader = open_bytes(segment_of({random_events(310, 1)}, options).bytes);
+  std::vector<std::size_t> rows;
+  for (const RowGroup& group : reader->footer().row_groups) rows.push_back(group.rows);
+  EXPECT_THAT(rows, ElementsAre(100, 100, 55, 55));
+}
+
 RowIds rows_holding(const EventBatch& batch, const std::string& literal) {
   const base::SubstringFinder finder(literal, base::LetterCase::kIgnoreAscii);
   const event::Column& raw = **batch.find(event::kRaw);

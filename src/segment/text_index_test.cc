@@ -67,6 +67,19 @@ std::vector<std::string> log_lines(std::size_t count) {
   return rows;
 }
 
+// Grams are hashed several at a time, and long texts in pieces.
+TEST(TextIndex, KnowsEveryGramOfTextsOfEveryLength) {
+  std::mt19937_64 random(3);
+  for (const std::size_t size :
+       {4, 5, 11, 12, 15, 16, 17, 23, 24, 25, 40, 1023, 1024, 1025, 1030}) {
+    std::string text;
+    while (text.size() < size) text += "@AZ[`az{09 \xc1\xe1"[random() % 13];
+    const std::string index = index_of({"", text});
+    for (std::size_t at = size > 40 ? size - 24 : 0; at + kGramBytes <= size; ++at)
+      ASSERT_TRUE(may_hold(find(index, 2, {text.substr(at, kGramBytes)}), 1)) << size << ' ' << at;
+  }
+}
+
 std::vector<std::string> sample_file(const char* name) {
   std::ifstream in(std::string(LYNXDB_SOURCE_DIR) + "/src/segment/testdata/" + name);
   std::vector<std::string> rows;

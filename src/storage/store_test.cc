@@ -333,6 +333,23 @@ TEST(StoreMemory, IsFlushedWhileThereIsRoomForWhatComesMeanwhile) {
   EXPECT_THAT(node->store->read_view().tail(), IsEmpty());
 }
 
+TEST(StoreMemory, ThatIsFullAgainAndAgainLosesNoEvent) {
+  auto node = std::make_unique<TestNode>();
+  node->options.background = true;
+  node->options.flush.threshold_bytes = 20'000;
+  ASSERT_TRUE(node->open());
+  for (std::size_t stored = 0; stored < 12;) {
+    const auto appended = node->store->append_and_wait(request(events({std::string(4'000, 'a')})));
+    if (appended) {
+      ++stored;
+      continue;
+    }
+    ASSERT_EQ(appended.error().code, ErrorCode::kOverloaded);
+    std::this_thread::sleep_for(std::chrono::milliseconds(1));
+  }
+  EXPECT_EQ(node->ids().size(), 12U);
+}
+
 TEST(StoreRetry, TellsOfABatchThatWasStoredWhichOfItsRowsWereLeftOut) {
   const auto node = open_node();
   AppendRequest known = request(events({"a"}));

@@ -72,12 +72,18 @@ std::uint64_t hash_of(std::string_view text, std::uint64_t key) {
 // Without a call for short ones.
 bool same_text_bytes(std::string_view a, std::string_view b) {
   const std::size_t size = a.size();
-  if (size != b.size() || size < 4 || size > 16) return a == b;
+  if (size != b.size() || size == 0 || size > 32) return a == b;
   const auto differ = [&]<typename Word>(Word, std::size_t at) {
     return word_of<Word>(a.data() + at) ^ word_of<Word>(b.data() + at);
   };
-  if (size >= 8) return (differ(std::uint64_t{}, 0) | differ(std::uint64_t{}, size - 8)) == 0;
-  return (differ(std::uint32_t{}, 0) | differ(std::uint32_t{}, size - 4)) == 0;
+  constexpr std::uint64_t kLong = 0;
+  constexpr std::uint32_t kShort = 0;
+  if (size > 16)
+    return (differ(kLong, 0) | differ(kLong, 8) | differ(kLong, size - 16) |
+            differ(kLong, size - 8)) == 0;
+  if (size >= 8) return (differ(kLong, 0) | differ(kLong, size - 8)) == 0;
+  if (size >= 4) return (differ(kShort, 0) | differ(kShort, size - 4)) == 0;
+  return a[0] == b[0] && a[size / 2] == b[size / 2] && a[size - 1] == b[size - 1];
 }
 
 // An open-addressing table from string to number in order of appearance.
@@ -162,9 +168,16 @@ std::optional<DistinctTexts> distinct_texts(std::span<const std::string_view> va
   Numbering numbering;
   std::vector<std::uint32_t> codes;
   codes.reserve(values.size());
-  for (const std::string_view value : values) {
+  for (const std::string_view& value : values) {
     prefetch_begin(values, codes.size());
-    codes.push_back(numbering.number(value));
+    const std::size_t row = codes.size();
+    // Labels of a request are one string for all its rows.
+    const bool is_same =
+        row > 0 && value.data() == values[row - 1].data() && value.size() == values[row - 1].size();
+    codes.push_back(is_same ? codes.back() : numbering.number(value));
+    // No dictionary would be made of them.
+    if (row >= kRowsBeforeJudgement && numbering.entries().size() > (values.size() + 1) / 2)
+      return std::nullopt;
     if (codes.size() == kRowsBeforeFirstJudgement &&
         numbering.entries().size() + kRepeatedMin > kRowsBeforeFirstJudgement) {
       return std::nullopt;

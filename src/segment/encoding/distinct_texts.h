@@ -16,7 +16,7 @@ struct DistinctTexts {
   std::vector<std::uint32_t> codes;       // Of each string: its entry.
 };
 
-// Nullopt when nearly every string is different. Views are those of `values`.
+// Nullopt when nearly every string is different, or most of many. Views are those of `values`.
 std::optional<DistinctTexts> distinct_texts(std::span<const std::string_view> values);
 
 // The same of the rows that are not null in a kDictionary column, without looking at their text.

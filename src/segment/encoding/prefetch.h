@@ -9,11 +9,12 @@
 
 namespace lynxdb::segment {
 
-// For a loop over all `texts` that has come to `at`, and reads a little of each.
-inline void prefetch_begin(std::span<const std::string_view> texts, std::size_t at) {
+// For a loop over all `texts` that has come to `at`, and reads the first `bytes` of each.
+inline void prefetch_begin(std::span<const std::string_view> texts, std::size_t at,
+                           std::size_t bytes = 128) {
   constexpr std::size_t kAhead = 24;
   if (at + kAhead >= texts.size()) return;
-  const std::string_view text = texts[at + kAhead];
+  const std::string_view text = texts[at + kAhead].substr(0, bytes);
   if (text.empty()) return;
   __builtin_prefetch(&text.front());
   __builtin_prefetch(&text.back());

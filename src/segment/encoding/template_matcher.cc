@@ -300,7 +300,7 @@ std::optional<std::uint32_t> TemplateMatcher::match_from(std::uint32_t first,
                               : is_reference(part.spec.kind) ? take_reference(part, text, begin)
                                                              : take(part, text, begin);
       if (end != kNoEnd) {
-        if (part.other != kNoPart) forks_.push_back({part.other, at, values});
+        if (part.other != kNoPart) forks_.emplace_back() = {part.other, at, values};
         at = end;
         tried = part.next;
         continue;
@@ -316,8 +316,11 @@ std::size_t TemplateMatcher::take(const Part& part, std::string_view text, std::
   Token token{.kind = part.spec.kind, .size = part.spec.size, .begin = at};
   if (!take_token(text, token) || !is_usual(text, token, part.rule)) return kNoEnd;
   if (may_be_reference(part, text, token)) return kNoEnd;
-  values_.push_back(
-      {part.slot, part.spec.kind, token.number, text.substr(at, token.end - token.begin)});
+  Value& value = values_.emplace_back();
+  value.slot = part.slot;
+  value.kind = part.spec.kind;
+  value.number = token.number;
+  value.token = {text.data() + at, token.end - at};
   return token.end;
 }
 
@@ -360,8 +363,14 @@ bool TemplateMatcher::may_be_reference(const Part& part, std::string_view text,
 }
 
 std::size_t TemplateMatcher::take_number(const Part& part, std::string_view text, std::size_t at) {
-  const event::ValueView value = siblings_.columns[part.spec.sibling]->view(row_);
+  const event::Column& column = *siblings_.columns[part.spec.sibling];
   Token token{.size = part.spec.size, .begin = at};
+  if (column.kind() == event::Kind::kInt && !column.is_null(row_)) {
+    return end_of(part.spec.kind == SlotKind::kSameText && take_integer(text, token) &&
+                      token.number == column.int_values()[row_],
+                  token);
+  }
+  const event::ValueView value = column.view(row_);
   switch (value.type()) {
     case event::Type::kInt:
       if (part.spec.kind != SlotKind::kSameText) return kNoEnd;

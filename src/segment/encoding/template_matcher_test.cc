@@ -154,6 +154,16 @@ TEST(TemplateMatcher, AgreesWithTheParserOnWhatOtherColumnsHold) {
   EXPECT_GT(run.matched(), 1000U);
 }
 
+TEST(TemplateMatcher, KnowsManyTemplatesThatBeginAlike) {
+  std::mt19937_64 random(3);
+  std::vector<std::string> texts;
+  const auto letter = [&] { return static_cast<char>('g' + random() % 6); };
+  for (int i = 0; i < 600; ++i)
+    texts.push_back("job " + std::to_string(random() % 999) + " in " + letter() + " took " +
+                    std::to_string(random() % 99) + (i % 2 == 0 ? ".5 " : " ") + letter());
+  EXPECT_GE(Matching(std::move(texts), {}).matched(), 600U - 6 * 2 * 6);
+}
+
 TEST(TemplateMatcher, TakesNothingFromTextsThatAreShorterOrLonger) {
   std::vector<std::string> texts;
   for (int i = 0; i < 50; ++i) texts.push_back("got " + std::to_string(i) + " of 7 rows");

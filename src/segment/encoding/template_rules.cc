@@ -146,7 +146,11 @@ std::size_t learn_numbers(std::span<const std::string_view> values,
     const auto* pieces = parser.parse(values[row], row);
     if (pieces == nullptr) continue;
     templates.insert(hash_of_literals(values[row], *pieces));
-    numbers_of(siblings, row, numbers);
+    const auto may_be_number = [](const Piece& piece) {
+      const SlotKind kind = piece.spec.kind;
+      return !is_reference(kind) && kind != SlotKind::kHex && kind != SlotKind::kText;
+    };
+    if (std::ranges::any_of(*pieces, may_be_number)) numbers_of(siblings, row, numbers);
     for (const Piece& piece : *pieces) {
       if (is_reference(piece.spec.kind)) continue;
       look_at(piece.token, values[row], numbers, sightings[std::string(piece.context)]);

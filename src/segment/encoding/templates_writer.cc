@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <array>
+#include <cstring>
 #include <string>
 
 #include "segment/encoding/codes.h"
@@ -79,17 +80,27 @@ std::optional<std::uint32_t> Builder::slot_of(const Piece& piece) {
   return slot;
 }
 
-std::uint8_t hex_digit(char c) { return static_cast<std::uint8_t>((c & 15) + 9 * (c >> 6)); }
+// Four of 0-9a-f as two bytes.
+void put_hex_pairs(const char* digits, char* out) {
+  std::uint32_t word = 0;
+  std::memcpy(&word, digits, sizeof word);
+  word = (word & 0x0f0f0f0fU) + 9 * (word >> 6U & 0x01010101U);
+  word = word << 4U | word >> 8U;
+  out[0] = static_cast<char>(word);
+  out[1] = static_cast<char>(word >> 16U);
+}
 
 void Builder::put_value(SlotKind kind, std::int64_t number, std::string_view token,
                         SlotData& data) {
   if (is_reference(kind)) return;
   if (kind == SlotKind::kText) {
-    data.texts.values.push_back(token);
+    data.texts.values.emplace_back(token.data(), token.size());
   } else if (kind == SlotKind::kHex) {
     std::array<char, kHexBytesMax> bytes;
-    for (std::size_t i = 0; i < token.size() / 2; ++i)
-      bytes[i] = static_cast<char>(hex_digit(token[2 * i]) * 16 + hex_digit(token[2 * i + 1]));
+    // The last four may overlap those before them; no token has fewer.
+    for (std::size_t at = 0; at + 4 < token.size(); at += 4)
+      put_hex_pairs(&token[at], &bytes[at / 2]);
+    put_hex_pairs(&token[token.size() - 4], &bytes[token.size() / 2 - 2]);
     data.bytes.append(bytes.data(), token.size() / 2);
   } else {
     data.numbers.push_back(number);
