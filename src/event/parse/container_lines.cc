@@ -13,6 +13,8 @@
 namespace lynxdb::event {
 namespace {
 
+using namespace std::string_view_literals;
+
 constexpr std::string_view kDockerHead = R"({"log":")";
 constexpr std::size_t kCriHeadBytesMax = 48;  // Time, stream and the first tag.
 
@@ -38,8 +40,12 @@ std::optional<ContainerLine> read_docker_line(std::string_view line) {
   out.tail = line.substr(end);
   if (!out.tail.starts_with(kStream) || !out.tail.ends_with(kEnd)) return std::nullopt;
   out.stream = out.tail.substr(kStream.size(), 6);
-  const std::size_t time = out.tail.rfind(kTime);
-  if ((out.stream != "stdout" && out.stream != "stderr") || time == std::string_view::npos)
+  // Mostly the time follows at once, and nothing behind it could be another one.
+  constexpr std::size_t kUsual = kStream.size() + std::string_view(R"(stdout")").size();
+  const bool is_usual = out.tail.size() > kUsual && out.tail.substr(kUsual).starts_with(kTime) &&
+                        out.tail.find(',', kUsual + 1) == std::string_view::npos;
+  const std::size_t time = is_usual ? kUsual : out.tail.rfind(kTime);
+  if ((out.stream != "stdout"sv && out.stream != "stderr"sv) || time == std::string_view::npos)
     return std::nullopt;
   out.time = out.tail.substr(time + kTime.size());
   if (out.time.size() < kEnd.size() || out.time.find('"') != out.time.size() - kEnd.size())
@@ -67,7 +73,8 @@ PrintedLine printed_line(const ContainerLine& line) {
   while (true) {
     if (text.starts_with(' ') || text.starts_with('\t')) {
       text.remove_prefix(1);
-    } else if (line.is_docker && (text.starts_with("\\t") || text.starts_with("\\u0009"))) {
+    } else if (line.is_docker && text.starts_with('\\') &&
+               (text.starts_with("\\t") || text.starts_with("\\u0009"))) {
       text.remove_prefix(text[1] == 't' ? 2 : 6);
     } else {
       return {.text = text, .is_indented = text.size() < size};
@@ -96,7 +103,9 @@ bool is_of_trace(const PrintedLine& line) {
 }
 
 // Empty lines and closing brackets stand within traces and at their end.
-bool may_end_trace(std::string_view text) { return text.empty() || text == "}" || text == "]"; }
+bool may_end_trace(std::string_view text) {
+  return text.empty() || (text.size() == 1 && (text[0] == '}' || text[0] == ']'));
+}
 
 bool are_near(std::string_view time, std::string_view other) {
   constexpr std::int64_t kApartMaxNs = 5'000'000'000;

@@ -19,6 +19,9 @@ bool begins_with_exception_class(std::string_view line) {
       static_cast<std::size_t>(std::ranges::find_if_not(line, is_class_char) - line.begin());
   const std::string_view name = line.substr(0, size);
   const std::string_view behind = line.substr(size);
+  if (std::ranges::none_of(kEndings,
+                           [name](std::string_view e) { return name.ends_with(e.back()); }))
+    return false;
   if (!behind.empty() && !behind.starts_with(':') && !behind.starts_with(" (0x")) return false;
   // `Error:` alone is a level.
   return name != "Error" &&
@@ -40,8 +43,9 @@ bool goes_on_with_trace(std::string_view line) {
       "The above exception was the direct cause",
       "Stack trace:",
       "--- End of "};
-  return begins_with_exception_class(line) ||
-         std::ranges::any_of(kBeginnings, [line](auto start) { return line.starts_with(start); });
+  return begins_with_exception_class(line) || std::ranges::any_of(kBeginnings, [line](auto start) {
+           return line.starts_with(start.front()) && line.starts_with(start);
+         });
 }
 
 }  // namespace lynxdb::event

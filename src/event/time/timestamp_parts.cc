@@ -1,5 +1,6 @@
 #include "event/time/timestamp_parts.h"
 
+#include <algorithm>
 #include <array>
 #include <limits>
 #include <optional>
@@ -131,6 +132,9 @@ const char* scan_clock(const char* p, const char* end, char separator, CivilTime
 }
 
 std::int32_t take_month(const char*& p, const char* end) {
+  // Asked of the first word of every line of text, which is seldom a month in any language.
+  constexpr std::string_view kInitials = "adfjmnos";
+  if (p == end || std::ranges::find(kInitials, *p | 0x20) == kInitials.end()) return 0;
   const char* after = p;
   while (after != end && is_alpha(*after)) ++after;
   if (after - p == 3 && after != end && !is_word_byte(*after) && *after != '.') {
