@@ -361,8 +361,12 @@ Kind common_kind(std::span<const ColumnPtr> columns) {
 
 bool same_dictionary(std::span<const ColumnPtr> columns) {
   return std::all_of(columns.begin(), columns.end(), [&](const ColumnPtr& column) {
-    return column->kind() == Kind::kDictionary &&
-           column->dictionary() == columns.front()->dictionary();
+    if (column->kind() != Kind::kDictionary) return false;
+    const ColumnPtr& first = columns.front()->dictionary();
+    const ColumnPtr& own = column->dictionary();
+    // Each request has its own of its labels.
+    return own == first ||
+           (own->size() == 1 && std::ranges::equal(own->string_values(), first->string_values()));
   });
 }
 

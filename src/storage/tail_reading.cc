@@ -64,7 +64,15 @@ Result<EventsPtr> TailBatch::read() const {
 }
 
 std::vector<IndexRun> index_runs(const TailBatch& batch) {
-  if (batch.events != nullptr) return index_runs(*batch.events);
+  if (batch.events != nullptr) {
+    // Asked of all events in memory again and again; nearly all batches are of one index.
+    const event::ColumnPtr* column = batch.events->find(event::kIndex);
+    const bool is_one = column != nullptr && (*column)->kind() == event::Kind::kDictionary &&
+                        (*column)->dictionary()->size() == 1 && !(*column)->has_nulls();
+    if (!is_one) return index_runs(*batch.events);
+    return {{std::string((*column)->view(0).as_string()), batch.rows, batch.time_min_ns,
+             batch.time_max_ns}};
+  }
   std::vector<IndexRun> runs;
   std::size_t begin = 0;  // Of the run, within what is parked.
   for (const IndexRun& run : batch.parked->indexes()) {

@@ -1,5 +1,7 @@
 #include "cluster/rpc/cluster_server.h"
 
+#include <absl/synchronization/mutex.h>
+
 #include <shared_mutex>
 #include <utility>
 
@@ -242,6 +244,8 @@ ClusterServer::~ClusterServer() { stop(); }
 Result<std::unique_ptr<ClusterServer>> ClusterServer::start(const std::string& address,
                                                             ClusterHandlers& handlers,
                                                             const ClusterTlsPtr& tls) {
+  // Debian's abseil notes the order of all of gRPC's locks, under one lock for the whole process.
+  absl::SetMutexDeadlockDetectionMode(absl::OnDeadlockCycle::kIgnore);
   std::unique_ptr<ClusterServer> started(new ClusterServer);
   started->running_ = std::make_unique<Running>(handlers, tls);
   grpc::ServerBuilder builder;
