@@ -10,7 +10,7 @@ lynxdb_module(expression
           nodes/json_path.cc nodes/logic.cc nodes/membership.cc nodes/text_match.cc nodes/time_value.cc
           nodes/values.cc
           patterns/like_pattern.cc patterns/regex.cc patterns/regex_direct.cc patterns/regex_literal.cc
-          patterns/match_automata.cc patterns/regex_program.cc patterns/regex_tree.cc
+          patterns/match_automata.cc patterns/regex_landmark.cc patterns/regex_program.cc patterns/regex_tree.cc
           nodes/level.cc functions/formatting.cc
   TESTS   expression_differential_test.cc expression_test.cc
           buckets/time_bucket_test.cc functions/functions_guide_test.cc functions/functions_test.cc

@@ -207,7 +207,8 @@ const re2::RE2& Regex::engine_for(std::string_view text, TextNotes& notes) const
 }
 
 bool Regex::matches(std::string_view text) const {
-  if (direct_) {
+  // Without groups the engine reads a text once.
+  if (direct_ && !direct_->tries_all_places()) {
     const DirectMatcher::Found found = direct_->find(text, {}, 0);
     if (found != DirectMatcher::Found::kUnknown) return found == DirectMatcher::Found::kYes;
   }

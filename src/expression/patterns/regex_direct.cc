@@ -2,9 +2,11 @@
 
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <cstring>
 
 #include "base/ascii.h"
+#include "base/byte_block.h"
 
 namespace lynxdb::query {
 namespace {
@@ -67,6 +69,15 @@ class Backtracking {
   }
 
   static const char* run_end(const RegexStep& step, const char* at, const char* limit) {
+    for (; step.stop && limit - at >= std::ptrdiff_t{base::kShortBlockBytes};
+         at += base::kShortBlockBytes) {
+      base::ShortBlock block;
+      std::memcpy(&block, at, sizeof block);
+      const std::uint16_t ends =
+          LYNXDB_MASK_OF((block == static_cast<unsigned char>(*step.stop)) | (block >= 0x80),
+                         base::ShortBlockBits, std::uint16_t);
+      if (ends != 0) return at + std::countr_zero(ends);
+    }
     while (at != limit && step.takes[byte_at(at)]) ++at;
     return at;
   }
@@ -219,12 +230,25 @@ class Backtracking {
   std::array<Choice, kChoicesMax> choices_;
 };
 
-// The first place from `from` on where a match may begin whose landmark is at `mark` or behind it.
-const char* earliest_before(const RegexLandmark& landmark, const char* mark, const char* from) {
-  const char* const limit =
-      mark - std::min(landmark.before_bytes_max, static_cast<std::size_t>(mark - from));
-  while (mark != limit && landmark.before[static_cast<unsigned char>(mark[-1])]) --mark;
-  return mark;
+// Tries only the places from which a match can reach a landmark.
+DirectMatcher::Found match_by_landmarks(const RegexProgram& program, std::string_view text,
+                                        std::size_t start, Backtracking& search) {
+  const RegexLandmarks& landmarks = *program.landmarks;
+  std::array<std::size_t, RegexLandmarks::kTextsMax> next;  // Where each text stands next.
+  for (bool is_first = true;; is_first = false) {
+    std::size_t mark = base::SubstringFinder::npos;
+    for (std::size_t i = 0; i < landmarks.texts.size(); ++i) {
+      if (is_first || next[i] < start) next[i] = landmarks.texts[i].find(text, start);
+      mark = std::min(mark, next[i]);
+    }
+    if (mark == base::SubstringFinder::npos) return DirectMatcher::Found::kNo;
+    const char* at = text.data() + mark;
+    const char* const earliest = at - std::min(landmarks.before_bytes_max, mark - start);
+    while (at != earliest && program.before_landmarks[static_cast<unsigned char>(at[-1])]) --at;
+    const DirectMatcher::Found found = search.first_match(at, text.data() + mark);
+    if (found != DirectMatcher::Found::kNo) return found;
+    start = static_cast<std::size_t>(at - text.data()) + 1;
+  }
 }
 
 }  // namespace
@@ -240,18 +264,10 @@ DirectMatcher::Found DirectMatcher::find(std::string_view text, std::span<std::s
                                          std::size_t start) const {
   Backtracking search(program_, text, start);
   const char* at = text.data() + start;
-  Found found = Found::kNo;
-  if (const std::optional<RegexLandmark>& landmark = program_.landmark) {
-    while (found == Found::kNo) {
-      const std::size_t mark = landmark->finder.find(text, start);
-      if (mark == base::SubstringFinder::npos) return Found::kNo;
-      at = earliest_before(*landmark, text.data() + mark, text.data() + start);
-      found = search.first_match(at, text.data() + mark);
-      start = static_cast<std::size_t>(at - text.data()) + 1;
-    }
-  } else {
-    found = search.first_match(at, program_.anchored ? at : text.data() + text.size());
-  }
+  const Found found =
+      program_.landmarks
+          ? match_by_landmarks(program_, text, start, search)
+          : search.first_match(at, program_.anchored ? at : text.data() + text.size());
   if (found == Found::kYes) search.give(groups);
   return found;
 }

@@ -26,6 +26,9 @@ class DirectMatcher {
   // whose time is linear, is faster.
   Found find(std::string_view text, std::span<std::string_view> groups, std::size_t start) const;
 
+  // Whether it has to try every place of a text.
+  bool tries_all_places() const { return !program_.anchored && !program_.landmarks; }
+
  private:
   explicit DirectMatcher(RegexProgram program) : program_(std::move(program)) {}
 

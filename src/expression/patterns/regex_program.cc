@@ -13,17 +13,6 @@ ByteTable table_of(const RegexTree::Bytes& bytes) {
   return table;
 }
 
-// The byte that is all a tree takes; with `any_case` also a small letter with its capital.
-std::optional<char> only_byte(const RegexTree& tree, bool any_case = false) {
-  if (tree.kind != RegexTree::Kind::kBytes || tree.wide || tree.bytes.none()) return std::nullopt;
-  std::size_t last = tree.bytes.size() - 1;
-  while (!tree.bytes[last]) --last;
-  const auto byte = static_cast<char>(last);
-  if (tree.bytes.count() == 1 || (any_case && tree.bytes == RegexTree::of_byte(byte, true).bytes))
-    return byte;
-  return std::nullopt;
-}
-
 class StepWriter {
  public:
   // False when the pattern is none for steps.
@@ -73,7 +62,7 @@ class StepWriter {
   }
 
   void write_bytes(const RegexTree& set) {
-    const std::optional<char> byte = only_byte(set);
+    const std::optional<char> byte = set.only_byte();
     if (!byte) return write_run(set, 1, 1, false);
     if (!text_is_open_) add({.kind = Kind::kText}, set.bytes);
     steps_.back().text += *byte;
@@ -81,8 +70,11 @@ class StepWriter {
   }
 
   void write_run(const RegexTree& set, std::size_t min, std::size_t max, bool lazy) {
+    const RegexTree left_out{.kind = RegexTree::Kind::kBytes,
+                             .bytes = set.bytes ^ RegexTree::any_character().bytes};
     add({.kind = lazy && min != max ? Kind::kLazyRun : Kind::kRun,
          .wide = set.wide,
+         .stop = left_out.only_byte(),
          .min = min,
          .max = max,
          .takes = table_of(set.bytes)},
@@ -170,58 +162,6 @@ class StepWriter {
   std::size_t written_ = 0;
 };
 
-// --- Landmarks
-
-// What each match consists of, front to back.
-void flatten(const RegexTree& tree, std::vector<const RegexTree*>& parts) {
-  if (tree.kind != RegexTree::Kind::kSequence && tree.kind != RegexTree::Kind::kGroup)
-    return parts.push_back(&tree);
-  for (const RegexTree& part : tree.parts) flatten(part, parts);
-}
-
-// Adds the bytes that `tree` can take; gives at least as many as it takes at most.
-std::size_t measure(const RegexTree& tree, RegexTree::Bytes& bytes) {
-  constexpr std::size_t kAny = std::size_t{1} << 31U;
-  if (tree.kind == RegexTree::Kind::kBytes) {
-    bytes |= tree.possible_bytes();
-    return tree.wide ? 4 : 1;
-  }
-  std::size_t size = 0;
-  for (const RegexTree& part : tree.parts) size = std::min(kAny, size + measure(part, bytes));
-  if (tree.kind == RegexTree::Kind::kRepeat) size *= std::min(kAny, tree.max);
-  return std::min(kAny, size);
-}
-
-// The longest text; of long ones the first, as less stands before it.
-std::optional<RegexLandmark> landmark_of(std::span<const RegexTree* const> parts) {
-  constexpr std::size_t kLongEnough = 6;
-  std::string best;
-  std::size_t best_at = 0;
-  for (std::size_t at = 0; at < parts.size() && best.size() < kLongEnough; ++at) {
-    const std::size_t begin = at;
-    std::string text;
-    for (; at < parts.size(); ++at) {
-      const std::optional<char> byte = only_byte(*parts[at], true);
-      if (!byte) break;
-      text += *byte;
-    }
-    if (text.size() <= best.size()) continue;
-    best = std::move(text);
-    best_at = begin;
-  }
-  if (best.empty()) return std::nullopt;
-  const bool exact = std::ranges::all_of(parts.subspan(best_at, best.size()), [](const auto* part) {
-    return only_byte(*part).has_value();
-  });
-  RegexLandmark landmark{base::SubstringFinder(
-      best, exact ? base::LetterCase::kExact : base::LetterCase::kIgnoreAscii)};
-  RegexTree::Bytes before;
-  for (const RegexTree* part : parts.first(best_at))
-    landmark.before_bytes_max += measure(*part, before);
-  landmark.before = table_of(before);
-  return landmark;
-}
-
 std::size_t last_group(const RegexTree& tree) {
   std::size_t last = tree.group;
   for (const RegexTree& part : tree.parts) last = std::max(last, last_group(part));
@@ -244,9 +184,8 @@ std::optional<RegexProgram> RegexProgram::compile(const RegexTree& tree) {
                      step.assertion == RegexTree::Assertion::kTextBegin;
   if (step.max == RegexTree::kNoLimit) program.first_run = first;
 
-  std::vector<const RegexTree*> parts;
-  flatten(tree, parts);
-  if (!program.anchored) program.landmark = landmark_of(parts);
+  if (!program.anchored) program.landmarks = landmarks_of(tree);
+  if (program.landmarks) program.before_landmarks = table_of(program.landmarks->before);
   return program;
 }
 

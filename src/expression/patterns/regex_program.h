@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "base/text_search.h"
+#include "expression/patterns/regex_landmark.h"
 #include "expression/patterns/regex_tree.h"
 
 namespace lynxdb::query {
@@ -28,9 +28,10 @@ struct RegexStep {
   };
 
   Kind kind = Kind::kMatch;
-  bool wide = false;        // As in RegexTree.
-  bool gives_back = false;  // What follows a run may begin with a byte of it.
-  bool may_end = false;     // A match may go on from here at the end of the text.
+  bool wide = false;           // As in RegexTree.
+  std::optional<char> stop{};  // The run takes all of ASCII but this.
+  bool gives_back = false;     // What follows a run may begin with a byte of it.
+  bool may_end = false;        // A match may go on from here at the end of the text.
   RegexTree::Assertion assertion = RegexTree::Assertion::kTextBegin;
   std::uint32_t target = 0;
   std::uint32_t other = 0;
@@ -41,20 +42,14 @@ struct RegexStep {
   ByteTable may_begin{};  // The bytes before which a match may go on from here.
 };
 
-// A text that every match holds, and what stands before it in the match.
-struct RegexLandmark {
-  base::SubstringFinder finder;
-  ByteTable before{};
-  std::size_t before_bytes_max = 0;
-};
-
 struct RegexProgram {
   static constexpr std::size_t kGroupsMax = 32;
 
   std::vector<RegexStep> steps;
   std::size_t groups = 1;  // With the whole match.
   bool anchored = false;   // Matches begin where the text does.
-  std::optional<RegexLandmark> landmark;
+  std::optional<RegexLandmarks> landmarks;
+  ByteTable before_landmarks{};
   // The step of a run without a limit that all matches begin with.
   std::optional<std::size_t> first_run;
 

@@ -282,6 +282,15 @@ bool RegexTree::may_be_empty() const {
          std::ranges::all_of(parts, &RegexTree::may_be_empty);
 }
 
+std::optional<char> RegexTree::only_byte(bool any_case) const {
+  if (kind != Kind::kBytes || wide || bytes.none()) return std::nullopt;
+  std::size_t last = bytes.size() - 1;
+  while (!bytes[last]) --last;
+  const auto byte = static_cast<char>(last);
+  if (bytes == of_byte(byte).bytes || (any_case && bytes == of_byte(byte, true).bytes)) return byte;
+  return std::nullopt;
+}
+
 std::optional<RegexTree> parse_regex(std::string_view pattern, bool ascii_words) {
   constexpr std::size_t kPatternBytesMax = 2048;
   if (pattern.size() > kPatternBytesMax) return std::nullopt;

@@ -49,6 +49,8 @@ struct RegexTree {
   // Of kBytes: all that can stand in what it takes.
   Bytes possible_bytes() const;
   bool may_be_empty() const;
+  // The byte that is all it takes; with `any_case` also a small letter with its capital.
+  std::optional<char> only_byte(bool any_case = false) const;
 };
 
 // Of a pattern that Regex::compile accepts; `ascii_words` as there. Nullopt for what is rare or

@@ -1,0 +1,26 @@
+// Fixed texts of which each match of a pattern holds one. They are found much faster than matches:
+// in a line, and by the text index.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <vector>
+
+#include "base/text_search.h"
+#include "expression/patterns/regex_tree.h"
+
+namespace lynxdb::query {
+
+struct RegexLandmarks {
+  static constexpr std::size_t kTextsMax = 8;
+
+  std::vector<base::SubstringFinder> texts;  // One at least; none is empty.
+  // What can stand before the text in a match.
+  RegexTree::Bytes before{};
+  std::size_t before_bytes_max = 0;
+};
+
+// The longest there are; nullopt when there are none.
+std::optional<RegexLandmarks> landmarks_of(const RegexTree& tree);
+
+}  // namespace lynxdb::query
