@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "base/ascii.h"
+#include "base/result.h"
 #include "base/stop_scope.h"
 #include "segment/encoding/limits.h"
 

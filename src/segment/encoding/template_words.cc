@@ -27,7 +27,9 @@ std::uint64_t hash_of_kept(std::string_view text, const Word& word, std::span<co
   for (const Piece& piece : pieces) {
     if (piece.token.begin >= word.end) break;
     kept += text.substr(at, piece.token.begin - at);
-    kept += '\0';
+    // A word that is a text slot because it looks random tells of others that do not look so.
+    kept +=
+        piece.spec.kind == SlotKind::kText ? text.substr(word.begin, word.end - word.begin) : "#";
     at = piece.token.end;
   }
   if (at < word.end) kept += text.substr(at, word.end - at);
