@@ -114,6 +114,8 @@ Result<> rule_out_by_indexes(const Unit& unit, const RowCondition& condition, Ro
 Result<> settle_by_encoded_text(const Unit& unit, const RowCondition& condition, RowMask& mask,
                                 RowMask& passing) {
   if (condition.literals.empty() || mask.count() <= kRowsToBuild) return {};
+  // Windows cost no more than this, and tell more.
+  if (condition.has_pattern && mask.count() >= mask.rows() / kRowsPerWindowed) return {};
   const segment::ColumnChunk* chunk = subject_of(unit, condition);
   if (chunk == nullptr || chunk->type != event::Type::kString) return {};
   // The index has left the rows of all sets together; most sets have none.

@@ -10,6 +10,9 @@
 
 namespace lynxdb::scan {
 
+// Windows of texts pay where at least one of so many rows is wanted.
+inline constexpr std::size_t kRowsPerWindowed = 12;
+
 // Null: no row has the field.
 const segment::ColumnChunk* chunk_of(const Unit& unit, std::string_view field);
 bool is_dictionary(const Unit& unit, const segment::ColumnChunk& chunk);

@@ -123,7 +123,6 @@ class RowGroupReader final : public UnitReader {
 
   // Windows are made of all rows; of few rows the whole texts cost less.
   Result<bool> use_windows(const query::MatchedField& matched, std::size_t rows_wanted) override {
-    constexpr std::size_t kRowsPerWindowed = 8;
     if (rows_wanted < rows() / kRowsPerWindowed || whole_.find(matched.field) != nullptr)
       return false;
     ColumnPtr column =

@@ -9,6 +9,7 @@
 #include "expression/nodes/field.h"
 #include "expression/patterns/like_pattern.h"
 #include "expression/patterns/match_automata.h"
+#include "expression/patterns/regex_landmark.h"
 #include "query/transforms/written_forms.h"
 
 namespace lynxdb::query {
@@ -44,6 +45,14 @@ std::optional<RegexTree> tree_of_test(const spl2::Expr& test, const std::string&
   return std::nullopt;
 }
 
+// The text of `field OP "text"` or `function(field, "text")`; else null.
+const std::string* text_beside_field(const spl2::Expr& expr) {
+  if (expr.args.size() != 2 || expr.args[0]->kind != spl2::ExprKind::kField ||
+      expr.args[1]->kind != spl2::ExprKind::kLiteral)
+    return nullptr;
+  return std::get_if<std::string>(&expr.args[1]->literal);
+}
+
 // Sorts what is read into patterns and all else. Nesting is bounded by the parser.
 class FieldUses {
  public:
@@ -52,11 +61,8 @@ class FieldUses {
   void add(const spl2::Expr& expr) {
     if (expr.kind == spl2::ExprKind::kField) others_.add(expr.name);
     if (!expr.call_text.empty()) others_.add(expr.call_text);
-    if (expr.args.size() == 2 && expr.args[0]->kind == spl2::ExprKind::kField &&
-        expr.args[1]->kind == spl2::ExprKind::kLiteral) {
-      if (const auto* pattern = std::get_if<std::string>(&expr.args[1]->literal))
-        return match(expr.args[0]->name, tree_of_test(expr, *pattern));
-    }
+    if (const std::string* pattern = text_beside_field(expr))
+      return match(expr.args[0]->name, tree_of_test(expr, *pattern));
     for (const spl2::ExprPtr& arg : expr.args) add(*arg);
   }
 
@@ -168,6 +174,29 @@ std::vector<MatchedField> matched_fields(const spl2::SearchExpr& condition) {
 
 std::vector<MatchedField> matched_fields(const spl2::RegexCommand& condition) {
   return matched_by(condition);
+}
+
+std::vector<std::string> raw_landmarks(const spl2::Expr& condition) {
+  constexpr std::size_t kBytesMin = 4;
+  const std::string* pattern = text_beside_field(condition);
+  if (pattern == nullptr || condition.negated || condition.args[0]->name != event::kRaw) return {};
+  const std::optional<RegexTree> tree = tree_of_test(condition, *pattern);
+  const std::optional<RegexLandmarks> landmarks = tree ? landmarks_of(*tree) : std::nullopt;
+  if (!landmarks) return {};
+  std::vector<std::string> texts;
+  for (const base::SubstringFinder& text : landmarks->texts) {
+    texts.emplace_back(longest_plain_part(text.needle()));
+    if (texts.back().size() < kBytesMin) return {};
+  }
+  return texts;
+}
+
+spl2::Expr as_condition(const spl2::RegexCommand& regex) {
+  const spl2::Expr field{.kind = spl2::ExprKind::kField, .name = regex.field};
+  const spl2::Expr pattern{.literal = regex.regex};
+  return {.kind = spl2::ExprKind::kRegex,
+          .ascii_words = regex.ascii_words,
+          .args = {std::make_shared<spl2::Expr>(field), std::make_shared<spl2::Expr>(pattern)}};
 }
 
 }  // namespace lynxdb::query

@@ -2,6 +2,7 @@
 // contains() and its kin, wildcards, and words of a search.
 #pragma once
 
+#include <string>
 #include <vector>
 
 #include "execution/scan_request.h"
@@ -18,5 +19,12 @@ std::vector<MatchedField> matched_fields(const PlannedCommands& commands, const 
 std::vector<MatchedField> matched_fields(const spl2::Expr& condition);
 std::vector<MatchedField> matched_fields(const spl2::SearchExpr& condition);
 std::vector<MatchedField> matched_fields(const spl2::RegexCommand& condition);
+
+// Texts of which every `_raw` that meets the condition holds one, ASCII case ignored. Empty when it
+// is no pattern on `_raw`, or has none that are worth looking up.
+std::vector<std::string> raw_landmarks(const spl2::Expr& condition);
+
+// `field =~ "regex"`, of a command that is not negated.
+spl2::Expr as_condition(const spl2::RegexCommand& regex);
 
 }  // namespace lynxdb::query

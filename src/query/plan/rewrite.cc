@@ -205,6 +205,11 @@ void narrow(const spl2::SearchExpr& search, std::int64_t now_ns, ScanRequest& re
 
 // --- Messages
 
+void require_landmark(const spl2::Expr& condition, ScanRequest& request) {
+  std::vector<std::string> texts = raw_landmarks(condition);
+  if (texts.size() == 1) request.raw_contains.push_back(std::move(texts.front()));
+}
+
 std::vector<std::string> message_fields(const spl2::PatternsCommand& command) {
   std::vector<std::string> fields = command.text_fields();
   std::erase(fields, event::kRaw);
@@ -264,7 +269,12 @@ ScanRequest scan_request(const PlannedCommands& commands, const FieldSet& needed
         request.raw_contains.push_back(std::move(literal));
     if (const auto* search = as<spl2::SearchCommand>(command))
       narrow(*search->expr, now_ns, request);
-    if (const auto* where = as<spl2::WhereCommand>(command)) narrow(*where->expr, now_ns, request);
+    if (const auto* where = as<spl2::WhereCommand>(command)) {
+      narrow(*where->expr, now_ns, request);
+      require_landmark(*where->expr, request);
+    }
+    if (const auto* regex = as<spl2::RegexCommand>(command); regex != nullptr && !regex->negated)
+      require_landmark(as_condition(*regex), request);
   }
 
   request.filters = scan_filters(commands, now_ns);

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "expression/compile.h"
+#include "query/plan/matched_fields.h"
 #include "query/plan/scan_filters.h"
 #include "query/transforms/mask_kernels.h"
 #include "query/transforms/scalar_condition.h"
@@ -148,6 +149,11 @@ std::optional<RowCondition> row_condition(const spl2::Expr& expr, std::int64_t n
   condition.test = std::make_shared<ExpressionMatcher>(std::move(*compiled));
   condition.fields = stored_list(fields_of(expr));
   describe_values(expr, condition);
+  for (std::string& text : raw_landmarks(expr)) {
+    condition.subject = event::kRaw;
+    condition.literals.push_back({std::move(text)});
+    condition.has_pattern = true;
+  }
   return condition;
 }
 

@@ -32,6 +32,7 @@ struct RowCondition {
   // `_raw`. Empty: not known.
   std::vector<std::vector<std::string>> literals{};
   bool literals_decide = false;  // And one that does so passes.
+  bool has_pattern = false;      // They are parts of a pattern (ScanFilter::matched).
 };
 
 RowCondition row_condition(const spl2::SearchExpr& expr, std::int64_t now_ns);

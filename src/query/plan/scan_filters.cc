@@ -135,10 +135,15 @@ std::vector<ScanFilter> scan_filters(const PlannedCommands& commands, std::int64
     } else if (const auto* regex = std::get_if<spl2::RegexCommand>(&planned.command.node)) {
       Result<TransformPtr> keep = make_regex(*regex);
       if (!keep) continue;
-      filters.push_back({.fields = list_of(stored_fields(fields_before(planned.command, {}))),
-                         .keep = std::move(*keep),
-                         .text = spl2::to_text(planned.command),
-                         .matched = matched_fields(*regex)});
+      std::optional<RowCondition> parts;
+      if (!regex->negated && regex->field == event::kRaw)
+        parts = row_condition(as_condition(*regex), now_ns);
+      filters.push_back(
+          {.fields = list_of(stored_fields(fields_before(planned.command, {}))),
+           .keep = std::move(*keep),
+           .text = spl2::to_text(planned.command),
+           .matched = matched_fields(*regex),
+           .condition = parts ? std::make_shared<RowCondition>(*std::move(parts)) : nullptr});
     } else {
       break;
     }
