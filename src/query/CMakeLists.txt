@@ -46,7 +46,7 @@ target_compile_definitions(query_operator_test PRIVATE
   LYNXDB_COMMANDS_GUIDE="${CMAKE_SOURCE_DIR}/docs/guide/commands.md")
 
 lynxdb_test(query_plan_test
-  SOURCES plan/plan_test.cc plan/plan_errors_test.cc run/parallel_test.cc
+  SOURCES plan/matched_fields_test.cc plan/plan_test.cc plan/plan_errors_test.cc run/parallel_test.cc
   LIBS    lynxdb_query)
 
 lynxdb_test(query_stage_test

@@ -1,0 +1,59 @@
+// A source may cut the texts of a field only when nothing but patterns reads it.
+#include "query/plan/matched_fields.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "query/explain.h"
+#include "spl2/parser.h"
+
+namespace lynxdb::query {
+namespace {
+
+ScanRequest request_of_query(std::string_view text) {
+  return describe(std::get<spl2::Query>(spl2::parse(text)), {}).back().scan;
+}
+
+std::string names_of_matched(const std::vector<MatchedField>& matched) {
+  std::string names;
+  for (const MatchedField& each : matched) names += each.field;
+  return names;
+}
+
+TEST(MatchedFields, AreThoseThatOnlyPatternsRead) {
+  for (const char* query :
+       {R"q(| rex field=m "a(?<x>.)" | stats count by x)q",
+        R"q(| rex field=m max_match=0 "a(?<x>.)" | regex m!="b" | stats dc(x))q",
+        R"q(| where like(m, "%a%") OR NOT match(m, "b+") OR contains(m, "c") | stats count)q",
+        R"q(| eval x=if(m LIKE "a%", 1, 0) | stats sum(x))q", "m=*a*b | stats count by n"})
+    EXPECT_EQ(names_of_matched(request_of_query(query).matched), "m") << query;
+}
+
+TEST(MatchedFields, AreNoneThatAnythingElseReads) {
+  for (const char* query :
+       {R"q(| rex field=m "a(?<x>.)")q", R"q(| rex field=m "a(?<x>.)" | stats count by x, m)q",
+        R"q(| rex field=m "a(?<m>.)" | stats count by m)q",
+        R"q(| rex field=m "a(?<x>.)" | where len(m) > 3 | stats count by x)q",
+        R"q(| regex m="a" | stats count by m.inner)q", R"q(| regex m="a*" | stats count)q",
+        R"q(| where like(m, n) | stats count)q", "m=*a* m!=ab | stats count",
+        R"q(| transaction n | regex _raw="ab" | stats count)q"})
+    EXPECT_EQ(names_of_matched(request_of_query(query).matched), "") << query;
+}
+
+TEST(MatchedFields, OfAFilterDoNotDependOnTheRest) {
+  EXPECT_EQ(names_of_matched(request_of_query(R"(| regex m="a")").filters.at(0).matched), "m");
+}
+
+TEST(MatchedFields, LinesMustHoldWhatEveryMatchHolds) {
+  using ::testing::ElementsAre;
+  EXPECT_THAT(request_of_query(R"(| regex "[0-9]+ times?")").raw_contains, ElementsAre(" time"));
+  EXPECT_THAT(request_of_query(R"(| where _raw LIKE "%a%lost_")").raw_contains,
+              ElementsAre("lost"));
+  for (const char* query :
+       {R"(| regex _raw!="lost")", R"(| regex "lost|gone")", R"(| regex "a(lost)?")",
+        R"(| regex m="lost")", R"(| where _raw NOT LIKE "%lost%")"})
+    EXPECT_THAT(request_of_query(query).raw_contains, ElementsAre()) << query;
+}
+
+}  // namespace
+}  // namespace lynxdb::query
