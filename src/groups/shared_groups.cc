@@ -42,7 +42,7 @@ void flatten_large_dictionaries(std::vector<event::ColumnPtr>& columns) {
 }  // namespace
 
 std::size_t resident_group_bytes_max(const Execution& execution) {
-  return std::max<std::size_t>(200U << 20U, execution.memory.limit_bytes() / 5);
+  return std::max<std::size_t>(160U << 20U, execution.memory.limit_bytes() / 8);
 }
 
 std::shared_ptr<SharedGroups> SharedGroups::make(std::shared_ptr<const AggregationSpec> spec,

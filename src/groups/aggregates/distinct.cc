@@ -4,6 +4,8 @@
 // a million.
 #include <fmt/format.h>
 
+#include <utility>
+
 #include "execution/interrupted.h"
 #include "groups/aggregates/distinct_hashes.h"
 #include "groups/aggregates/makers.h"
@@ -99,7 +101,7 @@ class DistinctStates final : public AggregateStates {
   std::size_t groups() const override { return sets_.size(); }
   std::size_t memory_bytes() const override {
     return sets_.capacity() * sizeof(DistinctHashes) + heap_bytes_ +
-           hashes_.capacity() * sizeof(std::uint64_t) + added_.capacity() / 8;
+           hashes_.capacity() * sizeof(std::uint64_t) + added_.capacity();
   }
 
  private:
@@ -127,11 +129,16 @@ class DistinctStates final : public AggregateStates {
       return visit([&](std::size_t i, std::uint32_t code) { add(i, value_hash(texts[code])); });
     if (sets_.size() == 1) {
       added_.resize(texts.size());
-      return visit([&](std::size_t i, std::uint32_t code) {
-        if (added_[code]) return;
-        added_[code] = true;
-        add(i, value_hash(texts[code]));
+      new_entries_.resize(rows);
+      std::uint8_t* const added = added_.data();
+      std::uint32_t* const entries = new_entries_.data();
+      std::size_t size = 0;
+      visit([&](std::size_t, std::uint32_t code) {
+        entries[size] = code;
+        size += 1U - std::exchange(added[code], std::uint8_t{1});
       });
+      for (std::size_t i = 0; i < size; ++i) add(0, value_hash(texts[entries[i]]));
+      return;
     }
     hashes_.resize(texts.size());
     visit([&](std::size_t i, std::uint32_t code) {
@@ -165,7 +172,8 @@ class DistinctStates final : public AggregateStates {
   // the first group has them.
   event::ColumnPtr dictionary_;
   std::vector<std::uint64_t> hashes_;
-  std::vector<bool> added_;
+  std::vector<std::uint8_t> added_;
+  std::vector<std::uint32_t> new_entries_;  // Scratch of visit_entries.
 };
 
 }  // namespace

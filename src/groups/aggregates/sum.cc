@@ -31,9 +31,9 @@ struct alignas(32) SumState {
   std::uint32_t exact = 0;  // Which of them.
 };
 
-// States that stay in the cache; of more, this many are fetched together.
+// States that stay in the cache; more are fetched this many rows ahead.
 constexpr std::size_t kCachedSums = 4096;
-constexpr std::size_t kSumsAtOnce = 128;
+constexpr std::size_t kSumsAhead = 20;
 static_assert(kCachedSums <= base::ChunkedArray<SumState>::kChunk);
 
 template <SumKind kKind>
@@ -113,14 +113,10 @@ class SumStates final : public ScalarStates {
       for (std::size_t i = 0; i < groups.size(); ++i) add(states[groups[i]], values[i]);
       return;
     }
-    SumState* states[kSumsAtOnce];
-    for (std::size_t begin = 0; begin < groups.size(); begin += kSumsAtOnce) {
-      const std::size_t count = std::min(kSumsAtOnce, groups.size() - begin);
-      for (std::size_t i = 0; i < count; ++i) {
-        states[i] = &states_[groups[begin + i]];
-        __builtin_prefetch(states[i], 1);
-      }
-      for (std::size_t i = 0; i < count; ++i) add(*states[i], values[begin + i]);
+    // One fetch for each addition: the processor drops those that come in a burst.
+    for (std::size_t i = 0; i < groups.size(); ++i) {
+      __builtin_prefetch(&states_[groups[std::min(i + kSumsAhead, groups.size() - 1)]], 1);
+      add(states_[groups[i]], values[i]);
     }
   }
 

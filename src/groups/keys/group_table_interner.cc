@@ -24,6 +24,7 @@ constexpr std::uint64_t kSmallMax = 1U << 12U;
 constexpr std::size_t kShortBytesMax = 11;
 constexpr std::uint32_t kWholeTag = 0xffffffffU;
 constexpr std::uint32_t kLongTag = kWholeTag - 1;  // Not in the table: only the hash counts.
+constexpr std::size_t kTextsAhead = 8;
 // Tags of floats are their fraction digits.
 constexpr std::uint32_t kTimestampTag = 0x100;
 
@@ -177,16 +178,15 @@ void KeyInterner::encode_wholes(const std::int64_t* values, std::size_t count,
                   [&](std::size_t i) { return word_code(keys[done + i], {}); });
 }
 
-// Slot, address and bytes of a text are three lines of memory: each step asks for the next of all.
+// Slot, address and bytes of a text are three lines of memory: each step fetches one of all texts.
 void KeyInterner::find_long(const std::string_view* texts, const WordTable::Key* keys,
                             std::span<const std::uint8_t> places, std::uint32_t* codes) const {
   std::uint8_t found[kKeysAtOnce];
   std::size_t size = 0;
   for (const std::uint8_t i : places) {
     codes[i] = long_.candidate(keys[i].hash);
-    if (codes[i] == kNone) continue;
-    __builtin_prefetch(&words_[codes[i]]);
-    found[size++] = i;
+    found[size] = i;
+    size += codes[i] != kNone ? 1 : 0;
   }
   for (const std::size_t i : std::span(found, size)) {
     const auto* record = std::bit_cast<const char*>(std::uintptr_t{words_[codes[i]]});
@@ -203,6 +203,12 @@ void KeyInterner::encode_texts(const std::string_view* texts, std::size_t count,
   std::uint8_t long_places[kKeysAtOnce];
   std::size_t long_count = 0;
   for (std::size_t i = 0; i < count; ++i) {
+    // The texts of one partition, or of a dictionary, lie far apart.
+    if (const std::string_view ahead = texts[std::min(i + kTextsAhead, count - 1)];
+        ahead.size() > kShortBytesMax) {
+      __builtin_prefetch(ahead.data());
+      __builtin_prefetch(&ahead.back());
+    }
     const WordTable::Key key = text_key(texts[i]);
     keys[i] = key;
     if (key.tag == kLongTag) {

@@ -1,6 +1,7 @@
 // Codes of long texts, by their hash. Who uses it keeps the texts, and compares them.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <vector>
 
@@ -15,11 +16,15 @@ class TextTable {
 
   void prefetch(std::uint32_t hash) const { __builtin_prefetch(&slots_[hash & mask_]); }
 
-  // The first code of that hash, or kNoCode.
+  // A code of that hash, if it lies near where it is looked for first, as nearly all do; else
+  // kNoCode. Without a branch, which would go wrong often.
   std::uint32_t candidate(std::uint32_t hash) const {
-    std::size_t i = hash & mask_;
-    while (slots_[i].code != kNoCode && slots_[i].hash != hash) i = (i + 1) & mask_;
-    return slots_[i].code;
+    std::uint32_t code = kNoCode;
+    for (std::size_t i = 0; i < kNearSlots; ++i) {
+      const Slot& slot = slots_[(hash + i) & mask_];
+      code = std::min(code, slot.code | (0U - static_cast<std::uint32_t>(slot.hash != hash)));
+    }
+    return code;
   }
 
   // The code of that hash for which `same` is true. If there is none, `add` gives it.
@@ -42,6 +47,7 @@ class TextTable {
     std::uint32_t code = kNoCode;
   };
   static constexpr std::size_t kFirstSlots = 4;
+  static constexpr std::size_t kNearSlots = 3;
 
   void grow();
 

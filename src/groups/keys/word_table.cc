@@ -7,8 +7,13 @@ void WordTable::grow() {
   old.swap(slots_);
   mask_ = slots_.size() - 1;
   used_max_ = slots_.size() / 8 * 5;
-  for (const Slot& slot : old) {
-    if (slot.code == kNoCode) continue;
+  // To the front first: whether a slot is used is a branch that goes wrong half of the time.
+  std::size_t used = 0;
+  for (const Slot slot : old) {
+    old[used] = slot;
+    used += slot.code != kNoCode ? 1 : 0;
+  }
+  for (const Slot& slot : std::span(old).first(used)) {
     std::size_t i = key(slot.word, slot.tag).hash & mask_;
     while (slots_[i].code != kNoCode) i = (i + 1) & mask_;
     slots_[i] = slot;
