@@ -50,10 +50,13 @@ class WindowedColumn final : private WindowSiblings {
         name_(std::move(name)),
         stored_(std::move(stored)),
         needs_(std::move(needs)) {
+    for (const WindowedColumn* need : needs_) nesting_ = std::max(nesting_, need->nesting_ + 1);
     WindowSiblings& siblings = *this;
     if (stored_.texts) finder_.emplace(*stored_.texts, group.automaton, siblings);
   }
 
+  // The longest chain of references from here.
+  std::size_t nesting() const { return nesting_; }
   bool has_templates() const { return stored_.texts && stored_.texts->has_templates(); }
 
   // Once: it gives its windows away.
@@ -115,6 +118,7 @@ class WindowedColumn final : private WindowSiblings {
   const std::string name_;
   const StoredTexts stored_;
   const std::vector<WindowedColumn*> needs_;
+  std::size_t nesting_ = 0;
   std::optional<TextWindows> finder_;  // Of strings.
   std::optional<TextEffect> effect_;
   std::optional<CodedTexts> windows_;  // Of each row.
@@ -135,6 +139,7 @@ Result<WindowedColumn*> WindowedGroup::open(const std::string& name, std::size_t
     needs.push_back(TRY(open(needed, depth + 1)));
   auto column =
       std::make_unique<WindowedColumn>(*this, name, TRY(reader.stored_texts()), std::move(needs));
+  if (column->nesting() > kNestingMax) return corrupt("too long a chain of references");
   return columns.emplace(name, std::move(column)).first->second.get();
 }
 
