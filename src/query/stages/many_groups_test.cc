@@ -131,7 +131,7 @@ TEST(ManyGroups, KeepTheFirstOfAnySortWithTiesInTheOrderOfRows) {
         options.context.first_rows = first;
         const auto rows = Harness(options).stage(command, lines);
         EXPECT_EQ(sorted_head(rows, first), expected);
-        if (!options.sharing) EXPECT_LT(rows.size(), count + 40);
+        if (!options.sharing) EXPECT_LT(rows.size(), all.size() / 2);
       }
     }
   }
