@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "execution/execution.h"
 #include "expression/nodes/field.h"
 #include "query/plan/scan_filters.h"
 
