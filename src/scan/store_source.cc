@@ -473,14 +473,13 @@ Result<query::SourcePtr> open_store_source(storage::ReadView view, SegmentOpener
                                            const query::ScanRequest& request,
                                            query::Execution& execution,
                                            event::ScanCounters& counters, KeepOrder keep_order) {
-  std::vector<metadata::SegmentPtr> unopened;
+  std::vector<metadata::SegmentPtr> remote;
   const bool may_end_early = !request.any_order && (!request.limit || request.limit->order.empty());
-  if (opener.remote() != nullptr && may_end_early)
-    unopened = wanted_segments(view, indexes, request);
-  std::erase_if(unopened,
-                [&](const metadata::SegmentPtr& entry) { return opener.is_open(*entry); });
+  if (opener.remote() != nullptr && may_end_early) remote = wanted_segments(view, indexes, request);
+  const auto is_open = [&](const metadata::SegmentPtr& entry) { return opener.is_open(*entry); };
+  if (std::ranges::all_of(remote, is_open)) remote.clear();
   auto account = std::make_shared<FetchAccount>(counters);
-  if (std::vector<TimeRange> waves = cut_into_waves(unopened); waves.size() > 1) {
+  if (std::vector<TimeRange> waves = cut_into_waves(remote); waves.size() > 1) {
     return open_in_waves(std::move(waves), [=, &opener, &execution, &counters](TimeRange wave) {
       const auto source = std::make_shared<StoreSource>(view, request, execution, counters,
                                                         keep_order, wave, account);

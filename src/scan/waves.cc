@@ -111,12 +111,12 @@ class WaveSource final : public query::Source {
 
 }  // namespace
 
-std::vector<TimeRange> cut_into_waves(const std::vector<metadata::SegmentPtr>& unopened) {
+std::vector<TimeRange> cut_into_waves(const std::vector<metadata::SegmentPtr>& segments) {
   constexpr std::size_t kFirstSegments = 4;
   constexpr std::size_t kGrowth = 8;
   std::vector<std::int64_t> newest;
-  newest.reserve(unopened.size());
-  for (const metadata::SegmentPtr& segment : unopened) newest.push_back(segment->time_max_ns);
+  newest.reserve(segments.size());
+  for (const metadata::SegmentPtr& segment : segments) newest.push_back(segment->time_max_ns);
   std::ranges::sort(newest, std::greater<>());
   std::vector<TimeRange> waves{kAllTime};
   for (std::size_t count = kFirstSegments; 2 * count <= newest.size(); count *= kGrowth) {

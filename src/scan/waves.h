@@ -18,8 +18,8 @@ namespace lynxdb::scan {
 inline constexpr TimeRange kAllTime{std::numeric_limits<std::int64_t>::min(),
                                     std::numeric_limits<std::int64_t>::max()};
 
-// Newest first; together they are kAllTime. A single one where `unopened` are few.
-std::vector<TimeRange> cut_into_waves(const std::vector<metadata::SegmentPtr>& unopened);
+// Newest first; together they are kAllTime. A single one where `segments` are few.
+std::vector<TimeRange> cut_into_waves(const std::vector<metadata::SegmentPtr>& segments);
 
 struct Wave {
   query::SourcePtr source;
