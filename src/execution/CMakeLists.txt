@@ -2,6 +2,6 @@
 # runs: sources, transforms, operators.
 lynxdb_module(execution
   SOURCES budget_error.cc cpu_turns.cc execution.cc expression_memory.cc spill.cc
-  TESTS   spill_test.cc
+  TESTS   cpu_turns_test.cc spill_test.cc
   DEPS    base io event
   LIBS    PkgConfig::LZ4)

@@ -471,6 +471,28 @@ TEST(PictureSource, BesideNamedRowsTheNewestThatPassAreNotTheNewestOfAll) {
 }
 
 // An operator above that has all of the memory writes to disk once it gets the next rows.
+TEST(ShareRunner, HasPlacesForLiveTailsWhenQueriesHoldAllOfTheirs) {
+  scan::SegmentOpener segments({});
+  ShareRunner runner(segments,
+                     {.running_max = 1, .memory_bytes = 1U << 30U, .spill_directory = ""});
+  const auto run_share = [&](const ShareRequest& request, const std::function<void()>& meanwhile) {
+    const auto send = [&](const std::string& /*frame*/) {
+      meanwhile();
+      return true;
+    };
+    return runner.run({}, encode(request), std::chrono::steady_clock::now() + std::chrono::hours(1),
+                      {.send = send, .cancelled = [] { return false; }});
+  };
+  const ShareRequest of_query;
+  ShareRequest of_tail;
+  of_tail.scan.window = query::LogWindow{{0}, {1}};
+  EXPECT_TRUE(run_share(of_query, [&] {
+    EXPECT_EQ(run_share(of_query, [] {}).error().code, ErrorCode::kOverloaded);
+    EXPECT_TRUE(run_share(of_tail, [] {}));
+  }));
+  EXPECT_TRUE(run_share(of_query, [] {}));
+}
+
 TEST(PictureSource, RowsOfOthersComeHoweverFullTheQuerysMemoryIs) {
   FakeNodes nodes;
   const auto picture = picture_of(nodes);

@@ -5,10 +5,13 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <atomic>
+#include <future>
 #include <random>
 #include <thread>
 
 #include "base/clock.h"
+#include "base/stop_scope.h"
 #include "io/fault_file.h"
 #include "io/local_object_store.h"
 
@@ -60,6 +63,74 @@ class Cache : public testing::Test {
   std::unique_ptr<LocalObjectStore> store_;
   std::unique_ptr<RangeCache> cache_;
 };
+
+TEST_F(Cache, FetchesRangesThatLieNearEachOtherWithOneRequest) {
+  const std::vector<ByteRange> ranges{{3 * kBlock + 1, 10}, {5, 10}};
+  const std::uint64_t before = requests();
+  EXPECT_EQ(cache_->missing_bytes({"a", kSize}, ranges), kSize);
+  ASSERT_TRUE(cache_->fetch({"a", kSize}, ranges));
+  EXPECT_EQ(cache_->missing_bytes({"a", kSize}, ranges), 0U);
+  EXPECT_EQ(misses_of_all(), 0U);
+  EXPECT_EQ(requests() - before, 1U);
+}
+
+TEST_F(Cache, FetchesNoBlockTwiceToSaveARequest) {
+  read(kBlock, 1);
+  const std::vector<ByteRange> ranges{{0, 1}, {2 * kBlock, 1}};
+  ASSERT_TRUE(cache_->fetch({"a", kSize}, ranges));
+  EXPECT_EQ(cache_->stats().misses, 3U);
+  EXPECT_EQ(misses_of_all(), 1U);
+}
+
+// Lets a second reader miss the block that the first is about to ask for.
+class SecondReader final : public RangeCache::Observer {
+ public:
+  explicit SecondReader(RangeCache& cache) : cache_(cache) {}
+
+  void found(std::string_view /*key*/, std::uint64_t /*offset*/) override {}
+  void received(std::uint64_t /*bytes*/) override {}
+  void set_waiting(bool is_waiting) override {
+    if (is_waiting && waits_++ == 0) is_waiting_.set_value();
+  }
+  void requested(std::string_view key, ByteRange /*range*/) override {
+    if (requests++ > 0) return;
+    bytes = std::async(std::launch::async, [this, name = std::string(key)] {
+      return cache_.read(name, kSize, {7, 9}, this);
+    });
+    is_waiting_.get_future().wait();
+  }
+
+  std::atomic<int> requests{0};
+  std::future<Result<std::string>> bytes;
+
+ private:
+  RangeCache& cache_;
+  std::atomic<int> waits_{0};
+  std::promise<void> is_waiting_;
+};
+
+TEST_F(Cache, SharesARequestThatIsUnderWayAndItsError) {
+  const ByteRange all{0, kSize};
+  SecondReader served(*cache_);
+  ASSERT_TRUE(cache_->fetch({"a", kSize}, {&all, 1}, &served));
+  EXPECT_EQ(*served.bytes.get(), content_.substr(7, 9));
+  EXPECT_EQ(served.requests, 1);
+
+  SecondReader failed(*cache_);
+  ASSERT_FALSE(cache_->fetch({"absent", kSize}, {&all, 1}, &failed));
+  EXPECT_EQ(failed.bytes.get().error().code, ErrorCode::kNotFound);
+  EXPECT_EQ(failed.requests, 1);
+}
+
+TEST_F(Cache, AsksAgainWhenTheReaderThatItWaitedForGaveUp) {
+  const ByteRange all{0, kSize};
+  const auto asks = [] { return true; };
+  const base::StopScope scope(asks);
+  SecondReader second(*cache_);
+  ASSERT_FALSE(cache_->fetch({"absent", kSize}, {&all, 1}, &second));
+  EXPECT_FALSE(second.bytes.get());
+  EXPECT_EQ(second.requests, 2);
+}
 
 TEST_F(Cache, GivesEveryRange) {
   for (const std::uint64_t offset :

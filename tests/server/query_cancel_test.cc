@@ -1,6 +1,7 @@
 // A query that nobody waits for any more ends soon: it is cancelled when its client leaves, its
 // time is over or the server stops, reads nothing further, and gives its place back.
 #include <algorithm>
+#include <list>
 #include <thread>
 
 #include <gtest/gtest.h>
@@ -95,6 +96,34 @@ TEST_F(QueryCancel, EndsAQueryWhoseClientLeaves) {
       ASSERT_NO_FATAL_FAILURE(expect_it_ends());
     }
   }
+}
+
+TEST_F(QueryCancel, KeepsNeitherWritesNorFlushesNorTailsWaitingUntilThen) {
+  ASSERT_NO_FATAL_FAILURE(ingest(200));
+  RawClient tail = server_.client();
+  const auto tail_shows = [&](std::string_view text) {
+    const auto deadline = steady_clock::now() + std::chrono::minutes(1);
+    while (tail.rest().find(text) == std::string::npos)
+      if (!tail.read_more(deadline)) return false;
+    return true;
+  };
+  tail.send(server::testing::get("/api/v1/tail?count=0"));
+  ASSERT_TRUE(tail_shows("catchup_done"));
+
+  // Queries hold all places of the pool, and their workers stand still.
+  server_.gate().close_after(0);
+  std::list<RawClient> clients;
+  for (int i = 0; i < 12; ++i) send(clients.emplace_back(server_.port()), kQuery, "| stats sum(n)");
+  ASSERT_NO_FATAL_FAILURE(await([&] {
+    return server_.metric("queries_running") == 10 && server_.metric("queries_waiting") == 2;
+  }));
+  EXPECT_EQ(server_.client().ask(post("/api/v1/ingest/raw", "still alive")).status, 200);
+  EXPECT_TRUE(tail_shows("still alive"));
+  EXPECT_TRUE(server_.store().flush_now());
+  EXPECT_EQ(server_.client().ask(server::testing::get("/health")).status, 200);
+
+  server_.gate().open();
+  for (RawClient& client : clients) EXPECT_EQ(client.read_response().status, 200);
 }
 
 TEST_F(QueryCancel, EndsAStreamThatNobodyReads) {

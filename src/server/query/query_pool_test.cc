@@ -65,6 +65,30 @@ TEST(QueryPool, RunsAFewAtATimeAndRefusesWhatTheQueueCannotHold) {
   EXPECT_EQ(outcomes.running_max, 3);
 }
 
+TEST(QueryPool, TriesThoseThatWaitWhileHeavyOnesHoldThePlaces) {
+  Outcomes held;
+  Outcomes light;
+  light.gate.set_value();
+  QueryPool pool(1, 2);
+  const QueryJobPtr heavy = held.job();
+  pool.submit(heavy);
+  pool.submit(light.job());
+  ASSERT_TRUE(wait_until([&] { return held.running == 1; }));
+  EXPECT_EQ(light.ran, 0);
+  heavy->cpu.add(1s);
+  ASSERT_TRUE(wait_until([&] { return light.ran == 1 && pool.waiting() == 0; }));
+
+  // One is tried, and counts as one that waits. It has the next place.
+  for (int i = 0; i < 3; ++i) pool.submit(held.job());
+  ASSERT_TRUE(wait_until([&] { return held.running == 2; }));
+  EXPECT_EQ(pool.running(), 1U);
+  EXPECT_EQ(pool.waiting(), 2U);
+  EXPECT_EQ(held.refused, 1);
+  heavy->cancellation.cancel();
+  ASSERT_TRUE(wait_until([&] { return pool.waiting() == 1; }));
+  EXPECT_EQ(held.running, 1);
+}
+
 TEST(QueryPool, RefusesThoseThatWaitedTooLong) {
   Outcomes outcomes;
   QueryPool pool(1, 5);
