@@ -1,4 +1,4 @@
-// Any bytes as a segment, as a footer and as a text index: each is refused or read, no worse. Each
+// Any bytes as a segment, as a footer and as an index: each is refused or read, no worse. Each
 // input is tried as it is and with its checksums set right, because chance alone never finds one.
 #include <algorithm>
 #include <cstdint>
@@ -14,6 +14,7 @@
 #include "segment/segment_reader.h"
 #include "segment/text_index.h"
 #include "segment/text_index_format.h"
+#include "segment/value_index.h"
 
 namespace {
 
@@ -21,6 +22,7 @@ using namespace lynxdb;           // NOLINT(google-build-using-namespace)
 using namespace lynxdb::segment;  // NOLINT(google-build-using-namespace)
 
 const std::vector<std::string> kLiterals = {"refused", "GET /", "0123456789abcdef"};
+const std::vector<std::uint64_t> kHashes = {value_hash("order-1"), value_hash(std::int64_t{7})};
 
 // A space, and digits behind it.
 const base::MatchAutomaton kPattern = [] {
@@ -63,6 +65,8 @@ void check_segment(const std::string& bytes) {
       parts.set(field, *windows);
       touch(parts);
     }
+    for (const ColumnChunk& chunk : (*reader)->footer().row_groups[i].columns)
+      if (chunk.value_index.size > 0) (void)(*reader)->blocks_with_values(i, chunk, kHashes);
     for (const std::string& literal : kLiterals) {
       const auto found = (*reader)->rows_containing(i, std::span(&literal, 1));
       if (found) LYNXDB_CHECK(found->empty() || found->back() < rows);
@@ -70,16 +74,16 @@ void check_segment(const std::string& bytes) {
   }
 }
 
-std::string with_right_trailer(std::string body) {
+std::string with_right_trailer(std::string body, std::string_view magic) {
   const std::uint32_t crc = base::crc32c(body);
   base::put_fixed(static_cast<std::uint32_t>(body.size()), body);
   base::put_fixed(crc, body);
-  return body += kSegmentMagic;
+  return body += magic;
 }
 
-void check_footer(const std::string& body) {
+void check_footer(const std::string& body, std::string_view magic) {
   constexpr std::uint64_t kPartsBytes = 1U << 20U;
-  const std::string bytes = with_right_trailer(body);
+  const std::string bytes = with_right_trailer(body, magic);
   const auto footer = decode_footer(bytes, kPartsBytes + bytes.size());
   if (!footer) return;
   const std::string again = encode_footer(*footer);
@@ -128,14 +132,21 @@ void check_small_index(const std::string& page) {
     for (const std::uint32_t row : *found->rows) LYNXDB_CHECK(row < 60'000);
 }
 
+void check_ids(const std::string& bytes) {
+  MemoryByteSource source(bytes);
+  const bool is_read = find_in_value_index(source, {0, bytes.size()}, kHashes).has_value();
+  if (check_value_index(bytes)) LYNXDB_CHECK(is_read);
+}
+
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string bytes(reinterpret_cast<const char*>(data), size);
   check_segment(bytes);
-  check_footer(bytes);
+  check_footer(bytes, kSegmentMagic);
   check_index(bytes);
   check_small_index(bytes);
+  check_ids(bytes);
 
   // A segment whose footer was changed.
   if (size < kSegmentMagic.size() + kTrailerBytes) return 0;
@@ -143,8 +154,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   std::memcpy(&body_bytes, bytes.data() + size - kTrailerBytes, sizeof body_bytes);
   const std::size_t end = size - kTrailerBytes;
   if (body_bytes > end) return 0;
+  const std::string_view magic = std::string_view(bytes).substr(size - kSegmentMagic.size());
   check_segment(bytes.substr(0, end - body_bytes) +
-                with_right_trailer(bytes.substr(end - body_bytes, body_bytes)));
-  check_footer(bytes.substr(end - body_bytes, body_bytes));
+                with_right_trailer(bytes.substr(end - body_bytes, body_bytes), magic));
+  check_footer(bytes.substr(end - body_bytes, body_bytes), magic);
   return 0;
 }
