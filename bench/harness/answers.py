@@ -11,10 +11,14 @@ EXACT_DISTINCT_VALUES = 1_000_000
 ESTIMATE_TOLERANCE = 0.03
 
 
+def unescaped(cell: str) -> str:
+    return re.sub(r"\\(.)", lambda escape: {"n": "\n", "t": "\t"}.get(escape[1], escape[1]), cell)
+
+
 def same_cell(ours: Any, theirs: str, may_be_estimate: bool) -> bool:
     if isinstance(ours, (int, float)):
         return math.isclose(ours, float(theirs), rel_tol=ESTIMATE_TOLERANCE if may_be_estimate else 1e-9)
-    return bool(ours == re.sub(r"\\(.)", lambda escape: {"n": "\n", "t": "\t"}.get(escape[1], escape[1]), theirs))
+    return bool(ours == unescaped(theirs))
 
 
 def agree(question: Question, ours: list[dict[str, Any]], theirs: list[list[str]]) -> bool:

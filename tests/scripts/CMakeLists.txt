@@ -1,6 +1,8 @@
 add_test(NAME check_layers COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/check_layers_test.sh"
   "${CMAKE_SOURCE_DIR}/scripts/check-layers")
 if(NOT LYNXDB_SANITIZE AND NOT LYNXDB_FUZZ)
+  add_test(NAME bench_types COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/bench_types_test.sh" "${CMAKE_SOURCE_DIR}/bench")
+  set_tests_properties(bench_types PROPERTIES SKIP_RETURN_CODE 77)
   add_test(NAME package COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/package_test.sh" "${CMAKE_SOURCE_DIR}/scripts"
     $<TARGET_FILE:lynxdb> $<BOOL:${LYNXDB_UI}>)
   # Builds the release first.

@@ -1,0 +1,6 @@
+#!/usr/bin/env bash
+# The benchmarks that are built on bench/harness pass the type checker.
+set -euo pipefail
+command -v mypy >/dev/null || exit 77
+cd "$1"
+mypy --strict --scripts-are-modules --cache-dir /dev/null harness cold guard load store peers/access_logs
