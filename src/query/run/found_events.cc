@@ -48,10 +48,12 @@ class FoundEvents::Watch final : public Transform {
 
   std::map<std::string, Field> fields;
   mutable std::atomic<bool> has_events{false};
+  bool sees_all = true;  // Not where a store leaves out what a sort would drop.
 };
 
 FoundEvents::FoundEvents(const Plan& plan, const std::set<std::string>& fields, bool is_partial)
     : watch_(std::make_shared<Watch>()), is_partial_(is_partial) {
+  watch_->sees_all = !plan.scan.limit || plan.scan.limit->order.empty();
   const auto is_scanned = [&](const std::string& name) {
     return plan.scan.all_fields || (std::ranges::count(plan.scan.fields, name) > 0 &&
                                     std::ranges::count(plan.scan.only_filtered_by, name) == 0);
@@ -111,7 +113,7 @@ void FoundEvents::add_hints(const std::set<std::string>& told,
   }
   for (const auto& [name, field] : watch_->fields) {
     if (told.contains(name)) continue;
-    const bool is_lacking = !field.exists && !is_partial_;
+    const bool is_lacking = !field.exists && !is_partial_ && watch_->sees_all;
     if (has_rows_ && is_lacking && !null_columns_.empty())
       hints.push_back(fmt::format("the events found have no field {}", name));
     else if (has_rows_ && null_columns_.contains(name))
