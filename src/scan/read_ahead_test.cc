@@ -212,7 +212,7 @@ TEST_F(Remote, OpensFewSegmentsForTheNewestRows) {
 
 TEST_F(Remote, HasManyRequestsUnderWayForOneWorkerAndCountsThem) {
   constexpr int kSegments = 12;
-  flushed(events(1'000, 1, 400, 2'500), 1'000, kSegments);
+  flushed(events(1'000, 1, 450, 2'500), 1'000, kSegments);
   ASSERT_GT(state_.segments.begin()->second->size_bytes, 2 * io::RangeCache::kBlockBytes);
   // First footers, then columns: one request for each segment.
   for (const char* query : {"| stats count", "| stats max(noise), sum(n) by k"}) {
