@@ -99,6 +99,7 @@ TEST_F(QueryCancel, EndsAQueryWhoseClientLeaves) {
 }
 
 TEST_F(QueryCancel, KeepsNeitherWritesNorFlushesNorTailsWaitingUntilThen) {
+  ASSERT_TRUE(server_.metadata().propose(metadata::RaiseFeatureLevel{base::kNewestFeatureLevel}));
   ASSERT_NO_FATAL_FAILURE(ingest(200));
   RawClient tail = server_.client();
   const auto tail_shows = [&](std::string_view text) {

@@ -73,6 +73,7 @@ class StoreServer {
 
   storage::Store& store() { return *store_; }
   io::ObjectStore& real_objects() { return *real_objects_; }
+  metadata::MetadataStore& metadata() { return metadata_; }
   base::ManualClock& clock() { return clock_; }
   // Between queries and the segments that they read.
   Gate& gate() { return gate_; }
