@@ -3,7 +3,7 @@
 
   bench/cancel.py LYNXDB DATA_DIR [NAME...]
 
-Starts LYNXDB on DATA_DIR (use a copy of what bench/store leaves in build/bench/store/lynxdb), asks each
+Starts LYNXDB on DATA_DIR (use a copy of what bench/store leaves in build/bench/lynxdb/access-2GB), asks each
 query several times and closes the connection after 0.2 to 4 seconds. Prints the longest time from there
 until the threads that worked on it use no more CPU, and the CPU they used. The server looks at its clients
 every 20 ms, which is part of the time. With NAMEs: only the queries whose names hold one of them.
