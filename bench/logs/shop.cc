@@ -49,7 +49,7 @@ Happening happening(Random& random, const std::string& customer, unsigned order,
     return {"error",
             fmt::format("Payment for order ORD-{} declined: code {}{}, gateway ref ch_{}", order,
                         letters(random, 1, "ABCDEFGH"), 10 + random.below(90),
-                        letters(random, 14, "abcdefghijkmnopqrstuvwxyzABCDEFGH0123456789"))};
+                        letters(random, 14, "abcdefghijkmnopqrstuvwxyzABCFGHJK0123456789"))};
   if (kind < 45)
     return {"debug",
             fmt::format("query done in {:.1f} ms: {}", random.duration_ms(), statement(random))};
