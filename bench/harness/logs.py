@@ -11,13 +11,14 @@ def generator() -> Path:
 
 
 def log_file(shape: str, size: str) -> Path:
-    """`size` is a number with KB, MB, GB or "lines". The file is kept for later runs."""
+    """`size` is a number with KB, MB, GB or "lines". The file is kept until the generator changes."""
+    program = generator()
     path = WORK / "logs" / f"{shape}-{size}.log"
-    if not path.exists():
+    if not path.exists() or path.stat().st_mtime < program.stat().st_mtime:
         path.parent.mkdir(parents=True, exist_ok=True)
         unfinished = path.with_suffix(".part")
         with unfinished.open("wb") as file:
-            subprocess.run([generator(), shape, size], stdout=file, check=True)
+            subprocess.run([program, shape, size], stdout=file, check=True)
         unfinished.rename(path)
     return path
 

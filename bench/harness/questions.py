@@ -129,7 +129,7 @@ SHAPES = {
          captured("count by captured address", "log", "reach ", "[0-9.]+", ":"),
          timechart("by minute and namespace", "kubernetes.namespace_name"),
          newest("newest 10 of a pod", 'kubernetes.pod_name="{0[kubernetes][pod_name]}"',
-                "kubernetes.pod_name = '{0[kubernetes][pod_name]}'", "stream")]),
+                "kubernetes.pod_name = '{0[kubernetes][pod_name]}'", "log")]),
     "otel": Shape(
         typed("timestamp DateTime64(3)", severity_text=FEW, severity_number="UInt8", body="String", trace_id="String",
               span_id="String", resource=f"Tuple(service {FEW}, version {FEW}, instance {FEW}, sdk {FEW})",

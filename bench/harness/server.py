@@ -5,9 +5,9 @@ import json
 import socket
 import subprocess
 import tempfile
-import threading
 import time
 from collections.abc import Callable, Sequence
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
@@ -84,9 +84,10 @@ class Server:
 
     def most_memory_mb(self, work: Callable[[], object]) -> float:
         most = self.own_memory_mb()
-        worker = threading.Thread(target=work)
-        worker.start()
-        while worker.is_alive():
-            most = max(most, self.own_memory_mb())
-            worker.join(0.002)
+        with ThreadPoolExecutor(1) as pool:
+            running = pool.submit(work)
+            while not running.done():
+                most = max(most, self.own_memory_mb())
+                time.sleep(0.002)
+            running.result()
         return max(most, self.own_memory_mb())
