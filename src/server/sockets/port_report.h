@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "base/error.h"
+#include "base/result.h"
 #include "base/log.h"
 #include "server/sockets/event_loop.h"
 
