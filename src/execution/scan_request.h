@@ -58,10 +58,11 @@ struct ScanLimit {
 };
 
 // A field without values, by which a batch says that all of its rows pass ScanRequest::filters.
-inline constexpr std::string_view kFilteredField = "\x01passed";
+// The name is no UTF-8, so no event has it.
+inline constexpr std::string_view kFilteredField = "\x01\xffpassed";
 
-// Everything here is permission, not duty: the pipeline filters again, so a source that ignores all
-// of it is slower but right.
+// Everything here is permission, not duty: the pipeline filters every batch without kFilteredField,
+// so a source that ignores all of it is slower but right.
 struct ScanRequest {
   // Stored fields that are read; all of them when `all_fields`.
   bool all_fields = true;

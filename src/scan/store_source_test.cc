@@ -183,6 +183,13 @@ TEST(StoreSource, GivesEventsNewestFirstFromSegmentsAndTail) {
   EXPECT_THAT(rows_of(stored, "| head 2 | fields n"), ElementsAre("n=6 ", "n=4 "));
 }
 
+TEST(StoreSource, NoFieldOfAnEventLetsItPassAFilter) {
+  Stored stored;
+  stored.unflushed(parse(line(1, 1, R"(,"\u0001passed":1,"\u0001\u00ffpassed":1)") + line(2, 2)));
+  EXPECT_THAT(rows_of(stored, "$all = from main; from $all | where n=2 | fields n"),
+              ElementsAre("n=2 "));
+}
+
 TEST(StoreSource, ReadsOnlyTheIndexesNamed) {
   Stored stored;
   stored.flushed(parse(line(1, 1)), "main");
