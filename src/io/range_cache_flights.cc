@@ -176,9 +176,12 @@ void RangeCache::land(Flight& flight, std::string_view bytes) {
     flight.ended.notify_all();
   }
   for (std::size_t i = 0; i < blocks.size(); ++i) files_->write(id_of(i), *blocks[i]);
-  const base::MutexLock lock(mutex_);
-  withdraw(flight);
-  if (flight.is_forgotten) files_->forget(flight.key);
+  {
+    const base::MutexLock lock(mutex_);
+    withdraw(flight);
+    if (!flight.is_forgotten) return;
+  }
+  files_->forget(flight.key);
 }
 
 Result<> RangeCache::await(Flight& flight) {
