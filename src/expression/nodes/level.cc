@@ -193,7 +193,7 @@ class Levels {
   ColumnPtr column() const {
     if (missing_ == levels_.size()) return Column::nulls(levels_.size());
     static const ColumnPtr kNames =
-        Column::distinct_strings({spl2::kLevelNames.begin(), spl2::kLevelNames.end()}, {});
+        Column::strings({spl2::kLevelNames.begin(), spl2::kLevelNames.end()}, {});
     std::vector<std::uint32_t> codes(levels_.size());
     event::NullBitmap nulls;
     for (std::size_t row = 0; row < levels_.size(); ++row) {

@@ -69,12 +69,7 @@ Result<NullRows> NullRows::parse(base::ByteReader& in, std::size_t rows) {
 }
 
 event::NullBitmap NullRows::bitmap() const {
-  event::NullBitmap bitmap;
-  if (!any()) return bitmap;
-  // One bit makes room for all; the words are this function's own, and are then written at once.
-  bitmap.set(rows_ - 1);
-  std::ranges::copy(words_, const_cast<std::uint64_t*>(bitmap.words().data()));
-  return bitmap;
+  return any() ? event::NullBitmap(words_) : event::NullBitmap();
 }
 
 std::vector<std::uint32_t> NullRows::present_rows() const {
