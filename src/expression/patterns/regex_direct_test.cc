@@ -8,6 +8,7 @@
 #include <random>
 
 #include "base/sanitized_testing.h"
+#include "expression/patterns/regex.h"
 
 namespace lynxdb::query {
 namespace {
@@ -144,6 +145,30 @@ TEST(DirectMatcher, AgreesWithTheEngineOnAnyPatternAndText) {
   }
   EXPECT_GT(matches, 3 * kPatterns);
   EXPECT_GT(misses, 3 * kPatterns);
+}
+
+TEST(DirectMatcher, AgreesWithTheEngineWhereWordsHaveAllLetters) {
+  RandomPatterns random(18);
+  std::size_t answers = 0;
+  for (int round = 0; round < 300; ++round) {
+    const std::string pattern = random.pattern();
+    // A pattern with \Q is left to the engine.
+    const Result<RegexPtr> engine = Regex::compile(pattern + "\\Q\\E");
+    const std::optional<DirectMatcher> matcher =
+        engine ? DirectMatcher::compile(pattern) : std::nullopt;
+    for (int i = 0; matcher && i < 20; ++i) {
+      const std::string text = random.text();
+      SCOPED_TRACE(pattern + " in '" + text + "'");
+      std::array<std::string_view, 3> groups;
+      std::array<std::string_view, 3> expected;
+      const Found found = matcher->find(text, groups, 0);
+      if (found == Found::kUnknown) continue;
+      ++answers;
+      ASSERT_EQ(found == Found::kYes, (*engine)->find(text, expected));
+      if (found == Found::kYes) ASSERT_EQ(groups, expected);
+    }
+  }
+  EXPECT_GT(answers, 2000U);
 }
 
 }  // namespace
