@@ -2,9 +2,10 @@
 // it. Unlike Debian 12's expected types it is [[nodiscard]]: a dropped failure does not compile.
 #pragma once
 
+#include <memory>
 #include <optional>
+#include <type_traits>
 #include <utility>
-#include <variant>
 
 #include "base/check.h"
 #include "base/error.h"
@@ -16,33 +17,46 @@ class [[nodiscard]] Result {
  public:
   using value_type = T;
 
-  Result(T value)
-      : state_(std::in_place_index<0>, std::move(value)) {}  // NOLINT(google-explicit-constructor)
-  Result(Error error)
-      : state_(std::in_place_index<1>, std::move(error)) {}  // NOLINT(google-explicit-constructor)
+  // NOLINTBEGIN(google-explicit-constructor)
+  Result(T value) : value_(std::move(value)), has_value_(true) {}
+  Result(Error error) : error_(std::move(error)), has_value_(false) {}
   template <typename U>
     requires(std::is_convertible_v<U &&, T> && !std::is_same_v<std::remove_cvref_t<U>, T> &&
              !std::is_same_v<std::remove_cvref_t<U>, Error> &&
              !std::is_same_v<std::remove_cvref_t<U>, Result>)
-  Result(U&& value)
-      : state_(std::in_place_index<0>, std::forward<U>(value)) {
-  }  // NOLINT(google-explicit-constructor)
+  Result(U&& value) : value_(std::forward<U>(value)), has_value_(true) {}
+  // NOLINTEND(google-explicit-constructor)
 
-  bool has_value() const { return state_.index() == 0; }
+  Result(const Result& other)
+    requires std::is_copy_constructible_v<T>
+  {
+    construct_from(other);
+  }
+  Result(Result&& other) noexcept(std::is_nothrow_move_constructible_v<T>) {
+    construct_from(std::move(other));
+  }
+  Result& operator=(Result other) noexcept {
+    destroy();
+    construct_from(std::move(other));
+    return *this;
+  }
+  ~Result() { destroy(); }
+
+  bool has_value() const { return has_value_; }
   explicit operator bool() const { return has_value(); }
 
   // The value; a check fails when there is none.
   T& value() & {
     LYNXDB_CHECK(has_value());
-    return *std::get_if<0>(&state_);
+    return value_;
   }
   const T& value() const& {
     LYNXDB_CHECK(has_value());
-    return *std::get_if<0>(&state_);
+    return value_;
   }
   T&& value() && {
     LYNXDB_CHECK(has_value());
-    return std::move(*std::get_if<0>(&state_));
+    return std::move(value_);
   }
   T& operator*() & { return value(); }
   const T& operator*() const& { return value(); }
@@ -52,19 +66,42 @@ class [[nodiscard]] Result {
 
   Error& error() & {
     LYNXDB_CHECK(!has_value());
-    return *std::get_if<1>(&state_);
+    return error_;
   }
   const Error& error() const& {
     LYNXDB_CHECK(!has_value());
-    return *std::get_if<1>(&state_);
+    return error_;
   }
   Error&& error() && {
     LYNXDB_CHECK(!has_value());
-    return std::move(*std::get_if<1>(&state_));
+    return std::move(error_);
   }
 
  private:
-  std::variant<T, Error> state_;
+  template <typename Other>
+  void construct_from(Other&& other) {
+    has_value_ = other.has_value_;
+    if (has_value_) {
+      std::construct_at(&value_, std::forward<Other>(other).value_);
+    } else {
+      std::construct_at(&error_, std::forward<Other>(other).error_);
+    }
+  }
+
+  void destroy() {
+    if (has_value_) {
+      value_.~T();
+    } else {
+      error_.~Error();
+    }
+  }
+
+  // Not a std::variant: with hundreds of types T, its helpers were a tenth of all that is compiled.
+  union {
+    T value_;
+    Error error_;
+  };
+  bool has_value_;
 };
 
 template <>

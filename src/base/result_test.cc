@@ -3,6 +3,10 @@
 
 #include <gtest/gtest.h>
 
+#include <memory>
+#include <type_traits>
+#include <utility>
+
 namespace lynxdb {
 namespace {
 
@@ -27,6 +31,26 @@ TEST(Result, TryYieldsTheValueOrReturnsTheError) {
 TEST(Result, VoidResultsWorkWithTry) {
   EXPECT_TRUE(check_even(2).has_value());
   EXPECT_EQ(check_even(3).error().code, ErrorCode::kInvalidArgument);
+}
+
+TEST(Result, CopiesAndAssignmentsOwnWhatTheyHold) {
+  const auto counted = std::make_shared<int>(7);
+  {
+    Result<std::shared_ptr<int>> first = counted;
+    Result<std::shared_ptr<int>> second = first;
+    EXPECT_EQ(counted.use_count(), 3);
+    second = Error{ErrorCode::kCorruption, "a message too long for a string's own room"};
+    EXPECT_EQ(counted.use_count(), 2);
+    std::swap(first, second);
+    EXPECT_EQ(first.error().message, "a message too long for a string's own room");
+    first = second;
+    first = std::as_const(first);
+    EXPECT_EQ(**first, 7);
+    EXPECT_EQ(counted.use_count(), 3);
+  }
+  EXPECT_EQ(counted.use_count(), 1);
+  static_assert(!std::is_copy_constructible_v<Result<std::unique_ptr<int>>>);
+  static_assert(std::is_nothrow_move_assignable_v<Result<std::unique_ptr<int>>>);
 }
 
 TEST(Result, EachLayerAddsWhere) {
