@@ -8,6 +8,7 @@
 #include "base/ascii.h"
 #include "base/check.h"
 #include "event/column.h"
+#include "event/time/civil.h"
 
 namespace lynxdb::event {
 
@@ -239,7 +240,6 @@ ValueView as_written(ValueView number, std::string_view text) {
 
 double epoch_seconds(std::int64_t ns) {
   // Whole seconds and the fraction are exact on their own; only their sum is rounded.
-  constexpr std::int64_t kNsPerSecond = 1'000'000'000;
   const std::int64_t seconds = ns / kNsPerSecond;
   return static_cast<double>(seconds) + static_cast<double>(ns - seconds * kNsPerSecond) / 1e9;
 }

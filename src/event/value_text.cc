@@ -5,6 +5,7 @@
 #include <limits>
 #include <ostream>
 
+#include "event/time/civil.h"
 #include "event/value.h"
 
 namespace lynxdb::event {
@@ -53,7 +54,6 @@ void append_padded(std::int64_t v, int width, std::string& out) {
 // Date from days by Howard Hinnant's civil_from_days ("chrono-Compatible Low-Level Date
 // Algorithms").
 void append_timestamp(std::int64_t ns, std::string& out) {
-  constexpr std::int64_t kNsPerSecond = 1'000'000'000;
   std::int64_t seconds = ns / kNsPerSecond;
   std::int64_t fraction = ns % kNsPerSecond;
   if (fraction < 0) {

@@ -29,7 +29,7 @@ IndexStatus& of(Indexes& indexes, std::string_view name) {
   return status;
 }
 
-double seconds(std::chrono::nanoseconds time) {
+double in_seconds(std::chrono::nanoseconds time) {
   return std::chrono::duration<double>(time).count();
 }
 
@@ -74,7 +74,7 @@ server::StoreStatus StoreMonitor::status(const storage::ReadView& view,
       .segments = view.state().segments.size(),
       .pending_uploads = {.segments = stats.staged_segments,
                           .bytes = stats.staged_bytes,
-                          .oldest_seconds = seconds(stats.staged_oldest),
+                          .oldest_seconds = in_seconds(stats.staged_oldest),
                           .problem = upload_problem(stats)},
       .retention = retention.all,
       .indexes = {},
@@ -199,9 +199,9 @@ void StoreMonitor::write_metrics(server::MetricsText& out) const {
       .gauge("wal_queue_bytes", "Waiting to be written to the log.", stats.wal_queue_bytes)
       .counter("wal_syncs_total", "Times the log was synced.", stats.wal_syncs)
       .counter("wal_sync_seconds_total", "Time spent in syncing the log.",
-               seconds(stats.wal_sync_time))
+               in_seconds(stats.wal_sync_time))
       .gauge("wal_sync_seconds_max", "The longest sync of the log.",
-             seconds(stats.wal_sync_time_max))
+             in_seconds(stats.wal_sync_time_max))
       .gauge("memtable_bytes", "Memory of events that are not flushed.", stats.memtable_bytes)
       .gauge("parked_bytes",
              "Files of events that wait for the object store and have no room in memory.",
@@ -216,7 +216,7 @@ void StoreMonitor::write_metrics(server::MetricsText& out) const {
              stats.staged_segments)
       .gauge("pending_upload_bytes", "Bytes of these.", stats.staged_bytes)
       .gauge("pending_upload_oldest_seconds", "How long the oldest of these has waited.",
-             seconds(stats.staged_oldest))
+             in_seconds(stats.staged_oldest))
       .counter("compactions_total", "Compactions.", stats.compactions)
       .counter("compaction_failures_total", "Compactions that failed.", stats.compaction_failures)
       .gauge("compaction_blocked", "1 while segments cannot be merged because one is damaged.",

@@ -19,7 +19,7 @@ namespace {
 // of the index for a long literal.
 constexpr std::size_t kSlotsPerRound = 8;
 // Grams of a long literal that are asked for in all.
-constexpr std::size_t kSlotsMax = 96;
+constexpr std::size_t kGramSlotsMax = 96;
 
 Error damaged(const char* what) { return {ErrorCode::kCorruption, what}; }
 
@@ -172,7 +172,7 @@ std::vector<std::uint32_t> slots_to_ask(std::span<const std::string> literals) {
   const std::size_t stride = std::max<std::size_t>(1, slots.size() / kSlotsPerRound);
   std::vector<std::uint32_t> order;
   for (std::size_t first = 0; first < stride; ++first)
-    for (std::size_t i = first; i < slots.size() && order.size() < kSlotsMax; i += stride)
+    for (std::size_t i = first; i < slots.size() && order.size() < kGramSlotsMax; i += stride)
       if (std::ranges::find(order, slots[i]) == order.end()) order.push_back(slots[i]);
   return order;
 }

@@ -83,7 +83,7 @@ ExprPtr parse_is_null(Context& context, ExprPtr left, std::size_t start) {
   return finish(context, std::move(node), start);
 }
 
-std::string like_pattern(std::string pattern) {
+std::string as_like_pattern(std::string pattern) {
   std::replace(pattern.begin(), pattern.end(), '*', '%');
   return pattern;
 }
@@ -95,7 +95,7 @@ void hint_at_wildcard(Context& context, const Expr& left, const Expr& right) {
   if (text->size() < 2 || (text->front() != '*' && text->back() != '*')) return;
   context.hint(right.span, fmt::format("a star is only a star here: for a wildcard, write {0} LIKE "
                                        "\"{1}\", or search {0}=\"{2}\"",
-                                       left.name, like_pattern(*text), *text));
+                                       left.name, as_like_pattern(*text), *text));
 }
 
 ExprPtr parse_two_sided(Context& context, Expr node, ExprPtr left, std::size_t start) {
@@ -175,7 +175,7 @@ Failure fail_wildcard(Context& context) {
   return context.fail(
       cursor.span(start, end),
       fmt::format("'{}' is no expression: wildcards work in search", pattern),
-      fmt::format("search field={} or field LIKE \"{}\"", pattern, like_pattern(pattern)));
+      fmt::format("search field={} or field LIKE \"{}\"", pattern, as_like_pattern(pattern)));
 }
 
 }  // namespace

@@ -12,9 +12,9 @@ namespace lynxdb::spl2 {
 namespace {
 
 // Words that mean something where a name can stand. None is reserved, but in backticks it is plain.
-constexpr std::array<std::string_view, 15> kWords{"and",   "or",      "not", "in",   "like",
-                                                  "ilike", "between", "is",  "null", "true",
-                                                  "false", "by",      "as",  "asc",  "desc"};
+constexpr std::array<std::string_view, 15> kQuotedWords{"and",   "or",      "not", "in",   "like",
+                                                        "ilike", "between", "is",  "null", "true",
+                                                        "false", "by",      "as",  "asc",  "desc"};
 
 std::string escaped(std::string_view text, char quote) {
   std::string result(1, quote);
@@ -34,7 +34,7 @@ std::string escaped(std::string_view text, char quote) {
 }
 
 bool is_word(std::string_view name) {
-  for (const std::string_view word : kWords)
+  for (const std::string_view word : kQuotedWords)
     if (equal_ignoring_case(word, name)) return true;
   return false;
 }

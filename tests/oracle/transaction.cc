@@ -13,10 +13,10 @@ struct Event {
   Row row;
   std::size_t number = 0;
 };
-using Events = std::vector<Event>;
+using EventRows = std::vector<Event>;
 
 struct Transaction {
-  Events events;
+  EventRows events;
   bool ended = false;  // By endswith.
 };
 
@@ -37,7 +37,7 @@ bool breaks(const spl2::TransactionCommand& command, const Transaction& open, co
 }
 
 // The transactions of one key combination.
-std::vector<Transaction> cut(const spl2::TransactionCommand& command, const Events& events,
+std::vector<Transaction> cut(const spl2::TransactionCommand& command, const EventRows& events,
                              const Context& context) {
   std::vector<Transaction> all;
   bool open = false;
@@ -62,7 +62,7 @@ std::vector<Transaction> cut(const spl2::TransactionCommand& command, const Even
 }
 
 // The value, or the list of the distinct ones.
-Value distinct(const Events& events, const std::string& field) {
+Value distinct(const EventRows& events, const std::string& field) {
   std::vector<Value> values;
   std::set<std::string> seen;
   for (const Event& event : events)
@@ -74,7 +74,7 @@ Value distinct(const Events& events, const std::string& field) {
 // `others`: every field of the input, by name.
 Row row_of(const spl2::TransactionCommand& command, const Transaction& transaction,
            const std::set<std::string>& others) {
-  const Events& events = transaction.events;
+  const EventRows& events = transaction.events;
   Row row;
   row.ordered = true;
   const std::int64_t first = time_of(events.front().row);
@@ -100,7 +100,7 @@ Row row_of(const spl2::TransactionCommand& command, const Transaction& transacti
 Rows run(const spl2::TransactionCommand& command, const Rows& rows, const Context& context) {
   const auto earlier = [](const Row& a, const Row& b) { return time_of(a) < time_of(b); };
   std::set<std::string> fields;
-  std::map<std::vector<std::string>, Events> groups;
+  std::map<std::vector<std::string>, EventRows> groups;
   std::size_t number = 0;
   for (const Row& row : sorted(rows, earlier)) {
     std::vector<std::string> key;

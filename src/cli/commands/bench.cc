@@ -35,7 +35,7 @@ constexpr std::array<StandardQuery, 5> kQueries = {
      {"timechart", "| timechart span=1m count by level"},
      {"sort", "status>=500 | sort -duration_ms | head 10"}}};
 
-void declare_flags(FlagSet& flags, Arguments& arguments) {
+void declare_bench_flags(FlagSet& flags, Arguments& arguments) {
   flags.value("--events", "N", arguments.events, "how many events to generate (100000)");
   flags.value("--max-memory", "SIZE", arguments.max_memory,
               "memory before rows go to disk (default 1gb)");
@@ -166,7 +166,7 @@ Result<std::uint64_t> event_count(const Session& session) {
   return events;
 }
 
-int run(const Session& session) {
+int run_bench_command(const Session& session) {
   if (!session.arguments.positionals.empty())
     return wrong_arguments(session, kBenchCommand, "bench takes no arguments");
   const Result<std::uint64_t> events = event_count(session);
@@ -186,7 +186,7 @@ int run(const Session& session) {
 
 }  // namespace
 
-const Command kBenchCommand = {"bench",       "",  "",  "measure five standard queries",
-                               declare_flags, run, true};
+const Command kBenchCommand = {
+    "bench", "", "", "measure five standard queries", declare_bench_flags, run_bench_command, true};
 
 }  // namespace lynxdb::cli

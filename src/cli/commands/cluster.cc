@@ -14,7 +14,7 @@
 namespace lynxdb::cli {
 namespace {
 
-void declare_flags(FlagSet& flags, Arguments& arguments) {
+void declare_cluster_flags(FlagSet& flags, Arguments& arguments) {
   flags.toggle("--under-replicated", arguments.under_replicated,
                "of partitions, those with fewer in-sync copies than replicas");
   flags.toggle("--dry-run", arguments.dry_run, "only say what would be done");
@@ -152,7 +152,7 @@ std::string_view misplaced_flag(const Arguments& arguments, std::string_view act
   return "";
 }
 
-int run(const Session& session) {
+int run_cluster_command(const Session& session) {
   const std::vector<std::string>& words = session.arguments.positionals;
   const std::string name = words.empty() ? "status" : words.front();
   const auto* action = std::find_if(kActions.begin(), kActions.end(),
@@ -189,8 +189,8 @@ const Command kClusterCommand = {
     "[status|nodes|partitions|rebalance|drain NODE|leave|remove NODE|recover-partition P|\n"
     "                       rebuild [CLUSTER]]",
     "show the nodes of a cluster and who leads what; move copies, let nodes go, rebuild",
-    declare_flags,
-    run,
+    declare_cluster_flags,
+    run_cluster_command,
     true};
 
 }  // namespace lynxdb::cli

@@ -9,7 +9,7 @@
 namespace lynxdb::cli {
 namespace {
 
-void declare_flags(FlagSet& /*flags*/, Arguments& /*arguments*/) {}
+void declare_completion_flags(FlagSet& /*flags*/, Arguments& /*arguments*/) {}
 
 std::string formats() {
   std::string text;
@@ -203,7 +203,7 @@ std::string fish_script() {
   return text;
 }
 
-int run(const Session& session) {
+int run_completion_command(const Session& session) {
   const std::vector<std::string>& words = session.arguments.positionals;
   if (words.size() != 1)
     return wrong_arguments(session, kCompletionCommand, "completion takes the name of one shell");
@@ -226,8 +226,12 @@ int run(const Session& session) {
 
 }  // namespace
 
-const Command kCompletionCommand = {
-    "completion", "",   "bash|zsh|fish", "print a completion script for a shell", declare_flags,
-    run,          false};
+const Command kCompletionCommand = {"completion",
+                                    "",
+                                    "bash|zsh|fish",
+                                    "print a completion script for a shell",
+                                    declare_completion_flags,
+                                    run_completion_command,
+                                    false};
 
 }  // namespace lynxdb::cli

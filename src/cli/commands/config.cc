@@ -18,6 +18,7 @@
 #include "cli/command.h"
 #include "cli/exit_code.h"
 #include "cli/keys/profiles.h"
+#include "cli/query_setup.h"
 #include "cli/server_call.h"
 #include "cli/user_files.h"
 #include "config/server_config.h"
@@ -29,7 +30,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-void declare_flags(FlagSet& flags, Arguments& arguments) {
+void declare_config_flags(FlagSet& flags, Arguments& arguments) {
   flags.toggle("--system", arguments.system, "init: write /etc/lynxdb/config.yaml");
   flags.value("--url", "URL", arguments.url, "add-profile: its server");
   flags.settings(arguments.overrides);
@@ -39,11 +40,6 @@ Result<config::Settings> with_overrides(const Session& session) {
   config::Settings settings = session.settings;
   for (const auto& [flag, value] : session.arguments.overrides) TRY(settings.set_flag(flag, value));
   return settings;
-}
-
-int usage_error(const Session& session, const Error& error) {
-  session.console.error(error);
-  return kExitUsage;
 }
 
 std::string row(const std::string& key, const std::string& value, const std::string& origin) {
@@ -213,7 +209,7 @@ int unknown_action(const Session& session, const std::string& action) {
       "config cannot '" + action + "'" + (nearest ? ": did you mean " + *nearest + "?" : ""));
 }
 
-int run(const Session& session) {
+int run_config_command(const Session& session) {
   const Result<config::Settings> settings = with_overrides(session);
   if (!settings.has_value()) return usage_error(session, settings.error());
   for (const std::string& warning : settings->warnings()) session.console.hint(warning);
@@ -247,8 +243,8 @@ const Command kConfigCommand = {
     "[init|validate|get KEY|path|reload|\n"
     "                      add-profile NAME|list-profiles|remove-profile NAME]",
     "show the settings that count, check them, or have them reloaded",
-    declare_flags,
-    run,
+    declare_config_flags,
+    run_config_command,
     true};
 
 }  // namespace lynxdb::cli

@@ -5,13 +5,13 @@
 namespace lynxdb::cli {
 namespace {
 
-void declare_flags(FlagSet& flags, Arguments& arguments) {
+void declare_count_flags(FlagSet& flags, Arguments& arguments) {
   declare_input_flags(flags, arguments);
   flags.value("--source", "LABEL", arguments.source, "_source of every event");
   declare_run_flags(flags, arguments);
 }
 
-int run(const Session& session) {
+int run_count_command(const Session& session) {
   const std::vector<std::string>& words = session.arguments.positionals;
   if (words.size() > 1)
     return wrong_arguments(session, kCountCommand,
@@ -23,6 +23,7 @@ int run(const Session& session) {
 }  // namespace
 
 const Command kCountCommand = {
-    "count", "", "[FILTER [FILE...]]", "count events", declare_flags, run, true, 1};
+    "count", "", "[FILTER [FILE...]]", "count events", declare_count_flags, run_count_command,
+    true,    1};
 
 }  // namespace lynxdb::cli

@@ -30,7 +30,7 @@ constexpr std::uint64_t kRateMax = 100'000;
 constexpr std::uint64_t kNodesMax = 10;
 constexpr auto kNever = std::numeric_limits<std::uint64_t>::max();
 
-void declare_flags(FlagSet& flags, Arguments& arguments) {
+void declare_demo_flags(FlagSet& flags, Arguments& arguments) {
   flags.value("--rate", "N", arguments.rate,
               "events per second (200); 0, with --nodes: only run the nodes");
   flags.value("--events", "N", arguments.events, "end after so many events (never)");
@@ -298,7 +298,7 @@ Result<int> start(const Session& session) {
   return Demo(session, std::move(options), plan, nullptr).run();
 }
 
-int run(const Session& session) {
+int run_demo_command(const Session& session) {
   if (!session.arguments.positionals.empty())
     return wrong_arguments(session, kDemoCommand, "demo takes no arguments");
   const Result<int> code = start(session);
@@ -313,8 +313,8 @@ const Command kDemoCommand = {
     "",
     "send made-up logs of four programs to a server, or to a cluster that "
     "it runs",
-    declare_flags,
-    run,
+    declare_demo_flags,
+    run_demo_command,
     true};
 
 }  // namespace lynxdb::cli

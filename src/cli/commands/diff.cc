@@ -23,7 +23,7 @@
 namespace lynxdb::cli {
 namespace {
 
-void declare_flags(FlagSet& flags, Arguments& arguments) {
+void declare_diff_flags(FlagSet& flags, Arguments& arguments) {
   flags.value("--ago", "DURATION", arguments.ago,
               "compare with the range that was so long before (1d, 1w); else with the one just "
               "before");
@@ -116,7 +116,7 @@ int ask(const Session& given, const std::string& text, std::int64_t from_ns, std
   return run_query(session, text);
 }
 
-int run(const Session& given) {
+int run_diff_command(const Session& given) {
   const std::vector<std::string>& words = given.arguments.positionals;
   if (words.size() != 1)
     return wrong_arguments(given, kDiffCommand, "diff takes one query, in quotes");
@@ -166,8 +166,8 @@ const Command kDiffCommand = {"diff",
                               "",
                               "QUERY [FILE...]",
                               "ask about two time ranges: the last hour, and the one before",
-                              declare_flags,
-                              run,
+                              declare_diff_flags,
+                              run_diff_command,
                               true,
                               1};
 

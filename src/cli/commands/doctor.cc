@@ -38,7 +38,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-void declare_flags(FlagSet& /*flags*/, Arguments& /*arguments*/) {}
+void declare_doctor_flags(FlagSet& /*flags*/, Arguments& /*arguments*/) {}
 
 enum class Verdict : std::uint8_t { kOk, kWarning, kFailed, kSkipped };
 
@@ -333,7 +333,7 @@ void check_configuration(Session& session, std::vector<Check>& checks) {
     checks.push_back({"listen", Verdict::kWarning, std::move(warning)});
 }
 
-int run(const Session& given) {
+int run_doctor_command(const Session& given) {
   if (!given.arguments.positionals.empty())
     return wrong_arguments(given, kDoctorCommand, "doctor takes no arguments");
   Session session = given;
@@ -353,7 +353,7 @@ int run(const Session& given) {
 
 }  // namespace
 
-const Command kDoctorCommand = {"doctor",      "",  "",   "check what could be wrong",
-                                declare_flags, run, false};
+const Command kDoctorCommand = {
+    "doctor", "", "", "check what could be wrong", declare_doctor_flags, run_doctor_command, false};
 
 }  // namespace lynxdb::cli

@@ -43,9 +43,9 @@ In a pipe
   lynxdb query -f app.log --fail-on-empty 'deploy finished' && echo deployed
 )";
 
-void declare_flags(FlagSet& /*flags*/, Arguments& /*arguments*/) {}
+void declare_examples_flags(FlagSet& /*flags*/, Arguments& /*arguments*/) {}
 
-int run(const Session& session) {
+int run_examples_command(const Session& session) {
   if (!session.arguments.positionals.empty())
     return wrong_arguments(session, kExamplesCommand, "examples takes no arguments");
   return print_data(session.console, kExamples) ? kExitOk : kExitFailure;
@@ -53,7 +53,8 @@ int run(const Session& session) {
 
 }  // namespace
 
-const Command kExamplesCommand = {"examples",    "cookbook", "",   "show queries to start from",
-                                  declare_flags, run,        false};
+const Command kExamplesCommand = {
+    "examples",           "cookbook", "", "show queries to start from", declare_examples_flags,
+    run_examples_command, false};
 
 }  // namespace lynxdb::cli

@@ -10,7 +10,7 @@
 namespace lynxdb::cli {
 namespace {
 
-void declare_flags(FlagSet& flags, Arguments& arguments) {
+void declare_explain_flags(FlagSet& flags, Arguments& arguments) {
   declare_input_flags(flags, arguments);
   flags.value("--source", "LABEL", arguments.source, "_source of every event");
   flags.value("--timeout", "DURATION", arguments.timeout, "stop after this long, with exit code 5");
@@ -26,7 +26,7 @@ class DiscardingWriter final : public output::Writer {
   Result<> write(const event::EventBatch& /*batch*/) override { return {}; }
 };
 
-int run(const Session& session) {
+int run_explain_command(const Session& session) {
   const std::vector<std::string>& words = session.arguments.positionals;
   if (words.size() != 1)
     return wrong_arguments(session, kExplainCommand, "explain takes one query, in quotes");
@@ -52,8 +52,8 @@ const Command kExplainCommand = {"explain",
                                  "",
                                  "QUERY [FILE...]",
                                  "show what a query will do, without running it",
-                                 declare_flags,
-                                 run,
+                                 declare_explain_flags,
+                                 run_explain_command,
                                  true,
                                  1};
 

@@ -14,7 +14,7 @@
 namespace lynxdb::cli {
 namespace {
 
-void declare_flags(FlagSet& flags, Arguments& arguments) {
+void declare_fields_flags(FlagSet& flags, Arguments& arguments) {
   declare_input_flags(flags, arguments);
   flags.value("--source", "LABEL", arguments.source, "only events of this source (* matches any)");
   flags.toggle("--values", arguments.values, "the 50 most frequent values of field NAME");
@@ -105,7 +105,7 @@ int run_values(const Session& session, const std::string& search, const std::str
                    {.make = make, .explains_no_rows = true});
 }
 
-int run(const Session& given) {
+int run_fields_command(const Session& given) {
   // --source filters here; it is no label.
   Session session = given;
   const std::string search =
@@ -136,8 +136,8 @@ const Command kFieldsCommand = {"fields",
                                 "f",
                                 "[NAME [FILE...]]",
                                 "show the fields that events have, or the values of one",
-                                declare_flags,
-                                run,
+                                declare_fields_flags,
+                                run_fields_command,
                                 true,
                                 1};
 

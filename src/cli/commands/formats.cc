@@ -16,7 +16,7 @@
 namespace lynxdb::cli {
 namespace {
 
-void declare_flags(FlagSet& flags, Arguments& arguments) {
+void declare_formats_flags(FlagSet& flags, Arguments& arguments) {
   flags.value("--sourcetype", "NAME", arguments.sourcetype,
               "input format (json, syslog, clf, raw) or a label for the events");
 }
@@ -106,7 +106,7 @@ Result<std::string> description(const std::string& path, event::ParserOptions pa
   return text += "  example      " + example + "\n";
 }
 
-int run(const Session& given) {
+int run_formats_command(const Session& given) {
   if (given.arguments.positionals.empty())
     return wrong_arguments(given, kFormatsCommand, "name files, or - for standard input");
   Session session = given;
@@ -126,8 +126,12 @@ int run(const Session& given) {
 
 }  // namespace
 
-const Command kFormatsCommand = {
-    "formats",     "",  "FILE...", "say what files are taken for, each with its first event",
-    declare_flags, run, true};
+const Command kFormatsCommand = {"formats",
+                                 "",
+                                 "FILE...",
+                                 "say what files are taken for, each with its first event",
+                                 declare_formats_flags,
+                                 run_formats_command,
+                                 true};
 
 }  // namespace lynxdb::cli

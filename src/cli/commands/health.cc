@@ -11,7 +11,7 @@
 namespace lynxdb::cli {
 namespace {
 
-void declare_flags(FlagSet& flags, Arguments& arguments) {
+void declare_health_flags(FlagSet& flags, Arguments& arguments) {
   flags.value("--timeout", "DURATION", arguments.timeout, "how long to wait (5s)");
 }
 
@@ -28,7 +28,7 @@ Result<client::Response> ask(const Session& session) {
   return client.send(request);
 }
 
-int run(const Session& session) {
+int run_health_command(const Session& session) {
   if (!session.arguments.positionals.empty())
     return wrong_arguments(session, kHealthCommand, "health takes no arguments");
   const Result<client::Response> response = ask(session);
@@ -51,7 +51,8 @@ int run(const Session& session) {
 
 }  // namespace
 
-const Command kHealthCommand = {"health",      "",  "",  "ask whether a server takes requests",
-                                declare_flags, run, true};
+const Command kHealthCommand = {
+    "health",           "",  "", "ask whether a server takes requests", declare_health_flags,
+    run_health_command, true};
 
 }  // namespace lynxdb::cli

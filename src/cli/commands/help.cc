@@ -6,9 +6,9 @@
 namespace lynxdb::cli {
 namespace {
 
-void declare_flags(FlagSet& /*flags*/, Arguments& /*arguments*/) {}
+void declare_help_flags(FlagSet& /*flags*/, Arguments& /*arguments*/) {}
 
-int run(const Session& session) {
+int run_help_command(const Session& session) {
   const std::vector<std::string>& words = session.arguments.positionals;
   std::string text = overview_help();
   if (!words.empty()) {
@@ -28,7 +28,8 @@ int run(const Session& session) {
 
 }  // namespace
 
-const Command kHelpCommand = {"help",        "",  "[COMMAND]", "describe all commands, or one",
-                              declare_flags, run, false};
+const Command kHelpCommand = {
+    "help",           "",   "[COMMAND]", "describe all commands, or one", declare_help_flags,
+    run_help_command, false};
 
 }  // namespace lynxdb::cli

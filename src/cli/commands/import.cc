@@ -27,7 +27,7 @@ using Stream = std::unique_ptr<query::ByteStream>;
 
 constexpr std::array<std::string_view, 4> kFormats = {"auto", "ndjson", "csv", "esbulk"};
 
-void declare_flags(FlagSet& flags, Arguments& arguments) {
+void declare_import_flags(FlagSet& flags, Arguments& arguments) {
   declare_send_flags(flags, arguments);
   flags.value("--delimiter", "CHAR", arguments.delimiter,
               "between the cells of csv (else as the file has it)");
@@ -180,7 +180,7 @@ Result<> show(const Session& session, const std::string& path) {
   return {};
 }
 
-int run(const Session& given) {
+int run_import_command(const Session& given) {
   const auto paths = paths_to_send(given);
   if (!paths.has_value()) return wrong_arguments(given, kImportCommand, paths.error().message);
   Session session = given;
@@ -202,9 +202,12 @@ int run(const Session& given) {
 }  // namespace
 
 const Command kImportCommand = {
-    "import",      "",
-    "[FILE...]",   "send the records of csv, ndjson or Elasticsearch dumps to a server",
-    declare_flags, run,
+    "import",
+    "",
+    "[FILE...]",
+    "send the records of csv, ndjson or Elasticsearch dumps to a server",
+    declare_import_flags,
+    run_import_command,
     true};
 
 }  // namespace lynxdb::cli

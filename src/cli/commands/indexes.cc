@@ -6,11 +6,11 @@
 namespace lynxdb::cli {
 namespace {
 
-void declare_flags(FlagSet& flags, Arguments& arguments) {
+void declare_indexes_flags(FlagSet& flags, Arguments& arguments) {
   flags.value("--timeout", "DURATION", arguments.timeout, "how long to wait (30s)");
 }
 
-int run(const Session& session) {
+int run_indexes_command(const Session& session) {
   if (!session.arguments.positionals.empty())
     return wrong_arguments(session, kIndexesCommand, "indexes takes no arguments");
   const CallOutcome outcome = get_from_server(session, "/api/v1/indexes");
@@ -22,7 +22,8 @@ int run(const Session& session) {
 
 }  // namespace
 
-const Command kIndexesCommand = {"indexes",     "",  "",  "show the indexes of a server",
-                                 declare_flags, run, true};
+const Command kIndexesCommand = {
+    "indexes",           "",  "", "show the indexes of a server", declare_indexes_flags,
+    run_indexes_command, true};
 
 }  // namespace lynxdb::cli

@@ -5,14 +5,14 @@
 namespace lynxdb::cli {
 namespace {
 
-void declare_flags(FlagSet& flags, Arguments& arguments) {
+void declare_ingest_flags(FlagSet& flags, Arguments& arguments) {
   declare_send_flags(flags, arguments);
   flags.value("--sourcetype", "NAME", arguments.sourcetype,
               "input format (json, syslog, clf, raw) or a label for the events");
   flags.toggle("--lines", arguments.lines, "each line is an event, also in stack traces");
 }
 
-int run(const Session& session) {
+int run_ingest_command(const Session& session) {
   const auto paths = paths_to_send(session);
   if (!paths.has_value()) return wrong_arguments(session, kIngestCommand, paths.error().message);
   return send_files(session, *paths, {});
@@ -20,8 +20,12 @@ int run(const Session& session) {
 
 }  // namespace
 
-const Command kIngestCommand = {
-    "ingest",      "i", "[FILE...]", "send lines of files or standard input to a server",
-    declare_flags, run, true};
+const Command kIngestCommand = {"ingest",
+                                "i",
+                                "[FILE...]",
+                                "send lines of files or standard input to a server",
+                                declare_ingest_flags,
+                                run_ingest_command,
+                                true};
 
 }  // namespace lynxdb::cli

@@ -17,7 +17,7 @@
 namespace lynxdb::cli {
 namespace {
 
-void declare_flags(FlagSet& flags, Arguments& arguments) {
+void declare_keys_flags(FlagSet& flags, Arguments& arguments) {
   flags.value("--scope", "SCOPE", arguments.scope, "create: ingest, query, admin or full (full)");
   flags.list("--index", "NAME", arguments.indexes,
              "create: only these indexes; * stands for any text");
@@ -214,7 +214,7 @@ constexpr auto kActions = std::to_array<Action>({
     {"sign-out", "sign-out", "the name of a person or the id of a session", sign_out},
 });
 
-int run(const Session& session) {
+int run_keys_command(const Session& session) {
   std::vector<std::string> words = session.arguments.positionals;
   if (words.empty()) return wrong_arguments(session, kKeysCommand, "keys needs an action");
   if (session.arguments.name) words.push_back(*session.arguments.name);
@@ -241,8 +241,8 @@ const Command kKeysCommand = {
     "auth",
     "create NAME|list|revoke KEY|rotate-root|refused|status|sessions|sign-out WHO",
     "make, list and revoke API keys; see who is refused or signed in",
-    declare_flags,
-    run,
+    declare_keys_flags,
+    run_keys_command,
     true};
 
 }  // namespace lynxdb::cli

@@ -9,14 +9,14 @@
 namespace lynxdb::cli {
 namespace {
 
-void declare_flags(FlagSet& flags, Arguments& arguments) {
+void declare_last_flags(FlagSet& flags, Arguments& arguments) {
   flags.value("--since,-s", "TIME", arguments.since, "another time range (15m, -1d, a date)");
   flags.value("--from", "TIME", arguments.from, "only events at or after this time");
   flags.value("--to", "TIME", arguments.to, "only events before this time");
   declare_run_flags(flags, arguments);
 }
 
-int run(const Session& given) {
+int run_last_command(const Session& given) {
   if (!given.arguments.positionals.empty())
     return wrong_arguments(given, kLastCommand, "last takes no arguments");
   Result<LastQuery> last = remembered_query();
@@ -49,7 +49,7 @@ int run(const Session& given) {
 
 }  // namespace
 
-const Command kLastCommand = {"last",        "",  "",  "run the last query once more",
-                              declare_flags, run, true};
+const Command kLastCommand = {
+    "last", "", "", "run the last query once more", declare_last_flags, run_last_command, true};
 
 }  // namespace lynxdb::cli

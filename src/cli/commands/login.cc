@@ -135,7 +135,7 @@ Result<int> log_out(Session session) {
 }
 
 template <const Command& Own, Result<int> (*Action)(Session)>
-int run(const Session& session) {
+int run_with_logins(const Session& session) {
   if (!session.arguments.positionals.empty())
     return wrong_arguments(
         session, Own,
@@ -159,14 +159,14 @@ const Command kLoginCommand = {"login",
                                "",
                                "check an API key and keep it for later commands",
                                declare_login_flags,
-                               run<kLoginCommand, log_in>,
+                               run_with_logins<kLoginCommand, log_in>,
                                true};
 const Command kLogoutCommand = {"logout",
                                 "",
                                 "",
                                 "forget the key that login has kept",
                                 declare_logout_flags,
-                                run<kLogoutCommand, log_out>,
+                                run_with_logins<kLogoutCommand, log_out>,
                                 true};
 
 }  // namespace lynxdb::cli

@@ -10,7 +10,7 @@
 namespace lynxdb::cli {
 namespace {
 
-void declare_flags(FlagSet& flags, Arguments& arguments) {
+void declare_query_command_flags(FlagSet& flags, Arguments& arguments) {
   declare_query_flags(flags, arguments);
   flags.unbuilt("--copy");
   flags.unbuilt("-D");
@@ -25,7 +25,7 @@ std::optional<std::string> idle_flag(const Arguments& arguments) {
   return std::nullopt;
 }
 
-int run(const Session& session) {
+int run_query_command(const Session& session) {
   const std::vector<std::string>& words = session.arguments.positionals;
   if (words.empty()) return wrong_arguments(session, kQueryCommand, "no query given");
   if (words.size() > 1)
@@ -51,8 +51,8 @@ const Command kQueryCommand = {"query",
                                "q",
                                "QUERY [FILE...]",
                                "run a query on a server, or over files or standard input",
-                               declare_flags,
-                               run,
+                               declare_query_command_flags,
+                               run_query_command,
                                true,
                                1};
 

@@ -12,7 +12,7 @@
 namespace lynxdb::cli {
 namespace {
 
-void declare_flags(FlagSet& flags, Arguments& arguments) {
+void declare_sample_flags(FlagSet& flags, Arguments& arguments) {
   declare_input_flags(flags, arguments);
   flags.value("--source", "LABEL", arguments.source, "_source of every event");
   declare_run_flags(flags, arguments);
@@ -25,7 +25,7 @@ bool is_number(const std::string& word) {
   return !word.empty() && std::ranges::all_of(word, [](char c) { return c >= '0' && c <= '9'; });
 }
 
-int run(const Session& session) {
+int run_sample_command(const Session& session) {
   std::vector<std::string> words = session.arguments.positionals;
   std::string count = "5";
   if (!words.empty() && is_number(words.front())) {
@@ -48,8 +48,13 @@ int run(const Session& session) {
 
 }  // namespace
 
-const Command kSampleCommand = {
-    "sample", "", "[N] [FILTER [FILE...]]", "show the newest N events (5)", declare_flags, run,
-    true,     2};
+const Command kSampleCommand = {"sample",
+                                "",
+                                "[N] [FILTER [FILE...]]",
+                                "show the newest N events (5)",
+                                declare_sample_flags,
+                                run_sample_command,
+                                true,
+                                2};
 
 }  // namespace lynxdb::cli

@@ -25,7 +25,7 @@ void declare_save_flags(FlagSet& flags, Arguments& arguments) {
   flags.value("--timeout", "DURATION", arguments.timeout, "how long to wait (30s)");
 }
 
-void declare_flags(FlagSet& flags, Arguments& arguments) {
+void declare_saved_flags(FlagSet& flags, Arguments& arguments) {
   declare_query_flags(flags, arguments);
   flags.toggle("--force", arguments.force, "delete: without asking");
 }
@@ -126,7 +126,7 @@ int save(const Session& session) {
   return create(session, kSaveCommand, session.arguments.positionals);
 }
 
-int run(const Session& session) {
+int run_saved_command(const Session& session) {
   return run_saved(session, kRunCommand, session.arguments.positionals);
 }
 
@@ -136,12 +136,12 @@ const Command kSavedCommand = {"saved",
                                "",
                                "[create NAME QUERY|delete NAME|run NAME]",
                                "list and change the searches that a server keeps",
-                               declare_flags,
+                               declare_saved_flags,
                                saved,
                                true};
 const Command kSaveCommand = {
     "save", "", "NAME QUERY", "save a search on a server", declare_save_flags, save, true};
-const Command kRunCommand = {"run", "",  "NAME", "run a saved search", declare_query_flags,
-                             run,   true};
+const Command kRunCommand = {
+    "run", "", "NAME", "run a saved search", declare_query_flags, run_saved_command, true};
 
 }  // namespace lynxdb::cli

@@ -26,7 +26,7 @@ namespace {
 
 using config::LogLevel;
 
-void declare_flags(FlagSet& flags, Arguments& arguments) {
+void declare_server_flags(FlagSet& flags, Arguments& arguments) {
   flags.toggle("--accept-log-damage", arguments.accept_log_damage,
                "cut the write-ahead log where it is damaged; loses the events behind");
   flags.list("--drop-damaged-segment", "KEY", arguments.dropped_segments,
@@ -179,7 +179,7 @@ class Running {
   instance::Instance& instance_;
 };
 
-int run(const Session& session) {
+int run_server_command(const Session& session) {
   if (!session.arguments.positionals.empty())
     return wrong_arguments(session, kServerCommand, "server takes no arguments");
   Result<config::Settings> settings = with_flags(session.settings, session.arguments);
@@ -230,8 +230,8 @@ const Command kServerCommand = {.name = "server",
                                 .alias = "",
                                 .arguments = "",
                                 .summary = "take events and queries over HTTP",
-                                .declare_flags = declare_flags,
-                                .run = run,
+                                .declare_flags = declare_server_flags,
+                                .run = run_server_command,
                                 .reads_settings = true};
 
 }  // namespace lynxdb::cli

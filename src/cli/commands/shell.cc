@@ -118,7 +118,7 @@ int Shell::run_one(const std::string& query) {
   return run_query(session_, query);
 }
 
-int run(const Session& given) {
+int run_shell_command(const Session& given) {
   Session session = given;
   std::vector<std::string>& files = session.arguments.files;
   std::ranges::copy(session.arguments.positionals, std::back_inserter(files));
@@ -138,7 +138,7 @@ const Command kShellCommand = {"shell",
                                "[FILE...]",
                                "ask one query after the other, with history and completion",
                                declare_repeated_query_flags,
-                               run,
+                               run_shell_command,
                                true};
 
 }  // namespace lynxdb::cli

@@ -6,11 +6,11 @@
 namespace lynxdb::cli {
 namespace {
 
-void declare_flags(FlagSet& flags, Arguments& arguments) {
+void declare_status_flags(FlagSet& flags, Arguments& arguments) {
   flags.value("--timeout", "DURATION", arguments.timeout, "how long to wait (30s)");
 }
 
-int run(const Session& session) {
+int run_status_command(const Session& session) {
   if (!session.arguments.positionals.empty())
     return wrong_arguments(session, kStatusCommand, "status takes no arguments");
   const CallOutcome outcome = get_from_server(session, "/api/v1/status");
@@ -22,7 +22,8 @@ int run(const Session& session) {
 
 }  // namespace
 
-const Command kStatusCommand = {"status",      "st", "",  "show how a server is, and what it holds",
-                                declare_flags, run,  true};
+const Command kStatusCommand = {
+    "status",           "st", "", "show how a server is, and what it holds", declare_status_flags,
+    run_status_command, true};
 
 }  // namespace lynxdb::cli

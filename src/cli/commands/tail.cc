@@ -23,7 +23,7 @@ namespace {
 
 using output::OutputFormat;
 
-void declare_flags(FlagSet& flags, Arguments& arguments) {
+void declare_tail_flags(FlagSet& flags, Arguments& arguments) {
   flags.value("--count,-n", "N", arguments.events,
               "how many of the last events to begin with (100)");
   flags.value("--since,-s", "DURATION", arguments.since, "how far back to look for these (1h)");
@@ -162,7 +162,7 @@ Result<int> follow(const Session& session, const std::string& text) {
   return sink->reader_gone() ? int{kExitOk} : code;
 }
 
-int run(const Session& session) {
+int run_tail_command(const Session& session) {
   const std::vector<std::string>& words = session.arguments.positionals;
   if (words.size() > 1)
     return wrong_arguments(session, kTailCommand, "tail takes one query, in quotes");
@@ -175,8 +175,12 @@ int run(const Session& session) {
 
 }  // namespace
 
-const Command kTailCommand = {
-    "tail",        "t", "[QUERY]", "show the last events of a server, and new ones as they come",
-    declare_flags, run, true};
+const Command kTailCommand = {"tail",
+                              "t",
+                              "[QUERY]",
+                              "show the last events of a server, and new ones as they come",
+                              declare_tail_flags,
+                              run_tail_command,
+                              true};
 
 }  // namespace lynxdb::cli

@@ -8,12 +8,12 @@
 namespace lynxdb::cli {
 namespace {
 
-void declare_flags(FlagSet& flags, Arguments& arguments) {
+void declare_version_flags(FlagSet& flags, Arguments& arguments) {
   flags.toggle("--short", arguments.short_version, "only the version number");
   flags.toggle("--json", arguments.json_version, "as a JSON object");
 }
 
-int run(const Session& session) {
+int run_version_command(const Session& session) {
   if (!session.arguments.positionals.empty())
     return wrong_arguments(session, kVersionCommand, "version takes no arguments");
   const BuildInfo info = build_info();
@@ -28,7 +28,8 @@ int run(const Session& session) {
 
 }  // namespace
 
-const Command kVersionCommand = {"version",     "",  "",   "show the version of this program",
-                                 declare_flags, run, false};
+const Command kVersionCommand = {
+    "version",           "",   "", "show the version of this program", declare_version_flags,
+    run_version_command, false};
 
 }  // namespace lynxdb::cli

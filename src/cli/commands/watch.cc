@@ -23,7 +23,7 @@ namespace {
 
 using std::chrono::milliseconds;
 
-void declare_flags(FlagSet& flags, Arguments& arguments) {
+void declare_watch_flags(FlagSet& flags, Arguments& arguments) {
   flags.value("--every,-n", "DURATION", arguments.every,
               "how long to wait between two answers (5s)");
   declare_repeated_query_flags(flags, arguments);
@@ -53,7 +53,7 @@ class ScreenHints {
   std::string lines_ GUARDED_BY(mutex_);
 };
 
-int run(const Session& given) {
+int run_watch_command(const Session& given) {
   const std::vector<std::string>& words = given.arguments.positionals;
   if (words.size() != 1)
     return wrong_arguments(given, kWatchCommand, "watch takes one query, in quotes");
@@ -105,8 +105,8 @@ const Command kWatchCommand = {"watch",
                                "",
                                "QUERY [FILE...]",
                                "run a query again every few seconds, in place",
-                               declare_flags,
-                               run,
+                               declare_watch_flags,
+                               run_watch_command,
                                true,
                                1};
 

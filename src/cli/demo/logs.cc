@@ -31,7 +31,7 @@ std::string time_text(std::int64_t time_ns, const char* format) {
   return {text.data(), std::strftime(text.data(), text.size(), format, &parts)};
 }
 
-std::int64_t milliseconds(std::int64_t time_ns) { return time_ns / 1'000'000 % 1000; }
+std::int64_t milliseconds_of(std::int64_t time_ns) { return time_ns / 1'000'000 % 1000; }
 
 }  // namespace
 
@@ -89,14 +89,15 @@ std::string DemoLogs::gateway(std::int64_t time_ns) {
   return fmt::format(
       R"({{"timestamp":"{}.{:03}Z","level":"{}","service":"{}","host":"gw-{}","status":{},)"
       R"("duration_ms":{},"user_id":"u{}","trace_id":"{:016x}","message":"{} {}"}})",
-      time_text(time_ns, "%Y-%m-%dT%H:%M:%S"), milliseconds(time_ns), level, service, 1 + below(3),
-      code, duration, user, random_(), code >= 500 ? "upstream failed:" : "proxied to", service);
+      time_text(time_ns, "%Y-%m-%dT%H:%M:%S"), milliseconds_of(time_ns), level, service,
+      1 + below(3), code, duration, user, random_(),
+      code >= 500 ? "upstream failed:" : "proxied to", service);
 }
 
 std::string DemoLogs::postgres(std::int64_t time_ns) {
   const std::string stamp =
       fmt::format("{}.{:03} UTC [{}]", time_text(time_ns, "%Y-%m-%d %H:%M:%S"),
-                  milliseconds(time_ns), 4000 + below(40));
+                  milliseconds_of(time_ns), 4000 + below(40));
   const std::string_view table = one_of(kTables);
   if (below(12) == 0)
     return fmt::format(R"({} ERROR:  deadlock detected while updating "{}")", stamp, table);
@@ -105,8 +106,8 @@ std::string DemoLogs::postgres(std::int64_t time_ns) {
 }
 
 std::string DemoLogs::redis(std::int64_t time_ns) {
-  const std::string stamp =
-      fmt::format("1:M {}.{:03}", time_text(time_ns, "%d %b %Y %H:%M:%S"), milliseconds(time_ns));
+  const std::string stamp = fmt::format("1:M {}.{:03}", time_text(time_ns, "%d %b %Y %H:%M:%S"),
+                                        milliseconds_of(time_ns));
   if (below(10) == 0)
     return fmt::format("{} # WARNING: used memory {} MB is near maxmemory", stamp,
                        900 + below(120));

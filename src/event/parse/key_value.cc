@@ -64,16 +64,16 @@ bool may_be_number(std::string_view text) {
          ((text[0] == '-' || text[0] == '+') && text.size() > 1 && is_digit(text[1]));
 }
 
-constexpr std::string_view kOpening = "([{<";
+constexpr std::string_view kOpeningBrackets = "([{<";
 constexpr std::string_view kClosing = ")]}>";
 
 // Where the bracket closes that stands before the key: `[myid=1]/0:0`, `[a=1][b=2]`.
 std::size_t end_within_brackets(char before_key, std::string_view value) {
-  const std::size_t kind = kOpening.find(before_key);
+  const std::size_t kind = kOpeningBrackets.find(before_key);
   if (kind == std::string_view::npos) return value.size();
   int depth = 0;
   for (std::size_t i = 0; i < value.size(); ++i) {
-    if (value[i] == kOpening[kind]) ++depth;
+    if (value[i] == kOpeningBrackets[kind]) ++depth;
     if (value[i] == kClosing[kind] && depth-- == 0) return i;
   }
   return value.size();
@@ -90,9 +90,9 @@ std::string_view without_trimmed(std::string_view value) {
     if (kind != std::string_view::npos) {
       std::ptrdiff_t& left = unopened[kind];
       if (left == kNotCounted) {
-        left =
-            std::max<std::ptrdiff_t>(0, std::count(value.begin(), value.end(), kClosing[kind]) -
-                                            std::count(value.begin(), value.end(), kOpening[kind]));
+        left = std::max<std::ptrdiff_t>(
+            0, std::count(value.begin(), value.end(), kClosing[kind]) -
+                   std::count(value.begin(), value.end(), kOpeningBrackets[kind]));
       }
       if (left-- == 0) break;
     }
@@ -110,12 +110,13 @@ bool is_command_of_sudo(std::string_view before_value) {
 // 4)`. Pairs inside are pairs of the event. 0 when it is none of it.
 std::size_t list_size(std::string_view value) {
   constexpr std::size_t kListMax = 1024;
-  const std::size_t kind = value.empty() ? std::string_view::npos : kOpening.find(value.front());
+  const std::size_t kind =
+      value.empty() ? std::string_view::npos : kOpeningBrackets.find(value.front());
   if (kind == std::string_view::npos) return 0;
   int depth = 0;
   for (std::size_t i = 0; i < std::min(value.size(), kListMax); ++i) {
     if (value[i] == '=' || value[i] == '\n') return 0;
-    if (value[i] == kOpening[kind]) ++depth;
+    if (value[i] == kOpeningBrackets[kind]) ++depth;
     if (value[i] != kClosing[kind] || --depth > 0) continue;
     const bool ends =
         i + 1 == value.size() || is(value[i + 1], kEndsBare) || is(value[i + 1], kTrimmed);

@@ -159,10 +159,10 @@ bool is_vague(TimeName name) {
 }
 
 bool may_be_time_of_day(TimeName name) {
-  constexpr auto kTime = static_cast<std::uint8_t>(
+  constexpr auto kExactTime = static_cast<std::uint8_t>(
       kFirstExact + (std::find(kExact.begin(), kExact.end(), "time") - kExact.begin()));
   constexpr std::uint8_t kSpelledOtherwise = rank_of("time");
-  return name.rank == kTime || name.rank == kSpelledOtherwise;
+  return name.rank == kExactTime || name.rank == kSpelledOtherwise;
 }
 
 TimeName time_name(std::string_view name, std::span<const std::string> chosen) {

@@ -121,7 +121,7 @@ Result<ExpressionPtr> build_isnotnull(FunctionArguments arguments, const Functio
   return make_is_null(std::move(arguments[0]), true);
 }
 
-constexpr std::array kFunctions = {
+constexpr std::array kConditionalFunctions = {
     Function{"if", 3, 3, build_case},
     Function{"case", 2, kManyArguments, build_case},
     Function{"coalesce", 1, kManyArguments, build_coalesce},
@@ -133,6 +133,6 @@ constexpr std::array kFunctions = {
 
 }  // namespace
 
-std::span<const Function> conditional_functions() { return kFunctions; }
+std::span<const Function> conditional_functions() { return kConditionalFunctions; }
 
 }  // namespace lynxdb::query

@@ -144,7 +144,7 @@ Result<ExpressionPtr> build_type_test(FunctionArguments arguments, const Functio
                    {.row = row, .lists = ListMode::kWhole, .sees_nulls = true});
 }
 
-constexpr std::array kFunctions = {
+constexpr std::array kConversionFunctions = {
     Function{"tonumber", 1, 2, build_tonumber},
     Function{"tostring", 1, 2, build_tostring},
     Function{"printf", 1, kManyArguments, build_printf},
@@ -160,6 +160,6 @@ constexpr std::array kFunctions = {
 
 }  // namespace
 
-std::span<const Function> conversion_functions() { return kFunctions; }
+std::span<const Function> conversion_functions() { return kConversionFunctions; }
 
 }  // namespace lynxdb::query

@@ -195,7 +195,7 @@ Result<ExpressionPtr> build_array(FunctionArguments arguments, const FunctionCon
                    {.row = array_row, .lists = ListMode::kWhole, .sees_nulls = true});
 }
 
-constexpr std::array kFunctions = {
+constexpr std::array kJsonFunctions = {
     Function{"json_extract", 2, 2, build_extract},
     Function{"json_valid", 1, 1, build_valid},
     Function{"json_keys", 1, 2, build_at_path<keys_at>},
@@ -210,6 +210,6 @@ constexpr std::array kFunctions = {
 
 }  // namespace
 
-std::span<const Function> json_functions() { return kFunctions; }
+std::span<const Function> json_functions() { return kJsonFunctions; }
 
 }  // namespace lynxdb::query

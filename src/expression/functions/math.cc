@@ -210,7 +210,7 @@ Result<ExpressionPtr> build_extreme(FunctionArguments arguments, const FunctionC
                    {.row = row, .lists = ListMode::kWhole, .sees_nulls = true});
 }
 
-constexpr std::array kFunctions = {
+constexpr std::array kMathFunctions = {
     Function{"abs", 1, 1, build_unary<absolute>},
     Function{"ceil", 1, 1, build_unary<ceiling>},
     Function{"ceiling", 1, 1, build_unary<ceiling>},
@@ -227,6 +227,6 @@ constexpr std::array kFunctions = {
 
 }  // namespace
 
-std::span<const Function> math_functions() { return kFunctions; }
+std::span<const Function> math_functions() { return kMathFunctions; }
 
 }  // namespace lynxdb::query

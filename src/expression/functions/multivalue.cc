@@ -162,7 +162,7 @@ Result<ExpressionPtr> build_mvsort(FunctionArguments arguments, const FunctionCo
   return make_list_call(std::move(arguments), mvsort);
 }
 
-constexpr std::array kFunctions = {
+constexpr std::array kMultivalueFunctions = {
     Function{"mvcount", 1, 1, build_mvcount},
     Function{"mvjoin", 2, 2, build_mvjoin},
     Function{"mvdedup", 1, 1, build_mvdedup},
@@ -173,6 +173,6 @@ constexpr std::array kFunctions = {
 
 }  // namespace
 
-std::span<const Function> multivalue_functions() { return kFunctions; }
+std::span<const Function> multivalue_functions() { return kMultivalueFunctions; }
 
 }  // namespace lynxdb::query

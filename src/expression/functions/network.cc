@@ -110,10 +110,10 @@ Result<ExpressionPtr> build_cidrmatch(FunctionArguments arguments, const Functio
   return make_call(std::move(arguments), {.row = row, .lists = ListMode::kAny, .list_argument = 1});
 }
 
-constexpr std::array kFunctions = {Function{"cidrmatch", 2, 2, build_cidrmatch}};
+constexpr std::array kNetworkFunctions = {Function{"cidrmatch", 2, 2, build_cidrmatch}};
 
 }  // namespace
 
-std::span<const Function> network_functions() { return kFunctions; }
+std::span<const Function> network_functions() { return kNetworkFunctions; }
 
 }  // namespace lynxdb::query

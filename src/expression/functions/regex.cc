@@ -90,7 +90,7 @@ Result<ExpressionPtr> build_mvfind(FunctionArguments arguments, const FunctionCo
   return make_call(std::move(arguments), {.row = row, .lists = ListMode::kWhole});
 }
 
-constexpr std::array kFunctions = {
+constexpr std::array kRegexFunctions = {
     Function{"match", 2, 2, build_match},
     Function{"replace", 3, 3, build_replace},
     Function{"mvfind", 2, 2, build_mvfind},
@@ -98,6 +98,6 @@ constexpr std::array kFunctions = {
 
 }  // namespace
 
-std::span<const Function> regex_functions() { return kFunctions; }
+std::span<const Function> regex_functions() { return kRegexFunctions; }
 
 }  // namespace lynxdb::query

@@ -308,7 +308,7 @@ Result<ExpressionPtr> build_template(FunctionArguments arguments, const Function
   return make_call(std::move(arguments), {.row = row});
 }
 
-constexpr std::array kFunctions = {
+constexpr std::array kTextFunctions = {
     Function{"lower", 1, 1, build_case_change<append_lower>},
     Function{"upper", 1, 1, build_case_change<append_upper>},
     Function{"trim", 1, 2, build_trim<true, true>},
@@ -328,6 +328,6 @@ constexpr std::array kFunctions = {
 
 }  // namespace
 
-std::span<const Function> text_functions() { return kFunctions; }
+std::span<const Function> text_functions() { return kTextFunctions; }
 
 }  // namespace lynxdb::query

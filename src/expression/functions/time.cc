@@ -113,7 +113,7 @@ Result<ExpressionPtr> build_relative_time(FunctionArguments arguments,
   return make_call(std::move(arguments), {.row = row});
 }
 
-constexpr std::array kFunctions = {
+constexpr std::array kTimeFunctions = {
     Function{"now", 0, 0, build_now},
     Function{"time", 0, 0, build_now},
     Function{"strftime", 2, 3, build_strftime},
@@ -124,6 +124,6 @@ constexpr std::array kFunctions = {
 
 }  // namespace
 
-std::span<const Function> time_functions() { return kFunctions; }
+std::span<const Function> time_functions() { return kTimeFunctions; }
 
 }  // namespace lynxdb::query

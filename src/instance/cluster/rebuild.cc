@@ -80,10 +80,10 @@ Result<std::vector<RebuildSource>> rebuild_sources(io::ObjectStore& objects) {
 }
 
 Result<> check_stopped(const config::ServerConfig& config) {
-  constexpr std::chrono::milliseconds kPatience{1000};
+  constexpr std::chrono::milliseconds kRebuildPatience{1000};
   for (const config::Address& seed : config.cluster.seeds) {
     const std::string address = config::address_text(seed);
-    if (cluster::probe_port(address, kPatience) != cluster::PortState::kListening) continue;
+    if (cluster::probe_port(address, kRebuildPatience) != cluster::PortState::kListening) continue;
     return Error{ErrorCode::kConflict, "a node is running at " + address,
                  "stop all nodes of the old cluster first; if it is none of them, say --force"};
   }

@@ -76,7 +76,7 @@ event::EventBatch parse_events(const std::string& lines) {
   return std::move(parsed.batch);
 }
 
-std::string run(const Example& example, std::size_t threads) {
+std::string run_example(const Example& example, std::size_t threads) {
   auto parsed = spl2::parse(example.query);
   if (const auto* errors = std::get_if<std::vector<spl2::ParseError>>(&parsed))
     return spl2::render_error(example.query, errors->front());
@@ -104,8 +104,8 @@ TEST(CommandsGuide, ExamplesGiveTheResultsBesideThem) {
   ASSERT_GT(all.size(), 25U);
   for (const Example& example : all) {
     SCOPED_TRACE(example.command);
-    EXPECT_EQ(run(example, 1), example.result) << example.query;
-    EXPECT_EQ(run(example, 3), example.result) << example.query;
+    EXPECT_EQ(run_example(example, 1), example.result) << example.query;
+    EXPECT_EQ(run_example(example, 3), example.result) << example.query;
   }
 }
 

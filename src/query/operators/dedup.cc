@@ -11,7 +11,7 @@
 namespace lynxdb::query {
 namespace {
 
-constexpr std::string_view kCommand = "dedup";
+constexpr std::string_view kDedupCommand = "dedup";
 // The rest is for the tables of the passes that feed it.
 constexpr std::size_t kLateShare = 4;
 
@@ -60,8 +60,9 @@ class DedupPass {
 
   Result<> put_off(const event::EventBatch& batch, std::span<const std::uint32_t> rows) {
     if (files_ == nullptr) {
-      if (depth_ == PartitionFiles::kDepthMax) return out_of_memory(execution_.memory, kCommand);
-      files_ = std::make_unique<PartitionFiles>(execution_, std::string(kCommand), depth_);
+      if (depth_ == PartitionFiles::kDepthMax)
+        return out_of_memory(execution_.memory, kDedupCommand);
+      files_ = std::make_unique<PartitionFiles>(execution_, std::string(kDedupCommand), depth_);
     }
     return files_->add(batch, keys_, rows);
   }
@@ -85,7 +86,7 @@ class DedupOperator final : public Operator {
         command_(command),
         execution_(execution),
         pass_(std::make_unique<DedupPass>(command_, execution, 0)),
-        late_({{kOrdinalField, false, {}}}, execution, std::string(kCommand), kLateShare) {}
+        late_({{kOrdinalField, false, {}}}, execution, std::string(kDedupCommand), kLateShare) {}
 
   Result<std::optional<event::EventBatch>> next() override {
     while (input_ != nullptr) {

@@ -12,7 +12,7 @@ namespace {
 
 using event::EventBatch;
 
-constexpr const char* kCommand = "eventstats";
+constexpr const char* kEventstatsCommand = "eventstats";
 // The rest is for the two sides of the join of groups and rows.
 constexpr std::size_t kResultShare = 4;
 
@@ -28,7 +28,7 @@ class Eventstats final : public Operator {
       : input_(std::move(input)),
         spec_(std::move(spec)),
         groups_(std::make_unique<PartialAggregation>(spec_, execution)),
-        rows_(execution, kCommand),
+        rows_(execution, kEventstatsCommand),
         execution_(execution) {}
 
   Result<std::optional<EventBatch>> next() override {
@@ -67,7 +67,7 @@ class Eventstats final : public Operator {
   Result<> add_to_groups(const EventBatch& batch) {
     ExpressionMemory made(execution_);
     groups_->impl().groups->add(batch);
-    return made.check(kCommand);
+    return made.check(kEventstatsCommand);
   }
 
   // Rows go to disk before groups do.
@@ -84,7 +84,7 @@ class Eventstats final : public Operator {
   Result<> find_groups() {
     ExpressionMemory made(execution_);
     picks_ = groups_->impl().groups->groups_of(pending_);
-    return made.check(kCommand);
+    return made.check(kEventstatsCommand);
   }
 
   EventBatch complete() {
@@ -100,13 +100,13 @@ class Eventstats final : public Operator {
   // --- Groups on disk
 
   Result<> join_on_disk() {
-    GroupJoin join(execution_, kCommand);
+    GroupJoin join(execution_, kEventstatsCommand);
     std::vector<std::unique_ptr<PartialAggregation>> parts;
     parts.push_back(std::move(groups_));
     TRY(add_groups(join, std::move(parts)));
     TRY(add_rows(join));
-    joined_ =
-        std::make_unique<OrderedResults>(outputs_of(*spec_), execution_, kCommand, kResultShare);
+    joined_ = std::make_unique<OrderedResults>(outputs_of(*spec_), execution_, kEventstatsCommand,
+                                               kResultShare);
     TRY(join.join(*joined_));
     TRY(joined_->finish());
     return rows_.rewind();
@@ -129,7 +129,7 @@ class Eventstats final : public Operator {
       TRY(execution_.cancellation.check());
       ExpressionMemory made(execution_);
       const std::vector<event::ColumnPtr> columns = keys.first_keys(*batch);
-      TRY(made.check(kCommand));
+      TRY(made.check(kEventstatsCommand));
       TRY(join.add_rows(columns, batch->rows(), row));
       row += static_cast<std::int64_t>(batch->rows());
     }
@@ -154,7 +154,7 @@ class Eventstats final : public Operator {
 Result<OperatorPtr> make_eventstats(OperatorPtr input, const spl2::EventstatsCommand& command,
                                     const CompileContext& context, Execution& execution) {
   auto spec = std::make_shared<const AggregationSpec>(
-      TRY(compile_spec(command.aggregates, command.by, kCommand, context)));
+      TRY(compile_spec(command.aggregates, command.by, kEventstatsCommand, context)));
   return OperatorPtr(std::make_unique<Eventstats>(std::move(input), std::move(spec), execution));
 }
 

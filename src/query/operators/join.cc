@@ -13,7 +13,7 @@
 namespace lynxdb::query {
 namespace {
 
-constexpr std::string_view kCommand = "join";
+constexpr std::string_view kJoinCommand = "join";
 // The rest is for the right sides of the partitions that feed it.
 constexpr std::size_t kSortShare = 4;
 
@@ -45,7 +45,7 @@ class JoinOperator final : public Operator {
         command_(command),
         execution_(execution),
         sort_({{kOrdinalField, false, {}}, {kSecondOrdinalField, false, {}}}, execution,
-              std::string(kCommand), kSortShare) {}
+              std::string(kJoinCommand), kSortShare) {}
 
   Result<std::optional<event::EventBatch>> next() override {
     if (right_ != nullptr) TRY(prepare());
@@ -108,7 +108,7 @@ class JoinOperator final : public Operator {
 
   Result<> join_on_disk(std::unique_ptr<JoinBuild> build, const event::EventBatch& refused,
                         Operator& right, std::int64_t right_rows) {
-    PartitionFiles right_files(execution_, std::string(kCommand), 0);
+    PartitionFiles right_files(execution_, std::string(kJoinCommand), 0);
     const std::vector<event::EventBatch> kept = build->take_batches();
     build.reset();
     for (const event::EventBatch& batch : kept) TRY(put_right(batch, right_files));
@@ -121,7 +121,7 @@ class JoinOperator final : public Operator {
       right_rows += static_cast<std::int64_t>(batch->rows());
       TRY(put_right(*batch, right_files));
     }
-    PartitionFiles left_files(execution_, std::string(kCommand), 0);
+    PartitionFiles left_files(execution_, std::string(kJoinCommand), 0);
     std::int64_t left_rows = 0;
     while (std::optional<event::EventBatch> batch = TRY(left_->next())) {
       TRY(execution_.cancellation.check());
@@ -203,12 +203,12 @@ class JoinOperator final : public Operator {
 
   Result<> split_files(const std::vector<event::EventBatch>& kept, const event::EventBatch& refused,
                        Operator& right, std::unique_ptr<SpillFile> left, unsigned depth) {
-    PartitionFiles right_files(execution_, std::string(kCommand), depth);
+    PartitionFiles right_files(execution_, std::string(kJoinCommand), depth);
     for (const event::EventBatch& batch : kept) TRY(put_right(batch, right_files));
     TRY(put_right(refused, right_files));
     while (std::optional<event::EventBatch> batch = TRY(right.next()))
       TRY(put_right(*batch, right_files));
-    PartitionFiles left_files(execution_, std::string(kCommand), depth);
+    PartitionFiles left_files(execution_, std::string(kJoinCommand), depth);
     FileOperator left_rows(std::move(left));
     while (std::optional<event::EventBatch> batch = TRY(left_rows.next()))
       TRY(put_left(*batch, left_files));
@@ -219,7 +219,7 @@ class JoinOperator final : public Operator {
   // right rows that were read already.
   Result<> join_in_parts(std::vector<event::EventBatch> first, Operator& right,
                          std::unique_ptr<SpillFile> left) {
-    BatchSpool waiting(execution_, std::string(kCommand));
+    BatchSpool waiting(execution_, std::string(kJoinCommand));
     for (event::EventBatch& batch : first) TRY(waiting.add(batch));
     first.clear();
     TRY(waiting.spill_all());
@@ -254,12 +254,12 @@ class JoinOperator final : public Operator {
       const event::EventBatch part = rest.slice(0, std::min(size, rest.rows()));
       keys.encode(key_columns(part, command_.fields), part.rows());
       if (build.has_room(part, keys)) {
-        if (!build.add(part, keys)) return out_of_memory(execution_.memory, kCommand);
+        if (!build.add(part, keys)) return out_of_memory(execution_.memory, kJoinCommand);
         rest = rest.slice(part.rows(), rest.rows() - part.rows());
         continue;
       }
       if (!build.empty()) return true;
-      if (part.rows() == 1) return out_of_memory(execution_.memory, kCommand);
+      if (part.rows() == 1) return out_of_memory(execution_.memory, kJoinCommand);
       size = part.rows() / 2;
     }
   }

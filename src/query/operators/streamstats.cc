@@ -13,7 +13,7 @@ namespace {
 using event::ColumnPtr;
 using event::EventBatch;
 
-constexpr const char* kCommand = "streamstats";
+constexpr const char* kStreamstatsCommand = "streamstats";
 // With a window each row may take as long as thousands of others.
 constexpr std::size_t kStreamRowsPerLook = 64;
 
@@ -28,7 +28,7 @@ class Streamstats final : public Operator {
         groups_(std::make_unique<StreamGroups>(spec_, window_, execution.memory.limit_bytes())),
         memory_(execution.memory),
         execution_(execution),
-        rows_(execution, kCommand) {
+        rows_(execution, kStreamstatsCommand) {
     for (const AggregationSpec::Call& call : spec_.calls)
       needs_time_ = needs_time_ || needs_time(call.aggregate);
   }
@@ -53,7 +53,7 @@ class Streamstats final : public Operator {
 
   // Groups are too many: the rows to come are computed on disk. Without keys there is one group.
   Result<> go_to_disk() {
-    if (spec_.keys.empty()) return out_of_memory(execution_.memory, kCommand);
+    if (spec_.keys.empty()) return out_of_memory(execution_.memory, kStreamstatsCommand);
     on_disk_ = std::make_unique<StreamstatsOnDisk>(spec_, window_, current_, sequence_, execution_);
     TRY(on_disk_->add_groups(*groups_));
     groups_.reset();
@@ -94,7 +94,7 @@ class Streamstats final : public Operator {
   Result<> complete(EventBatch& batch) {
     ExpressionMemory made(execution_);
     const std::vector<Row> rows = groups_of(batch);
-    TRY(made.check(kCommand));
+    TRY(made.check(kStreamstatsCommand));
     const ColumnPtr time = needs_time_ ? resolve_field(batch, event::kTime) : nullptr;
     const RowOrigin origin{
         .sequence = sequence_++, .time = time.get(), .newest_first = spec_.newest_first};
@@ -103,7 +103,7 @@ class Streamstats final : public Operator {
     for (std::size_t i = 0; i < spec_.calls.size(); ++i) {
       const ExpressionPtr& expr = spec_.calls[i].argument;
       const ColumnPtr argument = expr == nullptr ? nullptr : expr->evaluate(batch);
-      TRY(made.check(kCommand));
+      TRY(made.check(kStreamstatsCommand));
       results.push_back(TRY(run(i, rows, argument.get(), origin)));
     }
     for (std::size_t i = 0; i < spec_.calls.size(); ++i)
@@ -133,7 +133,7 @@ class Streamstats final : public Operator {
       for (std::size_t i = begin; i < end; ++i)
         fits = fits && groups_->add(call, rows[i].group, argument, origin);
       if (current_) fits = fits && show(rows[begin].group);
-      if (!fits) return out_of_memory(execution_.memory, kCommand);
+      if (!fits) return out_of_memory(execution_.memory, kStreamstatsCommand);
       begin = end;
     }
     return builder.finish();
@@ -160,7 +160,8 @@ class Streamstats final : public Operator {
 
 Result<OperatorPtr> make_streamstats(OperatorPtr input, const spl2::StreamstatsCommand& command,
                                      const CompileContext& context, Execution& execution) {
-  AggregationSpec spec = TRY(compile_spec(command.aggregates, command.by, kCommand, context));
+  AggregationSpec spec =
+      TRY(compile_spec(command.aggregates, command.by, kStreamstatsCommand, context));
   return OperatorPtr(
       std::make_unique<Streamstats>(std::move(input), std::move(spec), command, execution));
 }

@@ -16,7 +16,7 @@ using event::EventBatch;
 
 namespace {
 
-const std::string kCommand = "streamstats";
+const std::string kStreamstatsOnDiskCommand = "streamstats";
 constexpr std::size_t kResultShare = 4;
 constexpr std::size_t kBlockBytes = 32U << 10U;
 // Results of this size go to the sort: lists make them far larger than their rows.
@@ -79,7 +79,7 @@ EventBatch StreamEntries::make(const AggregationSpec& spec, const EventBatch& ro
 // --- Parts ---------------------------------------------------------------------------------------
 
 StreamstatsOnDisk::Parts::Parts(Execution& running, unsigned level)
-    : execution(running), depth(level), entries(running, kCommand, level) {}
+    : execution(running), depth(level), entries(running, kStreamstatsOnDiskCommand, level) {}
 
 Result<> StreamstatsOnDisk::Parts::add_groups(const StreamGroups& loaded, std::size_t keys) {
   std::array<std::string, PartitionFiles::kPartitions> blocks;
@@ -87,7 +87,7 @@ Result<> StreamstatsOnDisk::Parts::add_groups(const StreamGroups& loaded, std::s
     if (blocks[p].empty()) return {};
     if (groups[p] == nullptr) groups[p] = TRY(SpillFile::create(execution.spill));
     const auto written = groups[p]->append_bytes(blocks[p]);
-    if (!written) return Error(written.error()).in(kCommand);
+    if (!written) return Error(written.error()).in(kStreamstatsOnDiskCommand);
     blocks[p].clear();
     return {};
   };
@@ -132,7 +132,7 @@ StreamstatsOnDisk::StreamstatsOnDisk(const AggregationSpec& spec, std::uint64_t 
       execution_(execution),
       sequence_(sequence),
       parts_(std::make_unique<Parts>(execution, 0)),
-      results_(outputs_of(spec), execution, kCommand, kResultShare),
+      results_(outputs_of(spec), execution, kStreamstatsOnDiskCommand, kResultShare),
       memory_(execution.memory) {
   for (const AggregationSpec::Call& call : spec.calls)
     needs_time_ = needs_time_ || needs_time(call.aggregate);
@@ -149,7 +149,7 @@ Result<> StreamstatsOnDisk::add_groups(const StreamGroups& groups) {
 Result<> StreamstatsOnDisk::add_rows(const EventBatch& rows) {
   ExpressionMemory made(execution_);
   const EventBatch entries = StreamEntries::make(spec_, rows, needs_time_, rows_);
-  TRY(made.check(kCommand));
+  TRY(made.check(kStreamstatsOnDiskCommand));
   rows_ += static_cast<std::int64_t>(rows.rows());
   return parts_->add_entries(entries, spec_.keys.size());
 }
@@ -194,7 +194,7 @@ Result<> StreamstatsOnDisk::compute_file(std::unique_ptr<SpillFile> groups,
 Result<> StreamstatsOnDisk::split(const StreamGroups& loaded, SpillFile* groups, SpillFile* entries,
                                   unsigned depth) {
   if (loaded.size() < 2 || depth + 1 >= PartitionFiles::kDepthMax)
-    return out_of_memory(execution_.memory, kCommand);
+    return out_of_memory(execution_.memory, kStreamstatsOnDiskCommand);
   const std::size_t keys = spec_.keys.size();
   Parts parts(execution_, depth + 1);
   TRY(parts.add_groups(loaded, keys));
@@ -245,7 +245,7 @@ Result<> StreamstatsOnDisk::run(StreamGroups& groups, const EventBatch& entries)
       };
       if (show && !current_) append();
       if (!groups.add(i, group_of[row], arguments[i].get(), origin))
-        return out_of_memory(execution_.memory, kCommand);
+        return out_of_memory(execution_.memory, kStreamstatsOnDiskCommand);
       if (show && current_) append();
     }
     if (show) ordinals.push_back(numbers.view(row).as_int());

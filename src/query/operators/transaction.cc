@@ -18,7 +18,7 @@
 namespace lynxdb::query {
 namespace {
 
-constexpr std::string_view kCommand = "transaction";
+constexpr std::string_view kTransactionCommand = "transaction";
 // Half of the memory to bring the events into order, a quarter for the rows, the rest for the one
 // transaction that is open.
 constexpr std::size_t kEventShare = 2;
@@ -72,10 +72,11 @@ class TransactionOperator final : public Operator {
         starts_(std::move(starts)),
         ends_(std::move(ends)),
         execution_(execution),
-        events_(event_order(newest_first), execution, std::string(kCommand), kEventShare),
+        events_(event_order(newest_first), execution, std::string(kTransactionCommand),
+                kEventShare),
         rows_(command.fields),
         results_({{std::string(event::kTime), false, {}}, {kOrdinalField, false, {}}}, execution,
-                 std::string(kCommand), kRowShare),
+                 std::string(kTransactionCommand), kRowShare),
         open_memory_(execution.memory) {}
 
   Result<std::optional<event::EventBatch>> next() override {
@@ -231,7 +232,7 @@ class TransactionOperator final : public Operator {
         event::compact(last.batch->slice(last.begin, last.end - last.begin)));
     last = {kept, 0, static_cast<std::uint32_t>(kept->rows())};
     if (!open_memory_.resize(open_memory_.bytes() + kept->memory_bytes()))
-      return out_of_memory(execution_.memory, kCommand);
+      return out_of_memory(execution_.memory, kTransactionCommand);
     return {};
   }
 

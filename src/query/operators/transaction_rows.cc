@@ -25,7 +25,7 @@ event::Value duration_of(const TransactionSummary& summary) {
   return event::Value::floating(static_cast<double>(*summary.last_ns - *summary.first_ns) / 1e9);
 }
 
-std::set<std::string> fields_of(const std::vector<EventRange>& events) {
+std::set<std::string> key_fields_of(const std::vector<EventRange>& events) {
   std::set<std::string> names;
   for (const EventRange& range : events)
     for (const event::Field& field : range.batch->fields()) names.insert(field.name);
@@ -72,7 +72,7 @@ void TransactionRows::add(const std::vector<EventRange>& events,
   for (const std::string& key : key_fields_)
     column(key).append(resolve_field(*first.batch, key)->view(first.begin));
   add_raw(events);
-  for (const std::string& name : fields_of(events))
+  for (const std::string& name : key_fields_of(events))
     if (!is_computed(name)) add_field(name, events);
   ++rows_;
 }

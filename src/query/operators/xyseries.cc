@@ -18,7 +18,7 @@ using event::EventBatch;
 using event::Value;
 using event::ValueView;
 
-constexpr const char* kCommand = "xyseries";
+constexpr const char* kXyseriesCommand = "xyseries";
 constexpr std::size_t kColumnsMax = 1000;
 
 class Xyseries final : public Operator {
@@ -47,7 +47,7 @@ class Xyseries final : public Operator {
       TRY(execution_.cancellation.check());
       ExpressionMemory made(execution_);
       const Cells cells = cells_of(*batch);
-      TRY(made.check(kCommand));
+      TRY(made.check(kXyseriesCommand));
       if (on_disk_ == nullptr)
         add(cells);
       else
@@ -58,7 +58,7 @@ class Xyseries final : public Operator {
                                  command_.y, kColumnsMax),
                      "top limit=N or timechart limit=N, which keep fewer of them", command_.y_span};
       if (memory_.resize(memory_bytes())) continue;
-      if (on_disk_ != nullptr) return out_of_memory(execution_.memory, kCommand);
+      if (on_disk_ != nullptr) return out_of_memory(execution_.memory, kXyseriesCommand);
       TRY(move_to_disk());
     }
     input_.reset();
@@ -109,7 +109,7 @@ class Xyseries final : public Operator {
 
   // What was gathered so far: each row, then its cells.
   Result<> move_to_disk() {
-    on_disk_ = std::make_unique<XyseriesOnDisk>(execution_, kCommand);
+    on_disk_ = std::make_unique<XyseriesOnDisk>(execution_, kXyseriesCommand);
     std::vector<std::pair<std::uint32_t, std::uint32_t>> places;  // Row and column.
     for (std::uint32_t row = 0; row < rows_.size(); ++row)
       places.emplace_back(row, XyseriesOnDisk::kNoColumn);

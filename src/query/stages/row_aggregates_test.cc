@@ -12,7 +12,8 @@ using ::testing::ElementsAre;
 using testing::Harness;
 using testing::HarnessOptions;
 
-std::vector<std::string> run(const std::string& text, const std::vector<std::string>& lines) {
+std::vector<std::string> run_on_lines(const std::string& text,
+                                      const std::vector<std::string>& lines) {
   return Harness(HarnessOptions{.rows_per_batch = 3}).operation(text, lines);
 }
 
@@ -21,26 +22,26 @@ const std::vector<std::string> kRows = {R"({"g":"a","n":1})", R"({"g":"b","n":2}
 
 TEST(Streamstats, RunsPerGroupInInputOrder) {
   EXPECT_THAT(
-      run("streamstats count, sum(n) AS s by g", kRows),
+      run_on_lines("streamstats count, sum(n) AS s by g", kRows),
       ElementsAre(R"({"count":1,"g":"a","n":1,"s":1})", R"({"count":1,"g":"b","n":2,"s":2})",
                   R"({"count":2,"g":"a","n":3,"s":4})", R"({"count":1,"n":4,"s":4})",
                   R"({"count":3,"g":"a","n":5,"s":9})"));
 }
 
 TEST(Streamstats, CanLeaveOutTheRowItself) {
-  EXPECT_THAT(run("streamstats current=false last(n) AS before", kRows),
+  EXPECT_THAT(run_on_lines("streamstats current=false last(n) AS before", kRows),
               ElementsAre(R"({"before":null,"g":"a","n":1})", R"({"before":1,"g":"b","n":2})",
                           R"({"before":2,"g":"a","n":3})", R"({"before":3,"n":4})",
                           R"({"before":4,"g":"a","n":5})"));
 }
 
 TEST(Streamstats, SlidesAWindow) {
-  EXPECT_THAT(run("streamstats window=2 sum(n) AS s, max(n) AS m", kRows),
+  EXPECT_THAT(run_on_lines("streamstats window=2 sum(n) AS s, max(n) AS m", kRows),
               ElementsAre(R"({"g":"a","m":1,"n":1,"s":1})", R"({"g":"b","m":2,"n":2,"s":3})",
                           R"({"g":"a","m":3,"n":3,"s":5})", R"({"m":4,"n":4,"s":7})",
                           R"({"g":"a","m":5,"n":5,"s":9})"));
   EXPECT_THAT(
-      run("streamstats window=1 current=false sum(n) AS s by g", kRows),
+      run_on_lines("streamstats window=1 current=false sum(n) AS s by g", kRows),
       ElementsAre(R"({"g":"a","n":1,"s":null})", R"({"g":"b","n":2,"s":null})",
                   R"({"g":"a","n":3,"s":1})", R"({"n":4,"s":null})", R"({"g":"a","n":5,"s":3})"));
 }
@@ -65,7 +66,8 @@ TEST(Streamstats, WindowsHoldWhatStatsWouldSay) {
   std::vector<std::string> lines;
   for (int i = 0; i < 60; ++i) lines.push_back(R"({"n":)" + std::to_string(i * 37 % 23) + ".5}");
   for (const std::size_t window : {1U, 2U, 5U, 16U}) {
-    const auto rows = run("streamstats window=" + std::to_string(window) + " " + aggregates, lines);
+    const auto rows =
+        run_on_lines("streamstats window=" + std::to_string(window) + " " + aggregates, lines);
     ASSERT_EQ(rows.size(), lines.size()) << rows.front();
     for (std::size_t i = 0; i < lines.size(); ++i) {
       const auto end = lines.begin() + static_cast<std::ptrdiff_t>(i) + 1;
@@ -80,10 +82,10 @@ TEST(Streamstats, WindowsHoldWhatStatsWouldSay) {
 
 TEST(Eventstats, AddsTheGroupsAggregatesToEachRow) {
   EXPECT_THAT(
-      run("eventstats sum(n) AS s by g", kRows),
+      run_on_lines("eventstats sum(n) AS s by g", kRows),
       ElementsAre(R"({"g":"a","n":1,"s":9})", R"({"g":"b","n":2,"s":2})",
                   R"({"g":"a","n":3,"s":9})", R"({"n":4,"s":4})", R"({"g":"a","n":5,"s":9})"));
-  EXPECT_THAT(run("eventstats max(n) AS n", {R"({"n":1})", R"({"n":2})"}),
+  EXPECT_THAT(run_on_lines("eventstats max(n) AS n", {R"({"n":1})", R"({"n":2})"}),
               ElementsAre(R"({"n":2})", R"({"n":2})"));
 }
 
@@ -176,9 +178,10 @@ TEST(Xyseries, GivesTheSameRowsFromDisk) {
 }
 
 TEST(Xyseries, TurnsValuesIntoColumns) {
-  EXPECT_THAT(run("xyseries d h n", {R"({"d":"mon","h":"b","n":1})", R"({"d":"tue","h":"a","n":2})",
-                                     R"({"d":"mon","h":"b","n":3})", R"({"d":"tue","h":200,"n":4})",
-                                     R"({"d":"tue","h":"200","n":5})", R"({"h":"a","n":6})"}),
+  EXPECT_THAT(run_on_lines("xyseries d h n",
+                           {R"({"d":"mon","h":"b","n":1})", R"({"d":"tue","h":"a","n":2})",
+                            R"({"d":"mon","h":"b","n":3})", R"({"d":"tue","h":200,"n":4})",
+                            R"({"d":"tue","h":"200","n":5})", R"({"h":"a","n":6})"}),
               ElementsAre(R"({"d":"mon","b":3,"a":null,"200":null})",
                           R"({"d":"tue","b":null,"a":2,"200":5})",
                           R"({"d":null,"b":null,"a":6,"200":null})"));
@@ -188,7 +191,7 @@ TEST(Xyseries, RefusesMoreThanAThousandColumns) {
   std::vector<std::string> lines;
   for (int i = 0; i < 1001; ++i) lines.push_back(R"({"x":1,"n":1,"y":)" + std::to_string(i) + "}");
   EXPECT_THAT(
-      run("xyseries x y n", lines),
+      run_on_lines("xyseries x y n", lines),
       ElementsAre("error: xyseries: 'y' has more than 1000 values, which would be columns"));
 }
 

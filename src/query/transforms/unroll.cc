@@ -12,7 +12,7 @@ namespace {
 
 // One event's array can have as many elements as it has bytes: without a limit, a few batches of
 // hostile events would fill the memory.
-constexpr std::size_t kRowsMax = 1U << 22U;
+constexpr std::size_t kUnrolledRowsMax = 1U << 22U;
 constexpr int kNestingMax = 16;  // As in documents: deeper objects stay JSON text.
 
 event::Value scalar_value(simdjson::dom::element element) {
@@ -123,10 +123,10 @@ class UnrollTransform final : public Transform {
       const std::size_t before = rows.size();
       add_row(row, column->view(row), parser, rows);
       if (!take_expression_memory((rows.size() - before) * row_bytes)) return event::EventBatch();
-      if (rows.size() > kRowsMax) {
+      if (rows.size() > kUnrolledRowsMax) {
         return Error{ErrorCode::kOutOfBudget,
                      "unroll: " + std::to_string(batch.rows()) + " events give more than " +
-                         std::to_string(kRowsMax) + " rows",
+                         std::to_string(kUnrolledRowsMax) + " rows",
                      "filter the events before unroll"};
       }
     }
