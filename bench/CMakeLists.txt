@@ -8,6 +8,7 @@ function(lynxdb_bench name)
   add_executable(${name}_bench ${name}_bench.cc)
   target_link_libraries(${name}_bench PRIVATE lynxdb_options ${arg_MODULES}
     benchmark::benchmark benchmark::benchmark_main)
+  lynxdb_compile_as(${name}_bench plain)
   target_include_directories(${name}_bench PRIVATE "${CMAKE_SOURCE_DIR}")
   add_test(NAME bench_${name} COMMAND ${name}_bench --benchmark_min_time=0.001)
   set_tests_properties(bench_${name} PROPERTIES TIMEOUT 300 ENVIRONMENT LYNXDB_BENCH_TINY=1)

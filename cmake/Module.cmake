@@ -1,21 +1,13 @@
-# lynxdb_module(NAME SOURCES ... [TESTS ...] [DEPS modules...] [LIBS targets...])
+# lynxdb_module(NAME SOURCES ... [TESTS ...] [DEPS modules...] [LIBS targets...] [COMPILE kind])
 #
 # Declares the module in this folder: library lynxdb_NAME (alias lynxdb::NAME) and, with TESTS, the
 # test program NAME_test. DEPS are other modules and must be declared earlier: the order of
 # add_subdirectory in src/ is the dependency order, so a cycle cannot be written down. The test
-# `layers` compares every include with DEPS.
-#
-# Sanitizer builds compile several files of a target as one (CMake's unity build), which takes a third
-# of the time. Files whose private names clash with those of a neighbour are given to
-# lynxdb_compile_alone; the dev build compiles every file alone and so notices a missing include.
+# `layers` compares every include with DEPS. COMPILE is a kind of Compile.cmake, by default plain.
 set_property(GLOBAL PROPERTY LYNXDB_LAYERS "")
 
-function(lynxdb_compile_alone)
-  set_source_files_properties(${ARGN} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
-endfunction()
-
 function(lynxdb_module name)
-  cmake_parse_arguments(arg "" "" "SOURCES;TESTS;DEPS;LIBS" ${ARGN})
+  cmake_parse_arguments(arg "" "COMPILE" "SOURCES;TESTS;DEPS;LIBS" ${ARGN})
   if(arg_UNPARSED_ARGUMENTS)
     message(FATAL_ERROR "lynxdb_module(${name}): what is '${arg_UNPARSED_ARGUMENTS}'?")
   endif()
@@ -28,7 +20,10 @@ function(lynxdb_module name)
     endif()
     target_link_libraries(lynxdb_${name} PUBLIC lynxdb_${dep})
   endforeach()
-  target_precompile_headers(lynxdb_${name} PRIVATE "${CMAKE_SOURCE_DIR}/cmake/pch.h")
+  if(NOT arg_COMPILE)
+    set(arg_COMPILE plain)
+  endif()
+  lynxdb_compile_as(lynxdb_${name} ${arg_COMPILE})
 
   string(REPLACE ";" "," deps "${arg_DEPS}")
   set_property(GLOBAL APPEND PROPERTY LYNXDB_LAYERS "${name}:${deps}")
@@ -43,13 +38,9 @@ function(lynxdb_test name)
   cmake_parse_arguments(arg "" "TIMEOUT" "SOURCES;LIBS" ${ARGN})
   add_executable(${name} ${arg_SOURCES})
   target_link_libraries(${name} PRIVATE lynxdb_options ${arg_LIBS} GTest::gtest GTest::gmock GTest::gtest_main)
-  target_precompile_headers(${name} PRIVATE "${CMAKE_SOURCE_DIR}/cmake/test_pch.h")
+  lynxdb_compile_as(${name} test)
   # For tests that read what is beside the code: documents, sample files.
   target_compile_definitions(${name} PRIVATE LYNXDB_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
-  if(LYNXDB_SANITIZE)
-    # Optimising the instrumented code of a test takes longer than the test does.
-    target_compile_options(${name} PRIVATE -O0)
-  endif()
   if(NOT arg_TIMEOUT)
     set(arg_TIMEOUT 300)
   endif()

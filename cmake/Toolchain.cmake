@@ -9,6 +9,8 @@ target_compile_options(lynxdb_options INTERFACE
   -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wno-sign-conversion -Wnon-virtual-dtor
   -Wno-gnu-statement-expression-from-macro-expansion -Wno-gnu-statement-expression
   -Wthread-safety -fno-omit-frame-pointer
+  # Some libraries ask for it, and a precompiled header fits only those who agree.
+  -pthread
   # A precompiled header from ccache may be older or newer than the checkout: its content counts.
   "SHELL:-Xclang -fno-pch-timestamp"
   $<$<BOOL:${LYNXDB_WERROR}>:-Werror>)
@@ -22,9 +24,6 @@ if(LYNXDB_SANITIZE)
   target_compile_options(lynxdb_options INTERFACE
     -fsanitize=${LYNXDB_SANITIZE} -fno-sanitize-recover=all)
   target_link_options(lynxdb_options INTERFACE -fsanitize=${LYNXDB_SANITIZE})
-endif()
-if(LYNXDB_FUZZ)
-  target_compile_options(lynxdb_options INTERFACE -fsanitize=fuzzer-no-link)
 endif()
 
 find_program(CCACHE_PROGRAM ccache)

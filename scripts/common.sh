@@ -18,13 +18,13 @@ wrong_usage() {
   exit 2
 }
 
-# As many compilers as there are cores, but no more than memory holds (about 1 GB each).
+# As many compilers as there are cores, but no more than memory holds (up to 2 GB each).
 default_jobs() {
-  local cores free_gb
+  local cores by_memory
   cores=$(nproc)
-  free_gb=$(awk '/MemAvailable/ { print int($2 / 1048576) }' /proc/meminfo)
-  [ "$free_gb" -ge 1 ] || free_gb=1
-  echo $((cores < free_gb ? cores : free_gb))
+  by_memory=$(awk '/MemAvailable/ { print int($2 / 2097152) }' /proc/meminfo)
+  [ "$by_memory" -ge 1 ] || by_memory=1
+  echo $((cores < by_memory ? cores : by_memory))
 }
 
 # A terminal sees every step of ninja, a log every twentieth; both see all that compilers say.

@@ -3,6 +3,7 @@
 add_library(test_support STATIC support/pipe_query.cc)
 target_include_directories(test_support PUBLIC "${CMAKE_SOURCE_DIR}")
 target_link_libraries(test_support PUBLIC lynxdb_options lynxdb_cli)
+lynxdb_compile_as(test_support test)
 
 lynxdb_test(query_script_test
   SOURCES query/script_test.cc query/script.cc query/coverage_test.cc LIBS test_support)
@@ -11,6 +12,7 @@ target_compile_definitions(query_script_test PRIVATE
 # The same scripts on a server, whose clock stands still.
 add_executable(lynxdb_clocked_server server/clocked_server.cc)
 target_link_libraries(lynxdb_clocked_server PRIVATE lynxdb_options lynxdb_instance)
+lynxdb_compile_as(lynxdb_clocked_server plain)
 lynxdb_test(stored_script_test
   SOURCES query/stored_script_test.cc query/stored_query.cc query/script.cc server/server_process.cc
   LIBS    test_support lynxdb_client)
@@ -43,4 +45,4 @@ add_test(NAME docs_alerts COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/docs/prometheus_r
 set_tests_properties(docs_alerts PROPERTIES SKIP_RETURN_CODE 77)
 add_test(NAME query_coverage COMMAND "${CMAKE_SOURCE_DIR}/scripts/check-coverage")
 
-lynxdb_compile_alone(query/stored_query.cc)
+lynxdb_compile_apart(query/stored_query.cc)

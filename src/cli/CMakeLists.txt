@@ -45,6 +45,9 @@ if(LYNXDB_JEMALLOC AND NOT LYNXDB_SANITIZE)
   target_link_libraries(lynxdb PRIVATE "${LYNXDB_JEMALLOC}")
 endif()
 
-# Each command has the same few functions of its own.
-file(GLOB commands RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}" commands/*.cc)
-lynxdb_compile_alone(${commands} demo/logs.cc run_query.cc)
+# It changes with every commit.
+lynxdb_compile_apart("${LYNXDB_BUILD_INFO}")
+lynxdb_compile_apart(cluster_rebuild.cc commands/health.cc commands/jobs.cc commands/keys.cc demo/logs.cc
+  demo/sender.cc file_words.cc json_rows.cc local_times.cc screen.cc shell/history_file.cc)
+lynxdb_compile_apart(commands/saved.cc commands/shell.cc import/document_lines.cc last_query.cc
+  progress_line.cc remote_fields.cc)

@@ -4,3 +4,5 @@ lynxdb_module(client
   TESTS   address_test.cc retry_test.cc row_stream_test.cc server_error_test.cc
   DEPS    base config curl
   LIBS    simdjson::simdjson OpenSSL::Crypto ZLIB::ZLIB)
+
+lynxdb_compile_apart(server_error_test.cc)

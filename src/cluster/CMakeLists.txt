@@ -44,3 +44,5 @@ if(LYNXDB_SANITIZE MATCHES thread)
   set_tests_properties(cluster_test PROPERTIES ENVIRONMENT
     "TSAN_OPTIONS=ignore_noninstrumented_modules=1:suppressions=${CMAKE_SOURCE_DIR}/scripts/tsan.supp")
 endif()
+
+lynxdb_compile_apart(etcd/etcd_client.cc rpc/cluster_tls.cc)

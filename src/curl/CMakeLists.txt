@@ -2,7 +2,7 @@
 lynxdb_module(curl SOURCES libcurl.cc)
 target_include_directories(lynxdb_curl SYSTEM PUBLIC ${CURL_INCLUDE_DIRS})
 # libcurl calls these functions itself, and must find its own.
-target_compile_options(lynxdb_curl PRIVATE -fvisibility=hidden)
+set_source_files_properties(libcurl.cc PROPERTIES COMPILE_OPTIONS -fvisibility=hidden SKIP_PRECOMPILE_HEADERS ON)
 target_link_libraries(lynxdb_curl PUBLIC ${CMAKE_DL_LIBS})
 
 add_test(NAME curl_loads_late COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/loads_late.sh" $<TARGET_FILE:lynxdb>)

@@ -5,7 +5,6 @@ lynxdb_module(doors
   TESTS   ../ingest/testing/memory_sink.cc
   DEPS    base event shape ingest
   LIBS    simdjson::simdjson)
-set_target_properties(lynxdb_doors doors_test PROPERTIES UNITY_BUILD_MODE GROUP)
 
 # lynxdb_door(NAME SOURCES ... TESTS ... [LIBS ...]), in the folder of a door.
 function(lynxdb_door name)
@@ -13,8 +12,6 @@ function(lynxdb_door name)
   target_sources(lynxdb_doors PRIVATE ${arg_SOURCES})
   target_sources(doors_test PRIVATE ${arg_TESTS})
   target_link_libraries(lynxdb_doors PUBLIC ${arg_LIBS})
-  set_source_files_properties(${arg_SOURCES} ${arg_TESTS} TARGET_DIRECTORY lynxdb_doors
-    PROPERTIES UNITY_GROUP ${name})
 endfunction()
 
 add_subdirectory(loki)
@@ -25,3 +22,7 @@ add_subdirectory(fluent)
 add_subdirectory(datadog)
 add_subdirectory(hec)
 add_subdirectory(journal)
+
+lynxdb_compile_apart(gelf/messages.cc loki/stream_writer.cc)
+lynxdb_compile_apart(gelf/gelf_test.cc loki/push_test.cc)
+lynxdb_compile_apart(syslog/syslog_test.cc)

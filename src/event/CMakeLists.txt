@@ -1,4 +1,5 @@
 lynxdb_module(event
+  COMPILE hot
   SOURCES parse/array_lines.cc parse/json_layout.cc parse/json_routes.cc parse/layout_path.cc
           parse/batch_assembler.cc parse/clf.cc parse/document_row.cc parse/event_parser.cc
           parse/json_document.cc parse/json_reader.cc parse/key_value.cc
@@ -24,5 +25,8 @@ lynxdb_module(event
   DEPS    base
   LIBS    simdjson::simdjson absl::time)
 
-lynxdb_compile_alone(column_codec.cc column_test.cc parse/json_document.cc parse/key_value.cc
-  time/time_expression.cc time/time_scan.cc time/timestamp.cc time/timestamp_formats.cc)
+lynxdb_compile_apart(column_codec.cc parse/json_layout.cc parse/json_repair.cc parse/syslog.cc
+  time/clock_lines.cc time/time_expression.cc value_text.cc)
+lynxdb_compile_apart(value_codec.cc)
+lynxdb_compile_apart(column_test.cc event_batch_test.cc time/date_order_test.cc)
+lynxdb_compile_apart(time/clock_lines_test.cc)

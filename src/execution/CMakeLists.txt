@@ -1,6 +1,7 @@
 # What every part of a running query shares: limits, cancellation, spill files; and the shapes of what
 # runs: sources, transforms, operators.
 lynxdb_module(execution
+  COMPILE hot
   SOURCES budget_error.cc cpu_turns.cc execution.cc expression_memory.cc spill.cc
   TESTS   cpu_turns_test.cc spill_test.cc
   DEPS    base io event

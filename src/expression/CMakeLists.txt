@@ -1,6 +1,7 @@
 # Expressions, compiled from their syntax to nodes/ and functions/ that work column by column.
 # patterns/: regular expressions and LIKE; buckets/: of time and of numbers.
 lynxdb_module(expression
+  COMPILE hot
   SOURCES compile.cc
           buckets/number_bucket.cc buckets/time_bucket.cc
           functions/call.cc functions/conditional.cc functions/conversion.cc functions/function.cc
@@ -21,6 +22,8 @@ lynxdb_module(expression
 target_compile_definitions(expression_test PRIVATE
   LYNXDB_FUNCTIONS_GUIDE="${CMAKE_SOURCE_DIR}/docs/guide/functions.md")
 
-lynxdb_compile_alone(compile.cc functions/conversion.cc functions/functions_test.cc functions/json.cc functions/math.cc
-  functions/multivalue.cc functions/network.cc functions/regex.cc functions/text.cc functions/time.cc
-  nodes/field_test.cc patterns/regex.cc patterns/regex_literal.cc)
+lynxdb_compile_apart(compile.cc functions/math.cc nodes/arithmetic.cc patterns/regex.cc)
+lynxdb_compile_apart(patterns/like_pattern.cc)
+lynxdb_compile_apart(patterns/regex_literal.cc)
+lynxdb_compile_apart(expression_test.cc)
+lynxdb_compile_apart(nodes/field_test.cc)

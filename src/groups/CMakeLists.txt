@@ -1,6 +1,7 @@
 # Rows put into groups and computed per group, within memory or on disk. keys/: what rows are grouped by,
 # numbered; aggregates/: what is computed of them, one file each. Neither includes what is above it.
 lynxdb_module(groups
+  COMPILE hot
   SOURCES aggregation.cc aggregation_gather.cc aggregation_groups.cc aggregation_partitions.cc aggregation_rows.cc
           compile_spec.cc first_groups.cc group_rows.cc shared_groups.cc
           aggregates/aggregate.cc aggregates/chronological.cc aggregates/count.cc aggregates/distinct.cc
@@ -14,4 +15,4 @@ lynxdb_module(groups
   TESTS   aggregates/exact_sum_test.cc aggregates/sketches_test.cc keys/group_table_test.cc keys/key_encoder_test.cc
   DEPS    base event spl2 execution expression)
 
-lynxdb_compile_alone(aggregates/value_counts.cc aggregates/variance.cc keys/group_table_test.cc)
+lynxdb_compile_apart(aggregates/range.cc)

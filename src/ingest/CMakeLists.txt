@@ -7,3 +7,5 @@ lynxdb_module(ingest
   TESTS   testing/memory_sink.cc documents_test.cc lines_test.cc records_test.cc elasticsearch/bulk_test.cc
   DEPS    base event shape
   LIBS    simdjson::simdjson)
+
+lynxdb_compile_apart(elasticsearch/bulk_answer.cc)

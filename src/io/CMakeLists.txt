@@ -1,4 +1,5 @@
 lynxdb_module(io
+  COMPILE hot
   SOURCES block_files.cc fault_file.cc file.cc local_object_store.cc object_store.cc object_walk.cc range_cache.cc range_cache_flights.cc
           directory_lock.cc disk_space.cc mapped_region.cc memory_file.cc record_log_reader.cc record_log_writer.cc
           resident_spans.cc whole_file.cc
@@ -7,4 +8,6 @@ lynxdb_module(io
           whole_file_test.cc
   DEPS    base)
 
-lynxdb_compile_alone(file.cc local_object_store_test.cc record_log_test.cc)
+lynxdb_compile_apart(file.cc)
+lynxdb_compile_apart(memory_file.cc)
+lynxdb_compile_apart(fault_file_test.cc file_test.cc)

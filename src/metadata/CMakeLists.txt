@@ -4,4 +4,5 @@ lynxdb_module(metadata
   TESTS   api_key_test.cc cluster_state_test.cc feature_level_test.cc local_metadata_test.cc mirrored_metadata_test.cc persistent_map_test.cc saved_search_test.cc state_machine_test.cc
   DEPS    base io)
 
-lynxdb_compile_alone(api_key_test.cc mirrored_metadata_test.cc segment_codec.cc state.cc)
+lynxdb_compile_apart(state.cc)
+lynxdb_compile_apart(local_metadata_test.cc)

@@ -54,6 +54,6 @@ lynxdb_test(query_stage_test
           stages/row_aggregates_test.cc stages/stages_test.cc
   LIBS    lynxdb_query)
 
-lynxdb_compile_alone(operators/dedup.cc operators/join.cc operators/streamstats.cc operators/streamstats_on_disk.cc
-  operators/transaction.cc operators/xyseries.cc operators/xyseries_on_disk.cc
-  stages/row_aggregates_test.cc stages/timechart_span.cc)
+lynxdb_compile_apart(operators/eventstats.cc operators/xyseries.cc operators/xyseries_on_disk.cc
+  run/shard_text.cc stages/timechart_series.cc stages/timechart_span.cc)
+lynxdb_compile_apart(operators/commands_guide_test.cc operators/dedup_test.cc)

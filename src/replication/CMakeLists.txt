@@ -1,4 +1,5 @@
 lynxdb_module(replication
+  COMPILE simulated
   SOURCES epoch_history.cc following.cc leadership.cc leading.cc lease.cc partition_replica.cc
           proposal_queue.cc replication.cc
   TESTS   epoch_history_test.cc proposal_queue_test.cc replication_test.cc
@@ -9,11 +10,6 @@ add_library(lynxdb_replication_simulation STATIC
   simulation/checker.cc simulation/clients.cc simulation/faults.cc simulation/flushing.cc
   simulation/metadata_model.cc simulation/model_log.cc simulation/profile.cc simulation/world.cc)
 target_link_libraries(lynxdb_replication_simulation PUBLIC lynxdb_replication)
-target_precompile_headers(lynxdb_replication_simulation PRIVATE "${CMAKE_SOURCE_DIR}/cmake/pch.h")
+lynxdb_compile_as(lynxdb_replication_simulation simulated)
 lynxdb_test(replication_simulation_test SOURCES simulation/simulation_test.cc
   LIBS lynxdb_replication_simulation)
-
-# The simulator takes as many steps as there is time for: fast in every preset.
-foreach(target lynxdb_replication lynxdb_replication_simulation)
-  target_compile_options(${target} PRIVATE $<$<CONFIG:Debug>:-O2>)
-endforeach()

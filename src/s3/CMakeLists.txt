@@ -9,9 +9,9 @@ lynxdb_module(s3
   DEPS    base io curl
   LIBS    OpenSSL::Crypto pugixml::pugixml simdjson::simdjson)
 
-lynxdb_compile_alone(sigv4_test.cc)
-
 # The same where OpenSSL allows no MD5.
 add_test(NAME s3_fips COMMAND s3_test)
 set_tests_properties(s3_fips PROPERTIES TIMEOUT 300
   ENVIRONMENT "OPENSSL_CONF=${CMAKE_CURRENT_SOURCE_DIR}/testing/fips.cnf")
+
+lynxdb_compile_apart(backoff.cc bulk_delete.cc sigv4.cc)

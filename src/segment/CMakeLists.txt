@@ -1,4 +1,5 @@
 lynxdb_module(segment
+  COMPILE hot
   SOURCES byte_source.cc footer.cc footer_decode.cc range_reader.cc segment_reader.cc segment_writer.cc sparse_events.cc
           row_group_encoder.cc text_index_builder.cc text_index_lookup.cc value_index.cc
           chunk_codec.cc chunk_stats.cc row_group_codec.cc
@@ -16,5 +17,6 @@ lynxdb_module(segment
   DEPS    base io event
   LIBS    PkgConfig::LZ4 PkgConfig::ZSTD)
 
-lynxdb_compile_alone(row_group_encoder.cc chunk_format_test.cc encoding/integers_test.cc encoding/integers_writer.cc encoding/null_rows.cc
-  encoding/template_renderer.cc encoding/templates_writer.cc row_group_codec_test.cc)
+lynxdb_compile_apart(encoding/distinct_texts.cc encoding/integers_writer.cc encoding/null_rows.cc
+  footer_decode.cc)
+lynxdb_compile_apart(encoding/integers_test.cc row_group_codec_test.cc segment_format_test.cc)

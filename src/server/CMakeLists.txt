@@ -43,6 +43,8 @@ if(LYNXDB_SANITIZE MATCHES thread)
   set_tests_properties(server_doors_test PROPERTIES ENVIRONMENT
     "TSAN_OPTIONS=ignore_noninstrumented_modules=1:suppressions=${CMAKE_SOURCE_DIR}/scripts/tsan.supp")
 endif()
-
-lynxdb_compile_alone(routes/histogram_route.cc routes/status_routes.cc)
 add_subdirectory(sockets)
+
+lynxdb_compile_apart(http/message.cc routes/cluster_admin_routes.cc routes/explain_route.cc
+  routes/histogram_route.cc routes/metrics_route.cc routes/source_routes.cc sockets/stream_port.cc)
+lynxdb_compile_apart(routes/ingest_routes.cc)

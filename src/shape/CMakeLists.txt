@@ -7,3 +7,5 @@ lynxdb_module(shape
           container_pieces_test.cc shape_test.cc table_lines_test.cc w3c_lines_test.cc
   DEPS    base event
   LIBS    pugixml::pugixml simdjson::simdjson)
+
+lynxdb_compile_apart(event_xml.cc)

@@ -11,4 +11,4 @@ lynxdb_module(spl2
           printer_test.cc robustness_test.cc search_parser_test.cc habit_hints_test.cc level_conditions_test.cc
   DEPS    base event)
 
-lynxdb_compile_alone(call_parser.cc field_commands.cc)
+lynxdb_compile_apart(call_parser.cc command_table.cc expression_parser.cc search_printer.cc)

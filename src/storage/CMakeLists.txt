@@ -13,5 +13,7 @@ lynxdb_module(storage
           replicated_cluster_test.cc replicated_log_test.cc row_order_test.cc staging_test.cc store_test.cc wal/wal_test.cc
   DEPS    base io event segment metadata replication)
 
-lynxdb_compile_alone(compaction/compaction_test.cc replicated_cluster_test.cc replicated_log_test.cc
-  store_test.cc)
+lynxdb_compile_apart(disk_guard.cc group_commit.cc manifest/manifest.cc segment_builder.cc wal/log_reader.cc
+  wal/wal_record.cc)
+lynxdb_compile_apart(compaction/compaction_test.cc recent_batches_test.cc wal/wal_test.cc)
+lynxdb_compile_apart(compaction/compaction_plan_test.cc)

@@ -5,8 +5,8 @@ add_library(oracle STATIC aggregates.cc event_generator.cc expression.cc express
 target_include_directories(oracle PUBLIC "${CMAKE_SOURCE_DIR}")
 target_link_libraries(oracle PUBLIC lynxdb_options lynxdb_spl2)
 # Its rows are copied a lot.
-target_compile_options(oracle PRIVATE -O2)
+lynxdb_compile_as(oracle simulated)
 
 lynxdb_test(oracle_test SOURCES oracle_test.cc LIBS oracle test_support)
 
-lynxdb_compile_alone(functions.cc)
+lynxdb_compile_apart(aggregates.cc timechart.cc)

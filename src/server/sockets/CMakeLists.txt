@@ -3,5 +3,4 @@ set(sources batch_queue.cc bind.cc channel.cc connection.cc datagram_port.cc flu
             gelf_protocol.cc port.cc port_report.cc socket_doors.cc stream_port.cc syslog_protocol.cc)
 target_sources(lynxdb_server PRIVATE ${sources} event_loop.cc)
 target_sources(server_doors_test PRIVATE ports_test.cc socket_doors_test.cc)
-set_source_files_properties(event_loop.cc TARGET_DIRECTORY lynxdb_server
-  PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+lynxdb_compile_apart(event_loop.cc)
