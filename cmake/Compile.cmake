@@ -1,10 +1,10 @@
-# lynxdb_compile_as(TARGET KIND): how far a target is optimised in Debug builds, whether it reports
+# lynxdb_compile_as(TARGET KIND): how far a target is optimised, whether it reports
 # coverage to libFuzzer, and its precompiled header, which all targets with the same options share.
 #
-#   plain      Unoptimised. Optimising instrumented code takes longer than most of its tests do.
+#   plain      As the preset says. Sanitizer presets do not optimise: that takes longer than most tests.
 #   hot        Inner loops, too slow for their tests under a sanitizer unless optimised.
 #   simulated  Runs millions of random steps in tests, and so is optimised in every build.
-#   test       Unoptimised, with GoogleTest, and of no interest to a fuzzer.
+#   test       Never optimised, with GoogleTest, and of no interest to a fuzzer.
 function(lynxdb_compile_as target kind)
   if(NOT kind MATCHES "^(plain|hot|simulated|test)$")
     message(FATAL_ERROR "lynxdb_compile_as(${target}): '${kind}' is not plain, hot, simulated or test")
@@ -15,6 +15,7 @@ function(lynxdb_compile_as target kind)
   if(kind STREQUAL test)
     set(header test_pch)
     list(APPEND libraries GTest::gmock)
+    list(APPEND options -O0)
   elseif(LYNXDB_FUZZ)
     list(APPEND options -fsanitize=fuzzer-no-link)
   endif()

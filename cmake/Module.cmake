@@ -1,13 +1,15 @@
-# lynxdb_module(NAME SOURCES ... [TESTS ...] [DEPS modules...] [LIBS targets...] [COMPILE kind])
+# lynxdb_module(NAME SOURCES ... [TESTS ...] [DEPS modules...] [LIBS targets...] [COMPILE kind]
+#               [ONE_THREAD])
 #
 # Declares the module in this folder: library lynxdb_NAME (alias lynxdb::NAME) and, with TESTS, the
 # test program NAME_test. DEPS are other modules and must be declared earlier: the order of
 # add_subdirectory in src/ is the dependency order, so a cycle cannot be written down. The test
 # `layers` compares every include with DEPS. COMPILE is a kind of Compile.cmake, by default plain.
+# ONE_THREAD is passed on to lynxdb_test.
 set_property(GLOBAL PROPERTY LYNXDB_LAYERS "")
 
 function(lynxdb_module name)
-  cmake_parse_arguments(arg "" "COMPILE" "SOURCES;TESTS;DEPS;LIBS" ${ARGN})
+  cmake_parse_arguments(arg "ONE_THREAD" "COMPILE" "SOURCES;TESTS;DEPS;LIBS" ${ARGN})
   if(arg_UNPARSED_ARGUMENTS)
     message(FATAL_ERROR "lynxdb_module(${name}): what is '${arg_UNPARSED_ARGUMENTS}'?")
   endif()
@@ -28,14 +30,23 @@ function(lynxdb_module name)
   string(REPLACE ";" "," deps "${arg_DEPS}")
   set_property(GLOBAL APPEND PROPERTY LYNXDB_LAYERS "${name}:${deps}")
 
-  if(arg_TESTS)
+  if(arg_TESTS AND arg_ONE_THREAD)
+    lynxdb_test(${name}_test ONE_THREAD SOURCES ${arg_TESTS} LIBS lynxdb_${name})
+  elseif(arg_TESTS)
     lynxdb_test(${name}_test SOURCES ${arg_TESTS} LIBS lynxdb_${name})
   endif()
 endfunction()
 
-# lynxdb_test(NAME SOURCES ... [LIBS ...] [TIMEOUT seconds]): one GoogleTest program, one ctest.
+# What the tests without the label `unit` need. scripts/test runs those with the optimised build, and
+# leaves the others to the sanitizer builds.
+add_custom_target(end_to_end)
+
+# lynxdb_test(NAME [ONE_THREAD] [END_TO_END] SOURCES ... [LIBS ...] [TIMEOUT seconds])
+#
+# One GoogleTest program, one ctest. It has the label `unit` unless it is END_TO_END. With ONE_THREAD
+# it shares nothing between threads, and ThreadSanitizer's build leaves it out.
 function(lynxdb_test name)
-  cmake_parse_arguments(arg "" "TIMEOUT" "SOURCES;LIBS" ${ARGN})
+  cmake_parse_arguments(arg "ONE_THREAD;END_TO_END" "TIMEOUT" "SOURCES;LIBS" ${ARGN})
   add_executable(${name} ${arg_SOURCES})
   target_link_libraries(${name} PRIVATE lynxdb_options ${arg_LIBS} GTest::gtest GTest::gmock GTest::gtest_main)
   lynxdb_compile_as(${name} test)
@@ -49,6 +60,15 @@ function(lynxdb_test name)
   endif()
   add_test(NAME ${name} COMMAND ${name})
   set_tests_properties(${name} PROPERTIES TIMEOUT ${arg_TIMEOUT})
+  if(arg_END_TO_END)
+    add_dependencies(end_to_end ${name})
+  else()
+    set_tests_properties(${name} PROPERTIES LABELS unit)
+  endif()
+  if(arg_ONE_THREAD AND LYNXDB_SANITIZE MATCHES thread)
+    set_target_properties(${name} PROPERTIES EXCLUDE_FROM_ALL ON)
+    set_tests_properties(${name} PROPERTIES DISABLED TRUE)
+  endif()
 endfunction()
 
 # Writes the declared layers for the `layers` test. Called once, after all modules.

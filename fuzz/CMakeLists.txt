@@ -15,7 +15,7 @@ function(lynxdb_fuzz name)
     target_link_libraries(${name}_fuzz PRIVATE fuzz_replay)
     add_test(NAME fuzz_${name}_corpus
       COMMAND ${name}_fuzz "${CMAKE_CURRENT_SOURCE_DIR}/corpus/${name}")
-    set_tests_properties(fuzz_${name}_corpus PROPERTIES TIMEOUT 120)
+    set_tests_properties(fuzz_${name}_corpus PROPERTIES TIMEOUT 120 LABELS unit)
   endif()
 endfunction()
 

@@ -1,11 +1,13 @@
 # What spans modules; see docs/ARCHITECTURE.md.
 
+add_dependencies(end_to_end lynxdb)
+
 add_library(test_support STATIC support/pipe_query.cc)
 target_include_directories(test_support PUBLIC "${CMAKE_SOURCE_DIR}")
 target_link_libraries(test_support PUBLIC lynxdb_options lynxdb_cli)
 lynxdb_compile_as(test_support test)
 
-lynxdb_test(query_script_test
+lynxdb_test(query_script_test END_TO_END
   SOURCES query/script_test.cc query/script.cc query/coverage_test.cc LIBS test_support)
 target_compile_definitions(query_script_test PRIVATE
   LYNXDB_QUERY_SCRIPTS="${CMAKE_CURRENT_SOURCE_DIR}/query")
@@ -13,7 +15,7 @@ target_compile_definitions(query_script_test PRIVATE
 add_executable(lynxdb_clocked_server server/clocked_server.cc)
 target_link_libraries(lynxdb_clocked_server PRIVATE lynxdb_options lynxdb_instance)
 lynxdb_compile_as(lynxdb_clocked_server plain)
-lynxdb_test(stored_script_test
+lynxdb_test(stored_script_test END_TO_END
   SOURCES query/stored_script_test.cc query/stored_query.cc query/script.cc server/server_process.cc
   LIBS    test_support lynxdb_client)
 target_include_directories(stored_script_test PRIVATE "${CMAKE_CURRENT_SOURCE_DIR}")

@@ -1,4 +1,4 @@
-lynxdb_module(raft
+lynxdb_module(raft ONE_THREAD
   COMPILE simulated
   SOURCES configuration.cc election.cc entry_codec.cc log.cc message.cc message_codec.cc progress.cc
           raft.cc reads.cc replication.cc snapshot.cc
@@ -6,9 +6,9 @@ lynxdb_module(raft
   DEPS    base)
 
 # Whole groups in one thread, from one seed (simulation/world.h). Not part of the product.
-add_library(lynxdb_raft_simulation STATIC
+add_library(lynxdb_raft_simulation STATIC EXCLUDE_FROM_ALL
   simulation/checker.cc simulation/faults.cc simulation/network.cc simulation/profile.cc
   simulation/world.cc)
 target_link_libraries(lynxdb_raft_simulation PUBLIC lynxdb_raft)
 lynxdb_compile_as(lynxdb_raft_simulation simulated)
-lynxdb_test(raft_simulation_test SOURCES simulation/simulation_test.cc LIBS lynxdb_raft_simulation)
+lynxdb_test(raft_simulation_test ONE_THREAD SOURCES simulation/simulation_test.cc LIBS lynxdb_raft_simulation)

@@ -11,7 +11,7 @@ lynxdb_module(s3
 
 # The same where OpenSSL allows no MD5.
 add_test(NAME s3_fips COMMAND s3_test)
-set_tests_properties(s3_fips PROPERTIES TIMEOUT 300
+set_tests_properties(s3_fips PROPERTIES TIMEOUT 300 LABELS unit
   ENVIRONMENT "OPENSSL_CONF=${CMAKE_CURRENT_SOURCE_DIR}/testing/fips.cnf")
 
 lynxdb_compile_apart(backoff.cc bulk_delete.cc sigv4.cc)

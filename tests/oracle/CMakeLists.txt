@@ -7,6 +7,6 @@ target_link_libraries(oracle PUBLIC lynxdb_options lynxdb_spl2)
 # Its rows are copied a lot.
 lynxdb_compile_as(oracle simulated)
 
-lynxdb_test(oracle_test SOURCES oracle_test.cc LIBS oracle test_support)
+lynxdb_test(oracle_test END_TO_END SOURCES oracle_test.cc LIBS oracle test_support)
 
 lynxdb_compile_apart(aggregates.cc timechart.cc)

@@ -9,6 +9,6 @@ target_include_directories(object_store_test PRIVATE "${CMAKE_SOURCE_DIR}/tests"
 add_test(NAME s3_service
   COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/radosgw.sh" run $<TARGET_FILE:object_store_test>)
 # The packages may have to be installed first.
-set_tests_properties(s3_service PROPERTIES LABELS s3 SKIP_RETURN_CODE 77 TIMEOUT 900)
+set_tests_properties(s3_service PROPERTIES LABELS "s3;unit" SKIP_RETURN_CODE 77 TIMEOUT 900)
 
 lynxdb_compile_apart(conformance_test.cc)

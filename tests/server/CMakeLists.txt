@@ -1,5 +1,6 @@
 # The server as a process: real signals, real sockets, real files.
-lynxdb_test(server_process_test SOURCES kill_rounds_test.cc exactly_once.cc server_process.cc LIBS lynxdb_client lynxdb_event)
+lynxdb_test(server_process_test END_TO_END
+  SOURCES kill_rounds_test.cc exactly_once.cc server_process.cc LIBS lynxdb_client lynxdb_event)
 target_include_directories(server_process_test PRIVATE "${CMAKE_SOURCE_DIR}/tests")
 target_compile_definitions(server_process_test PRIVATE LYNXDB_BINARY="$<TARGET_FILE:lynxdb>")
 add_dependencies(server_process_test lynxdb)
@@ -32,7 +33,7 @@ target_compile_definitions(object_store_faults_test PRIVATE LYNXDB_BINARY="$<TAR
 add_dependencies(object_store_faults_test lynxdb)
 add_test(NAME server_s3_faults
   COMMAND "${CMAKE_SOURCE_DIR}/tests/s3/radosgw.sh" run $<TARGET_FILE:object_store_faults_test>)
-set_tests_properties(server_s3_faults PROPERTIES LABELS s3 SKIP_RETURN_CODE 77 TIMEOUT 900)
+set_tests_properties(server_s3_faults PROPERTIES LABELS "s3;unit" SKIP_RETURN_CODE 77 TIMEOUT 900)
 add_test(NAME server_s3_faults_long
   COMMAND "${CMAKE_SOURCE_DIR}/tests/s3/radosgw.sh" run $<TARGET_FILE:object_store_faults_test>)
 set_tests_properties(server_s3_faults_long PROPERTIES LABELS "s3;long" SKIP_RETURN_CODE 77
