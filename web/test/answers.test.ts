@@ -98,7 +98,7 @@ suite(
         await me.click("Patterns");
         await becomes(() => rows.count(), 4);
         const timeouts = rows.filter({ hasText: "cabin hold timed out after <duration>" });
-        assert.match(await timeouts.innerText(), new RegExp(`^${ERRORS}\\s+[\\d.]+ %`));
+        await comesToMatch(() => timeouts.innerText(), new RegExp(`^${ERRORS}\\s+[\\d.]+ %`));
         await timeouts.click();
         await me.finds(ERRORS);
         for (const [from, to, state] of [
