@@ -1,15 +1,15 @@
 # lynxdb_module(NAME SOURCES ... [TESTS ...] [DEPS modules...] [LIBS targets...] [COMPILE kind]
-#               [ONE_THREAD])
+#               [NO_TSAN])
 #
 # Declares the module in this folder: library lynxdb_NAME (alias lynxdb::NAME) and, with TESTS, the
 # test program NAME_test. DEPS are other modules and must be declared earlier: the order of
 # add_subdirectory in src/ is the dependency order, so a cycle cannot be written down. The test
 # `layers` compares every include with DEPS. COMPILE is a kind of Compile.cmake, by default plain.
-# ONE_THREAD is passed on to lynxdb_test.
+# NO_TSAN is passed on to lynxdb_test.
 set_property(GLOBAL PROPERTY LYNXDB_LAYERS "")
 
 function(lynxdb_module name)
-  cmake_parse_arguments(arg "ONE_THREAD" "COMPILE" "SOURCES;TESTS;DEPS;LIBS" ${ARGN})
+  cmake_parse_arguments(arg "NO_TSAN" "COMPILE" "SOURCES;TESTS;DEPS;LIBS" ${ARGN})
   if(arg_UNPARSED_ARGUMENTS)
     message(FATAL_ERROR "lynxdb_module(${name}): what is '${arg_UNPARSED_ARGUMENTS}'?")
   endif()
@@ -30,8 +30,8 @@ function(lynxdb_module name)
   string(REPLACE ";" "," deps "${arg_DEPS}")
   set_property(GLOBAL APPEND PROPERTY LYNXDB_LAYERS "${name}:${deps}")
 
-  if(arg_TESTS AND arg_ONE_THREAD)
-    lynxdb_test(${name}_test ONE_THREAD SOURCES ${arg_TESTS} LIBS lynxdb_${name})
+  if(arg_TESTS AND arg_NO_TSAN)
+    lynxdb_test(${name}_test NO_TSAN SOURCES ${arg_TESTS} LIBS lynxdb_${name})
   elseif(arg_TESTS)
     lynxdb_test(${name}_test SOURCES ${arg_TESTS} LIBS lynxdb_${name})
   endif()
@@ -41,12 +41,12 @@ endfunction()
 # leaves the others to the sanitizer builds.
 add_custom_target(end_to_end)
 
-# lynxdb_test(NAME [ONE_THREAD] [END_TO_END] SOURCES ... [LIBS ...] [TIMEOUT seconds])
+# lynxdb_test(NAME [NO_TSAN] [END_TO_END] SOURCES ... [LIBS ...] [TIMEOUT seconds])
 #
-# One GoogleTest program, one ctest. It has the label `unit` unless it is END_TO_END. With ONE_THREAD
-# it shares nothing between threads, and ThreadSanitizer's build leaves it out.
+# One GoogleTest program, one ctest. It has the label `unit` unless it is END_TO_END. NO_TSAN is for
+# tests that are not about threads: ThreadSanitizer's build leaves them out.
 function(lynxdb_test name)
-  cmake_parse_arguments(arg "ONE_THREAD;END_TO_END" "TIMEOUT" "SOURCES;LIBS" ${ARGN})
+  cmake_parse_arguments(arg "NO_TSAN;END_TO_END" "TIMEOUT" "SOURCES;LIBS" ${ARGN})
   add_executable(${name} ${arg_SOURCES})
   target_link_libraries(${name} PRIVATE lynxdb_options ${arg_LIBS} GTest::gtest GTest::gmock GTest::gtest_main)
   lynxdb_compile_as(${name} test)
@@ -65,7 +65,7 @@ function(lynxdb_test name)
   else()
     set_tests_properties(${name} PROPERTIES LABELS unit)
   endif()
-  if(arg_ONE_THREAD AND LYNXDB_SANITIZE MATCHES thread)
+  if(arg_NO_TSAN AND LYNXDB_SANITIZE MATCHES thread)
     set_target_properties(${name} PROPERTIES EXCLUDE_FROM_ALL ON)
     set_tests_properties(${name} PROPERTIES DISABLED TRUE)
   endif()

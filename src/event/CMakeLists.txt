@@ -1,4 +1,4 @@
-lynxdb_module(event ONE_THREAD
+lynxdb_module(event NO_TSAN
   COMPILE hot
   SOURCES parse/array_lines.cc parse/json_layout.cc parse/json_routes.cc parse/layout_path.cc
           parse/batch_assembler.cc parse/clf.cc parse/document_row.cc parse/event_parser.cc

@@ -1,6 +1,6 @@
 # Expressions, compiled from their syntax to nodes/ and functions/ that work column by column.
 # patterns/: regular expressions and LIKE; buckets/: of time and of numbers.
-lynxdb_module(expression ONE_THREAD
+lynxdb_module(expression NO_TSAN
   COMPILE hot
   SOURCES compile.cc
           buckets/number_bucket.cc buckets/time_bucket.cc

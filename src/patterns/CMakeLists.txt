@@ -1,6 +1,6 @@
 # From messages to their patterns (docs/guide/patterns.md). template.h is the first step, for one message:
 # times.*, parts.*, words.*. merge.h is the second, for all templates at once: outlines.cc, one_word.cc.
-lynxdb_module(patterns ONE_THREAD
+lynxdb_module(patterns NO_TSAN
   COMPILE hot
   SOURCES merge.cc message.cc one_word.cc outlines.cc parts.cc template.cc times.cc words.cc
   TESTS   patterns_test.cc

@@ -1,4 +1,4 @@
-lynxdb_module(raft ONE_THREAD
+lynxdb_module(raft NO_TSAN
   COMPILE simulated
   SOURCES configuration.cc election.cc entry_codec.cc log.cc message.cc message_codec.cc progress.cc
           raft.cc reads.cc replication.cc snapshot.cc
@@ -11,4 +11,4 @@ add_library(lynxdb_raft_simulation STATIC EXCLUDE_FROM_ALL
   simulation/world.cc)
 target_link_libraries(lynxdb_raft_simulation PUBLIC lynxdb_raft)
 lynxdb_compile_as(lynxdb_raft_simulation simulated)
-lynxdb_test(raft_simulation_test ONE_THREAD SOURCES simulation/simulation_test.cc LIBS lynxdb_raft_simulation)
+lynxdb_test(raft_simulation_test NO_TSAN SOURCES simulation/simulation_test.cc LIBS lynxdb_raft_simulation)

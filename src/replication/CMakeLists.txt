@@ -1,4 +1,4 @@
-lynxdb_module(replication ONE_THREAD
+lynxdb_module(replication NO_TSAN
   COMPILE simulated
   SOURCES epoch_history.cc following.cc leadership.cc leading.cc lease.cc partition_replica.cc
           proposal_queue.cc replication.cc
@@ -11,5 +11,5 @@ add_library(lynxdb_replication_simulation STATIC EXCLUDE_FROM_ALL
   simulation/metadata_model.cc simulation/model_log.cc simulation/profile.cc simulation/world.cc)
 target_link_libraries(lynxdb_replication_simulation PUBLIC lynxdb_replication)
 lynxdb_compile_as(lynxdb_replication_simulation simulated)
-lynxdb_test(replication_simulation_test ONE_THREAD SOURCES simulation/simulation_test.cc
+lynxdb_test(replication_simulation_test NO_TSAN SOURCES simulation/simulation_test.cc
   LIBS lynxdb_replication_simulation)

@@ -17,6 +17,11 @@ lynxdb_module(segment
   DEPS    base io event
   LIBS    PkgConfig::LZ4 PkgConfig::ZSTD)
 
+if(LYNXDB_SANITIZE MATCHES thread)
+  # Its other tests take minutes and run on one thread.
+  set_tests_properties(segment_test PROPERTIES ENVIRONMENT GTEST_FILTER=*Threads*)
+endif()
+
 lynxdb_compile_apart(encoding/distinct_texts.cc encoding/integers_writer.cc encoding/null_rows.cc
   footer_decode.cc)
 lynxdb_compile_apart(encoding/integers_test.cc row_group_codec_test.cc segment_format_test.cc)

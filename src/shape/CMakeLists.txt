@@ -1,5 +1,5 @@
 # What an input is, told by its beginning, and lines made of what holds none.
-lynxdb_module(shape ONE_THREAD
+lynxdb_module(shape NO_TSAN
   SOURCES binary_files.cc container_pieces.cc converter.cc encoding.cc event_xml.cc flow_log.cc journal_export.cc
           json_documents.cc json_records.cc loki_streams.cc otlp_records.cc record_fields.cc row_writer.cc shape.cc
           table_dialect.cc table_header.cc table_lines.cc table_record.cc time_columns.cc w3c_lines.cc

@@ -10,5 +10,9 @@ add_test(NAME s3_service
   COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/radosgw.sh" run $<TARGET_FILE:object_store_test>)
 # The packages may have to be installed first.
 set_tests_properties(s3_service PROPERTIES LABELS "s3;unit" SKIP_RETURN_CODE 77 TIMEOUT 900)
+if(LYNXDB_SANITIZE MATCHES thread)
+  # The servers of tests/server/ use the same client from many threads.
+  set_tests_properties(s3_service PROPERTIES DISABLED TRUE)
+endif()
 
 lynxdb_compile_apart(conformance_test.cc)
