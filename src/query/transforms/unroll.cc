@@ -38,7 +38,8 @@ event::Value value_of(simdjson::dom::element element) {
   if (element.is_object()) return event::Value::string(simdjson::minify(element));
   if (!element.is_array()) return scalar_value(element);
   std::vector<event::Value> elements;
-  for (const simdjson::dom::element item : element.get_array().value_unsafe()) {
+  const simdjson::dom::array items = element.get_array().value_unsafe();
+  for (const simdjson::dom::element item : items) {
     if (item.is_object() || item.is_array()) return event::Value::string(simdjson::minify(element));
     elements.push_back(scalar_value(item));
   }
