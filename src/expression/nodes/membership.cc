@@ -1,9 +1,12 @@
 // IN and BETWEEN. Long IN lists of constants are looked up by hash; what the hashes cannot answer
 // goes through compare_values.
+#include <algorithm>
+#include <bit>
 #include <cmath>
 #include <string>
 #include <unordered_set>
 #include <utility>
+#include <vector>
 
 #include "expression/nodes/columns.h"
 #include "expression/nodes/nodes.h"
@@ -41,6 +44,7 @@ class NumberSet {
     if (const auto whole = as_int(number)) return ints_.contains(*whole);
     return floats_.contains(number.as_float());
   }
+  const std::unordered_set<std::int64_t>& ints() const { return ints_; }
 
  private:
   static std::optional<std::int64_t> as_int(ValueView number) {
@@ -56,20 +60,68 @@ class NumberSet {
   std::unordered_set<double> floats_;
 };
 
+// One bit for each of some ints. Of all others, at most one in 64 finds its bit set.
+class IntFilter {
+ public:
+  explicit IntFilter(std::size_t count)
+      : words_(std::bit_ceil(std::max<std::size_t>(count, 64))),
+        shift_(static_cast<unsigned>(std::countl_zero(words_.size() * 64 - 1))) {}
+
+  void insert(std::int64_t number) {
+    words_[bit_of(number) / 64] |= std::uint64_t{1} << (bit_of(number) % 64);
+  }
+  bool may_contain(std::int64_t number) const {
+    return (words_[bit_of(number) / 64] >> (bit_of(number) % 64) & 1U) != 0;
+  }
+
+ private:
+  std::uint64_t bit_of(std::int64_t number) const {
+    return static_cast<std::uint64_t>(number) * 0x9e37'79b9'7f4a'7c15U >> shift_;
+  }
+
+  std::vector<std::uint64_t> words_;
+  unsigned shift_;
+};
+
 // A list of constants, split by what they can be equal to.
 class ConstantSet {
  public:
-  explicit ConstantSet(std::span<const Value> items, std::int64_t now_ns) : now_ns_(now_ns) {
+  explicit ConstantSet(std::span<const Value> items, std::int64_t now_ns)
+      : now_ns_(now_ns), int_filter_(items.size()) {
     for (const Value& item : items) add(item);
+    for (const NumberSet* numbers : {&numbers_, &numbers_in_text_})
+      for (const std::int64_t number : numbers->ints()) int_filter_.insert(number);
   }
 
   // true, false, or unknown when no item is equal and one is null.
   std::uint8_t contains(ValueView value) const {
     if (value.is_null()) return kUnknown;
-    return fits(value) ? kTrue : (has_null_ ? kUnknown : kFalse);
+    return fits(value) ? kTrue : miss();
+  }
+
+  // The same for each row.
+  std::vector<std::uint8_t> contains(const event::Column& column) const {
+    if (column.kind() == Kind::kInt && others_.empty()) return contains_ints(column);
+    std::vector<std::uint8_t> result(column.size());
+    for (std::size_t row = 0; row < result.size(); ++row) result[row] = contains(column.view(row));
+    return result;
   }
 
  private:
+  std::uint8_t miss() const { return has_null_ ? kUnknown : kFalse; }
+
+  std::vector<std::uint8_t> contains_ints(const event::Column& column) const {
+    std::vector<std::uint8_t> result(column.size(), miss());
+    const std::span<const std::int64_t> values = column.int_values();
+    for (std::size_t row = 0; row < values.size(); ++row)
+      if (int_filter_.may_contain(values[row])) [[unlikely]]
+        result[row] = contains(column.view(row));
+    if (column.has_nulls())
+      for (std::size_t row = 0; row < values.size(); ++row)
+        result[row] = column.null_bitmap().test(row) ? kUnknown : result[row];
+    return result;
+  }
+
   void add(const Value& item) {
     switch (item.type()) {
       case Type::kNull:
@@ -117,6 +169,7 @@ class ConstantSet {
   }
 
   std::int64_t now_ns_;
+  IntFilter int_filter_;  // Of both sets of numbers.
   bool has_null_ = false;
   std::unordered_set<std::string, TextHash, std::equal_to<>> texts_;
   NumberSet numbers_;
@@ -142,11 +195,10 @@ class InConstants final : public Expression {
     if (column->kind() == Kind::kDictionary)
       return map_dictionary(column,
                             [this](const ColumnPtr& entries) { return membership(entries); });
-    std::vector<std::uint8_t> result(column->size());
-    for (std::size_t row = 0; row < result.size(); ++row) {
-      const std::uint8_t contained = items_.contains(column->view(row));
-      result[row] = negated_ ? static_cast<std::uint8_t>(kTrue - contained) : contained;
-    }
+    std::vector<std::uint8_t> result = items_.contains(*column);
+    if (negated_)
+      for (std::uint8_t& contained : result)
+        contained = static_cast<std::uint8_t>(kTrue - contained);
     return from_ternary(std::move(result));
   }
 
