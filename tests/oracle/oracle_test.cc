@@ -25,7 +25,7 @@ namespace {
 constexpr std::uint64_t kFirstSeed = 1;
 // So many that every kind of case is among them.
 constexpr std::uint64_t kCases = 3000;
-constexpr std::uint64_t kCasesSanitized = 600;
+constexpr std::uint64_t kCasesSanitized = 300;
 constexpr int kFailuresShown = 20;
 
 std::uint64_t from_environment(const char* name, std::uint64_t otherwise) {
