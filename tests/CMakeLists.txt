@@ -30,7 +30,8 @@ set_tests_properties(query_script_s3 PROPERTIES LABELS s3 SKIP_RETURN_CODE 77 TI
 # Sanitizers see the scripts on local segments, and the object store in tests of its own.
 if(LYNXDB_SANITIZE)
   set_tests_properties(query_script_s3 PROPERTIES DISABLED TRUE)
-  set_tests_properties(stored_script_test PROPERTIES ENVIRONMENT GTEST_FILTER=*Segments)
+  set_tests_properties(stored_script_test PROPERTIES ENVIRONMENT GTEST_FILTER=*Segments
+    FAIL_REGULAR_EXPRESSION "Running 0 tests")
 endif()
 add_subdirectory(scripts)
 add_subdirectory(cli)

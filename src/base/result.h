@@ -96,7 +96,7 @@ class [[nodiscard]] Result {
     }
   }
 
-  // Not a std::variant: with hundreds of types T, its helpers were a tenth of all that is compiled.
+  // Not a std::variant: with hundreds of types T, its helpers are slow to compile.
   union {
     T value_;
     Error error_;

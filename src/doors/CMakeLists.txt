@@ -6,8 +6,8 @@ lynxdb_module(doors NO_TSAN
   DEPS    base event shape ingest
   LIBS    simdjson::simdjson)
 
-# lynxdb_door(NAME SOURCES ... TESTS ... [LIBS ...]), in the folder of a door.
-function(lynxdb_door name)
+# lynxdb_door(SOURCES ... TESTS ... [LIBS ...]), in the folder of a door.
+function(lynxdb_door)
   cmake_parse_arguments(arg "" "" "SOURCES;TESTS;LIBS" ${ARGN})
   target_sources(lynxdb_doors PRIVATE ${arg_SOURCES})
   target_sources(doors_test PRIVATE ${arg_TESTS})

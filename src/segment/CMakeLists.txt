@@ -19,7 +19,8 @@ lynxdb_module(segment
 
 if(LYNXDB_SANITIZE MATCHES thread)
   # Its other tests take minutes and run on one thread.
-  set_tests_properties(segment_test PROPERTIES ENVIRONMENT GTEST_FILTER=*Threads*)
+  set_tests_properties(segment_test PROPERTIES ENVIRONMENT GTEST_FILTER=*Threads*
+    FAIL_REGULAR_EXPRESSION "Running 0 tests")
 endif()
 
 lynxdb_compile_apart(encoding/distinct_texts.cc encoding/integers_writer.cc encoding/null_rows.cc

@@ -1,4 +1,4 @@
 # Datadog's intake of logs.
-lynxdb_door(datadog
+lynxdb_door(
   SOURCES levels.cc logs.cc tags.cc
   TESTS   logs_test.cc)

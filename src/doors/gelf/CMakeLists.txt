@@ -1,3 +1,3 @@
-lynxdb_door(gelf
+lynxdb_door(
   SOURCES chunks.cc frames.cc messages.cc
   TESTS   gelf_test.cc)

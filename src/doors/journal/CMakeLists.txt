@@ -1,4 +1,4 @@
 # What systemd-journal-upload sends.
-lynxdb_door(journal
+lynxdb_door(
   SOURCES entries.cc
   TESTS   entries_test.cc)

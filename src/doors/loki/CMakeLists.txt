@@ -1,4 +1,4 @@
-lynxdb_door(loki
+lynxdb_door(
   SOURCES json_push.cc labels.cc protobuf_push.cc push.cc stream_writer.cc
   TESTS   push_test.cc
   LIBS    PkgConfig::SNAPPY protozero)

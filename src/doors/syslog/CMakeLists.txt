@@ -1,3 +1,3 @@
-lynxdb_door(syslog
+lynxdb_door(
   SOURCES frames.cc messages.cc
   TESTS   syslog_test.cc)

@@ -60,7 +60,7 @@ class NumberSet {
   std::unordered_set<double> floats_;
 };
 
-// One bit for each of some ints. Of all others, at most one in 64 finds its bit set.
+// One bit for each of some ints. Of all others, about one in 64 or fewer finds its bit set.
 class IntFilter {
  public:
   explicit IntFilter(std::size_t count)
