@@ -125,6 +125,18 @@ QUESTIONS = [
 ]
 
 
+def ids():
+    """So many that their columns get value indexes."""
+    return [{"_time": START + k, "host": "shop", "request": f"{k * 2654435761 % 2**32:08x}-r",
+             "order": k * 40503 % 65536 * 9973} for k in range(2100)]
+
+
+def questions_about_ids():
+    some = ids()[7::700]
+    return [f'FROM ids | search request="{some[0]["request"]}" | table _time, order',
+            f"FROM ids | where order IN ({', '.join(str(each['order']) for each in some)}) | table request"]
+
+
 class Story:
     """What was sent to a server, and what it said."""
 
@@ -147,12 +159,12 @@ class Story:
         batch_id, body = self.facts.batches[first]
         self.tell(nodes, [request(body, batch_id, Index="facts")])
 
-    def write(self, name, directory, server, **more):
+    def write(self, name, directory, server, questions=(), **more):
         """After `directory` was packed: the archive must not know of the questions."""
         self.facts.check([server], level_of(server))
         with open(os.path.join(DATA, release.NEWEST.name, name + ".json"), "w") as file:
             lines = [json.dumps({"ask": text, "answer": ask(server, text)}, ensure_ascii=False)
-                     for text in QUESTIONS]
+                     for text in [*QUESTIONS, *questions]]
             sent = [json.dumps(each, ensure_ascii=False) for each in self.answered]
             file.write('{"release": %s,\n"questions": [\n%s\n],\n"answered": [\n%s\n]' % (
                 json.dumps(release.NEWEST.name), ",\n".join(lines), ",\n".join(sent)))
@@ -239,6 +251,10 @@ def segments(binary):
         c.await_true("merged segments", lambda: any(
             metric(server, f'lynxdb_segments_by_level{{level="{level}"}}') for level in (1, 2)), PATIENCE)
         server.stop()
+        server.start('flush_idle_timeout: "300ms"', 'compaction_interval: "0"')
+        assert send(server, request(ids(), "ids-1", Index="ids"))[0] == 200
+        await_flushed(server)
+        server.stop()
         server.start('flush_idle_timeout: "300ms"', "compression: zstd", 'compaction_interval: "0"', *small[:2])
         story.tell([server], special_requests()[3:5])
         await_flushed(server)
@@ -257,7 +273,7 @@ def segments(binary):
         assert any(name.startswith("flush-") for name in os.listdir(os.path.join(directory, "data", "staging")))
         pack("segments", directory)
         server.start('flush_idle_timeout: "1h"')
-        story.write("segments", directory, server)
+        story.write("segments", directory, server, questions_about_ids())
 
 
 class FixedCluster(c.Cluster):
