@@ -255,6 +255,7 @@ std::vector<T> take_values(std::span<const T> values, std::span<const std::uint3
 NullBitmap take_nulls(const Column& column, std::span<const std::uint32_t> rows) {
   NullBitmap nulls;
   const bool some = column.null_bitmap().any();
+  if (!some && std::ranges::count(rows, kNoRow) == 0) return nulls;
   for (std::size_t i = 0; i < rows.size(); ++i)
     if (rows[i] == kNoRow || (some && column.null_bitmap().test(rows[i]))) nulls.set(i);
   return nulls;

@@ -107,12 +107,12 @@ Result<> PartialAggregation::Impl::share(SharedGroups& with) {
 }
 
 Result<> PartialAggregation::Impl::add(const event::EventBatch& batch) {
-  GroupRows rows(*spec, batch);
+  const GroupRows rows(*spec, batch);
   std::size_t done = 0;
-  while (done < rows.size && !(shared && shared->wants(*groups, own_rows))) {
-    const std::size_t sample = shared ? shared->limits().sample_rows : 0;
+  while (done < rows.size && !(shared && shared->wants(*groups, own_rows, sample))) {
+    const std::size_t sampled = shared ? shared->limits().sample_rows : 0;
     const std::size_t count =
-        std::min(rows.size - done, own_rows < sample ? sample - own_rows : rows.size);
+        std::min(rows.size - done, own_rows < sampled ? sampled - own_rows : rows.size);
     groups->add(rows, done, done + count);
     done += count;
     own_rows += count;
@@ -121,7 +121,7 @@ Result<> PartialAggregation::Impl::add(const event::EventBatch& batch) {
   // Groups that were left half made must not be read.
   TRY(execution.cancellation.check());
   if (groups->size() > 0) TRY(share(*shared));
-  return shared->add(std::move(rows), done);
+  return shared->add(rows, done);
 }
 
 PartialAggregation::PartialAggregation(std::shared_ptr<const AggregationSpec> spec,

@@ -56,6 +56,12 @@ class GroupFiles {
   std::vector<std::unique_ptr<SpillFile>> files_;
 };
 
+// How many values a worker's keys had after how many rows; 0: they were too few so far.
+struct KeySample {
+  std::size_t rows = 0;
+  std::size_t values = 0;
+};
+
 struct PartialAggregation::Impl {
   Impl(std::shared_ptr<const AggregationSpec> aggregation, Execution& running)
       : spec(std::move(aggregation)),
@@ -80,6 +86,7 @@ struct PartialAggregation::Impl {
   std::unique_ptr<GroupFiles> files;     // Null until the first spill.
   std::shared_ptr<SharedGroups> shared;  // May be null.
   std::size_t own_rows = 0;              // Added to `groups`.
+  KeySample sample;
 };
 
 }  // namespace lynxdb::query

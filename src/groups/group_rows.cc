@@ -1,6 +1,7 @@
 #include "groups/group_rows.h"
 
 #include <algorithm>
+#include <iterator>
 
 #include "expression/nodes/field.h"
 #include "groups/keys/group_table.h"
@@ -48,18 +49,20 @@ GroupRows::GroupRows(const AggregationSpec& spec, const event::EventBatch& batch
   batch_rows = std::move(exploded.rows);
 }
 
-void GroupRows::reorder(std::span<const std::uint32_t> order) {
-  const auto move_rows = [&](ColumnPtr& column) {
-    if (column) column = event::take(column, order);
+GroupRows GroupRows::take(std::span<const std::uint32_t> rows) const {
+  const auto of_rows = [&](const ColumnPtr& column) {
+    return column ? event::take(column, rows) : nullptr;
   };
-  std::ranges::for_each(keys, move_rows);
-  std::ranges::for_each(arguments, move_rows);
-  move_rows(time);
-  std::vector<std::uint32_t> rows(order.begin(), order.end());
+  GroupRows taken;
+  taken.size = rows.size();
+  std::ranges::transform(keys, std::back_inserter(taken.keys), of_rows);
+  std::ranges::transform(arguments, std::back_inserter(taken.arguments), of_rows);
+  taken.time = of_rows(time);
+  taken.sequence = sequence;
+  taken.batch_rows.assign(rows.begin(), rows.end());
   if (!batch_rows.empty())
-    for (std::uint32_t& row : rows) row = batch_rows[row];
-  batch_rows = std::move(rows);
-  size = order.size();
+    for (std::uint32_t& row : taken.batch_rows) row = batch_rows[row];
+  return taken;
 }
 
 }  // namespace lynxdb::query

@@ -12,10 +12,11 @@ namespace lynxdb::query {
 
 // An event with lists in its keys has one row for each combination of their elements.
 struct GroupRows {
+  GroupRows() = default;
   GroupRows(const AggregationSpec& spec, const event::EventBatch& batch);
 
-  // Row i becomes what was row order[i].
-  void reorder(std::span<const std::uint32_t> order);
+  // Row i of the result is row rows[i].
+  GroupRows take(std::span<const std::uint32_t> rows) const;
 
   std::size_t size = 0;
   std::vector<event::ColumnPtr> keys;       // Without lists.

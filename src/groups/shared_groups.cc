@@ -14,30 +14,63 @@ constexpr std::size_t kSharingMemoryMin = 64U << 20U;
 constexpr std::size_t kSharedGroupsMin = 16;
 constexpr std::size_t kSharedBlockBytes = 32U << 10U;
 
-using PartitionBorders = std::array<std::uint32_t, kGroupPartitions + 1>;
+// The rows of a batch from `first` on, by partition.
+class PartitionedRows {
+ public:
+  PartitionedRows(const GroupRows& rows, std::size_t first)
+      : rows_(rows), order_(rows.size - first) {
+    std::vector<std::uint64_t> hashes(rows.size);
+    for (const event::ColumnPtr& key : rows.keys) add_key_hashes(*key, hashes);
+    for (std::size_t row = first; row < rows.size; ++row)
+      ++borders_[group_partition(hashes[row]) + 1];
+    std::partial_sum(borders_.begin(), borders_.end(), borders_.begin());
+    auto next = borders_;
+    for (std::size_t row = first; row < rows.size; ++row)
+      order_[next[group_partition(hashes[row])]++] = static_cast<std::uint32_t>(row);
+  }
 
-// Drops the rows before `first`. Partition p then has rows [result[p], result[p + 1]).
-PartitionBorders sort_by_partition(GroupRows& rows, std::size_t first) {
-  std::vector<std::uint64_t> hashes(rows.size);
-  for (const event::ColumnPtr& key : rows.keys) add_key_hashes(*key, hashes);
-  PartitionBorders borders{};
-  for (std::size_t row = first; row < rows.size; ++row) ++borders[group_partition(hashes[row]) + 1];
-  std::partial_sum(borders.begin(), borders.end(), borders.begin());
-  PartitionBorders next = borders;
-  std::vector<std::uint32_t> order(rows.size - first);
-  for (std::size_t row = first; row < rows.size; ++row)
-    order[next[group_partition(hashes[row])]++] = static_cast<std::uint32_t>(row);
-  rows.reorder(order);
-  return borders;
-}
+  bool is_empty(std::size_t p) const { return borders_[p] == borders_[p + 1]; }
 
-// Each partition would keep a note on every entry, for the few rows that it has.
-void flatten_large_dictionaries(std::vector<event::ColumnPtr>& columns) {
-  for (event::ColumnPtr& column : columns)
-    if (column && column->kind() == event::Kind::kDictionary &&
-        column->dictionary()->size() * kGroupPartitions > column->size())
-      column = event::flatten(column);
-}
+  GroupRows of(std::size_t p) {
+    GroupRows part =
+        rows_.take(std::span(order_).subspan(borders_[p], borders_[p + 1] - borders_[p]));
+    for (event::ColumnPtr& column : part.keys) drop_unused_entries(column);
+    for (event::ColumnPtr& column : part.arguments) drop_unused_entries(column);
+    return part;
+  }
+
+ private:
+  // Else each partition would keep a note on every entry, for the few rows that it has.
+  void drop_unused_entries(event::ColumnPtr& column) {
+    if (!column || column->kind() != event::Kind::kDictionary ||
+        column->dictionary()->size() <= column->size())
+      return;
+    if (new_codes_.size() < column->dictionary()->size())
+      new_codes_.resize(column->dictionary()->size(), kNoCode);
+    const std::span<const std::uint32_t> old_codes = column->codes();
+    const event::NullBitmap& nulls = column->null_bitmap();
+    std::vector<std::uint32_t> codes(old_codes.size());
+    std::vector<std::uint32_t> used(old_codes.size() + 1);
+    std::uint32_t size = 0;
+    for (std::size_t row = 0; row < codes.size(); ++row) {
+      if (nulls.test(row)) continue;
+      used[size] = old_codes[row];
+      std::uint32_t& code = new_codes_[old_codes[row]];
+      codes[row] = code = std::min(code, size);
+      size += code == size ? 1 : 0;
+    }
+    used.resize(size);
+    for (const std::uint32_t entry : used) new_codes_[entry] = kNoCode;
+    column = size == 0 ? event::Column::nulls(codes.size())
+                       : event::Column::dictionary(std::move(codes),
+                                                   event::take(column->dictionary(), used), nulls);
+  }
+
+  const GroupRows& rows_;
+  std::vector<std::uint32_t> order_;
+  std::array<std::uint32_t, kGroupPartitions + 1> borders_{};  // Within order_.
+  std::vector<std::uint32_t> new_codes_;                       // All kNoCode between calls.
+};
 
 }  // namespace
 
@@ -50,6 +83,7 @@ std::shared_ptr<SharedGroups> SharedGroups::make(std::shared_ptr<const Aggregati
   if (spec->keys.empty() || execution.memory.limit_bytes() < kSharingMemoryMin) return nullptr;
   const std::size_t resident = resident_group_bytes_max(execution);
   const Limits limits{.sample_rows = 8U << 10U,
+                      .growing_values_min = 24U << 10U,
                       .own_values_max = 256U << 10U,
                       .own_bytes_max = std::max<std::size_t>(24U << 20U, resident / 2 / workers),
                       .resident_bytes_max = resident};
@@ -62,14 +96,18 @@ SharedGroups::SharedGroups(std::shared_ptr<const AggregationSpec> spec, Executio
   for (Part& part : parts_) part.memory = base::MemoryReservation(execution.memory);
 }
 
-bool SharedGroups::wants(const GroupSet& own, std::size_t rows) const {
+bool SharedGroups::wants(const GroupSet& own, std::size_t rows, KeySample& sample) const {
   if (is_used()) return true;
   std::size_t values = 0;
   for (std::size_t k = 0; k < own.table().keys(); ++k)
     values = std::max<std::size_t>(values, own.table().interner(k).size());
   // Fewer than 1 % repeat in the sample if there are 50 times as many values as it has rows.
   const bool hardly_repeats = rows >= limits_.sample_rows && values * 100 > rows * 99;
-  return hardly_repeats || values > limits_.own_values_max ||
+  // Ids of traces or sessions repeat, but only for a moment.
+  if (sample.rows == 0 && values >= limits_.growing_values_min / 4) sample = {rows, values};
+  const bool keeps_growing = values >= limits_.growing_values_min && rows >= 3 * sample.rows &&
+                             values * sample.rows * 100 > sample.values * rows * 95;
+  return hardly_repeats || keeps_growing || values > limits_.own_values_max ||
          (own.size() >= kSharedGroupsMin && own.memory_bytes() > limits_.own_bytes_max);
 }
 
@@ -113,24 +151,23 @@ Result<> SharedGroups::merge(const GroupSet& groups) {
   return {};
 }
 
-Result<> SharedGroups::add(GroupRows rows, std::size_t first) {
+Result<> SharedGroups::add(const GroupRows& rows, std::size_t first) {
   is_used_ = true;
-  const PartitionBorders borders = sort_by_partition(rows, first);
-  flatten_large_dictionaries(rows.keys);
-  flatten_large_dictionaries(rows.arguments);
+  PartitionedRows partitioned(rows, first);
   // Workers begin far from each other, and come back to a partition that another one has.
   const std::size_t start = turns_++ * (kGroupPartitions * 5 / 8 - 1);
   std::array<bool, kGroupPartitions> done{};
   for (const bool waits : {false, false, true}) {
     for (std::size_t step = 0; step < kGroupPartitions; ++step) {
       const std::size_t p = (start + step) % kGroupPartitions;
-      if (done[p] || borders[p] == borders[p + 1]) continue;
+      if (done[p] || partitioned.is_empty(p)) continue;
       Part& part = parts_[p];
       std::unique_lock lock(part.mutex, std::try_to_lock);
       if (!lock && !waits) continue;
       if (!lock) lock.lock();
       if (!part.groups) part.groups = std::make_unique<GroupSet>(spec_);
-      part.groups->add(rows, borders[p], borders[p + 1]);
+      const GroupRows own = partitioned.of(p);
+      part.groups->add(own, 0, own.size);
       TRY(settle(part));
       done[p] = true;
     }

@@ -20,6 +20,8 @@ class SharedGroups {
   struct Limits {
     // A worker shares if a key hardly repeats in this many first rows,
     std::size_t sample_rows = 0;
+    // or brings new values as fast as at first when it has this many,
+    std::size_t growing_values_min = 0;
     // or has more values than this, or if its groups take more memory than that.
     std::size_t own_values_max = 0;
     std::size_t own_bytes_max = 0;
@@ -34,12 +36,12 @@ class SharedGroups {
 
   const Limits& limits() const { return limits_; }
   bool is_used() const { return is_used_.load(std::memory_order_relaxed); }
-  // Whether a worker should hand over the groups that it made of `rows` rows.
-  bool wants(const GroupSet& own, std::size_t rows) const;
+  // Whether a worker should hand over the groups that it made of `rows` rows. `sample` is its own.
+  bool wants(const GroupSet& own, std::size_t rows, KeySample& sample) const;
 
   Result<> merge(const GroupSet& groups);
   // Adds the rows from `first` on.
-  Result<> add(GroupRows rows, std::size_t first);
+  Result<> add(const GroupRows& rows, std::size_t first);
   // Gives everything away, once nobody adds any more.
   Result<std::vector<GroupPartition>> finish();
 

@@ -23,16 +23,14 @@ class Distribution {
  public:
   // False, with nothing done, where memory may grow.
   bool add_in_place(double v) {
-    if (values_.size() >= std::min(values_.capacity(), sketch_ ? kBufferedMax : kGroupValuesMax))
-      return false;
+    if (values_.size() == values_.capacity()) return false;
     values_.push_back(v);
     return true;
   }
 
   void add(double v) {
+    if (!is_exact()) flush();
     values_.push_back(v);
-    if (values_.size() > (sketch_ ? kBufferedMax : kGroupValuesMax)) [[unlikely]]
-      flush();
   }
 
   void merge(const Distribution& other) {
@@ -45,7 +43,7 @@ class Distribution {
   }
 
   Value percentile(double p) const {
-    if (sketch_) flush();
+    if (!is_exact()) flush();
     const std::uint64_t count = sketch_ ? sketch_->count() : values_.size();
     if (count == 0) return {};
     const double rank = static_cast<double>(count - 1) * p / 100;
@@ -53,12 +51,12 @@ class Distribution {
   }
 
   double relative_error() const {
-    if (sketch_) flush();
+    if (!is_exact()) flush();
     return sketch_ ? sketch_->relative_error() : 0;
   }
 
   void encode(std::string& out) const {
-    if (sketch_) flush();
+    if (!is_exact()) flush();
     put_varint(sketch_ ? 0 : values_.size() + 1, out);
     if (sketch_) return sketch_->encode(out);
     for (const double v : values_) put_float(v, out);
@@ -80,7 +78,9 @@ class Distribution {
   }
 
  private:
-  static constexpr std::size_t kBufferedMax = 4095;
+  static constexpr std::size_t kBufferedMax = 4096;
+
+  bool is_exact() const { return !sketch_ && values_.size() <= kGroupValuesMax; }
 
   double exact_at(double rank) const {
     if (values_.size() == 1) return values_[0];
@@ -102,7 +102,7 @@ class Distribution {
     values_.clear();
     if (!first) return;
     values_.shrink_to_fit();
-    values_.reserve(kBufferedMax + 1);
+    values_.reserve(kBufferedMax);
   }
 
   // Where values are kept is no part of the state: looking at it may move them.
@@ -126,14 +126,14 @@ class PercentileStates final : public ScalarStates {
   void update(std::span<const std::uint32_t> groups, const event::Column* argument,
               const RowOrigin& origin) override {
     const StatesAhead ahead(states_, groups);
-    const auto add = [&](std::size_t i, auto v) {
-      ahead.at(i);
-      Distribution& state = states_[groups[i]];
-      if (state.add_in_place(static_cast<double>(v) + 0.0)) return;
-      const std::size_t before = state.heap_bytes();
-      state.add(static_cast<double>(v) + 0.0);
-      heap_bytes_ += state.heap_bytes() - before;
-    };
+    const auto add = [&, states = states_.data(), groups](std::size_t i, auto v)
+                         __attribute__((always_inline)) {
+                           ahead.at(i);
+                           Distribution& state = states[groups[i]];
+                           const double value = static_cast<double>(v) + 0.0;
+                           if (!state.add_in_place(value)) [[unlikely]]
+                             add_and_account(state, value);
+                         };
     visit_numbers(*argument, origin.first, groups.size(), skips_names(), add, add);
   }
 
@@ -176,6 +176,12 @@ class PercentileStates final : public ScalarStates {
   }
 
  private:
+  __attribute__((noinline)) void add_and_account(Distribution& state, double value) {
+    const std::size_t before = state.heap_bytes();
+    state.add(value);
+    heap_bytes_ += state.heap_bytes() - before;
+  }
+
   const double percentile_;
   std::vector<Distribution> states_;
   std::size_t heap_bytes_ = 0;  // Of all states; wraps harmlessly when one shrinks.

@@ -14,6 +14,7 @@ namespace lynxdb::query {
 namespace {
 
 constexpr std::size_t kFirstSlots = 256;
+constexpr std::size_t kValuesAtOnce = 64;
 constexpr std::uint64_t kSign = std::uint64_t{1} << 63U;
 
 // Order-preserving: a < b exactly when ordered_bits(a) < ordered_bits(b) (one zero only).
@@ -60,15 +61,22 @@ unsigned least_shift(std::span<const double> values) {
 
 QuantileSketch::QuantileSketch() : slots_(kFirstSlots) {}
 
-inline std::size_t QuantileSketch::find_slot(const Cell* slots, std::size_t mask,
+// Coarse cells are mostly neighbours, and stay so in the table: none is in another's way, and those
+// that many values fall into share few lines of memory. A cell that finds its slot taken goes on in
+// long steps, since the slots behind that one are taken too.
+inline std::size_t QuantileSketch::find_slot(const Cell* slots, std::size_t mask, unsigned shift,
                                              std::uint64_t key) {
-  std::size_t slot = (key * 0x9e3779b97f4a7c15ULL) >> std::countl_zero(std::uint64_t{mask});
-  while (slots[slot].key != key && slots[slot].count != 0) slot = (slot + 1) & mask;
+  const auto hash = [&] {
+    return (key * 0x9e3779b97f4a7c15ULL) >> std::countl_zero(std::uint64_t{mask});
+  };
+  std::size_t slot = shift >= kFineShift ? key & mask : hash();
+  while (slots[slot].key != key && slots[slot].count != 0) [[unlikely]]
+    slot = (slot + (base::mix64(key) | 1U)) & mask;
   return slot;
 }
 
 QuantileSketch::Cell& QuantileSketch::slot_of(std::uint64_t key) {
-  return slots_[find_slot(slots_.data(), slots_.size() - 1, key)];
+  return slots_[find_slot(slots_.data(), slots_.size() - 1, shift_, key)];
 }
 
 void QuantileSketch::add_cell(double low, double high, std::uint64_t count) {
@@ -92,23 +100,37 @@ void QuantileSketch::add(std::span<const double> values) {
     shift_ = least_shift(values);
     if (shift_ > 0) slots_.resize(2 * kCellsMax);
   }
-  for (std::size_t i = 0; i < values.size();) {
-    // As long as the cells are there, nothing but they changes.
-    Cell* const slots = slots_.data();
+  while (!values.empty()) {
+    const std::span<const double> some = values.first(std::min(values.size(), kValuesAtOnce));
+    std::array<std::uint64_t, kValuesAtOnce> keys;
     const unsigned shift = shift_;
-    const std::size_t mask = slots_.size() - 1;
-    const std::size_t begin = i;
-    for (; i < values.size(); ++i) {
-      const double v = values[i];
-      Cell& cell = slots[find_slot(slots, mask, ordered_bits(v) >> shift)];
-      if (cell.count == 0) break;
-      ++cell.count;
-      cell.min = std::min(cell.min, v);
-      cell.max = std::max(cell.max, v);
+    for (std::size_t i = 0; i < some.size(); ++i) keys[i] = ordered_bits(some[i]) >> shift;
+    for (std::size_t i = 0; shift >= kFineShift && i < some.size(); ++i)
+      __builtin_prefetch(&slots_[keys[i] & (slots_.size() - 1)], 1);
+    std::size_t done = 0;
+    while (done < some.size() && shift_ == shift) {
+      done += add_to_known_cells(some.subspan(done), keys.data() + done);
+      if (done < some.size()) add(some[done++]);
     }
-    count_ += i - begin;
-    if (i < values.size()) add(values[i++]);
+    values = values.subspan(done);
   }
+}
+
+std::size_t QuantileSketch::add_to_known_cells(std::span<const double> values,
+                                               const std::uint64_t* keys) {
+  Cell* const slots = slots_.data();
+  const unsigned shift = shift_;
+  const std::size_t mask = slots_.size() - 1;
+  std::size_t i = 0;
+  for (; i < values.size(); ++i) {
+    Cell& cell = slots[find_slot(slots, mask, shift, keys[i])];
+    if (cell.count == 0) break;
+    ++cell.count;
+    cell.min = std::min(cell.min, values[i]);
+    cell.max = std::max(cell.max, values[i]);
+  }
+  count_ += i;
+  return i;
 }
 
 void QuantileSketch::grow() {

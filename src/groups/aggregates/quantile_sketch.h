@@ -57,7 +57,10 @@ class QuantileSketch {
 
   // `low` and `high` lie in one cell.
   void add_cell(double low, double high, std::uint64_t count);
-  static std::size_t find_slot(const Cell* slots, std::size_t mask, std::uint64_t key);
+  // Stops at the first value whose cell is new; gives how many it has added.
+  std::size_t add_to_known_cells(std::span<const double> values, const std::uint64_t* keys);
+  static std::size_t find_slot(const Cell* slots, std::size_t mask, unsigned shift,
+                               std::uint64_t key);
   Cell& slot_of(std::uint64_t key);
   void grow();
   void coarsen_to(unsigned shift);

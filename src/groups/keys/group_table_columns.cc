@@ -87,6 +87,23 @@ void KeyInterner::intern_new_entries() {
   new_entries_.clear();
 }
 
+// Without a branch: in a large dictionary nobody can tell whether a row's entry is new.
+void KeyInterner::note_new_entries(std::span<const std::uint32_t> entries) {
+  std::uint32_t* const of_entry = dictionary_codes_.data();
+  const std::size_t most = std::min(unnumbered_, entries.size());
+  new_entries_.resize(most);
+  std::uint32_t* const found = new_entries_.data();
+  std::size_t size = 0;
+  for (std::size_t i = 0; i < entries.size() && size < most; ++i) {
+    const std::uint32_t code = of_entry[entries[i]];
+    of_entry[entries[i]] = std::min(code, kPending);
+    found[size] = entries[i];
+    size += code == kNone ? 1 : 0;
+  }
+  new_entries_.resize(size);
+  unnumbered_ -= size;
+}
+
 // The entries that the rows use first, each once, in the order of the rows.
 void KeyInterner::encode_dictionary(const Column& column, std::size_t first, std::size_t count,
                                     std::uint32_t* codes) {
@@ -100,7 +117,8 @@ void KeyInterner::encode_dictionary(const Column& column, std::size_t first, std
   const bool nulls = column.null_bitmap().any();
   const auto is_null = [&](std::size_t i) { return nulls && column.null_bitmap().test(first + i); };
   // Often the first rows have all entries.
-  for (std::size_t i = 0; i < count && (unnumbered_ > 0 || (nulls && null_ == kNone)); ++i) {
+  if (!nulls) note_new_entries(std::span(entries, count));
+  for (std::size_t i = 0; nulls && i < count && (unnumbered_ > 0 || null_ == kNone); ++i) {
     if (is_null(i)) {
       if (null_ != kNone) continue;
       intern_new_entries();

@@ -85,6 +85,7 @@ class KeyInterner {
                       std::size_t count, std::uint32_t* codes, Encode&& encode);
   void encode_timestamps(const event::Column& column, std::size_t first, std::size_t count,
                          std::uint32_t* codes);
+  void note_new_entries(std::span<const std::uint32_t> entries);
   void intern_new_entries();
   void encode_dictionary(const event::Column& column, std::size_t first, std::size_t count,
                          std::uint32_t* codes);

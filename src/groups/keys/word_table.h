@@ -15,6 +15,13 @@ inline constexpr std::uint32_t kNoCode = 0xffffffffU;
 // Keys that are looked for together, at most.
 inline constexpr std::size_t kKeysAtOnce = 128;
 
+// The step of the tables' hashes: both halves of a product of 128 bits, as one.
+inline std::uint64_t folded_product(std::uint64_t a, std::uint64_t b) {
+  __extension__ using Wide = unsigned __int128;
+  const Wide product = static_cast<Wide>(a) * b;
+  return static_cast<std::uint64_t>(product ^ (product >> 64U));
+}
+
 // Not thread-safe.
 class WordTable {
  public:
@@ -24,10 +31,8 @@ class WordTable {
     std::uint32_t hash;
   };
   static Key key(std::uint64_t word, std::uint32_t tag = 0) {
-    __extension__ using Wide = unsigned __int128;
-    const Wide product = static_cast<Wide>(word ^ 0xa0761d6478bd642fULL) *
-                         (0xe7037ed1a0b428dbULL ^ (std::uint64_t{tag} << 16U));
-    const auto folded = static_cast<std::uint64_t>(product ^ (product >> 64U));
+    const std::uint64_t folded = folded_product(
+        word ^ 0xa0761d6478bd642fULL, 0xe7037ed1a0b428dbULL ^ (std::uint64_t{tag} << 16U));
     return {word, tag, static_cast<std::uint32_t>((folded * 0x9e3779b97f4a7c15ULL) >> 32U)};
   }
 

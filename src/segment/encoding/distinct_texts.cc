@@ -164,7 +164,19 @@ DistinctTexts sorted(std::vector<std::string_view> entries, std::vector<std::uin
 
 }  // namespace
 
+// Up to a half, the codes save more than they add. Long ids take many times the bytes of a code,
+// and unlike sentences they have no parts that other columns or a template could stand for.
+std::size_t dictionary_entries_max(std::size_t count, std::string_view one) {
+  constexpr std::size_t kLongIdBytes = 32;
+  const bool is_long_id =
+      one.size() >= kLongIdBytes &&
+      one.find_first_not_of("0123456789abcdefABCDEF-") == std::string_view::npos;
+  return is_long_id ? (3 * count + 1) / 4 : (count + 1) / 2;
+}
+
 std::optional<DistinctTexts> distinct_texts(std::span<const std::string_view> values) {
+  const std::size_t entries_max =
+      values.empty() ? 0 : dictionary_entries_max(values.size(), values[0]);
   Numbering numbering;
   std::vector<std::uint32_t> codes;
   codes.reserve(values.size());
@@ -176,7 +188,7 @@ std::optional<DistinctTexts> distinct_texts(std::span<const std::string_view> va
         row > 0 && value.data() == values[row - 1].data() && value.size() == values[row - 1].size();
     codes.push_back(is_same ? codes.back() : numbering.number(value));
     // No dictionary would be made of them.
-    if (row >= kRowsBeforeJudgement && numbering.entries().size() > (values.size() + 1) / 2)
+    if (row >= kRowsBeforeJudgement && numbering.entries().size() > entries_max)
       return std::nullopt;
     if (codes.size() == kRowsBeforeFirstJudgement &&
         numbering.entries().size() + kRepeatedMin > kRowsBeforeFirstJudgement) {

@@ -99,16 +99,17 @@ inline char* put_address(std::uint64_t number, char* out) {
   return out - 1;
 }
 
+// Two digits a byte, and nothing beyond them. Vectorized by the compiler.
 inline char* put_hex(const char* bytes, std::size_t size, char* out) {
-  static constexpr auto kPairs = [] {
-    constexpr std::string_view kDigits = "0123456789abcdef";
-    std::array<std::array<char, 2>, 256> pairs{};
-    for (std::size_t i = 0; i < pairs.size(); ++i) pairs[i] = {kDigits[i / 16], kDigits[i % 16]};
-    return pairs;
-  }();
-  for (std::size_t i = 0; i < size; ++i, out += 2)
-    std::memcpy(out, kPairs[static_cast<unsigned char>(bytes[i])].data(), 2);
-  return out;
+  const auto digit = [](unsigned char nibble) {
+    return static_cast<char>(nibble + (nibble < 10 ? '0' : 'a' - 10));
+  };
+  for (std::size_t i = 0; i < size; ++i) {
+    const auto byte = static_cast<unsigned char>(bytes[i]);
+    out[2 * i] = digit(byte >> 4U);
+    out[2 * i + 1] = digit(byte & 15U);
+  }
+  return out + 2 * size;
 }
 
 // Writes times; keeps the text of the last one's minute, which the next one mostly shares.

@@ -89,6 +89,16 @@ LYNXDB_INLINE char* put_any_text(std::string_view text, char* out) {
   return out + text.size();
 }
 
+// Copies `bytes` for each of `rows` rows, which lie `from_step` and `to_step` apart.
+template <std::size_t kPiece = 16>
+void copy_strided(const char* from, std::size_t from_step, char* to, std::size_t to_step,
+                  std::size_t bytes, std::size_t rows) {
+  for (; bytes >= kPiece; bytes -= kPiece, from += kPiece, to += kPiece)
+    for (std::size_t row = 0; row < rows; ++row)
+      std::memcpy(to + row * to_step, from + row * from_step, kPiece);
+  if constexpr (kPiece > 1) copy_strided<kPiece / 2>(from, from_step, to, to_step, bytes, rows);
+}
+
 // Templates become steps, in which all is decided that is the same for each row.
 class Rendering {
  public:
@@ -101,6 +111,9 @@ class Rendering {
   }
 
   Result<TextValues> run(std::span<const std::uint32_t> codes) {
+    if (!codes.empty() && is_fixed(programs_[codes[0]]) &&
+        std::ranges::equal(codes.first(codes.size() - 1), codes.subspan(1)))
+      return run_fixed(programs_[codes[0]], codes.size());
     TextValues result{std::vector<std::string_view>(codes.size()), room_.owner()};
     for (std::size_t i = 0; i < codes.size(); ++i) {
       if (i % kRowsPerLook == 0 && base::must_stop()) return stopped_decoding();
@@ -112,7 +125,7 @@ class Rendering {
       const Program program = programs_[codes[i]];
       const std::size_t row = siblings_.row(i);
       char* at = room_.begin(program.bytes);
-      for (const Step& step : std::span(steps_.data() + program.first, program.steps)) {
+      for (const Step& step : steps_of(program)) {
         at = put_value(step, row, program.bytes, put_literal(step.literal, at));
         if (at == nullptr) return corrupt("a value that does not fit its template");
       }
@@ -143,7 +156,8 @@ class Rendering {
     SlotSpec spec;
     std::size_t next = 0;  // Of its own values.
     const std::int64_t* numbers = nullptr;
-    const char* bytes = nullptr;
+    std::string_view bytes;
+    std::unique_ptr<char[]> digits;  // Of all `bytes`, if a step shows them.
     const std::string_view* texts = nullptr;
     const event::Column* column = nullptr;
     std::optional<RowStrings> strings;
@@ -162,10 +176,57 @@ class Rendering {
     std::size_t bytes = 0;  // Room for all that has a bound.
   };
 
+  std::span<const Step> steps_of(const Program& program) const {
+    return {steps_.data() + program.first, program.steps};
+  }
+
+  // Whether all of its texts have their parts at the same places, as ids have.
+  bool is_fixed(const Program& program) const {
+    return program.bytes > 0 && std::ranges::all_of(steps_of(program), [](const Step& step) {
+             return step.action == Action::kNothing || step.action == Action::kHex;
+           });
+  }
+
+  // Part by part instead of row by row, for as many rows as stay in the cache.
+  Result<TextValues> run_fixed(const Program& program, std::size_t rows) {
+    constexpr std::size_t kRowsAtOnce = 256;
+    const std::size_t width = program.bytes;
+    if (rows > bytes_left_ / width) return corrupt("more text than announced");
+    const std::span<const Step> steps = steps_of(program);
+    std::vector<std::size_t> uses;  // Of each step's slot, in one row.
+    for (const Step& step : steps)
+      uses.push_back(std::ranges::count(steps, step.source, &Step::source));
+    const auto text = std::make_shared_for_overwrite<char[]>(rows * width + kRenderSlack);
+    for (std::size_t first = 0; first < rows; first += kRowsAtOnce) {
+      if (base::must_stop()) return stopped_decoding();
+      const std::size_t count = std::min(kRowsAtOnce, rows - first);
+      char* at = text.get() + first * width;
+      for (std::size_t i = 0; i < steps.size(); ++i) {
+        const auto& [literal, source, action] = steps[i];
+        copy_strided(literal.data(), 0, at, width, literal.size(), count);
+        at += literal.size();
+        if (action != Action::kHex) continue;
+        const std::size_t digits = std::size_t{source->spec.size} * 2;
+        const std::size_t value = first * uses[i] + source->next++ % uses[i];
+        copy_strided(&source->digits[value * digits], uses[i] * digits, at, width, digits, count);
+        at += digits;
+      }
+    }
+    TextValues result{std::vector<std::string_view>(rows), text};
+    for (std::size_t row = 0; row < rows; ++row)
+      result.values[row] = {text.get() + row * width, width};
+    return result;
+  }
+
+  static void make_digits(Source& source) {
+    source.digits = std::make_unique_for_overwrite<char[]>(2 * source.bytes.size() + kRenderSlack);
+    slot_text::put_hex(source.bytes.data(), source.bytes.size(), source.digits.get());
+  }
+
   void open(const SlotSpec& spec, const SlotData& data, Source& source) {
     source.spec = spec;
     source.numbers = data.numbers.data();
-    source.bytes = data.bytes.data();
+    source.bytes = data.bytes;
     source.texts = data.texts.values.data();
     source.action = spec.kind == SlotKind::kInteger   ? Action::kInteger
                     : spec.kind == SlotKind::kAddress ? Action::kAddress
@@ -193,6 +254,7 @@ class Rendering {
       if (part.slot == 0) continue;
       step.source = &sources_[part.slot - 1];
       step.action = part.skipped ? Action::kSkip : step.source->action;
+      if (step.action == Action::kHex && !step.source->digits) make_digits(*step.source);
       program.bytes += step.action == Action::kHex ? std::size_t{step.source->spec.size} * 2
                                                    : slot_text::kNumberBytesMax;
     }
@@ -218,9 +280,10 @@ class Rendering {
         return slot_text::put_address(source->numbers[source->next++], at);
       case Action::kOtherNumber:
         return put_number(*source, source->numbers[source->next++], at);
-      case Action::kHex:
-        return slot_text::put_hex(source->bytes + source->next++ * source->spec.size,
-                                  source->spec.size, at);
+      case Action::kHex: {
+        const std::size_t digits = std::size_t{source->spec.size} * 2;
+        return put_literal({&source->digits[source->next++ * digits], digits}, at);
+      }
       case Action::kText:
         return put_text(source->texts[source->next++], bytes, at);
       case Action::kSameString:

@@ -5,6 +5,8 @@
 #include <bit>
 #include <cstring>
 
+#include "segment/encoding/slot_text.h"
+
 namespace lynxdb::segment {
 namespace {
 
@@ -84,18 +86,6 @@ std::uint32_t controls_escaped_with(char first) {
 constexpr std::size_t kHexAtOnce = 512;
 // Stands between them: no digit.
 constexpr char kBetweenHex = '-';
-
-// Two digits a byte, as slots are rendered. Vectorized by the compiler.
-void put_hex_digits(const char* bytes, std::size_t size, char* out) {
-  const auto digit = [](unsigned nibble) {
-    return static_cast<char>(nibble + (nibble < 10 ? '0' : 'a' - 10));
-  };
-  for (std::size_t i = 0; i < size; ++i) {
-    const unsigned byte = static_cast<unsigned char>(bytes[i]);
-    out[2 * i] = digit(byte >> 4U);
-    out[2 * i + 1] = digit(byte & 15U);
-  }
-}
 
 bool begins_with_rest(std::string_view value, std::string_view needle, std::uint64_t begun) {
   for (std::uint64_t left = begun; left != 0; left &= left - 1) {
@@ -186,8 +176,8 @@ TextHits LiteralQuery::hits_of_hex(std::string_view bytes, std::size_t digits,
   for (std::size_t first = 0; first < count; first += kHexAtOnce) {
     const std::size_t values = std::min(kHexAtOnce, count - first);
     for (std::size_t i = 0; i < values; ++i) {
-      put_hex_digits(bytes.data() + (first + i) * (digits / 2), digits / 2,
-                     text.data() + i * (digits + 1));
+      slot_text::put_hex(bytes.data() + (first + i) * (digits / 2), digits / 2,
+                         text.data() + i * (digits + 1));
     }
     const std::string_view all = std::string_view(text).substr(0, values * (digits + 1));
     if (within) {

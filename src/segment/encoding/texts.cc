@@ -46,9 +46,10 @@ std::vector<std::uint32_t> places(Stretch stretch) {
   return result;
 }
 
-// Half as many entries as values: the codes then still save more than they add.
 bool is_repetitive(const DistinctTexts& distinct) {
-  return distinct.entries.size() <= (distinct.codes.size() + 1) / 2;
+  return distinct.codes.empty() ||
+         distinct.entries.size() <=
+             dictionary_entries_max(distinct.codes.size(), distinct.entries[distinct.codes[0]]);
 }
 
 }  // namespace
