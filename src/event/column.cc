@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <bit>
 #include <cmath>
+#include <cstring>
 
 #include "base/check.h"
 
@@ -11,10 +12,34 @@ namespace lynxdb::event {
 // --- NullBitmap
 // ------------------------------------------------------------------------------------
 
-void NullBitmap::set(std::size_t row) {
-  const std::size_t word = row >> 6U;
-  if (word >= words_.size()) words_.resize(std::max(word + 1, words_.size() * 2));
-  words_[word] |= std::uint64_t{1} << (row & 63U);
+void NullBitmap::grow_for(std::size_t row) {
+  words_.resize(std::max((row >> 6U) + 1, words_.size() * 2));
+}
+
+void NullBitmap::set_range(std::size_t begin, std::size_t end) {
+  if (begin >= end) return;
+  set(end - 1);
+  constexpr std::uint64_t kAll = ~std::uint64_t{0};
+  const std::size_t last = (end - 1) / 64;
+  std::uint64_t bits = kAll << (begin % 64);
+  for (std::size_t word = begin / 64; word < last; ++word, bits = kAll) words_[word] |= bits;
+  words_[last] |= bits & kAll >> (63 - (end - 1) % 64);
+}
+
+void NullBitmap::append_bytes(std::size_t rows, std::string& out) const {
+  static_assert(std::endian::native == std::endian::little);
+  const std::size_t size = (rows + 7) / 8;
+  const std::size_t held = std::min(size, words_.size() * 8);
+  if (held > 0) out.append(reinterpret_cast<const char*>(words_.data()), held);
+  out.append(size - held, '\0');
+  if (rows % 8 != 0) out.back() = static_cast<char>(out.back() & ((1 << (rows % 8)) - 1));
+}
+
+NullBitmap NullBitmap::of_bytes(std::string_view bytes) {
+  if (bytes.find_first_not_of('\0') == std::string_view::npos) return {};
+  std::vector<std::uint64_t> words((bytes.size() + 7) / 8);
+  std::memcpy(words.data(), bytes.data(), bytes.size());
+  return NullBitmap(std::move(words));
 }
 
 std::size_t NullBitmap::count() const {
@@ -233,7 +258,7 @@ std::size_t Column::memory_bytes() const {
   std::size_t bytes = sizeof(Column) + bytes_.capacity() + ints_.capacity() * 8 +
                       floats_.capacity() * 8 + strings_.capacity() * sizeof(std::string_view) +
                       codes_.capacity() * 4 + nulls_.words().size() * 8;
-  for (const std::string_view text : strings_) bytes += text.size();
+  nulls_.for_each_present(strings_.size(), [&](std::size_t row) { bytes += strings_[row].size(); });
   for (const Value& value : mixed_) bytes += value_bytes(value);
   if (child_ != nullptr) bytes += child_->memory_bytes();
   return bytes;
@@ -319,8 +344,7 @@ namespace {
 
 // Those of a column that is not mixed, as rows from `begin` on.
 void append_nulls(const Column& column, std::size_t begin, NullBitmap& nulls) {
-  if (column.kind() == Kind::kNull)
-    for (std::size_t row = 0; row < column.size(); ++row) nulls.set(begin + row);
+  if (column.kind() == Kind::kNull) nulls.set_range(begin, begin + column.size());
   const std::span<const std::uint64_t> words = column.null_bitmap().words();
   for (std::size_t i = 0; i < words.size(); ++i) {
     for (std::uint64_t word = words[i]; word != 0; word &= word - 1) {

@@ -4,10 +4,13 @@
 // that does not care reads rows through `view(row)`, which works for every kind.
 #pragma once
 
+#include <algorithm>
+#include <bit>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <span>
+#include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -30,11 +33,34 @@ class NullBitmap {
     return word < words_.size() && ((words_[word] >> (row & 63U)) & 1U) != 0;
   }
   // Grows as needed.
-  void set(std::size_t row);
+  void set(std::size_t row) {
+    if (row >> 6U >= words_.size()) grow_for(row);
+    words_[row >> 6U] |= std::uint64_t{1} << (row & 63U);
+  }
+  void set_range(std::size_t begin, std::size_t end);
   std::size_t count() const;
   std::span<const std::uint64_t> words() const { return words_; }
 
+  // Of `rows` rows as formats have them: row r is bit r % 8 of byte r / 8.
+  void append_bytes(std::size_t rows, std::string& out) const;
+  static NullBitmap of_bytes(std::string_view bytes);
+
+  // Calls f(row) for each row below `rows` that is not null, ascending.
+  template <typename F>
+  void for_each_present(std::size_t rows, F&& f) const {
+    const std::size_t covered = std::min(rows, words_.size() * 64);
+    for (std::size_t begin = 0; begin < covered; begin += 64) {
+      std::uint64_t present = ~words_[begin / 64];
+      if (covered - begin < 64) present &= (std::uint64_t{1} << (covered - begin)) - 1;
+      for (; present != 0; present &= present - 1)
+        f(begin + static_cast<std::size_t>(std::countr_zero(present)));
+    }
+    for (std::size_t row = covered; row < rows; ++row) f(row);
+  }
+
  private:
+  void grow_for(std::size_t row);
+
   std::vector<std::uint64_t> words_;
 };
 
@@ -189,6 +215,7 @@ class ColumnBuilder {
 
  private:
   void become(Kind kind);
+  void fill_with_placeholders();  // Up to rows_.
   void become_mixed();
   Arena& arena();
 

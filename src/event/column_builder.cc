@@ -75,8 +75,14 @@ std::size_t ColumnBuilder::memory_bytes() const {
 // The first non-null value decides the kind; rows before it are null and get placeholders.
 void ColumnBuilder::become(Kind kind) {
   kind_ = kind;
-  for (std::size_t row = 0; row < rows_; ++row) nulls_.set(row);
-  switch (kind) {
+  nulls_.set_range(0, rows_);
+  fill_with_placeholders();
+}
+
+void ColumnBuilder::fill_with_placeholders() {
+  switch (kind_) {
+    case Kind::kNull:
+      break;
     case Kind::kBool:
       bytes_.resize(rows_);
       break;
@@ -136,11 +142,9 @@ void ColumnBuilder::append_null() {
 }
 
 void ColumnBuilder::append_nulls(std::size_t n) {
-  if (kind_ == Kind::kNull) {
-    rows_ += n;
-    return;
-  }
-  for (std::size_t i = 0; i < n; ++i) append_null();
+  if (kind_ != Kind::kNull && kind_ != Kind::kMixed) nulls_.set_range(rows_, rows_ + n);
+  rows_ += n;
+  fill_with_placeholders();
 }
 
 void ColumnBuilder::append_bool(bool v) {

@@ -62,33 +62,22 @@ Result<std::string_view> take_bits(base::ByteReader& in, std::size_t rows) {
   return bits;
 }
 
-NullBitmap bitmap(std::string_view bits) {
-  NullBitmap nulls;
-  for (std::size_t i = 0; i < bits.size(); ++i) {
-    for (unsigned byte = static_cast<unsigned char>(bits[i]); byte != 0; byte &= byte - 1) {
-      nulls.set(i * 8 + static_cast<std::size_t>(std::countr_zero(byte)));
-    }
-  }
-  return nulls;
-}
-
 // --- Integers ------------------------------------------------------------------------------------
 
 // base:u64 packed, each row as its distance from the smallest. Null rows are written as that one,
 // so that what a null row happens to hold never shows.
 void put_integers(const Column& column, std::string& out) {
   const auto values = column.int_values();
-  const bool has_nulls = column.null_bitmap().any();
+  const NullBitmap& nulls = column.null_bitmap();
   std::int64_t least = std::numeric_limits<std::int64_t>::max();
-  for (std::size_t row = 0; row < values.size(); ++row) {
-    if (!has_nulls || !column.is_null(row)) least = std::min(least, values[row]);
-  }
+  nulls.for_each_present(values.size(),
+                         [&](std::size_t row) { least = std::min(least, values[row]); });
   const auto base = static_cast<std::uint64_t>(least);
   base::put_fixed(base, out);
-  const auto distance = [&column, values, has_nulls, base](std::size_t row) {
-    return has_nulls && column.is_null(row) ? 0 : static_cast<std::uint64_t>(values[row]) - base;
-  };
-  put_packed(values.size(), distance, out);
+  put_packed_present(
+      values.size(), nulls,
+      [values, base](std::size_t row) { return static_cast<std::uint64_t>(values[row]) - base; },
+      out);
 }
 
 Result<std::vector<std::int64_t>> take_integers(base::ByteReader& in, std::size_t rows) {
@@ -317,7 +306,7 @@ Result<ColumnPtr> take_column(base::ByteReader& in, std::size_t rows, const Colu
   if (in.failed()) return corrupt("ends early");
   if (has_nulls && !may_have_null_bitmap(layout)) return corrupt("a null bitmap out of place");
   NullBitmap nulls;
-  if (has_nulls) nulls = bitmap(TRY(take_bits(in, rows)));
+  if (has_nulls) nulls = NullBitmap::of_bytes(TRY(take_bits(in, rows)));
   return take_rows(in, layout, rows, owner, std::move(nulls), context);
 }
 
@@ -381,9 +370,7 @@ BatchVersion encode_column(const Column& column, const Column* raw, std::string&
   }
   const bool has_nulls = may_have_null_bitmap(layout) && column.has_nulls();
   base::put_fixed(static_cast<std::uint8_t>(layout | (has_nulls ? kHasNullsFlag : 0)), out);
-  if (has_nulls) {
-    put_bits(column.size(), [&](std::size_t row) { return column.is_null(row); }, out);
-  }
+  if (has_nulls) column.null_bitmap().append_bytes(column.size(), out);
   if (layout != kRawRanges) return put_rows(column, layout, out);
   put_raw_ranges(column, ranges, out);
   return BatchVersion::kRawRanges;

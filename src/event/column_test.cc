@@ -27,6 +27,35 @@ std::vector<Value> values_of(const ColumnPtr& column) {
 
 const Value kNull;
 
+TEST(NullBitmap, AgreesWithItsRowsOneByOneAtEveryBorderOfAWord) {
+  for (const std::size_t begin : {0U, 1U, 63U, 64U, 130U}) {
+    for (const std::size_t end : {0U, 1U, 64U, 65U, 128U, 200U}) {
+      NullBitmap nulls;
+      nulls.set_range(begin, end);
+      EXPECT_EQ(nulls.any(), begin < end);
+      for (const std::size_t rows : {0U, 3U, 64U, 131U, 700U}) {
+        std::vector<std::size_t> expected;
+        std::string expected_bytes((rows + 7) / 8, '\0');
+        for (std::size_t row = 0; row < rows; ++row) {
+          if (row < begin || row >= end)
+            expected.push_back(row);
+          else
+            expected_bytes[row / 8] = static_cast<char>(expected_bytes[row / 8] | 1 << (row % 8));
+        }
+        std::string bytes;
+        nulls.append_bytes(rows, bytes);
+        EXPECT_EQ(bytes, expected_bytes);
+        for (const NullBitmap& bitmap : {nulls, NullBitmap::of_bytes(bytes)}) {
+          std::vector<std::size_t> present;
+          bitmap.for_each_present(rows, [&](std::size_t row) { present.push_back(row); });
+          EXPECT_EQ(present, expected);
+        }
+        EXPECT_EQ(NullBitmap::of_bytes(bytes).any(), expected.size() < rows);
+      }
+    }
+  }
+}
+
 TEST(ColumnBuilder, KeepsOneTypeTypedAndLeadingNullsNull) {
   const std::vector<Value> values = {kNull, Value::integer(1), kNull, Value::integer(2)};
   const ColumnPtr column = column_of(values);

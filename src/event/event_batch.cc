@@ -33,7 +33,9 @@ const Column* raw_strings(const EventBatch& batch) {
 
 std::size_t text_bytes(const Column& column) {
   std::size_t bytes = 0;
-  for (const std::string_view text : column.string_values()) bytes += text.size();
+  const std::span<const std::string_view> texts = column.string_values();
+  column.null_bitmap().for_each_present(texts.size(),
+                                        [&](std::size_t row) { bytes += texts[row].size(); });
   if (column.kind() == Kind::kDictionary) bytes += text_bytes(*column.dictionary());
   if (column.kind() == Kind::kList) bytes += text_bytes(*column.elements());
   return bytes;

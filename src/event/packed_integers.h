@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "base/bytes.h"
+#include "event/column.h"
 
 namespace lynxdb::event {
 
@@ -22,28 +23,31 @@ inline std::uint8_t packed_width(std::uint64_t bits) {
   return bits <= 0xff ? 1 : bits <= 0xffff ? 2 : bits <= 0xffffffff ? 4 : 8;
 }
 
-template <typename Stored, typename ValueAt>
-void pack_as(std::size_t count, ValueAt value_at, char* to) {
-  for (std::size_t i = 0; i < count; ++i) {
-    const auto value = static_cast<Stored>(value_at(i));
-    std::memcpy(to + i * sizeof value, &value, sizeof value);
-  }
-}
-
-// `value_at(i)` gives the i-th value, twice.
+// `value_at(i)` gives the i-th value, twice. Those that `nulls` names are 0, and not asked for.
 template <typename ValueAt>
-void put_packed(std::size_t count, ValueAt value_at, std::string& out) {
+void put_packed_present(std::size_t count, const NullBitmap& nulls, ValueAt value_at,
+                        std::string& out) {
   std::uint64_t bits = 0;
-  for (std::size_t i = 0; i < count; ++i) bits |= value_at(i);
+  nulls.for_each_present(count, [&](std::size_t i) { bits |= value_at(i); });
   const std::uint8_t width = packed_width(bits);
   base::put_fixed(width, out);
   const std::size_t begin = out.size();
   out.resize(begin + count * width);
-  char* const to = out.data() + begin;
-  if (width == 1) return pack_as<std::uint8_t>(count, value_at, to);
-  if (width == 2) return pack_as<std::uint16_t>(count, value_at, to);
-  if (width == 4) return pack_as<std::uint32_t>(count, value_at, to);
-  pack_as<std::uint64_t>(count, value_at, to);
+  const auto pack_as = [&, to = out.data() + begin]<typename Stored>(Stored) {
+    nulls.for_each_present(count, [to, value_at](std::size_t i) {
+      const auto value = static_cast<Stored>(value_at(i));
+      std::memcpy(to + i * sizeof value, &value, sizeof value);
+    });
+  };
+  if (width == 1) return pack_as(std::uint8_t{});
+  if (width == 2) return pack_as(std::uint16_t{});
+  if (width == 4) return pack_as(std::uint32_t{});
+  pack_as(std::uint64_t{});
+}
+
+template <typename ValueAt>
+void put_packed(std::size_t count, ValueAt value_at, std::string& out) {
+  put_packed_present(count, NullBitmap(), value_at, out);
 }
 
 template <typename Stored, typename T>

@@ -33,14 +33,14 @@ RawRanges find_raw_ranges(const Column& column, const Column& raw) {
   std::size_t bytes_inside = 0;
   const auto texts = column.string_values();
   const auto raws = raw.string_values();
-  const bool has_nulls = column.null_bitmap().any() || raw.null_bitmap().any();
-  for (std::size_t row = 0; row < texts.size(); ++row) {
-    if (has_nulls && (column.is_null(row) || raw.is_null(row))) continue;
+  const bool lacks_raw = raw.null_bitmap().any();
+  column.null_bitmap().for_each_present(texts.size(), [&](std::size_t row) {
+    if (lacks_raw && raw.is_null(row)) return;
     const std::uint64_t begin = begin_in(raws[row], texts[row]);
     ranges.begins[row] = begin;
     most |= begin;
     if (begin != 0) bytes_inside += texts[row].size();
-  }
+  });
   ranges.worthwhile = bytes_inside > texts.size() * packed_width(most);
   return ranges;
 }
@@ -48,14 +48,13 @@ RawRanges find_raw_ranges(const Column& column, const Column& raw) {
 void put_raw_ranges(const Column& column, const RawRanges& ranges, std::string& out) {
   const auto texts = column.string_values();
   const std::span<const std::uint64_t> begins = ranges.begins;
-  const auto size = [&column, texts, has_nulls = column.null_bitmap().any()](std::size_t row) {
-    return has_nulls && column.is_null(row) ? 0 : texts[row].size();
-  };
-  put_packed(texts.size(), [begins](std::size_t row) { return begins[row]; }, out);
-  put_packed(texts.size(), size, out);
-  for (std::size_t row = 0; row < texts.size(); ++row) {
-    if (begins[row] == 0 && size(row) != 0) out.append(texts[row]);
-  }
+  const NullBitmap& nulls = column.null_bitmap();
+  put_packed_present(texts.size(), nulls, [begins](std::size_t row) { return begins[row]; }, out);
+  put_packed_present(
+      texts.size(), nulls, [texts](std::size_t row) { return texts[row].size(); }, out);
+  nulls.for_each_present(texts.size(), [&](std::size_t row) {
+    if (begins[row] == 0 && !texts[row].empty()) out.append(texts[row]);
+  });
 }
 
 Result<std::vector<std::string_view>> take_raw_ranges(base::ByteReader& in, std::size_t rows,
@@ -84,9 +83,9 @@ std::size_t bytes_inside_raw(const Column& column, const Column& raw) {
   const auto texts = column.string_values();
   const auto raws = raw.string_values();
   std::size_t bytes = 0;
-  for (std::size_t row = 0; row < texts.size(); ++row) {
+  column.null_bitmap().for_each_present(texts.size(), [&](std::size_t row) {
     if (begin_in(raws[row], texts[row]) != 0) bytes += texts[row].size();
-  }
+  });
   return bytes;
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <numeric>
+#include <utility>
 
 #include "groups/keys/value_hash.h"
 
@@ -12,6 +13,12 @@ namespace {
 constexpr std::size_t kSharingMemoryMin = 64U << 20U;
 // Fewer groups would leave the workers waiting for each other.
 constexpr std::size_t kSharedGroupsMin = 16;
+// A key with so many values is shared if it still brings new ones as fast as it did.
+constexpr std::size_t kGrowingValuesMin = 24U << 10U;
+// A cold partition stays in the processor's cache, and leaves the memory to others, which then need
+// not go to disk at all.
+constexpr std::size_t kColdBytesMax = 192U << 10U;
+constexpr std::size_t kColdRowsPerGroup = 3;
 constexpr std::size_t kSharedBlockBytes = 32U << 10U;
 
 // The rows of a batch from `first` on, by partition.
@@ -83,7 +90,6 @@ std::shared_ptr<SharedGroups> SharedGroups::make(std::shared_ptr<const Aggregati
   if (spec->keys.empty() || execution.memory.limit_bytes() < kSharingMemoryMin) return nullptr;
   const std::size_t resident = resident_group_bytes_max(execution);
   const Limits limits{.sample_rows = 8U << 10U,
-                      .growing_values_min = 24U << 10U,
                       .own_values_max = 256U << 10U,
                       .own_bytes_max = std::max<std::size_t>(24U << 20U, resident / 2 / workers),
                       .resident_bytes_max = resident};
@@ -104,8 +110,8 @@ bool SharedGroups::wants(const GroupSet& own, std::size_t rows, KeySample& sampl
   // Fewer than 1 % repeat in the sample if there are 50 times as many values as it has rows.
   const bool hardly_repeats = rows >= limits_.sample_rows && values * 100 > rows * 99;
   // Ids of traces or sessions repeat, but only for a moment.
-  if (sample.rows == 0 && values >= limits_.growing_values_min / 4) sample = {rows, values};
-  const bool keeps_growing = values >= limits_.growing_values_min && rows >= 3 * sample.rows &&
+  if (sample.rows == 0 && values >= kGrowingValuesMin / 4) sample = {rows, values};
+  const bool keeps_growing = values >= kGrowingValuesMin && rows >= 3 * sample.rows &&
                              values * sample.rows * 100 > sample.values * rows * 95;
   return hardly_repeats || keeps_growing || values > limits_.own_values_max ||
          (own.size() >= kSharedGroupsMin && own.memory_bytes() > limits_.own_bytes_max);
@@ -118,11 +124,12 @@ Result<> SharedGroups::settle(Part& part) {
   const std::size_t total = resident_bytes_ + bytes - before;
   // One that was spilled a moment ago would not make room.
   const bool is_surplus = total > limits_.resident_bytes_max && bytes * kGroupPartitions >= total;
-  if (!is_surplus && part.memory.resize(bytes)) {
+  if (!is_surplus && !(part.is_cold && bytes > kColdBytesMax) && part.memory.resize(bytes)) {
     resident_bytes_ += bytes - before;
     return {};
   }
   TRY(append_groups(*part.groups, part.file, execution_));
+  part.is_cold = std::exchange(part.rows, 0) < part.groups->size() * kColdRowsPerGroup;
   part.groups.reset();
   part.memory.clear();
   resident_bytes_ -= before;
@@ -168,6 +175,7 @@ Result<> SharedGroups::add(const GroupRows& rows, std::size_t first) {
       if (!part.groups) part.groups = std::make_unique<GroupSet>(spec_);
       const GroupRows own = partitioned.of(p);
       part.groups->add(own, 0, own.size);
+      part.rows += own.size;
       TRY(settle(part));
       done[p] = true;
     }

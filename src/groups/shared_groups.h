@@ -20,8 +20,6 @@ class SharedGroups {
   struct Limits {
     // A worker shares if a key hardly repeats in this many first rows,
     std::size_t sample_rows = 0;
-    // or brings new values as fast as at first when it has this many,
-    std::size_t growing_values_min = 0;
     // or has more values than this, or if its groups take more memory than that.
     std::size_t own_values_max = 0;
     std::size_t own_bytes_max = 0;
@@ -51,6 +49,9 @@ class SharedGroups {
     std::unique_ptr<GroupSet> groups;
     base::MemoryReservation memory;
     std::unique_ptr<SpillFile> file;  // Null until the first spill.
+    std::size_t rows = 0;             // That went into `groups`.
+    // What it last spilled had hardly repeated, so that more groups in memory would save nothing.
+    bool is_cold = false;
   };
 
   // Accounts for the groups of a locked part, or spills them.

@@ -47,6 +47,18 @@ Value log_line(Random& random, std::size_t row) {
   return Value::string(line);
 }
 
+// One of `kinds`: `shape` with a hexadecimal digit for each x.
+Value id(Random& random, std::size_t kinds, std::string shape) {
+  Random of_id(random() % kinds);
+  for (char& c : shape)
+    if (c == 'x') c = "0123456789abcdef"[of_id() % 16];
+  return Value::string(std::move(shape));
+}
+
+Value uuid(Random& random, std::size_t kinds) {
+  return id(random, kinds, "xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx");
+}
+
 Value any_scalar(Random& random, std::size_t row) {
   switch (random() % 6) {
     case 0:
@@ -123,6 +135,12 @@ const Shape kShapes[] = {
        return Value::string(row % 500 == 0 ? std::string(100'000, 'x') : random_text(r, 3));
      }},
     {"log lines", log_line},
+    {"uuids", [](Random& r, std::size_t) { return uuid(r, SIZE_MAX); }},
+    {"ids between words",
+     [](Random& r, std::size_t) {
+       return id(r, SIZE_MAX,
+                 "parent of the span: " + std::string(38, 'x') + "/" + std::string(16, 'x') + "!");
+     }},
     {"lists of ints",
      [](Random& r, std::size_t) {
        return Value::list(std::vector<Value>(r() % 4, Value::integer(static_cast<int>(r() % 9))));
@@ -332,6 +350,16 @@ TEST(Chunk, TellsItsDistinctStringsWithoutItsRows) {
   EXPECT_EQ(chunk.stats.distinct, 3U);
   const std::string ints = encoded(*make(kShapes[2], 500, 0));
   EXPECT_EQ(*ChunkReader::open(ints, nullptr)->dictionary(), nullptr);
+}
+
+TEST(Chunk, HasADictionaryOfLongIdsThatRepeatLessThanWordsMust) {
+  const auto has_dictionary = [](ValueAt value_at) {
+    const std::string bytes = encoded(*make({"", value_at}, 2000, 0));
+    return *ChunkReader::open(bytes, nullptr)->dictionary() != nullptr;
+  };
+  // 63 % of the values are distinct.
+  EXPECT_TRUE(has_dictionary([](Random& r, std::size_t) { return uuid(r, 2000); }));
+  EXPECT_FALSE(has_dictionary([](Random& r, std::size_t) { return word(r, 2000); }));
 }
 
 // --- Size ----------------------------------------------------------------------------------------

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstring>
+#include <limits>
 #include <string>
 #include <string_view>
 
@@ -24,16 +25,12 @@ struct Bounds {
 // Of the rows that are not null, of which there is at least one.
 template <typename T, typename At>
 Bounds<T> bounds(const Column& column, At at) {
-  std::optional<Bounds<T>> found;
-  const bool some_null = column.has_nulls();
-  for (std::size_t row = 0; row < column.size(); ++row) {
-    if (some_null && column.is_null(row)) continue;
+  Bounds<T> found{std::numeric_limits<T>::max(), std::numeric_limits<T>::lowest()};
+  column.null_bitmap().for_each_present(column.size(), [&](std::size_t row) {
     const T value = at(row);
-    if (!found) found = Bounds<T>{value, value};
-    if (value < found->min) found->min = value;
-    if (found->max < value) found->max = value;
-  }
-  return *found;
+    found = {std::min(found.min, value), std::max(found.max, value)};
+  });
+  return found;
 }
 
 Value lower_bound_of(std::string_view text) {
@@ -68,9 +65,8 @@ bool sorts_before(std::string_view a, std::string_view b) {
 TextBounds text_bounds(const Column& column) {
   const RowStrings strings(column);
   std::optional<TextBounds> found;
-  for (std::size_t row = 0; row < column.size(); ++row) {
+  column.null_bitmap().for_each_present(column.size(), [&](std::size_t row) {
     prefetch_begin(column.string_values(), row, ChunkStats::kBoundBytesMax);
-    if (column.is_null(row)) continue;
     const std::string_view text = strings.at(row).substr(0, ChunkStats::kBoundBytesMax + 1);
     if (!found) found = TextBounds{text, text};
     if (sorts_before(text, found->min)) {
@@ -78,7 +74,7 @@ TextBounds text_bounds(const Column& column) {
     } else if (sorts_before(found->max, text)) {
       found->max = text;
     }
-  }
+  });
   return *found;
 }
 

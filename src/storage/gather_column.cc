@@ -1,7 +1,6 @@
 #include "storage/gather_column.h"
 
 #include <algorithm>
-#include <bit>
 #include <optional>
 #include <string_view>
 #include <utility>
@@ -27,22 +26,35 @@ std::optional<event::Kind> kind_of_all(Sources sources) {
 }
 
 event::NullBitmap gather_nulls(Sources sources, SourceRows rows) {
-  event::NullBitmap nulls;
   const auto is_full = [](const event::ColumnPtr& source) {
     return source != nullptr && source->kind() != event::Kind::kNull &&
            !source->null_bitmap().any();
   };
-  if (std::ranges::all_of(sources, is_full)) return nulls;
+  if (std::ranges::all_of(sources, is_full)) return {};
+  struct Bits {
+    std::span<const std::uint64_t> words;
+    std::uint64_t beyond = 0;  // What stands for the words behind them.
+  };
+  std::vector<Bits> bits;
+  for (const event::ColumnPtr& source : sources) {
+    const bool is_empty = source == nullptr || source->kind() == event::Kind::kNull;
+    bits.push_back(is_empty ? Bits{{}, ~std::uint64_t{0}} : Bits{source->null_bitmap().words()});
+  }
   // 64 at a time, without a branch: which rows are null cannot be foreseen.
+  std::vector<std::uint64_t> words((rows.size() + 63) / 64);
+  std::uint64_t any = 0;
   for (std::size_t begin = 0; begin < rows.size(); begin += 64) {
     std::uint64_t word = 0;
     for (std::size_t i = begin; i < std::min(begin + 64, rows.size()); ++i) {
-      const event::ColumnPtr& source = sources[rows[i].source];
-      word |= std::uint64_t{source == nullptr || source->is_null(rows[i].row)} << (i - begin);
+      const auto [source, row] = rows[i];
+      const Bits& from = bits[source];
+      const std::uint64_t of_row =
+          row / 64 < from.words.size() ? from.words[row / 64] : from.beyond;
+      word |= (of_row >> (row % 64) & 1U) << (i - begin);
     }
-    for (; word != 0; word &= word - 1) nulls.set(begin + std::countr_zero(word));
+    any |= words[begin / 64] = word;
   }
-  return nulls;
+  return any == 0 ? event::NullBitmap() : event::NullBitmap(std::move(words));
 }
 
 // Rows of sources that have no such values get T{}.

@@ -30,7 +30,7 @@ bool is_word_char(char c) {
   }();
   return kWordChars[static_cast<unsigned char>(c)];
 }
-bool is_upper(char c) { return c >= 'A' && c <= 'Z'; }
+bool is_upper(char c) { return static_cast<unsigned char>(c - 'A') < 26; }
 
 bool is_one_of(std::string_view word, const auto& levels) {
   return std::ranges::any_of(levels, [word](std::string_view level) {
@@ -38,9 +38,20 @@ bool is_one_of(std::string_view word, const auto& levels) {
   });
 }
 
+// By the first two letters, which rules out nearly every word of a message. `word` has two or more.
+bool may_be_level(std::string_view word) {
+  static constexpr std::array<std::uint32_t, 32> kSecondLetters = [] {
+    std::array<std::uint32_t, 32> table{};
+    for (const std::string_view level : kLevels) table[level[0] % 32] |= 1U << (level[1] % 32);
+    for (const std::string_view level : kShortLevels) table[level[0] % 32] |= 1U << (level[1] % 32);
+    return table;
+  }();
+  return (kSecondLetters[word[0] & 31] >> (word[1] & 31) & 1U) != 0;
+}
+
 // `word` is in upper case.
 bool is_known_level(std::string_view word) {
-  if (word.size() < 3 || !is_upper(word[1])) return false;
+  if (word.size() < 3 || !is_upper(word[1]) || !may_be_level(word)) return false;
   return is_one_of(word, kLevels) || is_one_of(word, kShortLevels);
 }
 
@@ -58,8 +69,9 @@ bool is_bracketed(std::string_view text, std::size_t begin, std::size_t end) {
   constexpr std::string_view kOpen = "[(<|";
   constexpr std::string_view kClose = "])>|";
   while (end < text.size() && text[end] == ' ') ++end;
-  if (end == text.size() || is_word_char(text[end])) return false;
-  const auto kind = static_cast<std::size_t>(std::ranges::find(kClose, text[end]) - kClose.begin());
+  if (end == text.size()) return false;
+  std::size_t kind = kClose.size();
+  for (std::size_t i = 0; i < kClose.size(); ++i) kind = kClose[i] == text[end] ? i : kind;
   if (kind == kClose.size()) return false;
   while (begin > 0 && text[begin - 1] == ' ') --begin;
   if (text[end] == ']' && begin > 0 && text[begin - 1] == ':') {
@@ -71,6 +83,19 @@ bool is_bracketed(std::string_view text, std::size_t begin, std::size_t end) {
   return text[end] != '|' ||
          std::none_of(text.begin(), text.begin() + static_cast<std::ptrdiff_t>(begin),
                       base::is_alpha);
+}
+
+// A level has two capitals in a row, or a bracket behind it. Vectorized by the compiler.
+bool may_hold_level(std::string_view text) {
+  if (text.size() > 2 * kLevelSearchBytes) return true;
+  unsigned char found = 0;
+  for (std::size_t i = 1; i < text.size(); ++i) {
+    const char c = text[i];
+    const int capitals = int{is_upper(text[i - 1])} & int{is_upper(c)};
+    found |= static_cast<unsigned char>(capitals | int{c == ']'} | int{c == ')'} | int{c == '>'} |
+                                        int{c == '|'});
+  }
+  return found != 0;
 }
 
 std::size_t letters_at(std::string_view text) {
@@ -185,6 +210,7 @@ std::string_view level_of_second_line(std::string_view line) {
 }
 
 std::string_view find_level(std::string_view text) {
+  if (!may_hold_level(text)) return {};
   const std::size_t limit = std::min(text.size(), kLevelSearchBytes);
   std::array<char, kLevelBytesMax> buffer{};
   bool is_first_word = true;  // Numbers aside.
@@ -212,6 +238,7 @@ std::string_view find_level(std::string_view text) {
 }
 
 bool is_level(std::string_view word) {
+  if (word.size() < 3 || !may_be_level(word)) return false;
   std::array<char, kLevelBytesMax> buffer{};
   // In small letters the short ones may be names.
   return is_one_of(upper(word, buffer), kLevels) || is_one_of(word, kShortLevels) ||

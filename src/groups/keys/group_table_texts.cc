@@ -3,7 +3,9 @@
 namespace lynxdb::query {
 
 void TextTable::grow() {
-  std::vector<Slot> old(slots_.size() * 2);
+  // While its memory hardly counts, it is filled anew half as often.
+  constexpr std::size_t kSmallSlots = 16U << 10U;
+  std::vector<Slot> old(slots_.size() * (slots_.size() <= kSmallSlots ? 4 : 2));
   old.swap(slots_);
   mask_ = slots_.size() - 1;
   // To the front first: whether a slot is used is a branch that goes wrong half of the time.

@@ -53,6 +53,23 @@ TEST(Estimates, DistinctCountsStayExactOnDisk) {
   EXPECT_GT(tight.spilled_bytes(), 0U);
 }
 
+TEST(Estimates, PercentilesAreExactUpToTheirLimitHoweverTheWorkIsSplit) {
+  for (const std::int64_t count : {10'000, 10'001}) {
+    std::vector<event::EventBatch> batches;
+    for (std::int64_t first = 0; first < count; first += 1000) {
+      std::vector<std::int64_t> values(
+          static_cast<std::size_t>(std::min<std::int64_t>(1000, count - first)));
+      std::iota(values.begin(), values.end(), first);
+      batches.emplace_back(values.size()).set("x", event::Column::ints(values));
+    }
+    for (const std::size_t parts : {1U, 3U}) {
+      Harness harness({.parts = parts});
+      harness.stage("stats median(x)", batches);
+      EXPECT_EQ(harness.hints().empty(), count == 10'000) << count << " in " << parts;
+    }
+  }
+}
+
 TEST(Estimates, PercentilesSayHowFarOffTheyMayBe) {
   const std::vector<std::string> lines = lines_of_distinct_values();
   const auto said = Contains(

@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 
 #include <algorithm>
+#include <map>
 #include <random>
 
 #include "query/testing/aggregation_harness.h"
@@ -83,6 +84,46 @@ TEST(ManyGroups, GoToDiskBeyondTheirLimitThoughTheQueryHasMemory) {
             roomy.stage("stats list(x) by k, g", lines));
   EXPECT_EQ(roomy.spilled_bytes(), 0U);
   EXPECT_GT(limited.spilled_bytes(), 0U);
+}
+
+// As segments give them: a dictionary for each batch. Every seventh row has no id.
+event::EventBatch batch_of_ids(std::size_t first_id, std::size_t ids, std::size_t rows,
+                               std::map<std::string, int>& counts) {
+  event::ColumnBuilder entries;
+  for (std::size_t i = 0; i < ids; ++i)
+    entries.append_string(fmt::format("trace-{:014}", first_id + i));
+  const event::ColumnPtr dictionary = entries.finish();
+  std::vector<std::uint32_t> codes(rows);
+  event::NullBitmap nulls;
+  for (std::size_t row = 0; row < rows; ++row) {
+    if (row % 7 == 0) {
+      nulls.set(row);
+      continue;
+    }
+    codes[row] = static_cast<std::uint32_t>(row * 31 % ids);
+    ++counts[std::string(dictionary->string_values()[codes[row]])];
+  }
+  event::EventBatch batch(rows);
+  batch.set("id", event::Column::dictionary(std::move(codes), dictionary, std::move(nulls)));
+  return batch;
+}
+
+TEST(ManyGroups, CountIdsThatComeAndGoThoughSomePartitionsStayOnDisk) {
+  std::map<std::string, int> counts;
+  std::vector<event::EventBatch> batches;
+  for (std::size_t i = 0; i < 12; ++i) batches.push_back(batch_of_ids(i * 900, 1000, 2000, counts));
+  std::vector<std::string> expected;
+  for (const auto& [id, count] : counts)
+    expected.push_back(fmt::format(R"({{"id":"{}","n":{},"d":1}})", id, count));
+  constexpr std::size_t kNever = std::size_t{1} << 30U;
+  for (const std::size_t resident_bytes : {kNever, std::size_t{300'000}}) {
+    Harness harness({.parts = 2, .sharing = {{kNever, 1, kNever, resident_bytes}}});
+    std::vector<std::string> rows =
+        harness.stage("stats count(id) AS n, dc(id) AS d by id", batches);
+    std::erase(rows, R"({"id":null,"n":0,"d":0})");
+    EXPECT_EQ(rows, expected);
+    EXPECT_EQ(harness.spilled_bytes() > 0, resident_bytes != kNever);
+  }
 }
 
 TEST(ManyGroups, AreAllThereInAnyOrder) {

@@ -23,10 +23,10 @@ std::vector<std::uint32_t> present_rows(const Column& column) {
     return rows;
   }
   std::size_t count = 0;
-  for (std::size_t row = 0; row < column.size(); ++row) {
+  column.null_bitmap().for_each_present(column.size(), [&](std::size_t row) {
     rows[count] = static_cast<std::uint32_t>(row);
-    count += column.is_null(row) ? 0 : 1;
-  }
+    count += column.kind() == Kind::kMixed && column.is_null(row) ? 0 : 1;
+  });
   rows.resize(count);
   return rows;
 }

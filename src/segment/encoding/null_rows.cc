@@ -14,6 +14,16 @@ constexpr std::uint8_t kNone = 0;
 constexpr std::uint8_t kBits = 1;
 constexpr std::uint8_t kCompressedBits = 2;
 
+// Of every kind of column, also of those that keep no bitmap.
+event::NullBitmap nulls_of(const event::Column& column) {
+  if (column.kind() != event::Kind::kMixed && column.kind() != event::Kind::kNull)
+    return column.null_bitmap();
+  event::NullBitmap nulls;
+  for (std::size_t row = 0; row < column.size(); ++row)
+    if (column.is_null(row)) nulls.set(row);
+  return nulls;
+}
+
 }  // namespace
 
 void put_null_rows(const event::Column& column, Compression compression, std::string& out) {
@@ -21,12 +31,8 @@ void put_null_rows(const event::Column& column, Compression compression, std::st
     out.push_back(static_cast<char>(kNone));
     return;
   }
-  std::string bits((column.size() + 7) / 8, '\0');
-  for (std::size_t row = 0; row < column.size(); ++row) {
-    char& byte = bits[row / 8];
-    byte = static_cast<char>(static_cast<unsigned char>(byte) | (column.is_null(row) ? 1U : 0U)
-                                                                    << (row % 8));
-  }
+  std::string bits;
+  nulls_of(column).append_bytes(column.size(), bits);
   std::string smaller;
   put_compressed(bits, compression, smaller);
   if (smaller.size() < bits.size()) {

@@ -56,11 +56,15 @@ inline char* put_short_integer(std::uint64_t number, char* out) {
   return put_digits(digits, 8 - zeros, out);
 }
 
-inline char* put_integer(std::uint64_t number, char* out) {
-  if (number < kEightDigits) return put_short_integer(number, out);
+inline char* put_long_integer(std::uint64_t number, char* out) {
   const std::uint64_t high = number / kEightDigits;
-  if (high < kEightDigits) return put_padded(number, 8, put_short_integer(high, out));
-  return put_padded(number, 16, put_short_integer(high / kEightDigits, out));
+  if (high >= kEightDigits)
+    return put_padded(number, 16, put_short_integer(high / kEightDigits, out));
+  return put_digits(digits_of(number % kEightDigits), 8, put_short_integer(high, out));
+}
+
+__attribute__((always_inline)) inline char* put_integer(std::uint64_t number, char* out) {
+  return number < kEightDigits ? put_short_integer(number, out) : put_long_integer(number, out);
 }
 
 inline char* put_decimal(std::uint64_t number, std::size_t fraction, char* out) {
