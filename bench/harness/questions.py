@@ -117,6 +117,17 @@ SHAPES = {
          top("top e-mail addresses", "email"),
          Question("revenue by country", "| stats sum(price) by country | sort country",
                   "SELECT country, sum(price) FROM logs GROUP BY country ORDER BY country"),
+         Question("slowest orders", "| stats sum(took_ms) AS ms by order_id | sort -ms, order_id | head 10",
+                  "SELECT order_id, sum(took_ms) ms FROM logs GROUP BY order_id ORDER BY ms DESC, order_id LIMIT 10"),
+         Question("count by price band", "| eval band=floor(price/50) | stats count by band",
+                  "SELECT CAST(floor(price/50) AS INTEGER) band, count(*) FROM logs GROUP BY band ORDER BY band"),
+         Question("count by mail domain", '| eval domain=mvindex(split(email, "@"), 1) | stats count by domain',
+                  "SELECT string_split(email, '@')[2] d, count(*) FROM logs GROUP BY d ORDER BY d"),
+         Question("first and last address", "| stats min(email), max(email) by country",
+                  "SELECT country, min(email), max(email) FROM logs GROUP BY country ORDER BY country"),
+         Question("one event per address", "| dedup email | stats count", "SELECT count(DISTINCT email) FROM logs"),
+         count("long messages", "| where len(message)>70", "char_length(message) > 70"),
+         count("phrase in lower case", '| where lower(message) LIKE "%aisle b%"', "lower(message) LIKE '%aisle b%'"),
          newest("newest 10 of a filter", "level=error service=payment", "level = 'error' AND service = 'payment'",
                 "request_id")]),
     "kubernetes": Shape(
@@ -157,6 +168,9 @@ SHAPES = {
          top("largest traces", "trace_id"),
          distinct("distinct traces", "trace_id"),
          p95("p95 by operation", "duration_us", "name"),
+         Question("services per trace", "| stats dc(service) AS n by trace_id | stats count by n",
+                  "SELECT n, count(*) FROM (SELECT count(DISTINCT service) n FROM logs GROUP BY trace_id)"
+                  " GROUP BY n ORDER BY n"),
          largest("slowest spans", "duration_us"),
          top("top statements", "statement", "kind=client", "kind = 'client'")]),
     "wide": Shape(

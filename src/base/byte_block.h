@@ -118,7 +118,14 @@ LYNXDB_INLINE std::uint32_t short_special_in_json(const char* p) {
                         std::uint16_t);
 }
 
-// The same, and bytes outside ASCII.
+// `bytes_not_ascii` of exactly 16 bytes.
+LYNXDB_INLINE std::uint32_t short_not_ascii(const char* p) {
+  ShortBlock block;
+  std::memcpy(&block, p, sizeof block);
+  return LYNXDB_MASK_OF(block >= 0x80, ShortBlockBits, std::uint16_t);
+}
+
+// Both of these.
 LYNXDB_INLINE std::uint32_t short_special_or_not_ascii(const char* p) {
   ShortBlock block;
   std::memcpy(&block, p, sizeof block);

@@ -85,8 +85,6 @@ Value Value::list(std::vector<Value> v) {
   return value;
 }
 
-double Value::as_float() const { return std::bit_cast<double>(word_); }
-
 bool operator==(const Value& a, const Value& b) {
   if (a.type_ != b.type_) return false;
   switch (a.type_) {
@@ -118,19 +116,6 @@ ValueView::ValueView(const Value& value)
   }
 }
 
-ValueView ValueView::floating(double v, std::uint8_t fraction_digits) {
-  if (!std::isfinite(v)) return {};
-  ValueView view(Type::kFloat, std::bit_cast<std::int64_t>(v));
-  view.fraction_digits_ = fraction_digits;
-  return view;
-}
-
-ValueView ValueView::string(std::string_view v) {
-  ValueView view(Type::kString, static_cast<std::int64_t>(v.size()));
-  view.pointer_ = v.data();
-  return view;
-}
-
 ValueView ValueView::list(const Column& elements, std::uint32_t begin, std::uint32_t size) {
   if (size == 0) return {};
   ValueView view(Type::kList, begin);
@@ -138,8 +123,6 @@ ValueView ValueView::list(const Column& elements, std::uint32_t begin, std::uint
   view.size_ = size;
   return view;
 }
-
-double ValueView::as_float() const { return std::bit_cast<double>(word_); }
 
 ValueView ValueView::list_at(std::size_t i) const {
   LYNXDB_DCHECK(i < size_);

@@ -3,6 +3,8 @@
 // Columns (column.h) hold the data; a Value is for literals, group keys, slow paths and tests.
 #pragma once
 
+#include <bit>
+#include <cmath>
 #include <cstdint>
 #include <iosfwd>
 #include <optional>
@@ -40,7 +42,7 @@ class Value {
   bool is_null() const { return type_ == Type::kNull; }
   bool as_bool() const { return word_ != 0; }
   std::int64_t as_int() const { return word_; }  // kInt, or ns of kTimestamp.
-  double as_float() const;
+  double as_float() const { return std::bit_cast<double>(word_); }
   std::uint8_t fraction_digits() const { return fraction_digits_; }  // Of kFloat.
   const std::string& as_string() const { return string_; }
   const std::vector<Value>& as_list() const { return list_; }
@@ -67,9 +69,19 @@ class ValueView {
       const Value& value);  // NOLINT(google-explicit-constructor): views are passed for values.
   static ValueView boolean(bool v) { return {Type::kBool, v ? 1 : 0}; }
   static ValueView integer(std::int64_t v) { return {Type::kInt, v}; }
-  static ValueView floating(double v, std::uint8_t fraction_digits = 0);  // As Value::floating.
+  // As Value::floating.
+  static ValueView floating(double v, std::uint8_t fraction_digits = 0) {
+    if (!std::isfinite(v)) return {};
+    ValueView view(Type::kFloat, std::bit_cast<std::int64_t>(v));
+    view.fraction_digits_ = fraction_digits;
+    return view;
+  }
   static ValueView timestamp(std::int64_t ns) { return {Type::kTimestamp, ns}; }
-  static ValueView string(std::string_view v);
+  static ValueView string(std::string_view v) {
+    ValueView view(Type::kString, static_cast<std::int64_t>(v.size()));
+    view.pointer_ = v.data();
+    return view;
+  }
   // Rows [begin, begin + size) of `elements`; a null when size is 0.
   static ValueView list(const Column& elements, std::uint32_t begin, std::uint32_t size);
 
@@ -77,7 +89,7 @@ class ValueView {
   bool is_null() const { return type_ == Type::kNull; }
   bool as_bool() const { return word_ != 0; }
   std::int64_t as_int() const { return word_; }
-  double as_float() const;
+  double as_float() const { return std::bit_cast<double>(word_); }
   std::uint8_t fraction_digits() const { return fraction_digits_; }  // Of kFloat.
   std::string_view as_string() const {
     return {static_cast<const char*>(pointer_), static_cast<std::size_t>(word_)};

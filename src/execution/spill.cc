@@ -25,6 +25,10 @@ constexpr std::uint8_t kLz4 = 1;
 // Blocks below gain nothing from compression; above, LZ4 takes no input.
 constexpr std::size_t kCompressedBytesMin = 128;
 constexpr std::size_t kCompressedBytesMax = 1U << 30U;
+// Behind a block that shrank by less than a third, as hashes and random ids do, so many are not
+// compressed: it takes longer than to write what it saves.
+constexpr std::size_t kPlainBlocks = 15;
+constexpr std::size_t kJudgedBytesMin = 4U << 10U;
 // Small blocks share a write or a read. Not counted in the query's memory: a query has few files
 // open (tens), and without this every group of a spilled aggregation would be a system call.
 constexpr std::size_t kBufferBytes = 32U << 10U;
@@ -125,6 +129,7 @@ void SpillSpace::release(std::uint64_t bytes) {
 struct SpillFile::Impl {
   std::unique_ptr<io::File> file;
   bool reading = false;
+  std::size_t plain_blocks = 0;     // That are written before compression is tried again.
   std::string pending;              // Written, not yet in the file.
   std::uint64_t file_bytes = 0;     // In the file.
   std::uint64_t read_offset = 0;    // Of the byte after `window`.
@@ -187,7 +192,12 @@ Result<> SpillFile::append(const event::EventBatch& batch) {
 
 Result<> SpillFile::append_bytes(std::string_view block) {
   LYNXDB_CHECK(!impl_->reading);
-  const std::string packed = compressed(block);
+  std::string packed;
+  if (impl_->plain_blocks > 0) {
+    --impl_->plain_blocks;
+  } else if (packed = compressed(block); block.size() >= kJudgedBytesMin) {
+    if (packed.empty() || packed.size() > block.size() / 3 * 2) impl_->plain_blocks = kPlainBlocks;
+  }
   const std::string_view payload = packed.empty() ? block : std::string_view(packed);
   TRY(space_.reserve(kHeaderBytes + payload.size()));
   size_bytes_ += kHeaderBytes + payload.size();

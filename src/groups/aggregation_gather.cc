@@ -1,6 +1,7 @@
 // What MergedGroups does so that rows can be sorted in memory, and as few as possible.
 #include <algorithm>
 #include <atomic>
+#include <functional>
 #include <thread>
 
 #include "execution/expression_memory.h"
@@ -58,10 +59,15 @@ Result<bool> MergedGroups::keep_first_groups(GroupPartition& partition) {
 }
 
 Result<> MergedGroups::keep_first_groups() {
+  // Those in memory first: they make room for the others.
+  std::vector<GroupPartition*> order;
+  for (GroupPartition& partition : partitions_) order.push_back(&partition);
+  std::ranges::sort(order, std::greater(),
+                    [](const GroupPartition* partition) { return partition->memory.bytes(); });
   std::atomic<std::size_t> next{0};
   const auto work = [&]() -> Result<> {
     for (std::size_t p = next++; p < partitions_.size(); p = next++)
-      if (!TRY(keep_first_groups(partitions_[p]))) next = partitions_.size();
+      if (!TRY(keep_first_groups(*order[p]))) next = partitions_.size();
     return {};
   };
   std::vector<Result<>> results(std::clamp<std::size_t>(execution_.threads, 1, kGroupPartitions));

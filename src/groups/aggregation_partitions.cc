@@ -67,18 +67,27 @@ Result<> MergedGroups::merge_in(SharedGroups& shared) {
   return {};
 }
 
-Result<> MergedGroups::spill_partitions() {
-  for (GroupPartition& partition : partitions_) {
-    if (!partition.groups) continue;
-    std::unique_ptr<SpillFile> file;
-    TRY(append_groups(*partition.groups, file, execution_));
-    partition.groups.reset();
-    partition.memory.clear();
-    if (!file) continue;
-    TRY(file->finish());
-    partition.files.push_back(std::move(file));
-  }
+Result<> MergedGroups::spill(GroupPartition& partition) {
+  if (!partition.groups) return {};
+  std::unique_ptr<SpillFile> file;
+  TRY(append_groups(*partition.groups, file, execution_));
+  partition.groups.reset();
+  partition.memory.clear();
+  if (!file) return {};
+  TRY(file->finish());
+  partition.files.push_back(std::move(file));
   return {};
+}
+
+Result<> MergedGroups::spill_partitions() {
+  for (GroupPartition& partition : partitions_) TRY(spill(partition));
+  return {};
+}
+
+Result<> MergedGroups::make_room_to_read(GroupPartition& partition) {
+  std::size_t bytes = 0;
+  for (const GroupPartition& each : partitions_) bytes += each.memory.bytes();
+  return bytes > execution_.memory.limit_bytes() / 4 ? spill_partitions() : spill(partition);
 }
 
 // Adds up the shares in the first one; gives up (partitioned_) when they do not fit together.
@@ -110,7 +119,7 @@ Result<const GroupSet*> MergedGroups::load(std::size_t partition) {
   if (!partitioned_ || loaded_ == partition) return groups_.get();
   if (partitions_[partition].files.empty() && partitions_[partition].groups)
     return partitions_[partition].groups.get();
-  if (!partitions_[partition].files.empty()) TRY(spill_partitions());
+  if (!partitions_[partition].files.empty()) TRY(make_room_to_read(partitions_[partition]));
   while (!TRY(read_or_split(partition)));
   loaded_ = partition;
   return groups_.get();
@@ -136,6 +145,8 @@ Result<bool> MergedGroups::read_or_split(std::size_t partition) {
     while (const std::optional<std::string> block = TRY(shares.files[i]->next_bytes())) {
       TRY(execution_.cancellation.check());
       TRY(groups_->merge_encoded(*block));
+      if (account()) continue;
+      TRY(spill_partitions());
       if (account()) continue;
       TRY(split(partition, i));
       return false;

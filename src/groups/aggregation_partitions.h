@@ -38,8 +38,11 @@ class MergedGroups {
  private:
   Result<> merge_in_memory();
   Result<> merge_in(SharedGroups& shared);
-  // Moves what partitions have in memory to their files.
+  // These move what partitions have in memory to their files: one, all, or the one that is to be
+  // read and the others only if they take much of the query's memory.
+  Result<> spill(GroupPartition& partition);
   Result<> spill_partitions();
+  Result<> make_room_to_read(GroupPartition& partition);
   Result<> keep_first_groups();
   // False, with nothing done, when that saves little or needs too much memory. Thread-safe.
   Result<bool> keep_first_groups(GroupPartition& partition);

@@ -181,17 +181,22 @@ TEST(TypeOf, NamesTheType) {
 }
 
 TEST(LetterCase, ChangesEveryScriptThatHasOne) {
-  expect_results({{"lower(s)", "\"grüße, welt\""},
-                  {"upper(s)", "\"GRÜßE, WELT\""},
-                  {"lower(\"ÄΣЖ\")", "\"äσж\""},
-                  {"upper(\"äσςж\")", "\"ÄΣΣЖ\""},
-                  {"upper(i)", "\"42\""},
-                  {"upper(missing)", "null"},
-                  {"upper(l)", "[\"B\",\"A\",\"B\",\"10\",\"9\"]"},
-                  {"lower(one)", "\"solo\""},
-                  {"upper(empty)", "\"\""},
-                  {"len(upper(bad))", "2"}},
-                 row());
+  expect_results(
+      {{"lower(s)", "\"grüße, welt\""},
+       {"upper(s)", "\"GRÜßE, WELT\""},
+       {"lower(\"ÄΣЖ\")", "\"äσж\""},
+       {"upper(\"äσςж\")", "\"ÄΣΣЖ\""},
+       {"upper(i)", "\"42\""},
+       {"upper(missing)", "null"},
+       {"upper(l)", "[\"B\",\"A\",\"B\",\"10\",\"9\"]"},
+       {"lower(\"@AZ[`az{ SIXTEEN BYTES AND MORE: ÄZ THEN ASCII TO THE END Z\")",
+        "\"@az[`az{ sixteen bytes and more: äz then ascii to the end z\""},
+       {"upper(\"@AZ[`az{ sixteen bytes, then ä\")", "\"@AZ[`AZ{ SIXTEEN BYTES, THEN Ä\""},
+       {"len(\"two blocks of sixteen bytes, and ä\")", "34"},
+       {"lower(one)", "\"solo\""},
+       {"upper(empty)", "\"\""},
+       {"len(upper(bad))", "2"}},
+      row());
 }
 
 TEST(Trim, CutsSpacesOrTheCharactersGiven) {

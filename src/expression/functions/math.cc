@@ -6,6 +6,7 @@
 #include <limits>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "expression/buckets/shortest_decimal.h"
 #include "expression/functions/call.h"
@@ -44,6 +45,40 @@ ValueView whole(double value) {
   return ValueView::floating(value);
 }
 
+// Of a column of ints or floats, where all results have the type of the first; else null.
+template <typename Compute>
+ColumnPtr number_column(const event::Column& column, const Compute& compute) {
+  const auto of_all = [&](const auto& number_at) -> ColumnPtr {
+    const Type type = compute(number_at(0)).type();
+    bool is_uniform = true;
+    const auto results = [&](auto result_of) {
+      std::vector<decltype(result_of(ValueView()))> values(column.size());
+      column.null_bitmap().for_each_present(values.size(), [&](std::size_t row) {
+        const ValueView result = compute(number_at(row));
+        is_uniform = is_uniform && result.type() == type;
+        if (is_uniform) values[row] = result_of(result);
+      });
+      return values;
+    };
+    const ColumnPtr made =
+        type == Type::kInt
+            ? event::Column::ints(results([](ValueView v) { return v.as_int(); }),
+                                  column.null_bitmap())
+            : event::Column::floats(results([](ValueView v) { return v.as_float(); }),
+                                    column.null_bitmap());
+    return is_uniform && type != Type::kNull ? made : nullptr;
+  };
+  if (column.size() == 0) return nullptr;
+  if (column.kind() == event::Kind::kInt)
+    return of_all(
+        [ints = column.int_values()](std::size_t row) { return ValueView::integer(ints[row]); });
+  if (column.kind() == event::Kind::kFloat)
+    return of_all([floats = column.float_values()](std::size_t row) {
+      return ValueView::floating(floats[row]);
+    });
+  return nullptr;
+}
+
 // --- Functions of one number
 // ----------------------------------------------------------------------
 
@@ -75,7 +110,10 @@ Result<ExpressionPtr> build_unary(FunctionArguments arguments, const FunctionCon
     const ValueView number = number_of(values[0]);
     out.append(number.is_null() ? number : Compute(number));
   };
-  return make_call(std::move(arguments), {.row = row});
+  const auto all = [](const event::Column& column) {
+    return number_column(column, [](ValueView number) { return Compute(number); });
+  };
+  return make_call(std::move(arguments), {.row = row, .whole = all});
 }
 
 // --- round
@@ -125,7 +163,12 @@ double round_float(double value, std::int64_t digits) {
   constexpr std::int64_t kExactPower = 22;  // 10^22 is the largest that a float has exactly.
   constexpr double kLarge = 0x1p50;
   if (std::abs(digits) > kExactPower) return round_text(value, digits);
-  const double power = std::pow(10.0, static_cast<double>(std::abs(digits)));
+  static constexpr auto kPowers = [] {
+    std::array<double, kExactPower + 1> powers{1};
+    for (std::size_t i = 1; i < powers.size(); ++i) powers[i] = powers[i - 1] * 10;
+    return powers;
+  }();
+  const double power = kPowers[static_cast<std::size_t>(std::abs(digits))];
   const double scaled = digits > 0 ? value * power : value / power;
   const double magnitude = std::abs(scaled);
   const double from_half = std::abs(magnitude - std::floor(magnitude) - 0.5);
@@ -150,7 +193,14 @@ void round_row(Arguments values, ColumnBuilder& out) {
 }
 
 Result<ExpressionPtr> build_round(FunctionArguments arguments, const FunctionContext&) {
-  return make_call(std::move(arguments), {.row = round_row});
+  RowFunction function{.row = round_row};
+  const std::optional<event::Value> digits =
+      arguments.size() > 1 ? constant_argument(arguments, 1) : event::Value::integer(0);
+  if (digits && digits->type() == Type::kInt)
+    function.whole = [digits = digits->as_int()](const event::Column& column) {
+      return number_column(column, [&](ValueView number) { return round_number(number, digits); });
+    };
+  return make_call(std::move(arguments), std::move(function));
 }
 
 // --- log, pow

@@ -114,6 +114,19 @@ void mvindex(Arguments values, ColumnBuilder& out) {
   append_made(std::move(elements), out);
 }
 
+// Null for other columns than those of lists.
+event::ColumnPtr element_of_lists(const event::Column& lists, ValueView place) {
+  if (lists.kind() != event::Kind::kList) return nullptr;
+  const std::span<const std::uint32_t> offsets = lists.offsets();
+  std::vector<std::uint32_t> elements(lists.size(), event::kNoRow);
+  for (std::size_t row = 0; row < elements.size(); ++row) {
+    const std::int64_t size = offsets[row + 1] - offsets[row];
+    const std::int64_t i = place.as_int() + (place.as_int() < 0 ? size : 0);
+    if (i >= 0 && i < size) elements[row] = offsets[row] + static_cast<std::uint32_t>(i);
+  }
+  return event::take(lists.elements(), elements);
+}
+
 // mvindex(x, 0), which histograms ask of every event: most columns have no lists, and are their own
 // answer.
 class FirstElement final : public Expression {
@@ -124,6 +137,7 @@ class FirstElement final : public Expression {
     event::ColumnPtr values = values_->evaluate(batch);
     if (values->kind() != event::Kind::kList && values->kind() != event::Kind::kMixed)
       return values;
+    if (event::ColumnPtr first = element_of_lists(*values, ValueView::integer(0))) return first;
     ColumnBuilder out;
     for (std::size_t row = 0; row < values->size(); ++row)
       mvindex(std::array{values->view(row), ValueView::integer(0)}, out);
@@ -139,10 +153,16 @@ class FirstElement final : public Expression {
 
 Result<ExpressionPtr> build_mvindex(FunctionArguments arguments, const FunctionContext&) {
   const std::optional<Value> place = constant_argument(arguments, 1);
-  if (arguments.size() == 2 && !constant_argument(arguments, 0) && place &&
-      place->type() == Type::kInt && place->as_int() == 0)
+  if (arguments.size() != 2 || constant_argument(arguments, 0) || !place ||
+      place->type() != Type::kInt)
+    return make_list_call(std::move(arguments), mvindex);
+  if (place->as_int() == 0)
     return ExpressionPtr(std::make_shared<FirstElement>(std::move(arguments[0])));
-  return make_list_call(std::move(arguments), mvindex);
+  const auto whole = [place](const event::Column& lists) {
+    return element_of_lists(lists, *place);
+  };
+  return make_call(std::move(arguments),
+                   {.row = mvindex, .whole = whole, .lists = ListMode::kWhole});
 }
 
 void mvsort(Arguments values, ColumnBuilder& out) {

@@ -37,6 +37,7 @@ std::size_t next_character(std::string_view text, std::size_t at) {
 }
 
 std::size_t character_count(std::string_view text) {
+  if (is_ascii(text)) return text.size();
   std::size_t count = 0;
   for (const char byte : text) count += is_continuation(byte) ? 0 : 1;
   return count;
@@ -56,6 +57,7 @@ ColumnPtr change_column(const Column& column) {
   for (const std::string_view text : column.string_values()) bytes += text.size();
   if (!take_expression_memory(bytes)) return Column::nulls(column.size());
   const auto block = std::make_shared<std::string>();
+  block->reserve(bytes);
   std::vector<std::size_t> ends(column.size());
   for (std::size_t row = 0; row < ends.size(); ++row) {
     if (!column.is_null(row)) Append(column.string_values()[row], *block);
@@ -296,8 +298,43 @@ void split_row(Arguments values, ColumnBuilder& out) {
               out);
 }
 
+// The parts share the bytes of the texts. Null where a list might be too large for a value.
+ColumnPtr split_column(const Column& column, std::string_view delimiter) {
+  constexpr std::size_t kTextBytesMax = kMadeValueBytesMax / (2 * sizeof(Value));
+  constexpr std::size_t kPartsMax = std::numeric_limits<std::uint32_t>::max() / 2;
+  constexpr std::size_t kPartsAtOnce = 4096;
+  if (column.kind() != Kind::kString) return nullptr;
+  std::vector<std::string_view> parts;
+  std::vector<std::uint32_t> offsets(column.size() + 1);
+  std::size_t counted = 0;
+  for (std::size_t row = 0; row < column.size(); ++row) {
+    if (!column.is_null(row)) {
+      std::string_view text = column.string_values()[row];
+      if (text.size() > kTextBytesMax || parts.size() > kPartsMax) return nullptr;
+      for (std::size_t end = 0; (end = text.find(delimiter)) != std::string_view::npos;
+           text.remove_prefix(end + delimiter.size()))
+        parts.emplace_back(text.data(), end);
+      parts.push_back(text);
+    }
+    offsets[row + 1] = static_cast<std::uint32_t>(parts.size());
+    if (parts.size() < counted + kPartsAtOnce && row + 1 < column.size()) continue;
+    const std::size_t more = parts.size() - std::exchange(counted, parts.size());
+    // Twice: `parts` grows by doubling.
+    if (!take_expression_memory(2 * more * sizeof(std::string_view)))
+      return Column::nulls(column.size());
+  }
+  if (parts.empty()) return Column::nulls(column.size());
+  return Column::lists(std::move(offsets), Column::strings(std::move(parts), column.owners()));
+}
+
 Result<ExpressionPtr> build_split(FunctionArguments arguments, const FunctionContext&) {
-  return make_call(std::move(arguments), {.row = split_row});
+  RowFunction function{.row = split_row};
+  const std::optional<Value> constant = constant_argument(arguments, 1);
+  if (constant && constant->type() == Type::kString && !constant->as_string().empty())
+    function.whole = [delimiter = constant->as_string()](const Column& column) {
+      return split_column(column, delimiter);
+    };
+  return make_call(std::move(arguments), std::move(function));
 }
 
 Result<ExpressionPtr> build_template(FunctionArguments arguments, const FunctionContext&) {

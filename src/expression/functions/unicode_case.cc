@@ -1,8 +1,12 @@
 #include "expression/functions/unicode_case.h"
 
+#include <algorithm>
 #include <array>
+#include <bit>
 #include <cstdint>
 #include <cstring>
+
+#include "base/byte_block.h"
 
 namespace lynxdb::query {
 namespace {
@@ -16,6 +20,7 @@ struct CaseRange {
   std::uint32_t step;
 };
 
+// Ascending.
 constexpr std::array kRanges = {
     CaseRange{0x41, 0x5a, 32, 1},     CaseRange{0xc0, 0xd6, 32, 1},
     CaseRange{0xd8, 0xde, 32, 1},     CaseRange{0x100, 0x12e, 1, 2},
@@ -33,9 +38,11 @@ constexpr std::array kRanges = {
 };
 
 std::uint32_t to_lower(std::uint32_t c) {
-  for (const CaseRange& range : kRanges)
-    if (c >= range.first && c <= range.last && (c - range.first) % range.step == 0)
+  for (const CaseRange& range : kRanges) {
+    if (c < range.first) break;
+    if (c <= range.last && (c - range.first) % range.step == 0)
       return static_cast<std::uint32_t>(static_cast<std::int32_t>(c) + range.distance);
+  }
   return c;
 }
 
@@ -80,11 +87,46 @@ void encode(std::uint32_t c, std::string& out) {
   }
 }
 
-void append_mapped(std::string_view text, std::uint32_t (*map)(std::uint32_t), std::string& out) {
+// How many bytes come before the first that is not ASCII.
+std::size_t ascii_prefix(std::string_view text) {
+  constexpr std::size_t kBlock = base::kShortBlockBytes;
+  const auto high_bits = [&](std::size_t at) { return base::short_not_ascii(text.data() + at); };
+  std::size_t at = 0;
+  if (text.size() < kBlock) {
+    while (at < text.size() && (text[at] & 0x80) == 0) ++at;
+    return at;
+  }
+  while (at + kBlock < text.size() && high_bits(at) == 0) at += kBlock;
+  at = std::min(at, text.size() - kBlock);
+  return at + static_cast<std::size_t>(std::countr_zero(high_bits(at) | 1U << kBlock));
+}
+
+// Flips the case of the 26 letters from `first` on.
+void copy_flipped(std::string_view text, char first, char* out) {
+  constexpr std::size_t kBlock = base::kShortBlockBytes;
+  const auto from = static_cast<unsigned char>(first);
+  const auto flip_block = [&](std::size_t at) {
+    base::ShortBlock bytes;
+    std::memcpy(&bytes, text.data() + at, kBlock);
+    bytes ^= static_cast<base::ShortBlock>(bytes - from < 26) & 0x20;
+    std::memcpy(out + at, &bytes, kBlock);
+  };
+  if (text.size() < kBlock) {
+    for (const char c : text)
+      *out++ = static_cast<char>(static_cast<unsigned char>(c - first) < 26 ? c ^ 0x20 : c);
+    return;
+  }
+  for (std::size_t at = 0; at + kBlock < text.size(); at += kBlock) flip_block(at);
+  flip_block(text.size() - kBlock);
+}
+
+void append_mapped(std::string_view text, char first, std::uint32_t (*map)(std::uint32_t),
+                   std::string& out) {
   while (!text.empty()) {
-    if (static_cast<unsigned char>(text.front()) < 0x80U) {
-      out += static_cast<char>(map(static_cast<unsigned char>(text.front())));
-      text.remove_prefix(1);
+    if (const std::size_t ascii = ascii_prefix(text); ascii > 0) {
+      out += text.substr(0, ascii);
+      copy_flipped(text.substr(0, ascii), first, out.data() + out.size() - ascii);
+      text.remove_prefix(ascii);
       continue;
     }
     const Decoded decoded = decode(text);
@@ -100,32 +142,14 @@ void append_mapped(std::string_view text, std::uint32_t (*map)(std::uint32_t), s
 
 }  // namespace
 
-bool is_ascii(std::string_view text) {
-  std::uint64_t high = 0;
-  std::size_t i = 0;
-  for (; i + 8 <= text.size(); i += 8) {
-    std::uint64_t word = 0;
-    std::memcpy(&word, text.data() + i, 8);
-    high |= word;
-  }
-  for (; i < text.size(); ++i) high |= static_cast<unsigned char>(text[i]);
-  return (high & 0x8080808080808080U) == 0;
-}
+bool is_ascii(std::string_view text) { return ascii_prefix(text) == text.size(); }
 
 void append_lower(std::string_view text, std::string& out) {
-  if (!is_ascii(text)) return append_mapped(text, to_lower, out);
-  const std::size_t begin = out.size();
-  out += text;
-  for (std::size_t i = begin; i < out.size(); ++i)
-    if (out[i] >= 'A' && out[i] <= 'Z') out[i] = static_cast<char>(out[i] + ('a' - 'A'));
+  append_mapped(text, 'A', to_lower, out);
 }
 
 void append_upper(std::string_view text, std::string& out) {
-  if (!is_ascii(text)) return append_mapped(text, to_upper, out);
-  const std::size_t begin = out.size();
-  out += text;
-  for (std::size_t i = begin; i < out.size(); ++i)
-    if (out[i] >= 'a' && out[i] <= 'z') out[i] = static_cast<char>(out[i] - ('a' - 'A'));
+  append_mapped(text, 'a', to_upper, out);
 }
 
 }  // namespace lynxdb::query

@@ -252,7 +252,8 @@ class Compare final : public Expression {
       return compare_to_constant(op_, a_.evaluate(batch), b_.constant(), now_ns_);
     if (a_.is_constant())
       return compare_to_constant(mirrored(op_), b_.evaluate(batch), a_.constant(), now_ns_);
-    return compare_columns(op_, *a_.evaluate(batch), *b_.evaluate(batch), now_ns_);
+    return compare_columns(op_, *event::flatten(a_.evaluate(batch)),
+                           *event::flatten(b_.evaluate(batch)), now_ns_);
   }
 
   void collect_fields(std::set<std::string>& fields) const override {

@@ -56,6 +56,16 @@ class MinMaxStates final : public ScalarStates {
                                  if (kMax ? v > best : v < best)
                                    cell.word = std::bit_cast<std::int64_t>(v + 0.0);
                                });
+    } else if (argument->kind() == Kind::kString && !of_levels_) {
+      visit_internal::non_null(
+          *argument, argument->string_values(), origin.first, rows,
+          [&](std::size_t i, std::string_view v) { consider_text(groups[i], v); });
+    } else if (argument->kind() == Kind::kDictionary && !of_levels_) {
+      visit_internal::non_null(
+          *argument, argument->codes(), origin.first, rows,
+          [&, texts = argument->dictionary()->string_values()](std::size_t i, std::uint32_t code) {
+            consider_text(groups[i], texts[code]);
+          });
     } else {
       visit_values(*argument, origin.first, rows,
                    [&](std::size_t i, ValueView v) { consider(groups[i], v); });
@@ -84,6 +94,19 @@ class MinMaxStates final : public ScalarStates {
   std::size_t memory_bytes() const override { return store_.memory_bytes(); }
 
  private:
+  // Texts that begin with a letter are no numbers, and sort by their bytes.
+  void consider_text(std::size_t group, std::string_view text) {
+    const auto is_word = [](std::string_view t) {
+      return !t.empty() && static_cast<unsigned char>(t[0]) > '9';
+    };
+    const std::string_view best = store_.text(group);
+    if (!is_word(text) || !is_word(best)) return consider(group, ValueView::string(text));
+    const int order = text[0] == best[0] ? text.compare(best)
+                                         : static_cast<unsigned char>(text[0]) -
+                                               static_cast<unsigned char>(best[0]);
+    if (kMax ? order > 0 : order < 0) store_.set(group, ValueView::string(text));
+  }
+
   void consider(std::size_t group, ValueView value) {
     if (value.is_null()) return;
     // One zero only, and one spelling: -0.0 and 0.0 are equal, so the first to come would win.

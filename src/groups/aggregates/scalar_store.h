@@ -4,6 +4,7 @@
 #include <bit>
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "event/value.h"
@@ -27,6 +28,11 @@ class ScalarStore {
 
   void set(std::size_t group, event::ValueView scalar);
   event::ValueView view(std::size_t group) const;
+  // Empty if the group holds no string.
+  std::string_view text(std::size_t group) const {
+    const Cell& cell = cells_[group];
+    return cell.type == event::Type::kString ? texts_[cell.text] : std::string_view();
+  }
   std::size_t memory_bytes() const {
     return cells_.capacity() * sizeof(Cell) + texts_.capacity() * sizeof(std::string) + text_bytes_;
   }

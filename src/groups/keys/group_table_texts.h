@@ -27,7 +27,16 @@ class TextTable {
     return code;
   }
 
-  // The code of that hash for which `same` is true. If there is none, `add` gives it.
+  // The code of that hash for which `same` is true, or kNoCode.
+  template <typename Same>
+  std::uint32_t find(std::uint32_t hash, Same&& same) const {
+    std::size_t i = hash & mask_;
+    while (slots_[i].code != kNoCode && (slots_[i].hash != hash || !same(slots_[i].code)))
+      i = (i + 1) & mask_;
+    return slots_[i].code;
+  }
+
+  // The same; if there is none, `add` gives it.
   template <typename Same, typename Add>
   std::uint32_t find_or_add(std::uint32_t hash, Same&& same, Add&& add) {
     std::size_t i = hash & mask_;

@@ -1,15 +1,17 @@
 // A set of keys, numbered in order of arrival, that stays within a memory budget.
 #pragma once
 
-#include <boost/unordered/unordered_flat_set.hpp>
+#include <array>
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string_view>
 
-#include "base/hash.h"
+#include "base/chunked_array.h"
 #include "base/memory_budget.h"
 #include "event/column.h"
-#include "groups/keys/split_table.h"
+#include "groups/keys/group_table_texts.h"
+#include "groups/keys/key_encoder.h"
 
 namespace lynxdb::query {
 
@@ -27,40 +29,22 @@ class KeyTable {
   // for it: nothing changed then, and `find` goes on working.
   std::optional<Found> find_or_insert(std::string_view key);
   std::optional<std::uint32_t> find(std::string_view key) const;
-  std::size_t size() const { return size_; }
+  // The same of up to kKeysAtOnce keys from `first` on, whose trips to memory overlap; kNoCode for
+  // those that it does not have.
+  void find(const RowKeys& keys, std::size_t first, std::span<std::uint32_t> indexes) const;
+  std::size_t size() const { return keys_.size(); }
 
  private:
-  // Keeps its hash: when the table grows, nothing is looked at but the table itself.
-  struct Entry {
-    const char* data = nullptr;
-    std::uint32_t size = 0;
-    std::uint32_t index = 0;
-    std::uint64_t hash = 0;
-  };
-  struct Hash {
-    using is_avalanching = void;
-    std::size_t operator()(const Entry& entry) const { return entry.hash; }
-  };
-  struct SameKey {
-    bool operator()(const Entry& a, const Entry& b) const {
-      return a.hash == b.hash &&
-             std::string_view(a.data, a.size) == std::string_view(b.data, b.size);
-    }
-  };
+  // Parts grow one by one: to double one table of many megabytes would take long, and its memory
+  // thrice.
+  static constexpr std::size_t kParts = 16;
 
-  // Of longer keys than an entry can say the size is wrong: they are in no table.
-  static Entry looked_for(std::string_view key) {
-    return {key.data(), static_cast<std::uint32_t>(key.size()), 0, base::xxh3(key)};
-  }
-  bool make_room(const Entry& entry);
+  static std::size_t part_of(std::uint64_t hash) { return (hash >> 32U) % kParts; }
+  std::uint32_t find(std::uint64_t hash, std::string_view key) const;
+  bool make_room(std::string_view key);
 
-  using Entries = boost::unordered_flat_set<Entry, Hash, SameKey>;
-
-  // The set looks at the other bits of hashes.
-  static std::size_t part_of(const Entry& entry) { return entry.hash >> 8U; }
-
-  SplitTable<Entries> entries_;
-  std::size_t size_ = 0;
+  std::array<TextTable, kParts> parts_;
+  base::ChunkedArray<std::string_view> keys_;  // In arena_.
   event::Arena arena_;
   std::size_t key_bytes_ = 0;
   std::size_t value_bytes_;

@@ -3,7 +3,9 @@
 namespace lynxdb::query {
 
 void WordTable::grow() {
-  std::vector<Slot> old(slots_.size() * 2);
+  // While its memory hardly counts, it is filled anew half as often.
+  constexpr std::size_t kSmallSlots = 4U << 10U;
+  std::vector<Slot> old(slots_.size() * (slots_.size() <= kSmallSlots ? 4 : 2));
   old.swap(slots_);
   mask_ = slots_.size() - 1;
   used_max_ = slots_.size() / 8 * 5;

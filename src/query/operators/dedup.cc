@@ -1,3 +1,5 @@
+#include <algorithm>
+#include <array>
 #include <utility>
 
 #include "execution/budget_error.h"
@@ -29,11 +31,17 @@ class DedupPass {
   Result<std::vector<std::uint32_t>> consume(const event::EventBatch& batch) {
     std::vector<event::ColumnPtr> columns;
     for (const std::string& field : command_.fields) columns.push_back(resolve_field(batch, field));
-    keys_.encode(columns, batch.rows());
     std::vector<std::uint32_t> kept;
+    if (columns.size() == 1 && decide_by_dictionary(*columns[0], kept)) return kept;
+    keys_.encode(columns, batch.rows());
     std::vector<std::uint32_t> undecided;
+    std::array<std::uint32_t, kKeysAtOnce> known;
     for (std::uint32_t row = 0; row < batch.rows(); ++row) {
-      const std::optional<std::uint32_t> index = index_of(keys_.key(row));
+      if (row % kKeysAtOnce == 0)
+        table_.find(keys_, row, std::span(known).first(std::min(kKeysAtOnce, batch.rows() - row)));
+      const std::uint32_t found = known[row % kKeysAtOnce];
+      const std::optional<std::uint32_t> index =
+          found != kNoCode ? found : index_of(keys_.key(row));
       if (!index)
         undecided.push_back(row);
       else if (seen_[*index]++ < command_.count)
@@ -47,6 +55,23 @@ class DedupPass {
   std::unique_ptr<PartitionFiles> take_files() { return std::move(files_); }
 
  private:
+  // Looks up each entry instead of each row. False, with nothing done, unless all are known.
+  bool decide_by_dictionary(const event::Column& column, std::vector<std::uint32_t>& kept) {
+    if (column.kind() != event::Kind::kDictionary || column.null_bitmap().any() ||
+        column.dictionary()->size() > column.size() / 2)
+      return false;
+    keys_.encode({&column.dictionary(), 1}, column.dictionary()->size());
+    std::vector<std::uint32_t> indexes;
+    for (std::size_t entry = 0; entry < keys_.size(); ++entry) {
+      const std::optional<std::uint32_t> index = table_.find(keys_.key(entry));
+      if (!index) return false;
+      indexes.push_back(*index);
+    }
+    for (std::uint32_t row = 0; row < column.size(); ++row)
+      if (seen_[indexes[column.codes()[row]]]++ < command_.count) kept.push_back(row);
+    return true;
+  }
+
   // A key that was once put off must stay so, even if memory is free again: its first rows are in
   // the files.
   std::optional<std::uint32_t> index_of(std::string_view key) {

@@ -47,6 +47,24 @@ TEST(Dedup, TakesNullAsAValueAndComparesText) {
   EXPECT_THAT(*dedup("f", rows), ElementsAre(rows[0], rows[1], rows[3], rows[7]));
 }
 
+TEST(Dedup, CountsRowsOfDictionariesWhoseEntriesAreKnownOrNot) {
+  std::vector<event::EventBatch> batches;
+  const auto add = [&](std::vector<std::string_view> entries, std::vector<std::uint32_t> codes) {
+    const auto dictionary = event::Column::strings(std::move(entries), {});
+    batches.emplace_back(codes.size()).set("k", event::Column::dictionary(codes, dictionary));
+  };
+  add({"a", "b"}, {0, 0, 0, 1});
+  add({"b", "a"}, {1, 0, 1, 0});
+  add({"a", "c"}, {0, 1, 1, 1});
+  testing::TestExecution run(64U << 20U);
+  const OperatorPtr kept =
+      make_dedup(testing::operator_of(std::move(batches)),
+                 testing::parse_as<spl2::DedupCommand>("dedup 2 k"), run.execution);
+  const auto row = [](std::string key) { return R"({"k":")" + key + R"("})"; };
+  EXPECT_THAT(*testing::drain(*kept),
+              ElementsAre(row("a"), row("a"), row("b"), row("b"), row("c"), row("c")));
+}
+
 std::vector<std::string> random_rows(int count, unsigned keys) {
   std::mt19937 random(11);
   std::vector<std::string> lines;

@@ -67,6 +67,14 @@ TEST(Aggregates, MinAndMaxFollowTheSortOrderAndKeepTheType) {
             R"j({"min(x)":5,"max(x)":5})j");
 }
 
+TEST(Aggregates, MinAndMaxOfTextsGoByBytesBehindThoseThatAreNumbers) {
+  std::vector<std::string> lines = {R"j({"x":"mb"})j", R"j({"x":"ä"})j", R"j({"x":"ma"})j",
+                                    R"j({"x":"z"})j"};
+  EXPECT_EQ(only("min(x), max(x)", lines), R"j({"min(x)":"ma","max(x)":"ä"})j");
+  lines.insert(lines.begin() + 1, {R"j({"x":"10"})j", R"j({"x":"9"})j"});
+  EXPECT_EQ(only("min(x), max(x)", lines), R"j({"min(x)":"9","max(x)":"10"})j");
+}
+
 TEST(Aggregates, MaxLeavesOutTextBesideOtherValues) {
   const std::vector<std::string> lines = {R"j({"x":12})j", R"j({"x":7})j", R"j({"x":"-"})j"};
   EXPECT_EQ(only("min(x), max(x), range(x)", lines), R"j({"min(x)":7,"max(x)":12,"range(x)":5})j");

@@ -1,6 +1,7 @@
 #include "segment/encoding/template_renderer.h"
 
 #include <algorithm>
+#include <bit>
 #include <cstring>
 #include <memory>
 #include <optional>
@@ -261,6 +262,17 @@ class Rendering {
     programs_.push_back(program);
   }
 
+  // Rows take from many slots by turns: too many for the processor to see what comes next.
+  static void prefetch_line_after(const void* value) {
+    __builtin_prefetch(std::bit_cast<const char*>(std::bit_cast<std::uintptr_t>(value) + 64));
+  }
+
+  template <typename T>
+  static T next_of(const T* values, Source& source) {
+    prefetch_line_after(values + source.next);
+    return values[source.next++];
+  }
+
   // These give the end of what they wrote at `at`, or null for what comes from damage. `bytes`: the
   // room that must be left behind it.
 
@@ -273,19 +285,21 @@ class Rendering {
         ++source->next;
         return at;
       case Action::kInteger: {
-        const std::int64_t number = source->numbers[source->next++];
+        const std::int64_t number = next_of(source->numbers, *source);
         return number < 0 ? nullptr : slot_text::put_integer(number, at);
       }
       case Action::kAddress:
-        return slot_text::put_address(source->numbers[source->next++], at);
+        return slot_text::put_address(next_of(source->numbers, *source), at);
       case Action::kOtherNumber:
-        return put_number(*source, source->numbers[source->next++], at);
+        return put_number(*source, next_of(source->numbers, *source), at);
       case Action::kHex: {
         const std::size_t digits = std::size_t{source->spec.size} * 2;
-        return put_literal({&source->digits[source->next++ * digits], digits}, at);
+        const char* const text = &source->digits[source->next++ * digits];
+        prefetch_line_after(text + digits);
+        return put_literal({text, digits}, at);
       }
       case Action::kText:
-        return put_text(source->texts[source->next++], bytes, at);
+        return put_text(next_of(source->texts, *source), bytes, at);
       case Action::kSameString:
         return put_text(source->strings->at(row), bytes, at);
       case Action::kSameInteger:
