@@ -132,7 +132,8 @@ void append_mapped(std::string_view text, char first, std::uint32_t (*map)(std::
     const Decoded decoded = decode(text);
     const std::size_t bytes = decoded.bytes == 0 ? 1 : decoded.bytes;
     const std::uint32_t mapped = decoded.bytes == 0 ? 0 : map(decoded.character);
-    if (decoded.bytes == 0 || mapped == decoded.character)
+    // An overlong form of an ASCII letter is no letter.
+    if (decoded.character < 0x80 || mapped == decoded.character)
       out += text.substr(0, bytes);
     else
       encode(mapped, out);

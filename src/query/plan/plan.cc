@@ -4,6 +4,8 @@
 #include <array>
 #include <string_view>
 
+#include "query/plan/like_case.h"
+
 namespace lynxdb::query {
 
 bool is_aggregating(const spl2::Command& command) {
@@ -103,6 +105,8 @@ Plan make_plan(const spl2::Pipeline& pipeline, const FieldSet& needed,
 
   fold_conditions(plan.commands, now_ns);
   push_down_filters(plan.commands);
+  if (std::ranges::none_of(plan.sources, &spl2::SourceName::cte))
+    ignore_case_instead_of_changing_it(plan.commands);
   limit_sorts(plan.commands);
   drop_dead_evals(plan.commands, needed);
   allow_any_order(plan.commands);

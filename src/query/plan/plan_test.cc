@@ -49,6 +49,16 @@ TEST(Optimiser, KeepsAFilterBehindWhatMakesItsFields) {
   EXPECT_THAT(steps("| fields a | where b > 2"), ElementsAre("fields a", "where b > 2"));
 }
 
+TEST(Optimiser, IgnoresCaseWhereThatIsWhatAChangeOfCaseIsFor) {
+  EXPECT_THAT(steps(R"(| where like(lower(a), "%x_") OR upper(b) NOT LIKE "X1%")"),
+              ElementsAre(R"(where a ILIKE "%x_" OR b NOT ILIKE "X1%")"));
+  for (const std::string kept : {R"(where lower(a) LIKE "X%")", R"(where upper(a) LIKE "x%")",
+                                 R"(where lower(a) LIKE "ä%")", "where lower(a) LIKE b"})
+    EXPECT_THAT(steps("| " + kept), ElementsAre(kept));
+  EXPECT_THAT(steps(R"q(| stats count AS 'lower(a)' | where lower(a) LIKE "1")q"),
+              ::testing::Contains(R"(where lower(a) LIKE "1")"));
+}
+
 TEST(Optimiser, FoldsConstantConditions) {
   EXPECT_THAT(steps("| where 1 = 1 | stats count"), ElementsAre("stats count"));
   EXPECT_THAT(steps("| where 1 = 2 | stats count"), ElementsAre("head 0", "stats count"));
