@@ -1,5 +1,7 @@
 // The query line, the time range and the histogram.
 import assert from "node:assert/strict";
+import { it } from "node:test";
+import { Visitor } from "./support/browser";
 import { becomes, comesToMatch } from "./support/eventually";
 import {
   clockOf,
@@ -19,7 +21,9 @@ const between = (from: number, to: number) =>
 suite(
   "asking",
   startFerryServer,
-  ({ visit }) => {
+  (self) => {
+    const { visit } = self;
+
     visit("the query has colours, Enter runs it and Shift-Enter breaks the line", async (me) => {
       await me.finds(LOGS.length);
       await me.press("/");
@@ -115,36 +119,32 @@ suite(
       await me.finds(between(0, 2));
     });
 
-    visit(
-      "ranges are relative or absolute, in local time or UTC",
-      async (me) => {
-        const inIndia = (time: string) =>
-          new Date(Date.parse(time) + 5.5 * 3_600_000).toISOString();
-        await comesToMatch(
-          me.firstEvent,
-          new RegExp(inIndia(newest()[0]?.time ?? "").slice(11, 23)),
-        );
-        const picker = me.page.getByTitle("Time range");
-        await picker.click();
-        await me.page.getByLabel("From").fill("yesterday");
-        await me.click("Apply");
-        await comesToMatch(() => me.page.getByRole("alert").innerText(), /^Write 2026/);
-        await me.page.getByLabel("From").fill(inIndia(minute(50)).slice(0, 16));
-        await me.click("Apply");
-        await me.finds(between(50, 60));
-        await me.click("UTC+5:30");
-        await comesToMatch(me.firstEvent, new RegExp(clockOf(newest()[0])));
-        await picker.click();
-        await me.click("Last 5 minutes");
-        await me.click("Search all time");
-        await me.finds(LOGS.length);
-        await me.run(`earliest=${minute(10)} latest=${minute(20)}`);
-        await me.finds(between(10, 20));
-        await me.click("Zoom out");
-        await me.finds(between(5, 25));
-      },
-      { options: { timezoneId: "Asia/Kolkata" } },
-    );
+    it("ranges are relative or absolute, in local time or UTC", async () => {
+      const me = await Visitor.arrive(self.browser, `${self.server.url}/ui/${THE_HOUR}`, {
+        timezoneId: "Asia/Kolkata",
+      });
+      const inIndia = (time: string) => new Date(Date.parse(time) + 5.5 * 3_600_000).toISOString();
+      await comesToMatch(me.firstEvent, new RegExp(inIndia(newest()[0]?.time ?? "").slice(11, 23)));
+      const picker = me.page.getByTitle("Time range");
+      await picker.click();
+      await me.page.getByLabel("From").fill("yesterday");
+      await me.click("Apply");
+      await comesToMatch(() => me.page.getByRole("alert").innerText(), /^Write 2026/);
+      await me.page.getByLabel("From").fill(inIndia(minute(50)).slice(0, 16));
+      await me.click("Apply");
+      await me.finds(between(50, 60));
+      await me.click("UTC+5:30");
+      await comesToMatch(me.firstEvent, new RegExp(clockOf(newest()[0])));
+      await picker.click();
+      await me.click("Last 5 minutes");
+      await me.click("Search all time");
+      await me.finds(LOGS.length);
+      await me.run(`earliest=${minute(10)} latest=${minute(20)}`);
+      await me.finds(between(10, 20));
+      await me.click("Zoom out");
+      await me.finds(between(5, 25));
+      await me.leave();
+    });
 
     visit("a click on a colour of the histogram filters, by level or any field", async (me) => {
       await me.finds(LOGS.length);

@@ -20,6 +20,13 @@ export function launchBrowser(args: string[] = []): Promise<Browser> {
   return chromium.launch({ executablePath, args });
 }
 
+export interface Screen {
+  viewport?: { width: number; height: number };
+  colorScheme?: "light" | "dark";
+}
+
+const VIEWPORT = { width: 1400, height: 860 };
+
 export class Visitor {
   /** Exceptions of the page, and whatever its content security policy had to refuse. */
   readonly faults: string[] = [];
@@ -37,7 +44,7 @@ export class Visitor {
 
   static async arrive(browser: Browser, url: string, options: BrowserContextOptions = {}) {
     const context = await browser.newContext({
-      viewport: { width: 1400, height: 860 },
+      viewport: VIEWPORT,
       timezoneId: "UTC",
       permissions: ["clipboard-read", "clipboard-write"],
       ...options,
@@ -45,6 +52,21 @@ export class Visitor {
     const visitor = new Visitor(await context.newPage());
     await visitor.page.goto(url);
     return visitor;
+  }
+
+  /** Loads the page anew in this tab, which has forgotten what the last visit stored. */
+  async startOver(url: string, { viewport = VIEWPORT, colorScheme = "light" }: Screen = {}) {
+    await this.page.evaluate(() => {
+      localStorage.clear();
+      sessionStorage.clear();
+      // From the same path, a new fragment would not load the page.
+      history.replaceState(null, "", "elsewhere");
+    });
+    await Promise.all([
+      this.page.setViewportSize(viewport),
+      this.page.emulateMedia({ colorScheme }),
+    ]);
+    await this.page.goto(url);
   }
 
   async leave() {
