@@ -17,6 +17,10 @@ target_compile_options(lynxdb_options INTERFACE
 # NDEBUG is for libraries, whose assertions sit in hot loops; LYNXDB_CHECK is on in every build.
 target_compile_definitions(lynxdb_options INTERFACE
   $<$<CONFIG:Debug>:LYNXDB_DEBUG=1> $<$<CONFIG:Release>:NDEBUG>)
+# Skylake and Cascade Lake decode a loop anew in each round if a jump in it crosses 32 bytes.
+if(CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64)
+  target_compile_options(lynxdb_options INTERFACE $<$<CONFIG:Release>:-mbranches-within-32B-boundaries>)
+endif()
 target_link_options(lynxdb_options INTERFACE -fuse-ld=lld)
 target_include_directories(lynxdb_options INTERFACE "${CMAKE_SOURCE_DIR}/src")
 
