@@ -25,6 +25,8 @@ constexpr std::uint8_t kLz4 = 1;
 // Blocks below gain nothing from compression; above, LZ4 takes no input.
 constexpr std::size_t kCompressedBytesMin = 128;
 constexpr std::size_t kCompressedBytesMax = 1U << 30U;
+// While files take less than this, they hardly leave the page cache, and nothing is compressed.
+constexpr std::uint64_t kPlainBytesMax = 256U << 20U;
 // Behind a block that shrank by less than a third, as hashes and random ids do, so many are not
 // compressed: it takes longer than to write what it saves.
 constexpr std::size_t kPlainBlocks = 15;
@@ -193,7 +195,9 @@ Result<> SpillFile::append(const event::EventBatch& batch) {
 Result<> SpillFile::append_bytes(std::string_view block) {
   LYNXDB_CHECK(!impl_->reading);
   std::string packed;
-  if (impl_->plain_blocks > 0) {
+  if (space_.used_bytes() + block.size() < std::min(kPlainBytesMax, space_.bytes_max_ / 16)) {
+    impl_->plain_blocks = 0;
+  } else if (impl_->plain_blocks > 0) {
     --impl_->plain_blocks;
   } else if (packed = compressed(block); block.size() >= kJudgedBytesMin) {
     if (packed.empty() || packed.size() > block.size() / 3 * 2) impl_->plain_blocks = kPlainBlocks;

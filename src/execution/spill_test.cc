@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include <filesystem>
+#include <random>
 
 #include "execution/testing/batch_builder.h"
 
@@ -46,7 +47,7 @@ int open_spill_file() {
 }
 
 TEST(SpillFile, GivesBackBlocksInOrderAndAgainAfterARewind) {
-  SpillSpace space(temporary_directory(), 1 << 30);
+  SpillSpace space(temporary_directory(), 3 << 20);
   const auto file = *SpillFile::create(space);
   std::vector<std::string> blocks = {"", "a", std::string(200'000, 'x'), "tail"};
   // Sizes around the buffer's: every split of a block between buffer and file.
@@ -104,8 +105,31 @@ TEST(SpillSpace, NamesTheLimitWhenItIsReachedAndTakesSpaceBack) {
   EXPECT_GT(space.spilled_bytes(), 0U);
 }
 
+TEST(SpillFile, CompressesBeyondASixteenthOfTheSpaceUnlessThatJustFailed) {
+  SpillSpace space(temporary_directory(), 16 * 25'000);
+  const auto file = *SpillFile::create(space);
+  std::vector<std::string> blocks;
+  const auto shrinks = [&](const std::string& block) {
+    const std::uint64_t before = file->size_bytes();
+    EXPECT_TRUE(file->append_bytes(blocks.emplace_back(block)));
+    return file->size_bytes() - before < block.size();
+  };
+  const std::string text(10'000, 'x');
+  EXPECT_FALSE(shrinks(text));
+  EXPECT_FALSE(shrinks(text));
+  EXPECT_TRUE(shrinks(text));
+  std::mt19937 random(1);
+  std::string noise(10'000, 0);
+  for (char& byte : noise) byte = static_cast<char>(random());
+  EXPECT_FALSE(shrinks(noise));
+  for (int i = 0; i < 15; ++i) EXPECT_FALSE(shrinks(text));
+  EXPECT_TRUE(shrinks(text));
+  ASSERT_TRUE(file->finish());
+  EXPECT_EQ(read_all(*file), blocks);
+}
+
 TEST(SpillFile, ReportsEveryFlippedByte) {
-  SpillSpace space(temporary_directory(), 1 << 30);
+  SpillSpace space(temporary_directory(), 1000);
   const auto file = *SpillFile::create(space);
   ASSERT_TRUE(file->append_bytes("some text that is not compressed"));
   ASSERT_TRUE(file->append_bytes(std::string(300, 'y')));

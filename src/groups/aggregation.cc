@@ -18,28 +18,7 @@ constexpr std::size_t kPendingBytesMax = 1U << 20U;
 // Reservations move in steps of this, so that a worker seldom touches the shared counter.
 constexpr std::size_t kStepBytes = 4U << 10U;
 
-Result<> append_block(std::unique_ptr<SpillFile>& file, std::string& block, SpillSpace& space) {
-  if (block.empty()) return {};
-  if (!file) file = TRY(SpillFile::create(space));
-  TRY(file->append_bytes(block));
-  block.clear();
-  return {};
-}
-
 }  // namespace
-
-Result<> append_groups(const GroupSet& groups, std::unique_ptr<SpillFile>& file,
-                       Execution& execution) {
-  std::string block;
-  for (std::uint32_t group = 0; group < groups.size(); ++group) {
-    groups.encode(group, block);
-    if (block.size() < kBlockBytes && group + 1 < groups.size()) continue;
-    TRY(execution.cancellation.check());
-    const auto written = append_block(file, block, execution.spill);
-    if (!written) return Error(written.error()).in(groups.spec().command);
-  }
-  return {};
-}
 
 // --- GroupFiles ----------------------------------------------------------------------------------
 
@@ -59,7 +38,7 @@ Result<> GroupFiles::add(const GroupSet& groups) {
   std::size_t pending_bytes = 0;
   const auto write = [&](std::size_t partition) -> Result<> {
     pending_bytes -= blocks[partition].size();
-    const auto written = append_block(files_[partition], blocks[partition], execution_.spill);
+    const auto written = append_entries(blocks[partition], files_[partition], execution_.spill);
     if (!written) return Error(written.error()).in(command_);
     return {};
   };

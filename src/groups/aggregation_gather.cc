@@ -1,8 +1,10 @@
-// What MergedGroups does so that rows can be sorted in memory, and as few as possible.
+// What MergedGroups does on several threads: it groups partitions in memory, and keeps as few
+// groups as are needed.
 #include <algorithm>
 #include <atomic>
 #include <functional>
 #include <thread>
+#include <utility>
 
 #include "execution/expression_memory.h"
 #include "groups/aggregation_partitions.h"
@@ -12,36 +14,106 @@
 namespace lynxdb::query {
 namespace {
 
-// All groups of a partition that has files; null if they do not fit beside what else is in memory.
-Result<std::unique_ptr<GroupSet>> read_if_it_fits(
-    const std::shared_ptr<const AggregationSpec>& spec, const GroupPartition& partition,
-    base::MemoryReservation& memory, Execution& execution) {
-  auto groups = std::make_unique<GroupSet>(spec);
-  for (const std::unique_ptr<SpillFile>& file : partition.files) {
-    TRY(file->rewind());
-    while (const std::optional<std::string> block = TRY(file->next_bytes())) {
-      TRY(execution.cancellation.check());
-      TRY(groups->merge_encoded(*block));
-      if (!memory.resize(groups->memory_bytes() + partition.memory.bytes()))
-        return std::unique_ptr<GroupSet>();
-    }
-  }
-  if (partition.groups) groups->merge(*partition.groups);
-  TRY(execution.cancellation.check());
-  return groups;
-}
+// Partitions that load_once() has in memory, at most.
+constexpr std::size_t kPartitionsAhead = 4;
 
 }  // namespace
 
+Result<> MergedGroups::for_each(std::span<GroupPartition* const> partitions,
+                                const std::function<Result<bool>(GroupPartition&)>& work) {
+  std::atomic<std::size_t> next{0};
+  const auto run = [&]() -> Result<> {
+    const ExpressionMemory scope(execution_);  // For interrupted().
+    for (std::size_t p = next++; p < partitions.size(); p = next++)
+      if (!TRY(work(*partitions[p]))) next = partitions.size();
+    return {};
+  };
+  std::vector<Result<>> results(
+      std::max<std::size_t>(1, std::min(execution_.threads, partitions.size())));
+  std::vector<std::thread> others;
+  for (std::size_t i = 1; i < results.size(); ++i)
+    others.emplace_back([&, i] { results[i] = run(); });
+  results[0] = run();
+  for (std::thread& thread : others) thread.join();
+  for (const Result<>& result : results)
+    if (!result) return result;
+  return {};
+}
+
+Result<std::optional<GroupPartition>> MergedGroups::read_if_it_fits(
+    const GroupPartition& partition) {
+  GroupPartition all{.groups = std::make_unique<GroupSet>(spec_),
+                     .memory = base::MemoryReservation(execution_.memory),
+                     .splits = partition.splits};
+  const auto last_fill = [&] {
+    const base::MutexLock lock(fill_mutex_);
+    return fill_;
+  };
+  if (partition.splits == 0) all.groups->reserve(last_fill());
+  const std::size_t grouped_bytes = partition.groups ? partition.groups->memory_bytes() : 0;
+  BlockReader blocks(partition);
+  while (const std::optional<std::string_view> block = TRY(blocks.next())) {
+    TRY(add_block(*block, *all.groups));
+    TRY(execution_.cancellation.check());
+    if (!all.memory.resize(all.groups->memory_bytes() + grouped_bytes))
+      return std::optional<GroupPartition>();
+  }
+  if (partition.groups) all.groups->merge(*partition.groups);
+  TRY(execution_.cancellation.check());
+  const base::MutexLock lock(fill_mutex_);
+  fill_ = all.groups->table().fill();
+  return std::optional(std::move(all));
+}
+
+Result<bool> MergedGroups::group(GroupPartition& partition) {
+  if (partition.is_grouped()) return true;
+  std::optional<GroupPartition> all = TRY(read_if_it_fits(partition));
+  // Half of the query's memory is left to what is made of the groups.
+  if (!all || !all->memory.resize(all->groups->memory_bytes()) ||
+      execution_.memory.used_bytes() > execution_.memory.limit_bytes() / 2)
+    return false;
+  partition = *std::move(all);
+  return true;
+}
+
+Result<> MergedGroups::group_resident() {
+  if (!partitioned_ || std::exchange(resident_grouped_, true)) return {};
+  std::vector<GroupPartition*> waiting;
+  std::atomic<std::size_t> bytes{0};
+  for (GroupPartition& partition : partitions_) {
+    bytes += partition.memory.bytes();
+    if (partition.files.empty() && !partition.blocks.empty()) waiting.push_back(&partition);
+  }
+  return for_each(waiting, [&](GroupPartition& partition) -> Result<bool> {
+    const std::size_t before = partition.memory.bytes();
+    if (bytes > resident_group_bytes_max(execution_) || !TRY(group(partition))) return false;
+    bytes += partition.memory.bytes() - before;
+    return true;
+  });
+}
+
+Result<const GroupSet*> MergedGroups::load_once(std::size_t partition) {
+  // With little memory, partitions are split: what does not fit would be read in vain.
+  const bool is_ahead_worthwhile = partitioned_ && !is_tight_ && loaded_ != partition;
+  if (is_ahead_worthwhile && !partitions_[partition].is_grouped()) {
+    unload();
+    const std::size_t count = std::clamp<std::size_t>(execution_.threads, 1, kPartitionsAhead);
+    std::vector<GroupPartition*> next;
+    for (std::size_t p = partition; p < std::min(partition + count, partitions_.size()); ++p)
+      next.push_back(&partitions_[p]);
+    TRY(for_each(next, [&](GroupPartition& each) { return group(each); }));
+    is_tight_ = !partitions_[partition].is_grouped();
+  }
+  return read(partition);
+}
+
 Result<bool> MergedGroups::keep_first_groups(GroupPartition& partition) {
-  const ExpressionMemory scope(execution_);  // For interrupted().
-  base::MemoryReservation memory(execution_.memory);
-  std::unique_ptr<GroupSet> read;
-  if (!partition.files.empty()) {
-    read = TRY(read_if_it_fits(spec_, partition, memory, execution_));
+  std::optional<GroupPartition> read;
+  if (!partition.is_grouped()) {
+    read = TRY(read_if_it_fits(partition));
     if (!read) return false;
   }
-  const GroupSet* const all = read ? read.get() : partition.groups.get();
+  const GroupSet* const all = (read ? *read : partition).groups.get();
   if (all == nullptr) return true;
   const std::vector<std::uint32_t> first = first_groups(*all);
   TRY(execution_.cancellation.check());
@@ -64,27 +136,16 @@ Result<> MergedGroups::keep_first_groups() {
   for (GroupPartition& partition : partitions_) order.push_back(&partition);
   std::ranges::sort(order, std::greater(),
                     [](const GroupPartition* partition) { return partition->memory.bytes(); });
-  std::atomic<std::size_t> next{0};
-  const auto work = [&]() -> Result<> {
-    for (std::size_t p = next++; p < partitions_.size(); p = next++)
-      if (!TRY(keep_first_groups(*order[p]))) next = partitions_.size();
-    return {};
-  };
-  std::vector<Result<>> results(std::clamp<std::size_t>(execution_.threads, 1, kGroupPartitions));
-  std::vector<std::thread> others;
-  for (std::size_t i = 1; i < results.size(); ++i)
-    others.emplace_back([&, i] { results[i] = work(); });
-  results[0] = work();
-  for (std::thread& thread : others) thread.join();
-  for (const Result<>& result : results)
-    if (!result) return result;
-  return {};
+  return for_each(order, [&](GroupPartition& partition) { return keep_first_groups(partition); });
 }
 
 Result<> MergedGroups::unite() {
+  const auto has_files = [](const GroupPartition& partition) { return !partition.files.empty(); };
+  if (std::ranges::any_of(partitions_, has_files)) return {};
+  TRY(group_resident());
   std::size_t bytes = 0;
   for (const GroupPartition& partition : partitions_) {
-    if (!partition.files.empty()) return {};
+    if (!partition.is_grouped()) return {};
     bytes += partition.memory.bytes();
   }
   // Sorting them takes about as much again.

@@ -20,6 +20,8 @@ class GroupSet {
  public:
   explicit GroupSet(std::shared_ptr<const AggregationSpec> spec);
 
+  void reserve(const GroupTable::Fill& fill) { table_.reserve(fill); }
+
   // Adds the rows of a batch; some are left out once interrupted().
   void add(const event::EventBatch& batch);
   // The same of rows [begin, end).

@@ -8,33 +8,14 @@
 #include "base/memory_budget.h"
 #include "execution/spill.h"
 #include "groups/aggregation_groups.h"
+#include "groups/group_partition.h"
 
 namespace lynxdb::query {
 
-// Spilled or shared groups lie in this many partitions, by a hash of their key: a group's shares
-// from all workers and all spills meet in one of them, which is then merged in memory. Without keys
-// there is one group and one file.
-inline constexpr std::size_t kGroupPartitions = 32;
-// `hash`: of GroupTable. Its low bits are for the tables within a partition.
-inline std::size_t group_partition(std::uint64_t hash) {
-  return (hash >> 32U) * kGroupPartitions >> 32U;
-}
 // A file whose groups do not fit in memory is spread over this many, and so on: 32 * 16^4 parts.
 // Groups that do not fit then are few groups, or one, with huge states.
 inline constexpr std::size_t kSplitPartitions = 16;
 inline constexpr unsigned kSplitsMax = 4;
-
-// The groups of one partition: what is in memory and in all files together.
-struct GroupPartition {
-  std::unique_ptr<GroupSet> groups{};  // May be null.
-  base::MemoryReservation memory{};
-  std::vector<std::unique_ptr<SpillFile>> files{};  // Finished.
-  unsigned splits = 0;
-};
-
-// Writes all groups to `file`, which is made if it is null and there are any.
-Result<> append_groups(const GroupSet& groups, std::unique_ptr<SpillFile>& file,
-                       Execution& execution);
 
 // Where groups go that do not fit in memory.
 class GroupFiles {

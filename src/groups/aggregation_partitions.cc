@@ -54,6 +54,7 @@ Result<> MergedGroups::merge_in(SharedGroups& shared) {
     std::vector<GroupPartition> taken = TRY(other->finish());
     for (std::size_t p = 0; p < kGroupPartitions; ++p) {
       if (taken[p].groups) TRY(shared.merge(*taken[p].groups));
+      for (std::string& block : taken[p].blocks) TRY(shared.keep(p, std::move(block)));
       take_files(taken, p);
       taken[p] = {};
     }
@@ -61,6 +62,7 @@ Result<> MergedGroups::merge_in(SharedGroups& shared) {
   std::vector<GroupPartition> taken = TRY(shared.finish());
   for (std::size_t p = 0; p < kGroupPartitions; ++p) {
     partitions_[p].groups = std::move(taken[p].groups);
+    partitions_[p].blocks = std::move(taken[p].blocks);
     partitions_[p].memory = std::move(taken[p].memory);
     take_files(taken, p);
   }
@@ -68,11 +70,8 @@ Result<> MergedGroups::merge_in(SharedGroups& shared) {
 }
 
 Result<> MergedGroups::spill(GroupPartition& partition) {
-  if (!partition.groups) return {};
   std::unique_ptr<SpillFile> file;
-  TRY(append_groups(*partition.groups, file, execution_));
-  partition.groups.reset();
-  partition.memory.clear();
+  TRY(move_to_file(partition, file, *spec_, execution_));
   if (!file) return {};
   TRY(file->finish());
   partition.files.push_back(std::move(file));
@@ -116,10 +115,15 @@ Result<> MergedGroups::merge_in_memory() {
 }
 
 Result<const GroupSet*> MergedGroups::load(std::size_t partition) {
+  TRY(group_resident());
+  return read(partition);
+}
+
+Result<const GroupSet*> MergedGroups::read(std::size_t partition) {
   if (!partitioned_ || loaded_ == partition) return groups_.get();
-  if (partitions_[partition].files.empty() && partitions_[partition].groups)
-    return partitions_[partition].groups.get();
-  if (!partitions_[partition].files.empty()) TRY(make_room_to_read(partitions_[partition]));
+  GroupPartition& shares = partitions_[partition];
+  if (shares.is_grouped() && shares.groups) return shares.groups.get();
+  if (!shares.is_grouped()) TRY(make_room_to_read(shares));
   while (!TRY(read_or_split(partition)));
   loaded_ = partition;
   return groups_.get();
@@ -139,28 +143,26 @@ void MergedGroups::drop(std::size_t partition) {
 Result<bool> MergedGroups::read_or_split(std::size_t partition) {
   loaded_.reset();
   groups_ = std::make_unique<GroupSet>(spec_);
-  const GroupPartition& shares = partitions_[partition];
-  for (std::size_t i = 0; i < shares.files.size(); ++i) {
-    TRY(shares.files[i]->rewind());
-    while (const std::optional<std::string> block = TRY(shares.files[i]->next_bytes())) {
-      TRY(execution_.cancellation.check());
-      TRY(groups_->merge_encoded(*block));
-      if (account()) continue;
-      TRY(spill_partitions());
-      if (account()) continue;
-      TRY(split(partition, i));
-      return false;
-    }
+  const ExpressionMemory scope(execution_);  // For interrupted().
+  BlockReader blocks(partitions_[partition]);
+  while (const std::optional<std::string_view> block = TRY(blocks.next())) {
+    TRY(add_block(*block, *groups_));
+    TRY(execution_.cancellation.check());
+    if (account()) continue;
+    TRY(spill_partitions());
+    if (account()) continue;
+    TRY(split(partition, blocks));
+    return false;
   }
   return true;
 }
 
-// The groups in memory hold the files before `file`, and that one up to where it stands.
-Result<> MergedGroups::split(std::size_t partition, std::size_t file) {
-  GroupPartition whole = std::move(partitions_[partition]);
-  if (groups_->size() < 2 || whole.splits == kSplitsMax)
+// The groups in memory hold what came before `rest`.
+Result<> MergedGroups::split(std::size_t partition, BlockReader& rest) {
+  const unsigned splits = partitions_[partition].splits;
+  if (groups_->size() < 2 || splits == kSplitsMax)
     return out_of_memory(execution_.memory, spec_->command);
-  GroupFiles parts(execution_, *spec_, whole.splits + 1);
+  GroupFiles parts(execution_, *spec_, splits + 1);
   const auto write = [&]() -> Result<> {
     TRY(parts.add(*groups_));
     groups_ = std::make_unique<GroupSet>(spec_);
@@ -168,22 +170,17 @@ Result<> MergedGroups::split(std::size_t partition, std::size_t file) {
     return {};
   };
   TRY(write());
-  const std::size_t begun = file;
-  for (; file < whole.files.size(); ++file) {
-    if (file > begun) TRY(whole.files[file]->rewind());  // It may have been read before.
-    while (const std::optional<std::string> block = TRY(whole.files[file]->next_bytes())) {
-      TRY(execution_.cancellation.check());
-      TRY(groups_->merge_encoded(*block));
-      if (!account()) TRY(write());
-    }
-    whole.files[file].reset();
+  while (const std::optional<std::string_view> block = TRY(rest.next())) {
+    TRY(add_block(*block, *groups_));
+    TRY(execution_.cancellation.check());
+    if (!account()) TRY(write());
   }
   TRY(write());
 
   std::vector<GroupPartition> split_up;
   for (std::unique_ptr<SpillFile>& part : TRY(parts.finish())) {
     if (!part) continue;
-    split_up.push_back({.splits = whole.splits + 1});
+    split_up.push_back({.splits = splits + 1});
     split_up.back().files.push_back(std::move(part));
   }
   const auto place =
@@ -201,7 +198,7 @@ Result<> encode_groups(std::shared_ptr<const AggregationSpec> spec,
   TRY(merged.prepare());
   std::string block;
   for (std::size_t p = 0; p < merged.partitions(); ++p) {
-    const GroupSet& groups = *TRY(merged.load(p));
+    const GroupSet& groups = *TRY(merged.load_once(p));
     for (std::uint32_t group = 0; group < groups.size(); ++group) {
       groups.encode(group, block);
       if (block.size() < kEncodedBytes) continue;

@@ -2,10 +2,13 @@
 // else those of the shared groups and the spill files.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
+#include <span>
 #include <vector>
 
+#include "base/mutex.h"
 #include "groups/aggregation_impl.h"
 
 namespace lynxdb::query {
@@ -27,6 +30,8 @@ class MergedGroups {
   // Valid until the next call. Partitions may be read several times. One that does not fit
   // in memory is split: its first part takes its place, the others follow.
   Result<const GroupSet*> load(std::size_t partition);
+  // The same for who reads them in order and drops each: the next few are made side by side.
+  Result<const GroupSet*> load_once(std::size_t partition);
   // Forgets the loaded groups, to make room.
   void unload();
   // A partition that nobody will load again gives its memory and files back.
@@ -43,13 +48,24 @@ class MergedGroups {
   Result<> spill(GroupPartition& partition);
   Result<> spill_partitions();
   Result<> make_room_to_read(GroupPartition& partition);
+  // Calls `work` for these partitions, side by side, until it gives false.
+  Result<> for_each(std::span<GroupPartition* const> partitions,
+                    const std::function<Result<bool>(GroupPartition&)>& work);
+  // All groups of a partition that has blocks or files, in one set; none if they do not fit beside
+  // what else is in memory. Thread-safe.
+  Result<std::optional<GroupPartition>> read_if_it_fits(const GroupPartition& partition);
+  // Makes it is_grouped(). False, with nothing done, if it does not fit. Thread-safe.
+  Result<bool> group(GroupPartition& partition);
+  // Groups those that have no files, as far as groups may stay in memory. Only the first call does.
+  Result<> group_resident();
   Result<> keep_first_groups();
   // False, with nothing done, when that saves little or needs too much memory. Thread-safe.
   Result<bool> keep_first_groups(GroupPartition& partition);
   Result<> unite();
+  Result<const GroupSet*> read(std::size_t partition);
   // Whether the groups of the partition fit in memory; splits it if not.
   Result<bool> read_or_split(std::size_t partition);
-  Result<> split(std::size_t partition, std::size_t file);
+  Result<> split(std::size_t partition, BlockReader& rest);
   // Takes the loaded groups from the budget; false when they do not fit.
   bool account();
 
@@ -58,10 +74,15 @@ class MergedGroups {
   Execution& execution_;
   bool prepared_ = false;
   bool partitioned_ = false;
+  bool resident_grouped_ = false;
+  bool is_tight_ = false;                   // A partition did not fit beside the others.
   std::vector<GroupPartition> partitions_;  // When partitioned.
   std::optional<std::size_t> loaded_;
   std::unique_ptr<GroupSet> groups_;
   base::MemoryReservation memory_;
+  base::Mutex fill_mutex_;
+  // Of the partition that was read last; the next one will be about as large.
+  GroupTable::Fill fill_ GUARDED_BY(fill_mutex_);
 };
 
 // The rows of merged groups, sorted by key, in batches.

@@ -99,7 +99,7 @@ class SortedRows final : public Operator {
       return groups_->execution().cancellation.check();
     }
     for (std::size_t p = 0; p < groups_->partitions(); ++p) {
-      const GroupSet& partition = *TRY(groups_->load(p));
+      const GroupSet& partition = *TRY(groups_->load_once(p));
       const std::vector<std::uint32_t> order = sorted(partition);
       TRY(groups_->execution().cancellation.check());
       if (!order.empty()) TRY(write_run(partition, order));
@@ -207,7 +207,7 @@ class UnsortedRows final : public Operator {
   Result<std::optional<EventBatch>> next() override {
     TRY(groups_->prepare());
     for (; partition_ < groups_->partitions(); begin_ = 0, groups_->drop(partition_++)) {
-      const GroupSet& groups = *TRY(groups_->load(partition_));
+      const GroupSet& groups = *TRY(groups_->load_once(partition_));
       if (begin_ == groups.size()) continue;
       std::vector<std::uint32_t> some(std::min(kBatchRows, groups.size() - begin_));
       std::iota(some.begin(), some.end(), static_cast<std::uint32_t>(begin_));

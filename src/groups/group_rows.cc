@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <iterator>
 
+#include "event/column_codec.h"
 #include "expression/nodes/field.h"
+#include "groups/keys/byte_codec.h"
 #include "groups/keys/group_table.h"
 
 namespace lynxdb::query {
@@ -63,6 +65,42 @@ GroupRows GroupRows::take(std::span<const std::uint32_t> rows) const {
   if (!batch_rows.empty())
     for (std::uint32_t& row : taken.batch_rows) row = batch_rows[row];
   return taken;
+}
+
+// size:varint sequence:varint, then keys, arguments, time and rows, each as `0 | 1 column`.
+void GroupRows::encode(const AggregationSpec& spec, std::string& out) const {
+  const auto put = [&](const ColumnPtr& column) {
+    out.push_back(column ? 1 : 0);
+    if (column) event::encode_column(*column, nullptr, out);
+  };
+  base::put_varint(size, out);
+  base::put_varint(sequence, out);
+  std::ranges::for_each(keys, put);
+  std::ranges::for_each(arguments, put);
+  put(time);
+  const bool has_order =
+      !batch_rows.empty() &&
+      std::ranges::any_of(spec.calls, needs_order, &AggregationSpec::Call::aggregate);
+  put(has_order ? event::Column::ints({batch_rows.begin(), batch_rows.end()}) : nullptr);
+}
+
+Result<GroupRows> GroupRows::decode(const AggregationSpec& spec, std::string_view bytes) {
+  base::ByteReader in(bytes);
+  GroupRows rows;
+  rows.size = in.varint();
+  rows.sequence = in.varint();
+  const auto next = [&]() -> Result<ColumnPtr> {
+    if (in.fixed<std::uint8_t>() == 0) return ColumnPtr();
+    return event::decode_column(in, rows.size, nullptr, nullptr);
+  };
+  while (rows.keys.size() < spec.keys.size()) rows.keys.push_back(TRY(next()));
+  while (rows.arguments.size() < spec.calls.size()) rows.arguments.push_back(TRY(next()));
+  rows.time = TRY(next());
+  if (const ColumnPtr order = TRY(next()))
+    for (const std::int64_t row : order->int_values())
+      rows.batch_rows.push_back(static_cast<std::uint32_t>(row));
+  if (in.failed()) return corrupt_state();
+  return rows;
 }
 
 }  // namespace lynxdb::query

@@ -3,6 +3,8 @@
 
 #include <cstdint>
 #include <span>
+#include <string>
+#include <string_view>
 #include <vector>
 
 #include "event/event_batch.h"
@@ -17,6 +19,10 @@ struct GroupRows {
 
   // Row i of the result is row rows[i].
   GroupRows take(std::span<const std::uint32_t> rows) const;
+
+  // For this process alone. What is decoded borrows the bytes. Error: kCorruption.
+  void encode(const AggregationSpec& spec, std::string& out) const;
+  static Result<GroupRows> decode(const AggregationSpec& spec, std::string_view bytes);
 
   std::size_t size = 0;
   std::vector<event::ColumnPtr> keys;       // Without lists.

@@ -1,10 +1,9 @@
 #include "groups/shared_groups.h"
 
 #include <algorithm>
-#include <numeric>
 #include <utility>
 
-#include "groups/keys/value_hash.h"
+#include "groups/partitioned_rows.h"
 
 namespace lynxdb::query {
 namespace {
@@ -15,69 +14,11 @@ constexpr std::size_t kSharingMemoryMin = 64U << 20U;
 constexpr std::size_t kSharedGroupsMin = 16;
 // A key with so many values is shared if it still brings new ones as fast as it did.
 constexpr std::size_t kGrowingValuesMin = 24U << 10U;
-// A cold partition stays in the processor's cache, and leaves the memory to others, which then need
-// not go to disk at all.
-constexpr std::size_t kColdBytesMax = 192U << 10U;
-constexpr std::size_t kColdRowsPerGroup = 3;
 constexpr std::size_t kSharedBlockBytes = 32U << 10U;
-
-// The rows of a batch from `first` on, by partition.
-class PartitionedRows {
- public:
-  PartitionedRows(const GroupRows& rows, std::size_t first)
-      : rows_(rows), order_(rows.size - first) {
-    std::vector<std::uint64_t> hashes(rows.size);
-    for (const event::ColumnPtr& key : rows.keys) add_key_hashes(*key, hashes);
-    for (std::size_t row = first; row < rows.size; ++row)
-      ++borders_[group_partition(hashes[row]) + 1];
-    std::partial_sum(borders_.begin(), borders_.end(), borders_.begin());
-    auto next = borders_;
-    for (std::size_t row = first; row < rows.size; ++row)
-      order_[next[group_partition(hashes[row])]++] = static_cast<std::uint32_t>(row);
-  }
-
-  bool is_empty(std::size_t p) const { return borders_[p] == borders_[p + 1]; }
-
-  GroupRows of(std::size_t p) {
-    GroupRows part =
-        rows_.take(std::span(order_).subspan(borders_[p], borders_[p + 1] - borders_[p]));
-    for (event::ColumnPtr& column : part.keys) drop_unused_entries(column);
-    for (event::ColumnPtr& column : part.arguments) drop_unused_entries(column);
-    return part;
-  }
-
- private:
-  // Else each partition would keep a note on every entry, for the few rows that it has.
-  void drop_unused_entries(event::ColumnPtr& column) {
-    if (!column || column->kind() != event::Kind::kDictionary ||
-        column->dictionary()->size() <= column->size())
-      return;
-    if (new_codes_.size() < column->dictionary()->size())
-      new_codes_.resize(column->dictionary()->size(), kNoCode);
-    const std::span<const std::uint32_t> old_codes = column->codes();
-    const event::NullBitmap& nulls = column->null_bitmap();
-    std::vector<std::uint32_t> codes(old_codes.size());
-    std::vector<std::uint32_t> used(old_codes.size() + 1);
-    std::uint32_t size = 0;
-    for (std::size_t row = 0; row < codes.size(); ++row) {
-      if (nulls.test(row)) continue;
-      used[size] = old_codes[row];
-      std::uint32_t& code = new_codes_[old_codes[row]];
-      codes[row] = code = std::min(code, size);
-      size += code == size ? 1 : 0;
-    }
-    used.resize(size);
-    for (const std::uint32_t entry : used) new_codes_[entry] = kNoCode;
-    column = size == 0 ? event::Column::nulls(codes.size())
-                       : event::Column::dictionary(std::move(codes),
-                                                   event::take(column->dictionary(), used), nulls);
-  }
-
-  const GroupRows& rows_;
-  std::vector<std::uint32_t> order_;
-  std::array<std::uint32_t, kGroupPartitions + 1> borders_{};  // Within order_.
-  std::vector<std::uint32_t> new_codes_;                       // All kNoCode between calls.
-};
+// Always groups its rows. As keys spread evenly, the others would make as many groups as it does.
+constexpr std::size_t kProbe = 0;
+// With fewer rows for each group, grouping them now saves neither memory nor disk.
+constexpr std::size_t kRowsPerGroupMin = 3;
 
 }  // namespace
 
@@ -99,7 +40,7 @@ std::shared_ptr<SharedGroups> SharedGroups::make(std::shared_ptr<const Aggregati
 SharedGroups::SharedGroups(std::shared_ptr<const AggregationSpec> spec, Execution& execution,
                            Limits limits)
     : spec_(std::move(spec)), execution_(execution), limits_(limits) {
-  for (Part& part : parts_) part.memory = base::MemoryReservation(execution.memory);
+  for (Part& part : parts_) part.held.memory = base::MemoryReservation(execution.memory);
 }
 
 bool SharedGroups::wants(const GroupSet& own, std::size_t rows, KeySample& sample) const {
@@ -117,23 +58,30 @@ bool SharedGroups::wants(const GroupSet& own, std::size_t rows, KeySample& sampl
          (own.size() >= kSharedGroupsMin && own.memory_bytes() > limits_.own_bytes_max);
 }
 
-Result<> SharedGroups::settle(Part& part) {
-  const std::size_t before = part.memory.bytes();
-  const std::size_t bytes = part.groups->memory_bytes();
+GroupSet& SharedGroups::groups_of(Part& part) {
+  if (!part.held.groups) part.held.groups = std::make_unique<GroupSet>(spec_);
+  return *part.held.groups;
+}
+
+Result<> SharedGroups::settle(Part& part, std::unique_lock<std::mutex> lock) {
+  const std::size_t before = part.held.memory.bytes();
+  const std::size_t bytes =
+      part.block_bytes + (part.held.groups ? part.held.groups->memory_bytes() : 0);
   if (bytes == before) return {};
   const std::size_t total = resident_bytes_ + bytes - before;
   // One that was spilled a moment ago would not make room.
   const bool is_surplus = total > limits_.resident_bytes_max && bytes * kGroupPartitions >= total;
-  if (!is_surplus && !(part.is_cold && bytes > kColdBytesMax) && part.memory.resize(bytes)) {
+  if (!is_surplus && part.held.memory.resize(bytes)) {
     resident_bytes_ += bytes - before;
     return {};
   }
-  TRY(append_groups(*part.groups, part.file, execution_));
-  part.is_cold = std::exchange(part.rows, 0) < part.groups->size() * kColdRowsPerGroup;
-  part.groups.reset();
-  part.memory.clear();
+  GroupPartition leaving =
+      std::exchange(part.held, {.memory = base::MemoryReservation(execution_.memory)});
+  part.block_bytes = 0;
   resident_bytes_ -= before;
-  return {};
+  lock.unlock();
+  const std::lock_guard writing(part.file_mutex);
+  return move_to_file(leaving, part.file, *spec_, execution_);
 }
 
 Result<> SharedGroups::merge(const GroupSet& groups) {
@@ -143,11 +91,10 @@ Result<> SharedGroups::merge(const GroupSet& groups) {
     if (blocks[p].empty()) return {};
     TRY(execution_.cancellation.check());
     Part& part = parts_[p];
-    const std::lock_guard lock(part.mutex);
-    if (!part.groups) part.groups = std::make_unique<GroupSet>(spec_);
-    TRY(part.groups->merge_encoded(blocks[p]));
+    std::unique_lock lock(part.mutex);
+    TRY(groups_of(part).merge_encoded(blocks[p]));
     blocks[p].clear();
-    return settle(part);
+    return settle(part, std::move(lock));
   };
   for (std::uint32_t group = 0; group < groups.size(); ++group) {
     const std::size_t p = group_partition(groups.table().hash(group));
@@ -158,28 +105,53 @@ Result<> SharedGroups::merge(const GroupSet& groups) {
   return {};
 }
 
+Result<> SharedGroups::keep(std::size_t partition, std::string block) {
+  Part& part = parts_[partition];
+  std::unique_lock lock(part.mutex);
+  part.block_bytes += sizeof block + block.capacity();
+  part.held.blocks.push_back(std::move(block));
+  return settle(part, std::move(lock));
+}
+
+Result<> SharedGroups::group(Part& part, std::unique_lock<std::mutex> lock, const GroupRows& rows) {
+  GroupSet& groups = groups_of(part);
+  const std::size_t before = groups.size();
+  groups.add(rows, 0, rows.size);
+  if (&part == &parts_[kProbe]) probe_groups_ += groups.size() - before;
+  // Keys have begun to repeat. What waits is grouped, as long as memory does not grow by much.
+  std::vector<std::string>& blocks = part.held.blocks;
+  const std::size_t bytes_max = 2 * part.held.memory.bytes();
+  for (; !blocks.empty() && groups.memory_bytes() <= bytes_max; blocks.pop_back()) {
+    TRY(execution_.cancellation.check());
+    TRY(add_block(blocks.back(), groups));
+    part.block_bytes -= sizeof(std::string) + blocks.back().capacity();
+  }
+  // Groups that were left half made must not be written.
+  TRY(execution_.cancellation.check());
+  return settle(part, std::move(lock));
+}
+
 Result<> SharedGroups::add(const GroupRows& rows, std::size_t first) {
   is_used_ = true;
   PartitionedRows partitioned(rows, first);
+  std::string scratch;
+  std::vector<std::pair<Part*, GroupRows>> busy;
   // Workers begin far from each other, and come back to a partition that another one has.
   const std::size_t start = turns_++ * (kGroupPartitions * 5 / 8 - 1);
-  std::array<bool, kGroupPartitions> done{};
-  for (const bool waits : {false, false, true}) {
-    for (std::size_t step = 0; step < kGroupPartitions; ++step) {
-      const std::size_t p = (start + step) % kGroupPartitions;
-      if (done[p] || partitioned.is_empty(p)) continue;
-      Part& part = parts_[p];
-      std::unique_lock lock(part.mutex, std::try_to_lock);
-      if (!lock && !waits) continue;
-      if (!lock) lock.lock();
-      if (!part.groups) part.groups = std::make_unique<GroupSet>(spec_);
-      const GroupRows own = partitioned.of(p);
-      part.groups->add(own, 0, own.size);
-      part.rows += own.size;
-      TRY(settle(part));
-      done[p] = true;
-    }
+  static_assert(kProbe == 0);
+  for (std::size_t step = 0; step < kGroupPartitions; ++step) {
+    const std::size_t p = step == 0 ? kProbe : 1 + (start + step) % (kGroupPartitions - 1);
+    if (partitioned.size(p) == 0) continue;
+    Part& part = parts_[p];
+    GroupRows own = partitioned.of(p);
+    if (p != kProbe && (part.rows += own.size) < probe_groups_ * kRowsPerGroupMin)
+      TRY(keep(p, block_of_rows(own, *spec_, scratch)));
+    else if (std::unique_lock lock(part.mutex, std::try_to_lock); lock)
+      TRY(group(part, std::move(lock), own));
+    else
+      busy.emplace_back(&part, std::move(own));
   }
+  for (const auto& [part, own] : busy) TRY(group(*part, std::unique_lock(part->mutex), own));
   return {};
 }
 
@@ -187,8 +159,7 @@ Result<std::vector<GroupPartition>> SharedGroups::finish() {
   std::vector<GroupPartition> partitions(kGroupPartitions);
   for (std::size_t p = 0; p < kGroupPartitions; ++p) {
     Part& part = parts_[p];
-    partitions[p].groups = std::move(part.groups);
-    partitions[p].memory = std::move(part.memory);
+    partitions[p] = std::move(part.held);
     if (!part.file) continue;
     TRY(part.file->finish());
     partitions[p].files.push_back(std::move(part.file));

@@ -2,12 +2,17 @@
 //
 // A worker begins with groups of its own, which is fastest while they are few. Many would be in
 // memory once for each worker, and their merge would take as long as their making.
+//
+// Where keys hardly repeat, partitions keep the rows instead. Those are grouped at the end, one
+// partition at a time, so that each row meets a hash table once and most tables never exist at
+// once.
 #pragma once
 
 #include <array>
 #include <atomic>
 #include <memory>
 #include <mutex>
+#include <string>
 #include <vector>
 
 #include "groups/aggregation_impl.h"
@@ -40,22 +45,25 @@ class SharedGroups {
   Result<> merge(const GroupSet& groups);
   // Adds the rows from `first` on.
   Result<> add(const GroupRows& rows, std::size_t first);
+  // A block (group_partition.h) of that partition.
+  Result<> keep(std::size_t partition, std::string block);
   // Gives everything away, once nobody adds any more.
   Result<std::vector<GroupPartition>> finish();
 
  private:
   struct Part {
-    std::mutex mutex;  // base::Mutex cannot be tried.
-    std::unique_ptr<GroupSet> groups;
-    base::MemoryReservation memory;
+    std::mutex mutex;     // base::Mutex cannot be tried.
+    GroupPartition held;  // Without files.
+    std::size_t block_bytes = 0;
+    std::atomic<std::size_t> rows{0};  // That ever came.
+    std::mutex file_mutex;
     std::unique_ptr<SpillFile> file;  // Null until the first spill.
-    std::size_t rows = 0;             // That went into `groups`.
-    // What it last spilled had hardly repeated, so that more groups in memory would save nothing.
-    bool is_cold = false;
   };
 
-  // Accounts for the groups of a locked part, or spills them.
-  Result<> settle(Part& part);
+  GroupSet& groups_of(Part& part);
+  Result<> group(Part& part, std::unique_lock<std::mutex> lock, const GroupRows& rows);
+  // Accounts for what the part holds, or spills it, while others go on with the part.
+  Result<> settle(Part& part, std::unique_lock<std::mutex> lock);
 
   const std::shared_ptr<const AggregationSpec> spec_;
   Execution& execution_;
@@ -63,6 +71,7 @@ class SharedGroups {
   std::array<Part, kGroupPartitions> parts_;
   std::atomic<bool> is_used_{false};
   std::atomic<std::size_t> resident_bytes_{0};
+  std::atomic<std::size_t> probe_groups_{0};  // That rows ever made in one of the parts.
   std::atomic<std::size_t> turns_{0};
 };
 

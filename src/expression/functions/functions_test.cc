@@ -2,6 +2,8 @@
 // typed, mixed and null-ridden columns alike.
 #include "expression/functions/function.h"
 
+#include <cmath>
+
 #include "expression/testing/evaluate.h"
 
 namespace lynxdb::query {
@@ -79,6 +81,42 @@ TEST(Case, MayHaveMoreBranchesThanAByteCounts) {
   EXPECT_EQ(
       json(result->view(0)) + json(result->view(1)) + json(result->view(2)) + json(result->view(3)),
       "013002990-1");
+}
+
+std::string results_of(const std::string& text, event::ColumnPtr x) {
+  event::EventBatch batch(x->size());
+  batch.set("x", std::move(x));
+  const event::ColumnPtr result = compiled(text)->evaluate(batch);
+  std::string all;
+  for (std::size_t i = 0; i < result->size(); ++i) all += json(result->view(i)) + " ";
+  return all;
+}
+
+TEST(Floor, AndCeilOfAColumnAreRightAtHalvesAndBeyond51Bits) {
+  const auto small = event::Column::floats({-2.5, -1.5, -1, -1e-300, -0.0, 0.5, 1.5, 2.000001});
+  EXPECT_EQ(results_of("floor(x)", small), "-3 -2 -1 -1 0 0 1 2 ");
+  EXPECT_EQ(results_of("ceil(x)", small), "-2 -1 -1 0 0 1 2 3 ");
+  for (const double x : {0x1p51 - 0.25, 0x1p51 + 0.5, -0x1p51 - 0.5, -0x1.8p53, 0x1p62})
+    EXPECT_EQ(results_of("floor(x)", event::Column::floats({x})),
+              std::to_string(static_cast<std::int64_t>(std::floor(x))) + " ");
+}
+
+TEST(Len, CountsCharactersOfTextsThatLieTogetherOrApart) {
+  const std::string all = std::string(200, 'a') + "bäc";
+  const std::string_view text = all;
+  EXPECT_EQ(results_of("len(x)", event::Column::strings({text.substr(0, 3),
+                                                         text.substr(3, 197),
+                                                         text.substr(200),
+                                                         {},
+                                                         text.substr(0, 2),
+                                                         text},
+                                                        {})),
+            "3 197 3 0 2 203 ");
+}
+
+TEST(Lower, AndUpperLeaveOverlongFormsOfLettersAlone) {
+  expect_results({{"lower(big) = big", "true"}, {"upper(small) = small", "true"}},
+                 {{"big", Value::string("\xc1\x81")}, {"small", Value::string("\xc1\xa1")}});
 }
 
 TEST(Coalesce, TakesTheFirstThatIsNotNull) {

@@ -1,6 +1,7 @@
 // abs, ceil, floor, round, sqrt, exp, ln, log, pow, max, min.
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <charconv>
 #include <cmath>
 #include <limits>
@@ -104,13 +105,38 @@ ValueView square_root(ValueView number) {
 ValueView exponential(ValueView number) { return ValueView::floating(std::exp(as_double(number))); }
 ValueView natural_log(ValueView number) { return ValueView::floating(std::log(as_double(number))); }
 
-template <ValueView (*Compute)(ValueView)>
+// floor (-1) or ceil (1) without a call, which they are before SSE4.1. Null for other columns than
+// those of floats below 2^51.
+template <int kDirection>
+ColumnPtr whole_column(const event::Column& column) {
+  if (column.kind() != event::Kind::kFloat) return nullptr;
+  // So large a sum has no fraction, and its lowest bits are the nearest whole number.
+  constexpr double kShifter = 0x1.8p52;
+  const std::span<const double> floats = column.float_values();
+  std::vector<std::int64_t> ints(floats.size());
+  std::uint64_t other_exponents = 0;
+  for (std::size_t row = 0; row < floats.size(); ++row) {
+    const double shifted = floats[row] + kShifter;
+    const double nearest = shifted - kShifter;
+    const bool is_past = kDirection < 0 ? nearest > floats[row] : nearest < floats[row];
+    const auto bits = std::bit_cast<std::uint64_t>(shifted);
+    other_exponents |= bits ^ std::bit_cast<std::uint64_t>(kShifter);
+    ints[row] = static_cast<std::int64_t>(bits - std::bit_cast<std::uint64_t>(kShifter) +
+                                          (is_past ? static_cast<std::uint64_t>(kDirection) : 0));
+  }
+  if (other_exponents >> 52U != 0) return nullptr;
+  return event::Column::ints(std::move(ints), column.null_bitmap());
+}
+
+template <ValueView (*Compute)(ValueView), ColumnPtr (*Shortcut)(const event::Column&) = nullptr>
 Result<ExpressionPtr> build_unary(FunctionArguments arguments, const FunctionContext&) {
   const auto row = [](Arguments values, ColumnBuilder& out) {
     const ValueView number = number_of(values[0]);
     out.append(number.is_null() ? number : Compute(number));
   };
   const auto all = [](const event::Column& column) {
+    if constexpr (Shortcut != nullptr)
+      if (ColumnPtr result = Shortcut(column)) return result;
     return number_column(column, [](ValueView number) { return Compute(number); });
   };
   return make_call(std::move(arguments), {.row = row, .whole = all});
@@ -262,9 +288,9 @@ Result<ExpressionPtr> build_extreme(FunctionArguments arguments, const FunctionC
 
 constexpr std::array kMathFunctions = {
     Function{"abs", 1, 1, build_unary<absolute>},
-    Function{"ceil", 1, 1, build_unary<ceiling>},
-    Function{"ceiling", 1, 1, build_unary<ceiling>},
-    Function{"floor", 1, 1, build_unary<floor>},
+    Function{"ceil", 1, 1, build_unary<ceiling, whole_column<1>>},
+    Function{"ceiling", 1, 1, build_unary<ceiling, whole_column<1>>},
+    Function{"floor", 1, 1, build_unary<floor, whole_column<-1>>},
     Function{"sqrt", 1, 1, build_unary<square_root>},
     Function{"exp", 1, 1, build_unary<exponential>},
     Function{"ln", 1, 1, build_unary<natural_log>},

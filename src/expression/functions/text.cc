@@ -202,8 +202,21 @@ void len_row(Arguments values, ColumnBuilder& out) {
 ColumnPtr len_of_column(const Column& column) {
   if (column.kind() != Kind::kString) return nullptr;
   std::vector<std::int64_t> lengths(column.size());
-  for (std::size_t row = 0; row < lengths.size(); ++row)
-    lengths[row] = static_cast<std::int64_t>(character_count(column.string_values()[row]));
+  const std::span<const std::string_view> texts = column.string_values();
+  // Texts mostly lie one behind the other, and one look tells that all of them are ASCII.
+  constexpr std::size_t kRowsAtOnce = 64;
+  for (std::size_t first = 0, last = 0; first < texts.size(); first = last) {
+    const char* const begin = texts[first].data();
+    const char* end = begin;
+    for (const std::size_t most = std::min(first + kRowsAtOnce, texts.size());
+         last < most && texts[last].data() == end; ++last) {
+      lengths[last] = static_cast<std::int64_t>(texts[last].size());
+      end += texts[last].size();
+    }
+    if (is_ascii({begin, end})) continue;
+    for (std::size_t row = first; row < last; ++row)
+      lengths[row] = static_cast<std::int64_t>(character_count(texts[row]));
+  }
   return Column::ints(std::move(lengths), column.null_bitmap());
 }
 

@@ -96,6 +96,10 @@ std::size_t ascii_prefix(std::string_view text) {
     while (at < text.size() && (text[at] & 0x80) == 0) ++at;
     return at;
   }
+  while (at + 4 * kBlock < text.size() &&
+         (high_bits(at) | high_bits(at + kBlock) | high_bits(at + 2 * kBlock) |
+          high_bits(at + 3 * kBlock)) == 0)
+    at += 4 * kBlock;
   while (at + kBlock < text.size() && high_bits(at) == 0) at += kBlock;
   at = std::min(at, text.size() - kBlock);
   return at + static_cast<std::size_t>(std::countr_zero(high_bits(at) | 1U << kBlock));

@@ -18,6 +18,7 @@ struct Family {
   std::string_view function;
   Make make;
   bool counts = false;
+  bool needs_order = false;
   bool needs_time = false;
 };
 
@@ -59,17 +60,17 @@ constexpr std::array kFamilies = {
     Family{"estdc", [](const spl2::Aggregate&) { return make_dc_states(kGroupValuesMax, false); },
            true},
     Family{"values", plain<make_values_states>},
-    Family{"list", plain<make_list_states>},
+    Family{"list", plain<make_list_states>, false, true},
     Family{"stdev", variance<Variance::kStdev>},
     Family{"stdevp", variance<Variance::kStdevPopulation>},
     Family{"var", variance<Variance::kVariance>},
     Family{"varp", variance<Variance::kVariancePopulation>},
     Family{"perc", [](const spl2::Aggregate& a) { return make_percentile_states(a.percentile); }},
-    Family{"earliest", plain<make_earliest_states>, false, true},
-    Family{"latest", plain<make_latest_states>, false, true},
-    Family{"newest", plain<make_newest_states>, false, true},
-    Family{"first", plain<make_first_states>},
-    Family{"last", plain<make_last_states>},
+    Family{"earliest", plain<make_earliest_states>, false, true, true},
+    Family{"latest", plain<make_latest_states>, false, true, true},
+    Family{"newest", plain<make_newest_states>, false, true, true},
+    Family{"first", plain<make_first_states>, false, true},
+    Family{"last", plain<make_last_states>, false, true},
     Family{"mode", plain<make_mode_states>},
     Family{"range", plain<make_range_states>},
     Family{"sumsq", plain<make_sumsq_states>},
@@ -93,6 +94,11 @@ bool counts(const spl2::Aggregate& aggregate) {
 bool needs_time(const spl2::Aggregate& aggregate) {
   const Family* family = find(aggregate.function);
   return family != nullptr && family->needs_time;
+}
+
+bool needs_order(const spl2::Aggregate& aggregate) {
+  const Family* family = find(aggregate.function);
+  return family != nullptr && family->needs_order;
 }
 
 event::ColumnPtr AggregateStates::finish(Hints& hints) const {

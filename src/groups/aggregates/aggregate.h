@@ -83,6 +83,9 @@ bool is_aggregate(std::string_view function);
 // Whether the aggregate looks at `_time` (earliest, latest): the source must deliver it.
 bool needs_time(const spl2::Aggregate& aggregate);
 
+// Whether it depends on the order of rows (RowOrigin).
+bool needs_order(const spl2::Aggregate& aggregate);
+
 // At most this many values per group are kept exactly or listed (docs/guide/aggregates.md).
 inline constexpr std::size_t kGroupValuesMax = 10'000;
 // dc counts this many exactly, from FeatureLevel::kExactCounts on.

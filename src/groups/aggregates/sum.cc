@@ -9,6 +9,7 @@
 #include "execution/interrupted.h"
 #include "groups/aggregates/exact_sum.h"
 #include "groups/aggregates/makers.h"
+#include "groups/aggregates/split_sums.h"
 #include "groups/aggregates/states_base.h"
 #include "groups/aggregates/visit.h"
 #include "groups/keys/byte_codec.h"
@@ -47,7 +48,7 @@ class SumStates final : public ScalarStates {
     if (is_plain && argument->kind() == event::Kind::kInt)
       return add_all(groups, argument->int_values().data() + origin.first);
     if (is_plain && argument->kind() == event::Kind::kFloat)
-      return add_all(groups, argument->float_values().data() + origin.first);
+      return add_floats(groups, argument->float_values().subspan(origin.first, groups.size()));
     const StatesAhead ahead(states_, groups);
     const auto add_row = [&](std::size_t i, auto v) {
       ahead.at(i);
@@ -62,12 +63,21 @@ class SumStates final : public ScalarStates {
     for (std::size_t g = 0; g < from.states_.size() && !interrupted(); ++g) {
       ahead.at(g);
       const SumState& share = from.states_[g];
-      if (share.count == 0) continue;
-      SumState& state = states_[mapping[g]];
-      if (!merge_short(state, share)) [[unlikely]]
-        merge_exactly(state, from, share);
-      state.count += share.count;
+      if (share.count != 0) merge_state(states_[mapping[g]], from, share);
     }
+  }
+
+  using ScalarStates::finish;
+  event::ColumnPtr finish(std::span<const std::uint32_t> groups, Hints& hints) const override {
+    if constexpr (kKind == SumKind::kAvg) return ScalarStates::finish(groups, hints);
+    std::vector<std::int64_t> sums(groups.size());
+    for (std::size_t i = 0; i < groups.size(); ++i) {
+      const SumState& state = states_[groups[i]];
+      sums[i] = static_cast<std::int64_t>(state.sum);
+      if (state.form != SumState::kInts || state.count == 0 || sums[i] != state.sum)
+        return ScalarStates::finish(groups, hints);
+    }
+    return event::Column::ints(std::move(sums));
   }
 
   Value current(std::size_t group) const override {
@@ -105,6 +115,30 @@ class SumStates final : public ScalarStates {
   }
 
  private:
+  void add_floats(std::span<const std::uint32_t> groups, std::span<const double> values) {
+    if (kKind == SumKind::kSumOfSquares || states_.size() > SplitSums::kGroupsMax ||
+        states_.size() == 1)
+      return add_all(groups, values.data());
+    SplitSums sums;
+    for (std::size_t begin = 0; begin < groups.size(); begin += SplitSums::kValuesMax) {
+      const auto some =
+          groups.subspan(begin, std::min(SplitSums::kValuesMax, groups.size() - begin));
+      if (some.size() < 8 * states_.size() || !sums.compute(some, &values[begin], states_.size())) {
+        add_all(some, &values[begin]);
+        continue;
+      }
+      for (std::size_t g = 0; g < states_.size(); ++g)
+        if (sums.count(g) != 0)
+          merge_state(states_[g], *this, {sums.fixed(g), sums.count(g), SumState::kFloats});
+    }
+  }
+
+  void merge_state(SumState& state, const SumStates& from, const SumState& share) {
+    if (!merge_short(state, share)) [[unlikely]]
+      merge_exactly(state, from, share);
+    state.count += share.count;
+  }
+
   template <typename V>
   void add_all(std::span<const std::uint32_t> groups, const V* values) {
     if (states_.size() == 1) return add_to_only_group(std::span(values, groups.size()));

@@ -187,6 +187,16 @@ std::uint64_t GroupTable::hash(std::uint32_t group) const {
   return hash;
 }
 
+GroupTable::Fill GroupTable::fill() const {
+  Fill fill;
+  for (const Key& key : keys_) fill.push_back(key.interner.fill());
+  return fill;
+}
+
+void GroupTable::reserve(const Fill& fill) {
+  for (std::size_t k = 0; k < fill.size(); ++k) keys_[k].interner.reserve(fill[k]);
+}
+
 std::size_t GroupTable::memory_bytes() const {
   std::size_t bytes = 0;
   for (const Key& key : keys_)

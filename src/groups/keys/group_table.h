@@ -64,6 +64,10 @@ class GroupTable {
   // What add_key_hashes() makes of the rows of that group.
   std::uint64_t hash(std::uint32_t group) const;
 
+  using Fill = std::vector<KeyInterner::Fill>;  // Of each key, or empty.
+  Fill fill() const;
+  void reserve(const Fill& fill);
+
   std::size_t memory_bytes() const;
 
  private:

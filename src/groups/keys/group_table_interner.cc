@@ -6,6 +6,7 @@
 #include <cstring>
 
 #include "base/check.h"
+#include "base/text_hash.h"
 #include "execution/interrupted.h"
 #include "groups/keys/canonical.h"
 #include "groups/keys/value_hash.h"
@@ -46,32 +47,6 @@ inline std::uint64_t short_word(const char* text, std::size_t size) {
   return at(std::uint8_t{}, 0) | at(std::uint8_t{}, size / 2) | at(std::uint8_t{}, size - 1);
 }
 
-// These two take texts of 8 bytes or more, and spare short ones a call.
-inline std::uint32_t long_text_hash(std::string_view text) {
-  constexpr std::size_t kInlineBytesMax = 64;
-  if (text.size() > kInlineBytesMax) return static_cast<std::uint32_t>(base::xxh3(text));
-  const auto word = [&](std::size_t at) { return load_bytes<std::uint64_t>(text.data() + at); };
-  std::uint64_t hash = 0xe7037ed1a0b428dbULL ^ text.size();
-  std::size_t at = 0;
-  for (; at + 16 < text.size(); at += 16)
-    hash = folded_product(word(at) ^ 0xa0761d6478bd642fULL, word(at + 8) ^ hash);
-  hash = folded_product(word(std::min(at, text.size() - 8)) ^ 0xa0761d6478bd642fULL,
-                        word(text.size() - 8) ^ hash);
-  return static_cast<std::uint32_t>((hash * 0x9e3779b97f4a7c15ULL) >> 32U);
-}
-
-inline bool same_long_text(std::string_view known, std::string_view text) {
-  if (known.size() != text.size()) return false;
-  const auto difference = [&](std::size_t at) {
-    return load_bytes<std::uint64_t>(known.data() + at) ^
-           load_bytes<std::uint64_t>(text.data() + at);
-  };
-  if (text.size() < 16) return (difference(0) | difference(text.size() - 8)) == 0;
-  if (text.size() > 48) return known == text;
-  const auto of_two = [&](std::size_t at) { return difference(at) | difference(at + 8); };
-  return (of_two(0) | of_two(text.size() / 2 - 8) | of_two(text.size() - 16)) == 0;
-}
-
 inline WordTable::Key whole_key(std::int64_t v) {
   return WordTable::key(static_cast<std::uint64_t>(v), kWholeTag);
 }
@@ -79,7 +54,8 @@ inline WordTable::Key whole_key(std::int64_t v) {
 __attribute__((always_inline)) inline WordTable::Key text_key(std::string_view text) {
   if (const auto whole = canonical_int(text)) return whole_key(*whole);
   const std::size_t size = text.size();
-  if (size > kShortBytesMax) return {0, kLongTag, long_text_hash(text)};
+  if (size > kShortBytesMax)
+    return {0, kLongTag, static_cast<std::uint32_t>(base::text_hash(text))};
   const auto size_tag = static_cast<std::uint32_t>(size) << 24U;
   if (size < 8) return WordTable::key(short_word(text.data(), size), size_tag);
   const std::uint64_t last = load_bytes<std::uint32_t>(text.data() + size - 4);
@@ -127,7 +103,7 @@ inline std::uint32_t KeyInterner::word_code(const WordTable::Key& key, std::stri
 
 inline std::uint32_t KeyInterner::long_code(std::uint32_t hash, std::string_view text) {
   return long_.find_or_add(
-      hash, [&](std::uint32_t code) { return same_long_text(text_of(code), text); },
+      hash, [&](std::uint32_t code) { return base::same_text(text_of(code), text); },
       [&] { return add_text(text); });
 }
 
@@ -221,7 +197,7 @@ void KeyInterner::find_long(const std::string_view* texts, const WordTable::Key*
     __builtin_prefetch(std::bit_cast<const char*>(words_[codes[i]] + texts[i].size()));
   }
   for (const std::size_t i : std::span(found, size))
-    if (!same_long_text(text_of(codes[i]), texts[i])) codes[i] = kNone;
+    if (!base::same_text(text_of(codes[i]), texts[i])) codes[i] = kNone;
 }
 
 void KeyInterner::encode_texts(const std::string_view* texts, std::size_t count,

@@ -51,6 +51,17 @@ class KeyInterner {
   std::string text(std::uint32_t code) const;
   std::uint64_t hash(std::uint32_t code) const;  // Its value_hash().
 
+  // How many keys its tables have. Who expects as many need not grow to them step by step.
+  struct Fill {
+    std::size_t short_keys = 0;
+    std::size_t long_keys = 0;
+  };
+  Fill fill() const { return {short_.size(), long_.size()}; }
+  void reserve(const Fill& fill) {
+    short_.reserve(fill.short_keys);
+    long_.reserve(fill.long_keys);
+  }
+
   std::size_t memory_bytes() const;
   void clear() { *this = KeyInterner(); }
 

@@ -1,11 +1,21 @@
 #include "groups/keys/group_table_texts.h"
 
+#include <bit>
+
 namespace lynxdb::query {
 
 void TextTable::grow() {
   // While its memory hardly counts, it is filled anew half as often.
   constexpr std::size_t kSmallSlots = 16U << 10U;
-  std::vector<Slot> old(slots_.size() * (slots_.size() <= kSmallSlots ? 4 : 2));
+  rehash(slots_.size() * (slots_.size() <= kSmallSlots ? 4 : 2));
+}
+
+void TextTable::reserve(std::size_t texts) {
+  if (texts * 8 > slots_.size() * 5) rehash(std::bit_ceil(texts * 8 / 5 + 1));
+}
+
+void TextTable::rehash(std::size_t slots) {
+  std::vector<Slot> old(slots);
   old.swap(slots_);
   mask_ = slots_.size() - 1;
   // To the front first: whether a slot is used is a branch that goes wrong half of the time.

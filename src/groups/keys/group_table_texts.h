@@ -48,6 +48,8 @@ class TextTable {
     return code;
   }
 
+  std::size_t size() const { return used_; }
+  void reserve(std::size_t texts);
   std::size_t memory_bytes() const { return slots_.capacity() * sizeof(Slot); }
 
  private:
@@ -59,6 +61,7 @@ class TextTable {
   static constexpr std::size_t kNearSlots = 3;
 
   void grow();
+  void rehash(std::size_t slots);
 
   std::vector<Slot> slots_;  // A power of two.
   std::size_t mask_ = kFirstSlots - 1;

@@ -26,12 +26,14 @@ class RowKeys {
   // Valid until the next encode.
   std::string_view key(std::size_t row) const {
     const std::size_t begin = row == 0 ? 0 : ends_[row - 1];
-    return std::string_view(bytes_).substr(begin, ends_[row] - begin);
+    return {bytes_.data() + begin, ends_[row] - begin};
   }
   // Whether any value of the key is null.
   bool has_null(std::size_t row) const { return has_null_[row] != 0; }
 
  private:
+  void encode_texts(std::span<const std::string_view> texts);
+
   std::string bytes_;
   std::vector<std::size_t> ends_;
   std::vector<std::uint8_t> has_null_;

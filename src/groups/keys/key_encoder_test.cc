@@ -27,6 +27,17 @@ TEST(RowKeys, AreEqualForEqualTextForms) {
   EXPECT_NE(keys.key(0), keys.key(4));
 }
 
+TEST(RowKeys, OfAColumnOfTextsAloneAreThoseOfAnyOther) {
+  std::vector<std::string> lines;
+  for (const std::size_t size : {0U, 127U, 128U, 20'000U})
+    lines.push_back(R"({"a":")" + std::string(size, 'x') + "\"}");
+  const RowKeys of_texts = keys_of(lines);
+  lines.emplace_back(R"({"a":1})");
+  const RowKeys of_mixed = keys_of(lines);
+  for (std::size_t row = 0; row < of_texts.size(); ++row)
+    EXPECT_EQ(of_texts.key(row), of_mixed.key(row));
+}
+
 TEST(RowKeys, TellNullFromEmptyAndOneSplitFromAnother) {
   const RowKeys keys = keys_of({R"({"a":"x","b":"yz"})", R"({"a":"xy","b":"z"})", R"({"a":""})",
                                 R"({"b":""})", R"({"a":["1","2"],"b":1})"});

@@ -1,8 +1,9 @@
 #include "groups/keys/key_table.h"
 
 #include <algorithm>
+#include <array>
 
-#include "base/hash.h"
+#include "base/text_hash.h"
 
 namespace lynxdb::query {
 namespace {
@@ -26,24 +27,27 @@ bool KeyTable::make_room(std::string_view key) {
 }
 
 std::uint32_t KeyTable::find(std::uint64_t hash, std::string_view key) const {
-  return parts_[part_of(hash)].find(static_cast<std::uint32_t>(hash),
-                                    [&](std::uint32_t index) { return keys_[index] == key; });
+  return part_of(hash).find(static_cast<std::uint32_t>(hash), [&](std::uint32_t index) {
+    return base::same_text(keys_[index], key);
+  });
 }
 
 std::optional<KeyTable::Found> KeyTable::find_or_insert(std::string_view key) {
-  const std::uint64_t hash = base::xxh3(key);
+  const std::uint64_t hash = base::text_hash(key);
   if (const std::uint32_t known = find(hash, key); known != kNoCode) return Found{known, false};
   if (size() >= kNoCode - 1 || !make_room(key)) return std::nullopt;
   const auto index = static_cast<std::uint32_t>(size());
   key_bytes_ += key.size();
   keys_.push_back(arena_.copy(key));
-  parts_[part_of(hash)].find_or_add(
-      static_cast<std::uint32_t>(hash), [](std::uint32_t) { return false; }, [&] { return index; });
+  parts_.part(hash >> 32U)
+      .find_or_add(
+          static_cast<std::uint32_t>(hash), [](std::uint32_t) { return false; },
+          [&] { return index; });
   return Found{index, true};
 }
 
 std::optional<std::uint32_t> KeyTable::find(std::string_view key) const {
-  const std::uint32_t index = find(base::xxh3(key), key);
+  const std::uint32_t index = find(base::text_hash(key), key);
   return index == kNoCode ? std::nullopt : std::optional(index);
 }
 
@@ -52,11 +56,11 @@ void KeyTable::find(const RowKeys& keys, std::size_t first,
                     std::span<std::uint32_t> indexes) const {
   std::array<std::uint64_t, kKeysAtOnce> hashes;
   for (std::size_t i = 0; i < indexes.size(); ++i) {
-    hashes[i] = base::xxh3(keys.key(first + i));
-    parts_[part_of(hashes[i])].prefetch(static_cast<std::uint32_t>(hashes[i]));
+    hashes[i] = base::text_hash(keys.key(first + i));
+    part_of(hashes[i]).prefetch(static_cast<std::uint32_t>(hashes[i]));
   }
   for (std::size_t i = 0; i < indexes.size(); ++i) {
-    indexes[i] = parts_[part_of(hashes[i])].candidate(static_cast<std::uint32_t>(hashes[i]));
+    indexes[i] = part_of(hashes[i]).candidate(static_cast<std::uint32_t>(hashes[i]));
     if (indexes[i] != kNoCode) __builtin_prefetch(&keys_[indexes[i]]);
   }
   for (const std::uint32_t index : indexes) {
@@ -66,7 +70,8 @@ void KeyTable::find(const RowKeys& keys, std::size_t first,
   }
   for (std::size_t i = 0; i < indexes.size(); ++i) {
     const std::string_view key = keys.key(first + i);
-    if (indexes[i] == kNoCode || keys_[indexes[i]] != key) indexes[i] = find(hashes[i], key);
+    if (indexes[i] == kNoCode || !base::same_text(keys_[indexes[i]], key))
+      indexes[i] = find(hashes[i], key);
   }
 }
 

@@ -1,7 +1,6 @@
 // A set of keys, numbered in order of arrival, that stays within a memory budget.
 #pragma once
 
-#include <array>
 #include <cstdint>
 #include <optional>
 #include <span>
@@ -12,6 +11,7 @@
 #include "event/column.h"
 #include "groups/keys/group_table_texts.h"
 #include "groups/keys/key_encoder.h"
+#include "groups/keys/split_table.h"
 
 namespace lynxdb::query {
 
@@ -35,15 +35,11 @@ class KeyTable {
   std::size_t size() const { return keys_.size(); }
 
  private:
-  // Parts grow one by one: to double one table of many megabytes would take long, and its memory
-  // thrice.
-  static constexpr std::size_t kParts = 16;
-
-  static std::size_t part_of(std::uint64_t hash) { return (hash >> 32U) % kParts; }
+  const TextTable& part_of(std::uint64_t hash) const { return parts_.part(hash >> 32U); }
   std::uint32_t find(std::uint64_t hash, std::string_view key) const;
   bool make_room(std::string_view key);
 
-  std::array<TextTable, kParts> parts_;
+  SplitTable<TextTable> parts_;
   base::ChunkedArray<std::string_view> keys_;  // In arena_.
   event::Arena arena_;
   std::size_t key_bytes_ = 0;

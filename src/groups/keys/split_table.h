@@ -7,7 +7,7 @@
 
 namespace lynxdb::query {
 
-// `Table`: one of boost::unordered. Who uses it names the part, by a number that is the same for
+// Who uses it names the part, by a number that is the same for
 // the same key and differs evenly between others.
 template <typename Table>
 class SplitTable {

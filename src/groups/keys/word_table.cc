@@ -1,11 +1,21 @@
 #include "groups/keys/word_table.h"
 
+#include <bit>
+
 namespace lynxdb::query {
 
 void WordTable::grow() {
   // While its memory hardly counts, it is filled anew half as often.
   constexpr std::size_t kSmallSlots = 4U << 10U;
-  std::vector<Slot> old(slots_.size() * (slots_.size() <= kSmallSlots ? 4 : 2));
+  rehash(slots_.size() * (slots_.size() <= kSmallSlots ? 4 : 2));
+}
+
+void WordTable::reserve(std::size_t keys) {
+  if (keys > used_max_) rehash(std::bit_ceil(keys * 8 / 5 + 8));
+}
+
+void WordTable::rehash(std::size_t slots) {
+  std::vector<Slot> old(slots);
   old.swap(slots_);
   mask_ = slots_.size() - 1;
   used_max_ = slots_.size() / 8 * 5;

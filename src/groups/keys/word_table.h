@@ -9,18 +9,13 @@
 #include <span>
 #include <vector>
 
+#include "base/text_hash.h"
+
 namespace lynxdb::query {
 
 inline constexpr std::uint32_t kNoCode = 0xffffffffU;
 // Keys that are looked for together, at most.
 inline constexpr std::size_t kKeysAtOnce = 128;
-
-// The step of the tables' hashes: both halves of a product of 128 bits, as one.
-inline std::uint64_t folded_product(std::uint64_t a, std::uint64_t b) {
-  __extension__ using Wide = unsigned __int128;
-  const Wide product = static_cast<Wide>(a) * b;
-  return static_cast<std::uint64_t>(product ^ (product >> 64U));
-}
 
 // Not thread-safe.
 class WordTable {
@@ -31,8 +26,8 @@ class WordTable {
     std::uint32_t hash;
   };
   static Key key(std::uint64_t word, std::uint32_t tag = 0) {
-    const std::uint64_t folded = folded_product(
-        word ^ 0xa0761d6478bd642fULL, 0xe7037ed1a0b428dbULL ^ (std::uint64_t{tag} << 16U));
+    const std::uint64_t folded = base::folded_product(
+        word ^ base::kHashSecret, 0xe7037ed1a0b428dbULL ^ (std::uint64_t{tag} << 16U));
     return {word, tag, static_cast<std::uint32_t>((folded * 0x9e3779b97f4a7c15ULL) >> 32U)};
   }
 
@@ -60,6 +55,8 @@ class WordTable {
     return code;
   }
 
+  std::size_t size() const { return used_; }
+  void reserve(std::size_t keys);
   std::size_t memory_bytes() const { return slots_.capacity() * sizeof(Slot); }
 
  private:
@@ -71,6 +68,7 @@ class WordTable {
   static constexpr std::size_t kFirstSlots = 4;
 
   void grow();
+  void rehash(std::size_t slots);
 
   std::vector<Slot> slots_;  // A power of two.
   std::size_t mask_ = kFirstSlots - 1;

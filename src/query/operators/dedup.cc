@@ -40,6 +40,8 @@ class DedupPass {
       if (row % kKeysAtOnce == 0)
         table_.find(keys_, row, std::span(known).first(std::min(kKeysAtOnce, batch.rows() - row)));
       const std::uint32_t found = known[row % kKeysAtOnce];
+      // Its first row was kept. Its count would be one more trip to memory.
+      if (found != kNoCode && command_.count == 1) continue;
       const std::optional<std::uint32_t> index =
           found != kNoCode ? found : index_of(keys_.key(row));
       if (!index)

@@ -116,7 +116,7 @@ class Eventstats final : public Operator {
     MergedGroups merged(spec_, std::move(parts), execution_);
     TRY(merged.prepare());
     for (std::size_t p = 0; p < merged.partitions(); ++p) {
-      TRY(join.add_groups(*TRY(merged.load(p))));
+      TRY(join.add_groups(*TRY(merged.load_once(p))));
       merged.drop(p);
     }
     return {};

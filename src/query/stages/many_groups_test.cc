@@ -108,7 +108,7 @@ event::EventBatch batch_of_ids(std::size_t first_id, std::size_t ids, std::size_
   return batch;
 }
 
-TEST(ManyGroups, CountIdsThatComeAndGoThoughSomePartitionsStayOnDisk) {
+TEST(ManyGroups, CountIdsThatComeAndGoInMemoryAndOnDisk) {
   std::map<std::string, int> counts;
   std::vector<event::EventBatch> batches;
   for (std::size_t i = 0; i < 12; ++i) batches.push_back(batch_of_ids(i * 900, 1000, 2000, counts));
@@ -124,6 +124,76 @@ TEST(ManyGroups, CountIdsThatComeAndGoThoughSomePartitionsStayOnDisk) {
     EXPECT_EQ(rows, expected);
     EXPECT_EQ(harness.spilled_bytes() > 0, resident_bytes != kNever);
   }
+}
+
+// Ids that come once, then the same ones again and again, then new ones.
+std::vector<std::string> lines_of_changing_ids() {
+  std::vector<std::string> lines;
+  std::mt19937 random(5);
+  for (unsigned i = 0; i < 4000; ++i) {
+    const unsigned id = i < 600 || i >= 3000 ? i : i % 600;
+    lines.push_back(fmt::format(R"({{"_time":{},"k":{},"x":{}}})", i % 7, id, any_key(random, 9)));
+  }
+  return lines;
+}
+
+TEST(ManyGroups, AreTheSameWhenTheirRowsWaitInMemoryOrOnDisk) {
+  constexpr std::size_t kNever = std::size_t{1} << 30U;
+  const std::vector<std::string> lines = lines_of_changing_ids();
+  for (const char* command : {"stats count, sum(x), list(x) by k", "stats first(x), last(x) by k",
+                              "stats earliest(x), latest(x) by k", "top limit=3 k"}) {
+    const auto expected = Harness({.rows_per_batch = 200}).stage(command, lines);
+    for (const auto [resident, memory] :
+         {std::pair{kNever, kNever}, {20'000, kNever}, {kNever, 150'000}}) {
+      Harness harness({.parts = 2,
+                       .rows_per_batch = 200,
+                       .memory_bytes = memory,
+                       .sharing = {{1, kNever, kNever, resident}}});
+      EXPECT_EQ(harness.stage(command, lines), expected) << command;
+      EXPECT_EQ(harness.spilled_bytes() > 0, std::min(resident, memory) != kNever) << command;
+    }
+  }
+}
+
+// What SharedGroups makes of batches in which each id has that many rows.
+struct SharedIds {
+  std::size_t batches_before_sharing = 0;
+  std::size_t partitions_with_rows = 0;
+};
+
+SharedIds share_ids(std::size_t rows_per_id, bool come_again) {
+  constexpr std::size_t kRows = 20'000;
+  Harness harness;
+  const auto spec =
+      (*make_stage(std::get<spl2::StatsCommand>(testing::command_of("stats count by id").node), {}))
+          ->spec();
+  const auto shared = SharedGroups::make(spec, harness.execution(), 1);
+  PartialAggregation part(spec, harness.execution(), shared);
+  SharedIds result;
+  for (std::size_t b = 0; b < 12; ++b) {
+    std::vector<std::int64_t> ids(kRows);
+    for (std::size_t row = 0; row < kRows; ++row)
+      ids[row] = static_cast<std::int64_t>(((come_again ? b % 2 : b) * kRows + row) / rows_per_id);
+    event::EventBatch batch(kRows);
+    batch.set("id", event::Column::ints(std::move(ids)));
+    EXPECT_TRUE(part.consume(batch));
+    result.batches_before_sharing += shared->is_used() ? 0 : 1;
+  }
+  const auto partitions = shared->finish();
+  for (const GroupPartition& partition : *partitions)
+    result.partitions_with_rows += partition.blocks.empty() ? 0 : 1;
+  return result;
+}
+
+TEST(ManyGroups, AreSharedWhileKeysKeepComingAndWaitAsRowsWhileTheyHardlyRepeat) {
+  const SharedIds unique = share_ids(1, false);
+  EXPECT_EQ(unique.batches_before_sharing, 0U);
+  EXPECT_EQ(unique.partitions_with_rows, kGroupPartitions - 1);
+  EXPECT_EQ(share_ids(1, true).partitions_with_rows, 0U);
+  const SharedIds traces = share_ids(5, false);
+  EXPECT_EQ(traces.batches_before_sharing, 7U);
+  EXPECT_EQ(traces.partitions_with_rows, 0U);
+  EXPECT_EQ(share_ids(5, true).batches_before_sharing, 12U);
 }
 
 TEST(ManyGroups, AreAllThereInAnyOrder) {

@@ -4,10 +4,9 @@
 #include <array>
 #include <cstring>
 #include <limits>
-#include <random>
 #include <utility>
 
-#include "base/hash.h"
+#include "base/text_hash.h"
 #include "segment/encoding/prefetch.h"
 
 namespace lynxdb::segment {
@@ -21,77 +20,12 @@ constexpr std::size_t kRowsBeforeJudgement = 8192;
 constexpr std::size_t kRowsBeforeFirstJudgement = 1024;
 constexpr std::size_t kRepeatedMin = 3;
 
-// A number that nobody outside of the process knows, so that nobody can send us strings that all
-// have the same hash.
-std::uint64_t secret() {
-  static const std::uint64_t number =
-      std::uint64_t{std::random_device{}()} << 32U | std::random_device{}() | 1U;
-  return number;
-}
-
-std::uint64_t folded_product(std::uint64_t a, std::uint64_t b) {
-  __extension__ using Wide = unsigned __int128;
-  const Wide product = static_cast<Wide>(a) * b;
-  return static_cast<std::uint64_t>(product) ^ static_cast<std::uint64_t>(product >> 64U);
-}
-
-template <typename Word>
-std::uint64_t word_of(const char* at) {
-  Word word = 0;
-  std::memcpy(&word, at, sizeof word);
-  return word;
-}
-
-// Most strings of columns that repeat are short: two loads, two multiplications.
-std::uint64_t hash_of(std::string_view text, std::uint64_t key) {
-  const char* const begin = text.data();
-  const std::size_t size = text.size();
-  if (size > 32) return base::xxh3(text, key);
-  const char* const end = begin + size;
-  std::uint64_t a = 0;
-  std::uint64_t b = 0;
-  if (size > 16) {
-    a = folded_product(word_of<std::uint64_t>(begin) ^ key,
-                       word_of<std::uint64_t>(begin + 8) ^ ~key);
-    b = folded_product(word_of<std::uint64_t>(end - 16) ^ (key << 1U),
-                       word_of<std::uint64_t>(end - 8) ^ key);
-  } else if (size >= 8) {
-    a = word_of<std::uint64_t>(begin);
-    b = word_of<std::uint64_t>(end - 8);
-  } else if (size >= 4) {
-    a = word_of<std::uint32_t>(begin);
-    b = word_of<std::uint32_t>(end - 4);
-  } else if (size > 0) {
-    a = static_cast<unsigned char>(*begin);
-    b = static_cast<std::uint64_t>(static_cast<unsigned char>(begin[size / 2])) << 8U |
-        static_cast<unsigned char>(end[-1]);
-  }
-  return folded_product(a ^ key, b ^ ~key ^ size * 0x9e3779b97f4a7c15U);
-}
-
-// Without a call for short ones.
-bool same_text_bytes(std::string_view a, std::string_view b) {
-  const std::size_t size = a.size();
-  if (size != b.size() || size == 0 || size > 32) return a == b;
-  const auto differ = [&]<typename Word>(Word, std::size_t at) {
-    return word_of<Word>(a.data() + at) ^ word_of<Word>(b.data() + at);
-  };
-  constexpr std::uint64_t kLong = 0;
-  constexpr std::uint32_t kShort = 0;
-  if (size > 16)
-    return (differ(kLong, 0) | differ(kLong, 8) | differ(kLong, size - 16) |
-            differ(kLong, size - 8)) == 0;
-  if (size >= 8) return (differ(kLong, 0) | differ(kLong, size - 8)) == 0;
-  if (size >= 4) return (differ(kShort, 0) | differ(kShort, size - 4)) == 0;
-  return a[0] == b[0] && a[size / 2] == b[size / 2] && a[size - 1] == b[size - 1];
-}
-
 // An open-addressing table from string to number in order of appearance.
 class Numbering {
  public:
   std::uint32_t number(std::string_view text) {
     if (entries_.size() * 2 >= slots_.size()) grow();
-    const std::uint64_t hash = hash_of(text, key_);
+    const std::uint64_t hash = base::text_hash(text);
     for (std::size_t at = hash & mask();; at = (at + 1) & mask()) {
       const std::uint32_t entry = slots_[at];
       if (entry == kUnused) {
@@ -100,7 +34,7 @@ class Numbering {
         hashes_.push_back(hash);
         return slots_[at];
       }
-      if (hashes_[entry] == hash && same_text_bytes(entries_[entry], text)) return entry;
+      if (hashes_[entry] == hash && base::same_text(entries_[entry], text)) return entry;
     }
   }
 
@@ -118,7 +52,6 @@ class Numbering {
     }
   }
 
-  const std::uint64_t key_ = secret();
   std::vector<std::uint32_t> slots_;
   std::vector<std::string_view> entries_;
   std::vector<std::uint64_t> hashes_;

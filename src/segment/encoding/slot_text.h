@@ -26,14 +26,15 @@ inline constexpr auto kPowersOfTen = [] {
   return powers;
 }();
 inline constexpr std::uint64_t kEightDigits = kPowersOfTen[8];
+inline constexpr std::uint64_t kFourDigits = kPowersOfTen[4];
 
-// The eight digits of a number below kEightDigits, one in each byte, found side by side.
+// The four digits of each number below kFourDigits, one in each byte.
+extern const std::array<std::uint32_t, kFourDigits> kDigitsOf;
+
+// The eight of a number below kEightDigits.
 inline std::uint64_t digits_of(std::uint64_t number) {
-  const std::uint64_t fours = number / 10'000 | (number % 10'000) << 32U;
-  const std::uint64_t hundreds = (fours * 10'486 >> 20U) & 0x7f'0000'007fU;
-  const std::uint64_t twos = hundreds | (fours - hundreds * 100) << 16U;
-  const std::uint64_t tens = (twos * 103 >> 10U) & 0x000f'000f'000f'000fU;
-  return tens | (twos - tens * 10) << 8U;
+  const std::uint64_t high = number * 109'951'163 >> 40U;  // Over kFourDigits.
+  return kDigitsOf[high] | std::uint64_t{kDigitsOf[number - high * kFourDigits]} << 32U;
 }
 
 // The last 1 to 8 of these.
@@ -50,10 +51,28 @@ inline char* put_padded(std::uint64_t number, std::size_t count, char* out) {
   return put_digits(digits_of(number % kEightDigits), 8, out);
 }
 
+// Of a number below kFourDigits.
+inline char* put_tiny_integer(std::uint64_t number, char* out) {
+  const std::uint32_t digits = kDigitsOf[number];
+  const unsigned zero_bits = static_cast<unsigned>(std::countr_zero(digits | 1U << 24U)) & 24U;
+  const std::uint32_t text = (digits | 0x3030'3030U) >> zero_bits;
+  std::memcpy(out, &text, sizeof text);
+  return out + 4 - zero_bits / 8;
+}
+
 inline char* put_short_integer(std::uint64_t number, char* out) {
   const std::uint64_t digits = digits_of(number);
   const auto zeros = static_cast<std::size_t>(std::countr_zero(digits | 1ULL << 56U)) / 8;
   return put_digits(digits, 8 - zeros, out);
+}
+
+// Of a number with up to twelve digits, without a branch on whether it has more than eight.
+inline char* put_medium_integer(std::uint64_t number, char* out) {
+  const std::uint64_t high = number / kEightDigits;
+  const std::uint64_t digits = digits_of(number - high * kEightDigits);
+  out = put_tiny_integer(high, out) - (high == 0 ? 1 : 0);
+  const std::uint64_t stop = high == 0 ? 1ULL << 56U : 1;
+  return put_digits(digits, 8 - static_cast<std::size_t>(std::countr_zero(digits | stop)) / 8, out);
 }
 
 inline char* put_long_integer(std::uint64_t number, char* out) {
@@ -67,13 +86,19 @@ __attribute__((always_inline)) inline char* put_integer(std::uint64_t number, ch
   return number < kEightDigits ? put_short_integer(number, out) : put_long_integer(number, out);
 }
 
+// With 1 to 7 digits behind the point, of a number below kEightDigits.
+inline char* put_short_decimal(std::uint64_t number, std::size_t fraction, char* out) {
+  const std::uint64_t digits = digits_of(number);
+  const std::uint64_t units = 1ULL << (56 - 8 * fraction);
+  const auto zeros = static_cast<std::size_t>(std::countr_zero(digits | units)) / 8;
+  out = put_digits(digits, 8 - zeros, out) - fraction;
+  *out = '.';
+  return put_digits(digits, fraction, out + 1);
+}
+
 inline char* put_decimal(std::uint64_t number, std::size_t fraction, char* out) {
-  // Divisions by what is known here are multiplications.
-  const std::uint64_t whole = fraction == 1   ? number / 10
-                              : fraction == 2 ? number / 100
-                              : fraction == 3 ? number / 1000
-                                              : number / kPowersOfTen[fraction];
-  out = put_integer(whole, out);
+  if (fraction < 8 && number < kEightDigits) return put_short_decimal(number, fraction, out);
+  out = put_integer(number / kPowersOfTen[fraction], out);
   *out = '.';
   return put_padded(number, fraction, out + 1);
 }

@@ -1,11 +1,13 @@
 #include "segment/encoding/template_renderer.h"
 
 #include <algorithm>
+#include <array>
 #include <bit>
 #include <cstring>
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/byte_block.h"
@@ -17,78 +19,6 @@
 
 namespace lynxdb::segment {
 namespace {
-
-// Memory for strings that are written front to back, one at a time. Writers keep the place where
-// the current string goes on themselves, so that it stays in a register.
-class TextRoom {
- public:
-  // Where the next string begins, with room for `bytes`.
-  char* begin(std::size_t bytes) { return more(begin_, bytes); }
-  // Room for `bytes` more of the current string, which has come to `at` and may move.
-  char* more(char* at, std::size_t bytes) {
-    return static_cast<std::size_t>(end_ - at) < bytes + kRenderSlack ? grow(at, bytes) : at;
-  }
-  // The length of the current string.
-  std::size_t size(const char* at) const { return static_cast<std::size_t>(at - begin_); }
-  // The current string, which ends at `at`.
-  std::string_view finish(char* at) {
-    const std::string_view text(begin_, size(at));
-    begin_ = at;
-    return text;
-  }
-
-  std::shared_ptr<const void> owner() const { return blocks_; }
-
- private:
-  using Blocks = std::vector<std::unique_ptr<char[]>>;
-  static constexpr std::size_t kBlockBytes = std::size_t{256} << 10U;
-
-  __attribute__((noinline)) char* grow(char* at, std::size_t bytes) {
-    const std::size_t kept = size(at);
-    const std::size_t room = std::max(kBlockBytes, 2 * (kept + bytes) + kRenderSlack);
-    char* const block = blocks_->emplace_back(std::make_unique_for_overwrite<char[]>(room)).get();
-    if (kept != 0) std::memcpy(block, begin_, kept);
-    begin_ = block;
-    end_ = block + room;
-    return block + kept;
-  }
-
-  std::shared_ptr<Blocks> blocks_ = std::make_shared<Blocks>();
-  char* begin_ = nullptr;
-  char* end_ = nullptr;
-};
-
-// `text`, behind which kRenderSlack bytes can be read.
-LYNXDB_INLINE char* put_literal(std::string_view text, char* out) {
-  std::memcpy(out, text.data(), kRenderSlack);
-  for (std::size_t done = kRenderSlack; done < text.size(); done += kRenderSlack) {
-    std::memcpy(out + done, text.data() + done, kRenderSlack);
-    __asm__ volatile("");  // Or the loop becomes a call.
-  }
-  return out + text.size();
-}
-
-template <std::size_t kBytes>
-LYNXDB_INLINE void copy_ends(std::string_view text, char* out) {
-  std::memcpy(out, text.data(), kBytes);
-  std::memcpy(out + text.size() - kBytes, text.data() + text.size() - kBytes, kBytes);
-}
-
-LYNXDB_INLINE char* put_any_text(std::string_view text, char* out) {
-  if (text.size() > 32) {
-    std::memcpy(out, text.data(), text.size());
-  } else if (text.size() >= 16) {
-    copy_ends<16>(text, out);
-  } else if (text.size() >= 8) {
-    copy_ends<8>(text, out);
-  } else if (text.size() >= 4) {
-    copy_ends<4>(text, out);
-  } else if (!text.empty()) {
-    copy_ends<1>(text, out);
-    out[text.size() / 2] = text[text.size() / 2];
-  }
-  return out + text.size();
-}
 
 // Copies `bytes` for each of `rows` rows, which lie `from_step` and `to_step` apart.
 template <std::size_t kPiece = 16>
@@ -105,9 +35,14 @@ class Rendering {
  public:
   Rendering(const TemplateLayout& layout, std::span<const TemplateParts> templates,
             std::span<const SlotData> slots, const Siblings& siblings)
-      : siblings_(siblings), bytes_left_(layout.text_bytes), sources_(layout.specs.size()) {
-    for (std::size_t slot = 0; slot < sources_.size(); ++slot)
-      open(layout.specs[slot], slots[slot], sources_[slot]);
+      : siblings_(siblings),
+        bytes_max_(layout.text_bytes),
+        sources_(layout.specs.size()),
+        cursors_(layout.specs.size() + 1) {
+    for (const TemplateParts& parts : templates)
+      for (const TemplatePart& part : parts)
+        if (part.slot != 0 && !part.skipped && sources_[part.slot - 1].action == Action::kNothing)
+          open(part.slot - 1, layout.specs[part.slot - 1], slots[part.slot - 1]);
     for (const TemplateParts& parts : templates) add(parts);
   }
 
@@ -116,32 +51,30 @@ class Rendering {
         std::ranges::equal(codes.first(codes.size() - 1), codes.subspan(1)))
       return run_fixed(programs_[codes[0]], codes.size());
     TextValues result{std::vector<std::string_view>(codes.size()), room_.owner()};
-    for (std::size_t i = 0; i < codes.size(); ++i) {
-      if (i % kRowsPerLook == 0 && base::must_stop()) return stopped_decoding();
-      if (i + RowStrings::kFar < codes.size()) {
-        for (const RowStrings& column : far_)
-          column.prefetch(siblings_.row(i + RowStrings::kFar),
-                          siblings_.row(i + RowStrings::kNear));
-      }
-      const Program program = programs_[codes[i]];
-      const std::size_t row = siblings_.row(i);
-      char* at = room_.begin(program.bytes);
-      for (const Step& step : steps_of(program)) {
-        at = put_value(step, row, program.bytes, put_literal(step.literal, at));
-        if (at == nullptr) return corrupt("a value that does not fit its template");
-      }
-      if (room_.size(at) > bytes_left_) return corrupt("more text than announced");
-      bytes_left_ -= room_.size(at);
-      result.values[i] = room_.finish(at);
+    for (std::size_t first = 0; first < codes.size(); first += kRowsPerLook) {
+      if (base::must_stop()) return stopped_decoding();
+      const std::size_t last = std::min(first + kRowsPerLook, codes.size());
+      if (!(far_.empty() ? put_rows<false>(codes, first, last, result.values.data())
+                         : put_rows<true>(codes, first, last, result.values.data())))
+        return corrupt("a value that does not fit its template");
+      if (room_.bytes(place_.at) > bytes_max_) return corrupt("more text than announced");
     }
     return result;
   }
 
  private:
+  using Place = TextRoom::Place;
+
   enum class Action : std::uint8_t {
+    kEnd,
     kNothing,
     kSkip,
-    kInteger,
+    // By the largest value of the slot: a branch on each would often go wrong.
+    kTinyInteger,
+    kShortInteger,
+    kMediumInteger,
+    kShortPadded,
+    kShortDecimal,
     kAddress,
     kOtherNumber,
     kHex,
@@ -151,66 +84,73 @@ class Rendering {
     kOtherReference,
   };
 
-  // Where the values of a slot come from.
+  // Where the values of a slot come from. Not set up for one that no step shows.
   struct Source {
     Action action = Action::kNothing;
+    std::uint8_t value_bytes = 0;  // What its cursor goes on by.
     SlotSpec spec;
-    std::size_t next = 0;  // Of its own values.
-    const std::int64_t* numbers = nullptr;
-    std::string_view bytes;
-    std::unique_ptr<char[]> digits;  // Of all `bytes`, if a step shows them.
-    const std::string_view* texts = nullptr;
+    std::unique_ptr<char[]> digits;  // Of kHex.
     const event::Column* column = nullptr;
     std::optional<RowStrings> strings;
     slot_text::TimeWriter times;
   };
 
   struct Step {
-    std::string_view literal;
-    Source* source = nullptr;
-    Action action = Action::kNothing;
+    const char* literal = nullptr;
+    std::uint32_t literal_bytes = 0;
+    std::uint16_t slot = 0;
+    Action action = Action::kEnd;
+    std::uint8_t size = 0;  // Of kSkip and kHex in bytes; else that of the slot.
   };
+  static_assert(kSlotsMax <= UINT16_MAX && 2 * kHexBytesMax <= UINT8_MAX);
 
   struct Program {
-    std::size_t first = 0;
-    std::size_t steps = 0;
-    std::size_t bytes = 0;  // Room for all that has a bound.
+    std::uint32_t first = 0;  // Its steps go on to a kEnd.
+    std::uint32_t bytes = 0;  // Room for all that has a bound.
   };
 
   std::span<const Step> steps_of(const Program& program) const {
-    return {steps_.data() + program.first, program.steps};
+    const auto first = steps_.begin() + program.first;
+    return {first, std::ranges::find(first, steps_.end(), Action::kEnd, &Step::action) + 1};
   }
 
   // Whether all of its texts have their parts at the same places, as ids have.
   bool is_fixed(const Program& program) const {
-    return program.bytes > 0 && std::ranges::all_of(steps_of(program), [](const Step& step) {
-             return step.action == Action::kNothing || step.action == Action::kHex;
-           });
+    const std::span<const Step> steps = steps_of(program);
+    return program.bytes > 0 &&
+           std::ranges::count(steps, Action::kHex, &Step::action) + 1 == std::ssize(steps);
   }
 
   // Part by part instead of row by row, for as many rows as stay in the cache.
   Result<TextValues> run_fixed(const Program& program, std::size_t rows) {
     constexpr std::size_t kRowsAtOnce = 256;
     const std::size_t width = program.bytes;
-    if (rows > bytes_left_ / width) return corrupt("more text than announced");
+    if (rows > bytes_max_ / width) return corrupt("more text than announced");
     const std::span<const Step> steps = steps_of(program);
-    std::vector<std::size_t> uses;  // Of each step's slot, in one row.
-    for (const Step& step : steps)
-      uses.push_back(std::ranges::count(steps, step.source, &Step::source));
+    struct Digits {
+      const char* first;
+      std::size_t stride;
+    };
+    std::vector<Digits> values;
+    const std::span<const Step> of_slots = steps.first(steps.size() - 1);
+    for (const Step& step : of_slots) {
+      const auto uses =
+          static_cast<std::size_t>(std::ranges::count(of_slots, step.slot, &Step::slot));
+      values.push_back({cursors_[step.slot], uses * step.size});
+      cursors_[step.slot] += step.size;
+    }
     const auto text = std::make_shared_for_overwrite<char[]>(rows * width + kRenderSlack);
     for (std::size_t first = 0; first < rows; first += kRowsAtOnce) {
       if (base::must_stop()) return stopped_decoding();
       const std::size_t count = std::min(kRowsAtOnce, rows - first);
       char* at = text.get() + first * width;
       for (std::size_t i = 0; i < steps.size(); ++i) {
-        const auto& [literal, source, action] = steps[i];
-        copy_strided(literal.data(), 0, at, width, literal.size(), count);
-        at += literal.size();
-        if (action != Action::kHex) continue;
-        const std::size_t digits = std::size_t{source->spec.size} * 2;
-        const std::size_t value = first * uses[i] + source->next++ % uses[i];
-        copy_strided(&source->digits[value * digits], uses[i] * digits, at, width, digits, count);
-        at += digits;
+        copy_strided(steps[i].literal, 0, at, width, steps[i].literal_bytes, count);
+        at += steps[i].literal_bytes;
+        if (i == values.size()) break;
+        const auto [digits, stride] = values[i];
+        copy_strided(digits + first * stride, stride, at, width, steps[i].size, count);
+        at += steps[i].size;
       }
     }
     TextValues result{std::vector<std::string_view>(rows), text};
@@ -219,28 +159,53 @@ class Rendering {
     return result;
   }
 
-  static void make_digits(Source& source) {
-    source.digits = std::make_unique_for_overwrite<char[]>(2 * source.bytes.size() + kRenderSlack);
-    slot_text::put_hex(source.bytes.data(), source.bytes.size(), source.digits.get());
+  static bool are_below(std::span<const std::int64_t> numbers, std::uint64_t limit) {
+    std::uint64_t signs = 0;
+    for (const std::int64_t number : numbers)
+      signs |=
+          static_cast<std::uint64_t>(number) | (limit - 1 - static_cast<std::uint64_t>(number));
+    return signs >> 63U == 0;
   }
 
-  void open(const SlotSpec& spec, const SlotData& data, Source& source) {
+  static Action action_for(const SlotSpec& spec, std::span<const std::int64_t> numbers) {
+    const auto has_up_to = [&](std::size_t digits) {
+      return are_below(numbers, slot_text::kPowersOfTen[digits]);
+    };
+    if (spec.kind == SlotKind::kAddress) return Action::kAddress;
+    if (spec.kind == SlotKind::kPadded && spec.size <= 8 && has_up_to(spec.size))
+      return Action::kShortPadded;
+    if (spec.kind == SlotKind::kDecimal && spec.size < 8 && has_up_to(8))
+      return Action::kShortDecimal;
+    if (spec.kind != SlotKind::kInteger) return Action::kOtherNumber;
+    return has_up_to(4)    ? Action::kTinyInteger
+           : has_up_to(8)  ? Action::kShortInteger
+           : has_up_to(12) ? Action::kMediumInteger
+                           : Action::kOtherNumber;
+  }
+
+  void open(std::size_t slot, const SlotSpec& spec, const SlotData& data) {
+    Source& source = sources_[slot];
     source.spec = spec;
-    source.numbers = data.numbers.data();
-    source.bytes = data.bytes;
-    source.texts = data.texts.values.data();
-    source.action = spec.kind == SlotKind::kInteger   ? Action::kInteger
-                    : spec.kind == SlotKind::kAddress ? Action::kAddress
-                    : spec.kind == SlotKind::kHex     ? Action::kHex
-                    : spec.kind == SlotKind::kText    ? Action::kText
-                    : is_reference(spec.kind)         ? Action::kOtherReference
-                                                      : Action::kOtherNumber;
-    if (!is_reference(spec.kind) || spec.sibling >= siblings_.columns.size()) return;
+    const auto take = [&](Action action, const void* values, std::size_t value_bytes) {
+      source.action = action;
+      source.value_bytes = static_cast<std::uint8_t>(value_bytes);
+      cursors_[slot] = static_cast<const char*>(values);
+    };
+    if (spec.kind == SlotKind::kText)
+      return take(Action::kText, data.texts.values.data(), sizeof(std::string_view));
+    if (spec.kind == SlotKind::kHex) {
+      source.digits = std::make_unique_for_overwrite<char[]>(2 * data.bytes.size() + kRenderSlack);
+      slot_text::put_hex(data.bytes.data(), data.bytes.size(), source.digits.get());
+      return take(Action::kHex, source.digits.get(), std::size_t{spec.size} * 2);
+    }
+    if (!is_reference(spec.kind))
+      return take(action_for(spec, data.numbers), data.numbers.data(), sizeof(std::int64_t));
+    source.action = Action::kOtherReference;
+    if (spec.sibling >= siblings_.columns.size()) return;
     source.column = siblings_.columns[spec.sibling].get();
     if (source.column == nullptr || spec.kind != SlotKind::kSameText) return;
     if (source.column->kind() == event::Kind::kInt) {
       source.action = Action::kSameInteger;
-      source.numbers = source.column->int_values().data();
     } else if (source.strings.emplace(*source.column).any()) {
       source.action = Action::kSameString;
       if (source.strings->are_far_apart()) far_.push_back(*source.strings);
@@ -248,80 +213,140 @@ class Rendering {
   }
 
   void add(const TemplateParts& parts) {
-    Program program{.first = steps_.size(), .steps = parts.size()};
+    static constexpr std::array<char, kRenderSlack> kNoLiteral{};
+    Program& program = programs_.emplace_back(Program{static_cast<std::uint32_t>(steps_.size())});
     for (const TemplatePart& part : parts) {
-      Step& step = steps_.emplace_back(Step{.literal = part.literal});
-      program.bytes += part.literal.size();
+      Step& step = steps_.emplace_back(
+          Step{part.literal.data(), static_cast<std::uint32_t>(part.literal.size())});
+      program.bytes += step.literal_bytes;
+      if (part.slot == 0 && &part == &parts.back()) return;
+      step.action = Action::kNothing;
       if (part.slot == 0) continue;
-      step.source = &sources_[part.slot - 1];
-      step.action = part.skipped ? Action::kSkip : step.source->action;
-      if (step.action == Action::kHex && !step.source->digits) make_digits(*step.source);
-      program.bytes += step.action == Action::kHex ? std::size_t{step.source->spec.size} * 2
-                                                   : slot_text::kNumberBytesMax;
+      step.slot = static_cast<std::uint16_t>(part.slot - 1);
+      const Source& source = sources_[step.slot];
+      step.action = part.skipped ? Action::kSkip : source.action;
+      const bool is_hex = step.action == Action::kHex;
+      step.size = is_hex || part.skipped ? source.value_bytes : source.spec.size;
+      program.bytes += is_hex ? step.size : slot_text::kNumberBytesMax;
     }
-    programs_.push_back(program);
+    steps_.push_back({kNoLiteral.data()});
   }
 
   // Rows take from many slots by turns: too many for the processor to see what comes next.
-  static void prefetch_line_after(const void* value) {
-    __builtin_prefetch(std::bit_cast<const char*>(std::bit_cast<std::uintptr_t>(value) + 64));
+  LYNXDB_INLINE static const char* advance(const char*& cursor, std::size_t bytes) {
+    __builtin_prefetch(std::bit_cast<const char*>(std::bit_cast<std::uintptr_t>(cursor) + 128));
+    return std::exchange(cursor, cursor + bytes);
   }
 
-  template <typename T>
-  static T next_of(const T* values, Source& source) {
-    prefetch_line_after(values + source.next);
-    return values[source.next++];
+  template <typename T = std::uint64_t>
+  LYNXDB_INLINE static T next_of(const char*& cursor) {
+    T value;
+    std::memcpy(&value, advance(cursor, sizeof value), sizeof value);
+    return value;
   }
 
-  // These give the end of what they wrote at `at`, or null for what comes from damage. `bytes`: the
-  // room that must be left behind it.
+  // These are false, or null, for what comes from damage. `bytes`: the room that must be left.
 
-  LYNXDB_INLINE char* put_value(const Step& step, std::size_t row, std::size_t bytes, char* at) {
-    Source* const source = step.source;
+  template <bool kPrefetches>
+  bool put_rows(std::span<const std::uint32_t> codes, std::size_t first, std::size_t last,
+                std::string_view* texts) {
+    const Program* const programs = programs_.data();
+    const Step* const steps = steps_.data();
+    const char** const cursors = cursors_.data();
+    Place place = place_;
+    for (std::size_t i = first; i < last; ++i) {
+      if (kPrefetches && i + RowStrings::kFar < codes.size()) {
+        for (const RowStrings& column : far_)
+          column.prefetch(siblings_.row(i + RowStrings::kFar),
+                          siblings_.row(i + RowStrings::kNear));
+      }
+      const Program program = programs[codes[i]];
+      if (!make_room(0, program.bytes, place)) return false;
+      for (const Step* step = steps + program.first;; ++step) {
+        place.at = put_literal({step->literal, step->literal_bytes}, place.at);
+        if (step->action == Action::kEnd) break;
+        if (!put_value(*step, cursors[step->slot], i, program.bytes, place)) return false;
+      }
+      texts[i] = place.finish_text();
+    }
+    place_ = place;
+    return true;
+  }
+
+  LYNXDB_INLINE bool make_room(std::size_t text_bytes, std::size_t bytes, Place& place) {
+    if (place.has_room(text_bytes + bytes)) [[likely]]
+      return true;
+    if (room_.bytes(place.at) + text_bytes > bytes_max_) return false;
+    place = room_.grow(place.begin, place.at, text_bytes + bytes);
+    return true;
+  }
+
+  LYNXDB_INLINE bool put_value(const Step& step, const char*& cursor, std::size_t i,
+                               std::size_t bytes, Place& place) {
+    char*& at = place.at;
     switch (step.action) {
+      case Action::kEnd:
       case Action::kNothing:
-        return at;
+        return true;
       case Action::kSkip:
-        ++source->next;
-        return at;
-      case Action::kInteger: {
-        const std::int64_t number = next_of(source->numbers, *source);
-        return number < 0 ? nullptr : slot_text::put_integer(number, at);
-      }
+        cursor += step.size;
+        return true;
+      case Action::kTinyInteger:
+        at = slot_text::put_tiny_integer(next_of(cursor), at);
+        return true;
+      case Action::kShortInteger:
+        at = slot_text::put_short_integer(next_of(cursor), at);
+        return true;
+      case Action::kMediumInteger:
+        at = slot_text::put_medium_integer(next_of(cursor), at);
+        return true;
+      case Action::kShortPadded:
+        at = slot_text::put_digits(slot_text::digits_of(next_of(cursor)), step.size, at);
+        return true;
+      case Action::kShortDecimal:
+        at = slot_text::put_short_decimal(next_of(cursor), step.size, at);
+        return true;
       case Action::kAddress:
-        return slot_text::put_address(next_of(source->numbers, *source), at);
+        return (at = slot_text::put_address(next_of(cursor), at)) != nullptr;
       case Action::kOtherNumber:
-        return put_number(*source, next_of(source->numbers, *source), at);
-      case Action::kHex: {
-        const std::size_t digits = std::size_t{source->spec.size} * 2;
-        const char* const text = &source->digits[source->next++ * digits];
-        prefetch_line_after(text + digits);
-        return put_literal({text, digits}, at);
-      }
+        return (at = put_number(sources_[step.slot], next_of<std::int64_t>(cursor), at)) != nullptr;
+      case Action::kHex:
+        at = put_literal({advance(cursor, step.size), step.size}, at);
+        return true;
       case Action::kText:
-        return put_text(next_of(source->texts, *source), bytes, at);
+        return put_text(next_of<std::string_view>(cursor), bytes, place);
       case Action::kSameString:
-        return put_text(source->strings->at(row), bytes, at);
-      case Action::kSameInteger:
-        if (source->numbers[row] >= 0 && !source->column->null_bitmap().test(row))
-          return slot_text::put_integer(source->numbers[row], at);
-        break;
+        return put_text(sources_[step.slot].strings->at(siblings_.row(i)), bytes, place);
+      case Action::kSameInteger: {
+        const event::Column& column = *sources_[step.slot].column;
+        const std::size_t row = siblings_.row(i);
+        if (column.int_values()[row] < 0 || column.null_bitmap().test(row)) break;
+        at = slot_text::put_integer(column.int_values()[row], at);
+        return true;
+      }
       case Action::kOtherReference:
         break;
     }
-    return put_reference(*source, source->column->view(row), bytes, at);
+    Source& source = sources_[step.slot];
+    if (source.spec.kind == SlotKind::kSameDecimal || source.spec.kind == SlotKind::kSameTime)
+      return (at = put_same_number(source, siblings_.row(i), at)) != nullptr;
+    const std::optional<std::string_view> text = same_text(source, siblings_.row(i));
+    return text && put_text(*text, bytes, place);
   }
 
-  LYNXDB_INLINE char* put_text(std::string_view text, std::size_t bytes, char* at) {
-    if (room_.size(at) + text.size() > bytes_left_) return nullptr;
-    return put_any_text(text, room_.more(at, text.size() + bytes));
+  LYNXDB_INLINE bool put_text(std::string_view text, std::size_t bytes, Place& place) {
+    if (!make_room(text.size(), bytes, place)) return false;
+    place.at = put_any_text(text, place.at);
+    return true;
   }
 
-  static char* put_number(Source& source, std::int64_t value, char* at) {
+  __attribute__((noinline)) static char* put_number(Source& source, std::int64_t value, char* at) {
     if (value < 0) return nullptr;
     const auto number = static_cast<std::uint64_t>(value);
     const std::size_t size = source.spec.size;
     switch (source.spec.kind) {
+      case SlotKind::kInteger:
+        return slot_text::put_integer(number, at);
       case SlotKind::kPadded:
         return number < slot_text::kPowersOfTen[size] ? slot_text::put_padded(number, size, at)
                                                       : nullptr;
@@ -333,32 +358,40 @@ class Rendering {
     }
   }
 
-  char* put_reference(Source& source, event::ValueView value, std::size_t bytes, char* at) {
+  __attribute__((noinline)) static char* put_same_number(Source& source, std::size_t row,
+                                                         char* at) {
+    const event::ValueView value = source.column->view(row);
+    if (source.spec.kind == SlotKind::kSameTime)
+      return value.type() == event::Type::kTimestamp ? put_number(source, value.as_int(), at)
+                                                     : nullptr;
+    if (value.type() != event::Type::kFloat) return nullptr;
+    return put_number(source, as_decimal(value.as_float(), source.spec.size).value_or(-1), at);
+  }
+
+  // Valid until the next call.
+  __attribute__((noinline)) std::optional<std::string_view> same_text(const Source& source,
+                                                                      std::size_t row) {
+    const event::ValueView value = source.column->view(row);
     scratch_.clear();
-    switch (source.spec.kind) {
-      case SlotKind::kSameText:
-        event::append_text(value, scratch_);
-        return put_text(scratch_, bytes, at);
-      case SlotKind::kSameJson:
-        if (value.type() != event::Type::kString) return nullptr;
-        event::append_json_string(value.as_string(), scratch_);
-        return put_text(std::string_view(scratch_).substr(1, scratch_.size() - 2), bytes, at);
-      case SlotKind::kSameDecimal:
-        if (value.type() != event::Type::kFloat) return nullptr;
-        return put_number(source, as_decimal(value.as_float(), source.spec.size).value_or(-1), at);
-      default:
-        if (value.type() != event::Type::kTimestamp) return nullptr;
-        return put_number(source, value.as_int(), at);
+    if (source.spec.kind == SlotKind::kSameText) {
+      event::append_text(value, scratch_);
+      return scratch_;
     }
+    if (value.type() != event::Type::kString) return std::nullopt;
+    event::append_json_string(value.as_string(), scratch_);
+    return std::string_view(scratch_).substr(1, scratch_.size() - 2);
   }
 
   const Siblings siblings_;
-  std::size_t bytes_left_;
-  std::vector<Source> sources_;  // Of each slot.
+  const std::size_t bytes_max_;
+  // Of each slot. The cursors stand apart, so that all of them stay in the cache.
+  std::vector<Source> sources_;
+  std::vector<const char*> cursors_;  // At its next value: a number, a view of a text, or digits.
   std::vector<RowStrings> far_;
   std::vector<Step> steps_;
   std::vector<Program> programs_;  // Of each template.
   TextRoom room_;
+  Place place_;
   std::string scratch_;
 };
 

@@ -9,13 +9,10 @@
 #include "segment/encoding/siblings.h"
 #include "segment/encoding/slot_values.h"
 #include "segment/encoding/template_layout.h"
+#include "segment/encoding/text_room.h"
 #include "segment/encoding/text_values.h"
 
 namespace lynxdb::segment {
-
-// Short texts are copied in pieces of this size. So many bytes can be read behind the literals of
-// templates, and behind each text that is rendered.
-inline constexpr std::size_t kRenderSlack = 32;
 
 // A text for each of `codes`. `templates`: those of `layout`, or windows of them. `slots` holds the
 // values that the rows use or skip, in their order; of `siblings` only the columns that they show

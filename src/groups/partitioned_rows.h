@@ -1,0 +1,32 @@
+// The rows of a batch by the partition of their keys (group_partition.h).
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <vector>
+
+#include "groups/group_partition.h"
+
+namespace lynxdb::query {
+
+// Borrows the rows. Belongs to one thread.
+class PartitionedRows {
+ public:
+  // Of the rows from `first` on.
+  PartitionedRows(const GroupRows& rows, std::size_t first);
+
+  std::size_t size(std::size_t partition) const {
+    return borders_[partition + 1] - borders_[partition];
+  }
+  GroupRows of(std::size_t partition);
+
+ private:
+  void drop_unused_entries(event::ColumnPtr& column);
+
+  const GroupRows& rows_;
+  std::vector<std::uint32_t> order_;
+  std::array<std::uint32_t, kGroupPartitions + 1> borders_{};  // Within order_.
+  std::vector<std::uint32_t> new_codes_;                       // All kNoCode between calls.
+};
+
+}  // namespace lynxdb::query
