@@ -59,11 +59,13 @@ void check_segment(const std::string& bytes) {
         (*reader)->read_rows(i, (*reader)->field_names(i), {static_cast<std::uint32_t>(rows / 2)});
     if (some) touch(*some);
     for (const std::string& field : (*reader)->field_names(i)) {
-      const auto windows = (*reader)->read_windows(i, field, kPattern);
-      if (!windows || *windows == nullptr) continue;
-      event::EventBatch parts((*windows)->size());
-      parts.set(field, *windows);
-      touch(parts);
+      for (const base::MatchAutomaton* automaton : {&kPattern, decltype(&kPattern){}}) {
+        const auto windows = (*reader)->read_windows(i, field, automaton);
+        if (!windows || *windows == nullptr) continue;
+        event::EventBatch parts((*windows)->size());
+        parts.set(field, *windows);
+        touch(parts);
+      }
     }
     for (const ColumnChunk& chunk : (*reader)->footer().row_groups[i].columns)
       if (chunk.value_index.size > 0) (void)(*reader)->blocks_with_values(i, chunk, kHashes);

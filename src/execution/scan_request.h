@@ -24,6 +24,7 @@ struct RowCondition;  // query/plan/row_condition.h
 // any part of a text in which these have the same matches.
 struct MatchedField {
   std::string field;
+  // Null: only the length is read, and any text of as many characters will do.
   std::shared_ptr<const base::MatchAutomaton> automaton;
 };
 

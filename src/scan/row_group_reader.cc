@@ -126,7 +126,7 @@ class RowGroupReader final : public UnitReader {
     if (rows_wanted < rows() / kRowsPerWindowed || whole_.find(matched.field) != nullptr)
       return false;
     ColumnPtr column =
-        TRY(unit_.reader->read_windows(unit_.row_group, matched.field, *matched.automaton));
+        TRY(unit_.reader->read_windows(unit_.row_group, matched.field, matched.automaton.get()));
     if (column == nullptr) return false;
     whole_.set(matched.field, std::move(column));
     count_bytes({&matched.field, 1});

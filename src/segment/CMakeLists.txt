@@ -6,9 +6,10 @@ lynxdb_module(segment
           encoding/bit_packing.cc encoding/codes.cc encoding/column_body.cc
           encoding/column_body_writer.cc encoding/compression.cc encoding/distinct_texts.cc
           encoding/floats.cc encoding/integers.cc encoding/integers_writer.cc encoding/null_rows.cc
-          encoding/slot_text.cc encoding/slot_values.cc encoding/template_matcher.cc encoding/template_parser.cc encoding/template_renderer.cc
+          encoding/slot_values.cc encoding/template_matcher.cc encoding/template_parser.cc encoding/template_renderer.cc
           encoding/template_rules.cc encoding/template_tokens.cc encoding/templates.cc
           encoding/templates_writer.cc encoding/text_blocks.cc encoding/text_hits.cc encoding/texts.cc log_positions.cc
+          row_group_lengths.cc encoding/text_lengths.cc
           row_group_windows.cc encoding/match_walk.cc encoding/template_layout.cc encoding/template_words.cc encoding/text_windows.cc
   TESTS   encoding/slot_text_test.cc encoding/template_matcher_test.cc encoding/template_renderer_test.cc encoding/text_hits_test.cc
           footer_test.cc segment_format_test.cc segment_test.cc segment_test_support.cc sparse_events_test.cc text_index_test.cc mapped_source_test.cc

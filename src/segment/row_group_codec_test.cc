@@ -2,6 +2,7 @@
 // or together, and that chunks which do not belong together are refused.
 #include "segment/row_group_codec.h"
 
+#include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -11,6 +12,7 @@
 #include "base/stop_scope.h"
 #include "base/text_search.h"
 #include "event/parse/event_parser.h"
+#include "segment/row_group_lengths.h"
 
 namespace lynxdb::segment {
 namespace {
@@ -102,6 +104,55 @@ TEST_F(RowGroup, GivesBackSomeRowsOfEveryColumn) {
     ASSERT_TRUE(back.has_value()) << back.error().message;
     expect_same(*back, batch_, rows);
   }
+}
+
+// The names of the columns that have blanks.
+std::vector<std::string> check_blanks(const EventBatch& batch) {
+  const std::vector<EncodedChunk> chunks = encode_row_group(batch, Compression::kLz4);
+  std::vector<std::string> names;
+  for (const event::Field& field : batch.fields()) {
+    const ColumnPtr blanks = decode_blanks(named(batch, chunks), field.name, nullptr).value();
+    if (blanks == nullptr) continue;
+    names.push_back(field.name);
+    for (std::size_t row = 0; row < batch.rows(); ++row) {
+      EXPECT_EQ(blanks->is_null(row), field.column->is_null(row));
+      if (blanks->is_null(row)) continue;
+      const std::string_view text = field.column->view(row).as_string();
+      const auto continuing =
+          std::ranges::count_if(text, [](char c) { return (c & 0xc0) == 0x80; });
+      EXPECT_EQ(blanks->view(row).as_string().size(), text.size() - continuing) << text;
+    }
+  }
+  return names;
+}
+
+TEST_F(RowGroup, KnowsTheLengthsOfTextsThatReferToOtherColumns) {
+  EXPECT_THAT(check_blanks(batch_), testing::IsSupersetOf({"_raw", "message"}));
+}
+
+TEST(RowGroupLengths, CountCharactersOfEveryKindOfValueBetweenNulls) {
+  std::mt19937_64 random(1);
+  event::ColumnBuilder lines;
+  event::ColumnBuilder names;
+  event::ColumnBuilder numbers;
+  for (std::size_t row = 0; row < 2000; ++row) {
+    const auto number = [&] { return random() % 1'000'000'000'000'000 >> random() % 52; };
+    const std::string name = fmt::format("Åse{}ø", number());
+    const auto own = static_cast<std::int64_t>(number());
+    names.append(row % 5 == 0 ? event::ValueView() : event::ValueView::string(name));
+    numbers.append_int(row % 11 == 0 ? -own : own);
+    const std::string line = fmt::format(
+        "{0} zahlt {1}.{2:03} € an {0}, Nr. {3} von {4}.{5}.0.1 um 2024-05-01T10:00:{6}Z x={7:05} "
+        "id={8:016x} n={9}",
+        name, number() % 2000, random() % 1000, number(), random() % 256, random() % 12,
+        row % 2 == 0 ? "07" : "59.125", random() % 9000, random(), own);
+    lines.append(row % 7 == 0 ? event::ValueView() : event::ValueView::string(line));
+  }
+  EventBatch batch(2000);
+  batch.set("name", names.finish());
+  batch.set("n", numbers.finish());
+  batch.set("message", lines.finish());
+  EXPECT_THAT(check_blanks(batch), Contains("message"));
 }
 
 TEST_F(RowGroup, StoresTheLineOfADocumentAsReferencesToItsFields) {

@@ -12,6 +12,7 @@
 #include "segment/encoding/text_hits.h"
 #include "segment/range_reader.h"
 #include "segment/row_group_codec.h"
+#include "segment/row_group_lengths.h"
 #include "segment/row_group_windows.h"
 #include "segment/text_index.h"
 #include "segment/value_index.h"
@@ -169,9 +170,11 @@ std::vector<ByteRange> SegmentReader::ranges(std::size_t row_group,
 }
 
 Result<ColumnPtr> SegmentReader::read_windows(std::size_t row_group, const std::string& field,
-                                              const base::MatchAutomaton& automaton) const {
+                                              const base::MatchAutomaton* automaton) const {
   const Chunks chunks = TRY(read_chunks(row_group, std::span(&field, 1)));
-  Result<ColumnPtr> column = decode_windows(chunks.named, field, automaton, chunks.owner);
+  Result<ColumnPtr> column = automaton != nullptr
+                                 ? decode_windows(chunks.named, field, *automaton, chunks.owner)
+                                 : decode_blanks(chunks.named, field, chunks.owner);
   TRY(source_->check());
   if (column && *column != nullptr && (*column)->size() != group_at(row_group).rows)
     column = Error{ErrorCode::kCorruption, "a column has another number of rows than its group"};

@@ -44,10 +44,10 @@ class SegmentReader {
                                       const RowIds& rows) const;
   // Where the chunks lie that these two read.
   std::vector<ByteRange> ranges(std::size_t row_group, std::span<const std::string> fields) const;
-  // One field of all rows for a reader that only matches patterns in it: as decode_windows, so null
-  // where `read` does no worse.
+  // One field of all rows for a reader that only matches patterns in it, or without `automaton`
+  // only asks for lengths: as decode_windows and decode_blanks, so null where `read` does no worse.
   Result<event::ColumnPtr> read_windows(std::size_t row_group, const std::string& field,
-                                        const base::MatchAutomaton& automaton) const;
+                                        const base::MatchAutomaton* automaton) const;
   // Names of the columns that the row group has, built-in and others, in the footer's order.
   std::vector<std::string> field_names(std::size_t row_group) const;
 

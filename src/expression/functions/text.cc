@@ -3,6 +3,7 @@
 #include <limits>
 #include <utility>
 
+#include "base/prefetch.h"
 #include "base/text_search.h"
 #include "execution/expression_memory.h"
 #include "expression/functions/call.h"
@@ -204,13 +205,15 @@ ColumnPtr len_of_column(const Column& column) {
   std::vector<std::int64_t> lengths(column.size());
   const std::span<const std::string_view> texts = column.string_values();
   // Texts mostly lie one behind the other, and one look tells that all of them are ASCII.
-  constexpr std::size_t kRowsAtOnce = 64;
+  constexpr std::size_t kRowsAtOnce = 16;
   for (std::size_t first = 0, last = 0; first < texts.size(); first = last) {
     const char* const begin = texts[first].data();
     const char* end = begin;
     for (const std::size_t most = std::min(first + kRowsAtOnce, texts.size());
          last < most && texts[last].data() == end; ++last) {
       lengths[last] = static_cast<std::int64_t>(texts[last].size());
+      base::prefetch_ahead(&texts[last], 1024);
+      base::prefetch_ahead(end, 2048, 2);
       end += texts[last].size();
     }
     if (is_ascii({begin, end})) continue;
@@ -320,17 +323,24 @@ ColumnPtr split_column(const Column& column, std::string_view delimiter) {
   std::vector<std::string_view> parts;
   std::vector<std::uint32_t> offsets(column.size() + 1);
   std::size_t counted = 0;
+  const auto find = [&](std::string_view text) {
+    return delimiter.size() == 1 ? text.find(delimiter[0]) : text.find(delimiter);
+  };
   for (std::size_t row = 0; row < column.size(); ++row) {
     if (!column.is_null(row)) {
       std::string_view text = column.string_values()[row];
       if (text.size() > kTextBytesMax || parts.size() > kPartsMax) return nullptr;
-      for (std::size_t end = 0; (end = text.find(delimiter)) != std::string_view::npos;
+      base::prefetch_ahead(text.data(), 512);
+      for (std::size_t end = 0; (end = find(text)) != std::string_view::npos;
            text.remove_prefix(end + delimiter.size()))
         parts.emplace_back(text.data(), end);
       parts.push_back(text);
     }
     offsets[row + 1] = static_cast<std::uint32_t>(parts.size());
     if (parts.size() < counted + kPartsAtOnce && row + 1 < column.size()) continue;
+    // The first rows tell how many there will be, so that they are not moved again and again.
+    if (counted == 0)
+      parts.reserve(std::min(parts.size() * 9 / 8 * column.size() / (row + 1), 8 * column.size()));
     const std::size_t more = parts.size() - std::exchange(counted, parts.size());
     // Twice: `parts` grows by doubling.
     if (!take_expression_memory(2 * more * sizeof(std::string_view)))

@@ -1,5 +1,7 @@
 // min and max by the sort order of the data model; the value keeps its type. Text that is no number
 // counts only where there is nothing else: for min because it sorts last, for max by a rule.
+#include "base/prefetch.h"
+#include "base/text_hash.h"
 #include "execution/interrupted.h"
 #include "expression/nodes/values.h"
 #include "groups/aggregates/makers.h"
@@ -57,9 +59,11 @@ class MinMaxStates final : public ScalarStates {
                                    cell.word = std::bit_cast<std::int64_t>(v + 0.0);
                                });
     } else if (argument->kind() == Kind::kString && !of_levels_) {
-      visit_internal::non_null(
-          *argument, argument->string_values(), origin.first, rows,
-          [&](std::size_t i, std::string_view v) { consider_text(groups[i], v); });
+      visit_internal::non_null(*argument, argument->string_values(), origin.first, rows,
+                               [&](std::size_t i, std::string_view v) {
+                                 base::prefetch_ahead(v.data(), 1024);
+                                 consider_text(groups[i], v);
+                               });
     } else if (argument->kind() == Kind::kDictionary && !of_levels_) {
       visit_internal::non_null(
           *argument, argument->codes(), origin.first, rows,
@@ -95,7 +99,18 @@ class MinMaxStates final : public ScalarStates {
 
  private:
   // Texts that begin with a letter are no numbers, and sort by their bytes.
-  void consider_text(std::size_t group, std::string_view text) {
+  __attribute__((always_inline)) void consider_text(std::size_t group, std::string_view text) {
+    // Most lose by their first eight bytes, which is a branch that seldom goes wrong.
+    const std::string_view best = store_.text(group);
+    if (text.size() >= 8 && best.size() >= 8) {
+      const std::uint64_t own = __builtin_bswap64(base::word_at(text, 0));
+      const std::uint64_t other = __builtin_bswap64(base::word_at(best, 0));
+      if ((kMax ? own < other : own > other) && std::min(own, other) >> 56U > '9') return;
+    }
+    consider_whole_text(group, text);
+  }
+
+  void consider_whole_text(std::size_t group, std::string_view text) {
     const auto is_word = [](std::string_view t) {
       return !t.empty() && static_cast<unsigned char>(t[0]) > '9';
     };

@@ -14,7 +14,10 @@ class TextTable {
  public:
   TextTable() : slots_(kFirstSlots) {}
 
-  void prefetch(std::uint32_t hash) const { __builtin_prefetch(&slots_[hash & mask_]); }
+  void prefetch(std::uint32_t hash) const {
+    __builtin_prefetch(&slots_[hash & mask_]);
+    __builtin_prefetch(&slots_[(hash + kNearSlots - 1) & mask_]);
+  }
 
   // A code of that hash, if it lies near where it is looked for first, as nearly all do; else
   // kNoCode. Without a branch, which would go wrong often.

@@ -2,6 +2,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <utility>
@@ -53,7 +54,7 @@ const std::string* text_beside_field(const spl2::Expr& expr) {
   return std::get_if<std::string>(&expr.args[1]->literal);
 }
 
-// Sorts what is read into patterns and all else. Nesting is bounded by the parser.
+// Sorts what is read into patterns, lengths and all else. Nesting is bounded by the parser.
 class FieldUses {
  public:
   void add(const FieldSet& read) { others_.add(read); }
@@ -61,6 +62,9 @@ class FieldUses {
   void add(const spl2::Expr& expr) {
     if (expr.kind == spl2::ExprKind::kField) others_.add(expr.name);
     if (!expr.call_text.empty()) others_.add(expr.call_text);
+    if (expr.kind == spl2::ExprKind::kCall && expr.name == "len" && expr.args.size() == 1 &&
+        expr.args[0]->kind == spl2::ExprKind::kField)
+      return measure(expr.args[0]->name);
     if (const std::string* pattern = text_beside_field(expr))
       return match(expr.args[0]->name, tree_of_test(expr, *pattern));
     for (const spl2::ExprPtr& arg : expr.args) add(*arg);
@@ -108,9 +112,12 @@ class FieldUses {
     std::vector<MatchedField> fields;
     for (const auto& [field, trees] : patterns_) {
       if (fields.size() == kFieldsMax) break;
-      if (others_.may_read(field)) continue;
+      if (others_.may_read(field) || measured_.contains(field)) continue;
       if (auto automaton = match_automaton(trees)) fields.push_back({field, std::move(automaton)});
     }
+    for (const std::string& field : measured_)
+      if (fields.size() < kFieldsMax && !others_.may_read(field) && !patterns_.contains(field))
+        fields.push_back({field, nullptr});
     return fields;
   }
 
@@ -131,15 +138,30 @@ class FieldUses {
     }
   }
 
+  // Other built-in fields are derived from what is stored, or are read by the scan itself.
+  static bool is_stored(const std::string& field) {
+    return !field.starts_with('_') || field == event::kRaw;
+  }
+
   void match(const std::string& field, std::optional<RegexTree> tree) {
-    // Other built-in fields are derived from what is stored, or are read by the scan itself.
-    if (!tree || (field.starts_with('_') && field != event::kRaw)) return others_.add(field);
+    if (!tree || !is_stored(field)) return others_.add(field);
     patterns_[field].push_back(*std::move(tree));
+    add_fallbacks(field);
+  }
+
+  void measure(const std::string& field) {
+    if (!is_stored(field)) return others_.add(field);
+    measured_.insert(field);
+    add_fallbacks(field);
+  }
+
+  void add_fallbacks(const std::string& field) {
     for (const std::string& stored : stored_fields_of(field))
       if (stored != field) others_.add(stored);
   }
 
   std::map<std::string, std::vector<RegexTree>> patterns_;
+  std::set<std::string> measured_;
   FieldSet others_;
 };
 

@@ -40,6 +40,18 @@ TEST(MatchedFields, AreNoneThatAnythingElseReads) {
     EXPECT_EQ(names_of_matched(request_of_query(query).matched), "") << query;
 }
 
+TEST(MatchedFields, HaveNoAutomatonWhereOnlyTheirLengthIsRead) {
+  const ScanRequest request = request_of_query("| where len(m) > 3 | eval n=len(m) | stats sum(n)");
+  ASSERT_EQ(names_of_matched(request.matched), "m");
+  EXPECT_EQ(request.matched[0].automaton, nullptr);
+  for (const char* query :
+       {"| where len(m) > 3", "| where len(m) > 3 | stats count by m",
+        "| where len(trim(m)) > 3 | stats count", "| eval n=len(m) + m | stats sum(n)"})
+    EXPECT_EQ(names_of_matched(request_of_query(query).matched), "") << query;
+  EXPECT_EQ(names_of_matched(request_of_query("| where len(m) > len(m.a) | stats count").matched),
+            "m.a");
+}
+
 TEST(MatchedFields, OfAFilterDoNotDependOnTheRest) {
   EXPECT_EQ(names_of_matched(request_of_query(R"(| regex m="a")").filters.at(0).matched), "m");
 }

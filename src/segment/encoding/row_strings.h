@@ -6,6 +6,7 @@
 #include <span>
 #include <string_view>
 
+#include "base/prefetch.h"
 #include "event/column.h"
 
 namespace lynxdb::segment {
@@ -41,6 +42,16 @@ class RowStrings {
   std::string_view at(std::size_t row) const {
     if (some_null_ && nulls_->test(row)) return {};
     return strings_[codes_.data() == nullptr ? row : codes_[row]];
+  }
+
+  // The same for who goes through the rows in order, and leaves some out.
+  std::string_view next_at(std::size_t row) const {
+    const std::string_view text = at(row);
+    if (codes_.data() == nullptr) {
+      base::prefetch_ahead(&strings_[row], 256, 2);
+      base::prefetch_ahead(text.data(), 512, 3);
+    }
+    return text;
   }
 
  private:

@@ -26,15 +26,19 @@ inline constexpr auto kPowersOfTen = [] {
   return powers;
 }();
 inline constexpr std::uint64_t kEightDigits = kPowersOfTen[8];
-inline constexpr std::uint64_t kFourDigits = kPowersOfTen[4];
 
-// The four digits of each number below kFourDigits, one in each byte.
-extern const std::array<std::uint32_t, kFourDigits> kDigitsOf;
+// Numbers below 10,000, in 32 bits each, as their digits: one in each byte, found side by side.
+inline std::uint64_t digits_of_fours(std::uint64_t fours) {
+  const std::uint64_t hundreds = (fours * 10'486 >> 20U) & 0x7f'0000'007fU;
+  const std::uint64_t twos = hundreds | (fours - hundreds * 100) << 16U;
+  const std::uint64_t tens = (twos * 103 >> 10U) & 0x000f'000f'000f'000fU;
+  return tens | (twos - tens * 10) << 8U;
+}
 
 // The eight of a number below kEightDigits.
 inline std::uint64_t digits_of(std::uint64_t number) {
-  const std::uint64_t high = number * 109'951'163 >> 40U;  // Over kFourDigits.
-  return kDigitsOf[high] | std::uint64_t{kDigitsOf[number - high * kFourDigits]} << 32U;
+  const std::uint64_t high = number * 109'951'163 >> 40U;  // Over 10,000.
+  return digits_of_fours(high | (number - high * 10'000) << 32U);
 }
 
 // The last 1 to 8 of these.
@@ -51,9 +55,9 @@ inline char* put_padded(std::uint64_t number, std::size_t count, char* out) {
   return put_digits(digits_of(number % kEightDigits), 8, out);
 }
 
-// Of a number below kFourDigits.
+// Of a number below 10,000.
 inline char* put_tiny_integer(std::uint64_t number, char* out) {
-  const std::uint32_t digits = kDigitsOf[number];
+  const auto digits = static_cast<std::uint32_t>(digits_of_fours(number));
   const unsigned zero_bits = static_cast<unsigned>(std::countr_zero(digits | 1U << 24U)) & 24U;
   const std::uint32_t text = (digits | 0x3030'3030U) >> zero_bits;
   std::memcpy(out, &text, sizeof text);

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "base/byte_block.h"
+#include "base/prefetch.h"
 #include "base/stop_scope.h"
 #include "segment/encoding/floats.h"
 #include "segment/encoding/limits.h"
@@ -50,10 +51,12 @@ class Rendering {
     if (!codes.empty() && is_fixed(programs_[codes[0]]) &&
         std::ranges::equal(codes.first(codes.size() - 1), codes.subspan(1)))
       return run_fixed(programs_[codes[0]], codes.size());
-    TextValues result{std::vector<std::string_view>(codes.size()), room_.owner()};
+    TextValues result{{}, room_.owner()};
+    result.values.reserve(codes.size());
     for (std::size_t first = 0; first < codes.size(); first += kRowsPerLook) {
       if (base::must_stop()) return stopped_decoding();
       const std::size_t last = std::min(first + kRowsPerLook, codes.size());
+      result.values.resize(last);
       if (!(far_.empty() ? put_rows<false>(codes, first, last, result.values.data())
                          : put_rows<true>(codes, first, last, result.values.data())))
         return corrupt("a value that does not fit its template");
@@ -234,7 +237,7 @@ class Rendering {
 
   // Rows take from many slots by turns: too many for the processor to see what comes next.
   LYNXDB_INLINE static const char* advance(const char*& cursor, std::size_t bytes) {
-    __builtin_prefetch(std::bit_cast<const char*>(std::bit_cast<std::uintptr_t>(cursor) + 128));
+    base::prefetch_ahead(cursor, 128);
     return std::exchange(cursor, cursor + bytes);
   }
 
@@ -263,6 +266,7 @@ class Rendering {
       const Program program = programs[codes[i]];
       if (!make_room(0, program.bytes, place)) return false;
       for (const Step* step = steps + program.first;; ++step) {
+        base::prefetch_ahead(place.at, 512);
         place.at = put_literal({step->literal, step->literal_bytes}, place.at);
         if (step->action == Action::kEnd) break;
         if (!put_value(*step, cursors[step->slot], i, program.bytes, place)) return false;
@@ -316,10 +320,11 @@ class Rendering {
       case Action::kText:
         return put_text(next_of<std::string_view>(cursor), bytes, place);
       case Action::kSameString:
-        return put_text(sources_[step.slot].strings->at(siblings_.row(i)), bytes, place);
+        return put_text(sources_[step.slot].strings->next_at(siblings_.row(i)), bytes, place);
       case Action::kSameInteger: {
         const event::Column& column = *sources_[step.slot].column;
         const std::size_t row = siblings_.row(i);
+        base::prefetch_ahead(&column.int_values()[row], 256);
         if (column.int_values()[row] < 0 || column.null_bitmap().test(row)) break;
         at = slot_text::put_integer(column.int_values()[row], at);
         return true;
@@ -360,6 +365,8 @@ class Rendering {
 
   __attribute__((noinline)) static char* put_same_number(Source& source, std::size_t row,
                                                          char* at) {
+    if (source.column->kind() == event::Kind::kFloat)
+      base::prefetch_ahead(&source.column->float_values()[row], 256);
     const event::ValueView value = source.column->view(row);
     if (source.spec.kind == SlotKind::kSameTime)
       return value.type() == event::Type::kTimestamp ? put_number(source, value.as_int(), at)

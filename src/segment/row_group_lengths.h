@@ -1,0 +1,18 @@
+// A column of a row group for a reader that only asks how long its texts are.
+#pragma once
+
+#include <span>
+#include <string>
+
+#include "base/result.h"
+#include "segment/row_group_codec.h"
+
+namespace lynxdb::segment {
+
+// The column `name` with the same nulls, and as many blanks as each text has characters. Null when
+// the column is not there, is not stored as templates, or has a very long text. `chunks`, `owner`
+// and errors: as decode_row_group.
+Result<event::ColumnPtr> decode_blanks(std::span<const NamedChunk> chunks, const std::string& name,
+                                       const event::Column::Owner& owner);
+
+}  // namespace lynxdb::segment
