@@ -95,7 +95,7 @@ const segment::ColumnChunk* chunk_of(const Unit& unit, std::string_view field) {
   return column ? footer.row_groups[unit.row_group].find(*column) : nullptr;
 }
 
-bool is_dictionary(const Unit& unit, const segment::ColumnChunk& chunk) {
+bool has_few_values(const Unit& unit, const segment::ColumnChunk& chunk) {
   return chunk.distinct > 0 && chunk.distinct <= (unit.rows - chunk.null_count + 1) / 2;
 }
 

@@ -15,7 +15,8 @@ inline constexpr std::size_t kRowsPerWindowed = 12;
 
 // Null: no row has the field.
 const segment::ColumnChunk* chunk_of(const Unit& unit, std::string_view field);
-bool is_dictionary(const Unit& unit, const segment::ColumnChunk& chunk);
+// Of strings: whether they have a dictionary with at most one entry for every two of them.
+bool has_few_values(const Unit& unit, const segment::ColumnChunk& chunk);
 
 // As UnitReader::rule_out and UnitReader::settle.
 Result<> rule_out_by_indexes(const Unit& unit, const query::RowCondition& condition,

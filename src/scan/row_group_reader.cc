@@ -107,7 +107,7 @@ class RowGroupReader final : public UnitReader {
       const segment::ColumnChunk* chunk = chunk_of(unit_, field);
       if (chunk == nullptr || whole_.find(field) != nullptr) return true;
       if (chunk->mixed || chunk->type == event::Type::kList) return false;
-      return chunk->type != event::Type::kString || is_dictionary(unit_, *chunk);
+      return chunk->type != event::Type::kString || has_few_values(unit_, *chunk);
     });
   }
 

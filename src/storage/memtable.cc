@@ -21,6 +21,12 @@ unsigned size_class(std::size_t rows) {
   return size;
 }
 
+std::size_t bookkeeping_bytes(const event::EventBatch& batch) {
+  constexpr std::size_t kPerBatch = 256;
+  constexpr std::size_t kPerField = 384;  // Name, column, their blocks of shared memory.
+  return kPerBatch + batch.field_count() * kPerField;
+}
+
 }  // namespace
 
 TailBatchPtr make_tail_batch(PartitionId partition, Offset base_offset, EventsPtr events) {
@@ -58,9 +64,7 @@ Result<TailBatchPtr> in_memory(const TailBatchPtr& batch) {
 }
 
 std::size_t memory_bytes(const event::EventBatch& batch) {
-  constexpr std::size_t kPerBatch = 256;
-  constexpr std::size_t kPerField = 384;  // Name, column, their blocks of shared memory.
-  return kPerBatch + batch.field_count() * kPerField + batch.memory_bytes();
+  return bookkeeping_bytes(batch) + batch.memory_bytes();
 }
 
 namespace {
@@ -182,18 +186,23 @@ Offset Memtable::end_of_first(std::size_t bytes) const {
 
 // --- Merging -------------------------------------------------------------------------------------
 
-MergePlan Memtable::plan_merge() const {
+MergePlan Memtable::plan_merge(MergeFor purpose) const {
   MergePlan plan;
   if (entries_.size() < kMergeBatches) return plan;
   const unsigned size = size_class(entries_.back().batch->rows);
   if (size == kLargeClass) return plan;
   const auto first = entries_.end() - static_cast<std::ptrdiff_t>(kMergeBatches);
   const Offset floor = std::max(sealed_below_, apart_below_);
+  std::size_t bytes = 0;
+  std::size_t saved = 0;
   for (auto entry = first; entry != entries_.end(); ++entry) {
     const TailBatch& batch = *entry->batch;
     if (entry->is_parked() || batch.base_offset < floor || size_class(batch.rows) != size)
       return plan;
+    bytes += entry->bytes;
+    saved += bookkeeping_bytes(*batch.events);
   }
+  if (purpose == MergeFor::kMemory && saved < bytes / 4) return plan;
   for (auto entry = first; entry != entries_.end(); ++entry) plan.batches.push_back(entry->batch);
   return plan;
 }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <deque>
 #include <memory>
 #include <vector>
@@ -27,6 +28,9 @@ std::size_t memory_bytes(const event::EventBatch& batch);
 struct MergePlan {
   std::vector<TailBatchPtr> batches;  // Consecutive; empty: there is nothing to do.
 };
+
+// No query reads a copy that follows, so it merges only what saves a quarter of the memory.
+enum class MergeFor : std::uint8_t { kQueries, kMemory };
 
 // The batches of a plan as one. Null when that would be larger than they are: fields that few of
 // them share are null in all the others.
@@ -71,7 +75,7 @@ class Memtable {
   Offset end_of_first(std::size_t bytes) const;
 
   // What to merge now, if anything; the caller merges without holding up anybody, and comes back.
-  MergePlan plan_merge() const;
+  MergePlan plan_merge(MergeFor purpose = MergeFor::kQueries) const;
   // `merged` is null when the batches stay apart. Does nothing when they are no longer all here.
   void finish_merge(const MergePlan& plan, TailBatchPtr merged);
 

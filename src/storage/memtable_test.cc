@@ -90,6 +90,15 @@ TEST(Memtable, LeavesSealedBatchesAsTheyAre) {
   EXPECT_THAT(ids_of(memtable, 15, 17), ElementsAre("15", "16"));
 }
 
+TEST(Memtable, MergesForMemoryOnlyWhatIsMostlyBookkeeping) {
+  for (const std::size_t bytes : {10U, 10'000U}) {
+    Memtable memtable(0);
+    for (Offset i = 0; i < 16; ++i) memtable.append(batch_at(i, {std::string(bytes, 'x')}));
+    EXPECT_THAT(memtable.plan_merge(MergeFor::kQueries).batches, SizeIs(16));
+    EXPECT_THAT(memtable.plan_merge(MergeFor::kMemory).batches, SizeIs(bytes == 10 ? 16 : 0));
+  }
+}
+
 TEST(Memtable, DropsAMergeThatASealOvertook) {
   Memtable memtable(0);
   for (Offset i = 0; i < 16; ++i) memtable.append(batch_at(i, {std::to_string(i)}));

@@ -228,7 +228,9 @@ void Tail::merge_small_batches(PartitionId partition) {
     {
       const base::MutexLock lock(mutex_);
       const PartitionLog* log = find(partition);
-      if (log != nullptr) plan = log->memtable().plan_merge();
+      if (log == nullptr) return;
+      plan =
+          log->memtable().plan_merge(log->leader_epoch() ? MergeFor::kQueries : MergeFor::kMemory);
     }
     if (plan.batches.empty()) return;
     TailBatchPtr merged = merge(plan);

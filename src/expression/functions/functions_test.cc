@@ -114,6 +114,12 @@ TEST(Len, CountsCharactersOfTextsThatLieTogetherOrApart) {
             "3 197 3 0 2 203 ");
 }
 
+TEST(Substr, CountsCharactersNearTheBeginningOfLongTexts) {
+  const auto texts = event::Column::strings({"abcdefghij", "aäcdefghij", "abcdefgäij", "ab"}, {});
+  EXPECT_EQ(results_of("substr(x, 2, 2)", texts), R"("bc" "äc" "bc" "b" )");
+  EXPECT_EQ(results_of("substr(x, 7, 2)", texts), R"("gh" "gh" "gä" "" )");
+}
+
 TEST(Lower, AndUpperLeaveOverlongFormsOfLettersAlone) {
   expect_results({{"lower(big) = big", "true"}, {"upper(small) = small", "true"}},
                  {{"big", Value::string("\xc1\x81")}, {"small", Value::string("\xc1\xa1")}});

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/prefetch.h"
+#include "base/text_hash.h"
 #include "base/text_search.h"
 #include "execution/expression_memory.h"
 #include "expression/functions/call.h"
@@ -86,8 +87,7 @@ Result<ExpressionPtr> build_case_change(FunctionArguments arguments, const Funct
 // ------------------------------------------------------------------------------
 
 // A function whose result is a part of its first argument: string columns share the bytes.
-using Part = std::function<std::string_view(std::string_view)>;
-
+template <typename Part>
 ColumnPtr parts_of_column(const Column& column, const Part& part) {
   if (column.kind() != Kind::kString) return nullptr;
   std::vector<std::string_view> parts(column.size());
@@ -175,6 +175,16 @@ void substr_row(Arguments values, ColumnBuilder& out) {
   append_made(substr(text_of(values[0], scratch), *start, *count), out);
 }
 
+ColumnPtr substr_of_column(const Column& column, std::int64_t start, std::int64_t count) {
+  // Most parts are the first few characters, where one word tells that these are ASCII.
+  const bool is_near = start > 0 && start < 8 && count > 0 && count <= 8 - start;
+  return parts_of_column(column, [=](std::string_view text) {
+    if (is_near && text.size() >= 8 && (base::word_at(text, 0) & 0x8080'8080'8080'8080U) == 0)
+      return std::string_view(text.data() + start - 1, static_cast<std::size_t>(count));
+    return substr(text, start, count);
+  });
+}
+
 Result<ExpressionPtr> build_substr(FunctionArguments arguments, const FunctionContext&) {
   RowFunction function{.row = substr_row};
   const std::optional<Value> start_value = constant_argument(arguments, 1);
@@ -185,8 +195,7 @@ Result<ExpressionPtr> build_substr(FunctionArguments arguments, const FunctionCo
     const std::optional<std::int64_t> count = whole_number(*count_value);
     if (start && count)
       function.whole = [start, count](const Column& column) {
-        return parts_of_column(column,
-                               [&](std::string_view text) { return substr(text, *start, *count); });
+        return substr_of_column(column, *start, *count);
       };
   }
   return make_call(std::move(arguments), std::move(function));
