@@ -67,6 +67,14 @@ GroupRows GroupRows::take(std::span<const std::uint32_t> rows) const {
   return taken;
 }
 
+std::size_t GroupRows::memory_bytes() const {
+  std::size_t bytes = 0;
+  for (const auto* columns : {&keys, &arguments})
+    for (const ColumnPtr& column : *columns)
+      if (column) bytes += column->memory_bytes() - sizeof(event::Column);
+  return bytes;
+}
+
 // size:varint sequence:varint, then keys, arguments, time and rows, each as `0 | 1 column`.
 void GroupRows::encode(const AggregationSpec& spec, std::string& out) const {
   const auto put = [&](const ColumnPtr& column) {

@@ -19,6 +19,8 @@ struct GroupRows {
 
   // Row i of the result is row rows[i].
   GroupRows take(std::span<const std::uint32_t> rows) const;
+  // Of the values alone. A text that several rows share counts for each.
+  std::size_t memory_bytes() const;
 
   // For this process alone. What is decoded borrows the bytes. Error: kCorruption.
   void encode(const AggregationSpec& spec, std::string& out) const;

@@ -19,6 +19,8 @@ constexpr std::size_t kSharedBlockBytes = 32U << 10U;
 constexpr std::size_t kProbe = 0;
 // With fewer rows for each group, grouping them now saves neither memory nor disk.
 constexpr std::size_t kRowsPerGroupMin = 3;
+// A block is made before the query's memory is asked.
+constexpr std::size_t kKeptBlockBytesMax = 2U << 20U;
 
 }  // namespace
 
@@ -105,6 +107,12 @@ Result<> SharedGroups::merge(const GroupSet& groups) {
   return {};
 }
 
+// Rows may be far larger than their groups: count(body) keeps nothing of its argument.
+bool SharedGroups::should_keep(const GroupRows& rows, std::size_t rows_so_far) const {
+  return rows_so_far < probe_groups_ * kRowsPerGroupMin &&
+         rows.memory_bytes() <= std::min(kKeptBlockBytesMax, rows.size * probe_group_bytes_);
+}
+
 Result<> SharedGroups::keep(std::size_t partition, std::string block) {
   Part& part = parts_[partition];
   std::unique_lock lock(part.mutex);
@@ -117,7 +125,10 @@ Result<> SharedGroups::group(Part& part, std::unique_lock<std::mutex> lock, cons
   GroupSet& groups = groups_of(part);
   const std::size_t before = groups.size();
   groups.add(rows, 0, rows.size);
-  if (&part == &parts_[kProbe]) probe_groups_ += groups.size() - before;
+  if (&part == &parts_[kProbe] && groups.size() > before) {
+    probe_groups_ += groups.size() - before;
+    probe_group_bytes_ = groups.memory_bytes() / groups.size();
+  }
   // Keys have begun to repeat. What waits is grouped, as long as memory does not grow by much.
   std::vector<std::string>& blocks = part.held.blocks;
   const std::size_t bytes_max = 2 * part.held.memory.bytes();
@@ -144,7 +155,7 @@ Result<> SharedGroups::add(const GroupRows& rows, std::size_t first) {
     if (partitioned.size(p) == 0) continue;
     Part& part = parts_[p];
     GroupRows own = partitioned.of(p);
-    if (p != kProbe && (part.rows += own.size) < probe_groups_ * kRowsPerGroupMin)
+    if (p != kProbe && should_keep(own, part.rows += own.size))
       TRY(keep(p, block_of_rows(own, *spec_, scratch)));
     else if (std::unique_lock lock(part.mutex, std::try_to_lock); lock)
       TRY(group(part, std::move(lock), own));

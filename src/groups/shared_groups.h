@@ -60,6 +60,8 @@ class SharedGroups {
     std::unique_ptr<SpillFile> file;  // Null until the first spill.
   };
 
+  // `rows_so_far`: of their partition.
+  bool should_keep(const GroupRows& rows, std::size_t rows_so_far) const;
   GroupSet& groups_of(Part& part);
   Result<> group(Part& part, std::unique_lock<std::mutex> lock, const GroupRows& rows);
   // Accounts for what the part holds, or spills it, while others go on with the part.
@@ -71,7 +73,8 @@ class SharedGroups {
   std::array<Part, kGroupPartitions> parts_;
   std::atomic<bool> is_used_{false};
   std::atomic<std::size_t> resident_bytes_{0};
-  std::atomic<std::size_t> probe_groups_{0};  // That rows ever made in one of the parts.
+  std::atomic<std::size_t> probe_groups_{0};       // That rows ever made in one of the parts.
+  std::atomic<std::size_t> probe_group_bytes_{0};  // Of each.
   std::atomic<std::size_t> turns_{0};
 };
 

@@ -155,6 +155,16 @@ TEST(ManyGroups, AreTheSameWhenTheirRowsWaitInMemoryOrOnDisk) {
   }
 }
 
+TEST(ManyGroups, DoNotKeepRowsThatAreLargerThanTheirGroups) {
+  constexpr std::size_t kNever = std::size_t{1} << 30U;
+  std::vector<std::string> lines;
+  for (int i = 0; i < 1000; ++i)
+    lines.push_back(fmt::format(R"({{"ids":[{},{}],"body":"{:x>1000}"}})", i, -i - 1, i));
+  Harness harness({.parts = 2, .rows_per_batch = 250, .sharing = {{1, kNever, kNever, 800'000}}});
+  EXPECT_EQ(harness.stage("stats count(body) by ids", lines).size(), 2000U);
+  EXPECT_EQ(harness.spilled_bytes(), 0U);
+}
+
 // What SharedGroups makes of batches in which each id has that many rows.
 struct SharedIds {
   std::size_t batches_before_sharing = 0;
