@@ -116,7 +116,7 @@ bool SharedGroups::should_keep(const GroupRows& rows, std::size_t rows_so_far) c
 Result<> SharedGroups::keep(std::size_t partition, std::string block) {
   Part& part = parts_[partition];
   std::unique_lock lock(part.mutex);
-  part.block_bytes += sizeof block + block.capacity();
+  part.block_bytes += sizeof(std::string) + block.capacity();
   part.held.blocks.push_back(std::move(block));
   return settle(part, std::move(lock));
 }
@@ -155,7 +155,8 @@ Result<> SharedGroups::add(const GroupRows& rows, std::size_t first) {
     if (partitioned.size(p) == 0) continue;
     Part& part = parts_[p];
     GroupRows own = partitioned.of(p);
-    if (p != kProbe && should_keep(own, part.rows += own.size))
+    const std::size_t rows_so_far = part.rows += own.size;
+    if (p != kProbe && should_keep(own, rows_so_far))
       TRY(keep(p, block_of_rows(own, *spec_, scratch)));
     else if (std::unique_lock lock(part.mutex, std::try_to_lock); lock)
       TRY(group(part, std::move(lock), own));
