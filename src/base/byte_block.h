@@ -118,6 +118,22 @@ LYNXDB_INLINE std::uint32_t short_special_in_json(const char* p) {
                         std::uint16_t);
 }
 
+// Of exactly 16 bytes, those that are none of 0-9a-f.
+LYNXDB_INLINE std::uint32_t short_not_hex(const char* p) {
+  ShortBlock block;
+  std::memcpy(&block, p, sizeof block);
+  return LYNXDB_MASK_OF(((block - '0') > 9) & ((block - 'a') > 5), ShortBlockBits, std::uint16_t);
+}
+
+// `bytes_different` of exactly 16 bytes.
+LYNXDB_INLINE std::uint32_t short_different(const char* p, const char* q) {
+  ShortBlock a;
+  ShortBlock b;
+  std::memcpy(&a, p, sizeof a);
+  std::memcpy(&b, q, sizeof b);
+  return LYNXDB_MASK_OF(a != b, ShortBlockBits, std::uint16_t);
+}
+
 // `bytes_not_ascii` of exactly 16 bytes.
 LYNXDB_INLINE std::uint32_t short_not_ascii(const char* p) {
   ShortBlock block;

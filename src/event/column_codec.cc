@@ -1,8 +1,8 @@
 #include "event/column_codec.h"
 
 #include <algorithm>
-#include <bit>
 #include <cstdint>
+#include <cstring>
 #include <limits>
 #include <string_view>
 #include <utility>
@@ -96,9 +96,11 @@ void put_floats(const Column& column, std::string& out) {
     out.append(reinterpret_cast<const char*>(values.data()), values.size_bytes());
     return;
   }
-  for (std::size_t row = 0; row < values.size(); ++row) {
-    base::put_fixed(column.is_null(row) ? 0 : std::bit_cast<std::uint64_t>(values[row]), out);
-  }
+  out.resize(out.size() + values.size_bytes());
+  char* const to = out.data() + out.size() - values.size_bytes();
+  column.null_bitmap().for_each_present(values.size(), [&](std::size_t row) {
+    std::memcpy(to + row * sizeof(double), &values[row], sizeof(double));
+  });
 }
 
 Result<std::vector<double>> take_floats(base::ByteReader& in, std::size_t rows) {
@@ -160,8 +162,7 @@ void put_dictionary(const Column& column, std::string& out) {
   base::put_varint(entries.size(), out);
   put_strings(entries.size(), [&](std::size_t i) { return entries[i]; }, out);
   const auto codes = column.codes();
-  put_packed(
-      codes.size(), [&](std::size_t row) { return column.is_null(row) ? 0 : codes[row]; }, out);
+  put_packed_present(codes.size(), column.null_bitmap(), [codes](std::size_t row) { return codes[row]; }, out);
 }
 
 Result<ColumnPtr> take_dictionary(base::ByteReader& in, std::size_t rows,

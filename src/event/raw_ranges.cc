@@ -17,11 +17,10 @@ Error corrupt_range(std::string_view what) {
 // 0 when `text` does not stand in `raw`. Empty strings stand nowhere, so that the bytes written do
 // not depend on where they point.
 std::uint64_t begin_in(std::string_view raw, std::string_view text) {
-  const auto raw_begin = reinterpret_cast<std::uintptr_t>(raw.data());
-  const auto text_begin = reinterpret_cast<std::uintptr_t>(text.data());
-  if (text.empty() || text_begin < raw_begin) return 0;
-  const std::uintptr_t before = text_begin - raw_begin;
-  return before <= raw.size() && text.size() <= raw.size() - before ? before + 1 : 0;
+  // The differences wrap around for a text that begins before `raw`, and for an empty one.
+  const std::uintptr_t before =
+      reinterpret_cast<std::uintptr_t>(text.data()) - reinterpret_cast<std::uintptr_t>(raw.data());
+  return before < raw.size() && text.size() - 1 < raw.size() - before ? before + 1 : 0;
 }
 
 }  // namespace

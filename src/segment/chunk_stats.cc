@@ -1,11 +1,13 @@
 #include "segment/chunk_stats.h"
 
 #include <algorithm>
-#include <cstring>
+#include <bit>
 #include <limits>
+#include <span>
 #include <string>
 #include <string_view>
 
+#include "base/byte_block.h"
 #include "segment/encoding/prefetch.h"
 #include "segment/encoding/row_strings.h"
 
@@ -48,34 +50,43 @@ Value upper_bound_of(std::string_view text) {
   return Value::string(std::move(bound));
 }
 
-// Eight bytes at a time and without a call: most strings differ early.
-bool sorts_before(std::string_view a, std::string_view b) {
+// Without a call: most strings differ early.
+LYNXDB_INLINE bool sorts_before(std::string_view a, std::string_view b) {
+  const std::size_t both = std::min(a.size(), b.size());
+  const auto is_less_at = [&](std::size_t at) {
+    return static_cast<unsigned char>(a[at]) < static_cast<unsigned char>(b[at]);
+  };
   std::size_t at = 0;
-  for (; at + 8 <= std::min(a.size(), b.size()); at += 8) {
-    std::uint64_t x = 0;
-    std::uint64_t y = 0;
-    std::memcpy(&x, &a[at], sizeof x);
-    std::memcpy(&y, &b[at], sizeof y);
-    if (x != y) return __builtin_bswap64(x) < __builtin_bswap64(y);
+  for (; at + base::kShortBlockBytes <= both; at += base::kShortBlockBytes) {
+    if (const std::uint32_t different = base::short_different(&a[at], &b[at]); different != 0)
+      return is_less_at(at + static_cast<std::size_t>(std::countr_zero(different)));
   }
-  return a.substr(at) < b.substr(at);
+  for (; at < both; ++at)
+    if (a[at] != b[at]) return is_less_at(at);
+  return a.size() < b.size();
 }
 
 // Cut behind the first byte that no bound has.
 TextBounds text_bounds(const Column& column) {
   const RowStrings strings(column);
-  std::optional<TextBounds> found;
-  column.null_bitmap().for_each_present(column.size(), [&](std::size_t row) {
-    prefetch_begin(column.string_values(), row, ChunkStats::kBoundBytesMax);
-    const std::string_view text = strings.at(row).substr(0, ChunkStats::kBoundBytesMax + 1);
-    if (!found) found = TextBounds{text, text};
-    if (sorts_before(text, found->min)) {
-      found->min = text;
-    } else if (sorts_before(found->max, text)) {
-      found->max = text;
+  const std::span<const std::string_view> texts = column.string_values();
+  const auto text_at = [&](std::size_t row) {
+    return strings.at(row).substr(0, ChunkStats::kBoundBytesMax + 1);
+  };
+  std::size_t first = 0;
+  while (column.null_bitmap().test(first)) ++first;
+  TextBounds found{text_at(first), text_at(first)};
+  for (std::size_t row = first; row < column.size(); ++row) {
+    if (column.null_bitmap().test(row)) continue;
+    prefetch_begin(texts, row, ChunkStats::kBoundBytesMax);
+    const std::string_view text = text_at(row);
+    if (sorts_before(text, found.min)) {
+      found.min = text;
+    } else if (sorts_before(found.max, text)) {
+      found.max = text;
     }
-  });
-  return *found;
+  }
+  return found;
 }
 
 void set_bounds(const Column& column, const std::optional<TextBounds>& texts, ChunkStats& stats) {

@@ -28,10 +28,6 @@ constexpr std::size_t kTextPerIndexByte = 16;
 constexpr std::size_t kBitmapWords = kSlots / 32;
 using Bitmap = std::array<std::uint32_t, kBitmapWords>;
 
-LYNXDB_INLINE std::uint32_t bit_of(const Bitmap& bitmap, std::uint32_t slot) {
-  return bitmap[slot / 32] >> (slot % 32) & 1U;
-}
-
 // Where the grams of a slot stand: blocks, and the first few rows.
 struct Slot {
   std::uint32_t blocks = 0;
@@ -77,19 +73,55 @@ LYNXDB_INLINE void hash_eight_grams(const char* text, std::uint32_t* slots) {
   std::memcpy(slots, &grams, sizeof grams);
 }
 
-// The slots of all grams of `text`, which has at least one.
-LYNXDB_INLINE void hash_grams(std::string_view text, std::uint32_t* slots) {
-  constexpr std::size_t kRead = base::kShortBlockBytes;
-  std::array<char, kRead> padded{};
-  if (text.size() < kRead) {
-    std::memcpy(padded.data(), text.data(), text.size());
-    text = {padded.data(), kRead};
-  }
-  const std::size_t last = text.size() - kRead;
-  for (std::size_t at = 0; at < last; at += 8) hash_eight_grams<0>(&text[at], slots + at);
-  hash_eight_grams<0>(&text[last], slots + last);
-  hash_eight_grams<5>(&text[last], slots + last + 5);
+// Texts are read in windows of 16 bytes, which overlap by a gram less one byte.
+constexpr std::size_t kWindowBytes = base::kShortBlockBytes;
+constexpr std::size_t kWindowGrams = kWindowBytes - (kGramBytes - 1);
+
+LYNXDB_INLINE void hash_window(const char* text, std::uint32_t* slots) {
+  hash_eight_grams<0>(text, slots);
+  hash_eight_grams<kWindowGrams - 8>(text, slots + kWindowGrams - 8);
 }
+
+// Windows that have nothing new for the index. Most of a log line stood in earlier lines, and one
+// look here is cheaper than one for each gram. Of two windows with the same place the later stays.
+class SettledWindows {
+ public:
+  SettledWindows() { clear(); }
+
+  LYNXDB_INLINE static std::uint32_t place_of(const char* text) {
+    const Window window = read(text);
+    return static_cast<std::uint32_t>(
+        (window.low * 0x9e37'79b9'7f4a'7c15U + window.high * 0xc2b2'ae3d'27d4'eb4fU) >>
+        (64 - kPlaceBits));
+  }
+  LYNXDB_INLINE bool has(std::uint32_t place, const char* text) const {
+    const Window window = read(text);
+    return ((windows_[place].low ^ window.low) | (windows_[place].high ^ window.high)) == 0;
+  }
+  LYNXDB_INLINE void add_if(bool is_settled, std::uint32_t place, const char* text) {
+    windows_[is_settled ? place : kPlaces] = read(text);
+  }
+  void clear() {
+    windows_.fill({});
+    windows_[0].low = 1;  // Zeros belong here, and this window does not.
+  }
+
+ private:
+  static constexpr unsigned kPlaceBits = 12;
+  static constexpr std::size_t kPlaces = std::size_t{1} << kPlaceBits;
+  struct Window {
+    std::uint64_t low = 0;
+    std::uint64_t high = 0;
+  };
+
+  LYNXDB_INLINE static Window read(const char* text) {
+    Window window;
+    std::memcpy(&window, text, sizeof window);
+    return window;
+  }
+
+  std::array<Window, kPlaces + 1> windows_;  // The last takes what is not added.
+};
 
 GramSlotKind kind_of(const Slot& slot, std::size_t blocks) {
   if (slot.blocks == 0) return GramSlotKind::kEmpty;
@@ -133,80 +165,86 @@ std::string encode_page(std::span<Slot> slots, std::size_t blocks) {
 }  // namespace
 
 struct TextIndexBuilder::Work {
-  // Slots of which all is known: crowded, and known to stand in the present block. Nearly all bytes
-  // of a text end here, so this must stay small.
-  Bitmap settled{};
-  std::array<std::uint32_t, kPieceBytes> hashed{};
-  std::array<std::uint32_t, kPieceBytes> unsettled{};
-  Bitmap crowded{};  // Slots with more rows than are listed.
-  // Slots that were not crowded, and the row of each. They are noted many at a time, so that their
-  // trips to memory overlap.
+  // The state of a slot counts its rows from kNoRows on, up to kCrowded: too many to list.
+  static constexpr std::uint8_t kCrowded = 8;
+  static constexpr std::uint8_t kNoRows = kCrowded - (kListRowsMax + 1);
+  static constexpr std::uint8_t kInBlock = 0x80;  // Beside the count: it stands in the present block.
+  static constexpr std::size_t kPieceWindows = kPieceBytes / kWindowGrams + 1;
+  static constexpr unsigned kRowBits = std::countr_zero(kBlockRows);
+
+  std::array<std::uint8_t, kSlots> states;
+  std::size_t block = 0;
+  SettledWindows settled_windows;
+  struct NewWindow {
+    std::uint32_t at = 0;
+    std::uint32_t place = 0;
+  };
+  std::array<NewWindow, kPieceWindows> new_windows{};
+  std::array<std::uint32_t, kPieceWindows * kWindowGrams> hashed{};
+  std::array<const std::uint32_t*, kPieceWindows> unsettled{};  // In `hashed`.
+  // Slots that were not crowded, each above its row in the block. They are noted many at a time, so
+  // that their trips to memory overlap.
   std::array<std::uint32_t, 2 * kPieceBytes> rare{};
-  std::array<std::uint16_t, 2 * kPieceBytes> rare_rows{};
   std::size_t rare_count = 0;
   std::vector<Bitmap> blocks = std::vector<Bitmap>(kBlocksMax);  // Slots that stand in each.
-  // Of each slot its last rows, 16 bits each, the newest lowest, and how many it has had.
+  // Of each slot its last rows, 16 bits each, the newest lowest.
   std::vector<std::uint64_t> rows = std::vector<std::uint64_t>(kSlots);
-  std::vector<std::uint8_t> row_counts = std::vector<std::uint8_t>(kSlots);
   std::vector<std::uint32_t> masks = std::vector<std::uint32_t>(kSlots);  // Made of `blocks`.
   std::size_t text_bytes = 0;
 
+  Work() { states.fill(kNoRows); }
+  std::size_t find_new_windows(std::string_view piece);
   void add_inlined(std::string_view piece, std::uint32_t row);
   void add_avx2(std::string_view piece, std::uint32_t row);
+  void add_short(std::string_view text, std::uint32_t row);
+  void collect_rare(std::span<const std::uint32_t> slots, std::uint32_t row);
   void note_rare();
-  void end_block(std::size_t block);
+  void end_block();
   unsigned slot_bits(std::size_t block_count) const;
   void collect_blocks(std::size_t count);
   Slot folded(std::size_t first, std::size_t count) const;
 };
 
-// Which grams are new cannot be foreseen, so each step collects those for the next without a
-// branch.
-LYNXDB_INLINE void TextIndexBuilder::Work::add_inlined(std::string_view piece, std::uint32_t row) {
-  hash_grams(piece, hashed.data());
-  const std::size_t grams = piece.size() - (kGramBytes - 1);
+// What is new cannot be foreseen, so each step collects that for the next without a branch.
+LYNXDB_INLINE std::size_t TextIndexBuilder::Work::find_new_windows(std::string_view piece) {
   std::size_t count = 0;
-#pragma clang loop unroll_count(4)
-  for (std::size_t i = 0; i < grams; ++i) {
-    const std::uint32_t slot = hashed[i];
-    unsettled[count] = slot;
-    count += bit_of(settled, slot) ^ 1U;
-  }
-  std::size_t end = rare_count;
-  for (std::size_t i = 0; i < count; ++i) {
-    const std::uint32_t slot = unsettled[i];
-    const std::uint32_t is_crowded = bit_of(crowded, slot);
-    settled[slot / 32] |= is_crowded << (slot % 32);
-    rare[end] = slot;
-    rare_rows[end] = static_cast<std::uint16_t>(row);
-    end += is_crowded ^ 1U;
-  }
-  rare_count = end;
-  if (rare_count >= kPieceBytes / 2) note_rare();
+  const auto look_at = [&](std::size_t at) {
+    const std::uint32_t place = SettledWindows::place_of(&piece[at]);
+    const bool is_new = !settled_windows.has(place, &piece[at]);
+    new_windows[count] = {static_cast<std::uint32_t>(at), place};
+    count += is_new ? 1 : 0;
+  };
+  const std::size_t last = piece.size() - kWindowBytes;
+  for (std::size_t at = 0; at < last; at += kWindowGrams) look_at(at);
+  look_at(last);
+  return count;
 }
 
-void TextIndexBuilder::Work::note_rare() {
-  static_assert(kListRowsMax * 16 == 64);
-  const std::size_t count = std::exchange(rare_count, 0);
-  std::uint64_t* const lists = rows.data();
-  std::uint8_t* const counts = row_counts.data();
-  for (std::size_t i = 0; i < count; ++i) {
-    __builtin_prefetch(lists + rare[i]);
-    __builtin_prefetch(counts + rare[i]);
+LYNXDB_INLINE void TextIndexBuilder::Work::collect_rare(std::span<const std::uint32_t> slots,
+                                                        std::uint32_t row) {
+  std::size_t end = rare_count;
+  for (const std::uint32_t slot : slots) {
+    rare[end] = slot << kRowBits | row % kBlockRows;
+    end += states[slot] < (kInBlock | kCrowded) ? 1 : 0;
   }
-  Bitmap& block = blocks[rare_rows[0] / kBlockRows];
-  for (std::size_t i = 0; i < count; ++i) {
-    const std::uint32_t slot = rare[i];
-    const unsigned row = rare_rows[i];
-    const std::uint64_t list = lists[slot];
-    const unsigned before = counts[slot];
-    const unsigned is_new = (unsigned{before == 0} | unsigned{(list & 0xffffU) != row}) &
-                            unsigned{before <= kListRowsMax};
-    lists[slot] = list << (16 * is_new) | row * is_new;
-    counts[slot] = static_cast<std::uint8_t>(before + is_new);
-    crowded[slot / 32] |= unsigned{before + is_new > kListRowsMax} << (slot % 32);
-    block[slot / 32] |= 1U << (slot % 32);
+  rare_count = end;
+}
+
+LYNXDB_INLINE void TextIndexBuilder::Work::add_inlined(std::string_view piece, std::uint32_t row) {
+  const std::size_t windows = find_new_windows(piece);
+  for (std::size_t w = 0; w < windows; ++w)
+    hash_window(&piece[new_windows[w].at], &hashed[w * kWindowGrams]);
+  std::size_t count = 0;
+  for (std::size_t w = 0; w < windows; ++w) {
+    const std::uint32_t* const slots = &hashed[w * kWindowGrams];
+    unsigned of_all = kCrowded;
+#pragma clang loop unroll(full)
+    for (std::size_t i = 0; i < kWindowGrams; ++i) of_all &= states[slots[i]] |= kInBlock;
+    settled_windows.add_if(of_all != 0, new_windows[w].place, &piece[new_windows[w].at]);
+    unsettled[count] = slots;
+    count += of_all == 0 ? 1 : 0;
   }
+  for (std::size_t w = 0; w < count; ++w) collect_rare({unsettled[w], kWindowGrams}, row);
 }
 
 LYNXDB_TARGET_AVX2 void TextIndexBuilder::Work::add_avx2(std::string_view piece,
@@ -214,11 +252,43 @@ LYNXDB_TARGET_AVX2 void TextIndexBuilder::Work::add_avx2(std::string_view piece,
   add_inlined(piece, row);
 }
 
-void TextIndexBuilder::Work::end_block(std::size_t block) {
+void TextIndexBuilder::Work::add_short(std::string_view text, std::uint32_t row) {
+  std::array<char, kWindowBytes> padded{};
+  std::ranges::copy(text, padded.begin());
+  hash_window(padded.data(), hashed.data());
+  const std::span<const std::uint32_t> slots(hashed.data(), text.size() - (kGramBytes - 1));
+  for (const std::uint32_t slot : slots) states[slot] |= kInBlock;
+  collect_rare(slots, row);
+}
+
+void TextIndexBuilder::Work::note_rare() {
+  static_assert(kListRowsMax * 16 == 64 && kSlotBitsMax + kRowBits <= 32);
+  const std::span<const std::uint32_t> noted(rare.data(), std::exchange(rare_count, 0));
+  std::uint64_t* const lists = rows.data();
+  for (const std::uint32_t entry : noted) __builtin_prefetch(lists + (entry >> kRowBits));
+  const auto first_row = static_cast<unsigned>(block * kBlockRows);
+  for (const std::uint32_t entry : noted) {
+    const std::uint32_t slot = entry >> kRowBits;
+    const unsigned row = first_row + entry % kBlockRows;
+    const std::uint64_t list = lists[slot];
+    const unsigned before = states[slot];
+    const unsigned is_new = (unsigned{before == (kInBlock | kNoRows)} | unsigned{(list & 0xffffU) != row}) &
+                            unsigned{before < (kInBlock | kCrowded)};
+    lists[slot] = list << (16 * is_new) | row * is_new;
+    states[slot] = static_cast<std::uint8_t>(before + is_new);
+  }
+}
+
+void TextIndexBuilder::Work::end_block() {
   note_rare();
   Bitmap& of_block = blocks[block];
-  for (std::size_t i = 0; i < kBitmapWords; ++i) of_block[i] |= settled[i];
-  settled.fill(0);
+  const auto* const bytes = reinterpret_cast<const char*>(states.data());
+  static_assert(kInBlock == 0x80);
+  for (std::size_t i = 0; i < kBitmapWords; ++i)
+    of_block[i] = base::bytes_not_ascii(bytes + i * base::kBlockBytes);
+  for (std::uint8_t& state : states) state &= ~kInBlock;
+  settled_windows.clear();
+  ++block;
 }
 
 // As many slots as there are grams, so that about half of them stay empty or are shared: measured
@@ -241,7 +311,6 @@ void TextIndexBuilder::Work::collect_blocks(std::size_t count) {
       any |= of_slots[b] = b < count ? blocks[b][word] : 0;
     if (any != 0) transpose_bits(of_slots);
   }
-  for (std::size_t b = 0; b < count; ++b) blocks[b].fill(0);
 }
 
 // These slots as one of a smaller index.
@@ -250,12 +319,12 @@ Slot TextIndexBuilder::Work::folded(std::size_t first, std::size_t count) const 
   std::uint8_t most = 0;
   for (std::size_t i = first; i < first + count; ++i) {
     slot.blocks |= masks[i];
-    most = std::max(most, row_counts[i]);
+    most = std::max(most, states[i]);
   }
-  if (most > kListRowsMax) slot.row_count = kListRowsMax + 1;
-  if (most > kListRowsMax || most == 0) return slot;
+  if (most == kCrowded) slot.row_count = kListRowsMax + 1;
+  if (most == kCrowded || most == kNoRows) return slot;
   for (std::size_t i = first; i < first + count; ++i)
-    for (unsigned k = 0; k < row_counts[i]; ++k)
+    for (unsigned k = 0; k + kNoRows < states[i]; ++k)
       slot.add(static_cast<std::uint16_t>(rows[i] >> (16 * k)));
   return slot;
 }
@@ -266,19 +335,24 @@ TextIndexBuilder::~TextIndexBuilder() = default;
 void TextIndexBuilder::add(std::string_view text) {
   LYNXDB_CHECK(rows_ < kBlockRows * kBlocksMax);
   Work& work = *work_;
-  if (rows_ > 0 && rows_ % kBlockRows == 0) work.end_block(rows_ / kBlockRows - 1);
+  if (rows_ > 0 && rows_ % kBlockRows == 0) work.end_block();
   work.text_bytes += text.size();
   // Pieces overlap by a gram less one byte.
   for (; text.size() >= kGramBytes; text.remove_prefix(std::min(text.size(), kPieceBytes - 3))) {
     const std::string_view piece = text.substr(0, kPieceBytes);
-    base::has_avx2() ? work.add_avx2(piece, rows_) : work.add_inlined(piece, rows_);
+    if (piece.size() < kWindowBytes) {
+      work.add_short(piece, rows_);
+    } else {
+      base::has_avx2() ? work.add_avx2(piece, rows_) : work.add_inlined(piece, rows_);
+    }
+    if (work.rare_count >= kPieceBytes / 2) work.note_rare();
   }
   ++rows_;
 }
 
 std::string TextIndexBuilder::finish() {
   const std::size_t blocks = block_count(std::max<std::size_t>(rows_, 1), kBlockRows);
-  work_->end_block(blocks - 1);
+  work_->end_block();
   work_->collect_blocks(blocks);
   const unsigned bits = work_->slot_bits(blocks);
   const std::size_t fold = kSlots >> bits;
@@ -297,8 +371,8 @@ std::string TextIndexBuilder::finish() {
   }
   base::put_fixed(base::crc32c(head), head);
 
-  std::ranges::fill(work_->row_counts, 0);
-  work_->crowded.fill(0);
+  work_->states.fill(Work::kNoRows);
+  work_->block = 0;
   work_->text_bytes = 0;
   rows_ = 0;
   return head + pages;

@@ -8,6 +8,7 @@
 
 #include "base/bytes.h"
 #include "base/hash.h"
+#include "segment/encoding/prefetch.h"
 #include "segment/range_reader.h"
 
 namespace lynxdb::segment {
@@ -94,8 +95,10 @@ BlockHashes hashes_by_block(const event::Column& column) {
   if (column.kind() == event::Kind::kInt)
     return hashes_by_block(column, [&](auto row) { return value_hash(column.int_values()[row]); });
   if (column.kind() == event::Kind::kString)
-    return hashes_by_block(column,
-                           [&](auto row) { return value_hash(column.string_values()[row]); });
+    return hashes_by_block(column, [texts = column.string_values()](auto row) {
+      prefetch_begin(texts, row);
+      return value_hash(texts[row]);
+    });
   return hashes_by_block(column,
                          [&](auto row) { return value_hash(column.view(row).as_string()); });
 }

@@ -2,12 +2,14 @@
 
 #include <utility>
 
+#include "base/text_words.h"
+
 namespace lynxdb::event {
 
 LabelColumn::LabelColumn() : arena_(std::make_shared<Arena>()) {}
 
 std::uint32_t LabelColumn::code_of(std::string_view value) {
-  if (last_code_ < values_.size() && values_[last_code_] == value) return last_code_;
+  if (last_code_ < values_.size() && base::same_text(values_[last_code_], value)) return last_code_;
   const auto found = code_by_value_.find(value);
   if (found != code_by_value_.end()) return found->second;
   const auto code = static_cast<std::uint32_t>(values_.size());

@@ -7,6 +7,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "base/text_hash.h"
 #include "event/column.h"
 
 namespace lynxdb::event {
@@ -30,7 +31,7 @@ class LabelColumn {
   NullBitmap nulls_;
   std::shared_ptr<Arena> arena_;
   std::vector<std::string_view> values_;
-  std::unordered_map<std::string_view, std::uint32_t> code_by_value_;
+  std::unordered_map<std::string_view, std::uint32_t, base::TextHash> code_by_value_;
   std::uint32_t last_code_ = 0;  // Labels repeat: most rows carry the value of the row before.
 };
 

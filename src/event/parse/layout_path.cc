@@ -1,5 +1,6 @@
 #include "event/parse/layout_path.h"
 
+#include "base/byte_block.h"
 #include "base/check.h"
 #include "event/parse/json_reader.h"
 #include "event/parse/terminal_text.h"
@@ -105,7 +106,7 @@ void LayoutPath::add_list(Slot slot, std::string_view array) {
 }
 
 // The names of a layout are all different, so that a value may go to its column at once.
-bool LayoutPath::add_directly(Slot slot, const JsonSlice& value) {
+LYNXDB_INLINE bool LayoutPath::add_directly(Slot slot, const JsonSlice& value) {
   ColumnBuilder* column = assembler_.direct_column(slot);
   if (column == nullptr) return false;
   switch (value.kind) {
@@ -133,10 +134,14 @@ bool LayoutPath::add_directly(Slot slot, const JsonSlice& value) {
 }
 
 // `is_final`: no event inside may bring another value of this name.
-void LayoutPath::add(const Binding& binding, const JsonSlice& value, bool is_final) {
+LYNXDB_INLINE void LayoutPath::add(const Binding& binding, const JsonSlice& value, bool is_final) {
+  if (!binding.only_field || !is_final || !add_directly(binding.slot, value))
+    add_to_row(binding, value, is_final);
+}
+
+void LayoutPath::add_to_row(const Binding& binding, const JsonSlice& value, bool is_final) {
   const Slot slot = binding.slot;
   if (slot == BatchAssembler::kNoSlot) return assembler_.note_refused_name();
-  if (binding.only_field && is_final && add_directly(slot, value)) return;
   if (binding.only_field && !is_final && may_put_off_) {
     put_off_.emplace_back(&binding, &value);
     return;

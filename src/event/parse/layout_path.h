@@ -77,6 +77,7 @@ class LayoutPath {
   const Bindings& bindings(std::size_t layout);
   static bool holds_event(const Bindings& bindings, std::span<const JsonSlice> values);
   void add(const Binding& binding, const JsonSlice& value, bool is_final);
+  void add_to_row(const Binding& binding, const JsonSlice& value, bool is_final);
   void begin_row(std::string_view raw);
   void end_row(std::string_view raw, const JsonSlice* container_log);
   bool add_directly(Slot slot, const JsonSlice& value);

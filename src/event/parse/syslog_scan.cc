@@ -60,8 +60,9 @@ void skip_spaces(std::string_view& text) {
 std::optional<SyslogTag> take_tag(std::string_view& text) {
   std::string_view rest = text;
   if (rest.starts_with("-- ")) rest.remove_prefix(3);
-  const std::size_t end = rest.find_first_of(" :[");
-  if (end == std::string_view::npos || end == 0 || end > kTagBytesMax) return std::nullopt;
+  const auto ends_name = [](char c) { return c == ' ' || c == ':' || c == '['; };
+  const auto end = static_cast<std::size_t>(std::ranges::find_if(rest, ends_name) - rest.begin());
+  if (end == rest.size() || end == 0 || end > kTagBytesMax) return std::nullopt;
   SyslogTag tag{.app_name = rest.substr(0, end), .procid = {}};
   if (tag.app_name.find('\n') != std::string_view::npos) return std::nullopt;
   const char after = rest[end];
@@ -141,13 +142,14 @@ bool is_iso_syslog(std::string_view line) {
 
   const std::string_view time = line.substr(0, time_end);
   const std::string_view name = line.substr(tag, tag_end - tag);
-  if (time.find_first_of("Z+-", kIsoSeconds) == std::string_view::npos) return false;
+  const auto begins_zone = [](char c) { return c == 'Z' || c == '+' || c == '-'; };
+  if (std::ranges::none_of(time.substr(kIsoSeconds), begins_zone)) return false;
   if (!is_host_name(line.substr(time_end + 1, host_end - time_end - 1)) || is_level(name))
     return false;
   if (repeats) return true;
   if (after == '[') {
     const std::string_view pid = line.substr(tag_end + 1, line.find(']', tag_end) - tag_end - 1);
-    return !pid.empty() && pid.find_first_not_of("0123456789") == std::string_view::npos;
+    return !pid.empty() && std::ranges::all_of(pid, is_digit);
   }
   const bool is_tag = tag_end + 1 == line.size() || line[tag_end + 1] == ' ';
   return is_tag && is_time_of_daemon(time) && name.find('.') == std::string_view::npos;

@@ -2,9 +2,13 @@
 
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <cstddef>
+#include <cstdint>
+#include <cstring>
 
 #include "base/ascii.h"
+#include "base/byte_block.h"
 
 namespace lynxdb::event {
 namespace {
@@ -20,6 +24,7 @@ constexpr std::string_view kShortInfo = "INF";
 // Too common as words to count elsewhere.
 constexpr std::array<std::string_view, 4> kInBrackets = {kShortInfo, "NOTE", "INFORMATION",
                                                          "EMERGENCY"};
+constexpr std::string_view kMysqlSystem = "System";
 
 bool is_word_char(char c) {
   static constexpr std::array<bool, 256> kWordChars = [] {
@@ -42,8 +47,11 @@ bool is_one_of(std::string_view word, const auto& levels) {
 bool may_be_level(std::string_view word) {
   static constexpr std::array<std::uint32_t, 32> kSecondLetters = [] {
     std::array<std::uint32_t, 32> table{};
-    for (const std::string_view level : kLevels) table[level[0] % 32] |= 1U << (level[1] % 32);
-    for (const std::string_view level : kShortLevels) table[level[0] % 32] |= 1U << (level[1] % 32);
+    const auto add = [&](std::string_view level) { table[level[0] % 32] |= 1U << (level[1] % 32); };
+    std::ranges::for_each(kLevels, add);
+    std::ranges::for_each(kShortLevels, add);
+    std::ranges::for_each(kInBrackets, add);
+    add(kMysqlSystem);
     return table;
   }();
   return (kSecondLetters[word[0] & 31] >> (word[1] & 31) & 1U) != 0;
@@ -85,17 +93,49 @@ bool is_bracketed(std::string_view text, std::size_t begin, std::size_t end) {
                       base::is_alpha);
 }
 
-// A level has two capitals in a row, or a bracket behind it. Vectorized by the compiler.
-bool may_hold_level(std::string_view text) {
-  if (text.size() > 2 * kLevelSearchBytes) return true;
-  unsigned char found = 0;
-  for (std::size_t i = 1; i < text.size(); ++i) {
-    const char c = text[i];
-    const int capitals = int{is_upper(text[i - 1])} & int{is_upper(c)};
-    found |= static_cast<unsigned char>(capitals | int{c == ']'} | int{c == ')'} | int{c == '>'} |
-                                        int{c == '|'});
+// Of the 16 bytes at `p`, those of words.
+std::uint32_t word_chars_at(const char* p) {
+  base::ShortBlock block;
+  std::memcpy(&block, p, sizeof block);
+  return LYNXDB_MASK_OF(((block | 0x20) - 'a' < 26) | (block - '0' < 10) | (block == '_'),
+                        base::ShortBlockBits, std::uint16_t);
+}
+
+// The same at `at` in a text, of which fewer may be left.
+std::uint32_t word_chars_at(std::string_view text, std::size_t at) {
+  constexpr std::size_t kBlock = base::kShortBlockBytes;
+  const std::size_t left = text.size() - at;
+  if (left >= kBlock) return word_chars_at(&text[at]);
+  if (text.size() >= kBlock) return word_chars_at(&text[text.size() - kBlock]) >> (kBlock - left);
+  std::array<char, kBlock> padded{};
+  text.copy(padded.data(), left, at);
+  return word_chars_at(padded.data());
+}
+
+// Whether only numbers stand in `text`, or words that begin like one.
+bool has_only_numbers(std::string_view text) {
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    const bool begins_word = is_word_char(text[i]) && (i == 0 || !is_word_char(text[i - 1]));
+    if (begins_word && !base::is_digit(text[i])) return false;
   }
-  return found != 0;
+  return true;
+}
+
+// The word that begins at `begin`, if it is a level there.
+std::string_view level_at(std::string_view text, std::size_t begin) {
+  std::size_t end = begin;
+  while (end < text.size() && is_word_char(text[end])) ++end;
+  const std::string_view word = text.substr(begin, end - begin);
+  if (is_upper(word.front()) && is_known_level(word)) return word;
+  if (word == kShortInfo && has_only_numbers(text.substr(0, begin))) return word;
+  if (!is_bracketed(text, begin, end)) return {};
+  std::array<char, kLevelBytesMax> buffer{};
+  const std::string_view name = upper(word, buffer);
+  if (is_known_level(name) || std::ranges::find(kInBrackets, name) != kInBrackets.end())
+    return word;
+  // Elsewhere than in MySQL's log it is the name of a thread or a module.
+  const bool is_of_mysql = word == kMysqlSystem && text.substr(end).starts_with("] [MY-");
+  return is_of_mysql ? word : std::string_view();
 }
 
 std::size_t letters_at(std::string_view text) {
@@ -195,7 +235,10 @@ std::string_view postgres_label(std::string_view message) {
 
 // `LOG: ready` with one space, and NestJS's `LOG [Router]`.
 std::string_view log_label(std::string_view message) {
-  const std::size_t at = message.substr(0, kLevelSearchBytes).find(" LOG");
+  const std::string_view head = message.substr(0, kLevelSearchBytes);
+  // A search stops at each of its first byte, and spaces are many.
+  if (head.find("LOG") == std::string_view::npos) return {};
+  const std::size_t at = head.find(" LOG");
   const std::string_view behind = at == std::string_view::npos ? "" : message.substr(at + 4);
   return behind.starts_with(": ") || behind.starts_with(" [") ? kPostgresLog : std::string_view();
 }
@@ -210,29 +253,18 @@ std::string_view level_of_second_line(std::string_view line) {
 }
 
 std::string_view find_level(std::string_view text) {
-  if (!may_hold_level(text)) return {};
-  const std::size_t limit = std::min(text.size(), kLevelSearchBytes);
-  std::array<char, kLevelBytesMax> buffer{};
-  bool is_first_word = true;  // Numbers aside.
-  for (std::size_t begin = 0; begin < limit;) {
-    if (!is_word_char(text[begin])) {
-      ++begin;
-      continue;
+  constexpr std::size_t kBlock = base::kShortBlockBytes;
+  static_assert(kLevelSearchBytes % kBlock == 0);
+  std::uint32_t is_in_word = 0;
+  for (std::size_t at = 0; at < std::min(text.size(), kLevelSearchBytes); at += kBlock) {
+    const std::uint32_t chars = word_chars_at(text, at);
+    std::uint32_t begins = chars & ~(chars << 1U | is_in_word);
+    is_in_word = chars >> (kBlock - 1);
+    for (; begins != 0; begins &= begins - 1) {
+      const std::size_t begin = at + static_cast<std::size_t>(std::countr_zero(begins));
+      if (begin + 2 >= text.size() || !may_be_level({&text[begin], 2})) continue;
+      if (const std::string_view level = level_at(text, begin); !level.empty()) return level;
     }
-    std::size_t end = begin;
-    while (end < text.size() && is_word_char(text[end])) ++end;
-    const std::string_view word = text.substr(begin, end - begin);
-    if (is_upper(word.front()) && (is_known_level(word) || (is_first_word && word == kShortInfo)))
-      return word;
-    if (is_bracketed(text, begin, end)) {
-      const std::string_view name = upper(word, buffer);
-      if (is_known_level(name) || std::ranges::find(kInBrackets, name) != kInBrackets.end())
-        return word;
-      // Elsewhere than in MySQL's log it is the name of a thread or a module.
-      if (word == "System" && text.substr(end).starts_with("] [MY-")) return word;
-    }
-    is_first_word = is_first_word && base::is_digit(word.front());
-    begin = end;
   }
   return {};
 }

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/text_hash.h"
 #include "expression/nodes/columns.h"
 #include "expression/nodes/nodes.h"
 #include "expression/nodes/values.h"
@@ -23,13 +24,6 @@ using event::ValueView;
 using spl2::Op;
 
 namespace {
-
-struct TextHash {
-  using is_transparent = void;
-  std::size_t operator()(std::string_view text) const {
-    return std::hash<std::string_view>{}(text);
-  }
-};
 
 // Numbers by exact value, ints and floats alike: 1 and 1.0 are the same.
 class NumberSet {
@@ -171,7 +165,7 @@ class ConstantSet {
   std::int64_t now_ns_;
   IntFilter int_filter_;  // Of both sets of numbers.
   bool has_null_ = false;
-  std::unordered_set<std::string, TextHash, std::equal_to<>> texts_;
+  std::unordered_set<std::string, base::TextHash, std::equal_to<>> texts_;
   NumberSet numbers_;
   NumberSet numbers_in_text_;  // Numeric strings: equal to numbers by value, to strings by bytes.
   std::vector<Value> others_;  // Bools, timestamps, lists.

@@ -6,6 +6,7 @@
 #include <limits>
 #include <utility>
 
+#include "base/byte_block.h"
 #include "base/text_hash.h"
 #include "segment/encoding/prefetch.h"
 
@@ -23,39 +24,55 @@ constexpr std::size_t kRepeatedMin = 3;
 // An open-addressing table from string to number in order of appearance.
 class Numbering {
  public:
-  std::uint32_t number(std::string_view text) {
-    if (entries_.size() * 2 >= slots_.size()) grow();
-    const std::uint64_t hash = base::text_hash(text);
-    for (std::size_t at = hash & mask();; at = (at + 1) & mask()) {
-      const std::uint32_t entry = slots_[at];
-      if (entry == kUnused) {
-        slots_[at] = static_cast<std::uint32_t>(entries_.size());
-        entries_.push_back(text);
-        hashes_.push_back(hash);
-        return slots_[at];
-      }
-      if (hashes_[entry] == hash && base::same_text(entries_[entry], text)) return entry;
+  Numbering() { grow(); }
+
+  LYNXDB_INLINE std::uint32_t number(std::string_view text) {
+    const auto hash = static_cast<std::uint32_t>(base::text_hash(text));
+    for (std::size_t at = hash & mask_;; at = (at + 1) & mask_) {
+      const Slot slot = slots_[at];
+      if (slot.entry == kUnused) return add(text, hash, at);
+      if (slot.hash == hash && base::same_text(entries_[slot.entry], text)) return slot.entry;
     }
   }
 
   std::vector<std::string_view>& entries() { return entries_; }
 
  private:
-  std::size_t mask() const { return slots_.size() - 1; }
+  struct Slot {
+    std::uint32_t entry = kUnused;
+    std::uint32_t hash = 0;
+  };
+
+  std::uint32_t add(std::string_view text, std::uint32_t hash, std::size_t at) {
+    const auto entry = static_cast<std::uint32_t>(entries_.size());
+    slots_[at] = {entry, hash};
+    entries_.push_back(text);
+    if (entries_.size() * 2 > mask_) grow();
+    return entry;
+  }
 
   void grow() {
-    slots_.assign(std::max<std::size_t>(1024, slots_.size() * 2), kUnused);
-    for (std::uint32_t entry = 0; entry < entries_.size(); ++entry) {
-      std::size_t at = hashes_[entry] & mask();
-      while (slots_[at] != kUnused) at = (at + 1) & mask();
-      slots_[at] = entry;
+    const std::size_t size = std::max<std::size_t>(1024, slots_.size() * 4);
+    mask_ = size - 1;
+    for (const Slot slot : std::exchange(slots_, std::vector<Slot>(size))) {
+      if (slot.entry == kUnused) continue;
+      std::size_t at = slot.hash & mask_;
+      while (slots_[at].entry != kUnused) at = (at + 1) & mask_;
+      slots_[at] = slot;
     }
   }
 
-  std::vector<std::uint32_t> slots_;
+  std::vector<Slot> slots_;
+  std::size_t mask_ = 0;
   std::vector<std::string_view> entries_;
-  std::vector<std::uint64_t> hashes_;
 };
+
+// Whether so many strings in the first `rows` mean that no dictionary would be made.
+bool are_too_many(std::size_t entries, std::size_t rows, std::size_t entries_max) {
+  if (rows == kRowsBeforeFirstJudgement) return entries + kRepeatedMin > rows;
+  if (rows == kRowsBeforeJudgement) return entries > rows / 20 * 19;
+  return rows > kRowsBeforeJudgement && entries > entries_max;
+}
 
 // The first 16 bytes of a string as numbers that compare like it: most strings differ there, and
 // sorting by them touches no text.
@@ -111,26 +128,21 @@ std::optional<DistinctTexts> distinct_texts(std::span<const std::string_view> va
   const std::size_t entries_max =
       values.empty() ? 0 : dictionary_entries_max(values.size(), values[0]);
   Numbering numbering;
-  std::vector<std::uint32_t> codes;
-  codes.reserve(values.size());
-  for (const std::string_view& value : values) {
-    prefetch_begin(values, codes.size());
-    const std::size_t row = codes.size();
-    // Labels of a request are one string for all its rows.
-    const bool is_same =
-        row > 0 && value.data() == values[row - 1].data() && value.size() == values[row - 1].size();
-    codes.push_back(is_same ? codes.back() : numbering.number(value));
-    // No dictionary would be made of them.
-    if (row >= kRowsBeforeJudgement && numbering.entries().size() > entries_max)
-      return std::nullopt;
-    if (codes.size() == kRowsBeforeFirstJudgement &&
-        numbering.entries().size() + kRepeatedMin > kRowsBeforeFirstJudgement) {
-      return std::nullopt;
+  std::vector<std::uint32_t> codes(values.size());
+  for (std::size_t row = 0; row < values.size();) {
+    const std::size_t end = std::min(row + kRowsBeforeFirstJudgement, values.size());
+    std::string_view last = values[row];
+    std::uint32_t code = numbering.number(last);
+    for (; row < end; ++row) {
+      // Labels of a request are one string for all its rows.
+      if (values[row].data() != last.data() || values[row].size() != last.size()) {
+        prefetch_begin(values, row);
+        last = values[row];
+        code = numbering.number(last);
+      }
+      codes[row] = code;
     }
-    if (codes.size() == kRowsBeforeJudgement &&
-        numbering.entries().size() > kRowsBeforeJudgement / 20 * 19) {
-      return std::nullopt;
-    }
+    if (are_too_many(numbering.entries().size(), row, entries_max)) return std::nullopt;
   }
   return sorted(std::move(numbering.entries()), std::move(codes));
 }

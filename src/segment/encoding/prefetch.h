@@ -14,10 +14,9 @@ inline void prefetch_begin(std::span<const std::string_view> texts, std::size_t 
                            std::size_t bytes = 128) {
   constexpr std::size_t kAhead = 24;
   if (at + kAhead >= texts.size()) return;
-  const std::string_view text = texts[at + kAhead].substr(0, bytes);
-  if (text.empty()) return;
-  __builtin_prefetch(&text.front());
-  __builtin_prefetch(&text.back());
+  const std::string_view text = texts[at + kAhead];
+  __builtin_prefetch(text.data());
+  __builtin_prefetch(text.data() + std::min(text.size(), bytes));
 }
 
 // The same for one that reads all of each.

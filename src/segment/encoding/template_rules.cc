@@ -4,6 +4,7 @@
 #include <map>
 #include <unordered_set>
 
+#include "base/hash.h"
 #include "segment/encoding/floats.h"
 #include "segment/encoding/template_parser.h"
 #include "segment/encoding/template_words.h"

@@ -13,7 +13,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "base/hash.h"
+#include "base/text_hash.h"
 #include "segment/encoding/siblings.h"
 #include "segment/encoding/template_format.h"
 #include "segment/encoding/template_tokens.h"
@@ -36,13 +36,8 @@ struct TokenRule {
   bool uuid = false;                     // Of kUuidContext.
 };
 
-// For maps that are asked by view.
-struct TextHash {
-  using is_transparent = void;
-  std::size_t operator()(std::string_view text) const { return base::xxh3(text); }
-};
 template <typename T>
-using TextMap = std::unordered_map<std::string, T, TextHash, std::equal_to<>>;
+using TextMap = std::unordered_map<std::string, T, base::TextHash, std::equal_to<>>;
 
 struct TemplateRules {
   std::vector<std::uint32_t> texts;  // Columns of strings that occur in the texts.

@@ -28,29 +28,6 @@ std::int64_t number_of(std::string_view digits) {
   return number;
 }
 
-// --- Addresses -----------------------------------------------------------------------------------
-
-std::optional<Token> address_at(std::string_view text, std::size_t begin) {
-  Token token{.kind = SlotKind::kAddress, .begin = begin};
-  std::size_t at = begin;
-  for (int part = 0; part < 4; ++part) {
-    if (part > 0) {
-      if (at >= text.size() || text[at] != '.') return std::nullopt;
-      ++at;
-    }
-    const std::size_t end = digits_end(text, at);
-    if (end == at || end - at > 3 || (text[at] == '0' && end - at > 1)) return std::nullopt;
-    const std::int64_t value = number_of(text.substr(at, end - at));
-    if (value > 255) return std::nullopt;
-    token.number = token.number * 256 + value;
-    at = end;
-  }
-  if (at < text.size() && is_word_char(text[at])) return std::nullopt;
-  if (at + 1 < text.size() && text[at] == '.' && is_word_char(text[at + 1])) return std::nullopt;
-  token.end = at;
-  return token;
-}
-
 // --- Times ---------------------------------------------------------------------------------------
 
 // Digits where `form` has 0, and the same character elsewhere.
@@ -78,13 +55,15 @@ std::optional<Token> time_at(std::string_view text, std::size_t begin) {
   if (point_alone || digits > kTimeDigitsMax || end >= from.size() || from[end] != 'Z') {
     return std::nullopt;
   }
-  const auto ns = exact_time(from.substr(0, end + 1), static_cast<unsigned>(digits));
-  if (!ns) return std::nullopt;
+  const auto minute = exact_minute(from.substr(0, kMinuteBytes));
+  const auto seconds = exact_seconds(from.substr(kMinuteBytes, end + 1 - kMinuteBytes),
+                                     static_cast<unsigned>(digits));
+  if (!minute || !seconds) return std::nullopt;
   return Token{.kind = SlotKind::kTime,
                .size = static_cast<std::uint8_t>(digits),
                .begin = begin,
                .end = begin + end + 1,
-               .number = *ns};
+               .number = *minute + *seconds};
 }
 
 // --- Numbers -------------------------------------------------------------------------------------
@@ -178,28 +157,56 @@ std::optional<Token> token_in(std::string_view text, const Word& word) {
   if (turns(letters) > kTurnsMax) {
     return Token{.kind = SlotKind::kText, .begin = word.begin, .end = word.end};
   }
-  const std::size_t digits = letters.find_first_of("0123456789");
+  const auto digits =
+      static_cast<std::size_t>(std::ranges::find_if(letters, is_digit) - letters.begin());
   if (auto token = number_at(text, word.begin + digits)) return token;
   return Token{.kind = SlotKind::kText, .begin = word.begin, .end = word.end};
 }
 
-std::optional<std::int64_t> exact_time(std::string_view text, unsigned digits) {
-  const std::size_t size = kTimeForm.size() + (digits == 0 ? 0 : digits + 1) + 1;
-  if (text.size() != size || !has_form(text, kTimeForm) || text.back() != 'Z') return std::nullopt;
+std::optional<Token> address_at(std::string_view text, std::size_t begin) {
+  std::uint32_t address = 0;
+  std::size_t at = begin;
+  for (int part = 0; part < 4; ++part) {
+    if (part > 0 && (at == text.size() || text[at++] != '.')) return std::nullopt;
+    if (!digit_at(text, at)) return std::nullopt;
+    auto value = static_cast<std::uint32_t>(text[at++] - '0');
+    // A fourth digit, or one behind a zero, fails as what follows the part.
+    for (int more = 0; more < 2 && value != 0 && digit_at(text, at); ++more)
+      value = value * 10 + static_cast<std::uint32_t>(text[at++] - '0');
+    if (value > 255) return std::nullopt;
+    address = address << 8U | value;
+  }
+  if (at < text.size() && is_word_char(text[at])) return std::nullopt;
+  if (at + 1 < text.size() && text[at] == '.' && is_word_char(text[at + 1])) return std::nullopt;
+  return Token{.kind = SlotKind::kAddress, .begin = begin, .end = at, .number = address};
+}
+
+std::optional<std::int64_t> exact_minute(std::string_view text) {
+  if (!has_form(text, kTimeForm.substr(0, kMinuteBytes))) return std::nullopt;
   event::CivilTime time;
   time.year = field(text, 0, 4);
   time.month = field(text, 5, 2);
   time.day = field(text, 8, 2);
   time.hour = field(text, 11, 2);
   time.minute = field(text, 14, 2);
-  time.second = field(text, 17, 2);
-  if (time.second > 59) return std::nullopt;  // A leap second has no time of its own.
-  if (digits > 0) {
-    if (text[19] != '.' || digits_end(text, 20) != 20 + digits) return std::nullopt;
-    time.nanosecond = field(text, 20, digits);
-    for (unsigned i = digits; i < kTimeDigitsMax; ++i) time.nanosecond *= 10;
+  time.second = 59;  // All of the minute must be within what a time can be.
+  const auto ns = event::ns_of(time, 0);
+  if (!ns) return std::nullopt;
+  return *ns - time.second * event::kNsPerSecond;
+}
+
+std::optional<std::int64_t> exact_seconds(std::string_view text, unsigned fraction_digits) {
+  static constexpr std::array<std::int64_t, kTimeDigitsMax + 1> kUnitNs = {
+      1'000'000'000, 100'000'000, 10'000'000, 1'000'000, 100'000, 10'000, 1'000, 100, 10, 1};
+  // A leap second has no time of its own.
+  if (!has_form(text, ":00") || text[1] > '5' || text.back() != 'Z') return std::nullopt;
+  if (fraction_digits > 0 && text[3] != '.') return std::nullopt;
+  std::int64_t units = field(text, 1, 2);
+  for (const char c : text.substr(4, fraction_digits)) {
+    if (!is_digit(c)) return std::nullopt;
+    units = units * 10 + (c - '0');
   }
-  return event::ns_of(time, 0);
+  return units * kUnitNs[fraction_digits];
 }
 
 }  // namespace lynxdb::segment

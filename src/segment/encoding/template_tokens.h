@@ -64,7 +64,16 @@ inline constexpr std::array<std::uint8_t, 5> kUuidGroupBytes = {4, 2, 2, 2, 6};
 // Whether one in lower case begins with `word`.
 bool begins_uuid(std::string_view text, const Word& word);
 
-// The value of `text`, exactly a time of the form that kTime renders; nullopt for anything else.
-std::optional<std::int64_t> exact_time(std::string_view text, unsigned digits);
+// The IPv4 address that begins at `begin`, if one does.
+std::optional<Token> address_at(std::string_view text, std::size_t begin);
+
+// A time of the form that kTime renders is a minute, 2006-01-02T15:04, and its seconds, :05.000Z.
+inline constexpr std::size_t kMinuteBytes = 16;
+constexpr std::size_t time_bytes(unsigned fraction_digits) {
+  return kMinuteBytes + 4 + (fraction_digits == 0 ? 0 : fraction_digits + 1);
+}
+// The nanoseconds of `text`, which has the size of such a part; nullopt when it is none.
+std::optional<std::int64_t> exact_minute(std::string_view text);
+std::optional<std::int64_t> exact_seconds(std::string_view text, unsigned fraction_digits);
 
 }  // namespace lynxdb::segment

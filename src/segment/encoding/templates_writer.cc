@@ -3,6 +3,8 @@
 #include <cstring>
 #include <string>
 
+#include "base/byte_block.h"
+#include "base/text_words.h"
 #include "segment/encoding/codes.h"
 #include "segment/encoding/limits.h"
 #include "segment/encoding/prefetch.h"
@@ -42,7 +44,6 @@ class Builder {
   };
 
   std::optional<std::uint32_t> slot_of(const Piece& piece);
-  void put_value(SlotKind kind, std::int64_t number, std::string_view token, SlotData& data);
   bool add_known(std::string_view text, std::size_t row);
   bool add_whole(std::string_view text);
   std::optional<std::uint32_t> template_of(const std::string& encoded);
@@ -80,29 +81,36 @@ std::optional<std::uint32_t> Builder::slot_of(const Piece& piece) {
   return slot;
 }
 
-// Four of 0-9a-f as two bytes.
-void put_hex_pairs(const char* digits, char* out) {
-  std::uint32_t word = 0;
-  std::memcpy(&word, digits, sizeof word);
-  word = (word & 0x0f0f0f0fU) + 9 * (word >> 6U & 0x01010101U);
-  word = word << 4U | word >> 8U;
-  out[0] = static_cast<char>(word);
-  out[1] = static_cast<char>(word >> 16U);
+// Four or eight of 0-9a-f as half as many bytes.
+template <typename Digits>
+void put_hex_pairs(std::string_view token, std::size_t at, char* out) {
+  std::uint64_t word = base::word_at<Digits>(token, at);
+  word = (word & 0x0f0f'0f0f'0f0f'0f0fU) + 9 * (word >> 6U & 0x0101'0101'0101'0101U);
+  word = (word << 4U | word >> 8U) & 0x00ff'00ff'00ff'00ffU;
+  word |= word >> 8U;
+  word = (word & 0xffffU) | (word >> 16U & 0xffff'0000U);
+  std::memcpy(out + at / 2, &word, sizeof(Digits) / 2);
 }
 
-void Builder::put_value(SlotKind kind, std::int64_t number, std::string_view token,
-                        SlotData& data) {
-  if (is_reference(kind)) return;
+// The last digits may overlap those before them; no token has fewer than four.
+template <typename Digits>
+void put_hex(std::string_view token, std::string& out) {
+  std::array<char, kHexBytesMax> bytes;
+  const std::size_t last = token.size() - sizeof(Digits);
+  for (std::size_t at = 0; at < last; at += sizeof(Digits))
+    put_hex_pairs<Digits>(token, at, bytes.data());
+  put_hex_pairs<Digits>(token, last, bytes.data());
+  out.append(bytes.data(), token.size() / 2);
+}
+
+LYNXDB_INLINE void put_value(SlotKind kind, std::int64_t number, std::string_view token,
+                             SlotData& data) {
   if (kind == SlotKind::kText) {
     data.texts.values.emplace_back(token.data(), token.size());
   } else if (kind == SlotKind::kHex) {
-    std::array<char, kHexBytesMax> bytes;
-    // The last four may overlap those before them; no token has fewer.
-    for (std::size_t at = 0; at + 4 < token.size(); at += 4)
-      put_hex_pairs(&token[at], &bytes[at / 2]);
-    put_hex_pairs(&token[token.size() - 4], &bytes[token.size() / 2 - 2]);
-    data.bytes.append(bytes.data(), token.size() / 2);
-  } else {
+    token.size() < 8 ? put_hex<std::uint32_t>(token, data.bytes)
+                     : put_hex<std::uint64_t>(token, data.bytes);
+  } else if (!is_reference(kind)) {
     data.numbers.push_back(number);
   }
 }
