@@ -1,4 +1,4 @@
-// Whether bytes are UTF-8, for names that must survive XML, URLs and other people's file systems.
+// Whether bytes are UTF-8, and how many characters they are.
 #pragma once
 
 #include <cstddef>
@@ -9,7 +9,8 @@ namespace lynxdb::base {
 // What some programs put in front of UTF-8 text; no part of it.
 inline constexpr std::string_view kByteOrderMark = "\xef\xbb\xbf";
 
-// Well-formed as in RFC 3629: no overlong forms, no surrogates, nothing above U+10FFFF.
+// Well-formed as in RFC 3629: no overlong forms, no surrogates, nothing above U+10FFFF. For names
+// that must survive XML, URLs and other people's file systems.
 constexpr bool is_utf8(std::string_view bytes) {
   std::size_t i = 0;
   while (i < bytes.size()) {
@@ -31,6 +32,17 @@ constexpr bool is_utf8(std::string_view bytes) {
     }
   }
   return true;
+}
+
+constexpr bool is_continuation(char byte) {
+  return (static_cast<unsigned char>(byte) & 0xc0U) == 0x80U;
+}
+
+// Of any bytes: all that do not continue a character.
+constexpr std::size_t count_characters(std::string_view text) {
+  std::size_t count = 0;
+  for (const char byte : text) count += is_continuation(byte) ? 0 : 1;
+  return count;
 }
 
 }  // namespace lynxdb::base

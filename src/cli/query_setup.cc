@@ -3,12 +3,12 @@
 #include <algorithm>
 #include <chrono>
 #include <optional>
-#include <thread>
 #include <utility>
 #include <variant>
 #include <vector>
 
 #include "base/clock.h"
+#include "base/machine_limits.h"
 #include "base/units.h"
 #include "cli/exit_code.h"
 #include "cli/result_output.h"
@@ -55,7 +55,7 @@ Result<query::QueryOptions> query_options(const Session& session) {
   options.now_ns = base::real_clock().wall_ns();
   options.memory_limit_bytes = TRY(memory_limit(session));
   options.timeout = TRY(timeout(session));
-  options.threads = std::max(1U, std::thread::hardware_concurrency());
+  options.threads = base::usable_cores();
   options.spill_directory = temporary_directory(session);
   options.spill_bytes_max =
       session.settings.bytes("query.max_temp_dir_size_bytes", options.spill_bytes_max);

@@ -3,13 +3,12 @@
 #include <algorithm>
 #include <cstdlib>
 #include <set>
-#include <thread>
 #include <type_traits>
 #include <utility>
 
 #include "base/check.h"
+#include "base/machine_limits.h"
 #include "base/units.h"
-#include "config/machine_memory.h"
 #include "config/server_config_checks.h"
 #include "config/setting_keys.h"
 
@@ -298,8 +297,8 @@ Machine this_machine() {
     return value == nullptr ? "" : value;
   };
   Machine machine;
-  machine.cores = std::max(1U, std::thread::hardware_concurrency());
-  machine.memory_bytes = usable_memory_bytes();
+  machine.cores = base::usable_cores();
+  machine.memory_bytes = base::usable_memory_bytes();
   const std::string xdg = environment("XDG_DATA_HOME");
   const std::string home = environment("HOME");
   if (!xdg.empty())

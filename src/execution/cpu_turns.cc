@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <ctime>
 #include <iterator>
-#include <thread>
 #include <utility>
 
+#include "base/machine_limits.h"
 #include "base/stop_scope.h"
 
 namespace lynxdb::query {
@@ -67,7 +67,7 @@ std::size_t CpuLane::waiting() const {
 }
 
 CpuLanes& CpuLanes::of_process() {
-  static const std::size_t cores = std::max(1U, std::thread::hardware_concurrency());
+  const std::size_t cores = base::usable_cores();
   static CpuLanes lanes{{cores, CpuShare::kLightMax}, {cores, kHeavyLease}};
   return lanes;
 }

@@ -6,9 +6,9 @@
 #include <algorithm>
 #include <cstdlib>
 #include <ctime>
-#include <thread>
 #include <utility>
 
+#include "base/machine_limits.h"
 #include "server/http/tls_context.h"
 #include "server/http_options.h"
 
@@ -52,7 +52,7 @@ Result<std::unique_ptr<Listener>> Listener::start(const config::ServerConfig& co
 Result<> Listener::listen(const config::ServerConfig& config) {
   raise_descriptor_limit(config.http.max_connections * (1 + stream_doors(config)));
   HttpOptions options = http_options(config);
-  options.threads = std::max(1U, std::thread::hardware_concurrency());
+  options.threads = base::usable_cores();
   options.tls = TRY(tls_context(config));
   http_ = TRY(HttpServer::start(std::move(options), front_));
   if (!config.otlp.grpc_listen) return {};

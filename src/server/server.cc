@@ -1,9 +1,9 @@
 #include "server/server.h"
 
 #include <algorithm>
-#include <thread>
 #include <utility>
 
+#include "base/machine_limits.h"
 #include "server/auth/gate.h"
 #include "server/http/front.h"
 #include "server/live/event_streams.h"
@@ -20,8 +20,6 @@ constexpr std::size_t kInquiryThreads = 4;
 constexpr std::size_t kInquiriesWaitingMax = 256;
 constexpr std::size_t kSearchThreads = 2;
 constexpr std::size_t kSearchRequestsWaitingMax = 64;
-
-std::size_t cores() { return std::max(1U, std::thread::hardware_concurrency()); }
 
 // Its name was checked when the configuration was read.
 event::TimeZone default_zone(const config::ServerConfig& config) {
@@ -53,7 +51,7 @@ QueryLimits query_limits(const config::ServerConfig& config) {
           .rows_max = config.query.max_result_limit,
           .memory_bytes_max = config.query.max_query_memory_bytes,
           .text_bytes_max = config.query.max_query_length_bytes,
-          .threads = cores(),
+          .threads = base::usable_cores(),
           .spill_directory = config.query.spill_dir.empty() ? "/tmp" : config.query.spill_dir,
           .spill_bytes_max = config.query.max_temp_dir_bytes,
           .slow_threshold = std::chrono::milliseconds(config.query.slow_query_threshold_ms),
@@ -74,7 +72,7 @@ class RunningServer final : public Server {
                .root_key = info_.root_key,
                .catch_up = parts.catch_up},
               config.http.cors_origins),
-        ingest_(parts.sink, parts.clock, ingest_limits(config), cores()),
+        ingest_(parts.sink, parts.clock, ingest_limits(config), base::usable_cores()),
         socket_doors_(ingest_, gate_, info_.log),
         activities_(parts.clock,
                     {info_.node_name, config.query.job_ttl, config.query.job_gc_interval,

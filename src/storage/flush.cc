@@ -1,11 +1,12 @@
 #include "storage/flush.h"
-#include "segment/log_positions.h"
 
 #include <algorithm>
 #include <limits>
 #include <map>
-#include <thread>
 #include <utility>
+
+#include "base/machine_limits.h"
+#include "segment/log_positions.h"
 
 namespace lynxdb::storage {
 namespace {
@@ -144,11 +145,11 @@ Result<> Flusher::build_all(std::span<const TailBatchPtr> batches, std::span<Flu
 
 // One, which leaves the other cores to queries, until events come in faster than it writes them.
 std::size_t Flusher::threads() const {
-  constexpr unsigned kThreadsMax = 4;
+  constexpr std::size_t kThreadsMax = 4;
   const FlushOptions& options = context_.options.flush;
   const std::size_t spare_bytes = options.threshold_bytes - options.begin_bytes();
   const bool is_behind = tail_.size().bytes > options.begin_bytes() + spare_bytes / 4;
-  return is_behind ? std::clamp(std::thread::hardware_concurrency(), 1U, kThreadsMax) : 1;
+  return is_behind ? std::min(base::usable_cores(), kThreadsMax) : 1;
 }
 
 Result<StagedSegmentPtr> Flusher::build(std::span<const TailBatchPtr> batches,

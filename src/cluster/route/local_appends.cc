@@ -2,8 +2,9 @@
 
 #include <algorithm>
 #include <limits>
-#include <thread>
 #include <utility>
+
+#include "base/machine_limits.h"
 
 namespace lynxdb::cluster {
 namespace {
@@ -25,9 +26,7 @@ struct LocalAppends::Call {
 };
 
 LocalAppends::LocalAppends(AppendHere append, LocalAppendsOptions options)
-    : append_(std::move(append)),
-      options_(options),
-      threads_(std::max(1U, std::thread::hardware_concurrency()), kUnbounded) {}
+    : append_(std::move(append)), options_(options), threads_(base::usable_cores(), kUnbounded) {}
 
 LocalAppends::~LocalAppends() {
   stop();

@@ -2,13 +2,14 @@
 
 #include <algorithm>
 #include <string>
-#include <thread>
+
+#include "base/machine_limits.h"
 
 namespace lynxdb::instance {
 namespace {
 
 gather::ShareRunnerOptions share_runner_options(const config::ServerConfig& config) {
-  return {.threads = std::max(1U, std::thread::hardware_concurrency()),
+  return {.threads = base::usable_cores(),
           .running_max = config.cluster.max_concurrent_shard_queries,
           .memory_bytes = config.query.global_query_pool_bytes,
           .spill_directory = config.query.spill_dir,

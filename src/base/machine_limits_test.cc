@@ -1,5 +1,6 @@
-// Defaults that depend on memory go by what the process may use, not by what the machine has.
-#include "config/machine_memory.h"
+// Defaults that depend on memory or cores go by what the process may use, not by what the machine
+// has.
+#include "base/machine_limits.h"
 
 #include <gtest/gtest.h>
 
@@ -8,7 +9,7 @@
 #include <fstream>
 #include <limits>
 
-namespace lynxdb::config {
+namespace lynxdb::base {
 namespace {
 
 namespace fs = std::filesystem;
@@ -55,5 +56,35 @@ TEST_F(MemoryLimit, IsNoneWhereNobodySetsOne) {
   EXPECT_EQ(limit("garbage\n0:\n0::\n4:memory:/a/b\n"), kNone);
 }
 
+class CoreLimit : public MemoryLimit {
+ protected:
+  std::uint64_t cores(const std::string& membership) const {
+    return core_limit(membership, root_.string());
+  }
+};
+
+TEST_F(CoreLimit, IsTheLowestQuotaRoundedUp) {
+  write("pods/a/cpu.max", "max 100000");
+  EXPECT_EQ(cores("0::/pods/a\n"), kNone);
+  write("pods/cpu.max", "400000 100000");
+  EXPECT_EQ(cores("0::/pods/a\n"), 4U);
+  write("pods/a/cpu.max", "125000 50000");
+  EXPECT_EQ(cores("0::/pods/a\n"), 3U);
+  write("pods/a/cpu.max", "1000 100000");
+  EXPECT_EQ(cores("0::/pods/a\n"), 1U);
+}
+
+TEST_F(CoreLimit, IsReadFromVersion1) {
+  const std::string membership = "3:cpuset:/\n2:cpu,cpuacct:/docker/abc\n";
+  write("cpu/cpu.cfs_period_us", "100000");
+  write("cpu/cpu.cfs_quota_us", "-1");
+  EXPECT_EQ(cores(membership), kNone);
+  write("cpu/cpu.cfs_quota_us", "200000");
+  EXPECT_EQ(cores(membership), 2U);
+  EXPECT_EQ(cores("3:cpuset:/\n"), kNone);
+  write("cpu/cpu.cfs_period_us", "0");
+  EXPECT_EQ(cores(membership), kNone);
+}
+
 }  // namespace
-}  // namespace lynxdb::config
+}  // namespace lynxdb::base
