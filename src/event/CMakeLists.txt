@@ -5,7 +5,8 @@ lynxdb_module(event NO_TSAN
           parse/json_document.cc parse/json_reader.cc parse/key_value.cc
           parse/label_column.cc parse/line_parser.cc parse/raw_filter.cc parse/syslog.cc
           parse/syslog_scan.cc parse/text.cc
-          batch_codec.cc column.cc column_builder.cc column_codec.cc event_batch.cc json_object.cc raw_ranges.cc value.cc value_text.cc
+          batch_codec.cc column.cc column_builder.cc column_codec.cc column_operations.cc
+          event_batch.cc json_object.cc null_bitmap.cc raw_ranges.cc value.cc value_text.cc
           time/civil.cc time/time_expression.cc time/time_format.cc time/time_scan.cc
           time/timestamp.cc time/timestamp_formats.cc value_codec.cc parse/event_starts.cc parse/input_traits.cc parse/json_repair.cc
           time/date_order.cc time/rare_formats.cc time/time_zone.cc time/timestamp_parts.cc time/zone_scan.cc

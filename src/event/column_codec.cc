@@ -162,7 +162,8 @@ void put_dictionary(const Column& column, std::string& out) {
   base::put_varint(entries.size(), out);
   put_strings(entries.size(), [&](std::size_t i) { return entries[i]; }, out);
   const auto codes = column.codes();
-  put_packed_present(codes.size(), column.null_bitmap(), [codes](std::size_t row) { return codes[row]; }, out);
+  put_packed_present(
+      codes.size(), column.null_bitmap(), [codes](std::size_t row) { return codes[row]; }, out);
 }
 
 Result<ColumnPtr> take_dictionary(base::ByteReader& in, std::size_t rows,

@@ -11,8 +11,6 @@ namespace lynxdb::query {
 
 namespace {
 
-// Blocks of a spill file: large enough to write well, small beside any sensible budget.
-constexpr std::size_t kBlockBytes = 64U << 10U;
 // All unfinished blocks together.
 constexpr std::size_t kPendingBytesMax = 1U << 20U;
 // Reservations move in steps of this, so that a worker seldom touches the shared counter.
@@ -48,7 +46,7 @@ Result<> GroupFiles::add(const GroupSet& groups) {
     const std::size_t before = blocks[partition].size();
     groups.encode(group, blocks[partition]);
     pending_bytes += blocks[partition].size() - before;
-    if (blocks[partition].size() >= kBlockBytes) TRY(write(partition));
+    if (blocks[partition].size() >= kEntriesBlockBytes) TRY(write(partition));
     if (pending_bytes < kPendingBytesMax) continue;
     for (std::size_t i = 0; i < files_.size(); ++i) TRY(write(i));
   }

@@ -7,8 +7,6 @@ namespace {
 
 constexpr char kEntriesBlock = 0;
 constexpr char kRowsBlock = 1;
-// Large enough to write well, small beside any sensible budget.
-constexpr std::size_t kEntriesBlockBytes = 64U << 10U;
 
 Result<> append_block(std::string_view block, std::unique_ptr<SpillFile>& file, SpillSpace& space) {
   if (!file) file = TRY(SpillFile::create(space));

@@ -24,6 +24,9 @@ inline std::size_t group_partition(std::uint64_t hash) {
   return (hash >> 32U) * kGroupPartitions >> 32U;
 }
 
+// Large enough to write well, small beside any sensible budget.
+inline constexpr std::size_t kEntriesBlockBytes = 64U << 10U;
+
 // Its groups are what all of these hold together.
 struct GroupPartition {
   std::unique_ptr<GroupSet> groups{};  // May be null.

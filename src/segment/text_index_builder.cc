@@ -9,6 +9,7 @@
 #include "base/bytes.h"
 #include "base/check.h"
 #include "base/hash.h"
+#include "segment/settled_windows.h"
 #include "segment/text_index.h"
 #include "segment/text_index_format.h"
 
@@ -82,47 +83,6 @@ LYNXDB_INLINE void hash_window(const char* text, std::uint32_t* slots) {
   hash_eight_grams<kWindowGrams - 8>(text, slots + kWindowGrams - 8);
 }
 
-// Windows that have nothing new for the index. Most of a log line stood in earlier lines, and one
-// look here is cheaper than one for each gram. Of two windows with the same place the later stays.
-class SettledWindows {
- public:
-  SettledWindows() { clear(); }
-
-  LYNXDB_INLINE static std::uint32_t place_of(const char* text) {
-    const Window window = read(text);
-    return static_cast<std::uint32_t>(
-        (window.low * 0x9e37'79b9'7f4a'7c15U + window.high * 0xc2b2'ae3d'27d4'eb4fU) >>
-        (64 - kPlaceBits));
-  }
-  LYNXDB_INLINE bool has(std::uint32_t place, const char* text) const {
-    const Window window = read(text);
-    return ((windows_[place].low ^ window.low) | (windows_[place].high ^ window.high)) == 0;
-  }
-  LYNXDB_INLINE void add_if(bool is_settled, std::uint32_t place, const char* text) {
-    windows_[is_settled ? place : kPlaces] = read(text);
-  }
-  void clear() {
-    windows_.fill({});
-    windows_[0].low = 1;  // Zeros belong here, and this window does not.
-  }
-
- private:
-  static constexpr unsigned kPlaceBits = 12;
-  static constexpr std::size_t kPlaces = std::size_t{1} << kPlaceBits;
-  struct Window {
-    std::uint64_t low = 0;
-    std::uint64_t high = 0;
-  };
-
-  LYNXDB_INLINE static Window read(const char* text) {
-    Window window;
-    std::memcpy(&window, text, sizeof window);
-    return window;
-  }
-
-  std::array<Window, kPlaces + 1> windows_;  // The last takes what is not added.
-};
-
 GramSlotKind kind_of(const Slot& slot, std::size_t blocks) {
   if (slot.blocks == 0) return GramSlotKind::kEmpty;
   if (blocks >= kBlocksForLists && slot.row_count <= kListRowsMax) return GramSlotKind::kRows;
@@ -168,7 +128,8 @@ struct TextIndexBuilder::Work {
   // The state of a slot counts its rows from kNoRows on, up to kCrowded: too many to list.
   static constexpr std::uint8_t kCrowded = 8;
   static constexpr std::uint8_t kNoRows = kCrowded - (kListRowsMax + 1);
-  static constexpr std::uint8_t kInBlock = 0x80;  // Beside the count: it stands in the present block.
+  // Beside the count: the slot stands in the present block.
+  static constexpr std::uint8_t kInBlock = 0x80;
   static constexpr std::size_t kPieceWindows = kPieceBytes / kWindowGrams + 1;
   static constexpr unsigned kRowBits = std::countr_zero(kBlockRows);
 
@@ -181,7 +142,8 @@ struct TextIndexBuilder::Work {
   };
   std::array<NewWindow, kPieceWindows> new_windows{};
   std::array<std::uint32_t, kPieceWindows * kWindowGrams> hashed{};
-  std::array<const std::uint32_t*, kPieceWindows> unsettled{};  // In `hashed`.
+  // Windows with a slot that is not crowded, in `hashed`.
+  std::array<const std::uint32_t*, kPieceWindows> unsettled{};
   // Slots that were not crowded, each above its row in the block. They are noted many at a time, so
   // that their trips to memory overlap.
   std::array<std::uint32_t, 2 * kPieceBytes> rare{};
@@ -237,7 +199,7 @@ LYNXDB_INLINE void TextIndexBuilder::Work::add_inlined(std::string_view piece, s
   std::size_t count = 0;
   for (std::size_t w = 0; w < windows; ++w) {
     const std::uint32_t* const slots = &hashed[w * kWindowGrams];
-    unsigned of_all = kCrowded;
+    unsigned of_all = kCrowded;  // A bit that no smaller count has.
 #pragma clang loop unroll(full)
     for (std::size_t i = 0; i < kWindowGrams; ++i) of_all &= states[slots[i]] |= kInBlock;
     settled_windows.add_if(of_all != 0, new_windows[w].place, &piece[new_windows[w].at]);
@@ -272,8 +234,9 @@ void TextIndexBuilder::Work::note_rare() {
     const unsigned row = first_row + entry % kBlockRows;
     const std::uint64_t list = lists[slot];
     const unsigned before = states[slot];
-    const unsigned is_new = (unsigned{before == (kInBlock | kNoRows)} | unsigned{(list & 0xffffU) != row}) &
-                            unsigned{before < (kInBlock | kCrowded)};
+    const unsigned is_new =
+        (unsigned{before == (kInBlock | kNoRows)} | unsigned{(list & 0xffffU) != row}) &
+        unsigned{before < (kInBlock | kCrowded)};
     lists[slot] = list << (16 * is_new) | row * is_new;
     states[slot] = static_cast<std::uint8_t>(before + is_new);
   }

@@ -124,6 +124,22 @@ TEST(TextIndex, FindsTextsThatLieAcrossThePiecesItIsHashedIn) {
   }
 }
 
+// The builder passes over 16 bytes that it has met before, but only where it has nothing to learn.
+TEST(TextIndex, KnowsALineThatComesAgainInEachBlockAndRow) {
+  for (const std::string& line :
+       {std::string("the very same line, again and again"), std::string(40, '\0')}) {
+    for (const std::vector<std::uint32_t>& at : std::vector<std::vector<std::uint32_t>>{
+             {1, 2, 3, 4}, {1, 2, 3, 4, 5, 6, 7, kBlockRows, 5 * kBlockRows + 1}}) {
+      std::vector<std::string> rows(10 * kBlockRows, "idle");
+      for (const std::uint32_t row : at) rows[row] = line;
+      const RowsFound found = find(index_of(rows), rows.size(), {line});
+      for (const std::uint32_t row : at) EXPECT_TRUE(may_hold(found, row)) << row;
+      EXPECT_EQ(rows_left(found, rows.size()),
+                at.size() <= kListRowsMax ? at.size() : 3 * kBlockRows);
+    }
+  }
+}
+
 TEST(TextIndex, NamesTheRowsOfARareWord) {
   std::vector<std::string> rows = log_lines(30'000);
   rows[17] += " connection refused";

@@ -26,6 +26,16 @@ TEST(Level, IsTheFirstWholeWord) {
   }
 }
 
+// Words are found 16 bytes at a time.
+TEST(Level, IsFoundAtEveryPlaceOfTheFirst128Bytes) {
+  for (std::size_t at = 0; at < 140; ++at) {
+    for (const char* behind : {"", " and much more text behind it"}) {
+      EXPECT_EQ(find_level(std::string(at, '-') + "ERR" + behind), at < 128 ? "ERR" : "") << at;
+      EXPECT_EQ(find_level(std::string(at + 1, 'x') + "ERR" + behind), "") << at;
+    }
+  }
+}
+
 TEST(Level, MayStandBeforeTheTime) {
   EXPECT_EQ(field_of("INFO 2026-01-15 10:00:00 all is well", "level"), "\"INFO\"");
   EXPECT_EQ(field_of("[warn] 2026-01-15 10:00:00 slow", "level"), "\"warn\"");

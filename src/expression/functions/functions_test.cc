@@ -1,54 +1,16 @@
-// What each scalar function gives: the usual case, its corners, null, wrong types and lists, on
+// What scalar functions give: the usual case, its corners, null, wrong types and lists, on
 // typed, mixed and null-ridden columns alike.
 #include "expression/functions/function.h"
 
 #include <cmath>
 
-#include "expression/testing/evaluate.h"
+#include "expression/functions/testing.h"
 
-namespace lynxdb::query {
+namespace lynxdb::query::function_tests {
 namespace {
 
 using event::Value;
 using ::testing::HasSubstr;
-
-Value texts(std::vector<std::string> elements) {
-  std::vector<Value> values;
-  for (std::string& element : elements) values.push_back(Value::string(std::move(element)));
-  return Value::list(std::move(values));
-}
-
-Fields row() {
-  return {
-      {"i", Value::integer(42)},
-      {"neg", Value::integer(-7)},
-      {"most", Value::integer(INT64_MAX)},
-      {"least", Value::integer(INT64_MIN)},
-      {"f", Value::floating(2.5)},
-      {"nf", Value::floating(-2.5)},
-      {"huge", Value::floating(1e300)},
-      {"s", Value::string("Grüße, Welt")},
-      {"pad", Value::string("  x y  ")},
-      {"num", Value::string("12.5")},
-      {"hex", Value::string("ff")},
-      {"empty", Value::string("")},
-      {"bad", Value::string("\xff\xfe")},
-      {"path", Value::string("/api/v1/users")},
-      {"ip", Value::string("10.1.2.3")},
-      {"ip6", Value::string("2001:db8::1")},
-      {"yes", Value::boolean(true)},
-      {"no", Value::boolean(false)},
-      {"t", Value::timestamp(1768473000'123456789)},
-      {"iso", Value::string("2026-01-15T10:30:00Z")},
-      {"l", texts({"b", "a", "b", "10", "9"})},
-      {"n", Value::list({Value::integer(1), Value::floating(-2.5), Value::string("x")})},
-      {"one", texts({"Solo"})},
-      {"j",
-       Value::string(
-           R"({"a":{"b":[1,2.5,"x"],"c":null},"items":[{"sku":"p"},{"sku":"q"}],"d.e":true})")},
-      {"arr", Value::string(" [1, {\"k\": 2}, [3]] ")},
-  };
-}
 
 TEST(If, TakesTheSecondUnlessTheConditionIsTrue) {
   expect_results({{"if(i > 40, \"hi\", \"lo\")", "\"hi\""},
@@ -83,15 +45,6 @@ TEST(Case, MayHaveMoreBranchesThanAByteCounts) {
       "013002990-1");
 }
 
-std::string results_of(const std::string& text, event::ColumnPtr x) {
-  event::EventBatch batch(x->size());
-  batch.set("x", std::move(x));
-  const event::ColumnPtr result = compiled(text)->evaluate(batch);
-  std::string all;
-  for (std::size_t i = 0; i < result->size(); ++i) all += json(result->view(i)) + " ";
-  return all;
-}
-
 TEST(Floor, AndCeilOfAColumnAreRightAtHalvesAndBeyond51Bits) {
   const auto small = event::Column::floats({-2.5, -1.5, -1, -1e-300, -0.0, 0.5, 1.5, 2.000001});
   EXPECT_EQ(results_of("floor(x)", small), "-3 -2 -1 -1 0 0 1 2 ");
@@ -99,30 +52,6 @@ TEST(Floor, AndCeilOfAColumnAreRightAtHalvesAndBeyond51Bits) {
   for (const double x : {0x1p51 - 0.25, 0x1p51 + 0.5, -0x1p51 - 0.5, -0x1.8p53, 0x1p62})
     EXPECT_EQ(results_of("floor(x)", event::Column::floats({x})),
               std::to_string(static_cast<std::int64_t>(std::floor(x))) + " ");
-}
-
-TEST(Len, CountsCharactersOfTextsThatLieTogetherOrApart) {
-  const std::string all = std::string(200, 'a') + "bäc";
-  const std::string_view text = all;
-  EXPECT_EQ(results_of("len(x)", event::Column::strings({text.substr(0, 3),
-                                                         text.substr(3, 197),
-                                                         text.substr(200),
-                                                         {},
-                                                         text.substr(0, 2),
-                                                         text},
-                                                        {})),
-            "3 197 3 0 2 203 ");
-}
-
-TEST(Substr, CountsCharactersNearTheBeginningOfLongTexts) {
-  const auto texts = event::Column::strings({"abcdefghij", "aäcdefghij", "abcdefgäij", "ab"}, {});
-  EXPECT_EQ(results_of("substr(x, 2, 2)", texts), R"("bc" "äc" "bc" "b" )");
-  EXPECT_EQ(results_of("substr(x, 7, 2)", texts), R"("gh" "gh" "gä" "" )");
-}
-
-TEST(Lower, AndUpperLeaveOverlongFormsOfLettersAlone) {
-  expect_results({{"lower(big) = big", "true"}, {"upper(small) = small", "true"}},
-                 {{"big", Value::string("\xc1\x81")}, {"small", Value::string("\xc1\xa1")}});
 }
 
 TEST(Coalesce, TakesTheFirstThatIsNotNull) {
@@ -221,132 +150,6 @@ TEST(TypeOf, NamesTheType) {
                   {"typeof(t)", "\"timestamp\""},
                   {"typeof(l)", "\"list\""},
                   {"typeof(missing)", "\"null\""}},
-                 row());
-}
-
-TEST(LetterCase, ChangesEveryScriptThatHasOne) {
-  expect_results(
-      {{"lower(s)", "\"grüße, welt\""},
-       {"upper(s)", "\"GRÜßE, WELT\""},
-       {"lower(\"ÄΣЖ\")", "\"äσж\""},
-       {"upper(\"äσςж\")", "\"ÄΣΣЖ\""},
-       {"upper(i)", "\"42\""},
-       {"upper(missing)", "null"},
-       {"upper(l)", "[\"B\",\"A\",\"B\",\"10\",\"9\"]"},
-       {"lower(\"@AZ[`az{ SIXTEEN BYTES AND MORE: ÄZ THEN ASCII TO THE END Z\")",
-        "\"@az[`az{ sixteen bytes and more: äz then ascii to the end z\""},
-       {"upper(\"@AZ[`az{ sixteen bytes, then ä\")", "\"@AZ[`AZ{ SIXTEEN BYTES, THEN Ä\""},
-       {"len(\"two blocks of sixteen bytes, and ä\")", "34"},
-       {"lower(one)", "\"solo\""},
-       {"upper(empty)", "\"\""},
-       {"len(upper(bad))", "2"}},
-      row());
-}
-
-TEST(Trim, CutsSpacesOrTheCharactersGiven) {
-  expect_results({{"trim(pad)", "\"x y\""},
-                  {"ltrim(pad)", "\"x y  \""},
-                  {"rtrim(pad)", "\"  x y\""},
-                  {"trim(\"xxaxx\", \"x\")", "\"a\""},
-                  {"trim(\"äaä\", \"ä\")", "\"a\""},
-                  {"trim(missing)", "null"},
-                  {"trim(pad, missing)", "null"},
-                  {"trim(i)", "\"42\""},
-                  {"trim(pad, empty)", "\"  x y  \""},
-                  {"ltrim(\"//a/\", \"/\")", "\"a/\""},
-                  {"rtrim(one, \"o\")", "\"Sol\""}},
-                 row());
-}
-
-TEST(Len, CountsCharacters) {
-  expect_results({{"len(s)", "11"},
-                  {"len(empty)", "0"},
-                  {"len(i)", "2"},
-                  {"len(missing)", "null"},
-                  {"len(l)", "[1,1,1,2,1]"},
-                  {"len(\"日本\")", "2"}},
-                 row());
-}
-
-TEST(Substr, CountsFromOneOrFromTheEnd) {
-  expect_results({{"substr(s, 3, 3)", "\"üße\""},
-                  {"substr(s, -4)", "\"Welt\""},
-                  {"substr(s, 0, 2)", "\"Gr\""},
-                  {"substr(s, 1)", "\"Grüße, Welt\""},
-                  {"substr(s, 100)", "\"\""},
-                  {"substr(s, -100, 2)", "\"Gr\""},
-                  {"substr(s, 2, 0)", "\"\""},
-                  {"substr(s, 2, -1)", "\"\""},
-                  {"substr(i, 2)", "\"2\""},
-                  {"substr(missing, 1)", "null"},
-                  {"substr(s, missing)", "null"},
-                  {"substr(s, s)", "null"},
-                  {"substr(path, 2, 3)", "\"api\""},
-                  {"substr(path, most)", "\"\""},
-                  {"substr(path, least, most)", "\"/api/v1/users\""},
-                  {"substr(l, 1, 1)", "[\"b\",\"a\",\"b\",\"1\",\"9\"]"}},
-                 row());
-}
-
-TEST(Replace, PutsGroupsInPlaceOfEveryMatch) {
-  expect_results({{"replace(path, \"/\", \".\")", "\".api.v1.users\""},
-                  {"replace(path, \"v([0-9])\", \"V$1\")", "\"/api/V1/users\""},
-                  {"replace(path, \"v([0-9])\", \"V\\1\")", "\"/api/V1/users\""},
-                  {"replace(path, \"v(?<n>[0-9])\", \"<${n}>\")", "\"/api/<1>/users\""},
-                  {"replace(path, \"zzz\", \"x\")", "\"/api/v1/users\""},
-                  {"replace(\"aaa\", \"x*\", \"-\")", "\"-a-a-a-\""},
-                  {"replace(missing, \"a\", \"b\")", "null"},
-                  {"replace(path, path, \"x\")", "\"x\""},
-                  {"replace(path, s . \"(\", \"x\")", "null"},
-                  {"replace(i, \"4\", \"5\")", "\"52\""},
-                  {"replace(path, \"/\", missing)", "null"},
-                  {"replace(l, \"b\", \"c\")", "[\"c\",\"a\",\"c\",\"10\",\"9\"]"},
-                  {"replace(\"ü\", \"\", \"-\")", "\"-ü-\""},
-                  {"replace(\"a\", \"a\", \"$$1\")", "\"$1\""}},
-                 row());
-}
-
-TEST(TextConditions, FindParts) {
-  expect_results({{"match(path, \"v[0-9]\")", "true"},
-                  {"match(path, \"^v\")", "false"},
-                  {"match(missing, \"v\")", "null"},
-                  {"match(l, \"^1\")", "true"},
-                  {"match(i, \"^4\")", "true"},
-                  {"match(path, missing)", "null"},
-                  {"match(path, mvappend(\"a\", \"b\"))", "null"},
-                  {"like(path, mvappend(\"a\", \"b\"))", "null"},
-                  {"like(path, l)", "null"},
-                  {"like(path, \"/api/%\")", "true"},
-                  {"like(path, \"/API/%\")", "false"},
-                  {"ilike(path, \"/API/%\")", "true"},
-                  {"like(missing, \"%\")", "null"},
-                  {"ilike(missing, \"%\")", "null"},
-                  {"like(l, \"a\")", "true"},
-                  {"startswith(path, \"/api\")", "true"},
-                  {"startswith(path, \"api\")", "false"},
-                  {"startswith(missing, \"a\")", "null"},
-                  {"endswith(path, \"users\")", "true"},
-                  {"endswith(path, \"user\")", "false"},
-                  {"endswith(l, \"0\")", "true"},
-                  {"endswith(missing, \"a\")", "null"},
-                  {"contains(path, \"/v1/\")", "true"},
-                  {"contains(path, \"V1\")", "false"},
-                  {"contains(i, 2)", "true"},
-                  {"contains(path, empty)", "true"},
-                  {"contains(path, missing)", "null"},
-                  {"contains(l, \"z\")", "false"},
-                  {"contains(path, path)", "true"}},
-                 row());
-}
-
-TEST(Split, MakesLists) {
-  expect_results({{"split(path, \"/\")", "[\"\",\"api\",\"v1\",\"users\"]"},
-                  {"split(\"aüb\", \"\")", "[\"a\",\"ü\",\"b\"]"},
-                  {"split(missing, \"/\")", "null"},
-                  {"split(\"a::b\", \"::\")", "[\"a\",\"b\"]"},
-                  {"split(path, missing)", "null"},
-                  {"split(i, 2)", "[\"4\",\"\"]"},
-                  {"mvcount(split(path, \"x\"))", "1"}},
                  row());
 }
 
@@ -536,76 +339,6 @@ TEST(Lists, AreCountedJoinedAndCut) {
                  row());
 }
 
-TEST(JsonExtract, FollowsPaths) {
-  expect_results({{"json_extract(j, \"a.b[0]\")", "1"},
-                  {"json_extract(j, \"a.b[-1]\")", "\"x\""},
-                  {"json_extract(j, \"a.b\")", "[1,2.5,\"x\"]"},
-                  {"json_extract(j, \"a.b[9]\")", "null"},
-                  {"json_extract(j, \"a.c\")", "null"},
-                  {"json_extract(j, \"items[*].sku\")", "[\"p\",\"q\"]"},
-                  {"json_extract(j, \"items.sku\")", "[\"p\",\"q\"]"},
-                  {"json_extract(j, \"items[1]\")", "\"{\\\"sku\\\":\\\"q\\\"}\""},
-                  {"json_extract(j, \"nope.x\")", "null"},
-                  {"json_extract(missing, \"a\")", "null"},
-                  {"json_extract(s, \"a\")", "null"},
-                  {"json_extract(i, \"a\")", "null"},
-                  {"json_extract(arr, \"[1].k\")", "2"},
-                  {"json_extract(j, missing)", "null"},
-                  {"json_extract(j, s)", "null"}},
-                 row());
-}
-
-TEST(JsonFunctions, InspectText) {
-  expect_results({{"json_valid(j)", "true"},
-                  {"json_valid(s)", "false"},
-                  {"json_valid(missing)", "false"},
-                  {"json_valid(\"[1,]\")", "false"},
-                  {"json_valid(\"01\")", "false"},
-                  {"json_valid(\"123456789012345678901234567890\")", "true"},
-                  {"json_valid(\"{} x\")", "false"},
-                  {"json_keys(j)", "[\"a\",\"items\",\"d.e\"]"},
-                  {"json_keys(j, \"a\")", "[\"b\",\"c\"]"},
-                  {"json_keys(arr)", "null"},
-                  {"json_keys(missing)", "null"},
-                  {"json_array_length(arr)", "3"},
-                  {"json_array_length(j, \"items\")", "2"},
-                  {"json_array_length(j)", "null"},
-                  {"json_array_length(missing)", "null"},
-                  {"json_type(j)", "\"object\""},
-                  {"json_type(j, \"a.b[1]\")", "\"float\""},
-                  {"json_type(j, \"a.c\")", "\"null\""},
-                  {"json_type(j, \"zz\")", "null"},
-                  {"json_type(arr)", "\"array\""},
-                  {"json_type(missing)", "null"},
-                  {"json_type(j, \"a.b[0]\")", "\"int\""}},
-                 row());
-}
-
-TEST(JsonFunctions, MakeText) {
-  expect_results({{"json_object(\"a\", i, \"b\", missing)", R"("{\"a\":42,\"b\":null}")"},
-                  {"json_object()", "\"{}\""},
-                  {"json_object(missing, 1)", "null"},
-                  {"json_array(1, \"x\", missing, yes)", R"("[1,\"x\",null,true]")"},
-                  {"json_array()", "\"[]\""},
-                  {"json_array(l)", R"("[[\"b\",\"a\",\"b\",\"10\",\"9\"]]")"},
-                  {"json_set(\"{}\", \"a.b\", 1)", R"("{\"a\":{\"b\":1}}")"},
-                  {"json_set(arr, \"[0]\", \"x\")", R"("[\"x\",{\"k\": 2},[3]]")"},
-                  {"json_set(arr, \"[3]\", \"[4]\")", R"("[1,{\"k\": 2},[3],[4]]")"},
-                  {"json_set(arr, \"[9]\", 1)", R"("[1,{\"k\": 2},[3]]")"},
-                  {"json_set(s, \"a\", 1)", "null"},
-                  {"json_set(missing, \"a\", 1)", "null"},
-                  {"json_remove(arr, \"[1].k\")", R"("[1,{},[3]]")"},
-                  {"json_remove(arr, \"[0]\")", R"("[{\"k\": 2},[3]]")"},
-                  {"json_remove(arr, \"[7]\")", R"("[1,{\"k\": 2},[3]]")"},
-                  {"json_remove(missing, \"a\")", "null"},
-                  {"json_remove(s, \"a\")", "null"},
-                  {"json_merge(\"{\\\"a\\\":1,\\\"b\\\":2}\", \"{\\\"b\\\":3,\\\"c\\\":4}\")",
-                   R"("{\"a\":1,\"b\":3,\"c\":4}")"},
-                  {"json_merge(arr, j)", "null"},
-                  {"json_merge(j, missing)", "null"}},
-                 row());
-}
-
 TEST(Functions, RefuseLiteralsThatCannotWork) {
   EXPECT_THAT(refusal("cidrmatch(\"10.0.0.0/33\", ip)"), HasSubstr("network"));
   EXPECT_THAT(refusal("replace(s, \"(\", \"\")"), HasSubstr("regex"));
@@ -627,4 +360,4 @@ TEST(Functions, OfDictionaryColumnsStayDictionaries) {
 }
 
 }  // namespace
-}  // namespace lynxdb::query
+}  // namespace lynxdb::query::function_tests

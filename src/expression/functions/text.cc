@@ -4,8 +4,9 @@
 #include <utility>
 
 #include "base/prefetch.h"
-#include "base/text_hash.h"
 #include "base/text_search.h"
+#include "base/text_words.h"
+#include "base/utf8.h"
 #include "execution/expression_memory.h"
 #include "expression/functions/call.h"
 #include "expression/functions/function.h"
@@ -29,7 +30,7 @@ namespace {
 
 using Arguments = std::span<const ValueView>;
 
-bool is_continuation(char byte) { return (static_cast<unsigned char>(byte) & 0xc0U) == 0x80U; }
+using base::is_continuation;
 
 // One past the character that begins at `at`.
 std::size_t next_character(std::string_view text, std::size_t at) {
@@ -39,10 +40,7 @@ std::size_t next_character(std::string_view text, std::size_t at) {
 }
 
 std::size_t character_count(std::string_view text) {
-  if (is_ascii(text)) return text.size();
-  std::size_t count = 0;
-  for (const char byte : text) count += is_continuation(byte) ? 0 : 1;
-  return count;
+  return is_ascii(text) ? text.size() : base::count_characters(text);
 }
 
 // --- lower, upper
@@ -221,8 +219,6 @@ ColumnPtr len_of_column(const Column& column) {
     for (const std::size_t most = std::min(first + kRowsAtOnce, texts.size());
          last < most && texts[last].data() == end; ++last) {
       lengths[last] = static_cast<std::int64_t>(texts[last].size());
-      base::prefetch_ahead(&texts[last], 1024);
-      base::prefetch_ahead(end, 2048, 2);
       end += texts[last].size();
     }
     if (is_ascii({begin, end})) continue;

@@ -7,11 +7,40 @@
 #include <set>
 
 #include "base/hash.h"
+#include "groups/aggregates/distinct_hashes.h"
 #include "groups/aggregates/hyperloglog.h"
 #include "groups/aggregates/quantile_sketch.h"
 
 namespace lynxdb::query {
 namespace {
+
+// A set is kept in place, in a table or as a sketch: each of them meets each in a merge.
+TEST(DistinctHashes, CountTheSameHoweverTheyAreSplitMergedAndSent) {
+  const auto set_of = [](std::uint64_t begin, std::uint64_t end, std::size_t exact_max) {
+    DistinctHashes set;
+    for (std::uint64_t i = 0; i < 2 * (end - begin); ++i)
+      set.add(base::mix64(begin + i % (end - begin)), exact_max);
+    return set;
+  };
+  for (const std::size_t exact_max : {1U, 3U, 8U}) {
+    for (std::uint64_t size = 0; size <= 12; ++size) {
+      const DistinctHashes whole = set_of(0, size, exact_max);
+      ASSERT_EQ(whole.is_estimate(), size > exact_max);
+      ASSERT_EQ(whole.count(exact_max), size);
+      for (std::uint64_t cut = 0; cut <= size; ++cut) {
+        std::string bytes;
+        set_of(cut / 2, size, exact_max).encode(bytes);
+        std::string_view rest = bytes;
+        DistinctHashes sent;
+        ASSERT_TRUE(sent.decode(rest, exact_max));
+        DistinctHashes merged = set_of(0, cut, exact_max);
+        merged.merge(sent, exact_max);
+        EXPECT_EQ(merged.is_estimate(), whole.is_estimate());
+        EXPECT_EQ(merged.count(exact_max), size) << exact_max << ' ' << cut;
+      }
+    }
+  }
+}
 
 TEST(HyperLogLog, IsWithinOnePercent) {
   for (const std::uint64_t distinct :

@@ -29,18 +29,12 @@ constexpr std::size_t kTextsAhead = 8;
 // Tags of floats are their fraction digits.
 constexpr std::uint32_t kTimestampTag = 0x100;
 
-template <typename T>
-T load_bytes(const char* from) {
-  static_assert(std::endian::native == std::endian::little);
-  T value;
-  std::memcpy(&value, from, sizeof(T));
-  return value;
-}
-
 // Fewer than 8 bytes as one word, the first one lowest, zeros behind. Bytes read twice agree.
-inline std::uint64_t short_word(const char* text, std::size_t size) {
+inline std::uint64_t short_word(std::string_view text) {
+  static_assert(std::endian::native == std::endian::little);
+  const std::size_t size = text.size();
   const auto at = [&]<typename T>(T, std::size_t i) {
-    return std::uint64_t{load_bytes<T>(text + i)} << (8 * i);
+    return base::word_at<T>(text, i) << (8 * i);
   };
   if (size >= 4) return at(std::uint32_t{}, 0) | at(std::uint32_t{}, size - 4);
   if (size == 0) return 0;
@@ -57,9 +51,9 @@ __attribute__((always_inline)) inline WordTable::Key text_key(std::string_view t
   if (size > kShortBytesMax)
     return {0, kLongTag, static_cast<std::uint32_t>(base::text_hash(text))};
   const auto size_tag = static_cast<std::uint32_t>(size) << 24U;
-  if (size < 8) return WordTable::key(short_word(text.data(), size), size_tag);
-  const std::uint64_t last = load_bytes<std::uint32_t>(text.data() + size - 4);
-  return WordTable::key(load_bytes<std::uint64_t>(text.data()),
+  if (size < 8) return WordTable::key(short_word(text), size_tag);
+  const std::uint64_t last = base::word_at<std::uint32_t>(text, size - 4);
+  return WordTable::key(base::word_at(text, 0),
                         size_tag | static_cast<std::uint32_t>(last >> (8 * (12 - size))));
 }
 
@@ -83,7 +77,8 @@ std::uint32_t KeyInterner::add_text(std::string_view text) {
 
 inline std::string_view KeyInterner::text_of(std::uint32_t code) const {
   const auto* record = std::bit_cast<const char*>(std::uintptr_t{words_[code]});
-  return {record + sizeof(std::uint32_t), load_bytes<std::uint32_t>(record)};
+  return {record + sizeof(std::uint32_t),
+          base::word_at<std::uint32_t>({record, sizeof(std::uint32_t)}, 0)};
 }
 
 std::uint32_t KeyInterner::null_code() {

@@ -212,8 +212,7 @@ void TemplateMatcher::note_first_bytes() {
 
 // Whether the parser might have found in the row's other columns what is a value here, or has it
 // in its middle: a number within a path.
-bool TemplateMatcher::may_be_reference(const Part& part, std::string_view text,
-                                       Token token) {
+bool TemplateMatcher::may_be_reference(const Part& part, std::string_view text, Token token) {
   if (!rules_.texts.empty()) {
     note_first_bytes();
     const std::size_t back = std::min(part.literal.size(), kBackMax);
@@ -247,7 +246,8 @@ std::size_t TemplateMatcher::take_number(const Part& part, std::string_view text
   switch (value.type()) {
     case event::Type::kInt:
       if (part.spec.kind != SlotKind::kSameText) return kNoEnd;
-      return end_of(KnownValues::take_integer(text, token) && token.number == value.as_int(), token);
+      return end_of(KnownValues::take_integer(text, token) && token.number == value.as_int(),
+                    token);
     case event::Type::kFloat:
       if (part.spec.kind == SlotKind::kSameDecimal) {
         return end_of(KnownValues::take_decimal(text, token) &&

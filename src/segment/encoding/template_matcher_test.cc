@@ -175,6 +175,47 @@ TEST(TemplateMatcher, TakesNothingFromTextsThatAreShorterOrLonger) {
   EXPECT_GE(Matching(std::move(texts), {}).matched(), 49U);
 }
 
+TEST(TemplateMatcher, AgreesWithTheParserOnWhatNearlyIsAValue) {
+  const std::map<std::string, std::vector<std::string>> near = {
+      {"10.0.255.1",
+       {"0.0.0.0", "10.0.256.1", "10.00.2.1", "10.0.2.1000", "10.0.2.1.5", "10.0.2", "10.0.2.1x"}},
+      {"2026-01-15T10:30:05.120Z",
+       {"2026-01-15T10:30:59.999Z", "2026-01-15T10:31:00.000Z", "2026-01-15T10:30:60.000Z",
+        "2026-02-30T10:30:05.120Z", "2026-01-15T10:30:05.12xZ", "2026-01-15T10:30:05,120Z",
+        "2026-01-15T10:30:05.120z", "2262-04-11T23:47:15.000Z", "2026-01-15T10:30"}},
+      {"00ff17ab", {"00ff17ag", "g0ff17ab", "00ff17AB", "00ff17a", "00ff17ab0"}},
+      {"0123456789abcdef01234567", {"g123456789abcdef01234567", "0123456789abcdef0123456/"}},
+      {"12.50", {"0.00", "012.50", "12.5", "12.500", "12.50.1", "12.", "12345678901234567.50"}}};
+  for (const auto& [usual, others] : near) {
+    for (const char* before : {"", "a long way into the text: "}) {
+      std::vector<std::string> texts(100, before + usual);
+      for (const std::string& other : others) texts.push_back(before + other);
+      EXPECT_GE(Matching(std::move(texts), {}).matched(), 99U) << usual;
+    }
+  }
+}
+
+// Places whose values never were references are looked at only now and then.
+TEST(TemplateMatcher, NoticesWhenAValueBeginsToRepeatAColumn) {
+  std::vector<std::string> texts;
+  std::vector<event::Value> users;
+  for (int i = 0; i < 2000; ++i) {
+    texts.push_back("for u" + std::to_string(1000 + i));
+    users.push_back(event::Value::string("u" + std::to_string(i < 1000 ? 9 : 1000 + i)));
+  }
+  const std::vector<ColumnPtr> columns{column_of(users)};
+  const Siblings siblings{columns, {}};
+  const TemplateRules rules =
+      learn_rules(std::vector<std::string_view>(texts.begin(), texts.end()), siblings);
+  TemplateParser parser(rules, siblings);
+  TemplateMatcher matcher(rules, siblings);
+  matcher.learn(0, texts[0], *parser.parse(texts[0], 0), std::vector<std::uint32_t>{0});
+  for (std::size_t row = 0; row < texts.size(); ++row) {
+    const bool is_matched = matcher.match(texts[row], row).has_value();
+    if (row < 1000 || row >= 1032) ASSERT_EQ(is_matched, row < 1000) << row;
+  }
+}
+
 TEST(TemplateMatcher, StopsLearningInsteadOfGrowing) {
   const TemplateRules rules;
   TemplateMatcher matcher(rules, {});

@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "base/stop_scope.h"
+#include "base/utf8.h"
 #include "segment/encoding/limits.h"
 #include "segment/encoding/slot_text.h"
 #include "segment/encoding/template_renderer.h"
@@ -13,9 +14,7 @@ namespace lynxdb::segment {
 namespace {
 
 std::uint32_t characters_of(std::string_view text) {
-  std::uint32_t count = 0;
-  for (const char byte : text) count += (static_cast<unsigned char>(byte) & 0xc0U) != 0x80U ? 1 : 0;
-  return count;
+  return static_cast<std::uint32_t>(base::count_characters(text));
 }
 
 Lengths lengths_of_texts(const TextValues& texts) {
