@@ -81,6 +81,19 @@ KindGuess look_at_json(std::string_view text) {
   return text.front() == '{' ? look_at_object(text) : KindGuess{};
 }
 
+// Two lines that each look like a JSON object. To try every delimiter on such lines would take
+// longer than to parse a small request.
+bool begins_with_objects(std::string_view text) {
+  for (int lines = 0; lines < 2; ++lines) {
+    const std::size_t end = text.find('\n');
+    if (end == kNone) return false;
+    const std::string_view line = text.substr(0, end);
+    if (!line.starts_with("{\"") || !(line.ends_with('}') || line.ends_with("}\r"))) return false;
+    text.remove_prefix(end + 1);
+  }
+  return true;
+}
+
 // Comments at the beginning, of which one names columns.
 KindGuess look_at_comments(std::string_view text) {
   while (text.starts_with('#')) {
@@ -200,7 +213,8 @@ Result<Shape> look_at(const Beginning& beginning) {
   KindGuess found = look_at_json(text);
   if (beginning.kinds == Kinds::kAll && found.kind == Kind::kLines && !found.more_could_tell) {
     found = look_at_start(text);
-    if (found.kind == Kind::kLines && !found.more_could_tell) {
+    const bool may_be_table = beginning.is_named_table || !begins_with_objects(text);
+    if (found.kind == Kind::kLines && !found.more_could_tell && may_be_table) {
       const TableGuess guess =
           guess_table(text, {.is_all = is_all, .is_expected = beginning.is_named_table});
       shape.table = guess.dialect;

@@ -77,6 +77,11 @@ void BatchAssembler::register_names() {
   fields_.clear();
   names_.clear();
   first_ = kNoSlot;
+  // Each request has an assembler of its own, and most have few lines.
+  constexpr std::size_t kSlotsExpected = 96;
+  slot_by_name_.reserve(kSlotsExpected);
+  slots_.reserve(kSlotsExpected);
+  fields_.reserve(kSlotsExpected);
   for (const std::string_view name : kFixedNames) add_slot(name);
   // Wanted names always have a slot, however many others a chunk brings.
   for (const std::string& name : options_.projection.fields) slot(name);

@@ -45,6 +45,17 @@ bool is_document(std::string_view line) {
   return line.size() > 1 && line.front() == '{' && line.back() == '}';
 }
 
+// The last line may be cut.
+bool has_only_documents(std::string_view lines) {
+  if (!is_document(without_line_end(first_line(lines)))) return false;
+  while (!lines.empty()) {
+    const std::string_view line = first_line(lines);
+    if (!is_document(without_line_end(line))) return line.starts_with('{') && !line.ends_with('\n');
+    lines.remove_prefix(line.size());
+  }
+  return true;
+}
+
 // An event of pairs, which begins with its level even where it has no time.
 bool begins_with_pairs(std::string_view line) {
   return line.starts_with("level=") || line.starts_with("lvl=");
@@ -232,6 +243,7 @@ EventStarts EventStarts::learn(std::string_view sample, bool has_clocks) {
     starts.joins_ = starts.is_docker_ = true;
     return starts;
   }
+  if (has_only_documents(sample)) return {};
   starts.has_clocks_ = has_clocks;
   const TimestampDefaults& defaults = has_clocks ? kAnyDay : kAnyYear;
   std::size_t seen = 0;

@@ -134,10 +134,35 @@ std::string_view without_type(std::string_view spelling) {
   return spelling;
 }
 
-const Spelling* find_spelling(std::string_view spelling) {
-  const auto* const known = std::find_if(kSpellings.begin(), kSpellings.end(),
-                                         [&](const Spelling& s) { return s.name == spelling; });
-  return known == kSpellings.end() ? nullptr : known;
+struct RankedSpelling {
+  std::string_view name;
+  TimeName time;
+};
+
+// Every request looks up some 50 names for each of its parsers.
+constexpr auto kSortedSpellings = [] {
+  std::array<RankedSpelling, kSpellings.size()> sorted{};
+  std::uint8_t rank = kFirstSpelling - 1;
+  for (std::size_t i = 0; i < sorted.size(); ++i) {
+    if (!kSpellings[i].shares_rank) ++rank;
+    sorted[i] = {kSpellings[i].name, {.rank = rank, .part = kSpellings[i].part}};
+  }
+  std::ranges::sort(sorted, {}, &RankedSpelling::name);
+  return sorted;
+}();
+
+std::span<const RankedSpelling> spellings_that_begin(std::string_view text) {
+  const auto first = std::ranges::lower_bound(kSortedSpellings, text, {}, &RankedSpelling::name);
+  return {first, std::find_if_not(first, kSortedSpellings.end(), [&](const RankedSpelling& known) {
+            return known.name.starts_with(text);
+          })};
+}
+
+// Of rank 0 when it is none.
+TimeName find_spelling(std::string_view spelling) {
+  const auto known =
+      std::ranges::lower_bound(kSortedSpellings, spelling, {}, &RankedSpelling::name);
+  return known != kSortedSpellings.end() && known->name == spelling ? known->time : TimeName();
 }
 
 bool lies_below(std::string_view name, std::string_view parent) {
@@ -174,20 +199,20 @@ TimeName time_name(std::string_view name, std::span<const std::string> chosen) {
     return {.rank = static_cast<std::uint8_t>(kFirstExact + (exact - kExact.begin()))};
   std::array<char, kSpellingBytesMax> buffer{};
   const std::string_view spelling = normalized(name, buffer);
-  const Spelling* known = find_spelling(spelling);
-  if (known == nullptr) known = find_spelling(without_type(spelling));
-  return known == nullptr ? TimeName()
-                          : TimeName{.rank = rank_of(known->name), .part = known->part};
+  const TimeName known = find_spelling(spelling);
+  const std::string_view untyped = without_type(spelling);
+  return known.rank != 0 || untyped.size() == spelling.size() ? known : find_spelling(untyped);
 }
 
 bool may_hold_time(std::string_view name, std::span<const std::string> chosen) {
   std::array<char, kSpellingBytesMax> buffer{};
   const std::string_view spelling = normalized(name, buffer);
+  const std::string_view untyped = without_type(spelling);
   return std::any_of(chosen.begin(), chosen.end(),
                      [&](const std::string& own) { return lies_below(own, name); }) ||
          (!spelling.empty() &&
-          std::any_of(kSpellings.begin(), kSpellings.end(), [&](const Spelling& s) {
-            return s.name == without_type(spelling) || lies_below(s.name, spelling);
+          std::ranges::any_of(spellings_that_begin(untyped), [&](const RankedSpelling& s) {
+            return s.name == untyped || lies_below(s.name, spelling);
           }));
 }
 
