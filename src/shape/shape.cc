@@ -81,10 +81,11 @@ KindGuess look_at_json(std::string_view text) {
   return text.front() == '{' ? look_at_object(text) : KindGuess{};
 }
 
-// Two lines that each look like a JSON object. To try every delimiter on such lines would take
-// longer than to parse a small request.
+// Lines that each look like a JSON object, more than may stand above a table's rows. To try every
+// delimiter on them would take longer than to parse a small request.
 bool begins_with_objects(std::string_view text) {
-  for (int lines = 0; lines < 2; ++lines) {
+  constexpr int kLinesMin = 8;
+  for (int lines = 0; lines < kLinesMin; ++lines) {
     const std::size_t end = text.find('\n');
     if (end == kNone) return false;
     const std::string_view line = text.substr(0, end);

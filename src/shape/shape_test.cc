@@ -22,6 +22,14 @@ TEST(Shapes, WaitOnlyForWhatMayBeMore) {
     EXPECT_TRUE(after(text).more_could_tell) << text;
 }
 
+TEST(Shapes, OfJsonLinesAreLinesButATableMayHaveSomeAsTitles) {
+  std::string objects;
+  for (int i = 0; i < 20; ++i) objects += "{\"a\":1,\"b\":2}\n";
+  EXPECT_EQ(after(objects).kind, Kind::kLines);
+  EXPECT_EQ(after("{\"a\":1}\n{\"b\":2}\nname,age,city\namy,31,Rome\nbob,42,Oslo\n").kind,
+            Kind::kTable);
+}
+
 TEST(Shapes, AreToldToPeople) {
   EXPECT_EQ(description(after("a;b\nx;1,5\ny;2,5\n")),
             "a table with semicolons and decimal commas");
