@@ -169,6 +169,8 @@ def same_answers_everywhere(binary: str) -> None:
         for i, (query, wanted) in enumerate(answers.items()):
             check("cluster", query, cluster.nodes[i % 3].query(query), wanted)
             check("job", query, job_rows(cluster.nodes[(i + 1) % 3], cluster.nodes[(i + 2) % 3], query), wanted)
+        # Events of the same time may swap places when they are flushed.
+        await_flush(cluster)
         for query in ("code=200 | head 40 | table n", "| sort -code, n | head 40 | table n", "| stats first(n), last(n)"):
             check("job", query, job_rows(cluster.nodes[0], cluster.nodes[1], query), cluster.nodes[2].query(query))
         any_node_lists_and_ends_what_runs(cluster)
