@@ -1,5 +1,6 @@
 // A matched text promises to be what the parser would have made of it: the same literals, the same
-// references, the same values. What differs in any way is left to the parser.
+// references, the same values. What differs is left to the parser, but for a reference that turns
+// up after many plain values: that one is noticed within some rows.
 #include "segment/encoding/template_matcher.h"
 
 #include <gtest/gtest.h>
