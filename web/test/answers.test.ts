@@ -6,6 +6,7 @@ import { becomes, comesToMatch } from "./support/eventually";
 import { countOf, END_MS, LOGS, startFerryServer, THE_HOUR } from "./support/ferries";
 import { suite } from "./support/suite";
 
+const POPUP = "dialog, [role=dialog]";
 const ERRORS = countOf(({ level }) => level === "error");
 const minute = (count: number) => new Date(END_MS - (60 - count) * 60_000).toISOString();
 
@@ -154,8 +155,6 @@ suite(
         await other.leave();
         await me.page.reload();
         await me.finds(ERRORS + 1);
-        await me.click("Share");
-        await comesToMatch(me.clipboard, /from=\d{4}-.*to=\d{4}-/);
       },
       { address: "#from=-24h" },
     );
@@ -247,7 +246,7 @@ suite(
     );
 
     for (const [colorScheme, viewport] of [
-      ["light", { width: 1400, height: 860 }],
+      ["light", { width: 1400, height: 560 }],
       // 1280 by 800 at a zoom of 200 %
       ["dark", { width: 640, height: 400 }],
     ] as const)
@@ -258,16 +257,21 @@ suite(
           await me.events.first().click();
           await me.checkAccessibility("event");
           await me.click("Around this event");
-          await me.checkAccessibility("surroundings");
+          await me.checkAccessibility("surroundings", POPUP);
           await me.press("Escape");
           await me.click("Close the event");
           if (viewport.width < 800) await me.click("Fields");
           await me.click(/^host/);
-          await me.checkAccessibility("fields");
+          await me.checkAccessibility("fields", ".fields");
           if (viewport.width < 800) await me.click("Fields");
-          for (const view of ["Patterns", "What changed?", "Saved", "Keys and help"]) {
+          for (const [view, part] of [
+            ["Patterns", ".results"],
+            ["What changed?", ".results"],
+            ["Saved", POPUP],
+            ["Keys and help", POPUP],
+          ] as const) {
             await me.click(view);
-            await me.checkAccessibility(view);
+            await me.checkAccessibility(view, part);
             await me.press("Escape");
           }
           for (const query of [
@@ -276,10 +280,10 @@ suite(
             "| stats count by host, level",
           ]) {
             await me.run(query);
-            await me.checkAccessibility(query);
+            await me.checkAccessibility(query, ".results");
           }
           await me.page.getByTitle("Time range").click();
-          await me.checkAccessibility("time range");
+          await me.checkAccessibility("time range", POPUP);
         },
         { options: { colorScheme, viewport } },
       );

@@ -18,6 +18,8 @@ const { values: flags } = parseArgs({
   },
 });
 
+const DESK = { viewport: { width: 1400, height: 860 }, reducedMotion: "no-preference" } as const;
+
 function report(what: string, measured: number, limit: number, unit: string, detail = "") {
   console.log(
     `| ${what} | ${Math.round(measured)} ${unit}${detail && ` (${detail})`} | ${limit} ${unit} |${measured > limit ? " OVER" : ""}`,
@@ -43,7 +45,7 @@ async function measureLoading(browser: Browser, server: Server) {
   const times: number[] = [];
   let bytes = 0;
   for (let round = 0; round < 9; round += 1) {
-    const me = await Visitor.arrive(browser, "about:blank");
+    const me = await Visitor.arrive(browser, "about:blank", DESK);
     await me.page.addInitScript(() =>
       new MutationObserver((_, observer) => {
         if (!document.querySelector("[role=option]")) return;
@@ -152,7 +154,7 @@ async function measureLists(browser: Browser, server: Server) {
     { "X-Index": "large" },
   );
 
-  const me = await Visitor.arrive(browser, `${server.url}/ui/#from=-3h`);
+  const me = await Visitor.arrive(browser, `${server.url}/ui/#from=-3h`, DESK);
   await me.events.first().waitFor();
   await me.settle();
   const times = await scrollThrough(me, 50_000);
@@ -188,7 +190,7 @@ async function measureLists(browser: Browser, server: Server) {
 }
 
 async function measureLive(browser: Browser, server: Server, minutes: number) {
-  const me = await Visitor.arrive(browser, `${server.url}/ui/#q=FROM+live&live=1&from=-5m`);
+  const me = await Visitor.arrive(browser, `${server.url}/ui/#q=FROM+live&live=1&from=-5m`, DESK);
   const ofPage = await me.page.context().newCDPSession(me.page);
   const ofBrowser = await browser.newBrowserCDPSession();
   const events = ferryLogs(500 * 60 * minutes + 1000, 0);

@@ -13,6 +13,7 @@ import {
 import { suite } from "./support/suite";
 
 const ODD = `#from=${new Date(END_MS).toISOString()}&to=now`;
+const LATE = new Date(END_MS - 15 * 60_000).toISOString();
 const HOSTILE = '<img src=x onerror="window.hacked=1"> a*b "q" | delete \\';
 const LONG = `${"0123456789".repeat(30_000)}THE END`;
 const TIES = 450;
@@ -111,7 +112,11 @@ suite(
     );
 
     for (const [query, wanted, address] of [
-      ["", newest().map(clockOf), THE_HOUR],
+      [
+        "",
+        newest(({ time }) => time >= LATE).map(clockOf),
+        THE_HOUR.replace(/from=[^&]*/, `from=${LATE}`),
+      ],
       [
         "service=booking | sort _time",
         newest(({ service }) => service === "booking")
@@ -172,6 +177,8 @@ suite(
         assert.match(await me.panel.innerText(), /sku\s+oar/);
         await me.click("http");
         await becomes(() => me.button("Include http.request.method PUT").count(), 0);
+        await me.click("Share");
+        await comesToMatch(me.clipboard, /from=\d{4}-.*to=\d{4}-/);
         await me.click("Copy JSON");
         await comesToMatch(me.clipboard, /"id": 9007199254740993,[\s\S]*"python": 3\.10/);
         await me.click("Copy text");

@@ -4,19 +4,18 @@ import assert from "node:assert/strict";
 import { type ChildProcess, execFile } from "node:child_process";
 import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { after, before, describe, it } from "node:test";
+import { after, it } from "node:test";
 import { promisify } from "node:util";
-import type { Browser } from "playwright-core";
-import { launchBrowser, Visitor } from "./support/browser";
+import { Visitor } from "./support/browser";
 import { becomes, comesToMatch, eventually } from "./support/eventually";
 import { startProvider } from "./support/provider";
 import { BINARY, end, freePort, launch, Server, scratch } from "./support/server";
+import { suite } from "./support/suite";
 
 const PROXY = "127.0.0.2";
 const folder = mkdtempSync(join(scratch, "people-"));
 const rootKeyFile = join(folder, "root.key");
 const nodes: Server[] = [];
-let browser: Browser;
 let nginx: ChildProcess;
 let front = "";
 
@@ -78,23 +77,24 @@ const alertOf = (me: Visitor) => () => me.page.getByRole("alert").innerText();
 const personOf = (me: Visitor) => () => me.page.locator("header .person").innerText();
 const call = (path: string, body?: object) => (nodes[0] as Server).call(path, body);
 
-describe("people", () => {
-  before(async () => {
-    const listen = `127.0.0.1:${await freePort()}`;
-    front = `http://${listen}`;
-    const client = { client_id: "logs", client_secret: "s3cret: +/%" };
-    const redirect_url = `${front}/logs/ui/`;
-    const issuer = await startProvider([{ ...client, redirect_uris: [redirect_url] }]);
-    const oidc = { ...client, issuer, redirect_url, name: "Harbour ID", scopes: "email,groups" };
-    browser = await launchBrowser();
-    await startNodes(oidc);
-    nginx = startNginx(listen);
-    await eventually(() => fetch(`${front}/logs/health`));
-  });
-  after(() => Promise.all([browser?.close(), end(nginx), ...nodes.map((node) => node.kill())]));
+async function start() {
+  const listen = `127.0.0.1:${await freePort()}`;
+  front = `http://${listen}`;
+  const client = { client_id: "logs", client_secret: "s3cret: +/%" };
+  const redirect_url = `${front}/logs/ui/`;
+  const issuer = await startProvider([{ ...client, redirect_uris: [redirect_url] }]);
+  const oidc = { ...client, issuer, redirect_url, name: "Harbour ID", scopes: "email,groups" };
+  await startNodes(oidc);
+  nginx = startNginx(listen);
+  await eventually(() => fetch(`${front}/logs/health`));
+  return nodes[0] as Server;
+}
+
+suite("people", start, (self) => {
+  after(() => Promise.all([end(nginx), ...nodes.map((node) => node.kill())]));
 
   it("sign in, get where they wanted to, are named in the audit log, and sign out", async () => {
-    const me = await Visitor.arrive(browser, `${front}/logs/ui/#q=ferry`);
+    const me = await Visitor.arrive(self.browser, `${front}/logs/ui/#q=ferry`);
     await logIn(me, "ana");
     await me.finds(2);
     assert.ok(me.page.url().startsWith(`${front}/logs/ui/#q=ferry`), me.page.url());
@@ -123,7 +123,7 @@ describe("people", () => {
 
   it("are told when no group lets them in, or the sign-in is not theirs", async () => {
     // At a node's own address, which is not the one that the provider knows.
-    const me = await Visitor.arrive(browser, `${nodes[1]?.url}/ui/`);
+    const me = await Visitor.arrive(self.browser, `${nodes[1]?.url}/ui/`);
     await logIn(me, "eve");
     await comesToMatch(alertOf(me), /'eve@example.com' is in no group .*its groups: guests/);
     await me.checkAccessibility("sign-in");
@@ -133,7 +133,7 @@ describe("people", () => {
   });
 
   it("need no sign-in behind a trusted proxy, whose header nobody else can send", async () => {
-    const me = await Visitor.arrive(browser, `${front}/known/ui/`);
+    const me = await Visitor.arrive(self.browser, `${front}/known/ui/`);
     await me.finds(3);
     await becomes(personOf(me), "cy");
     await me.leave();

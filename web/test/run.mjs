@@ -3,8 +3,7 @@
 //   node test/run.mjs unit                  the tests beside the sources
 //   node test/run.mjs browser BINARY [NAME] test/*.test.ts, or those with NAME in theirs
 //   node test/run.mjs budgets BINARY ...    test/budgets.ts; picture: test/picture.ts
-import { spawn } from "node:child_process";
-import { once } from "node:events";
+import { spawnSync } from "node:child_process";
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -42,32 +41,20 @@ const env = {
   PAGE_TEST_ROOT: resolve(web, ".."),
 };
 
-/** Suites run side by side, as they mostly wait; each prints what it said when it is done. */
-async function passes(source, number) {
-  const outfile = join(folder, `bundle-${number}.mjs`);
-  buildSync({
-    entryPoints: [source],
-    outfile,
-    bundle: true,
-    platform: "node",
-    format: "esm",
-    packages: "external",
-    sourcemap: "inline",
-  });
-  const words = ["--enable-source-maps", "--test-reporter=spec", outfile, ...rest];
-  const child = spawn(process.execPath, words, {
-    stdio: sources.length > 1 ? "pipe" : "inherit",
-    env,
-  });
-  const said = [];
-  for (const stream of [child.stdout, child.stderr]) stream?.on("data", (text) => said.push(text));
-  const [status] = await once(child, "close");
-  process.stdout.write(Buffer.concat(said));
-  return status === 0;
-}
-
-const passed = await Promise.all(sources.map(passes));
-const failed = sources.filter((_, number) => !passed[number]);
+// One process for all: starting Playwright and Chromium takes longer than several tests.
+const lines = sources.map((source) => `import ${JSON.stringify(source)};`);
+if (what === "browser") lines.push('import { runSuites } from "./support/suite"; runSuites();');
+const outfile = join(folder, "bundle.mjs");
+buildSync({
+  stdin: { contents: lines.join("\n"), resolveDir: join(web, "test") },
+  outfile,
+  bundle: true,
+  platform: "node",
+  format: "esm",
+  packages: "external",
+  sourcemap: "inline",
+});
+const words = ["--enable-source-maps", "--test-reporter=spec", outfile, ...rest];
+const { status } = spawnSync(process.execPath, words, { stdio: "inherit", env });
 rmSync(folder, { recursive: true });
-for (const source of failed) console.error(`failed: ${source}`);
-process.exitCode = failed.length > 0 ? 1 : 0;
+process.exitCode = status ?? 1;

@@ -1,9 +1,10 @@
 // How uPlot draws our charts.
 import uPlot from "uplot";
-import "uplot/dist/uPlot.min.css";
 import { compact } from "../format/number";
 import { DAY_MS, day, stamp } from "../format/time";
 import { type ChartKind, stack, type TimeData } from "./series";
+
+export { uPlot as Plot };
 
 const styleOf = (property: string) =>
   getComputedStyle(document.documentElement).getPropertyValue(property).trim();

@@ -1,13 +1,16 @@
 // A chart over time whose buckets can be read and chosen with the pointer or the keyboard.
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
-import uPlot from "uplot";
+import type uPlot from "uplot";
 import { now } from "../api/http";
 import { rounded } from "../format/number";
 import { type Range, rangeName } from "../format/time";
+import { deferred } from "../state/deferred";
 import { theme, utc } from "../state/settings";
-import { plotData, plotOptions } from "./plot";
 import { bucketAt, type ChartKind, stack, type TimeData } from "./series";
+import "uplot/dist/uPlot.min.css";
 import "./chart.css";
+
+const library = deferred(() => import("./plot"));
 
 interface TimeChartProps {
   label: string;
@@ -33,13 +36,16 @@ function usePlot(data: TimeData, kind: ChartKind) {
   latest.current = data;
   const [, setDrawn] = useState({});
   const colours = data.series.map(({ colour }) => colour).join();
+  const plotting = library.module.value;
   useLayoutEffect(() => {
     const element = frame.current;
+    if (!plotting) return void library.load();
     if (!element) return;
+    const { Plot, plotData, plotOptions } = plotting;
     const size = () => ({ width: element.clientWidth, height: element.clientHeight });
     const options = plotOptions(() => latest.current, kind, utc.value);
     const hooks = { draw: [() => setDrawn({})] };
-    const made = new uPlot(
+    const made = new Plot(
       { ...options, ...size(), hooks },
       plotData(latest.current, kind),
       element,
@@ -51,8 +57,8 @@ function usePlot(data: TimeData, kind: ChartKind) {
       observer.disconnect();
       made.destroy();
     };
-  }, [colours, kind, theme.value, utc.value]);
-  useLayoutEffect(() => plot.current?.setData(plotData(data, kind)), [data]);
+  }, [plotting, colours, kind, theme.value, utc.value]);
+  useLayoutEffect(() => plotting && plot.current?.setData(plotting.plotData(data, kind)), [data]);
   return { frame, plot: plot.current };
 }
 

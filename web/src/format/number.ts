@@ -1,17 +1,24 @@
 // Numbers, rounded for reading.
 
-const whole = new Intl.NumberFormat("en", { maximumFractionDigits: 0 });
-const tenths = new Intl.NumberFormat("en", { maximumFractionDigits: 1 });
-const significant = new Intl.NumberFormat("en", { maximumSignificantDigits: 3 });
-const short = new Intl.NumberFormat("en", { notation: "compact", maximumSignificantDigits: 3 });
+/** Made when it is needed: the first use of `Intl` takes a browser some 40 ms. */
+function formatOf(options: Intl.NumberFormatOptions) {
+  let made: Intl.NumberFormat | undefined;
+  return (number: number) => {
+    made ??= new Intl.NumberFormat("en", options);
+    return made.format(number);
+  };
+}
+
+const whole = formatOf({ maximumFractionDigits: 0 });
+const tenths = formatOf({ maximumFractionDigits: 1 });
+const significant = formatOf({ maximumSignificantDigits: 3 });
+export const compact = formatOf({ notation: "compact", maximumSignificantDigits: 3 });
 
 export function rounded(number: number): string {
   const size = Math.abs(number);
   if (size >= 1e21 || (size < 1e-6 && size > 0)) return number.toExponential(2);
-  return (size >= 1000 ? whole : size >= 10 ? tenths : significant).format(number);
+  return (size >= 1000 ? whole : size >= 10 ? tenths : significant)(number);
 }
-
-export const compact = (number: number) => short.format(number);
 
 export const counted = (count: number, noun: string) =>
   `${rounded(count)} ${noun}${count === 1 ? "" : "s"}`;
@@ -20,19 +27,19 @@ export const counted = (count: number, noun: string) =>
 export function percent(share: number): string {
   if (share > 0 && share < 0.1) return "<0.1 %";
   if (share > 99 && share < 100) return ">99 %";
-  return `${(share < 10 ? tenths : whole).format(share)} %`;
+  return `${(share < 10 ? tenths : whole)(share)} %`;
 }
 
 export function bytes(count: number): string {
   const units = ["B", "KB", "MB", "GB", "TB"];
   const power = Math.min(units.length - 1, Math.floor(Math.log2(Math.max(count, 1)) / 10));
-  return `${significant.format(count / 1024 ** power)} ${units[power]}`;
+  return `${significant(count / 1024 ** power)} ${units[power]}`;
 }
 
 export function duration(ms: number): string {
   if (ms < 1000) return `${Math.round(ms)} ms`;
-  if (ms < 120_000) return `${tenths.format(ms / 1000)} s`;
+  if (ms < 120_000) return `${tenths(ms / 1000)} s`;
   if (ms < 7_200_000) return `${Math.round(ms / 60_000)} min`;
-  if (ms < 172_800_000) return `${tenths.format(ms / 3_600_000)} h`;
-  return `${tenths.format(ms / 86_400_000)} days`;
+  if (ms < 172_800_000) return `${tenths(ms / 3_600_000)} h`;
+  return `${tenths(ms / 86_400_000)} days`;
 }

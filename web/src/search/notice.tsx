@@ -7,13 +7,12 @@ import { cutFields } from "../api/values";
 import { counted, duration, rounded } from "../format/number";
 import { withFieldRenamed } from "../spl/pipeline";
 import { describe, sentence } from "../ui/toast";
-import { isEdited } from "./editor/editor";
 import { entries } from "./events/entries";
 import { firstPage } from "./events/pages";
 import { fields } from "./fields/field_data";
 import { isConnected, leftOut } from "./live/live";
 import { ANSWER_ROWS, allLoads, answer, failure, fault, main, retry } from "./loads";
-import { ask, asksForEvents, isLive, text } from "./question";
+import { ask, asksForEvents, isEdited, isLive, text } from "./question";
 
 const SLOW_MS = 3000;
 const MANY_EVENTS = 100_000;

@@ -1,5 +1,5 @@
 // What is being asked, as it follows from the address, and the ways to ask something else.
-import { computed } from "@preact/signals";
+import { computed, signal } from "@preact/signals";
 import { now } from "../api/http";
 import type { Query } from "../api/search";
 import { iso, parseTime, type Range } from "../format/time";
@@ -63,6 +63,8 @@ export const queryOf = (q: string): Query => ({
   tz: zone.value,
 });
 
+/** The editor holds something else than the query that was asked last. */
+export const isEdited = signal(false);
 export const pastQueries = stored<string[]>("history", []);
 
 export function ask(changes: Partial<Place>) {

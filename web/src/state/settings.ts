@@ -6,9 +6,12 @@ export const utc = stored("utc", false);
 export const wrap = stored("wrap", false);
 /** A span such as "30s", or nothing. */
 export const refreshEvery = stored("refresh", "", () => sessionStorage);
-export const zone = computed(() =>
-  utc.value ? "UTC" : Intl.DateTimeFormat().resolvedOptions().timeZone,
-);
+
+/** `Temporal` answers at once, where the browser has it. `Intl` has to start first. */
+const localZone = () =>
+  (globalThis as { Temporal?: { Now: { timeZoneId(): string } } }).Temporal?.Now.timeZoneId() ??
+  Intl.DateTimeFormat().resolvedOptions().timeZone;
+export const zone = computed(() => (utc.value ? "UTC" : localZone()));
 
 const darkSystem = matchMedia("(prefers-color-scheme: dark)");
 const systemTheme = signal(darkSystem.matches ? "dark" : "light");

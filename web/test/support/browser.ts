@@ -25,7 +25,8 @@ export interface Screen {
   colorScheme?: "light" | "dark";
 }
 
-const VIEWPORT = { width: 1400, height: 860 };
+/** Low, since every row in sight costs time in every step. */
+const VIEWPORT = { width: 1200, height: 560 };
 
 export class Visitor {
   /** Exceptions of the page, and whatever its content security policy had to refuse. */
@@ -46,6 +47,7 @@ export class Visitor {
     const context = await browser.newContext({
       viewport: VIEWPORT,
       timezoneId: "UTC",
+      reducedMotion: "reduce",
       permissions: ["clipboard-read", "clipboard-write"],
       ...options,
     });
@@ -95,6 +97,7 @@ export class Visitor {
   facts = () => this.page.locator(".facts [role=status]").innerText();
   firstEvent = () => this.events.first().innerText();
   chosenEvent = () => this.events.and(this.page.locator("[aria-selected=true]")).innerText();
+  /** The browser has one for all suites, so only the suite "events" may use it. */
   clipboard = () => this.page.evaluate(() => navigator.clipboard.readText());
 
   /** Until all answers are there and drawn. */
@@ -132,12 +135,15 @@ export class Visitor {
     await this.page.mouse.up();
   }
 
-  async checkAccessibility(view: string) {
+  /** `part`: a selector of what has changed since the last check. */
+  async checkAccessibility(view: string, part = "html") {
     await this.settle();
     if (await this.page.evaluate(() => !("axe" in window))) await this.page.evaluate(axe.source);
-    const { violations } = await this.page.evaluate(() =>
-      (window as unknown as { axe: typeof axe }).axe.run({ resultTypes: ["violations"] }),
-    );
+    const { violations } = await this.page.evaluate(async (selector) => {
+      const checker = (window as unknown as { axe: typeof axe }).axe;
+      const { violations } = await checker.run(selector, { resultTypes: ["violations"] });
+      return { violations };
+    }, part);
     const serious = violations.filter(
       ({ impact }) => impact === "serious" || impact === "critical",
     );

@@ -5,12 +5,14 @@ export const PATIENCE_MS = Number(process.env.PAGE_TEST_PATIENCE_MS ?? 60_000);
 
 /** Tries until nothing is thrown. */
 export async function eventually<T>(attempt: () => Promise<T> | T): Promise<T> {
-  for (const end = Date.now() + PATIENCE_MS; ; await sleep(40)) {
+  const end = Date.now() + PATIENCE_MS;
+  for (let pauseMs = 50; ; pauseMs = Math.min(250, pauseMs * 1.5)) {
     try {
       return await attempt();
     } catch (error) {
       if (Date.now() > end) throw error;
     }
+    await sleep(pauseMs);
   }
 }
 

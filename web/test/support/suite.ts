@@ -1,3 +1,4 @@
+// Suites share one browser and run side by side. The tests of a suite run in turn, on its server.
 import assert from "node:assert/strict";
 import { after, before, describe, it } from "node:test";
 import type { Browser } from "playwright-core";
@@ -17,36 +18,56 @@ export interface Suite {
   visit(name: string, test: (visitor: Visitor) => Promise<void>, visit?: Visit): void;
 }
 
+/** They wait about half of the time. */
+const SUITES_AT_ONCE = Number(process.env.AT_ONCE ?? 4);
+
+const suites: (() => void)[] = [];
+let browser: Promise<Browser> | undefined;
+/** A new profile costs more than most tests, so a test that passes hands its tab on. */
+const spareTabs: Visitor[] = [];
+
 export function suite(
   name: string,
   start: () => Promise<Server>,
   define: (suite: Suite) => void,
   address = "",
 ) {
-  describe(name, () => {
-    // A new profile costs more than most tests, so a test that passes hands its tab on.
-    let spare: Visitor | undefined;
+  const register = () => {
+    let tab: Visitor | undefined;
     const self = {
       visit: (title, test, visit = {}) =>
         void it(title, async () => {
           const url = `${self.server.url}/ui/${visit.address ?? address}`;
-          const used = spare;
-          spare = undefined;
+          const used = tab ?? spareTabs.pop();
+          tab = undefined;
           const visitor = used ?? (await Visitor.arrive(self.browser, url, visit.options));
           try {
             await used?.startOver(url, visit.options);
             await test(visitor);
             assert.deepEqual(visitor.faults, []);
-            spare = visitor;
+            tab = visitor;
           } finally {
-            if (!spare) await visitor.leave();
+            if (!tab) await visitor.leave();
           }
         }),
     } as Suite;
     before(async () => {
-      [self.server, self.browser] = await Promise.all([start(), launchBrowser()]);
+      browser ??= launchBrowser();
+      [self.server, self.browser] = await Promise.all([start(), browser]);
     });
-    after(() => Promise.all([self.browser?.close(), end(self.server?.process)]));
+    after(async () => {
+      if (tab) spareTabs.push(tab);
+      await end(self.server?.process);
+    });
     define(self);
+  };
+  suites.push(() => describe(name, { concurrency: 1 }, register));
+}
+
+/** Called by run.mjs, after it has imported the files with the suites. */
+export function runSuites() {
+  describe("the page", { concurrency: SUITES_AT_ONCE }, () => {
+    after(async () => (await browser)?.close());
+    for (const register of suites) register();
   });
 }

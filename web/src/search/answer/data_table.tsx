@@ -11,10 +11,11 @@ import { isNumeric, type Table } from "./shape";
 
 const COLUMNS_MAX = 50;
 const ROW_HEIGHT = 26;
-const collator = new Intl.Collator("en", { numeric: true });
+let collator: Intl.Collator | undefined;
 
 function compare(a: Value, b: Value): number {
   const [x, y] = [numberOf(a), numberOf(b)];
+  collator ??= new Intl.Collator("en", { numeric: true });
   return x !== null && y !== null ? x - y : collator.compare(textOf(a), textOf(b));
 }
 

@@ -10,12 +10,11 @@ import {
 } from "@codemirror/autocomplete";
 import { history, historyKeymap, insertNewline, standardKeymap } from "@codemirror/commands";
 import { type Command, EditorView, keymap, placeholder } from "@codemirror/view";
-import { signal } from "@preact/signals";
-import { pastQueries } from "../question";
+import { isEdited, pastQueries } from "../question";
 import { complete } from "./completion";
-import { highlighting } from "./highlight";
+import { highlighting, markFault } from "./highlight";
 
-export function setText(view: EditorView, text: string) {
+function setText(view: EditorView, text: string) {
   if (view.state.doc.toString() === text) return;
   const changes = { from: 0, to: view.state.doc.length, insert: text };
   view.dispatch({ changes, selection: { anchor: view.state.toText(text).length } });
@@ -55,10 +54,7 @@ const takeCompletion: Command = (view) => {
   return acceptCompletion(view);
 };
 
-/** The editor holds something else than the query that was asked last. */
-export const isEdited = signal(false);
-
-export function createEditor(host: HTMLElement, onRun: (text: string) => void): EditorView {
+function createView(host: HTMLElement, onRun: (text: string) => void): EditorView {
   // In a shadow root CodeMirror needs no <style>, which the content security policy forbids.
   const root = host.attachShadow({ mode: "open" });
   const run: Command = (view) => {
@@ -101,4 +97,23 @@ export function createEditor(host: HTMLElement, onRun: (text: string) => void): 
       ]),
     ],
   });
+}
+
+export interface Editor {
+  text(): string;
+  show(text: string): void;
+  underline(fault: { from: number; to: number } | null): void;
+  focus(): void;
+  destroy(): void;
+}
+
+export function createEditor(host: HTMLElement, onRun: (text: string) => void): Editor {
+  const view = createView(host, onRun);
+  return {
+    text: () => view.state.doc.toString(),
+    show: (text) => setText(view, text),
+    underline: (fault) => view.dispatch({ effects: markFault.of(fault) }),
+    focus: () => view.focus(),
+    destroy: () => view.destroy(),
+  };
 }

@@ -1,19 +1,37 @@
-import type { EditorView } from "@codemirror/view";
-import { effect } from "@preact/signals";
+import { effect, untracked } from "@preact/signals";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { givesEvents } from "../../spl/pipeline";
+import { deferred } from "../../state/deferred";
 import { Icon, IconButton } from "../../ui/icon";
 import { Menu } from "../../ui/menu";
-import { fault } from "../loads";
-import { ask, pastQueries, text } from "../question";
+import { fault, main } from "../loads";
+import { ask, isEdited, pastQueries, text } from "../question";
 import { TimePicker } from "../time/time_picker";
 import { zoomOut } from "../time/zoom";
-import { createEditor, isEdited, setText } from "./editor";
-import { markFault } from "./highlight";
+import type { Editor } from "./editor";
 
-let editor: EditorView | undefined;
+/** Setting up CodeMirror takes as long as all the rest, so a quick first answer is drawn before it. */
+const library = deferred(() => import("./editor"));
+const ANSWER_WAIT_MS = 300;
+const FRAME_MS = 16;
 
-export const focusQuery = () => editor?.focus();
+let editor: Editor | undefined;
+
+export async function focusQuery() {
+  await library.load();
+  editor?.focus();
+}
+
+function loadAfterAnswer() {
+  const timer = setTimeout(library.load, ANSWER_WAIT_MS);
+  const end = effect(() => {
+    if (main.value.data.value) requestAnimationFrame(() => setTimeout(library.load, FRAME_MS));
+  });
+  return () => {
+    clearTimeout(timer);
+    end();
+  };
+}
 
 /** Patterns stay open while a search is refined, but a new statistic wants to be seen. */
 function run(q: string) {
@@ -44,33 +62,44 @@ function History({ close }: { close: () => void }) {
   );
 }
 
+function keepInStep(shown: Editor) {
+  editor = shown;
+  const ends = [
+    effect(() => {
+      shown.show(text.value);
+      isEdited.value = false;
+    }),
+    effect(() => {
+      const at = fault.value;
+      shown.underline(shown.text() === text.peek() ? at : null);
+    }),
+  ];
+  return () => {
+    for (const end of ends) end();
+    shown.destroy();
+    editor = undefined;
+  };
+}
+
 export function QueryBar() {
   const host = useRef<HTMLDivElement>(null);
-  useLayoutEffect(() => {
-    if (!host.current) return;
-    const view = createEditor(host.current, run);
-    editor = view;
-    const ends = [
+  useLayoutEffect(
+    () =>
       effect(() => {
-        setText(view, text.value);
-        isEdited.value = false;
+        const { createEditor } = library.module.value ?? {};
+        const element = host.current;
+        if (!createEditor || !element) return loadAfterAnswer();
+        return untracked(() => keepInStep(createEditor(element, run)));
       }),
-      effect(() => {
-        const at = fault.value;
-        view.dispatch({
-          effects: markFault.of(view.state.doc.toString() === text.peek() ? at : null),
-        });
-      }),
-    ];
-    return () => {
-      for (const end of ends) end();
-      view.destroy();
-    };
-  }, []);
+    [],
+  );
   return (
     <search class="query-bar">
       <div class="query">
-        <div ref={host} class="editor" />
+        <div ref={host} class="editor" onPointerUp={() => editor || focusQuery()}>
+          {/* Seen until the editor's shadow root hides it. */}
+          <div class="stand-in">{text.peek()}</div>
+        </div>
         <Menu class="icon-button" name="History" namesButton label={<Icon name="history" />}>
           {(close) => <History close={close} />}
         </Menu>
@@ -80,7 +109,7 @@ export function QueryBar() {
       <button
         type="button"
         class="button primary"
-        onClick={() => run(editor?.state.doc.toString() ?? "")}
+        onClick={() => run(editor?.text() ?? text.peek())}
       >
         Run
       </button>

@@ -1,6 +1,6 @@
 // The fields at the side.
 import { useCallback, useMemo, useState } from "preact/hooks";
-import { percent, rounded } from "../../format/number";
+import { counted, percent, rounded } from "../../format/number";
 import { withIndex } from "../../spl/pipeline";
 import { indexes } from "../../state/session";
 import { Icon } from "../../ui/icon";
@@ -64,7 +64,7 @@ export function FieldList() {
         <input
           type="search"
           aria-label="Find a field"
-          placeholder={all.length === 1 ? "1 field" : `${rounded(all.length)} fields`}
+          placeholder={fields.data.value ? counted(all.length, "field") : "Fields"}
           onInput={({ currentTarget }) => setWanted(currentTarget.value)}
         />
         <IndexMenu />
