@@ -57,40 +57,46 @@ suite(
       },
     );
 
-    visit("one number is large and rounded, and exact on hover", async (me) => {
-      await me.run("| stats avg(ms)");
-      const times = LOGS.flatMap(({ ms }) => ms ?? []);
-      const average = times.reduce((sum, ms) => sum + ms) / times.length;
-      const number = me.page.getByRole("definition").locator("span");
-      assert.equal(
-        await number.innerText(),
-        average.toLocaleString("en", { maximumFractionDigits: 1 }),
-      );
-      assert.ok(Math.abs(Number(await number.getAttribute("title")) - average) < 1e-9);
-    });
+    visit(
+      "one number is large and rounded, and exact on hover",
+      async (me) => {
+        const times = LOGS.flatMap(({ ms }) => ms ?? []);
+        const average = times.reduce((sum, ms) => sum + ms) / times.length;
+        const number = me.page.getByRole("definition").locator("span");
+        assert.equal(
+          await number.innerText(),
+          average.toLocaleString("en", { maximumFractionDigits: 1 }),
+        );
+        assert.ok(Math.abs(Number(await number.getAttribute("title")) - average) < 1e-9);
+      },
+      { query: "| stats avg(ms)" },
+    );
 
-    visit("a key and a number are bars, and a table that sorts", async (me) => {
-      await me.run("| stats count by host");
-      await me.click("Table");
-      await me.click("count");
-      const counts = async () =>
-        (await me.page.locator("[role=cell].number").allInnerTexts()).map(Number);
-      const wanted = [...new Set(LOGS.map(({ host }) => host))].map((name) =>
-        countOf(({ host }) => host === name),
-      );
-      await becomes(
-        counts,
-        wanted.sort((a, b) => b - a),
-      );
-      await me.click(/^count/);
-      await becomes(counts, wanted.reverse());
-      await me.click("Chart");
-      await me.page
-        .getByRole("region", { name: "Bars" })
-        .getByRole("button", { name: /^web-2/ })
-        .click();
-      await me.finds(countOf(({ host }) => host === "web-2"));
-    });
+    visit(
+      "a key and a number are bars, and a table that sorts",
+      async (me) => {
+        await me.click("Table");
+        await me.click("count");
+        const counts = async () =>
+          (await me.page.locator("[role=cell].number").allInnerTexts()).map(Number);
+        const wanted = [...new Set(LOGS.map(({ host }) => host))].map((name) =>
+          countOf(({ host }) => host === name),
+        );
+        await becomes(
+          counts,
+          wanted.sort((a, b) => b - a),
+        );
+        await me.click(/^count/);
+        await becomes(counts, wanted.reverse());
+        await me.click("Chart");
+        await me.page
+          .getByRole("region", { name: "Bars" })
+          .getByRole("button", { name: /^web-2/ })
+          .click();
+        await me.finds(countOf(({ host }) => host === "web-2"));
+      },
+      { query: "| stats count by host" },
+    );
 
     visit(
       "patterns have counts, a click filters, and new and vanished ones come first",
@@ -159,39 +165,45 @@ suite(
       { address: "#from=-24h" },
     );
 
-    visit("errors are compared with the rest, also after a click on them", async (me) => {
-      await me.run("level=error");
-      await me.click("What changed?");
-      await comesToMatch(
-        () => me.page.getByRole("region", { name: "release" }).innerText(),
-        /5\.2\.0\s+100 %/,
-      );
-      await comesToMatch(
-        () => me.page.getByRole("region", { name: "ms", exact: true }).innerText(),
-        /median\s+3,0\d\d\s+\d\d/,
-      );
-    });
+    visit(
+      "errors are compared with the rest, also after a click on them",
+      async (me) => {
+        await me.click("What changed?");
+        await comesToMatch(
+          () => me.page.getByRole("region", { name: "release" }).innerText(),
+          /5\.2\.0\s+100 %/,
+        );
+        await comesToMatch(
+          () => me.page.getByRole("region", { name: "ms", exact: true }).innerText(),
+          /median\s+3,0\d\d\s+\d\d/,
+        );
+      },
+      { query: "level=error" },
+    );
 
-    visit("a value between two gaps is drawn, and a cut table is sorted as a whole", async (me) => {
-      await me.run("level=error | head 1 | timechart span=1m avg(ms)");
-      const isDrawn = () =>
-        me.page.locator(".series-chart canvas").evaluate((canvas: HTMLCanvasElement) => {
-          const { data = [] } =
-            canvas.getContext("2d")?.getImageData(0, 0, canvas.width, canvas.height) ?? {};
-          return data.some((red, i) => i % 4 === 0 && (data[i + 1] ?? 0) - red > 80);
-        });
-      await becomes(isDrawn, true);
-      await me.run(
-        '| eval copy=split("a b c d e f", " ") | mvexpand copy | sort ms | table host, copy, ms',
-      );
-      await comesToMatch(me.notice, /first 10,000 rows/);
-      await me.page.getByRole("columnheader", { name: "ms" }).getByRole("button").click();
-      const slowest = Math.max(...LOGS.map(({ ms }) => ms ?? 0));
-      await becomes(
-        () => me.page.getByRole("cell").nth(2).locator("span").getAttribute("title"),
-        String(slowest),
-      );
-    });
+    visit(
+      "a value between two gaps is drawn, and a cut table is sorted as a whole",
+      async (me) => {
+        const isDrawn = () =>
+          me.page.locator(".series-chart canvas").evaluate((canvas: HTMLCanvasElement) => {
+            const { data = [] } =
+              canvas.getContext("2d")?.getImageData(0, 0, canvas.width, canvas.height) ?? {};
+            return data.some((red, i) => i % 4 === 0 && (data[i + 1] ?? 0) - red > 80);
+          });
+        await becomes(isDrawn, true);
+        await me.run(
+          '| eval copy=split("a b c d e f", " ") | mvexpand copy | sort ms | table host, copy, ms',
+        );
+        await comesToMatch(me.notice, /first 10,000 rows/);
+        await me.page.getByRole("columnheader", { name: "ms" }).getByRole("button").click();
+        const slowest = Math.max(...LOGS.map(({ ms }) => ms ?? 0));
+        await becomes(
+          () => me.page.getByRole("cell").nth(2).locator("span").getAttribute("title"),
+          String(slowest),
+        );
+      },
+      { query: "level=error | head 1 | timechart span=1m avg(ms)" },
+    );
 
     visit("a time in the query means the same to somebody in another zone", async (me) => {
       await me.run(`earliest="${minute(10).slice(0, 19).replace("T", " ")}" latest=now`);
@@ -253,7 +265,6 @@ suite(
       visit(
         `axe finds nothing serious: ${colorScheme}, ${viewport.width} wide`,
         async (me) => {
-          await me.run("booking");
           await me.events.first().click();
           await me.checkAccessibility("event");
           await me.click("Around this event");
@@ -285,7 +296,7 @@ suite(
           await me.page.getByTitle("Time range").click();
           await me.checkAccessibility("time range", POPUP);
         },
-        { options: { colorScheme, viewport } },
+        { options: { colorScheme, viewport }, query: "booking" },
       );
   },
   THE_HOUR,

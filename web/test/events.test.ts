@@ -83,24 +83,26 @@ suite(
       await me.page.getByRole("slider", { name: "Result over time" }).waitFor();
     });
 
-    visit("a number shows its spread, and a misspelt field is mended by a click", async (me) => {
-      await me.run("servce=booking");
-      await me.click("Use service");
-      await me.finds(countOf(({ service }) => service === "booking"));
-      await me.click(/^ms/);
-      const slowest = Math.max(...LOGS.map(({ ms }) => ms ?? 0));
-      await becomes(
-        () => me.page.locator(".spread dd span").last().getAttribute("title"),
-        String(slowest),
-      );
-      await me.click(/more values$/);
-      await becomes(() => me.page.locator(".values .value").count(), 100);
-    });
+    visit(
+      "a number shows its spread, and a misspelt field is mended by a click",
+      async (me) => {
+        await me.click("Use service");
+        await me.finds(countOf(({ service }) => service === "booking"));
+        await me.click(/^ms/);
+        const slowest = Math.max(...LOGS.map(({ ms }) => ms ?? 0));
+        await becomes(
+          () => me.page.locator(".spread dd span").last().getAttribute("title"),
+          String(slowest),
+        );
+        await me.click(/more values$/);
+        await becomes(() => me.page.locator(".values .value").count(), 100);
+      },
+      { query: "servce=booking" },
+    );
 
     visit(
       "of a thousand fields only those in sight are drawn",
       async (me) => {
-        await me.run("kind=wide");
         assert.ok((await me.page.locator(".field").count()) < 60);
         await me.page.getByLabel("Find a field").fill("f989");
         await me.click(/^f989/);
@@ -108,7 +110,7 @@ suite(
         await me.events.first().click();
         assert.ok((await me.panel.locator(".node").count()) < 60);
       },
-      { address: ODD },
+      { address: ODD, query: "kind=wide" },
     );
 
     for (const [query, wanted, address] of [
@@ -157,7 +159,6 @@ suite(
     visit(
       "words are marked, levels are words, and lines wrap on demand",
       async (me) => {
-        await me.run('"TIMED out" NOT booking-1 host=booking-3');
         assert.deepEqual(await me.events.first().locator("mark").allInnerTexts(), ["timed out"]);
         assert.equal(await me.events.first().locator(".level").innerText(), "error");
         const height = async () => (await me.events.first().boundingBox())?.height ?? 0;
@@ -165,13 +166,15 @@ suite(
         await me.click("Wrap");
         await eventually(async () => assert.ok((await height()) > oneLine));
       },
-      { options: { viewport: { width: 1000, height: 700 } } },
+      {
+        options: { viewport: { width: 1000, height: 700 } },
+        query: '"TIMED out" NOT booking-1 host=booking-3',
+      },
     );
 
     visit(
       "an event has a tree, keeps its digits, is copied and has a link",
       async (me) => {
-        await me.run("kind=nested");
         await me.events.first().click();
         await comesToMatch(() => me.panel.innerText(), /request\s+method\s+PUT/);
         assert.match(await me.panel.innerText(), /sku\s+oar/);
@@ -191,7 +194,7 @@ suite(
         await me.click("Include id 9007199254740993");
         await becomes(me.query, "kind=tie id=9007199254740993");
       },
-      { address: ODD },
+      { address: ODD, query: "kind=nested" },
     );
 
     visit(
@@ -213,7 +216,6 @@ suite(
     visit(
       "a click finds what it counted: a value inside JSON, and one spelling among several",
       async (me) => {
-        await me.run("kind=nested OR kind=alike");
         await me.events.first().click();
         await me.click("Include items oar");
         await me.finds(1);
@@ -222,13 +224,12 @@ suite(
         await me.click("Include user BOB");
         await me.finds(1);
       },
-      { address: ODD },
+      { address: ODD, query: "kind=nested OR kind=alike" },
     );
 
     visit(
       "a long value is cut, which the page says, and comes whole on a click",
       async (me) => {
-        await me.run("kind=long");
         assert.match(await me.notice(), /Long values are cut/);
         await me.events.first().click();
         await me.button("… Show all").first().click();
@@ -239,30 +240,33 @@ suite(
           assert.match(await me.panel.innerText(), /THE END/);
         });
       },
-      { address: ODD },
+      { address: ODD, query: "kind=long" },
     );
 
-    visit("the surroundings are the neighbours on its host, without the filter", async (me) => {
-      await me.run("level=error");
-      await me.events.nth(3).click();
-      await me.click("Around this event");
-      const ofHost = newest(({ host }) => host === "booking-3");
-      const at = ofHost.indexOf(newest(({ level }) => level === "error")[3] as never);
-      const lines = me.page.getByRole("dialog").locator(".line");
-      await comesToMatch(
-        () => me.page.locator(".line.match").innerText(),
-        new RegExp(clockOf(ofHost[at])),
-      );
-      const shown = (await lines.locator("time").allInnerTexts()).map((time) => time.slice(-12));
-      const place = shown.indexOf(clockOf(ofHost[at]));
-      assert.deepEqual(
-        shown.slice(place - 8, place + 8),
-        ofHost.slice(at - 8, at + 8).map(clockOf),
-      );
-      await me.press("Escape");
-      await me.click("This trace");
-      await me.finds(countOf(({ trace_id }) => trace_id === ofHost[at]?.trace_id));
-    });
+    visit(
+      "the surroundings are the neighbours on its host, without the filter",
+      async (me) => {
+        await me.events.nth(3).click();
+        await me.click("Around this event");
+        const ofHost = newest(({ host }) => host === "booking-3");
+        const at = ofHost.indexOf(newest(({ level }) => level === "error")[3] as never);
+        const lines = me.page.getByRole("dialog").locator(".line");
+        await comesToMatch(
+          () => me.page.locator(".line.match").innerText(),
+          new RegExp(clockOf(ofHost[at])),
+        );
+        const shown = (await lines.locator("time").allInnerTexts()).map((time) => time.slice(-12));
+        const place = shown.indexOf(clockOf(ofHost[at]));
+        assert.deepEqual(
+          shown.slice(place - 8, place + 8),
+          ofHost.slice(at - 8, at + 8).map(clockOf),
+        );
+        await me.press("Escape");
+        await me.click("This trace");
+        await me.finds(countOf(({ trace_id }) => trace_id === ofHost[at]?.trace_id));
+      },
+      { query: "level=error" },
+    );
 
     visit("keys move, find errors, open, exclude and explain themselves", async (me) => {
       const isOn = (event: (typeof LOGS)[number] | undefined) =>

@@ -1,12 +1,15 @@
 // The page in Chromium, and what a person does with it.
 import assert from "node:assert/strict";
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
+import { createRequire } from "node:module";
 import { delimiter, join } from "node:path";
-import axe from "axe-core";
+import type axe from "axe-core";
 import { type Browser, type BrowserContextOptions, chromium, type Page } from "playwright-core";
 import { becomes, PATIENCE_MS } from "./eventually";
 
-export function launchBrowser(args: string[] = []): Promise<Browser> {
+const AXE = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
+
+export function launchBrowser(): Promise<Browser> {
   const folders = (process.env.PATH ?? "").split(delimiter);
   // The shell is the same engine, and opens a profile in half the time.
   const onPath = ["chromium-headless-shell", "chromium"].flatMap((name) =>
@@ -17,7 +20,7 @@ export function launchBrowser(args: string[] = []): Promise<Browser> {
     executablePath,
     "chromium is missing: run scripts/install-deps --clients, or set CHROMIUM",
   );
-  return chromium.launch({ executablePath, args });
+  return chromium.launch({ executablePath });
 }
 
 export interface Screen {
@@ -138,7 +141,7 @@ export class Visitor {
   /** `part`: a selector of what has changed since the last check. */
   async checkAccessibility(view: string, part = "html") {
     await this.settle();
-    if (await this.page.evaluate(() => !("axe" in window))) await this.page.evaluate(axe.source);
+    if (await this.page.evaluate(() => !("axe" in window))) await this.page.evaluate(AXE);
     const { violations } = await this.page.evaluate(async (selector) => {
       const checker = (window as unknown as { axe: typeof axe }).axe;
       const { violations } = await checker.run(selector, { resultTypes: ["violations"] });

@@ -8,6 +8,8 @@ import { end, type Server } from "./server";
 interface Visit {
   /** Behind /ui/. */
   address?: string;
+  /** Already answered when the test begins. */
+  query?: string;
   options?: Screen;
 }
 
@@ -19,7 +21,7 @@ export interface Suite {
 }
 
 /** They wait about half of the time. */
-const SUITES_AT_ONCE = Number(process.env.AT_ONCE ?? 4);
+const SUITES_AT_ONCE = 5;
 
 const suites: (() => void)[] = [];
 let browser: Promise<Browser> | undefined;
@@ -37,12 +39,14 @@ export function suite(
     const self = {
       visit: (title, test, visit = {}) =>
         void it(title, async () => {
-          const url = `${self.server.url}/ui/${visit.address ?? address}`;
+          const asked = visit.query ? `&${new URLSearchParams({ q: visit.query })}` : "";
+          const url = `${self.server.url}/ui/${visit.address ?? address}${asked}`;
           const used = tab ?? spareTabs.pop();
           tab = undefined;
           const visitor = used ?? (await Visitor.arrive(self.browser, url, visit.options));
           try {
             await used?.startOver(url, visit.options);
+            if (visit.query) await visitor.settle();
             await test(visitor);
             assert.deepEqual(visitor.faults, []);
             tab = visitor;
