@@ -2,7 +2,10 @@
 # build, does nothing while the page's sources are the same, and leaves OUTPUT alone unless it changes.
 #   cmake -DSOURCE_DIR=... -DOUTPUT=... -DNODE=... -DNPM=... -P build_page.cmake
 set(web "${SOURCE_DIR}/web")
-set(folder "${OUTPUT}.files")
+# The page is the same in every build directory, so they share it, and web/node_modules.
+set(shared "${SOURCE_DIR}/build/page")
+set(folder "${shared}/files")
+set(source "${shared}/page_files.cc")
 
 function(stamp_is path wanted result)
   set(found "")
@@ -22,37 +25,24 @@ function(run_in_web)
   endif()
 endfunction()
 
-file(GLOB_RECURSE inputs "${web}/src/*")
-set(sums "")
-foreach(input IN LISTS inputs ITEMS "${web}/build.mjs" "${web}/tsconfig.json" "${web}/package-lock.json"
-        "${CMAKE_CURRENT_LIST_FILE}")
-  file(SHA256 "${input}" sum)
-  string(APPEND sums "${sum} ${input}\n")
-endforeach()
-stamp_is("${OUTPUT}.sums" "${sums}" is_built)
-if(is_built AND EXISTS "${OUTPUT}")
-  return()
-endif()
+function(build_page)
+  file(SHA256 "${web}/package-lock.json" locked)
+  stamp_is("${web}/node_modules/.lock-sha256" "${locked}" is_installed)
+  if(NOT is_installed)
+    run_in_web("${NPM}" ci --include=dev --ignore-scripts --no-audit --no-fund)
+    file(WRITE "${web}/node_modules/.lock-sha256" "${locked}")
+  endif()
+  run_in_web("${NODE}" build.mjs "${folder}")
 
-# Build directories share web/node_modules, which `npm ci` empties first.
-file(LOCK "${SOURCE_DIR}/build/page.lock" GUARD PROCESS)
-file(SHA256 "${web}/package-lock.json" locked)
-stamp_is("${web}/node_modules/.lock-sha256" "${locked}" is_installed)
-if(NOT is_installed)
-  run_in_web("${NPM}" ci --include=dev --ignore-scripts --no-audit --no-fund)
-  file(WRITE "${web}/node_modules/.lock-sha256" "${locked}")
-endif()
-run_in_web("${NODE}" build.mjs "${folder}")
-
-file(GLOB names RELATIVE "${folder}" "${folder}/*")
-set(entries "")
-foreach(name IN LISTS names)
-  file(SIZE "${folder}/${name}" size)
-  file(READ "${folder}/${name}" bytes HEX)
-  string(REGEX REPLACE "(..)" "\\\\x\\1" bytes "${bytes}")
-  string(APPEND entries "      {\"${name}\", {\"${bytes}\", ${size}}},\n")
-endforeach()
-file(WRITE "${OUTPUT}.new" "// Made by cmake/build_page.cmake.
+  file(GLOB names RELATIVE "${folder}" "${folder}/*")
+  set(entries "")
+  foreach(name IN LISTS names)
+    file(SIZE "${folder}/${name}" size)
+    file(READ "${folder}/${name}" bytes HEX)
+    string(REGEX REPLACE "(..)" "\\\\x\\1" bytes "${bytes}")
+    string(APPEND entries "      {\"${name}\", {\"${bytes}\", ${size}}},\n")
+  endforeach()
+  file(WRITE "${source}" "// Made by cmake/build_page.cmake.
 #include \"server/ui/page_files.h\"
 
 std::span<const lynxdb::server::PageFile> lynxdb::server::page_files() {
@@ -61,6 +51,22 @@ ${entries}  };
   return kFiles;
 }
 ")
-file(COPY_FILE "${OUTPUT}.new" "${OUTPUT}" ONLY_IF_DIFFERENT)
-file(REMOVE "${OUTPUT}.new")
-file(WRITE "${OUTPUT}.sums" "${sums}")
+endfunction()
+
+file(LOCK "${shared}/lock" GUARD PROCESS)
+file(GLOB_RECURSE inputs "${web}/src/*")
+set(sums "")
+foreach(input IN LISTS inputs ITEMS "${web}/build.mjs" "${web}/tsconfig.json" "${web}/package-lock.json"
+        "${CMAKE_CURRENT_LIST_FILE}")
+  file(SHA256 "${input}" sum)
+  string(APPEND sums "${sum} ${input}\n")
+endforeach()
+stamp_is("${shared}/sums" "${sums}" is_built)
+if(NOT is_built OR NOT EXISTS "${source}" OR NOT EXISTS "${web}/node_modules")
+  file(REMOVE "${shared}/sums")
+  build_page()
+  file(WRITE "${shared}/sums" "${sums}")
+endif()
+get_filename_component(output_folder "${OUTPUT}" DIRECTORY)
+file(MAKE_DIRECTORY "${output_folder}")
+file(COPY_FILE "${source}" "${OUTPUT}" ONLY_IF_DIFFERENT)

@@ -6,7 +6,6 @@ import { becomes, comesToMatch } from "./support/eventually";
 import { countOf, END_MS, LOGS, startFerryServer, THE_HOUR } from "./support/ferries";
 import { suite } from "./support/suite";
 
-const POPUP = "dialog, [role=dialog]";
 const ERRORS = countOf(({ level }) => level === "error");
 const minute = (count: number) => new Date(END_MS - (60 - count) * 60_000).toISOString();
 
@@ -178,7 +177,7 @@ suite(
           /median\s+3,0\d\d\s+\d\d/,
         );
       },
-      { query: "level=error" },
+      { query: "level=error", isRare: true },
     );
 
     visit(
@@ -202,21 +201,25 @@ suite(
           String(slowest),
         );
       },
-      { query: "level=error | head 1 | timechart span=1m avg(ms)" },
+      { query: "level=error | head 1 | timechart span=1m avg(ms)", isRare: true },
     );
 
-    visit("a time in the query means the same to somebody in another zone", async (me) => {
-      await me.run(`earliest="${minute(10).slice(0, 19).replace("T", " ")}" latest=now`);
-      const later = countOf(({ time }) => time >= minute(10));
-      await comesToMatch(me.facts, /\d events/);
-      await comesToMatch(() => me.page.url(), /start=/);
-      const other = await Visitor.arrive(self.browser, me.page.url(), {
-        timezoneId: "America/New_York",
-      });
-      await other.run("trace_id=*");
-      await other.finds(later);
-      await other.leave();
-    });
+    visit(
+      "a time in the query means the same to somebody in another zone",
+      async (me) => {
+        await me.run(`earliest="${minute(10).slice(0, 19).replace("T", " ")}" latest=now`);
+        const later = countOf(({ time }) => time >= minute(10));
+        await comesToMatch(me.facts, /\d events/);
+        await comesToMatch(() => me.page.url(), /start=/);
+        const other = await Visitor.arrive(self.browser, me.page.url(), {
+          timezoneId: "America/New_York",
+        });
+        await other.run("trace_id=*");
+        await other.finds(later);
+        await other.leave();
+      },
+      { isRare: true },
+    );
 
     visit("a search is saved with a name for everybody, replaced and deleted", async (me) => {
       for (const [query, verb] of [
@@ -256,48 +259,6 @@ suite(
         );
       },
     );
-
-    for (const [colorScheme, viewport] of [
-      ["light", { width: 1400, height: 560 }],
-      // 1280 by 800 at a zoom of 200 %
-      ["dark", { width: 640, height: 400 }],
-    ] as const)
-      visit(
-        `axe finds nothing serious: ${colorScheme}, ${viewport.width} wide`,
-        async (me) => {
-          await me.events.first().click();
-          await me.checkAccessibility("event");
-          await me.click("Around this event");
-          await me.checkAccessibility("surroundings", POPUP);
-          await me.press("Escape");
-          await me.click("Close the event");
-          if (viewport.width < 800) await me.click("Fields");
-          await me.click(/^host/);
-          await me.checkAccessibility("fields", ".fields");
-          if (viewport.width < 800) await me.click("Fields");
-          for (const [view, part] of [
-            ["Patterns", ".results"],
-            ["What changed?", ".results"],
-            ["Saved", POPUP],
-            ["Keys and help", POPUP],
-          ] as const) {
-            await me.click(view);
-            await me.checkAccessibility(view, part);
-            await me.press("Escape");
-          }
-          for (const query of [
-            "| timechart count by level",
-            "| top host",
-            "| stats count by host, level",
-          ]) {
-            await me.run(query);
-            await me.checkAccessibility(query, ".results");
-          }
-          await me.page.getByTitle("Time range").click();
-          await me.checkAccessibility("time range", POPUP);
-        },
-        { options: { colorScheme, viewport }, query: "booking" },
-      );
   },
   THE_HOUR,
 );

@@ -40,6 +40,28 @@ suite(
     });
 
     visit(
+      "the query can be read and typed before the editor has set itself up",
+      async (first) => {
+        const me = await Visitor.arrive(self.browser, "about:blank");
+        // The editor waits for timers, which now never come.
+        await me.page.clock.install({ time: END_MS });
+        await me.page.clock.pauseAt(END_MS + 3_600_000);
+        for (const reach of [() => me.press("/"), () => me.page.locator(".editor").click()]) {
+          await me.page.goto("about:blank");
+          await me.page.goto(first.page.url());
+          await becomes(() => me.page.locator(".stand-in").innerText(), "cabins");
+          assert.equal(await me.editor.count(), 0);
+          await reach();
+          await me.press("End");
+          await me.page.keyboard.type(" left");
+          assert.equal(await me.query(), "cabins left");
+        }
+        await me.leave();
+      },
+      { query: "cabins", isRare: true },
+    );
+
+    visit(
       "completion offers fields, values, commands, functions and fields that the query makes",
       async (me) => {
         await me.finds(LOGS.length);

@@ -97,7 +97,7 @@ suite(
         await me.click(/more values$/);
         await becomes(() => me.page.locator(".values .value").count(), 100);
       },
-      { query: "servce=booking" },
+      { query: "servce=booking", isRare: true },
     );
 
     visit(
@@ -153,7 +153,7 @@ suite(
             -1,
           );
         },
-        { address, options: { viewport: { width: 900, height: 2400 } } },
+        { address, isRare: query !== "", options: { viewport: { width: 900, height: 2400 } } },
       );
 
     visit(
@@ -224,7 +224,7 @@ suite(
         await me.click("Include user BOB");
         await me.finds(1);
       },
-      { address: ODD, query: "kind=nested OR kind=alike" },
+      { address: ODD, query: "kind=nested OR kind=alike", isRare: true },
     );
 
     visit(

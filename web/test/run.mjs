@@ -1,7 +1,8 @@
 // Runs TypeScript on Node.js 18, which cannot read it, by bundling it first.
 //
 //   node test/run.mjs unit                  the tests beside the sources
-//   node test/run.mjs browser BINARY [NAME] test/*.test.ts, or those with NAME in theirs
+//   node test/run.mjs browser BINARY [NAME] test/*.test.ts, or those with NAME in theirs;
+//                                           --short: without the rarer cases
 //   node test/run.mjs budgets BINARY ...    test/budgets.ts; picture: test/picture.ts
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
@@ -11,6 +12,7 @@ import { buildSync } from "esbuild";
 
 const web = fileURLToPath(new URL("..", import.meta.url));
 const [what, binary = "", ...rest] = process.argv.slice(2);
+const name = rest.find((word) => !word.startsWith("--")) ?? "";
 
 function testsIn(folder) {
   return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
@@ -21,14 +23,13 @@ function testsIn(folder) {
 
 const sources = {
   unit: () => testsIn(join(web, "src")),
-  browser: () =>
-    testsIn(join(web, "test")).filter((path) => path.includes(`${rest[0] ?? ""}.test`)),
+  browser: () => testsIn(join(web, "test")).filter((path) => path.includes(`${name}.test`)),
   budgets: () => [join(web, "test/budgets.ts")],
   picture: () => [join(web, "test/picture.ts")],
 }[what]?.();
 if (!sources?.length || (what !== "unit" && !binary)) {
   console.error(
-    "usage: node test/run.mjs unit | browser BINARY [NAME] | budgets BINARY | picture BINARY",
+    "usage: node test/run.mjs unit | browser BINARY [NAME] [--short] | budgets BINARY | picture BINARY",
   );
   process.exit(2);
 }

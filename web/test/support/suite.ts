@@ -11,6 +11,8 @@ interface Visit {
   /** Already answered when the test begins. */
   query?: string;
   options?: Screen;
+  /** A rarer case of something that another test covers. `--short` leaves it out. */
+  isRare?: boolean;
 }
 
 export interface Suite {
@@ -22,6 +24,8 @@ export interface Suite {
 
 /** They wait about half of the time. */
 const SUITES_AT_ONCE = 5;
+
+const IS_SHORT = process.argv.includes("--short");
 
 const suites: (() => void)[] = [];
 let browser: Promise<Browser> | undefined;
@@ -38,7 +42,7 @@ export function suite(
     let tab: Visitor | undefined;
     const self = {
       visit: (title, test, visit = {}) =>
-        void it(title, async () => {
+        void it(title, { skip: visit.isRare && IS_SHORT }, async () => {
           const asked = visit.query ? `&${new URLSearchParams({ q: visit.query })}` : "";
           const url = `${self.server.url}/ui/${visit.address ?? address}${asked}`;
           const used = tab ?? spareTabs.pop();
