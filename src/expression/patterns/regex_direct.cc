@@ -230,18 +230,31 @@ class Backtracking {
   std::array<Choice, kChoicesMax> choices_;
 };
 
+constexpr std::size_t kFirstStrideBytes = 1024;
+
 // Tries only the places from which a match can reach a landmark.
 DirectMatcher::Found match_by_landmarks(const RegexProgram& program, std::string_view text,
                                         std::size_t start, Backtracking& search) {
   const RegexLandmarks& landmarks = *program.landmarks;
   std::array<std::size_t, RegexLandmarks::kTextsMax> next;  // Where each text stands next.
-  for (bool is_first = true;; is_first = false) {
+  // Texts are looked for only before `horizon`, which recedes in growing strides. Otherwise each
+  // match of a common one would read all the rest in search of an absent one.
+  std::size_t stride = landmarks.texts.size() > 1 ? kFirstStrideBytes : text.size();
+  std::size_t horizon = start + stride;
+  for (bool is_new_horizon = true;;) {
     std::size_t mark = base::SubstringFinder::npos;
     for (std::size_t i = 0; i < landmarks.texts.size(); ++i) {
-      if (is_first || next[i] < start) next[i] = landmarks.texts[i].find(text, start);
+      const base::SubstringFinder& landmark = landmarks.texts[i];
+      if (is_new_horizon || next[i] < start)
+        next[i] = landmark.find(text.substr(0, horizon + landmark.needle().size() - 1), start);
       mark = std::min(mark, next[i]);
     }
-    if (mark == base::SubstringFinder::npos) return DirectMatcher::Found::kNo;
+    is_new_horizon = mark == base::SubstringFinder::npos;
+    if (is_new_horizon) {
+      if (horizon >= text.size()) return DirectMatcher::Found::kNo;
+      horizon += stride *= 8;
+      continue;
+    }
     const char* at = text.data() + mark;
     const char* const earliest = at - std::min(landmarks.before_bytes_max, mark - start);
     while (at != earliest && program.before_landmarks[static_cast<unsigned char>(at[-1])]) --at;

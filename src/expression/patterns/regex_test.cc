@@ -139,6 +139,25 @@ TEST(Regex, WalksThroughAllMatchesWithoutRepeatingEmptyOnes) {
   EXPECT_THAT(found, ::testing::ElementsAre("", "", "x", ""));
 }
 
+// In quadratic time this would take a quarter of an hour.
+TEST(Regex, WalksThroughManyMatchesOfOneChoiceInLinearTime) {
+  const std::string text = std::string(std::size_t{1} << 20U, 'a') + std::string(16U << 20U, ' ');
+  std::string replaced;
+  EXPECT_TRUE(RegexReplacement(regex_of("a|b"), "").apply(text, replaced, text.size()));
+  EXPECT_EQ(replaced.size(), 16U << 20U);
+}
+
+TEST(Regex, FindsTheFirstOfSeveralChoicesAtAnyDistance) {
+  const RegexPtr regex = regex_of(R"(\d*(?:timeout|me|refused)!)");
+  std::array<std::string_view, 1> group;
+  for (const std::size_t near : {1024, 9 * 1024, 73 * 1024})
+    for (std::size_t gap = near - 12; gap < near + 4; ++gap) {
+      const std::string text = "me" + std::string(gap, ' ') + "12timeout! me! refused!";
+      ASSERT_TRUE(regex->find(text, group));
+      EXPECT_EQ(group[0], "12timeout!") << gap;
+    }
+}
+
 TEST(Regex, StaysLinearOnPatternsThatExplodeElsewhere) {
   EXPECT_FALSE(regex_of("^(a+)+$")->matches(std::string(50'000, 'a') + "b"));
 }

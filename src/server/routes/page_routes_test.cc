@@ -74,7 +74,7 @@ TEST_F(SlowQueries, AreKeptForWhoeverMaySeeThemRunning) {
   reload();
   const std::string ana = make_key("ana", R"("scope":"query")");
   const std::string bob = make_key("bob", R"("scope":"query")");
-  call(root_, "POST", "/api/v1/ingest/raw", std::string(200'000, 'a'));
+  call(root_, "POST", "/api/v1/ingest/raw", std::string(50'000, 'a'));
   const auto slow = [&](const std::string& key) { return call(key, "GET", "/api/v1/query/slow"); };
   for (int tries = 0; tries < 1000 && member(slow(ana), "id").empty(); ++tries)
     query_with(ana, R"(| eval n = len(replace(_raw, "a|b", "cc")) | table n)");
