@@ -84,8 +84,8 @@ KindGuess look_at_json(std::string_view text) {
 // Lines that each look like a JSON object, more than may stand above a table's rows. To try every
 // delimiter on them would take longer than to parse a small request.
 bool begins_with_objects(std::string_view text) {
-  constexpr int kLinesMin = 8;
-  for (int lines = 0; lines < kLinesMin; ++lines) {
+  constexpr std::size_t kLinesMin = kTitlesMax + 3;  // With `sep=;`, the header and one row.
+  for (std::size_t lines = 0; lines < kLinesMin; ++lines) {
     const std::size_t end = text.find('\n');
     if (end == kNone) return false;
     const std::string_view line = text.substr(0, end);

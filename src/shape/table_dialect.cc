@@ -15,7 +15,6 @@ namespace {
 
 constexpr std::array kDelimiters = {',', ';', '\t', '|'};
 constexpr std::size_t kRecordsSeen = 25;
-constexpr std::size_t kTitlesMax = 5;
 constexpr std::size_t kNamesBesideText = 4;
 
 struct Record {

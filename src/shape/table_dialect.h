@@ -8,6 +8,9 @@
 
 namespace lynxdb::shape {
 
+// Lines of text that may stand above a header.
+constexpr std::size_t kTitlesMax = 5;
+
 struct TableDialect {
   char delimiter = ',';
   bool is_padded = false;           // `a | b`

@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "base/utf8.h"
 #include "spl2/parser.h"
 
 namespace lynxdb::spl2 {
@@ -9,12 +10,10 @@ namespace {
 constexpr std::size_t kLineBytesMax = 160;
 constexpr std::size_t kBytesBefore = 60;
 
-bool is_continuation(char c) { return (static_cast<unsigned char>(c) & 0xC0U) == 0x80U; }
-
 // Columns on a terminal, one per character.
 std::size_t columns(std::string_view text) {
   return text.size() -
-         static_cast<std::size_t>(std::count_if(text.begin(), text.end(), is_continuation));
+         static_cast<std::size_t>(std::count_if(text.begin(), text.end(), base::is_continuation));
 }
 
 struct Excerpt {
@@ -29,8 +28,8 @@ Excerpt line_around(std::string_view query, std::size_t offset) {
   if (end - start > kLineBytesMax) {
     start = offset - std::min(offset - start, kBytesBefore);
     end = std::min(end, start + kLineBytesMax);
-    while (start > 0 && start < end && is_continuation(query[start])) ++start;
-    while (end < query.size() && end > offset && is_continuation(query[end])) --end;
+    while (start > 0 && start < end && base::is_continuation(query[start])) ++start;
+    while (end < query.size() && end > offset && base::is_continuation(query[end])) --end;
   }
   return {.line = query.substr(start, end - start), .start = start};
 }

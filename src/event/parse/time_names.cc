@@ -105,15 +105,6 @@ constexpr std::uint8_t kFirstExact = kChosenTimeRanks + 1;
 constexpr std::uint8_t kFirstSpelling = kFirstExact + kExact.size();
 static_assert(kFirstSpelling + kSpellings.size() < 256);
 
-constexpr std::uint8_t rank_of(std::string_view spelling) {
-  std::uint8_t rank = kFirstSpelling - 1;
-  for (const Spelling& known : kSpellings) {
-    if (!known.shares_rank) ++rank;
-    if (known.name == spelling) return rank;
-  }
-  return 0;
-}
-
 constexpr std::size_t kSpellingBytesMax = 48;
 
 // Lower case, without `_` and `-`; empty when the name is too long to be a known one.
@@ -159,7 +150,7 @@ std::span<const RankedSpelling> spellings_that_begin(std::string_view text) {
 }
 
 // Of rank 0 when it is none.
-TimeName find_spelling(std::string_view spelling) {
+constexpr TimeName find_spelling(std::string_view spelling) {
   const auto known =
       std::ranges::lower_bound(kSortedSpellings, spelling, {}, &RankedSpelling::name);
   return known != kSortedSpellings.end() && known->name == spelling ? known->time : TimeName();
@@ -179,14 +170,14 @@ bool is_less_known(TimeName name) {
 }
 
 bool is_vague(TimeName name) {
-  constexpr std::uint8_t kFirst = rank_of("t");
+  constexpr std::uint8_t kFirst = find_spelling("t").rank;
   return name.rank >= kFirst;
 }
 
 bool may_be_time_of_day(TimeName name) {
   constexpr auto kExactTime = static_cast<std::uint8_t>(
       kFirstExact + (std::find(kExact.begin(), kExact.end(), "time") - kExact.begin()));
-  constexpr std::uint8_t kSpelledOtherwise = rank_of("time");
+  constexpr std::uint8_t kSpelledOtherwise = find_spelling("time").rank;
   return name.rank == kExactTime || name.rank == kSpelledOtherwise;
 }
 

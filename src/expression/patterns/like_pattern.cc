@@ -1,16 +1,16 @@
 #include "expression/patterns/like_pattern.h"
 
+#include "base/utf8.h"
+
 namespace lynxdb::query {
 namespace {
 
 char fold(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + ('a' - 'A')) : c; }
 
-bool is_continuation(char byte) { return (static_cast<unsigned char>(byte) & 0xc0U) == 0x80U; }
-
 // One past the character that begins at `at`.
 std::size_t next_character(std::string_view text, std::size_t at) {
   ++at;
-  while (at < text.size() && is_continuation(text[at])) ++at;
+  while (at < text.size() && base::is_continuation(text[at])) ++at;
   return at;
 }
 

@@ -8,6 +8,7 @@
 #include <mutex>
 #include <utility>
 
+#include "base/utf8.h"
 #include "expression/functions/unicode_case.h"
 #include "expression/patterns/regex_literal.h"
 
@@ -143,8 +144,6 @@ std::string describe(const re2::RE2& engine) {
   return message;
 }
 
-bool is_continuation(char byte) { return (static_cast<unsigned char>(byte) & 0xc0U) == 0x80U; }
-
 re2::StringPiece piece(std::string_view text) { return {text.data(), text.size()}; }
 
 std::unique_ptr<re2::RE2> make_engine(std::string_view pattern) {
@@ -249,7 +248,7 @@ std::size_t Regex::after(std::string_view text, std::string_view match) {
   std::size_t end = static_cast<std::size_t>(match.data() - text.data()) + match.size();
   if (!match.empty()) return end;
   ++end;
-  while (end < text.size() && is_continuation(text[end])) ++end;
+  while (end < text.size() && base::is_continuation(text[end])) ++end;
   return end;
 }
 

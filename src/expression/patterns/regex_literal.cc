@@ -3,11 +3,10 @@
 #include <utility>
 
 #include "base/ascii.h"
+#include "base/utf8.h"
 
 namespace lynxdb::query {
 namespace {
-
-bool is_continuation(char byte) { return (static_cast<unsigned char>(byte) & 0xc0U) == 0x80U; }
 
 // Walks over the parts of the pattern that stand outside all groups. Whatever it does not know for
 // certain ends the run of characters that it is collecting.
@@ -116,7 +115,7 @@ class Walk {
   }
 
   void drop_last_character() {
-    while (!run_.empty() && is_continuation(run_.back())) run_.pop_back();
+    while (!run_.empty() && base::is_continuation(run_.back())) run_.pop_back();
     if (!run_.empty()) run_.pop_back();
   }
 
