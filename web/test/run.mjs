@@ -2,7 +2,7 @@
 //
 //   node test/run.mjs unit                  the tests beside the sources
 //   node test/run.mjs browser BINARY [NAME] test/*.test.ts, or those with NAME in theirs;
-//                                           --short: without the rarer cases
+//                                           --short: without the rarer cases and `people`
 //   node test/run.mjs budgets BINARY ...    test/budgets.ts; picture: test/picture.ts
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
@@ -23,7 +23,10 @@ function testsIn(folder) {
 
 const sources = {
   unit: () => testsIn(join(web, "src")),
-  browser: () => testsIn(join(web, "test")).filter((path) => path.includes(`${name}.test`)),
+  browser: () =>
+    testsIn(join(web, "test"))
+      .filter((path) => path.includes(`${name}.test`))
+      .filter((path) => !(rest.includes("--short") && path.endsWith("people.test.ts"))),
   budgets: () => [join(web, "test/budgets.ts")],
   picture: () => [join(web, "test/picture.ts")],
 }[what]?.();
