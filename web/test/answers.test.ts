@@ -232,15 +232,14 @@ suite(
         await me.click(verb);
         await becomes(() => me.page.getByRole("dialog").count(), 0);
       }
-      const other = await Visitor.arrive(self.browser, `${self.server.url}/ui/#from=-5m`);
-      await other.click("Saved");
-      await other.click(/^Timeouts <b>/);
-      await other.finds(ERRORS);
-      await other.click("Saved");
-      await other.click("Delete Timeouts <b>");
-      await other.click("Delete for everybody");
+      await me.startOver(`${self.server.url}/ui/#from=-5m`);
+      await me.click("Saved");
+      await me.click(/^Timeouts <b>/);
+      await me.finds(ERRORS);
+      await me.click("Saved");
+      await me.click("Delete Timeouts <b>");
+      await me.click("Delete for everybody");
       await becomes(() => self.server.call("queries"), { queries: [] });
-      await other.leave();
     });
 
     visit(

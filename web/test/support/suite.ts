@@ -25,7 +25,7 @@ export interface Suite {
 /** They wait about half of the time. */
 const SUITES_AT_ONCE = 5;
 
-const IS_SHORT = process.argv.includes("--short");
+export const IS_SHORT = process.argv.includes("--short");
 
 const suites: (() => void)[] = [];
 let browser: Promise<Browser> | undefined;
