@@ -43,6 +43,7 @@ async function fill(server: Server, count: number) {
 /** From the first request of a new profile to the frame that has the events. */
 async function measureLoading(browser: Browser, server: Server) {
   const times: number[] = [];
+  const editorTimes: number[] = [];
   let bytes = 0;
   for (let round = 0; round < 9; round += 1) {
     const me = await Visitor.arrive(browser, "about:blank", DESK);
@@ -50,18 +51,27 @@ async function measureLoading(browser: Browser, server: Server) {
       new MutationObserver((_, observer) => {
         if (!document.querySelector("[role=option]")) return;
         observer.disconnect();
-        requestAnimationFrame(() => setTimeout(() => performance.mark("events")));
+        const markFrame = (name: string) =>
+          requestAnimationFrame(() => setTimeout(() => performance.mark(name)));
+        markFrame("events");
+        const look = setInterval(() => {
+          if (!document.querySelector(".editor")?.shadowRoot) return;
+          clearInterval(look);
+          markFrame("editor");
+        }, 10);
       }).observe(document, { childList: true, subtree: true }),
     );
     await sleep(500);
     await me.page.goto(`${server.url}/ui/`);
     await sleep(1500);
     await me.settle();
-    times.push(
-      await me.page.evaluate(
-        () => performance.getEntriesByName("events")[0]?.startTime ?? Infinity,
-      ),
-    );
+    const timeOf = (mark: string) =>
+      me.page.evaluate(
+        (name) => performance.getEntriesByName(name)[0]?.startTime ?? Infinity,
+        mark,
+      );
+    times.push(await timeOf("events"));
+    editorTimes.push(await timeOf("editor"));
     bytes = await me.page.evaluate(() =>
       performance
         .getEntries()
@@ -74,14 +84,14 @@ async function measureLoading(browser: Browser, server: Server) {
     );
     await me.leave();
   }
-  times.sort((a, b) => a - b);
+  for (const each of [times, editorTimes]) each.sort((a, b) => a - b);
   report("all that the page loads, compressed", bytes / 1000, 200, "KB");
   report(
     "empty browser to first events, median of 9",
     times[4] ?? Infinity,
     400,
     "ms",
-    `slowest ${Math.round(times[8] ?? 0)}`,
+    `slowest ${Math.round(times[8] ?? 0)}; the editor after ${Math.round(editorTimes[4] ?? 0)}`,
   );
 }
 
