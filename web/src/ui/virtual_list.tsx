@@ -42,7 +42,7 @@ export function VirtualList(props: VirtualListProps) {
     getItemKey: useCallback(keyOf && measure ? keyOf : (index: number) => index, [
       measure && keyOf,
     ]),
-    overscan: 8,
+    overscan: 5,
     scrollMargin: headerHeight,
     scrollPaddingStart: headerHeight,
     scrollToFn: elementScroll,

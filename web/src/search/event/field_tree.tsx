@@ -55,12 +55,13 @@ export function FieldTree({ row, onWhole }: FieldTreeProps) {
   const [closed, setClosed] = useState<ReadonlySet<string>>(new Set());
   const [wanted, setWanted] = useState("");
   const tree = useMemo(() => {
+    if (!wanted) return treeOf(row);
     const matches = Object.entries(row).filter(
       ([name, value]) =>
         name === "_cut" ||
         `${name} ${name === "_raw" ? "" : textOf(value)}`.toLowerCase().includes(wanted),
     );
-    return treeOf(wanted ? Object.fromEntries(matches) : row);
+    return treeOf(Object.fromEntries(matches));
   }, [row, wanted]);
   const rows = useMemo(() => rowsOfTree(tree, closed), [tree, closed]);
   const keyOf = useCallback((index: number) => rows[index]?.key ?? "", [rows]);

@@ -24,7 +24,7 @@ export function Marked({ text }: { text: string }) {
 
 export function Level({ row }: { row: Row }) {
   const level = levelOf(row);
-  return <span class={`level clip ${LEVELS.includes(level) ? level : ""}`}>{level}</span>;
+  return <span class={`level ${LEVELS.includes(level) ? level : "clip"}`}>{level}</span>;
 }
 
 const timeOf = (row: Row | undefined) => Date.parse(textOf(cell(row ?? {}, "_time")));
