@@ -235,6 +235,7 @@ suite(
         await me.button("… Show all").first().click();
         await me.click("Copy message");
         await becomes(async () => (await me.clipboard()) === LONG, true);
+        await me.page.getByLabel("Find in this event").fill("the end");
         await eventually(async () => {
           await me.panel.locator(".tree").evaluate((tree) => tree.scrollTo(0, tree.scrollHeight));
           assert.match(await me.panel.innerText(), /THE END/);
