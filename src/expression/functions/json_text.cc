@@ -1,5 +1,6 @@
 #include "expression/functions/json_text.h"
 
+#include <map>
 #include <span>
 #include <utility>
 
@@ -418,11 +419,14 @@ std::optional<std::string> json_merge(std::string_view a, std::string_view b) {
   auto merged = json_members(a);
   const auto added = json_members(b);
   if (!merged || !added) return std::nullopt;
+  std::map<std::string, std::size_t> places;  // As find_member has them.
+  for (std::size_t i = 0; i < merged->size(); ++i) places[json_unquote((*merged)[i].key)] = i;
   for (const JsonMember& member : *added) {
-    if (const auto place = find_member(*merged, json_unquote(member.key)))
-      (*merged)[*place].value = member.value;
-    else
+    const auto [place, is_new] = places.try_emplace(json_unquote(member.key), merged->size());
+    if (is_new)
       merged->push_back(member);
+    else
+      (*merged)[place->second].value = member.value;
   }
   return object_text(*merged);
 }

@@ -64,7 +64,9 @@ class UnrolledRows {
     add(source, value_of(element));
   }
 
-  event::EventBatch apply_to(const event::EventBatch& batch) && {
+  event::EventBatch apply_to(event::EventBatch batch) && {
+    // Or each of its rows would first get a copy of the whole list.
+    if (batch.find(field_) != nullptr) batch.set(field_, event::Column::nulls(batch.rows()));
     event::EventBatch rows = batch.take(sources_);
     rows.set(field_, values_.finish());
     for (auto& [name, member] : members_) rows.set(name, member_column(rows, name, member));
@@ -109,6 +111,12 @@ bool may_be_array(event::ValueView value) {
   return first != std::string_view::npos && value.as_string()[first] == '[';
 }
 
+// Of a value in a column of lists or of mixed types, which rows cannot share as they do texts.
+std::size_t bytes_of_copy(event::ValueView value) {
+  if (value.type() == event::Type::kList) return value.list_size() * sizeof(std::string_view);
+  return value.type() == event::Type::kString ? value.as_string().size() : 0;
+}
+
 class UnrollTransform final : public Transform {
  public:
   explicit UnrollTransform(std::string field) : field_(std::move(field)) {}
@@ -117,12 +125,19 @@ class UnrollTransform final : public Transform {
     const event::ColumnPtr column = resolve_field(batch, field_);
     if (!any_to_unroll(*column)) return batch;
     UnrolledRows rows(field_);
-    // What one row takes, apart from its own value.
-    const std::size_t row_bytes = batch.field_count() * sizeof(std::string_view);
+    std::vector<const event::Column*> copied;
+    for (const auto& other : batch.fields()) {
+      const event::Kind kind = other.column->kind();
+      if (other.name != field_ && (kind == event::Kind::kList || kind == event::Kind::kMixed))
+        copied.push_back(other.column.get());
+    }
     simdjson::dom::parser parser;
     for (std::uint32_t row = 0; row < batch.rows(); ++row) {
       const std::size_t before = rows.size();
       add_row(row, column->view(row), parser, rows);
+      // What one row takes, apart from its own value.
+      std::size_t row_bytes = batch.field_count() * sizeof(std::string_view);
+      for (const event::Column* other : copied) row_bytes += bytes_of_copy(other->view(row));
       if (!take_expression_memory((rows.size() - before) * row_bytes)) return event::EventBatch();
       if (rows.size() > kUnrolledRowsMax) {
         return Error{ErrorCode::kOutOfBudget,
@@ -134,7 +149,7 @@ class UnrollTransform final : public Transform {
     // Each member is a column of all rows.
     if (!take_expression_memory(rows.size() * rows.member_count() * sizeof(event::Value)))
       return event::EventBatch();
-    return std::move(rows).apply_to(batch);
+    return std::move(rows).apply_to(std::move(batch));
   }
   std::string_view command() const override { return "unroll"; }
 

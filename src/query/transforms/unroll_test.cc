@@ -23,6 +23,17 @@ TEST(Unroll, GivesARowPerElementOfALists) {
       ElementsAre(R"({"f":1,"k":7})", R"({"f":"x","k":7})", R"({"f":5,"k":8})", R"({"k":9})"));
 }
 
+// A copy of the list for each row would take 300 GB.
+TEST(Unroll, TakesMemoryByTheLengthOfAList) {
+  constexpr std::uint32_t kLength = 200'000;
+  event::EventBatch batch(1);
+  batch.set("f", event::Column::lists({0, kLength},
+                                      event::Column::ints(std::vector<std::int64_t>(kLength, 7))));
+  const auto rows = make_unroll({"f"})->apply(batch);
+  ASSERT_EQ(rows->rows(), kLength);
+  EXPECT_EQ((*rows->find("f"))->view(kLength - 1).as_int(), 7);
+}
+
 event::EventBatch texts(const std::vector<std::string>& values) {
   event::ColumnBuilder column;
   for (const std::string& value : values) column.append_string(value);
