@@ -55,6 +55,7 @@ endfunction()
 
 file(LOCK "${shared}/lock" GUARD PROCESS)
 file(GLOB_RECURSE inputs "${web}/src/*")
+list(FILTER inputs EXCLUDE REGEX "/\\.[^/]*$")  # Lock files of editors.
 set(sums "")
 foreach(input IN LISTS inputs ITEMS "${web}/build.mjs" "${web}/tsconfig.json" "${web}/package-lock.json"
         "${CMAKE_CURRENT_LIST_FILE}")
@@ -62,7 +63,7 @@ foreach(input IN LISTS inputs ITEMS "${web}/build.mjs" "${web}/tsconfig.json" "$
   string(APPEND sums "${sum} ${input}\n")
 endforeach()
 stamp_is("${shared}/sums" "${sums}" is_built)
-if(NOT is_built OR NOT EXISTS "${source}" OR NOT EXISTS "${web}/node_modules")
+if(NOT is_built OR NOT EXISTS "${source}" OR NOT EXISTS "${web}/node_modules/.lock-sha256")
   file(REMOVE "${shared}/sums")
   build_page()
   file(WRITE "${shared}/sums" "${sums}")
