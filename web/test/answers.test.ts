@@ -137,7 +137,13 @@ suite(
         new RegExp(`only here\\s+5\\.2\\.0\\s+${share} %\\s+0 %`),
       );
       const ranked = await me.page.locator(".difference h2").allInnerTexts();
-      assert.ok(ranked.slice(0, 3).includes("release"), ranked.join());
+      assert.ok(ranked.slice(0, 4).includes("release"), ranked.join());
+      const newMessages = () => me.page.getByRole("region", { name: "new messages" }).innerText();
+      await comesToMatch(newMessages, new RegExp(`cabin hold timed out.*\\s+${ERRORS} events$`));
+      // The beginning of the outage is not drowned by the rest of it.
+      await me.drag(0.45, 0.55);
+      await comesToMatch(newMessages, /cabin hold timed out.*\s+\d\d? events$/);
+      await me.page.getByLabel("Compared with").selectOption("rest");
       await me.drag(0.1, 0.3);
       await comesToMatch(() => release.innerText(), /5\.2\.0\s+0 %/);
       await me.click("Compare errors instead");

@@ -169,6 +169,9 @@ suite(
       await me.click("Last 5 minutes");
       await me.click("Search all time");
       await me.finds(LOGS.length);
+      await me.editor.fill("level=warn");
+      await me.click("Zoom out");
+      await me.finds(countOf(({ level }) => level === "warn"));
       await me.run(`earliest=${minute(10)} latest=${minute(20)}`);
       await me.finds(between(10, 20));
       await me.click("Zoom out");

@@ -108,6 +108,7 @@ suite(
           assert.match(await me.page.getByRole("dialog").innerText(), /would move/);
         });
         await me.click("Cancel");
+        await me.page.getByText(/These rates lack what node-4/).waitFor();
         await Promise.all(nodes.slice(1).map((node) => node.kill()));
         await me.page.goto(`${self.server.url}/ui/${THE_HOUR}`);
         await comesToMatch(me.notice, /partitions? are missing/);

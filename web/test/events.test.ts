@@ -41,6 +41,7 @@ async function start() {
     },
     { time: time(3), kind: "long", message: LONG },
     `{"time":"${time(4)}","kind":"nested","id":9007199254740993,"python":3.10,"http":{"request":{"method":"PUT"}},"items":[{"sku":"oar"}]}`,
+    `{"time":"${time(3)}","kind":"bundle","items":[{"sku":"boat","part":{"sku":"oar"}}]}`,
     { time: time(5), kind: "wide", ...wide },
   ]);
   await server.ingest(
@@ -94,7 +95,7 @@ suite(
           () => me.page.locator(".spread dd span").last().getAttribute("title"),
           String(slowest),
         );
-        await me.click(/more values$/);
+        await me.click(/(more|different) values$/);
         await becomes(() => me.page.locator(".values .value").count(), 100);
       },
       { query: "servce=booking", isRare: true },
@@ -224,7 +225,7 @@ suite(
         await me.click("Include user BOB");
         await me.finds(1);
       },
-      { address: ODD, query: "kind=nested OR kind=alike", isRare: true },
+      { address: ODD, query: "kind=nested OR kind=bundle", isRare: true },
     );
 
     visit(
@@ -262,9 +263,12 @@ suite(
           shown.slice(place - 8, place + 8),
           ofHost.slice(at - 8, at + 8).map(clockOf),
         );
-        await me.press("Escape");
+        const other = ofHost.slice(at - 8, at + 8).find(({ level }) => level === "info");
+        await lines.filter({ hasText: clockOf(other) }).click();
+        await comesToMatch(() => me.panel.innerText(), new RegExp(`${clockOf(other)}\\s+info`));
+        assert.equal(await me.page.locator("[aria-selected=true]").count(), 0);
         await me.click("This trace");
-        await me.finds(countOf(({ trace_id }) => trace_id === ofHost[at]?.trace_id));
+        await me.finds(countOf(({ trace_id }) => trace_id === other?.trace_id));
       },
       { query: "level=error" },
     );

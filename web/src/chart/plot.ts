@@ -78,7 +78,19 @@ export function plotOptions(current: () => TimeData, kind: ChartKind, utc: boole
         grid: { show: false },
         values: (_, ticks, _axis, _space, step) => ticks.map((ms) => tickName(ms, step, utc)),
       },
-      { ...axis, size: 44, gap: 6, space: 28, grid, values: (_, ticks) => ticks.map(compact) },
+      {
+        ...axis,
+        size: 44,
+        gap: 6,
+        space: (_, _axis, _min, _max, height) => Math.min(28, height / 2.5),
+        grid,
+        values: (_, ticks) => {
+          const areWhole = current().series.every(({ values }) =>
+            values.every((value) => (value ?? 0) % 1 === 0),
+          );
+          return ticks.map((tick) => (areWhole && tick % 1 !== 0 ? "" : compact(tick)));
+        },
+      },
     ],
     series: [{}, ...series.reverse()],
   } satisfies Omit<uPlot.Options, "width" | "height">;

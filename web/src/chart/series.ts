@@ -1,4 +1,5 @@
 // What a chart over time shows, and in which colours.
+import type { Range } from "../format/time";
 
 export interface Series {
   name: string;
@@ -39,4 +40,26 @@ export function bucketAt({ times }: TimeData, ms: number): number {
     0,
     times.findLastIndex((time) => time <= ms),
   );
+}
+
+const EMPTY_BUCKETS_MAX = 5000;
+
+/** With empty buckets up to the ends of a range, so that one sees when events began or stopped. */
+export function overRange(data: TimeData, { from, to }: Range, empty: 0 | null): TimeData {
+  const { times, stepMs } = data;
+  const [first = from, last = to] = [times[0], times.at(-1)];
+  const before = Math.max(0, Math.ceil((first - from) / stepMs));
+  const after = Math.max(0, Math.ceil((to - last) / stepMs) - 1);
+  if (before + after > EMPTY_BUCKETS_MAX) return data;
+  const steps = (length: number, start: number) =>
+    Array.from({ length }, (_, i) => start + i * stepMs);
+  const gap = (length: number) => new Array<0 | null>(length).fill(empty);
+  return {
+    stepMs,
+    times: [...steps(before, first - before * stepMs), ...times, ...steps(after, last + stepMs)],
+    series: data.series.map((each) => ({
+      ...each,
+      values: [...gap(before), ...each.values, ...gap(after)],
+    })),
+  };
 }

@@ -107,9 +107,10 @@ export function TimeChart({ label, data, kind, marked, onRange, onSeries }: Time
     pressedX.current = null;
     if (startX === null || !plot) return;
     const at = bucketUnder(event);
-    setPointing({ at });
-    if (Math.abs(event.clientX - startX) > 4)
-      return onRange?.(rangeOf({ ...pointing, at }), event.shiftKey);
+    const isDrag = Math.abs(event.clientX - startX) > 4;
+    // The readings would cover what has just been chosen.
+    setPointing(isDrag ? null : { at });
+    if (isDrag) return onRange?.(rangeOf({ ...pointing, at }), event.shiftKey);
     const height = plot.posToVal(event.clientY - plot.over.getBoundingClientRect().top, "y");
     const hit = series[stack(series).findIndex((sums) => height >= 0 && height <= (sums[at] ?? 0))];
     if (hit && kind !== "lines") onSeries?.(hit.name);

@@ -38,7 +38,7 @@ export function Nodes({ cluster, server }: { cluster: ClusterStatus; server: Ser
   const uploads = (node: ClusterNode) => {
     const waiting = isAlone ? server.uploads : node.uploads;
     return waiting?.pending
-      ? `${waiting.pending}, ${bytes(waiting.pending_bytes)}`
+      ? `${waiting.pending} (${bytes(waiting.pending_bytes)})`
       : known(waiting?.pending);
   };
   const ofCluster: Column<ClusterNode>[] = [

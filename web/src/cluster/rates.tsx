@@ -32,12 +32,19 @@ function Rate({ rates, of, title }: { rates: Points; of: "events" | "queries"; t
 }
 
 export function Rates() {
-  const rates = usePoll(loadRates, 10_000).data.value;
+  const load = usePoll(loadRates, 10_000);
+  const rates = load.data.value;
+  const silent = load.meta.value.silent_nodes ?? [];
   if (!rates) return null;
   return (
-    <div class="pair">
-      <Rate rates={rates} of="events" title="Events per second" />
-      <Rate rates={rates} of="queries" title="Queries per second" />
-    </div>
+    <>
+      <div class="pair">
+        <Rate rates={rates} of="events" title="Events per second" />
+        <Rate rates={rates} of="queries" title="Queries per second" />
+      </div>
+      {silent.length > 0 && (
+        <p class="faint">These rates lack what {silent.join(", ")} took in the last hour.</p>
+      )}
+    </>
   );
 }

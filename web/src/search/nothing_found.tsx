@@ -4,9 +4,17 @@ import { moment } from "../format/time";
 import { namesIndex, withIndex } from "../spl/pipeline";
 import { indexes, storedRange } from "../state/session";
 import { utc } from "../state/settings";
+import { allLoads } from "./loads";
 import { ask, hasOwnRange, range, text } from "./question";
 
 export function NothingFound() {
+  if (allLoads.value.some((load) => load.meta.value.partial))
+    return (
+      <div class="placeholder">
+        <h2>No match among the events that could be read</h2>
+        <p>Cluster shows which nodes are missing.</p>
+      </div>
+    );
   const all = storedRange.value;
   const { from, to } = range.value;
   const hasOtherTimes = all && (all.from < from || all.to >= to) && !hasOwnRange.value;

@@ -12,7 +12,7 @@ import { firstPage } from "./events/pages";
 import { fields } from "./fields/field_data";
 import { isConnected, leftOut } from "./live/live";
 import { ANSWER_ROWS, allLoads, answer, failure, fault, main, retry } from "./loads";
-import { ask, asksForEvents, isEdited, isLive, text } from "./question";
+import { ask, asksForEvents, draft, isLive, text } from "./question";
 
 const SLOW_MS = 3000;
 const MANY_EVENTS = 100_000;
@@ -23,7 +23,7 @@ const MISSPELT_FIELD = /field '([^']+)'.*did you mean '([^']+)'/;
 
 /** Gone once something else is being typed, which it would throw away. */
 const UseInstead = ({ word, q }: { word: string; q: string }) =>
-  isEdited.value ? null : (
+  draft.value !== null ? null : (
     <button type="button" class="link" onClick={() => ask({ q })}>
       Use {word}
     </button>
@@ -109,10 +109,9 @@ function answerNotes(): string[] {
     leftOut.value > 0
       ? `Live left out ${counted(leftOut.value, "event")}. A search finds them.`
       : "",
-    ...missing.map(
-      ({ reason, partitions }) =>
-        `The newest events of ${counted(partitions.length, "partition")} are missing: ${reason}.`,
-    ),
+    missing.length > 0
+      ? `The newest events of ${counted(missing.flatMap(({ partitions }) => partitions).length, "partition")} are missing: ${[...new Set(missing.map(({ reason }) => reason))].join("; ")}.`
+      : "",
     ...new Set(
       allLoads.value
         .filter((load) => load === main.value || load === firstPage)

@@ -63,8 +63,13 @@ export const queryOf = (q: string): Query => ({
   tz: zone.value,
 });
 
-/** The editor holds something else than the query that was asked last. */
-export const isEdited = signal(false);
+/** What has been typed since the query was asked. */
+export const draft = signal<string | null>(null);
+text.subscribe(() => {
+  draft.value = null;
+});
+export const typedText = () => draft.peek() ?? text.peek();
+
 export const pastQueries = stored<string[]>("history", []);
 
 export function ask(changes: Partial<Place>) {
@@ -74,12 +79,13 @@ export function ask(changes: Partial<Place>) {
       0,
       HISTORY_LENGTH,
     );
+  if (changes.q !== undefined && changes.q === draft.peek()) draft.value = null;
   go({ at: iso(now()), event: null, around: false, ...changes });
 }
 
 /** Another time, also in place of one that the query names. */
 export const askFor = (changes: Pick<Place, "from" | "to"> & Partial<Place>) =>
-  ask({ q: withoutTimeOptions(text.peek()), selection: "", ...changes });
+  ask({ q: withoutTimeOptions(typedText()), selection: "", ...changes });
 
 /** A narrower question about the same time. */
 export const narrow = (q: string, changes: Partial<Place> = {}) =>
@@ -96,5 +102,10 @@ export const toggleLive = () =>
   ask(
     isLive.peek()
       ? { live: false }
-      : { live: true, tab: "events", ...(to.peek() !== "now" && { from: "-15m", to: "now" }) },
+      : {
+          q: typedText(),
+          live: true,
+          tab: "events",
+          ...(to.peek() !== "now" && { from: "-15m", to: "now" }),
+        },
   );

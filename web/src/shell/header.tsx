@@ -46,7 +46,7 @@ function health(): [Mood, string] | null {
   if (status.health === "unhealthy") return ["bad", "Events are refused"];
   if (up < nodes.length) return ["bad", `${up} of ${nodes.length} nodes up`];
   if (status.health === "degraded") return ["wary", "Needs attention"];
-  return ["good", nodes.length > 1 ? `${nodes.length} nodes, all well` : "All well"];
+  return ["good", nodes.length > 1 ? `${nodes.length} nodes, all well` : "Server is well"];
 }
 
 export function Header() {
@@ -94,7 +94,7 @@ export function Header() {
         </button>
       )}
       <IconButton
-        icon="theme"
+        icon={theme.value === "dark" ? "sun" : "moon"}
         label={theme.value === "dark" ? "Light theme" : "Dark theme"}
         onClick={switchTheme}
       />

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { expectedAt, offsetOfByte } from "./cursor";
 import {
+  endsInCounts,
   eventsQuery,
   givesEvents,
   keepsTimeOrder,
@@ -13,6 +14,7 @@ import {
   withFieldRenamed,
   withFilter,
   withIndex,
+  withJsonFilter,
   withoutLevel,
   withoutTimeOptions,
 } from "./pipeline";
@@ -136,4 +138,22 @@ test("a field is renamed wherever it is no value", () => {
     withFieldRenamed('lv=lv "lv" | stats count by lv', "lv", "a b"),
     '`a b`=lv "lv" | stats count by `a b`',
   );
+});
+
+test("a value inside JSON is found by its path, or by its name where no path can say it", () => {
+  assert.equal(
+    withJsonFilter("a", { field: "cart", value: 1 }, [null, "item", "id"]),
+    'a | where json_extract(cart, "[*].item.id") = 1',
+  );
+  assert.equal(
+    withJsonFilter("a", { field: "cart", value: '"*', exclude: true }, ["id"]),
+    'a | where NOT coalesce(json_extract(cart, "id") = "\\"*", false)',
+  );
+  assert.match(withJsonFilter("a", { field: "cart", value: 1 }, ['x"y']), /where match\(cart, /);
+});
+
+test("only a chart of counts is known to be 0 where no events are", () => {
+  assert.ok(endsInCounts("a | timechart span=1m count by host"));
+  for (const query of ["| timechart count, avg(ms)", "| timechart count | head 3", "count"])
+    assert.ok(!endsInCounts(query), query);
 });

@@ -179,10 +179,27 @@ export function withFilter(
   return withTerm(query, `${exclude ? "NOT " : ""}${name}=${written}`);
 }
 
+/** Its last command charts nothing but numbers of events, which are 0 where there are none. */
+export function endsInCounts(query: string): boolean {
+  const last = stagesOf(query).at(-1);
+  return last?.command === "timechart" && last.tokens.every(({ text }) => text !== "(");
+}
+
 export const escapeRegex = (text: string) => text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
 
-/** For a value inside a field that holds JSON as text. Without a name it is an element of a list. */
-export function withJsonFilter(query: string, { field, value, exclude }: Filter, name?: string) {
+export type JsonSteps = (string | null)[];
+
+/** For a value inside a field that holds JSON as text. In `steps`, null stands for a list. */
+export function withJsonFilter(query: string, { field, value, exclude }: Filter, steps: JsonSteps) {
+  const isPlain = ["string", "number", "boolean"].includes(typeof value);
+  if (isPlain && steps.every((step) => step === null || /^[\w-]+$/.test(step))) {
+    const path = steps.map((step, i) => (step === null ? "[*]" : i ? `.${step}` : step)).join("");
+    const written = typeof value === "string" ? quoteString(value) : textOf(value);
+    const test = `json_extract(${quoteField(field)}, "${path}") = ${written}`;
+    return withCommand(query, `where ${exclude ? `NOT coalesce(${test}, false)` : test}`);
+  }
+  // No path can say these names, and no comparison these values, so the text is searched.
+  const name = steps.at(-1) ?? undefined;
   const before = name === undefined ? "[\\[,]" : `${escapeRegex(JSON.stringify(name))} *:`;
   const regex = quoteString(`${before} *${escapeRegex(stringifyExact(value))}\\s*[,}\\]]`);
   const text = exclude ? `coalesce(${quoteField(field)}, "")` : quoteField(field);

@@ -15,8 +15,10 @@ const TEXTS = {
   /** The field that colours the histogram. */
   by: "_level",
   chart: "",
-  /** What "What changed?" sets against the rest: FROM/TO in time, or `errors`. */
+  /** What "What changed?" sets against the rest: FROM/TO in time, or else the errors. */
   selection: "",
+  /** What a selected time is compared with: `before` or `rest`. */
+  against: "",
   /** How far back patterns are compared. */
   previous: "",
 };

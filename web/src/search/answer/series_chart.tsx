@@ -1,8 +1,10 @@
 // The answer of `timechart`.
 import { useMemo, useState } from "preact/hooks";
-import type { ChartKind, TimeData } from "../../chart/series";
+import { type ChartKind, overRange, type TimeData } from "../../chart/series";
 import { Swatch, TimeChart } from "../../chart/time_chart";
+import { endsInCounts } from "../../spl/pipeline";
 import { go, part } from "../../state/place";
+import { range, text } from "../question";
 import { zoomIn } from "../time/zoom";
 
 const KINDS: [ChartKind, string][] = [
@@ -16,7 +18,13 @@ export function SeriesChart({ data }: { data: TimeData }) {
   const [hidden, setHidden] = useState<string[]>([]);
   const kind = KINDS.find(([name]) => name === chosenKind.value)?.[0] ?? "lines";
   const shown = useMemo(
-    () => ({ ...data, series: data.series.filter(({ name }) => !hidden.includes(name)) }),
+    // Peeked: the range of a newer query is not that of this answer.
+    () =>
+      overRange(
+        { ...data, series: data.series.filter(({ name }) => !hidden.includes(name)) },
+        range.peek(),
+        endsInCounts(text.peek()) ? 0 : null,
+      ),
     [data, hidden],
   );
   const isolate = (name: string) => {

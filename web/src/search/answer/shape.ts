@@ -48,7 +48,7 @@ function timeDataOf({ columns, rows }: Table, interval = ""): TimeData | null {
   return {
     times,
     stepMs: spanMs(interval) ?? (Number.isFinite(closest) ? closest : 60_000),
-    series,
+    series: series.filter(({ values }) => values.some((value) => value !== null)),
   };
 }
 

@@ -4,16 +4,19 @@ import { now } from "../../api/http";
 import { rowsOf } from "../../api/search";
 import { textOf } from "../../api/values";
 import { percent } from "../../format/number";
-import { iso, rangeName } from "../../format/time";
-import { type Filter, LEVEL_FIELD, withCommand, withoutLevel } from "../../spl/pipeline";
+import { iso, type Range, rangeName } from "../../format/time";
+import { type Filter, LEVEL_FIELD, piped, withCommand, withoutLevel } from "../../spl/pipeline";
 import { go, part } from "../../state/place";
+import { storedRange } from "../../state/session";
 import { utc } from "../../state/settings";
 import { FilterButtons } from "../fields/filter_buttons";
 import { patternFilter } from "../patterns/pattern_query";
 import { Template } from "../patterns/patterns";
-import { listedText, narrow, text } from "../question";
+import { listedText, narrow, range as searched, text } from "../question";
 import { useTabQuery } from "../tab_query";
 import { selectedRange } from "../time/zoom";
+import { CardHeading } from "./card_heading";
+import { NewcomerCard, useNewcomers } from "./newcomers";
 import { type FieldDifferences, rankDifferences, WITH_LABELS } from "./ranking";
 import { ShiftCard, useShifts } from "./shifts";
 import "./changes.css";
@@ -29,6 +32,15 @@ const NOTHING_IN_ERRORS =
   "Nothing stands out. The search has to find both errors and other events: widen it, or drag over the histogram.";
 const selection = part("selection");
 
+const against = part("against");
+
+/** Trouble that goes on after the selection would hide its own beginning, so the time before is better. */
+function baselineOf({ from, to }: Range): "before" | "rest" {
+  if (against.value === "before" || against.value === "rest") return against.value;
+  const start = Math.max(searched.value.from, storedRange.value?.from ?? 0);
+  return from - start >= (to - from) / 2 ? "before" : "rest";
+}
+
 const messagesOf = (field: string) => /^template\((\w+)\)$/.exec(field)?.[1];
 
 function FieldCard({ field, values }: FieldDifferences) {
@@ -41,10 +53,11 @@ function FieldCard({ field, values }: FieldDifferences) {
       ),
       exclude ? {} : { tab: "" },
     );
+  const largest = Math.max(...values.flatMap(({ selected, others }) => [selected, others]));
   const title = messages ? `patterns in ${messages}` : field;
   return (
-    <section class="difference" aria-label={title}>
-      <h2 class="clip">{title}</h2>
+    <section class={messages ? "difference of-messages" : "difference"} aria-label={title}>
+      <CardHeading title={title} />
       {values.map(({ value, isCut, selected, others }) => (
         <div key={textOf(value)} class={`has-tools ${selected < others ? "faint" : ""}`}>
           <span class="clip mono" title={textOf(value)}>
@@ -52,8 +65,8 @@ function FieldCard({ field, values }: FieldDifferences) {
             <Template text={textOf(value)} />
           </span>
           <span class="shares" aria-hidden="true">
-            <i style={{ width: `${selected}%` }} />
-            <i style={{ width: `${others}%` }} />
+            <i style={{ width: `${(100 * selected) / largest}%` }} />
+            <i style={{ width: `${(100 * others) / largest}%` }} />
           </span>
           <span class="number">{percent(selected)}</span>
           <span class="number faint">{percent(others)}</span>
@@ -74,7 +87,13 @@ export function Changes() {
   const condition = range
     ? `_time >= "${iso(range.from)}" AND _time < "${iso(range.to)}"`
     : '_level IN ("error", "fatal")';
-  const events = range ? listedText.value : withoutLevel(listedText.value);
+  const baseline = range && baselineOf(range);
+  const events = !range
+    ? withoutLevel(listedText.value)
+    : baseline === "before"
+      ? piped(listedText.value, `where _time < "${iso(range.to)}"`)
+      : listedText.value;
+  const newcomers = useNewcomers(events, range && condition);
   const shifts = useShifts(events, condition);
   const load = useTabQuery(
     "changes",
@@ -91,7 +110,8 @@ export function Changes() {
     [result],
   );
   const hasSelected =
-    shifts.length > 0 || fields.some(({ values }) => values.some(({ selected }) => selected > 0));
+    shifts.length + newcomers.length > 0 ||
+    fields.some(({ values }) => values.some(({ selected }) => selected > 0));
   // Their medians or patterns say more than their single values.
   const summarised = [
     ...shifts.map(({ field }) => field),
@@ -112,7 +132,19 @@ export function Changes() {
         <span>
           <i class="swatch selected" />{" "}
           <b>{range ? rangeName(range, now(), utc.value) : "Errors"}</b> compared with{" "}
-          <i class="swatch others" /> {range ? "the rest of the time" : "all other events"}
+          <i class="swatch others" />{" "}
+          {baseline ? (
+            <select
+              aria-label="Compared with"
+              value={baseline}
+              onChange={({ currentTarget }) => go({ against: currentTarget.value })}
+            >
+              <option value="before">the time before</option>
+              <option value="rest">the rest of the time</option>
+            </select>
+          ) : (
+            "all other events"
+          )}
         </span>
         {range ? (
           <button type="button" class="link" onClick={() => go({ selection: "" })}>
@@ -127,6 +159,7 @@ export function Changes() {
           class={`scroll differences ${load.busy.value ? "stale" : ""}`}
           aria-label="Differences"
         >
+          {newcomers.length > 0 && <NewcomerCard patterns={newcomers} />}
           {cards}
         </section>
       ) : (

@@ -5,6 +5,8 @@ const MORE_FREQUENT_MAX = 4;
 const LESS_FREQUENT_MAX = 2;
 /** In percentage points. Smaller differences are noise, unless they are a multiple, and of a text. */
 const DIFFERENCE_MIN = 1;
+/** 32 % against 31 % is noise, too. */
+const FACTOR_MIN = 1.1;
 
 /** `spotlight` passes over fields that begin with _. */
 export const WITH_LABELS = "eval `#_source`=_source, `#_index`=_index";
@@ -43,6 +45,10 @@ export function rankDifferences(rows: Row[]): FieldDifferences[] {
         (numberOf(value) !== null || (selected < 5 * others && others < 5 * selected)
           ? DIFFERENCE_MIN
           : 0.2),
+    )
+    .filter(
+      ({ selected, others }) =>
+        Math.max(selected, others) >= FACTOR_MIN * Math.min(selected, others),
     )
     .sort((a, b) => weight(b) - weight(a));
   const fields = new Map<string, Difference[]>();

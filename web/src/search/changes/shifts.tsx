@@ -7,6 +7,7 @@ import { quoteField } from "../../spl/quote";
 import { useLoad } from "../../state/load";
 import { isMeasure, rankedFields } from "../fields/field_data";
 import { askedAt, queryOf } from "../question";
+import { CardHeading } from "./card_heading";
 
 const FIELDS_COMPARED = 20;
 const FACTOR_MIN = 1.5;
@@ -66,7 +67,7 @@ export function ShiftCard({ field, values }: Shift) {
   const width = (value: number) => ({ width: `${Math.max(0, (100 * value) / largest)}%` });
   return (
     <section class="difference" aria-label={field}>
-      <h2 class="clip">{field}</h2>
+      <CardHeading title={field} />
       {values.map(({ measure, selected, others }) => (
         <div key={measure}>
           <span class="mono">{measure}</span>

@@ -10,7 +10,7 @@ import {
 } from "@codemirror/autocomplete";
 import { history, historyKeymap, insertNewline, standardKeymap } from "@codemirror/commands";
 import { type Command, EditorView, keymap, placeholder } from "@codemirror/view";
-import { isEdited, pastQueries } from "../question";
+import { text as asked, draft, pastQueries } from "../question";
 import { complete } from "./completion";
 import { highlighting, markFault } from "./highlight";
 
@@ -73,8 +73,10 @@ function createView(host: HTMLElement, onRun: (text: string) => void): EditorVie
       highlighting,
       history(),
       EditorView.lineWrapping,
-      EditorView.updateListener.of(({ docChanged }) => {
-        if (docChanged) isEdited.value = true;
+      EditorView.updateListener.of(({ docChanged, state }) => {
+        if (!docChanged) return;
+        const typed = state.doc.toString();
+        draft.value = typed === asked.peek() ? null : typed;
       }),
       EditorView.contentAttributes.of({ "aria-label": "Query", tabindex: "0" }),
       placeholder("Words, field=value, | stats count by host"),

@@ -5,7 +5,7 @@ import { deferred } from "../../state/deferred";
 import { Icon, IconButton } from "../../ui/icon";
 import { Menu } from "../../ui/menu";
 import { fault, main } from "../loads";
-import { ask, isEdited, pastQueries, text } from "../question";
+import { ask, draft, pastQueries, text, typedText } from "../question";
 import { TimePicker } from "../time/time_picker";
 import { zoomOut } from "../time/zoom";
 import type { Editor } from "./editor";
@@ -36,7 +36,7 @@ function loadAfterAnswer() {
 /** Patterns stay open while a search is refined, but a new statistic wants to be seen. */
 function run(q: string) {
   ask(q === text.peek() || givesEvents(q) ? { q } : { q, tab: "" });
-  isEdited.value = false;
+  editor?.show(q);
 }
 
 function History({ close }: { close: () => void }) {
@@ -64,10 +64,13 @@ function History({ close }: { close: () => void }) {
 
 function keepInStep(shown: Editor) {
   editor = shown;
+  // The draft outlives a visit to another page.
+  let kept = draft.peek();
   const ends = [
     effect(() => {
-      shown.show(text.value);
-      isEdited.value = false;
+      const asked = text.value;
+      shown.show(kept ?? asked);
+      kept = null;
     }),
     effect(() => {
       const at = fault.value;
@@ -106,11 +109,7 @@ export function QueryBar() {
       </div>
       <TimePicker />
       <IconButton class="button" icon="zoomOut" label="Zoom out" onClick={zoomOut} />
-      <button
-        type="button"
-        class="button primary"
-        onClick={() => run(editor?.text() ?? text.peek())}
-      >
+      <button type="button" class="button primary" onClick={() => run(typedText())}>
         Run
       </button>
     </search>

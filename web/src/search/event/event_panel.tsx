@@ -12,7 +12,7 @@ import { IconButton } from "../../ui/icon";
 import { describe, sayFailure } from "../../ui/toast";
 import { cursor, entries } from "../events/entries";
 import { Level } from "../events/event_line";
-import { closeEvent } from "../events/moves";
+import { closeEvent, neighbour } from "../events/moves";
 import { narrow } from "../question";
 import { FieldTree } from "./field_tree";
 import "./event.css";
@@ -23,9 +23,10 @@ const TRACE_FIELD = /^(trace|request|correlation)[._-]?id$/i;
 function listedRow({ id, time }: EventAddress): Row | undefined {
   const fits = (row: Row) => row._id === id && row._time === time;
   const atCursor = entries.value[cursor.value]?.row;
-  return atCursor && fits(atCursor)
-    ? atCursor
-    : entries.value.slice(0, 1000).find(({ row }) => fits(row))?.row;
+  return (
+    [atCursor, neighbour.value].find((row) => row && fits(row)) ??
+    entries.value.slice(0, 1000).find(({ row }) => fits(row))?.row
+  );
 }
 
 function merged(row: Row, whole: Row): Row {

@@ -16,7 +16,7 @@ function Tools({ node }: { node: TreeNode }) {
   const { field, label, value, inJson } = node;
   if (value === undefined || field === undefined) return null;
   const apply =
-    inJson && ((by: Filter) => narrow(withJsonFilter(text.peek(), { ...by, value }, inJson.name)));
+    inJson && ((by: Filter) => narrow(withJsonFilter(text.peek(), { ...by, value }, inJson)));
   const written = textOf(value);
   const isLong = written.length > FILTER_LENGTH_MAX;
   const by = {

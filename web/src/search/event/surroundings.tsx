@@ -1,6 +1,6 @@
 // What the same source wrote before and after an event, whatever the search left out.
 import { useCallback, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
-import { addressOf, type EventAddress, type Result, rowsOf, runQuery } from "../../api/search";
+import { type EventAddress, type Result, rowsOf, runQuery } from "../../api/search";
 import { cell, textOf } from "../../api/values";
 import { nanosecondAfter } from "../../format/time";
 import { quoteString } from "../../spl/quote";
@@ -11,6 +11,7 @@ import { describe } from "../../ui/toast";
 import { type ListHandle, VirtualList } from "../../ui/virtual_list";
 import { EventLine, layoutOf } from "../events/event_line";
 import { LINE_HEIGHT } from "../events/event_list";
+import { openNeighbour } from "../events/moves";
 import { withLevel } from "../events/pages";
 
 const FIRST_COUNT = 50;
@@ -52,7 +53,8 @@ export function Surroundings({ address }: { address: EventAddress }) {
     <Dialog title="Around this event" wide onClose={() => go({ around: false })}>
       <div class="toolbar">
         <span class="faint">
-          {address.source ? `All that ${address.source} wrote` : "All events"}, newest first
+          {address.source ? `From ${address.source}, without` : "Without"} your filters, newest
+          first
         </span>
         {host && (
           <label>
@@ -90,7 +92,7 @@ export function Surroundings({ address }: { address: EventAddress }) {
             <button
               type="button"
               class={`line ${at === match ? "match" : ""}`}
-              onClick={() => go({ event: addressOf(rows[at] ?? {}), around: false })}
+              onClick={() => openNeighbour(rows[at] ?? {})}
             >
               <EventLine row={rows[at] ?? {}} date={date} wraps={false} />
             </button>

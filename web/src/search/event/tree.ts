@@ -8,6 +8,7 @@ import {
   textOf,
   type Value,
 } from "../../api/values";
+import type { JsonSteps } from "../../spl/pipeline";
 
 /** A long text is several rows, so that only what is in sight is laid out. */
 const PIECE_LENGTH = 2000;
@@ -19,8 +20,8 @@ export interface TreeNode {
   label: string;
   /** The field that it is, or is in. */
   field?: string;
-  /** Of a value inside JSON that a field holds as text: its name there, unless it is in a list. */
-  inJson?: { name?: string };
+  /** Of a value inside JSON that a field holds as text: the way to it. */
+  inJson?: JsonSteps;
   value?: Value;
   isCut?: boolean;
   /** Of a field that is a list, or JSON in a text. */
@@ -52,14 +53,14 @@ function partsOf(
   path: string,
   depth: number,
   field: string,
-  isText: boolean,
+  steps: JsonSteps | undefined,
 ): TreeNode[] {
   return Object.entries(whole).map(([label, part]) => {
     const node = { path: `${path}\n${label}`, label };
     const isBranch = typeof part === "object" && part !== null && !isSpelled(part);
-    const inJson = isText ? { name: Array.isArray(whole) ? undefined : label } : undefined;
+    const inJson = steps && [...steps, Array.isArray(whole) ? null : label];
     if (!isBranch) return { ...node, field, inJson, value: part, children: [] };
-    const children = depth < DEPTH_MAX ? partsOf(part, node.path, depth + 1, field, isText) : [];
+    const children = depth < DEPTH_MAX ? partsOf(part, node.path, depth + 1, field, inJson) : [];
     return children.length
       ? { ...node, children }
       : { ...node, value: JSON.stringify(part), children };
@@ -85,7 +86,9 @@ export function treeOf(row: Row): TreeNode[] {
     }
     const value = cell(row, field);
     const parts = field === "_raw" ? undefined : nested(value);
-    const children = parts ? partsOf(parts, field, 0, field, !Array.isArray(value)) : [];
+    const children = parts
+      ? partsOf(parts, field, 0, field, Array.isArray(value) ? undefined : [])
+      : [];
     const node = { path: `=${field}`, label: labels.at(-1) ?? "", field, value, children };
     parent.children.push({ ...node, isCut: cut.includes(field), isWhole: true });
   }

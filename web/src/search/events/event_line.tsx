@@ -66,6 +66,7 @@ interface EventLineProps {
 export function EventLine({ row, date, wraps }: EventLineProps) {
   const ms = timeOf(row);
   const { message, others } = lineOf(row, columns.value, wraps ? 1100 : 320);
+  const cells = columns.value.map((name) => [name, textOf(cell(row, name)).slice(0, 200)]);
   return (
     <>
       <time title={stamp(ms, utc.value)}>
@@ -73,9 +74,9 @@ export function EventLine({ row, date, wraps }: EventLineProps) {
         {stamp(ms, utc.value).slice(date === "year" ? 0 : 11)}
       </time>
       <Level row={row} />
-      {columns.value.map((name) => (
-        <span key={name} class="clip column">
-          {textOf(cell(row, name)).slice(0, 200)}
+      {cells.map(([name, value]) => (
+        <span key={name} class="clip column" title={value}>
+          {value}
         </span>
       ))}
       <span class="message">
@@ -83,8 +84,13 @@ export function EventLine({ row, date, wraps }: EventLineProps) {
         {wraps && cutFields(row).includes(messageField(row)) && (
           <span class="faint"> … open the event for more</span>
         )}
+        {wraps && (
+          // In a narrow list, in place of the columns.
+          <span class="faint folded">
+            {cells.map(([name, value]) => value && ` ${name}=${value}`)}
+          </span>
+        )}
         <span class="faint">
-          {" "}
           <Marked text={others} />
         </span>
       </span>

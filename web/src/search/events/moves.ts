@@ -1,6 +1,7 @@
 // Moving through the list, and acting on the event at its cursor.
+import { batch, signal } from "@preact/signals";
 import { addressOf } from "../../api/search";
-import { cell, textOf } from "../../api/values";
+import { cell, type Row, textOf } from "../../api/values";
 import { rounded } from "../../format/number";
 import { withTerm } from "../../spl/pipeline";
 import { quoteField, quotePieces } from "../../spl/quote";
@@ -43,6 +44,19 @@ export async function moveToError(step: 1 | -1) {
 export function openAtCursor() {
   const event = addressOf(rowAtCursor() ?? {});
   if (event) (place.peek().event ? adjust : go)({ event });
+}
+
+/** An event that was opened from the surroundings of another. The list may not have it. */
+export const neighbour = signal<Row | undefined>(undefined);
+
+export function openNeighbour(row: Row) {
+  const at = entries.peek().findIndex((each) => each.row._id === row._id);
+  batch(() => {
+    neighbour.value = at < 0 ? row : undefined;
+    cursor.value = at;
+    go({ event: addressOf(row), around: false });
+  });
+  if (at >= 0) list.current?.reveal(at);
 }
 
 export function closeEvent() {

@@ -15,6 +15,7 @@ import { FilterButtons } from "./filter_buttons";
 
 const VALUES_SHOWN = 10;
 const VALUES_SHOWN_MAX = 100;
+const MEASURE_SHARE_MIN = 2;
 const SPREAD = ["min", "median", "p95", "max"];
 
 function Spread({ field }: { field: string }) {
@@ -92,14 +93,18 @@ export function FieldValues({ field }: { field: Field }) {
     [isLive.value ? events : queryOf(events), limit],
   );
   const found = values.data.value;
-  const more = (found?.[0]?.among ?? 0) - (found?.length ?? 0);
+  // Single values of a duration say little beside its spread.
+  const shown = found?.filter(
+    ({ share }) => !isMeasure(field) || limit > VALUES_SHOWN || share >= MEASURE_SHARE_MIN,
+  );
+  const more = (found?.[0]?.among ?? 0) - (shown?.length ?? 0);
   return (
     <div class={values.busy.value ? "values stale" : "values"}>
       {values.error.value && <p class="error">{describe(values.error.value)}</p>}
       {found?.length === 0 && <p class="faint">No event has this field.</p>}
       {!found && values.busy.value && <p class="faint">Counting…</p>}
       {isMeasure(field) && <Spread field={field.name} />}
-      {found?.map(({ value, count, share, isCut }) => (
+      {shown?.map(({ value, count, share, isCut }) => (
         <div
           key={textOf(value)}
           class="value has-tools"
@@ -109,15 +114,15 @@ export function FieldValues({ field }: { field: Field }) {
           <span class="faint number">{percent(share)}</span>
           <span class="tools">
             <FilterButtons
-              by={{ field: field.name, value, isCut, among: found.map((each) => each.value) }}
+              by={{ field: field.name, value, isCut, among: found?.map((each) => each.value) }}
             />
           </span>
-          <i class="share" style={{ width: `${share}%` }} />
+          {share >= 1 && <i class="share" style={{ width: `${share}%` }} />}
         </div>
       ))}
       {more > 0 && limit < VALUES_SHOWN_MAX && (
         <button type="button" class="link" onClick={() => setLimit(VALUES_SHOWN_MAX)}>
-          {counted(more, "more value")}
+          {counted(more, shown?.length ? "more value" : "different value")}
         </button>
       )}
       {more > 0 && limit === VALUES_SHOWN_MAX && (

@@ -7,6 +7,8 @@ import { MESSAGE_FIELDS } from "../events/message";
 export const SLOTS = 30;
 export const PATTERNS_MAX = 2000;
 
+const SAME_LENGTH_MAX = 20;
+
 export interface Pattern {
   text: string;
   count: number;
@@ -19,16 +21,28 @@ export interface Pattern {
   fields: string[];
 }
 
+const MESSAGE_FIELD = `case(${MESSAGE_FIELDS.map((name) =>
+  name === "_raw" ? '"_raw"' : `isnotnull(${name}), "${name}"`,
+).join(", ")})`;
+
+/** The patterns that only events with a condition have, in the order in which they began. */
+export const newPatternCommands = (condition: string) =>
+  [
+    `eval _side=if(${condition}, 1, 0), _field=${MESSAGE_FIELD}`,
+    "patterns by _side, _field",
+    "stats sum(count) AS count, min(_side) AS side, values(_field) AS fields, min(first_seen) AS first_seen, max(sample) AS sample by pattern",
+    "eventstats min(side) AS lowest",
+    "where side=1 AND lowest=0",
+    "sort first_seen",
+  ].join(" | ");
+
 /** One query, so that counts, trend and comparison are of the same patterns. */
 export function patternCommands({ from, to }: Range, previous: string): string {
   const seconds = (ms: number) => (ms / 1000).toFixed(3);
-  const field = MESSAGE_FIELDS.map((name) =>
-    name === "_raw" ? '"_raw"' : `isnotnull(${name}), "${name}"`,
-  ).join(", ");
   const sums =
     "sum(count) AS count, list(_slot) AS slots, list(count) AS counts, values(_field) AS fields";
   return [
-    `eval _slot=floor((_time - ${seconds(from)}) * ${SLOTS} / ${seconds(to - from)}), _field=case(${field})`,
+    `eval _slot=floor((_time - ${seconds(from)}) * ${SLOTS} / ${seconds(to - from)}), _field=${MESSAGE_FIELD}`,
     `patterns ${previous && `previous=${previous} `}by _slot, _field`,
     `stats ${sums}, ${previous && "sum(previous) AS previous, "}min(if(count > 0, first_seen, null())) AS first_seen, max(sample) AS sample by pattern`,
     previous
@@ -54,6 +68,13 @@ export function patternOf(row: Row): Pattern {
     sample: textOf(cell(row, "sample")),
     fields: MESSAGE_FIELDS.filter((name) => fields.includes(name)),
   };
+}
+
+/** Without a long beginning that the pattern has already said. */
+export function sampleOf({ text, sample }: Pick<Pattern, "text" | "sample">): string {
+  const same = text.slice(0, Math.max(0, text.search(/<(\*|[a-z]+)>/)));
+  const isLong = same.length > SAME_LENGTH_MAX && sample.startsWith(same);
+  return (isLong ? `…${sample.slice(same.length)}` : sample).slice(0, 200);
 }
 
 /** The command that keeps the events of a pattern, or drops them. */

@@ -3,9 +3,10 @@ import { useMemo, useState } from "preact/hooks";
 import { now } from "../../api/http";
 import { rowsOf } from "../../api/search";
 import { counted, percent, rounded } from "../../format/number";
-import { DAY_MS, moment } from "../../format/time";
+import { DAY_MS, isSameDay, moment, spanMs } from "../../format/time";
 import { keepsTimeOrder, piped, withCommand } from "../../spl/pipeline";
 import { go, part } from "../../state/place";
+import { storedRange } from "../../state/session";
 import { utc } from "../../state/settings";
 import { IconButton } from "../../ui/icon";
 import { VirtualList } from "../../ui/virtual_list";
@@ -19,6 +20,7 @@ import {
   patternFilter,
   patternOf,
   SLOTS,
+  sampleOf,
 } from "./pattern_query";
 import "./patterns.css";
 
@@ -77,19 +79,23 @@ export function Template({ text }: { text: string }) {
   return <>{pieces.map((piece, i) => (i % 2 ? <var key={i}>{piece}</var> : piece))}</>;
 }
 
+export function showPattern(pattern: Pattern) {
+  const q = listedText.peek();
+  narrow((keepsTimeOrder(q) ? withCommand : piped)(q, patternFilter(pattern, false)), { tab: "" });
+}
+
 function PatternRow({ pattern, total }: { pattern: Pattern; total: number }) {
   const { count, firstSeen } = pattern;
   const { from, to } = range.value;
-  const show = () => {
-    const q = listedText.peek();
-    narrow((keepsTimeOrder(q) ? withCommand : piped)(q, patternFilter(pattern, false)), {
-      tab: "",
-    });
-  };
   const hide = () => narrow(withCommand(text.peek(), patternFilter(pattern, true)));
   return (
     <>
-      <button type="button" class="pattern" title={pattern.sample} onClick={show}>
+      <button
+        type="button"
+        class="pattern"
+        title={pattern.sample}
+        onClick={() => showPattern(pattern)}
+      >
         <span class="number">{rounded(count)}</span>
         <span class="number faint wide-only">{percent((100 * count) / (total || 1))}</span>
         <Trend counts={pattern.trend} />
@@ -100,7 +106,7 @@ function PatternRow({ pattern, total }: { pattern: Pattern; total: number }) {
           <Change pattern={pattern} />{" "}
           <Template text={count === 1 ? pattern.sample : pattern.text} />
           {count > 1 && pattern.sample !== pattern.text && (
-            <span class="faint sample">{pattern.sample.slice(0, 200)}</span>
+            <span class="faint sample wide-only">{sampleOf(pattern)}</span>
           )}
         </span>
       </button>
@@ -128,9 +134,12 @@ export function Patterns() {
     [result, order],
   );
   const total = patterns.reduce((sum, { count }) => sum + count, 0);
+  const isToday = to - from < DAY_MS && isSameDay(from, now(), utc.value);
+  const storedFrom = storedRange.value?.from ?? -Infinity;
+  const isEarlierShort = previous !== "" && storedFrom > from - (spanMs(previous) ?? 0);
   if (!result) return load.busy.value ? <p class="placeholder">Finding patterns…</p> : null;
   return (
-    <div class={`patterns ${load.busy.value ? "stale" : ""}`}>
+    <div class={`patterns ${load.busy.value ? "stale" : ""} ${isToday ? "of-today" : ""}`}>
       <div class="toolbar">
         <span>
           {result.has_more ? "The first " : ""}
@@ -160,6 +169,12 @@ export function Patterns() {
             ))}
           </select>
         </label>
+        {isEarlierShort && (
+          <span class="faint">
+            Nothing is stored before {moment(storedFrom, now(), utc.value)}, so the earlier counts
+            are too low.
+          </span>
+        )}
       </div>
       {patterns.length === 0 ? (
         <NothingFound />

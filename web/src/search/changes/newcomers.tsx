@@ -1,0 +1,55 @@
+// Messages that occur only in a selected time. A cause is often one line, too rare for a share.
+import { now } from "../../api/http";
+import { rowsOf, runQuery } from "../../api/search";
+import { counted } from "../../format/number";
+import { moment } from "../../format/time";
+import { piped } from "../../spl/pipeline";
+import { useLoad } from "../../state/load";
+import { utc } from "../../state/settings";
+import { newPatternCommands, type Pattern, patternOf } from "../patterns/pattern_query";
+import { showPattern, Template } from "../patterns/patterns";
+import { askedAt, queryOf } from "../question";
+
+const SHOWN = 6;
+
+export function useNewcomers(events: string, condition: string | null): Pattern[] {
+  const query = condition && {
+    ...queryOf(piped(events, newPatternCommands(condition))),
+    limit: SHOWN + 1,
+  };
+  const load = useLoad<Pattern[]>(
+    async ({ signal }) => {
+      if (!query) return { data: [], meta: {}, bytes: 0 };
+      const reply = await runQuery("newcomers", query, { signal });
+      return { ...reply, data: rowsOf(reply.data).map(patternOf) };
+    },
+    [query, askedAt.value],
+  );
+  return load.isBehind.value ? [] : (load.data.value ?? []);
+}
+
+export function NewcomerCard({ patterns }: { patterns: Pattern[] }) {
+  const title = patterns.length > SHOWN ? "the first new messages" : "new messages";
+  return (
+    <section class="difference of-messages" aria-label={title}>
+      <div class="card-heading">
+        <h2>{title}</h2>
+      </div>
+      {patterns.slice(0, SHOWN).map((pattern) => (
+        <button
+          key={pattern.text}
+          type="button"
+          class="newcomer"
+          title={pattern.sample}
+          onClick={() => showPattern(pattern)}
+        >
+          <span class="faint">{moment(pattern.firstSeen, now(), utc.value, true)}</span>
+          <span class="clip mono">
+            <Template text={pattern.count === 1 ? pattern.sample : pattern.text} />
+          </span>
+          <span class="faint">{counted(pattern.count, "event")}</span>
+        </button>
+      ))}
+    </section>
+  );
+}
