@@ -18,14 +18,35 @@ void ValueCountStates::add(std::size_t group, std::uint32_t code, Type type, std
   const auto [place, added] = seen_.part(code).try_emplace(pair(group, code), Seen{count, type});
   if (!added) {
     place->second.count += count;
+    // With another type, a value has another place among those that are as frequent.
+    if (type < place->second.type) leaders_[group] = kNoLeader;
     place->second.type = std::min(place->second.type, type);
-    return;
   }
+  if (leaders_[group] != kNoLeader) challenge(group, code);
+  if (!added) return;
   std::vector<std::uint32_t>& codes = codes_[group];
   codes_bytes_ -= codes.capacity() * sizeof(std::uint32_t);
   codes.push_back(code);
   codes_bytes_ += codes.capacity() * sizeof(std::uint32_t);
   grown(group);
+}
+
+void ValueCountStates::challenge(std::size_t group, std::uint32_t code) const {
+  std::uint32_t& leader = leaders_[group];
+  const std::uint64_t count = seen(group, code).count;
+  const std::uint64_t most = seen(group, leader).count;
+  if (count > most || (count == most && code != leader &&
+                       before({value(group, code), code}, {value(group, leader), leader})))
+    leader = code;
+}
+
+Value ValueCountStates::most_frequent(std::size_t group) const {
+  if (codes_[group].empty()) return {};
+  if (leaders_[group] == kNoLeader) {
+    leaders_[group] = codes_[group].front();
+    for (const std::uint32_t code : codes_[group]) challenge(group, code);
+  }
+  return value(group, leaders_[group]);
 }
 
 void ValueCountStates::update(std::span<const std::uint32_t> groups, const Column* argument,
@@ -122,6 +143,7 @@ void ValueCountStates::encode(std::size_t group, std::string& out) const {
 
 Result<> ValueCountStates::decode_append(std::string_view& bytes) {
   codes_.emplace_back();
+  leaders_.push_back(kNoLeader);
   const std::size_t group = codes_.size() - 1;
   for (std::uint64_t left = TRY(get_varint(bytes)); left > 0; --left) {
     const std::uint64_t count = TRY(get_varint(bytes));
@@ -135,7 +157,8 @@ Result<> ValueCountStates::decode_append(std::string_view& bytes) {
 std::size_t ValueCountStates::memory_bytes() const {
   return interner_.memory_bytes() +
          seen_.bucket_count() * (sizeof(std::pair<std::uint64_t, Seen>) + 1) +
-         codes_.capacity() * sizeof(decltype(codes_)::value_type) + codes_bytes_;
+         codes_.capacity() * sizeof(decltype(codes_)::value_type) + codes_bytes_ +
+         leaders_.capacity() * sizeof(std::uint32_t);
 }
 
 }  // namespace lynxdb::query

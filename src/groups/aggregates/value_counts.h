@@ -16,7 +16,10 @@ namespace lynxdb::query {
 // Values are the same when their text forms are; each keeps the lowest type it had in its group.
 class ValueCountStates : public AggregateStates {
  public:
-  void resize(std::size_t groups) override { codes_.resize(groups); }
+  void resize(std::size_t groups) override {
+    codes_.resize(groups);
+    leaders_.resize(groups, kNoLeader);
+  }
   void update(std::span<const std::uint32_t> groups, const event::Column* argument,
               const RowOrigin& origin) override;
   void merge(const AggregateStates& other, std::span<const std::uint32_t> mapping) override;
@@ -43,6 +46,8 @@ class ValueCountStates : public AggregateStates {
   std::vector<std::uint32_t> sorted_codes(std::size_t group) const;
   // The first `count` of these, in no order. The group must have more.
   std::vector<std::uint32_t> smallest_codes(std::size_t group, std::size_t count) const;
+  // The first in sort order, of several. Asked again, it does not look at all values.
+  event::Value most_frequent(std::size_t group) const;
   // Forgets all values of a group but these.
   void keep_only(std::size_t group, std::vector<std::uint32_t> codes);
 
@@ -51,6 +56,7 @@ class ValueCountStates : public AggregateStates {
     return (static_cast<std::uint64_t>(group) << 32U) | code;
   }
   void add(std::size_t group, std::uint32_t code, event::Type type, std::uint64_t count);
+  void challenge(std::size_t group, std::uint32_t code) const;
   // A value with its place in the order of values.
   struct Item {
     event::Value value;
@@ -63,6 +69,9 @@ class ValueCountStates : public AggregateStates {
   SplitTable<boost::unordered_flat_map<std::uint64_t, Seen, MixedWordHash>> seen_;  // By code.
   std::vector<std::vector<std::uint32_t>> codes_;  // Per group, each once, in no order.
   std::size_t codes_bytes_ = 0;
+  // The most frequent code of each group that was asked for it, kept up from then on.
+  static constexpr std::uint32_t kNoLeader = UINT32_MAX;
+  mutable std::vector<std::uint32_t> leaders_;
 };
 
 }  // namespace lynxdb::query

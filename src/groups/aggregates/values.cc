@@ -81,21 +81,7 @@ class ModeStates final : public ValueCountStates {
     return builder.finish();
   }
 
-  Value current(std::size_t group) const override {
-    std::uint64_t most = 0;
-    for (const std::uint32_t code : codes(group)) most = std::max(most, seen(group, code).count);
-    Value best;
-    std::string best_text;
-    for (const std::uint32_t code : codes(group)) {
-      if (seen(group, code).count != most) continue;
-      Value candidate = value(group, code);
-      const int order = best.is_null() ? -1 : sort_compare(candidate, best);
-      if (order > 0 || (order == 0 && event::text(candidate) >= best_text)) continue;
-      best_text = event::text(candidate);
-      best = std::move(candidate);
-    }
-    return best;
-  }
+  Value current(std::size_t group) const override { return most_frequent(group); }
 };
 
 }  // namespace
