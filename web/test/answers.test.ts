@@ -136,10 +136,11 @@ suite(
         () => release.innerText(),
         new RegExp(`only here\\s+5\\.2\\.0\\s+${share} %\\s+0 %`),
       );
-      const ranked = await me.page.locator(".difference h2").allInnerTexts();
-      assert.ok(ranked.slice(0, 4).includes("release"), ranked.join());
+      const ranked = await me.page.locator(".difference:has(.shares) h2").allInnerTexts();
+      assert.ok(ranked.slice(0, 3).includes("release"), ranked.join());
       const newMessages = () => me.page.getByRole("region", { name: "new messages" }).innerText();
       await comesToMatch(newMessages, new RegExp(`cabin hold timed out.*\\s+${ERRORS} events$`));
+      await me.checkAccessibility("new messages", ".results");
       // The beginning of the outage is not drowned by the rest of it.
       await me.drag(0.45, 0.55);
       await comesToMatch(newMessages, /cabin hold timed out.*\s+\d\d? events$/);

@@ -1,7 +1,5 @@
 // First contact, the live tail, and queries that take long.
 import assert from "node:assert/strict";
-import { readdirSync } from "node:fs";
-import { setPriority } from "node:os";
 import { becomes, comesToMatch, eventually } from "./support/eventually";
 import { LOGS, THE_HOUR } from "./support/ferries";
 import { startServer } from "./support/server";
@@ -153,9 +151,6 @@ suite(
       await server.ingest(Array(35_000).fill(`{"time":"${time}","level":"info"}`));
       await eventually(async () => assert.equal((await server.call("stats")).memtable_events, 0));
     }
-    // Its slow queries would take the processors from the browser. Linux has a priority for each thread.
-    for (const thread of readdirSync(`/proc/${server.process?.pid}/task`))
-      setPriority(Number(thread), 8);
     return server;
   },
   (self) => {

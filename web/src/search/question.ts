@@ -79,7 +79,6 @@ export function ask(changes: Partial<Place>) {
       0,
       HISTORY_LENGTH,
     );
-  if (changes.q !== undefined && changes.q === draft.peek()) draft.value = null;
   go({ at: iso(now()), event: null, around: false, ...changes });
 }
 

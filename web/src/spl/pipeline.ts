@@ -195,7 +195,7 @@ export function withJsonFilter(query: string, { field, value, exclude }: Filter,
   if (isPlain && steps.every((step) => step === null || /^[\w-]+$/.test(step))) {
     const path = steps.map((step, i) => (step === null ? "[*]" : i ? `.${step}` : step)).join("");
     const written = typeof value === "string" ? quoteString(value) : textOf(value);
-    const test = `json_extract(${quoteField(field)}, "${path}") = ${written}`;
+    const test = `json_extract(${quoteField(field)}, ${quoteString(path)}) = ${written}`;
     return withCommand(query, `where ${exclude ? `NOT coalesce(${test}, false)` : test}`);
   }
   // No path can say these names, and no comparison these values, so the text is searched.

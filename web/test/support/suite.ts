@@ -11,7 +11,7 @@ interface Visit {
   /** Already answered when the test begins. */
   query?: string;
   options?: Screen;
-  /** A rarer case of something that another test covers. `--short` leaves it out. */
+  /** `--short`, and so CI, leaves it out. */
   isRare?: boolean;
 }
 

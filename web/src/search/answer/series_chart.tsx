@@ -3,8 +3,9 @@ import { useMemo, useState } from "preact/hooks";
 import { type ChartKind, overRange, type TimeData } from "../../chart/series";
 import { Swatch, TimeChart } from "../../chart/time_chart";
 import { endsInCounts } from "../../spl/pipeline";
-import { go, part } from "../../state/place";
-import { range, text } from "../question";
+import { go, part, place } from "../../state/place";
+import { answer } from "../loads";
+import { hasOwnRange, isForServer, range, text } from "../question";
 import { zoomIn } from "../time/zoom";
 
 const KINDS: [ChartKind, string][] = [
@@ -13,6 +14,15 @@ const KINDS: [ChartKind, string][] = [
   ["bars", "Bars"],
 ];
 const chosenKind = part("chart");
+
+/** Otherwise a time without rows may be one that was not read. */
+function coversRange(): boolean {
+  const { from, to } = place.peek();
+  if (hasOwnRange.peek() || [from, to].some(isForServer)) return false;
+  return (
+    answer.progress.peek() === null && !answer.data.peek()?.has_more && !answer.meta.peek().partial
+  );
+}
 
 export function SeriesChart({ data }: { data: TimeData }) {
   const [hidden, setHidden] = useState<string[]>([]);
@@ -23,7 +33,7 @@ export function SeriesChart({ data }: { data: TimeData }) {
       overRange(
         { ...data, series: data.series.filter(({ name }) => !hidden.includes(name)) },
         range.peek(),
-        endsInCounts(text.peek()) ? 0 : null,
+        endsInCounts(text.peek()) && coversRange() ? 0 : null,
       ),
     [data, hidden],
   );

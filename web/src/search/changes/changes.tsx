@@ -9,6 +9,7 @@ import { type Filter, LEVEL_FIELD, piped, withCommand, withoutLevel } from "../.
 import { go, part } from "../../state/place";
 import { storedRange } from "../../state/session";
 import { utc } from "../../state/settings";
+import { describe } from "../../ui/toast";
 import { FilterButtons } from "../fields/filter_buttons";
 import { patternFilter } from "../patterns/pattern_query";
 import { Template } from "../patterns/patterns";
@@ -93,7 +94,7 @@ export function Changes() {
     : baseline === "before"
       ? piped(listedText.value, `where _time < "${iso(range.to)}"`)
       : listedText.value;
-  const newcomers = useNewcomers(events, range && condition);
+  const { patterns: newcomers, error: newcomersError } = useNewcomers(events, range && condition);
   const shifts = useShifts(events, condition);
   const load = useTabQuery(
     "changes",
@@ -152,6 +153,9 @@ export function Changes() {
           </button>
         ) : (
           <span class="faint">Drag over the histogram to compare a time instead.</span>
+        )}
+        {newcomersError && !load.error.value && (
+          <span class="error">New messages could not be listed. {describe(newcomersError)}</span>
         )}
       </div>
       {hasSelected ? (

@@ -12,7 +12,7 @@ import { askedAt, queryOf } from "../question";
 
 const SHOWN = 6;
 
-export function useNewcomers(events: string, condition: string | null): Pattern[] {
+export function useNewcomers(events: string, condition: string | null) {
   const query = condition && {
     ...queryOf(piped(events, newPatternCommands(condition))),
     limit: SHOWN + 1,
@@ -25,7 +25,7 @@ export function useNewcomers(events: string, condition: string | null): Pattern[
     },
     [query, askedAt.value],
   );
-  return load.isBehind.value ? [] : (load.data.value ?? []);
+  return { patterns: load.isBehind.value ? [] : (load.data.value ?? []), error: load.error.value };
 }
 
 export function NewcomerCard({ patterns }: { patterns: Pattern[] }) {

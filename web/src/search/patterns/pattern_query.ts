@@ -6,6 +6,7 @@ import { MESSAGE_FIELDS } from "../events/message";
 
 export const SLOTS = 30;
 export const PATTERNS_MAX = 2000;
+export const PLACEHOLDER = /(<(?:\*|[a-z]+)>)/;
 
 const SAME_LENGTH_MAX = 20;
 
@@ -72,7 +73,7 @@ export function patternOf(row: Row): Pattern {
 
 /** Without a long beginning that the pattern has already said. */
 export function sampleOf({ text, sample }: Pick<Pattern, "text" | "sample">): string {
-  const same = text.slice(0, Math.max(0, text.search(/<(\*|[a-z]+)>/)));
+  const same = text.slice(0, Math.max(0, text.search(PLACEHOLDER)));
   const isLong = same.length > SAME_LENGTH_MAX && sample.startsWith(same);
   return (isLong ? `…${sample.slice(same.length)}` : sample).slice(0, 200);
 }

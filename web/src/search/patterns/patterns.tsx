@@ -16,6 +16,7 @@ import { useTabQuery } from "../tab_query";
 import {
   PATTERNS_MAX,
   type Pattern,
+  PLACEHOLDER,
   patternCommands,
   patternFilter,
   patternOf,
@@ -75,7 +76,7 @@ function Change({ pattern: { count, previous } }: { pattern: Pattern }) {
 }
 
 export function Template({ text }: { text: string }) {
-  const pieces = text.slice(0, 400).split(/(<(?:\*|[a-z]+)>)/);
+  const pieces = text.slice(0, 400).split(PLACEHOLDER);
   return <>{pieces.map((piece, i) => (i % 2 ? <var key={i}>{piece}</var> : piece))}</>;
 }
 
