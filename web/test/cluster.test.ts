@@ -112,6 +112,11 @@ suite(
         await Promise.all(nodes.slice(1).map((node) => node.kill()));
         await me.page.goto(`${self.server.url}/ui/${THE_HOUR}`);
         await comesToMatch(me.notice, /partitions? are missing/);
+        await me.click("Download");
+        await Promise.all([
+          me.page.waitForEvent("download"),
+          me.click("The incomplete result as NDJSON"),
+        ]);
       },
       { address: "#page=cluster", isRare: true },
     );

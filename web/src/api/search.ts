@@ -42,7 +42,10 @@ export function runQuery(
 }
 
 /** All rows of a query as lines of JSON. Throws unless the server says that they are complete. */
-export async function* streamQuery(query: Query, signal: AbortSignal): AsyncGenerator<string[]> {
+export async function* streamQuery(
+  query: Query & { partial_results?: boolean },
+  signal: AbortSignal,
+): AsyncGenerator<string[]> {
   const { body } = await send("query/stream", { body: query, signal });
   let last: string[] = [];
   if (body)

@@ -95,7 +95,7 @@ export function Changes() {
       ? piped(listedText.value, `where _time < "${iso(range.to)}"`)
       : listedText.value;
   const { patterns: newcomers, error: newcomersError } = useNewcomers(events, range && condition);
-  const shifts = useShifts(events, condition);
+  const { shifts, error: shiftsError } = useShifts(events, condition);
   const load = useTabQuery(
     "changes",
     `${WITH_LABELS} | spotlight ${condition} limit=${ROWS}`,
@@ -156,6 +156,9 @@ export function Changes() {
         )}
         {newcomersError && !load.error.value && (
           <span class="error">New messages could not be listed. {describe(newcomersError)}</span>
+        )}
+        {shiftsError && !load.error.value && (
+          <span class="error">Numbers could not be compared. {describe(shiftsError)}</span>
         )}
       </div>
       {hasSelected ? (

@@ -41,7 +41,7 @@ function shiftsOf(result: Result, fields: string[]): Shift[] {
     .sort((a, b) => factorOf(b) - factorOf(a));
 }
 
-export function useShifts(events: string, condition: string): Shift[] {
+export function useShifts(events: string, condition: string) {
   const fields = rankedFields.value
     .filter(isMeasure)
     .slice(0, FIELDS_COMPARED)
@@ -59,7 +59,7 @@ export function useShifts(events: string, condition: string): Shift[] {
     },
     [query, askedAt.value],
   );
-  return load.isBehind.value ? [] : (load.data.value ?? []);
+  return { shifts: load.isBehind.value ? [] : (load.data.value ?? []), error: load.error.value };
 }
 
 export function ShiftCard({ field, values }: Shift) {

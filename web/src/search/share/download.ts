@@ -36,7 +36,7 @@ async function csvOf(ndjson: Blob, columns: string[], signal: AbortSignal): Prom
 }
 
 interface Download {
-  query: Query;
+  query: Query & { partial_results?: boolean };
   format: FileFormat;
   /** Those that are known to come first. The others show only when all rows are there. */
   columns: string[];

@@ -3,6 +3,7 @@ import { compact, counted } from "../../format/number";
 import { Menu } from "../../ui/menu";
 import { say, sayFailure } from "../../ui/toast";
 import { drawing } from "../answer/answer";
+import { main } from "../loads";
 import { asksForEvents, eventsText, queryOf, tab, text } from "../question";
 import { download, type FileFormat } from "./download";
 
@@ -13,6 +14,8 @@ const FORMATS: [FileFormat, string][] = [
 
 export function DownloadMenu() {
   const [running, setRunning] = useState<{ rows: number; abort: AbortController } | null>(null);
+  // The server refuses the whole result while nodes are missing.
+  const isPartial = main.value.meta.value.partial === true;
   const start = async (format: FileFormat) => {
     const abort = new AbortController();
     const isAnswer = !asksForEvents.peek() && tab.peek() !== "events";
@@ -21,13 +24,13 @@ export function DownloadMenu() {
     setRunning({ rows: 0, abort });
     try {
       const rows = await download({
-        query,
+        query: isPartial ? { ...query, partial_results: true } : query,
         format,
         columns,
         signal: abort.signal,
         onRows: (rows) => setRunning({ rows, abort }),
       });
-      say(`Downloaded ${counted(rows, "row")}.`);
+      say(`Downloaded ${counted(rows, "row")}.${isPartial ? " Events may be missing." : ""}`);
     } catch (error) {
       if (!abort.signal.aborted) sayFailure(error);
     }
@@ -52,7 +55,7 @@ export function DownloadMenu() {
                 start(format);
               }}
             >
-              The whole result as {name}
+              {isPartial ? "The incomplete result" : "The whole result"} as {name}
             </button>
           ))}
         </div>
