@@ -184,7 +184,7 @@ suite(
           /median\s+3,0\d\d\s+\d\d/,
         );
       },
-      { query: "level=error", isRare: true },
+      { query: "level=error" },
     );
 
     visit(
@@ -208,25 +208,21 @@ suite(
           String(slowest),
         );
       },
-      { query: "level=error | head 1 | timechart span=1m avg(ms)", isRare: true },
+      { query: "level=error | head 1 | timechart span=1m avg(ms)" },
     );
 
-    visit(
-      "a time in the query means the same to somebody in another zone",
-      async (me) => {
-        await me.run(`earliest="${minute(10).slice(0, 19).replace("T", " ")}" latest=now`);
-        const later = countOf(({ time }) => time >= minute(10));
-        await comesToMatch(me.facts, /\d events/);
-        await comesToMatch(() => me.page.url(), /start=/);
-        const other = await Visitor.arrive(self.browser, me.page.url(), {
-          timezoneId: "America/New_York",
-        });
-        await other.run("trace_id=*");
-        await other.finds(later);
-        await other.leave();
-      },
-      { isRare: true },
-    );
+    visit("a time in the query means the same to somebody in another zone", async (me) => {
+      await me.run(`earliest="${minute(10).slice(0, 19).replace("T", " ")}" latest=now`);
+      const later = countOf(({ time }) => time >= minute(10));
+      await comesToMatch(me.facts, /\d events/);
+      await comesToMatch(() => me.page.url(), /start=/);
+      const other = await Visitor.arrive(self.browser, me.page.url(), {
+        timezoneId: "America/New_York",
+      });
+      await other.run("trace_id=*");
+      await other.finds(later);
+      await other.leave();
+    });
 
     visit("a search is saved with a name for everybody, replaced and deleted", async (me) => {
       for (const [query, verb] of [

@@ -58,7 +58,7 @@ suite(
         }
         await me.leave();
       },
-      { query: "cabins", isRare: true },
+      { query: "cabins" },
     );
 
     visit(
@@ -104,21 +104,17 @@ suite(
       );
     });
 
-    visit(
-      "history is on the arrow keys and in a menu, also after a reload",
-      async (me) => {
-        await me.run("cabins");
-        await me.run("sailings");
-        await me.page.reload();
-        await me.editor.click();
-        await me.press("ArrowUp");
-        assert.equal(await me.query(), "cabins");
-        await me.click("History");
-        await me.click("cabins");
-        await me.finds(countOf(({ message }) => message.includes("cabins")));
-      },
-      { isRare: true },
-    );
+    visit("history is on the arrow keys and in a menu, also after a reload", async (me) => {
+      await me.run("cabins");
+      await me.run("sailings");
+      await me.page.reload();
+      await me.editor.click();
+      await me.press("ArrowUp");
+      assert.equal(await me.query(), "cabins");
+      await me.click("History");
+      await me.click("cabins");
+      await me.finds(countOf(({ message }) => message.includes("cabins")));
+    });
 
     visit("a drag zooms in, Back returns, and a button zooms out", async (me) => {
       await me.finds(LOGS.length);
@@ -131,23 +127,19 @@ suite(
       await me.finds(LOGS.length);
     });
 
-    visit(
-      "the keyboard zooms, too",
-      async (me) => {
-        await me.finds(LOGS.length);
-        await me.histogram.getByRole("slider").focus();
-        for (const key of [
-          "Home",
-          "Shift+ArrowRight",
-          "Shift+ArrowRight",
-          "Shift+ArrowRight",
-          "Enter",
-        ])
-          await me.press(key);
-        await me.finds(between(0, 2));
-      },
-      { isRare: true },
-    );
+    visit("the keyboard zooms, too", async (me) => {
+      await me.finds(LOGS.length);
+      await me.histogram.getByRole("slider").focus();
+      for (const key of [
+        "Home",
+        "Shift+ArrowRight",
+        "Shift+ArrowRight",
+        "Shift+ArrowRight",
+        "Enter",
+      ])
+        await me.press(key);
+      await me.finds(between(0, 2));
+    });
 
     it("ranges are relative or absolute, in local time or UTC", async () => {
       const me = await Visitor.arrive(self.browser, `${self.server.url}/ui/${THE_HOUR}`, {

@@ -16,7 +16,7 @@ import {
   startCluster,
   startServer,
 } from "./support/server";
-import { IS_SHORT, suite } from "./support/suite";
+import { suite } from "./support/suite";
 
 async function behindNginx(servers: Server[], test: (url: string) => Promise<void>) {
   const listen = `127.0.0.1:${await freePort()}`;
@@ -47,7 +47,7 @@ suite(
     return first;
   },
   (self) => {
-    it("is searched and followed through nginx, below a prefix", { skip: IS_SHORT }, () =>
+    it("is searched and followed through nginx, below a prefix", () =>
       behindNginx(nodes, async (url) => {
         const me = await Visitor.arrive(self.browser, url + THE_HOUR);
         await me.finds(LOGS.length);
@@ -56,8 +56,7 @@ suite(
         await nodes[2]?.ingest([{ host: "web-1", message: "through another node" }]);
         await comesToMatch(me.firstEvent, /through another node/);
         await me.leave();
-      }),
-    );
+      }));
 
     self.visit(
       "shows that all is well, and what a drain would move before it begins",
@@ -118,7 +117,7 @@ suite(
           me.click("The incomplete result as NDJSON"),
         ]);
       },
-      { address: "#page=cluster", isRare: true },
+      { address: "#page=cluster" },
     );
   },
 );

@@ -98,7 +98,7 @@ suite(
         await me.click(/(more|different) values$/);
         await becomes(() => me.page.locator(".values .value").count(), 100);
       },
-      { query: "servce=booking", isRare: true },
+      { query: "servce=booking" },
     );
 
     visit(
@@ -154,7 +154,7 @@ suite(
             -1,
           );
         },
-        { address, isRare: query !== "", options: { viewport: { width: 900, height: 2400 } } },
+        { address, options: { viewport: { width: 900, height: 2400 } } },
       );
 
     visit(
@@ -225,7 +225,7 @@ suite(
         await me.click("Include user BOB");
         await me.finds(1);
       },
-      { address: ODD, query: "kind=nested OR kind=bundle", isRare: true },
+      { address: ODD, query: "kind=nested OR kind=bundle" },
     );
 
     visit(

@@ -1,8 +1,7 @@
 // Runs TypeScript on Node.js 18, which cannot read it, by bundling it first.
 //
 //   node test/run.mjs unit                  the tests beside the sources
-//   node test/run.mjs browser BINARY [NAME] test/*.test.ts, or those with NAME in theirs;
-//                                           --short: without the rarer cases and `people`
+//   node test/run.mjs browser BINARY [NAME] test/*.test.ts, or those with NAME in theirs
 //   node test/run.mjs budgets BINARY ...    test/budgets.ts; picture: test/picture.ts
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
@@ -23,16 +22,13 @@ function testsIn(folder) {
 
 const sources = {
   unit: () => testsIn(join(web, "src")),
-  browser: () =>
-    testsIn(join(web, "test"))
-      .filter((path) => path.includes(`${name}.test`))
-      .filter((path) => !(rest.includes("--short") && path.endsWith("people.test.ts"))),
+  browser: () => testsIn(join(web, "test")).filter((path) => path.includes(`${name}.test`)),
   budgets: () => [join(web, "test/budgets.ts")],
   picture: () => [join(web, "test/picture.ts")],
 }[what]?.();
 if (!sources?.length || (what !== "unit" && !binary)) {
   console.error(
-    "usage: node test/run.mjs unit | browser BINARY [NAME] [--short] | budgets BINARY | picture BINARY",
+    "usage: node test/run.mjs unit | browser BINARY [NAME] | budgets BINARY | picture BINARY",
   );
   process.exit(2);
 }

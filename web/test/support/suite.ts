@@ -11,8 +11,6 @@ interface Visit {
   /** Already answered when the test begins. */
   query?: string;
   options?: Screen;
-  /** `--short`, and so CI, leaves it out. */
-  isRare?: boolean;
 }
 
 export interface Suite {
@@ -24,8 +22,6 @@ export interface Suite {
 
 /** They wait about half of the time. */
 const SUITES_AT_ONCE = 5;
-
-export const IS_SHORT = process.argv.includes("--short");
 
 const suites: (() => void)[] = [];
 let browser: Promise<Browser> | undefined;
@@ -42,7 +38,7 @@ export function suite(
     let tab: Visitor | undefined;
     const self = {
       visit: (title, test, visit = {}) =>
-        void it(title, { skip: visit.isRare && IS_SHORT }, async () => {
+        void it(title, async () => {
           const asked = visit.query ? `&${new URLSearchParams({ q: visit.query })}` : "";
           const url = `${self.server.url}/ui/${visit.address ?? address}${asked}`;
           const used = tab ?? spareTabs.pop();
