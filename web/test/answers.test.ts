@@ -139,11 +139,17 @@ suite(
       const ranked = await me.page.locator(".difference:has(.shares) h2").allInnerTexts();
       assert.ok(ranked.slice(0, 3).includes("release"), ranked.join());
       const newMessages = () => me.page.getByRole("region", { name: "new messages" }).innerText();
-      await comesToMatch(newMessages, new RegExp(`cabin hold timed out.*\\s+${ERRORS} events$`));
+      await comesToMatch(
+        newMessages,
+        new RegExp(`cabin hold timed out.*\\s+booking-3, ${ERRORS} events$`),
+      );
       await me.checkAccessibility("new messages", ".results");
       // The beginning of the outage is not drowned by the rest of it.
       await me.drag(0.45, 0.55);
-      await comesToMatch(newMessages, /cabin hold timed out.*\s+\d\d? events$/);
+      await comesToMatch(newMessages, /cabin hold timed out.*\s+booking-3, \d\d? events$/);
+      // Nor is it missed by a drag that starts a little late.
+      await me.drag(0.54, 0.7);
+      await comesToMatch(newMessages, /cabin hold timed out.*\s+booking-3, \d{3} events$/);
       await me.page.getByLabel("Compared with").selectOption("rest");
       await me.drag(0.1, 0.3);
       await comesToMatch(() => release.innerText(), /5\.2\.0\s+0 %/);

@@ -43,6 +43,12 @@ async function start() {
     `{"time":"${time(4)}","kind":"nested","id":9007199254740993,"python":3.10,"http":{"request":{"method":"PUT"}},"items":[{"sku":"oar"}]}`,
     `{"time":"${time(3)}","kind":"bundle","items":[{"sku":"boat","part":{"sku":"oar"}}]}`,
     { time: time(5), kind: "wide", ...wide },
+    ...[-3 * 3600, -2 * 3600, 1 - 2 * 3600, 2 - 2 * 3600].map((seconds) => ({
+      time: time(seconds),
+      host: "pier-1",
+      kind: "quiet",
+      message: `the gangway was ${"slowly ".repeat(9)}lowered`,
+    })),
   ]);
   await server.ingest(
     Array.from({ length: TIES }, (_, n) => ({ time: time(6), kind: "tie", message: `tie ${n}.` })),
@@ -243,6 +249,27 @@ suite(
         });
       },
       { address: ODD, query: "kind=long" },
+    );
+
+    visit(
+      "the surroundings mark a long silence, and wrap in a narrow window",
+      async (me) => {
+        await me.events.first().click();
+        await me.click("Around this event");
+        await becomes(() => me.page.locator(".gap").allInnerTexts(), ["60 min earlier"]);
+        const isCut = () =>
+          me.page
+            .locator(".match .message")
+            .evaluate((text) => text.scrollWidth > text.clientWidth);
+        assert.equal(await isCut(), false);
+        await me.page.getByRole("dialog").getByLabel("Wrap").uncheck();
+        await becomes(isCut, true);
+      },
+      {
+        address: "#from=-24h",
+        query: "kind=quiet",
+        options: { viewport: { width: 390, height: 700 } },
+      },
     );
 
     visit(

@@ -18,7 +18,7 @@ export function PlainTable<T>({
   keyOf: (row: T) => string | number;
 }) {
   return (
-    <section class="plain-table" aria-label={label} tabIndex={0}>
+    <section class="sideways plain-table" aria-label={label} tabIndex={0}>
       <table>
         <thead>
           <tr>

@@ -81,7 +81,7 @@ export function DataTable({ table }: { table: Table }) {
         header={header}
         headerHeight={32}
         attributes={{
-          class: "scroll data-table",
+          class: "scroll sideways data-table",
           role: "table",
           tabIndex: 0,
           "aria-label": "Result",

@@ -26,6 +26,8 @@ const ROWS = 500;
 const FIELDS_SHOWN = 24;
 /** A number that moved is more often a symptom than a cause. */
 const CARDS_BEFORE_SHIFTS = 4;
+/** Of the time that is searched: five minutes of an hour. */
+const LEAD_IN_SHARE = 1 / 12;
 
 const NOTHING_IN_TIME =
   "Nothing stands out. Choose a time with events both inside and outside it, or widen the search.";
@@ -35,16 +37,27 @@ const selection = part("selection");
 
 const against = part("against");
 
+const firstMoment = () => Math.max(searched.value.from, storedRange.value?.from ?? 0);
+
+const within = ({ from, to }: Range) => `_time >= "${iso(from)}" AND _time < "${iso(to)}"`;
+
+/** People drag from where trouble shows, and its cause is a little earlier. */
+function withLeadIn({ from, to }: Range): Range {
+  const start = firstMoment();
+  const lead = Math.min(LEAD_IN_SHARE * (searched.value.to - start), (from - start) / 3);
+  return { from: from - 1000 * Math.max(0, Math.floor(lead / 1000)), to };
+}
+
 /** Trouble that goes on after the selection would hide its own beginning, so the time before is better. */
 function baselineOf({ from, to }: Range): "before" | "rest" {
   if (against.value === "before" || against.value === "rest") return against.value;
-  const start = Math.max(searched.value.from, storedRange.value?.from ?? 0);
-  return from - start >= (to - from) / 2 ? "before" : "rest";
+  return from - firstMoment() >= (to - from) / 2 ? "before" : "rest";
 }
 
 const messagesOf = (field: string) => /^template\((\w+)\)$/.exec(field)?.[1];
 
-function FieldCard({ field, values }: FieldDifferences) {
+/** `largest`: the share that fills a bar, the same in all cards. */
+function FieldCard({ field, values, largest }: FieldDifferences & { largest: number }) {
   const messages = messagesOf(field);
   const filterPattern = ({ value, exclude = false }: Filter) =>
     narrow(
@@ -54,7 +67,6 @@ function FieldCard({ field, values }: FieldDifferences) {
       ),
       exclude ? {} : { tab: "" },
     );
-  const largest = Math.max(...values.flatMap(({ selected, others }) => [selected, others]));
   const title = messages ? `patterns in ${messages}` : field;
   return (
     <section class={messages ? "difference of-messages" : "difference"} aria-label={title}>
@@ -85,16 +97,15 @@ function FieldCard({ field, values }: FieldDifferences) {
 
 export function Changes() {
   const range = selectedRange(selection.value);
-  const condition = range
-    ? `_time >= "${iso(range.from)}" AND _time < "${iso(range.to)}"`
-    : '_level IN ("error", "fatal")';
+  const condition = range ? within(range) : '_level IN ("error", "fatal")';
   const baseline = range && baselineOf(range);
   const events = !range
     ? withoutLevel(listedText.value)
     : baseline === "before"
       ? piped(listedText.value, `where _time < "${iso(range.to)}"`)
       : listedText.value;
-  const { patterns: newcomers, error: newcomersError } = useNewcomers(events, range && condition);
+  const early = range && withLeadIn(range);
+  const { newcomers, error: newcomersError } = useNewcomers(events, early && within(early));
   const { shifts, error: shiftsError } = useShifts(events, condition);
   const load = useTabQuery(
     "changes",
@@ -118,10 +129,11 @@ export function Changes() {
     ...shifts.map(({ field }) => field),
     ...fields.map(({ field }) => messagesOf(field)),
   ];
-  const cards = fields
-    .filter(({ field }) => !summarised.includes(field))
-    .slice(0, FIELDS_SHOWN)
-    .map((each) => <FieldCard key={each.field} {...each} />);
+  const shown = fields.filter(({ field }) => !summarised.includes(field)).slice(0, FIELDS_SHOWN);
+  const largest = Math.max(
+    ...shown.flatMap(({ values }) => values.flatMap(({ selected, others }) => [selected, others])),
+  );
+  const cards = shown.map((each) => <FieldCard key={each.field} {...each} largest={largest} />);
   cards.splice(
     CARDS_BEFORE_SHIFTS,
     0,
@@ -166,7 +178,9 @@ export function Changes() {
           class={`scroll differences ${load.busy.value ? "stale" : ""}`}
           aria-label="Differences"
         >
-          {newcomers.length > 0 && <NewcomerCard patterns={newcomers} />}
+          {early && newcomers.length > 0 && (
+            <NewcomerCard newcomers={newcomers} since={early.from} />
+          )}
           {cards}
         </section>
       ) : (

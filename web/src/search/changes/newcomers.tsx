@@ -1,6 +1,7 @@
 // Messages that occur only in a selected time. A cause is often one line, too rare for a share.
 import { now } from "../../api/http";
 import { rowsOf, runQuery } from "../../api/search";
+import { cell, numberOf, type Row, textOf } from "../../api/values";
 import { counted } from "../../format/number";
 import { moment } from "../../format/time";
 import { piped } from "../../spl/pipeline";
@@ -12,30 +13,42 @@ import { askedAt, queryOf } from "../question";
 
 const SHOWN = 6;
 
+type Newcomer = Pattern & { origin: string };
+
+function newcomerOf(row: Row): Newcomer {
+  const hosts = numberOf(row.hosts) ?? 0;
+  return {
+    ...patternOf(row),
+    origin: hosts > 1 ? counted(hosts, "host") : textOf(cell(row, "host")),
+  };
+}
+
 export function useNewcomers(events: string, condition: string | null) {
   const query = condition && {
     ...queryOf(piped(events, newPatternCommands(condition))),
     limit: SHOWN + 1,
   };
-  const load = useLoad<Pattern[]>(
+  const load = useLoad<Newcomer[]>(
     async ({ signal }) => {
       if (!query) return { data: [], meta: {}, bytes: 0 };
       const reply = await runQuery("newcomers", query, { signal });
-      return { ...reply, data: rowsOf(reply.data).map(patternOf) };
+      return { ...reply, data: rowsOf(reply.data).map(newcomerOf) };
     },
     [query, askedAt.value],
   );
-  return { patterns: load.isBehind.value ? [] : (load.data.value ?? []), error: load.error.value };
+  return { newcomers: load.isBehind.value ? [] : (load.data.value ?? []), error: load.error.value };
 }
 
-export function NewcomerCard({ patterns }: { patterns: Pattern[] }) {
-  const title = patterns.length > SHOWN ? "the first new messages" : "new messages";
+export function NewcomerCard({ newcomers, since }: { newcomers: Newcomer[]; since: number }) {
+  const title = newcomers.length > SHOWN ? "the first new messages" : "new messages";
   return (
     <section class="difference of-messages" aria-label={title}>
       <div class="card-heading">
-        <h2>{title}</h2>
+        <h2>
+          {title} <span class="faint">since {moment(since, now(), utc.value)}</span>
+        </h2>
       </div>
-      {patterns.slice(0, SHOWN).map((pattern) => (
+      {newcomers.slice(0, SHOWN).map((pattern) => (
         <button
           key={pattern.text}
           type="button"
@@ -47,7 +60,10 @@ export function NewcomerCard({ patterns }: { patterns: Pattern[] }) {
           <span class="clip mono">
             <Template text={pattern.count === 1 ? pattern.sample : pattern.text} />
           </span>
-          <span class="faint">{counted(pattern.count, "event")}</span>
+          <span class="faint">
+            {pattern.origin && `${pattern.origin.slice(0, 40)}, `}
+            {counted(pattern.count, "event")}
+          </span>
         </button>
       ))}
     </section>

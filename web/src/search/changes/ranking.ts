@@ -7,6 +7,8 @@ const LESS_FREQUENT_MAX = 2;
 const DIFFERENCE_MIN = 1;
 /** 32 % against 31 % is noise, too. */
 const FACTOR_MIN = 1.1;
+/** Shares add up, so whatever grows makes all other values a little rarer. */
+const FALL_FACTOR_MIN = 1.3;
 
 /** `spotlight` passes over fields that begin with _. */
 export const WITH_LABELS = "eval `#_source`=_source, `#_index`=_index";
@@ -48,7 +50,7 @@ export function rankDifferences(rows: Row[]): FieldDifferences[] {
     )
     .filter(
       ({ selected, others }) =>
-        Math.max(selected, others) >= FACTOR_MIN * Math.min(selected, others),
+        selected >= FACTOR_MIN * others || others >= FALL_FACTOR_MIN * selected,
     )
     .sort((a, b) => weight(b) - weight(a));
   const fields = new Map<string, Difference[]>();

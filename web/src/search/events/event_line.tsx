@@ -27,7 +27,7 @@ export function Level({ row }: { row: Row }) {
   return <span class={`level ${LEVELS.includes(level) ? level : "clip"}`}>{level}</span>;
 }
 
-const timeOf = (row: Row | undefined) => Date.parse(textOf(cell(row ?? {}, "_time")));
+export const timeOf = (row: Row | undefined) => Date.parse(textOf(cell(row ?? {}, "_time")));
 
 export interface LineLayout {
   /** How much of it stands before the time of day. */

@@ -29,9 +29,9 @@ const MESSAGE_FIELD = `case(${MESSAGE_FIELDS.map((name) =>
 /** The patterns that only events with a condition have, in the order in which they began. */
 export const newPatternCommands = (condition: string) =>
   [
-    `eval _side=if(${condition}, 1, 0), _field=${MESSAGE_FIELD}`,
-    "patterns by _side, _field",
-    "stats sum(count) AS count, min(_side) AS side, values(_field) AS fields, min(first_seen) AS first_seen, max(sample) AS sample by pattern",
+    `eval _side=if(${condition}, 1, 0), _field=${MESSAGE_FIELD}, _host=if(_side=1, host, null())`,
+    "patterns by _side, _field, _host",
+    "stats sum(count) AS count, min(_side) AS side, dc(_host) AS hosts, min(_host) AS host, values(_field) AS fields, min(first_seen) AS first_seen, max(sample) AS sample by pattern",
     "eventstats min(side) AS lowest",
     "where side=1 AND lowest=0",
     "sort first_seen",
