@@ -1,7 +1,7 @@
 # The library lynxdb_page: the files of the web page (src/server/ui/page_files.h), or none of them.
 if(LYNXDB_UI)
-  find_program(LYNXDB_NODE NAMES node nodejs)
-  find_program(LYNXDB_NPM npm)
+  find_program(LYNXDB_NODE NAMES node nodejs NO_CACHE)
+  find_program(LYNXDB_NPM npm NO_CACHE)
   if(NOT LYNXDB_NODE OR NOT LYNXDB_NPM)
     message(FATAL_ERROR "The web page is built with node and npm: run scripts/install-deps, "
                         "or leave the page out with -DLYNXDB_UI=OFF")

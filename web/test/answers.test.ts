@@ -178,6 +178,29 @@ suite(
     );
 
     visit(
+      "a search that finds nothing before the spike is compared without its filters",
+      async (me) => {
+        await me.page.keyboard.down("Shift");
+        await me.drag(0.52, 0.7);
+        await me.page.keyboard.up("Shift");
+        await me.page.getByText("Without your filters").waitFor();
+        await comesToMatch(
+          () => me.page.getByRole("region", { name: "host" }).innerText(),
+          /booking-3/,
+        );
+        await me.click(/^What do those above [\d.]+ have in common/);
+        await comesToMatch(
+          () => me.page.getByRole("region", { name: "level" }).innerText(),
+          /only here\s+error\s+9\d %\s+0 %/,
+        );
+        await me.click("Compare the times instead");
+        await me.click("Include host booking-3");
+        await me.finds(countOf(({ host }) => host === "booking-3"));
+      },
+      { query: "level=error" },
+    );
+
+    visit(
       "errors are compared with the rest, also after a click on them",
       async (me) => {
         await me.click("What changed?");

@@ -174,6 +174,11 @@ suite(
         assert.ok((await running()) > 0);
         await me.run("level=warn");
         await becomes(running, 0);
+        await me.editor.fill(slow);
+        await me.press("Enter");
+        await me.click("Stop");
+        await comesToMatch(me.notice, /Stopped after \d+ % of the events/);
+        await becomes(running, 0);
       },
       { address: THE_HOUR.replace(/&to=.*/, "") },
     );

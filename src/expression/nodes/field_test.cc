@@ -97,6 +97,12 @@ TEST(JsonPathText, TypesScalarsAsDocumentsDo) {
   EXPECT_EQ(json_path(text, "missing"), Value());
 }
 
+TEST(JsonPathText, FindsNamesThatAreWrittenWithEscapes) {
+  const std::string text = R"({"\ud83d":0,"caf\u00e9":{"a\/b":1},"z":2})";
+  EXPECT_EQ(json_path(text, "café.a/b"), Value::integer(1));
+  EXPECT_EQ(json_path(text, "z"), Value::integer(2));
+}
+
 TEST(JsonPathText, TakesArraysApart) {
   const std::string text = R"({"l":[1,null,"x"],"o":[1,{"k":2},[3]],"m":[[1,2],[3]],"e":[]})";
   EXPECT_EQ(json(json_path(text, "l")), R"([1,"x"])");

@@ -76,10 +76,17 @@ class Walk {
 
  private:
   bool from_object(ondemand::object& object, std::size_t step) {
-    ondemand::value member;
-    const auto error = object.find_field(steps_[step].key).get(member);
-    if (error == simdjson::NO_SUCH_FIELD) return true;
-    return error == simdjson::SUCCESS && from(member, step + 1);
+    // find_field() compares names as they are written, and Python writes é as \u00e9.
+    for (auto member : object) {
+      std::string_view name;
+      const auto error = member.unescaped_key().get(name);
+      if (error == simdjson::STRING_ERROR) continue;  // Half of a surrogate pair.
+      if (error != simdjson::SUCCESS) return false;
+      if (name != steps_[step].key) continue;
+      ondemand::value value;
+      return member.value().get(value) == simdjson::SUCCESS && from(value, step + 1);
+    }
+    return true;
   }
 
   bool from_array(ondemand::array& array, std::size_t step) {

@@ -82,9 +82,19 @@ export function ask(changes: Partial<Place>) {
   go({ at: iso(now()), event: null, around: false, ...changes });
 }
 
+/** Patterns stay open while a search is refined, but a new statistic wants to be seen. */
+export const tabFor = (q: string): Partial<Place> =>
+  q === text.peek() || givesEvents(q) ? {} : { tab: "" };
+
 /** Another time, also in place of one that the query names. */
 export const askFor = (changes: Pick<Place, "from" | "to"> & Partial<Place>) =>
-  ask({ q: withoutTimeOptions(typedText()), selection: "", ...changes });
+  ask({
+    q: withoutTimeOptions(typedText()),
+    ...tabFor(typedText()),
+    selection: "",
+    above: "",
+    ...changes,
+  });
 
 /** A narrower question about the same time. */
 export const narrow = (q: string, changes: Partial<Place> = {}) =>

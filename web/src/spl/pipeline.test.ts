@@ -15,6 +15,7 @@ import {
   withFilter,
   withIndex,
   withJsonFilter,
+  withoutFilters,
   withoutLevel,
   withoutTimeOptions,
 } from "./pipeline";
@@ -149,11 +150,26 @@ test("a value inside JSON is found by its path, or by its name where no path can
     withJsonFilter("a", { field: "cart", value: '"*', exclude: true }, ["id"]),
     'a | where NOT coalesce(json_extract(cart, "id") = "\\"*", false)',
   );
-  assert.match(withJsonFilter("a", { field: "cart", value: 1 }, ['x"y']), /where match\(cart, /);
+  assert.match(withJsonFilter("a", { field: "cart", value: 1 }, ["x.y"]), /where match\(cart, /);
 });
 
 test("only a chart of counts is known to be 0 where no events are", () => {
   assert.ok(endsInCounts("a | timechart span=1m count by host"));
+  assert.ok(endsInCounts("| timechart count()"));
+  assert.ok(!endsInCounts("a | head 500 | timechart count"));
   for (const query of ["| timechart count, avg(ms)", "| timechart count | head 3", "count"])
     assert.ok(!endsInCounts(query), query);
+});
+
+test("without its filters, a query keeps its indexes", () => {
+  for (const [query, all] of [
+    ["level=error | stats count", "*"],
+    ["FROM web, db | where ms > 300", "FROM web, db"],
+    ["index=web host=a", "FROM web | search *"],
+    ["", null],
+    ["* | top host", null],
+    ["index=web earliest=-1h", null],
+    ["FROM web | search *", null],
+  ] as const)
+    assert.equal(withoutFilters(query), all, query);
 });

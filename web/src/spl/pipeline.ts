@@ -124,6 +124,19 @@ export function withIndex(query: string, index: string): string {
   return `${from} | ${first?.tokens[0]?.kind === "command" ? "" : "search "}${rest}`;
 }
 
+/** All events of the same indexes, or null if the query has no filters to leave out. */
+export function withoutFilters(query: string): string | null {
+  const stages = leadingStages(withoutTimeOptions(query));
+  const isFilter = ({ command, tokens }: Stage) =>
+    ["search", "where", "regex"].includes(command) &&
+    !/^(search )?(\*|index = \S+)$/.test(tokens.map(({ text }) => text).join(" "));
+  if (!stages.some(isFilter)) return null;
+  const [first] = stagesOf(query);
+  if (first?.command === "from") return query.slice(0, endOf([first]));
+  const index = optionOf(query, "index");
+  return index === undefined ? "*" : withIndex("", index);
+}
+
 /** Puts a command behind those that choose the events. */
 export function withCommand(query: string, command: string): string {
   const end = endOf(leadingStages(query));
@@ -179,10 +192,14 @@ export function withFilter(
   return withTerm(query, `${exclude ? "NOT " : ""}${name}=${written}`);
 }
 
-/** Its last command charts nothing but numbers of events, which are 0 where there are none. */
+/** It charts nothing but the number of all its events, which is 0 where there are none. */
 export function endsInCounts(query: string): boolean {
-  const last = stagesOf(query).at(-1);
-  return last?.command === "timechart" && last.tokens.every(({ text }) => text !== "(");
+  const [last, ...others] = stagesOf(query).slice(leadingStages(query).length);
+  const calls = last?.tokens
+    .map(({ text }) => text)
+    .join("")
+    .replaceAll("count()", "");
+  return last?.command === "timechart" && others.length === 0 && !calls?.includes("(");
 }
 
 export const escapeRegex = (text: string) => text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
@@ -192,7 +209,7 @@ export type JsonSteps = (string | null)[];
 /** For a value inside a field that holds JSON as text. In `steps`, null stands for a list. */
 export function withJsonFilter(query: string, { field, value, exclude }: Filter, steps: JsonSteps) {
   const isPlain = ["string", "number", "boolean"].includes(typeof value);
-  if (isPlain && steps.every((step) => step === null || /^[\w-]+$/.test(step))) {
+  if (isPlain && steps.every((step) => step === null || /^[^.[]+$/.test(step))) {
     const path = steps.map((step, i) => (step === null ? "[*]" : i ? `.${step}` : step)).join("");
     const written = typeof value === "string" ? quoteString(value) : textOf(value);
     const test = `json_extract(${quoteField(field)}, ${quoteString(path)}) = ${written}`;

@@ -19,6 +19,8 @@ const TEXTS = {
   selection: "",
   /** What a selected time is compared with: `before` or `rest`. */
   against: "",
+  /** `FIELD>NUMBER`: the events above it are compared with those below, in the selected time. */
+  above: "",
   /** How far back patterns are compared. */
   previous: "",
 };

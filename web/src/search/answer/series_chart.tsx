@@ -1,12 +1,13 @@
 // The answer of `timechart`.
 import { useMemo, useState } from "preact/hooks";
+import { now } from "../../api/http";
 import { type ChartKind, overRange, type TimeData } from "../../chart/series";
 import { Swatch, TimeChart } from "../../chart/time_chart";
 import { endsInCounts } from "../../spl/pipeline";
 import { go, part, place } from "../../state/place";
 import { answer } from "../loads";
 import { hasOwnRange, isForServer, range, text } from "../question";
-import { zoomIn } from "../time/zoom";
+import { select, zoomIn } from "../time/zoom";
 
 const KINDS: [ChartKind, string][] = [
   ["lines", "Lines"],
@@ -32,7 +33,7 @@ export function SeriesChart({ data }: { data: TimeData }) {
     () =>
       overRange(
         { ...data, series: data.series.filter(({ name }) => !hidden.includes(name)) },
-        range.peek(),
+        { from: range.peek().from, to: Math.min(range.peek().to, now()) },
         endsInCounts(text.peek()) && coversRange() ? 0 : null,
       ),
     [data, hidden],
@@ -59,7 +60,12 @@ export function SeriesChart({ data }: { data: TimeData }) {
         ))}
       </div>
       <div class="canvas">
-        <TimeChart label="Result over time" data={shown} kind={kind} onRange={zoomIn} />
+        <TimeChart
+          label="Result over time"
+          data={shown}
+          kind={kind}
+          onRange={(dragged, withShift) => (withShift ? select : zoomIn)(dragged)}
+        />
       </div>
       <div class="legend">
         {data.series.map(({ name, colour }) => (

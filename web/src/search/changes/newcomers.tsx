@@ -10,6 +10,7 @@ import { utc } from "../../state/settings";
 import { newPatternCommands, type Pattern, patternOf } from "../patterns/pattern_query";
 import { showPattern, Template } from "../patterns/patterns";
 import { askedAt, queryOf } from "../question";
+import { comparison } from "./comparison";
 
 const SHOWN = 6;
 
@@ -54,7 +55,9 @@ export function NewcomerCard({ newcomers, since }: { newcomers: Newcomer[]; sinc
           type="button"
           class="newcomer"
           title={pattern.sample}
-          onClick={() => showPattern(pattern)}
+          onClick={() =>
+            showPattern(pattern, comparison.peek().isWidened ? comparison.peek().base : undefined)
+          }
         >
           <span class="faint">{moment(pattern.firstSeen, now(), utc.value, true)}</span>
           <span class="clip mono">

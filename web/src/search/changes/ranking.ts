@@ -1,7 +1,7 @@
 // Which fields set the selected events apart from the rest.
 import { cell, cutFields, numberOf, type Row, textOf, type Value } from "../../api/values";
 
-const MORE_FREQUENT_MAX = 4;
+const LEADS_MAX = 4;
 const LESS_FREQUENT_MAX = 2;
 /** In percentage points. Smaller differences are noise, unless they are a multiple, and of a text. */
 const DIFFERENCE_MIN = 1;
@@ -9,6 +9,8 @@ const DIFFERENCE_MIN = 1;
 const FACTOR_MIN = 1.1;
 /** Shares add up, so whatever grows makes all other values a little rarer. */
 const FALL_FACTOR_MIN = 1.3;
+/** In percent. A rarer value may be absent by chance. */
+const GONE_SHARE_MIN = 5;
 
 /** `spotlight` passes over fields that begin with _. */
 export const WITH_LABELS = "eval `#_source`=_source, `#_index`=_index";
@@ -16,6 +18,8 @@ export const WITH_LABELS = "eval `#_source`=_source, `#_index`=_index";
 export interface Difference {
   value: Value;
   isCut: boolean;
+  /** A common value that the selected time lacks, such as a host that fell silent. */
+  isGone: boolean;
   /** Shares in percent. */
   selected: number;
   others: number;
@@ -26,18 +30,22 @@ export interface FieldDifferences {
   values: Difference[];
 }
 
-/** Jeffreys divergence: from 0 to 5 % says more than from 30 to 35 %. What grew comes first. */
-const weight = ({ selected, others }: Difference) =>
-  (selected - others) *
-  Math.log((selected + 0.1) / (others + 0.1)) *
-  (selected > others ? 1 : 0.02);
+const isLead = ({ selected, others, isGone }: Difference) => selected > others || isGone;
 
-export function rankDifferences(rows: Row[]): FieldDifferences[] {
+/** Jeffreys divergence: from 0 to 5 % says more than from 30 to 35 %. What grew or is gone comes first. */
+function weight(difference: Difference): number {
+  const { selected, others } = difference;
+  const divergence = (selected - others) * Math.log((selected + 0.1) / (others + 0.1));
+  return isLead(difference) ? divergence : 0.02 * divergence;
+}
+
+export function rankDifferences(rows: Row[], isOfTime: boolean): FieldDifferences[] {
   const ranked = rows
     .map((row) => ({
       field: textOf(cell(row, "field")).replace(/^#(?=_source$|_index$)/, ""),
       value: cell(row, "value"),
       isCut: cutFields(row).length > 0,
+      isGone: isOfTime && row.selected === 0 && (numberOf(row.others) ?? 0) >= GONE_SHARE_MIN,
       selected: numberOf(row.selected) ?? 0,
       others: numberOf(row.others) ?? 0,
     }))
@@ -59,8 +67,8 @@ export function rankDifferences(rows: Row[]): FieldDifferences[] {
   return [...fields].map(([field, all]) => ({
     field,
     values: [
-      ...all.filter(({ selected, others }) => selected > others).slice(0, MORE_FREQUENT_MAX),
-      ...all.filter(({ selected, others }) => selected < others).slice(0, LESS_FREQUENT_MAX),
+      ...all.filter(isLead).slice(0, LEADS_MAX),
+      ...all.filter((each) => !isLead(each)).slice(0, LESS_FREQUENT_MAX),
     ],
   }));
 }

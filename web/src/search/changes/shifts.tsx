@@ -8,22 +8,27 @@ import { useLoad } from "../../state/load";
 import { isMeasure, rankedFields } from "../fields/field_data";
 import { askedAt, queryOf } from "../question";
 import { CardHeading } from "./card_heading";
+import { compareAbove } from "./comparison";
 
 const FIELDS_COMPARED = 20;
-const FACTOR_MIN = 1.5;
-const MEASURES = ["median", "p95"];
+/** The factor from which each has moved. The few events behind a p99 vary more by chance. */
+const FACTOR_MIN: Record<string, number> = { median: 1.5, p95: 1.5, p99: 3 };
+const MEASURES = Object.keys(FACTOR_MIN);
 
 interface Shift {
   field: string;
   values: { measure: string; selected: number; others: number }[];
 }
 
-const factorOf = ({ values }: Shift) =>
+/** 1 or more if a measure has moved. */
+const strengthOf = ({ values }: Shift) =>
   Math.max(
-    ...values.map(({ selected, others }) =>
+    ...values.map(({ measure, selected, others }) =>
       selected === others
-        ? 1
-        : Math.max(selected, others) / Math.max(0, Math.min(selected, others)),
+        ? 0
+        : Math.max(selected, others) /
+          Math.max(0, Math.min(selected, others)) /
+          (FACTOR_MIN[measure] ?? 1),
     ),
   );
 
@@ -37,8 +42,8 @@ function shiftsOf(result: Result, fields: string[]): Shift[] {
     }),
   }));
   return shifts
-    .filter((each) => factorOf(each) >= FACTOR_MIN)
-    .sort((a, b) => factorOf(b) - factorOf(a));
+    .filter((each) => strengthOf(each) >= 1)
+    .sort((a, b) => strengthOf(b) - strengthOf(a));
 }
 
 export function useShifts(events: string, condition: string) {
@@ -65,6 +70,10 @@ export function useShifts(events: string, condition: string) {
 export function ShiftCard({ field, values }: Shift) {
   const largest = Math.max(...values.flatMap(({ selected, others }) => [selected, others])) || 1;
   const width = (value: number) => ({ width: `${Math.max(0, (100 * value) / largest)}%` });
+  const highest = values.findLast(
+    ({ measure, selected, others }) => selected > others * (FACTOR_MIN[measure] ?? 1),
+  );
+  const usual = Number(highest?.others.toPrecision(3));
   return (
     <section class="difference" aria-label={field}>
       <CardHeading title={field} />
@@ -79,6 +88,11 @@ export function ShiftCard({ field, values }: Shift) {
           <span class="clip number faint">{rounded(others)}</span>
         </div>
       ))}
+      {highest && (
+        <button type="button" class="link" onClick={() => compareAbove({ field, value: usual })}>
+          What do those above {rounded(usual)} have in common?
+        </button>
+      )}
     </section>
   );
 }

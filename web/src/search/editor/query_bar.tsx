@@ -1,11 +1,10 @@
 import { effect, untracked } from "@preact/signals";
 import { useLayoutEffect, useRef } from "preact/hooks";
-import { givesEvents } from "../../spl/pipeline";
 import { deferred } from "../../state/deferred";
 import { Icon, IconButton } from "../../ui/icon";
 import { Menu } from "../../ui/menu";
 import { fault, main } from "../loads";
-import { ask, draft, pastQueries, text, typedText } from "../question";
+import { ask, draft, pastQueries, tabFor, text, typedText } from "../question";
 import { TimePicker } from "../time/time_picker";
 import { zoomOut } from "../time/zoom";
 import type { Editor } from "./editor";
@@ -33,9 +32,8 @@ function loadAfterAnswer() {
   };
 }
 
-/** Patterns stay open while a search is refined, but a new statistic wants to be seen. */
 function run(q: string) {
-  ask(q === text.peek() || givesEvents(q) ? { q } : { q, tab: "" });
+  ask({ q, ...tabFor(q) });
   editor?.show(q);
 }
 

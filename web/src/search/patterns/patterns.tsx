@@ -80,8 +80,7 @@ export function Template({ text }: { text: string }) {
   return <>{pieces.map((piece, i) => (i % 2 ? <var key={i}>{piece}</var> : piece))}</>;
 }
 
-export function showPattern(pattern: Pattern) {
-  const q = listedText.peek();
+export function showPattern(pattern: Pattern, q = listedText.peek()) {
   narrow((keepsTimeOrder(q) ? withCommand : piped)(q, patternFilter(pattern, false)), { tab: "" });
 }
 

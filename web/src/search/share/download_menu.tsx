@@ -1,7 +1,8 @@
 import { useState } from "preact/hooks";
+import { asApiError } from "../../api/http";
 import { compact, counted } from "../../format/number";
 import { Menu } from "../../ui/menu";
-import { say, sayFailure } from "../../ui/toast";
+import { say, sayFailure, sentence } from "../../ui/toast";
 import { drawing } from "../answer/answer";
 import { main } from "../loads";
 import { asksForEvents, eventsText, queryOf, tab, text } from "../question";
@@ -15,7 +16,8 @@ const FORMATS: [FileFormat, string][] = [
 export function DownloadMenu() {
   const [running, setRunning] = useState<{ rows: number; abort: AbortController } | null>(null);
   // The server refuses the whole result while nodes are missing.
-  const isPartial = main.value.meta.value.partial === true;
+  const [wasRefused, setRefused] = useState(false);
+  const isPartial = wasRefused || main.value.meta.value.partial === true;
   const start = async (format: FileFormat) => {
     const abort = new AbortController();
     const isAnswer = !asksForEvents.peek() && tab.peek() !== "events";
@@ -31,8 +33,13 @@ export function DownloadMenu() {
         onRows: (rows) => setRunning({ rows, abort }),
       });
       say(`Downloaded ${counted(rows, "row")}.${isPartial ? " Events may be missing." : ""}`);
+      setRefused(false);
     } catch (error) {
-      if (!abort.signal.aborted) sayFailure(error);
+      const { message, suggestion = "" } = asApiError(error).failure;
+      if (suggestion.includes("partial_results")) {
+        setRefused(true);
+        say(`${sentence(message)} Download now offers the incomplete result.`);
+      } else if (!abort.signal.aborted) sayFailure(error);
     }
     setRunning(null);
   };

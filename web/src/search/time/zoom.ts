@@ -25,13 +25,14 @@ export function zoomOut() {
   showRange({ from: end - 2 * (to - from), to: end });
 }
 
-export const select = (selected: Range) => go({ tab: "changes", selection: selectionOf(selected) });
+export const select = (selected: Range) =>
+  go({ tab: "changes", selection: selectionOf(selected), above: "" });
 
 /** Who has just zoomed into a spike wants it compared with what was around it. */
 export function openChanges() {
   const { from, to } = place.peek();
   if (lastZoom && selectionOf(lastZoom.inner) === `${from}/${to}`)
-    go({ ...lastZoom.outer, tab: "changes", selection: selectionOf(lastZoom.inner) });
+    go({ ...lastZoom.outer, tab: "changes", selection: selectionOf(lastZoom.inner), above: "" });
   else go({ tab: "changes" });
 }
 

@@ -1,0 +1,51 @@
+// The line that says what is compared with what.
+import { now } from "../../api/http";
+import { rounded } from "../../format/number";
+import { rangeName } from "../../format/time";
+import { go } from "../../state/place";
+import { utc } from "../../state/settings";
+import type { Comparison } from "./comparison";
+
+export function Sides({ range, baseline, threshold, isWidened }: Comparison) {
+  const time = range && rangeName(range, now(), utc.value);
+  const selected = threshold
+    ? `${threshold.field} above ${rounded(threshold.value)}`
+    : (time ?? "Errors");
+  return (
+    <>
+      <span>
+        <i class="swatch selected" /> <b>{selected}</b> compared with <i class="swatch others" />
+        &nbsp;
+        {threshold ? (
+          `lower values${time ? `, ${time}` : ""}`
+        ) : baseline ? (
+          <select
+            aria-label="Compared with"
+            value={baseline}
+            onChange={({ currentTarget }) => go({ against: currentTarget.value })}
+          >
+            <option value="before">the time before</option>
+            <option value="rest">the rest of the time</option>
+          </select>
+        ) : (
+          "all other events"
+        )}
+      </span>
+      {threshold && range && (
+        <button type="button" class="link" onClick={() => go({ above: "" })}>
+          Compare the times instead
+        </button>
+      )}
+      {threshold || range ? (
+        <button type="button" class="link" onClick={() => go({ selection: "", above: "" })}>
+          Compare errors instead
+        </button>
+      ) : (
+        <span class="faint">Drag over the histogram to compare a time instead.</span>
+      )}
+      {isWidened && (
+        <span class="faint">Without your filters, which leave too few events to compare.</span>
+      )}
+    </>
+  );
+}
