@@ -8,6 +8,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <cstring>
+#include <span>
 #include <string_view>
 
 #include "event/time/civil.h"
@@ -98,6 +99,40 @@ inline char* put_short_decimal(std::uint64_t number, std::size_t fraction, char*
   out = put_digits(digits, 8 - zeros, out) - fraction;
   *out = '.';
   return put_digits(digits, fraction, out + 1);
+}
+
+// The texts of numbers that take at most 7 bytes, each in a word with its size in the last byte.
+// Made ahead of their use, they do not hold up what is written behind them.
+inline void put_words(std::span<const std::int64_t> numbers, std::size_t fraction,
+                      std::uint64_t* words) {
+  constexpr std::uint64_t kZeros = 0x3030'3030'3030'3030U;
+  const std::uint64_t units = 1ULL << (56 - 8 * fraction);
+  const std::uint64_t whole = fraction == 0 ? ~0ULL : (units << 8U) - 1;
+  const std::uint64_t point = fraction == 0 ? 0 : units * '.';
+  const unsigned room = fraction == 0 ? 0 : 8;  // For the point.
+  for (const std::int64_t number : numbers) {
+    const std::uint64_t digits = digits_of(static_cast<std::uint64_t>(number));
+    const unsigned skipped = (static_cast<unsigned>(std::countr_zero(digits | units)) & 56U) - room;
+    const std::uint64_t text = digits | kZeros;
+    *words++ = ((text & whole) >> room | point | (text & ~whole)) >> skipped |
+               std::uint64_t{8 - skipped / 8} << 56U;
+  }
+}
+
+// The same of integers below 10,000, which most are.
+inline void put_tiny_words(std::span<const std::int64_t> numbers, std::uint64_t* words) {
+  static const auto table = [] {
+    std::array<std::uint64_t, 10'000> all{};
+    for (std::int64_t number = 0; number < std::ssize(all); ++number)
+      put_words({&number, 1}, 0, &all[static_cast<std::size_t>(number)]);
+    return all;
+  }();
+  for (const std::int64_t number : numbers) *words++ = table[static_cast<std::size_t>(number)];
+}
+
+inline char* put_word(std::uint64_t word, char* out) {
+  std::memcpy(out, &word, sizeof word);
+  return out + (word >> 56U);
 }
 
 inline char* put_decimal(std::uint64_t number, std::size_t fraction, char* out) {

@@ -33,6 +33,23 @@ TEST(SlotText, NumbersOfAllLengthsHaveTheirDigits) {
   }
 }
 
+TEST(SlotText, WordsHoldNumbersOfUpToSevenBytes) {
+  for (std::size_t fraction = 0; fraction < 6; ++fraction) {
+    const std::int64_t end = fraction == 0 ? 10'000'000 : 1'000'000;
+    std::vector<std::int64_t> numbers;
+    for (std::int64_t number = 1; number <= end; number *= 10)
+      numbers.insert(numbers.end(), {number - 1, number / 10, number / 7});
+    std::vector<std::uint64_t> words(numbers.size());
+    put_words(numbers, fraction, words.data());
+    for (std::size_t i = 0; i < numbers.size(); ++i) {
+      const double value =
+          static_cast<double>(numbers[i]) / static_cast<double>(kPowersOfTen[fraction]);
+      EXPECT_EQ(written_by([&](char* at) { return put_word(words[i], at); }),
+                fmt::format("{:.{}f}", value, fraction));
+    }
+  }
+}
+
 TEST(SlotText, AddressesHaveFourNumbers) {
   for (std::uint64_t i = 0; i < 256; ++i) {
     EXPECT_EQ(written_by([&](char* at) { return put_address(i << 24U | 0x0a6400U | i, at); }),

@@ -73,7 +73,7 @@ class Rendering {
     kNothing,
     kSkip,
     // By the largest value of the slot: a branch on each would often go wrong.
-    kTinyInteger,
+    kWord,
     kShortInteger,
     kMediumInteger,
     kShortPadded,
@@ -92,7 +92,8 @@ class Rendering {
     Action action = Action::kNothing;
     std::uint8_t value_bytes = 0;  // What its cursor goes on by.
     SlotSpec spec;
-    std::unique_ptr<char[]> digits;  // Of kHex.
+    std::unique_ptr<char[]> digits;          // Of kHex.
+    std::unique_ptr<std::uint64_t[]> words;  // Of kWord.
     const event::Column* column = nullptr;
     std::optional<RowStrings> strings;
     slot_text::TimeWriter times;
@@ -177,10 +178,11 @@ class Rendering {
     if (spec.kind == SlotKind::kAddress) return Action::kAddress;
     if (spec.kind == SlotKind::kPadded && spec.size <= 8 && has_up_to(spec.size))
       return Action::kShortPadded;
+    if (spec.kind == SlotKind::kDecimal && spec.size < 6 && has_up_to(6)) return Action::kWord;
     if (spec.kind == SlotKind::kDecimal && spec.size < 8 && has_up_to(8))
       return Action::kShortDecimal;
     if (spec.kind != SlotKind::kInteger) return Action::kOtherNumber;
-    return has_up_to(4)    ? Action::kTinyInteger
+    return has_up_to(7)    ? Action::kWord
            : has_up_to(8)  ? Action::kShortInteger
            : has_up_to(12) ? Action::kMediumInteger
                            : Action::kOtherNumber;
@@ -201,8 +203,17 @@ class Rendering {
       slot_text::put_hex(data.bytes.data(), data.bytes.size(), source.digits.get());
       return take(Action::kHex, source.digits.get(), std::size_t{spec.size} * 2);
     }
-    if (!is_reference(spec.kind))
-      return take(action_for(spec, data.numbers), data.numbers.data(), sizeof(std::int64_t));
+    if (!is_reference(spec.kind)) {
+      const Action action = action_for(spec, data.numbers);
+      if (action != Action::kWord) return take(action, data.numbers.data(), sizeof(std::int64_t));
+      source.words = std::make_unique_for_overwrite<std::uint64_t[]>(data.numbers.size());
+      if (spec.kind == SlotKind::kInteger && are_below(data.numbers, 10'000))
+        slot_text::put_tiny_words(data.numbers, source.words.get());
+      else
+        slot_text::put_words(data.numbers, spec.kind == SlotKind::kDecimal ? spec.size : 0,
+                             source.words.get());
+      return take(action, source.words.get(), sizeof(std::uint64_t));
+    }
     source.action = Action::kOtherReference;
     if (spec.sibling >= siblings_.columns.size()) return;
     source.column = siblings_.columns[spec.sibling].get();
@@ -257,13 +268,14 @@ class Rendering {
     const Step* const steps = steps_.data();
     const char** const cursors = cursors_.data();
     Place place = place_;
+    Program next = programs[codes[first]];
     for (std::size_t i = first; i < last; ++i) {
       if (kPrefetches && i + RowStrings::kFar < codes.size()) {
         for (const RowStrings& column : far_)
           column.prefetch(siblings_.row(i + RowStrings::kFar),
                           siblings_.row(i + RowStrings::kNear));
       }
-      const Program program = programs[codes[i]];
+      const Program program = std::exchange(next, programs[codes[std::min(i + 1, last - 1)]]);
       if (!make_room(0, program.bytes, place)) return false;
       for (const Step* step = steps + program.first;; ++step) {
         base::prefetch_ahead(place.at, 512);
@@ -295,8 +307,8 @@ class Rendering {
       case Action::kSkip:
         cursor += step.size;
         return true;
-      case Action::kTinyInteger:
-        at = slot_text::put_tiny_integer(next_of(cursor), at);
+      case Action::kWord:
+        at = slot_text::put_word(next_of(cursor), at);
         return true;
       case Action::kShortInteger:
         at = slot_text::put_short_integer(next_of(cursor), at);

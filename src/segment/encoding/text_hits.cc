@@ -5,6 +5,7 @@
 #include <bit>
 #include <cstring>
 
+#include "base/text_words.h"
 #include "segment/encoding/slot_text.h"
 
 namespace lynxdb::segment {
@@ -84,15 +85,23 @@ std::uint32_t controls_escaped_with(char first) {
 
 // Values whose digits are looked at together.
 constexpr std::size_t kHexAtOnce = 512;
-// Stands between them: no digit.
-constexpr char kBetweenHex = '-';
 
-bool begins_with_rest(std::string_view value, std::string_view needle, std::uint64_t begun) {
-  for (std::uint64_t left = begun; left != 0; left &= left - 1) {
-    const auto i = static_cast<std::size_t>(std::countr_zero(left));
-    if (i < needle.size() && value.starts_with(needle.substr(i))) return true;
+// Sets the flags of the values that begin with `start`. `all` has 8 bytes of slack.
+bool mark_beginnings(std::string_view all, std::size_t digits, std::string_view start,
+                     std::uint8_t* found) {
+  if (start.size() > digits || !kHexDigits.may_hold(start)) return false;
+  const std::size_t compared = std::min(start.size(), sizeof(std::uint64_t));
+  std::uint64_t wanted = 0;
+  std::memcpy(&wanted, start.data(), compared);
+  const std::uint64_t mask = ~std::uint64_t{0} >> (64 - 8 * compared);
+  bool any = false;
+  for (std::size_t at = 0; at < all.size(); at += digits, ++found) {
+    const bool begins = (base::word_at(all, at) & mask) == wanted &&
+                        (compared == start.size() || all.substr(at).starts_with(start));
+    *found |= begins ? 1 : 0;
+    any |= begins;
   }
-  return false;
+  return any;
 }
 
 }  // namespace
@@ -172,26 +181,22 @@ TextHits LiteralQuery::hits_of_hex(std::string_view bytes, std::size_t digits,
   if (needle().empty()) return TextHits::all(count, true);
   std::vector<std::uint8_t> found(count);
   bool any = false;
-  std::string text(kHexAtOnce * (digits + 1), kBetweenHex);
+  std::string text(kHexAtOnce * digits + sizeof(std::uint64_t), 0);
   for (std::size_t first = 0; first < count; first += kHexAtOnce) {
-    const std::size_t values = std::min(kHexAtOnce, count - first);
-    for (std::size_t i = 0; i < values; ++i) {
-      slot_text::put_hex(bytes.data() + (first + i) * (digits / 2), digits / 2,
-                         text.data() + i * (digits + 1));
-    }
-    const std::string_view all = std::string_view(text).substr(0, values * (digits + 1));
-    if (within) {
-      for (std::size_t at = finder_.find(all); at != base::SubstringFinder::npos;) {
-        const std::size_t value = at / (digits + 1);
-        found[first + value] = 1;
+    const std::string_view all(text.data(), std::min(kHexAtOnce, count - first) * digits);
+    slot_text::put_hex(bytes.data() + first * (digits / 2), all.size() / 2, text.data());
+    for (std::size_t at = within ? finder_.find(all) : all.npos; at != all.npos;) {
+      const std::size_t end = (at / digits + 1) * digits;
+      if (at + needle().size() <= end) {
+        found[first + at / digits] = 1;
         any = true;
-        at = finder_.find(all, (value + 1) * (digits + 1));
       }
+      at = finder_.find(all, end);
     }
-    for (std::size_t i = 0; begun != 0 && i < values; ++i) {
-      if (!begins_with_rest(all.substr(i * (digits + 1), digits), needle(), begun)) continue;
-      found[first + i] = 1;
-      any = true;
+    for (std::uint64_t left = begun; left != 0; left &= left - 1) {
+      const auto i = static_cast<std::size_t>(std::countr_zero(left));
+      if (i < needle().size())
+        any |= mark_beginnings(all, digits, std::string_view(needle()).substr(i), &found[first]);
     }
   }
   if (!any) return TextHits::none();
