@@ -17,16 +17,19 @@ using query::SortKeys;
 constexpr std::string_view kOriginColumn = "\x01origin";
 constexpr unsigned kUnitShift = 32;
 
-// No row of the unit comes before this value; null when none is known. Nulls sort lowest, and texts
-// not as their bounds do.
+// No row of the unit comes before this value; null when none is known. Nulls sort lowest.
 event::Value best_value(const Unit& unit, const query::ScanLimit::Key& key) {
   if (unit.reader == nullptr || key.of_levels) return {};
   const segment::ColumnChunk* chunk = chunk_of(unit, key.field);
   if (chunk == nullptr || (!key.descending && chunk->null_count > 0)) return {};
   if (chunk->null_count > 0 && query::stored_fields_of(key.field).size() > 1) return {};
+  const event::Value& bound = key.descending ? chunk->max : chunk->min;
+  // Texts that are numbers sort as numbers, below all others. None of them begins above '9'.
+  if (bound.type() == event::Type::kString)
+    return bound.as_string() >= ":" ? bound : event::Value();
   const bool has_order = chunk->type == event::Type::kInt || chunk->type == event::Type::kFloat ||
                          chunk->type == event::Type::kTimestamp;
-  return !has_order ? event::Value() : key.descending ? chunk->max : chunk->min;
+  return has_order ? bound : event::Value();
 }
 
 }  // namespace

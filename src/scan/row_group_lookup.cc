@@ -40,6 +40,13 @@ std::optional<std::vector<std::uint64_t>> wanted_hashes(const segment::ColumnChu
   return hashes;
 }
 
+void keep_blocks(std::uint32_t blocks, RowMask& mask) {
+  const std::size_t block_rows = segment::value_block_rows(mask.rows());
+  for (std::size_t block = 0; block < segment::kValueBlocks; ++block)
+    if (((blocks >> block) & 1U) == 0)
+      mask.clear_stretch(block * block_rows, (block + 1) * block_rows);
+}
+
 Result<> rule_out_by_values(const Unit& unit, const segment::ColumnChunk& chunk,
                             const RowCondition& condition, RowMask& mask) {
   if (chunk.value_index.size == 0 && chunk.type != event::Type::kInt) return {};
@@ -47,10 +54,7 @@ Result<> rule_out_by_values(const Unit& unit, const segment::ColumnChunk& chunk,
   if (!hashes || (!hashes->empty() && chunk.value_index.size == 0)) return {};
   const std::uint32_t blocks =
       hashes->empty() ? 0 : TRY(unit.reader->blocks_with_values(unit.row_group, chunk, *hashes));
-  const std::size_t block_rows = segment::value_block_rows(mask.rows());
-  for (std::size_t block = 0; block < segment::kValueBlocks; ++block)
-    if (((blocks >> block) & 1U) == 0)
-      mask.clear_stretch(block * block_rows, (block + 1) * block_rows);
+  keep_blocks(blocks, mask);
   return {};
 }
 
@@ -108,6 +112,39 @@ Result<> rule_out_by_indexes(const Unit& unit, const RowCondition& condition, Ro
   for (const std::vector<std::string>& literals : condition.literals)
     candidates.unite(TRY(text_candidates(unit, literals, mask)));
   mask = std::move(candidates);
+  return {};
+}
+
+Result<> settle_by_nulls(const Unit& unit, const RowCondition& condition, RowMask& mask,
+                         RowMask& passing) {
+  const segment::ColumnChunk* chunk = condition.presence ? subject_of(unit, condition) : nullptr;
+  if (chunk == nullptr || chunk->type != event::Type::kString) return {};
+  const event::NullBitmap nulls =
+      chunk->null_count == 0 ? event::NullBitmap()
+                             : TRY(unit.reader->null_texts(unit.row_group, condition.subject));
+  for (std::size_t i = 0; i < mask.word_count(); ++i) {
+    const std::uint64_t word = i < nulls.words().size() ? nulls.words()[i] : 0;
+    mask.and_word(i, *condition.presence ? ~word : word);
+  }
+  passing.unite(mask);
+  mask.keep_stretch(0, 0);
+  return {};
+}
+
+Result<> settle_by_value_index(const Unit& unit, const RowCondition& condition, RowMask& mask,
+                               RowMask& passing) {
+  const segment::ColumnChunk* chunk =
+      condition.failing_texts ? subject_of(unit, condition) : nullptr;
+  if (chunk == nullptr || chunk->type != event::Type::kString || chunk->null_count > 0 ||
+      chunk->value_index.size == 0)
+    return {};
+  std::vector<std::uint64_t> hashes;
+  for (const std::string& text : *condition.failing_texts)
+    hashes.push_back(segment::value_hash(text));
+  RowMask sure = mask;
+  keep_blocks(TRY(unit.reader->blocks_with_values(unit.row_group, *chunk, hashes)), mask);
+  sure.subtract(mask);
+  passing.unite(sure);
   return {};
 }
 

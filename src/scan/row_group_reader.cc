@@ -118,6 +118,8 @@ class RowGroupReader final : public UnitReader {
   Result<> settle(const query::RowCondition& condition, query::RowMask& mask,
                   query::RowMask& passing) override {
     if (whole_.find(condition.subject) != nullptr) return {};
+    TRY(settle_by_nulls(unit_, condition, mask, passing));
+    TRY(settle_by_value_index(unit_, condition, mask, passing));
     return settle_by_encoded_text(unit_, condition, mask, passing);
   }
 

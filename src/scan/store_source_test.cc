@@ -375,6 +375,8 @@ std::string shop_line(std::size_t n, std::mt19937& random) {
       random() % 9 == 0 ? "ERROR" : "info", messages[random() % messages.size()], random() % 9000);
   if (random() % 4 != 0) more += fmt::format(R"(,"user":{{"mail":"u{}@x{}.org"}})", n, n % 3);
   if (random() % 3 == 0) more += fmt::format(R"(,"size":{})", random() % 20);
+  // By bytes, each segment's bounds are numbers; in sort order, a text lies above them.
+  more += fmt::format(R"(,"digits":"{}{}")", 4800 - n, n % 1000 == 700 ? "x" : "");
   // Within JSON text, and of several types, in one segment alone.
   if (n > 2300 && n % 50 == 0) more += R"(,"code":"7","body":"{\"a\":1}")";
   if (n % 50 == 1) more += R"(,"code":7)";
@@ -421,6 +423,15 @@ TEST_F(StoreShortcuts, FiltersKeepTheRowsThatThePipelineWould) {
            fmt::format("order IN ({}, {}.0, x) OR id={}", order_of(9), order_of(2400), id_of(1)),
            fmt::format(R"(| where id = "{}" OR {} = order)", id_of(8), order_of(3333)),
            fmt::format(R"(| where order IN ("{}", 5))", order_of(12)),
+           "id!=" + lower,
+           fmt::format(R"(| where id != "{}" AND id != "{}")", lower, id_of(8)),
+           fmt::format(R"(| where id NOT IN ("{}", "{}"))", id_of(5), id_of(4700)),
+           "user.mail!=u1@x1.org",
+           "user.mail=*",
+           "NOT user.mail=*",
+           "id=* code=*",
+           "| where isnull(user.mail) OR isnull(id)",
+           "| where user.mail IS NOT NULL AND isnotnull(body.a)",
            "user.mail=*@x1.org",
            "user.mail=U12*",
            "message=*DONE*",
@@ -454,14 +465,28 @@ TEST_F(StoreShortcuts, FiltersKeepTheRowsThatThePipelineWould) {
 }
 
 TEST_F(StoreShortcuts, TheFirstRowsAreThoseOfAFullSort) {
-  for (const std::string text :
-       {"| head 3", "level=error | head 5", "size=1 | fields n", "n<30 | head 20 | table n",
-        "| sort -price | head 5", "| sort size | head 30 | table n",
-        "| sort -size, id | head 9 | table n", "done | sort -level | head 12 | table n",
-        "| sort _time | head 25 | table n", "| sort -_time | head 25 | table n",
-        "| sort -code | head 70 | table n", "| sort -body.a | head 3 | table n",
-        "| sort -order | head 1 | table n", "| table n, price | sort price | head 4",
-        "| eval price = n | sort -price | head 4 | table n", "n<3 | sort -n | head 9 | table n"})
+  for (const std::string text : {"| head 3",
+                                 "level=error | head 5",
+                                 "size=1 | fields n",
+                                 "n<30 | head 20 | table n",
+                                 "| sort -price | head 5",
+                                 "| sort size | head 30 | table n",
+                                 "| sort -size, id | head 9 | table n",
+                                 "done | sort -level | head 12 | table n",
+                                 "| sort _time | head 25 | table n",
+                                 "| sort -_time | head 25 | table n",
+                                 "| sort -code | head 70 | table n",
+                                 "| sort -body.a | head 3 | table n",
+                                 "| sort -id | head 4 | table n",
+                                 "| sort id | head 4 | table n",
+                                 "| sort -user.mail | head 4 | table n",
+                                 "| sort user.mail | head 4 | table n",
+                                 "| sort digits | head 4 | table n",
+                                 "| sort -digits | head 4 | table n",
+                                 "| sort -order | head 1 | table n",
+                                 "| table n, price | sort price | head 4",
+                                 "| eval price = n | sort -price | head 4 | table n",
+                                 "n<3 | sort -n | head 9 | table n"})
     expect_plain_answer(text);
 }
 

@@ -19,8 +19,9 @@ constexpr std::uint32_t kBlanksMax = 1U << 20U;
 // Measures columns and those that they need, each once.
 class Measuring {
  public:
-  Measuring(std::span<const NamedChunk> chunks, const event::Column::Owner& owner)
-      : chunks_(chunks), owner_(owner) {}
+  Measuring(std::span<const NamedChunk> chunks, const event::Column::Owner& owner,
+            std::optional<std::size_t> rows = std::nullopt)
+      : chunks_(chunks), owner_(owner), rows_(rows) {}
 
   struct Opened {
     std::vector<std::string> needs;
@@ -120,6 +121,16 @@ Result<event::ColumnPtr> decode_blanks(std::span<const NamedChunk> chunks, const
   const Result<const Lengths*> lengths = measuring.lengths(**column, 0);
   if (!lengths) return Error(lengths.error()).in(name);
   return blanks_of(**lengths, stored.nulls->bitmap());
+}
+
+Result<event::NullBitmap> decode_null_texts(std::span<const NamedChunk> chunks,
+                                            const std::string& name, std::size_t rows,
+                                            const event::Column::Owner& owner) {
+  Measuring measuring(chunks, owner, rows);
+  const Result<Measuring::Opened*> column = measuring.open(name);
+  if (!column) return Error(column.error()).in(name);
+  if (!(*column)->stored.nulls) return corrupt("the column " + name + " has no strings");
+  return (*column)->stored.nulls->bitmap();
 }
 
 }  // namespace lynxdb::segment

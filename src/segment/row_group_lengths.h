@@ -1,4 +1,5 @@
-// A column of a row group for a reader that only asks how long its texts are.
+// A column of a row group for a reader that only asks how long its texts are, or where
+// there are none.
 #pragma once
 
 #include <span>
@@ -14,5 +15,10 @@ namespace lynxdb::segment {
 // and errors: as decode_row_group.
 Result<event::ColumnPtr> decode_blanks(std::span<const NamedChunk> chunks, const std::string& name,
                                        const event::Column::Owner& owner);
+
+// The null rows of the column `name`, which must have `rows` rows of strings.
+Result<event::NullBitmap> decode_null_texts(std::span<const NamedChunk> chunks,
+                                            const std::string& name, std::size_t rows,
+                                            const event::Column::Owner& owner);
 
 }  // namespace lynxdb::segment

@@ -182,6 +182,16 @@ Result<ColumnPtr> SegmentReader::read_windows(std::size_t row_group, const std::
   return column;
 }
 
+Result<event::NullBitmap> SegmentReader::null_texts(std::size_t row_group,
+                                                    const std::string& field) const {
+  const Chunks chunks = TRY(read_chunks(row_group, std::span(&field, 1)));
+  Result<event::NullBitmap> nulls =
+      decode_null_texts(chunks.named, field, group_at(row_group).rows, chunks.owner);
+  TRY(source_->check());
+  if (!nulls) return std::move(nulls).error().in(fmt::format("row group {}", row_group));
+  return nulls;
+}
+
 std::vector<std::string> SegmentReader::field_names(std::size_t row_group) const {
   std::vector<std::string> names;
   for (const ColumnChunk& chunk : group_at(row_group).columns)

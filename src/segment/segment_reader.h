@@ -48,6 +48,8 @@ class SegmentReader {
   // only asks for lengths: as decode_windows and decode_blanks, so null where `read` does no worse.
   Result<event::ColumnPtr> read_windows(std::size_t row_group, const std::string& field,
                                         const base::MatchAutomaton* automaton) const;
+  // Of a field that the row group has, with strings alone: its null rows, without decoding any.
+  Result<event::NullBitmap> null_texts(std::size_t row_group, const std::string& field) const;
   // Names of the columns that the row group has, built-in and others, in the footer's order.
   std::vector<std::string> field_names(std::size_t row_group) const;
 

@@ -60,13 +60,23 @@ void describe_values(const spl2::SearchExpr& expr, std::int64_t now_ns, RowCondi
     }
     return;
   }
-  // *word*
   const std::vector<std::string>& pieces = expr.values.front().pieces;
+  if (expr.kind == spl2::SearchKind::kCompare && std::ranges::all_of(pieces, &std::string::empty))
+    condition.presence = true;
+  // *word*
   if (expr.values.size() == 1 && pieces.size() == 3 && pieces[0].empty() && !pieces[1].empty() &&
       pieces[2].empty()) {
     condition.literals = {{pieces[1]}};
     condition.literals_decide = true;
   }
+}
+
+void describe_failing(const spl2::SearchExpr& expr, RowCondition& condition) {
+  if (std::ranges::any_of(expr.values, &spl2::SearchPattern::has_wildcard)) return;
+  condition.subject = expr.field;
+  condition.failing_texts.emplace();
+  for (const spl2::SearchPattern& value : expr.values)
+    condition.failing_texts->push_back(value.pieces.empty() ? "" : value.pieces.front());
 }
 
 // --- where
@@ -101,14 +111,30 @@ std::optional<std::vector<T>> literals_of(std::span<const spl2::ExprPtr> args) {
 }
 
 void describe_values(const spl2::Expr& expr, RowCondition& condition) {
-  const bool is_equality = expr.kind == spl2::ExprKind::kCompare && expr.op == spl2::Op::kEq;
-  if (!is_equality && (expr.kind != spl2::ExprKind::kIn || expr.negated)) return;
+  const bool is_comparison = expr.kind == spl2::ExprKind::kCompare;
+  if (is_comparison ? expr.op != spl2::Op::kEq && expr.op != spl2::Op::kNe
+                    : expr.kind != spl2::ExprKind::kIn)
+    return;
   std::vector<spl2::ExprPtr> args = expr.args;
-  if (is_equality && args[0]->kind != spl2::ExprKind::kField) std::swap(args[0], args[1]);
+  if (is_comparison && args[0]->kind != spl2::ExprKind::kField) std::swap(args[0], args[1]);
   if (args[0]->kind != spl2::ExprKind::kField) return;
   condition.subject = args[0]->name;
+  if (is_comparison ? expr.op == spl2::Op::kNe : expr.negated) {
+    condition.failing_texts = literals_of<std::string>(std::span(args).subspan(1));
+    return;
+  }
   condition.texts = literals_of<std::string>(std::span(args).subspan(1));
   condition.ints = literals_of<std::int64_t>(std::span(args).subspan(1));
+}
+
+void describe_presence(const spl2::Expr& expr, RowCondition& condition) {
+  const auto calls = [&](std::string_view name) {
+    return expr.kind == spl2::ExprKind::kCall && expr.name == name;
+  };
+  if (expr.kind != spl2::ExprKind::kIsNull && !calls("isnull") && !calls("isnotnull")) return;
+  if (expr.args[0]->kind != spl2::ExprKind::kField) return;
+  condition.subject = expr.args[0]->name;
+  condition.presence = expr.kind == spl2::ExprKind::kIsNull ? expr.negated : calls("isnotnull");
 }
 
 }  // namespace
@@ -129,6 +155,7 @@ RowCondition row_condition(const spl2::SearchExpr& expr, std::int64_t now_ns) {
     describe_term(expr, condition);
   if ((expr.kind == kCompare && expr.op == spl2::Op::kEq) || (expr.kind == kIn && !expr.negated))
     describe_values(expr, now_ns, condition);
+  if (expr.kind == kCompare && expr.op == spl2::Op::kNe) describe_failing(expr, condition);
   return condition;
 }
 
@@ -149,6 +176,7 @@ std::optional<RowCondition> row_condition(const spl2::Expr& expr, std::int64_t n
   condition.test = std::make_shared<ExpressionMatcher>(std::move(*compiled));
   condition.fields = stored_list(fields_of(expr));
   describe_values(expr, condition);
+  describe_presence(expr, condition);
   for (std::string& text : raw_landmarks(expr)) {
     condition.subject = event::kRaw;
     condition.literals.push_back({std::move(text)});

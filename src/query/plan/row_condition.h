@@ -28,6 +28,10 @@ struct RowCondition {
   // A string that passes is one of these, ASCII case ignored; so for an int. Nullopt: not known.
   std::optional<std::vector<std::string>> texts{};
   std::optional<std::vector<std::int64_t>> ints{};
+  // A string that fails is one of these, ASCII case ignored.
+  std::optional<std::vector<std::string>> failing_texts{};
+  // It asks for nothing but that the field has a value (true), or has none.
+  std::optional<bool> presence{};
   // A string that passes holds all literals of one of these sets, ASCII case ignored; so does any
   // `_raw`. Empty: not known.
   std::vector<std::vector<std::string>> literals{};

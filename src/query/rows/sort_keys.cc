@@ -4,6 +4,7 @@
 #include <bit>
 #include <utility>
 
+#include "base/text_words.h"
 #include "execution/interruptible_sort.h"
 #include "expression/nodes/columns.h"
 #include "expression/nodes/field.h"
@@ -41,15 +42,24 @@ std::uint64_t prefix_of_time(std::int64_t ns) {
 }
 
 std::uint64_t prefix_of_text(std::string_view text) {
+  if (text.size() >= 8) return prefix_of(kText, __builtin_bswap64(base::word_at(text, 0)));
   std::uint64_t bits = 0;
   for (std::size_t i = 0; i < 8; ++i)
     bits = (bits << 8U) | (i < text.size() ? static_cast<unsigned char>(text[i]) : 0U);
   return prefix_of(kText, bits);
 }
 
+// Ids often begin with a digit. Bit 6 tells letters from all else that a number can have.
+bool has_letter_but_e(std::uint64_t word) {
+  constexpr std::uint64_t kEach = 0x0101'0101'0101'0101U;
+  const std::uint64_t not_e = ((word ^ kEach * 'e') & kEach * 0x1f) + kEach * 0x3f;
+  return (word & not_e & kEach * 0x40) != 0;
+}
+
 // Numbers begin with one of these (after spaces): most text is told apart by its first byte.
 bool may_be_number(std::string_view text) {
   if (text.empty()) return false;
+  if (text.size() >= 8 && has_letter_but_e(base::word_at(text, 0))) return false;
   const char c = text.front();
   return (c >= '0' && c <= '9') || c == '+' || c == '-' || c == '.' ||
          static_cast<unsigned char>(c) <= ' ';
