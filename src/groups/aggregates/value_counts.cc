@@ -64,6 +64,18 @@ void ValueCountStates::update(std::span<const std::uint32_t> groups, const Colum
                                                : Type::kString;
   std::vector<std::uint32_t> row_codes(groups.size());
   interner_.encode(*argument, origin.first, groups.size(), row_codes.data());
+  // Few values in few groups are counted by index, and each pair is looked up once.
+  const std::size_t values = interner_.size();
+  if (codes_.size() * values <= groups.size() / 2) {
+    std::vector<std::uint32_t> counts(codes_.size() * values);
+    for (std::size_t i = 0; i < groups.size(); ++i) ++counts[groups[i] * values + row_codes[i]];
+    for (std::size_t cell = 0; cell < counts.size(); ++cell) {
+      const auto code = static_cast<std::uint32_t>(cell % values);
+      if (counts[cell] != 0 && !interner_.is_null(code))
+        add(cell / values, code, type, counts[cell]);
+    }
+    return;
+  }
   for (std::size_t i = 0; i < groups.size(); ++i)
     if (!argument->null_bitmap().test(origin.first + i)) add(groups[i], row_codes[i], type, 1);
 }

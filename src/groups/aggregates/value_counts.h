@@ -69,8 +69,8 @@ class ValueCountStates : public AggregateStates {
   SplitTable<boost::unordered_flat_map<std::uint64_t, Seen, MixedWordHash>> seen_;  // By code.
   std::vector<std::vector<std::uint32_t>> codes_;  // Per group, each once, in no order.
   std::size_t codes_bytes_ = 0;
-  // The most frequent code of each group that was asked for it, kept up from then on.
   static constexpr std::uint32_t kNoLeader = UINT32_MAX;
+  // The most frequent code of each group that was asked for it, kept up from then on.
   mutable std::vector<std::uint32_t> leaders_;
 };
 

@@ -6,11 +6,22 @@
 #include <optional>
 #include <string_view>
 
+#include "base/text_words.h"
+
 namespace lynxdb::query {
+
+inline constexpr std::size_t kIntBytesMax = 20;
+// Of eight bytes: the bit that letters have, and digits and signs do not.
+inline constexpr std::uint64_t kLetterBits = 0x4040'4040'4040'4040U;
 
 // The int whose text form is exactly `text` ("42", "-7"; not "042", "+1", "-0", "4.0").
 inline std::optional<std::int64_t> canonical_int(std::string_view text) {
-  if (text.empty() || text.size() > 20 || text.front() > '9') return std::nullopt;
+  if (text.empty() || text.size() > kIntBytesMax) return std::nullopt;
+  // Ids have digits and letters in any order: a branch on each would often go wrong.
+  const std::uint64_t first = text.size() >= 8   ? base::word_at(text, 0)
+                              : text.size() >= 4 ? base::word_at<std::uint32_t>(text, 0)
+                                                 : base::word_at<std::uint8_t>(text, 0);
+  if ((first & kLetterBits) != 0) return std::nullopt;
   const bool negative = text.front() == '-';
   if (negative) text.remove_prefix(1);
   if (text.empty() || text.size() > 19) return std::nullopt;

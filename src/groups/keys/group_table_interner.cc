@@ -41,20 +41,70 @@ inline std::uint64_t short_word(std::string_view text) {
   return at(std::uint8_t{}, 0) | at(std::uint8_t{}, size / 2) | at(std::uint8_t{}, size - 1);
 }
 
+inline std::string_view text_in(const char* record) {
+  return {record + sizeof(std::uint32_t),
+          base::word_at<std::uint32_t>({record, sizeof(std::uint32_t)}, 0)};
+}
+
 inline WordTable::Key whole_key(std::int64_t v) {
   return WordTable::key(static_cast<std::uint64_t>(v), kWholeTag);
 }
 
-__attribute__((always_inline)) inline WordTable::Key text_key(std::string_view text) {
+// Texts of 8 to 48 bytes are covered by six words, whatever their size: names, paths and addresses
+// differ in size from row to row, so a branch on it would often go wrong.
+constexpr std::size_t kSixWordsBytes = 48;
+
+template <typename Pair>
+__attribute__((always_inline)) inline std::uint64_t over_six_words(std::size_t size, Pair&& pair) {
+  const std::size_t last = size - 8;
+  const auto at = [last](std::size_t i) { return std::min(8 * i, last); };
+  return pair(0, at(1), 0) + pair(at(2), at(3), 1) + pair(at(4), last, 2);
+}
+
+__attribute__((always_inline)) inline WordTable::Key long_key(std::string_view text) {
+  if (text.size() > kSixWordsBytes)
+    return {0, kLongTag, static_cast<std::uint32_t>(base::text_hash(text))};
+  constexpr std::uint64_t kOdd = 0x9e3779b97f4a7c15U;
+  const std::uint64_t secret = base::kHashSecret;
+  const std::uint64_t sum =
+      over_six_words(text.size(), [&](std::size_t a, std::size_t b, std::uint64_t pair) {
+        return base::folded_product(base::word_at(text, a) ^ (secret + pair * kOdd),
+                                    base::word_at(text, b) ^ (std::rotl(secret, 29) - pair * kOdd));
+      });
+  return {0, kLongTag, static_cast<std::uint32_t>(base::folded_product(sum + text.size(), kOdd))};
+}
+
+__attribute__((always_inline)) inline bool same_long_text(std::string_view x, std::string_view y) {
+  if (x.size() != y.size() || x.size() > kSixWordsBytes) return x == y;
+  const auto differ = [&](std::size_t at) { return base::word_at(x, at) ^ base::word_at(y, at); };
+  std::uint64_t difference = 0;
+  over_six_words(x.size(), [&](std::size_t a, std::size_t b, std::uint64_t) {
+    return difference |= differ(a) | differ(b);
+  });
+  return difference == 0;
+}
+
+__attribute__((always_inline)) inline WordTable::Key short_key(std::string_view text) {
   if (const auto whole = canonical_int(text)) return whole_key(*whole);
   const std::size_t size = text.size();
-  if (size > kShortBytesMax)
-    return {0, kLongTag, static_cast<std::uint32_t>(base::text_hash(text))};
   const auto size_tag = static_cast<std::uint32_t>(size) << 24U;
   if (size < 8) return WordTable::key(short_word(text), size_tag);
   const std::uint64_t last = base::word_at<std::uint32_t>(text, size - 4);
   return WordTable::key(base::word_at(text, 0),
                         size_tag | static_cast<std::uint32_t>(last >> (8 * (12 - size))));
+}
+
+// Of a text that is not short.
+__attribute__((always_inline)) inline std::optional<std::int64_t> long_whole(
+    std::string_view text) {
+  const std::uint64_t letters = base::word_at(text, 0) & kLetterBits;
+  return (letters | (text.size() > kIntBytesMax ? 1 : 0)) == 0 ? canonical_int(text) : std::nullopt;
+}
+
+WordTable::Key text_key(std::string_view text) {
+  if (text.size() <= kShortBytesMax) return short_key(text);
+  const auto whole = long_whole(text);
+  return whole ? whole_key(*whole) : long_key(text);
 }
 
 }  // namespace
@@ -76,9 +126,7 @@ std::uint32_t KeyInterner::add_text(std::string_view text) {
 }
 
 inline std::string_view KeyInterner::text_of(std::uint32_t code) const {
-  const auto* record = std::bit_cast<const char*>(std::uintptr_t{words_[code]});
-  return {record + sizeof(std::uint32_t),
-          base::word_at<std::uint32_t>({record, sizeof(std::uint32_t)}, 0)};
+  return text_in(std::bit_cast<const char*>(std::uintptr_t{words_[code]}));
 }
 
 std::uint32_t KeyInterner::null_code() {
@@ -98,7 +146,7 @@ inline std::uint32_t KeyInterner::word_code(const WordTable::Key& key, std::stri
 
 inline std::uint32_t KeyInterner::long_code(std::uint32_t hash, std::string_view text) {
   return long_.find_or_add(
-      hash, [&](std::uint32_t code) { return base::same_text(text_of(code), text); },
+      hash, [&](std::uint32_t code) { return same_long_text(text_of(code), text); },
       [&] { return add_text(text); });
 }
 
@@ -166,11 +214,13 @@ void KeyInterner::encode_wholes(const std::int64_t* values, std::size_t count,
     codes[done] = small[word];
   }
   WordTable::Key keys[kKeysAtOnce];
-  for (std::size_t i = done; i < count; ++i) {
-    keys[i] = whole_key(values[i]);
-    short_.prefetch(keys[i]);
-  }
-  for (std::size_t i = done; i < count; ++i) codes[i] = short_.peek(keys[i]);
+  with_lead(
+      count - done,
+      [&](std::size_t i) {
+        keys[done + i] = whole_key(values[done + i]);
+        short_.prefetch(keys[done + i]);
+      },
+      [&](std::size_t i) { codes[done + i] = short_.peek(keys[done + i]); });
   resolve_missing(codes + done, count - done,
                   [&](std::size_t i) { return word_code(keys[done + i], {}); });
 }
@@ -185,39 +235,56 @@ void KeyInterner::find_long(const std::string_view* texts, const WordTable::Key*
     found[size] = i;
     size += codes[i] != kNone ? 1 : 0;
   }
-  for (const std::size_t i : std::span(found, size)) __builtin_prefetch(&words_[codes[i]]);
-  for (const std::size_t i : std::span(found, size)) {
-    const auto* record = std::bit_cast<const char*>(std::uintptr_t{words_[codes[i]]});
-    __builtin_prefetch(record);
-    __builtin_prefetch(std::bit_cast<const char*>(words_[codes[i]] + texts[i].size()));
-  }
-  for (const std::size_t i : std::span(found, size))
-    if (!base::same_text(text_of(codes[i]), texts[i])) codes[i] = kNone;
+  const char* records[kKeysAtOnce];
+  for (std::size_t at = 0; at < size; ++at)
+    records[at] = std::bit_cast<const char*>(std::uintptr_t{words_[codes[found[at]]]});
+  with_lead(
+      size,
+      [&](std::size_t at) {
+        __builtin_prefetch(records[at]);
+        __builtin_prefetch(std::bit_cast<const char*>(std::bit_cast<std::uintptr_t>(records[at]) +
+                                                      sizeof(std::uint32_t) - 1 +
+                                                      texts[found[at]].size()));
+      },
+      [&](std::size_t at) {
+        if (!same_long_text(text_in(records[at]), texts[found[at]])) codes[found[at]] = kNone;
+      });
 }
 
 void KeyInterner::encode_texts(const std::string_view* texts, std::size_t count,
                                std::uint32_t* codes) {
   WordTable::Key keys[kKeysAtOnce];
   std::uint8_t long_places[kKeysAtOnce];
-  std::size_t long_count = 0;
+  std::uint8_t short_places[kKeysAtOnce];
+  std::size_t candidates = 0;
+  std::size_t short_count = 0;
   for (std::size_t i = 0; i < count; ++i) {
+    long_places[candidates] = short_places[i - candidates] = static_cast<std::uint8_t>(i);
+    candidates += texts[i].size() > kShortBytesMax ? 1 : 0;
+  }
+  for (; short_count < count - candidates; ++short_count) {
+    const std::size_t i = short_places[short_count];
+    keys[i] = short_key(texts[i]);
+    short_.prefetch(keys[i]);
+  }
+  std::size_t long_count = 0;
+  for (std::size_t at = 0; at < candidates; ++at) {
     // The texts of one partition, or of a dictionary, lie far apart.
-    if (const std::string_view ahead = texts[std::min(i + kTextsAhead, count - 1)];
-        ahead.size() > kShortBytesMax) {
-      __builtin_prefetch(ahead.data());
-      __builtin_prefetch(&ahead.back());
-    }
-    const WordTable::Key key = text_key(texts[i]);
-    keys[i] = key;
-    if (key.tag == kLongTag) {
-      long_.prefetch(key.hash);
-      long_places[long_count++] = static_cast<std::uint8_t>(i);
+    const std::string_view ahead = texts[long_places[std::min(at + kTextsAhead, candidates - 1)]];
+    __builtin_prefetch(ahead.data());
+    __builtin_prefetch(&ahead.back());
+    const std::uint8_t i = long_places[at];
+    if (const auto whole = long_whole(texts[i])) {
+      keys[i] = whole_key(*whole);
+      short_.prefetch(keys[i]);
+      short_places[short_count++] = i;
     } else {
-      short_.prefetch(key);
+      keys[i] = long_key(texts[i]);
+      long_.prefetch(keys[i].hash);
+      long_places[long_count++] = i;
     }
   }
-  if (long_count < count)
-    for (std::size_t i = 0; i < count; ++i) codes[i] = short_.peek(keys[i]);
+  for (const std::size_t i : std::span(short_places, short_count)) codes[i] = short_.peek(keys[i]);
   find_long(texts, keys, std::span(long_places, long_count), codes);
   resolve_missing(codes, count, [&](std::size_t i) {
     return keys[i].tag == kLongTag ? long_code(keys[i].hash, texts[i])

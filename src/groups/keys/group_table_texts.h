@@ -25,7 +25,10 @@ class TextTable {
     std::uint32_t code = kNoCode;
     for (std::size_t i = 0; i < kNearSlots; ++i) {
       const Slot& slot = slots_[(hash + i) & mask_];
-      code = std::min(code, slot.code | (0U - static_cast<std::uint32_t>(slot.hash != hash)));
+      // All ones unless the hashes are the same. The compiler makes a branch of a comparison.
+      std::uint64_t difference = slot.hash ^ hash;
+      __asm__("" : "+r"(difference));
+      code = std::min(code, slot.code | static_cast<std::uint32_t>((0 - difference) >> 32U));
     }
     return code;
   }

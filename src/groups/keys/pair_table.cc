@@ -42,11 +42,13 @@ void PairTable::number_hashed(std::span<std::uint32_t> firsts, const std::uint32
   for (std::size_t begin = 0; begin < firsts.size(); begin += kKeysAtOnce) {
     const std::size_t count = std::min(kKeysAtOnce, firsts.size() - begin);
     std::uint32_t* const numbers = firsts.data() + begin;
-    for (std::size_t i = 0; i < count; ++i) {
-      keys[i] = pair_key(numbers[i], seconds[begin + i]);
-      hashed_.prefetch(keys[i]);
-    }
-    for (std::size_t i = 0; i < count; ++i) numbers[i] = hashed_.peek(keys[i]);
+    with_lead(
+        count,
+        [&](std::size_t i) {
+          keys[i] = pair_key(numbers[i], seconds[begin + i]);
+          hashed_.prefetch(keys[i]);
+        },
+        [&](std::size_t i) { numbers[i] = hashed_.peek(keys[i]); });
     resolve_missing(numbers, count, [&](std::size_t i) {
       return hashed_.find_or_add(keys[i], [&] { return size_++; });
     });

@@ -76,6 +76,19 @@ class WordTable {
   std::size_t used_max_ = kFirstSlots / 2;
 };
 
+// Calls fetch(i), and some steps later use(i), for each i below `count`. Processors drop prefetches
+// that come in a burst.
+template <typename Fetch, typename Use>
+__attribute__((always_inline)) inline void with_lead(std::size_t count, Fetch&& fetch, Use&& use) {
+  const std::size_t lead = count < 16 ? count : 16;
+  for (std::size_t i = 0; i < lead; ++i) fetch(i);
+  for (std::size_t i = lead; i < count; ++i) {
+    fetch(i);
+    use(i - lead);
+  }
+  for (std::size_t i = count - lead; i < count; ++i) use(i);
+}
+
 // Calls resolve(i), which gives the code, for each i whose code is kNoCode; in order.
 template <typename Resolve>
 void resolve_missing(std::uint32_t* codes, std::size_t count, Resolve&& resolve) {
