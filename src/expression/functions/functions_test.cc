@@ -2,7 +2,10 @@
 // typed, mixed and null-ridden columns alike.
 #include "expression/functions/function.h"
 
+#include <arpa/inet.h>
+
 #include <cmath>
+#include <random>
 
 #include "expression/functions/testing.h"
 
@@ -298,6 +301,42 @@ TEST(CidrMatch, KnowsBothFamilies) {
                   {"cidrmatch(mvappend(s, s), ip)", "null"},
                   {"cidrmatch(mvappend(ip, ip6), mvappend(s, ip6))", "true"}},
                  row());
+}
+
+TEST(CidrMatch, TakesTheAddressesThatInetPtonTakes) {
+  const std::vector<std::string> parts = {"0",  "7",  "10", "255", "256", "1000",
+                                          "00", "07", "",   " 1",  "1a",  "-1"};
+  std::mt19937 random(1);
+  std::vector<std::string> addresses(3000);
+  std::string wanted;
+  for (std::string& address : addresses) {
+    for (std::size_t left = random() % 8 == 0 ? random() % 6 : 4; left > 0; --left)
+      address += parts[random() % (random() % 4 == 0 ? parts.size() : 4)] + (left > 1 ? "." : "");
+    in_addr parsed{};
+    wanted +=
+        ::inet_pton(AF_INET, address.c_str(), &parsed) == 1 && ntohl(parsed.s_addr) >> 25U == 5
+            ? "true "
+            : "false ";
+  }
+  EXPECT_EQ(results_of("cidrmatch(\"10.0.0.0/7\", x)",
+                       event::Column::strings({addresses.begin(), addresses.end()}, {})),
+            wanted);
+}
+
+TEST(Round, TakesHalvesOfAColumnAwayFromZero) {
+  EXPECT_EQ(results_of("round(x)", event::Column::floats({0.5, 1.5, 2.5, -0.5, -1.5, -2.5,
+                                                          0.49999999999999994, -0.3, 2.51})),
+            "1 2 3 -1 -2 -3 0 0 3 ");
+  EXPECT_EQ(results_of("round(x)", event::Column::floats({0x1p51 - 0.5, -0x1p51 - 0.5})),
+            "2251799813685248 -2251799813685249 ");
+}
+
+TEST(Strftime, TellsNeighboursInOneSecondApartOnlyByFractions) {
+  const event::ColumnPtr times =
+      event::Column::timestamps({61'000'000'000, 60'900'000'000, 60'100'000'000, 1, -1});
+  EXPECT_EQ(results_of("strftime(x, \"%M:%S\")", times),
+            R"("01:01" "01:00" "01:00" "00:00" "59:59" )");
+  EXPECT_EQ(results_of("strftime(x, \"%3N\")", times), R"("000" "900" "100" "000" "999" )");
 }
 
 TEST(Lists, AreCountedJoinedAndCut) {

@@ -105,8 +105,8 @@ ValueView square_root(ValueView number) {
 ValueView exponential(ValueView number) { return ValueView::floating(std::exp(as_double(number))); }
 ValueView natural_log(ValueView number) { return ValueView::floating(std::log(as_double(number))); }
 
-// floor (-1) or ceil (1) without a call, which they are before SSE4.1. Null for other columns than
-// those of floats below 2^51.
+// floor (-1), round (0) or ceil (1) without a call, which they are before SSE4.1. Null for other
+// columns than those of floats below 2^51.
 template <int kDirection>
 ColumnPtr whole_column(const event::Column& column) {
   if (column.kind() != event::Kind::kFloat) return nullptr;
@@ -118,11 +118,15 @@ ColumnPtr whole_column(const event::Column& column) {
   for (std::size_t row = 0; row < floats.size(); ++row) {
     const double shifted = floats[row] + kShifter;
     const double nearest = shifted - kShifter;
-    const bool is_past = kDirection < 0 ? nearest > floats[row] : nearest < floats[row];
-    const auto bits = std::bit_cast<std::uint64_t>(shifted);
-    other_exponents |= bits ^ std::bit_cast<std::uint64_t>(kShifter);
-    ints[row] = static_cast<std::int64_t>(bits - std::bit_cast<std::uint64_t>(kShifter) +
-                                          (is_past ? static_cast<std::uint64_t>(kDirection) : 0));
+    // A half goes to the even number, and has to go away from zero.
+    const double direction = kDirection != 0 ? kDirection : std::copysign(1.0, floats[row]);
+    const double missed = (floats[row] - nearest) * direction;
+    const bool is_short = kDirection != 0 ? missed > 0 : missed == 0.5;
+    const auto bits = std::bit_cast<std::uint64_t>(shifted + (is_short ? direction : 0));
+    other_exponents |=
+        (bits ^ std::bit_cast<std::uint64_t>(kShifter)) |
+        (std::bit_cast<std::uint64_t>(shifted) ^ std::bit_cast<std::uint64_t>(kShifter));
+    ints[row] = static_cast<std::int64_t>(bits - std::bit_cast<std::uint64_t>(kShifter));
   }
   if (other_exponents >> 52U != 0) return nullptr;
   return event::Column::ints(std::move(ints), column.null_bitmap());
@@ -197,9 +201,12 @@ double round_float(double value, std::int64_t digits) {
   const double power = kPowers[static_cast<std::size_t>(std::abs(digits))];
   const double scaled = digits > 0 ? value * power : value / power;
   const double magnitude = std::abs(scaled);
-  const double from_half = std::abs(magnitude - std::floor(magnitude) - 0.5);
-  if (!(magnitude < kLarge && from_half > magnitude * 0x1p-50)) return round_text(value, digits);
-  return digits > 0 ? std::round(scaled) / power : std::round(scaled) * power;
+  if (!(magnitude < kLarge)) return round_text(value, digits);
+  const auto below = static_cast<double>(static_cast<std::int64_t>(magnitude));
+  const double past_half = magnitude - below - 0.5;
+  if (std::abs(past_half) <= magnitude * 0x1p-50) return round_text(value, digits);
+  const double rounded = std::copysign(below + (past_half > 0 ? 1 : 0), scaled);
+  return digits > 0 ? rounded / power : rounded * power;
 }
 
 ValueView round_number(ValueView number, std::int64_t digits) {
@@ -224,6 +231,7 @@ Result<ExpressionPtr> build_round(FunctionArguments arguments, const FunctionCon
       arguments.size() > 1 ? constant_argument(arguments, 1) : event::Value::integer(0);
   if (digits && digits->type() == Type::kInt)
     function.whole = [digits = digits->as_int()](const event::Column& column) {
+      if (ColumnPtr result = digits == 0 ? whole_column<0>(column) : nullptr) return result;
       return number_column(column, [&](ValueView number) { return round_number(number, digits); });
     };
   return make_call(std::move(arguments), std::move(function));

@@ -8,6 +8,7 @@
 #include "execution/expression_memory.h"
 #include "expression/functions/call.h"
 #include "expression/functions/function.h"
+#include "expression/functions/split.h"
 #include "expression/nodes/values.h"
 
 namespace lynxdb::query {
@@ -156,6 +157,7 @@ Result<ExpressionPtr> build_mvindex(FunctionArguments arguments, const FunctionC
   if (arguments.size() != 2 || constant_argument(arguments, 0) || !place ||
       place->type() != Type::kInt)
     return make_list_call(std::move(arguments), mvindex);
+  if (ExpressionPtr part = make_split_part(*arguments[0], place->as_int())) return part;
   if (place->as_int() == 0)
     return ExpressionPtr(std::make_shared<FirstElement>(std::move(arguments[0])));
   const auto whole = [place](const event::Column& lists) {

@@ -6,6 +6,7 @@
 #include <charconv>
 #include <utility>
 
+#include "execution/interrupted.h"
 #include "expression/functions/call.h"
 #include "expression/functions/function.h"
 #include "expression/nodes/nodes.h"
@@ -20,21 +21,43 @@ namespace {
 
 using Arguments = std::span<const ValueView>;
 
+__extension__ using UInt128 = unsigned __int128;
+
 struct Address {
-  std::array<unsigned char, 16> bytes{};
-  int bits = 0;  // 32 or 128; 0 = no address.
+  UInt128 number = 0;  // Its first bit is the highest.
+  int bits = 0;        // 32 or 128; 0 = no address.
 };
 
+// As inet_pton(), which takes several times as long: four numbers without zeros in front.
+std::optional<std::uint32_t> parse_ipv4(std::string_view text) {
+  std::uint32_t address = 0;
+  const auto digit_at = [&](std::size_t i) {
+    return i < text.size() ? static_cast<unsigned char>(text[i]) - unsigned{'0'} : 10;
+  };
+  std::size_t at = 0;
+  for (int part = 0; part < 4; ++part) {
+    if (part > 0 && (at == text.size() || text[at++] != '.')) return std::nullopt;
+    unsigned number = digit_at(at++);
+    if (number > 9) return std::nullopt;
+    while (number != 0 && number <= 255 && digit_at(at) <= 9) number = number * 10 + digit_at(at++);
+    if (number > 255) return std::nullopt;
+    address = address << 8U | number;
+  }
+  return at == text.size() ? std::optional(address) : std::nullopt;
+}
+
 Address parse_address(std::string_view text) {
+  if (const std::optional<std::uint32_t> number = parse_ipv4(text))
+    return {UInt128{*number} << 96U, 32};
   Address address;
   std::array<char, INET6_ADDRSTRLEN> terminated{};
   if (text.empty() || text.size() >= terminated.size()) return address;
   std::copy(text.begin(), text.end(), terminated.begin());
   if (text.find('\0') != std::string_view::npos) return address;
-  if (::inet_pton(AF_INET, terminated.data(), address.bytes.data()) == 1)
-    address.bits = 32;
-  else if (::inet_pton(AF_INET6, terminated.data(), address.bytes.data()) == 1)
-    address.bits = 128;
+  std::array<unsigned char, 16> bytes{};
+  if (::inet_pton(AF_INET6, terminated.data(), bytes.data()) != 1) return address;
+  for (const unsigned char byte : bytes) address.number = address.number << 8U | byte;
+  address.bits = 128;
   return address;
 }
 
@@ -43,16 +66,9 @@ struct Network {
   Address address;
   int prefix_bits = 0;
 
-  bool contains(std::string_view text) const {
-    const Address other = parse_address(text);
-    if (other.bits != address.bits) return false;
-    const auto whole = static_cast<std::size_t>(prefix_bits / 8);
-    if (!std::equal(other.bytes.begin(), other.bytes.begin() + whole, address.bytes.begin()))
-      return false;
-    const int rest = prefix_bits % 8;
-    if (rest == 0) return true;
-    const unsigned mask = 0xff00U >> static_cast<unsigned>(rest) & 0xffU;
-    return ((other.bytes[whole] ^ address.bytes[whole]) & mask) == 0;
+  bool contains(const Address& other) const {
+    return other.bits == address.bits &&
+           (prefix_bits == 0 || (other.number ^ address.number) >> (128 - prefix_bits) == 0);
   }
 };
 
@@ -88,24 +104,40 @@ std::vector<Network> parse_networks(ValueView value) {
   return networks;
 }
 
+bool is_in_any(std::span<const Network> networks, std::string_view text) {
+  const Address address = parse_address(text);
+  return std::ranges::any_of(networks, [&](const Network& each) { return each.contains(address); });
+}
+
+ExpressionPtr match_networks(const std::vector<Network>& networks, ExpressionPtr addresses) {
+  const auto row = [networks](Arguments values, ColumnBuilder& out) {
+    std::string scratch;
+    out.append_bool(is_in_any(networks, text_of(values[0], scratch)));
+  };
+  const auto whole = [networks](const event::Column& column) -> event::ColumnPtr {
+    if (column.kind() != event::Kind::kString) return nullptr;
+    std::vector<std::uint8_t> result(column.size());
+    for (std::size_t i = 0; i < result.size() && !interrupted(); ++i)
+      result[i] = is_in_any(networks, column.string_values()[i]) ? 1 : 0;
+    return event::Column::bools(std::move(result), column.null_bitmap());
+  };
+  return make_call({std::move(addresses)}, {.row = row, .whole = whole, .lists = ListMode::kAny});
+}
+
 Result<ExpressionPtr> build_cidrmatch(FunctionArguments arguments, const FunctionContext& context) {
-  std::vector<Network> literal;
   if (const auto value = constant_argument(arguments, 0); value && !value->is_null()) {
-    literal = parse_networks(*value);
+    const std::vector<Network> literal = parse_networks(*value);
     if (literal.empty())
       return context.at_argument(0, {ErrorCode::kInvalidArgument,
                                      "cidrmatch(): '" + event::text(*value) + "' is not a network",
                                      "cidrmatch(\"10.0.0.0/8\", client_ip)"});
+    return match_networks(literal, std::move(arguments[1]));
   }
-  const auto row = [literal](Arguments values, ColumnBuilder& out) {
-    const std::vector<Network> computed =
-        literal.empty() ? parse_networks(values[0]) : std::vector<Network>();
-    const std::vector<Network>& networks = literal.empty() ? computed : literal;
+  const auto row = [](Arguments values, ColumnBuilder& out) {
+    const std::vector<Network> networks = parse_networks(values[0]);
     if (networks.empty()) return out.append_null();
     std::string scratch;
-    const std::string_view address = text_of(values[1], scratch);
-    out.append_bool(std::ranges::any_of(
-        networks, [&](const Network& network) { return network.contains(address); }));
+    out.append_bool(is_in_any(networks, text_of(values[1], scratch)));
   };
   return make_call(std::move(arguments), {.row = row, .lists = ListMode::kAny, .list_argument = 1});
 }

@@ -1,15 +1,15 @@
-// lower, upper, trim, len, substr, split, like, startswith and their kin.
+// lower, upper, trim, len, substr, like, startswith and their kin.
 #include <array>
 #include <limits>
 #include <utility>
 
-#include "base/prefetch.h"
 #include "base/text_search.h"
 #include "base/text_words.h"
 #include "base/utf8.h"
 #include "execution/expression_memory.h"
 #include "expression/functions/call.h"
 #include "expression/functions/function.h"
+#include "expression/functions/split.h"
 #include "expression/functions/unicode_case.h"
 #include "expression/nodes/nodes.h"
 #include "expression/nodes/values.h"
@@ -138,6 +138,10 @@ Result<ExpressionPtr> build_trim(FunctionArguments arguments, const FunctionCont
 // Characters [start, start + count) as SQL counts them: from 1, negative from the end.
 std::string_view substr(std::string_view text, std::int64_t start, std::int64_t count) {
   if (count <= 0) return {};
+  // What lies behind the part does not matter.
+  if (start > 0 && count < std::ssize(text) - start &&
+      is_ascii(text.substr(0, static_cast<std::size_t>(start + count))))
+    return text.substr(static_cast<std::size_t>(start - 1), static_cast<std::size_t>(count));
   const bool ascii = is_ascii(text);
   const auto size = static_cast<std::int64_t>(ascii ? text.size() : character_count(text));
   std::int64_t begin = start > 0 ? start - 1 : 0;
@@ -283,86 +287,6 @@ Result<ExpressionPtr> build_contains(FunctionArguments arguments, const Function
 template <bool IgnoreCase>
 Result<ExpressionPtr> build_like(FunctionArguments arguments, const FunctionContext&) {
   return make_like(std::move(arguments[0]), std::move(arguments[1]), IgnoreCase, false);
-}
-
-// --- split
-// ----------------------------------------------------------------------------------------
-
-// Parts beyond what a value may hold are left out: the list becomes null then.
-std::vector<Value> split_characters(std::string_view text) {
-  std::vector<Value> parts;
-  for (std::size_t at = 0; at < text.size();) {
-    const std::size_t end = next_character(text, at);
-    parts.push_back(Value::string(std::string(text.substr(at, end - at))));
-    if (!fits_as_value(parts.size() * sizeof(Value))) break;
-    at = end;
-  }
-  return parts;
-}
-
-std::vector<Value> split_at(std::string_view text, std::string_view delimiter) {
-  if (delimiter.empty()) return split_characters(text);
-  std::vector<Value> parts;
-  while (true) {
-    const std::size_t end = text.find(delimiter);
-    parts.push_back(Value::string(std::string(text.substr(0, end))));
-    const bool fits = fits_as_value(parts.size() * sizeof(Value));
-    if (end == std::string_view::npos || !fits) return parts;
-    text.remove_prefix(end + delimiter.size());
-  }
-}
-
-void split_row(Arguments values, ColumnBuilder& out) {
-  std::string text_scratch;
-  std::string delimiter_scratch;
-  append_made(split_at(text_of(values[0], text_scratch), text_of(values[1], delimiter_scratch)),
-              out);
-}
-
-// The parts share the bytes of the texts. Null where a list might be too large for a value.
-ColumnPtr split_column(const Column& column, std::string_view delimiter) {
-  constexpr std::size_t kTextBytesMax = kMadeValueBytesMax / (2 * sizeof(Value));
-  constexpr std::size_t kPartsMax = std::numeric_limits<std::uint32_t>::max() / 2;
-  constexpr std::size_t kPartsAtOnce = 4096;
-  if (column.kind() != Kind::kString) return nullptr;
-  std::vector<std::string_view> parts;
-  std::vector<std::uint32_t> offsets(column.size() + 1);
-  std::size_t counted = 0;
-  const auto find = [&](std::string_view text) {
-    return delimiter.size() == 1 ? text.find(delimiter[0]) : text.find(delimiter);
-  };
-  for (std::size_t row = 0; row < column.size(); ++row) {
-    if (!column.is_null(row)) {
-      std::string_view text = column.string_values()[row];
-      if (text.size() > kTextBytesMax || parts.size() > kPartsMax) return nullptr;
-      base::prefetch_ahead(text.data(), 512);
-      for (std::size_t end = 0; (end = find(text)) != std::string_view::npos;
-           text.remove_prefix(end + delimiter.size()))
-        parts.emplace_back(text.data(), end);
-      parts.push_back(text);
-    }
-    offsets[row + 1] = static_cast<std::uint32_t>(parts.size());
-    if (parts.size() < counted + kPartsAtOnce && row + 1 < column.size()) continue;
-    // The first rows tell how many there will be, so that they are not moved again and again.
-    if (counted == 0)
-      parts.reserve(std::min(parts.size() * 9 / 8 * column.size() / (row + 1), 8 * column.size()));
-    const std::size_t more = parts.size() - std::exchange(counted, parts.size());
-    // Twice: `parts` grows by doubling.
-    if (!take_expression_memory(2 * more * sizeof(std::string_view)))
-      return Column::nulls(column.size());
-  }
-  if (parts.empty()) return Column::nulls(column.size());
-  return Column::lists(std::move(offsets), Column::strings(std::move(parts), column.owners()));
-}
-
-Result<ExpressionPtr> build_split(FunctionArguments arguments, const FunctionContext&) {
-  RowFunction function{.row = split_row};
-  const std::optional<Value> constant = constant_argument(arguments, 1);
-  if (constant && constant->type() == Type::kString && !constant->as_string().empty())
-    function.whole = [delimiter = constant->as_string()](const Column& column) {
-      return split_column(column, delimiter);
-    };
-  return make_call(std::move(arguments), std::move(function));
 }
 
 Result<ExpressionPtr> build_template(FunctionArguments arguments, const FunctionContext&) {

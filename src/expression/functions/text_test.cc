@@ -156,5 +156,29 @@ TEST(Split, MakesLists) {
                  row());
 }
 
+TEST(Split, GivesOnePartAsTheListDoes) {
+  std::vector<std::string_view> all = {"", "/", "a", "a/b", "/a//b/", "ü/ö/ä"};
+  const event::ColumnPtr strings = event::Column::strings(all, {});
+  const std::vector<std::uint32_t> rows = {0, 1, event::kNoRow, 2, 3, 4, 5};
+  for (const event::ColumnPtr& column :
+       {event::take(strings, rows), event::Column::dictionary({5, 4, 3, 2, 1, 0, 3}, strings),
+        event::Column::mixed(
+            {texts({"a/b", "", "c"}), Value::integer(7), Value(), texts({"x/y"})})}) {
+    for (int index = -6; index <= 6; ++index) {
+      const std::string rest = ", " + std::to_string(index) + ")";
+      EXPECT_EQ(results_of("mvindex(split(x, \"/\")" + rest, column),
+                results_of("mvindex(coalesce(split(x, \"/\"), missing)" + rest, column))
+          << index;
+    }
+  }
+}
+
+TEST(Concatenation, JoinsColumnsOfStrings) {
+  const event::ColumnPtr strings = event::Column::strings({"a", "", "größe"}, {});
+  const std::vector<std::uint32_t> rows = {2, event::kNoRow, 1, 0};
+  EXPECT_EQ(results_of("x . \"-\" . x", event::take(strings, rows)),
+            "\"größe-größe\" null \"-\" \"a-a\" ");
+}
+
 }  // namespace
 }  // namespace lynxdb::query::function_tests

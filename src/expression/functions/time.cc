@@ -5,6 +5,7 @@
 #include "event/time/time_expression.h"
 #include "event/time/time_format.h"
 #include "execution/expression_memory.h"
+#include "execution/interrupted.h"
 #include "expression/buckets/time_bucket.h"
 #include "expression/functions/call.h"
 #include "expression/functions/function.h"
@@ -42,6 +43,32 @@ Result<ExpressionPtr> build_now(FunctionArguments, const FunctionContext& contex
   return make_literal(Value::timestamp(context.now_ns));
 }
 
+bool shows_fraction(std::string_view format) {
+  return event::format_time(0, format) != event::format_time(999'999'999, format);
+}
+
+// Events come in the order of time, so most have the second of the one before.
+ColumnPtr times_as_text(const Column& column, std::string_view format,
+                        const event::TimeZone& zone) {
+  if (column.kind() != Kind::kTimestamp || column.null_bitmap().any()) return nullptr;
+  constexpr std::int64_t kSecond = 1'000'000'000;
+  const std::span<const std::int64_t> times = column.int_values();
+  ColumnBuilder texts;
+  std::vector<std::uint32_t> of_row(times.size());
+  std::string text;
+  for (std::size_t row = 0; row < times.size(); ++row) {
+    if (row == 0 || times[row] / kSecond != times[row - 1] / kSecond || times[row] < 0 ||
+        times[row - 1] < 0) {
+      if (interrupted()) return Column::nulls(times.size());
+      text.clear();
+      event::append_time(times[row], format, text, zone);
+      append_made(text, texts);
+    }
+    of_row[row] = static_cast<std::uint32_t>(texts.size() - 1);
+  }
+  return event::take(texts.finish(), of_row);
+}
+
 Result<ExpressionPtr> build_strftime(FunctionArguments arguments, const FunctionContext& context) {
   const event::TimeZone zone = TRY(take_zone(arguments, context));
   const auto row = [zone, now_ns = context.now_ns](Arguments values, ColumnBuilder& out) {
@@ -52,7 +79,13 @@ Result<ExpressionPtr> build_strftime(FunctionArguments arguments, const Function
     event::append_time(*time, text_of(values[1], scratch), text, zone);
     append_made(text, out);
   };
-  return make_call(std::move(arguments), {.row = row});
+  RowFunction function{.row = row};
+  const std::optional<Value> format = constant_argument(arguments, 1);
+  if (format && format->type() == event::Type::kString && !shows_fraction(format->as_string()))
+    function.whole = [zone, format](const Column& column) {
+      return times_as_text(column, format->as_string(), zone);
+    };
+  return make_call(std::move(arguments), std::move(function));
 }
 
 Result<ExpressionPtr> build_strptime(FunctionArguments arguments, const FunctionContext& context) {

@@ -1,6 +1,8 @@
 // + - * / %, unary minus and `.`. Numbers in typed columns run in loops; everything else goes row
 // by row through arithmetic_values.
+#include <algorithm>
 #include <cmath>
+#include <memory>
 #include <utility>
 
 #include "execution/expression_memory.h"
@@ -174,6 +176,37 @@ ColumnPtr concat_by_row(const Side& a, const Side& b, std::size_t rows) {
   return builder.finish();
 }
 
+// Where both sides are strings: all results in one block. Else null.
+ColumnPtr concat_strings(const Side& a, const Side& b, std::size_t rows) {
+  const auto as_strings = [rows](const Side& side) {
+    if (side.column != nullptr) return event::flatten(side.column);
+    if (side.constant.type() != Type::kString) return Column::nulls(rows);
+    return Column::strings(std::vector(rows, side.constant.as_string()), {});
+  };
+  const ColumnPtr left = as_strings(a);
+  const ColumnPtr right = as_strings(b);
+  if (left->kind() != Kind::kString || right->kind() != Kind::kString) return nullptr;
+  const std::span<const std::string_view> x = left->string_values();
+  const std::span<const std::string_view> y = right->string_values();
+  NullBitmap nulls = merge_nulls(left->null_bitmap(), right->null_bitmap());
+  std::size_t bytes = 0;
+  std::size_t longest = 0;
+  nulls.for_each_present(rows, [&](std::size_t row) {
+    bytes += x[row].size() + y[row].size();
+    longest = std::max(longest, x[row].size() + y[row].size());
+  });
+  if (longest > kMadeValueBytesMax) return nullptr;
+  if (!take_expression_memory(bytes)) return Column::nulls(rows);
+  const auto block = std::make_shared_for_overwrite<char[]>(bytes);
+  std::vector<std::string_view> texts(rows);
+  char* at = block.get();
+  nulls.for_each_present(rows, [&](std::size_t row) {
+    texts[row] = {at, x[row].size() + y[row].size()};
+    at = std::ranges::copy(y[row], std::ranges::copy(x[row], at).out).out;
+  });
+  return Column::strings(std::move(texts), {block}, std::move(nulls));
+}
+
 ColumnPtr apply(Op op, const Side& a, const Side& b, std::size_t rows) {
   if (a.kind() == Kind::kNull || b.kind() == Kind::kNull) return Column::nulls(rows);
   if (a.kind() == Kind::kDictionary && b.column == nullptr)
@@ -184,7 +217,10 @@ ColumnPtr apply(Op op, const Side& a, const Side& b, std::size_t rows) {
     return map_dictionary(b.column, [&](const ColumnPtr& entries) {
       return apply(op, a, {entries, {}}, entries->size());
     });
-  if (op == Op::kConcat) return concat_by_row(a, b, rows);
+  if (op == Op::kConcat) {
+    if (ColumnPtr result = concat_strings(a, b, rows)) return result;
+    return concat_by_row(a, b, rows);
+  }
   if (ColumnPtr result = numbers_fast(op, a, b, rows)) return result;
   return by_row(op, a, b, rows);
 }

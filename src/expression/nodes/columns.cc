@@ -1,10 +1,12 @@
 #include "expression/nodes/columns.h"
-#include "execution/expression_memory.h"
 
 #include <algorithm>
 #include <bit>
+#include <boost/unordered/unordered_flat_map.hpp>
 #include <string_view>
-#include <unordered_map>
+
+#include "base/text_hash.h"
+#include "execution/expression_memory.h"
 
 namespace lynxdb::query {
 
@@ -77,7 +79,8 @@ namespace {
 // Equal results of different entries become one: a dictionary stays free of duplicates, and group
 // keys made from it small.
 ColumnPtr gather_strings(const ColumnPtr& per_entry, const Column& codes) {
-  std::unordered_map<std::string_view, std::uint32_t> known;
+  boost::unordered_flat_map<std::string_view, std::uint32_t, base::TextHash> known;
+  known.reserve(per_entry->size());
   std::vector<std::string_view> entries;
   std::vector<std::uint32_t> new_code(per_entry->size());
   for (std::size_t entry = 0; entry < per_entry->size(); ++entry) {
