@@ -1,8 +1,11 @@
 // Text form, numbers in text, and the total order of values, as the user guide gives them.
 #include "event/value.h"
 
+#include <array>
+#include <charconv>
 #include <cmath>
 #include <limits>
+#include <random>
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -21,6 +24,25 @@ TEST(TextForm, FloatsAreShortestAndIntegralOnesHaveNoFraction) {
   EXPECT_EQ(float_text(0.0000001), "1e-07");
   EXPECT_EQ(float_text(-0.0), "0");
   EXPECT_EQ(float_text(0.1 + 0.2), "0.30000000000000004");
+}
+
+TEST(TextForm, DecimalsAndTheirNeighboursAreWrittenAsToCharsDoes) {
+  std::mt19937_64 random(1);
+  std::array<char, 64> room{};
+  const auto fixed = [&](double v, auto... digits) {
+    return std::string(
+        room.data(),
+        std::to_chars(room.begin(), room.end(), v, std::chars_format::fixed, digits...).ptr);
+  };
+  for (int i = 0; i < 20'000; ++i) {
+    const int digits = 1 + i % 6;
+    double v =
+        static_cast<double>(2 + (random() >> (8 + random() % 56))) / std::pow(10.0, random() % 7);
+    if (i % 5 == 0) v = std::nextafter(v, 0.0);
+    if (i % 7 == 0) v = -v;
+    ASSERT_EQ(float_text(v), fixed(v));
+    ASSERT_EQ(text(Value::floating(v, static_cast<std::uint8_t>(digits))), fixed(v, digits));
+  }
 }
 
 TEST(TextForm, FloatsHaveTheFractionDigitsThatTheyKnow) {

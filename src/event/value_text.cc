@@ -16,11 +16,39 @@ void append_int(std::int64_t v, std::string& out) {
   out.append(buffer.data(), end);
 }
 
+namespace {
+
+constexpr std::size_t kQuickDigitsMax = 6;
+
+// If the float is the nearest one to a decimal with so many digits behind the point, and at most 15
+// in all. No other such decimal is, so this is what std::to_chars would find.
+bool append_decimal(double v, std::size_t digits, std::string& out) {
+  constexpr std::array<double, kQuickDigitsMax + 1> kPowers = {1, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6};
+  const double scaled = std::fabs(v) * kPowers[digits];
+  if (!(scaled < 1e15)) return false;
+  auto units = static_cast<std::int64_t>(
+      scaled + 0.5);  // NOLINT(bugprone-incorrect-roundings): checked below.
+  if (static_cast<double>(units) / kPowers[digits] != std::fabs(v)) return false;
+  std::array<char, 24> buffer;
+  char* at = buffer.end();
+  for (std::size_t i = 0; i <= digits || units != 0; ++i, units /= 10) {
+    if (i == digits && i > 0) *--at = '.';
+    *--at = static_cast<char>('0' + units % 10);
+  }
+  if (std::signbit(v)) *--at = '-';
+  out.append(at, static_cast<std::size_t>(buffer.end() - at));
+  return true;
+}
+
+}  // namespace
+
 void append_float(double v, std::string& out) {
   if (v == 0) {
     out += '0';  // Also for -0.0: equal values have one text.
     return;
   }
+  for (std::size_t digits = 0; digits <= 3; ++digits)
+    if (append_decimal(v, digits, out)) return;
   const double magnitude = std::fabs(v);
   const bool exponent = magnitude >= 1e21 || magnitude < 1e-6;
   std::array<char, 64> buffer;
@@ -32,6 +60,7 @@ void append_float(double v, std::string& out) {
 
 void append_float(double v, std::uint8_t fraction_digits, std::string& out) {
   if (fraction_digits == 0) return append_float(v, out);
+  if (fraction_digits <= kQuickDigitsMax && append_decimal(v, fraction_digits, out)) return;
   // Sign, point and the digits of the largest float.
   std::array<char, std::numeric_limits<double>::max_exponent10 + 3 + 255> buffer;
   const auto result = std::to_chars(buffer.data(), buffer.data() + buffer.size(), v,
