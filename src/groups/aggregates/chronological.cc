@@ -42,6 +42,9 @@ class ChronologicalStates final : public ScalarStates {
         origin.time == nullptr ? Column::nulls(argument->size()) : nullptr;
     const Column& times = origin.time == nullptr ? *no_times : *origin.time;
     const bool plain = times.kind() == Kind::kTimestamp && !times.null_bitmap().any();
+    if (plain && !kTiesByText && argument->kind() != Kind::kList &&
+        argument->kind() != Kind::kMixed)
+      return update_scalars(groups, *argument, origin);
     visit_values(*argument, origin.first, groups.size(), [&](std::size_t i, ValueView value) {
       const std::size_t row = origin.first + i;
       const auto time =
@@ -85,6 +88,21 @@ class ChronologicalStates final : public ScalarStates {
   }
 
  private:
+  // From the end at which the winners stand, so that most rows lose by their time alone.
+  void update_scalars(std::span<const std::uint32_t> groups, const Column& argument,
+                      const RowOrigin& origin) {
+    const std::int64_t* const times = origin.time->int_values().data() + origin.first;
+    const bool is_backwards = !groups.empty() && (times[0] < times[groups.size() - 1]) == kLatest;
+    for (std::size_t step = 0; step < groups.size(); ++step) {
+      const std::size_t i = is_backwards ? groups.size() - 1 - step : step;
+      const std::int64_t best = moments_[groups[i]].time_ns;
+      if ((kLatest ? times[i] < best : times[i] > best) &&
+          store_.cell(groups[i]).type != Type::kNull)
+        continue;
+      consider(groups[i], moment(times[i], origin, i), argument.view(origin.first + i));
+    }
+  }
+
   static Moment moment(std::int64_t time_ns, const RowOrigin& origin, std::size_t i) {
     if (origin.newest_first) return {time_ns, ~origin.sequence, ~origin.row(i)};
     return {time_ns, origin.sequence, origin.row(i)};

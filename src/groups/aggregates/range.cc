@@ -24,6 +24,8 @@ struct State {
   ValueView min;  // Numbers, so nothing is borrowed.
   ValueView max;
 
+  bool has_only(Type type) const { return min.type() == type && max.type() == type; }
+
   void add(ValueView low, ValueView high) {
     if (low.is_null()) return;
     if (min.is_null() || compare(low, min) < 0) min = low;
@@ -57,10 +59,17 @@ class RangeStates final : public ScalarStates {
     visit_numbers(
         *argument, origin.first, groups.size(), skips_names(),
         [&](std::size_t i, std::int64_t v) {
-          states_[groups[i]].add(ValueView::integer(v), ValueView::integer(v));
+          State& state = states_[groups[i]];
+          if (state.has_only(Type::kInt) && v >= state.min.as_int() && v <= state.max.as_int())
+            return;
+          state.add(ValueView::integer(v), ValueView::integer(v));
         },
         [&](std::size_t i, double v) {
-          states_[groups[i]].add(ValueView::floating(v + 0.0), ValueView::floating(v + 0.0));
+          State& state = states_[groups[i]];
+          if (state.has_only(Type::kFloat) && v >= state.min.as_float() &&
+              v <= state.max.as_float())
+            return;
+          state.add(ValueView::floating(v + 0.0), ValueView::floating(v + 0.0));
         });
   }
 

@@ -153,8 +153,21 @@ void KeyInterner::encode(const Column& column, std::size_t first, std::size_t co
     case Kind::kNull:
       if (count > 0) std::fill(codes, codes + count, null_code());
       return;
-    case Kind::kBool:
     case Kind::kFloat:
+      if (const auto digits = column.fraction_digits();
+          !digits.empty() && !column.null_bitmap().any()) {
+        for (std::size_t at = 0; at < count; at += kKeysAtOnce)
+          encode_floats(&column.float_values()[first + at], &digits[first + at],
+                        std::min(kKeysAtOnce, count - at), codes + at);
+        return;
+      }
+      if (column.fraction_digits().empty())
+        return encode_present(column, column.float_values(), first, count, codes,
+                              [this](const double* values, auto... rest) {
+                                encode_floats(values, nullptr, rest...);
+                              });
+      [[fallthrough]];
+    case Kind::kBool:
     case Kind::kMixed:
     case Kind::kList:
       for (std::size_t i = 0; i < count; ++i) codes[i] = intern(column.view(first + i));

@@ -158,10 +158,10 @@ std::uint32_t KeyInterner::string_code(std::string_view text) {
 }
 
 std::uint32_t KeyInterner::float_code(ValueView v) {
-  if (v.fraction_digits() == 0)
-    if (const auto whole = canonical_int(v.as_float())) return whole_code(*whole);
   const auto bits = std::bit_cast<std::uint64_t>(v.as_float());
   return printed_.find_or_add(WordTable::key(bits, v.fraction_digits()), [&] {
+    if (v.fraction_digits() == 0)
+      if (const auto whole = canonical_int(v.as_float())) return whole_code(*whole);
     const std::uint32_t code = string_code(event::text(v));
     if (forms_[code] == Form::kText) numbers_[code] = bits;
     return code;
@@ -223,6 +223,24 @@ void KeyInterner::encode_wholes(const std::int64_t* values, std::size_t count,
       [&](std::size_t i) { codes[done + i] = short_.peek(keys[done + i]); });
   resolve_missing(codes + done, count - done,
                   [&](std::size_t i) { return word_code(keys[done + i], {}); });
+}
+
+void KeyInterner::encode_floats(const double* values, const std::uint8_t* digits, std::size_t count,
+                                std::uint32_t* codes) {
+  WordTable::Key keys[kKeysAtOnce];
+  const auto digits_of = [&](std::size_t i) {
+    return digits != nullptr ? digits[i] : std::uint8_t{0};
+  };
+  with_lead(
+      count,
+      [&](std::size_t i) {
+        keys[i] = WordTable::key(std::bit_cast<std::uint64_t>(values[i]), digits_of(i));
+        printed_.prefetch(keys[i]);
+      },
+      [&](std::size_t i) { codes[i] = printed_.peek(keys[i]); });
+  resolve_missing(codes, count, [&](std::size_t i) {
+    return float_code(ValueView::floating(values[i], digits_of(i)));
+  });
 }
 
 // Slot, address and bytes of a text are three lines of memory: each step fetches one of all texts.

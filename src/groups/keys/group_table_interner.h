@@ -86,6 +86,9 @@ class KeyInterner {
 
   // These take up to kKeysAtOnce values.
   void encode_wholes(const std::int64_t* values, std::size_t count, std::uint32_t* codes);
+  // `digits`: the fraction digits of each; null where all are 0.
+  void encode_floats(const double* values, const std::uint8_t* digits, std::size_t count,
+                     std::uint32_t* codes);
   void encode_texts(const std::string_view* texts, std::size_t count, std::uint32_t* codes);
   // Sets codes[i] for each i of `places` where that is easy, else to kNone.
   void find_long(const std::string_view* texts, const WordTable::Key* keys,
