@@ -12,6 +12,12 @@ namespace {
 constexpr double kExactMax = 0x1p52;    // Floats below have all ints, and halves between them.
 constexpr std::int64_t kPowerMax = 22;  // 10^22 is the largest power of ten that a float has.
 
+// Of magnitudes below kExactMax, without the call that std::floor is before SSE4.1.
+double floor_of_small(double value) {
+  const auto whole = static_cast<double>(static_cast<std::int64_t>(value));
+  return whole - (whole > value ? 1 : 0);
+}
+
 }  // namespace
 
 NumberBuckets::NumberBuckets(double span, bool is_int) : span_(span), is_int_(is_int) {
@@ -32,6 +38,23 @@ event::Value NumberBuckets::floor(event::ValueView number) const {
   return event::Value::floating(floor_float(static_cast<double>(number.as_int())));
 }
 
+event::ColumnPtr NumberBuckets::floor(const event::Column& numbers) const {
+  if (numbers.kind() == event::Kind::kFloat) {
+    std::vector<double> bounds(numbers.size());
+    std::ranges::transform(numbers.float_values(), bounds.begin(),
+                           [this](double value) { return floor_float(value); });
+    return event::Column::floats(std::move(bounds), numbers.null_bitmap());
+  }
+  if (numbers.kind() != event::Kind::kInt || !is_int_) return nullptr;
+  const std::int64_t span = std::llround(span_);
+  std::vector<std::int64_t> bounds(numbers.int_values().begin(), numbers.int_values().end());
+  for (std::int64_t& value : bounds) {
+    if (value < 0) return nullptr;
+    value -= value % span;
+  }
+  return event::Column::ints(std::move(bounds), numbers.null_bitmap());
+}
+
 event::Value NumberBuckets::floor_int(std::int64_t value) const {
   const std::int64_t span = std::llround(span_);
   std::int64_t rest = value % span;
@@ -46,9 +69,10 @@ double NumberBuckets::floor_float(double value) const {
   if (span_units_ == 0 || !(std::abs(scaled) < kExactMax)) return std::floor(value / span_) * span_;
   // Whole units of the decimal: a quotient of exact numbers is the float nearest to it, the one
   // that its text stands for.
+  if (units_per_one_ == 1) return floor_of_small(floor_of_small(value) / span_units_) * span_units_;
   double units = std::round(scaled);
   if (units / units_per_one_ > value) units -= 1;
-  return std::floor(units / span_units_) * span_units_ / units_per_one_;
+  return floor_of_small(units / span_units_) * span_units_ / units_per_one_;
 }
 
 }  // namespace lynxdb::query

@@ -1,7 +1,7 @@
 // Number buckets: what `bin` floors numbers to.
 #pragma once
 
-#include "event/value.h"
+#include "event/column.h"
 
 namespace lynxdb::query {
 
@@ -14,6 +14,8 @@ class NumberBuckets {
 
   // The greatest multiple that is not above the number; null for other values and on overflow.
   event::Value floor(event::ValueView number) const;
+  // The same of all rows, where they are plain floats or ints; else null.
+  event::ColumnPtr floor(const event::Column& numbers) const;
 
  private:
   event::Value floor_int(std::int64_t value) const;

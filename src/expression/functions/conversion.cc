@@ -8,6 +8,7 @@
 #include "expression/functions/call.h"
 #include "expression/functions/formatting.h"
 #include "expression/functions/function.h"
+#include "expression/nodes/columns.h"
 #include "expression/nodes/nodes.h"
 #include "expression/nodes/values.h"
 
@@ -85,7 +86,8 @@ void append_text_or_null(const std::optional<std::string>& text, ColumnBuilder& 
 
 Result<ExpressionPtr> build_tostring(FunctionArguments arguments, const FunctionContext& context) {
   if (arguments.size() == 1)
-    return make_call(std::move(arguments), {.row = tostring, .lists = ListMode::kWhole});
+    return make_call(std::move(arguments),
+                     {.row = tostring, .whole = texts_of_close_ints, .lists = ListMode::kWhole});
   if (const auto style = constant_argument(arguments, 1);
       style && !is_number_style(event::text(*style)))
     return context.at_argument(1, Error{ErrorCode::kInvalidArgument, "tostring() has no such style",

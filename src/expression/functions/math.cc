@@ -242,7 +242,7 @@ Result<ExpressionPtr> build_round(FunctionArguments arguments, const FunctionCon
 
 void log_row(Arguments values, ColumnBuilder& out) {
   const ValueView number = number_of(values[0]);
-  const ValueView base = values.size() > 1 ? number_of(values[1]) : ValueView::integer(10);
+  const ValueView base = number_of(values[1]);
   if (number.is_null() || base.is_null()) return out.append_null();
   const double x = as_double(number);
   const double b = as_double(base);
@@ -252,7 +252,12 @@ void log_row(Arguments values, ColumnBuilder& out) {
   out.append_float(std::log(x) / std::log(b));
 }
 
-Result<ExpressionPtr> build_log(FunctionArguments arguments, const FunctionContext&) {
+ValueView common_log(ValueView number) {
+  return ValueView::floating(std::log10(as_double(number)));
+}
+
+Result<ExpressionPtr> build_log(FunctionArguments arguments, const FunctionContext& context) {
+  if (arguments.size() == 1) return build_unary<common_log>(std::move(arguments), context);
   return make_call(std::move(arguments), {.row = log_row});
 }
 

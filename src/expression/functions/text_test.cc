@@ -180,5 +180,17 @@ TEST(Concatenation, JoinsColumnsOfStrings) {
             "\"größe-größe\" null \"-\" \"a-a\" ");
 }
 
+TEST(Concatenation, JoinsFewIntsAsItJoinsEachRow) {
+  event::ColumnBuilder ints;
+  std::string wanted;
+  for (std::int64_t row = 0; row < 400; ++row) {
+    const std::int64_t number = row % 5 * 6 - 1;
+    ints.append(row % 7 == 0 ? event::ValueView() : event::ValueView::integer(number));
+    wanted +=
+        row % 7 == 0 ? "null " : '"' + std::to_string(number) + std::to_string(number % 2) + "\" ";
+  }
+  EXPECT_EQ(results_of("tostring(x) . (x % 2)", ints.finish()), wanted);
+}
+
 }  // namespace
 }  // namespace lynxdb::query::function_tests

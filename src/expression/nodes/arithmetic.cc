@@ -207,6 +207,33 @@ ColumnPtr concat_strings(const Side& a, const Side& b, std::size_t rows) {
   return Column::strings(std::move(texts), {block}, std::move(nulls));
 }
 
+// Of two dictionaries with far fewer pairs of entries than rows: each pair once. Else null.
+ColumnPtr concat_dictionaries(const Side& a, const Side& b, std::size_t rows) {
+  if (a.kind() != Kind::kDictionary || b.kind() != Kind::kDictionary) return nullptr;
+  const auto seconds = static_cast<std::uint32_t>(b.column->dictionary()->size());
+  const std::size_t pairs = a.column->dictionary()->size() * seconds;
+  if (pairs > rows / 4) return nullptr;
+  NullBitmap nulls = merge_nulls(a.nulls(), b.nulls());
+  std::vector<std::uint32_t> code_of(pairs, event::kNoRow);
+  std::vector<std::uint32_t> codes(rows);
+  std::vector<std::uint32_t> left;
+  std::vector<std::uint32_t> right;
+  nulls.for_each_present(rows, [&](std::size_t row) {
+    std::uint32_t& code = code_of[a.column->codes()[row] * seconds + b.column->codes()[row]];
+    if (code == event::kNoRow) {
+      code = static_cast<std::uint32_t>(left.size());
+      left.push_back(a.column->codes()[row]);
+      right.push_back(b.column->codes()[row]);
+    }
+    codes[row] = code;
+  });
+  if (left.empty()) return Column::nulls(rows);
+  const ColumnPtr firsts = event::take(a.column->dictionary(), left);
+  return gather_entries(
+      concat_by_row({firsts, {}}, {event::take(b.column->dictionary(), right), {}}, left.size()),
+      *Column::dictionary(std::move(codes), firsts, std::move(nulls)));
+}
+
 ColumnPtr apply(Op op, const Side& a, const Side& b, std::size_t rows) {
   if (a.kind() == Kind::kNull || b.kind() == Kind::kNull) return Column::nulls(rows);
   if (a.kind() == Kind::kDictionary && b.column == nullptr)
@@ -218,6 +245,11 @@ ColumnPtr apply(Op op, const Side& a, const Side& b, std::size_t rows) {
       return apply(op, a, {entries, {}}, entries->size());
     });
   if (op == Op::kConcat) {
+    if (ColumnPtr texts = a.column ? texts_of_close_ints(*a.column) : nullptr)
+      return apply(op, {texts, {}}, b, rows);
+    if (ColumnPtr texts = b.column ? texts_of_close_ints(*b.column) : nullptr)
+      return apply(op, a, {texts, {}}, rows);
+    if (ColumnPtr result = concat_dictionaries(a, b, rows)) return result;
     if (ColumnPtr result = concat_strings(a, b, rows)) return result;
     return concat_by_row(a, b, rows);
   }

@@ -106,6 +106,31 @@ ColumnPtr gather_strings(const ColumnPtr& per_entry, const Column& codes) {
 
 }  // namespace
 
+ColumnPtr texts_of_close_ints(const Column& column) {
+  if (column.kind() != Kind::kInt) return nullptr;
+  const std::span<const std::int64_t> ints = column.int_values();
+  std::int64_t low = INT64_MAX;
+  std::int64_t high = INT64_MIN;
+  column.null_bitmap().for_each_present(ints.size(), [&](std::size_t row) {
+    low = std::min(low, ints[row]);
+    high = std::max(high, ints[row]);
+  });
+  const std::uint64_t spread = static_cast<std::uint64_t>(high) - static_cast<std::uint64_t>(low);
+  if (low > high || spread >= ints.size() / 4) return nullptr;
+  std::vector<std::uint32_t> code_of(spread + 1, event::kNoRow);
+  std::vector<std::uint32_t> codes(ints.size());
+  event::ColumnBuilder texts;
+  column.null_bitmap().for_each_present(ints.size(), [&](std::size_t row) {
+    std::uint32_t& code = code_of[static_cast<std::size_t>(ints[row] - low)];
+    if (code == event::kNoRow) {
+      code = static_cast<std::uint32_t>(texts.size());
+      texts.append_string(std::to_string(ints[row]));
+    }
+    codes[row] = code;
+  });
+  return Column::dictionary(std::move(codes), event::flatten(texts.finish()), column.null_bitmap());
+}
+
 ColumnPtr gather_entries(const ColumnPtr& per_entry, const Column& codes) {
   if (per_entry->kind() == Kind::kString) return gather_strings(per_entry, codes);
   if (per_entry->kind() == Kind::kDictionary)

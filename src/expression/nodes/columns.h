@@ -53,6 +53,10 @@ event::ColumnPtr constant_where_present(const event::Column& column, bool value)
 // `codes`; null where `codes` is. Strings stay a dictionary (of distinct entries).
 event::ColumnPtr gather_entries(const event::ColumnPtr& per_entry, const event::Column& codes);
 
+// The texts of a column of ints that lie close together, such as status codes, as a dictionary.
+// Null for other columns.
+event::ColumnPtr texts_of_close_ints(const event::Column& column);
+
 // A function of one dictionary column that gives null for null: computed once per distinct string.
 template <typename Function>
 event::ColumnPtr map_dictionary(const event::ColumnPtr& column, Function function) {

@@ -46,6 +46,7 @@ class BinTransform final : public Transform {
   }
 
   event::ColumnPtr number_buckets(const event::Column& column) const {
+    if (event::ColumnPtr bounds = numbers_->floor(column)) return bounds;
     return map(column, [&](event::ValueView value) { return number_bucket(value); });
   }
 
