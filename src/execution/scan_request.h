@@ -26,6 +26,7 @@ struct MatchedField {
   std::string field;
   // Null: only the length is read, and any text of as many characters will do.
   std::shared_ptr<const base::MatchAutomaton> automaton;
+  bool only_presence = false;  // Not even the length is read, and any text will do.
 };
 
 // A condition that every event must meet to come out of the pipeline.
@@ -56,6 +57,11 @@ struct ScanLimit {
   // First by these keys of a sort, then as the events come, or the other way round.
   std::vector<Key> order{};
   bool reverses_ties = false;
+  // Where `eval` or `rex` make the keys: these commands, and the stored fields that the keys are
+  // made of, some of which may only be matched.
+  std::vector<TransformPtr> steps{};
+  std::vector<std::string> step_fields{};
+  std::vector<MatchedField> step_matched{};
 };
 
 // A field without values, by which a batch says that all of its rows pass ScanRequest::filters.

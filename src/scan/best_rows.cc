@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/stop_scope.h"
+#include "execution/expression_memory.h"
 #include "expression/nodes/field.h"
 #include "scan/row_group_lookup.h"
 
@@ -16,10 +17,13 @@ using query::SortKeys;
 // The number of a row's unit, then that of the row in it.
 constexpr std::string_view kOriginColumn = "\x01origin";
 constexpr unsigned kUnitShift = 32;
+// With the number of the key. Under its own name, a computed one could hide `_time`.
+constexpr std::string_view kKeyColumn = "\x01key";
 
 // No row of the unit comes before this value; null when none is known. Nulls sort lowest.
-event::Value best_value(const Unit& unit, const query::ScanLimit::Key& key) {
-  if (unit.reader == nullptr || key.of_levels) return {};
+event::Value best_value(const Unit& unit, const query::ScanLimit& limit) {
+  const query::ScanLimit::Key& key = limit.order.front();
+  if (unit.reader == nullptr || key.of_levels || !limit.steps.empty()) return {};
   const segment::ColumnChunk* chunk = chunk_of(unit, key.field);
   if (chunk == nullptr || (!key.descending && chunk->null_count > 0)) return {};
   if (chunk->null_count > 0 && query::stored_fields_of(key.field).size() > 1) return {};
@@ -34,10 +38,14 @@ event::Value best_value(const Unit& unit, const query::ScanLimit::Key& key) {
 
 }  // namespace
 
-BestRows::BestRows(query::ScanLimit limit, const query::Cancellation& cancellation)
-    : limit_(std::move(limit)), cancellation_(cancellation) {
+BestRows::BestRows(query::ScanLimit limit, query::Execution& execution)
+    : limit_(std::move(limit)), execution_(execution), key_fields_(limit_.step_fields) {
   for (const query::ScanLimit::Key& key : limit_.order) {
-    keys_.push_back({key.field, key.descending, {}, key.of_levels});
+    keys_.push_back({std::string(kKeyColumn) + std::to_string(keys_.size()),
+                     key.descending,
+                     {},
+                     key.of_levels});
+    if (!limit_.steps.empty()) continue;
     for (std::string& field : query::stored_fields_of(key.field))
       if (std::ranges::count(key_fields_, field) == 0) key_fields_.push_back(std::move(field));
   }
@@ -56,7 +64,7 @@ std::shared_ptr<const event::EventBatch> BestRows::worst() const {
 
 bool BestRows::may_gain_from(const Unit& unit) const {
   const auto last = worst();
-  const event::Value best = last == nullptr ? event::Value() : best_value(unit, limit_.order[0]);
+  const event::Value best = last == nullptr ? event::Value() : best_value(unit, limit_);
   if (best.is_null()) return true;
   event::EventBatch bound(1);
   bound.set(keys_[0].field, event::Column::constant(best, 1));
@@ -89,18 +97,39 @@ segment::RowIds BestRows::best_of(const event::EventBatch& batch) const {
   return heap;
 }
 
+Result<event::EventBatch> BestRows::keys_of(UnitReader& reader, const segment::RowIds& rows) const {
+  std::vector<std::string> lent;
+  for (const query::MatchedField& matched : limit_.step_matched)
+    if (TRY(reader.use_windows(matched, rows.size()))) lent.push_back(matched.field);
+  event::EventBatch batch =
+      key_fields_.empty() ? event::EventBatch(rows.size()) : TRY(reader.read(key_fields_, rows));
+  for (const std::string& field : lent) reader.drop_windows(field);
+  query::ExpressionMemory made(execution_);
+  for (const query::TransformPtr& step : limit_.steps) {
+    batch = TRY(step->apply(std::move(batch)));
+    TRY(made.check(step->command()));
+  }
+  event::EventBatch keys(rows.size());
+  for (std::size_t i = 0; i < keys_.size(); ++i)
+    keys.set(keys_[i].field, query::resolve_field(batch, limit_.order[i].field));
+  return keys;
+}
+
 Result<> BestRows::add(std::uint32_t unit, UnitReader& reader, const query::RowMask& mask) {
   segment::RowIds rows = reader.in_order(mask);
+  event::EventBatch keys;
   if (!keys_.empty()) {
-    segment::RowIds best = best_of(TRY(reader.read(key_fields_, rows)));
+    keys = TRY(keys_of(reader, rows));
+    segment::RowIds best = best_of(keys);
+    keys = keys.take(best);
     for (std::uint32_t& place : best) place = rows[place];
     rows = std::move(best);
   }
   if (rows.empty()) return {};
-  std::vector<std::string> fields = key_fields_;
-  for (const std::string_view name : {event::kTime, kOffsetColumn, kPartitionColumn})
-    if (std::ranges::count(fields, name) == 0) fields.emplace_back(name);
-  event::EventBatch batch = TRY(reader.read(fields, rows));
+  const std::vector<std::string> of_order = {std::string(event::kTime), std::string(kOffsetColumn),
+                                             std::string(kPartitionColumn)};
+  event::EventBatch batch = TRY(reader.read(of_order, rows));
+  for (const event::Field& key : keys.fields()) batch.set(key.name, key.column);
   std::vector<std::int64_t> origins;
   for (const std::uint32_t row : rows) origins.push_back(std::int64_t{unit} << kUnitShift | row);
   batch.set(kOriginColumn, event::Column::ints(std::move(origins)));
@@ -111,7 +140,7 @@ Result<> BestRows::merge(event::EventBatch rows) {
   const base::MutexLock lock(mutex_);
   if (best_.rows() > 0) rows = event::concat(std::vector{best_, std::move(rows)});
   if (base::must_stop()) return Error{ErrorCode::kCancelled, "nobody wants the rows"};
-  segment::RowIds order = TRY(SortKeys(rows, whole_order_).sorted_rows(cancellation_));
+  segment::RowIds order = TRY(SortKeys(rows, whole_order_).sorted_rows(execution_.cancellation));
   order.resize(std::min<std::size_t>(order.size(), limit_.rows));
   best_ = event::compact(rows.take(order));
   if (best_.rows() == limit_.rows)
@@ -133,7 +162,7 @@ std::vector<std::uint32_t> most_promising_first(std::span<const Unit> units,
                                                 const query::ScanLimit& limit) {
   const query::ScanLimit::Key& key = limit.order.front();
   std::vector<event::Value> best;
-  for (const Unit& unit : units) best.push_back(best_value(unit, key));
+  for (const Unit& unit : units) best.push_back(best_value(unit, limit));
   std::vector<std::uint32_t> order(units.size());
   std::iota(order.begin(), order.end(), 0U);
   std::ranges::sort(order, [&](std::uint32_t a, std::uint32_t b) {

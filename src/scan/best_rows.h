@@ -18,24 +18,25 @@ namespace lynxdb::scan {
 // in all else those of the lower number come first.
 class BestRows {
  public:
-  // `cancellation` outlives it.
-  BestRows(query::ScanLimit limit, const query::Cancellation& cancellation);
+  // `execution` outlives it.
+  BestRows(query::ScanLimit limit, query::Execution& execution);
 
   // False when the unit's bounds say that all of its rows come behind those known.
   bool may_gain_from(const Unit& unit) const EXCLUDES(mutex_);
-  // Errors: the reader's, kCancelled, kTimeout.
+  // Errors: the reader's, kCancelled, kTimeout, kOutOfBudget.
   Result<> add(std::uint32_t unit, UnitReader& reader, const query::RowMask& rows) EXCLUDES(mutex_);
 
   std::map<std::uint32_t, segment::RowIds> rows_by_unit() const EXCLUDES(mutex_);
 
  private:
   std::shared_ptr<const event::EventBatch> worst() const EXCLUDES(mutex_);
+  Result<event::EventBatch> keys_of(UnitReader& reader, const segment::RowIds& rows) const;
   // Places in `keys`, ascending, of the rows that may be among the first.
   segment::RowIds best_of(const event::EventBatch& keys) const EXCLUDES(mutex_);
   Result<> merge(event::EventBatch rows) EXCLUDES(mutex_);
 
   const query::ScanLimit limit_;
-  const query::Cancellation& cancellation_;
+  query::Execution& execution_;
   std::vector<spl2::SortKey> keys_;         // Of the sort.
   std::vector<spl2::SortKey> whole_order_;  // And what tells equal rows apart.
   std::vector<std::string> key_fields_;     // Stored ones.

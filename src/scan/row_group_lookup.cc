@@ -115,22 +115,6 @@ Result<> rule_out_by_indexes(const Unit& unit, const RowCondition& condition, Ro
   return {};
 }
 
-Result<> settle_by_nulls(const Unit& unit, const RowCondition& condition, RowMask& mask,
-                         RowMask& passing) {
-  const segment::ColumnChunk* chunk = condition.presence ? subject_of(unit, condition) : nullptr;
-  if (chunk == nullptr || chunk->type != event::Type::kString) return {};
-  const event::NullBitmap nulls =
-      chunk->null_count == 0 ? event::NullBitmap()
-                             : TRY(unit.reader->null_texts(unit.row_group, condition.subject));
-  for (std::size_t i = 0; i < mask.word_count(); ++i) {
-    const std::uint64_t word = i < nulls.words().size() ? nulls.words()[i] : 0;
-    mask.and_word(i, *condition.presence ? ~word : word);
-  }
-  passing.unite(mask);
-  mask.keep_stretch(0, 0);
-  return {};
-}
-
 Result<> settle_by_value_index(const Unit& unit, const RowCondition& condition, RowMask& mask,
                                RowMask& passing) {
   const segment::ColumnChunk* chunk =

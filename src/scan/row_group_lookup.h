@@ -21,8 +21,6 @@ bool has_few_values(const Unit& unit, const segment::ColumnChunk& chunk);
 // As UnitReader::rule_out and UnitReader::settle.
 Result<> rule_out_by_indexes(const Unit& unit, const query::RowCondition& condition,
                              query::RowMask& mask);
-Result<> settle_by_nulls(const Unit& unit, const query::RowCondition& condition,
-                         query::RowMask& mask, query::RowMask& passing);
 Result<> settle_by_value_index(const Unit& unit, const query::RowCondition& condition,
                                query::RowMask& mask, query::RowMask& passing);
 Result<> settle_by_encoded_text(const Unit& unit, const query::RowCondition& condition,

@@ -118,15 +118,15 @@ class RowGroupReader final : public UnitReader {
   Result<> settle(const query::RowCondition& condition, query::RowMask& mask,
                   query::RowMask& passing) override {
     if (whole_.find(condition.subject) != nullptr) return {};
-    TRY(settle_by_nulls(unit_, condition, mask, passing));
     TRY(settle_by_value_index(unit_, condition, mask, passing));
     return settle_by_encoded_text(unit_, condition, mask, passing);
   }
 
   // Windows are made of all rows; of few rows the whole texts cost less.
   Result<bool> use_windows(const query::MatchedField& matched, std::size_t rows_wanted) override {
-    if (rows_wanted < rows() / kRowsPerWindowed || whole_.find(matched.field) != nullptr)
-      return false;
+    if (whole_.find(matched.field) != nullptr) return false;
+    if (matched.only_presence) return use_stand_ins(matched.field);
+    if (rows_wanted < rows() / kRowsPerWindowed) return false;
     ColumnPtr column =
         TRY(unit_.reader->read_windows(unit_.row_group, matched.field, matched.automaton.get()));
     if (column == nullptr) return false;
@@ -138,6 +138,20 @@ class RowGroupReader final : public UnitReader {
   void drop_windows(const std::string& field) override { whole_.remove(field); }
 
  private:
+  // One text for all rows that have any.
+  Result<bool> use_stand_ins(const std::string& field) {
+    const segment::ColumnChunk* chunk = chunk_of(unit_, field);
+    if (chunk == nullptr || chunk->type != event::Type::kString) return false;
+    event::NullBitmap nulls;
+    if (chunk->null_count > 0) {
+      nulls = TRY(unit_.reader->null_texts(unit_.row_group, field));
+      count_bytes({&field, 1});
+    }
+    whole_.set(field, Column::dictionary(std::vector<std::uint32_t>(rows()),
+                                         Column::strings({" "}, {}), std::move(nulls)));
+    return true;
+  }
+
   // `rows`: null for all.
   Result<EventBatch> decode(std::span<const std::string> fields, const RowIds* rows) {
     if (fields.empty()) return EventBatch();

@@ -304,7 +304,7 @@ Result<> StoreSource::plan(SegmentOpener& opener, std::vector<std::string> index
 
 // A slice for each unit; first those that may have the best rows, which then rule out the others.
 void StoreSource::plan_top() {
-  top_.emplace(*limit_, scan_.execution.cancellation);
+  top_.emplace(*limit_, scan_.execution);
   for (const std::uint32_t i : most_promising_first(units_, *limit_))
     slices_.push_back({.time = units_[i].time, .units = {i}});
 }
@@ -357,7 +357,7 @@ Result<EventBatch> StoreSource::scan_slice(std::size_t number, std::uint64_t row
   // Most units of a slice have none of its first few rows.
   std::optional<BestRows> best;
   if (rows_max > 0 && slice.units.size() > 1)
-    best.emplace(query::ScanLimit{.rows = rows_max}, scan_.execution.cancellation);
+    best.emplace(query::ScanLimit{.rows = rows_max}, scan_.execution);
   std::vector<EventBatch> parts;
   for (const std::uint32_t i : slice.units) {
     bool has_rows = false;

@@ -465,29 +465,50 @@ TEST_F(StoreShortcuts, FiltersKeepTheRowsThatThePipelineWould) {
 }
 
 TEST_F(StoreShortcuts, TheFirstRowsAreThoseOfAFullSort) {
-  for (const std::string text : {"| head 3",
-                                 "level=error | head 5",
-                                 "size=1 | fields n",
-                                 "n<30 | head 20 | table n",
-                                 "| sort -price | head 5",
-                                 "| sort size | head 30 | table n",
-                                 "| sort -size, id | head 9 | table n",
-                                 "done | sort -level | head 12 | table n",
-                                 "| sort _time | head 25 | table n",
-                                 "| sort -_time | head 25 | table n",
-                                 "| sort -code | head 70 | table n",
-                                 "| sort -body.a | head 3 | table n",
-                                 "| sort -id | head 4 | table n",
-                                 "| sort id | head 4 | table n",
-                                 "| sort -user.mail | head 4 | table n",
-                                 "| sort user.mail | head 4 | table n",
-                                 "| sort digits | head 4 | table n",
-                                 "| sort -digits | head 4 | table n",
-                                 "| sort -order | head 1 | table n",
-                                 "| table n, price | sort price | head 4",
-                                 "| eval price = n | sort -price | head 4 | table n",
-                                 "n<3 | sort -n | head 9 | table n"})
+  for (const std::string text :
+       {"| head 3",
+        "level=error | head 5",
+        "size=1 | fields n",
+        "n<30 | head 20 | table n",
+        "| sort -price | head 5",
+        "| sort size | head 30 | table n",
+        "| sort -size, id | head 9 | table n",
+        "done | sort -level | head 12 | table n",
+        "| sort _time | head 25 | table n",
+        "| sort -_time | head 25 | table n",
+        "| sort -code | head 70 | table n",
+        "| sort -body.a | head 3 | table n",
+        "| sort -id | head 4 | table n",
+        "| sort id | head 4 | table n",
+        "| sort -user.mail | head 4 | table n",
+        "| sort user.mail | head 4 | table n",
+        "| sort digits | head 4 | table n",
+        "| sort -digits | head 4 | table n",
+        "| sort -order | head 1 | table n",
+        "| table n, price | sort price | head 4",
+        "| eval price = n | sort -price | head 4 | table n",
+        "level=error | eval r = price / size | eval q = 1 | sort -r, n | head 6",
+        "| eval _time = _time + n % 7 | sort _time | head 30 | table n",
+        "| eval k = 1 | sort k | head 5 | table n",
+        "| eval k = size % 3 | table n, k | sort -k | head 40",
+        R"q(| rex field=message "#(?<number>[0-9]+)" | sort -number | head 5)q",
+        R"q(| rex field=message "in (?<size>[0-9]) ms" | sort size | head 5 | table n, size)q",
+        "n<3 | sort -n | head 9 | table n"})
     expect_plain_answer(text);
+}
+
+TEST_F(StoreShortcuts, TextsAreCountedWithoutBeingRead) {
+  for (
+      const std::string text :
+      {"| stats count(message), count(user.mail), count(code), count(body.a) by level",
+       "| stats count(message), max(message)", "| stats count(level) by level",
+       "| eval m = message | stats count(message), dc(m)", "| where isnotnull(user.mail) | head 3",
+       "| eval has = isnull(user.mail) | stats count(user.mail) by has",
+       R"q(| where isnotnull(message) | rex field=message "#(?<x>.)" | stats count(message) by x)q"})
+    expect_plain_answer(text);
+  event::ScanCounters counters;
+  EXPECT_THAT(ask(stored_, "| stats count(message) AS n", counters).rows, ElementsAre("n=4800 "));
+  EXPECT_EQ(counters.bytes_read, 0U);
 }
 
 TEST_F(StoreShortcuts, AnIdIsLookedForInFewRows) {

@@ -71,8 +71,11 @@ std::vector<io::ByteRange> column_ranges(const Unit& unit, const query::ScanRequ
   if (with_rest) fields = fields_of_rest(unit, request);
   for (const query::ScanFilter& filter : request.filters)
     fields.insert(fields.end(), filter.fields.begin(), filter.fields.end());
-  if (request.limit)
+  if (request.limit) {
     for (const query::ScanLimit::Key& key : request.limit->order) fields.push_back(key.field);
+    fields.insert(fields.end(), request.limit->step_fields.begin(),
+                  request.limit->step_fields.end());
+  }
   const segment::RowGroup& group = row_group_of(unit);
   const bool is_ordered = request.limit || (with_rest && !request.any_order);
   if (is_ordered || !unit.time.covers({group.time_min_ns, group.time_max_ns}))

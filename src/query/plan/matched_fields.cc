@@ -54,7 +54,15 @@ const std::string* text_beside_field(const spl2::Expr& expr) {
   return std::get_if<std::string>(&expr.args[1]->literal);
 }
 
-// Sorts what is read into patterns, lengths and all else. Nesting is bounded by the parser.
+bool asks_for_presence(const spl2::Expr& expr) {
+  const bool is_call =
+      expr.kind == spl2::ExprKind::kCall && (expr.name == "isnull" || expr.name == "isnotnull");
+  return (is_call || expr.kind == spl2::ExprKind::kIsNull) &&
+         expr.args[0]->kind == spl2::ExprKind::kField;
+}
+
+// Sorts what is read into patterns, lengths, presence and all else. Nesting is bounded by the
+// parser.
 class FieldUses {
  public:
   void add(const FieldSet& read) { others_.add(read); }
@@ -65,6 +73,7 @@ class FieldUses {
     if (expr.kind == spl2::ExprKind::kCall && expr.name == "len" && expr.args.size() == 1 &&
         expr.args[0]->kind == spl2::ExprKind::kField)
       return measure(expr.args[0]->name);
+    if (asks_for_presence(expr)) return look_for(expr.args[0]->name);
     if (const std::string* pattern = text_beside_field(expr))
       return match(expr.args[0]->name, tree_of_test(expr, *pattern));
     for (const spl2::ExprPtr& arg : expr.args) add(*arg);
@@ -80,7 +89,9 @@ class FieldUses {
       match(expr.field, LikePattern(expr.values.front().text, true).tree());
     } else if (expr.kind == Kind::kCompare && expr.values.front().has_wildcard() &&
                (expr.op == spl2::Op::kEq || expr.op == spl2::Op::kNe)) {
-      match(expr.field, tree_of_pieces(expr.values.front().pieces, true));
+      const std::vector<std::string>& pieces = expr.values.front().pieces;
+      if (std::ranges::all_of(pieces, &std::string::empty)) return look_for(expr.field);
+      match(expr.field, tree_of_pieces(pieces, true));
     } else {
       others_.add(fields_of(expr));
     }
@@ -88,6 +99,16 @@ class FieldUses {
 
   void add(const spl2::RegexCommand& regex) {
     match(regex.field, parse_regex(regex.regex, regex.ascii_words));
+  }
+
+  void add(spl2::StatsCommand stats) {
+    for (spl2::Aggregate& each : stats.aggregates)
+      if (each.function == "count" && !each.counts_condition && each.argument != nullptr &&
+          each.argument->kind == spl2::ExprKind::kField)
+        look_for(std::exchange(each.argument, nullptr)->name);
+    spl2::Command rest;
+    rest.node = std::move(stats);
+    others_.add(fields_before(rest, FieldSet()));
   }
 
   // False for commands of other kinds, which may join or move texts without naming them.
@@ -118,6 +139,9 @@ class FieldUses {
     for (const std::string& field : measured_)
       if (fields.size() < kFieldsMax && !others_.may_read(field) && !patterns_.contains(field))
         fields.push_back({field, nullptr});
+    for (const std::string& field : looked_for_)
+      if (!others_.may_read(field) && !patterns_.contains(field) && !measured_.contains(field))
+        fields.push_back({field, nullptr, true});
     return fields;
   }
 
@@ -155,6 +179,13 @@ class FieldUses {
     add_fallbacks(field);
   }
 
+  // Windows and blanks are null where the texts are, so they tell this, too.
+  void look_for(const std::string& field) {
+    if (!is_stored(field)) return others_.add(field);
+    looked_for_.insert(field);
+    add_fallbacks(field);
+  }
+
   void add_fallbacks(const std::string& field) {
     for (const std::string& stored : stored_fields_of(field))
       if (stored != field) others_.add(stored);
@@ -162,6 +193,7 @@ class FieldUses {
 
   std::map<std::string, std::vector<RegexTree>> patterns_;
   std::set<std::string> measured_;
+  std::set<std::string> looked_for_;
   FieldSet others_;
 };
 
@@ -179,6 +211,13 @@ std::vector<MatchedField> matched_fields(const PlannedCommands& commands, const 
   std::size_t first_other = 0;
   while (first_other < commands.size() && uses.add_command(commands[first_other].command))
     ++first_other;
+  const auto* stats = first_other < commands.size()
+                          ? std::get_if<spl2::StatsCommand>(&commands[first_other].command.node)
+                          : nullptr;
+  if (stats != nullptr) {
+    uses.add(*stats);
+    return uses.matched();
+  }
   FieldSet read = needed;
   for (std::size_t i = commands.size(); i-- > first_other;)
     read = fields_before(commands[i].command, std::move(read));

@@ -60,10 +60,8 @@ void describe_values(const spl2::SearchExpr& expr, std::int64_t now_ns, RowCondi
     }
     return;
   }
-  const std::vector<std::string>& pieces = expr.values.front().pieces;
-  if (expr.kind == spl2::SearchKind::kCompare && std::ranges::all_of(pieces, &std::string::empty))
-    condition.presence = true;
   // *word*
+  const std::vector<std::string>& pieces = expr.values.front().pieces;
   if (expr.values.size() == 1 && pieces.size() == 3 && pieces[0].empty() && !pieces[1].empty() &&
       pieces[2].empty()) {
     condition.literals = {{pieces[1]}};
@@ -127,16 +125,6 @@ void describe_values(const spl2::Expr& expr, RowCondition& condition) {
   condition.ints = literals_of<std::int64_t>(std::span(args).subspan(1));
 }
 
-void describe_presence(const spl2::Expr& expr, RowCondition& condition) {
-  const auto calls = [&](std::string_view name) {
-    return expr.kind == spl2::ExprKind::kCall && expr.name == name;
-  };
-  if (expr.kind != spl2::ExprKind::kIsNull && !calls("isnull") && !calls("isnotnull")) return;
-  if (expr.args[0]->kind != spl2::ExprKind::kField) return;
-  condition.subject = expr.args[0]->name;
-  condition.presence = expr.kind == spl2::ExprKind::kIsNull ? expr.negated : calls("isnotnull");
-}
-
 }  // namespace
 
 // Nesting is bounded by the parser.
@@ -176,7 +164,6 @@ std::optional<RowCondition> row_condition(const spl2::Expr& expr, std::int64_t n
   condition.test = std::make_shared<ExpressionMatcher>(std::move(*compiled));
   condition.fields = stored_list(fields_of(expr));
   describe_values(expr, condition);
-  describe_presence(expr, condition);
   for (std::string& text : raw_landmarks(expr)) {
     condition.subject = event::kRaw;
     condition.literals.push_back({std::move(text)});

@@ -30,8 +30,6 @@ struct RowCondition {
   std::optional<std::vector<std::int64_t>> ints{};
   // A string that fails is one of these, ASCII case ignored.
   std::optional<std::vector<std::string>> failing_texts{};
-  // It asks for nothing but that the field has a value (true), or has none.
-  std::optional<bool> presence{};
   // A string that passes holds all literals of one of these sets, ASCII case ignored; so does any
   // `_raw`. Empty: not known.
   std::vector<std::vector<std::string>> literals{};

@@ -4,8 +4,11 @@
 #include <utility>
 
 #include "execution/execution.h"
+#include "expression/compile.h"
 #include "expression/nodes/field.h"
+#include "query/plan/matched_fields.h"
 #include "query/plan/scan_filters.h"
+#include "query/transforms/transforms.h"
 
 namespace lynxdb::query {
 namespace {
@@ -66,7 +69,41 @@ std::vector<std::string> only_filtered_by(const Plan& plan, FieldSet behind) {
   return fields;
 }
 
-std::optional<ScanLimit> limit_of(const Plan& plan) {
+// Null for other commands than `eval` and `rex`.
+TransformPtr key_step(const spl2::Command& command, std::int64_t now_ns) {
+  if (const auto* rex = std::get_if<spl2::RexCommand>(&command.node)) {
+    const Result<TransformPtr> step = make_rex(*rex);
+    return step ? *step : nullptr;
+  }
+  const auto* eval = std::get_if<spl2::EvalCommand>(&command.node);
+  if (eval == nullptr) return nullptr;
+  std::vector<EvalAssignment> assignments;
+  for (const auto& assignment : eval->assignments) {
+    Result<ExpressionPtr> value = compile(*assignment.expr, now_ns);
+    // Later calls may mean a column that is named like them.
+    if (!value || assignment.field.find('(') != std::string::npos) return nullptr;
+    assignments.push_back({assignment.field, *std::move(value)});
+  }
+  return make_eval(std::move(assignments));
+}
+
+// `before`: the commands between the filters and the sort.
+std::optional<ScanLimit> with_key_steps(ScanLimit limit, const PlannedCommands& before,
+                                        const FieldSet& keys, std::int64_t now_ns) {
+  FieldSet read = keys;
+  for (std::size_t i = before.size(); i-- > 0;) {
+    limit.steps.insert(limit.steps.begin(), key_step(before[i].command, now_ns));
+    if (limit.steps.front() == nullptr) return std::nullopt;
+    read = fields_before(before[i].command, std::move(read));
+  }
+  if (read.all()) return std::nullopt;
+  const std::set<std::string> stored = stored_fields(read);
+  limit.step_fields = {stored.begin(), stored.end()};
+  limit.step_matched = matched_fields(before, keys);
+  return limit;
+}
+
+std::optional<ScanLimit> limit_of(const Plan& plan, std::int64_t now_ns) {
   const PlannedCommands& commands = plan.commands;
   std::size_t next = plan.scan.whole_filters;
   while (next < commands.size() && keeps_row_count(commands[next].command)) ++next;
@@ -84,9 +121,14 @@ std::optional<ScanLimit> limit_of(const Plan& plan) {
   }
   // Behind `fields` a name means a column, even where events would have it by another name.
   const bool are_plain = stored_fields(keys) == keys.names();
-  for (std::size_t i = plan.scan.whole_filters; i < next; ++i)
-    if (!are_plain || !commutes(keys, commands[i].command)) return std::nullopt;
-  return limit;
+  const auto at = [&](std::size_t i) { return commands.begin() + static_cast<std::ptrdiff_t>(i); };
+  std::size_t makers_end = next;
+  while (makers_end > plan.scan.whole_filters && are_plain &&
+         commutes(keys, commands[makers_end - 1].command))
+    --makers_end;
+  if (makers_end == plan.scan.whole_filters) return limit;
+  return with_key_steps(std::move(limit), {at(plan.scan.whole_filters), at(makers_end)}, keys,
+                        now_ns);
 }
 
 }  // namespace
@@ -97,7 +139,7 @@ void plan_store_shortcuts(Plan& plan, const FieldSet& needed, std::int64_t now_n
          is_whole_filter(plan.commands[scan.whole_filters].command, now_ns))
     ++scan.whole_filters;
   if (scan.whole_filters > 0) scan.only_filtered_by = only_filtered_by(plan, needed);
-  scan.limit = limit_of(plan);
+  scan.limit = limit_of(plan, now_ns);
   if (scan.limit && (scan.limit->rows == 0 || scan.limit->rows > kLimitRowsMax)) scan.limit.reset();
 }
 
