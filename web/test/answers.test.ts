@@ -184,6 +184,7 @@ suite(
         await me.drag(0.52, 0.7);
         await me.page.keyboard.up("Shift");
         await me.page.getByText("Without your filters").waitFor();
+        await me.page.getByText(/^[\d,]+ events against [\d,]+$/).waitFor();
         await comesToMatch(
           () => me.page.getByRole("region", { name: "host" }).innerText(),
           /booking-3/,

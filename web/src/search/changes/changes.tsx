@@ -11,7 +11,7 @@ import { Template } from "../patterns/patterns";
 import { narrow } from "../question";
 import { useTabQuery } from "../tab_query";
 import { CardHeading } from "./card_heading";
-import { comparison, within } from "./comparison";
+import { comparison } from "./comparison";
 import { NewcomerCard, useNewcomers } from "./newcomers";
 import { type FieldDifferences, rankDifferences, WITH_LABELS } from "./ranking";
 import { ShiftCard, useShifts } from "./shifts";
@@ -23,6 +23,7 @@ const FIELDS_SHOWN = 24;
 /** A number that moved is more often a symptom than a cause. */
 const CARDS_BEFORE_SHIFTS = 4;
 
+const NO_EVENTS = "There are no events at all in this selection.";
 const NOTHING_IN_TIME = "Nothing stands out. Try another time, or widen the search.";
 const NOTHING_IN_ERRORS =
   "Nothing stands out. The search has to find both errors and other events: widen it, or drag over the histogram.";
@@ -71,10 +72,10 @@ function FieldCard({ field, values, largest }: FieldDifferences & { largest: num
 
 export function Changes() {
   const sides = comparison.value;
-  const { events, condition, early, baseline, threshold } = sides;
+  const { events, condition, news, baseline, threshold } = sides;
   const isOfErrors = !baseline && !threshold;
-  const { newcomers, error: newcomersError } = useNewcomers(events, early ? within(early) : null);
-  const { shifts, error: shiftsError } = useShifts(events, condition);
+  const { newcomers, error: newcomersError } = useNewcomers(news);
+  const { shifts, sizes, error: shiftsError } = useShifts(events, condition);
   const load = useTabQuery(
     "changes",
     `${WITH_LABELS} | spotlight ${condition} limit=${ROWS}`,
@@ -84,10 +85,10 @@ export function Changes() {
   const result = load.data.value;
   const fields = useMemo(
     () =>
-      rankDifferences(result ? rowsOf(result) : [], baseline !== undefined).filter(
+      rankDifferences(result ? rowsOf(result) : [], baseline !== undefined, sizes).filter(
         ({ field }) => !isOfErrors || !LEVEL_FIELD.test(field),
       ),
-    [result],
+    [result, sizes],
   );
   const hasSelected =
     shifts.length + newcomers.length > 0 ||
@@ -112,7 +113,7 @@ export function Changes() {
   return (
     <>
       <div class="toolbar">
-        <Sides {...sides} />
+        <Sides {...sides} sizes={sizes} />
         {newcomersError && !load.error.value && (
           <span class="error">New messages could not be listed. {describe(newcomersError)}</span>
         )}
@@ -125,16 +126,19 @@ export function Changes() {
           class={`scroll differences ${load.busy.value ? "stale" : ""}`}
           aria-label="Differences"
         >
-          {early && newcomers.length > 0 && (
-            <NewcomerCard newcomers={newcomers} since={early.from} />
-          )}
+          {news && newcomers.length > 0 && <NewcomerCard newcomers={newcomers} news={news} />}
           {cards}
         </section>
       ) : (
         <p class="placeholder">
           {load.busy.value
             ? "Comparing…"
-            : result && (isOfErrors ? NOTHING_IN_ERRORS : NOTHING_IN_TIME)}
+            : result &&
+              (isOfErrors
+                ? NOTHING_IN_ERRORS
+                : sizes?.selected === 0
+                  ? NO_EVENTS
+                  : NOTHING_IN_TIME)}
         </p>
       )}
     </>

@@ -33,8 +33,8 @@ export interface Comparison {
   range: Range | null;
   /** What `range` is compared with, unless a threshold divides the events. */
   baseline?: "before" | "rest";
-  /** Where new messages are looked for. */
-  early?: Range;
+  /** Where new messages are looked for. A cause is seldom an error itself, so in all levels. */
+  news?: { events: string; base: string; range: Range };
   threshold?: Threshold;
   /** The search finds too little on one side, so its filters are left out. */
   isWidened?: boolean;
@@ -82,13 +82,15 @@ function ofTime(range: Range): Comparison {
   const unfiltered = withoutFilters(text.value);
   const isWidened = unfiltered !== null && (isBare(range) || isBare(...others));
   const both = isWidened ? unfiltered : listedText.value;
+  const compared = (q: string) =>
+    baseline === "before" ? piped(q, `where _time < "${iso(range.to)}"`) : q;
   return {
-    events: baseline === "before" ? piped(both, `where _time < "${iso(range.to)}"`) : both,
+    events: compared(both),
     condition: within(range),
     base: isWidened ? unfiltered : text.value,
     range,
     baseline,
-    early,
+    news: { events: compared(withoutLevel(both)), base: withoutLevel(both), range: early },
     isWidened,
   };
 }
@@ -111,7 +113,7 @@ export const comparison = computed((): Comparison => {
     events: piped(whole.events, `where isnotnull(${field})${range ? ` AND ${within(range)}` : ""}`),
     condition: `${field} > ${threshold.value}`,
     baseline: undefined,
-    early: undefined,
+    news: undefined,
     threshold,
   };
 });

@@ -10,7 +10,7 @@ import { utc } from "../../state/settings";
 import { newPatternCommands, type Pattern, patternOf } from "../patterns/pattern_query";
 import { showPattern, Template } from "../patterns/patterns";
 import { askedAt, queryOf } from "../question";
-import { comparison } from "./comparison";
+import { type Comparison, within } from "./comparison";
 
 const SHOWN = 6;
 
@@ -24,9 +24,9 @@ function newcomerOf(row: Row): Newcomer {
   };
 }
 
-export function useNewcomers(events: string, condition: string | null) {
-  const query = condition && {
-    ...queryOf(piped(events, newPatternCommands(condition))),
+export function useNewcomers(news: Comparison["news"]) {
+  const query = news && {
+    ...queryOf(piped(news.events, newPatternCommands(within(news.range)))),
     limit: SHOWN + 1,
   };
   const load = useLoad<Newcomer[]>(
@@ -40,13 +40,18 @@ export function useNewcomers(events: string, condition: string | null) {
   return { newcomers: load.isBehind.value ? [] : (load.data.value ?? []), error: load.error.value };
 }
 
-export function NewcomerCard({ newcomers, since }: { newcomers: Newcomer[]; since: number }) {
+interface NewcomerCardProps {
+  newcomers: Newcomer[];
+  news: NonNullable<Comparison["news"]>;
+}
+
+export function NewcomerCard({ newcomers, news }: NewcomerCardProps) {
   const title = newcomers.length > SHOWN ? "the first new messages" : "new messages";
   return (
     <section class="difference of-messages" aria-label={title}>
       <div class="card-heading">
         <h2>
-          {title} <span class="faint">since {moment(since, now(), utc.value)}</span>
+          {title} <span class="faint">since {moment(news.range.from, now(), utc.value)}</span>
         </h2>
       </div>
       {newcomers.slice(0, SHOWN).map((pattern) => (
@@ -55,9 +60,7 @@ export function NewcomerCard({ newcomers, since }: { newcomers: Newcomer[]; sinc
           type="button"
           class="newcomer"
           title={pattern.sample}
-          onClick={() =>
-            showPattern(pattern, comparison.peek().isWidened ? comparison.peek().base : undefined)
-          }
+          onClick={() => showPattern(pattern, news.base)}
         >
           <span class="faint">{moment(pattern.firstSeen, now(), utc.value, true)}</span>
           <span class="clip mono">

@@ -11,6 +11,9 @@ const FACTOR_MIN = 1.1;
 const FALL_FACTOR_MIN = 1.3;
 /** In percent. A rarer value may be absent by chance. */
 const GONE_SHARE_MIN = 5;
+const GONE_EVENTS_MIN = 30;
+const VALUE_EVENTS_MIN = 3;
+const STANDARD_ERRORS_MIN = 3;
 
 /** `spotlight` passes over fields that begin with _. */
 export const WITH_LABELS = "eval `#_source`=_source, `#_index`=_index";
@@ -21,6 +24,12 @@ export interface Difference {
   /** A common value that the selected time lacks, such as a host that fell silent. */
   isGone: boolean;
   /** Shares in percent. */
+  selected: number;
+  others: number;
+}
+
+/** Numbers of events. */
+export interface Sizes {
   selected: number;
   others: number;
 }
@@ -39,13 +48,27 @@ function weight(difference: Difference): number {
   return isLead(difference) ? divergence : 0.02 * divergence;
 }
 
-export function rankDifferences(rows: Row[], isOfTime: boolean): FieldDifferences[] {
+/** The z-test for two proportions. */
+function isBeyondChance({ selected, others }: Difference, sizes: Sizes): boolean {
+  if (sizes.selected === 0 || sizes.others === 0) return sizes.selected === 0;
+  const counts = [(selected * sizes.selected) / 100, (others * sizes.others) / 100] as const;
+  const share = (counts[0] + counts[1]) / (sizes.selected + sizes.others);
+  const error = 100 * Math.sqrt(share * (1 - share) * (1 / sizes.selected + 1 / sizes.others));
+  return (
+    Math.round(Math.max(...counts)) >= VALUE_EVENTS_MIN &&
+    Math.abs(selected - others) >= STANDARD_ERRORS_MIN * error
+  );
+}
+
+/** Without `sizes`, shares are taken at their word. */
+export function rankDifferences(rows: Row[], isOfTime: boolean, sizes?: Sizes): FieldDifferences[] {
+  const goneFrom = Math.max(GONE_SHARE_MIN, (100 * GONE_EVENTS_MIN) / (sizes?.others ?? Infinity));
   const ranked = rows
     .map((row) => ({
       field: textOf(cell(row, "field")).replace(/^#(?=_source$|_index$)/, ""),
       value: cell(row, "value"),
       isCut: cutFields(row).length > 0,
-      isGone: isOfTime && row.selected === 0 && (numberOf(row.others) ?? 0) >= GONE_SHARE_MIN,
+      isGone: isOfTime && row.selected === 0 && (numberOf(row.others) ?? 0) >= goneFrom,
       selected: numberOf(row.selected) ?? 0,
       others: numberOf(row.others) ?? 0,
     }))
@@ -60,6 +83,7 @@ export function rankDifferences(rows: Row[], isOfTime: boolean): FieldDifference
       ({ selected, others }) =>
         selected >= FACTOR_MIN * others || others >= FALL_FACTOR_MIN * selected,
     )
+    .filter((each) => !sizes || isBeyondChance(each, sizes))
     .sort((a, b) => weight(b) - weight(a));
   const fields = new Map<string, Difference[]>();
   for (const { field, ...difference } of ranked)

@@ -1,4 +1,4 @@
-// Durations and sizes whose usual value differs between a selection and the other events.
+// How many events each side of a comparison has, and the numbers whose usual value differs.
 import { type Result, rowsOf, runQuery } from "../../api/search";
 import { numberOf } from "../../api/values";
 import { rounded } from "../../format/number";
@@ -9,8 +9,10 @@ import { isMeasure, rankedFields } from "../fields/field_data";
 import { askedAt, queryOf } from "../question";
 import { CardHeading } from "./card_heading";
 import { compareAbove } from "./comparison";
+import type { Sizes } from "./ranking";
 
 const FIELDS_COMPARED = 20;
+const EVENTS_MIN = 10;
 /** The factor from which each has moved. The few events behind a p99 vary more by chance. */
 const FACTOR_MIN: Record<string, number> = { median: 1.5, p95: 1.5, p99: 3 };
 const MEASURES = Object.keys(FACTOR_MIN);
@@ -32,7 +34,12 @@ const strengthOf = ({ values }: Shift) =>
     ),
   );
 
-function shiftsOf(result: Result, fields: string[]): Shift[] {
+interface Summary {
+  sizes: Sizes;
+  shifts: Shift[];
+}
+
+function summaryOf(result: Result, fields: string[]): Summary {
   const [selected, others] = [1, 0].map((side) => rowsOf(result).find((row) => row._side === side));
   const shifts = fields.map((field, i) => ({
     field,
@@ -41,9 +48,17 @@ function shiftsOf(result: Result, fields: string[]): Shift[] {
       return a == null || b == null ? [] : [{ measure, selected: a, others: b }];
     }),
   }));
-  return shifts
-    .filter((each) => strengthOf(each) >= 1)
-    .sort((a, b) => strengthOf(b) - strengthOf(a));
+  const sizes = {
+    selected: numberOf(selected?.count ?? null) ?? 0,
+    others: numberOf(others?.count ?? null) ?? 0,
+  };
+  const isEnough = Math.min(sizes.selected, sizes.others) >= EVENTS_MIN;
+  return {
+    sizes,
+    shifts: shifts
+      .filter((each) => isEnough && strengthOf(each) >= 1)
+      .sort((a, b) => strengthOf(b) - strengthOf(a)),
+  };
 }
 
 export function useShifts(events: string, condition: string) {
@@ -54,17 +69,17 @@ export function useShifts(events: string, condition: string) {
   const measures = fields.flatMap((field, i) =>
     MEASURES.map((measure) => `${measure}(${quoteField(field)}) AS ${measure}_${i}`),
   );
-  const commands = `eval _side=if(${condition}, 1, 0) | stats ${measures.join(", ")} by _side`;
+  const commands = `eval _side=if(${condition}, 1, 0) | stats ${["count", ...measures].join(", ")} by _side`;
   const query = { ...queryOf(piped(events, commands)), limit: 2 };
-  const load = useLoad<Shift[]>(
+  const load = useLoad<Summary>(
     async ({ signal }) => {
-      if (fields.length === 0) return { data: [], meta: {}, bytes: 0 };
       const reply = await runQuery("shifts", query, { signal });
-      return { ...reply, data: shiftsOf(reply.data, fields) };
+      return { ...reply, data: summaryOf(reply.data, fields) };
     },
     [query, askedAt.value],
   );
-  return { shifts: load.isBehind.value ? [] : (load.data.value ?? []), error: load.error.value };
+  const summary = load.isBehind.value ? undefined : load.data.value;
+  return { shifts: summary?.shifts ?? [], sizes: summary?.sizes, error: load.error.value };
 }
 
 export function ShiftCard({ field, values }: Shift) {

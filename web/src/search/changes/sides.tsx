@@ -1,12 +1,19 @@
 // The line that says what is compared with what.
 import { now } from "../../api/http";
-import { rounded } from "../../format/number";
+import { counted, rounded } from "../../format/number";
 import { rangeName } from "../../format/time";
 import { go } from "../../state/place";
 import { utc } from "../../state/settings";
 import type { Comparison } from "./comparison";
+import type { Sizes } from "./ranking";
 
-export function Sides({ range, baseline, threshold, isWidened }: Comparison) {
+export function Sides({
+  range,
+  baseline,
+  threshold,
+  isWidened,
+  sizes,
+}: Comparison & { sizes?: Sizes }) {
   const time = range && rangeName(range, now(), utc.value);
   const selected = threshold
     ? `${threshold.field} above ${rounded(threshold.value)}`
@@ -31,6 +38,11 @@ export function Sides({ range, baseline, threshold, isWidened }: Comparison) {
           "all other events"
         )}
       </span>
+      {sizes && (
+        <span class="faint">
+          {counted(sizes.selected, "event")} against {rounded(sizes.others)}
+        </span>
+      )}
       {threshold && range && (
         <button type="button" class="link" onClick={() => go({ above: "" })}>
           Compare the times instead

@@ -33,7 +33,7 @@ function loadAfterAnswer() {
 }
 
 function run(q: string) {
-  ask({ q, ...tabFor(q) });
+  ask({ q, ...tabFor(q), ...(q !== text.peek() && { above: "" }) });
   editor?.show(q);
 }
 
