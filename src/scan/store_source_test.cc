@@ -490,6 +490,7 @@ TEST_F(StoreShortcuts, TheFirstRowsAreThoseOfAFullSort) {
         "level=error | eval r = price / size | eval q = 1 | sort -r, n | head 6",
         "| eval _time = _time + n % 7 | sort _time | head 30 | table n",
         "| eval k = 1 | sort k | head 5 | table n",
+        "| eval _level = null() | sort -_level | head 3",
         "| eval k = size % 3 | table n, k | sort -k | head 40",
         R"q(| rex field=message "#(?<number>[0-9]+)" | sort -number | head 5)q",
         R"q(| rex field=message "in (?<size>[0-9]) ms" | sort size | head 5 | table n, size)q",

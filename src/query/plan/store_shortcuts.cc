@@ -69,19 +69,24 @@ std::vector<std::string> only_filtered_by(const Plan& plan, FieldSet behind) {
   return fields;
 }
 
-// Null for other commands than `eval` and `rex`.
+// Where `_level` or `a.b` is made null, other fields stand in. And a call may mean a column that is
+// named like it.
+bool means_only_itself(const std::string& field) {
+  return stored_fields_of(field).size() == 1 && field.find('(') == std::string::npos;
+}
+
+// Null for other commands than `eval` and `rex`, and for those that make other than plain names.
 TransformPtr key_step(const spl2::Command& command, std::int64_t now_ns) {
   if (const auto* rex = std::get_if<spl2::RexCommand>(&command.node)) {
     const Result<TransformPtr> step = make_rex(*rex);
-    return step ? *step : nullptr;
+    return step && std::ranges::all_of(rex->groups, means_only_itself) ? *step : nullptr;
   }
   const auto* eval = std::get_if<spl2::EvalCommand>(&command.node);
   if (eval == nullptr) return nullptr;
   std::vector<EvalAssignment> assignments;
   for (const auto& assignment : eval->assignments) {
     Result<ExpressionPtr> value = compile(*assignment.expr, now_ns);
-    // Later calls may mean a column that is named like them.
-    if (!value || assignment.field.find('(') != std::string::npos) return nullptr;
+    if (!value || !means_only_itself(assignment.field)) return nullptr;
     assignments.push_back({assignment.field, *std::move(value)});
   }
   return make_eval(std::move(assignments));
