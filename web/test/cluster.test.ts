@@ -116,6 +116,7 @@ suite(
           me.page.waitForEvent("download"),
           me.click("The incomplete result as NDJSON"),
         ]);
+        await me.page.getByText(/^Downloaded .*Events may be missing\.$/).waitFor();
       },
       { address: "#page=cluster" },
     );

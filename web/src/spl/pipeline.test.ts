@@ -150,6 +150,10 @@ test("a value inside JSON is found by its path, or by its name where no path can
     withJsonFilter("a", { field: "cart", value: '"*', exclude: true }, ["id"]),
     'a | where NOT coalesce(json_extract(cart, "id") = "\\"*", false)',
   );
+  assert.equal(
+    withJsonFilter("a", { field: "cart", value: 1 }, ['x"é']),
+    'a | where json_extract(cart, "x\\"é") = 1',
+  );
   assert.match(withJsonFilter("a", { field: "cart", value: 1 }, ["x.y"]), /where match\(cart, /);
 });
 
