@@ -18,6 +18,7 @@ import tempfile
 
 # Newest first. `data/` has a directory for each of them.
 COMMITS = [
+    "cb83d7469edafd1d99e54e01fe52a1b6124bceab",
     "b8c6def5fec5795ac1f336c22e422ff3116075bd",
     "4a181e981d9a64906183f4d5e5f7940cb16b73a3",
     "18649ba869ab426cc76added21a8e8ebb875b97b",
