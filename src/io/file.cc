@@ -117,6 +117,12 @@ class PosixFile final : public File {
     return static_cast<std::uint64_t>(status.st_size);
   }
 
+  void uncache(std::uint64_t size_bytes) override {
+    if (size_bytes > 0)  // 0 would stand for all.
+      (void)::posix_fadvise(descriptor_.number(), 0, static_cast<off_t>(size_bytes),
+                            POSIX_FADV_DONTNEED);
+  }
+
  private:
   Result<> usable() const {
     if (!sync_failed_) return {};

@@ -30,6 +30,9 @@ class File {
   // this file fails, too. Close it, and trust only what reading gives.
   virtual Result<> sync() = 0;
   virtual Result<std::uint64_t> size() = 0;
+  // A hint: what is synced of the first `size_bytes` is unlikely to be read, and need not be
+  // cached.
+  virtual void uncache(std::uint64_t /*size_bytes*/) {}
 };
 
 // kRead and kReadWrite open what exists (else kNotFound); kCreate makes a file to read and write

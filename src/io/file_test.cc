@@ -71,6 +71,16 @@ TEST_P(FileSystems, GiveBackWhatWasAppended) {
   EXPECT_EQ(read("a"), "onetwo");
 }
 
+TEST_P(FileSystems, KeepWhatTheyNeedNotCache) {
+  const auto file = open("a", OpenMode::kCreate);
+  const std::string page(8192, 'x');
+  EXPECT_TRUE(file->append(page));
+  EXPECT_TRUE(file->sync());
+  EXPECT_TRUE(file->append(page));
+  file->uncache(2 * page.size());
+  EXPECT_EQ(read("a"), page + page);
+}
+
 TEST_P(FileSystems, ReadFewerBytesOnlyAtTheEnd) {
   write("a", "0123456789");
   const auto file = open("a", OpenMode::kRead);

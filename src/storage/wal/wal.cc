@@ -18,6 +18,15 @@ Result<io::RecordLogWriter> create_file(io::FileSystem& files, const std::string
                                      std::random_device()());
 }
 
+// Only a restart and a follower that lags read the log. Left in the page cache it would push out
+// segments, and each write would take fresh pages instead of those just freed. The end stays.
+void uncache_synced(io::File& file, std::uint64_t file_bytes, std::uint64_t newly_synced_bytes) {
+  constexpr std::uint64_t kStepBytes = std::uint64_t{8} << 20U;
+  const std::uint64_t steps = file_bytes / kStepBytes;
+  if (steps > 1 && newly_synced_bytes > file_bytes % kStepBytes)
+    file.uncache((steps - 1) * kStepBytes);
+}
+
 }  // namespace
 
 Wal::Wal(io::FileSystem& files, std::string directory, const WalOptions& options,
@@ -89,6 +98,7 @@ Result<> Wal::sync() {
     broken_ = true;
     return synced;
   }
+  uncache_synced(*sync_handle_, current_.size_bytes, unsynced_bytes());
   synced_total_ = written_total_.load();
   return {};
 }
@@ -96,16 +106,21 @@ Result<> Wal::sync() {
 Result<> Wal::sync_aside() {
   std::shared_ptr<io::File> file;
   std::uint64_t written = 0;
+  std::uint64_t file_bytes = 0;
+  std::uint64_t unsynced = 0;
   {
     const base::MutexLock lock(mutex_);
     file = sync_handle_;
     written = written_total_.load();
+    file_bytes = current_.size_bytes;
+    unsynced = unsynced_bytes();
   }
   auto synced = file->sync();
   if (!synced) {
     broken_ = true;
     return synced;
   }
+  uncache_synced(*file, file_bytes, unsynced);
   const base::MutexLock lock(mutex_);
   // Another sync, or a rotation, may have come further meanwhile.
   synced_total_ = std::max(synced_total_.load(), written);
