@@ -20,21 +20,25 @@ namespace {
 
 constexpr std::size_t kQuickDigitsMax = 6;
 
+enum class LastZeros : std::uint8_t { kKept, kDropped };
+
 // If the float is the nearest one to a decimal with so many digits behind the point, and at most 15
 // in all. No other such decimal is, so this is what std::to_chars would find.
-bool append_decimal(double v, std::size_t digits, std::string& out) {
+bool append_decimal(double v, std::size_t digits, LastZeros zeros, std::string& out) {
   constexpr std::array<double, kQuickDigitsMax + 1> kPowers = {1, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6};
   const double scaled = std::fabs(v) * kPowers[digits];
   if (!(scaled < 1e15)) return false;
   auto units = static_cast<std::int64_t>(
       scaled + 0.5);  // NOLINT(bugprone-incorrect-roundings): checked below.
   if (static_cast<double>(units) / kPowers[digits] != std::fabs(v)) return false;
+  auto rest = static_cast<std::uint64_t>(units);
+  for (; zeros == LastZeros::kDropped && digits > 0 && rest % 10 == 0; rest /= 10) --digits;
   std::array<char, 24> buffer;
   char* at = buffer.end();
-  for (std::size_t i = 0; i <= digits || units != 0; ++i, units /= 10) {
-    if (i == digits && i > 0) *--at = '.';
-    *--at = static_cast<char>('0' + units % 10);
-  }
+  for (std::size_t i = 0; i < digits; ++i, rest /= 10) *--at = static_cast<char>('0' + rest % 10);
+  if (digits > 0) *--at = '.';
+  do *--at = static_cast<char>('0' + rest % 10);
+  while ((rest /= 10) != 0);
   if (std::signbit(v)) *--at = '-';
   out.append(at, static_cast<std::size_t>(buffer.end() - at));
   return true;
@@ -47,8 +51,7 @@ void append_float(double v, std::string& out) {
     out += '0';  // Also for -0.0: equal values have one text.
     return;
   }
-  for (std::size_t digits = 0; digits <= 3; ++digits)
-    if (append_decimal(v, digits, out)) return;
+  if (append_decimal(v, 3, LastZeros::kDropped, out)) return;
   const double magnitude = std::fabs(v);
   const bool exponent = magnitude >= 1e21 || magnitude < 1e-6;
   std::array<char, 64> buffer;
@@ -60,7 +63,9 @@ void append_float(double v, std::string& out) {
 
 void append_float(double v, std::uint8_t fraction_digits, std::string& out) {
   if (fraction_digits == 0) return append_float(v, out);
-  if (fraction_digits <= kQuickDigitsMax && append_decimal(v, fraction_digits, out)) return;
+  if (fraction_digits <= kQuickDigitsMax &&
+      append_decimal(v, fraction_digits, LastZeros::kKept, out))
+    return;
   // Sign, point and the digits of the largest float.
   std::array<char, std::numeric_limits<double>::max_exponent10 + 3 + 255> buffer;
   const auto result = std::to_chars(buffer.data(), buffer.data() + buffer.size(), v,
@@ -70,12 +75,10 @@ void append_float(double v, std::uint8_t fraction_digits, std::string& out) {
 
 namespace {
 
-void append_padded(std::int64_t v, int width, std::string& out) {
-  std::array<char, 24> buffer;
-  const auto end = std::to_chars(buffer.data(), buffer.data() + buffer.size(), v).ptr;
-  const auto digits = static_cast<int>(end - buffer.data());
-  if (digits < width) out.append(static_cast<std::size_t>(width - digits), '0');
-  out.append(buffer.data(), end);
+// The last `width` digits of a number that is not negative.
+void put_padded(std::int64_t v, int width, char* out) {
+  for (auto rest = static_cast<std::uint32_t>(v); width > 0; rest /= 10)
+    out[--width] = static_cast<char>('0' + rest % 10);
 }
 
 }  // namespace
@@ -107,24 +110,20 @@ void append_timestamp(std::int64_t ns, std::string& out) {
   const std::int64_t month = month_index < 10 ? month_index + 3 : month_index - 9;
   const std::int64_t year = year_of_era + era * 400 + (month <= 2 ? 1 : 0);
 
-  append_padded(year, 4, out);
-  out += '-';
-  append_padded(month, 2, out);
-  out += '-';
-  append_padded(day, 2, out);
-  out += 'T';
-  append_padded(second_of_day / 3600, 2, out);
-  out += ':';
-  append_padded(second_of_day / 60 % 60, 2, out);
-  out += ':';
-  append_padded(second_of_day % 60, 2, out);
+  char text[] = "0000-00-00T00:00:00.000000000Z";
+  put_padded(year, 4, text);
+  put_padded(month, 2, text + 5);
+  put_padded(day, 2, text + 8);
+  put_padded(second_of_day / 3600, 2, text + 11);
+  put_padded(second_of_day / 60 % 60, 2, text + 14);
+  put_padded(second_of_day % 60, 2, text + 17);
+  std::size_t size = 19;
   if (fraction != 0) {
-    out += '.';
-    int width = 9;
-    for (; fraction % 10 == 0; fraction /= 10) --width;
-    append_padded(fraction, width, out);
+    put_padded(fraction, 9, text + 20);
+    for (size = 29; text[size - 1] == '0';) --size;
   }
-  out += 'Z';
+  text[size] = 'Z';
+  out.append(text, size + 1);
 }
 
 namespace {
