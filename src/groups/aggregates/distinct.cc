@@ -4,12 +4,15 @@
 // a million.
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <bit>
 #include <utility>
 
 #include "execution/interrupted.h"
 #include "groups/aggregates/distinct_hashes.h"
 #include "groups/aggregates/makers.h"
 #include "groups/aggregates/visit.h"
+#include "groups/keys/decimal_units.h"
 #include "groups/keys/value_hash.h"
 
 namespace lynxdb::query {
@@ -34,7 +37,10 @@ class DistinctStates final : public AggregateStates {
   DistinctStates(std::size_t exact_max, bool hints) : exact_max_(exact_max), hints_(hints) {}
 
   void resize(std::size_t groups) override {
-    if (groups < sets_.size()) added_.clear();
+    if (groups < sets_.size()) {
+      added_.clear();
+      added_decimals_.clear();
+    }
     sets_.resize(groups);
   }
 
@@ -55,6 +61,8 @@ class DistinctStates final : public AggregateStates {
       visit_internal::non_null(*argument, argument->string_values(), origin.first, rows, add_value);
     } else if (argument->kind() == Kind::kDictionary) {
       visit_entries(*argument, origin.first, rows, add);
+    } else if (argument->kind() == Kind::kFloat && sets_.size() == 1) {
+      visit_new_floats(*argument, origin.first, rows, add_value);
     } else {
       visit_values(*argument, origin.first, rows, add_value);
     }
@@ -101,11 +109,13 @@ class DistinctStates final : public AggregateStates {
   std::size_t groups() const override { return sets_.size(); }
   std::size_t memory_bytes() const override {
     return sets_.capacity() * sizeof(DistinctHashes) + heap_bytes_ +
-           hashes_.capacity() * sizeof(std::uint64_t) + added_.capacity();
+           hashes_.capacity() * sizeof(std::uint64_t) + added_.capacity() +
+           added_decimals_.capacity();
   }
 
  private:
   static constexpr std::size_t kLargeSetBytes = 1U << 20U;  // Takes a millisecond to merge.
+  static constexpr std::uint32_t kDecimalsMax = (2U << 20U) - 2;
 
   std::int64_t count(std::size_t group) const {
     return static_cast<std::int64_t>(sets_[group].count(exact_max_));
@@ -147,8 +157,44 @@ class DistinctStates final : public AggregateStates {
     });
   }
 
+  // Of the only group. A float is hashed by its text, and printing it takes far longer than seeing
+  // that it came before.
+  template <typename Add>
+  void visit_new_floats(const Column& argument, std::size_t first, std::size_t rows, Add&& add) {
+    constexpr std::size_t kAtOnce = 256;
+    const std::span<const std::uint8_t> digits = argument.fraction_digits();
+    for (std::size_t begin = first; begin < first + rows; begin += kAtOnce) {
+      const auto values =
+          argument.float_values().subspan(begin, std::min(kAtOnce, first + rows - begin));
+      std::uint32_t units[kAtOnce];
+      if (!units_.find(values, units)) std::fill_n(units, kAtOnce, DecimalUnits::kNone);
+      if (added_decimals_.empty()) added_decimals_.resize(1);
+      const std::uint8_t* const added = added_decimals_.data();
+      const std::size_t beyond = added_decimals_.size() - 1;
+      const auto digits_at = [&](std::size_t i) -> std::uint8_t {
+        return digits.empty() ? 0 : digits[begin + i];
+      };
+      std::uint8_t unknown[kAtOnce];
+      std::size_t size = 0;
+      for (std::size_t i = 0; i < values.size(); ++i) {
+        unknown[size] = static_cast<std::uint8_t>(i);
+        size += added[std::min<std::size_t>(units[i], beyond)] != digits_at(i) + 1 ? 1 : 0;
+      }
+      for (const std::size_t i : std::span(unknown, size)) {
+        if (argument.null_bitmap().test(begin + i)) continue;
+        add(0, ValueView::floating(values[i], digits_at(i)));
+        if (units[i] >= kDecimalsMax) continue;
+        if (units[i] + 1 >= added_decimals_.size())
+          added_decimals_.resize(std::bit_ceil(units[i] + 2));
+        added_decimals_[units[i]] = digits_at(i) + 1;
+      }
+    }
+  }
+
   void add_all(WaitingHashes& waiting, std::size_t size) {
     DistinctHashes* const sets = sets_.data();
+    if (sets_.size() == 1 && sets->is_estimate())
+      return sets->add_to_estimate({waiting.hashes, size});
     for (std::size_t i = 0; i < size; ++i) sets[waiting.groups[i]].prefetch(waiting.hashes[i]);
     std::size_t missing = 0;
     for (std::size_t i = 0; i < size; ++i) {
@@ -174,6 +220,9 @@ class DistinctStates final : public AggregateStates {
   std::vector<std::uint64_t> hashes_;
   std::vector<std::uint8_t> added_;
   std::vector<std::uint32_t> new_entries_;  // Scratch of visit_entries.
+  // By the units of a float that the first group has: its fraction digits plus 1. The last stays 0.
+  std::vector<std::uint8_t> added_decimals_;
+  DecimalUnits units_;
 };
 
 }  // namespace

@@ -43,6 +43,11 @@ class DistinctHashes {
     if (table->size >= table->room()) reserve(table->size + 1);  // Keeps `table` valid.
     if (table->add(hash) && table->size > exact_max) become_sketch();
   }
+  // Only while is_estimate().
+  void add_to_estimate(std::span<const std::uint64_t> hashes) {
+    HyperLogLog& sketch = *std::get<Sketch>(kept_);
+    for (const std::uint64_t hash : hashes) sketch.add(std::max<std::uint64_t>(hash, 1));
+  }
   void merge(const DistinctHashes& other, std::size_t exact_max);
 
   bool is_estimate() const { return std::holds_alternative<Sketch>(kept_); }

@@ -195,6 +195,11 @@ void ExactSum::add_square(double v) {
   wide().add(square, static_cast<unsigned>(position), false);
 }
 
+void ExactSum::add_scaled(UInt128 magnitude, int exponent) {
+  floats_ = true;
+  wide().add(magnitude, static_cast<unsigned>(static_cast<int>(kOnePosition) + exponent), false);
+}
+
 void ExactSum::merge(const ExactSum& other) {
   Int128 sum = 0;
   if (__builtin_add_overflow(ints_, other.ints_, &sum)) {

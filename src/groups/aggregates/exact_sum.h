@@ -66,6 +66,7 @@ class ExactSum {
   void add(double v);                       // Finite.
   void add_square(std::int64_t v);
   void add_square(double v);
+  void add_scaled(UInt128 magnitude, int exponent);  // Times 2^exponent, within a float's range.
   void merge(const ExactSum& other);
 
   // The sum, when nothing but ints was added and it fits 64 bits.

@@ -1,5 +1,6 @@
 // min and max by the sort order of the data model; the value keeps its type. Text that is no number
 // counts only where there is nothing else: for min because it sorts last, for max by a rule.
+#include "base/byte_block.h"
 #include "base/prefetch.h"
 #include "base/text_hash.h"
 #include "execution/interrupted.h"
@@ -28,6 +29,23 @@ bool precedes_among_equals(ValueView a, ValueView b) {
 }
 
 template <bool kMax>
+LYNXDB_INLINE std::int64_t extreme_plain(std::span<const std::int64_t> values) {
+  std::int64_t best = values[0];
+  for (const std::int64_t v : values) best = kMax ? std::max(best, v) : std::min(best, v);
+  return best;
+}
+
+template <bool kMax>
+LYNXDB_TARGET_AVX2 std::int64_t extreme_avx2(std::span<const std::int64_t> values) {
+  return extreme_plain<kMax>(values);
+}
+
+template <bool kMax>
+std::int64_t extreme(std::span<const std::int64_t> values) {
+  return base::has_avx2() ? extreme_avx2<kMax>(values) : extreme_plain<kMax>(values);
+}
+
+template <bool kMax>
 class MinMaxStates final : public ScalarStates {
  public:
   MinMaxStates(bool text_first, bool of_levels) : text_first_(text_first), of_levels_(of_levels) {}
@@ -40,6 +58,10 @@ class MinMaxStates final : public ScalarStates {
     if (argument->kind() == Kind::kInt || argument->kind() == Kind::kTimestamp) {
       const bool time = argument->kind() == Kind::kTimestamp;
       const Type type = time ? Type::kTimestamp : Type::kInt;
+      if (store_.size() == 1 && rows > 0 && !argument->null_bitmap().any()) {
+        const std::int64_t v = extreme<kMax>(argument->int_values().subspan(origin.first, rows));
+        return consider(0, time ? ValueView::timestamp(v) : ValueView::integer(v));
+      }
       visit_internal::non_null(
           *argument, argument->int_values(), origin.first, rows,
           [&](std::size_t i, std::int64_t v) {

@@ -3,6 +3,7 @@
 #include <cmath>
 
 #include "execution/interrupted.h"
+#include "groups/aggregates/binned_squares.h"
 #include "groups/aggregates/exact_sum.h"
 #include "groups/aggregates/makers.h"
 #include "groups/aggregates/states_base.h"
@@ -111,12 +112,10 @@ class VarianceStates final : public ScalarStates {
 
   void update(std::span<const std::uint32_t> groups, const event::Column* argument,
               const RowOrigin& origin) override {
-    const auto add = [&](std::size_t i, auto v) {
-      State& state = states_[groups[i]];
-      const std::size_t before = state.heap_bytes();
-      state.add(v, wide_);
-      heap_bytes_ += state.heap_bytes() - before;
-    };
+    if (argument->kind() == event::Kind::kFloat && groups.size() <= BinnedSquares::kValuesMax &&
+        states_.size() * BinnedSquares::kExponents <= groups.size())
+      return add_in_bins(groups, *argument, origin.first);
+    const auto add = [&](std::size_t i, auto v) { add_one(states_[groups[i]], v); };
     visit_numbers(*argument, origin.first, groups.size(), skips_names(), add, add);
   }
 
@@ -179,6 +178,33 @@ class VarianceStates final : public ScalarStates {
   }
 
  private:
+  template <typename Number>
+  void add_one(State& state, Number v) {
+    const std::size_t before = state.heap_bytes();
+    state.add(v, wide_);
+    heap_bytes_ += state.heap_bytes() - before;
+  }
+
+  void add_in_bins(std::span<const std::uint32_t> groups, const event::Column& floats,
+                   std::size_t first) {
+    BinnedSquares bins(states_.size());
+    visit_internal::non_null(floats, floats.float_values(), first, groups.size(),
+                             [&, states = states_.data()](std::size_t i, double v) {
+                               State& state = states[groups[i]];
+                               if (state.count == 0 || !bins.add(groups[i], v)) [[unlikely]]
+                                 return add_one(state, v);
+                               if (v < state.min || v > state.max) [[unlikely]]
+                                 state.widen(v, v);
+                               ++state.count;
+                             });
+    for (std::size_t group = 0; group < states_.size(); ++group) {
+      State& state = states_[group];
+      const std::size_t before = state.heap_bytes();
+      bins.add_to(group, state.sum, state.squares);
+      heap_bytes_ += state.heap_bytes() - before;
+    }
+  }
+
   static double squared_deviations(const State& state) {
     // Large ints may lie so close together that 106 bits of their squares say nothing.
     if (const auto sum = state.sum.parts(); sum && !sum->floats)

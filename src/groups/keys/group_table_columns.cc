@@ -87,6 +87,21 @@ void KeyInterner::intern_new_entries() {
   new_entries_.clear();
 }
 
+// In the order of the dictionary its texts follow each other in memory; in that of the rows each is
+// a miss of the cache. Ends where most are new, as those are looked for again.
+void KeyInterner::find_known_entries() {
+  const std::span<const std::string_view> entries = dictionary_->string_values();
+  WordTable::Key keys[kKeysAtOnce];
+  for (std::size_t begin = 0; begin < entries.size(); begin += kKeysAtOnce) {
+    const std::size_t count = std::min(kKeysAtOnce, entries.size() - begin);
+    std::uint32_t* const codes = dictionary_codes_.data() + begin;
+    find_texts(entries.data() + begin, count, keys, codes);
+    const auto unknown = static_cast<std::size_t>(std::count(codes, codes + count, kNone));
+    unnumbered_ -= count - unknown;
+    if (2 * unknown > count) return;
+  }
+}
+
 // Without a branch: in a large dictionary nobody can tell whether a row's entry is new.
 void KeyInterner::note_new_entries(std::span<const std::uint32_t> entries) {
   std::uint32_t* const of_entry = dictionary_codes_.data();
@@ -111,6 +126,8 @@ void KeyInterner::encode_dictionary(const Column& column, std::size_t first, std
     dictionary_ = column.dictionary();
     dictionary_codes_.assign(dictionary_->size(), kNone);
     unnumbered_ = dictionary_->size();
+    // The rows of a selective filter use few of the entries.
+    if (size() >= kKeysAtOnce && dictionary_->size() <= 2 * column.size()) find_known_entries();
   }
   const std::uint32_t* entries = column.codes().data() + first;
   std::uint32_t* const of_entry = dictionary_codes_.data();

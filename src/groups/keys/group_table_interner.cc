@@ -3,108 +3,42 @@
 
 #include <algorithm>
 #include <bit>
+#include <charconv>
 #include <cstring>
 
 #include "base/check.h"
-#include "base/text_hash.h"
 #include "execution/interrupted.h"
-#include "groups/keys/canonical.h"
 #include "groups/keys/value_hash.h"
+#include "groups/keys/word_keys.h"
 
 namespace lynxdb::query {
 
 using event::Type;
 using event::ValueView;
+using word_keys::kLongTag;
+using word_keys::kShortBytesMax;
+using word_keys::kWholeTag;
+using word_keys::long_key;
+using word_keys::long_whole;
+using word_keys::short_key;
+using word_keys::text_key;
+using word_keys::whole_key;
 
 namespace {
 
-// Whole numbers below this are looked up by index: status codes, levels. 16 KiB at most.
-constexpr std::uint64_t kSmallMax = 1U << 12U;
-
-// The tag of a short text has its bytes 8 to 10, and its size on top.
-constexpr std::size_t kShortBytesMax = 11;
-constexpr std::uint32_t kWholeTag = 0xffffffffU;
-constexpr std::uint32_t kLongTag = kWholeTag - 1;  // Not in the table: only the hash counts.
 constexpr std::size_t kTextsAhead = 8;
-// Tags of floats are their fraction digits.
+// In printed_, tags of floats are their fraction digits.
 constexpr std::uint32_t kTimestampTag = 0x100;
-
-// Fewer than 8 bytes as one word, the first one lowest, zeros behind. Bytes read twice agree.
-inline std::uint64_t short_word(std::string_view text) {
-  static_assert(std::endian::native == std::endian::little);
-  const std::size_t size = text.size();
-  const auto at = [&]<typename T>(T, std::size_t i) {
-    return base::word_at<T>(text, i) << (8 * i);
-  };
-  if (size >= 4) return at(std::uint32_t{}, 0) | at(std::uint32_t{}, size - 4);
-  if (size == 0) return 0;
-  return at(std::uint8_t{}, 0) | at(std::uint8_t{}, size / 2) | at(std::uint8_t{}, size - 1);
-}
 
 inline std::string_view text_in(const char* record) {
   return {record + sizeof(std::uint32_t),
           base::word_at<std::uint32_t>({record, sizeof(std::uint32_t)}, 0)};
 }
 
-inline WordTable::Key whole_key(std::int64_t v) {
-  return WordTable::key(static_cast<std::uint64_t>(v), kWholeTag);
-}
-
-// Texts of 8 to 48 bytes are covered by six words, whatever their size: names, paths and addresses
-// differ in size from row to row, so a branch on it would often go wrong.
-constexpr std::size_t kSixWordsBytes = 48;
-
-template <typename Pair>
-__attribute__((always_inline)) inline std::uint64_t over_six_words(std::size_t size, Pair&& pair) {
-  const std::size_t last = size - 8;
-  const auto at = [last](std::size_t i) { return std::min(8 * i, last); };
-  return pair(0, at(1), 0) + pair(at(2), at(3), 1) + pair(at(4), last, 2);
-}
-
-__attribute__((always_inline)) inline WordTable::Key long_key(std::string_view text) {
-  if (text.size() > kSixWordsBytes)
-    return {0, kLongTag, static_cast<std::uint32_t>(base::text_hash(text))};
-  constexpr std::uint64_t kOdd = 0x9e3779b97f4a7c15U;
-  const std::uint64_t secret = base::kHashSecret;
-  const std::uint64_t sum =
-      over_six_words(text.size(), [&](std::size_t a, std::size_t b, std::uint64_t pair) {
-        return base::folded_product(base::word_at(text, a) ^ (secret + pair * kOdd),
-                                    base::word_at(text, b) ^ (std::rotl(secret, 29) - pair * kOdd));
-      });
-  return {0, kLongTag, static_cast<std::uint32_t>(base::folded_product(sum + text.size(), kOdd))};
-}
-
-__attribute__((always_inline)) inline bool same_long_text(std::string_view x, std::string_view y) {
-  if (x.size() != y.size() || x.size() > kSixWordsBytes) return x == y;
-  const auto differ = [&](std::size_t at) { return base::word_at(x, at) ^ base::word_at(y, at); };
-  std::uint64_t difference = 0;
-  over_six_words(x.size(), [&](std::size_t a, std::size_t b, std::uint64_t) {
-    return difference |= differ(a) | differ(b);
-  });
-  return difference == 0;
-}
-
-__attribute__((always_inline)) inline WordTable::Key short_key(std::string_view text) {
-  if (const auto whole = canonical_int(text)) return whole_key(*whole);
-  const std::size_t size = text.size();
-  const auto size_tag = static_cast<std::uint32_t>(size) << 24U;
-  if (size < 8) return WordTable::key(short_word(text), size_tag);
-  const std::uint64_t last = base::word_at<std::uint32_t>(text, size - 4);
-  return WordTable::key(base::word_at(text, 0),
-                        size_tag | static_cast<std::uint32_t>(last >> (8 * (12 - size))));
-}
-
-// Of a text that is not short.
-__attribute__((always_inline)) inline std::optional<std::int64_t> long_whole(
-    std::string_view text) {
-  const std::uint64_t letters = base::word_at(text, 0) & kLetterBits;
-  return (letters | (text.size() > kIntBytesMax ? 1 : 0)) == 0 ? canonical_int(text) : std::nullopt;
-}
-
-WordTable::Key text_key(std::string_view text) {
-  if (text.size() <= kShortBytesMax) return short_key(text);
-  const auto whole = long_whole(text);
-  return whole ? whole_key(*whole) : long_key(text);
+ValueView float_printed_as(std::string_view text) {
+  double number = 0;
+  std::from_chars(text.data(), text.data() + text.size(), number);
+  return event::as_written(ValueView::floating(number), text);
 }
 
 }  // namespace
@@ -138,15 +72,14 @@ inline std::uint32_t KeyInterner::word_code(const WordTable::Key& key, std::stri
   return short_.find_or_add(key, [&] {
     if (key.tag != kWholeTag) return add_text(text);
     const std::uint32_t code = add(Form::kWhole, key.word);
-    if (key.word >= kSmallMax) return code;
-    if (key.word >= small_.size()) small_.resize(std::bit_ceil(key.word + 1), kNone);
-    return small_[key.word] = code;
+    small_.expect(key.word);
+    return code;
   });
 }
 
 inline std::uint32_t KeyInterner::long_code(std::uint32_t hash, std::string_view text) {
   return long_.find_or_add(
-      hash, [&](std::uint32_t code) { return same_long_text(text_of(code), text); },
+      hash, [&](std::uint32_t code) { return base::same_text(text_of(code), text); },
       [&] { return add_text(text); });
 }
 
@@ -159,13 +92,8 @@ std::uint32_t KeyInterner::string_code(std::string_view text) {
 
 std::uint32_t KeyInterner::float_code(ValueView v) {
   const auto bits = std::bit_cast<std::uint64_t>(v.as_float());
-  return printed_.find_or_add(WordTable::key(bits, v.fraction_digits()), [&] {
-    if (v.fraction_digits() == 0)
-      if (const auto whole = canonical_int(v.as_float())) return whole_code(*whole);
-    const std::uint32_t code = string_code(event::text(v));
-    if (forms_[code] == Form::kText) numbers_[code] = bits;
-    return code;
-  });
+  return printed_.find_or_add(WordTable::key(bits, v.fraction_digits()),
+                              [&] { return string_code(event::text(v)); });
 }
 
 std::uint32_t KeyInterner::timestamp_code(std::int64_t ns) {
@@ -174,7 +102,7 @@ std::uint32_t KeyInterner::timestamp_code(std::int64_t ns) {
     std::string text;
     event::append_timestamp(ns, text);
     const std::uint32_t code = string_code(text);
-    numbers_[code] = bits;
+    times_[code] = ns;
     return code;
   });
 }
@@ -206,41 +134,28 @@ std::uint32_t KeyInterner::intern(ValueView scalar) {
 
 void KeyInterner::encode_wholes(const std::int64_t* values, std::size_t count,
                                 std::uint32_t* codes) {
-  const std::span<const std::uint32_t> small = small_;
-  std::size_t done = 0;
-  for (; done < count; ++done) {
-    const auto word = static_cast<std::uint64_t>(values[done]);
-    if (word >= small.size() || small[word] == kNone) break;
-    codes[done] = small[word];
-  }
   WordTable::Key keys[kKeysAtOnce];
-  with_lead(
-      count - done,
-      [&](std::size_t i) {
-        keys[done + i] = whole_key(values[done + i]);
-        short_.prefetch(keys[done + i]);
-      },
-      [&](std::size_t i) { codes[done + i] = short_.peek(keys[done + i]); });
-  resolve_missing(codes + done, count - done,
-                  [&](std::size_t i) { return word_code(keys[done + i], {}); });
-}
-
-void KeyInterner::encode_floats(const double* values, const std::uint8_t* digits, std::size_t count,
-                                std::uint32_t* codes) {
-  WordTable::Key keys[kKeysAtOnce];
-  const auto digits_of = [&](std::size_t i) {
-    return digits != nullptr ? digits[i] : std::uint8_t{0};
+  const auto look_up = [&](std::size_t size, auto&& place) {
+    with_lead(
+        size,
+        [&](std::size_t at) {
+          keys[place(at)] = whole_key(values[place(at)]);
+          short_.prefetch(keys[place(at)]);
+        },
+        [&](std::size_t at) { codes[place(at)] = short_.peek(keys[place(at)]); });
+    resolve_missing(codes, count, [&](std::size_t i) { return word_code(keys[i], {}); });
   };
-  with_lead(
-      count,
-      [&](std::size_t i) {
-        keys[i] = WordTable::key(std::bit_cast<std::uint64_t>(values[i]), digits_of(i));
-        printed_.prefetch(keys[i]);
-      },
-      [&](std::size_t i) { codes[i] = printed_.peek(keys[i]); });
-  resolve_missing(codes, count, [&](std::size_t i) {
-    return float_code(ValueView::floating(values[i], digits_of(i)));
-  });
+  if (small_.empty()) return look_up(count, [](std::size_t i) { return i; });
+  std::uint32_t highest = 0;
+  for (std::size_t i = 0; i < count; ++i) {
+    const std::uint32_t code = codes[i] = small_.at(static_cast<std::uint64_t>(values[i]));
+    highest = std::max(highest, code);
+  }
+  if (highest != kNone) return;
+  std::uint8_t missing[kKeysAtOnce];
+  const std::size_t size = list_missing(codes, count, missing);
+  look_up(size, [&](std::size_t at) { return missing[at]; });
+  for (const std::size_t i : std::span(missing, size)) small_.keep(keys[i].word, codes[i]);
 }
 
 // Slot, address and bytes of a text are three lines of memory: each step fetches one of all texts.
@@ -264,14 +179,13 @@ void KeyInterner::find_long(const std::string_view* texts, const WordTable::Key*
                                                       sizeof(std::uint32_t) - 1 +
                                                       texts[found[at]].size()));
       },
-      [&](std::size_t at) {
-        if (!same_long_text(text_in(records[at]), texts[found[at]])) codes[found[at]] = kNone;
+      [&](std::size_t at) __attribute__((always_inline)) {
+        if (!base::same_text(text_in(records[at]), texts[found[at]])) codes[found[at]] = kNone;
       });
 }
 
-void KeyInterner::encode_texts(const std::string_view* texts, std::size_t count,
-                               std::uint32_t* codes) {
-  WordTable::Key keys[kKeysAtOnce];
+void KeyInterner::find_texts(const std::string_view* texts, std::size_t count, WordTable::Key* keys,
+                             std::uint32_t* codes) const {
   std::uint8_t long_places[kKeysAtOnce];
   std::uint8_t short_places[kKeysAtOnce];
   std::size_t candidates = 0;
@@ -304,6 +218,12 @@ void KeyInterner::encode_texts(const std::string_view* texts, std::size_t count,
   }
   for (const std::size_t i : std::span(short_places, short_count)) codes[i] = short_.peek(keys[i]);
   find_long(texts, keys, std::span(long_places, long_count), codes);
+}
+
+void KeyInterner::encode_texts(const std::string_view* texts, std::size_t count,
+                               std::uint32_t* codes) {
+  WordTable::Key keys[kKeysAtOnce];
+  find_texts(texts, count, keys, codes);
   resolve_missing(codes, count, [&](std::size_t i) {
     return keys[i].tag == kLongTag ? long_code(keys[i].hash, texts[i])
                                    : word_code(keys[i], texts[i]);
@@ -324,17 +244,13 @@ std::vector<std::uint32_t> KeyInterner::merge(const KeyInterner& other) {
     }
     encode(std::span(values, count), mapping.data() + begin);
   }
-  for (const auto& [code, bits] : other.numbers_) numbers_[mapping[code]] = bits;
+  for (const auto& [code, ns] : other.times_) times_[mapping[code]] = ns;
   return mapping;
 }
 
 ValueView KeyInterner::value(std::uint32_t code, Type type, std::string& scratch) const {
   if (is_null(code)) return {};
   const bool whole = forms_[code] == Form::kWhole;
-  const auto bits = [&] {
-    const auto found = numbers_.find(code);
-    return found == numbers_.end() ? 0 : found->second;
-  };
   switch (type) {
     case Type::kBool:
       return ValueView::boolean(text_of(code) == "true");
@@ -342,9 +258,9 @@ ValueView KeyInterner::value(std::uint32_t code, Type type, std::string& scratch
       return ValueView::integer(whole_of(code));
     case Type::kFloat:
       if (whole) return ValueView::floating(static_cast<double>(whole_of(code)));
-      return event::as_written(ValueView::floating(std::bit_cast<double>(bits())), text_of(code));
+      return float_printed_as(text_of(code));
     case Type::kTimestamp:
-      return ValueView::timestamp(static_cast<std::int64_t>(bits()));
+      return ValueView::timestamp(times_.contains(code) ? times_.at(code) : 0);
     case Type::kString:
       break;
     case Type::kNull:
@@ -371,10 +287,10 @@ std::uint64_t KeyInterner::hash(std::uint32_t code) const {
 
 std::size_t KeyInterner::memory_bytes() const {
   return words_.capacity() * sizeof(std::uint64_t) + forms_.capacity() + texts_->memory_bytes() +
-         numbers_.bucket_count() * (sizeof(decltype(numbers_)::value_type) + 1) +
-         (small_.capacity() + dictionary_codes_.capacity() + new_entries_.capacity()) *
-             sizeof(std::uint32_t) +
-         short_.memory_bytes() + long_.memory_bytes() + printed_.memory_bytes();
+         times_.bucket_count() * (sizeof(decltype(times_)::value_type) + 1) +
+         (dictionary_codes_.capacity() + new_entries_.capacity()) * sizeof(std::uint32_t) +
+         short_.memory_bytes() + long_.memory_bytes() + printed_.memory_bytes() +
+         small_.memory_bytes() + decimals_.memory_bytes();
 }
 
 }  // namespace lynxdb::query

@@ -15,6 +15,8 @@
 #include "base/chunked_array.h"
 #include "base/hash.h"
 #include "event/column.h"
+#include "groups/keys/decimal_units.h"
+#include "groups/keys/dense_codes.h"
 #include "groups/keys/group_table_texts.h"
 #include "groups/keys/word_table.h"
 
@@ -90,7 +92,12 @@ class KeyInterner {
   void encode_floats(const double* values, const std::uint8_t* digits, std::size_t count,
                      std::uint32_t* codes);
   void encode_texts(const std::string_view* texts, std::size_t count, std::uint32_t* codes);
-  // Sets codes[i] for each i of `places` where that is easy, else to kNone.
+  // Sets codes[i] for each i of `places`.
+  void encode_by_text(const double* values, const std::uint8_t* digits,
+                      std::span<const std::uint8_t> places, std::uint32_t* codes);
+  // These set codes[i] where that is easy, else to kNone: of all texts, and of those at `places`.
+  void find_texts(const std::string_view* texts, std::size_t count, WordTable::Key* keys,
+                  std::uint32_t* codes) const;
   void find_long(const std::string_view* texts, const WordTable::Key* keys,
                  std::span<const std::uint8_t> places, std::uint32_t* codes) const;
 
@@ -99,6 +106,7 @@ class KeyInterner {
                       std::size_t count, std::uint32_t* codes, Encode&& encode);
   void encode_timestamps(const event::Column& column, std::size_t first, std::size_t count,
                          std::uint32_t* codes);
+  void find_known_entries();
   void note_new_entries(std::span<const std::uint32_t> entries);
   void intern_new_entries();
   void encode_dictionary(const event::Column& column, std::size_t first, std::size_t count,
@@ -108,15 +116,18 @@ class KeyInterner {
   base::ChunkedArray<std::uint64_t> words_;
   std::vector<Form> forms_;
   std::shared_ptr<event::Arena> texts_ = std::make_shared<event::Arena>();
-  // Of texts that came as a float or a timestamp: its bits.
-  boost::unordered_flat_map<std::uint32_t, std::uint64_t> numbers_;
+  boost::unordered_flat_map<std::uint32_t, std::int64_t> times_;  // Of texts that came as one.
 
   std::uint32_t null_ = kNone;
   std::uint32_t bools_[2] = {kNone, kNone};
-  std::vector<std::uint32_t> small_;  // A shortcut to the codes of the first whole numbers from 0.
-  WordTable short_;                   // Whole numbers and short texts.
+  WordTable short_;  // Whole numbers and short texts.
   TextTable long_;
-  WordTable printed_;  // A shortcut from floats and timestamps to the code of their text.
+  // Shortcuts to codes: from small whole numbers, from floats by their units_, and from other
+  // floats and timestamps.
+  DenseCodes small_;
+  DenseCodes decimals_;
+  DecimalUnits units_;
+  WordTable printed_;
 
   // Codes of the entries of the dictionary that came last: batches of one source often share one.
   event::ColumnPtr dictionary_;

@@ -95,6 +95,78 @@ TEST(GroupTable, ReadsEveryKindOfColumnAlike) {
   EXPECT_EQ(table.size(), 7U);
 }
 
+// Mostly decimals with `scale` units in one; some negative, large, endless or with zeros at the
+// end.
+Value random_decimal(std::mt19937& random, double scale) {
+  const double value = static_cast<double>(random() % 9000) / scale;
+  switch (random() % 32) {
+    case 0:
+      return Value::floating(-value, random() % 2 == 0 ? 0 : 3);
+    case 1:
+      return Value::floating(value, 3);
+    case 2:
+      return Value::floating(value * 1e20);
+    case 3:
+      return Value::floating(value / 7e9);
+    case 4:
+      return Value::floating(random() % 2 == 0 ? 0.0 : -0.0, random() % 2 == 0 ? 0 : 1);
+    default:
+      return Value::floating(value);
+  }
+}
+
+TEST(GroupTable, NumbersDecimalsIntsAndTheirTextsAsAMapDoes) {
+  for (const double scale : {1, 100, 1000}) {
+    std::mt19937 random(11);
+    GroupTable table(1);
+    std::map<std::string, std::uint32_t> model;
+    for (int batch = 0; batch < 12; ++batch) {
+      event::ColumnBuilder builder;
+      for (int row = 0; row < 2000; ++row) {
+        const Value value = random_decimal(random, scale);
+        if (batch % 4 == 2)
+          builder.append_string(event::text(value));
+        else if (batch % 4 == 3)
+          builder.append_int(static_cast<std::int64_t>(random() % 20'000) - 100);
+        else
+          builder.append(value);
+      }
+      const event::ColumnPtr column = builder.finish();
+      std::vector<std::uint32_t> groups(column->size());
+      table.assign(std::span(&column, 1), 0, groups);
+      const event::ColumnPtr keys = table.key_column(0, groups);
+      for (std::size_t row = 0; row < groups.size(); ++row) {
+        const std::string text = event::text(column->view(row));
+        ASSERT_EQ(groups[row], model.emplace(text, model.size()).first->second) << text;
+        ASSERT_EQ(event::text(keys->view(row)), text);
+      }
+    }
+  }
+}
+
+TEST(GroupTable, NumbersOverlappingDictionariesInTheOrderOfTheirRows) {
+  std::mt19937 random(12);
+  GroupTable table(1);
+  std::map<std::string, std::uint32_t> model;
+  for (std::size_t batch = 0; batch < 20; ++batch) {
+    event::ColumnBuilder entries;
+    for (std::size_t i = 0; i < 600; ++i)
+      entries.append_string(std::string(i % 30, 'x') +
+                            std::to_string(random() % 8 == 0 ? random() : i));
+    std::vector<std::uint32_t> codes(900);
+    for (std::uint32_t& code : codes) code = random() % 600;
+    event::NullBitmap nulls;
+    if (batch % 5 == 4) nulls.set(random() % codes.size());
+    const event::ColumnPtr column = Column::dictionary(codes, entries.finish(), nulls);
+    std::vector<std::uint32_t> groups(codes.size());
+    table.assign(std::span(&column, 1), 0, groups);
+    for (std::size_t row = 0; row < groups.size(); ++row)
+      ASSERT_EQ(groups[row],
+                model.emplace(identity(column->value(row)), model.size()).first->second);
+    ASSERT_EQ(table.size(), model.size());
+  }
+}
+
 // A text of up to 40 bytes, of few different ones: many agree but for one byte or their length.
 std::string random_text(std::mt19937& random) {
   std::string text(random() % 41, 'a');

@@ -7,17 +7,18 @@ namespace lynxdb::query {
 void TextTable::grow() {
   // While its memory hardly counts, it is filled anew half as often.
   constexpr std::size_t kSmallSlots = 16U << 10U;
-  rehash(slots_.size() * (slots_.size() <= kSmallSlots ? 4 : 2));
+  const std::size_t slots = mask_ + 1;
+  rehash(slots * (slots <= kSmallSlots ? 4 : 2));
 }
 
 void TextTable::reserve(std::size_t texts) {
-  if (texts * 8 > slots_.size() * 5) rehash(std::bit_ceil(texts * 8 / 5 + 1));
+  if (texts * 8 > (mask_ + 1) * 5) rehash(std::bit_ceil(texts * 8 / 5 + 1));
 }
 
 void TextTable::rehash(std::size_t slots) {
-  std::vector<Slot> old(slots);
+  std::vector<Slot> old(slots + kNearSlots - 1);
   old.swap(slots_);
-  mask_ = slots_.size() - 1;
+  mask_ = slots - 1;
   // To the front first: whether a slot is used is a branch that goes wrong half of the time.
   std::size_t used = 0;
   for (const Slot slot : old) {

@@ -1,8 +1,9 @@
 // Codes of long texts, by their hash. Who uses it keeps the texts, and compares them.
 #pragma once
 
-#include <algorithm>
+#include <array>
 #include <cstdint>
+#include <cstring>
 #include <vector>
 
 #include "groups/keys/word_table.h"
@@ -12,25 +13,23 @@ namespace lynxdb::query {
 // Not thread-safe.
 class TextTable {
  public:
-  TextTable() : slots_(kFirstSlots) {}
+  TextTable() : slots_(kFirstSlots + kNearSlots - 1) {}
 
   void prefetch(std::uint32_t hash) const {
     __builtin_prefetch(&slots_[hash & mask_]);
-    __builtin_prefetch(&slots_[(hash + kNearSlots - 1) & mask_]);
+    __builtin_prefetch(&slots_[(hash & mask_) + kNearSlots - 1]);
   }
 
   // A code of that hash, if it lies near where it is looked for first, as nearly all do; else
   // kNoCode. Without a branch, which would go wrong often.
   std::uint32_t candidate(std::uint32_t hash) const {
-    std::uint32_t code = kNoCode;
-    for (std::size_t i = 0; i < kNearSlots; ++i) {
-      const Slot& slot = slots_[(hash + i) & mask_];
-      // All ones unless the hashes are the same. The compiler makes a branch of a comparison.
-      std::uint64_t difference = slot.hash ^ hash;
-      __asm__("" : "+r"(difference));
-      code = std::min(code, slot.code | static_cast<std::uint32_t>((0 - difference) >> 32U));
-    }
-    return code;
+    using Four = std::uint32_t __attribute__((vector_size(16)));
+    std::array<Four, 2> near;
+    static_assert(sizeof near == kNearSlots * sizeof(Slot));
+    std::memcpy(near.data(), &slots_[hash & mask_], sizeof near);
+    const Four hashes = __builtin_shufflevector(near[0], near[1], 0, 2, 4, 6);
+    const Four codes = __builtin_shufflevector(near[0], near[1], 1, 3, 5, 7);
+    return __builtin_reduce_min(codes | static_cast<Four>(hashes != hash));
   }
 
   // The code of that hash for which `same` is true, or kNoCode.
@@ -50,7 +49,7 @@ class TextTable {
       if (slots_[i].hash == hash && same(slots_[i].code)) return slots_[i].code;
     const std::uint32_t code = add();
     slots_[i] = {hash, code};
-    if (++used_ * 8 > slots_.size() * 5) grow();
+    if (++used_ * 8 > (mask_ + 1) * 5) grow();
     return code;
   }
 
@@ -64,12 +63,12 @@ class TextTable {
     std::uint32_t code = kNoCode;
   };
   static constexpr std::size_t kFirstSlots = 4;
-  static constexpr std::size_t kNearSlots = 3;
+  static constexpr std::size_t kNearSlots = 4;
 
   void grow();
   void rehash(std::size_t slots);
 
-  std::vector<Slot> slots_;  // A power of two.
+  std::vector<Slot> slots_;  // A power of two, and empty ones that candidate() may read.
   std::size_t mask_ = kFirstSlots - 1;
   std::size_t used_ = 0;
 };

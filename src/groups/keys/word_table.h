@@ -43,6 +43,14 @@ class WordTable {
     return slot.code | (0U - static_cast<std::uint32_t>(difference != 0));
   }
 
+  // Its code, or kNoCode.
+  std::uint32_t find(const Key& key) const {
+    std::size_t i = key.hash & mask_;
+    while (slots_[i].code != kNoCode && (slots_[i].word != key.word || slots_[i].tag != key.tag))
+      i = (i + 1) & mask_;
+    return slots_[i].code;
+  }
+
   // The code of the key. When it is new, `add` gives it, and leaves this table alone.
   template <typename Add>
   std::uint32_t find_or_add(const Key& key, Add&& add) {
@@ -89,16 +97,23 @@ __attribute__((always_inline)) inline void with_lead(std::size_t count, Fetch&& 
   for (std::size_t i = count - lead; i < count; ++i) use(i);
 }
 
-// Calls resolve(i), which gives the code, for each i whose code is kNoCode; in order.
-template <typename Resolve>
-void resolve_missing(std::uint32_t* codes, std::size_t count, Resolve&& resolve) {
-  std::uint8_t missing[kKeysAtOnce];
+// Writes each i whose code is kNoCode to `missing`, and says how many they are.
+inline std::size_t list_missing(const std::uint32_t* codes, std::size_t count,
+                                std::uint8_t* missing) {
   std::size_t size = 0;
   for (std::size_t i = 0; i < count; ++i) {
     missing[size] = static_cast<std::uint8_t>(i);
     size += codes[i] == kNoCode ? 1 : 0;
   }
-  for (const std::size_t i : std::span(missing, size)) codes[i] = resolve(i);
+  return size;
+}
+
+// Calls resolve(i), which gives the code, for each i whose code is kNoCode; in order.
+template <typename Resolve>
+void resolve_missing(std::uint32_t* codes, std::size_t count, Resolve&& resolve) {
+  std::uint8_t missing[kKeysAtOnce];
+  for (const std::size_t i : std::span(missing, list_missing(codes, count, missing)))
+    codes[i] = resolve(i);
 }
 
 }  // namespace lynxdb::query

@@ -1,0 +1,79 @@
+// KeyInterner's codes of floats. A float has the code of its text, which is printed only once.
+#include <bit>
+
+#include "groups/keys/group_table_interner.h"
+
+namespace lynxdb::query {
+namespace {
+
+// A cell of KeyInterner::decimals_ has a code above the fraction digits that it is for.
+constexpr unsigned kDigitBits = 8;
+constexpr std::uint32_t kDigitsMask = (1U << kDigitBits) - 1;
+static_assert(event::kFractionDigitsMax < (kNoCode & kDigitsMask));
+
+}  // namespace
+
+void KeyInterner::encode_floats(const double* values, const std::uint8_t* digits, std::size_t count,
+                                std::uint32_t* codes) {
+  static constexpr std::uint8_t kNoDigits[kKeysAtOnce] = {};
+  if (digits == nullptr) digits = kNoDigits;
+  std::uint32_t units[kKeysAtOnce];
+  std::uint8_t missing[kKeysAtOnce];
+  std::size_t size = 0;
+  if (!units_.find({values, count}, units)) std::fill_n(units, count, DecimalUnits::kNone);
+  const bool has_decimals = !decimals_.empty();
+  for (std::size_t i = 0; i < count; ++i) {
+    const std::uint32_t cell = has_decimals ? decimals_.at(units[i]) : kNone;
+    codes[i] = cell >> kDigitBits;
+    missing[size] = static_cast<std::uint8_t>(i);
+    size += (cell & kDigitsMask) != digits[i] ? 1 : 0;
+  }
+  if (size == 0) return;
+
+  WordTable::Key keys[kKeysAtOnce];
+  with_lead(
+      size,
+      [&](std::size_t at) {
+        const std::size_t i = missing[at];
+        keys[i] = WordTable::key(std::bit_cast<std::uint64_t>(values[i]), digits[i]);
+        printed_.prefetch(keys[i]);
+      },
+      [&](std::size_t at) { codes[missing[at]] = printed_.find(keys[missing[at]]); });
+  const auto keep = [&](std::size_t i) {
+    return codes[i] < kNone >> kDigitBits &&
+           decimals_.keep(units[i], codes[i] << kDigitBits | digits[i]);
+  };
+  std::size_t unknown = 0;
+  for (const std::uint8_t i : std::span(missing, size))
+    if (codes[i] == kNone)
+      missing[unknown++] = i;
+    else
+      keep(i);
+  encode_by_text(values, digits, std::span(missing, unknown), codes);
+  for (const std::size_t i : std::span(missing, unknown))
+    if (!keep(i))
+      printed_.find_or_add(keys[i], [&] {
+        decimals_.expect(units[i]);
+        return codes[i];
+      });
+}
+
+void KeyInterner::encode_by_text(const double* values, const std::uint8_t* digits,
+                                 std::span<const std::uint8_t> places, std::uint32_t* codes) {
+  if (places.empty()) return;
+  std::size_t ends[kKeysAtOnce];
+  std::string printed;
+  printed.reserve(8 * places.size());
+  for (std::size_t at = 0; at < places.size(); ++at) {
+    event::append_float(values[places[at]], digits[places[at]], printed);
+    ends[at] = printed.size();
+  }
+  std::string_view texts[kKeysAtOnce];
+  for (std::size_t at = 0, begin = 0; at < places.size(); begin = ends[at++])
+    texts[at] = std::string_view(printed).substr(begin, ends[at] - begin);
+  std::uint32_t found[kKeysAtOnce];
+  encode_texts(texts, places.size(), found);
+  for (std::size_t at = 0; at < places.size(); ++at) codes[places[at]] = found[at];
+}
+
+}  // namespace lynxdb::query
