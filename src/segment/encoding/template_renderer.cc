@@ -31,6 +31,15 @@ void copy_strided(const char* from, std::size_t from_step, char* to, std::size_t
   if constexpr (kPiece > 1) copy_strided<kPiece / 2>(from, from_step, to, to_step, bytes, rows);
 }
 
+LYNXDB_TARGET_AVX2 void spell_avx2(std::string_view bytes, char* digits) {
+  slot_text::put_hex(bytes.data(), bytes.size(), digits);
+}
+
+void spell(std::string_view bytes, char* digits) {
+  if (base::has_avx2()) return spell_avx2(bytes, digits);
+  slot_text::put_hex(bytes.data(), bytes.size(), digits);
+}
+
 // Templates become steps, in which all is decided that is the same for each row.
 class Rendering {
  public:
@@ -48,17 +57,19 @@ class Rendering {
   }
 
   Result<TextValues> run(std::span<const std::uint32_t> codes) {
-    if (!codes.empty() && is_fixed(programs_[codes[0]]) &&
-        std::ranges::equal(codes.first(codes.size() - 1), codes.subspan(1)))
+    const bool is_one_template =
+        !codes.empty() && std::ranges::equal(codes.first(codes.size() - 1), codes.subspan(1));
+    if (is_one_template && is_fixed(programs_[codes[0]]))
       return run_fixed(programs_[codes[0]], codes.size());
+    spell_hex();
+    const PutRows put = way_to_put(is_one_template ? &programs_[codes[0]] : nullptr);
     TextValues result{{}, room_.owner()};
     result.values.reserve(codes.size());
     for (std::size_t first = 0; first < codes.size(); first += kRowsPerLook) {
       if (base::must_stop()) return stopped_decoding();
       const std::size_t last = std::min(first + kRowsPerLook, codes.size());
       result.values.resize(last);
-      if (!(far_.empty() ? put_rows<false>(codes, first, last, result.values.data())
-                         : put_rows<true>(codes, first, last, result.values.data())))
+      if (!(this->*put)(codes, first, last, result.values.data()))
         return corrupt("a value that does not fit its template");
       if (room_.bytes(place_.at) > bytes_max_) return corrupt("more text than announced");
     }
@@ -67,6 +78,8 @@ class Rendering {
 
  private:
   using Place = TextRoom::Place;
+  using PutRows = bool (Rendering::*)(std::span<const std::uint32_t>, std::size_t, std::size_t,
+                                      std::string_view*);
 
   enum class Action : std::uint8_t {
     kEnd,
@@ -92,7 +105,8 @@ class Rendering {
     Action action = Action::kNothing;
     std::uint8_t value_bytes = 0;  // What its cursor goes on by.
     SlotSpec spec;
-    std::unique_ptr<char[]> digits;          // Of kHex.
+    std::string_view bytes;                  // Of kHex,
+    std::unique_ptr<char[]> digits;          // and these spelled out.
     std::unique_ptr<std::uint64_t[]> words;  // Of kWord.
     const event::Column* column = nullptr;
     std::optional<RowStrings> strings;
@@ -131,18 +145,18 @@ class Rendering {
     const std::size_t width = program.bytes;
     if (rows > bytes_max_ / width) return corrupt("more text than announced");
     const std::span<const Step> steps = steps_of(program);
-    struct Digits {
-      const char* first;
-      std::size_t stride;
-    };
-    std::vector<Digits> values;
     const std::span<const Step> of_slots = steps.first(steps.size() - 1);
+    // Of each step: where its digits begin among those that a row takes from its slot.
+    std::vector<std::size_t> offsets;
+    std::vector<std::size_t> row_digits(sources_.size());
     for (const Step& step : of_slots) {
-      const auto uses =
-          static_cast<std::size_t>(std::ranges::count(of_slots, step.slot, &Step::slot));
-      values.push_back({cursors_[step.slot], uses * step.size});
-      cursors_[step.slot] += step.size;
+      offsets.push_back(row_digits[step.slot]);
+      row_digits[step.slot] += step.size;
     }
+    for (std::size_t slot = 0; slot < sources_.size(); ++slot)
+      if (row_digits[slot] > 0)
+        sources_[slot].digits =
+            std::make_unique_for_overwrite<char[]>(std::min(kRowsAtOnce, rows) * row_digits[slot]);
     const auto text = std::make_shared_for_overwrite<char[]>(rows * width + kRenderSlack);
     for (std::size_t first = 0; first < rows; first += kRowsAtOnce) {
       if (base::must_stop()) return stopped_decoding();
@@ -151,9 +165,12 @@ class Rendering {
       for (std::size_t i = 0; i < steps.size(); ++i) {
         copy_strided(steps[i].literal, 0, at, width, steps[i].literal_bytes, count);
         at += steps[i].literal_bytes;
-        if (i == values.size()) break;
-        const auto [digits, stride] = values[i];
-        copy_strided(digits + first * stride, stride, at, width, steps[i].size, count);
+        if (i == of_slots.size()) break;
+        const Source& source = sources_[steps[i].slot];
+        const std::size_t stride = row_digits[steps[i].slot];
+        if (offsets[i] == 0)
+          spell(source.bytes.substr(first * stride / 2, count * stride / 2), source.digits.get());
+        copy_strided(source.digits.get() + offsets[i], stride, at, width, steps[i].size, count);
         at += steps[i].size;
       }
     }
@@ -199,9 +216,8 @@ class Rendering {
     if (spec.kind == SlotKind::kText)
       return take(Action::kText, data.texts.values.data(), sizeof(std::string_view));
     if (spec.kind == SlotKind::kHex) {
-      source.digits = std::make_unique_for_overwrite<char[]>(2 * data.bytes.size() + kRenderSlack);
-      slot_text::put_hex(data.bytes.data(), data.bytes.size(), source.digits.get());
-      return take(Action::kHex, source.digits.get(), std::size_t{spec.size} * 2);
+      source.bytes = data.bytes;
+      return take(Action::kHex, nullptr, std::size_t{spec.size} * 2);
     }
     if (!is_reference(spec.kind)) {
       const Action action = action_for(spec, data.numbers);
@@ -223,6 +239,17 @@ class Rendering {
     } else if (source.strings.emplace(*source.column).any()) {
       source.action = Action::kSameString;
       if (source.strings->are_far_apart()) far_.push_back(*source.strings);
+    }
+  }
+
+  void spell_hex() {
+    for (std::size_t slot = 0; slot < sources_.size(); ++slot) {
+      Source& source = sources_[slot];
+      if (source.action != Action::kHex) continue;
+      source.digits =
+          std::make_unique_for_overwrite<char[]>(2 * source.bytes.size() + kRenderSlack);
+      spell(source.bytes, source.digits.get());
+      cursors_[slot] = source.digits.get();
     }
   }
 
@@ -287,6 +314,48 @@ class Rendering {
     }
     place_ = place;
     return true;
+  }
+
+  // Of rows that all have one template with one number in it, as addresses and most ids do.
+  template <Action kAction>
+  bool put_numbers(std::span<const std::uint32_t> codes, std::size_t first, std::size_t last,
+                   std::string_view* texts) {
+    const Program program = programs_[codes[first]];
+    Step step = steps_[program.first];
+    step.action = kAction;
+    const Step end = steps_[program.first + 1];
+    const char* cursor = cursors_[step.slot];
+    Place place = place_;
+    for (std::size_t i = first; i < last; ++i) {
+      if (!make_room(0, program.bytes, place)) return false;
+      if (step.literal_bytes > 0)
+        place.at = put_literal({step.literal, step.literal_bytes}, place.at);
+      if (!put_value(step, cursor, i, program.bytes, place)) return false;
+      if (end.literal_bytes > 0) place.at = put_literal({end.literal, end.literal_bytes}, place.at);
+      texts[i] = place.finish_text();
+    }
+    cursors_[step.slot] = cursor;
+    place_ = place;
+    return true;
+  }
+
+  // `only`: the program of all rows, if they have one.
+  PutRows way_to_put(const Program* only) const {
+    const bool has_one_value = only != nullptr && steps_of(*only).size() == 2;
+    switch (has_one_value ? steps_[only->first].action : Action::kEnd) {
+      case Action::kWord:
+        return &Rendering::put_numbers<Action::kWord>;
+      case Action::kShortInteger:
+        return &Rendering::put_numbers<Action::kShortInteger>;
+      case Action::kMediumInteger:
+        return &Rendering::put_numbers<Action::kMediumInteger>;
+      case Action::kShortPadded:
+        return &Rendering::put_numbers<Action::kShortPadded>;
+      case Action::kAddress:
+        return &Rendering::put_numbers<Action::kAddress>;
+      default:
+        return far_.empty() ? &Rendering::put_rows<false> : &Rendering::put_rows<true>;
+    }
   }
 
   LYNXDB_INLINE bool make_room(std::size_t text_bytes, std::size_t bytes, Place& place) {

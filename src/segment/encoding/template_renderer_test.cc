@@ -45,6 +45,22 @@ TEST(TemplateRenderer, WritesNumbersOnBothSidesOfEachLimit) {
   }
 }
 
+TEST(TemplateRenderer, WritesColumnsOfOneTemplate) {
+  for (const char* form : {"u{0:06}", "shard {0} is up", "ORD-{1}", "n={2}", "10.0.{3}.{4}",
+                           "{5:016x}", "{6:08x}-{7:04x}-{7:04x}-{7:04x}-{6:08x}{7:04x}"}) {
+    std::mt19937_64 random(1);
+    std::vector<std::string> texts;
+    for (int row = 0; row < 1500; ++row) {
+      const std::uint64_t n = random();
+      texts.push_back(fmt::format(fmt::runtime(form), n % 99'999, n % 99'999'999,
+                                  n % 999'999'999'999, n % 256, n / 256 % 256, n, n >> 32U,
+                                  n % 65'536));
+    }
+    const TextValues back = rendered(encoded_templates(texts), texts.size()).value();
+    ASSERT_EQ(std::vector<std::string>(back.values.begin(), back.values.end()), texts) << form;
+  }
+}
+
 TEST(TemplateRenderer, RefusesOneByteMoreThanAnnouncedOverSeveralBlocks) {
   const std::vector<std::string> texts = texts_with_numbers_up_to(999'999, 16'000);
   const std::string bytes = encoded_templates(texts);
