@@ -15,7 +15,7 @@ lynxdb_module(expression NO_TSAN
           patterns/match_automata.cc patterns/regex_landmark.cc patterns/regex_program.cc patterns/regex_tree.cc
           nodes/level.cc functions/formatting.cc
   TESTS   expression_differential_test.cc expression_test.cc
-          buckets/time_bucket_test.cc functions/functions_guide_test.cc functions/functions_test.cc
+          buckets/number_bucket_test.cc buckets/time_bucket_test.cc functions/functions_guide_test.cc functions/functions_test.cc
           functions/json_test.cc functions/text_test.cc
           nodes/field_test.cc patterns/like_pattern_test.cc patterns/regex_direct_test.cc patterns/regex_test.cc
           nodes/level_test.cc

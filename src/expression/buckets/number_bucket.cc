@@ -4,6 +4,7 @@
 #include <cmath>
 #include <iterator>
 
+#include "base/byte_block.h"
 #include "expression/buckets/shortest_decimal.h"
 
 namespace lynxdb::query {
@@ -16,6 +17,17 @@ constexpr std::int64_t kPowerMax = 22;  // 10^22 is the largest power of ten tha
 double floor_of_small(double value) {
   const auto whole = static_cast<double>(static_cast<std::int64_t>(value));
   return whole - (whole > value ? 1 : 0);
+}
+
+// As NumberBuckets::floor_float, several at a time. False if a value is too large for that.
+LYNXDB_TARGET_AVX2 bool floor_to_whole_span(std::span<const double> values, double span,
+                                            double* bounds) {
+  std::uint64_t too_large = 0;
+  for (std::size_t i = 0; i < values.size(); ++i) {
+    too_large |= std::abs(values[i]) < kExactMax ? 0 : 1;
+    bounds[i] = std::floor(std::floor(values[i]) / span) * span + 0.0;  // Never -0.0.
+  }
+  return too_large == 0;
 }
 
 }  // namespace
@@ -41,8 +53,11 @@ event::Value NumberBuckets::floor(event::ValueView number) const {
 event::ColumnPtr NumberBuckets::floor(const event::Column& numbers) const {
   if (numbers.kind() == event::Kind::kFloat) {
     std::vector<double> bounds(numbers.size());
-    std::ranges::transform(numbers.float_values(), bounds.begin(),
-                           [this](double value) { return floor_float(value); });
+    const bool is_whole_span = units_per_one_ == 1 && span_units_ != 0;
+    if (!is_whole_span || !base::has_avx2() ||
+        !floor_to_whole_span(numbers.float_values(), span_units_, bounds.data()))
+      std::ranges::transform(numbers.float_values(), bounds.begin(),
+                             [this](double value) { return floor_float(value); });
     return event::Column::floats(std::move(bounds), numbers.null_bitmap());
   }
   if (numbers.kind() != event::Kind::kInt || !is_int_) return nullptr;

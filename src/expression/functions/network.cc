@@ -6,6 +6,7 @@
 #include <charconv>
 #include <utility>
 
+#include "base/text_words.h"
 #include "execution/interrupted.h"
 #include "expression/functions/call.h"
 #include "expression/functions/function.h"
@@ -22,6 +23,8 @@ namespace {
 using Arguments = std::span<const ValueView>;
 
 __extension__ using UInt128 = unsigned __int128;
+
+constexpr std::size_t kComparedNetworksMax = 4;
 
 struct Address {
   UInt128 number = 0;  // Its first bit is the highest.
@@ -65,6 +68,7 @@ Address parse_address(std::string_view text) {
 struct Network {
   Address address;
   int prefix_bits = 0;
+  std::string leading{};  // What all of its addresses begin with: "10.1." of 10.1.16.0/20.
 
   bool contains(const Address& other) const {
     return other.bits == address.bits &&
@@ -84,6 +88,11 @@ std::optional<Network> parse_network(std::string_view text) {
   if (error != std::errc{} || stop != end || network.prefix_bits < 0 ||
       network.prefix_bits > network.address.bits)
     return std::nullopt;
+  std::size_t leading = 0;
+  if (network.address.bits == 32)
+    for (int bits = 8; bits <= std::min(network.prefix_bits, 24); bits += 8)
+      leading = text.find('.', leading) + 1;
+  network.leading = text.substr(0, leading);
   return network;
 }
 
@@ -105,6 +114,12 @@ std::vector<Network> parse_networks(ValueView value) {
 }
 
 bool is_in_any(std::span<const Network> networks, std::string_view text) {
+  // An IPv4 address has only one spelling, and comparing it is much faster than parsing it.
+  const auto may_contain = [&](const Network& each) {
+    return base::same_text(text.substr(0, each.leading.size()), each.leading);
+  };
+  if (networks.size() <= kComparedNetworksMax && std::ranges::none_of(networks, may_contain))
+    return false;
   const Address address = parse_address(text);
   return std::ranges::any_of(networks, [&](const Network& each) { return each.contains(address); });
 }
@@ -117,7 +132,7 @@ ExpressionPtr match_networks(const std::vector<Network>& networks, ExpressionPtr
   const auto whole = [networks](const event::Column& column) -> event::ColumnPtr {
     if (column.kind() != event::Kind::kString) return nullptr;
     std::vector<std::uint8_t> result(column.size());
-    for (std::size_t i = 0; i < result.size() && !interrupted(); ++i)
+    for (std::size_t i = 0; i < result.size() && (i % 16 != 0 || !interrupted()); ++i)
       result[i] = is_in_any(networks, column.string_values()[i]) ? 1 : 0;
     return event::Column::bools(std::move(result), column.null_bitmap());
   };

@@ -20,6 +20,8 @@ namespace {
 
 using Arguments = std::span<const ValueView>;
 
+constexpr std::size_t kKeptBytesMax = 16U << 10U;
+
 // The compiled pattern of a constant argument; null when the argument varies or is null.
 Result<RegexPtr> constant_regex(const FunctionArguments& arguments, std::size_t i,
                                 const FunctionContext& context) {
@@ -43,10 +45,13 @@ Result<ExpressionPtr> build_match(FunctionArguments arguments, const FunctionCon
 
 void replace_in(const RegexReplacement& replacement, ValueView value, ColumnBuilder& out) {
   std::string scratch;
-  std::string replaced;
+  // Its room is kept from row to row, unless it is large.
+  thread_local std::string replaced;
+  replaced.clear();
   const std::string_view text = text_of(value, scratch);
   const bool any = replacement.apply(text, replaced, kMadeValueBytesMax);
   append_made(any ? std::string_view(replaced) : text, out);
+  if (replaced.capacity() > kKeptBytesMax) std::string().swap(replaced);
 }
 
 Result<ExpressionPtr> build_replace(FunctionArguments arguments, const FunctionContext& context) {

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <boost/container/small_vector.hpp>
 #include <map>
 #include <mutex>
 #include <utility>
@@ -311,11 +312,15 @@ void RegexReplacement::add_group(std::string_view reference) {
   if (number) index = std::stoul(std::string(reference));
   for (const Regex::NamedGroup& group : regex_->named_groups())
     if (group.name == reference) index = group.index;
-  if (index <= regex_->group_count()) pieces_.push_back({{}, index, true});
+  if (index > regex_->group_count()) return;
+  pieces_.push_back({{}, index, true});
+  groups_used_ = std::max(groups_used_, index + 1);
 }
 
 bool RegexReplacement::apply(std::string_view text, std::string& out, std::size_t bytes_max) const {
-  std::vector<std::string_view> groups(regex_->group_count() + 1);
+  // The engine is faster the fewer groups it is asked for.
+  boost::container::small_vector<std::string_view, 4> room(groups_used_);
+  const std::span<std::string_view> groups(room.data(), room.size());
   std::size_t start = 0;
   std::size_t copied = 0;
   bool any = false;

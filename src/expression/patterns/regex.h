@@ -124,6 +124,7 @@ class RegexReplacement {
 
   RegexPtr regex_;
   std::vector<Piece> pieces_;
+  std::size_t groups_used_ = 1;  // With the whole match.
 };
 
 }  // namespace lynxdb::query

@@ -27,8 +27,12 @@ class Backtracking {
   // The first match that begins at one of the places from `at` to `last`. Without one, `at` is left
   // at the last place that is ruled out.
   Found first_match(const char*& at, const char* last) {
+    const RegexStep& first = program_.steps.front();
     for (;; ++at) {
-      if (may_begin(program_.steps.front(), at)) {
+      const char* place = at;  // In a register: `at` might be one of the bytes.
+      while (place < last && !first.may_begin[byte_at(place)]) ++place;
+      at = place;
+      if (may_begin(first, at)) {
         const Found found = match_at(at);
         if (found != Found::kNo) return found;
         // From later places in the run, no other places behind it are reached.
@@ -264,6 +268,27 @@ DirectMatcher::Found match_by_landmarks(const RegexProgram& program, std::string
   }
 }
 
+// Such as \d+ or [0-9a-f]{8,}, with which people take numbers and ids out of messages.
+bool is_one_run(const RegexProgram& program) {
+  const RegexStep& run = program.steps.front();
+  return program.steps.size() == 2 && program.groups == 1 && run.kind == RegexStep::Kind::kRun &&
+         !run.wide && !run.stop && run.min > 0 && run.max == RegexTree::kNoLimit;
+}
+
+DirectMatcher::Found find_run(const RegexStep& run, std::string_view text,
+                              std::span<std::string_view> groups, std::size_t at) {
+  const auto takes = [&](std::size_t i) { return run.takes[static_cast<unsigned char>(text[i])]; };
+  while (at < text.size()) {
+    while (at < text.size() && !takes(at)) ++at;
+    const std::size_t begin = at;
+    while (at < text.size() && takes(at)) ++at;
+    if (at - begin < run.min) continue;
+    if (!groups.empty()) groups[0] = text.substr(begin, at - begin);
+    return DirectMatcher::Found::kYes;
+  }
+  return DirectMatcher::Found::kNo;
+}
+
 }  // namespace
 
 std::optional<DirectMatcher> DirectMatcher::compile(std::string_view pattern, bool ascii_words) {
@@ -275,6 +300,8 @@ std::optional<DirectMatcher> DirectMatcher::compile(std::string_view pattern, bo
 
 DirectMatcher::Found DirectMatcher::find(std::string_view text, std::span<std::string_view> groups,
                                          std::size_t start) const {
+  if (!program_.landmarks && is_one_run(program_))
+    return find_run(program_.steps.front(), text, groups, start);
   Backtracking search(program_, text, start);
   const char* at = text.data() + start;
   const Found found =

@@ -33,6 +33,16 @@ TEST(DirectMatcher, AnswersUsualPatternsItself) {
   }
 }
 
+TEST(DirectMatcher, FindsTheFirstRunThatIsLongEnough) {
+  const DirectMatcher ids = *DirectMatcher::compile("[0-9a-f]{4,}");
+  std::array<std::string_view, 1> match;
+  ASSERT_EQ(ids.find("bad id 12ab3, c0de", match, 0), Found::kYes);
+  EXPECT_EQ(match[0], "12ab3");
+  ASSERT_EQ(ids.find("bad id 12ab3, c0de", match, 9), Found::kYes);
+  EXPECT_EQ(match[0], "c0de");
+  EXPECT_EQ(ids.find("bad id 12ab3, c0de", match, 15), Found::kNo);
+}
+
 TEST(DirectMatcher, LeavesRareAndLargePatternsToTheEngine) {
   for (const char* pattern : {"a([[:digit:]]+)", "\\Qa\\E", "a([\xc3\xa4]+)", "(?i)\xc3\xa4",
                               "a(\\pN+)", "\\x41", "(a*)*", "(a|)+", "(a|bc){500}", "a{01}"})
