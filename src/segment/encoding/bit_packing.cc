@@ -7,6 +7,7 @@
 
 #include "base/byte_block.h"
 #include "base/check.h"
+#include "base/text_words.h"
 
 namespace lynxdb::segment {
 namespace {
@@ -124,7 +125,11 @@ std::uint64_t tail_value(std::string_view tail, unsigned width, std::size_t i) {
   const unsigned shift = bit % 8;
   const std::string_view from = tail.substr(bit / 8);
   std::uint64_t low = 0;
-  std::memcpy(&low, from.data(), std::min<std::size_t>(from.size(), 8));
+  if (from.size() >= sizeof low)
+    low = base::word_at(from, 0);
+  else
+    for (std::size_t byte = 0; byte < from.size(); ++byte)
+      low |= base::word_at<std::uint8_t>(from, byte) << (8 * byte);
   std::uint64_t value = low >> shift;
   if (shift + width > 64) {
     value |= std::uint64_t{static_cast<unsigned char>(from[8])} << (64 - shift);
@@ -138,9 +143,15 @@ void unpack_tail(std::string_view tail, unsigned width, std::span<T> out) {
     std::fill(out.begin(), out.end(), T{0});
     return;
   }
-  for (std::size_t i = 0; i < out.size(); ++i) {
-    out[i] = static_cast<T>(tail_value(tail, width, i));
+  // All but the last few lie within one word that can be read whole.
+  std::size_t i = 0;
+  if (width <= 57 && tail.size() >= 8) {
+    const std::size_t whole = std::min(out.size(), (tail.size() - 8) * 8 / width + 1);
+    const std::uint64_t mask = low_bits(width);
+    for (std::size_t bit = 0; i < whole; ++i, bit += width)
+      out[i] = static_cast<T>(base::word_at(tail, bit / 8) >> (bit % 8) & mask);
   }
+  for (; i < out.size(); ++i) out[i] = static_cast<T>(tail_value(tail, width, i));
 }
 
 std::size_t grouped(std::size_t count, unsigned width) {

@@ -17,29 +17,32 @@ constexpr unsigned kPatchRowBits = 10;
 // Up to this many values of a block are fetched one by one; more are cheaper all at once.
 constexpr std::size_t kSinglesMax = 16;
 
-// values[i] = origin + scale * (base + from[i]), modulo 2^64.
-LYNXDB_INLINE void scale_values(const std::uint64_t* from, std::size_t count, std::uint64_t offset,
-                                std::uint64_t scale, std::int64_t* values) {
+// values[i] = offset + scale * from[i], modulo 2^64.
+template <typename T>
+LYNXDB_INLINE void scale_plain(std::span<const T> from, std::uint64_t offset, std::uint64_t scale,
+                               std::int64_t* values) {
   if (scale == 1) {
-    for (std::size_t i = 0; i < count; ++i) {
+    for (std::size_t i = 0; i < from.size(); ++i) {
       values[i] = static_cast<std::int64_t>(offset + from[i]);
     }
   } else {
-    for (std::size_t i = 0; i < count; ++i) {
+    for (std::size_t i = 0; i < from.size(); ++i) {
       values[i] = static_cast<std::int64_t>(offset + scale * from[i]);
     }
   }
 }
 
-void scale_plain(const std::uint64_t* from, std::size_t count, std::uint64_t offset,
-                 std::uint64_t scale, std::int64_t* values) {
-  scale_values(from, count, offset, scale, values);
+template <typename T>
+LYNXDB_TARGET_AVX2 void scale_avx2(std::span<const T> from, std::uint64_t offset,
+                                   std::uint64_t scale, std::int64_t* values) {
+  scale_plain(from, offset, scale, values);
 }
 
-LYNXDB_TARGET_AVX2 void scale_avx2(const std::uint64_t* from, std::size_t count,
-                                   std::uint64_t offset, std::uint64_t scale,
-                                   std::int64_t* values) {
-  scale_values(from, count, offset, scale, values);
+template <typename T>
+void scale_values(std::span<const T> from, std::uint64_t offset, std::uint64_t scale,
+                  std::int64_t* values) {
+  if (base::has_avx2()) return scale_avx2(from, offset, scale, values);
+  scale_plain(from, offset, scale, values);
 }
 
 }  // namespace
@@ -156,32 +159,42 @@ std::size_t Integers::block_rows(std::size_t block) const {
   return std::min(kIntegerBlock, count_ - block * kIntegerBlock);
 }
 
-Result<void> Integers::unpack_block(std::size_t index, std::span<std::uint64_t> out) const {
-  const Block& block = blocks_[index];
+template <typename T>
+Result<void> Integers::unpack_block(const Block& block, std::span<T> out) {
   unpack(block.packed, block.width, out);
+  if (block.patches == 0) return {};
+  std::array<std::uint32_t, kIntegerBlock> rows;
+  std::array<T, kIntegerBlock> bits;
+  unpack(block.patch_rows, kPatchRowBits, std::span(rows).first(block.patches));
+  unpack(block.patch_bits, block.patch_width, std::span(bits).first(block.patches));
   for (std::size_t i = 0; i < block.patches; ++i) {
-    const std::uint64_t row = packed_at(block.patch_rows, kPatchRowBits, block.patches, i);
-    if (row >= out.size()) return corrupt("a patch outside of its block");
-    const std::uint64_t bits = packed_at(block.patch_bits, block.patch_width, block.patches, i);
-    if (block.width < 64) out[row] |= bits << block.width;
+    if (rows[i] >= out.size()) return corrupt("a patch outside of its block");
+    if (block.patch_width > 0) out[rows[i]] |= bits[i] << block.width;
   }
+  return {};
+}
+
+template <typename T>
+Result<void> Integers::decode_block_as(const Block& block, std::span<std::int64_t> out) const {
+  std::array<T, kIntegerBlock> room;
+  const std::span<T> unpacked = std::span(room).first(out.size());
+  TRY(unpack_block(block, unpacked));
+  if (form_ != Form::kDeltas) {
+    scale_values<T>(unpacked, origin_ + scale_ * block.base, scale_, out.data());
+    return {};
+  }
+  const std::uint64_t scale = scale_;
+  const std::uint64_t step = block.step;
+  std::uint64_t value = origin_ + scale * (block.base - step);
+  for (std::size_t i = 0; i < out.size(); ++i)
+    out[i] = static_cast<std::int64_t>(value += scale * (unpacked[i] + step));
   return {};
 }
 
 Result<void> Integers::decode_block(std::size_t index, std::span<std::int64_t> out) const {
   const Block& block = blocks_[index];
-  std::array<std::uint64_t, kIntegerBlock> room;
-  const std::span<std::uint64_t> unpacked = std::span(room).first(out.size());
-  TRY(unpack_block(index, unpacked));
-  std::uint64_t offset = origin_ + scale_ * block.base;
-  if (form_ == Form::kDeltas) {
-    offset = origin_;
-    std::uint64_t value = block.base - block.step;
-    for (std::uint64_t& distance : unpacked) distance = value += distance + block.step;
-  }
-  const auto scale = base::has_avx2() ? scale_avx2 : scale_plain;
-  scale(unpacked.data(), unpacked.size(), offset, scale_, out.data());
-  return {};
+  return block.width + block.patch_width <= 32 ? decode_block_as<std::uint32_t>(block, out)
+                                               : decode_block_as<std::uint64_t>(block, out);
 }
 
 Result<std::vector<std::int64_t>> Integers::at_blocks(std::span<const std::uint32_t> rows) const {

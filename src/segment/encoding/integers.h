@@ -55,7 +55,11 @@ class Integers {
   static Result<Integers> parse_runs(base::ByteReader& in, std::size_t count);
 
   std::size_t block_rows(std::size_t block) const;
-  Result<void> unpack_block(std::size_t block, std::span<std::uint64_t> out) const;
+  // T has room for the block's distances.
+  template <typename T>
+  static Result<void> unpack_block(const Block& block, std::span<T> out);
+  template <typename T>
+  Result<void> decode_block_as(const Block& block, std::span<std::int64_t> out) const;
   Result<void> decode_block(std::size_t block, std::span<std::int64_t> out) const;
   Result<void> decode_codes(std::span<std::int64_t> out) const;
   Result<std::vector<std::int64_t>> at_blocks(std::span<const std::uint32_t> rows) const;
