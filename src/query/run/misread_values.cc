@@ -8,6 +8,7 @@
 #include <map>
 #include <set>
 
+#include "base/ascii.h"
 #include "event/time/time_expression.h"
 #include "expression/nodes/field.h"
 #include "patterns/template.h"
@@ -20,7 +21,8 @@ namespace {
 
 // "$5", "12,99 €", "(3)" or "3-": a number as a spreadsheet shows it.
 bool is_amount(std::string_view text) {
-  if (text.find_first_of("0123456789") == std::string_view::npos) return false;
+  if (std::ranges::any_of(text, base::is_alpha) || std::ranges::none_of(text, base::is_digit))
+    return false;
   std::string rest;
   std::ranges::copy_if(text, std::back_inserter(rest), [](char c) {
     return std::string_view("0123456789.,- ").find(c) == std::string_view::npos;
