@@ -62,7 +62,13 @@ class DistinctStates final : public AggregateStates {
     } else if (argument->kind() == Kind::kDictionary) {
       visit_entries(*argument, origin.first, rows, add);
     } else if (argument->kind() == Kind::kFloat && sets_.size() == 1) {
-      visit_new_floats(*argument, origin.first, rows, add_value);
+      visit_new_floats(*argument, origin.first, rows, add);
+    } else if (argument->kind() == Kind::kFloat) {
+      visit_internal::non_null(*argument, argument->float_values(), origin.first, rows,
+                               [&, digits = argument->fraction_digits()](std::size_t i, double v) {
+                                 add(i,
+                                     float_hash(v, digits.empty() ? 0 : digits[origin.first + i]));
+                               });
     } else {
       visit_values(*argument, origin.first, rows, add_value);
     }
@@ -182,7 +188,7 @@ class DistinctStates final : public AggregateStates {
       }
       for (const std::size_t i : std::span(unknown, size)) {
         if (argument.null_bitmap().test(begin + i)) continue;
-        add(0, ValueView::floating(values[i], digits_at(i)));
+        add(0, float_hash(values[i], digits_at(i)));
         if (units[i] >= kDecimalsMax) continue;
         if (units[i] + 1 >= added_decimals_.size())
           added_decimals_.resize(std::bit_ceil(units[i] + 2));

@@ -49,8 +49,23 @@ void DistinctHashes::merge(const DistinctHashes& other, std::size_t exact_max) {
   // Hashes come in the order of slots: they would pile up at the front of a table that grows later.
   if (!is_estimate() && std::holds_alternative<Table>(other.kept_))
     reserve(std::min(size() + other.size(), exact_max + 1));
-  for (const std::uint64_t hash : other.slots())
-    if (hash != 0) add(hash, exact_max);
+  // Whether a slot is used, and whether its hash is new, are branches that would often go wrong.
+  std::array<std::uint64_t, 64> missing;
+  for (std::span<const std::uint64_t> rest = other.slots(); !rest.empty();) {
+    const std::span<const std::uint64_t> some = rest.first(std::min(rest.size(), missing.size()));
+    rest = rest.subspan(some.size());
+    std::size_t used = 0;
+    for (const std::uint64_t hash : some) {
+      missing[used] = hash;
+      used += hash != 0 ? 1 : 0;
+    }
+    std::size_t count = 0;
+    for (const std::uint64_t hash : std::span(missing).first(used)) {
+      missing[count] = hash;
+      count += surely_has(hash) ? 0 : 1;
+    }
+    for (const std::uint64_t hash : std::span(missing).first(count)) add(hash, exact_max);
+  }
 }
 
 void DistinctHashes::encode(std::string& out) const {

@@ -9,12 +9,19 @@ using event::Kind;
 using event::Type;
 using event::ValueView;
 
+std::uint64_t float_hash(double v, std::uint8_t fraction_digits) {
+  if (fraction_digits == 0)
+    if (const auto number = canonical_int(v)) return value_hash(*number);
+  std::string text;
+  event::append_float(v, fraction_digits, text);
+  return value_hash(std::string_view(text));
+}
+
 std::uint64_t value_hash(ValueView scalar) {
   if (scalar.is_null()) return 0;
   if (scalar.type() == Type::kInt) return value_hash(scalar.as_int());
   if (scalar.type() == Type::kString) return value_hash(scalar.as_string());
-  if (scalar.type() == Type::kFloat && scalar.fraction_digits() == 0)
-    if (const auto number = canonical_int(scalar.as_float())) return value_hash(*number);
+  if (scalar.type() == Type::kFloat) return float_hash(scalar.as_float(), scalar.fraction_digits());
   return value_hash(std::string_view(event::text(scalar)));
 }
 
@@ -34,6 +41,10 @@ void add_key_hashes(const event::Column& key, std::span<std::uint64_t> hashes) {
       of_entry.push_back(value_hash(entry));
     return add([&, codes = key.codes()](std::size_t row) { return of_entry[codes[row]]; });
   }
+  if (key.kind() == Kind::kFloat)
+    return add([values = key.float_values(), digits = key.fraction_digits()](std::size_t row) {
+      return float_hash(values[row], digits.empty() ? 0 : digits[row]);
+    });
   if (key.kind() != Kind::kTimestamp)
     return add([&](std::size_t row) { return value_hash(key.view(row)); });
   // Neighbours are often in one bucket.

@@ -21,6 +21,8 @@ inline std::uint64_t value_hash(std::string_view text) {
   return base::xxh3(text);
 }
 
+std::uint64_t float_hash(double v, std::uint8_t fraction_digits);
+
 // Of null: 0.
 std::uint64_t value_hash(event::ValueView scalar);
 
