@@ -62,6 +62,7 @@ struct ScanLimit {
   std::vector<TransformPtr> steps{};
   std::vector<std::string> step_fields{};
   std::vector<MatchedField> step_matched{};
+  std::vector<std::string> first_key_fields{};  // Those of step_fields that the first key needs.
 };
 
 // A field without values, by which a batch says that all of its rows pass ScanRequest::filters.

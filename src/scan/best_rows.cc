@@ -19,6 +19,7 @@ constexpr std::string_view kOriginColumn = "\x01origin";
 constexpr unsigned kUnitShift = 32;
 // With the number of the key. Under its own name, a computed one could hide `_time`.
 constexpr std::string_view kKeyColumn = "\x01key";
+constexpr std::size_t kFewRows = 64;
 
 // No row of the unit comes before this value; null when none is known. Nulls sort lowest.
 event::Value best_value(const Unit& unit, const query::ScanLimit& limit) {
@@ -36,6 +37,16 @@ event::Value best_value(const Unit& unit, const query::ScanLimit& limit) {
   return has_order ? bound : event::Value();
 }
 
+// Keeps the rows whose values do not sort behind `border`. Rounding to floats only keeps more.
+template <typename T>
+void keep_up_to(double border, bool descending, std::span<const T> values, segment::RowIds& rows) {
+  const double sign = descending ? -1 : 1;
+  std::size_t kept = 0;
+  for (std::size_t i = 0; i < values.size(); ++i)
+    if (sign * static_cast<double>(values[i]) <= sign * border) rows[kept++] = rows[i];
+  rows.resize(kept);
+}
+
 }  // namespace
 
 BestRows::BestRows(query::ScanLimit limit, query::Execution& execution)
@@ -49,6 +60,9 @@ BestRows::BestRows(query::ScanLimit limit, query::Execution& execution)
     for (std::string& field : query::stored_fields_of(key.field))
       if (std::ranges::count(key_fields_, field) == 0) key_fields_.push_back(std::move(field));
   }
+  first_key_fields_ = limit_.steps.empty() && !limit_.order.empty()
+                          ? query::stored_fields_of(limit_.order.front().field)
+                          : limit_.first_key_fields;
   whole_order_ = keys_;
   // As newest_first.h.
   for (const std::string_view name : {event::kTime, kOffsetColumn})
@@ -97,12 +111,15 @@ segment::RowIds BestRows::best_of(const event::EventBatch& batch) const {
   return heap;
 }
 
-Result<event::EventBatch> BestRows::keys_of(UnitReader& reader, const segment::RowIds& rows) const {
+Result<event::EventBatch> BestRows::keys_of(UnitReader& reader, std::span<const std::string> fields,
+                                            const segment::RowIds& rows) const {
   std::vector<std::string> lent;
   for (const query::MatchedField& matched : limit_.step_matched)
-    if (TRY(reader.use_windows(matched, rows.size()))) lent.push_back(matched.field);
+    if (std::ranges::count(fields, matched.field) > 0 &&
+        TRY(reader.use_windows(matched, rows.size())))
+      lent.push_back(matched.field);
   event::EventBatch batch =
-      key_fields_.empty() ? event::EventBatch(rows.size()) : TRY(reader.read(key_fields_, rows));
+      fields.empty() ? event::EventBatch(rows.size()) : TRY(reader.read(fields, rows));
   for (const std::string& field : lent) reader.drop_windows(field);
   query::ExpressionMemory made(execution_);
   for (const query::TransformPtr& step : limit_.steps) {
@@ -115,11 +132,32 @@ Result<event::EventBatch> BestRows::keys_of(UnitReader& reader, const segment::R
   return keys;
 }
 
+Result<> BestRows::drop_losers(UnitReader& reader, segment::RowIds& rows) const {
+  const auto last = worst();
+  const spl2::SortKey& key = keys_.front();
+  if (last == nullptr || key.of_levels || rows.size() < kFewRows) return {};
+  const event::ValueView border = query::resolve_field(*last, key.field)->view(0);
+  const bool is_int = border.type() == event::Type::kInt;
+  if (!is_int && border.type() != event::Type::kFloat) return {};
+  const double number = is_int ? static_cast<double>(border.as_int()) : border.as_float();
+  const event::ColumnPtr column =
+      query::resolve_field(TRY(keys_of(reader, first_key_fields_, rows)), key.field);
+  // Nulls sort lowest, whatever stands in their place.
+  if (!key.descending && column->has_nulls()) return {};
+  if (column->kind() == event::Kind::kInt)
+    keep_up_to(number, key.descending, column->int_values(), rows);
+  if (column->kind() == event::Kind::kFloat)
+    keep_up_to(number, key.descending, column->float_values(), rows);
+  return {};
+}
+
 Result<> BestRows::add(std::uint32_t unit, UnitReader& reader, const query::RowMask& mask) {
   segment::RowIds rows = reader.in_order(mask);
   event::EventBatch keys;
   if (!keys_.empty()) {
-    keys = TRY(keys_of(reader, rows));
+    TRY(drop_losers(reader, rows));
+    if (rows.empty()) return {};
+    keys = TRY(keys_of(reader, key_fields_, rows));
     segment::RowIds best = best_of(keys);
     keys = keys.take(best);
     for (std::uint32_t& place : best) place = rows[place];

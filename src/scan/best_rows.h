@@ -30,7 +30,11 @@ class BestRows {
 
  private:
   std::shared_ptr<const event::EventBatch> worst() const EXCLUDES(mutex_);
-  Result<event::EventBatch> keys_of(UnitReader& reader, const segment::RowIds& rows) const;
+  // Only keys that need no more than these stored `fields` mean anything.
+  Result<event::EventBatch> keys_of(UnitReader& reader, std::span<const std::string> fields,
+                                    const segment::RowIds& rows) const;
+  // Drops most rows that lose by their first key, if that is a number, without reading the others.
+  Result<> drop_losers(UnitReader& reader, segment::RowIds& rows) const EXCLUDES(mutex_);
   // Places in `keys`, ascending, of the rows that may be among the first.
   segment::RowIds best_of(const event::EventBatch& keys) const EXCLUDES(mutex_);
   Result<> merge(event::EventBatch rows) EXCLUDES(mutex_);
@@ -40,6 +44,7 @@ class BestRows {
   std::vector<spl2::SortKey> keys_;         // Of the sort.
   std::vector<spl2::SortKey> whole_order_;  // And what tells equal rows apart.
   std::vector<std::string> key_fields_;     // Stored ones.
+  std::vector<std::string> first_key_fields_;
 
   mutable base::Mutex mutex_;
   event::EventBatch best_ GUARDED_BY(mutex_);

@@ -96,14 +96,18 @@ TransformPtr key_step(const spl2::Command& command, std::int64_t now_ns) {
 std::optional<ScanLimit> with_key_steps(ScanLimit limit, const PlannedCommands& before,
                                         const FieldSet& keys, std::int64_t now_ns) {
   FieldSet read = keys;
+  FieldSet of_first;
+  of_first.add(limit.order.front().field);
   for (std::size_t i = before.size(); i-- > 0;) {
     limit.steps.insert(limit.steps.begin(), key_step(before[i].command, now_ns));
     if (limit.steps.front() == nullptr) return std::nullopt;
     read = fields_before(before[i].command, std::move(read));
+    of_first = fields_before(before[i].command, std::move(of_first));
   }
   if (read.all()) return std::nullopt;
   const std::set<std::string> stored = stored_fields(read);
   limit.step_fields = {stored.begin(), stored.end()};
+  for (const std::string& field : stored_fields(of_first)) limit.first_key_fields.push_back(field);
   limit.step_matched = matched_fields(before, keys);
   return limit;
 }
