@@ -29,6 +29,8 @@ enum class SlotKind : std::uint8_t {
   kSameTime = 19,     // A timestamp as kTime.
 };
 
+inline constexpr std::size_t kSlotKinds = static_cast<std::size_t>(SlotKind::kSameTime) + 1;
+
 constexpr bool is_reference(SlotKind kind) { return kind >= SlotKind::kSameText; }
 
 struct SlotSpec {

@@ -15,6 +15,16 @@ namespace {
 using Part = TemplatePart;
 using Template = TemplateParts;
 
+// Some slots of each template.
+struct SlotLists {
+  std::vector<std::uint32_t> slots;
+  std::vector<std::uint32_t> borders{0};
+
+  std::span<const std::uint32_t> of(std::size_t code) const {
+    return std::span(slots).subspan(borders[code], borders[code + 1] - borders[code]);
+  }
+};
+
 Result<Template> take_template(base::ByteReader& in, std::size_t slots) {
   const std::uint64_t parts = in.varint();
   if (in.failed() || parts > kTemplatePartsMax) return corrupt("a template of too many parts");
@@ -72,8 +82,8 @@ class Templates::Impl {
   std::vector<Stretch> all_values() const;
   Result<std::vector<Stretch>> slot_stretches(std::span<const std::uint32_t> codes,
                                               Stretch rows) const;
-  std::vector<std::vector<std::uint32_t>> slots_that_matter(
-      std::span<const TextHits> own, std::span<const TextHits* const> siblings) const;
+  SlotLists slots_that_matter(std::span<const TextHits> own,
+                              std::span<const TextHits* const> siblings) const;
 
   explicit Impl(Codes codes) : layout_{{}, {}, {}, {}, std::move(codes)} {}
   Result<std::vector<SlotData>> slots_at(std::span<const std::uint32_t> rows,
@@ -100,6 +110,7 @@ Result<std::shared_ptr<const Templates::Impl>> Templates::Impl::parse(base::Byte
   impl->layout_.literals.resize(block.size + kRenderSlack);
   TRY(decompress(block, impl->layout_.literals.data()));
   base::ByteReader literals(std::string_view(impl->layout_.literals).substr(0, block.size));
+  impl->layout_.templates.reserve(std::min<std::size_t>(templates, block.size));
   for (std::uint64_t i = 0; i < templates; ++i) {
     impl->layout_.templates.push_back(TRY(take_template(literals, specs.size())));
   }
@@ -169,8 +180,8 @@ TextHits Templates::Impl::template_hits(const LiteralQuery& query,
     LiteralWalk walk(query);
     for (const Part& part : layout_.templates[i]) {
       walk.take_text(part.literal);
-      hits.text[i] |= query.hit_of(part.literal);
-      hits.json[i] |= query.json_hit_of(part.literal);
+      if (walk.may_hold()) hits.text[i] |= query.hit_of(part.literal);
+      if (walk.may_hold_in_json()) hits.json[i] |= query.json_hit_of(part.literal);
       if (part.slot == 0) continue;
       begun[part.slot - 1] |= walk.begun();
       walk.take_slot(layout_.specs[part.slot - 1]);
@@ -220,8 +231,8 @@ Result<std::vector<Stretch>> Templates::Impl::slot_stretches(std::span<const std
 }
 
 // The slots of each template that can make a difference.
-std::vector<std::vector<std::uint32_t>> Templates::Impl::slots_that_matter(
-    std::span<const TextHits> own, std::span<const TextHits* const> siblings) const {
+SlotLists Templates::Impl::slots_that_matter(std::span<const TextHits> own,
+                                             std::span<const TextHits* const> siblings) const {
   const auto matters = [&](std::size_t slot) {
     const SlotSpec& spec = layout_.specs[slot];
     return is_reference(spec.kind) ? siblings[spec.sibling]->any() : own[slot].any();
@@ -229,12 +240,13 @@ std::vector<std::vector<std::uint32_t>> Templates::Impl::slots_that_matter(
   std::vector<bool> slot_matters(layout_.specs.size());
   for (std::size_t slot = 0; slot < layout_.specs.size(); ++slot)
     slot_matters[slot] = matters(slot);
-  std::vector<std::vector<std::uint32_t>> slots(layout_.templates.size());
-  for (std::size_t i = 0; i < layout_.templates.size(); ++i) {
-    for (const Part& part : layout_.templates[i])
-      if (part.slot != 0 && slot_matters[part.slot - 1]) slots[i].push_back(part.slot - 1);
+  SlotLists lists;
+  for (const Template& parts : layout_.templates) {
+    for (const Part& part : parts)
+      if (part.slot != 0 && slot_matters[part.slot - 1]) lists.slots.push_back(part.slot - 1);
+    lists.borders.push_back(static_cast<std::uint32_t>(lists.slots.size()));
   }
-  return slots;
+  return lists;
 }
 
 Result<TextHits> Templates::Impl::hits(const LiteralQuery& query, Stretch stretch,
@@ -263,14 +275,14 @@ Result<TextHits> Templates::Impl::hits(const LiteralQuery& query, Stretch stretc
     TRY(slot_stretches(codes, stretch));  // Values of slots are counted off below.
   }
 
-  const std::vector<std::vector<std::uint32_t>> slots = slots_that_matter(own, siblings);
+  const SlotLists slots = slots_that_matter(own, siblings);
   TextHits hits = TextHits::zeros(stretch.size());
   Counts next(layout_.specs.size());
   for (std::size_t i = 0; i < stretch.size(); ++i) {
     const std::uint32_t code = codes[stretch.begin + i];
     std::uint8_t text = templates.text[code];
     std::uint8_t json = templates.json[code];
-    for (const std::uint32_t slot : slots[code]) {
+    for (const std::uint32_t slot : slots.of(code)) {
       const SlotSpec& spec = layout_.specs[slot];
       const bool reference = is_reference(spec.kind);
       const std::size_t at = reference ? (rows.empty() ? i : rows[i]) : next[slot]++;

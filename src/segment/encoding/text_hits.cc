@@ -4,6 +4,7 @@
 #include <array>
 #include <bit>
 #include <cstring>
+#include <utility>
 
 #include "base/text_words.h"
 #include "segment/encoding/slot_text.h"
@@ -51,7 +52,7 @@ const Look& look_of(SlotKind kind) {
   }
 }
 
-char lower(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c | 0x20) : c; }
+char upper(char c) { return c >= 'a' && c <= 'z' ? static_cast<char>(c & ~0x20) : c; }
 
 bool holds_any_text(SlotKind kind) {
   return kind == SlotKind::kText || kind == SlotKind::kSameText || kind == SlotKind::kSameJson;
@@ -120,6 +121,22 @@ LiteralQuery::LiteralQuery(std::string_view literal)
       is_plain_(std::ranges::none_of(needle(), is_special_in_json)) {
   json_hit_ = is_plain_ ? text_hit_ : kMayHold;
   if (is_plain_ && !needle().empty()) risky_controls_ = controls_escaped_with(needle().front());
+  for (std::size_t byte = 0; byte < places_.size(); ++byte) {
+    const bool is_risky =
+        is_plain_ ? byte < 0x20 && ((risky_controls_ >> byte) & 1U) != 0 : kSpecialInJson[byte];
+    if (is_risky) places_[byte] = kRiskyByte;
+  }
+  for (std::size_t i = 0; i < needle().size(); ++i) {
+    const char c = needle()[i];
+    for (const char spelling : {c, upper(c)})
+      places_[static_cast<unsigned char>(spelling)] |= std::uint64_t{1} << i;
+  }
+  for (std::size_t number = 0; number < slots_.size(); ++number) {
+    const auto kind = static_cast<SlotKind>(number);
+    for (std::size_t i = 0; i < needle().size(); ++i)
+      if (may_have(kind, needle()[i])) slots_[number].possible |= std::uint64_t{1} << i;
+    slots_[number].may_hold = !holds_any_text(kind) && look_of(kind).may_hold(needle());
+  }
 }
 
 // Whether JSON may write the needle, or a part of it, where the text does not have it.
@@ -221,57 +238,53 @@ bool LiteralQuery::may_be_in(event::Type type) const {
 }
 
 LiteralWalk::LiteralWalk(const LiteralQuery& query)
-    : needle_(query.needle()), hit_(query.needle().empty()) {}
+    : query_(query), needle_(query.needle()), hit_(query.needle().empty()) {}
 
+// The shift-and algorithm of Baeza-Yates and Gonnet.
 void LiteralWalk::take_text(std::string_view known) {
   if (hit_) return;
+  std::uint64_t begun = begun_;
+  std::uint64_t reached = 0;
+  std::uint64_t met = 0;
   for (const char byte : known) {
-    const char c = lower(byte);
-    std::uint64_t next = 0;
-    for (std::uint64_t rest = begun_ | 1U; rest != 0; rest &= rest - 1) {
-      const auto i = static_cast<std::size_t>(std::countr_zero(rest));
-      if (needle_[i] == c) next |= std::uint64_t{1} << (i + 1);
-    }
-    hit_ = hit_ || ((next >> needle_.size()) & 1U) != 0;
-    begun_ = next & ~(std::uint64_t{1} << needle_.size());
-    if (hit_) return;
+    const std::uint64_t places = query_.places_[static_cast<unsigned char>(byte)];
+    begun = ((begun | 1U) & places) << 1U;
+    reached |= begun;
+    met |= places;
   }
+  hit_ = ((reached >> needle_.size()) & 1U) != 0;
+  is_risky_ = is_risky_ || (met & LiteralQuery::kRiskyByte) != 0;
+  begun_ = hit_ ? 0 : begun;
 }
 
 // Exactly so many digits: what began before ends in them (that shows in the values), or goes on
 // through all of them.
 void LiteralWalk::take_hex(std::size_t digits) {
+  const std::uint64_t possible = query_.slots_[static_cast<std::size_t>(SlotKind::kHex)].possible;
   std::uint64_t next = 0;
-  std::size_t end = 0;  // Of the run of digits in the needle that begins at i.
-  for (std::size_t i = 1; i + digits < needle_.size(); ++i) {
-    end = std::max(end, i);
-    while (end < needle_.size() && kHexDigits.may_have(needle_[end])) ++end;
-    const bool began = ((begun_ >> i) & 1U) != 0;
-    if (began && end >= i + digits) next |= std::uint64_t{1} << (i + digits);
+  for (std::uint64_t rest = begun_; rest != 0 && digits < needle_.size(); rest &= rest - 1) {
+    const auto i = static_cast<std::size_t>(std::countr_zero(rest));
+    if (i + digits < needle_.size() &&
+        std::cmp_greater_equal(std::countr_one(possible >> i), digits))
+      next |= std::uint64_t{1} << (i + digits);
   }
   // What begins in the slot may go on behind it.
-  for (std::size_t i = 1; i < needle_.size() && i <= digits; ++i) {
-    if (!kHexDigits.may_have(needle_[i - 1])) break;
-    next |= std::uint64_t{1} << i;
-  }
-  begun_ = next;
+  const std::size_t own =
+      std::min({static_cast<std::size_t>(std::countr_one(possible)), needle_.size() - 1, digits});
+  begun_ = next | ((std::uint64_t{1} << own) - 1) << 1U;
 }
 
 void LiteralWalk::take_slot(const SlotSpec& spec) {
   if (hit_) return;
   const SlotKind kind = spec.kind;
   if (kind == SlotKind::kHex) return take_hex(std::size_t{spec.size} * 2);
-  // What began before goes on for as long as the slot may have the characters.
-  for (std::size_t i = 1; i < needle_.size(); ++i)
-    if (((begun_ >> i) & 1U) != 0 && may_have(kind, needle_[i]))
-      begun_ |= std::uint64_t{1} << (i + 1);
-  hit_ = ((begun_ >> needle_.size()) & 1U) != 0;
+  const auto [possible, may_hold] = query_.slots_[static_cast<std::size_t>(kind)];
+  // What began before goes on for as long as the slot may have the characters, as a carry does.
+  begun_ |= (possible + (begun_ & possible)) ^ possible;
+  hit_ = may_hold || ((begun_ >> needle_.size()) & 1U) != 0;
   // What begins in the slot may go on behind it.
-  std::size_t own = 0;
-  while (own < needle_.size() && may_have(kind, needle_[own])) ++own;
-  if (!holds_any_text(kind) && look_of(kind).may_hold(needle_)) hit_ = true;
-  for (std::size_t i = 1; i <= std::min(own, needle_.size() - 1); ++i)
-    begun_ |= std::uint64_t{1} << i;
+  const std::size_t own = std::min<std::size_t>(std::countr_one(possible), needle_.size() - 1);
+  begun_ |= ((std::uint64_t{1} << own) - 1) << 1U;
 }
 
 }  // namespace lynxdb::segment

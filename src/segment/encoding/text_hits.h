@@ -2,6 +2,7 @@
 // text: in dictionaries once for each entry, in templates once for each template.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <span>
@@ -68,6 +69,15 @@ class LiteralQuery {
   const std::string& needle() const { return finder_.needle(); }
 
  private:
+  friend class LiteralWalk;
+
+  // Bit i stands for byte i of the needle.
+  struct SlotMasks {
+    std::uint64_t possible = 0;  // A slot of this kind may have that byte.
+    bool may_hold = false;       // Its text may be the whole needle, without being looked at.
+  };
+  static constexpr std::uint64_t kRiskyByte = std::uint64_t{1} << kLiteralBytesMax;
+
   bool has_risky_escape(std::string_view text) const;
   // `values` lie back to back in memory; the first is value `first` of `hits`.
   void mark_adjacent(std::span<const std::string_view> values, std::size_t first,
@@ -79,6 +89,9 @@ class LiteralQuery {
   bool is_plain_ = true;  // JSON writes the needle as it is.
   // Of a plain needle, bit c: it may begin within the escape of the control character c.
   std::uint32_t risky_controls_ = 0;
+  // Of each byte: where the needle has it, and kRiskyByte if has_risky_escape() is true of it.
+  std::array<std::uint64_t, 256> places_{};
+  std::array<SlotMasks, kSlotKinds> slots_{};
 };
 
 // Follows a text part by part and says whether the literal may stand in it where it touches a part
@@ -91,15 +104,19 @@ class LiteralWalk {
   void take_text(std::string_view known);
   void take_slot(const SlotSpec& spec);
   bool may_hold() const { return hit_; }
+  // False if no known text has the literal, neither as it is nor as JSON writes it.
+  bool may_hold_in_json() const { return hit_ || is_risky_; }
   // Bit i: what was taken may end with the first i bytes of the literal (i > 0).
   std::uint64_t begun() const { return begun_; }
 
  private:
   void take_hex(std::size_t digits);
 
+  const LiteralQuery& query_;
   const std::string& needle_;
   std::uint64_t begun_ = 0;
   bool hit_ = false;
+  bool is_risky_ = false;
 };
 
 }  // namespace lynxdb::segment
