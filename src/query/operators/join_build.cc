@@ -64,9 +64,13 @@ void JoinBuild::finish() {
   batches_.clear();
 }
 
-std::uint32_t JoinBuild::first(std::string_view key) const {
-  const std::optional<std::uint32_t> index = table_.find(key);
-  return index ? first_[*index] : kNone;
+std::vector<std::uint32_t> JoinBuild::firsts(const RowKeys& keys) const {
+  std::vector<std::uint32_t> rows(keys.size());
+  for (std::size_t i = 0; i < rows.size(); i += kKeysAtOnce)
+    table_.find(keys, i, std::span(rows).subspan(i, std::min(kKeysAtOnce, rows.size() - i)));
+  for (std::size_t i = 0; i < rows.size(); ++i)
+    rows[i] = rows[i] == kNoCode || keys.has_null(i) ? kNone : first_[rows[i]];
+  return rows;
 }
 
 }  // namespace lynxdb::query

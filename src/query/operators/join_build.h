@@ -30,8 +30,9 @@ class JoinBuild {
   std::size_t keys() const { return table_.size(); }
   const event::EventBatch& rows() const { return rows_; }
   static constexpr std::uint32_t kNone = ~std::uint32_t{0};
-  // The first row with that key, and the one after a row; kNone at the end. In input order.
-  std::uint32_t first(std::string_view key) const;
+  // The first row with each key, and the one after a row; kNone at the end, and for a key with a
+  // null. In input order.
+  std::vector<std::uint32_t> firsts(const RowKeys& keys) const;
   std::uint32_t next(std::uint32_t row) const { return next_[row]; }
 
  private:

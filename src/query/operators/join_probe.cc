@@ -20,8 +20,31 @@ JoinProbe::JoinProbe(const JoinBuild& build, const spl2::JoinCommand& command)
   if (command.type == spl2::JoinCommand::Type::kFull) matched_.resize(build.rows().rows());
 }
 
+void JoinProbe::find_partners(const event::EventBatch& left) {
+  const std::vector<event::ColumnPtr> columns = key_columns(left, command_.fields);
+  const event::ColumnPtr entries =
+      columns.size() == 1 && columns[0]->kind() == event::Kind::kDictionary
+          ? columns[0]->dictionary()
+          : nullptr;
+  // Batches of one source often share their dictionary, so one of a few times the rows still pays.
+  if (entries == nullptr || (entries != dictionary_ && entries->size() > 4 * left.rows())) {
+    keys_.encode(columns, left.rows());
+    firsts_ = build_.firsts(keys_);
+    return;
+  }
+  if (entries != dictionary_) {
+    dictionary_ = entries;
+    keys_.encode({&entries, 1}, entries->size());
+    firsts_of_entries_ = build_.firsts(keys_);
+  }
+  firsts_.assign(left.rows(), JoinBuild::kNone);
+  columns[0]->null_bitmap().for_each_present(left.rows(), [&](std::size_t row) {
+    firsts_[row] = firsts_of_entries_[columns[0]->codes()[row]];
+  });
+}
+
 void JoinProbe::start(event::EventBatch left) {
-  keys_.encode(key_columns(left, command_.fields), left.rows());
+  find_partners(left);
   left_before_ += left_.rows();
   left_ = std::move(left);
   if (partners_ != nullptr && partners_->size() < left_before_ + left_.rows())
@@ -35,8 +58,7 @@ std::optional<event::EventBatch> JoinProbe::next_rows() {
   std::vector<std::uint32_t> right_rows;
   while (left_row_ < left_.rows() && left_rows.size() < kBatchRows) {
     if (!in_row_) {
-      const bool null = keys_.has_null(left_row_);
-      right_row_ = null ? JoinBuild::kNone : build_.first(keys_.key(left_row_));
+      right_row_ = firsts_[left_row_];
       in_row_ = right_row_ != JoinBuild::kNone;
       if (!in_row_) {
         if (keeps_left()) {

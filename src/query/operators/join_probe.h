@@ -32,6 +32,7 @@ class JoinProbe {
   std::optional<event::EventBatch> next_unmatched_right();
 
  private:
+  void find_partners(const event::EventBatch& left);
   bool keeps_left() const {
     return command_.type != spl2::JoinCommand::Type::kInner && partners_ == nullptr;
   }
@@ -40,6 +41,9 @@ class JoinProbe {
   const spl2::JoinCommand& command_;
   event::EventBatch left_;
   RowKeys keys_;
+  std::vector<std::uint32_t> firsts_;  // The first partner of each left row.
+  event::ColumnPtr dictionary_;        // The last one of a key.
+  std::vector<std::uint32_t> firsts_of_entries_;
   std::uint32_t left_row_ = 0;
   std::uint32_t right_row_ = JoinBuild::kNone;  // Next partner of left_row_.
   bool in_row_ = false;                         // right_row_ belongs to left_row_.

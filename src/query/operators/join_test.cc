@@ -43,6 +43,31 @@ TEST(Join, InnerGivesEveryMatchByTextForm) {
                           R"({"k":"1","l":"d","r":10})", R"({"k":"1","l":"d","r":11})"));
 }
 
+TEST(Join, TakesKeysFromDictionariesOfAnySize) {
+  const auto entries = [](std::vector<std::string_view> texts) {
+    return event::Column::strings(std::move(texts), {});
+  };
+  const auto left = [](const event::ColumnPtr& dictionary, std::vector<std::uint32_t> codes,
+                       event::NullBitmap nulls = {}) {
+    event::EventBatch batch(codes.size());
+    batch.set("k", event::Column::dictionary(std::move(codes), dictionary, std::move(nulls)));
+    return batch;
+  };
+  const event::ColumnPtr shared = entries({"2", "3"});
+  testing::TestExecution run(64U << 20U);
+  spl2::JoinCommand command;
+  command.type = Type::kInner;
+  command.fields = {"k"};
+  const OperatorPtr joined = make_join(
+      testing::operator_of({left(shared, {0, 1}), left(shared, {1, 1}, event::NullBitmap({1})),
+                            left(entries({"3", "2"}), {0, 1}),
+                            left(entries({"a", "b", "c", "d", "1"}), {4})}),
+      testing::operator_of_json(kRight, 40), command, run.execution);
+  const std::string three = R"({"k":"3","r":30})";
+  EXPECT_THAT(*testing::drain(*joined),
+              ElementsAre(three, three, three, R"({"k":"1","r":10})", R"({"k":"1","r":11})"));
+}
+
 TEST(Join, LeftKeepsUnmatchedLeftRowsInTheirPlace) {
   EXPECT_THAT(
       *join(Type::kLeft, kLeft, kRight),
