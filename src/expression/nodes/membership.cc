@@ -2,6 +2,7 @@
 // goes through compare_values.
 #include <algorithm>
 #include <bit>
+#include <boost/unordered/unordered_flat_set.hpp>
 #include <cmath>
 #include <string>
 #include <unordered_set>
@@ -38,6 +39,7 @@ class NumberSet {
     if (const auto whole = as_int(number)) return ints_.contains(*whole);
     return floats_.contains(number.as_float());
   }
+  bool empty() const { return ints_.empty() && floats_.empty(); }
   const std::unordered_set<std::int64_t>& ints() const { return ints_; }
 
  private:
@@ -96,6 +98,8 @@ class ConstantSet {
   // The same for each row.
   std::vector<std::uint8_t> contains(const event::Column& column) const {
     if (column.kind() == Kind::kInt && others_.empty()) return contains_ints(column);
+    if (column.kind() == Kind::kString && others_.empty() && numbers_.empty())
+      return contains_texts(column);
     std::vector<std::uint8_t> result(column.size());
     for (std::size_t row = 0; row < result.size(); ++row) result[row] = contains(column.view(row));
     return result;
@@ -113,6 +117,15 @@ class ConstantSet {
     if (column.has_nulls())
       for (std::size_t row = 0; row < values.size(); ++row)
         result[row] = column.null_bitmap().test(row) ? kUnknown : result[row];
+    return result;
+  }
+
+  std::vector<std::uint8_t> contains_texts(const event::Column& column) const {
+    const std::span<const std::string_view> texts = column.string_values();
+    std::vector<std::uint8_t> result(texts.size(), kUnknown);
+    column.null_bitmap().for_each_present(texts.size(), [&](std::size_t row) {
+      result[row] = texts_.contains(texts[row]) ? kTrue : miss();
+    });
     return result;
   }
 
@@ -165,7 +178,7 @@ class ConstantSet {
   std::int64_t now_ns_;
   IntFilter int_filter_;  // Of both sets of numbers.
   bool has_null_ = false;
-  std::unordered_set<std::string, base::TextHash, std::equal_to<>> texts_;
+  boost::unordered_flat_set<std::string, base::TextHash, std::equal_to<>> texts_;
   NumberSet numbers_;
   NumberSet numbers_in_text_;  // Numeric strings: equal to numbers by value, to strings by bytes.
   std::vector<Value> others_;  // Bools, timestamps, lists.
