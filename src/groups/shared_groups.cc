@@ -1,6 +1,7 @@
 #include "groups/shared_groups.h"
 
 #include <algorithm>
+#include <cmath>
 #include <utility>
 
 #include "groups/partitioned_rows.h"
@@ -14,6 +15,7 @@ constexpr std::size_t kSharingMemoryMin = 64U << 20U;
 constexpr std::size_t kSharedGroupsMin = 16;
 // A key with so many values is shared if it still brings new ones as fast as it did.
 constexpr std::size_t kGrowingValuesMin = 24U << 10U;
+constexpr double kSparseCombinations = 8;  // Possible ones for each that occurs.
 constexpr std::size_t kSharedBlockBytes = 32U << 10U;
 // Always groups its rows. As keys spread evenly, the others would make as many groups as it does.
 constexpr std::size_t kProbe = 0;
@@ -21,6 +23,12 @@ constexpr std::size_t kProbe = 0;
 constexpr std::size_t kRowsPerGroupMin = 3;
 // A block is made before the query's memory is asked.
 constexpr std::size_t kKeptBlockBytesMax = 2U << 20U;
+
+// Whether `rows` drawn evenly from `population` groups would have shown fewer than `groups`.
+bool seem_more_than(std::size_t population, std::size_t groups, std::size_t rows) {
+  const auto all = static_cast<double>(population);
+  return static_cast<double>(groups) > -all * std::expm1(-static_cast<double>(rows) / all);
+}
 
 }  // namespace
 
@@ -48,15 +56,24 @@ SharedGroups::SharedGroups(std::shared_ptr<const AggregationSpec> spec, Executio
 bool SharedGroups::wants(const GroupSet& own, std::size_t rows, KeySample& sample) const {
   if (is_used()) return true;
   std::size_t values = 0;
-  for (std::size_t k = 0; k < own.table().keys(); ++k)
+  double combinations = 1;
+  for (std::size_t k = 0; k < own.table().keys(); ++k) {
     values = std::max<std::size_t>(values, own.table().interner(k).size());
+    combinations *= own.table().interner(k).size();
+  }
   // Fewer than 1 % repeat in the sample if there are 50 times as many values as it has rows.
   const bool hardly_repeats = rows >= limits_.sample_rows && values * 100 > rows * 99;
   // Ids of traces or sessions repeat, but only for a moment.
   if (sample.rows == 0 && values >= kGrowingValuesMin / 4) sample = {rows, values};
   const bool keeps_growing = values >= kGrowingValuesMin && rows >= 3 * sample.rows &&
                              values * sample.rows * 100 > sample.values * rows * 95;
-  return hardly_repeats || keeps_growing || values > limits_.own_values_max ||
+  // Address and browser have few values each, and many pairs. If most pairs occur, a grid holds
+  // them cheaply.
+  const bool combines_widely =
+      own.size() >= limits_.own_values_max / 8 &&
+      combinations > static_cast<double>(own.size()) * kSparseCombinations &&
+      seem_more_than(limits_.own_values_max, own.size(), rows);
+  return hardly_repeats || keeps_growing || combines_widely || values > limits_.own_values_max ||
          (own.size() >= kSharedGroupsMin && own.memory_bytes() > limits_.own_bytes_max);
 }
 
@@ -99,6 +116,7 @@ Result<> SharedGroups::merge(const GroupSet& groups) {
     return settle(part, std::move(lock));
   };
   for (std::uint32_t group = 0; group < groups.size(); ++group) {
+    groups.table().prefetch_beyond(group);
     const std::size_t p = group_partition(groups.table().hash(group));
     groups.encode(group, blocks[p]);
     if (blocks[p].size() >= kSharedBlockBytes) TRY(hand_over(p));

@@ -25,6 +25,8 @@ constexpr std::size_t kExplodedBytes = 64;
 // Groups that are merged between two looks at the query.
 constexpr std::uint32_t kMergedAtOnce = 4096;
 
+constexpr std::size_t kGroupsAhead = 8;
+
 // The type of all values of a column, or nullopt when they differ.
 std::optional<Type> only_type(const Column& column) {
   switch (column.kind()) {
@@ -160,9 +162,14 @@ ColumnPtr GroupTable::key_column(std::size_t key, std::span<const std::uint32_t>
   event::ColumnBuilder builder;
   builder.reserve(groups.size());
   std::string scratch;
-  for (const std::uint32_t group : groups) {
+  const KeyInterner& values = interner(key);
+  for (std::size_t i = 0; i < groups.size(); ++i) {
     if (interrupted()) return Column::nulls(groups.size());
-    builder.append(value(key, group, scratch));
+    if (i + 2 * kGroupsAhead < groups.size()) {
+      values.prefetch_word(code(key, groups[i + 2 * kGroupsAhead]));
+      values.prefetch_text(code(key, groups[i + kGroupsAhead]));
+    }
+    builder.append(value(key, groups[i], scratch));
   }
   return builder.finish();
 }
@@ -185,6 +192,14 @@ std::uint64_t GroupTable::hash(std::uint32_t group) const {
   for (std::size_t k = 0; k < keys_.size(); ++k)
     hash = with_key_hash(hash, keys_[k].interner.hash(code(k, group)));
   return hash;
+}
+
+void GroupTable::prefetch_beyond(std::uint32_t group) const {
+  if (keys_.size() < 2 || group + 2 * kGroupsAhead >= size_) return;
+  for (const Key& key : keys_) {
+    key.interner.prefetch_word(key.codes[group + 2 * kGroupsAhead]);
+    key.interner.prefetch_text(key.codes[group + kGroupsAhead]);
+  }
 }
 
 GroupTable::Fill GroupTable::fill() const {

@@ -63,6 +63,8 @@ class GroupTable {
   Result<std::uint32_t> decode_key(std::string_view& bytes);
   // What add_key_hashes() makes of the rows of that group.
   std::uint64_t hash(std::uint32_t group) const;
+  // For a walk through all groups that is at this one. With several keys, values lie far apart.
+  void prefetch_beyond(std::uint32_t group) const;
 
   using Fill = std::vector<KeyInterner::Fill>;  // Of each key, or empty.
   Fill fill() const;

@@ -260,7 +260,9 @@ ValueView KeyInterner::value(std::uint32_t code, Type type, std::string& scratch
       if (whole) return ValueView::floating(static_cast<double>(whole_of(code)));
       return float_printed_as(text_of(code));
     case Type::kTimestamp:
-      return ValueView::timestamp(times_.contains(code) ? times_.at(code) : 0);
+      if (const auto time = times_.find(code); time != times_.end())
+        return ValueView::timestamp(time->second);
+      return ValueView::timestamp(0);
     case Type::kString:
       break;
     case Type::kNull:

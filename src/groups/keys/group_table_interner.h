@@ -4,6 +4,7 @@
 // with which type it is printed is for the user of the codes to remember (group_table.h).
 #pragma once
 
+#include <bit>
 #include <boost/unordered/unordered_flat_map.hpp>
 #include <cstdint>
 #include <memory>
@@ -52,6 +53,12 @@ class KeyInterner {
   event::ValueView value(std::uint32_t code, event::Type type, std::string& scratch) const;
   std::string text(std::uint32_t code) const;
   std::uint64_t hash(std::uint32_t code) const;  // Its value_hash().
+  // Two steps that bring a code's value from memory, the second one some time after the first.
+  void prefetch_word(std::uint32_t code) const { __builtin_prefetch(&words_[code]); }
+  void prefetch_text(std::uint32_t code) const {
+    if (forms_[code] == Form::kText)
+      __builtin_prefetch(std::bit_cast<const char*>(std::uintptr_t{words_[code]}));
+  }
 
   // How many keys its tables have. Who expects as many need not grow to them step by step.
   struct Fill {

@@ -206,6 +206,36 @@ TEST(ManyGroups, AreSharedWhileKeysKeepComingAndWaitAsRowsWhileTheyHardlyRepeat)
   EXPECT_EQ(share_ids(5, true).batches_before_sharing, 12U);
 }
 
+bool shares_pairs_of(std::uint32_t firsts, std::uint32_t seconds) {
+  constexpr std::size_t kRows = 50'000;
+  Harness harness;
+  const auto spec =
+      (*make_stage(std::get<spl2::StatsCommand>(testing::command_of("stats count by a, b").node),
+                   {}))
+          ->spec();
+  const auto shared = SharedGroups::make(spec, harness.execution(), 1);
+  PartialAggregation part(spec, harness.execution(), shared);
+  std::mt19937 random(1);
+  const auto below = [&](std::uint32_t limit) {
+    std::vector<std::int64_t> values(kRows);
+    for (std::int64_t& value : values) value = static_cast<std::int64_t>(random() % limit);
+    return event::Column::ints(std::move(values));
+  };
+  for (int b = 0; b < 2; ++b) {
+    event::EventBatch batch(kRows);
+    batch.set("a", below(firsts));
+    batch.set("b", below(seconds));
+    EXPECT_TRUE(part.consume(batch));
+  }
+  return shared->is_used();
+}
+
+TEST(ManyGroups, AreSharedEarlyIfFewValuesMakeManyPairs) {
+  EXPECT_TRUE(shares_pairs_of(5000, 5000));
+  EXPECT_FALSE(shares_pairs_of(300, 300));
+  EXPECT_FALSE(shares_pairs_of(80'000, 5));
+}
+
 TEST(ManyGroups, AreAllThereInAnyOrder) {
   const std::vector<std::string> lines = lines_of_many_groups(3);
   auto expected = Harness().stage("stats count by k, g", lines);
