@@ -55,15 +55,14 @@ class ByteReader {
 
   // Fails on more than 64 bits.
   std::uint64_t varint() {
-    std::uint64_t value = 0;
-    for (unsigned shift = 0; shift < 64; shift += 7) {
-      const auto byte = fixed<std::uint8_t>();
-      if (failed_ || (shift == 63 && byte > 1)) break;
-      value |= static_cast<std::uint64_t>(byte & 0x7fU) << shift;
-      if (byte < 0x80) return value;
-    }
-    fail();
-    return 0;
+    if (rest_.size() < 2) return long_varint();
+    // One byte or two, without a branch between them.
+    const std::uint64_t first = static_cast<std::uint8_t>(rest_[0]);
+    const std::uint64_t second = static_cast<std::uint8_t>(rest_[1]);
+    if ((first & second) >= 0x80) return long_varint();
+    const std::uint64_t more = first >> 7U;
+    rest_.remove_prefix(1 + more);
+    return (first & 0x7fU) | (second << 7U) * more;
   }
 
   std::string_view string() { return take(varint()); }
@@ -85,6 +84,18 @@ class ByteReader {
   }
 
  private:
+  __attribute__((noinline)) std::uint64_t long_varint() {
+    std::uint64_t value = 0;
+    for (unsigned shift = 0; shift < 64; shift += 7) {
+      const auto byte = fixed<std::uint8_t>();
+      if (failed_ || (shift == 63 && byte > 1)) break;
+      value |= static_cast<std::uint64_t>(byte & 0x7fU) << shift;
+      if (byte < 0x80) return value;
+    }
+    fail();
+    return 0;
+  }
+
   std::string_view rest_;
   bool failed_ = false;
 };

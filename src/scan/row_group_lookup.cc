@@ -74,11 +74,12 @@ Result<RowMask> text_candidates(const Unit& unit, std::span<const std::string> l
 }
 
 // Takes those out of `rows` that do not hold the literals, and gives those that are sure to.
-Result<RowMask> narrow_by_hits(const Unit& unit, const std::string& field,
-                               std::span<const std::string> literals, RowMask& rows) {
+Result<RowMask> narrow_by_hits(const Unit& unit, segment::ParsedChunks& parsed,
+                               const std::string& field, std::span<const std::string> literals,
+                               RowMask& rows) {
   const std::size_t begin = rows.begin_row();
-  std::vector<std::uint8_t> hits =
-      TRY(unit.reader->literal_hits(unit.row_group, field, literals, begin, rows.end_row()));
+  std::vector<std::uint8_t> hits = TRY(
+      unit.reader->literal_hits(unit.row_group, field, literals, begin, rows.end_row(), &parsed));
   if (hits.empty()) {
     rows.keep_stretch(0, 0);
     return rows;
@@ -132,8 +133,8 @@ Result<> settle_by_value_index(const Unit& unit, const RowCondition& condition, 
   return {};
 }
 
-Result<> settle_by_encoded_text(const Unit& unit, const RowCondition& condition, RowMask& mask,
-                                RowMask& passing) {
+Result<> settle_by_encoded_text(const Unit& unit, segment::ParsedChunks& parsed,
+                                const RowCondition& condition, RowMask& mask, RowMask& passing) {
   if (condition.literals.empty() || mask.count() <= kRowsToBuild) return {};
   // Windows cost no more than this, and tell more.
   if (condition.has_pattern && mask.count() >= mask.rows() / kRowsPerWindowed) return {};
@@ -145,7 +146,7 @@ Result<> settle_by_encoded_text(const Unit& unit, const RowCondition& condition,
   for (const std::vector<std::string>& literals : condition.literals) {
     RowMask rows = asks_index ? TRY(text_candidates(unit, literals, mask)) : mask;
     if (rows.count() > kRowsToBuild) {
-      const RowMask sure = TRY(narrow_by_hits(unit, condition.subject, literals, rows));
+      const RowMask sure = TRY(narrow_by_hits(unit, parsed, condition.subject, literals, rows));
       if (condition.literals_decide) passing.unite(sure);
     }
     in_doubt.unite(rows);

@@ -23,7 +23,8 @@ Result<> rule_out_by_indexes(const Unit& unit, const query::RowCondition& condit
                              query::RowMask& mask);
 Result<> settle_by_value_index(const Unit& unit, const query::RowCondition& condition,
                                query::RowMask& mask, query::RowMask& passing);
-Result<> settle_by_encoded_text(const Unit& unit, const query::RowCondition& condition,
-                                query::RowMask& mask, query::RowMask& passing);
+Result<> settle_by_encoded_text(const Unit& unit, segment::ParsedChunks& parsed,
+                                const query::RowCondition& condition, query::RowMask& mask,
+                                query::RowMask& passing);
 
 }  // namespace lynxdb::scan

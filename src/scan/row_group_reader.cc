@@ -119,7 +119,7 @@ class RowGroupReader final : public UnitReader {
                   query::RowMask& passing) override {
     if (whole_.find(condition.subject) != nullptr) return {};
     TRY(settle_by_value_index(unit_, condition, mask, passing));
-    return settle_by_encoded_text(unit_, condition, mask, passing);
+    return settle_by_encoded_text(unit_, parsed_, condition, mask, passing);
   }
 
   // Windows are made of all rows; of few rows the whole texts cost less.
@@ -127,8 +127,8 @@ class RowGroupReader final : public UnitReader {
     if (whole_.find(matched.field) != nullptr) return false;
     if (matched.only_presence) return use_stand_ins(matched.field);
     if (rows_wanted < rows() / kRowsPerWindowed) return false;
-    ColumnPtr column =
-        TRY(unit_.reader->read_windows(unit_.row_group, matched.field, matched.automaton.get()));
+    ColumnPtr column = TRY(unit_.reader->read_windows(unit_.row_group, matched.field,
+                                                      matched.automaton.get(), &parsed_));
     if (column == nullptr) return false;
     whole_.set(matched.field, std::move(column));
     count_bytes({&matched.field, 1});
@@ -156,8 +156,8 @@ class RowGroupReader final : public UnitReader {
   Result<EventBatch> decode(std::span<const std::string> fields, const RowIds* rows) {
     if (fields.empty()) return EventBatch();
     EventBatch batch =
-        TRY(rows == nullptr ? unit_.reader->read(unit_.row_group, fields)
-                            : unit_.reader->read_rows(unit_.row_group, fields, *rows));
+        TRY(rows == nullptr ? unit_.reader->read(unit_.row_group, fields, &parsed_)
+                            : unit_.reader->read_rows(unit_.row_group, fields, *rows, &parsed_));
     add_constants(fields, batch);
     count_bytes(fields);
     return batch;
@@ -256,6 +256,7 @@ class RowGroupReader final : public UnitReader {
   EventBatch whole_;  // Columns of all rows.
   EventBatch last_;   // Those decoded last, of some.
   RowIds last_rows_;
+  segment::ParsedChunks parsed_;
 };
 
 }  // namespace

@@ -10,7 +10,7 @@ lynxdb_module(segment
           encoding/template_rules.cc encoding/template_tokens.cc encoding/templates.cc
           encoding/templates_writer.cc encoding/text_blocks.cc encoding/text_hits.cc encoding/texts.cc log_positions.cc
           row_group_lengths.cc encoding/text_lengths.cc
-          row_group_windows.cc encoding/match_walk.cc encoding/template_layout.cc encoding/template_words.cc encoding/text_windows.cc
+          row_group_windows.cc encoding/match_walk.cc encoding/template_hits.cc encoding/template_layout.cc encoding/template_words.cc encoding/text_windows.cc
   TESTS   encoding/slot_text_test.cc encoding/template_matcher_test.cc encoding/template_renderer_test.cc encoding/text_hits_test.cc
           footer_test.cc segment_format_test.cc segment_test.cc segment_test_support.cc sparse_events_test.cc text_index_test.cc mapped_source_test.cc
           chunk_codec_test.cc chunk_format_test.cc row_group_codec_test.cc

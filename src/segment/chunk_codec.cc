@@ -106,7 +106,8 @@ EncodedChunk encode_chunk(const Column& column, const ChunkOptions& options) {
   return chunk;
 }
 
-Result<ChunkReader> ChunkReader::open(std::string_view bytes, Column::Owner owner, bool checked) {
+Result<ChunkReader> ChunkReader::open(std::string_view bytes, Column::Owner owner, bool checked,
+                                      ParsedChunk* parsed) {
   if (bytes.size() < kCrcBytes) return corrupt("a column chunk ends early");
   const std::string_view content = bytes.substr(0, bytes.size() - kCrcBytes);
   const auto crc = base::ByteReader(bytes.substr(content.size())).fixed<std::uint32_t>();
@@ -117,6 +118,7 @@ Result<ChunkReader> ChunkReader::open(std::string_view bytes, Column::Owner owne
   reader.rows_ = TRY(take_head(in)).rows;
   reader.content_ = content;
   reader.owner_ = std::move(owner);
+  reader.parsed_ = parsed;
   return reader;
 }
 
@@ -125,27 +127,35 @@ Result<std::vector<std::string>> ChunkReader::needs() const {
   return TRY(take_head(in)).needs;
 }
 
-Result<ColumnPtr> ChunkReader::column(const EventBatch* siblings) const {
+Result<ColumnPtr> ChunkReader::decode(WantedRows wanted, const EventBatch* siblings) const {
   base::ByteReader in(content_);
   const Head head = TRY(take_head(in));
-  const std::vector<ColumnPtr> columns = TRY(needed(head, rows_, siblings));
-  return whole(in, take_column(in, rows_, std::nullopt, columns));
+  const std::vector<ColumnPtr> columns =
+      TRY(needed(head, wanted ? wanted->size() : rows_, siblings));
+  if (parsed_ != nullptr && parsed_->texts != nullptr)
+    return strings_of(*parsed_->texts, rows_, wanted, columns);
+  return whole(in, take_column(in, rows_, wanted, columns));
+}
+
+Result<ColumnPtr> ChunkReader::column(const EventBatch* siblings) const {
+  return decode(std::nullopt, siblings);
 }
 
 Result<StoredTexts> ChunkReader::stored_texts() const {
+  if (parsed_ != nullptr && parsed_->texts != nullptr) return *parsed_->texts;
   base::ByteReader in(content_);
   const Head head = TRY(take_head(in));
-  return take_stored_texts(in, rows_, head.needs.size());
+  StoredTexts stored = TRY(take_stored_texts(in, rows_, head.needs.size()));
+  if (parsed_ != nullptr && stored.texts && stored.texts->has_templates() && in.remaining() == 0)
+    *parsed_ = {std::make_shared<const StoredTexts>(stored), owner_};
+  return stored;
 }
 
 Result<ColumnPtr> ChunkReader::rows_at(std::span<const std::uint32_t> rows,
                                        const EventBatch* siblings) const {
   LYNXDB_CHECK(std::adjacent_find(rows.begin(), rows.end(), std::greater_equal<>()) == rows.end());
   LYNXDB_CHECK(rows.empty() || rows.back() < rows_);
-  base::ByteReader in(content_);
-  const Head head = TRY(take_head(in));
-  const std::vector<ColumnPtr> columns = TRY(needed(head, rows.size(), siblings));
-  return whole(in, take_column(in, rows_, WantedRows(rows), columns));
+  return decode(rows, siblings);
 }
 
 Result<ColumnPtr> ChunkReader::dictionary() const {
@@ -160,7 +170,7 @@ Result<TextHits> ChunkReader::text_hits(const LiteralQuery& query, const Stretch
   base::ByteReader in(content_);
   const Head head = TRY(take_head(in));
   LYNXDB_CHECK(siblings.size() == head.needs.size());
-  return take_text_hits(in, rows_, rows, query, siblings);
+  return text_hits_of(TRY(stored_texts()), rows, query, siblings);
 }
 
 Result<ColumnPtr> decode_chunk(std::string_view bytes, const Column::Owner& owner,

@@ -13,6 +13,8 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -68,6 +70,13 @@ struct EncodedChunk {
 // At most kChunkRowsMax rows.
 EncodedChunk encode_chunk(const event::Column& column, const ChunkOptions& options);
 
+// The templates of a chunk, kept by one thread from one reading to the next: parsing thousands of
+// them costs more than searching them.
+struct ParsedChunk {
+  std::shared_ptr<const StoredTexts> texts;
+  event::Column::Owner owner;  // Of the bytes that they borrow.
+};
+
 // One chunk, checked and open for reading. Borrows `bytes`; columns it gives out keep `owner`
 // alive and may borrow from the bytes (a null owner: the caller keeps them). Immutable and
 // thread-safe. Hostile bytes give kCorruption, and never take more memory than kChunkRowsMax rows
@@ -75,8 +84,9 @@ EncodedChunk encode_chunk(const event::Column& column, const ChunkOptions& optio
 class ChunkReader {
  public:
   // Checks version and crc32c; with `checked` the caller has compared the crc of these very bytes.
+  // `parsed`, which belongs to this chunk, makes the reader one for a single thread.
   static Result<ChunkReader> open(std::string_view bytes, event::Column::Owner owner,
-                                  bool checked = false);
+                                  bool checked = false, ParsedChunk* parsed = nullptr);
 
   std::size_t rows() const { return rows_; }
   // As EncodedChunk::needs.
@@ -108,9 +118,13 @@ class ChunkReader {
  private:
   ChunkReader() = default;
 
+  Result<event::ColumnPtr> decode(std::optional<std::span<const std::uint32_t>> wanted,
+                                  const event::EventBatch* siblings) const;
+
   std::string_view content_;  // Without the checksum.
   std::size_t rows_ = 0;
   event::Column::Owner owner_;
+  ParsedChunk* parsed_ = nullptr;
 };
 
 // open + column.

@@ -76,7 +76,8 @@ class Decoding {
 class Searching {
  public:
   // In these rows.
-  Searching(std::span<const NamedChunk> chunks, Stretch rows) : chunks_(chunks), stretch_(rows) {}
+  Searching(std::span<const NamedChunk> chunks, Column::Owner owner, Stretch rows)
+      : chunks_(chunks), owner_(std::move(owner)), stretch_(rows) {}
 
   Result<TextHits> hits(const std::string& name, const LiteralQuery& query) {
     found_.clear();
@@ -110,7 +111,7 @@ class Searching {
   Result<const ChunkReader*> opened(const NamedChunk& chunk) {
     if (const auto known = readers_.find(chunk.name); known != readers_.end())
       return &known->second;
-    ChunkReader reader = TRY(open_chunk(chunk, nullptr));
+    ChunkReader reader = TRY(open_chunk(chunk, owner_));
     if (rows_.value_or(reader.rows()) != reader.rows()) {
       return corrupt("the chunks of a row group have different numbers of rows");
     }
@@ -120,6 +121,7 @@ class Searching {
   }
 
   std::span<const NamedChunk> chunks_;
+  const Column::Owner owner_;
   const Stretch stretch_;
   std::optional<std::size_t> rows_;
   std::map<std::string_view, ChunkReader> readers_;
@@ -143,7 +145,8 @@ Result<EventBatch> decode(std::span<const NamedChunk> chunks, std::span<const st
 
 Result<ChunkReader> open_chunk(const NamedChunk& chunk, Column::Owner owner) {
   const bool checked = chunk.mark != nullptr && chunk.mark->is_good();
-  Result<ChunkReader> reader = ChunkReader::open(chunk.bytes, std::move(owner), checked);
+  Result<ChunkReader> reader =
+      ChunkReader::open(chunk.bytes, std::move(owner), checked, chunk.parsed);
   if (reader && !checked && chunk.mark != nullptr) chunk.mark->set();
   return reader;
 }
@@ -163,8 +166,9 @@ Result<EventBatch> decode_row_group(std::span<const NamedChunk> chunks,
 Result<std::vector<std::uint8_t>> literal_hits(std::span<const NamedChunk> chunks,
                                                const std::string& name,
                                                std::span<const std::string> literals,
-                                               std::size_t begin, std::size_t end) {
-  Searching searching(chunks, {begin, end});
+                                               std::size_t begin, std::size_t end,
+                                               const Column::Owner& owner) {
+  Searching searching(chunks, owner, {begin, end});
   if (!searching.has(name)) return std::vector<std::uint8_t>();
   const std::string first = literals.empty() ? std::string() : literals[0];
   TextHits left = TRY(searching.hits(name, LiteralQuery(first)));

@@ -23,6 +23,7 @@ struct NamedChunk {
   std::string_view bytes;
   // Whether its checksum was compared before; set when it is. Null: it is compared each time.
   CheckMark* mark = nullptr;
+  ParsedChunk* parsed = nullptr;  // Null: it is parsed each time.
 };
 
 // Compares its checksum, unless its mark says that this was done. Errors: kCorruption.
@@ -47,6 +48,7 @@ Result<event::EventBatch> decode_row_group(std::span<const NamedChunk> chunks,
 Result<std::vector<std::uint8_t>> literal_hits(std::span<const NamedChunk> chunks,
                                                const std::string& name,
                                                std::span<const std::string> literals,
-                                               std::size_t begin, std::size_t end);
+                                               std::size_t begin, std::size_t end,
+                                               const event::Column::Owner& owner = nullptr);
 
 }  // namespace lynxdb::segment

@@ -119,8 +119,9 @@ const RowGroup& SegmentReader::group_at(std::size_t row_group) const {
   return footer_.row_groups[row_group];
 }
 
-Result<SegmentReader::Chunks> SegmentReader::read_chunks(
-    std::size_t row_group, std::span<const std::string> fields) const {
+Result<SegmentReader::Chunks> SegmentReader::read_chunks(std::size_t row_group,
+                                                         std::span<const std::string> fields,
+                                                         ParsedChunks* parsed) const {
   const RowGroup& group = group_at(row_group);
   const std::vector<const ColumnChunk*> chunks = chunks_for(footer_, group, fields);
   CheckMark* const marks = source_->stays() ? marks_[row_group].get() : nullptr;
@@ -130,7 +131,9 @@ Result<SegmentReader::Chunks> SegmentReader::read_chunks(
   Chunks result;
   for (std::size_t i = 0; i < chunks.size(); ++i) {
     CheckMark* const mark = own != nullptr ? &own[i] : marks + (chunks[i] - group.columns.data());
-    result.named.push_back({footer_.columns[chunks[i]->column], (*parts)[i].view, mark});
+    const bool keeps = parsed != nullptr && chunks[i]->type == event::Type::kString;
+    result.named.push_back({footer_.columns[chunks[i]->column], (*parts)[i].view, mark,
+                            keeps ? &(*parsed)[chunks[i]->column] : nullptr});
   }
   result.own_marks = std::move(own);
   result.owner = std::move(parts);
@@ -152,16 +155,16 @@ Result<EventBatch> SegmentReader::decode(std::size_t row_group, const Chunks& ch
   return batch;
 }
 
-Result<EventBatch> SegmentReader::read(std::size_t row_group,
-                                       std::span<const std::string> fields) const {
-  return decode(row_group, TRY(read_chunks(row_group, fields)), fields, nullptr);
+Result<EventBatch> SegmentReader::read(std::size_t row_group, std::span<const std::string> fields,
+                                       ParsedChunks* parsed) const {
+  return decode(row_group, TRY(read_chunks(row_group, fields, parsed)), fields, nullptr);
 }
 
 Result<EventBatch> SegmentReader::read_rows(std::size_t row_group,
-                                            std::span<const std::string> fields,
-                                            const RowIds& rows) const {
+                                            std::span<const std::string> fields, const RowIds& rows,
+                                            ParsedChunks* parsed) const {
   if (!rows.empty()) LYNXDB_CHECK(rows.back() < group_at(row_group).rows);
-  return decode(row_group, TRY(read_chunks(row_group, fields)), fields, &rows);
+  return decode(row_group, TRY(read_chunks(row_group, fields, parsed)), fields, &rows);
 }
 
 std::vector<ByteRange> SegmentReader::ranges(std::size_t row_group,
@@ -170,8 +173,9 @@ std::vector<ByteRange> SegmentReader::ranges(std::size_t row_group,
 }
 
 Result<ColumnPtr> SegmentReader::read_windows(std::size_t row_group, const std::string& field,
-                                              const base::MatchAutomaton* automaton) const {
-  const Chunks chunks = TRY(read_chunks(row_group, std::span(&field, 1)));
+                                              const base::MatchAutomaton* automaton,
+                                              ParsedChunks* parsed) const {
+  const Chunks chunks = TRY(read_chunks(row_group, std::span(&field, 1), parsed));
   Result<ColumnPtr> column = automaton != nullptr
                                  ? decode_windows(chunks.named, field, *automaton, chunks.owner)
                                  : decode_blanks(chunks.named, field, chunks.owner);
@@ -212,10 +216,10 @@ Result<std::optional<RowIds>> SegmentReader::candidates(
 Result<std::vector<std::uint8_t>> SegmentReader::literal_hits(std::size_t row_group,
                                                               const std::string& field,
                                                               std::span<const std::string> literals,
-                                                              std::size_t begin,
-                                                              std::size_t end) const {
-  const Chunks chunks = TRY(read_chunks(row_group, std::span(&field, 1)));
-  auto hits = segment::literal_hits(chunks.named, field, literals, begin, end);
+                                                              std::size_t begin, std::size_t end,
+                                                              ParsedChunks* parsed) const {
+  const Chunks chunks = TRY(read_chunks(row_group, std::span(&field, 1), parsed));
+  auto hits = segment::literal_hits(chunks.named, field, literals, begin, end, chunks.owner);
   TRY(source_->check());
   if (!hits) return std::move(hits).error().in(fmt::format("row group {}", row_group));
   return hits;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <span>
@@ -21,6 +22,9 @@ namespace lynxdb::segment {
 // Rows of a row group, ascending.
 using RowIds = std::vector<std::uint32_t>;
 
+// What one thread keeps of one row group while it reads it several times, by the column's number.
+using ParsedChunks = std::map<std::uint32_t, ParsedChunk>;
+
 // Thread-safe; keeps the footer, and which chunks' checksums it compared lately. Columns it gives
 // out stand on their own and may outlive it. Errors: kCorruption (of this segment's bytes), those
 // of the source, and kCancelled for columns and full text when base::must_stop().
@@ -38,16 +42,18 @@ class SegmentReader {
 
   // The fields named, in that order, of all rows; names that the row group lacks are left out.
   // Reads the chunks named (and those they need), joined where they lie close.
-  Result<event::EventBatch> read(std::size_t row_group, std::span<const std::string> fields) const;
+  Result<event::EventBatch> read(std::size_t row_group, std::span<const std::string> fields,
+                                 ParsedChunks* parsed = nullptr) const;
   // The same of the rows named (ascending).
   Result<event::EventBatch> read_rows(std::size_t row_group, std::span<const std::string> fields,
-                                      const RowIds& rows) const;
+                                      const RowIds& rows, ParsedChunks* parsed = nullptr) const;
   // Where the chunks lie that these two read.
   std::vector<ByteRange> ranges(std::size_t row_group, std::span<const std::string> fields) const;
   // One field of all rows for a reader that only matches patterns in it, or without `automaton`
   // only asks for lengths: as decode_windows and decode_blanks, so null where `read` does no worse.
   Result<event::ColumnPtr> read_windows(std::size_t row_group, const std::string& field,
-                                        const base::MatchAutomaton* automaton) const;
+                                        const base::MatchAutomaton* automaton,
+                                        ParsedChunks* parsed = nullptr) const;
   // Of a field that the row group has, with strings alone: its null rows, without decoding any.
   Result<event::NullBitmap> null_texts(std::size_t row_group, const std::string& field) const;
   // Names of the columns that the row group has, built-in and others, in the footer's order.
@@ -64,7 +70,8 @@ class SegmentReader {
   // as its encoded form tells: literal_hits() of row_group_codec.h.
   Result<std::vector<std::uint8_t>> literal_hits(std::size_t row_group, const std::string& field,
                                                  std::span<const std::string> literals,
-                                                 std::size_t begin, std::size_t end) const;
+                                                 std::size_t begin, std::size_t end,
+                                                 ParsedChunks* parsed = nullptr) const;
   // Exactly the rows that hold every one of `literals`; asks the index first, then looks at the
   // encoded text, and builds the text of what is left in doubt.
   Result<RowIds> rows_containing(std::size_t row_group,
@@ -87,7 +94,8 @@ class SegmentReader {
 
   const RowGroup& group_at(std::size_t row_group) const;
   // The chunks of these fields and of those that they need.
-  Result<Chunks> read_chunks(std::size_t row_group, std::span<const std::string> fields) const;
+  Result<Chunks> read_chunks(std::size_t row_group, std::span<const std::string> fields,
+                             ParsedChunks* parsed = nullptr) const;
   // `rows`: null for all.
   Result<event::EventBatch> decode(std::size_t row_group, const Chunks& chunks,
                                    std::span<const std::string> fields, const RowIds* rows) const;

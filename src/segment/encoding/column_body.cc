@@ -87,9 +87,8 @@ Result<ColumnPtr> take_floats(base::ByteReader& in, std::size_t count, Picks pic
                         std::move(found.fraction_digits));
 }
 
-Result<ColumnPtr> take_strings(base::ByteReader& in, std::size_t count, Picks picks,
-                               std::span<const ColumnPtr> siblings) {
-  const Texts texts = TRY(Texts::parse(in, count, {}, siblings.size()));
+Result<ColumnPtr> picked_strings(const Texts& texts, Picks picks,
+                                 std::span<const ColumnPtr> siblings) {
   // A few rows are not worth a dictionary of thousands.
   if (texts.has_dictionary() && (picks.all || picks.positions.size() >= texts.dictionary_size())) {
     const TextValues entries = TRY(texts.dictionary());
@@ -198,7 +197,8 @@ Result<ColumnPtr> take_any(base::ByteReader& in, std::size_t rows, const WantedR
     case BodyType::kFloats:
       return take_floats(in, count, std::move(picks));
     case BodyType::kStrings:
-      return take_strings(in, count, std::move(picks), siblings);
+      return picked_strings(TRY(Texts::parse(in, count, {}, siblings.size())), std::move(picks),
+                            siblings);
     case BodyType::kLists:
       if (!lists_allowed) return corrupt("a list inside a list");
       return take_lists(in, count, picks);
@@ -233,6 +233,7 @@ Result<StoredTexts> take_stored_texts(base::ByteReader& in, std::size_t rows,
                                       std::size_t siblings) {
   StoredTexts stored{.type = static_cast<BodyType>(in.fixed<std::uint8_t>())};
   if (in.failed()) return corrupt("ends early");
+  if (stored.type > BodyType::kMixed) return corrupt("unknown type of column");
   if (stored.type != BodyType::kStrings) return stored;
   stored.nulls = TRY(NullRows::parse(in, rows));
   stored.texts = TRY(Texts::parse(in, stored.nulls->present(), {}, siblings));
@@ -260,16 +261,16 @@ event::Type value_type(BodyType type) {
 
 }  // namespace
 
-Result<TextHits> take_text_hits(base::ByteReader& in, std::size_t rows, Stretch stretch,
-                                const LiteralQuery& query,
-                                std::span<const TextHits* const> siblings) {
-  const auto type = static_cast<BodyType>(in.fixed<std::uint8_t>());
-  if (in.failed()) return corrupt("ends early");
-  if (type > BodyType::kMixed) return corrupt("unknown type of column");
-  if (type != BodyType::kStrings)
-    return TextHits::all(stretch.size(), query.may_be_in(value_type(type)));
-  const NullRows nulls = TRY(NullRows::parse(in, rows));
-  const Texts texts = TRY(Texts::parse(in, nulls.present(), {}, siblings.size()));
+Result<ColumnPtr> strings_of(const StoredTexts& stored, std::size_t rows, const WantedRows& wanted,
+                             std::span<const ColumnPtr> siblings) {
+  return picked_strings(*stored.texts, picks_of(*stored.nulls, rows, wanted), siblings);
+}
+
+Result<TextHits> text_hits_of(const StoredTexts& stored, Stretch stretch, const LiteralQuery& query,
+                              std::span<const TextHits* const> siblings) {
+  if (!stored.texts) return TextHits::all(stretch.size(), query.may_be_in(value_type(stored.type)));
+  const NullRows& nulls = *stored.nulls;
+  const Texts& texts = *stored.texts;
   if (!nulls.any()) return texts.hits(query, stretch, siblings, {});
   std::vector<std::uint32_t> present;  // Within the stretch.
   for (std::size_t row = stretch.begin; row < stretch.end; ++row)

@@ -72,10 +72,14 @@ struct StoredTexts {
 };
 Result<StoredTexts> take_stored_texts(base::ByteReader& in, std::size_t rows, std::size_t siblings);
 
+// As take_column, of a column of strings.
+Result<event::ColumnPtr> strings_of(const StoredTexts& stored, std::size_t rows,
+                                    const WantedRows& wanted,
+                                    std::span<const event::ColumnPtr> siblings);
+
 // Which rows' text may hold the literal, of those in `stretch`. `siblings`: the same of the columns
 // referred to.
-Result<TextHits> take_text_hits(base::ByteReader& in, std::size_t rows, Stretch stretch,
-                                const LiteralQuery& query,
-                                std::span<const TextHits* const> siblings);
+Result<TextHits> text_hits_of(const StoredTexts& stored, Stretch stretch, const LiteralQuery& query,
+                              std::span<const TextHits* const> siblings);
 
 }  // namespace lynxdb::segment

@@ -74,7 +74,7 @@ class MatchWalk {
 
   // How many of a template's symbols, which are its fixed bytes and its slots, come before the
   // last place where a match may end.
-  std::size_t reach(const TemplateParts& parts, std::span<const TextEffect> slots) {
+  std::size_t reach(TemplateView parts, std::span<const TextEffect> slots) {
     std::size_t reach = 0;
     const auto step = [&](const auto& symbol) {
       ++symbols_;
@@ -95,7 +95,7 @@ class MatchWalk {
   }
 
   // The same of a whole text, at whose end matches may end, too.
-  std::size_t reach_in_whole(const TemplateParts& parts, std::span<const TextEffect> slots) {
+  std::size_t reach_in_whole(TemplateView parts, std::span<const TextEffect> slots) {
     states_ = MatchAutomaton::kEdge;
     const std::size_t inside = reach(parts, slots);
     const bool to_edge = (states_ & way_.last_at_edge) != 0 ||
@@ -136,7 +136,7 @@ bool walk_texts(const MatchAutomaton& automaton, std::span<const std::string_vie
 
 // For \b, a byte that is no part of a word is the same as the text's edge: the window grows until
 // it has one of these on each side.
-void widen_to_words(const TemplateParts& parts, std::size_t& begin, std::size_t& end) {
+void widen_to_words(TemplateView parts, std::size_t& begin, std::size_t& end) {
   std::vector<bool> may_be_word;
   for (const TemplatePart& part : parts) {
     for (const char byte : part.literal)
@@ -147,7 +147,8 @@ void widen_to_words(const TemplateParts& parts, std::size_t& begin, std::size_t&
   while (end < may_be_word.size() && may_be_word[end]) ++end;
 }
 
-TemplateParts symbols_between(TemplateParts parts, std::size_t begin, std::size_t end) {
+TemplateParts symbols_between(TemplateView whole, std::size_t begin, std::size_t end) {
+  TemplateParts parts(whole.begin(), whole.end());
   std::size_t at = 0;
   for (TemplatePart& part : parts) {
     const std::size_t slot_at = at + part.literal.size();
@@ -214,7 +215,7 @@ TextEffect effect_of_texts(const MatchAutomaton& automaton,
   return is_better ? exact : rough;
 }
 
-TextEffect effect_of_template(const MatchAutomaton& automaton, const TemplateParts& parts,
+TextEffect effect_of_template(const MatchAutomaton& automaton, TemplateView parts,
                               std::span<const TextEffect> slots) {
   TextEffect effect{.may_be_empty = true};
   for (const TemplatePart& part : parts) {
@@ -232,7 +233,7 @@ TextEffect effect_of_template(const MatchAutomaton& automaton, const TemplatePar
   return effect;
 }
 
-TemplateParts window_of_template(const MatchAutomaton& automaton, const TemplateParts& parts,
+TemplateParts window_of_template(const MatchAutomaton& automaton, TemplateView parts,
                                  std::span<const TextEffect> slots) {
   std::size_t end = MatchWalk(automaton, MatchAutomaton::kForward).reach_in_whole(parts, slots);
   if (end == 0) return symbols_between(parts, 0, 0);

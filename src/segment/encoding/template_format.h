@@ -7,6 +7,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -47,6 +48,7 @@ struct TemplatePart {
   bool skipped = false;    // Of a window (match_walk.h): the slot's value is not written.
 };
 using TemplateParts = std::vector<TemplatePart>;
+using TemplateView = std::span<const TemplatePart>;
 
 inline constexpr std::uint32_t kSlotsMax = 1024;
 inline constexpr std::uint32_t kTemplatesMax = 8192;

@@ -43,17 +43,17 @@ void spell(std::string_view bytes, char* digits) {
 // Templates become steps, in which all is decided that is the same for each row.
 class Rendering {
  public:
-  Rendering(const TemplateLayout& layout, std::span<const TemplateParts> templates,
+  Rendering(const TemplateLayout& layout, std::span<const TemplateView> templates,
             std::span<const SlotData> slots, const Siblings& siblings)
       : siblings_(siblings),
         bytes_max_(layout.text_bytes),
         sources_(layout.specs.size()),
         cursors_(layout.specs.size() + 1) {
-    for (const TemplateParts& parts : templates)
+    for (const TemplateView parts : templates)
       for (const TemplatePart& part : parts)
         if (part.slot != 0 && !part.skipped && sources_[part.slot - 1].action == Action::kNothing)
           open(part.slot - 1, layout.specs[part.slot - 1], slots[part.slot - 1]);
-    for (const TemplateParts& parts : templates) add(parts);
+    for (const TemplateView parts : templates) add(parts);
   }
 
   Result<TextValues> run(std::span<const std::uint32_t> codes) {
@@ -253,7 +253,7 @@ class Rendering {
     }
   }
 
-  void add(const TemplateParts& parts) {
+  void add(TemplateView parts) {
     static constexpr std::array<char, kRenderSlack> kNoLiteral{};
     Program& program = programs_.emplace_back(Program{static_cast<std::uint32_t>(steps_.size())});
     for (const TemplatePart& part : parts) {
@@ -486,7 +486,7 @@ class Rendering {
 }  // namespace
 
 Result<TextValues> render_templates(const TemplateLayout& layout,
-                                    std::span<const TemplateParts> templates,
+                                    std::span<const TemplateView> templates,
                                     std::span<const std::uint32_t> codes,
                                     std::span<const SlotData> slots, const Siblings& siblings) {
   return Rendering(layout, templates, slots, siblings).run(codes);

@@ -18,7 +18,7 @@ namespace lynxdb::segment {
 // values that the rows use or skip, in their order; of `siblings` only the columns that they show
 // need be there. Errors: kCorruption, kCancelled.
 Result<TextValues> render_templates(const TemplateLayout& layout,
-                                    std::span<const TemplateParts> templates,
+                                    std::span<const TemplateView> templates,
                                     std::span<const std::uint32_t> codes,
                                     std::span<const SlotData> slots, const Siblings& siblings);
 

@@ -68,7 +68,7 @@ class TemplateLengths {
     std::vector<std::uint32_t> slots;
     std::vector<std::uint32_t> borders{0};
     std::vector<std::vector<std::uint32_t>> referring(layout_.specs.size());
-    for (const TemplateParts& parts : layout_.templates) {
+    for (const TemplateView parts : layout_.templates) {
       std::uint32_t length = 0;
       for (const TemplatePart& part : parts) {
         length += characters_of(part.literal);
@@ -165,7 +165,8 @@ class TemplateLengths {
     }
     // The rest is written, without what stands around it.
     static constexpr std::array<char, kRenderSlack> kNothing{};
-    const TemplateParts alone{{.literal = {kNothing.data(), 0}, .slot = slot + 1}};
+    const TemplatePart part{.literal = {kNothing.data(), 0}, .slot = slot + 1};
+    const TemplateView alone(&part, 1);
     const std::vector<SlotData> no_values(layout_.specs.size());
     return lengths_of_texts(
         TRY(render_templates(layout_, {&alone, 1}, std::vector<std::uint32_t>(rows.size()),

@@ -35,6 +35,8 @@ std::string_view bytes_of_kind(SlotKind kind) {
   }
 }
 
+constexpr std::size_t kTemplatesPerLook = 16;  // At the clock.
+
 bool shows_slot(const TemplatePart& part) { return part.slot != 0 && !part.skipped; }
 
 // The sibling whose text is all that a window shows.
@@ -178,7 +180,7 @@ Result<TextEffect> TextWindows::effect() {
   if (layout_ == nullptr) return effect_of_texts(automaton_, TRY(plain_texts())->values);
   TRY(find_slot_effects());
   TextEffect effect;
-  for (const TemplateParts& parts : layout_->templates) {
+  for (const TemplateView parts : layout_->templates) {
     if (base::must_stop()) return stopped_decoding();
     effect.add(effect_of_template(automaton_, parts, slot_effects_));
   }
@@ -201,8 +203,9 @@ Result<CodedTexts> TextWindows::windows(std::span<const std::uint32_t> rows) {
 Result<CodedTexts> TextWindows::template_windows(std::span<const std::uint32_t> rows) {
   TRY(find_slot_effects());
   std::vector<TemplateParts> windows;
-  for (const TemplateParts& parts : layout_->templates) {
-    if (base::must_stop()) return stopped_decoding();
+  windows.reserve(layout_->templates.size());
+  for (const TemplateView parts : layout_->templates) {
+    if (windows.size() % kTemplatesPerLook == 0 && base::must_stop()) return stopped_decoding();
     windows.push_back(window_of_template(automaton_, parts, slot_effects_));
   }
   drop_unread_slots(windows, layout_->specs);
@@ -274,8 +277,9 @@ Result<> TextWindows::render(std::span<const TemplateParts> windows,
         columns[spec.sibling] = TRY(siblings_.column(spec.sibling, most ? none : their_rows));
     }
   }
-  const TextValues texts = TRY(render_templates(*layout_, windows, picked(templates, places),
-                                                slots_, {columns, most ? their_rows : none}));
+  const std::vector<TemplateView> views(windows.begin(), windows.end());
+  const TextValues texts = TRY(render_templates(*layout_, views, picked(templates, places), slots_,
+                                                {columns, most ? their_rows : none}));
   out.owners.push_back(texts.owner);
   RecentEntries recent(out.entries);
   for (std::size_t i = 0; i < places.size(); ++i)

@@ -140,8 +140,10 @@ Result<TextHits> Texts::hits(const LiteralQuery& query, Stretch stretch,
                              std::span<const TextHits* const> siblings,
                              std::span<const std::uint32_t> rows) const {
   if (blocks_) {
-    const bool all = stretch.size() == blocks_->size();
-    return query.hits_of(TRY(all ? blocks_->all() : blocks_->at(places(stretch))).values);
+    if (stretch.size() < blocks_->size() / 2)
+      return query.hits_of(TRY(blocks_->at(places(stretch))).values);
+    const TextValues all = TRY(blocks_->all());
+    return query.hits_of(std::span(all.values).subspan(stretch.begin, stretch.size()));
   }
   if (templates_ != nullptr) return templates_->hits(query, stretch, siblings, rows);
   // Texts are built, not looked for in templates of entries: these would leave too much open.

@@ -1,0 +1,160 @@
+#include "segment/encoding/template_hits.h"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+namespace lynxdb::segment {
+namespace {
+
+using Counts = TemplateLayout::Counts;
+
+bool is_looked_at(const SlotSpec& spec) {
+  return spec.kind == SlotKind::kText || spec.kind == SlotKind::kHex;
+}
+
+// What the texts of each template have in common: all but what slots of text and of hexadecimal
+// digits hold. `begun`: for each slot, how far the literal may have come before it.
+TextHits common_hits(const TemplateLayout& layout, const LiteralQuery& query,
+                     std::vector<std::uint64_t>& begun) {
+  TextHits hits = TextHits::zeros(layout.templates.size());
+  for (std::size_t i = 0; i < layout.templates.size(); ++i) {
+    LiteralWalk walk(query);
+    for (const TemplatePart& part : layout.templates[i]) {
+      walk.take_text(part.literal);
+      if (walk.may_hold()) hits.text[i] |= query.hit_of(part.literal);
+      if (walk.may_hold_in_json()) hits.json[i] |= query.json_hit_of(part.literal);
+      if (part.slot == 0) continue;
+      begun[part.slot - 1] |= walk.begun();
+      walk.take_slot(layout.specs[part.slot - 1]);
+    }
+    if (!walk.may_hold()) continue;
+    hits.text[i] |= kMayHold;
+    hits.json[i] |= kMayHold;
+  }
+  return hits;
+}
+
+// Of the values of each slot of text or digits that lie in its stretch.
+Result<std::vector<TextHits>> own_hits(const TemplateLayout& layout, const LiteralQuery& query,
+                                       std::span<const Stretch> stretches,
+                                       std::span<const std::uint64_t> begun) {
+  std::vector<TextHits> hits(layout.specs.size());
+  for (std::size_t slot = 0; slot < layout.specs.size(); ++slot) {
+    if (!is_looked_at(layout.specs[slot]) || stretches[slot].size() == 0) continue;
+    hits[slot] = TRY(layout.values[slot]->hits(query, stretches[slot], begun[slot]));
+  }
+  return hits;
+}
+
+std::vector<Stretch> all_values(const TemplateLayout& layout) {
+  std::vector<Stretch> stretches(layout.specs.size());
+  for (std::size_t slot = 0; slot < layout.specs.size(); ++slot)
+    if (layout.values[slot]) stretches[slot].end = layout.values[slot]->size();
+  return stretches;
+}
+
+// Where the values of a stretch of rows are, for each slot.
+Result<std::vector<Stretch>> slot_stretches(const TemplateLayout& layout,
+                                            std::span<const std::uint32_t> codes, Stretch rows) {
+  Counts begin(layout.specs.size());
+  layout.count_values(codes.first(rows.begin), begin);
+  Counts end = begin;
+  layout.count_values(codes.subspan(rows.begin, rows.size()), end);
+  Counts used = end;
+  layout.count_values(codes.subspan(rows.end), used);
+  TRY(layout.check_counts(used));
+  std::vector<Stretch> stretches(layout.specs.size());
+  for (std::size_t slot = 0; slot < layout.specs.size(); ++slot)
+    stretches[slot] = {begin[slot], end[slot]};
+  return stretches;
+}
+
+// Where the hits of a slot are read: by row for a reference, else one after the other.
+struct SlotHits {
+  const std::uint8_t* text = nullptr;
+  const std::uint8_t* json = nullptr;
+  std::uint32_t next = 0;
+  bool by_row = false;
+};
+
+// Joins what is known of the templates of the rows, `codes`, with the hits of their slots.
+TextHits row_hits(const TemplateLayout& layout, std::span<const std::uint32_t> codes,
+                  const TextHits& common, std::span<const TextHits> own,
+                  std::span<const TextHits* const> siblings, std::span<const std::uint32_t> rows) {
+  std::vector<SlotHits> sources(layout.specs.size());
+  std::vector<std::uint8_t> matters(layout.specs.size());
+  for (std::size_t slot = 0; slot < layout.specs.size(); ++slot) {
+    const SlotSpec& spec = layout.specs[slot];
+    const TextHits& from = is_reference(spec.kind) ? *siblings[spec.sibling] : own[slot];
+    matters[slot] = from.any() ? 1 : 0;
+    sources[slot] = {.text = (spec.kind == SlotKind::kSameJson ? from.json : from.text).data(),
+                     .json = from.json.data(),
+                     .by_row = is_reference(spec.kind)};
+  }
+  const SlotLists lists = layout.slots_among(matters);
+
+  // Bytes may alias anything, so vectors would be looked into anew after each store.
+  TextHits hits = TextHits::zeros(codes.size());
+  std::vector<std::uint32_t> with_slots(codes.size());
+  std::uint8_t* const text = hits.text.data();
+  std::uint8_t* const json = hits.json.data();
+  const std::span common_text(common.text);
+  const std::span common_json(common.json);
+  const std::span borders(lists.borders);
+  const std::span slots(lists.slots);
+  const std::span places(with_slots);
+  const std::span of_slot(sources);
+  std::size_t count = 0;
+  for (std::uint32_t i = 0; i < codes.size(); ++i) {
+    const std::uint32_t code = codes[i];
+    text[i] = common_text[code];
+    json[i] = common_json[code];
+    places[count] = i;
+    count += borders[code] != borders[code + 1] ? 1 : 0;
+  }
+  for (const std::uint32_t i : places.first(count)) {
+    const std::uint32_t row = rows.empty() ? i : rows[i];
+    std::uint8_t in_text = text[i];
+    std::uint8_t in_json = json[i];
+    for (std::size_t k = borders[codes[i]], end = borders[codes[i] + 1]; k < end; ++k) {
+      SlotHits& from = of_slot[slots[k]];
+      const std::uint32_t at = from.by_row ? row : from.next++;
+      in_text |= from.text[at];
+      in_json |= from.json[at];
+    }
+    text[i] = in_text;
+    json[i] = in_json;
+  }
+  return hits;
+}
+
+}  // namespace
+
+Result<TextHits> template_hits(const TemplateLayout& layout, const LiteralQuery& query,
+                               Stretch stretch, std::span<const TextHits* const> siblings,
+                               std::span<const std::uint32_t> rows) {
+  std::vector<std::uint64_t> begun(layout.specs.size());
+  const TextHits common = common_hits(layout, query, begun);
+  const bool looks_at_values = std::ranges::any_of(layout.specs, is_looked_at);
+  const bool from_others =
+      common.any() || std::ranges::any_of(siblings, [](auto* hits) { return hits->any(); });
+  if (!looks_at_values && !from_others) return TextHits::none();
+  const bool whole = stretch.size() == layout.codes.size();
+  std::vector<std::uint32_t> codes;
+  std::vector<Stretch> stretches = all_values(layout);
+  if (looks_at_values && !whole) {
+    codes = TRY(layout.codes.all());
+    stretches = TRY(slot_stretches(layout, codes, stretch));
+  }
+  const std::vector<TextHits> own = TRY(own_hits(layout, query, stretches, begun));
+  const bool from_values = std::ranges::any_of(own, &TextHits::any);
+  if (!from_others && !from_values) return TextHits::none();
+  // Values of slots are counted off below.
+  if (codes.empty()) codes = TRY(from_values ? layout.checked_codes() : layout.codes.all());
+  TextHits hits = row_hits(layout, std::span(codes).subspan(stretch.begin, stretch.size()), common,
+                           own, siblings, rows);
+  return hits.any() ? std::move(hits) : TextHits::none();
+}
+
+}  // namespace lynxdb::segment
