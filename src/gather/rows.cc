@@ -221,11 +221,8 @@ class MergeNewestFirst final : public query::Operator {
       heads_[i] = std::make_unique<Head>(batch.slice(counts[i], batch.rows() - counts[i]));
     }
     if (parts.size() == 1) return std::move(parts.front());
-    EventBatch all = event::concat(parts);
-    std::vector<std::uint32_t> rows(all.rows());
-    std::iota(rows.begin(), rows.end(), 0U);
-    std::sort(rows.begin(), rows.end(), NewestFirst(all));
-    return all.take(rows);
+    const EventBatch all = event::concat(parts);
+    return all.take(scan::rows_newest_first(all));
   }
 
   std::vector<OperatorPtr> inputs_;  // Null: it has ended.

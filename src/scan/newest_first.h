@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <vector>
 
 #include "event/event_batch.h"
 #include "scan/unit_scan.h"
@@ -48,5 +49,8 @@ class NewestFirst {
   const event::Column* offsets_;
   const event::Column* partitions_;
 };
+
+// The rows of `batch` in that order. Fast where it consists of a few stretches that have it.
+std::vector<std::uint32_t> rows_newest_first(const event::EventBatch& batch);
 
 }  // namespace lynxdb::scan

@@ -38,12 +38,8 @@ constexpr std::size_t kSampleSegments = 32;
 // The rows of all parts, newest first. Means nothing once base::must_stop().
 EventBatch merged(std::span<const EventBatch> parts, bool each_is_sorted) {
   EventBatch batch = parts.size() == 1 ? parts.front() : event::concat(parts);
-  if ((parts.size() > 1 || !each_is_sorted) && !base::must_stop()) {
-    std::vector<std::uint32_t> rows(batch.rows());
-    std::iota(rows.begin(), rows.end(), 0U);
-    std::sort(rows.begin(), rows.end(), NewestFirst(batch));
-    batch = batch.take(rows);
-  }
+  if ((parts.size() > 1 || !each_is_sorted) && !base::must_stop())
+    batch = batch.take(rows_newest_first(batch));
   return batch;
 }
 
