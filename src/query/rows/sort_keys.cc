@@ -2,12 +2,14 @@
 
 #include <algorithm>
 #include <bit>
+#include <optional>
 #include <utility>
 
 #include "base/text_words.h"
 #include "execution/interruptible_sort.h"
 #include "expression/nodes/columns.h"
 #include "expression/nodes/field.h"
+#include "query/rows/radix_sort.h"
 #include "spl2/level_scale.h"
 
 namespace lynxdb::query {
@@ -95,6 +97,26 @@ std::uint64_t prefix_of_value(ValueView value) {
       return prefix_of_string(value.as_string());
   }
   return 0;
+}
+
+std::string_view text_at(const event::Column& column, std::uint32_t row) {
+  if (column.kind() == Kind::kString) return column.string_values()[row];
+  return first_element(column.view(row)).as_string();
+}
+
+// A prefix has so many bytes of a text, too.
+constexpr std::size_t kTextWordBytes = 7;
+constexpr std::uint64_t kTextGoesOn = 2 * kTextWordBytes + 1;
+
+// The bytes from `offset` on, filled up with zeros, and below them the length, as far as the words
+// up to here show it: that tells "a" from "a\0".
+std::uint64_t text_word(std::string_view text, std::size_t offset) {
+  if (text.size() > offset + kTextWordBytes)
+    return (__builtin_bswap64(base::word_at(text, offset)) & ~std::uint64_t{0xff}) | kTextGoesOn;
+  std::uint64_t bits = 0;
+  for (std::size_t i = offset; i < text.size(); ++i)
+    bits |= std::uint64_t{static_cast<unsigned char>(text[i])} << (56 - 8 * (i - offset));
+  return bits | (text.size() + kTextWordBytes - offset);
 }
 
 template <typename T>
@@ -199,25 +221,153 @@ int SortKeys::compare_behind_prefix(const Key& a, std::uint32_t a_row, const Key
   return a.descending ? -order : order;
 }
 
-Result<std::vector<std::uint32_t>> SortKeys::sorted_rows(const Cancellation& cancellation) const {
-  std::vector<std::uint32_t> rows(rows_);
-  for (std::size_t i = 0; i < rows_; ++i) rows[i] = static_cast<std::uint32_t>(i);
-  if (keys_.empty()) return rows;
+// Sorts by one word of a key at a time, and then each run of equal words by the next. A row's
+// value is read once for each word, not once for each comparison.
+class SortKeys::Sorter {
+ public:
+  Sorter(const SortKeys& keys, const Cancellation& cancellation)
+      : keys_(keys), cancellation_(cancellation) {}
 
-  // The first key's prefix beside the row: the common comparison touches one cache line.
-  struct Entry {
-    std::uint64_t prefix;
-    std::uint32_t row;
+  // `rows` ascend.
+  Result<> sort(std::span<WordOfRow> rows) {
+    TRY(sort_by({}, rows));
+    while (!levels_.empty()) {
+      Level& level = levels_.back();
+      const std::span<WordOfRow> run = take_run(level.rest);
+      const std::optional<Word> next = run.size() > 1 ? after(level.word, run[0]) : std::nullopt;
+      if (level.rest.empty()) levels_.pop_back();
+      if (next) TRY(sort_by(*next, run));
+    }
+    return cancellation_.check();
+  }
+
+ private:
+  enum class Part : std::uint8_t {
+    kPrefix,
+    kWhole,  // All bits of a number or a time.
+    kText,   // As text_word().
+    kOther,  // There is no word: the rows are compared.
   };
-  std::vector<Entry> entries(rows_);
-  for (std::uint32_t row = 0; row < rows_; ++row) entries[row] = {keys_[0].prefixes[row], row};
-  TRY(interruptible_sort(entries.begin(), entries.end(), cancellation,
-                         [this](const Entry& a, const Entry& b) {
-                           if (a.prefix != b.prefix) return a.prefix < b.prefix;
-                           const int order = compare(*this, a.row, *this, b.row);
-                           return order != 0 ? order < 0 : a.row < b.row;
-                         }));
-  for (std::size_t i = 0; i < rows_; ++i) rows[i] = entries[i].row;
+  struct Word {
+    std::size_t key = 0;
+    Part part = Part::kPrefix;
+    std::size_t offset = 0;  // Of kText.
+  };
+  // Rows that are sorted by `word`, and whose runs are still to be looked at.
+  struct Level {
+    Word word;
+    std::span<WordOfRow> rest;
+  };
+
+  static std::span<WordOfRow> take_run(std::span<WordOfRow>& rows) {
+    std::size_t size = 1;
+    while (size < rows.size() && rows[size].word == rows[0].word) ++size;
+    return std::exchange(rows, rows.subspan(size)).first(size);
+  }
+
+  // What tells rows apart that have the same `word` as `one`; nullopt when they are equal.
+  std::optional<Word> after(const Word& word, const WordOfRow& one) const {
+    const Key& key = keys_.keys_[word.key];
+    const std::uint64_t bits = key.descending ? ~one.word : one.word;
+    if (word.part == Part::kText && (bits & 0xffU) == kTextGoesOn)
+      return Word{word.key, Part::kText, word.offset + kTextWordBytes};
+    const std::uint64_t rank = bits >> kRankShift;
+    if (word.part == Part::kPrefix && !key.exact && rank != kNull && rank != kBool) {
+      if (rank == kText) return Word{word.key, Part::kText, kTextWordBytes};
+      const Kind kind = key.column->kind();
+      const bool is_plain = kind == Kind::kInt || kind == Kind::kFloat || kind == Kind::kTimestamp;
+      return Word{word.key, is_plain ? Part::kWhole : Part::kOther};
+    }
+    if (word.key + 1 == keys_.keys_.size()) return std::nullopt;
+    return Word{word.key + 1};
+  }
+
+  Result<> count(std::size_t rows) {
+    if ((unchecked_ += rows) < kRowsPerLook) return {};
+    unchecked_ = 0;
+    return cancellation_.check();
+  }
+
+  template <typename Bits>
+  Result<> load(std::span<WordOfRow> rows, bool inverted, const Bits& bits) {
+    const std::uint64_t flip = inverted ? ~std::uint64_t{0} : 0;
+    for (WordOfRow& each : rows) {
+      each.word = bits(each.row) ^ flip;
+      TRY(count(1));
+    }
+    return {};
+  }
+
+  Result<> load_texts(const Key& key, std::size_t& offset, std::span<WordOfRow> rows) {
+    const auto text = [&](std::uint32_t row) { return text_at(*key.column, row); };
+    const auto word = [&](std::uint32_t row) { return text_word(text(row), offset); };
+    TRY(load(rows, key.descending, word));
+    const std::string_view first = text(rows[0].row);
+    const auto is_alike = [&](const WordOfRow& each) { return each.word == rows[0].word; };
+    if (first.size() <= offset + kTextWordBytes || !std::ranges::all_of(rows, is_alike)) return {};
+    // What all have in common is skipped at once: equal texts may be long.
+    std::string_view common = first.substr(offset);
+    for (const WordOfRow& each : rows) {
+      const std::string_view other = text(each.row).substr(offset);
+      if (!other.starts_with(common))
+        common = {common.begin(), std::ranges::mismatch(common, other).in1};
+      TRY(count(1));
+    }
+    offset += common.size();
+    return load(rows, key.descending, word);
+  }
+
+  Result<> sort_by(Word word, std::span<WordOfRow> rows) {
+    const Key& key = keys_.keys_[word.key];
+    const event::Column& column = *key.column;
+    switch (word.part) {
+      case Part::kPrefix:
+        TRY(load(rows, false, [&](std::uint32_t row) { return key.prefixes[row]; }));
+        break;
+      case Part::kWhole:
+        TRY(load(rows, key.descending, [&](std::uint32_t row) {
+          return column.kind() == Kind::kFloat
+                     ? ordered_bits(column.float_values()[row])
+                     : static_cast<std::uint64_t>(column.int_values()[row]) ^ (1ULL << 63U);
+        }));
+        break;
+      case Part::kText:
+        TRY(load_texts(key, word.offset, rows));
+        break;
+      case Part::kOther:
+        return sort_by_comparing(rows);
+    }
+    TRY(radix_sort(rows, scratch_, cancellation_));
+    levels_.push_back({word, rows});
+    return {};
+  }
+
+  Result<> sort_by_comparing(std::span<WordOfRow> rows) {
+    const auto is_before = [this](const WordOfRow& a, const WordOfRow& b) {
+      const int order = compare(keys_, a.row, keys_, b.row);
+      return order != 0 ? order < 0 : a.row < b.row;
+    };
+    if (rows.size() > kRowsPerLook)
+      return interruptible_sort(rows.begin(), rows.end(), cancellation_, is_before);
+    std::ranges::sort(rows, is_before);
+    return count(rows.size());
+  }
+
+  static constexpr std::size_t kRowsPerLook = 4096;
+
+  const SortKeys& keys_;
+  const Cancellation& cancellation_;
+  std::vector<Level> levels_;
+  std::vector<WordOfRow> scratch_;
+  std::size_t unchecked_ = 0;  // Rows since the last look at the cancellation.
+};
+
+Result<std::vector<std::uint32_t>> SortKeys::sorted_rows(const Cancellation& cancellation) const {
+  std::vector<WordOfRow> entries(rows_);
+  for (std::uint32_t row = 0; row < rows_; ++row) entries[row].row = row;
+  if (!keys_.empty() && rows_ > 1) TRY(Sorter(*this, cancellation).sort(entries));
+  std::vector<std::uint32_t> rows(rows_);
+  std::ranges::transform(entries, rows.begin(), &WordOfRow::row);
   return rows;
 }
 

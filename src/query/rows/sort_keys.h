@@ -37,7 +37,7 @@ class SortKeys {
   Result<std::vector<std::uint32_t>> sorted_rows(const Cancellation& cancellation) const;
 
   // Bytes that extraction and sorting of a row take, apart from the batch.
-  static std::size_t bytes_per_row(std::size_t keys) { return keys * 8 + 24; }
+  static std::size_t bytes_per_row(std::size_t keys) { return keys * 8 + 36; }
 
  private:
   // prefix := rank (3 bits) and the leading bits of the value, complemented for descending keys:
@@ -48,6 +48,8 @@ class SortKeys {
     bool descending = false;
     bool exact = false;
   };
+  class Sorter;
+
   static Key extract(event::ColumnPtr column, bool descending);
   static int compare_behind_prefix(const Key& a, std::uint32_t a_row, const Key& b,
                                    std::uint32_t b_row);
