@@ -5,6 +5,7 @@
 #include "execution/interrupted.h"
 #include "groups/aggregates/visit.h"
 #include "groups/keys/byte_codec.h"
+#include "groups/keys/sortable.h"
 
 namespace lynxdb::query {
 
@@ -14,39 +15,62 @@ using event::Type;
 using event::Value;
 using event::ValueView;
 
-void ValueCountStates::add(std::size_t group, std::uint32_t code, Type type, std::uint64_t count) {
-  const auto [place, added] = seen_.part(code).try_emplace(pair(group, code), Seen{count, type});
-  if (!added) {
-    place->second.count += count;
-    // With another type, a value has another place among those that are as frequent.
-    if (type < place->second.type) leaders_[group] = kNoLeader;
-    place->second.type = std::min(place->second.type, type);
-  }
-  if (leaders_[group] != kNoLeader) challenge(group, code);
-  if (!added) return;
-  std::vector<std::uint32_t>& codes = codes_[group];
-  codes_bytes_ -= codes.capacity() * sizeof(std::uint32_t);
-  codes.push_back(code);
-  codes_bytes_ += codes.capacity() * sizeof(std::uint32_t);
-  grown(group);
+// A value with its place in the order of values.
+struct ValueCountStates::Item {
+  Sortable sortable;
+  Seen seen;
+};
+
+std::uint32_t ValueCountStates::place_for(std::size_t group, std::uint32_t code) {
+  const std::vector<Seen>& values = seen_[group];
+  const auto end = static_cast<std::uint32_t>(values.size());
+  if (end > kScannedMax)
+    return places_.part(code).try_emplace(pair(group, code), end).first->second;
+  return static_cast<std::uint32_t>(std::ranges::find(values, code, &Seen::code) - values.begin());
 }
 
-void ValueCountStates::challenge(std::size_t group, std::uint32_t code) const {
+void ValueCountStates::index(std::size_t group) {
+  std::uint32_t place = 0;
+  for (const Seen& seen : seen_[group])
+    places_.part(seen.code).emplace(pair(group, seen.code), place++);
+}
+
+void ValueCountStates::add(std::size_t group, std::uint32_t code, Type type, std::uint64_t count) {
+  std::vector<Seen>& values = seen_[group];
+  const std::uint32_t place = place_for(group, code);
+  const bool is_new = place == values.size();
+  if (is_new) {
+    seen_bytes_ -= values.capacity() * sizeof(Seen);
+    values.push_back({count, code, type});
+    seen_bytes_ += values.capacity() * sizeof(Seen);
+    if (values.size() == kScannedMax + 1) index(group);
+  } else {
+    Seen& seen = values[place];
+    seen.count += count;
+    // With another type, a value has another place among those that are as frequent.
+    if (type < seen.type) leaders_[group] = kNowhere;
+    seen.type = std::min(seen.type, type);
+  }
+  if (leaders_[group] != kNowhere) challenge(group, place);
+  if (is_new) grown(group);
+}
+
+void ValueCountStates::challenge(std::size_t group, std::uint32_t place) const {
   std::uint32_t& leader = leaders_[group];
-  const std::uint64_t count = seen(group, code).count;
-  const std::uint64_t most = seen(group, leader).count;
-  if (count > most || (count == most && code != leader &&
-                       before({value(group, code), code}, {value(group, leader), leader})))
-    leader = code;
+  const Seen& seen = seen_[group][place];
+  const Seen& most = seen_[group][leader];
+  if (seen.count > most.count ||
+      (seen.count == most.count && place != leader && before(item(seen), item(most))))
+    leader = place;
 }
 
 Value ValueCountStates::most_frequent(std::size_t group) const {
-  if (codes_[group].empty()) return {};
-  if (leaders_[group] == kNoLeader) {
-    leaders_[group] = codes_[group].front();
-    for (const std::uint32_t code : codes_[group]) challenge(group, code);
+  if (seen_[group].empty()) return {};
+  if (leaders_[group] == kNowhere) {
+    leaders_[group] = 0;
+    for (std::uint32_t place = 1; place < seen_[group].size(); ++place) challenge(group, place);
   }
-  return value(group, leaders_[group]);
+  return value(seen_[group][leaders_[group]]);
 }
 
 void ValueCountStates::update(std::span<const std::uint32_t> groups, const Column* argument,
@@ -66,8 +90,8 @@ void ValueCountStates::update(std::span<const std::uint32_t> groups, const Colum
   interner_.encode(*argument, origin.first, groups.size(), row_codes.data());
   // Few values in few groups are counted by index, and each pair is looked up once.
   const std::size_t values = interner_.size();
-  if (codes_.size() * values <= groups.size() / 2) {
-    std::vector<std::uint32_t> counts(codes_.size() * values);
+  if (seen_.size() * values <= groups.size() / 2) {
+    std::vector<std::uint32_t> counts(seen_.size() * values);
     for (std::size_t i = 0; i < groups.size(); ++i) ++counts[groups[i] * values + row_codes[i]];
     for (std::size_t cell = 0; cell < counts.size(); ++cell) {
       const auto code = static_cast<std::uint32_t>(cell % values);
@@ -76,87 +100,85 @@ void ValueCountStates::update(std::span<const std::uint32_t> groups, const Colum
     }
     return;
   }
-  for (std::size_t i = 0; i < groups.size(); ++i)
+  constexpr std::size_t kLead = 8;
+  for (std::size_t i = 0; i < groups.size(); ++i) {
+    if (i + 2 * kLead < groups.size()) {
+      __builtin_prefetch(&seen_[groups[i + 2 * kLead]]);
+      __builtin_prefetch(seen_[groups[i + kLead]].data());
+    }
     if (!argument->null_bitmap().test(origin.first + i)) add(groups[i], row_codes[i], type, 1);
+  }
 }
 
 void ValueCountStates::merge(const AggregateStates& other, std::span<const std::uint32_t> mapping) {
   const auto& from = static_cast<const ValueCountStates&>(other);
   const std::vector<std::uint32_t> code_map = interner_.merge(from.interner_);
   if (interrupted()) return;  // The codes mean nothing then.
-  for (std::size_t g = 0; g < from.codes_.size(); ++g) {
-    for (const std::uint32_t code : from.codes_[g]) {
+  for (std::size_t g = 0; g < from.seen_.size(); ++g) {
+    for (const Seen& seen : from.seen_[g]) {
       if (interrupted()) return;
-      const Seen& seen = from.seen(g, code);
-      add(mapping[g], code_map[code], seen.type, seen.count);
+      add(mapping[g], code_map[seen.code], seen.type, seen.count);
     }
   }
 }
 
-Value ValueCountStates::value(std::size_t group, std::uint32_t code) const {
+Value ValueCountStates::value(const Seen& seen) const {
   std::string scratch;
-  return interner_.value(code, seen(group, code).type, scratch).to_value();
+  return interner_.value(seen.code, seen.type, scratch).to_value();
+}
+
+// Only whole numbers are written to the scratch, and a Sortable does not borrow these.
+ValueCountStates::Item ValueCountStates::item(const Seen& seen) const {
+  std::string scratch;
+  return {Sortable(interner_.value(seen.code, seen.type, scratch)), seen};
 }
 
 std::vector<ValueCountStates::Item> ValueCountStates::items(std::size_t group) const {
   std::vector<Item> items;
-  items.reserve(codes_[group].size());
-  for (const std::uint32_t code : codes_[group]) items.push_back({value(group, code), code});
+  items.reserve(seen_[group].size());
+  for (const Seen& seen : seen_[group]) items.push_back(item(seen));
   return items;
 }
 
 bool ValueCountStates::before(const Item& a, const Item& b) const {
-  const int order = sort_compare(a.value, b.value);
-  return order != 0 ? order < 0
-                    : a.code != b.code && interner_.text(a.code) < interner_.text(b.code);
+  const int order = compare(a.sortable, b.sortable);
+  if (order != 0) return order < 0;
+  return a.seen.code != b.seen.code && interner_.text(a.seen.code) < interner_.text(b.seen.code);
 }
 
-std::vector<std::uint32_t> ValueCountStates::sorted_codes(std::size_t group) const {
+std::vector<Value> ValueCountStates::smallest_values(std::size_t group, std::size_t count) const {
   std::vector<Item> items = this->items(group);
-  std::sort(items.begin(), items.end(),
-            [this](const Item& a, const Item& b) { return before(a, b); });
-  std::vector<std::uint32_t> codes;
-  codes.reserve(items.size());
-  for (const Item& item : items) codes.push_back(item.code);
-  return codes;
+  std::ranges::sort(items, [this](const Item& a, const Item& b) { return before(a, b); });
+  std::vector<Value> values(std::min(count, items.size()));
+  for (std::size_t i = 0; i < values.size(); ++i) values[i] = value(items[i].seen);
+  return values;
 }
 
-std::vector<std::uint32_t> ValueCountStates::smallest_codes(std::size_t group,
-                                                            std::size_t count) const {
+void ValueCountStates::keep_smallest(std::size_t group, std::size_t count) {
   std::vector<Item> items = this->items(group);
-  std::nth_element(items.begin(), items.begin() + static_cast<std::ptrdiff_t>(count), items.end(),
-                   [this](const Item& a, const Item& b) { return before(a, b); });
-  std::vector<std::uint32_t> codes;
-  codes.reserve(count);
-  for (std::size_t i = 0; i < count; ++i) codes.push_back(items[i].code);
-  return codes;
-}
-
-void ValueCountStates::keep_only(std::size_t group, std::vector<std::uint32_t> codes) {
-  std::vector<std::uint32_t> sorted = codes;
-  std::sort(sorted.begin(), sorted.end());
-  for (const std::uint32_t code : codes_[group])
-    if (!std::binary_search(sorted.begin(), sorted.end(), code))
-      seen_.part(code).erase(pair(group, code));
-  codes_bytes_ -= codes_[group].capacity() * sizeof(std::uint32_t);
-  codes_[group] = std::move(codes);
-  codes_bytes_ += codes_[group].capacity() * sizeof(std::uint32_t);
+  std::ranges::nth_element(items, items.begin() + static_cast<std::ptrdiff_t>(count),
+                           [this](const Item& a, const Item& b) { return before(a, b); });
+  std::vector<Seen>& values = seen_[group];
+  for (const Seen& seen : values) places_.part(seen.code).erase(pair(group, seen.code));
+  values.resize(count);
+  for (std::size_t i = 0; i < count; ++i) values[i] = items[i].seen;
+  if (count > kScannedMax) index(group);
+  leaders_[group] = kNowhere;
 }
 
 void ValueCountStates::encode(std::size_t group, std::string& out) const {
-  put_varint(codes_[group].size(), out);
+  put_varint(seen_[group].size(), out);
   std::string scratch;
-  for (const std::uint32_t code : codes_[group]) {
-    const Seen& of_group = seen(group, code);
-    put_varint(of_group.count, out);
-    put_scalar(interner_.value(code, of_group.type, scratch), out);
+  for (const Seen& seen : seen_[group]) {
+    put_varint(seen.count, out);
+    put_scalar(interner_.value(seen.code, seen.type, scratch), out);
   }
 }
 
 Result<> ValueCountStates::decode_append(std::string_view& bytes) {
-  codes_.emplace_back();
-  leaders_.push_back(kNoLeader);
-  const std::size_t group = codes_.size() - 1;
+  seen_.emplace_back();
+  leaders_.push_back(kNowhere);
+  const std::size_t group = seen_.size() - 1;
   for (std::uint64_t left = TRY(get_varint(bytes)); left > 0; --left) {
     const std::uint64_t count = TRY(get_varint(bytes));
     const ValueView value = TRY(get_scalar(bytes));
@@ -168,8 +190,8 @@ Result<> ValueCountStates::decode_append(std::string_view& bytes) {
 
 std::size_t ValueCountStates::memory_bytes() const {
   return interner_.memory_bytes() +
-         seen_.bucket_count() * (sizeof(std::pair<std::uint64_t, Seen>) + 1) +
-         codes_.capacity() * sizeof(decltype(codes_)::value_type) + codes_bytes_ +
+         places_.bucket_count() * (sizeof(std::pair<std::uint64_t, std::uint32_t>) + 1) +
+         seen_.capacity() * sizeof(decltype(seen_)::value_type) + seen_bytes_ +
          leaders_.capacity() * sizeof(std::uint32_t);
 }
 

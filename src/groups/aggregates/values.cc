@@ -34,7 +34,7 @@ class ValuesStates final : public ValueCountStates {
       lists.push_back(interrupted_now() ? Value() : current(group));
     bool any_cut = false;
     for (const std::uint32_t group : groups)
-      any_cut = any_cut || cut_[group] != 0 || codes(group).size() > kGroupValuesMax;
+      any_cut = any_cut || cut_[group] != 0 || value_count(group) > kGroupValuesMax;
     if (any_cut)
       hints.add(
           "values(): a group has more than 10000 distinct values; the smallest 10000 are kept");
@@ -42,12 +42,7 @@ class ValuesStates final : public ValueCountStates {
   }
 
   Value current(std::size_t group) const override {
-    std::vector<Value> list;
-    for (const std::uint32_t code : sorted_codes(group)) {
-      if (list.size() == kGroupValuesMax) break;
-      list.push_back(value(group, code));
-    }
-    return Value::list(std::move(list));
+    return Value::list(smallest_values(group, kGroupValuesMax));
   }
 
   void encode(std::size_t group, std::string& out) const override {
@@ -63,9 +58,9 @@ class ValuesStates final : public ValueCountStates {
   // The smallest values stay whatever the order in which they came. Twice as many are let in, so
   // that the others are looked for once for many new values.
   void grown(std::size_t group) override {
-    if (codes(group).size() <= 2 * kGroupValuesMax) return;
+    if (value_count(group) <= 2 * kGroupValuesMax) return;
     if (interrupted_now()) return;
-    keep_only(group, smallest_codes(group, kGroupValuesMax));
+    keep_smallest(group, kGroupValuesMax);
     cut_[group] = 1;
   }
 
