@@ -25,7 +25,7 @@ class DedupPass {
       : command_(command),
         execution_(execution),
         depth_(depth),
-        table_(execution.memory, sizeof(std::uint64_t)) {}
+        table_(execution.memory, counts_rows() ? sizeof(std::uint64_t) : 0) {}
 
   // The rows to keep. Puts rows off only when it returns with put_off().
   Result<std::vector<std::uint32_t>> consume(const event::EventBatch& batch) {
@@ -40,13 +40,11 @@ class DedupPass {
       if (row % kKeysAtOnce == 0)
         table_.find(keys_, row, std::span(known).first(std::min(kKeysAtOnce, batch.rows() - row)));
       const std::uint32_t found = known[row % kKeysAtOnce];
-      // Its first row was kept. Its count would be one more trip to memory.
-      if (found != kNoCode && command_.count == 1) continue;
-      const std::optional<std::uint32_t> index =
-          found != kNoCode ? found : index_of(keys_.key(row));
-      if (!index)
+      const std::optional<KeyTable::Found> key =
+          found != kNoCode ? KeyTable::Found{found, false} : find_or_add(keys_.key(row));
+      if (!key)
         undecided.push_back(row);
-      else if (seen_[*index]++ < command_.count)
+      else if (counts_rows() ? seen_[key->index]++ < command_.count : key->inserted)
         kept.push_back(row);
     }
     if (!undecided.empty()) TRY(put_off(batch, undecided));
@@ -57,6 +55,9 @@ class DedupPass {
   std::unique_ptr<PartitionFiles> take_files() { return std::move(files_); }
 
  private:
+  // To keep one row of each key, it is enough to know whether the key is new.
+  bool counts_rows() const { return command_.count != 1; }
+
   // Looks up each entry instead of each row. False, with nothing done, unless all are known.
   bool decide_by_dictionary(const event::Column& column, std::vector<std::uint32_t>& kept) {
     if (column.kind() != event::Kind::kDictionary || column.null_bitmap().any() ||
@@ -69,6 +70,7 @@ class DedupPass {
       if (!index) return false;
       indexes.push_back(*index);
     }
+    if (!counts_rows()) return true;
     for (std::uint32_t row = 0; row < column.size(); ++row)
       if (seen_[indexes[column.codes()[row]]]++ < command_.count) kept.push_back(row);
     return true;
@@ -76,13 +78,15 @@ class DedupPass {
 
   // A key that was once put off must stay so, even if memory is free again: its first rows are in
   // the files.
-  std::optional<std::uint32_t> index_of(std::string_view key) {
-    if (full_) return table_.find(key);
+  std::optional<KeyTable::Found> find_or_add(std::string_view key) {
+    if (full_) {
+      const std::optional<std::uint32_t> index = table_.find(key);
+      return index ? std::optional(KeyTable::Found{*index, false}) : std::nullopt;
+    }
     const std::optional<KeyTable::Found> found = table_.find_or_insert(key);
     full_ = !found;
-    if (!found) return std::nullopt;
-    if (found->inserted) seen_.push_back(0);
-    return found->index;
+    if (found && found->inserted && counts_rows()) seen_.push_back(0);
+    return found;
   }
 
   Result<> put_off(const event::EventBatch& batch, std::span<const std::uint32_t> rows) {
@@ -99,7 +103,7 @@ class DedupPass {
   unsigned depth_;
   KeyTable table_;
   bool full_ = false;
-  std::vector<std::uint64_t> seen_;  // Rows per key.
+  std::vector<std::uint64_t> seen_;  // Rows per key, if they are counted.
   RowKeys keys_;
   std::unique_ptr<PartitionFiles> files_;
 };
