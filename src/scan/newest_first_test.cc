@@ -12,7 +12,7 @@ namespace lynxdb::scan {
 namespace {
 
 TEST(NewestFirst, OrdersAnyNumberOfStretchesByTimeOffsetAndPartition) {
-  std::mt19937 random(7);  // NOLINT(cert-*): the same rows in each run.
+  std::mt19937 random(7);
   for (const std::size_t stretches : {0U, 1U, 2U, 3U, 5U, 8U, 300U}) {
     std::vector<std::int64_t> times;
     std::vector<std::int64_t> offsets;
