@@ -270,6 +270,12 @@ event::EventBatch without_empty_fields(const event::EventBatch& rows) {
 
 }  // namespace
 
+std::size_t resident_bytes_max(const Execution& execution) {
+  constexpr std::size_t kUsualBytes = 160U << 20U;
+  const std::size_t limit = execution.memory.limit_bytes();
+  return execution.spill.bytes_max() < limit ? limit : std::max(kUsualBytes, limit / 8);
+}
+
 Result<> append_in_blocks(const event::EventBatch& rows, std::size_t block_bytes, SpillFile& file) {
   const std::size_t row_bytes = rows.memory_bytes() / std::max<std::size_t>(rows.rows(), 1) + 1;
   const std::size_t block_rows = std::clamp<std::size_t>(block_bytes / row_bytes, 1, kBatchRows);

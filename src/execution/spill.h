@@ -10,6 +10,7 @@
 
 #include "base/result.h"
 #include "event/event_batch.h"
+#include "execution/execution.h"
 
 namespace lynxdb::query {
 
@@ -21,6 +22,7 @@ class SpillSpace {
   SpillSpace(std::string directory, std::uint64_t bytes_max);
   ~SpillSpace();
 
+  std::uint64_t bytes_max() const { return bytes_max_; }
   std::uint64_t used_bytes() const { return used_bytes_.load(std::memory_order_relaxed); }
   std::uint64_t spilled_bytes() const {
     return total_bytes_.load(std::memory_order_relaxed);
@@ -59,6 +61,10 @@ class SpillFile {
   SpillSpace& space_;
   std::uint64_t size_bytes_ = 0;
 };
+
+// What a command holds in memory before it begins to spill, although the query may have more: the
+// rest is for what cannot spill. All of the query's memory where temporary files have less room.
+std::size_t resident_bytes_max(const Execution& execution);
 
 // Writes rows in blocks of about `block_bytes`, so that a merge of many runs holds little.
 Result<> append_in_blocks(const event::EventBatch& rows, std::size_t block_bytes, SpillFile& file);

@@ -105,6 +105,16 @@ TEST(SpillSpace, NamesTheLimitWhenItIsReachedAndTakesSpaceBack) {
   EXPECT_GT(space.spilled_bytes(), 0U);
 }
 
+TEST(ResidentBytes, AreAPartOfTheMemoryUnlessFilesHaveLessRoom) {
+  const auto resident_mb = [](std::size_t memory_mb, std::uint64_t files_mb) {
+    SpillSpace space(temporary_directory(), files_mb << 20U);
+    return resident_bytes_max(Execution(memory_mb << 20U, space)) >> 20U;
+  };
+  EXPECT_EQ(resident_mb(1024, 10'240), 160U);
+  EXPECT_EQ(resident_mb(8192, 10'240), 1024U);
+  EXPECT_EQ(resident_mb(1024, 1023), 1024U);
+}
+
 TEST(SpillFile, CompressesBeyondASixteenthOfTheSpaceUnlessThatJustFailed) {
   SpillSpace space(temporary_directory(), 16 * 25'000);
   const auto file = *SpillFile::create(space);

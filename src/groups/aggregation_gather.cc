@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "execution/expression_memory.h"
+#include "execution/spill.h"
 #include "groups/aggregation_partitions.h"
 #include "groups/first_groups.h"
 #include "groups/shared_groups.h"
@@ -86,7 +87,7 @@ Result<> MergedGroups::group_resident() {
   }
   return for_each(waiting, [&](GroupPartition& partition) -> Result<bool> {
     const std::size_t before = partition.memory.bytes();
-    if (bytes > resident_group_bytes_max(execution_) || !TRY(group(partition))) return false;
+    if (bytes > resident_bytes_max(execution_) || !TRY(group(partition))) return false;
     bytes += partition.memory.bytes() - before;
     return true;
   });
@@ -149,7 +150,7 @@ Result<> MergedGroups::unite() {
     bytes += partition.memory.bytes();
   }
   // Sorting them takes about as much again.
-  if (bytes > resident_group_bytes_max(execution_) / 2 || !memory_.resize(2 * bytes)) return {};
+  if (bytes > resident_bytes_max(execution_) / 2 || !memory_.resize(2 * bytes)) return {};
   const ExpressionMemory scope(execution_);  // For interrupted().
   groups_ = std::make_unique<GroupSet>(spec_);
   for (GroupPartition& partition : partitions_) {

@@ -4,6 +4,7 @@
 #include <cmath>
 #include <utility>
 
+#include "execution/spill.h"
 #include "groups/partitioned_rows.h"
 
 namespace lynxdb::query {
@@ -32,14 +33,10 @@ bool seem_more_than(std::size_t population, std::size_t groups, std::size_t rows
 
 }  // namespace
 
-std::size_t resident_group_bytes_max(const Execution& execution) {
-  return std::max<std::size_t>(160U << 20U, execution.memory.limit_bytes() / 8);
-}
-
 std::shared_ptr<SharedGroups> SharedGroups::make(std::shared_ptr<const AggregationSpec> spec,
                                                  Execution& execution, std::size_t workers) {
   if (spec->keys.empty() || execution.memory.limit_bytes() < kSharingMemoryMin) return nullptr;
-  const std::size_t resident = resident_group_bytes_max(execution);
+  const std::size_t resident = resident_bytes_max(execution);
   const Limits limits{.sample_rows = 8U << 10U,
                       .own_values_max = 256U << 10U,
                       .own_bytes_max = std::max<std::size_t>(24U << 20U, resident / 2 / workers),

@@ -78,7 +78,4 @@ class SharedGroups {
   std::atomic<std::size_t> turns_{0};
 };
 
-// What the groups of one command may keep in memory before they go to disk.
-std::size_t resident_group_bytes_max(const Execution& execution);
-
 }  // namespace lynxdb::query

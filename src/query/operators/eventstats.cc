@@ -1,6 +1,7 @@
 // eventstats: each row gets the aggregates of its group. Two passes: rows are put aside while their
 // groups are computed, then completed in their order.
 #include "execution/expression_memory.h"
+#include "execution/spill.h"
 #include "groups/aggregation_partitions.h"
 #include "groups/compile_spec.h"
 #include "query/operators/group_join.h"
@@ -73,7 +74,9 @@ class Eventstats final : public Operator {
   // Rows go to disk before groups do.
   Result<> account() {
     PartialAggregation::Impl& groups = groups_->impl();
-    if (groups.memory.resize(groups.groups->memory_bytes())) return {};
+    if (groups.memory.resize(groups.groups->memory_bytes()) &&
+        execution_.memory.used_bytes() <= resident_bytes_max(execution_))
+      return {};
     TRY(rows_.spill_all());
     if (groups.memory.resize(groups.groups->memory_bytes())) return {};
     return groups.spill();

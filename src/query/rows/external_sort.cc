@@ -26,7 +26,8 @@ ExternalSort::ExternalSort(std::vector<spl2::SortKey> keys, Execution& execution
     : keys_(std::move(keys)),
       execution_(execution),
       command_(std::move(command)),
-      buffer_bytes_max_(execution.memory.limit_bytes() / share),
+      buffer_bytes_max_(std::min(execution.memory.limit_bytes() / share,
+                                 resident_bytes_max(execution) / std::min<std::size_t>(share, 2))),
       field_order_(field_order),
       memory_(execution.memory) {}
 
