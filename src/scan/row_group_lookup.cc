@@ -92,6 +92,24 @@ Result<RowMask> narrow_by_hits(const Unit& unit, segment::ParsedChunks& parsed,
   return sure;
 }
 
+bool is_address(std::string_view text) {
+  return std::ranges::count(text, '.') == 3 && text.find_first_not_of("0123456789.") == text.npos;
+}
+
+// A busy client's address is in every block of the value index, but in few rows. Looking for other
+// values in their encoded text costs up to twice as much as building it.
+Result<> narrow_to_address(const Unit& unit, segment::ParsedChunks& parsed,
+                           const RowCondition& condition, RowMask& mask) {
+  if (condition.texts->size() != 1 || !is_address(condition.texts->front()) ||
+      mask.count() < mask.rows() / 2)
+    return {};
+  const segment::ColumnChunk* chunk = subject_of(unit, condition);
+  if (chunk == nullptr || chunk->type != event::Type::kString || has_few_values(unit, *chunk))
+    return {};
+  (void)TRY(narrow_by_hits(unit, parsed, condition.subject, *condition.texts, mask));
+  return {};
+}
+
 }  // namespace
 
 const segment::ColumnChunk* chunk_of(const Unit& unit, std::string_view field) {
@@ -135,7 +153,9 @@ Result<> settle_by_value_index(const Unit& unit, const RowCondition& condition, 
 
 Result<> settle_by_encoded_text(const Unit& unit, segment::ParsedChunks& parsed,
                                 const RowCondition& condition, RowMask& mask, RowMask& passing) {
-  if (condition.literals.empty() || mask.count() <= kRowsToBuild) return {};
+  if (mask.count() <= kRowsToBuild) return {};
+  if (condition.literals.empty())
+    return condition.texts ? narrow_to_address(unit, parsed, condition, mask) : Result<>();
   // Windows cost no more than this, and tell more.
   if (condition.has_pattern && mask.count() >= mask.rows() / kRowsPerWindowed) return {};
   const segment::ColumnChunk* chunk = subject_of(unit, condition);

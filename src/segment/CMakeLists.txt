@@ -3,7 +3,7 @@ lynxdb_module(segment
   SOURCES byte_source.cc footer.cc footer_decode.cc range_reader.cc segment_reader.cc segment_writer.cc sparse_events.cc
           row_group_encoder.cc text_index_builder.cc text_index_lookup.cc value_index.cc
           chunk_codec.cc chunk_stats.cc row_group_codec.cc
-          encoding/bit_packing.cc encoding/codes.cc encoding/column_body.cc
+          encoding/address_part.cc encoding/bit_packing.cc encoding/codes.cc encoding/column_body.cc
           encoding/column_body_writer.cc encoding/compression.cc encoding/distinct_texts.cc
           encoding/floats.cc encoding/integers.cc encoding/integers_writer.cc encoding/null_rows.cc
           encoding/slot_values.cc encoding/template_matcher.cc encoding/template_parser.cc encoding/template_renderer.cc

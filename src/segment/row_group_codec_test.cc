@@ -239,6 +239,35 @@ TEST(RowGroupDecoding, EndsEarlyWhereNobodyWaits) {
   EXPECT_EQ(asked, 4U);
 }
 
+TEST(RowGroupSearch, FindsAddressesByTheirNumbers) {
+  constexpr std::size_t kRows = 3000;
+  std::vector<std::string> texts;
+  std::mt19937_64 random(7);
+  for (std::size_t i = 0; i < kRows; ++i) {
+    std::string text = i % 5 == 0 ? "refused 10" : "accepted from 10";
+    for (int octet = 0; octet < 3; ++octet) text += "." + std::to_string(random() % 40);
+    texts.push_back(i % 7 == 0 ? "idle" : text + " twice");
+  }
+  EventBatch batch(kRows);
+  batch.set("_raw", Column::strings({texts.begin(), texts.end()}, {}));
+  const std::vector<EncodedChunk> chunks = encode_row_group(batch, Compression::kZstd);
+  const std::vector<NamedChunk> all = named(batch, chunks);
+  for (const std::string literal : {"10.1.2", ".3.3", "0.12.", "from 10.1", "1.2 tw"}) {
+    const bool is_in_slot = literal.find(' ') == std::string::npos;
+    for (const auto& [begin, end] : {std::pair{std::size_t{0}, kRows}, {700, 1900}}) {
+      std::vector<std::uint8_t> hits =
+          *literal_hits(all, "_raw", std::span(&literal, 1), begin, end);
+      hits.resize(end - begin);
+      for (std::size_t row = begin; row < end; ++row) {
+        const bool holds = texts[row].find(literal) != std::string::npos;
+        if (holds || is_in_slot) {
+          ASSERT_EQ(hits[row - begin] != 0, holds) << literal << " in " << texts[row];
+        }
+      }
+    }
+  }
+}
+
 TEST(RowGroupSearch, FindsDigitsOfIdsInAnyStretchOfRows) {
   constexpr std::size_t kRows = 3000;
   std::vector<std::string> ids;

@@ -45,7 +45,7 @@ class SlotValues {
   Result<SlotData> all() const;
   // By position: ascending, each below size().
   Result<SlotData> at(std::span<const std::uint32_t> positions) const;
-  // Which values of `stretch` may hold the literal; only of kText and kHex. `begun`: as
+  // Which values of `stretch` may hold the literal; only of kText, kHex and kAddress. `begun`: as
   // LiteralQuery::hits_of_hex.
   Result<TextHits> hits(const LiteralQuery& query, Stretch stretch, std::uint64_t begun) const;
 

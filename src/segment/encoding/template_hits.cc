@@ -9,12 +9,13 @@ namespace {
 
 using Counts = TemplateLayout::Counts;
 
-bool is_looked_at(const SlotSpec& spec) {
-  return spec.kind == SlotKind::kText || spec.kind == SlotKind::kHex;
+bool is_looked_at(const SlotSpec& spec, const LiteralQuery& query) {
+  return spec.kind == SlotKind::kText || spec.kind == SlotKind::kHex ||
+         (spec.kind == SlotKind::kAddress && query.may_be_in_address());
 }
 
-// What the texts of each template have in common: all but what slots of text and of hexadecimal
-// digits hold. `begun`: for each slot, how far the literal may have come before it.
+// What the texts of each template have in common: all but what the slots that are looked at
+// hold. `begun`: for each slot, how far the literal may have come before it.
 TextHits common_hits(const TemplateLayout& layout, const LiteralQuery& query,
                      std::vector<std::uint64_t>& begun) {
   TextHits hits = TextHits::zeros(layout.templates.size());
@@ -35,13 +36,13 @@ TextHits common_hits(const TemplateLayout& layout, const LiteralQuery& query,
   return hits;
 }
 
-// Of the values of each slot of text or digits that lie in its stretch.
+// Of the values of each slot that is looked at, as far as they lie in its stretch.
 Result<std::vector<TextHits>> own_hits(const TemplateLayout& layout, const LiteralQuery& query,
                                        std::span<const Stretch> stretches,
                                        std::span<const std::uint64_t> begun) {
   std::vector<TextHits> hits(layout.specs.size());
   for (std::size_t slot = 0; slot < layout.specs.size(); ++slot) {
-    if (!is_looked_at(layout.specs[slot]) || stretches[slot].size() == 0) continue;
+    if (!is_looked_at(layout.specs[slot], query) || stretches[slot].size() == 0) continue;
     hits[slot] = TRY(layout.values[slot]->hits(query, stretches[slot], begun[slot]));
   }
   return hits;
@@ -136,7 +137,8 @@ Result<TextHits> template_hits(const TemplateLayout& layout, const LiteralQuery&
                                std::span<const std::uint32_t> rows) {
   std::vector<std::uint64_t> begun(layout.specs.size());
   const TextHits common = common_hits(layout, query, begun);
-  const bool looks_at_values = std::ranges::any_of(layout.specs, is_looked_at);
+  const bool looks_at_values = std::ranges::any_of(
+      layout.specs, [&](const SlotSpec& spec) { return is_looked_at(spec, query); });
   const bool from_others =
       common.any() || std::ranges::any_of(siblings, [](auto* hits) { return hits->any(); });
   if (!looks_at_values && !from_others) return TextHits::none();

@@ -135,8 +135,10 @@ LiteralQuery::LiteralQuery(std::string_view literal)
     const auto kind = static_cast<SlotKind>(number);
     for (std::size_t i = 0; i < needle().size(); ++i)
       if (may_have(kind, needle()[i])) slots_[number].possible |= std::uint64_t{1} << i;
-    slots_[number].may_hold = !holds_any_text(kind) && look_of(kind).may_hold(needle());
+    slots_[number].may_hold =
+        !holds_any_text(kind) && kind != SlotKind::kAddress && look_of(kind).may_hold(needle());
   }
+  if (kAddressLook.may_hold(needle())) address_part_.emplace(needle());
 }
 
 // Whether JSON may write the needle, or a part of it, where the text does not have it.
@@ -218,6 +220,16 @@ TextHits LiteralQuery::hits_of_hex(std::string_view bytes, std::size_t digits,
   }
   if (!any) return TextHits::none();
   return {found, found};  // JSON writes digits as they are.
+}
+
+TextHits LiteralQuery::hits_of_addresses(std::span<const std::int64_t> addresses) const {
+  if (!address_part_) return TextHits::none();
+  std::vector<std::uint8_t> found(addresses.size());
+  std::ranges::transform(addresses, found.begin(), [&](std::int64_t address) -> std::uint8_t {
+    return address_part_->is_in(static_cast<std::uint64_t>(address)) ? text_hit_ : 0;
+  });
+  TextHits hits{found, found};
+  return hits.any() ? std::move(hits) : TextHits::none();
 }
 
 bool LiteralQuery::may_be_in(event::Type type) const {

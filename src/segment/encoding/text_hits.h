@@ -5,6 +5,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -12,6 +13,7 @@
 
 #include "base/text_search.h"
 #include "event/value.h"
+#include "segment/encoding/address_part.h"
 #include "segment/encoding/template_format.h"
 
 namespace lynxdb::segment {
@@ -63,6 +65,8 @@ class LiteralQuery {
   // those that hold the literal, and those that begin with what is left of it behind its first i
   // bytes, bit i of `begun` being set.
   TextHits hits_of_hex(std::string_view bytes, std::size_t digits, std::uint64_t begun) const;
+  bool may_be_in_address() const { return address_part_.has_value(); }
+  TextHits hits_of_addresses(std::span<const std::int64_t> addresses) const;
   // Whether the text form of a value of this type may hold it.
   bool may_be_in(event::Type type) const;
   // In lower case.
@@ -92,11 +96,13 @@ class LiteralQuery {
   // Of each byte: where the needle has it, and kRiskyByte if has_risky_escape() is true of it.
   std::array<std::uint64_t, 256> places_{};
   std::array<SlotMasks, kSlotKinds> slots_{};
+  std::optional<AddressPart> address_part_;
 };
 
 // Follows a text part by part and says whether the literal may stand in it where it touches a part
-// that is known, or several parts. What lies within one slot of text or of hexadecimal digits alone
-// is not seen, nor what ends in a slot of digits: that is for whoever knows the slot's values.
+// that is known, or several parts. What lies within one slot of text, of an address or of
+// hexadecimal digits is not seen, nor what ends in a slot of such digits: that is for whoever knows
+// the slot's values.
 class LiteralWalk {
  public:
   explicit LiteralWalk(const LiteralQuery& query);

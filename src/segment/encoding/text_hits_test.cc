@@ -128,6 +128,33 @@ TEST(TextHits, FindHexadecimalDigitsInTheBytes) {
   EXPECT_EQ(hits(""), (Hits{1, 1, 1, 1}));
 }
 
+TEST(TextHits, FindPartsOfAddressesAsTheirTextsHaveThem) {
+  std::mt19937_64 random(3);
+  constexpr std::int64_t kOctets[] = {0, 1, 2, 10, 11, 12, 21, 101, 110, 112, 255};
+  std::vector<std::int64_t> addresses(500);
+  std::vector<std::string> texts;
+  for (std::int64_t& address : addresses) {
+    std::string& text = texts.emplace_back();
+    for (int i = 0; i < 4; ++i) {
+      const std::int64_t octet = kOctets[random() % std::size(kOctets)];
+      address = address * 256 + octet;
+      text += (i > 0 ? "." : "") + std::to_string(octet);
+    }
+  }
+  std::vector<std::string> literals = {"", ".", "..", "01", "1.1.1.1.", ".1.1.1.1", "1a", "256"};
+  for (const std::string& text : texts) {
+    literals.push_back(text);
+    literals.push_back(text.substr(random() % text.size(), 1 + random() % 12));
+  }
+  for (const std::string& literal : literals) {
+    std::vector<std::uint8_t> hits = LiteralQuery(literal).hits_of_addresses(addresses).text;
+    hits.resize(texts.size());
+    for (std::size_t i = 0; i < texts.size(); ++i)
+      ASSERT_EQ(hits[i], texts[i].find(literal) == std::string::npos ? 0 : kHolds)
+          << literal << " in " << texts[i];
+  }
+}
+
 TEST(TextHits, LookOnlyAtTheStartOfALongLiteral) {
   const std::string text(200, 'x');
   EXPECT_TRUE(LiteralQuery(text).in_text(std::string(LiteralQuery::kLiteralBytesMax, 'x')));
