@@ -375,6 +375,7 @@ std::string shop_line(std::size_t n, std::mt19937& random) {
       random() % 9 == 0 ? "ERROR" : "info", messages[random() % messages.size()], random() % 9000);
   if (random() % 4 != 0) more += fmt::format(R"(,"user":{{"mail":"u{}@x{}.org"}})", n, n % 3);
   if (random() % 3 == 0) more += fmt::format(R"(,"size":{})", random() % 20);
+  more += fmt::format(R"(,"ip":"10.0.{}.{}")", n % 9 == 0 ? 1 : n / 250, n % 9 == 0 ? 2 : n % 250);
   // By bytes, each segment's bounds are numbers; in sort order, a text lies above them.
   more += fmt::format(R"(,"digits":"{}{}")", 4800 - n, n % 1000 == 700 ? "x" : "");
   // Within JSON text, and of several types, in one segment alone.
@@ -427,6 +428,10 @@ TEST_F(StoreShortcuts, FiltersKeepTheRowsThatThePipelineWould) {
            fmt::format(R"(| where id != "{}" AND id != "{}")", lower, id_of(8)),
            fmt::format(R"(| where id NOT IN ("{}", "{}"))", id_of(5), id_of(4700)),
            "user.mail!=u1@x1.org",
+           "ip=10.0.1.2",
+           "NOT ip=10.0.1.2",
+           R"(| where ip = "10.0.1.2")",
+           R"("0.1.2")",
            "user.mail=*",
            "NOT user.mail=*",
            "id=* code=*",

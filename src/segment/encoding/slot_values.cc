@@ -96,8 +96,8 @@ Result<std::string_view> SlotValues::hex_values(std::string& room) const {
 }
 
 Result<TextHits> SlotValues::hits(const LiteralQuery& query, Stretch stretch,
-                                  std::uint64_t begun) const {
-  if (texts_) return texts_->hits(query, stretch, {}, {});
+                                  Crossings crossings) const {
+  if (texts_) return texts_->hits(query, stretch, {}, {}, crossings);
   if (numbers_) {
     const SlotData data = TRY(all());
     return query.hits_of_addresses(std::span(data.numbers).subspan(stretch.begin, stretch.size()));
@@ -105,7 +105,7 @@ Result<TextHits> SlotValues::hits(const LiteralQuery& query, Stretch stretch,
   std::string room;
   const std::string_view all = TRY(hex_values(room));
   return query.hits_of_hex(all.substr(stretch.begin * hex_bytes_, stretch.size() * hex_bytes_),
-                           2 * hex_bytes_, begun);
+                           2 * hex_bytes_, crossings.entering);
 }
 
 Result<SlotData> SlotValues::at(std::span<const std::uint32_t> positions) const {

@@ -45,9 +45,8 @@ class SlotValues {
   Result<SlotData> all() const;
   // By position: ascending, each below size().
   Result<SlotData> at(std::span<const std::uint32_t> positions) const;
-  // Which values of `stretch` may hold the literal; only of kText, kHex and kAddress. `begun`: as
-  // LiteralQuery::hits_of_hex.
-  Result<TextHits> hits(const LiteralQuery& query, Stretch stretch, std::uint64_t begun) const;
+  // Which values of `stretch` may hold the literal; only of kText, kHex and kAddress.
+  Result<TextHits> hits(const LiteralQuery& query, Stretch stretch, Crossings crossings) const;
 
  private:
   SlotValues() = default;

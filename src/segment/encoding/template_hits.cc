@@ -14,20 +14,35 @@ bool is_looked_at(const SlotSpec& spec, const LiteralQuery& query) {
          (spec.kind == SlotKind::kAddress && query.may_be_in_address());
 }
 
-// What the texts of each template have in common: all but what the slots that are looked at
-// hold. `begun`: for each slot, how far the literal may have come before it.
+// Crossings::leaving of the slot that these parts follow.
+std::uint64_t goes_on_in(TemplateView rest, const TemplateLayout& layout,
+                         const LiteralQuery& query) {
+  for (const TemplatePart& part : rest) {
+    if (!part.literal.empty()) return query.goes_on_in(part.literal);
+    if (part.slot != 0) return query.goes_on_in(layout.specs[part.slot - 1].kind);
+  }
+  return 0;
+}
+
+// What the texts of each template have in common: all but what the slots that are looked at hold.
+// Finds the crossings of each slot, too.
 TextHits common_hits(const TemplateLayout& layout, const LiteralQuery& query,
-                     std::vector<std::uint64_t>& begun) {
+                     std::vector<Crossings>& crossings) {
   TextHits hits = TextHits::zeros(layout.templates.size());
   for (std::size_t i = 0; i < layout.templates.size(); ++i) {
     LiteralWalk walk(query);
-    for (const TemplatePart& part : layout.templates[i]) {
+    for (TemplateView rest = layout.templates[i]; !rest.empty();) {
+      const TemplatePart& part = rest.front();
+      rest = rest.subspan(1);
       walk.take_text(part.literal);
       if (walk.may_hold()) hits.text[i] |= query.hit_of(part.literal);
       if (walk.may_hold_in_json()) hits.json[i] |= query.json_hit_of(part.literal);
       if (part.slot == 0) continue;
-      begun[part.slot - 1] |= walk.begun();
-      walk.take_slot(layout.specs[part.slot - 1]);
+      const SlotSpec& spec = layout.specs[part.slot - 1];
+      crossings[part.slot - 1].entering |= walk.begun();
+      if (spec.kind == SlotKind::kText)
+        crossings[part.slot - 1].leaving |= goes_on_in(rest, layout, query);
+      walk.take_slot(spec);
     }
     if (!walk.may_hold()) continue;
     hits.text[i] |= kMayHold;
@@ -39,11 +54,11 @@ TextHits common_hits(const TemplateLayout& layout, const LiteralQuery& query,
 // Of the values of each slot that is looked at, as far as they lie in its stretch.
 Result<std::vector<TextHits>> own_hits(const TemplateLayout& layout, const LiteralQuery& query,
                                        std::span<const Stretch> stretches,
-                                       std::span<const std::uint64_t> begun) {
+                                       std::span<const Crossings> crossings) {
   std::vector<TextHits> hits(layout.specs.size());
   for (std::size_t slot = 0; slot < layout.specs.size(); ++slot) {
     if (!is_looked_at(layout.specs[slot], query) || stretches[slot].size() == 0) continue;
-    hits[slot] = TRY(layout.values[slot]->hits(query, stretches[slot], begun[slot]));
+    hits[slot] = TRY(layout.values[slot]->hits(query, stretches[slot], crossings[slot]));
   }
   return hits;
 }
@@ -135,8 +150,8 @@ TextHits row_hits(const TemplateLayout& layout, std::span<const std::uint32_t> c
 Result<TextHits> template_hits(const TemplateLayout& layout, const LiteralQuery& query,
                                Stretch stretch, std::span<const TextHits* const> siblings,
                                std::span<const std::uint32_t> rows) {
-  std::vector<std::uint64_t> begun(layout.specs.size());
-  const TextHits common = common_hits(layout, query, begun);
+  std::vector<Crossings> crossings(layout.specs.size());
+  const TextHits common = common_hits(layout, query, crossings);
   const bool looks_at_values = std::ranges::any_of(
       layout.specs, [&](const SlotSpec& spec) { return is_looked_at(spec, query); });
   const bool from_others =
@@ -149,7 +164,7 @@ Result<TextHits> template_hits(const TemplateLayout& layout, const LiteralQuery&
     codes = TRY(layout.codes.all());
     stretches = TRY(slot_stretches(layout, codes, stretch));
   }
-  const std::vector<TextHits> own = TRY(own_hits(layout, query, stretches, begun));
+  const std::vector<TextHits> own = TRY(own_hits(layout, query, stretches, crossings));
   const bool from_values = std::ranges::any_of(own, &TextHits::any);
   if (!from_others && !from_values) return TextHits::none();
   // Values of slots are counted off below.

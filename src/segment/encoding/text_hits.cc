@@ -179,7 +179,38 @@ void LiteralQuery::mark_adjacent(std::span<const std::string_view> values, std::
   }
 }
 
-TextHits LiteralQuery::hits_of(std::span<const std::string_view> values) const {
+std::uint64_t LiteralQuery::goes_on_in(std::string_view part) const {
+  std::uint64_t places = 0;
+  for (std::size_t i = 1; i < needle().size(); ++i)
+    if (has_at(i, part.substr(0, needle().size() - i))) places |= std::uint64_t{1} << i;
+  return places;
+}
+
+// `part` ends within the needle.
+inline bool LiteralQuery::has_at(std::size_t place, std::string_view part) const {
+  return std::ranges::all_of(part, [&](char c) {
+    return ((places_[static_cast<unsigned char>(c)] >> place++) & 1U) != 0;
+  });
+}
+
+inline bool LiteralQuery::is_crossed(std::string_view value, Crossings crossings) const {
+  if (value.empty()) return crossings.entering != 0;
+  const auto places_of = [&](char c) {
+    return places_[static_cast<unsigned char>(c)] & ~kRiskyByte;
+  };
+  for (auto left = crossings.entering & places_of(value.front()); left != 0; left &= left - 1) {
+    const auto i = static_cast<std::size_t>(std::countr_zero(left));
+    if (has_at(i, value.substr(0, needle().size() - i))) return true;
+  }
+  for (auto left = crossings.leaving & places_of(value.back()) << 1U; left != 0; left &= left - 1) {
+    const auto i = static_cast<std::size_t>(std::countr_zero(left));
+    if (i <= value.size() && has_at(0, value.substr(value.size() - i))) return true;
+  }
+  return false;
+}
+
+TextHits LiteralQuery::hits_of(std::span<const std::string_view> values,
+                               Crossings crossings) const {
   if (needle().empty()) return TextHits::all(values.size(), true);
   TextHits hits = TextHits::zeros(values.size());
   const auto follows = [&](std::size_t i) {
@@ -188,6 +219,11 @@ TextHits LiteralQuery::hits_of(std::span<const std::string_view> values) const {
   for (std::size_t begin = 0, end = 0; begin < values.size(); begin = end) {
     for (++end; end < values.size() && follows(end);) ++end;
     mark_adjacent(values.subspan(begin, end - begin), begin, hits);
+  }
+  for (std::size_t i = 0; (crossings.entering | crossings.leaving) != 0 && i < values.size(); ++i) {
+    if (!is_crossed(values[i], crossings)) continue;
+    hits.text[i] |= kMayHold;
+    hits.json[i] |= kMayHold;
   }
   return hits.any() ? std::move(hits) : TextHits::none();
 }
@@ -290,6 +326,10 @@ void LiteralWalk::take_slot(const SlotSpec& spec) {
   if (hit_) return;
   const SlotKind kind = spec.kind;
   if (kind == SlotKind::kHex) return take_hex(std::size_t{spec.size} * 2);
+  if (kind == SlotKind::kText) {
+    begun_ = 0;
+    return;
+  }
   const auto [possible, may_hold] = query_.slots_[static_cast<std::size_t>(kind)];
   // What began before goes on for as long as the slot may have the characters, as a carry does.
   begun_ |= (possible + (begun_ & possible)) ^ possible;

@@ -48,6 +48,12 @@ struct TextHits {
   bool any() const;
 };
 
+// Where a literal may cross the ends of a slot's value. Bit i stands for its first i bytes (i > 0).
+struct Crossings {
+  std::uint64_t entering = 0;  // They may stand right before the value.
+  std::uint64_t leaving = 0;   // What stands behind the value may go on from them.
+};
+
 // Immutable and thread-safe. Only the first kLiteralBytesMax bytes of the literal are looked for.
 class LiteralQuery {
  public:
@@ -60,7 +66,13 @@ class LiteralQuery {
   // What a text that has this part is known to do: as it is, and as JSON writes it.
   std::uint8_t hit_of(std::string_view part) const { return in_text(part) ? text_hit_ : 0; }
   std::uint8_t json_hit_of(std::string_view part) const;
-  TextHits hits_of(std::span<const std::string_view> values) const;
+  // A value may hold it, too, if it has the part of it that such a crossing needs.
+  TextHits hits_of(std::span<const std::string_view> values, Crossings crossings = {}) const;
+  // Crossings::leaving of a value that is followed by `part`, or by a slot of this kind.
+  std::uint64_t goes_on_in(std::string_view part) const;
+  std::uint64_t goes_on_in(SlotKind kind) const {
+    return slots_[static_cast<std::size_t>(kind)].possible;
+  }
   // Of values of `digits` hexadecimal digits each, back to back in `bytes`, two digits a byte:
   // those that hold the literal, and those that begin with what is left of it behind its first i
   // bytes, bit i of `begun` being set.
@@ -83,6 +95,8 @@ class LiteralQuery {
   static constexpr std::uint64_t kRiskyByte = std::uint64_t{1} << kLiteralBytesMax;
 
   bool has_risky_escape(std::string_view text) const;
+  bool has_at(std::size_t place, std::string_view part) const;
+  bool is_crossed(std::string_view value, Crossings crossings) const;
   // `values` lie back to back in memory; the first is value `first` of `hits`.
   void mark_adjacent(std::span<const std::string_view> values, std::size_t first,
                      TextHits& hits) const;
@@ -99,10 +113,9 @@ class LiteralQuery {
   std::optional<AddressPart> address_part_;
 };
 
-// Follows a text part by part and says whether the literal may stand in it where it touches a part
-// that is known, or several parts. What lies within one slot of text, of an address or of
-// hexadecimal digits is not seen, nor what ends in a slot of such digits: that is for whoever knows
-// the slot's values.
+// Follows a text part by part and says whether the literal may stand in it. It doesn't see what
+// touches a slot of text, lies within an address, or ends in hexadecimal digits: that is for
+// whoever knows the slot's values.
 class LiteralWalk {
  public:
   explicit LiteralWalk(const LiteralQuery& query);

@@ -63,13 +63,21 @@ std::string hex_bytes(const std::string& digits) {
 bool walk_or_a_text_holds(const std::vector<TestPart>& parts, const LiteralQuery& query) {
   LiteralWalk walk(query);
   bool in_slot = false;
-  for (const TestPart& part : parts) {
+  for (std::size_t i = 0; i < parts.size(); ++i) {
+    const TestPart& part = parts[i];
     walk.take_text(part.known);
     const std::uint64_t begun = walk.begun();
     walk.take_slot(spec_of(part));
-    in_slot = in_slot || query.in_text(part.value) ||
-              (part.kind == SlotKind::kHex &&
-               query.hits_of_hex(hex_bytes(part.value), part.value.size(), begun).any());
+    const std::uint64_t leaving = i + 1 == parts.size() ? 0
+                                  : parts[i + 1].known.empty()
+                                      ? query.goes_on_in(parts[i + 1].kind)
+                                      : query.goes_on_in(parts[i + 1].known);
+    const std::string_view value = part.value;
+    in_slot =
+        in_slot || query.in_text(value) ||
+        (part.kind == SlotKind::kText && query.hits_of({&value, 1}, {begun, leaving}).any()) ||
+        (part.kind == SlotKind::kHex &&
+         query.hits_of_hex(hex_bytes(part.value), part.value.size(), begun).any());
   }
   return walk.may_hold() || in_slot;
 }
@@ -109,6 +117,17 @@ TEST(TextHits, RuleOutWhatNoSlotCanHold) {
   EXPECT_TRUE(may_hold("id=", SlotKind::kHex, " ", "=12ab "));
   EXPECT_FALSE(may_hold("id=", SlotKind::kHex, " ", "=12a "));
   EXPECT_TRUE(may_hold("id=", SlotKind::kHex, " x", "a x"));
+}
+
+TEST(TextHits, KnowWhichValuesALiteralMayEnterOrLeave) {
+  const LiteralQuery query("disk full");
+  const std::vector<std::string_view> values{"my DISK", "risk", "fuller", "fu", "fun", "", "sk"};
+  using Hits = std::vector<std::uint8_t>;
+  EXPECT_EQ(query.goes_on_in(" "), 1U << 4U);
+  EXPECT_EQ(query.goes_on_in(" fun"), 0U);
+  EXPECT_EQ(query.hits_of(values, {.leaving = 1U << 4U}).text, (Hits{1, 0, 0, 0, 0, 0, 0}));
+  EXPECT_EQ(query.hits_of(values, {.entering = 1U << 5U}).text, (Hits{0, 0, 1, 1, 0, 1, 0}));
+  EXPECT_EQ(query.hits_of(values).text, Hits{});
 }
 
 TEST(TextHits, FindHexadecimalDigitsInTheBytes) {

@@ -138,17 +138,18 @@ Result<TextValues> Texts::at(std::span<const std::uint32_t> rows, const Siblings
 
 Result<TextHits> Texts::hits(const LiteralQuery& query, Stretch stretch,
                              std::span<const TextHits* const> siblings,
-                             std::span<const std::uint32_t> rows) const {
+                             std::span<const std::uint32_t> rows, Crossings crossings) const {
   if (blocks_) {
     if (stretch.size() < blocks_->size() / 2)
-      return query.hits_of(TRY(blocks_->at(places(stretch))).values);
+      return query.hits_of(TRY(blocks_->at(places(stretch))).values, crossings);
     const TextValues all = TRY(blocks_->all());
-    return query.hits_of(std::span(all.values).subspan(stretch.begin, stretch.size()));
+    return query.hits_of(std::span(all.values).subspan(stretch.begin, stretch.size()), crossings);
   }
   if (templates_ != nullptr) return templates_->hits(query, stretch, siblings, rows);
   // Texts are built, not looked for in templates of entries: these would leave too much open.
-  if (entry_count_ > stretch.size()) return query.hits_of(TRY(at(places(stretch), {})).values);
-  const TextHits entries = query.hits_of(TRY(dictionary()).values);
+  if (entry_count_ > stretch.size())
+    return query.hits_of(TRY(at(places(stretch), {})).values, crossings);
+  const TextHits entries = query.hits_of(TRY(dictionary()).values, crossings);
   if (!entries.any()) return TextHits::none();
   const std::vector<std::uint32_t> codes = TRY(codes_->all());
   TextHits hits = TextHits::zeros(stretch.size());

@@ -83,7 +83,7 @@ class Texts {
   // row i.
   Result<TextHits> hits(const LiteralQuery& query, Stretch stretch,
                         std::span<const TextHits* const> siblings,
-                        std::span<const std::uint32_t> rows) const;
+                        std::span<const std::uint32_t> rows, Crossings crossings = {}) const;
 
  private:
   Texts() = default;
