@@ -39,10 +39,13 @@ bool has_to_wait_for_room(const AppendOutcomes& outcomes) {
   });
 }
 
-// What to say when that was in vain.
+bool is_partly_stored(const AppendOutcomes& outcomes) {
+  return std::ranges::any_of(outcomes, [](const auto& outcome) { return outcome.has_value(); });
+}
+
+// What to say when the wait for room was in vain.
 void tell_of_the_stored_part(AppendOutcomes& outcomes) {
-  if (std::ranges::none_of(outcomes, [](const auto& outcome) { return outcome.has_value(); }))
-    return;
+  if (!is_partly_stored(outcomes)) return;
   for (Result<storage::Appended>& outcome : outcomes)
     if (is_refused_for_want_of_room(outcome))
       outcome = Error{ErrorCode::kUnavailable,
@@ -66,7 +69,8 @@ struct WriteRouter::Leg {
 struct WriteRouter::Journey {
   std::vector<storage::AppendRequest> parts;
   AppendOutcomes outcomes;
-  std::vector<std::size_t> open;  // Of `parts`: no final outcome yet.
+  std::vector<std::size_t> open;          // Of `parts`: no final outcome yet.
+  std::map<std::size_t, Error> refusals;  // Of the parts that had no room in the attempt before.
   std::vector<std::size_t> part_bytes;
   std::size_t bytes = 0;
   Deadline deadline;
@@ -109,6 +113,18 @@ struct WriteRouter::Journey {
   void take_outcomes(const Leg& leg, AppendOutcomes of_leg) {
     for (std::size_t k = 0; k < leg.parts.size(); ++k)
       outcomes[leg.parts[k]] = std::move(of_leg[k]);
+  }
+
+  // An attempt that the deadline cuts short has learnt nothing, so the refusal before it stands.
+  // Not while nothing is stored: a plain refusal would promise that this attempt stored nothing
+  // either.
+  void recall_refusals() {
+    if (std::chrono::steady_clock::now() >= deadline && is_partly_stored(outcomes))
+      for (const auto& [i, refusal] : refusals)
+        if (has_failed_for_now(outcomes[i])) outcomes[i] = refusal;
+    refusals.clear();
+    for (const std::size_t i : open)
+      if (is_refused_for_want_of_room(outcomes[i])) refusals.emplace(i, outcomes[i].error());
   }
 
   Deadline end_of_attempt() const {
@@ -269,6 +285,7 @@ void WriteRouter::land(const JourneyPtr& journey) {
 }
 
 void WriteRouter::come_back(const JourneyPtr& journey) {
+  journey->recall_refusals();
   const bool waits_for_room = has_to_wait_for_room(journey->outcomes);
   std::erase_if(journey->open, [&](std::size_t i) {
     const auto& outcome = journey->outcomes[i];

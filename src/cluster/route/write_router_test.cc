@@ -101,6 +101,18 @@ class WriteRouterTest : public ::testing::Test {
     });
     return answer->get_future();
   }
+  // One request with a part for each partition.
+  AppendOutcomes send_both() {
+    std::vector<storage::AppendRequest> parts;
+    for (const std::uint32_t partition : {kHealthy, kLeaderless}) {
+      parts.push_back(storage::testing::request(storage::testing::events({"a"}), "both"));
+      parts.back().partition = PartitionId(partition);
+    }
+    std::promise<AppendOutcomes> answer;
+    router_->append(std::move(parts),
+                    [&](AppendOutcomes outcomes) { answer.set_value(std::move(outcomes)); });
+    return answer.get_future().get();
+  }
   static bool is_answered(const Answer& answer, milliseconds within = milliseconds(0)) {
     return answer.wait_for(within) == std::future_status::ready;
   }
@@ -201,17 +213,6 @@ TEST_F(WriteRouterTest, WhatIsPartlyStoredOrMayBeWaitsForRoomInsteadOfBeingRefus
   metadata_.assign(kLeaderless);
   options_.timeout = seconds(30);
   start();
-  const auto send_both = [&] {
-    std::vector<storage::AppendRequest> parts;
-    for (const std::uint32_t partition : {kHealthy, kLeaderless}) {
-      parts.push_back(storage::testing::request(storage::testing::events({"a"}), "both"));
-      parts.back().partition = PartitionId(partition);
-    }
-    std::promise<AppendOutcomes> answer;
-    router_->append(std::move(parts),
-                    [&](AppendOutcomes outcomes) { answer.set_value(std::move(outcomes)); });
-    return answer.get_future().get();
-  };
   for (const int rounds_without_leader : {0, 1, 3}) {
     leaderless = rounds_without_leader;
     full = 2;
@@ -220,12 +221,27 @@ TEST_F(WriteRouterTest, WhatIsPartlyStoredOrMayBeWaitsForRoomInsteadOfBeingRefus
   options_.timeout = seconds(3);
   start();
   full = 1 << 20;
-  AppendOutcomes partly = send_both();
-  // If the deadline falls into an attempt, the router can only say that the time is up.
-  const auto was_cut_short = [&] {
-    return !partly[1] && partly[1].error().message.ends_with("not committed in time");
+  const AppendOutcomes partly = send_both();
+  EXPECT_TRUE(partly[0]);
+  ASSERT_FALSE(partly[1]);
+  EXPECT_EQ(partly[1].error().code, ErrorCode::kUnavailable);
+  EXPECT_THAT(partly[1].error().message, ::testing::HasSubstr("a part of the request is stored"));
+}
+
+TEST_F(WriteRouterTest, TellsOfTheStoredPartWhenTheDeadlineFallsIntoAnAttempt) {
+  std::promise<void> answered;
+  const std::shared_future<void> answer = answered.get_future().share();
+  store_.answer = [answer, attempts = 0](
+                      const storage::AppendRequest& request) mutable -> Result<storage::Appended> {
+    if (request.partition == PartitionId(kHealthy)) return storage::Appended{};
+    if (++attempts > 1) answer.wait();
+    return Error{ErrorCode::kOverloaded, "no room"};
   };
-  for (int tries = 0; tries < 4 && was_cut_short(); ++tries) partly = send_both();
+  metadata_.assign(kLeaderless);
+  options_.timeout = seconds(2);
+  start();
+  const AppendOutcomes partly = send_both();
+  answered.set_value();
   EXPECT_TRUE(partly[0]);
   ASSERT_FALSE(partly[1]);
   EXPECT_EQ(partly[1].error().code, ErrorCode::kUnavailable);
