@@ -4,7 +4,7 @@ lynxdb_module(groups
   COMPILE hot
   SOURCES aggregation.cc aggregation_gather.cc aggregation_groups.cc aggregation_partitions.cc aggregation_rows.cc
           compile_spec.cc first_groups.cc group_partition.cc group_rows.cc partitioned_rows.cc shared_groups.cc
-          aggregates/aggregate.cc aggregates/chronological.cc aggregates/count.cc aggregates/distinct.cc
+          aggregates/aggregate.cc aggregates/chronological.cc aggregates/count.cc aggregates/decimal_set.cc aggregates/distinct.cc
           aggregates/distinct_hashes.cc aggregates/exact_sum.cc aggregates/hyperloglog.cc aggregates/list.cc aggregates/min_max.cc
           aggregates/percentile.cc aggregates/positional.cc aggregates/quantile_sketch.cc aggregates/range.cc
           aggregates/scalar_store.cc aggregates/split_sums.cc aggregates/states_base.cc aggregates/sum.cc aggregates/value_counts.cc
@@ -13,7 +13,8 @@ lynxdb_module(groups
           keys/group_table.cc keys/group_table_columns.cc keys/group_table_floats.cc keys/group_table_interner.cc
           keys/group_table_order.cc keys/group_table_texts.cc keys/key_encoder.cc keys/key_table.cc keys/pair_table.cc
           keys/value_hash.cc keys/word_table.cc
-  TESTS   aggregates/aggregate_test.cc aggregates/exact_sum_test.cc aggregates/sketches_test.cc aggregates/split_sums_test.cc
+  TESTS   aggregates/aggregate_test.cc aggregates/distinct_test.cc aggregates/exact_sum_test.cc aggregates/sketches_test.cc
+          aggregates/split_sums_test.cc
           keys/dense_codes_test.cc keys/group_table_test.cc keys/key_encoder_test.cc keys/key_table_test.cc
   DEPS    base event spl2 execution expression)
 

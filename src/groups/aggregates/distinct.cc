@@ -1,18 +1,19 @@
 // dc and estdc: how many distinct text forms; exact up to a limit per group, then HyperLogLog.
 //
 // Values are kept as 64-bit hashes: ints collide never, other texts in one of 37 million groups of
-// a million.
+// a million. Floats are hashed by their text, and printing them takes far longer than all else. So
+// the decimals of a single group are only counted, for as long as no hash can be one of theirs.
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <bit>
+#include <cmath>
 #include <utility>
 
 #include "execution/interrupted.h"
+#include "groups/aggregates/decimal_set.h"
 #include "groups/aggregates/distinct_hashes.h"
 #include "groups/aggregates/makers.h"
 #include "groups/aggregates/visit.h"
-#include "groups/keys/decimal_units.h"
 #include "groups/keys/value_hash.h"
 
 namespace lynxdb::query {
@@ -38,8 +39,10 @@ class DistinctStates final : public AggregateStates {
 
   void resize(std::size_t groups) override {
     if (groups < sets_.size()) {
+      if (groups > 0) hash_decimals();
       added_.clear();
-      added_decimals_.clear();
+      decimals_ = {};
+      counts_decimals_ = groups == 0;
     }
     sets_.resize(groups);
   }
@@ -55,13 +58,15 @@ class DistinctStates final : public AggregateStates {
     };
     const auto add_value = [&](std::size_t i, auto v) { add(i, value_hash(v)); };
     const std::size_t rows = groups.size();
+    const bool are_own_floats = argument->kind() == Kind::kFloat && sets_.size() == 1;
+    if (!are_own_floats && argument->kind() != Kind::kNull) hash_decimals();
     if (argument->kind() == Kind::kInt) {
       visit_internal::non_null(*argument, argument->int_values(), origin.first, rows, add_value);
     } else if (argument->kind() == Kind::kString) {
       visit_internal::non_null(*argument, argument->string_values(), origin.first, rows, add_value);
     } else if (argument->kind() == Kind::kDictionary) {
       visit_entries(*argument, origin.first, rows, add);
-    } else if (argument->kind() == Kind::kFloat && sets_.size() == 1) {
+    } else if (are_own_floats) {
       visit_new_floats(*argument, origin.first, rows, add);
     } else if (argument->kind() == Kind::kFloat) {
       visit_internal::non_null(*argument, argument->float_values(), origin.first, rows,
@@ -73,10 +78,13 @@ class DistinctStates final : public AggregateStates {
       visit_values(*argument, origin.first, rows, add_value);
     }
     add_all(waiting, size);
+    hash_decimals_beyond_limit();
   }
 
   void merge(const AggregateStates& other, std::span<const std::uint32_t> mapping) override {
     const auto& from = static_cast<const DistinctStates&>(other);
+    if (from.sets_.empty()) return;
+    merge_decimals(from, mapping[0]);
     for (std::size_t g = 0; g < from.sets_.size() && !interrupted(); ++g) {
       DistinctHashes& set = sets_[mapping[g]];
       const std::size_t before = set.heap_bytes();
@@ -84,6 +92,7 @@ class DistinctStates final : public AggregateStates {
       heap_bytes_ += set.heap_bytes() - before;
       if (set.heap_bytes() >= kLargeSetBytes && interrupted_now()) return;
     }
+    hash_decimals_beyond_limit();
   }
 
   using AggregateStates::finish;
@@ -103,8 +112,15 @@ class DistinctStates final : public AggregateStates {
                           exact_max_));
   }
 
-  void encode(std::size_t group, std::string& out) const override { sets_[group].encode(out); }
+  void encode(std::size_t group, std::string& out) const override {
+    if (unhashed(group) == 0) return sets_[group].encode(out);
+    DistinctHashes all;
+    all.merge(sets_[group], exact_max_);
+    add_decimals_to(all);
+    all.encode(out);
+  }
   Result<> decode_append(std::string_view& bytes) override {
+    hash_decimals();
     DistinctHashes set;
     TRY(set.decode(bytes, exact_max_));
     heap_bytes_ += set.heap_bytes();
@@ -116,15 +132,44 @@ class DistinctStates final : public AggregateStates {
   std::size_t memory_bytes() const override {
     return sets_.capacity() * sizeof(DistinctHashes) + heap_bytes_ +
            hashes_.capacity() * sizeof(std::uint64_t) + added_.capacity() +
-           added_decimals_.capacity();
+           decimals_.memory_bytes();
   }
 
  private:
   static constexpr std::size_t kLargeSetBytes = 1U << 20U;  // Takes a millisecond to merge.
-  static constexpr std::uint32_t kDecimalsMax = (2U << 20U) - 2;
 
   std::int64_t count(std::size_t group) const {
-    return static_cast<std::int64_t>(sets_[group].count(exact_max_));
+    return static_cast<std::int64_t>(sets_[group].count(exact_max_) + unhashed(group));
+  }
+
+  std::size_t unhashed(std::size_t group) const {
+    return counts_decimals_ && group == 0 ? decimals_.size() : 0;
+  }
+  void add_decimals_to(DistinctHashes& set) const {
+    decimals_.for_each(
+        [&](double value, std::uint8_t digits) { set.add(float_hash(value, digits), exact_max_); });
+  }
+  void take_decimals(const DistinctStates& from, std::size_t group) {
+    const std::size_t before = sets_[group].heap_bytes();
+    from.add_decimals_to(sets_[group]);
+    heap_bytes_ += sets_[group].heap_bytes() - before;
+  }
+  // Comes before any value that may have the text of a decimal.
+  void hash_decimals() {
+    if (unhashed(0) > 0) take_decimals(*this, 0);
+    counts_decimals_ = false;
+  }
+  void hash_decimals_beyond_limit() {
+    if (unhashed(0) > 0 && static_cast<std::size_t>(count(0)) > exact_max_) hash_decimals();
+  }
+  void merge_decimals(const DistinctStates& from, std::size_t group) {
+    if (counts_decimals_ && from.counts_decimals_ && group == 0) {
+      if (from.count(0) == 0) return;
+      if (count(0) == 0) return void(decimals_ = from.decimals_);
+      if (decimals_.counts_like(from.decimals_)) return decimals_.merge(from.decimals_);
+    }
+    hash_decimals();
+    if (from.unhashed(0) > 0) take_decimals(from, group);
   }
 
   // Each entry is hashed when a row has it for the first time: batches of one source often share
@@ -163,36 +208,24 @@ class DistinctStates final : public AggregateStates {
     });
   }
 
-  // Of the only group. A float is hashed by its text, and printing it takes far longer than seeing
-  // that it came before.
+  // Of the only group.
   template <typename Add>
   void visit_new_floats(const Column& argument, std::size_t first, std::size_t rows, Add&& add) {
-    constexpr std::size_t kAtOnce = 256;
-    const std::span<const std::uint8_t> digits = argument.fraction_digits();
-    for (std::size_t begin = first; begin < first + rows; begin += kAtOnce) {
-      const auto values =
-          argument.float_values().subspan(begin, std::min(kAtOnce, first + rows - begin));
-      std::uint32_t units[kAtOnce];
-      if (!units_.find(values, units)) std::fill_n(units, kAtOnce, DecimalUnits::kNone);
-      if (added_decimals_.empty()) added_decimals_.resize(1);
-      const std::uint8_t* const added = added_decimals_.data();
-      const std::size_t beyond = added_decimals_.size() - 1;
-      const auto digits_at = [&](std::size_t i) -> std::uint8_t {
-        return digits.empty() ? 0 : digits[begin + i];
-      };
-      std::uint8_t unknown[kAtOnce];
-      std::size_t size = 0;
-      for (std::size_t i = 0; i < values.size(); ++i) {
-        unknown[size] = static_cast<std::uint8_t>(i);
-        size += added[std::min<std::size_t>(units[i], beyond)] != digits_at(i) + 1 ? 1 : 0;
-      }
-      for (const std::size_t i : std::span(unknown, size)) {
+    static constexpr std::uint8_t kNoDigits[DecimalSet::kAtOnce] = {};
+    DecimalSet::Unknown unknown;
+    for (std::size_t begin = first; begin < first + rows; begin += DecimalSet::kAtOnce) {
+      const auto values = argument.float_values().subspan(
+          begin, std::min(DecimalSet::kAtOnce, first + rows - begin));
+      const std::uint8_t* const digits =
+          argument.fraction_digits().empty() ? kNoDigits : &argument.fraction_digits()[begin];
+      if (!decimals_.find_unknown(values, digits, unknown)) hash_decimals();
+      for (const std::size_t i : std::span(unknown.places, unknown.size)) {
         if (argument.null_bitmap().test(begin + i)) continue;
-        add(0, float_hash(values[i], digits_at(i)));
-        if (units[i] >= kDecimalsMax) continue;
-        if (units[i] + 1 >= added_decimals_.size())
-          added_decimals_.resize(std::bit_ceil(units[i] + 2));
-        added_decimals_[units[i]] = digits_at(i) + 1;
+        const bool has_own_text = digits[i] == 0 ? values[i] != 0 || !std::signbit(values[i])
+                                                 : is_short_decimal(values[i], digits[i]);
+        if (!has_own_text) hash_decimals();
+        const bool is_kept = has_own_text && decimals_.add(unknown.units[i], digits[i]);
+        if (!is_kept || !counts_decimals_) add(0, float_hash(values[i], digits[i]));
       }
     }
   }
@@ -226,9 +259,8 @@ class DistinctStates final : public AggregateStates {
   std::vector<std::uint64_t> hashes_;
   std::vector<std::uint8_t> added_;
   std::vector<std::uint32_t> new_entries_;  // Scratch of visit_entries.
-  // By the units of a float that the first group has: its fraction digits plus 1. The last stays 0.
-  std::vector<std::uint8_t> added_decimals_;
-  DecimalUnits units_;
+  DecimalSet decimals_;                     // That the first group has.
+  bool counts_decimals_ = true;  // They are not among its hashes, and no other group has a value.
 };
 
 }  // namespace

@@ -90,6 +90,7 @@ void KeyInterner::intern_new_entries() {
 // In the order of the dictionary its texts follow each other in memory; in that of the rows each is
 // a miss of the cache. Ends where most are new, as those are looked for again.
 void KeyInterner::find_known_entries() {
+  expect_texts();
   const std::span<const std::string_view> entries = dictionary_->string_values();
   WordTable::Key keys[kKeysAtOnce];
   for (std::size_t begin = 0; begin < entries.size(); begin += kKeysAtOnce) {
@@ -195,6 +196,8 @@ void KeyInterner::encode(const Column& column, std::size_t first, std::size_t co
 void KeyInterner::encode(std::span<const ValueView> scalars, std::uint32_t* codes) {
   std::string_view texts[kKeysAtOnce];
   std::int64_t wholes[kKeysAtOnce];
+  double floats[kKeysAtOnce];
+  std::uint8_t digits[kKeysAtOnce];
   for (std::size_t begin = 0, count = 0; begin < scalars.size(); begin += count) {
     const Type type = scalars[begin].type();
     const std::size_t most = std::min(kKeysAtOnce, scalars.size() - begin);
@@ -206,6 +209,10 @@ void KeyInterner::encode(std::span<const ValueView> scalars, std::uint32_t* code
     } else if (type == Type::kInt) {
       std::ranges::transform(run, wholes, &ValueView::as_int);
       encode_wholes(wholes, count, codes + begin);
+    } else if (type == Type::kFloat) {
+      std::ranges::transform(run, floats, &ValueView::as_float);
+      std::ranges::transform(run, digits, &ValueView::fraction_digits);
+      encode_floats(floats, digits, count, codes + begin);
     } else {
       std::ranges::transform(run, codes + begin, [this](ValueView v) { return intern(v); });
     }

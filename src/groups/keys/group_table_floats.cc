@@ -1,6 +1,7 @@
-// KeyInterner's codes of floats. A float has the code of its text, which is printed only once.
+// KeyInterner's codes of floats. A float has the code of its text, which is printed once at most.
 #include <bit>
 
+#include "groups/keys/canonical.h"
 #include "groups/keys/group_table_interner.h"
 
 namespace lynxdb::query {
@@ -13,6 +14,13 @@ static_assert(event::kFractionDigitsMax < (kNoCode & kDigitsMask));
 
 }  // namespace
 
+inline std::uint32_t KeyInterner::add_number(double value, std::uint8_t digits) {
+  if (const auto whole = canonical_int(value); whole && digits == 0) return whole_code(*whole);
+  if (!is_short_decimal(value, digits)) return kNone;
+  return add(static_cast<Form>(static_cast<int>(Form::kDecimal) + digits),
+             std::bit_cast<std::uint64_t>(value));
+}
+
 void KeyInterner::encode_floats(const double* values, const std::uint8_t* digits, std::size_t count,
                                 std::uint32_t* codes) {
   static constexpr std::uint8_t kNoDigits[kKeysAtOnce] = {};
@@ -21,13 +29,16 @@ void KeyInterner::encode_floats(const double* values, const std::uint8_t* digits
   std::uint8_t missing[kKeysAtOnce];
   std::size_t size = 0;
   if (!units_.find({values, count}, units)) std::fill_n(units, count, DecimalUnits::kNone);
-  const bool has_decimals = !decimals_.empty();
+  // A loop of their own lets the trips to memory overlap.
+  if (decimals_.empty())
+    std::fill_n(codes, count, kNone);
+  else
+    for (std::size_t i = 0; i < count; ++i) codes[i] = decimals_.at(units[i]);
   for (std::size_t i = 0; i < count; ++i) {
-    const std::uint32_t cell = has_decimals ? decimals_.at(units[i]) : kNone;
-    codes[i] = cell >> kDigitBits;
     missing[size] = static_cast<std::uint8_t>(i);
-    size += (cell & kDigitsMask) != digits[i] ? 1 : 0;
+    size += (codes[i] & kDigitsMask) != digits[i] ? 1 : 0;
   }
+  for (std::size_t i = 0; i < count; ++i) codes[i] >>= kDigitBits;
   if (size == 0) return;
 
   WordTable::Key keys[kKeysAtOnce];
@@ -43,19 +54,30 @@ void KeyInterner::encode_floats(const double* values, const std::uint8_t* digits
     return codes[i] < kNone >> kDigitBits &&
            decimals_.keep(units[i], codes[i] << kDigitBits | digits[i]);
   };
-  std::size_t unknown = 0;
-  for (const std::uint8_t i : std::span(missing, size))
-    if (codes[i] == kNone)
-      missing[unknown++] = i;
-    else
-      keep(i);
-  encode_by_text(values, digits, std::span(missing, unknown), codes);
-  for (const std::size_t i : std::span(missing, unknown))
+  const auto note = [&](std::size_t i) {
     if (!keep(i))
       printed_.find_or_add(keys[i], [&] {
         decimals_.expect(units[i]);
         return codes[i];
       });
+  };
+  // An earlier one of these floats may have been the same.
+  const auto find_again = [&](std::size_t i) {
+    const std::uint32_t cell = decimals_.empty() ? kNone : decimals_.at(units[i]);
+    return (cell & kDigitsMask) == digits[i] ? cell >> kDigitBits : printed_.find(keys[i]);
+  };
+  std::size_t unknown = 0;
+  for (const std::uint8_t i : std::span(missing, size)) {
+    if (codes[i] == kNone && unknown == 0 && !has_texts_) {
+      codes[i] = find_again(i);
+      if (codes[i] == kNone && (codes[i] = add_number(values[i], digits[i])) != kNone) note(i);
+    } else if (codes[i] != kNone) {
+      keep(i);
+    }
+    if (codes[i] == kNone) missing[unknown++] = i;
+  }
+  encode_by_text(values, digits, std::span(missing, unknown), codes);
+  for (const std::size_t i : std::span(missing, unknown)) note(i);
 }
 
 void KeyInterner::encode_by_text(const double* values, const std::uint8_t* digits,

@@ -6,7 +6,6 @@
 #include <charconv>
 #include <cstring>
 
-#include "base/check.h"
 #include "execution/interrupted.h"
 #include "groups/keys/value_hash.h"
 #include "groups/keys/word_keys.h"
@@ -43,20 +42,34 @@ ValueView float_printed_as(std::string_view text) {
 
 }  // namespace
 
-inline std::uint32_t KeyInterner::add(Form form, std::uint64_t word) {
-  LYNXDB_CHECK(forms_.size() < kNone - 2);
-  words_.push_back(word);
-  forms_.push_back(form);
-  return size() - 1;
-}
-
-std::uint32_t KeyInterner::add_text(std::string_view text) {
+inline std::uint64_t KeyInterner::keep_text(std::string_view text) {
   LYNXDB_CHECK(text.size() < kNone);
   const auto size = static_cast<std::uint32_t>(text.size());
   char* const record = texts_->allocate(sizeof size + size);
   std::memcpy(record, &size, sizeof size);
   if (size > 0) std::memcpy(record + sizeof size, text.data(), size);
-  return add(Form::kText, std::bit_cast<std::uintptr_t>(record));
+  return std::bit_cast<std::uintptr_t>(record);
+}
+
+std::uint32_t KeyInterner::add_text(std::string_view text) {
+  return add(Form::kText, keep_text(text));
+}
+
+void KeyInterner::print_decimals() {
+  has_texts_ = true;
+  std::string text;
+  for (std::uint32_t code = 0; code < size(); ++code) {
+    if (forms_[code] < Form::kDecimal) continue;
+    text = event::text(decimal_of(code));
+    words_[code] = keep_text(text);
+    forms_[code] = Form::kText;
+    const WordTable::Key key = text_key(text);
+    const auto its_code = [code] { return code; };
+    if (key.tag == kLongTag)
+      long_.find_or_add(key.hash, [](std::uint32_t) { return false; }, its_code);
+    else
+      short_.find_or_add(key, its_code);
+  }
 }
 
 inline std::string_view KeyInterner::text_of(std::uint32_t code) const {
@@ -86,11 +99,19 @@ inline std::uint32_t KeyInterner::long_code(std::uint32_t hash, std::string_view
 std::uint32_t KeyInterner::whole_code(std::int64_t v) { return word_code(whole_key(v), {}); }
 
 std::uint32_t KeyInterner::string_code(std::string_view text) {
+  expect_texts();
   const WordTable::Key key = text_key(text);
   return key.tag == kLongTag ? long_code(key.hash, text) : word_code(key, text);
 }
 
 std::uint32_t KeyInterner::float_code(ValueView v) {
+  if (!has_texts_) {
+    const double value = v.as_float();
+    const std::uint8_t digits = v.fraction_digits();
+    std::uint32_t code = kNone;
+    encode_floats(&value, &digits, 1, &code);
+    return code;
+  }
   const auto bits = std::bit_cast<std::uint64_t>(v.as_float());
   return printed_.find_or_add(WordTable::key(bits, v.fraction_digits()),
                               [&] { return string_code(event::text(v)); });
@@ -222,6 +243,8 @@ void KeyInterner::find_texts(const std::string_view* texts, std::size_t count, W
 
 void KeyInterner::encode_texts(const std::string_view* texts, std::size_t count,
                                std::uint32_t* codes) {
+  if (count == 0) return;
+  expect_texts();
   WordTable::Key keys[kKeysAtOnce];
   find_texts(texts, count, keys, codes);
   resolve_missing(codes, count, [&](std::size_t i) {
@@ -230,18 +253,19 @@ void KeyInterner::encode_texts(const std::string_view* texts, std::size_t count,
   });
 }
 
+inline ValueView KeyInterner::stored(std::uint32_t code) const {
+  if (forms_[code] == Form::kText) return ValueView::string(text_of(code));
+  if (forms_[code] == Form::kWhole) return ValueView::integer(whole_of(code));
+  return forms_[code] == Form::kNull ? ValueView() : decimal_of(code);
+}
+
 std::vector<std::uint32_t> KeyInterner::merge(const KeyInterner& other) {
   std::vector<std::uint32_t> mapping(other.size(), kNone);
   ValueView values[kKeysAtOnce];
   for (std::uint32_t begin = 0; begin < other.size(); begin += kKeysAtOnce) {
     if (interrupted()) return mapping;
     const std::uint32_t count = std::min<std::uint32_t>(kKeysAtOnce, other.size() - begin);
-    for (std::uint32_t i = 0; i < count; ++i) {
-      const Form form = other.forms_[begin + i];
-      values[i] = form == Form::kText    ? ValueView::string(other.text_of(begin + i))
-                  : form == Form::kWhole ? ValueView::integer(other.whole_of(begin + i))
-                                         : ValueView();
-    }
+    for (std::uint32_t i = 0; i < count; ++i) values[i] = other.stored(begin + i);
     encode(std::span(values, count), mapping.data() + begin);
   }
   for (const auto& [code, ns] : other.times_) times_[mapping[code]] = ns;
@@ -258,7 +282,7 @@ ValueView KeyInterner::value(std::uint32_t code, Type type, std::string& scratch
       return ValueView::integer(whole_of(code));
     case Type::kFloat:
       if (whole) return ValueView::floating(static_cast<double>(whole_of(code)));
-      return float_printed_as(text_of(code));
+      return forms_[code] == Form::kText ? float_printed_as(text_of(code)) : decimal_of(code);
     case Type::kTimestamp:
       if (const auto time = times_.find(code); time != times_.end())
         return ValueView::timestamp(time->second);
@@ -269,22 +293,18 @@ ValueView KeyInterner::value(std::uint32_t code, Type type, std::string& scratch
     case Type::kList:
       return {};
   }
-  if (!whole) return ValueView::string(text_of(code));
-  scratch.clear();
-  event::append_int(whole_of(code), scratch);
+  if (forms_[code] == Form::kText) return ValueView::string(text_of(code));
+  scratch = text(code);
   return ValueView::string(scratch);
 }
 
 std::string KeyInterner::text(std::uint32_t code) const {
-  if (forms_[code] == Form::kText) return std::string(text_of(code));
-  std::string text;
-  if (forms_[code] == Form::kWhole) event::append_int(whole_of(code), text);
-  return text;
+  return is_null(code) ? std::string() : event::text(stored(code));
 }
 
 std::uint64_t KeyInterner::hash(std::uint32_t code) const {
   if (forms_[code] == Form::kText) return value_hash(text_of(code));
-  return forms_[code] == Form::kWhole ? value_hash(whole_of(code)) : 0;
+  return forms_[code] == Form::kWhole ? value_hash(whole_of(code)) : value_hash(stored(code));
 }
 
 std::size_t KeyInterner::memory_bytes() const {

@@ -2,6 +2,8 @@
 //
 // Values are the same when their text forms are (500, 500.0 and "500"). A code stands for a text;
 // with which type it is printed is for the user of the codes to remember (group_table.h).
+//
+// Decimals such as 13.56 stay numbers until the first text comes, which might be one of theirs.
 #pragma once
 
 #include <bit>
@@ -13,6 +15,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/check.h"
 #include "base/chunked_array.h"
 #include "base/hash.h"
 #include "event/column.h"
@@ -49,7 +52,7 @@ class KeyInterner {
   std::uint32_t size() const { return static_cast<std::uint32_t>(forms_.size()); }
   bool is_null(std::uint32_t code) const { return code == null_; }
   // The value of the code as one of `type`, which must be a type it was seen with. Borrowed until
-  // the interner changes. `scratch` holds the text of an int that is to be a string.
+  // the interner changes. `scratch` holds the text of a number that is to be a string.
   event::ValueView value(std::uint32_t code, event::Type type, std::string& scratch) const;
   std::string text(std::uint32_t code) const;
   std::uint64_t hash(std::uint32_t code) const;  // Its value_hash().
@@ -75,14 +78,34 @@ class KeyInterner {
   void clear() { *this = KeyInterner(); }
 
  private:
-  enum class Form : std::uint8_t { kNull, kWhole, kText };
+  // Beyond kDecimal: decimals that are written with so many fraction digits.
+  enum class Form : std::uint8_t { kNull, kWhole, kText, kDecimal };
 
-  std::uint32_t add(Form form, std::uint64_t word);
+  std::uint32_t add(Form form, std::uint64_t word) {
+    LYNXDB_CHECK(forms_.size() < kNone - 2);
+    words_.push_back(word);
+    forms_.push_back(form);
+    return size() - 1;
+  }
+  std::uint64_t keep_text(std::string_view text);  // Gives the word of its code.
   std::uint32_t add_text(std::string_view text);
   std::string_view text_of(std::uint32_t code) const;  // Of Form::kText.
   std::int64_t whole_of(std::uint32_t code) const {
     return static_cast<std::int64_t>(words_[code]);
   }
+
+  event::ValueView decimal_of(std::uint32_t code) const {
+    const auto digits = static_cast<int>(forms_[code]) - static_cast<int>(Form::kDecimal);
+    return event::ValueView::floating(std::bit_cast<double>(words_[code]),
+                                      static_cast<std::uint8_t>(digits));
+  }
+  event::ValueView stored(std::uint32_t code) const;  // With the type of its form.
+
+  // Comes before any text is looked for.
+  void expect_texts() {
+    if (!has_texts_) print_decimals();
+  }
+  void print_decimals();
 
   std::uint32_t null_code();
   std::uint32_t whole_code(std::int64_t v);
@@ -99,6 +122,8 @@ class KeyInterner {
   void encode_floats(const double* values, const std::uint8_t* digits, std::size_t count,
                      std::uint32_t* codes);
   void encode_texts(const std::string_view* texts, std::size_t count, std::uint32_t* codes);
+  // Of a float that has no code yet; kNone if it has to be printed.
+  std::uint32_t add_number(double value, std::uint8_t digits);
   // Sets codes[i] for each i of `places`.
   void encode_by_text(const double* values, const std::uint8_t* digits,
                       std::span<const std::uint8_t> places, std::uint32_t* codes);
@@ -119,12 +144,14 @@ class KeyInterner {
   void encode_dictionary(const event::Column& column, std::size_t first, std::size_t count,
                          std::uint32_t* codes);
 
-  // Of each code: the whole number, or the address of its text in texts_, as `size:u32 bytes`.
+  // Of each code: the bits of its number, or the address of its text in texts_, as `size:u32
+  // bytes`.
   base::ChunkedArray<std::uint64_t> words_;
   std::vector<Form> forms_;
   std::shared_ptr<event::Arena> texts_ = std::make_shared<event::Arena>();
   boost::unordered_flat_map<std::uint32_t, std::int64_t> times_;  // Of texts that came as one.
 
+  bool has_texts_ = false;  // From then on no code has a decimal's form.
   std::uint32_t null_ = kNone;
   std::uint32_t bools_[2] = {kNone, kNone};
   WordTable short_;  // Whole numbers and short texts.

@@ -144,6 +144,55 @@ TEST(GroupTable, NumbersDecimalsIntsAndTheirTextsAsAMapDoes) {
   }
 }
 
+// Two tables of decimals are merged. Then texts come, or floats that have to be printed.
+TEST(GroupTable, KnowsDecimalsBeforeAndAfterItPrintsThem) {
+  for (const Value& last :
+       {Value::string("x"), Value::floating(1.25, 2), Value::floating(0.1 + 0.2)}) {
+    std::mt19937 random(5);
+    const auto decimals = [&] {
+      std::vector<Value> values;
+      for (int i = 0; i < 3000; ++i) {
+        const double sign = random() % 9 == 0 ? -1 : 1;
+        const double value = sign * static_cast<double>(random() % 2000) / 100;
+        values.push_back(Value::floating(i % 50 == 0 ? 123456789.125 : value,
+                                         i % 50 != 0 && random() % 4 == 0 ? 3 : 0));
+      }
+      return values;
+    };
+    GroupTable table(1);
+    std::map<std::string, std::uint32_t> model;
+    const auto expect = [&](const Value& value, std::uint32_t group) {
+      const std::string text = event::text(value);
+      ASSERT_EQ(group, model.emplace(text, model.size()).first->second) << text;
+      ASSERT_EQ(table.text(0, group), text);
+      ASSERT_EQ(table.interner(0).hash(group), value_hash(text));
+    };
+    const auto assign = [](GroupTable& to, const std::vector<Value>& values) {
+      event::ColumnBuilder builder;
+      for (const Value& value : values) builder.append(value);
+      const event::ColumnPtr column = builder.finish();
+      std::vector<std::uint32_t> groups(values.size());
+      to.assign(std::span(&column, 1), 0, groups);
+      return groups;
+    };
+    const auto add = [&](const std::vector<Value>& values) {
+      const std::vector<std::uint32_t> groups = assign(table, values);
+      for (std::size_t i = 0; i < values.size(); ++i) expect(values[i], groups[i]);
+    };
+    add(decimals());
+    GroupTable other(1);
+    const std::vector<Value> others = decimals();
+    const std::vector<std::uint32_t> groups = assign(other, others);
+    const std::vector<std::uint32_t> mapping = table.merge(other);
+    for (std::size_t i = 0; i < others.size(); ++i) expect(others[i], mapping[groups[i]]);
+    add({Value::floating(77.5), last, Value::floating(78.5), Value::floating(1.25)});
+    std::vector<Value> texts;
+    for (const Value& value : decimals()) texts.push_back(Value::string(event::text(value)));
+    add(texts);
+    add(decimals());
+  }
+}
+
 TEST(GroupTable, NumbersOverlappingDictionariesInTheOrderOfTheirRows) {
   std::mt19937 random(12);
   GroupTable table(1);
