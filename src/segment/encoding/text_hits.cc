@@ -180,9 +180,12 @@ void LiteralQuery::mark_adjacent(std::span<const std::string_view> values, std::
 }
 
 std::uint64_t LiteralQuery::goes_on_in(std::string_view part) const {
-  std::uint64_t places = 0;
-  for (std::size_t i = 1; i < needle().size(); ++i)
-    if (has_at(i, part.substr(0, needle().size() - i))) places |= std::uint64_t{1} << i;
+  if (needle().empty()) return 0;
+  // All places at once. Those from which the needle has ended take any byte.
+  std::uint64_t open = (std::uint64_t{1} << needle().size()) - 1;
+  std::uint64_t places = open & ~std::uint64_t{1};
+  for (std::size_t i = 0; i < part.size() && (places & open) != 0; ++i, open >>= 1U)
+    places &= places_[static_cast<unsigned char>(part[i])] >> i | ~open;
   return places;
 }
 
