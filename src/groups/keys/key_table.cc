@@ -2,114 +2,62 @@
 
 #include <algorithm>
 #include <array>
-#include <cstring>
-
-#include "base/prefetch.h"
-#include "base/text_hash.h"
 
 namespace lynxdb::query {
-namespace {
-
-// Reserved in steps, so that most insertions do not touch the shared budget.
-constexpr std::size_t kKeyStepBytes = 16U << 10U;
-
-constexpr std::size_t kRecordHeadBytes = 8;
-constexpr std::size_t kRecordAlignment = 8;
-// A place is a block and so many bits within it. A larger key has a block to itself.
-constexpr unsigned kOffsetBits = 17;
-constexpr std::size_t kKeyBlockBytesMin = 1U << 10U;
-constexpr std::size_t kKeyBlockBytesMax = kRecordAlignment << kOffsetBits;
-constexpr std::size_t kKeyBlocksMax = kNoCode >> kOffsetBits;
-
-}  // namespace
 
 KeyTable::KeyTable(base::MemoryBudget& budget, std::size_t value_bytes)
     : value_bytes_(value_bytes), memory_(budget) {}
 
-bool KeyTable::make_room(std::size_t record_bytes) {
+bool KeyTable::make_room() {
+  // Reserved in steps, so that most insertions do not touch the shared budget.
+  constexpr std::size_t kKeyStepBytes = 16U << 10U;
   // At a table's lowest load, and while it grows.
   constexpr std::size_t kSlotBytes = 34;
-  const bool fits = record_bytes <= room_;
-  if (!fits && blocks_.size() == kKeyBlocksMax) return false;
-  const std::size_t more =
-      fits ? 0
-           : std::max(record_bytes,
-                      std::clamp(block_bytes_ / 4, kKeyBlockBytesMin, kKeyBlockBytesMax));
-  const std::size_t needed = block_bytes_ + more + (size_ + 1) * (kSlotBytes + value_bytes_);
-  if (needed > memory_.bytes() && !memory_.resize(needed + std::max(kKeyStepBytes, needed / 8)) &&
-      !memory_.resize(needed))
-    return false;
-  if (fits) return true;
-  blocks_.push_back(std::make_unique_for_overwrite<char[]>(more));
-  block_bytes_ += more;
-  used_ = 0;
-  room_ = more;
-  return true;
+  if (size() >= kNoCode - 1) return false;
+  const std::size_t needed = (size() + 1) * (sizeof(Key) + kSlotBytes + value_bytes_);
+  return needed <= memory_.bytes() ||
+         memory_.resize(needed + std::max(kKeyStepBytes, needed / 8)) || memory_.resize(needed);
 }
 
-inline const char* KeyTable::record_at(Place place) const {
-  return blocks_[place >> kOffsetBits].get() + place % (1U << kOffsetBits) * kRecordAlignment;
+std::uint32_t KeyTable::find(std::uint64_t hash, const Key& key) const {
+  return part_of(hash).find(static_cast<std::uint32_t>(hash),
+                            [&](std::uint32_t index) { return keys_[index] == key; });
 }
 
-inline std::uint32_t KeyTable::index_at(Place place, std::string_view key) const {
-  const char* const record = record_at(place);
-  std::array<std::uint32_t, 2> head;
-  std::memcpy(head.data(), record, kRecordHeadBytes);
-  return base::same_text({record + kRecordHeadBytes, head[1]}, key) ? head[0] : kNoCode;
-}
-
-std::uint32_t KeyTable::find(std::uint64_t hash, std::string_view key) const {
-  std::uint32_t index = kNoCode;
-  part_of(hash).find(static_cast<std::uint32_t>(hash),
-                     [&](Place place) { return (index = index_at(place, key)) != kNoCode; });
-  return index;
-}
-
-std::optional<KeyTable::Found> KeyTable::find_or_insert(std::string_view key) {
-  const std::uint64_t hash = base::text_hash(key);
+std::optional<KeyTable::Found> KeyTable::find_or_insert(const Key& key) {
+  const std::uint64_t hash = key.hash();
   if (const std::uint32_t known = find(hash, key); known != kNoCode) return Found{known, false};
-  const std::size_t bytes =
-      kRecordHeadBytes + (key.size() + kRecordAlignment - 1) / kRecordAlignment * kRecordAlignment;
-  if (std::max(size_, key.size()) >= kNoCode - 1 || !make_room(bytes)) return std::nullopt;
-  const std::array head = {static_cast<std::uint32_t>(size_++),
-                           static_cast<std::uint32_t>(key.size())};
-  char* const record = blocks_.back().get() + used_;
-  std::memcpy(record, head.data(), kRecordHeadBytes);
-  std::ranges::copy(key, record + kRecordHeadBytes);
-  const auto place =
-      static_cast<Place>((blocks_.size() - 1) << kOffsetBits | used_ / kRecordAlignment);
-  used_ += bytes;
-  room_ -= bytes;
+  if (!make_room()) return std::nullopt;
+  const auto index = static_cast<std::uint32_t>(size());
+  keys_.push_back(key);
   parts_.part(hash >> 32U)
       .find_or_add(
-          static_cast<std::uint32_t>(hash), [](Place) { return false; }, [&] { return place; });
-  return Found{head[0], true};
+          static_cast<std::uint32_t>(hash), [](std::uint32_t) { return false; },
+          [&] { return index; });
+  return Found{index, true};
 }
 
-std::optional<std::uint32_t> KeyTable::find(std::string_view key) const {
-  const std::uint32_t index = find(base::text_hash(key), key);
+std::optional<std::uint32_t> KeyTable::find(const Key& key) const {
+  const std::uint32_t index = find(key.hash(), key);
   return index == kNoCode ? std::nullopt : std::optional(index);
 }
 
 // Each step fetches a line of memory for every key.
-void KeyTable::find(const RowKeys& keys, std::size_t first,
-                    std::span<std::uint32_t> indexes) const {
+void KeyTable::find(const RowKeys& rows, std::size_t first, std::span<std::uint32_t> indexes,
+                    std::span<Key> keys) const {
   std::array<std::uint64_t, kKeysAtOnce> hashes;
   for (std::size_t i = 0; i < indexes.size(); ++i) {
-    hashes[i] = base::text_hash(keys.key(first + i));
+    keys[i] = Key::of(rows.key(first + i));
+    hashes[i] = keys[i].hash();
     part_of(hashes[i]).prefetch(static_cast<std::uint32_t>(hashes[i]));
   }
   for (std::size_t i = 0; i < indexes.size(); ++i) {
     indexes[i] = part_of(hashes[i]).candidate(static_cast<std::uint32_t>(hashes[i]));
-    if (indexes[i] == kNoCode) continue;
-    base::prefetch_ahead(record_at(indexes[i]), 0);
-    base::prefetch_ahead(record_at(indexes[i]), kRecordHeadBytes + keys.key(first + i).size() - 1);
+    if (indexes[i] != kNoCode) __builtin_prefetch(&keys_[indexes[i]]);
   }
-  for (std::size_t i = 0; i < indexes.size(); ++i) {
-    const std::string_view key = keys.key(first + i);
-    if (indexes[i] != kNoCode) indexes[i] = index_at(indexes[i], key);
-    if (indexes[i] == kNoCode) indexes[i] = find(hashes[i], key);
-  }
+  for (std::size_t i = 0; i < indexes.size(); ++i)
+    if (indexes[i] == kNoCode || keys_[indexes[i]] != keys[i])
+      indexes[i] = find(hashes[i], keys[i]);
 }
 
 }  // namespace lynxdb::query

@@ -8,20 +8,19 @@
 namespace lynxdb::query {
 namespace {
 
-std::string key_number(std::uint32_t n) {
-  return n == 0 ? ""
-                : std::to_string(n) + std::string(n % 500 == 7 ? 1'100'000 : n * 7 % 3000, '.');
+KeyTable::Key key_number(std::uint32_t n) {
+  return KeyTable::Key::of(std::to_string(n) + std::string(n * 7 % 3000, '.'));
 }
 
 TEST(KeyTable, NumbersKeysOfAnySizeUntilItsBudgetIsUsedUp) {
-  base::MemoryBudget budget(12U << 20U);
+  base::MemoryBudget budget(2U << 20U);
   KeyTable table(budget, 8);
   std::uint32_t count = 0;
   for (; const auto found = table.find_or_insert(key_number(count)); ++count) {
     ASSERT_TRUE(found->inserted);
     ASSERT_EQ(found->index, count);
   }
-  EXPECT_GT(count, 2000U);
+  EXPECT_GT(count, 30'000U);
   EXPECT_EQ(table.size(), count);
   EXPECT_EQ(table.find(key_number(count)), std::nullopt);
   for (std::uint32_t n = 0; n < count; ++n) {

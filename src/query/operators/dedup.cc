@@ -36,12 +36,14 @@ class DedupPass {
     keys_.encode(columns, batch.rows());
     std::vector<std::uint32_t> undecided;
     std::array<std::uint32_t, kKeysAtOnce> known;
+    std::array<KeyTable::Key, kKeysAtOnce> keys;
     for (std::uint32_t row = 0; row < batch.rows(); ++row) {
       if (row % kKeysAtOnce == 0)
-        table_.find(keys_, row, std::span(known).first(std::min(kKeysAtOnce, batch.rows() - row)));
+        table_.find(keys_, row, std::span(known).first(std::min(kKeysAtOnce, batch.rows() - row)),
+                    keys);
       const std::uint32_t found = known[row % kKeysAtOnce];
       const std::optional<KeyTable::Found> key =
-          found != kNoCode ? KeyTable::Found{found, false} : find_or_add(keys_.key(row));
+          found != kNoCode ? KeyTable::Found{found, false} : find_or_add(keys[row % kKeysAtOnce]);
       if (!key)
         undecided.push_back(row);
       else if (counts_rows() ? seen_[key->index]++ < command_.count : key->inserted)
@@ -66,7 +68,7 @@ class DedupPass {
     keys_.encode({&column.dictionary(), 1}, column.dictionary()->size());
     std::vector<std::uint32_t> indexes;
     for (std::size_t entry = 0; entry < keys_.size(); ++entry) {
-      const std::optional<std::uint32_t> index = table_.find(keys_.key(entry));
+      const std::optional<std::uint32_t> index = table_.find(KeyTable::Key::of(keys_.key(entry)));
       if (!index) return false;
       indexes.push_back(*index);
     }
@@ -78,7 +80,7 @@ class DedupPass {
 
   // A key that was once put off must stay so, even if memory is free again: its first rows are in
   // the files.
-  std::optional<KeyTable::Found> find_or_add(std::string_view key) {
+  std::optional<KeyTable::Found> find_or_add(const KeyTable::Key& key) {
     if (full_) {
       const std::optional<std::uint32_t> index = table_.find(key);
       return index ? std::optional(KeyTable::Found{*index, false}) : std::nullopt;

@@ -85,7 +85,7 @@ std::vector<std::string> first_rows(const std::vector<std::string>& rows, int co
 
 TEST(Dedup, GivesTheSameRowsInTheSameOrderWhenKeysDoNotFit) {
   const std::vector<std::string> rows = random_rows(6000, 2500);
-  for (const std::size_t memory_bytes : {60'000U, 150'000U, 2'000'000U}) {
+  for (const std::size_t memory_bytes : {60'000U, 100'000U, 2'000'000U}) {
     SCOPED_TRACE(memory_bytes);
     std::uint64_t spilled = 0;
     EXPECT_EQ(*dedup("k", rows, memory_bytes, &spilled), first_rows(rows, 1));

@@ -42,7 +42,8 @@ bool JoinBuild::index_rows(const RowKeys& keys) {
   for (std::size_t i = 0; i < keys.size(); ++i) {
     const auto row = static_cast<std::uint32_t>(next_.size());
     if (!keys.has_null(i)) {
-      const std::optional<KeyTable::Found> found = table_.find_or_insert(keys.key(i));
+      const std::optional<KeyTable::Found> found =
+          table_.find_or_insert(KeyTable::Key::of(keys.key(i)));
       if (!found) return false;  // The index is thrown away with this object.
       if (found->inserted) {
         first_.push_back(row);
@@ -66,8 +67,10 @@ void JoinBuild::finish() {
 
 std::vector<std::uint32_t> JoinBuild::firsts(const RowKeys& keys) const {
   std::vector<std::uint32_t> rows(keys.size());
+  KeyTable::Key scratch[kKeysAtOnce];
   for (std::size_t i = 0; i < rows.size(); i += kKeysAtOnce)
-    table_.find(keys, i, std::span(rows).subspan(i, std::min(kKeysAtOnce, rows.size() - i)));
+    table_.find(keys, i, std::span(rows).subspan(i, std::min(kKeysAtOnce, rows.size() - i)),
+                scratch);
   for (std::size_t i = 0; i < rows.size(); ++i)
     rows[i] = rows[i] == kNoCode || keys.has_null(i) ? kNone : first_[rows[i]];
   return rows;

@@ -51,6 +51,31 @@ std::vector<std::string> values_of(const std::vector<std::string>& rows) {
   return values;
 }
 
+TEST(Sort, SpillsLongBeforeItsMemoryIsUsedUpUnlessTheDiskHasLessRoom) {
+  constexpr std::size_t kMemoryBytes = 1U << 30U;
+  constexpr std::int64_t kRows = 100;
+  const std::string megabyte(1U << 20U, '.');
+  for (const std::size_t disk_bytes : {kMemoryBytes, kMemoryBytes / 2}) {
+    std::vector<event::EventBatch> batches;
+    for (std::int64_t n = kRows; n-- > 0;) {
+      batches.emplace_back(1).set("n", event::Column::ints({n}));
+      batches.back().set("text", event::Column::strings({megabyte}, {}));
+    }
+    testing::TestExecution run(kMemoryBytes, disk_bytes);
+    const OperatorPtr sorted =
+        make_sort(testing::operator_of(std::move(batches)),
+                  testing::parse_as<spl2::SortCommand>("sort n").keys, std::nullopt, run.execution);
+    std::int64_t next = 0;
+    while (const auto batch = sorted->next().value())
+      for (std::size_t row = 0; row < batch->rows(); ++row)
+        ASSERT_EQ(batch->fields()[0].column->view(row).as_int(), next++);
+    EXPECT_EQ(next, kRows);
+    const bool has_room = disk_bytes >= kMemoryBytes;
+    EXPECT_EQ(run.spill.spilled_bytes() > 0, has_room);
+    EXPECT_EQ(run.execution.memory.peak_bytes() <= 160U << 20U, has_room);
+  }
+}
+
 TEST(Sort, OrdersNullBoolNumberText) {
   EXPECT_THAT(
       values_of(sort("f", kAllTypes)),

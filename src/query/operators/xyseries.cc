@@ -3,6 +3,7 @@
 
 #include <numeric>
 
+#include "base/chunked_array.h"
 #include "execution/budget_error.h"
 #include "execution/expression_memory.h"
 #include "expression/nodes/field.h"
@@ -145,7 +146,7 @@ class Xyseries final : public Operator {
   void set(std::uint32_t row, std::uint32_t column, ValueView value) {
     const auto [place, added] =
         cells_.try_emplace(cell(row, column), static_cast<std::uint32_t>(values_.size()));
-    if (added) values_.emplace_back();
+    if (added) values_.push_back({});
     Value& kept = values_[place->second];
     value_bytes_ -= heap_bytes(kept);
     kept = value.to_value();
@@ -195,7 +196,7 @@ class Xyseries final : public Operator {
   GroupTable rows_{1};   // x; groups are in order of appearance.
   KeyInterner columns_;  // y
   WordMap cells_;        // Row and column to index of values_.
-  std::vector<Value> values_;
+  base::ChunkedArray<Value> values_;
   std::size_t value_bytes_ = 0;
   std::unique_ptr<XyseriesOnDisk> on_disk_;  // Once memory did not suffice.
   std::int64_t next_ordinal_ = 0;
