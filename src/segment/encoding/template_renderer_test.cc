@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "segment/encoding/slot_text.h"
+#include "segment/encoding/template_layout.h"
 #include "segment/encoding/templates.h"
 
 namespace lynxdb::segment {
@@ -59,6 +60,24 @@ TEST(TemplateRenderer, WritesColumnsOfOneTemplate) {
     const TextValues back = rendered(encoded_templates(texts), texts.size()).value();
     ASSERT_EQ(std::vector<std::string>(back.values.begin(), back.values.end()), texts) << form;
   }
+}
+
+TEST(TemplateRenderer, WritesRowsWhoseRareTemplatesWereDropped) {
+  std::mt19937_64 random(2);
+  std::vector<std::string> texts = texts_with_numbers_up_to(999'999, 20'000);
+  for (std::size_t row = 3; row < texts.size(); row += 3) {
+    const std::uint64_t n = random();
+    std::string marks;  // Never a slot: they give a row a template of its own, or two rows one.
+    for (std::size_t rest = row / 20; rest > 0; rest /= 6) marks += "!?;|~^"[rest % 6];
+    texts[row] = fmt::format("id {:016x} moved {} crates to 10.0.0.{}", n, n % 5000, n % 256);
+    if (row % 5 == 0) texts[row] += marks;
+  }
+  const std::string bytes = encoded_templates(texts);
+  base::ByteReader in(bytes);
+  const Templates templates = Templates::parse(in, texts.size(), false, 0).value();
+  EXPECT_LT(templates.layout().templates.size(), 100U);
+  const TextValues back = templates.all({}).value();
+  EXPECT_EQ(std::vector<std::string>(back.values.begin(), back.values.end()), texts);
 }
 
 TEST(TemplateRenderer, RefusesOneByteMoreThanAnnouncedOverSeveralBlocks) {

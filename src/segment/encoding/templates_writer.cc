@@ -9,6 +9,7 @@
 #include "segment/encoding/limits.h"
 #include "segment/encoding/prefetch.h"
 #include "segment/encoding/slot_values.h"
+#include "segment/encoding/template_draft.h"
 #include "segment/encoding/template_matcher.h"
 #include "segment/encoding/template_parser.h"
 #include "segment/encoding/template_rules.h"
@@ -34,15 +35,10 @@ class Builder {
 
   // False when the texts have too little in common.
   bool add(std::string_view text, std::size_t row);
-  EncodedTemplates encode(bool inner_dictionary, Compression compression);
+  // `texts`: those that were added.
+  EncodedTemplates encode(Strings texts, bool inner_dictionary, Compression compression);
 
  private:
-  struct Slot {
-    SlotSpec spec;
-    SlotData data;
-    std::uint32_t references = 0;
-  };
-
   std::optional<std::uint32_t> slot_of(const Piece& piece);
   bool add_known(std::string_view text, std::size_t row);
   bool add_whole(std::string_view text);
@@ -51,11 +47,9 @@ class Builder {
   TemplateParser parser_;
   TemplateMatcher matcher_;
   std::size_t templates_max_;
-  std::vector<Slot> slots_;
+  TemplateDraft draft_;
   TextMap<std::uint32_t> slot_by_key_;
-  std::string templates_;  // Encoded, one after the other.
   TextMap<std::uint32_t> template_by_encoding_;
-  std::vector<std::uint32_t> codes_;
   std::size_t text_bytes_ = 0;
   std::size_t whole_rows_ = 0;
   std::string scratch_;
@@ -74,9 +68,9 @@ std::optional<std::uint32_t> Builder::slot_of(const Piece& piece) {
   const auto found = slot_by_key_.find(key);
   if (found != slot_by_key_.end()) return found->second;
   // One is left for rows that are kept whole.
-  if (slots_.size() + 1 >= kSlotsMax) return std::nullopt;
-  slots_.push_back({piece.spec, {}, 0});
-  const auto slot = static_cast<std::uint32_t>(slots_.size() - 1);
+  if (draft_.slots.size() + 1 >= kSlotsMax) return std::nullopt;
+  draft_.slots.push_back({piece.spec, {}});
+  const auto slot = static_cast<std::uint32_t>(draft_.slots.size() - 1);
   slot_by_key_.emplace(key, slot);
   return slot;
 }
@@ -120,39 +114,36 @@ std::optional<std::uint32_t> Builder::template_of(const std::string& encoded) {
   if (found != template_by_encoding_.end()) return found->second;
   constexpr std::size_t kWholeRow = 16;  // The template of rows that are kept whole has room, too.
   if (template_by_encoding_.size() >= templates_max_ ||
-      templates_.size() + encoded.size() > kTemplateBytesMax - kWholeRow)
+      draft_.templates.size() + encoded.size() > kTemplateBytesMax - kWholeRow)
     return std::nullopt;
   const auto number = static_cast<std::uint32_t>(template_by_encoding_.size());
   template_by_encoding_.emplace(encoded, number);
-  templates_ += encoded;
+  draft_.templates += encoded;
   return number;
 }
 
 // A row that fits no template is one slot of text.
 bool Builder::add_whole(std::string_view text) {
   ++whole_rows_;
-  if (whole_rows_ > 64 && whole_rows_ > codes_.size() / kRowsPerTemplateMin) return false;
+  if (whole_rows_ > 64 && whole_rows_ > draft_.codes.size() / kRowsPerTemplateMin) return false;
   const auto [found, is_new] =
-      slot_by_key_.emplace("whole", static_cast<std::uint32_t>(slots_.size()));
-  if (is_new) slots_.push_back({{SlotKind::kText, 0, 0}, {}, 0});
-  std::string encoded;
-  base::put_varint(1, encoded);
-  base::put_string({}, encoded);
-  base::put_varint(found->second + 1, encoded);
+      slot_by_key_.emplace("whole", static_cast<std::uint32_t>(draft_.slots.size()));
+  if (is_new) draft_.slots.push_back({{SlotKind::kText, 0, 0}, {}});
+  const std::string encoded = whole_row_template(found->second);
   const auto number = template_by_encoding_.emplace(
       encoded, static_cast<std::uint32_t>(template_by_encoding_.size()));
-  if (number.second) templates_ += encoded;
-  slots_[found->second].data.texts.values.push_back(text);
-  codes_.push_back(number.first->second);
+  if (number.second) draft_.templates += encoded;
+  draft_.slots[found->second].data.texts.values.push_back(text);
+  draft_.codes.push_back(number.first->second);
   return true;
 }
 
 bool Builder::add_known(std::string_view text, std::size_t row) {
   const auto number = matcher_.match(text, row);
   if (!number) return false;
-  codes_.push_back(*number);
+  draft_.codes.push_back(*number);
   for (const TemplateMatcher::Value& value : matcher_.values()) {
-    put_value(value.kind, value.number, value.token, slots_[value.slot].data);
+    put_value(value.kind, value.number, value.token, draft_.slots[value.slot].data);
   }
   return true;
 }
@@ -178,11 +169,11 @@ bool Builder::add(std::string_view text, std::size_t row) {
   base::put_varint(0, scratch_);
   const std::optional<std::uint32_t> number = template_of(scratch_);
   if (!number) return add_whole(text);
-  codes_.push_back(*number);
+  draft_.codes.push_back(*number);
   for (std::size_t i = 0; i < pieces->size(); ++i) {
     const auto& [spec, token, context] = (*pieces)[i];
     put_value(spec.kind, token.number, text.substr(token.begin, token.end - token.begin),
-              slots_[row_slots_[i]].data);
+              draft_.slots[row_slots_[i]].data);
   }
   matcher_.learn(*number, text, *pieces, row_slots_);
   return true;
@@ -190,12 +181,14 @@ bool Builder::add(std::string_view text, std::size_t row) {
 
 // --- Templates to bytes --------------------------------------------------------------------------
 
-EncodedTemplates Builder::encode(bool inner_dictionary, Compression compression) {
+EncodedTemplates Builder::encode(Strings texts, bool inner_dictionary, Compression compression) {
+  draft_.template_count = template_by_encoding_.size();
+  drop_rare_templates(draft_, texts);
   EncodedTemplates result;
   std::string& out = result.bytes;
   base::put_varint(text_bytes_, out);
-  base::put_varint(slots_.size(), out);
-  for (const Slot& slot : slots_) {
+  base::put_varint(draft_.slots.size(), out);
+  for (const TemplateDraft::Slot& slot : draft_.slots) {
     base::put_fixed(static_cast<std::uint8_t>(slot.spec.kind), out);
     base::put_fixed(slot.spec.size, out);
     if (!is_reference(slot.spec.kind)) continue;
@@ -204,10 +197,10 @@ EncodedTemplates Builder::encode(bool inner_dictionary, Compression compression)
     base::put_varint(static_cast<std::uint64_t>(found - used.begin()), out);
     if (found == used.end()) used.push_back(slot.spec.sibling);
   }
-  base::put_varint(template_by_encoding_.size(), out);
-  put_compressed(templates_, compression, out);
-  put_codes(codes_, out);
-  for (const Slot& slot : slots_) {
+  base::put_varint(draft_.template_count, out);
+  put_compressed(draft_.templates, compression, out);
+  put_codes(draft_.codes, out);
+  for (const TemplateDraft::Slot& slot : draft_.slots) {
     if (!is_reference(slot.spec.kind)) {
       put_slot(slot.spec, slot.data, inner_dictionary, compression, out);
     }
@@ -227,7 +220,7 @@ std::optional<EncodedTemplates> encode(Strings values, const TemplateRules& rule
     prefetch_text(values, row);
     if (!builder.add(values[row], row)) return std::nullopt;
   }
-  return builder.encode(inner_dictionary, compression);
+  return builder.encode(values, inner_dictionary, compression);
 }
 
 // Of a part of the strings, if it gets clearly smaller: templates take longer to read than blocks.
