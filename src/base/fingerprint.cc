@@ -2,7 +2,6 @@
 
 #include <xxhash.h>
 
-#include "base/random_id.h"
 #include "base/text_words.h"
 
 namespace lynxdb::base {
@@ -11,8 +10,7 @@ namespace lynxdb::base {
 Fingerprint Fingerprint::of(std::string_view text) {
   const std::size_t size = text.size();
   if (size >= sizeof(Fingerprint)) {
-    static const std::uint64_t seed = random_number();
-    const XXH128_hash_t hash = XXH3_128bits_withSeed(text.data(), size, seed);
+    const XXH128_hash_t hash = XXH3_128bits_withSeed(text.data(), size, kHashSecret);
     return {hash.low64, hash.high64 | std::uint64_t{0xff} << 56U};
   }
   // Its two ends cover it, and may overlap.
