@@ -14,7 +14,8 @@ namespace {
 const std::map<std::string_view, logs::Shape*> kShapes = {
     {"access", logs::access}, {"combined", logs::combined}, {"kubernetes", logs::kubernetes},
     {"otel", logs::otel},     {"security", logs::security}, {"shop", logs::shop},
-    {"traces", logs::traces}, {"wide", logs::wide}};
+    {"traces", logs::traces}, {"wide", logs::wide},         {"cdn", logs::cdn},
+    {"java", logs::java}};
 const std::map<std::string_view, std::uint64_t> kUnits = {
     {"lines", 1}, {"KB", 1000}, {"MB", 1'000'000}, {"GB", 1'000'000'000}};
 

@@ -11,7 +11,9 @@ namespace logs {
 using Shape = void(Random& random, std::uint32_t ms_of_day, std::string& out);
 
 Shape access;      // A web server's requests as JSON.
-Shape combined;    // The same requests in combined log format.
+Shape cdn;         // Requests at a content delivery network: long, varied URLs.
+Shape combined;    // The requests of `access` in combined log format.
+Shape java;        // An application with 1,500 log statements, and stack traces.
 Shape kubernetes;  // Container output with the metadata that Fluent Bit adds.
 Shape otel;        // OpenTelemetry log records, nested.
 Shape security;    // Syslog text of sshd, sudo, cron and a firewall.

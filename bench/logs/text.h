@@ -30,6 +30,20 @@ inline std::string letters(Random& random, std::size_t length, std::string_view 
   return text;
 }
 
+inline constexpr std::string_view kBase62 =
+    "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
+
+// A made-up word, the same for the same number.
+inline std::string word(std::uint32_t number) {
+  Random random = Random::of(0, number);
+  std::string text;
+  for (unsigned syllables = 2 + random.below(3); syllables > 0; --syllables) {
+    text += letters(random, 1, "bcdfghklmnprrssttvw");
+    text += letters(random, 1, "aaeeeiou");
+  }
+  return text;
+}
+
 inline std::string hex(Random& random, std::size_t length) {
   return letters(random, length, "0123456789abcdef");
 }
