@@ -14,6 +14,8 @@ using query::RowMask;
 
 // The text of so few rows is built at once.
 constexpr std::size_t kRowsToBuild = 64;
+// With fewer rows than one of so many in question, the others are not searched.
+constexpr std::size_t kRowsPerSearchedAlone = 4;
 constexpr std::uint8_t kSureBit = segment::kHolds ^ segment::kMayHold;
 
 // The chunk that the condition is about; null when it has none, or other fields may stand in.
@@ -78,8 +80,11 @@ Result<RowMask> narrow_by_hits(const Unit& unit, segment::ParsedChunks& parsed,
                                const std::string& field, std::span<const std::string> literals,
                                RowMask& rows) {
   const std::size_t begin = rows.begin_row();
-  std::vector<std::uint8_t> hits = TRY(
-      unit.reader->literal_hits(unit.row_group, field, literals, begin, rows.end_row(), &parsed));
+  const std::size_t end = rows.end_row();
+  const segment::RowIds only =
+      rows.count() * kRowsPerSearchedAlone < end - begin ? rows.selected() : segment::RowIds();
+  std::vector<std::uint8_t> hits =
+      TRY(unit.reader->literal_hits(unit.row_group, field, literals, begin, end, &parsed, only));
   if (hits.empty()) {
     rows.keep_stretch(0, 0);
     return rows;

@@ -146,7 +146,7 @@ Result<StoredTexts> ChunkReader::stored_texts() const {
   base::ByteReader in(content_);
   const Head head = TRY(take_head(in));
   StoredTexts stored = TRY(take_stored_texts(in, rows_, head.needs.size()));
-  if (parsed_ != nullptr && stored.texts && stored.texts->has_templates() && in.remaining() == 0)
+  if (parsed_ != nullptr && stored.texts && in.remaining() == 0)
     *parsed_ = {std::make_shared<const StoredTexts>(stored), owner_};
   return stored;
 }
@@ -170,7 +170,10 @@ Result<TextHits> ChunkReader::text_hits(const LiteralQuery& query, const Stretch
   base::ByteReader in(content_);
   const Head head = TRY(take_head(in));
   LYNXDB_CHECK(siblings.size() == head.needs.size());
-  return text_hits_of(TRY(stored_texts()), rows, query, siblings);
+  const StoredTexts stored = TRY(stored_texts());
+  // What the search decodes stays with the original, not with a copy.
+  const bool is_kept = parsed_ != nullptr && parsed_->texts != nullptr;
+  return text_hits_of(is_kept ? *parsed_->texts : stored, rows, query, siblings);
 }
 
 Result<ColumnPtr> decode_chunk(std::string_view bytes, const Column::Owner& owner,

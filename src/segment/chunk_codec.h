@@ -70,8 +70,8 @@ struct EncodedChunk {
 // At most kChunkRowsMax rows.
 EncodedChunk encode_chunk(const event::Column& column, const ChunkOptions& options);
 
-// The templates of a chunk, kept by one thread from one reading to the next: parsing thousands of
-// them costs more than searching them.
+// The strings of a chunk, kept by one thread from one reading to the next: parsing thousands of
+// templates, or decompressing blocks, costs more than searching them.
 struct ParsedChunk {
   std::shared_ptr<const StoredTexts> texts;
   event::Column::Owner owner;  // Of the bytes that they borrow.

@@ -167,8 +167,9 @@ Result<std::vector<std::uint8_t>> literal_hits(std::span<const NamedChunk> chunk
                                                const std::string& name,
                                                std::span<const std::string> literals,
                                                std::size_t begin, std::size_t end,
-                                               const Column::Owner& owner) {
-  Searching searching(chunks, owner, {begin, end});
+                                               const Column::Owner& owner,
+                                               std::span<const std::uint32_t> only) {
+  Searching searching(chunks, owner, {begin, end, only});
   if (!searching.has(name)) return std::vector<std::uint8_t>();
   const std::string first = literals.empty() ? std::string() : literals[0];
   TextHits left = TRY(searching.hits(name, LiteralQuery(first)));

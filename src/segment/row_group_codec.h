@@ -44,11 +44,12 @@ Result<event::EventBatch> decode_row_group(std::span<const NamedChunk> chunks,
 // For each row of [begin, end) whether the text form of the column `name` holds every one of
 // `literals` (ASCII case ignored): 0, kMayHold or kHolds (encoding/text_hits.h). Empty: none does,
 // or the column is not there. Looks at dictionaries, templates and digits, and builds no text.
-// Errors: as decode_row_group.
+// `only`: as in Stretch. Errors: as decode_row_group.
 Result<std::vector<std::uint8_t>> literal_hits(std::span<const NamedChunk> chunks,
                                                const std::string& name,
                                                std::span<const std::string> literals,
                                                std::size_t begin, std::size_t end,
-                                               const event::Column::Owner& owner = nullptr);
+                                               const event::Column::Owner& owner = nullptr,
+                                               std::span<const std::uint32_t> only = {});
 
 }  // namespace lynxdb::segment

@@ -12,6 +12,7 @@
 #include "base/stop_scope.h"
 #include "base/text_search.h"
 #include "event/parse/event_parser.h"
+#include "segment/encoding/text_hits.h"
 #include "segment/row_group_lengths.h"
 
 namespace lynxdb::segment {
@@ -263,6 +264,82 @@ TEST(RowGroupSearch, FindsAddressesByTheirNumbers) {
         if (holds || is_in_slot) {
           ASSERT_EQ(hits[row - begin] != 0, holds) << literal << " in " << texts[row];
         }
+      }
+    }
+  }
+}
+
+// Messages of few forms become templates, those of many blocks or a dictionary. Lines refer to
+// them.
+TEST(RowGroupSearch, MissesNothingThatJsonWritesForControlCharacters) {
+  constexpr std::size_t kRows = 600;
+  std::mt19937_64 random(7);
+  const auto some = [&](std::size_t size) {
+    std::string text;
+    while (text.size() < size) text += "no t\n\n\t\x1b:"[random() % 9];
+    return text;
+  };
+  for (const std::size_t forms : {3U, 8U, 200U, 5000U}) {
+    std::vector<std::string> messages;
+    std::vector<std::string> lines;
+    std::vector<std::pair<std::string, std::string>> around(forms);
+    for (auto& [front, back] : around) std::tie(front, back) = std::pair(some(30), some(3));
+    for (std::size_t i = 0; i < kRows; ++i) {
+      const auto& [front, back] = around[random() % forms];
+      messages.push_back(front + (forms == 200 ? "" : std::to_string(random() % 9000)) + back);
+      event::append_json_string(messages.back(), lines.emplace_back("{\"message\":"));
+      lines.back() += "}";
+    }
+    EventBatch batch(kRows);
+    batch.set("message", Column::strings({messages.begin(), messages.end()}, {}));
+    batch.set("_raw", Column::strings({lines.begin(), lines.end()}, {}));
+    const std::vector<EncodedChunk> chunks = encode_row_group(batch, Compression::kLz4);
+    std::vector<NamedChunk> all = named(batch, chunks);
+    std::vector<ParsedChunk> parsed(all.size());
+    for (std::size_t i = 0; i < all.size(); ++i) all[i].parsed = &parsed[i];
+    for (int i = 0; i < 60; ++i) {
+      const std::string& line = lines[random() % kRows];
+      const std::string literal = line.substr(12 + random() % (line.size() - 12), 2 + random() % 5);
+      std::vector<std::uint8_t> hits = *literal_hits(all, "_raw", std::span(&literal, 1), 0, kRows);
+      hits.resize(kRows);
+      for (std::size_t row = 0; row < kRows; ++row) {
+        const bool holds = lines[row].find(literal) != std::string::npos;
+        ASSERT_NE(hits[row], holds ? 0 : kHolds) << literal << " in " << lines[row];
+      }
+    }
+    // What the searches decoded serves those who read the rows.
+    const std::vector<std::uint32_t> rows{1, 77, kRows - 1};
+    const EventBatch found = *decode_row_group(all, names_of(batch), nullptr, rows);
+    for (std::size_t i = 0; i < rows.size(); ++i)
+      EXPECT_EQ((*found.find("_raw"))->view(i).as_string(), lines[rows[i]]);
+  }
+}
+
+TEST(RowGroupSearch, LooksOnlyAtTheRowsThatMatter) {
+  constexpr std::size_t kRows = 3000;
+  std::mt19937_64 random(7);
+  for (const std::size_t distinct : {1000U, 1'000'000U}) {
+    event::ColumnBuilder builder;
+    for (std::size_t row = 0; row < kRows; ++row) {
+      std::mt19937_64 letters(random() % distinct);
+      std::string text;
+      while (text.size() < 40) text += "ghijklmnopqrstuvwxyz    "[letters() % 24];
+      row % 3 == 1 ? builder.append_null() : builder.append_string(text);
+    }
+    EventBatch batch(kRows);
+    batch.set("m", builder.finish());
+    const std::vector<EncodedChunk> chunks = encode_row_group(batch, Compression::kLz4);
+    const std::string literal = "gh";
+    for (const std::uint32_t step : {20U, 200U}) {
+      std::vector<std::uint32_t> only;
+      for (std::uint32_t row = 100; row < 2900; row += step) only.push_back(row);
+      std::vector<std::uint8_t> hits = *literal_hits(
+          named(batch, chunks), "m", std::span(&literal, 1), 100, 2900, nullptr, only);
+      hits.resize(2800);
+      for (std::uint32_t row = 100; row < 2900; ++row) {
+        const bool holds =
+            event::text((*batch.find("m"))->view(row)).find(literal) != std::string::npos;
+        ASSERT_EQ(hits[row - 100], holds && (row - 100) % step == 0 ? kHolds : 0) << row;
       }
     }
   }

@@ -213,13 +213,12 @@ Result<std::optional<RowIds>> SegmentReader::candidates(
   return row_ids(std::move(*found), group.rows);
 }
 
-Result<std::vector<std::uint8_t>> SegmentReader::literal_hits(std::size_t row_group,
-                                                              const std::string& field,
-                                                              std::span<const std::string> literals,
-                                                              std::size_t begin, std::size_t end,
-                                                              ParsedChunks* parsed) const {
+Result<std::vector<std::uint8_t>> SegmentReader::literal_hits(
+    std::size_t row_group, const std::string& field, std::span<const std::string> literals,
+    std::size_t begin, std::size_t end, ParsedChunks* parsed,
+    std::span<const std::uint32_t> only) const {
   const Chunks chunks = TRY(read_chunks(row_group, std::span(&field, 1), parsed));
-  auto hits = segment::literal_hits(chunks.named, field, literals, begin, end, chunks.owner);
+  auto hits = segment::literal_hits(chunks.named, field, literals, begin, end, chunks.owner, only);
   TRY(source_->check());
   if (!hits) return std::move(hits).error().in(fmt::format("row group {}", row_group));
   return hits;

@@ -277,8 +277,10 @@ Result<TextHits> text_hits_of(const StoredTexts& stored, Stretch stretch, const 
     if (!nulls.test(row)) present.push_back(static_cast<std::uint32_t>(row - stretch.begin));
   if (present.empty()) return TextHits::none();
   const std::size_t begin = nulls.present_before(stretch.begin);
+  const std::vector<std::uint32_t> only = nulls.select(stretch.only).positions;
+  if (only.empty() && !stretch.only.empty()) return TextHits::none();
   const TextHits values =
-      TRY(texts.hits(query, {begin, begin + present.size()}, siblings, present));
+      TRY(texts.hits(query, {begin, begin + present.size(), only}, siblings, present));
   if (!values.any()) return TextHits::none();
   TextHits hits = TextHits::zeros(stretch.size());
   for (std::size_t i = 0; i < present.size(); ++i) {

@@ -33,7 +33,7 @@ struct SlotData {
 void put_slot(const SlotSpec& spec, const SlotData& data, bool inner_dictionary,
               Compression compression, std::string& out);
 
-// Encoded values. Borrows its bytes. Thread-safe. Errors: kCorruption.
+// Encoded values. Borrows its bytes. Belongs to one thread. Errors: kCorruption.
 class SlotValues {
  public:
   static Result<SlotValues> parse(base::ByteReader& in, const SlotSpec& spec,

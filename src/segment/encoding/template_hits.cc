@@ -36,7 +36,9 @@ TextHits common_hits(const TemplateLayout& layout, const LiteralQuery& query,
       rest = rest.subspan(1);
       walk.take_text(part.literal);
       if (walk.may_hold()) hits.text[i] |= query.hit_of(part.literal);
-      if (walk.may_hold_in_json()) hits.json[i] |= query.json_hit_of(part.literal);
+      const bool is_last = part.slot == 0 && rest.empty();
+      if (walk.may_hold_in_json())
+        hits.json[i] |= query.json_hit_of(part.literal, is_last ? 0 : ~std::uint64_t{0});
       if (part.slot == 0) continue;
       const SlotSpec& spec = layout.specs[part.slot - 1];
       crossings[part.slot - 1].entering |= walk.begun();

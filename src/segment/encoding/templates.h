@@ -42,7 +42,7 @@ std::optional<EncodedTemplates> encode_templates(std::span<const std::string_vie
 
 struct TemplateLayout;  // template_layout.h
 
-// Encoded strings. Borrows its bytes. Thread-safe. Errors: kCorruption.
+// Encoded strings. Borrows its bytes. Belongs to one thread. Errors: kCorruption.
 class Templates {
  public:
   // `siblings`: how many columns the templates may refer to.

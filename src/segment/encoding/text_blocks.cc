@@ -1,5 +1,6 @@
 #include "segment/encoding/text_blocks.h"
 
+#include <algorithm>
 #include <numeric>
 #include <utility>
 
@@ -83,11 +84,15 @@ Result<std::vector<std::int64_t>> TextBlocks::checked_lengths() const {
   return lengths;
 }
 
-Result<TextValues> TextBlocks::all() const {
-  const std::vector<std::int64_t> lengths = TRY(checked_lengths());
+std::size_t TextBlocks::text_bytes() const {
   std::size_t bytes = 0;
   for (const CompressedBlock& block : blocks_) bytes += block.size;
-  const std::shared_ptr<char[]> room = room_for(bytes);
+  return bytes;
+}
+
+Result<TextValues> TextBlocks::all(const Visit& visit) const {
+  const std::vector<std::int64_t> lengths = TRY(checked_lengths());
+  const std::shared_ptr<char[]> room = room_for(text_bytes());
   TextValues result{std::vector<std::string_view>(lengths.size()), room};
   char* text = room.get();
   std::size_t row = 0;
@@ -99,6 +104,7 @@ Result<TextValues> TextBlocks::all() const {
              result.values.data() + row)) {
       return corrupt("strings that do not fill their block");
     }
+    if (visit) visit(std::span(result.values).subspan(row, rows), row);
     text += blocks_[i].size;
     row += rows;
   }
@@ -106,26 +112,40 @@ Result<TextValues> TextBlocks::all() const {
 }
 
 Result<TextValues> TextBlocks::at(std::span<const std::uint32_t> rows) const {
-  const auto rooms = std::make_shared<std::vector<std::unique_ptr<char[]>>>();
-  TextValues result{std::vector<std::string_view>(rows.size()), rooms};
+  if (rows.size() > size() / 2) return TRY(all()).at(rows);
+  const std::size_t bytes_max = text_bytes();
+  std::size_t bytes = 0;
+  for (const std::int64_t length : TRY(lengths_.at(rows))) {
+    if (static_cast<std::size_t>(length) > bytes_max - bytes)
+      return corrupt("strings that do not fill their block");
+    bytes += static_cast<std::size_t>(length);
+  }
+  const std::shared_ptr<char[]> room = room_for(bytes + 1);
+  TextValues result{std::vector<std::string_view>(rows.size()), room};
+  char* out = room.get();
+  std::string text;  // Of a block.
   std::vector<std::string_view> strings;
   std::size_t first = 0;
   std::size_t i = 0;
   for (std::size_t block = 0; block < blocks_.size() && i < rows.size(); ++block) {
     const auto count = static_cast<std::size_t>(block_rows_[block]);
     if (rows[i] < first + count) {
-      rooms->push_back(std::make_unique_for_overwrite<char[]>(blocks_[block].size));
-      TRY(decompress(blocks_[block], rooms->back().get()));
+      text.resize(std::max(text.size(), blocks_[block].size));
+      TRY(decompress(blocks_[block], text.data()));
       strings.resize(count);
       std::vector<std::uint32_t> of_block(count);
       std::iota(of_block.begin(), of_block.end(), static_cast<std::uint32_t>(first));
       // Negative ones are too long for their block.
       const std::vector<std::int64_t> lengths = TRY(lengths_.at(of_block));
-      if (!cut(rooms->back().get(), blocks_[block].size, lengths, strings.data())) {
+      if (!cut(text.data(), blocks_[block].size, lengths, strings.data())) {
         return corrupt("strings that do not fill their block");
       }
       for (; i < rows.size() && rows[i] < first + count; ++i) {
-        result.values[i] = strings[rows[i] - first];
+        const std::string_view value = strings[rows[i] - first];
+        if (value.size() > bytes) return corrupt("strings that do not fill their block");
+        bytes -= value.size();
+        result.values[i] = {out, value.size()};
+        out = std::ranges::copy(value, out).out;
       }
     }
     first += count;

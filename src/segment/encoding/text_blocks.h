@@ -7,6 +7,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <span>
 #include <string>
@@ -31,13 +32,16 @@ class TextBlocks {
   static Result<TextBlocks> parse(base::ByteReader& in, std::size_t count);
 
   std::size_t size() const { return lengths_.size(); }
-  Result<TextValues> all() const;
-  // By position: ascending, each below size().
+  // `visit` gets the strings of each block, and where they begin, while these are in the cache.
+  using Visit = std::function<void(std::span<const std::string_view>, std::size_t first)>;
+  Result<TextValues> all(const Visit& visit = {}) const;
+  // By position: ascending, each below size(). Few strings are copied out of their blocks.
   Result<TextValues> at(std::span<const std::uint32_t> rows) const;
 
  private:
   explicit TextBlocks(Integers lengths) : lengths_(std::move(lengths)) {}
   Result<std::vector<std::int64_t>> checked_lengths() const;
+  std::size_t text_bytes() const;
 
   Integers lengths_;
   std::vector<std::int64_t> block_rows_;

@@ -6,6 +6,7 @@
 #include <cstring>
 #include <utility>
 
+#include "base/byte_block.h"
 #include "base/text_words.h"
 #include "segment/encoding/slot_text.h"
 
@@ -72,16 +73,46 @@ constexpr std::array<bool, 256> kSpecialInJson = make_special_in_json();
 
 bool is_special_in_json(char c) { return kSpecialInJson[static_cast<unsigned char>(c)]; }
 
-// Bit c: `first` stands behind the backslash in what JSON writes for the control character c.
-std::uint32_t controls_escaped_with(char first) {
-  std::uint32_t controls = 0;
-  std::string escaped;
-  for (char c = 0; c < 0x20; ++c) {
-    escaped.clear();
-    event::append_json_string({&c, 1}, escaped);
-    if (escaped.find(first) != std::string::npos) controls |= 1U << static_cast<unsigned>(c);
+// An element of LiteralQuery::begun_in_escape_.
+std::uint8_t begun_in_escape(char control, std::string_view needle) {
+  std::string json;
+  event::append_json_string({&control, 1}, json);
+  unsigned begun = 0;
+  for (std::string_view rest(&json[2], json.size() - 3); !rest.empty(); rest.remove_prefix(1)) {
+    const std::size_t size = std::min(rest.size(), needle.size());
+    if (size > 0 && rest.starts_with(needle.substr(0, size))) begun |= 1U << size;
   }
-  return controls;
+  return static_cast<std::uint8_t>(begun);
+}
+
+// Two control characters that are passed over, unless `next` follows them (in lower case).
+struct Harmless {
+  unsigned char one = ' ';
+  unsigned char other = ' ';
+  unsigned char next = 0;
+};
+
+// The first control character from `at` on that is not harmless, or one near the end.
+LYNXDB_INLINE std::size_t find_control_plain(std::string_view text, std::size_t at,
+                                             Harmless harmless) {
+  using base::BlockBits;
+  for (; at + base::kBlockBytes < text.size(); at += base::kBlockBytes) {
+    base::ByteBlock block;
+    base::ByteBlock next;
+    std::memcpy(&block, &text[at], sizeof block);
+    std::memcpy(&next, &text[at + 1], sizeof next);
+    const std::uint32_t found =
+        LYNXDB_BLOCK_MASK((block < 0x20) & (((block != harmless.one) & (block != harmless.other)) |
+                                            ((next | 0x20) == harmless.next)));
+    if (found != 0) return at + static_cast<std::size_t>(std::countr_zero(found));
+  }
+  while (at < text.size() && static_cast<unsigned char>(text[at]) >= 0x20) ++at;
+  return at;
+}
+
+LYNXDB_TARGET_AVX2 std::size_t find_control_avx2(std::string_view text, std::size_t at,
+                                                 Harmless harmless) {
+  return find_control_plain(text, at, harmless);
 }
 
 // Values whose digits are looked at together.
@@ -120,7 +151,10 @@ LiteralQuery::LiteralQuery(std::string_view literal)
       text_hit_(literal.size() <= kLiteralBytesMax ? kHolds : kMayHold),
       is_plain_(std::ranges::none_of(needle(), is_special_in_json)) {
   json_hit_ = is_plain_ ? text_hit_ : kMayHold;
-  if (is_plain_ && !needle().empty()) risky_controls_ = controls_escaped_with(needle().front());
+  for (unsigned c = 0; is_plain_ && c < begun_in_escape_.size(); ++c) {
+    begun_in_escape_[c] = begun_in_escape(static_cast<char>(c), needle());
+    if (begun_in_escape_[c] != 0) risky_controls_ |= 1U << c;
+  }
   for (std::size_t byte = 0; byte < places_.size(); ++byte) {
     const bool is_risky =
         is_plain_ ? byte < 0x20 && ((risky_controls_ >> byte) & 1U) != 0 : kSpecialInJson[byte];
@@ -141,34 +175,77 @@ LiteralQuery::LiteralQuery(std::string_view literal)
   if (kAddressLook.may_hold(needle())) address_part_.emplace(needle());
 }
 
-// Whether JSON may write the needle, or a part of it, where the text does not have it.
-bool LiteralQuery::has_risky_escape(std::string_view text) const {
-  if (!is_plain_) return std::ranges::any_of(text, is_special_in_json);
-  if (risky_controls_ == 0) return false;
-  for (std::size_t at = 0; (at = base::find_json_special(text, at)) < text.size(); ++at) {
-    const auto c = static_cast<unsigned char>(text[at]);
-    if (c < 0x20 && ((risky_controls_ >> c) & 1U) != 0) return true;
+// A byte for which JSON may write the needle, or a part of it; text.size() if there is none.
+std::size_t LiteralQuery::find_risky_byte(std::string_view text, std::size_t from,
+                                          std::uint64_t leaving) const {
+  if (!is_plain_)
+    return static_cast<std::size_t>(
+        std::ranges::find_if(text.substr(from).begin(), text.end(), is_special_in_json) -
+        text.begin());
+  if (risky_controls_ == 0) return text.size();
+  // Stack traces are full of line ends and tabs. Each is one letter in JSON.
+  Harmless harmless{'\n', '\t'};
+  if ((risky_controls_ & (1U << '\n' | 1U << '\t')) != 0) {
+    harmless.next = static_cast<unsigned char>(needle()[1] | 0x20);
+    if (needle().size() == 1 || (leaving >> 1U & 1U) != 0) harmless = {};
+  }
+  const auto find = base::has_avx2() ? find_control_avx2 : find_control_plain;
+  for (;; ++from) {
+    from = find(text, from, harmless);
+    if (from == text.size() || (risky_controls_ >> static_cast<unsigned>(text[from]) & 1U) != 0)
+      return from;
+  }
+}
+
+// `part` ends within the needle.
+inline bool LiteralQuery::has_at(std::size_t place, std::string_view part) const {
+  return std::ranges::all_of(part, [&](char c) {
+    return ((places_[static_cast<unsigned char>(c)] >> place++) & 1U) != 0;
+  });
+}
+
+// `rest`: a text from a risky byte on.
+bool LiteralQuery::may_begin_in_escape(std::string_view rest, std::uint64_t leaving) const {
+  if (!is_plain_) return true;
+  for (unsigned left = begun_in_escape_[static_cast<unsigned char>(rest.front())]; left != 0;
+       left &= left - 1) {
+    const auto begun = static_cast<std::size_t>(std::countr_zero(left));
+    const std::string_view behind = rest.substr(1, needle().size() - begun);
+    const std::size_t reached = begun + behind.size();
+    if (has_at(begun, behind) && (reached == needle().size() || (leaving >> reached & 1U) != 0))
+      return true;
   }
   return false;
 }
 
-std::uint8_t LiteralQuery::json_hit_of(std::string_view part) const {
+// Whether JSON may write the needle, or a part of it, where the text does not have it.
+bool LiteralQuery::has_risky_escape(std::string_view text, std::uint64_t leaving) const {
+  for (std::size_t at = 0; (at = find_risky_byte(text, at, leaving)) < text.size(); ++at)
+    if (may_begin_in_escape(text.substr(at), leaving)) return true;
+  return false;
+}
+
+std::uint8_t LiteralQuery::json_hit_of(std::string_view part, std::uint64_t leaving) const {
   if (in_text(part)) return json_hit_;
-  return has_risky_escape(part) ? kMayHold : 0;
+  return has_risky_escape(part, leaving) ? kMayHold : 0;
 }
 
 // One search over all of them: values without the needle cost next to nothing.
 void LiteralQuery::mark_adjacent(std::span<const std::string_view> values, std::size_t first,
-                                 TextHits& hits) const {
+                                 std::uint64_t leaving, TextHits& hits) const {
   const char* const begin = values.front().data();
   const auto end_of = [&](std::size_t i) {
     return static_cast<std::size_t>(values[i].data() - begin) + values[i].size();
   };
   const std::string_view all(begin, end_of(values.size() - 1));
-  if (has_risky_escape(all))
-    for (std::size_t i = 0; i < values.size(); ++i)
-      hits.json[first + i] = has_risky_escape(values[i]) ? kMayHold : 0;
   std::size_t i = 0;
+  for (std::size_t at = 0; (at = find_risky_byte(all, at, leaving)) < all.size();) {
+    while (end_of(i) <= at) ++i;
+    const bool may_hold = may_begin_in_escape(all.substr(at, end_of(i) - at), leaving);
+    if (may_hold) hits.json[first + i] = kMayHold;
+    at = may_hold ? end_of(i) : at + 1;
+  }
+  i = 0;
   for (std::size_t at = finder_.find(all); at != base::SubstringFinder::npos;) {
     while (end_of(i) <= at) ++i;
     if (at + needle().size() <= end_of(i)) {
@@ -187,13 +264,6 @@ std::uint64_t LiteralQuery::goes_on_in(std::string_view part) const {
   for (std::size_t i = 0; i < part.size() && (places & open) != 0; ++i, open >>= 1U)
     places &= places_[static_cast<unsigned char>(part[i])] >> i | ~open;
   return places;
-}
-
-// `part` ends within the needle.
-inline bool LiteralQuery::has_at(std::size_t place, std::string_view part) const {
-  return std::ranges::all_of(part, [&](char c) {
-    return ((places_[static_cast<unsigned char>(c)] >> place++) & 1U) != 0;
-  });
 }
 
 inline bool LiteralQuery::is_crossed(std::string_view value, Crossings crossings) const {
@@ -221,7 +291,7 @@ TextHits LiteralQuery::hits_of(std::span<const std::string_view> values,
   };
   for (std::size_t begin = 0, end = 0; begin < values.size(); begin = end) {
     for (++end; end < values.size() && follows(end);) ++end;
-    mark_adjacent(values.subspan(begin, end - begin), begin, hits);
+    mark_adjacent(values.subspan(begin, end - begin), begin, crossings.leaving, hits);
   }
   for (std::size_t i = 0; (crossings.entering | crossings.leaving) != 0 && i < values.size(); ++i) {
     if (!is_crossed(values[i], crossings)) continue;

@@ -22,6 +22,8 @@ namespace lynxdb::segment {
 struct Stretch {
   std::size_t begin = 0;
   std::size_t end = 0;
+  // Unless empty: the few among them that matter, ascending. A search may miss the others.
+  std::span<const std::uint32_t> only{};
 
   std::size_t size() const { return end - begin; }
 };
@@ -65,7 +67,8 @@ class LiteralQuery {
   bool in_json(std::string_view text) const { return json_hit_of(text) != 0; }
   // What a text that has this part is known to do: as it is, and as JSON writes it.
   std::uint8_t hit_of(std::string_view part) const { return in_text(part) ? text_hit_ : 0; }
-  std::uint8_t json_hit_of(std::string_view part) const;
+  // `leaving`: as Crossings::leaving, for a literal that begins within an escape of the part.
+  std::uint8_t json_hit_of(std::string_view part, std::uint64_t leaving = ~std::uint64_t{0}) const;
   // A value may hold it, too, if it has the part of it that such a crossing needs.
   TextHits hits_of(std::span<const std::string_view> values, Crossings crossings = {}) const;
   // Crossings::leaving of a value that is followed by `part`, or by a slot of this kind.
@@ -94,12 +97,14 @@ class LiteralQuery {
   };
   static constexpr std::uint64_t kRiskyByte = std::uint64_t{1} << kLiteralBytesMax;
 
-  bool has_risky_escape(std::string_view text) const;
+  std::size_t find_risky_byte(std::string_view text, std::size_t from, std::uint64_t leaving) const;
+  bool may_begin_in_escape(std::string_view rest, std::uint64_t leaving) const;
+  bool has_risky_escape(std::string_view text, std::uint64_t leaving) const;
   bool has_at(std::size_t place, std::string_view part) const;
   bool is_crossed(std::string_view value, Crossings crossings) const;
   // `values` lie back to back in memory; the first is value `first` of `hits`.
   void mark_adjacent(std::span<const std::string_view> values, std::size_t first,
-                     TextHits& hits) const;
+                     std::uint64_t leaving, TextHits& hits) const;
 
   base::SubstringFinder finder_;
   std::uint8_t text_hit_ = kHolds;  // Of a text in which the needle is found.
@@ -107,7 +112,9 @@ class LiteralQuery {
   bool is_plain_ = true;  // JSON writes the needle as it is.
   // Of a plain needle, bit c: it may begin within the escape of the control character c.
   std::uint32_t risky_controls_ = 0;
-  // Of each byte: where the needle has it, and kRiskyByte if has_risky_escape() is true of it.
+  // Of each of these, bit i: its escape ends with the first i bytes of the needle, or has all.
+  std::array<std::uint8_t, 0x20> begun_in_escape_{};
+  // Of each byte: where the needle has it, and kRiskyByte if find_risky_byte() stops at it.
   std::array<std::uint64_t, 256> places_{};
   std::array<SlotMasks, kSlotKinds> slots_{};
   std::optional<AddressPart> address_part_;

@@ -190,6 +190,24 @@ TEST(TextHits, KnowThatJsonWritesSomeTextsDifferently) {
   EXPECT_FALSE(query.in_json("a b"));
 }
 
+TEST(TextHits, DoubtOnlyAnEscapeThatTheTextGoesOnFrom) {
+  const LiteralQuery query("not found");
+  const auto doubts = [&](std::string_view value, std::uint64_t leaving = 0) {
+    return query.hits_of({&value, 1}, {.leaving = leaving}).any();
+  };
+  EXPECT_FALSE(doubts("failed\n\tat com.example.Orders.place(Orders.java:17)\n\tat others"));
+  EXPECT_TRUE(doubts(std::string(70, '.') + "\nOT found" + std::string(70, '.')));
+  EXPECT_FALSE(doubts("done\n"));
+  EXPECT_FALSE(doubts("done\n", query.goes_on_in("found")));
+  EXPECT_TRUE(doubts("done\n", query.goes_on_in("ot f")));
+  const std::string adjacent = "done\n" + std::string(70, '.');
+  const std::string_view values[] = {{adjacent.data(), 5}, std::string_view(adjacent).substr(5)};
+  EXPECT_TRUE(query.hits_of(values, {.leaving = query.goes_on_in("ot f")}).any());
+  EXPECT_TRUE(LiteralQuery("n").hits_of(values).any());
+  EXPECT_TRUE(LiteralQuery("1bad").in_json("\033ad"));
+  EXPECT_FALSE(LiteralQuery("1bad").in_json("\x1b[0m"));
+}
+
 TEST(TextHits, AreSureOnlyOfWhatTheTextHoldsHoweverOftenJsonWritesIt) {
   std::mt19937_64 random(2);
   const auto some = [&](std::size_t size, std::string_view letters) {

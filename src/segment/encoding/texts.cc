@@ -104,6 +104,7 @@ Result<Texts> Texts::parse(base::ByteReader& in, std::size_t count, TextForms fo
 Result<TextValues> Texts::dictionary() const { return entries_->all({}); }
 
 Result<TextValues> Texts::all(const Siblings& siblings) const {
+  if (keeps_all()) return kept_->texts;
   if (blocks_) return blocks_->all();
   if (templates_ != nullptr) return templates_->all(siblings);
   TextValues entries = TRY(dictionary());
@@ -116,6 +117,7 @@ Result<TextValues> Texts::all(const Siblings& siblings) const {
 // Decodes no more entries than the rows use, unless these are so many that finding out which costs
 // more.
 Result<TextValues> Texts::at(std::span<const std::uint32_t> rows, const Siblings& siblings) const {
+  if (std::optional<TextValues> kept = kept_at(rows)) return *std::move(kept);
   if (blocks_) return blocks_->at(rows);
   if (templates_ != nullptr) return templates_->at(rows, siblings);
   std::vector<std::uint32_t> codes = TRY(codes_->at(rows));
@@ -136,20 +138,70 @@ Result<TextValues> Texts::at(std::span<const std::uint32_t> rows, const Siblings
   return result;
 }
 
+std::optional<TextValues> Texts::kept_at(std::span<const std::uint32_t> rows) const {
+  if (kept_ == nullptr) return std::nullopt;
+  if (keeps_all()) return kept_->texts.at(rows);
+  const std::vector<std::uint32_t>& known = kept_->positions;
+  std::vector<std::uint32_t> found(rows.size());
+  std::uint32_t place = 0;
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    while (place < known.size() && known[place] < rows[i]) ++place;
+    if (place == known.size() || known[place] != rows[i]) return std::nullopt;
+    found[i] = place;
+  }
+  return kept_->texts.at(found);
+}
+
+Result<TextHits> Texts::hits_in_blocks(const LiteralQuery& query, Stretch stretch,
+                                       Crossings crossings) const {
+  if (keeps_all())
+    return query.hits_of(std::span(kept_->texts.values).subspan(stretch.begin, stretch.size()),
+                         crossings);
+  if (stretch.size() < blocks_->size() / 2)
+    return query.hits_of(TRY(blocks_->at(places(stretch))).values, crossings);
+  TextHits hits;
+  const auto search = [&](Strings values, std::size_t first) {
+    const std::size_t begin = std::max(first, stretch.begin);
+    const std::size_t end = std::min(first + values.size(), stretch.end);
+    if (begin >= end) return;
+    const TextHits some = query.hits_of(values.subspan(begin - first, end - begin), crossings);
+    if (some.text.empty()) return;
+    if (hits.text.empty()) hits = TextHits::zeros(stretch.size());
+    std::ranges::copy(some.text, &hits.text[begin - stretch.begin]);
+    std::ranges::copy(some.json, &hits.json[begin - stretch.begin]);
+  };
+  kept_ = std::make_shared<const Kept>(Kept{TRY(blocks_->all(search)), {}});
+  return hits;
+}
+
+Result<TextHits> Texts::hits_of_few(const LiteralQuery& query, Stretch stretch,
+                                    Crossings crossings) const {
+  const TextValues texts = TRY(at(stretch.only, {}));
+  if (kept_ == nullptr)
+    kept_ = std::make_shared<const Kept>(Kept{texts, {stretch.only.begin(), stretch.only.end()}});
+  const TextHits few = query.hits_of(texts.values, crossings);
+  if (!few.any()) return TextHits::none();
+  TextHits hits = TextHits::zeros(stretch.size());
+  for (std::size_t i = 0; i < stretch.only.size(); ++i) {
+    hits.text[stretch.only[i] - stretch.begin] = few.text[i];
+    hits.json[stretch.only[i] - stretch.begin] = few.json[i];
+  }
+  return hits;
+}
+
 Result<TextHits> Texts::hits(const LiteralQuery& query, Stretch stretch,
                              std::span<const TextHits* const> siblings,
                              std::span<const std::uint32_t> rows, Crossings crossings) const {
-  if (blocks_) {
-    if (stretch.size() < blocks_->size() / 2)
-      return query.hits_of(TRY(blocks_->at(places(stretch))).values, crossings);
-    const TextValues all = TRY(blocks_->all());
-    return query.hits_of(std::span(all.values).subspan(stretch.begin, stretch.size()), crossings);
-  }
+  if (!stretch.only.empty() && (blocks_ || entry_count_ > 4 * stretch.only.size()))
+    return hits_of_few(query, stretch, crossings);
+  if (blocks_) return hits_in_blocks(query, stretch, crossings);
   if (templates_ != nullptr) return templates_->hits(query, stretch, siblings, rows);
   // Texts are built, not looked for in templates of entries: these would leave too much open.
   if (entry_count_ > stretch.size())
     return query.hits_of(TRY(at(places(stretch), {})).values, crossings);
-  const TextHits entries = query.hits_of(TRY(dictionary()).values, crossings);
+  if (!entries_->keeps_all())
+    entries_->kept_ = std::make_shared<const Kept>(Kept{TRY(dictionary()), {}});
+  const TextHits entries = query.hits_of(entries_->kept_->texts.values, crossings);
   if (!entries.any()) return TextHits::none();
   const std::vector<std::uint32_t> codes = TRY(codes_->all());
   TextHits hits = TextHits::zeros(stretch.size());

@@ -49,7 +49,8 @@ void put_texts(std::span<const std::string_view> values,
 void put_inner_texts(std::span<const std::string_view> values, TextForms forms,
                      Compression compression, std::string& out);
 
-// Encoded strings. Borrows its bytes. Thread-safe. Errors: kCorruption.
+// Encoded strings. Borrows its bytes. Belongs to one thread: it keeps what a search has decoded,
+// for the next word and for the rows that were found. Errors: kCorruption.
 class Texts {
  public:
   // `siblings`: how many columns the texts may refer to.
@@ -88,6 +89,21 @@ class Texts {
  private:
   Texts() = default;
 
+  struct Kept {
+    TextValues texts;
+    std::vector<std::uint32_t> positions;  // Empty: all.
+  };
+
+  // Nullopt unless all of these are kept.
+  std::optional<TextValues> kept_at(std::span<const std::uint32_t> rows) const;
+  bool keeps_all() const { return kept_ != nullptr && kept_->positions.empty(); }
+  // As hits(): of blocks, and by the texts of Stretch::only.
+  Result<TextHits> hits_in_blocks(const LiteralQuery& query, Stretch stretch,
+                                  Crossings crossings) const;
+  Result<TextHits> hits_of_few(const LiteralQuery& query, Stretch stretch,
+                               Crossings crossings) const;
+
+  mutable std::shared_ptr<const Kept> kept_;
   std::optional<TextBlocks> blocks_;
   std::optional<Codes> codes_;
   std::size_t entry_count_ = 0;
