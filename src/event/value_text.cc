@@ -1,10 +1,12 @@
 // How values are written: text form, JSON form.
 #include <array>
+#include <bit>
 #include <charconv>
 #include <cmath>
 #include <limits>
 #include <ostream>
 
+#include "base/byte_block.h"
 #include "event/time/civil.h"
 #include "event/value.h"
 
@@ -175,17 +177,30 @@ void append_control(unsigned char c, std::string& out) {
 
 }  // namespace
 
+namespace {
+
+// Of the run from `at` on that JSON writes as it is.
+inline std::size_t end_of_plain_ascii(std::string_view text, std::size_t at) {
+  if (at < text.size() && static_cast<unsigned char>(text[at]) >= 0x80) return at;
+  for (; at + base::kShortBlockBytes <= text.size(); at += base::kShortBlockBytes)
+    if (const std::uint32_t others = base::short_special_or_not_ascii(&text[at]); others != 0)
+      return at + static_cast<std::size_t>(std::countr_zero(others));
+  for (; at < text.size(); ++at)
+    if (const auto c = static_cast<unsigned char>(text[at]);
+        c < 0x20 || c >= 0x80 || c == '"' || c == '\\')
+      break;
+  return at;
+}
+
+}  // namespace
+
 void append_json_string(std::string_view text, std::string& out) {
   out += '"';
   const auto* p = reinterpret_cast<const unsigned char*>(text.data());
   std::size_t plain = 0;  // Start of the run that is copied as it stands.
   const auto flush = [&](std::size_t end) { out.append(text.data() + plain, end - plain); };
-  for (std::size_t i = 0; i < text.size();) {
+  for (std::size_t i = 0; (i = end_of_plain_ascii(text, i)) < text.size();) {
     const unsigned char c = p[i];
-    if (c >= 0x20 && c < 0x80 && c != '"' && c != '\\') {
-      ++i;
-      continue;
-    }
     if (c >= 0x80) {
       const std::size_t length = utf8_sequence(p + i, text.size() - i);
       if (length > 0) {
