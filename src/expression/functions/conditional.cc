@@ -44,11 +44,13 @@ class Case final : public Expression {
                    std::uint8_t source) const {
     std::vector<std::uint8_t> fits(choice.size(), kTrue);
     if (i < conditions_.size()) fits = to_ternary(*conditions_[i]->evaluate(batch));
-    std::size_t taken = 0;
-    for (std::size_t row = 0; row < choice.size(); ++row) {
-      if (choice[row] != kNoSource || fits[row] != kTrue) continue;
-      choice[row] = source;
-      ++taken;
+    // Without a branch, which would go wrong often.
+    const std::uint8_t* fit = fits.data();
+    std::uint32_t taken = 0;
+    for (std::uint8_t& chosen : choice) {
+      const unsigned takes = unsigned{chosen == kNoSource} & unsigned{*fit++ == kTrue};
+      chosen = takes != 0 ? source : chosen;
+      taken += takes;
     }
     return taken;
   }

@@ -33,9 +33,8 @@ void for_each_null(const NullBitmap& nulls, std::size_t rows, Function function)
 std::vector<std::uint8_t> to_ternary(const Column& column) {
   std::vector<std::uint8_t> result(column.size(), kUnknown);
   if (column.kind() == Kind::kBool) {
-    const std::span<const std::uint8_t> values = column.bool_values();
-    for (std::size_t row = 0; row < result.size(); ++row)
-      result[row] = values[row] != 0 ? kTrue : kFalse;
+    std::ranges::transform(column.bool_values(), result.begin(),
+                           [](std::uint8_t value) { return value != 0 ? kTrue : kFalse; });
     for_each_null(column.null_bitmap(), result.size(),
                   [&](std::size_t row) { result[row] = kUnknown; });
     return result;
@@ -164,7 +163,10 @@ bool all_dictionaries(std::span<const ColumnPtr> sources) {
 }
 
 NullBitmap choose_nulls(std::span<const ColumnPtr> sources, std::span<const std::uint8_t> choice) {
+  const bool sources_have_nulls =
+      std::ranges::any_of(sources, [](const ColumnPtr& source) { return source->has_nulls(); });
   NullBitmap nulls;
+  if (!sources_have_nulls && std::ranges::count(choice, kNoSource) == 0) return nulls;
   for (std::size_t row = 0; row < choice.size(); ++row)
     if (choice[row] == kNoSource || sources[choice[row]]->is_null(row)) nulls.set(row);
   return nulls;
