@@ -17,8 +17,7 @@ using event::ValueView;
 using word_keys::kLongTag;
 using word_keys::kShortBytesMax;
 using word_keys::kWholeTag;
-using word_keys::long_key;
-using word_keys::long_whole;
+using word_keys::packed_or_long_key;
 using word_keys::short_key;
 using word_keys::text_key;
 using word_keys::whole_key;
@@ -227,12 +226,11 @@ void KeyInterner::find_texts(const std::string_view* texts, std::size_t count, W
     __builtin_prefetch(ahead.data());
     __builtin_prefetch(&ahead.back());
     const std::uint8_t i = long_places[at];
-    if (const auto whole = long_whole(texts[i])) {
-      keys[i] = whole_key(*whole);
+    keys[i] = packed_or_long_key(texts[i]);
+    if (keys[i].tag != kLongTag) {
       short_.prefetch(keys[i]);
       short_places[short_count++] = i;
     } else {
-      keys[i] = long_key(texts[i]);
       long_.prefetch(keys[i].hash);
       long_places[long_count++] = i;
     }

@@ -265,6 +265,37 @@ TEST(GroupTable, NumbersTextsOfAnyLengthAsAMapDoes) {
   EXPECT_EQ(tables[0].size(), models[0].size());
 }
 
+// Addresses and hexadecimal ids of 12 to 16 bytes are kept as five bits a byte.
+TEST(GroupTable, TellsApartTextsThatDifferInOneBit) {
+  std::vector<std::string> texts;
+  for (const std::string_view whole :
+       {"192.168.100.200:8", "00ab12cd34ef56789", "11111111111111111", "-1111111111111111",
+        "aaaaaaaaaaaaaaaaa", "!!!!!!!!!!!!!!!!!"}) {
+    for (std::size_t size = 11; size <= whole.size(); ++size) {
+      texts.emplace_back(whole.substr(0, size));
+      for (std::size_t bit = 0; bit < 8 * size; ++bit) {
+        char& byte = texts.emplace_back(whole.substr(0, size))[bit / 8];
+        byte = static_cast<char>(static_cast<unsigned char>(byte) ^ 1U << bit % 8);
+      }
+    }
+  }
+  GroupTable table(1);
+  std::map<std::string, std::uint32_t> model;
+  const event::ColumnPtr column = Column::strings({texts.begin(), texts.end()}, {});
+  std::vector<std::uint32_t> groups(texts.size());
+  for (int time = 0; time < 2; ++time) {
+    table.assign(std::span(&column, 1), 0, groups);
+    for (std::size_t i = 0; i < texts.size(); ++i) {
+      const auto next = static_cast<std::uint32_t>(model.size());
+      ASSERT_EQ(groups[i], model.try_emplace(texts[i], next).first->second) << texts[i];
+      ASSERT_EQ(table.text(0, groups[i]), texts[i]);
+    }
+  }
+  const event::ColumnPtr ints = Column::ints({-111'111'111'111, 1'111'111'111'111'111});
+  table.assign(std::span(&ints, 1), 0, std::span(groups).first(2));
+  EXPECT_EQ(table.size(), model.size());
+}
+
 // A column over a dictionary; some rows are null.
 event::ColumnPtr over(const event::ColumnPtr& dictionary, std::mt19937& random, std::size_t rows) {
   std::vector<std::uint32_t> codes(rows);

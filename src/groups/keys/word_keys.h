@@ -48,17 +48,34 @@ __attribute__((always_inline)) inline WordTable::Key short_key(std::string_view 
                         size_tag | static_cast<std::uint32_t>(last >> (8 * (12 - size))));
 }
 
+// Up to 16 digits and punctuation marks, as of IPv4 addresses and dates, or hexadecimal digits
+// differ in the low five bits of their bytes alone: those fit a key. Its tag has the size and the
+// alphabet in the top four bits, which are 0 for a short text.
+constexpr std::size_t kPackedBytesMax = 16;
+
 // Of a text that is not short.
-__attribute__((always_inline)) inline std::optional<std::int64_t> long_whole(
-    std::string_view text) {
-  const std::uint64_t letters = base::word_at(text, 0) & kLetterBits;
-  return (letters | (text.size() > kIntBytesMax ? 1 : 0)) == 0 ? canonical_int(text) : std::nullopt;
+__attribute__((always_inline)) inline WordTable::Key packed_or_long_key(std::string_view text) {
+  constexpr std::uint64_t kOnes = 0x0101'0101'0101'0101U;
+  if (text.size() > kIntBytesMax) return long_key(text);
+  const std::uint64_t head = base::word_at(text, 0);
+  const std::uint64_t tail = base::word_at(text, text.size() - 8);
+  const bool ends_in_digits = ((tail & 0xf0 * kOnes) == 0x30 * kOnes);
+  if (ends_in_digits)
+    if (const auto whole = canonical_int(text)) return whole_key(*whole);
+  const std::uint64_t others = ((head ^ 0x20 * kOnes) | (tail ^ 0x20 * kOnes)) & 0xa0 * kOnes;
+  const bool has_letters = ((head | tail) & kLetterBits) != 0;
+  // Beside letters, each byte is a digit, 0x3_, or a letter, 0x6_.
+  const bool is_hex = ((head ^ head << 2U) & (tail ^ tail << 2U) & kLetterBits) == kLetterBits;
+  if (text.size() > kPackedBytesMax || others != 0 || (has_letters && !is_hex))
+    return long_key(text);
+  const std::uint64_t fifths = (head >> 4U & kOnes) | (tail >> 3U & 2 * kOnes);
+  const auto top = static_cast<std::uint32_t>(text.size() - kShortBytesMax + (has_letters ? 8 : 0));
+  return WordTable::key((head & 0x0f * kOnes) | (tail & 0x0f * kOnes) << 4U,
+                        static_cast<std::uint32_t>(fifths | fifths >> 30U) | top << 28U);
 }
 
 inline WordTable::Key text_key(std::string_view text) {
-  if (text.size() <= kShortBytesMax) return short_key(text);
-  const auto whole = long_whole(text);
-  return whole ? whole_key(*whole) : long_key(text);
+  return text.size() <= kShortBytesMax ? short_key(text) : packed_or_long_key(text);
 }
 
 }  // namespace lynxdb::query::word_keys
