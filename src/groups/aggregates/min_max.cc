@@ -28,6 +28,13 @@ bool precedes_among_equals(ValueView a, ValueView b) {
   return a.type() == Type::kString && a.as_string() < b.as_string();
 }
 
+// A text that begins with this byte is no number: not with a digit, a sign or a space.
+bool begins_word(std::uint64_t byte) {
+  constexpr std::uint64_t kOthers =
+      0x3ffULL << '0' | 1ULL << '+' | 1ULL << '-' | ((2ULL << ' ') - 1);
+  return byte > '9' || (kOthers >> byte & 1U) == 0;
+}
+
 template <bool kMax>
 LYNXDB_INLINE std::int64_t extreme_plain(std::span<const std::int64_t> values) {
   std::int64_t best = values[0];
@@ -120,21 +127,23 @@ class MinMaxStates final : public ScalarStates {
   std::size_t memory_bytes() const override { return store_.memory_bytes(); }
 
  private:
-  // Texts that begin with a letter are no numbers, and sort by their bytes.
+  // Texts that are no numbers sort by their bytes.
   __attribute__((always_inline)) void consider_text(std::size_t group, std::string_view text) {
     // Most lose by their first eight bytes, which is a branch that seldom goes wrong.
     const std::string_view best = store_.text(group);
     if (text.size() >= 8 && best.size() >= 8) {
       const std::uint64_t own = __builtin_bswap64(base::word_at(text, 0));
       const std::uint64_t other = __builtin_bswap64(base::word_at(best, 0));
-      if ((kMax ? own < other : own > other) && std::min(own, other) >> 56U > '9') return;
+      if ((kMax ? own < other : own > other) && begins_word(own >> 56U) &&
+          begins_word(other >> 56U))
+        return;
     }
     consider_whole_text(group, text);
   }
 
   void consider_whole_text(std::size_t group, std::string_view text) {
     const auto is_word = [](std::string_view t) {
-      return !t.empty() && static_cast<unsigned char>(t[0]) > '9';
+      return !t.empty() && begins_word(static_cast<unsigned char>(t[0]));
     };
     const std::string_view best = store_.text(group);
     if (!is_word(text) || !is_word(best)) return consider(group, ValueView::string(text));

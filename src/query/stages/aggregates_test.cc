@@ -63,6 +63,12 @@ TEST(Aggregates, MinAndMaxFollowTheSortOrderAndKeepTheType) {
   EXPECT_EQ(only("min(x), max(x)", kMixed), R"j({"min(x)":1,"max(x)":"4"})j");
   EXPECT_EQ(only("min(x), max(x)", {R"j({"x":"10"})j", R"j({"x":9})j"}),
             R"j({"min(x)":9,"max(x)":"10"})j");
+  EXPECT_EQ(only("min(x), max(x)",
+                 {R"j({"x":"/orders/17"})j", R"j({"x":"#fragment"})j", R"j({"x":"/search/all"})j"}),
+            R"j({"min(x)":"#fragment","max(x)":"/search/all"})j");
+  EXPECT_EQ(only("min(x)",
+                 {R"j({"x":"#fragment"})j", R"j({"x":"+100000000"})j", R"j({"x":"-200000000"})j"}),
+            R"j({"min(x)":"-200000000"})j");
   EXPECT_EQ(only("min(x), max(x)", {R"j({"x":"5"})j", R"j({"x":5})j", R"j({"x":5.0})j"}),
             R"j({"min(x)":5,"max(x)":5})j");
 }
