@@ -1,6 +1,7 @@
 #include "patterns/merge.h"
 
 #include <algorithm>
+#include <numeric>
 #include <tuple>
 
 #include "patterns/merge_steps.h"
@@ -17,22 +18,47 @@ struct Cluster {
 
 using Clusters = std::vector<Cluster>;
 
-// Makes one of those that have become equal.
-Patterns unite(Clusters& clusters) {
+// Sorts by words, and makes one of those that have become equal. `sorted` are added.
+Patterns unite(Clusters& clusters, Clusters sorted = {}) {
   std::ranges::sort(clusters, {}, &Cluster::words);
   Clusters united;
-  for (Cluster& cluster : clusters) {
-    if (united.empty() || united.back().words != cluster.words) {
-      united.push_back(std::move(cluster));
-      continue;
-    }
+  united.reserve(clusters.size() + sorted.size());
+  const auto add = [&](Cluster& cluster) {
+    if (united.empty() || united.back().words != cluster.words)
+      return united.push_back(std::move(cluster));
     united.back().count += cluster.count;
     std::ranges::copy(cluster.members, std::back_inserter(united.back().members));
+  };
+  auto next = sorted.begin();
+  for (Cluster& cluster : clusters) {
+    for (; next != sorted.end() && next->words < cluster.words; ++next) add(*next);
+    add(cluster);
   }
+  std::for_each(next, sorted.end(), add);
   clusters = std::move(united);
   Patterns patterns;
   for (Cluster& cluster : clusters) patterns.push_back(&cluster.words);
   return patterns;
+}
+
+// Leaves the `count` most frequent ones, of equally frequent ones the first, and gives the others.
+// Both keep their order.
+Clusters split_off_rare(Clusters& clusters, std::size_t count) {
+  if (clusters.size() <= count) return {};
+  std::vector<std::size_t> order(clusters.size());
+  std::iota(order.begin(), order.end(), std::size_t{0});
+  std::ranges::nth_element(order, order.begin() + static_cast<std::ptrdiff_t>(count),
+                           [&](std::size_t a, std::size_t b) {
+                             return std::tie(clusters[b].count, a) < std::tie(clusters[a].count, b);
+                           });
+  std::vector<bool> is_frequent(clusters.size());
+  for (const std::size_t i : std::span(order).first(count)) is_frequent[i] = true;
+  Clusters frequent;
+  Clusters rare;
+  for (std::size_t i = 0; i < clusters.size(); ++i)
+    (is_frequent[i] ? frequent : rare).push_back(std::move(clusters[i]));
+  clusters = std::move(frequent);
+  return rare;
 }
 
 // The one-word step is too slow for all patterns, so it takes the most frequent ones, again while
@@ -40,17 +66,12 @@ Patterns unite(Clusters& clusters) {
 Result<> merge_most_frequent(Clusters& clusters, Merging& merging) {
   constexpr std::size_t kPortion = 10'000;
   constexpr int kPortionsMax = 10;
+  unite(clusters);
   for (int portion = 0; portion < kPortionsMax; ++portion) {
-    unite(clusters);
-    std::ranges::sort(clusters, [](const Cluster& a, const Cluster& b) {
-      return std::tie(b.count, a.words) < std::tie(a.count, b.words);
-    });
-    Clusters rest;
-    for (; clusters.size() > kPortion; clusters.pop_back())
-      rest.push_back(std::move(clusters.back()));
+    Clusters rest = split_off_rare(clusters, kPortion);
     while (merge_one_word(unite(clusters), merging)) TRY(merging.check());
     const bool is_last = rest.empty() || clusters.size() == kPortion;
-    std::ranges::move(rest, std::back_inserter(clusters));
+    unite(clusters, std::move(rest));
     if (is_last) break;
   }
   return {};
