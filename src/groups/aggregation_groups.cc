@@ -74,14 +74,10 @@ std::vector<std::uint32_t> GroupSet::groups_of(const EventBatch& batch) {
   return first;
 }
 
-std::vector<ColumnPtr> GroupSet::first_keys(const EventBatch& batch) const {
-  ExplodedKeys keys = explode_lists(key_columns(*spec_, batch));
-  if (!keys.exploded) return std::move(keys.columns);
-  std::vector<std::uint32_t> first(batch.rows(), event::kNoRow);
-  for (std::size_t i = keys.rows.size(); i > 0; --i)
-    first[keys.rows[i - 1]] = static_cast<std::uint32_t>(i - 1);
-  for (ColumnPtr& column : keys.columns) column = event::take(column, first);
-  return std::move(keys.columns);
+std::vector<std::uint32_t> GroupSet::groups_of(const GroupRows& rows) {
+  std::vector<std::uint32_t> groups(rows.size);
+  table_.assign(rows.keys, 0, groups);
+  return groups;
 }
 
 void GroupSet::merge(const GroupSet& other, Execution* execution) {

@@ -43,8 +43,7 @@ class GroupSet {
   // Groups of the rows of a batch whose keys were all added before (second pass of eventstats). A
   // row of several groups has the first one.
   std::vector<std::uint32_t> groups_of(const event::EventBatch& batch);
-  // The keys of that group, for each row; no lists.
-  std::vector<event::ColumnPtr> first_keys(const event::EventBatch& batch) const;
+  std::vector<std::uint32_t> groups_of(const GroupRows& rows);
   // The rows of these groups: keys, then aggregates.
   event::EventBatch rows(std::span<const std::uint32_t> groups, Hints& hints) const;
   std::size_t memory_bytes() const;

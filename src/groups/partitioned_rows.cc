@@ -8,10 +8,12 @@
 
 namespace lynxdb::query {
 
-PartitionedRows::PartitionedRows(const GroupRows& rows, std::size_t first)
+PartitionedRows::PartitionedRows(const GroupRows& rows, std::size_t first, unsigned depth)
     : rows_(rows), order_(rows.size - first) {
   std::vector<std::uint64_t> hashes(rows.size);
   for (const event::ColumnPtr& key : rows.keys) add_key_hashes(*key, hashes);
+  if (depth > 0)
+    for (std::uint64_t& hash : hashes) hash = base::mix64(hash + depth);
   for (std::size_t row = first; row < rows.size; ++row)
     ++borders_[group_partition(hashes[row]) + 1];
   std::partial_sum(borders_.begin(), borders_.end(), borders_.begin());
@@ -21,7 +23,7 @@ PartitionedRows::PartitionedRows(const GroupRows& rows, std::size_t first)
 }
 
 GroupRows PartitionedRows::of(std::size_t partition) {
-  GroupRows part = rows_.take(std::span(order_).subspan(borders_[partition], size(partition)));
+  GroupRows part = rows_.take(rows_of(partition));
   for (event::ColumnPtr& column : part.keys) drop_unused_entries(column);
   for (event::ColumnPtr& column : part.arguments) drop_unused_entries(column);
   return part;

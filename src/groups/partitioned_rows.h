@@ -13,10 +13,14 @@ namespace lynxdb::query {
 class PartitionedRows {
  public:
   // Of the rows from `first` on.
-  PartitionedRows(const GroupRows& rows, std::size_t first);
+  // Each `depth` spreads by bits of its own, else a partition would stay in one piece.
+  PartitionedRows(const GroupRows& rows, std::size_t first, unsigned depth = 0);
 
   std::size_t size(std::size_t partition) const {
     return borders_[partition + 1] - borders_[partition];
+  }
+  std::span<const std::uint32_t> rows_of(std::size_t partition) const {
+    return std::span(order_).subspan(borders_[partition], size(partition));
   }
   GroupRows of(std::size_t partition);
 

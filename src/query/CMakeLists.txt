@@ -16,7 +16,7 @@ lynxdb_module(query
           transforms/search_conditions.cc transforms/search_matcher.cc transforms/text_pattern.cc
           transforms/time_range.cc transforms/unroll.cc transforms/where.cc
           operators/append.cc operators/dedup.cc operators/distinct_values.cc operators/eventstats.cc
-          operators/fillnull_all.cc operators/group_join.cc operators/head.cc operators/join.cc
+          operators/eventstats_on_disk.cc operators/fillnull_all.cc operators/head.cc operators/join.cc
           operators/join_build.cc operators/join_probe.cc operators/join_rows.cc operators/reverse.cc
           operators/sort.cc operators/streamstats.cc operators/streamstats_groups.cc
           operators/streamstats_on_disk.cc operators/streamstats_window.cc operators/tail.cc
@@ -55,6 +55,7 @@ lynxdb_test(query_stage_test
           stages/row_aggregates_test.cc stages/stages_test.cc
   LIBS    lynxdb_query)
 
-lynxdb_compile_apart(operators/eventstats.cc operators/xyseries.cc operators/xyseries_on_disk.cc
+lynxdb_compile_apart(operators/eventstats.cc operators/eventstats_on_disk.cc
+  operators/xyseries.cc operators/xyseries_on_disk.cc
   run/shard_text.cc stages/timechart_series.cc stages/timechart_span.cc)
 lynxdb_compile_apart(operators/commands_guide_test.cc operators/dedup_test.cc)

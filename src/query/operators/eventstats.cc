@@ -1,12 +1,13 @@
 // eventstats: each row gets the aggregates of its group. Two passes: rows are put aside while their
 // groups are computed, then completed in their order.
+#include "base/check.h"
+#include "execution/budget_error.h"
 #include "execution/expression_memory.h"
-#include "execution/spill.h"
-#include "groups/aggregation_partitions.h"
 #include "groups/compile_spec.h"
-#include "query/operators/group_join.h"
+#include "query/operators/eventstats_on_disk.h"
 #include "query/operators/operators.h"
 #include "query/rows/batch_spool.h"
+#include "query/rows/ordered_results.h"
 
 namespace lynxdb::query {
 namespace {
@@ -14,21 +15,14 @@ namespace {
 using event::EventBatch;
 
 constexpr const char* kEventstatsCommand = "eventstats";
-// The rest is for the two sides of the join of groups and rows.
-constexpr std::size_t kResultShare = 4;
-
-std::vector<std::string> outputs_of(const AggregationSpec& spec) {
-  std::vector<std::string> outputs;
-  for (const AggregationSpec::Call& call : spec.calls) outputs.push_back(call.aggregate.output);
-  return outputs;
-}
 
 class Eventstats final : public Operator {
  public:
   Eventstats(OperatorPtr input, std::shared_ptr<const AggregationSpec> spec, Execution& execution)
       : input_(std::move(input)),
         spec_(std::move(spec)),
-        groups_(std::make_unique<PartialAggregation>(spec_, execution)),
+        groups_(std::make_unique<GroupSet>(spec_)),
+        memory_(execution.memory),
         rows_(execution, kEventstatsCommand),
         execution_(execution) {}
 
@@ -39,9 +33,9 @@ class Eventstats final : public Operator {
       std::optional<EventBatch> batch = TRY(rows_.next());
       if (!batch) return batch;
       pending_ = *std::move(batch);
-      if (joined_ == nullptr) TRY(find_groups());
+      if (groups_ != nullptr) TRY(find_groups());
     }
-    EventBatch completed = joined_ != nullptr ? TRY(joined_->complete(pending_)) : complete();
+    EventBatch completed = groups_ != nullptr ? complete() : TRY(complete_from_disk());
     completed.set_sequence(sequence_++);
     return std::optional(std::move(completed));
   }
@@ -52,41 +46,38 @@ class Eventstats final : public Operator {
     while (std::optional<EventBatch> batch = TRY(input_->next())) {
       TRY(execution_.cancellation.check());
       batch->set_sequence(sequence++);
-      TRY(add_to_groups(*batch));
-      TRY(account());
+      if (groups_ != nullptr) TRY(add_to_groups(*batch));
       TRY(rows_.add(*batch));
     }
     input_.reset();
-    if (groups_->impl().spilled()) TRY(rows_.spill_all());
     TRY(rows_.finish());
-    if (groups_->impl().spilled()) return join_on_disk();
+    if (groups_ == nullptr) return compute_on_disk();
     for (std::size_t i = 0; i < spec_->calls.size(); ++i)
-      results_.push_back(groups_->impl().groups->states(i).finish(execution_.hints));
+      results_.push_back(groups_->states(i).finish(execution_.hints));
     return {};
   }
 
+  // Rows go to disk before groups are given up.
   Result<> add_to_groups(const EventBatch& batch) {
     ExpressionMemory made(execution_);
-    groups_->impl().groups->add(batch);
-    return made.check(kEventstatsCommand);
-  }
-
-  // Rows go to disk before groups do.
-  Result<> account() {
-    PartialAggregation::Impl& groups = groups_->impl();
-    if (groups.memory.resize(groups.groups->memory_bytes()) &&
+    groups_->add(batch);
+    TRY(made.check(kEventstatsCommand));
+    if (memory_.resize(groups_->memory_bytes()) &&
         execution_.memory.used_bytes() <= resident_bytes_max(execution_))
       return {};
     TRY(rows_.spill_all());
-    if (groups.memory.resize(groups.groups->memory_bytes())) return {};
-    return groups.spill();
+    if (may_stay_in_memory(*groups_, memory_, execution_)) return {};
+    if (groups_->size() < 2) return out_of_memory(execution_.memory, kEventstatsCommand);
+    groups_.reset();
+    memory_.clear();
+    return {};
   }
 
   // --- Groups in memory
 
   Result<> find_groups() {
     ExpressionMemory made(execution_);
-    picks_ = groups_->impl().groups->groups_of(pending_);
+    picks_ = groups_->groups_of(pending_);
     return made.check(kEventstatsCommand);
   }
 
@@ -102,53 +93,40 @@ class Eventstats final : public Operator {
 
   // --- Groups on disk
 
-  Result<> join_on_disk() {
-    GroupJoin join(execution_, kEventstatsCommand);
-    std::vector<std::unique_ptr<PartialAggregation>> parts;
-    parts.push_back(std::move(groups_));
-    TRY(add_groups(join, std::move(parts)));
-    TRY(add_rows(join));
-    joined_ = std::make_unique<OrderedResults>(outputs_of(*spec_), execution_, kEventstatsCommand,
-                                               kResultShare);
-    TRY(join.join(*joined_));
-    TRY(joined_->finish());
-    return rows_.rewind();
-  }
-
-  Result<> add_groups(GroupJoin& join, std::vector<std::unique_ptr<PartialAggregation>> parts) {
-    MergedGroups merged(spec_, std::move(parts), execution_);
-    TRY(merged.prepare());
-    for (std::size_t p = 0; p < merged.partitions(); ++p) {
-      TRY(join.add_groups(*TRY(merged.load_once(p))));
-      merged.drop(p);
-    }
-    return {};
-  }
-
-  Result<> add_rows(GroupJoin& join) {
-    const GroupSet keys(spec_);
-    std::int64_t row = 0;
+  Result<> compute_on_disk() {
+    on_disk_ = std::make_unique<EventstatsOnDisk>(spec_, execution_);
     while (const std::optional<EventBatch> batch = TRY(rows_.next())) {
       TRY(execution_.cancellation.check());
       ExpressionMemory made(execution_);
-      const std::vector<event::ColumnPtr> columns = keys.first_keys(*batch);
+      const GroupRows rows(*spec_, *batch);
       TRY(made.check(kEventstatsCommand));
-      TRY(join.add_rows(columns, batch->rows(), row));
-      row += static_cast<std::int64_t>(batch->rows());
+      TRY(on_disk_->add(rows));
     }
-    return {};
+    TRY(on_disk_->finish());
+    return rows_.rewind();
+  }
+
+  Result<EventBatch> complete_from_disk() {
+    const std::optional<EventBatch> results = TRY(on_disk_->next());
+    LYNXDB_CHECK(results && results->rows() <= pending_.rows());
+    EventBatch completed = pending_.slice(0, results->rows());
+    for (std::size_t i = 0; i < spec_->calls.size(); ++i)
+      completed.set(spec_->calls[i].aggregate.output, results->fields()[i].column, true);
+    pending_ = pending_.slice(results->rows(), pending_.rows() - results->rows());
+    return completed;
   }
 
   OperatorPtr input_;  // Null once it was read.
   const std::shared_ptr<const AggregationSpec> spec_;
-  std::unique_ptr<PartialAggregation> groups_;  // Null once they were joined on disk.
+  std::unique_ptr<GroupSet> groups_;  // Null once they were too many.
+  base::MemoryReservation memory_;
   BatchSpool rows_;
   Execution& execution_;
 
   EventBatch pending_;                     // Rows to be completed.
   std::vector<std::uint32_t> picks_;       // Groups of the batch that pending_ is the rest of.
   std::vector<event::ColumnPtr> results_;  // Per aggregate, one row per group.
-  std::unique_ptr<OrderedResults> joined_;
+  std::unique_ptr<EventstatsOnDisk> on_disk_;
   std::uint64_t sequence_ = 0;
 };
 

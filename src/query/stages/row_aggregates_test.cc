@@ -157,6 +157,17 @@ TEST(Eventstats, SpillsGroupsThatAreManyTimesItsMemory) {
   EXPECT_EQ(tight.operation(command, lines), Harness().operation(command, lines));
 }
 
+// The results of one batch of rows come from disk in several pieces.
+TEST(Eventstats, SpillsGroupsWithLongLists) {
+  std::vector<std::string> lines = many_groups(1500, 1400);
+  for (int i = 0; i < 500; ++i)
+    lines.push_back(R"({"g":["large","other"],"h":"v)" + std::to_string(i) + R"("})");
+  const char* command = "eventstats values(h) AS v, first(h) AS f by g";
+  Harness tight(HarnessOptions{.rows_per_batch = 1000, .memory_bytes = 200'000});
+  EXPECT_TRUE(tight.operation(command, lines) == Harness().operation(command, lines));
+  EXPECT_GT(tight.spilled_bytes(), 0U);
+}
+
 TEST(Eventstats, NamesTheLimitWhenOneGroupDoesNotFit) {
   std::vector<std::string> lines;
   for (int i = 0; i < 3000; ++i)
