@@ -1,7 +1,6 @@
 // eventstats: each row gets the aggregates of its group. Two passes: rows are put aside while their
 // groups are computed, then completed in their order.
 #include "base/check.h"
-#include "execution/budget_error.h"
 #include "execution/expression_memory.h"
 #include "groups/compile_spec.h"
 #include "query/operators/eventstats_on_disk.h"
@@ -67,7 +66,6 @@ class Eventstats final : public Operator {
       return {};
     TRY(rows_.spill_all());
     if (may_stay_in_memory(*groups_, memory_, execution_)) return {};
-    if (groups_->size() < 2) return out_of_memory(execution_.memory, kEventstatsCommand);
     groups_.reset();
     memory_.clear();
     return {};
