@@ -276,6 +276,11 @@ std::size_t resident_bytes_max(const Execution& execution) {
   return execution.spill.bytes_max() < limit ? limit : std::max(kUsualBytes, limit / 8);
 }
 
+bool hold_groups(std::size_t groups, std::size_t bytes, base::MemoryReservation& memory,
+                 const Execution& execution) {
+  return (bytes <= resident_bytes_max(execution) || groups <= kBatchRows) && memory.resize(bytes);
+}
+
 Result<> append_in_blocks(const event::EventBatch& rows, std::size_t block_bytes, SpillFile& file) {
   const std::size_t row_bytes = rows.memory_bytes() / std::max<std::size_t>(rows.rows(), 1) + 1;
   const std::size_t block_rows = std::clamp<std::size_t>(block_bytes / row_bytes, 1, kBatchRows);

@@ -65,6 +65,10 @@ class SpillFile {
 // What a command holds in memory before it begins to spill, although the query may have more: the
 // rest is for what cannot spill. All of the query's memory where temporary files have less room.
 std::size_t resident_bytes_max(const Execution& execution);
+// Resizes `memory` to the `bytes` of so many groups, unless these should go to disk. A few large
+// groups would gain little there, and may take all of the query's memory.
+bool hold_groups(std::size_t groups, std::size_t bytes, base::MemoryReservation& memory,
+                 const Execution& execution);
 
 // Writes rows in blocks of about `block_bytes`, so that a merge of many runs holds little.
 Result<> append_in_blocks(const event::EventBatch& rows, std::size_t block_bytes, SpillFile& file);

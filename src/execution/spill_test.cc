@@ -115,6 +115,17 @@ TEST(ResidentBytes, AreAPartOfTheMemoryUnlessFilesHaveLessRoom) {
   EXPECT_EQ(resident_mb(1024, 1023), 1024U);
 }
 
+TEST(ResidentBytes, HoldManyGroupsButNotAFewLargeOnes) {
+  SpillSpace space(temporary_directory(), std::uint64_t{10} << 30U);
+  Execution execution(std::size_t{1} << 30U, space);
+  base::MemoryReservation memory(execution.memory);
+  EXPECT_TRUE(hold_groups(1'000'000, 160U << 20U, memory, execution));
+  EXPECT_FALSE(hold_groups(1'000'000, 161U << 20U, memory, execution));
+  EXPECT_EQ(memory.bytes(), 160U << 20U);
+  EXPECT_TRUE(hold_groups(10, 900U << 20U, memory, execution));
+  EXPECT_FALSE(hold_groups(10, 1025U << 20U, memory, execution));
+}
+
 TEST(SpillFile, CompressesBeyondASixteenthOfTheSpaceUnlessThatJustFailed) {
   SpillSpace space(temporary_directory(), 16 * 25'000);
   const auto file = *SpillFile::create(space);

@@ -65,7 +65,7 @@ class Eventstats final : public Operator {
         execution_.memory.used_bytes() <= resident_bytes_max(execution_))
       return {};
     TRY(rows_.spill_all());
-    if (may_stay_in_memory(*groups_, memory_, execution_)) return {};
+    if (hold_groups(groups_->size(), groups_->memory_bytes(), memory_, execution_)) return {};
     groups_.reset();
     memory_.clear();
     return {};

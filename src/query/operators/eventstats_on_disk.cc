@@ -40,35 +40,33 @@ Result<bool> for_each_block(SpillFile& file, const AggregationSpec& spec, Execut
 
 }  // namespace
 
-// A few large groups would gain little on disk.
-bool may_stay_in_memory(const GroupSet& groups, base::MemoryReservation& memory,
-                        const Execution& execution) {
-  const std::size_t bytes = groups.memory_bytes();
-  return (bytes <= resident_bytes_max(execution) || groups.size() <= kBatchRows) &&
-         memory.resize(bytes);
-}
-
 EventstatsOnDisk::EventstatsOnDisk(std::shared_ptr<const AggregationSpec> spec,
                                    Execution& execution, unsigned depth)
     : spec_(std::move(spec)), execution_(execution), depth_(depth) {}
 
+Result<std::unique_ptr<SpillFile>> EventstatsOnDisk::new_file() const {
+  auto file = SpillFile::create(execution_.spill);
+  if (!file) return std::move(file).error().in(spec_->command);
+  return file;
+}
+
 Result<> EventstatsOnDisk::add(const GroupRows& rows) {
   PartitionedRows partitioned(rows, 0, depth_);
   std::string routes(rows.size, 0);
+  std::string block;
   for (std::size_t p = 0; p < kGroupPartitions; ++p) {
     if (partitioned.size(p) == 0) continue;
     for (const std::uint32_t row : partitioned.rows_of(p)) routes[row] = static_cast<char>(p);
-    if (parts_[p].file == nullptr) parts_[p].file = TRY(SpillFile::create(execution_.spill));
-    block_.clear();
-    partitioned.of(p).encode(*spec_, block_);
-    TRY(with_command(parts_[p].file->append_bytes(block_), *spec_));
+    if (parts_[p].file == nullptr) parts_[p].file = TRY(new_file());
+    block.clear();
+    partitioned.of(p).encode(*spec_, block);
+    TRY(with_command(parts_[p].file->append_bytes(block), *spec_));
   }
-  block_.clear();
   // Deeper down every row gets a result: the level above counts them off.
   for (std::size_t row = 1; depth_ == 0 && row < rows.batch_rows.size(); ++row)
     if (rows.batch_rows[row] == rows.batch_rows[row - 1])
       routes[row] = static_cast<char>(static_cast<unsigned>(routes[row]) | kRepeatsEvent);
-  if (routes_ == nullptr) routes_ = TRY(SpillFile::create(execution_.spill));
+  if (routes_ == nullptr) routes_ = TRY(new_file());
   return with_command(routes_->append_bytes(routes), *spec_);
 }
 
@@ -82,7 +80,7 @@ Result<> EventstatsOnDisk::finish() {
 }
 
 Result<std::unique_ptr<SpillFile>> EventstatsOnDisk::results_of(SpillFile& rows) {
-  std::unique_ptr<SpillFile> out = TRY(SpillFile::create(execution_.spill));
+  std::unique_ptr<SpillFile> out = TRY(new_file());
   if (!TRY(compute_in_memory(rows, *out))) TRY(compute_in_parts(rows, *out));
   TRY(out->finish());
   return out;
@@ -95,7 +93,7 @@ Result<bool> EventstatsOnDisk::compute_in_memory(SpillFile& rows, SpillFile& out
   const bool fits =
       TRY(for_each_block(rows, *spec_, execution_, [&](const GroupRows& some) -> Result<bool> {
         groups.add(some, 0, some.size);
-        return may_stay_in_memory(groups, memory, execution_);
+        return hold_groups(groups.size(), groups.memory_bytes(), memory, execution_);
       }));
   TRY(execution_.cancellation.check());
   if (fits) TRY(write_results(groups, rows, out));
@@ -138,10 +136,10 @@ Result<> EventstatsOnDisk::compute_in_parts(SpillFile& rows, SpillFile& out) {
 Result<std::optional<EventBatch>> EventstatsOnDisk::next() {
   while (true) {
     TRY(execution_.cancellation.check());
-    if (block_.empty()) {
+    if (routes_left_.empty()) {
       std::optional<std::string> routes = TRY(routes_->next_bytes());
       if (!routes) return std::optional<EventBatch>();
-      block_ = *std::move(routes);
+      routes_left_ = *std::move(routes);
     }
     if (EventBatch results = TRY(follow_routes()); results.rows() > 0)
       return std::optional(std::move(results));
@@ -153,8 +151,8 @@ Result<EventBatch> EventstatsOnDisk::follow_routes() {
   const auto part_of = [](char route) { return static_cast<unsigned char>(route) % kRepeatsEvent; };
   std::array<std::uint32_t, kGroupPartitions> counts{};
   std::size_t end = 0;
-  for (; end < block_.size(); ++end) {
-    const std::size_t p = part_of(block_[end]);
+  for (; end < routes_left_.size(); ++end) {
+    const std::size_t p = part_of(routes_left_[end]);
     if (parts_[p].results.rows() == 0) {
       std::optional<EventBatch> results = TRY(parts_[p].file->next());
       LYNXDB_CHECK(results.has_value());
@@ -174,11 +172,11 @@ Result<EventBatch> EventstatsOnDisk::follow_routes() {
   }
   std::vector<std::uint32_t> order;
   order.reserve(end);
-  for (const char route : std::string_view(block_).substr(0, end)) {
+  for (const char route : std::string_view(routes_left_).substr(0, end)) {
     const std::uint32_t place = places[part_of(route)]++;
     if (static_cast<unsigned char>(route) < kRepeatsEvent) order.push_back(place);
   }
-  block_.erase(0, end);
+  routes_left_.erase(0, end);
   return event::concat(pieces).take(order);
 }
 

@@ -15,10 +15,6 @@
 
 namespace lynxdb::query {
 
-// Whether groups that took `memory` so far may stay; it is resized if they may.
-bool may_stay_in_memory(const GroupSet& groups, base::MemoryReservation& memory,
-                        const Execution& execution);
-
 // First `add` all rows, then `finish`, then `next` until it gives nothing. Belongs to one thread.
 // Errors: kOutOfBudget, kIo, kCancelled, kTimeout.
 class EventstatsOnDisk {
@@ -38,6 +34,7 @@ class EventstatsOnDisk {
     event::EventBatch results;        // Read, and not yet given out.
   };
 
+  Result<std::unique_ptr<SpillFile>> new_file() const;
   Result<std::unique_ptr<SpillFile>> results_of(SpillFile& rows);
   // False if the groups do not fit.
   Result<bool> compute_in_memory(SpillFile& rows, SpillFile& out);
@@ -50,7 +47,7 @@ class EventstatsOnDisk {
   const unsigned depth_;
   std::array<Part, kGroupPartitions> parts_;
   std::unique_ptr<SpillFile> routes_;  // A block for each batch.
-  std::string block_;                  // Of routes_; what is left of the one that was read last.
+  std::string routes_left_;            // Of the block that was read last.
 };
 
 }  // namespace lynxdb::query

@@ -39,7 +39,8 @@ class Streamstats final : public Operator {
     std::optional<EventBatch> batch = TRY(input_->next());
     if (!batch) return batch;
     TRY(complete(*batch));
-    if (!memory_.resize(groups_->memory_bytes())) TRY(go_to_disk());
+    if (!hold_groups(groups_->size(), groups_->memory_bytes(), memory_, execution_))
+      TRY(go_to_disk());
     batch->set_sequence(batches_++);
     return batch;
   }

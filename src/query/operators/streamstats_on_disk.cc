@@ -170,7 +170,7 @@ Result<> StreamstatsOnDisk::compute(Parts& parts) {
 }
 
 bool StreamstatsOnDisk::account(const StreamGroups& groups) {
-  return memory_.resize(groups.memory_bytes());
+  return hold_groups(groups.size(), groups.memory_bytes(), memory_, execution_);
 }
 
 Result<> StreamstatsOnDisk::compute_file(std::unique_ptr<SpillFile> groups,

@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include <numeric>
+#include <utility>
 
 #include "base/chunked_array.h"
 #include "execution/budget_error.h"
@@ -58,7 +59,7 @@ class Xyseries final : public Operator {
                      fmt::format("xyseries: '{}' has more than {} values, which would be columns",
                                  command_.y, kColumnsMax),
                      "top limit=N or timechart limit=N, which keep fewer of them", command_.y_span};
-      if (memory_.resize(memory_bytes())) continue;
+      if (hold_groups(rows_.size(), memory_bytes(), memory_, execution_)) continue;
       if (on_disk_ != nullptr) return out_of_memory(execution_.memory, kXyseriesCommand);
       TRY(move_to_disk());
     }
@@ -112,14 +113,14 @@ class Xyseries final : public Operator {
   Result<> move_to_disk() {
     on_disk_ = std::make_unique<XyseriesOnDisk>(execution_, kXyseriesCommand);
     std::vector<std::pair<std::uint32_t, std::uint32_t>> places;  // Row and column.
+    const auto move = [&](std::uint64_t row, std::uint64_t column) -> Result<> {
+      places.emplace_back(static_cast<std::uint32_t>(row), static_cast<std::uint32_t>(column));
+      return places.size() < kBatchRows ? Result<>() : move_cells(std::exchange(places, {}));
+    };
     for (std::uint32_t row = 0; row < rows_.size(); ++row)
-      places.emplace_back(row, XyseriesOnDisk::kNoColumn);
-    for (const auto& [place, value] : cells_)
-      places.emplace_back(static_cast<std::uint32_t>(place >> 32U),
-                          static_cast<std::uint32_t>(place));
-    for (std::size_t begin = 0; begin < places.size(); begin += kBatchRows)
-      TRY(move_cells(
-          std::span(places).subspan(begin, std::min(kBatchRows, places.size() - begin))));
+      TRY(move(row, XyseriesOnDisk::kNoColumn));
+    for (const auto& [place, value] : cells_) TRY(move(place >> 32U, place));
+    if (!places.empty()) TRY(move_cells(places));
     next_ordinal_ = static_cast<std::int64_t>(rows_.size());
     rows_ = GroupTable(1);
     cells_ = {};

@@ -168,6 +168,38 @@ TEST(Eventstats, SpillsGroupsWithLongLists) {
   EXPECT_GT(tight.spilled_bytes(), 0U);
 }
 
+// As `stats` before it does, the input holds most of the memory until it has ended.
+TEST(Eventstats, TriesOneLargeGroupAgainOnceItsInputHasGivenItsMemoryBack) {
+  class HoldingInput final : public Operator {
+   public:
+    HoldingInput(OperatorPtr rows, Execution& execution)
+        : rows_(std::move(rows)), memory_(execution.memory) {
+      EXPECT_TRUE(memory_.resize(execution.memory.limit_bytes() - 20'000));
+    }
+    Result<std::optional<event::EventBatch>> next() override { return rows_->next(); }
+
+   private:
+    OperatorPtr rows_;
+    base::MemoryReservation memory_;
+  };
+  std::vector<event::EventBatch> batches;
+  for (int i = 0; i < 200; ++i) {
+    std::vector<std::string> lines;
+    for (int k = 0; k < 25; ++k) lines.push_back(R"({"s":"v)" + std::to_string(i * 25 + k) + "\"}");
+    batches.push_back(testing::batch_of_json(lines, batches.size()));
+  }
+  Harness tight(HarnessOptions{.memory_bytes = 1'000'000});
+  const Result<OperatorPtr> made = make_eventstats(
+      std::make_unique<HoldingInput>(testing::operator_of(std::move(batches)), tight.execution()),
+      std::get<spl2::EventstatsCommand>(testing::command_of("eventstats dc(s) AS d").node), {},
+      tight.execution());
+  ASSERT_TRUE(made.has_value());
+  const Result<std::vector<std::string>> rows = testing::drain(**made);
+  ASSERT_TRUE(rows.has_value()) << rows.error().message;
+  EXPECT_THAT(*rows, ::testing::AllOf(::testing::SizeIs(5000),
+                                      ::testing::Each(::testing::HasSubstr(R"("d":5000)"))));
+}
+
 TEST(Eventstats, NamesTheLimitWhenOneGroupDoesNotFit) {
   std::vector<std::string> lines;
   for (int i = 0; i < 3000; ++i)
