@@ -5,6 +5,7 @@
 
 #include "scan/row_group_lookup.h"
 #include "scan/unit_reader.h"
+#include "segment/encoding/row_places.h"
 #include "segment/log_positions.h"
 
 namespace lynxdb::scan {
@@ -14,18 +15,6 @@ using event::Column;
 using event::ColumnPtr;
 using event::EventBatch;
 using segment::RowIds;
-
-// Where each of `rows` is in `known`; nullopt when one is not. Both ascend.
-std::optional<RowIds> places_in(const RowIds& known, const RowIds& rows) {
-  RowIds places(rows.size());
-  std::uint32_t place = 0;
-  for (std::size_t i = 0; i < rows.size(); ++i) {
-    while (place < known.size() && known[place] < rows[i]) ++place;
-    if (place == known.size() || known[place] != rows[i]) return std::nullopt;
-    places[i] = place;
-  }
-  return places;
-}
 
 // What was decoded for one step is kept for the next.
 class RowGroupReader final : public UnitReader {
@@ -75,7 +64,7 @@ class RowGroupReader final : public UnitReader {
 
   Result<EventBatch> read(std::span<const std::string> fields, const RowIds& rows) override {
     if (rows.size() == this->rows()) return read_all(fields);
-    const std::optional<RowIds> places = places_in(last_rows_, rows);
+    const std::optional<RowIds> places = segment::places_in(last_rows_, rows);
     std::vector<std::string> missing;
     for (const std::string& field : fields)
       if (whole_.find(field) == nullptr && (!places || last_.find(field) == nullptr))

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "segment/encoding/limits.h"
+#include "segment/encoding/row_places.h"
 
 namespace lynxdb::segment {
 namespace {
@@ -141,15 +142,8 @@ Result<TextValues> Texts::at(std::span<const std::uint32_t> rows, const Siblings
 std::optional<TextValues> Texts::kept_at(std::span<const std::uint32_t> rows) const {
   if (kept_ == nullptr) return std::nullopt;
   if (keeps_all()) return kept_->texts.at(rows);
-  const std::vector<std::uint32_t>& known = kept_->positions;
-  std::vector<std::uint32_t> found(rows.size());
-  std::uint32_t place = 0;
-  for (std::size_t i = 0; i < rows.size(); ++i) {
-    while (place < known.size() && known[place] < rows[i]) ++place;
-    if (place == known.size() || known[place] != rows[i]) return std::nullopt;
-    found[i] = place;
-  }
-  return kept_->texts.at(found);
+  const auto found = places_in(kept_->positions, rows);
+  return found ? std::optional(kept_->texts.at(*found)) : std::nullopt;
 }
 
 Result<TextHits> Texts::hits_in_blocks(const LiteralQuery& query, Stretch stretch,
