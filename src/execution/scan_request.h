@@ -65,6 +65,12 @@ struct ScanLimit {
   std::vector<std::string> first_key_fields{};  // Those of step_fields that the first key needs.
 };
 
+// Only the least, or the greatest, value of a field matters.
+struct ScanExtreme {
+  std::string field;
+  bool is_max = false;
+};
+
 // A field without values, by which a batch says that all of its rows pass ScanRequest::filters.
 // The name is no UTF-8, so no event has it.
 inline constexpr std::string_view kFilteredField = "\x01\xffpassed";
@@ -87,6 +93,8 @@ struct ScanRequest {
   std::vector<std::string> only_filtered_by{};
   // For a source that applies the filters and the time range exactly.
   std::optional<ScanLimit> limit{};
+  // Likewise. If there are any, nothing else is asked of the events.
+  std::vector<ScanExtreme> extremes{};
   // Those of `fields` in which the whole pipeline only matches patterns.
   std::vector<MatchedField> matched;
   // `_raw`, the largest field by far, is not read of events that have one of these.

@@ -12,6 +12,7 @@
 #include "base/stop_scope.h"
 #include "execution/cpu_turns.h"
 #include "scan/best_rows.h"
+#include "scan/extremes.h"
 #include "scan/newest_first.h"
 #include "scan/read_ahead.h"
 #include "scan/store_parts.h"
@@ -278,6 +279,9 @@ Result<> StoreSource::plan(SegmentOpener& opener, std::vector<std::string> index
     for (const storage::TailBatchPtr& tail : view_.tail()) add_tail(tail);
   }
 
+  if (!request_.window)
+    scan_.counters.row_groups_skipped[static_cast<std::size_t>(event::Skip::kStats)] +=
+        drop_units_without(request_.extremes, units_);
   if (limit_ != nullptr) units_ = newest_first(std::move(units_));
   if (limit_ != nullptr && !limit_->order.empty()) {
     plan_top();

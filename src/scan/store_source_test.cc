@@ -297,6 +297,42 @@ TEST(StoreSource, SkipsRowGroupsByTimeTextAndBounds) {
             9U);
 }
 
+TEST(StoreSource, ReadsOnlyTheRowGroupsThatMayHaveTheExtremes) {
+  const std::string long_path = "/" + std::string(40, 'p');
+  std::string lines;
+  for (std::size_t i = 0; i < 1000; ++i) {
+    const std::size_t k = (i + 450) % 1000;
+    std::string more =
+        fmt::format(R"(,"ms":{}.5,"path":"/{:03}{}","tied":"{}{:03}","digits":"{}","a":{{"b":{}}})",
+                    k, k, long_path, long_path, k, k, k);
+    if (i / 100 == 3) more += fmt::format(R"(,"rare":"w{}")", i);
+    more += i < 500 ? fmt::format(R"(,"two":{})", i) : fmt::format(R"(,"two":"w{}")", i);
+    lines += line(static_cast<std::int64_t>(i), i, more);
+  }
+  Stored stored;
+  stored.flushed(parse(lines));
+  Stored in_memory;
+  in_memory.unflushed(parse(lines));
+  const auto read = [&](const std::string& text) {
+    event::ScanCounters counters;
+    EXPECT_EQ(ask(stored, text, counters).rows, rows_of(in_memory, text)) << text;
+    return 10 - counters.row_groups_skipped[static_cast<std::size_t>(event::Skip::kStats)].load();
+  };
+  EXPECT_EQ(read("| stats max(n)"), 1U);
+  EXPECT_EQ(read("| stats min(_time), max(_time)"), 2U);
+  EXPECT_EQ(read("| stats min(ms), max(a.b)"), 1U);
+  EXPECT_EQ(read("| stats min(path), max(path)"), 1U);
+  EXPECT_EQ(read("| stats max(rare)"), 1U);
+  EXPECT_EQ(read("| stats max(two)"), 2U);
+  for (const char* text : {"| stats min(tied)", "| stats max(tied)", "| stats max(digits)",
+                           "| stats max(none)", "| stats max(n), count", "| stats max(n) by two",
+                           "| stats max(eval(0 - n))", "| where n % 100 < 50 | stats max(n)"})
+    EXPECT_EQ(read(text), 10U) << text;
+  // The row group with the greatest values has lost them.
+  stored.border.all_ns = in_memory.border.all_ns = kStart + 560 * kSecond;
+  read("| stats max(ms), min(path)");
+}
+
 // One list of events, spread over segments and tail at random; the same questions to a store that
 // has them in one piece.
 class StoreSourceOracle : public ::testing::TestWithParam<unsigned> {};

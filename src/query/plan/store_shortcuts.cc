@@ -140,6 +140,21 @@ std::optional<ScanLimit> limit_of(const Plan& plan, std::int64_t now_ns) {
                         now_ns);
 }
 
+std::vector<ScanExtreme> extremes_of(const Plan& plan) {
+  if (plan.commands.empty()) return {};
+  const auto* stats = std::get_if<spl2::StatsCommand>(&plan.commands.front().command.node);
+  if (stats == nullptr || !stats->by.empty()) return {};
+  std::vector<ScanExtreme> extremes;
+  for (const spl2::Aggregate& call : stats->aggregates) {
+    const bool is_extreme = call.function == "min" || call.function == "max";
+    if (!is_extreme || call.of_levels || call.argument == nullptr ||
+        call.argument->kind != spl2::ExprKind::kField)
+      return {};
+    extremes.push_back({call.argument->name, call.function == "max"});
+  }
+  return extremes;
+}
+
 }  // namespace
 
 void plan_store_shortcuts(Plan& plan, const FieldSet& needed, std::int64_t now_ns) {
@@ -148,6 +163,7 @@ void plan_store_shortcuts(Plan& plan, const FieldSet& needed, std::int64_t now_n
          is_whole_filter(plan.commands[scan.whole_filters].command, now_ns))
     ++scan.whole_filters;
   if (scan.whole_filters > 0) scan.only_filtered_by = only_filtered_by(plan, needed);
+  scan.extremes = extremes_of(plan);
   scan.limit = limit_of(plan, now_ns);
   if (scan.limit && (scan.limit->rows == 0 || scan.limit->rows > kLimitRowsMax)) scan.limit.reset();
 }

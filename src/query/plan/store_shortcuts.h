@@ -1,5 +1,5 @@
 // What a store may do in the pipeline's place: apply the filters that it begins with for good, and
-// leave out the rows that `head`, or `sort` and `head`, would drop.
+// leave out the rows that `head`, or `sort` and `head`, would drop, or that `min` and `max` ignore.
 #pragma once
 
 #include <cstdint>
@@ -9,8 +9,8 @@
 
 namespace lynxdb::query {
 
-// Fills in `whole_filters`, `only_filtered_by` and `limit` of plan.scan, for events that come
-// newest first. `needed`: as make_plan.
+// Fills in `whole_filters`, `only_filtered_by`, `limit` and `extremes` of plan.scan, for events
+// that come newest first. `needed`: as make_plan.
 void plan_store_shortcuts(Plan& plan, const FieldSet& needed, std::int64_t now_ns);
 
 // `filter`, for batches without kFilteredField. The last of the whole filters takes that field out.
