@@ -104,9 +104,8 @@ bool BatchSender::wait(milliseconds time) {
   return !stopped_;
 }
 
-Result<client::Response> BatchSender::deliver(const LineBatch& batch) {
-  if (!wait(milliseconds(0))) return Error{ErrorCode::kCancelled, "interrupted"};
-  const std::string compressed = compress_ ? client::gzip(batch.body) : std::string();
+// Without its body.
+client::Request BatchSender::request_for(const LineBatch& batch) const {
   client::Request request;
   request.method = "POST";
   request.path = "/api/v1/ingest/raw";
@@ -122,14 +121,42 @@ Result<client::Response> BatchSender::deliver(const LineBatch& batch) {
   request.headers.emplace_back("X-LynxDB-Part", "lines");
   request.headers.emplace_back("X-LynxDB-Batch-Id", batch_id_ ? batch_id_(batch) : new_batch_id());
   if (compress_) request.headers.emplace_back("Content-Encoding", "gzip");
+  return request;
+}
+
+// Sends all but the last byte while the batch before is being stored. Nullopt when the attempt does
+// not count: the server should not keep half a request for long.
+std::optional<BatchSender::Attempt> BatchSender::send_early(client::Request request,
+                                                            const Turn& turn) {
+  constexpr milliseconds kHoldMax{3'000};
+  std::optional<Clock::time_point> completed;
+  request.may_complete = [&] {
+    if (turn.wait_for(kHoldMax) == std::future_status::ready && turn.get() && wait(milliseconds(0)))
+      completed = Clock::now();
+    return completed.has_value();
+  };
+  request.total_max = options_.retry_max + kHoldMax;
+  Result<client::Response> response = client_.send(request);
+  if (!completed) return std::nullopt;
+  return Attempt{std::move(response), *completed};
+}
+
+Result<client::Response> BatchSender::deliver(const LineBatch& batch, const Turn& turn) {
+  const std::string compressed = compress_ ? client::gzip(batch.body) : std::string();
+  client::Request request = request_for(batch);
   request.body = compress_ ? std::string_view(compressed) : std::string_view(batch.body);
-  const Clock::time_point deadline = Clock::now() + options_.retry_max;
+  std::optional<Attempt> early;
+  if (turn.valid()) early = send_early(request, turn);
+  if (!early && ((turn.valid() && !turn.get()) || !wait(milliseconds(0))))
+    return Error{ErrorCode::kCancelled, "interrupted"};
+  const Clock::time_point deadline = (early ? early->began : Clock::now()) + options_.retry_max;
   backoff_.reset();
   while (true) {
     constexpr milliseconds kLeast{1'000};
     const auto left = std::chrono::duration_cast<milliseconds>(deadline - Clock::now());
     request.total_max = std::max(left, kLeast);
-    Result<client::Response> response = client_.send(request);
+    Result<client::Response> response =
+        early ? std::exchange(early, {})->response : client_.send(request);
     const bool again = response.has_value() ? is_busy(*response) : is_lost(response.error().code);
     if (!again) return response;
     const auto asked = response.has_value()
@@ -143,8 +170,8 @@ Result<client::Response> BatchSender::deliver(const LineBatch& batch) {
   }
 }
 
-Result<BatchSender::Outcome> BatchSender::send(const LineBatch& batch) {
-  const client::Response response = TRY(deliver(batch));
+Result<BatchSender::Outcome> BatchSender::send(const LineBatch& batch, const Turn& turn) {
+  const client::Response response = TRY(deliver(batch, turn));
   if (std::optional<Outcome> outcome = outcome_of(response, batch)) return *std::move(outcome);
   if (response.ok())
     return Error{ErrorCode::kCorruption, "the server's answer to a batch cannot be read"};

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <future>
 #include <optional>
 #include <string>
 #include <vector>
@@ -39,6 +40,9 @@ class BatchSender {
   // The id of a batch: the same for the same batch, so that it may be sent again.
   using BatchId = std::function<std::string(const LineBatch&)>;
 
+  // Whether the batch before this one, which another sender has, is committed.
+  using Turn = std::shared_future<bool>;
+
   BatchSender(client::HttpClient& client, Options options);
 
   void set_labels(client::Headers labels) { options_.labels = std::move(labels); }
@@ -49,7 +53,8 @@ class BatchSender {
   // so that what was committed without our learning of it is not stored twice. A batch that is too
   // large for the server goes in halves. Errors: the last one of the connection; kInvalidArgument
   // when the server refused, then refusal() says why; kCancelled.
-  Result<Outcome> send(const LineBatch& batch);
+  // With a `turn`, the server gets the whole batch only after that has come; never if it is false.
+  Result<Outcome> send(const LineBatch& batch, const Turn& turn = {});
   const std::optional<client::ServerError>& refusal() const { return refusal_; }
   std::uint64_t retries() const { return retries_; }
 
@@ -57,7 +62,13 @@ class BatchSender {
   void stop() EXCLUDES(mutex_);
 
  private:
-  Result<client::Response> deliver(const LineBatch& batch);
+  client::Request request_for(const LineBatch& batch) const;
+  struct Attempt {
+    Result<client::Response> response;
+    std::chrono::steady_clock::time_point began;
+  };
+  std::optional<Attempt> send_early(client::Request request, const Turn& turn);
+  Result<client::Response> deliver(const LineBatch& batch, const Turn& turn);
   Result<Outcome> send_halves(const LineBatch& batch);
   bool wait(std::chrono::milliseconds time) EXCLUDES(mutex_);
 

@@ -11,14 +11,13 @@
 #include <cstring>
 #include <deque>
 #include <functional>
-#include <future>
 #include <map>
 #include <memory>
 #include <optional>
 #include <utility>
 
 #include "base/units.h"
-#include "cli/batch_sender.h"
+#include "cli/batch_pipeline.h"
 #include "cli/exit_code.h"
 #include "cli/ingest_journal.h"
 #include "cli/progress_line.h"
@@ -122,12 +121,11 @@ class InputFile {
 // One run of the command.
 class Ingest {
  public:
-  Ingest(const Session& session, client::HttpClient::Options client, BatchSender::Options sender,
-         std::size_t lines_max, const ConvertInput& convert)
+  Ingest(const Session& session, const client::HttpClient::Options& client,
+         const BatchSender::Options& sender, std::size_t lines_max, const ConvertInput& convert)
       : session_(session),
         console_(session.console),
-        client_(std::move(client)),
-        sender_(client_, std::move(sender)),
+        pipeline_(client, sender),
         lines_max_(lines_max),
         convert_(convert) {}
 
@@ -136,6 +134,7 @@ class Ingest {
  private:
   QueryWatch::Options watch_options();
   Result<> send_file(const std::string& path);
+  Result<> await_oldest();
   std::string run_key(const std::string& path) const;
   void count(const BatchSender::Outcome& outcome, const std::string& path);
   void count_too_long(const std::vector<std::uint64_t>& lines, const std::string& path);
@@ -147,8 +146,13 @@ class Ingest {
 
   const Session& session_;
   const Console& console_;
-  client::HttpClient client_;
-  BatchSender sender_;
+  BatchPipeline pipeline_;
+  struct SentBatch {
+    std::uint64_t last_line = 0;
+    std::uint64_t bytes = 0;              // Of all inputs, up to its end.
+    std::vector<std::uint64_t> too_long;  // Lines that were left out of it.
+  };
+  std::deque<SentBatch> under_way_;
   const std::size_t lines_max_;
   const ConvertInput& convert_;
   query::Cancellation cancellation_;
@@ -172,7 +176,7 @@ int Ingest::run(const std::vector<std::string>& paths) {
   std::optional<QueryWatch> watch(std::in_place, watch_options());
   // The batch under way gets its answer, so that we can say what is committed.
   watch->attach([this] {
-    sender_.stop();
+    pipeline_.stop();
     cancellation_.cancel();
   });
   if (session_.streams.error_is_terminal && !session_.arguments.quiet)
@@ -213,9 +217,6 @@ Result<> Ingest::send_file(const std::string& path) {
   bytes_total_.fetch_add(file.size());
   IngestJournal& journal =
       journals_.emplace_back(IngestJournal::open(file.descriptor(), run_key(path)));
-  sender_.set_batch_id([&journal](const LineBatch& batch) {
-    return journal.batch_id(batch.numbers.front(), batch.body);
-  });
   if (journal.resumes())
     console_.hint(path_ +
                   " is of a run that did not come to its end: lines that are stored already are "
@@ -256,7 +257,9 @@ Result<> Ingest::send_file(const std::string& path) {
   }
   client::Headers labels = TRY(labels_of(session_, path, has_sources, is_text));
   if (file.written_s() > 0) labels.emplace_back("X-Time", std::to_string(file.written_s()));
-  sender_.set_labels(std::move(labels));
+  pipeline_.begin_input(labels, [&journal](const LineBatch& batch) {
+    return journal.batch_id(batch.numbers.front(), batch.body);
+  });
   LineBatches batches(*input, file.descriptor(),
                       {.lines_max = lines_max_,
                        .reads_arrays = is_json && !is_text,
@@ -265,25 +268,33 @@ Result<> Ingest::send_file(const std::string& path) {
                        .open_again = std::move(open_again),
                        .written_ns = opened->written_ns(),
                        .name = path});
-  // The next batch of a file is read while the server stores this one. That of a pipe may take
-  // hours, and a converter tells of its lines as it reads them.
+  // The next batch of a pipe may take hours, and a converter tells of its lines as it reads them.
   const bool reads_ahead = file.size() > 0 && !convert_;
-  for (std::optional<LineBatch> batch = TRY(batches.next()); batch;) {
-    if (batch->is_last) journal.add_end(batch->numbers.back());
-    const std::vector<std::uint64_t> too_long = batches.take_too_long();
-    const std::uint64_t bytes = bytes_before + input->input_bytes();
-    auto sent = std::async(reads_ahead ? std::launch::async : std::launch::deferred,
-                           [&] { return sender_.send(*batch); });
-    Result<std::optional<LineBatch>> next = std::optional<LineBatch>();
-    if (reads_ahead) next = batches.next();
-    count(TRY(sent.get()), path_);
-    count_too_long(too_long, path_);
-    committed_line_ = batch->numbers.back();
-    bytes_.store(bytes);
-    batch = TRY(reads_ahead ? std::move(next) : batches.next());
+  Result<std::optional<LineBatch>> next = batches.next();
+  for (; next.has_value() && *next; next = batches.next()) {
+    LineBatch& batch = **next;
+    if (pipeline_.is_full()) TRY(await_oldest());
+    if (batch.is_last) journal.add_end(batch.numbers.back());
+    under_way_.push_back({.last_line = batch.numbers.back(),
+                          .bytes = bytes_before + input->input_bytes(),
+                          .too_long = batches.take_too_long()});
+    pipeline_.push(std::move(batch));
+    if (!reads_ahead) TRY(await_oldest());
   }
+  while (!under_way_.empty()) TRY(await_oldest());
+  if (!next.has_value()) return std::move(next).error();
   count_too_long(batches.take_too_long(), path_);
   journal.release();
+  return {};
+}
+
+Result<> Ingest::await_oldest() {
+  count(TRY(pipeline_.pop()), path_);
+  const SentBatch& batch = under_way_.front();
+  count_too_long(batch.too_long, path_);
+  committed_line_ = batch.last_line;
+  bytes_.store(batch.bytes);
+  under_way_.pop_front();
   return {};
 }
 
@@ -334,8 +345,8 @@ int Ingest::failure(const Error& error, bool interrupted) {
   int code = kExitInterrupted;
   if (interrupted)
     console_.error("interrupted");
-  else if (sender_.refusal())
-    code = report_refusal(console_, *sender_.refusal());
+  else if (pipeline_.refusal())
+    code = report_refusal(console_, *pipeline_.refusal());
   else
     code = report_failure(console_, error);
   // A line's own mistake is the server's to call one of the query; here it is only a failure.
@@ -365,7 +376,8 @@ void Ingest::report_summary(std::size_t files) const {
       output::counted(static_cast<std::uint64_t>(static_cast<double>(accepted) / seconds),
                       "event") +
       "/s";
-  if (sender_.retries() > 0) text += " | " + output::counted(sender_.retries(), "repeated request");
+  if (pipeline_.retries() > 0)
+    text += " | " + output::counted(pipeline_.retries(), "repeated request");
   if (refused_ > 0) console_.error(output::counted(refused_, "line") + " refused");
   if (!session_.arguments.no_stats) console_.note(text);
   for (const auto& [words, hint] : hints_)
@@ -427,8 +439,7 @@ int send_files(const Session& session, const std::vector<std::string>& paths,
       TRY(labels_of(session, path, false));
       TRY(InputFile::open(path));
     }
-    return Ingest(session, TRY(client_options(session)), std::move(sender), lines, convert)
-        .run(paths);
+    return Ingest(session, TRY(client_options(session)), sender, lines, convert).run(paths);
   };
   const Result<int> code = start();
   return code.has_value() ? *code : report_failure(session.console, code.error());

@@ -48,6 +48,8 @@ class HeaderList {
 // What one exchange with one server collects.
 struct HttpClient::Transfer {
   CURL* easy = nullptr;
+  const Request* request = nullptr;
+  std::size_t sent_bytes = 0;  // Of a body whose end waits for may_complete.
   const OnBody* on_body = nullptr;
   std::size_t body_bytes_max = 0;
   Response response;
@@ -94,6 +96,19 @@ struct HttpClient::Transfer {
     return true;
   }
 
+  static std::size_t give_body(char* room, std::size_t one, std::size_t count, void* user) {
+    auto& transfer = *static_cast<Transfer*>(user);
+    std::string_view rest = transfer.request->body.substr(transfer.sent_bytes);
+    if (rest.size() == 1 && !transfer.request->may_complete()) return CURL_READFUNC_ABORT;
+    if (rest.size() > 1) rest.remove_suffix(1);
+    const std::size_t size = rest.copy(room, one * count);
+    transfer.sent_bytes += size;
+    return size;
+  }
+  static int seek_body(void* user, curl_off_t offset, int /*from_start*/) {
+    static_cast<Transfer*>(user)->sent_bytes = static_cast<std::size_t>(offset);
+    return CURL_SEEKFUNC_OK;
+  }
   static std::size_t on_body_bytes(char* data, std::size_t one, std::size_t count, void* user) {
     const std::size_t size = one * count;
     return static_cast<Transfer*>(user)->take_body({data, size}) ? size : 0;
@@ -152,7 +167,8 @@ void set_request(CURL* easy, const Request& request) {
   if (request.method == "POST" || request.method == "PUT") {
     // From our memory, so that curl can send it again when an idle connection turns out dead.
     set(easy, CURLOPT_POST, 1L);
-    set(easy, CURLOPT_POSTFIELDS, request.body.data() == nullptr ? "" : request.body.data());
+    if (!request.may_complete)
+      set(easy, CURLOPT_POSTFIELDS, request.body.data() == nullptr ? "" : request.body.data());
     set(easy, CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(request.body.size()));
   }
   set(easy, CURLOPT_CUSTOMREQUEST, request.method.c_str());
@@ -219,6 +235,12 @@ void HttpClient::prepare(const std::string& server, const Request& request, Tran
   set(easy, CURLOPT_USERAGENT, options_.user_agent.c_str());
   set(easy, CURLOPT_URL, (server + request.path).c_str());
   set(easy, CURLOPT_PATH_AS_IS, 1L);
+  if (request.may_complete) {
+    set(easy, CURLOPT_READFUNCTION, &Transfer::give_body);
+    set(easy, CURLOPT_READDATA, &transfer);
+    set(easy, CURLOPT_SEEKFUNCTION, &Transfer::seek_body);
+    set(easy, CURLOPT_SEEKDATA, &transfer);
+  }
   set(easy, CURLOPT_WRITEFUNCTION, &Transfer::on_body_bytes);
   set(easy, CURLOPT_WRITEDATA, &transfer);
   set(easy, CURLOPT_HEADERFUNCTION, &Transfer::on_header_line);
@@ -230,6 +252,7 @@ Result<Response> HttpClient::send_to(const std::string& server, const Request& r
                                      const OnBody& on_body) {
   Transfer transfer;
   transfer.easy = easy_;
+  transfer.request = &request;
   transfer.on_body = &on_body;
   transfer.body_bytes_max = request.response_bytes_max;
   prepare(server, request, transfer);

@@ -21,6 +21,9 @@ struct Request {
   std::string path;  // "/api/v1/status?x=y", behind the server's base URL.
   Headers headers{};
   std::string_view body{};  // Borrowed while send() runs.
+  // Called, and may wait, when all of a body but its last byte is sent. With false the server never
+  // gets the request whole, and send() ends with kCancelled.
+  std::function<bool()> may_complete{};
   std::chrono::milliseconds connect_max{5'000};
   std::chrono::milliseconds total_max{0};                   // 0 = no limit.
   std::size_t response_bytes_max = std::size_t{64} << 20U;  // Of bodies that are collected.

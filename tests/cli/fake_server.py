@@ -137,6 +137,9 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
     def do_POST(self):
         body = self.body()
+        if len(body) < int(self.headers.get("Content-Length", 0)):
+            self.close_connection = True
+            return log("CUT missing=%d" % (int(self.headers["Content-Length"]) - len(body)))
         if self.path == "/api/v1/query/stream":
             return self.stream(json.loads(body))
         if self.path == "/api/v1/ingest/raw":
@@ -212,6 +215,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
         labels = " ".join("%s=%s" % (n, self.headers[n])
                           for n in ("X-Source", "X-Source-Type", "X-Index", "X-Host", "X-Time-Field") if n in self.headers)
         log("INGEST %s lines=%d batch=%s %s" % (action, len(lines), batch, labels))
+        if action.startswith("slow="):
+            time.sleep(float(action[5:]))
         if action == "busy":
             return self.fail(429, "BACKPRESSURE", "too fast", [("Retry-After", "1")])
         if action == "away":

@@ -57,6 +57,19 @@ expect_code 0; expect_err_has 'Ingested 5 events'; expect_err_has 'repeated requ
 [ "$(batch_ids | wc -l)" = 5 ] || fail 'not five tries'
 [ "$(batch_ids | sort -u | wc -l)" = 1 ] || fail 'another batch id on a retry'
 
+# A batch is on its way while the one before is stored. If that takes long, it starts again later.
+rm -f "$work/server/stored"; forget_requests
+answers slow=5 busy slow=0.3 ok
+run ingest many.log
+expect_code 0; expect_err_has '| 1 repeated request'; expect_request_has 'CUT missing=1'
+stored | cmp -s - many.log || fail 'batches overtook each other'
+# None is stored after one that was refused.
+rm -f "$work/server/stored"
+answers ok error ok
+run ingest --batch-size 1000 many.log
+expect_code 1; expect_err_has 'last committed line: 1000 of many.log'
+[ "$(stored | wc -l)" = 1000 ] || fail 'lines behind a refused batch are stored'
+
 # Giving up: how far it came.
 answers ok busy
 run ingest --timeout 1500ms many.log
