@@ -126,9 +126,6 @@ Result<std::string> Flusher::keep(const metadata::CommitFlush& command) {
 // The log holds all that is staged, so it can replace a staged file that is lost or damaged.
 Result<> Flusher::sync_log() {
   if (is_replicated() || wal_.unsynced_bytes() == 0) return {};
-  // In kWrite the thread that syncs aside is another, and what it has left is little. In kNone this
-  // may be much: appends must not wait for it.
-  if (context_.options.wal.sync_mode == SyncMode::kWrite) return wal_.sync();
   return wal_.sync_aside();
 }
 

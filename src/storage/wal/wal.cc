@@ -104,6 +104,8 @@ Result<> Wal::sync() {
 }
 
 Result<> Wal::sync_aside() {
+  const base::MutexLock one_at_a_time(aside_mutex_);
+  if (broken_) return Error{ErrorCode::kIo, "the log can no longer be written"};
   std::shared_ptr<io::File> file;
   std::uint64_t written = 0;
   std::uint64_t file_bytes = 0;

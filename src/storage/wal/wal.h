@@ -63,8 +63,8 @@ class Wal {
   Result<> append(std::span<const WalWrite> records) EXCLUDES(mutex_);
   // Survives power loss, all that was appended before the call. Failure breaks the log.
   Result<> sync() EXCLUDES(mutex_);
-  // The same without keeping appends waiting; for one thread at a time.
-  Result<> sync_aside() EXCLUDES(mutex_);
+  // The same without keeping appends waiting.
+  Result<> sync_aside() EXCLUDES(aside_mutex_, mutex_);
   // Goes on in a new file; the old one is synced.
   Result<> rotate() EXCLUDES(mutex_);
 
@@ -118,6 +118,8 @@ class Wal {
   std::atomic<std::uint64_t> written_total_{0};
   std::atomic<std::uint64_t> synced_total_{0};
 
+  // The system tells only one of two syncs through the same handle that they failed.
+  base::Mutex aside_mutex_;
   mutable base::Mutex mutex_;  // Held during writes, and during syncs but for sync_aside.
   std::vector<WalFile> closed_ GUARDED_BY(mutex_);
   WalFile current_ GUARDED_BY(mutex_);
