@@ -2,13 +2,14 @@
 
 #include <utility>
 
+#include "base/string_capacity.h"
 #include "event/parse/event_parser.h"
 
 namespace lynxdb::ingest {
 
 Body make_body(std::string bytes) {
   const std::size_t size = bytes.size();
-  bytes.append(event::EventParser::kPaddingBytes, '\0');
+  base::pad(bytes, event::EventParser::kPaddingBytes);
   return {std::make_shared<std::string>(std::move(bytes)), size};
 }
 

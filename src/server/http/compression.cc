@@ -1,13 +1,16 @@
 #include "server/http/compression.h"
 
+#include <libdeflate.h>
 #include <zlib.h>
 #include <zstd.h>
 
 #include <algorithm>
 #include <cctype>
 #include <cstring>
+#include <optional>
 
 #include "base/check.h"
+#include "base/string_capacity.h"
 
 namespace lynxdb::server {
 namespace {
@@ -52,11 +55,10 @@ class Inflater {
 Error malformed() { return Error{ErrorCode::kInvalidArgument, "the compressed body is malformed"}; }
 
 // How long `out`, which is full, is to be next: doubled, so that a bomb costs no more than it
-// unpacks to; but within what it has room for.
+// unpacks to.
 std::size_t next_size(const std::string& out, std::size_t bytes_max) {
   constexpr std::size_t kFirst = 64U << 10U;
-  const std::size_t next = std::min(bytes_max + 1, std::max(kFirst, out.size() * 2));
-  return out.size() < out.capacity() ? std::min(next, out.capacity()) : next;
+  return std::min(bytes_max + 1, std::max(kFirst, out.size() * 2));
 }
 
 Result<> make_room(std::string& out, std::size_t bytes_max, const HasRoom& has_room) {
@@ -79,7 +81,26 @@ std::size_t said_bytes(std::string_view packed) {
   std::size_t bytes = 0;
   for (std::size_t i = 1; i <= 4; ++i)
     bytes = bytes << 8U | static_cast<unsigned char>(packed[packed.size() - i]);
-  return bytes + 1;  // What is full may go on.
+  return bytes;
+}
+
+// The usual gzip body, a single member, in one step and a third of zlib's time. Nullopt for all
+// others: zlib reads these, or finds what is wrong.
+std::optional<std::string> inflate_member(std::string_view packed, std::size_t bytes_max,
+                                          std::size_t padding, const HasRoom& has_room) {
+  constexpr std::size_t kRatioMax = 1032;  // Of the format.
+  const std::size_t size = said_bytes(packed);
+  if (size > std::min(bytes_max, packed.size() * kRatioMax) || (has_room && !has_room(size)))
+    return std::nullopt;
+  const std::unique_ptr<libdeflate_decompressor, decltype(&::libdeflate_free_decompressor)> in(
+      ::libdeflate_alloc_decompressor(), ::libdeflate_free_decompressor);
+  LYNXDB_CHECK(in != nullptr);
+  std::string out(size + padding, '\0');
+  std::size_t read = 0;
+  const libdeflate_result result = ::libdeflate_gzip_decompress_ex(
+      in.get(), packed.data(), packed.size(), out.data(), size, &read, nullptr);
+  if (result != LIBDEFLATE_SUCCESS || read != packed.size()) return std::nullopt;
+  return out;
 }
 
 Result<std::string> inflate_all(std::string_view packed, int window, std::size_t bytes_max,
@@ -88,8 +109,6 @@ Result<std::string> inflate_all(std::string_view packed, int window, std::size_t
   in->next_in = bytes_of(packed);
   in->avail_in = static_cast<uInt>(packed.size());
   std::string out;
-  // Not in use before it is written: a size that is not true costs nothing.
-  if (window == kGzipWindow) out.reserve(std::min(said_bytes(packed), bytes_max + 1));
   std::size_t size = 0;
   while (true) {
     if (size == out.size()) TRY(make_room(out, bytes_max, has_room));
@@ -167,6 +186,8 @@ Result<std::string> unpack(std::string_view packed, ContentCoding coding, std::s
   if (coding == ContentCoding::kIdentity) {
     out = packed;
   } else if (coding == ContentCoding::kGzip) {
+    if (auto member = inflate_member(packed, bytes_max, padding, has_room))
+      return *std::move(member);
     out = TRY(inflate_all(packed, kGzipWindow, bytes_max, has_room));
   } else if (coding == ContentCoding::kZstd) {
     out = TRY(unpack_zstd(packed, bytes_max, has_room));
@@ -177,7 +198,7 @@ Result<std::string> unpack(std::string_view packed, ContentCoding coding, std::s
       zlib = inflate_all(packed, kRawWindow, bytes_max, has_room);
     out = TRY(std::move(zlib));
   }
-  out.append(padding, '\0');
+  base::pad(out, padding);
   return out;
 }
 

@@ -44,6 +44,22 @@ TEST(Compression, ReadsSeveralMembers) {
   EXPECT_EQ(unpack(gzip("one ") + gzip("two"), ContentCoding::kGzip, 100, 0).value(), "one two");
 }
 
+TEST(Compression, ReadsMembersOfOneSize) {
+  EXPECT_EQ(unpack(gzip("one") + gzip("two"), ContentCoding::kGzip, 100, 0).value(), "onetwo");
+}
+
+TEST(Compression, HoldsLittleMoreThanTheBody) {
+  const std::string text = text_of(300'000);
+  for (const auto& [packed, coding] : {std::pair(gzip(text), ContentCoding::kGzip),
+                                       std::pair(gzip(text) + gzip(""), ContentCoding::kGzip),
+                                       std::pair(zlib_packed(text, 15), ContentCoding::kDeflate),
+                                       std::pair(text, ContentCoding::kIdentity)}) {
+    const std::string body = unpack(packed, coding, 1U << 20U, 64).value();
+    EXPECT_EQ(body, text + std::string(64, '\0'));
+    EXPECT_LE(body.capacity(), body.size() * 9 / 8);
+  }
+}
+
 TEST(Compression, StopsAtTheLimit) {
   const std::string bomb = gzip(std::string(50U << 20U, '\0'));
   EXPECT_LT(bomb.size(), 1U << 20U);

@@ -16,6 +16,7 @@
 #include <boost/beast/core/tcp_stream.hpp>
 #include <boost/beast/http/read.hpp>
 
+#include "base/string_capacity.h"
 #include "server/http/body_stream.h"
 #include "server/http/chunked_decoder.h"
 #include "server/http/client_address.h"
@@ -41,7 +42,9 @@ constexpr auto kWatchInterval = 20ms;
 constexpr auto kAskAgainTime = 500ms;
 constexpr std::size_t kFirstReadBytes = 4U << 10U;  // What an idle connection costs.
 constexpr std::size_t kReadBytes = 64U << 10U;
-constexpr std::size_t kBodyStepBytes = 1U << 20U;  // What a Content-Length is believed at once.
+// A Content-Length is believed up to so much at first, then up to a multiple of what has come.
+constexpr std::size_t kBodyStepBytes = 1U << 20U;
+constexpr std::size_t kBodyGrowth = 4;
 constexpr std::size_t kIgnoredBodyBytesMax = 64U << 10U;
 constexpr std::size_t kWriteBytes = 256U << 10U;
 constexpr std::uint64_t kBodyBytesPerSecond = 1024;
@@ -306,7 +309,7 @@ class Connection final : public ConnectionBase,
     if (outcome == BodyOutcome::kRead && unpacked > 0 &&
         !co_await has_room(memory, body->size() + unpacked, 0))
       outcome = BodyOutcome::kNoMemory;
-    body->append(kBodyPaddingBytes, '\0');
+    base::pad(*body, kBodyPaddingBytes);
     request.body = std::move(body);
     co_return outcome;
   }
@@ -331,11 +334,10 @@ class Connection final : public ConnectionBase,
     std::size_t filled = 0;
     while (filled < length) {
       if (filled == body.size()) {
-        const std::size_t step = std::max(kBodyStepBytes, filled);
-        const std::size_t size =
-            static_cast<std::size_t>(std::min<std::uint64_t>(length, filled + step));
+        const auto size = static_cast<std::size_t>(
+            std::min<std::uint64_t>(length, std::max(kBodyStepBytes, kBodyGrowth * filled)));
         if (!co_await has_room(memory, size, whole_bytes)) co_return BodyOutcome::kNoMemory;
-        body.reserve(size + kBodyPaddingBytes);
+        base::set_capacity(body, size + kBodyPaddingBytes);
         body.resize(size);
       }
       if (buffer_.size() > 0) {
