@@ -422,7 +422,8 @@ std::vector<std::string> PipelineBuilder::hints() const {
   const bool lacks_quotes = !hints.empty();
   if (!readings_.empty()) std::ranges::move(readings_.front()->hints(), std::back_inserter(hints));
   std::set<std::string> known;
-  if (!missing_.empty()) {
+  const auto has_unseen = [](const MissingFields& fields) { return !fields.missing({}).empty(); };
+  if (std::ranges::any_of(missing_, has_unseen)) {
     const base::MutexLock lock(mutex_);
     for (const SourcePtr& source : opened_)
       for (std::string& name : source->known_fields()) known.insert(std::move(name));
