@@ -70,7 +70,9 @@ bool SharedGroups::wants(const GroupSet& own, std::size_t rows, KeySample& sampl
       own.size() >= limits_.own_values_max / 8 &&
       combinations > static_cast<double>(own.size()) * kSparseCombinations &&
       seem_more_than(limits_.own_values_max, own.size(), rows);
-  return hardly_repeats || keeps_growing || combines_widely || values > limits_.own_values_max ||
+  // A shared row costs twice as much: where most rows find their group, merging later is cheaper.
+  const bool has_many_rare = values > limits_.own_values_max && rows < values * kRowsPerGroupMin;
+  return hardly_repeats || keeps_growing || combines_widely || has_many_rare ||
          (own.size() >= kSharedGroupsMin && own.memory_bytes() > limits_.own_bytes_max);
 }
 

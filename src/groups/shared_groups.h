@@ -25,7 +25,7 @@ class SharedGroups {
   struct Limits {
     // A worker shares if a key hardly repeats in this many first rows,
     std::size_t sample_rows = 0;
-    // or has more values than this, or if its groups take more memory than that.
+    // or has more values than this with few rows each, or if its groups take more memory than that.
     std::size_t own_values_max = 0;
     std::size_t own_bytes_max = 0;
     // Shared groups beyond this go to disk, even if the query may use more.

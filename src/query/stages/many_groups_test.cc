@@ -206,6 +206,26 @@ TEST(ManyGroups, AreSharedWhileKeysKeepComingAndWaitAsRowsWhileTheyHardlyRepeat)
   EXPECT_EQ(share_ids(5, true).batches_before_sharing, 12U);
 }
 
+TEST(ManyGroups, StayWithTheirWorkerWhileMostRowsFindTheirGroup) {
+  constexpr std::size_t kNever = std::size_t{1} << 30U;
+  for (const std::size_t rows_per_id : {2U, 4U}) {
+    Harness harness;
+    const auto spec = (*make_stage(std::get<spl2::StatsCommand>(
+                                       testing::command_of("stats count by id").node), {}))->spec();
+    const auto shared = std::make_shared<SharedGroups>(
+        spec, harness.execution(), SharedGroups::Limits{kNever, 100, kNever, kNever});
+    PartialAggregation part(spec, harness.execution(), shared);
+    std::vector<std::int64_t> ids(1000);
+    for (std::size_t row = 0; row < ids.size(); ++row)
+      ids[row] = static_cast<std::int64_t>(row / rows_per_id);
+    event::EventBatch batch(ids.size());
+    batch.set("id", event::Column::ints(std::move(ids)));
+    ASSERT_TRUE(part.consume(batch));
+    ASSERT_TRUE(part.consume(batch.slice(0, 10)));
+    EXPECT_EQ(shared->is_used(), rows_per_id == 2);
+  }
+}
+
 bool shares_pairs_of(std::uint32_t firsts, std::uint32_t seconds) {
   constexpr std::size_t kRows = 50'000;
   Harness harness;
