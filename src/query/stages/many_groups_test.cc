@@ -210,8 +210,10 @@ TEST(ManyGroups, StayWithTheirWorkerWhileMostRowsFindTheirGroup) {
   constexpr std::size_t kNever = std::size_t{1} << 30U;
   for (const std::size_t rows_per_id : {2U, 4U}) {
     Harness harness;
-    const auto spec = (*make_stage(std::get<spl2::StatsCommand>(
-                                       testing::command_of("stats count by id").node), {}))->spec();
+    const auto spec =
+        (*make_stage(std::get<spl2::StatsCommand>(testing::command_of("stats count by id").node),
+                     {}))
+            ->spec();
     const auto shared = std::make_shared<SharedGroups>(
         spec, harness.execution(), SharedGroups::Limits{kNever, 100, kNever, kNever});
     PartialAggregation part(spec, harness.execution(), shared);
