@@ -18,6 +18,8 @@ using simdjson::dom::element;
 using std::chrono::milliseconds;
 using Clock = std::chrono::steady_clock;
 
+constexpr milliseconds kLeastTime{1'000};  // For a request.
+
 std::string new_batch_id() { return "cli-" + base::random_id(); }
 
 bool is_busy(const client::Response& response) {
@@ -104,8 +106,9 @@ bool BatchSender::wait(milliseconds time) {
   return !stopped_;
 }
 
-// Without its body.
-client::Request BatchSender::request_for(const LineBatch& batch) const {
+// Borrows its body from one of the two.
+client::Request BatchSender::request_for(const LineBatch& batch, std::string& compressed) const {
+  if (compress_) compressed = client::gzip(batch.body);
   client::Request request;
   request.method = "POST";
   request.path = "/api/v1/ingest/raw";
@@ -121,42 +124,36 @@ client::Request BatchSender::request_for(const LineBatch& batch) const {
   request.headers.emplace_back("X-LynxDB-Part", "lines");
   request.headers.emplace_back("X-LynxDB-Batch-Id", batch_id_ ? batch_id_(batch) : new_batch_id());
   if (compress_) request.headers.emplace_back("Content-Encoding", "gzip");
+  request.body = compress_ ? std::string_view(compressed) : std::string_view(batch.body);
   return request;
 }
 
-// Sends all but the last byte while the batch before is being stored. Nullopt when the attempt does
-// not count: the server should not keep half a request for long.
-std::optional<BatchSender::Attempt> BatchSender::send_early(client::Request request,
-                                                            const Turn& turn) {
-  constexpr milliseconds kHoldMax{3'000};
-  std::optional<Clock::time_point> completed;
-  request.may_complete = [&] {
-    if (turn.wait_for(kHoldMax) == std::future_status::ready && turn.get() && wait(milliseconds(0)))
-      completed = Clock::now();
-    return completed.has_value();
-  };
-  request.total_max = options_.retry_max + kHoldMax;
+BatchSender::Attempt BatchSender::attempt(const LineBatch& batch,
+                                          std::function<bool()> may_complete,
+                                          milliseconds wait_max) {
+  std::string compressed;
+  client::Request request = request_for(batch, compressed);
+  request.may_complete = std::move(may_complete);
+  request.total_max = std::max(options_.retry_max, kLeastTime) + wait_max;
+  const Clock::time_point began = Clock::now();
   Result<client::Response> response = client_.send(request);
-  if (!completed) return std::nullopt;
-  return Attempt{std::move(response), *completed};
+  const bool is_committed = response.has_value() && outcome_of(*response, batch).has_value();
+  return {std::move(response), began, is_committed};
 }
 
-Result<client::Response> BatchSender::deliver(const LineBatch& batch, const Turn& turn) {
-  const std::string compressed = compress_ ? client::gzip(batch.body) : std::string();
-  client::Request request = request_for(batch);
-  request.body = compress_ ? std::string_view(compressed) : std::string_view(batch.body);
-  std::optional<Attempt> early;
-  if (turn.valid()) early = send_early(request, turn);
-  if (!early && ((turn.valid() && !turn.get()) || !wait(milliseconds(0))))
-    return Error{ErrorCode::kCancelled, "interrupted"};
-  const Clock::time_point deadline = (early ? early->began : Clock::now()) + options_.retry_max;
+Result<client::Response> BatchSender::deliver(const LineBatch& batch,
+                                              std::optional<Attempt> first) {
+  if (first && first->is_committed) return std::move(first->response);
+  if (!wait(milliseconds(0))) return Error{ErrorCode::kCancelled, "interrupted"};
+  std::string compressed;
+  client::Request request = request_for(batch, compressed);
+  const Clock::time_point deadline = (first ? first->began : Clock::now()) + options_.retry_max;
   backoff_.reset();
   while (true) {
-    constexpr milliseconds kLeast{1'000};
     const auto left = std::chrono::duration_cast<milliseconds>(deadline - Clock::now());
-    request.total_max = std::max(left, kLeast);
+    request.total_max = std::max(left, kLeastTime);
     Result<client::Response> response =
-        early ? std::exchange(early, {})->response : client_.send(request);
+        first ? std::exchange(first, {})->response : client_.send(request);
     const bool again = response.has_value() ? is_busy(*response) : is_lost(response.error().code);
     if (!again) return response;
     const auto asked = response.has_value()
@@ -170,8 +167,9 @@ Result<client::Response> BatchSender::deliver(const LineBatch& batch, const Turn
   }
 }
 
-Result<BatchSender::Outcome> BatchSender::send(const LineBatch& batch, const Turn& turn) {
-  const client::Response response = TRY(deliver(batch, turn));
+Result<BatchSender::Outcome> BatchSender::send(const LineBatch& batch,
+                                               std::optional<Attempt> first) {
+  const client::Response response = TRY(deliver(batch, std::move(first)));
   if (std::optional<Outcome> outcome = outcome_of(response, batch)) return *std::move(outcome);
   if (response.ok())
     return Error{ErrorCode::kCorruption, "the server's answer to a batch cannot be read"};

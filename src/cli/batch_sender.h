@@ -4,7 +4,6 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
-#include <future>
 #include <optional>
 #include <string>
 #include <vector>
@@ -40,8 +39,11 @@ class BatchSender {
   // The id of a batch: the same for the same batch, so that it may be sent again.
   using BatchId = std::function<std::string(const LineBatch&)>;
 
-  // Whether the batch before this one, which another sender has, is committed.
-  using Turn = std::shared_future<bool>;
+  struct Attempt {
+    Result<client::Response> response;
+    std::chrono::steady_clock::time_point began;
+    bool is_committed = false;
+  };
 
   BatchSender(client::HttpClient& client, Options options);
 
@@ -53,8 +55,11 @@ class BatchSender {
   // so that what was committed without our learning of it is not stored twice. A batch that is too
   // large for the server goes in halves. Errors: the last one of the connection; kInvalidArgument
   // when the server refused, then refusal() says why; kCancelled.
-  // With a `turn`, the server gets the whole batch only after that has come; never if it is false.
-  Result<Outcome> send(const LineBatch& batch, const Turn& turn = {});
+  // `first`: of attempt(), to go on from.
+  Result<Outcome> send(const LineBatch& batch, std::optional<Attempt> first = std::nullopt);
+  // One request, with client::Request::may_complete, which waits for at most `wait_max`.
+  Attempt attempt(const LineBatch& batch, std::function<bool()> may_complete,
+                  std::chrono::milliseconds wait_max);
   const std::optional<client::ServerError>& refusal() const { return refusal_; }
   std::uint64_t retries() const { return retries_; }
 
@@ -62,13 +67,8 @@ class BatchSender {
   void stop() EXCLUDES(mutex_);
 
  private:
-  client::Request request_for(const LineBatch& batch) const;
-  struct Attempt {
-    Result<client::Response> response;
-    std::chrono::steady_clock::time_point began;
-  };
-  std::optional<Attempt> send_early(client::Request request, const Turn& turn);
-  Result<client::Response> deliver(const LineBatch& batch, const Turn& turn);
+  client::Request request_for(const LineBatch& batch, std::string& compressed) const;
+  Result<client::Response> deliver(const LineBatch& batch, std::optional<Attempt> first);
   Result<Outcome> send_halves(const LineBatch& batch);
   bool wait(std::chrono::milliseconds time) EXCLUDES(mutex_);
 

@@ -257,7 +257,7 @@ Result<> Ingest::send_file(const std::string& path) {
   }
   client::Headers labels = TRY(labels_of(session_, path, has_sources, is_text));
   if (file.written_s() > 0) labels.emplace_back("X-Time", std::to_string(file.written_s()));
-  pipeline_.begin_input(labels, [&journal](const LineBatch& batch) {
+  pipeline_.begin_input(std::move(labels), [&journal](const LineBatch& batch) {
     return journal.batch_id(batch.numbers.front(), batch.body);
   });
   LineBatches batches(*input, file.descriptor(),
@@ -273,7 +273,7 @@ Result<> Ingest::send_file(const std::string& path) {
   Result<std::optional<LineBatch>> next = batches.next();
   for (; next.has_value() && *next; next = batches.next()) {
     LineBatch& batch = **next;
-    if (pipeline_.is_full()) TRY(await_oldest());
+    while (pipeline_.is_full()) TRY(await_oldest());
     if (batch.is_last) journal.add_end(batch.numbers.back());
     under_way_.push_back({.last_line = batch.numbers.back(),
                           .bytes = bytes_before + input->input_bytes(),

@@ -19,6 +19,7 @@ import urllib.parse
 
 directory = sys.argv[1]
 lock = threading.Lock()
+only_request = threading.Lock()
 looks_at_job = itertools.count()
 batches = {}  # Batch id -> lines, as a server with a dedup window keeps them.
 
@@ -136,7 +137,18 @@ class Handler(http.server.BaseHTTPRequestHandler):
         return self.fail(404, "NOT_FOUND", "no route " + url.path)
 
     def do_POST(self):
-        body = self.body()
+        """With the file DIRECTORY/single, a request is refused while another one is read or answered."""
+        if not os.path.exists(os.path.join(directory, "single")):
+            return self.post(self.body())
+        if not only_request.acquire(timeout=0.2):
+            self.close_connection = True
+            return self.fail(503, "UNAVAILABLE", "one at a time", [("Connection", "close")])
+        try:
+            return self.post(self.body())
+        finally:
+            only_request.release()
+
+    def post(self, body):
         if len(body) < int(self.headers.get("Content-Length", 0)):
             self.close_connection = True
             return log("CUT missing=%d" % (int(self.headers["Content-Length"]) - len(body)))

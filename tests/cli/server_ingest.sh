@@ -63,6 +63,12 @@ answers slow=5 busy slow=0.3 ok
 run ingest many.log
 expect_code 0; expect_err_has '| 1 repeated request'; expect_request_has 'CUT missing=1'
 stored | cmp -s - many.log || fail 'batches overtook each other'
+# A server that takes one request at a time gets them so.
+rm -f "$work/server/stored"; touch "$work/server/single"
+answers slow=0.3 ok
+run ingest --batch-size 200 --timeout 2500ms many.log
+expect_code 0; stored | cmp -s - many.log || fail 'the lines differ'
+rm "$work/server/single"
 # None is stored after one that was refused.
 rm -f "$work/server/stored"
 answers ok error ok
