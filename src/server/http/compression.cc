@@ -88,8 +88,11 @@ std::size_t said_bytes(std::string_view packed) {
 // others: zlib reads these, or finds what is wrong.
 std::optional<std::string> inflate_member(std::string_view packed, std::size_t bytes_max,
                                           std::size_t padding, const HasRoom& has_room) {
-  constexpr std::size_t kRatioMax = 1032;  // Of the format.
+  constexpr std::size_t kRatioMax = 64;   // A false size must not cost much memory.
+  constexpr unsigned kHeaderCrcFlag = 2;  // libdeflate does not check it.
   const std::size_t size = said_bytes(packed);
+  if (size == 0 || (static_cast<unsigned char>(packed[3]) & kHeaderCrcFlag) != 0)
+    return std::nullopt;
   if (size > std::min(bytes_max, packed.size() * kRatioMax) || (has_room && !has_room(size)))
     return std::nullopt;
   const std::unique_ptr<libdeflate_decompressor, decltype(&::libdeflate_free_decompressor)> in(

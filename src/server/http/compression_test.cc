@@ -48,6 +48,16 @@ TEST(Compression, ReadsMembersOfOneSize) {
   EXPECT_EQ(unpack(gzip("one") + gzip("two"), ContentCoding::kGzip, 100, 0).value(), "onetwo");
 }
 
+TEST(Compression, AsksNoRoomForASizeThatIsFarFromTrue) {
+  std::string packed = gzip(text_of(30'000));
+  packed[packed.size() - 2] = 0x70;
+  const auto has_room = [](std::size_t bytes) {
+    EXPECT_LT(bytes, 100'000U);
+    return true;
+  };
+  EXPECT_FALSE(unpack(packed, ContentCoding::kGzip, 1U << 30U, 0, has_room).has_value());
+}
+
 TEST(Compression, HoldsLittleMoreThanTheBody) {
   const std::string text = text_of(300'000);
   for (const auto& [packed, coding] : {std::pair(gzip(text), ContentCoding::kGzip),
