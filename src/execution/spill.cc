@@ -178,10 +178,19 @@ SpillFile::SpillFile(SpillSpace& space) : impl_(std::make_unique<Impl>()), space
 SpillFile::~SpillFile() { space_.release(size_bytes_); }
 
 Result<std::unique_ptr<SpillFile>> SpillFile::create(SpillSpace& space) {
-  TRY(io::posix().create_directories(space.directory_));
+  const auto with_remedy = [](Error error) {
+    error.suggestion =
+        "the query needs temporary files: set query.spill_dir to a writable directory, or give the "
+        "query more memory";
+    return error;
+  };
+  if (Result<> made = io::posix().create_directories(space.directory_); !made)
+    return with_remedy(std::move(made).error());
   const std::string path = file_path(space.directory_);
   std::unique_ptr<SpillFile> spill(new SpillFile(space));
-  spill->impl_->file = TRY(io::posix().open(path, io::OpenMode::kCreate));
+  auto file = io::posix().open(path, io::OpenMode::kCreate);
+  if (!file) return with_remedy(std::move(file).error());
+  spill->impl_->file = *std::move(file);
   TRY(io::posix().remove(path));
   return spill;
 }
