@@ -74,8 +74,10 @@ def goes_on_across_deaths_restarts_and_reconnects(binary: str) -> None:
                   Follower(addresses(victim, *cluster.nodes), q="| table id") as moving,
                   Follower(addresses(*cluster.nodes), hang_up_every=333, q="| table id") as restless,
                   Follower(addresses(victim, *cluster.nodes), hang_up_every=333, q="| table id", batch="true") as lean):
+                # The command may still wait to try again: meanwhile more could come than it catches up with.
+                first = send(survivor, "first", 1)
+                await_true("the command's first line", lambda: os.path.getsize(printed.name))
                 with Writers(cluster, threads=2) as writers:
-                    await_true("the command's first line", lambda: os.path.getsize(printed.name))
                     writers.await_more()
                     victim.kill()
                     writers.await_more()
@@ -88,14 +90,14 @@ def goes_on_across_deaths_restarts_and_reconnects(binary: str) -> None:
                         node.start()
                         cluster.await_whole()
                 for tail in (staying, moving, restless, lean):
-                    tail.check_exact(writers.acknowledged)
+                    tail.check_exact(first + writers.acknowledged)
                     assert tail.connections > 1
 
             def lines() -> list[bytes]:
                 with open(printed.name, "rb") as file:
                     return file.read().split(b"\n")[:-1]
-            await_true("all lines", lambda: len(lines()) >= writers.count())
-            assert sorted(json.loads(line)["id"] for line in lines()) == sorted(writers.acknowledged)
+            await_true("all lines", lambda: len(lines()) > writers.count())
+            assert sorted(json.loads(line)["id"] for line in lines()) == sorted(first + writers.acknowledged)
         finally:
             command.send_signal(signal.SIGINT)
             command.wait()
