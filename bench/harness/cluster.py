@@ -16,6 +16,12 @@ def cluster_status(node: Server) -> dict[str, Any]:
     return status
 
 
+def is_settled(node: Server) -> bool:
+    """A new cluster takes some seconds to reach its feature level."""
+    status = cluster_status(node)
+    return status["status"] == "healthy" and "feature_level_newest" not in status
+
+
 @contextmanager
 def running_nodes(binary: str, directory: Path, count: int, flags: Sequence[str] = ()) -> Iterator[list[Server]]:
     """One node is a single server."""
@@ -32,7 +38,7 @@ def running_nodes(binary: str, directory: Path, count: int, flags: Sequence[str]
     with ExitStack() as stack:
         with ThreadPoolExecutor(count) as pool:  # None is up before most are.
             list(pool.map(stack.enter_context, nodes))
-        while any(cluster_status(node)["status"] != "healthy" for node in nodes):
+        while not all(map(is_settled, nodes)):
             time.sleep(0.1)
         try:
             yield nodes
