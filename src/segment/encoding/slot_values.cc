@@ -31,7 +31,7 @@ bool is_possible(const SlotSpec& spec, std::size_t siblings) {
 }
 
 std::size_t SlotData::count(const SlotSpec& spec) const {
-  if (spec.kind == SlotKind::kText) return texts.values.size();
+  if (spec.kind == SlotKind::kText) return codes.empty() ? texts.values.size() : codes.size();
   return spec.kind == SlotKind::kHex ? bytes.size() / spec.size : numbers.size();
 }
 
@@ -76,7 +76,10 @@ Result<SlotValues> SlotValues::parse(base::ByteReader& in, const SlotSpec& spec,
 
 Result<SlotData> SlotValues::all() const {
   SlotData data;
-  if (texts_) {
+  if (texts_ && texts_->has_dictionary()) {
+    data.texts = TRY(texts_->dictionary());
+    data.codes = TRY(texts_->codes().all());
+  } else if (texts_) {
     data.texts = TRY(texts_->all({}));
   } else if (hex_bytes_ != 0) {
     data.bytes.resize(bytes_.size);

@@ -25,7 +25,8 @@ bool is_possible(const SlotSpec& spec, std::size_t siblings);
 struct SlotData {
   std::vector<std::int64_t> numbers;
   std::string bytes;  // Of kHex.
-  TextValues texts;
+  TextValues texts;   // Behind each that was decoded, kRenderSlack bytes can be read.
+  std::vector<std::uint32_t> codes;  // Unless empty: which of `texts` each value is.
 
   std::size_t count(const SlotSpec& spec) const;
 };

@@ -17,6 +17,7 @@
 #include "segment/encoding/limits.h"
 #include "segment/encoding/row_strings.h"
 #include "segment/encoding/slot_text.h"
+#include "segment/encoding/text_cell.h"
 
 namespace lynxdb::segment {
 namespace {
@@ -95,6 +96,7 @@ class Rendering {
     kOtherNumber,
     kHex,
     kText,
+    kCell,
     kSameString,
     kSameInteger,
     kOtherReference,
@@ -108,6 +110,7 @@ class Rendering {
     std::string_view bytes;                  // Of kHex,
     std::unique_ptr<char[]> digits;          // and these spelled out.
     std::unique_ptr<std::uint64_t[]> words;  // Of kWord.
+    std::unique_ptr<TextCell[]> cells;       // Of kCell.
     const event::Column* column = nullptr;
     std::optional<RowStrings> strings;
     slot_text::TimeWriter times;
@@ -118,7 +121,7 @@ class Rendering {
     std::uint32_t literal_bytes = 0;
     std::uint16_t slot = 0;
     Action action = Action::kEnd;
-    std::uint8_t size = 0;  // Of kSkip and kHex in bytes; else that of the slot.
+    std::uint8_t size = 0;  // Of kHex, and of actions that can skip, in bytes; else the slot's.
   };
   static_assert(kSlotsMax <= UINT16_MAX && 2 * kHexBytesMax <= UINT8_MAX);
 
@@ -213,6 +216,10 @@ class Rendering {
       source.value_bytes = static_cast<std::uint8_t>(value_bytes);
       cursors_[slot] = static_cast<const char*>(values);
     };
+    if (!data.codes.empty()) {
+      source.cells = cells_of(data.texts.values, data.codes);
+      return take(Action::kCell, source.cells.get(), sizeof(TextCell));
+    }
     if (spec.kind == SlotKind::kText)
       return take(Action::kText, data.texts.values.data(), sizeof(std::string_view));
     if (spec.kind == SlotKind::kHex) {
@@ -253,10 +260,27 @@ class Rendering {
     }
   }
 
+  static bool can_skip(Action action) {
+    return action == Action::kSkip || action == Action::kWord || action == Action::kText ||
+           action == Action::kCell;
+  }
+
+  // Lets `step` pass over the value of the part behind it, if that is all the part does.
+  bool skip_in(Step& step, const TemplatePart& part) const {
+    if (!part.skipped || !part.literal.empty() || !can_skip(step.action) ||
+        part.slot != step.slot + 1U)
+      return false;
+    const unsigned bytes = unsigned{step.size} + sources_[step.slot].value_bytes;
+    if (bytes > UINT8_MAX) return false;
+    step.size = static_cast<std::uint8_t>(bytes);
+    return true;
+  }
+
   void add(TemplateView parts) {
     static constexpr std::array<char, kRenderSlack> kNoLiteral{};
     Program& program = programs_.emplace_back(Program{static_cast<std::uint32_t>(steps_.size())});
     for (const TemplatePart& part : parts) {
+      if (&part != parts.data() && skip_in(steps_.back(), part)) continue;
       Step& step = steps_.emplace_back(
           Step{part.literal.data(), static_cast<std::uint32_t>(part.literal.size())});
       program.bytes += step.literal_bytes;
@@ -267,7 +291,7 @@ class Rendering {
       const Source& source = sources_[step.slot];
       step.action = part.skipped ? Action::kSkip : source.action;
       const bool is_hex = step.action == Action::kHex;
-      step.size = is_hex || part.skipped ? source.value_bytes : source.spec.size;
+      step.size = is_hex || can_skip(step.action) ? source.value_bytes : source.spec.size;
       program.bytes += is_hex ? step.size : slot_text::kNumberBytesMax;
     }
     steps_.push_back({kNoLiteral.data()});
@@ -280,9 +304,9 @@ class Rendering {
   }
 
   template <typename T = std::uint64_t>
-  LYNXDB_INLINE static T next_of(const char*& cursor) {
+  LYNXDB_INLINE static T next_of(const char*& cursor, std::size_t bytes = sizeof(T)) {
     T value;
-    std::memcpy(&value, advance(cursor, sizeof value), sizeof value);
+    std::memcpy(&value, advance(cursor, bytes), sizeof value);
     return value;
   }
 
@@ -377,7 +401,7 @@ class Rendering {
         cursor += step.size;
         return true;
       case Action::kWord:
-        at = slot_text::put_word(next_of(cursor), at);
+        at = slot_text::put_word(next_of(cursor, step.size), at);
         return true;
       case Action::kShortInteger:
         at = slot_text::put_short_integer(next_of(cursor), at);
@@ -399,7 +423,13 @@ class Rendering {
         at = put_literal({advance(cursor, step.size), step.size}, at);
         return true;
       case Action::kText:
-        return put_text(next_of<std::string_view>(cursor), bytes, place);
+        return put_slot_text(next_of<std::string_view>(cursor, step.size), bytes, place);
+      case Action::kCell: {
+        const auto& cell = *reinterpret_cast<const TextCell*>(advance(cursor, step.size));
+        if (!cell.is_short()) return put_slot_text(cell.long_text(), bytes, place);
+        at = cell.put_short(at);
+        return true;
+      }
       case Action::kSameString:
         return put_text(sources_[step.slot].strings->next_at(siblings_.row(i)), bytes, place);
       case Action::kSameInteger: {
@@ -418,6 +448,12 @@ class Rendering {
       return (at = put_same_number(source, siblings_.row(i), at)) != nullptr;
     const std::optional<std::string_view> text = same_text(source, siblings_.row(i));
     return text && put_text(*text, bytes, place);
+  }
+
+  LYNXDB_INLINE bool put_slot_text(std::string_view text, std::size_t bytes, Place& place) {
+    if (!make_room(text.size(), bytes, place)) return false;
+    place.at = put_literal(text, place.at);
+    return true;
   }
 
   LYNXDB_INLINE bool put_text(std::string_view text, std::size_t bytes, Place& place) {

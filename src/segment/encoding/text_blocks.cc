@@ -6,6 +6,7 @@
 
 #include "base/stop_scope.h"
 #include "segment/encoding/limits.h"
+#include "segment/encoding/text_room.h"
 
 namespace lynxdb::segment {
 namespace {
@@ -25,7 +26,7 @@ bool cut(const char* text, std::size_t size, std::span<const std::int64_t> lengt
 }
 
 std::shared_ptr<char[]> room_for(std::size_t bytes) {
-  return std::make_shared_for_overwrite<char[]>(bytes);
+  return std::make_shared_for_overwrite<char[]>(bytes + kRenderSlack);
 }
 
 }  // namespace
@@ -120,7 +121,7 @@ Result<TextValues> TextBlocks::at(std::span<const std::uint32_t> rows) const {
       return corrupt("strings that do not fill their block");
     bytes += static_cast<std::size_t>(length);
   }
-  const std::shared_ptr<char[]> room = room_for(bytes + 1);
+  const std::shared_ptr<char[]> room = room_for(bytes);
   TextValues result{std::vector<std::string_view>(rows.size()), room};
   char* out = room.get();
   std::string text;  // Of a block.

@@ -13,7 +13,7 @@
 namespace lynxdb::segment {
 
 // Short texts are copied in pieces of this size. So many bytes can be read behind the literals of
-// templates, and behind each text that is rendered.
+// templates, and behind each text that is rendered or decompressed.
 inline constexpr std::size_t kRenderSlack = 32;
 
 class TextRoom {
