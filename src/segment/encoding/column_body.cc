@@ -272,9 +272,7 @@ Result<TextHits> text_hits_of(const StoredTexts& stored, Stretch stretch, const 
   const NullRows& nulls = *stored.nulls;
   const Texts& texts = *stored.texts;
   if (!nulls.any()) return texts.hits(query, stretch, siblings, {});
-  std::vector<std::uint32_t> present;  // Within the stretch.
-  for (std::size_t row = stretch.begin; row < stretch.end; ++row)
-    if (!nulls.test(row)) present.push_back(static_cast<std::uint32_t>(row - stretch.begin));
+  const std::vector<std::uint32_t> present = nulls.present_rows(stretch.begin, stretch.end);
   if (present.empty()) return TextHits::none();
   const std::size_t begin = nulls.present_before(stretch.begin);
   const std::vector<std::uint32_t> only = nulls.select(stretch.only).positions;
@@ -283,10 +281,11 @@ Result<TextHits> text_hits_of(const StoredTexts& stored, Stretch stretch, const 
       TRY(texts.hits(query, {begin, begin + present.size(), only}, siblings, present));
   if (!values.any()) return TextHits::none();
   TextHits hits = TextHits::zeros(stretch.size());
-  for (std::size_t i = 0; i < present.size(); ++i) {
-    hits.text[present[i]] = values.text[i];
-    hits.json[present[i]] = values.json[i];
-  }
+  const auto spread = [rows = std::span(present)](const std::uint8_t* from, std::uint8_t* to) {
+    for (const std::uint32_t row : rows) to[row] = *from++;
+  };
+  spread(values.text.data(), hits.text.data());
+  spread(values.json.data(), hits.json.data());
   return hits;
 }
 

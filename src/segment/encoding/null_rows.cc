@@ -78,13 +78,14 @@ event::NullBitmap NullRows::bitmap() const {
   return any() ? event::NullBitmap(words_) : event::NullBitmap();
 }
 
-std::vector<std::uint32_t> NullRows::present_rows() const {
-  std::vector<std::uint32_t> result(present());
+std::vector<std::uint32_t> NullRows::present_rows(std::size_t begin, std::size_t end) const {
+  std::vector<std::uint32_t> result(present_before(end) - present_before(begin));
   std::size_t found = 0;
-  for (std::size_t word = 0; found < result.size(); ++word) {
+  for (std::size_t word = begin / 64; found < result.size(); ++word) {
     std::uint64_t rest = any() ? ~words_[word] : ~std::uint64_t{0};
+    if (word == begin / 64) rest &= ~std::uint64_t{0} << (begin % 64);
     for (; rest != 0 && found < result.size(); rest &= rest - 1)
-      result[found++] = static_cast<std::uint32_t>(word * 64 + std::countr_zero(rest));
+      result[found++] = static_cast<std::uint32_t>(word * 64 + std::countr_zero(rest) - begin);
   }
   return result;
 }

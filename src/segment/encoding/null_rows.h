@@ -33,7 +33,9 @@ class NullRows {
   event::NullBitmap bitmap() const;
 
   // The rows that are not null.
-  std::vector<std::uint32_t> present_rows() const;
+  std::vector<std::uint32_t> present_rows() const { return present_rows(0, rows_); }
+  // Those of [begin, end), counted from `begin`.
+  std::vector<std::uint32_t> present_rows(std::size_t begin, std::size_t end) const;
   // How many rows before `row` are not null.
   std::size_t present_before(std::size_t row) const;
   // For each of `rows` (ascending) that is not null: how many before it are not. With the bitmap

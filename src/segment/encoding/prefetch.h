@@ -1,4 +1,5 @@
-// The strings of a column that is written lie in the lines that they were cut from, newest first:
+// The strings of a column that is written lie in the lines that they were cut from, newest first,
+// and those of a few rows that are searched lie far apart:
 // each is a trip to memory that the processor does not foresee.
 #pragma once
 

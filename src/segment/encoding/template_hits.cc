@@ -96,40 +96,39 @@ struct SlotHits {
   bool by_row = false;
 };
 
-// Joins what is known of the templates of the rows, `codes`, with the hits of their slots.
-TextHits row_hits(const TemplateLayout& layout, std::span<const std::uint32_t> codes,
-                  const TextHits& common, std::span<const TextHits> own,
-                  std::span<const TextHits* const> siblings, std::span<const std::uint32_t> rows) {
-  std::vector<SlotHits> sources(layout.specs.size());
-  std::vector<std::uint8_t> matters(layout.specs.size());
-  for (std::size_t slot = 0; slot < layout.specs.size(); ++slot) {
-    const SlotSpec& spec = layout.specs[slot];
-    const TextHits& from = is_reference(spec.kind) ? *siblings[spec.sibling] : own[slot];
-    matters[slot] = from.any() ? 1 : 0;
-    sources[slot] = {.text = (spec.kind == SlotKind::kSameJson ? from.json : from.text).data(),
-                     .json = from.json.data(),
-                     .by_row = is_reference(spec.kind)};
-  }
-  const SlotLists lists = layout.slots_among(matters);
+// Adds the hits of a reference to the rows whose templates have it.
+void add_reference(const TemplateLayout& layout, std::size_t slot, const SlotHits& from,
+                   std::span<const std::uint32_t> codes, TextHits& hits) {
+  std::vector<std::uint8_t> of_template;  // All bits, or none.
+  for (const TemplateView parts : layout.templates)
+    of_template.push_back(std::ranges::count(parts, slot + 1, &TemplatePart::slot) > 0 ? 0xff : 0);
+  std::vector<std::uint8_t> of_row(codes.size(), 0xff);
+  if (std::ranges::count(of_template, 0) > 0)
+    std::ranges::transform(codes, of_row.begin(),
+                           [has = of_template.data()](auto code) { return has[code]; });
+  const auto add = [has = std::span(of_row)](const std::uint8_t* some, std::uint8_t* all) {
+    for (std::size_t i = 0; i < has.size(); ++i) all[i] |= some[i] & has[i];
+  };
+  add(from.text, hits.text.data());
+  add(from.json, hits.json.data());
+}
 
+// Adds the hits of the slots that `lists` names, row by row.
+void add_slots(const SlotLists& lists, std::span<SlotHits> of_slot,
+               std::span<const std::uint32_t> codes, std::span<const std::uint32_t> rows,
+               TextHits& hits) {
   // Bytes may alias anything, so vectors would be looked into anew after each store.
-  TextHits hits = TextHits::zeros(codes.size());
-  std::vector<std::uint32_t> with_slots(codes.size());
   std::uint8_t* const text = hits.text.data();
   std::uint8_t* const json = hits.json.data();
-  const std::span common_text(common.text);
-  const std::span common_json(common.json);
   const std::span borders(lists.borders);
   const std::span slots(lists.slots);
+  std::vector<std::uint32_t> with_slots(codes.size());
   const std::span places(with_slots);
-  const std::span of_slot(sources);
   std::size_t count = 0;
   for (std::uint32_t i = 0; i < codes.size(); ++i) {
-    const std::uint32_t code = codes[i];
-    text[i] = common_text[code];
-    json[i] = common_json[code];
+    const bool has_slots = borders[codes[i]] != borders[codes[i] + 1];
     places[count] = i;
-    count += borders[code] != borders[code + 1] ? 1 : 0;
+    count += has_slots ? 1 : 0;
   }
   for (const std::uint32_t i : places.first(count)) {
     const std::uint32_t row = rows.empty() ? i : rows[i];
@@ -144,6 +143,39 @@ TextHits row_hits(const TemplateLayout& layout, std::span<const std::uint32_t> c
     text[i] = in_text;
     json[i] = in_json;
   }
+}
+
+// Joins what is known of the templates of the rows, `codes`, with the hits of their slots.
+TextHits row_hits(const TemplateLayout& layout, std::span<const std::uint32_t> codes,
+                  const TextHits& common, std::span<const TextHits> own,
+                  std::span<const TextHits* const> siblings, std::span<const std::uint32_t> rows) {
+  // Each costs a pass over all rows, and one over all templates.
+  constexpr std::size_t kWholeReferencesMax = 4;
+  TextHits hits = TextHits::zeros(codes.size());
+  if (common.any()) {
+    const auto look_up = [codes](const std::uint8_t* of_template, std::uint8_t* of_row) {
+      for (const std::uint32_t code : codes) *of_row++ = of_template[code];
+    };
+    look_up(common.text.data(), hits.text.data());
+    look_up(common.json.data(), hits.json.data());
+  }
+  std::vector<SlotHits> sources(layout.specs.size());
+  std::vector<std::uint8_t> is_left(layout.specs.size());
+  std::size_t whole_references = 0;
+  for (std::size_t slot = 0; slot < layout.specs.size(); ++slot) {
+    const SlotSpec& spec = layout.specs[slot];
+    const TextHits& from = is_reference(spec.kind) ? *siblings[spec.sibling] : own[slot];
+    if (!from.any()) continue;
+    sources[slot] = {.text = (spec.kind == SlotKind::kSameJson ? from.json : from.text).data(),
+                     .json = from.json.data(),
+                     .by_row = is_reference(spec.kind)};
+    if (sources[slot].by_row && rows.empty() && whole_references++ < kWholeReferencesMax)
+      add_reference(layout, slot, sources[slot], codes, hits);
+    else
+      is_left[slot] = 1;
+  }
+  if (std::ranges::count(is_left, 1) > 0)
+    add_slots(layout.slots_among(is_left), sources, codes, rows, hits);
   return hits;
 }
 

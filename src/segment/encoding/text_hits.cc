@@ -8,6 +8,7 @@
 
 #include "base/byte_block.h"
 #include "base/text_words.h"
+#include "segment/encoding/prefetch.h"
 #include "segment/encoding/slot_text.h"
 
 namespace lynxdb::segment {
@@ -286,11 +287,14 @@ TextHits LiteralQuery::hits_of(std::span<const std::string_view> values,
                                Crossings crossings) const {
   if (needle().empty()) return TextHits::all(values.size(), true);
   TextHits hits = TextHits::zeros(values.size());
+  constexpr std::size_t kShortRun = 8;  // In longer ones the processor sees what comes next.
   const auto follows = [&](std::size_t i) {
     return values[i - 1].data() + values[i - 1].size() == values[i].data();
   };
   for (std::size_t begin = 0, end = 0; begin < values.size(); begin = end) {
-    for (++end; end < values.size() && follows(end);) ++end;
+    prefetch_text(values, end);
+    for (++end; end < values.size() && follows(end); ++end)
+      if (end - begin < kShortRun) prefetch_text(values, end);
     mark_adjacent(values.subspan(begin, end - begin), begin, crossings.leaving, hits);
   }
   for (std::size_t i = 0; (crossings.entering | crossings.leaving) != 0 && i < values.size(); ++i) {
