@@ -86,7 +86,7 @@ Result<> PartialAggregation::Impl::share(SharedGroups& with) {
 Result<> PartialAggregation::Impl::add(const event::EventBatch& batch) {
   const GroupRows rows(*spec, batch);
   std::size_t done = 0;
-  while (done < rows.size && !(shared && shared->wants(*groups, own_rows, sample))) {
+  while (done < rows.size && !(shared && shared->wants(*groups, own_rows, samples))) {
     const std::size_t sampled = shared ? shared->limits().sample_rows : 0;
     const std::size_t count =
         std::min(rows.size - done, own_rows < sampled ? sampled - own_rows : rows.size);

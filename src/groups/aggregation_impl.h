@@ -43,6 +43,11 @@ struct KeySample {
   std::size_t values = 0;
 };
 
+struct KeySamples {
+  KeySample early;
+  KeySample late;
+};
+
 struct PartialAggregation::Impl {
   Impl(std::shared_ptr<const AggregationSpec> aggregation, Execution& running)
       : spec(std::move(aggregation)),
@@ -67,7 +72,7 @@ struct PartialAggregation::Impl {
   std::unique_ptr<GroupFiles> files;     // Null until the first spill.
   std::shared_ptr<SharedGroups> shared;  // May be null.
   std::size_t own_rows = 0;              // Added to `groups`.
-  KeySample sample;
+  KeySamples samples;
 };
 
 }  // namespace lynxdb::query

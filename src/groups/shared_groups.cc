@@ -50,7 +50,7 @@ SharedGroups::SharedGroups(std::shared_ptr<const AggregationSpec> spec, Executio
   for (Part& part : parts_) part.held.memory = base::MemoryReservation(execution.memory);
 }
 
-bool SharedGroups::wants(const GroupSet& own, std::size_t rows, KeySample& sample) const {
+bool SharedGroups::wants(const GroupSet& own, std::size_t rows, KeySamples& samples) const {
   if (is_used()) return true;
   std::size_t values = 0;
   double combinations = 1;
@@ -61,6 +61,7 @@ bool SharedGroups::wants(const GroupSet& own, std::size_t rows, KeySample& sampl
   // Fewer than 1 % repeat in the sample if there are 50 times as many values as it has rows.
   const bool hardly_repeats = rows >= limits_.sample_rows && values * 100 > rows * 99;
   // Ids of traces or sessions repeat, but only for a moment.
+  KeySample& sample = samples.early;
   if (sample.rows == 0 && values >= kGrowingValuesMin / 4) sample = {rows, values};
   const bool keeps_growing = values >= kGrowingValuesMin && rows >= 3 * sample.rows &&
                              values * sample.rows * 100 > sample.values * rows * 95;
@@ -70,8 +71,12 @@ bool SharedGroups::wants(const GroupSet& own, std::size_t rows, KeySample& sampl
       own.size() >= limits_.own_values_max / 8 &&
       combinations > static_cast<double>(own.size()) * kSparseCombinations &&
       seem_more_than(limits_.own_values_max, own.size(), rows);
-  // A shared row costs twice as much: where most rows find their group, merging later is cheaper.
-  const bool has_many_rare = values > limits_.own_values_max && rows < values * kRowsPerGroupMin;
+  // A shared row costs twice as much: where most rows now find their group, merging later is
+  // cheaper.
+  if (samples.late.rows == 0 && values > limits_.own_values_max / 4 * 3)
+    samples.late = {rows, values};
+  const bool has_many_rare = values > limits_.own_values_max &&
+                             rows - samples.late.rows < 2 * (values - samples.late.values);
   return hardly_repeats || keeps_growing || combines_widely || has_many_rare ||
          (own.size() >= kSharedGroupsMin && own.memory_bytes() > limits_.own_bytes_max);
 }

@@ -25,7 +25,8 @@ class SharedGroups {
   struct Limits {
     // A worker shares if a key hardly repeats in this many first rows,
     std::size_t sample_rows = 0;
-    // or has more values than this with few rows each, or if its groups take more memory than that.
+    // or has more values than this and most rows bring a new one, or if its groups take more memory
+    // than that.
     std::size_t own_values_max = 0;
     std::size_t own_bytes_max = 0;
     // Shared groups beyond this go to disk, even if the query may use more.
@@ -39,8 +40,9 @@ class SharedGroups {
 
   const Limits& limits() const { return limits_; }
   bool is_used() const { return is_used_.load(std::memory_order_relaxed); }
-  // Whether a worker should hand over the groups that it made of `rows` rows. `sample` is its own.
-  bool wants(const GroupSet& own, std::size_t rows, KeySample& sample) const;
+  // Whether a worker should hand over the groups that it made of `rows` rows. `samples` are its
+  // own.
+  bool wants(const GroupSet& own, std::size_t rows, KeySamples& samples) const;
 
   Result<> merge(const GroupSet& groups);
   // Adds the rows from `first` on.

@@ -1,6 +1,7 @@
 // KeyInterner's loops over the rows of each kind of column.
 #include <algorithm>
 
+#include "base/scatter.h"
 #include "groups/keys/group_table_interner.h"
 
 namespace lynxdb::query {
@@ -107,14 +108,24 @@ void KeyInterner::find_known_entries() {
 void KeyInterner::note_new_entries(std::span<const std::uint32_t> entries) {
   std::uint32_t* const of_entry = dictionary_codes_.data();
   const std::size_t most = std::min(unnumbered_, entries.size());
-  new_entries_.resize(most);
+  new_entries_.resize(most + 1);
   std::uint32_t* const found = new_entries_.data();
   std::size_t size = 0;
-  for (std::size_t i = 0; i < entries.size() && size < most; ++i) {
-    const std::uint32_t code = of_entry[entries[i]];
-    of_entry[entries[i]] = std::min(code, kPending);
-    found[size] = entries[i];
-    size += code == kNone ? 1 : 0;
+  for (std::size_t first = 0; first < entries.size() && size < most; first += 64) {
+    const auto some = entries.subspan(first, std::min<std::size_t>(64, entries.size() - first));
+    std::uint64_t are_new = 0;  // The first row's bit ends up highest.
+    base::scatter(
+        some.size(), [&](std::size_t i) { return some[i]; },
+        [&](std::size_t, std::size_t entry) {
+          const std::uint32_t code = of_entry[entry];
+          of_entry[entry] = std::min(code, kPending);
+          are_new = 2 * are_new + (code == kNone ? 1 : 0);
+        });
+    are_new <<= 64 - some.size();
+    for (std::size_t i = 0; are_new != 0; ++i, are_new <<= 1U) {
+      found[size] = some[i];
+      size += are_new >> 63U;
+    }
   }
   new_entries_.resize(size);
   unnumbered_ -= size;

@@ -6,6 +6,7 @@
 #include <charconv>
 #include <cstring>
 
+#include "base/scatter.h"
 #include "execution/interrupted.h"
 #include "groups/keys/value_hash.h"
 #include "groups/keys/word_keys.h"
@@ -32,6 +33,13 @@ inline std::string_view text_in(const char* record) {
   return {record + sizeof(std::uint32_t),
           base::word_at<std::uint32_t>({record, sizeof(std::uint32_t)}, 0)};
 }
+
+// 0, 1, 2 and so on, without a list of them.
+struct FirstPlaces {
+  std::size_t count;
+  std::size_t size() const { return count; }
+  std::size_t operator[](std::size_t at) const { return at; }
+};
 
 ValueView float_printed_as(std::string_view text) {
   double number = 0;
@@ -163,7 +171,9 @@ void KeyInterner::encode_wholes(const std::int64_t* values, std::size_t count,
           short_.prefetch(keys[place(at)]);
         },
         [&](std::size_t at) { codes[place(at)] = short_.peek(keys[place(at)]); });
-    resolve_missing(codes, count, [&](std::size_t i) { return word_code(keys[i], {}); });
+    resolve_missing(
+        codes, count, [&](std::size_t i) { short_.prefetch_further(keys[i]); },
+        [&](std::size_t i) { return word_code(keys[i], {}); });
   };
   if (small_.empty()) return look_up(count, [](std::size_t i) { return i; });
   std::uint32_t highest = 0;
@@ -179,15 +189,19 @@ void KeyInterner::encode_wholes(const std::int64_t* values, std::size_t count,
 }
 
 // Slot, address and bytes of a text are three lines of memory: each step fetches one of all texts.
+template <typename Places>
 void KeyInterner::find_long(const std::string_view* texts, const WordTable::Key* keys,
-                            std::span<const std::uint8_t> places, std::uint32_t* codes) const {
+                            Places places, std::uint32_t* codes) const {
   std::uint8_t found[kKeysAtOnce];
   std::size_t size = 0;
-  for (const std::uint8_t i : places) codes[i] = long_.candidate(keys[i].hash);
-  for (const std::uint8_t i : places) {
-    found[size] = i;
-    size += codes[i] != kNone ? 1 : 0;
-  }
+  for (std::size_t at = 0; at < places.size(); ++at)
+    codes[places[at]] = long_.candidate(keys[places[at]].hash);
+  base::scatter(
+      places.size(), [&](std::size_t at) { return codes[places[at]] != kNone ? 1 : 0; },
+      [&](std::size_t at, std::size_t is_found) {
+        found[size] = static_cast<std::uint8_t>(places[at]);
+        size += is_found;
+      });
   const char* records[kKeysAtOnce];
   for (std::size_t at = 0; at < size; ++at)
     records[at] = std::bit_cast<const char*>(std::uintptr_t{words_[codes[found[at]]]});
@@ -206,14 +220,29 @@ void KeyInterner::find_long(const std::string_view* texts, const WordTable::Key*
 
 void KeyInterner::find_texts(const std::string_view* texts, std::size_t count, WordTable::Key* keys,
                              std::uint32_t* codes) const {
+  // The texts of one partition, or of a dictionary, lie far apart.
+  const auto fetch = [](std::string_view text) {
+    __builtin_prefetch(text.data());
+    __builtin_prefetch(&text.back());
+  };
+  if (std::all_of(texts, texts + count, [](auto text) { return text.size() > kIntBytesMax; })) {
+    for (std::size_t i = 0; i < count; ++i) {
+      fetch(texts[std::min(i + kTextsAhead, count - 1)]);
+      keys[i] = word_keys::long_key(texts[i]);
+      long_.prefetch(keys[i].hash);
+    }
+    return find_long(texts, keys, FirstPlaces{count}, codes);
+  }
   std::uint8_t long_places[kKeysAtOnce];
   std::uint8_t short_places[kKeysAtOnce];
   std::size_t candidates = 0;
   std::size_t short_count = 0;
-  for (std::size_t i = 0; i < count; ++i) {
-    long_places[candidates] = short_places[i - candidates] = static_cast<std::uint8_t>(i);
-    candidates += texts[i].size() > kShortBytesMax ? 1 : 0;
-  }
+  base::scatter(
+      count, [&](std::size_t i) { return texts[i].size() > kShortBytesMax ? 1 : 0; },
+      [&](std::size_t i, std::size_t is_longer) {
+        long_places[candidates] = short_places[i - candidates] = static_cast<std::uint8_t>(i);
+        candidates += is_longer;
+      });
   for (; short_count < count - candidates; ++short_count) {
     const std::size_t i = short_places[short_count];
     keys[i] = short_key(texts[i]);
@@ -221,10 +250,7 @@ void KeyInterner::find_texts(const std::string_view* texts, std::size_t count, W
   }
   std::size_t long_count = 0;
   for (std::size_t at = 0; at < candidates; ++at) {
-    // The texts of one partition, or of a dictionary, lie far apart.
-    const std::string_view ahead = texts[long_places[std::min(at + kTextsAhead, candidates - 1)]];
-    __builtin_prefetch(ahead.data());
-    __builtin_prefetch(&ahead.back());
+    fetch(texts[long_places[std::min(at + kTextsAhead, candidates - 1)]]);
     const std::uint8_t i = long_places[at];
     keys[i] = packed_or_long_key(texts[i]);
     if (keys[i].tag != kLongTag) {
@@ -245,10 +271,12 @@ void KeyInterner::encode_texts(const std::string_view* texts, std::size_t count,
   expect_texts();
   WordTable::Key keys[kKeysAtOnce];
   find_texts(texts, count, keys, codes);
-  resolve_missing(codes, count, [&](std::size_t i) {
-    return keys[i].tag == kLongTag ? long_code(keys[i].hash, texts[i])
-                                   : word_code(keys[i], texts[i]);
-  });
+  resolve_missing(
+      codes, count, [&](std::size_t i) { short_.prefetch_further(keys[i]); },
+      [&](std::size_t i) {
+        return keys[i].tag == kLongTag ? long_code(keys[i].hash, texts[i])
+                                       : word_code(keys[i], texts[i]);
+      });
 }
 
 inline ValueView KeyInterner::stored(std::uint32_t code) const {

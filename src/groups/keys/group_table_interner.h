@@ -130,8 +130,9 @@ class KeyInterner {
   // These set codes[i] where that is easy, else to kNone: of all texts, and of those at `places`.
   void find_texts(const std::string_view* texts, std::size_t count, WordTable::Key* keys,
                   std::uint32_t* codes) const;
-  void find_long(const std::string_view* texts, const WordTable::Key* keys,
-                 std::span<const std::uint8_t> places, std::uint32_t* codes) const;
+  template <typename Places>
+  void find_long(const std::string_view* texts, const WordTable::Key* keys, Places places,
+                 std::uint32_t* codes) const;
 
   template <typename T, typename Encode>
   void encode_present(const event::Column& column, std::span<const T> values, std::size_t first,

@@ -9,6 +9,7 @@
 #include <span>
 #include <vector>
 
+#include "base/scatter.h"
 #include "base/text_hash.h"
 
 namespace lynxdb::query {
@@ -34,6 +35,11 @@ class WordTable {
   WordTable() : slots_(kFirstSlots) {}
 
   void prefetch(const Key& key) const { __builtin_prefetch(&slots_[key.hash & mask_]); }
+
+  // For a key that peek() did not find: the slots behind its first may lie in the next line.
+  void prefetch_further(const Key& key) const {
+    __builtin_prefetch(&slots_[(key.hash + 3) & mask_]);
+  }
 
   // The code of a key that lies where it is looked for first, as most do; else kNoCode. Without a
   // branch, which would go wrong often.
@@ -101,19 +107,26 @@ __attribute__((always_inline)) inline void with_lead(std::size_t count, Fetch&& 
 inline std::size_t list_missing(const std::uint32_t* codes, std::size_t count,
                                 std::uint8_t* missing) {
   std::size_t size = 0;
-  for (std::size_t i = 0; i < count; ++i) {
-    missing[size] = static_cast<std::uint8_t>(i);
-    size += codes[i] == kNoCode ? 1 : 0;
-  }
+  base::scatter(
+      count, [&](std::size_t i) { return codes[i] == kNoCode ? 1 : 0; },
+      [&](std::size_t i, std::size_t is_missing) {
+        missing[size] = static_cast<std::uint8_t>(i);
+        size += is_missing;
+      });
   return size;
 }
 
 // Calls resolve(i), which gives the code, for each i whose code is kNoCode; in order.
+template <typename Fetch, typename Resolve>
+void resolve_missing(std::uint32_t* codes, std::size_t count, Fetch&& fetch, Resolve&& resolve) {
+  std::uint8_t missing[kKeysAtOnce];
+  with_lead(
+      list_missing(codes, count, missing), [&](std::size_t at) { fetch(missing[at]); },
+      [&](std::size_t at) { codes[missing[at]] = resolve(missing[at]); });
+}
 template <typename Resolve>
 void resolve_missing(std::uint32_t* codes, std::size_t count, Resolve&& resolve) {
-  std::uint8_t missing[kKeysAtOnce];
-  for (const std::size_t i : std::span(missing, list_missing(codes, count, missing)))
-    codes[i] = resolve(i);
+  resolve_missing(codes, count, [](std::size_t) {}, resolve);
 }
 
 }  // namespace lynxdb::query

@@ -1,6 +1,7 @@
 #include "segment/encoding/texts.h"
 
 #include <algorithm>
+#include <bit>
 #include <numeric>
 #include <utility>
 
@@ -45,6 +46,24 @@ std::vector<std::uint32_t> places(Stretch stretch) {
   std::vector<std::uint32_t> result(stretch.size());
   std::iota(result.begin(), result.end(), static_cast<std::uint32_t>(stretch.begin));
   return result;
+}
+
+// Gives the different `codes`, which are below `limit`, in order, and replaces each by its place.
+std::vector<std::uint32_t> renumber(std::span<std::uint32_t> codes, std::size_t limit) {
+  const auto bit_of = [](std::uint32_t code) { return std::uint64_t{1} << (code % 64); };
+  std::vector<std::uint64_t> words(limit / 64 + 1);
+  for (const std::uint32_t code : codes) words[code / 64] |= bit_of(code);
+  std::vector<std::uint32_t> used;
+  used.reserve(codes.size());
+  std::vector<std::uint32_t> before(words.size());
+  for (std::uint32_t word = 0; word < words.size(); ++word) {
+    before[word] = static_cast<std::uint32_t>(used.size());
+    for (std::uint64_t rest = words[word]; rest != 0; rest &= rest - 1)
+      used.push_back(64 * word + std::countr_zero(rest));
+  }
+  for (std::uint32_t& code : codes)
+    code = before[code / 64] + std::popcount(words[code / 64] & (bit_of(code) - 1));
+  return used;
 }
 
 bool is_repetitive(const DistinctTexts& distinct) {
@@ -123,17 +142,7 @@ Result<TextValues> Texts::at(std::span<const std::uint32_t> rows, const Siblings
   if (templates_ != nullptr) return templates_->at(rows, siblings);
   std::vector<std::uint32_t> codes = TRY(codes_->at(rows));
   const bool most = rows.size() >= codes_->size() / 16;
-  std::vector<std::uint32_t> used;
-  if (!most) {
-    used = codes;
-    std::sort(used.begin(), used.end());
-    used.erase(std::unique(used.begin(), used.end()), used.end());
-    for (std::uint32_t& code : codes) {
-      code = static_cast<std::uint32_t>(std::lower_bound(used.begin(), used.end(), code) -
-                                        used.begin());
-    }
-  }
-  TextValues entries = TRY(most ? dictionary() : entries_->at(used, {}));
+  TextValues entries = TRY(most ? dictionary() : entries_->at(renumber(codes, entry_count_), {}));
   TextValues result{std::vector<std::string_view>(codes.size()), std::move(entries.owner)};
   for (std::size_t i = 0; i < codes.size(); ++i) result.values[i] = entries.values[codes[i]];
   return result;
