@@ -99,9 +99,10 @@ Result<bool> Flusher::stage_frozen(const std::vector<FrozenPartition>& frozen, b
   }
   std::vector<FlushPart> parts = split_by_index_and_time(batches, context_.options.flush.bucket);
   if (parts.size() > segments_max(frozen.size()) && !is_least) return false;
-  TRY(sync_log());
+  const std::uint64_t log_bytes = wal_.written_bytes();
   std::vector<StagedSegmentPtr> segments;
   auto written = build_all(batches, parts, segments);
+  if (written) written = sync_log(log_bytes);
   for (const StagedSegmentPtr& segment : segments) command.segments.push_back(segment->entry());
   Result<std::string> manifest = std::string();
   if (written) manifest = keep(command);
@@ -124,8 +125,9 @@ Result<std::string> Flusher::keep(const metadata::CommitFlush& command) {
 }
 
 // The log holds all that is staged, so it can replace a staged file that is lost or damaged.
-Result<> Flusher::sync_log() {
-  if (is_replicated() || wal_.unsynced_bytes() == 0) return {};
+// Mostly it was synced while the segments were written.
+Result<> Flusher::sync_log(std::uint64_t written_bytes) {
+  if (is_replicated() || wal_.synced_bytes() >= written_bytes) return {};
   return wal_.sync_aside();
 }
 

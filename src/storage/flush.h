@@ -66,7 +66,7 @@ class Flusher {
   Result<bool> stage_frozen(const std::vector<FrozenPartition>& frozen, bool is_least)
       REQUIRES(mutex_);
   bool is_replicated() const { return context_.options.replicator != nullptr; }
-  Result<> sync_log() REQUIRES(mutex_);
+  Result<> sync_log(std::uint64_t written_bytes) REQUIRES(mutex_);
   // So that the next process adopts the flush. Returns the manifest's path.
   Result<std::string> keep(const metadata::CommitFlush& command) REQUIRES(mutex_);
   Result<> build_all(std::span<const TailBatchPtr> batches, std::span<FlushPart> parts,

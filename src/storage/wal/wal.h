@@ -91,6 +91,9 @@ class Wal {
 
   // Nothing can be appended until the process starts again.
   bool broken() const { return broken_.load(); }
+  // Since this process began.
+  std::uint64_t written_bytes() const { return written_total_.load(); }
+  std::uint64_t synced_bytes() const { return synced_total_.load(); }
   std::uint64_t unsynced_bytes() const {
     const std::uint64_t synced = synced_total_.load();  // First: it never passes the other.
     return written_total_.load() - synced;
