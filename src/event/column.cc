@@ -42,8 +42,11 @@ namespace {
 // Columns with the same values have the same digits, and none where none are needed.
 void keep_needed(std::vector<std::uint8_t>& fraction_digits, const NullBitmap& nulls) {
   if (nulls.any())
-    for (std::size_t row = 0; row < fraction_digits.size(); ++row)
-      if (nulls.test(row)) fraction_digits[row] = 0;
+    std::ranges::transform(fraction_digits, nulls.flags(fraction_digits.size()),
+                           fraction_digits.begin(),
+                           [](std::uint8_t digits, std::uint8_t is_null) -> std::uint8_t {
+                             return is_null != 0 ? 0 : digits;
+                           });
   if (std::ranges::all_of(fraction_digits, [](std::uint8_t digits) { return digits == 0; }))
     fraction_digits.clear();
 }
@@ -169,6 +172,13 @@ ColumnPtr Column::constant(const Value& value, std::size_t rows) {
 
 // --- Reading
 // ---------------------------------------------------------------------------------------
+
+std::vector<std::uint8_t> Column::null_flags() const {
+  if (kind_ != Kind::kNull && kind_ != Kind::kMixed) return nulls_.flags(rows_);
+  std::vector<std::uint8_t> flags(rows_, 1);
+  std::ranges::transform(mixed_, flags.begin(), &Value::is_null);
+  return flags;
+}
 
 bool Column::has_nulls() const { return null_count() > 0; }
 

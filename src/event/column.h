@@ -45,17 +45,36 @@ class NullBitmap {
   void append_bytes(std::size_t rows, std::string& out) const;
   static NullBitmap of_bytes(std::string_view bytes);
 
-  // Calls f(row) for each row below `rows` that is not null, ascending.
+  // A byte for each of `rows` rows, 1 where it is null: loops over these need no branch.
+  std::vector<std::uint8_t> flags(std::size_t rows) const;
+  // Null where the lowest bit of a byte is set.
+  static NullBitmap of_flags(std::span<const std::uint8_t> flags);
+  NullBitmap slice(std::size_t first, std::size_t count) const;
+
+  // Calls f(i) for each i below `count` for which row first + i is not null, ascending. Sparse
+  // columns are common, and a branch on each of their rows would often go wrong.
   template <typename F>
-  void for_each_present(std::size_t rows, F&& f) const {
-    const std::size_t covered = std::min(rows, words_.size() * 64);
-    for (std::size_t begin = 0; begin < covered; begin += 64) {
-      std::uint64_t present = ~words_[begin / 64];
-      if (covered - begin < 64) present &= (std::uint64_t{1} << (covered - begin)) - 1;
+  __attribute__((always_inline)) void for_each_present(std::size_t first, std::size_t count,
+                                                       F&& f) const {
+    if (!any()) {
+      for (std::size_t i = 0; i < count; ++i) f(i);
+      return;
+    }
+    for (std::size_t begin = 0; begin < count; begin += 64) {
+      std::uint64_t present = ~word_from(first + begin);
+      if (count - begin < 64) present &= (std::uint64_t{1} << (count - begin)) - 1;
       for (; present != 0; present &= present - 1)
         f(begin + static_cast<std::size_t>(std::countr_zero(present)));
     }
-    for (std::size_t row = covered; row < rows; ++row) f(row);
+  }
+  template <typename F>
+  void for_each_present(std::size_t rows, F&& f) const {
+    for_each_present(0, rows, f);
+  }
+  // The bits of 64 rows from `row` on.
+  std::uint64_t word_from(std::size_t row) const {
+    const auto word = [&](std::size_t i) { return i < words_.size() ? words_[i] : 0; };
+    return word(row / 64) >> (row % 64) | word(row / 64 + 1) << 1U << (63 - row % 64);
   }
 
  private:
@@ -111,6 +130,7 @@ class Column {
     return kind_ == Kind::kNull || nulls_.test(row) ||
            (kind_ == Kind::kMixed && mixed_[row].is_null());
   }
+  std::vector<std::uint8_t> null_flags() const;  // As NullBitmap::flags, of any kind.
   bool has_nulls() const;
   std::size_t null_count() const;
   const NullBitmap& null_bitmap() const { return nulls_; }  // Of kMixed and kNull: not used.

@@ -17,12 +17,14 @@ std::vector<T> take_values(std::span<const T> values, std::span<const std::uint3
 }
 
 NullBitmap take_nulls(const Column& column, std::span<const std::uint32_t> rows) {
-  NullBitmap nulls;
-  const bool some = column.null_bitmap().any();
-  if (!some && std::ranges::count(rows, kNoRow) == 0) return nulls;
-  for (std::size_t i = 0; i < rows.size(); ++i)
-    if (rows[i] == kNoRow || (some && column.null_bitmap().test(rows[i]))) nulls.set(i);
-  return nulls;
+  const NullBitmap& nulls = column.null_bitmap();
+  if (!nulls.any() && std::ranges::count(rows, kNoRow) == 0) return {};
+  std::vector<std::uint8_t> flags(rows.size());
+  std::ranges::transform(rows, flags.begin(), [words = nulls.words()](std::uint32_t row) {
+    const std::uint64_t word = row / 64 < words.size() ? words[row / 64] : 0;
+    return static_cast<std::uint8_t>(word >> (row % 64) | (row == kNoRow ? 1U : 0U));
+  });
+  return NullBitmap::of_flags(flags);
 }
 
 ColumnPtr take_lists(const Column& column, std::span<const std::uint32_t> rows) {
@@ -74,6 +76,23 @@ ColumnPtr take(const ColumnPtr& column, std::span<const std::uint32_t> rows) {
 ColumnPtr slice(const ColumnPtr& column, std::size_t begin, std::size_t size) {
   LYNXDB_CHECK(begin <= column->size() && size <= column->size() - begin);
   if (begin == 0 && size == column->size()) return column;
+  const auto part = [&](auto values) {
+    const auto some = values.subspan(begin, size);
+    return std::vector(some.begin(), some.end());
+  };
+  NullBitmap nulls = column->null_bitmap().slice(begin, size);
+  switch (column->kind()) {
+    case Kind::kInt:
+      return Column::ints(part(column->int_values()), std::move(nulls));
+    case Kind::kTimestamp:
+      return Column::timestamps(part(column->int_values()), std::move(nulls));
+    case Kind::kString:
+      return Column::strings(part(column->string_values()), column->owners(), std::move(nulls));
+    case Kind::kDictionary:
+      return Column::dictionary(part(column->codes()), column->dictionary(), std::move(nulls));
+    default:
+      break;
+  }
   std::vector<std::uint32_t> rows(size);
   for (std::size_t i = 0; i < size; ++i) rows[i] = static_cast<std::uint32_t>(begin + i);
   return take(column, rows);
@@ -225,8 +244,9 @@ ColumnPtr flatten(const ColumnPtr& column) {
   if (column->kind() != Kind::kDictionary) return column;
   std::vector<std::string_view> strings(column->size());
   const std::span<const std::string_view> dictionary = column->dictionary()->string_values();
-  for (std::size_t row = 0; row < column->size(); ++row)
-    if (!column->is_null(row)) strings[row] = dictionary[column->codes()[row]];
+  column->null_bitmap().for_each_present(
+      column->size(),
+      [&, codes = column->codes()](std::size_t row) { strings[row] = dictionary[codes[row]]; });
   return Column::strings(std::move(strings), column->dictionary()->owners(), column->null_bitmap());
 }
 

@@ -56,6 +56,37 @@ TEST(NullBitmap, AgreesWithItsRowsOneByOneAtEveryBorderOfAWord) {
   }
 }
 
+TEST(NullBitmap, SlicesAndFlagsAgreeWithItsRowsOneByOne) {
+  NullBitmap nulls;
+  for (std::size_t row = 0; row < 190; ++row)
+    if (row * row % 7 < 2 && (row < 60 || row > 130)) nulls.set(row);
+  for (const std::size_t first : {0U, 1U, 61U, 64U, 127U, 189U, 400U}) {
+    for (const std::size_t count : {0U, 1U, 63U, 64U, 65U, 300U}) {
+      std::vector<std::uint8_t> flags;
+      std::vector<std::size_t> expected;
+      for (std::size_t i = 0; i < count; ++i) {
+        flags.push_back(nulls.test(first + i) ? 1 : 0);
+        if (flags.back() == 0) expected.push_back(i);
+      }
+      std::vector<std::size_t> present;
+      nulls.for_each_present(first, count, [&](std::size_t i) { present.push_back(i); });
+      EXPECT_EQ(present, expected);
+      for (const NullBitmap& part : {nulls.slice(first, count), NullBitmap::of_flags(flags)}) {
+        EXPECT_EQ(part.flags(count), flags);
+        EXPECT_EQ(part.count(), count - expected.size());
+        EXPECT_EQ(part.any(), expected.size() < count);
+      }
+    }
+  }
+}
+
+TEST(Column, FlagsTheNullsOfEveryKind) {
+  using Flags = std::vector<std::uint8_t>;
+  EXPECT_EQ(Column::nulls(2)->null_flags(), (Flags{1, 1}));
+  EXPECT_EQ(column_of({kNull, Value::integer(1)})->null_flags(), (Flags{1, 0}));
+  EXPECT_EQ(column_of({Value::string("x"), kNull, Value::integer(1)})->null_flags(), (Flags{0, 1, 0}));
+}
+
 TEST(ColumnBuilder, KeepsOneTypeTypedAndLeadingNullsNull) {
   const std::vector<Value> values = {kNull, Value::integer(1), kNull, Value::integer(2)};
   const ColumnPtr column = column_of(values);

@@ -37,13 +37,16 @@ event::Value best_value(const Unit& unit, const query::ScanLimit& limit) {
   return has_order ? bound : event::Value();
 }
 
-// Keeps the rows whose values do not sort behind `border`. Rounding to floats only keeps more.
+// Keeps the rows whose values do not sort behind `border`, as nulls do. Rounding to floats only
+// keeps more.
 template <typename T>
-void keep_up_to(double border, bool descending, std::span<const T> values, segment::RowIds& rows) {
+void keep_up_to(double border, bool descending, const event::Column& column,
+                std::span<const T> values, segment::RowIds& rows) {
   const double sign = descending ? -1 : 1;
   std::size_t kept = 0;
-  for (std::size_t i = 0; i < values.size(); ++i)
+  column.null_bitmap().for_each_present(values.size(), [&](std::size_t i) {
     if (sign * static_cast<double>(values[i]) <= sign * border) rows[kept++] = rows[i];
+  });
   rows.resize(kept);
 }
 
@@ -145,9 +148,9 @@ Result<> BestRows::drop_losers(UnitReader& reader, segment::RowIds& rows) const 
   // Nulls sort lowest, whatever stands in their place.
   if (!key.descending && column->has_nulls()) return {};
   if (column->kind() == event::Kind::kInt)
-    keep_up_to(number, key.descending, column->int_values(), rows);
+    keep_up_to(number, key.descending, *column, column->int_values(), rows);
   if (column->kind() == event::Kind::kFloat)
-    keep_up_to(number, key.descending, column->float_values(), rows);
+    keep_up_to(number, key.descending, *column, column->float_values(), rows);
   return {};
 }
 

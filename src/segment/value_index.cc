@@ -81,11 +81,11 @@ BlockHashes hashes_by_block(const event::Column& column, const Hash& hash_of) {
     // What no hash at that place can be.
     for (std::size_t i = 0; i < recent.size(); ++i) recent[i] = i + 1;
     const std::size_t end = std::min((block + 1) * block_rows, column.size());
-    for (std::size_t row = block * block_rows; row < end; ++row) {
-      if (column.null_bitmap().test(row)) continue;
-      const std::uint64_t hash = hash_of(row);
+    const std::size_t begin = std::min(block * block_rows, end);
+    column.null_bitmap().for_each_present(begin, end - begin, [&](std::size_t i) {
+      const std::uint64_t hash = hash_of(begin + i);
       if (std::exchange(recent[hash % recent.size()], hash) != hash) result.hashes.push_back(hash);
-    }
+    });
     result.ends[block] = result.hashes.size();
   }
   return result;

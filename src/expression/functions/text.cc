@@ -89,8 +89,8 @@ template <typename Part>
 ColumnPtr parts_of_column(const Column& column, const Part& part) {
   if (column.kind() != Kind::kString) return nullptr;
   std::vector<std::string_view> parts(column.size());
-  for (std::size_t row = 0; row < parts.size(); ++row)
-    if (!column.is_null(row)) parts[row] = part(column.string_values()[row]);
+  column.null_bitmap().for_each_present(
+      parts.size(), [&](std::size_t row) { parts[row] = part(column.string_values()[row]); });
   return Column::strings(std::move(parts), column.owners(), column.null_bitmap());
 }
 

@@ -1,8 +1,9 @@
 #include "expression/nodes/columns.h"
 
 #include <algorithm>
-#include <bit>
+#include <array>
 #include <boost/unordered/unordered_flat_map.hpp>
+#include <functional>
 #include <string_view>
 
 #include "base/text_hash.h"
@@ -15,28 +16,13 @@ using event::ColumnPtr;
 using event::Kind;
 using event::NullBitmap;
 
-namespace {
-
-template <typename Function>
-void for_each_null(const NullBitmap& nulls, std::size_t rows, Function function) {
-  const std::span<const std::uint64_t> words = nulls.words();
-  for (std::size_t w = 0; w < words.size(); ++w) {
-    for (std::uint64_t bits = words[w]; bits != 0; bits &= bits - 1) {
-      const std::size_t row = w * 64 + static_cast<std::size_t>(std::countr_zero(bits));
-      if (row < rows) function(row);
-    }
-  }
-}
-
-}  // namespace
-
 std::vector<std::uint8_t> to_ternary(const Column& column) {
-  std::vector<std::uint8_t> result(column.size(), kUnknown);
+  std::vector<std::uint8_t> result = column.null_flags();
   if (column.kind() == Kind::kBool) {
-    std::ranges::transform(column.bool_values(), result.begin(),
-                           [](std::uint8_t value) { return value != 0 ? kTrue : kFalse; });
-    for_each_null(column.null_bitmap(), result.size(),
-                  [&](std::size_t row) { result[row] = kUnknown; });
+    std::ranges::transform(result, column.bool_values(), result.begin(),
+                           [](std::uint8_t is_null, std::uint8_t value) {
+                             return is_null != 0 ? kUnknown : value != 0 ? kTrue : kFalse;
+                           });
     return result;
   }
   for (std::size_t row = 0; row < result.size(); ++row)
@@ -45,12 +31,8 @@ std::vector<std::uint8_t> to_ternary(const Column& column) {
 }
 
 ColumnPtr from_ternary(std::vector<std::uint8_t> values) {
-  std::uint8_t unknown = 0;
-  for (const std::uint8_t value : values) unknown |= value & kUnknown;
-  NullBitmap nulls;
-  if (unknown != 0)
-    for (std::size_t row = 0; row < values.size(); ++row)
-      if (values[row] == kUnknown) nulls.set(row);
+  static_assert(kUnknown == 1 && (kTrue & 1U) == 0 && (kFalse & 1U) == 0);
+  NullBitmap nulls = NullBitmap::of_flags(values);
   for (std::uint8_t& value : values) value = static_cast<std::uint8_t>(value >> 1U);
   return Column::bools(std::move(values), std::move(nulls));
 }
@@ -58,19 +40,17 @@ ColumnPtr from_ternary(std::vector<std::uint8_t> values) {
 NullBitmap merge_nulls(const NullBitmap& a, const NullBitmap& b) {
   if (!a.any()) return b;
   if (!b.any()) return a;
-  NullBitmap merged = a;
-  for_each_null(b, b.words().size() * 64, [&](std::size_t row) { merged.set(row); });
-  return merged;
+  std::vector<std::uint64_t> words(std::max(a.words().size(), b.words().size()));
+  for (std::size_t i = 0; i < words.size(); ++i)
+    words[i] = a.word_from(64 * i) | b.word_from(64 * i);
+  return NullBitmap(std::move(words));
 }
 
 ColumnPtr constant_where_present(const Column& column, bool value) {
   if (column.kind() == Kind::kNull) return Column::nulls(column.size());
   std::vector<std::uint8_t> values(column.size(), value ? 1 : 0);
   if (column.kind() != Kind::kMixed) return Column::bools(std::move(values), column.null_bitmap());
-  NullBitmap nulls;
-  for (std::size_t row = 0; row < column.size(); ++row)
-    if (column.is_null(row)) nulls.set(row);
-  return Column::bools(std::move(values), std::move(nulls));
+  return Column::bools(std::move(values), NullBitmap::of_flags(column.null_flags()));
 }
 
 namespace {
@@ -90,13 +70,16 @@ ColumnPtr gather_strings(const ColumnPtr& per_entry, const Column& codes) {
     new_code[entry] = place->second;
   }
   std::vector<std::uint32_t> rows(codes.size());
+  const std::span<const std::uint32_t> old_codes = codes.codes();
   NullBitmap nulls = codes.null_bitmap();
-  const bool some_null = per_entry->has_nulls();
-  for (std::size_t row = 0; row < rows.size(); ++row) {
-    if (nulls.test(row)) continue;
-    const std::uint32_t code = codes.codes()[row];
-    rows[row] = new_code[code];
-    if (some_null && per_entry->is_null(code)) nulls.set(row);
+  nulls.for_each_present(rows.size(),
+                         [&](std::size_t row) { rows[row] = new_code[old_codes[row]]; });
+  if (per_entry->has_nulls()) {
+    const std::vector<std::uint8_t> of_entry = per_entry->null_flags();
+    std::vector<std::uint8_t> flags(rows.size(), 1);
+    nulls.for_each_present(rows.size(),
+                           [&](std::size_t row) { flags[row] = of_entry[old_codes[row]]; });
+    nulls = NullBitmap::of_flags(flags);
   }
   std::vector<Column::Owner> owners = per_entry->owners();
   return Column::dictionary(std::move(rows), Column::strings(std::move(entries), std::move(owners)),
@@ -135,9 +118,9 @@ ColumnPtr gather_entries(const ColumnPtr& per_entry, const Column& codes) {
   if (per_entry->kind() == Kind::kDictionary)
     return gather_strings(event::flatten(per_entry), codes);
   if (!codes.null_bitmap().any()) return event::take(per_entry, codes.codes());
-  std::vector<std::uint32_t> rows(codes.codes().begin(), codes.codes().end());
-  for_each_null(codes.null_bitmap(), rows.size(),
-                [&](std::size_t row) { rows[row] = event::kNoRow; });
+  std::vector<std::uint32_t> rows(codes.size(), event::kNoRow);
+  codes.null_bitmap().for_each_present(rows.size(),
+                                       [&](std::size_t row) { rows[row] = codes.codes()[row]; });
   return event::take(per_entry, rows);
 }
 
@@ -165,23 +148,35 @@ bool all_dictionaries(std::span<const ColumnPtr> sources) {
 NullBitmap choose_nulls(std::span<const ColumnPtr> sources, std::span<const std::uint8_t> choice) {
   const bool sources_have_nulls =
       std::ranges::any_of(sources, [](const ColumnPtr& source) { return source->has_nulls(); });
-  NullBitmap nulls;
-  if (!sources_have_nulls && std::ranges::count(choice, kNoSource) == 0) return nulls;
-  for (std::size_t row = 0; row < choice.size(); ++row)
-    if (choice[row] == kNoSource || sources[choice[row]]->is_null(row)) nulls.set(row);
-  return nulls;
+  if (!sources_have_nulls && std::ranges::count(choice, kNoSource) == 0) return {};
+  std::vector<std::uint8_t> flags(choice.size());
+  std::ranges::transform(choice, flags.begin(), [](std::uint8_t s) { return s == kNoSource; });
+  for (std::size_t s = 0; s < sources.size(); ++s) {
+    if (!sources[s]->has_nulls()) continue;
+    std::vector<std::uint8_t> own = sources[s]->null_flags();
+    std::ranges::transform(own, choice, own.begin(),
+                           [source = static_cast<std::uint8_t>(s)](
+                               std::uint8_t is_null, std::uint8_t chosen) -> std::uint8_t {
+                             return chosen == source ? is_null : 0;
+                           });
+    std::ranges::transform(flags, own, flags.begin(), std::bit_or<std::uint8_t>());
+  }
+  return NullBitmap::of_flags(flags);
 }
 
 // `values_of(column)` is the typed data; sources that are all null have none.
 template <typename T, typename ValuesOf>
 std::vector<T> choose_values(std::span<const ColumnPtr> sources,
                              std::span<const std::uint8_t> choice, ValuesOf values_of) {
-  std::vector<std::span<const T>> data;
-  for (const ColumnPtr& source : sources) data.push_back(values_of(*source));
   std::vector<T> result(choice.size());
-  for (std::size_t row = 0; row < choice.size(); ++row)
-    if (choice[row] != kNoSource && !data[choice[row]].empty())
-      result[row] = data[choice[row]][row];
+  // Rows without a value take the one that they have, so that no row needs a branch.
+  std::array<const T*, kNoSource + 1> data;
+  data.fill(result.data());
+  for (std::size_t s = 0; s < sources.size(); ++s)
+    if (const std::span<const T> values = values_of(*sources[s]); !values.empty())
+      data[s] = values.data();
+  T* const out = result.data();
+  for (std::size_t row = 0; row < choice.size(); ++row) out[row] = data[choice[row]][row];
   return result;
 }
 
@@ -210,14 +205,12 @@ ColumnPtr choose_entries(std::span<const ColumnPtr> sources, std::span<const std
       new_codes[s].push_back(place->second);
     }
   }
+  const std::vector<std::uint32_t> old_codes =
+      choose_values<std::uint32_t>(sources, choice, [](const Column& c) { return c.codes(); });
+  NullBitmap nulls = choose_nulls(sources, choice);
   std::vector<std::uint32_t> codes(choice.size());
-  NullBitmap nulls;
-  for (std::size_t row = 0; row < choice.size(); ++row) {
-    if (choice[row] == kNoSource || sources[choice[row]]->is_null(row))
-      nulls.set(row);
-    else
-      codes[row] = new_codes[choice[row]][sources[choice[row]]->codes()[row]];
-  }
+  nulls.for_each_present(
+      codes.size(), [&](std::size_t row) { codes[row] = new_codes[choice[row]][old_codes[row]]; });
   return Column::dictionary(
       std::move(codes), Column::strings(std::move(entries), std::move(owners)), std::move(nulls));
 }
@@ -240,6 +233,26 @@ ColumnPtr choose_strings(std::span<const ColumnPtr> sources, std::span<const std
 }
 
 }  // namespace
+
+std::size_t choose_present(const Column& column, std::uint8_t source,
+                           std::span<std::uint8_t> choice) {
+  const std::vector<std::uint8_t> nulls = column.null_flags();
+  const std::uint8_t* is_null = nulls.data();
+  std::uint32_t taken = 0;
+  for (std::uint8_t& chosen : choice) {
+    const unsigned takes = unsigned{chosen == kNoSource} & unsigned{*is_null++ == 0};
+    chosen = takes != 0 ? source : chosen;
+    taken += takes;
+  }
+  return taken;
+}
+
+ColumnPtr first_present(std::span<const ColumnPtr> sources) {
+  std::vector<std::uint8_t> choice(sources.front()->size(), kNoSource);
+  for (std::size_t s = 0; s < sources.size(); ++s)
+    choose_present(*sources[s], static_cast<std::uint8_t>(s), choice);
+  return choose(sources, choice);
+}
 
 ColumnPtr choose(std::span<const ColumnPtr> sources, std::span<const std::uint8_t> choice) {
   const auto ints = [](const Column& c) { return c.int_values(); };

@@ -70,5 +70,10 @@ event::ColumnPtr map_dictionary(const event::ColumnPtr& column, Function functio
 inline constexpr std::uint8_t kNoSource = 0xff;
 event::ColumnPtr choose(std::span<const event::ColumnPtr> sources,
                         std::span<const std::uint8_t> choice);
+// Gives the rows that have no source yet, and a value in `column`, to `source`; how many they are.
+std::size_t choose_present(const event::Column& column, std::uint8_t source,
+                           std::span<std::uint8_t> choice);
+// Row i is that of the first source in which it is not null. There are 1 to 255 sources.
+event::ColumnPtr first_present(std::span<const event::ColumnPtr> sources);
 
 }  // namespace lynxdb::query

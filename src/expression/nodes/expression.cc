@@ -72,11 +72,11 @@ std::vector<std::uint32_t> true_rows(const Column& column) {
   std::size_t found = 0;
   if (column.kind() == Kind::kBool) {
     const std::span<const std::uint8_t> values = column.bool_values();
-    const bool nulls = column.null_bitmap().any();
-    for (std::size_t row = 0; row < values.size(); ++row) {
+    column.null_bitmap().for_each_present(values.size(), [&](std::size_t row) {
+      const bool is_true = values[row] != 0;
       rows[found] = static_cast<std::uint32_t>(row);
-      found += values[row] != 0 && !(nulls && column.null_bitmap().test(row)) ? 1 : 0;
-    }
+      found += is_true ? 1 : 0;
+    });
   } else if (column.kind() != Kind::kNull) {
     for (std::size_t row = 0; row < rows.size(); ++row) {
       rows[found] = static_cast<std::uint32_t>(row);

@@ -45,13 +45,10 @@ class Candidates {
   bool missing(std::size_t row) const { return choice_[row] == kNoSource; }
 
   void add(ColumnPtr source) {
-    const std::size_t before = missing_;
-    for (std::size_t row = 0; row < choice_.size(); ++row) {
-      if (choice_[row] != kNoSource || source->is_null(row)) continue;
-      choice_[row] = static_cast<std::uint8_t>(sources_.size());
-      --missing_;
-    }
-    if (missing_ != before) sources_.push_back(std::move(source));
+    const std::size_t taken =
+        choose_present(*source, static_cast<std::uint8_t>(sources_.size()), choice_);
+    missing_ -= taken;
+    if (taken > 0) sources_.push_back(std::move(source));
   }
 
   ColumnPtr result() const {

@@ -83,10 +83,9 @@ class IsNull final : public Expression {
   IsNull(ExpressionPtr value, bool negated) : value_(std::move(value)), negated_(negated) {}
   ColumnPtr evaluate(const EventBatch& batch) const override {
     const ColumnPtr column = value_->evaluate(batch);
-    std::vector<std::uint8_t> result(column->size(), negated_ ? 1 : 0);
-    if (column->has_nulls())
-      for (std::size_t row = 0; row < result.size(); ++row)
-        result[row] = column->is_null(row) != negated_ ? 1 : 0;
+    std::vector<std::uint8_t> result = column->null_flags();
+    if (negated_)
+      for (std::uint8_t& is_null : result) is_null ^= 1U;
     return Column::bools(std::move(result));
   }
   void collect_fields(std::set<std::string>& fields) const override {
@@ -114,7 +113,7 @@ class Coalesce final : public Expression {
     }
     if (sources.empty()) return Column::nulls(batch.rows());
     if (sources.size() == 1) return sources.front();
-    return choose_first(sources, batch.rows());
+    return first_present(sources);
   }
 
   void collect_fields(std::set<std::string>& fields) const override {
@@ -122,18 +121,6 @@ class Coalesce final : public Expression {
   }
 
  private:
-  static ColumnPtr choose_first(const std::vector<ColumnPtr>& sources, std::size_t rows) {
-    std::vector<std::uint8_t> choice(rows, kNoSource);
-    for (std::size_t row = 0; row < rows; ++row) {
-      for (std::size_t s = 0; s < sources.size(); ++s) {
-        if (sources[s]->is_null(row)) continue;
-        choice[row] = static_cast<std::uint8_t>(s);
-        break;
-      }
-    }
-    return choose(sources, choice);
-  }
-
   std::vector<ExpressionPtr> values_;
 };
 

@@ -86,7 +86,8 @@ class ConstantSet {
       : now_ns_(now_ns), int_filter_(items.size()) {
     for (const Value& item : items) add(item);
     for (const NumberSet* numbers : {&numbers_, &numbers_in_text_})
-      for (const std::int64_t number : numbers->ints()) int_filter_.insert(number);
+      ints_.insert(numbers->ints().begin(), numbers->ints().end());
+    for (const std::int64_t number : ints_) int_filter_.insert(number);
   }
 
   // true, false, or unknown when no item is equal and one is null.
@@ -109,14 +110,14 @@ class ConstantSet {
   std::uint8_t miss() const { return has_null_ ? kUnknown : kFalse; }
 
   std::vector<std::uint8_t> contains_ints(const event::Column& column) const {
-    std::vector<std::uint8_t> result(column.size(), miss());
+    std::vector<std::uint8_t> result = column.null_flags();
+    std::ranges::replace(result, 0, miss());
+    static_assert(kUnknown == 1);
     const std::span<const std::int64_t> values = column.int_values();
-    for (std::size_t row = 0; row < values.size(); ++row)
-      if (int_filter_.may_contain(values[row])) [[unlikely]]
-        result[row] = contains(column.view(row));
-    if (column.has_nulls())
-      for (std::size_t row = 0; row < values.size(); ++row)
-        result[row] = column.null_bitmap().test(row) ? kUnknown : result[row];
+    column.null_bitmap().for_each_present(values.size(), [&](std::size_t row) {
+      if (!int_filter_.may_contain(values[row])) return;
+      result[row] = ints_.contains(values[row]) ? kTrue : miss();
+    });
     return result;
   }
 
@@ -176,7 +177,8 @@ class ConstantSet {
   }
 
   std::int64_t now_ns_;
-  IntFilter int_filter_;  // Of both sets of numbers.
+  boost::unordered_flat_set<std::int64_t> ints_;  // Of both sets of numbers.
+  IntFilter int_filter_;                          // Of these.
   bool has_null_ = false;
   boost::unordered_flat_set<std::string, base::TextHash, std::equal_to<>> texts_;
   NumberSet numbers_;

@@ -45,8 +45,9 @@ ColumnPtr match_column(const ColumnPtr& column, const Matcher& matches, bool neg
   if (column->kind() == Kind::kString) {
     const std::span<const std::string_view> texts = column->string_values();
     std::vector<std::uint8_t> result(texts.size());
-    for (std::size_t row = 0; row < texts.size(); ++row)
-      result[row] = !column->is_null(row) && matches(texts[row]) != negated ? 1 : 0;
+    column->null_bitmap().for_each_present(texts.size(), [&](std::size_t row) {
+      result[row] = matches(texts[row]) != negated ? 1 : 0;
+    });
     return Column::bools(std::move(result), column->null_bitmap());
   }
   std::string scratch;

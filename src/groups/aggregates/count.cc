@@ -26,11 +26,18 @@ class CountStates final : public AggregateStates {
               const RowOrigin& origin) override {
     if (what_ == CountWhat::kRows || argument == nullptr) return count_rows(groups);
     if (what_ == CountWhat::kTrue) return count_true(groups, *argument, origin.first);
-    if (argument->kind() != Kind::kList && argument->kind() != Kind::kMixed &&
-        !argument->has_nulls())
-      return count_rows(groups);
-    visit_values(*argument, origin.first, groups.size(),
-                 [&](std::size_t i, event::ValueView) { ++counts_[groups[i]]; });
+    if (argument->kind() == Kind::kNull) return;
+    if (argument->kind() == Kind::kList || argument->kind() == Kind::kMixed)
+      return visit_values(*argument, origin.first, groups.size(),
+                          [&](std::size_t i, event::ValueView) { ++counts_[groups[i]]; });
+    const event::NullBitmap& nulls = argument->null_bitmap();
+    if (!nulls.any()) return count_rows(groups);
+    if (counts_.size() == 1)
+      counts_[0] += static_cast<std::int64_t>(groups.size() -
+                                              nulls.slice(origin.first, groups.size()).count());
+    else
+      nulls.for_each_present(origin.first, groups.size(),
+                             [&](std::size_t i) { ++counts_[groups[i]]; });
   }
 
   void merge(const AggregateStates& other, std::span<const std::uint32_t> mapping) override {

@@ -101,13 +101,13 @@ void ValueCountStates::update(std::span<const std::uint32_t> groups, const Colum
     return;
   }
   constexpr std::size_t kLead = 8;
-  for (std::size_t i = 0; i < groups.size(); ++i) {
+  argument->null_bitmap().for_each_present(origin.first, groups.size(), [&](std::size_t i) {
     if (i + 2 * kLead < groups.size()) {
       __builtin_prefetch(&seen_[groups[i + 2 * kLead]]);
       __builtin_prefetch(seen_[groups[i + kLead]].data());
     }
-    if (!argument->null_bitmap().test(origin.first + i)) add(groups[i], row_codes[i], type, 1);
-  }
+    add(groups[i], row_codes[i], type, 1);
+  });
 }
 
 void ValueCountStates::merge(const AggregateStates& other, std::span<const std::uint32_t> mapping) {

@@ -40,12 +40,8 @@ namespace visit_internal {
 template <typename Values, typename F>
 void non_null(const event::Column& column, const Values& values, std::size_t first,
               std::size_t count, F&& f) {
-  if (!column.null_bitmap().any()) {
-    for (std::size_t i = 0; i < count; ++i) f(i, values[first + i]);
-    return;
-  }
-  for (std::size_t i = 0; i < count; ++i)
-    if (!column.null_bitmap().test(first + i)) f(i, values[first + i]);
+  column.null_bitmap().for_each_present(
+      first, count, [&](std::size_t i) __attribute__((always_inline)) { f(i, values[first + i]); });
 }
 
 template <typename F>

@@ -23,33 +23,31 @@ template <typename T, typename Encode>
 void KeyInterner::encode_present(const Column& column, std::span<const T> values, std::size_t first,
                                  std::size_t count, std::uint32_t* codes, Encode&& encode) {
   const event::NullBitmap& nulls = column.null_bitmap();
-  if (!nulls.any()) {
-    for (std::size_t begin = 0; begin < count; begin += kKeysAtOnce)
-      encode(values.data() + first + begin, std::min(kKeysAtOnce, count - begin), codes + begin);
-    return;
-  }
-  T present[kKeysAtOnce];
-  std::size_t rows[kKeysAtOnce];
-  std::uint32_t found[kKeysAtOnce];
-  std::size_t size = 0;
-  const auto flush = [&] {
-    encode(present, size, found);
-    for (std::size_t i = 0; i < size; ++i) codes[rows[i]] = found[i];
-    size = 0;
+  const auto encode_all = [&](std::size_t rows) {
+    for (std::size_t begin = 0; begin < rows; begin += kKeysAtOnce)
+      encode(values.data() + first + begin, std::min(kKeysAtOnce, rows - begin), codes + begin);
   };
-  for (std::size_t i = 0; i < count; ++i) {
-    const bool is_null = nulls.test(first + i);
-    if (null_ == kNone && is_null) {
-      flush();
-      null_code();
-    }
-    codes[i] = null_;
-    present[size] = values[first + i];
-    rows[size] = i;
-    size += is_null ? 0 : 1;
-    if (size == kKeysAtOnce) flush();
+  if (!nulls.any()) return encode_all(count);
+  // Codes are given in the order of the rows, also that of null.
+  std::size_t dense = 0;
+  while (null_ == kNone && dense < count && !nulls.test(first + dense)) ++dense;
+  encode_all(dense);
+  if (dense == count) return;
+  std::fill(codes + dense, codes + count, null_code());
+  for (std::size_t begin = dense; begin < count; begin += kKeysAtOnce) {
+    T present[kKeysAtOnce];
+    std::uint32_t found[kKeysAtOnce];
+    std::uint8_t rows[kKeysAtOnce];
+    std::size_t size = 0;
+    nulls.for_each_present(first + begin, std::min(kKeysAtOnce, count - begin), [&](std::size_t i) {
+      present[size] = values[first + begin + i];
+      rows[size++] = static_cast<std::uint8_t>(i);
+    });
+    if (size > 0) encode(present, size, found);
+    base::scatter(
+        size, [&](std::size_t i) { return rows[i]; },
+        [&](std::size_t i, std::size_t row) { codes[begin + row] = found[i]; });
   }
-  flush();
 }
 
 void KeyInterner::encode_timestamps(const Column& column, std::size_t first, std::size_t count,
@@ -141,29 +139,19 @@ void KeyInterner::encode_dictionary(const Column& column, std::size_t first, std
     // The rows of a selective filter use few of the entries.
     if (size() >= kKeysAtOnce && dictionary_->size() <= 2 * column.size()) find_known_entries();
   }
-  const std::uint32_t* entries = column.codes().data() + first;
-  std::uint32_t* const of_entry = dictionary_codes_.data();
-  const bool nulls = column.null_bitmap().any();
-  const auto is_null = [&](std::size_t i) { return nulls && column.null_bitmap().test(first + i); };
-  // Often the first rows have all entries.
-  if (!nulls) note_new_entries(std::span(entries, count));
-  for (std::size_t i = 0; nulls && i < count && (unnumbered_ > 0 || null_ == kNone); ++i) {
-    if (is_null(i)) {
-      if (null_ != kNone) continue;
-      intern_new_entries();
-      null_code();
-    } else if (of_entry[entries[i]] == kNone) {
-      of_entry[entries[i]] = kPending;
-      --unnumbered_;
-      new_entries_.push_back(entries[i]);
+  const auto encode_entries = [this](const std::uint32_t* entries, std::size_t size,
+                                     std::uint32_t* out) {
+    // Often the first rows have all entries.
+    if (unnumbered_ > 0) {
+      note_new_entries(std::span(entries, size));
+      if (!new_entries_.empty()) intern_new_entries();
     }
-  }
-  intern_new_entries();
-  if (!nulls) {
-    for (std::size_t i = 0; i < count; ++i) codes[i] = of_entry[entries[i]];
-    return;
-  }
-  for (std::size_t i = 0; i < count; ++i) codes[i] = is_null(i) ? null_ : of_entry[entries[i]];
+    const std::uint32_t* const of_entry = dictionary_codes_.data();
+    for (std::size_t i = 0; i < size; ++i) out[i] = of_entry[entries[i]];
+  };
+  if (column.null_bitmap().any())
+    return encode_present(column, column.codes(), first, count, codes, encode_entries);
+  encode_entries(column.codes().data() + first, count, codes);
 }
 
 void KeyInterner::encode(const Column& column, std::size_t first, std::size_t count,

@@ -27,9 +27,15 @@ std::uint64_t value_hash(ValueView scalar) {
 
 void add_key_hashes(const event::Column& key, std::span<std::uint64_t> hashes) {
   const auto add = [&](auto&& hash_of_row) {
-    const bool nulls = key.null_bitmap().any();
-    for (std::size_t row = 0; row < hashes.size(); ++row)
-      hashes[row] = with_key_hash(hashes[row], nulls && key.is_null(row) ? 0 : hash_of_row(row));
+    if (!key.null_bitmap().any()) {
+      for (std::size_t row = 0; row < hashes.size(); ++row)
+        hashes[row] = with_key_hash(hashes[row], hash_of_row(row));
+      return;
+    }
+    std::vector<std::uint64_t> own(hashes.size());
+    key.null_bitmap().for_each_present(own.size(),
+                                       [&](std::size_t row) { own[row] = hash_of_row(row); });
+    std::ranges::transform(hashes, own, hashes.begin(), with_key_hash);
   };
   if (key.kind() == Kind::kInt)
     return add([values = key.int_values()](std::size_t row) { return value_hash(values[row]); });

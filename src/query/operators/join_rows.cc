@@ -13,9 +13,7 @@ namespace {
 event::ColumnPtr first_present(const event::ColumnPtr& a, const event::ColumnPtr& b) {
   if (a->null_count() == 0 || b->null_count() == b->size()) return a;
   if (a->null_count() == a->size()) return b;
-  std::vector<std::uint8_t> choice(a->size());
-  for (std::size_t row = 0; row < choice.size(); ++row) choice[row] = a->is_null(row) ? 1 : 0;
-  return choose(std::array{a, b}, choice);
+  return choose(std::array{a, b}, a->null_flags());
 }
 
 // The rows that do not print `field` as null; null when all do. Rows that kNoRow made are among

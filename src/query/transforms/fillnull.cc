@@ -1,5 +1,7 @@
+#include <array>
 #include <utility>
 
+#include "expression/nodes/columns.h"
 #include "expression/nodes/field.h"
 #include "query/transforms/fill_column.h"
 #include "query/transforms/transforms.h"
@@ -40,6 +42,13 @@ event::ColumnPtr fill_nulls(const event::ColumnPtr& column, const event::Value& 
   const std::size_t nulls = column->null_count();
   if (nulls == 0) return column;
   if (nulls == column->size()) return event::Column::constant(value, column->size());
+  const std::array sources{column, event::Column::constant(value, column->size())};
+  const event::Kind kind = column->kind();
+  // After a selective filter the dictionary may be larger than the rows that use it.
+  const bool has_unused_entries =
+      kind == event::Kind::kDictionary && column->dictionary()->size() > column->size();
+  if (kind == sources[1]->kind() && kind != event::Kind::kList && !has_unused_entries)
+    return choose(sources, column->null_flags());
   event::ColumnBuilder filled;
   for (std::size_t row = 0; row < column->size(); ++row)
     filled.append(column->is_null(row) ? event::ValueView(value) : column->view(row));

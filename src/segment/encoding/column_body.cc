@@ -4,6 +4,7 @@
 #include <array>
 #include <utility>
 
+#include "base/scatter.h"
 #include "segment/encoding/codes.h"
 #include "segment/encoding/floats.h"
 #include "segment/encoding/integers.h"
@@ -49,7 +50,11 @@ template <typename T>
 std::vector<T> spread(std::vector<T> values, const Picks& picks) {
   if (picks.targets.empty() && values.size() == picks.rows) return values;
   std::vector<T> result(picks.rows);
-  for (std::size_t i = 0; i < values.size(); ++i) result[picks.targets[i]] = values[i];
+  base::scatter(
+      values.size(), [&](std::size_t i) { return picks.targets[i]; },
+      [from = values.data(), to = result.data()](std::size_t i, std::size_t row) {
+        to[row] = from[i];
+      });
   return result;
 }
 
@@ -282,7 +287,9 @@ Result<TextHits> text_hits_of(const StoredTexts& stored, Stretch stretch, const 
   if (!values.any()) return TextHits::none();
   TextHits hits = TextHits::zeros(stretch.size());
   const auto spread = [rows = std::span(present)](const std::uint8_t* from, std::uint8_t* to) {
-    for (const std::uint32_t row : rows) to[row] = *from++;
+    base::scatter(
+        rows.size(), [&](std::size_t i) { return rows[i]; },
+        [&](std::size_t i, std::size_t row) { to[row] = from[i]; });
   };
   spread(values.text.data(), hits.text.data());
   spread(values.json.data(), hits.json.data());

@@ -1,6 +1,7 @@
 #include "segment/encoding/null_rows.h"
 
 #include <algorithm>
+#include <array>
 #include <bit>
 #include <cstring>
 
@@ -18,10 +19,7 @@ constexpr std::uint8_t kCompressedBits = 2;
 event::NullBitmap nulls_of(const event::Column& column) {
   if (column.kind() != event::Kind::kMixed && column.kind() != event::Kind::kNull)
     return column.null_bitmap();
-  event::NullBitmap nulls;
-  for (std::size_t row = 0; row < column.size(); ++row)
-    if (column.is_null(row)) nulls.set(row);
-  return nulls;
+  return event::NullBitmap::of_flags(column.null_flags());
 }
 
 }  // namespace
@@ -79,14 +77,29 @@ event::NullBitmap NullRows::bitmap() const {
 }
 
 std::vector<std::uint32_t> NullRows::present_rows(std::size_t begin, std::size_t end) const {
-  std::vector<std::uint32_t> result(present_before(end) - present_before(begin));
-  std::size_t found = 0;
-  for (std::size_t word = begin / 64; found < result.size(); ++word) {
-    std::uint64_t rest = any() ? ~words_[word] : ~std::uint64_t{0};
-    if (word == begin / 64) rest &= ~std::uint64_t{0} << (begin % 64);
-    for (; rest != 0 && found < result.size(); rest &= rest - 1)
-      result[found++] = static_cast<std::uint32_t>(word * 64 + std::countr_zero(rest) - begin);
+  const std::size_t count = present_before(end) - present_before(begin);
+  // Eight rows at a time, by a table: how many are present cannot be foreseen.
+  using Eight = std::array<std::uint32_t, 8>;
+  static constexpr auto kPresent = [] {
+    std::array<std::pair<Eight, std::uint32_t>, 256> of_byte{};
+    for (std::uint32_t byte = 0; byte < of_byte.size(); ++byte)
+      for (std::uint32_t bit = 0; bit < 8; ++bit)
+        if ((byte >> bit & 1U) == 0) of_byte[byte].first[of_byte[byte].second++] = bit;
+    return of_byte;
+  }();
+  std::vector<std::uint32_t> result(count + 64);
+  std::uint32_t* const rows = result.data();
+  for (std::size_t word = begin / 64, found = 0; found < count; ++word) {
+    std::uint64_t nulls = any() ? words_[word] : 0;
+    if (word == begin / 64) nulls |= (std::uint64_t{1} << (begin % 64)) - 1;
+    for (unsigned shift = 0; shift < 64; shift += 8) {
+      auto [some, size] = kPresent[nulls >> shift & 0xffU];
+      for (std::uint32_t& row : some) row += static_cast<std::uint32_t>(word * 64 + shift - begin);
+      std::memcpy(rows + found, some.data(), sizeof some);
+      found += size;
+    }
   }
+  result.resize(count);
   return result;
 }
 

@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <random>
 #include <string>
 #include <vector>
@@ -78,6 +79,30 @@ TEST(TemplateRenderer, WritesRowsWhoseRareTemplatesWereDropped) {
   EXPECT_LT(templates.layout().templates.size(), 100U);
   const TextValues back = templates.all({}).value();
   EXPECT_EQ(std::vector<std::string>(back.values.begin(), back.values.end()), texts);
+}
+
+TEST(TemplateRenderer, WritesWordsOfADictionaryOnBothSidesOfACell) {
+  std::mt19937_64 random(3);
+  std::vector<std::string> words;
+  for (int i = 0; i < 600; ++i) {
+    std::string& word = words.emplace_back();
+    while (std::ssize(word) < 3 + i % 40) word += static_cast<char>('g' + random() % 20);
+  }
+  std::vector<std::string> texts;
+  const auto word = [&] { return words[random() % words.size()]; };
+  for (int row = 0; row < 20'000; ++row)
+    texts.push_back(fmt::format("the shelf {} of the hall {} is empty", word(), word()));
+  const std::vector<std::string_view> views(texts.begin(), texts.end());
+  const std::string bytes = encode_templates(views, {}, true, Compression::kNone).value().bytes;
+  base::ByteReader in(bytes);
+  const Templates templates = Templates::parse(in, texts.size(), true, 0).value();
+  ASSERT_TRUE(std::ranges::any_of(templates.layout().values, [](const auto& slot) {
+    return !slot->all().value().codes.empty();
+  }));
+  EXPECT_EQ(templates.all({}).value().values, views);
+  const std::vector<std::uint32_t> few = {0, 63, 64, 4000, 19'999};
+  const TextValues some = templates.at(few, {}).value();
+  for (std::size_t i = 0; i < few.size(); ++i) EXPECT_EQ(some.values[i], texts[few[i]]);
 }
 
 TEST(TemplateRenderer, RefusesOneByteMoreThanAnnouncedOverSeveralBlocks) {
