@@ -9,6 +9,7 @@
 #include "execution/expression_memory.h"
 #include "groups/aggregation_partitions.h"
 #include "groups/first_groups.h"
+#include "groups/keys/sortable.h"
 
 namespace lynxdb::query {
 
@@ -28,40 +29,58 @@ constexpr std::size_t kMergedBytesMax = 8U << 20U;
 // One partition's rows, sorted and waiting on disk.
 class SortedRun {
  public:
-  explicit SortedRun(std::unique_ptr<SpillFile> file) : file_(std::move(file)) {}
+  SortedRun(std::unique_ptr<SpillFile> file, const AggregationSpec& spec)
+      : keys_(spec.keys.size()), keys_by_text_(spec.keys_by_text), file_(std::move(file)) {}
 
   // Goes to the next row; false behind the last one.
   Result<bool> advance() {
-    if (batch_ && ++row_ < batch_->rows()) return true;
-    row_ = 0;
-    batch_ = TRY(file_->next());
-    row_bytes_ = batch_ ? batch_->memory_bytes() / batch_->rows() : 0;
-    return batch_.has_value();
+    if (!batch_ || ++row_ == batch_->rows()) {
+      row_ = 0;
+      batch_ = TRY(file_->next());
+      if (!batch_) return false;
+      row_bytes_ = batch_->memory_bytes() / batch_->rows();
+    }
+    read_keys();
+    return true;
   }
   const EventBatch& batch() const { return *batch_; }
   std::size_t row() const { return row_; }
   std::size_t row_bytes() const { return row_bytes_; }
 
   // By the key columns, as GroupTable::sorted. Never equal for rows of two partitions.
-  static bool less(const SortedRun& a, const SortedRun& b, const AggregationSpec& spec) {
-    for (std::size_t k = 0; k < spec.keys.size(); ++k) {
-      const ValueView x = a.batch_->fields()[k].column->view(a.row_);
-      const ValueView y = b.batch_->fields()[k].column->view(b.row_);
-      const bool by_text = k < spec.keys_by_text && !x.is_null() && !y.is_null();
-      if (!by_text)
-        if (const int order = sort_compare(x, y); order != 0) return order < 0;
-      const std::string x_text = event::text(x);
-      const std::string y_text = event::text(y);
-      if (by_text)
-        if (const int order = sort_compare(ValueView::string(x_text), ValueView::string(y_text));
-            order != 0)
-          return order < 0;
-      if (const int order = x_text.compare(y_text); order != 0) return order < 0;
+  static bool less(const SortedRun& a, const SortedRun& b) {
+    for (std::size_t k = 0; k < a.keys_.size(); ++k) {
+      const Key& x = a.keys_[k];
+      const Key& y = b.keys_[k];
+      if (const int order = compare(x.value, y.value); order != 0) return order < 0;
+      if (const int order = x.text.compare(y.text); order != 0) return order < 0;
     }
     return false;
   }
 
  private:
+  // Of the present row, which is compared many times.
+  struct Key {
+    Sortable value{ValueView()};
+    std::string_view text;
+    std::string printed;  // The text of what is no string.
+  };
+
+  void read_keys() {
+    for (std::size_t k = 0; k < keys_.size(); ++k) {
+      Key& key = keys_[k];
+      const ValueView value = batch_->fields()[k].column->view(row_);
+      const bool is_string = value.type() == event::Type::kString;
+      key.printed.clear();
+      if (!is_string) event::append_text(value, key.printed);
+      key.text = is_string ? value.as_string() : key.printed;
+      const bool by_text = k < keys_by_text_ && !value.is_null();
+      key.value = Sortable(by_text ? ValueView::string(key.text) : value);
+    }
+  }
+
+  std::vector<Key> keys_;
+  const std::size_t keys_by_text_;
   std::unique_ptr<SpillFile> file_;
   std::optional<EventBatch> batch_;
   std::size_t row_ = 0;
@@ -82,10 +101,8 @@ class SortedRows final : public Operator {
 
  private:
   // For a heap with the first row on top.
-  auto later() const {
-    return [&spec = groups_->spec()](const SortedRun& a, const SortedRun& b) {
-      return SortedRun::less(b, a, spec);
-    };
+  static auto later() {
+    return [](const auto& a, const auto& b) { return SortedRun::less(*b, *a); };
   }
 
   Result<> start() {
@@ -140,8 +157,8 @@ class SortedRows final : public Operator {
 
   Result<> add_run(std::unique_ptr<SpillFile> file) {
     TRY(file->finish());
-    SortedRun run(std::move(file));
-    if (TRY(run.advance())) runs_.push_back(std::move(run));
+    auto run = std::make_unique<SortedRun>(std::move(file), groups_->spec());
+    if (TRY(run->advance())) runs_.push_back(std::move(run));
     return {};
   }
 
@@ -167,14 +184,14 @@ class SortedRows final : public Operator {
   }
 
   Result<std::optional<EventBatch>> next_merged() {
-    std::vector<event::ColumnBuilder> columns(runs_.front().batch().field_count());
+    std::vector<event::ColumnBuilder> columns(runs_.front()->batch().field_count());
     std::vector<std::string> names;
-    for (const event::Field& field : runs_.front().batch().fields()) names.push_back(field.name);
+    for (const event::Field& field : runs_.front()->batch().fields()) names.push_back(field.name);
     std::size_t rows = 0;
     std::size_t bytes = 0;
     while (rows < kBatchRows && bytes < kMergedBytesMax && !runs_.empty()) {
       std::pop_heap(runs_.begin(), runs_.end(), later());
-      SortedRun& run = runs_.back();
+      SortedRun& run = *runs_.back();
       for (std::size_t c = 0; c < columns.size(); ++c)
         columns[c].append(run.batch().fields()[c].column->view(run.row()));
       ++rows;
@@ -196,7 +213,7 @@ class SortedRows final : public Operator {
   const GroupSet* only_ = nullptr;    // All groups, where no partitions are on disk,
   std::vector<std::uint32_t> order_;  // and the order of their rows.
   std::size_t begin_ = 0;
-  std::vector<SortedRun> runs_;
+  std::vector<std::unique_ptr<SortedRun>> runs_;
 };
 
 // Partition by partition, as the groups lie there.

@@ -138,7 +138,19 @@ ColumnPtr floats_fast(Op op, const Side& a, const Side& b, std::size_t rows) {
 
 bool is_number(Kind kind) { return kind == Kind::kInt || kind == Kind::kFloat; }
 
+// Seconds from `b` to `a`. Null when their nanoseconds overflow.
+ColumnPtr distances_fast(const Side& a, const Side& b, std::size_t rows) {
+  const ColumnPtr ns = ints_fast(Op::kSub, a, b, rows);
+  if (ns == nullptr) return nullptr;
+  std::vector<double> seconds(rows);
+  std::ranges::transform(ns->int_values(), seconds.begin(),
+                         [](std::int64_t distance) { return static_cast<double>(distance) / 1e9; });
+  return Column::floats(std::move(seconds), ns->null_bitmap());
+}
+
 ColumnPtr numbers_fast(Op op, const Side& a, const Side& b, std::size_t rows) {
+  if (op == Op::kSub && a.kind() == Kind::kTimestamp && b.kind() == Kind::kTimestamp)
+    return distances_fast(a, b, rows);
   if (!is_number(a.kind()) || !is_number(b.kind())) return nullptr;
   if (a.kind() == Kind::kInt && b.kind() == Kind::kInt && op != Op::kDiv)
     return ints_fast(op, a, b, rows);

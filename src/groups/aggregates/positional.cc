@@ -29,6 +29,8 @@ class PositionalStates final : public ScalarStates {
 
   void update(std::span<const std::uint32_t> groups, const event::Column* argument,
               const RowOrigin& origin) override {
+    if (argument->kind() != event::Kind::kList && argument->kind() != event::Kind::kMixed)
+      return update_scalars(groups, *argument, origin);
     visit_values(*argument, origin.first, groups.size(), [&](std::size_t i, ValueView value) {
       consider(groups[i], {origin.sequence, origin.row(i)}, value);
     });
@@ -64,6 +66,21 @@ class PositionalStates final : public ScalarStates {
   }
 
  private:
+  // From the end at which the winners are: the values of the others are not looked at.
+  void update_scalars(std::span<const std::uint32_t> groups, const event::Column& argument,
+                      const RowOrigin& origin) {
+    if (argument.kind() == event::Kind::kNull) return;
+    for (std::size_t step = 0; step < groups.size(); ++step) {
+      const std::size_t i = kLast ? groups.size() - 1 - step : step;
+      const Position position{origin.sequence, origin.row(i)};
+      const Position best = positions_[groups[i]];
+      if ((kLast ? position < best : position > best) &&
+          store_.cell(groups[i]).type != event::Type::kNull)
+        continue;
+      consider(groups[i], position, argument.view(origin.first + i));
+    }
+  }
+
   // Elements of one list have one position and come in their order: the later one is last.
   void consider(std::size_t group, Position position, ValueView value) {
     if (value.is_null()) return;

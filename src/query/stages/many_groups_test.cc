@@ -76,6 +76,26 @@ TEST(ManyGroups, AreTheSameWhenWorkersShareThem) {
   }
 }
 
+// Without a limit no count is left out before the sort. Rows of a group begin alike, up to `k`.
+TEST(ManyGroups, TopByGivesTheFirstRowsOfEachGroupWithTheSharesOfAll) {
+  const std::vector<std::string> lines = lines_of_many_groups(3);
+  for (const char* form :
+       {"top limit={} k by g", "rare limit={} k by g", "top limit={} k by g, x"}) {
+    const auto command = [&](int limit) { return fmt::format(fmt::runtime(form), limit); };
+    const auto all = Harness({.rows_per_batch = 100}).stage(command(0), lines);
+    for (const int limit : {1, 2}) {
+      std::map<std::string, int> seen;
+      std::vector<std::string> expected;
+      for (const std::string& row : all)
+        if (seen[row.substr(0, row.find("\"k\":"))]++ < limit) expected.push_back(row);
+      ASSERT_LT(expected.size(), all.size());
+      EXPECT_EQ(Harness({.rows_per_batch = 100}).stage(command(limit), lines), expected) << form;
+      for (const HarnessOptions& options : ways_to_share())
+        EXPECT_EQ(Harness(options).stage(command(limit), lines), expected) << form;
+    }
+  }
+}
+
 TEST(ManyGroups, GoToDiskBeyondTheirLimitThoughTheQueryHasMemory) {
   const std::vector<std::string> lines = lines_of_many_groups(2);
   Harness roomy(ways_to_share()[0]);

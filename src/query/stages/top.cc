@@ -5,11 +5,13 @@
 #include <limits>
 #include <optional>
 
+#include "execution/expression_memory.h"
 #include "groups/aggregation_partitions.h"
 #include "groups/compile_spec.h"
 #include "query/operators/operators.h"
 #include "query/rows/ordinal.h"
 #include "query/stages/stage.h"
+#include "query/stages/top_candidates.h"
 #include "query/transforms/transforms.h"
 
 namespace lynxdb::query {
@@ -28,10 +30,12 @@ std::string rank_field(std::size_t key) { return kOrdinalField + std::to_string(
 // groups themselves come by text; each row carries the ranks of its keys, to be sorted by.
 class TopOperator final : public Operator {
  public:
-  TopOperator(std::unique_ptr<MergedGroups> groups, const spl2::TopCommand& command)
-      : groups_(std::move(groups)),
+  TopOperator(std::shared_ptr<const AggregationSpec> spec, AggregationParts parts,
+              const spl2::TopCommand& command, Execution& execution)
+      : spec_(std::move(spec)),
+        groups_(std::make_unique<MergedGroups>(spec_, std::move(parts), execution)),
         command_(command),
-        execution_(groups_->execution()),
+        execution_(execution),
         builders_(2 * command.by.size() + 3),
         ranks_(command.by.size()) {}
 
@@ -69,7 +73,29 @@ class TopOperator final : public Operator {
       for (std::size_t p = 0; p < groups_->partitions(); ++p)
         *total_of_all_ += total_of(*TRY(groups_->load(p)));
     }
+    if (!command_.by.empty() && command_.limit != 0) TRY(keep_candidates());
     counts_ = sorted_rows(std::move(groups_));
+    return {};
+  }
+
+  // Keys spread evenly, so the first partition tells whether it pays.
+  Result<> keep_candidates() {
+    AggregationParts kept;
+    kept.push_back(std::make_unique<PartialAggregation>(spec_, execution_));
+    for (std::size_t p = 0; p < groups_->partitions(); ++p) {
+      const GroupSet& counts = *TRY(groups_->load_once(p));
+      std::optional<std::string> entries;
+      {
+        const ExpressionMemory scope(execution_);  // For interrupted().
+        entries = top_candidates(counts, command_.limit, command_.rare, p == 0);
+      }
+      TRY(execution_.cancellation.check());
+      if (!entries) return {};
+      groups_->unload();
+      groups_->drop(p);
+      TRY(kept.front()->merge_encoded(*entries));
+    }
+    groups_ = std::make_unique<MergedGroups>(spec_, std::move(kept), execution_);
     return {};
   }
 
@@ -175,6 +201,7 @@ class TopOperator final : public Operator {
     return batch;
   }
 
+  const std::shared_ptr<const AggregationSpec> spec_;
   std::unique_ptr<MergedGroups> groups_;  // Until the first pull.
   OperatorPtr counts_;
   const spl2::TopCommand command_;
@@ -202,8 +229,8 @@ class TopStage final : public AggregatingStage {
   std::shared_ptr<const AggregationSpec> spec() const override { return spec_; }
   OperatorPtr finish(std::vector<std::unique_ptr<PartialAggregation>> parts,
                      Execution& execution) const override {
-    auto groups = std::make_unique<MergedGroups>(spec_, std::move(parts), execution);
-    return by_group(std::make_unique<TopOperator>(std::move(groups), command_), execution);
+    return by_group(std::make_unique<TopOperator>(spec_, std::move(parts), command_, execution),
+                    execution);
   }
 
  private:
