@@ -45,7 +45,7 @@ struct KeySample {
 
 struct KeySamples {
   KeySample early;
-  KeySample late;
+  KeySample late;  // The last one that was well below the limit of its values.
 };
 
 struct PartialAggregation::Impl {

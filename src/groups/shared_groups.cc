@@ -73,10 +73,9 @@ bool SharedGroups::wants(const GroupSet& own, std::size_t rows, KeySamples& samp
       seem_more_than(limits_.own_values_max, own.size(), rows);
   // A shared row costs twice as much: where most rows now find their group, merging later is
   // cheaper.
-  if (samples.late.rows == 0 && values > limits_.own_values_max / 4 * 3)
-    samples.late = {rows, values};
+  if (values <= limits_.own_values_max / 4 * 3) samples.late = {rows, values};
   const bool has_many_rare = values > limits_.own_values_max &&
-                             rows - samples.late.rows < 2 * (values - samples.late.values);
+                             rows - samples.late.rows <= 2 * (values - samples.late.values);
   return hardly_repeats || keeps_growing || combines_widely || has_many_rare ||
          (own.size() >= kSharedGroupsMin && own.memory_bytes() > limits_.own_bytes_max);
 }

@@ -137,7 +137,7 @@ TEST(ManyGroups, CountIdsThatComeAndGoInMemoryAndOnDisk) {
     expected.push_back(fmt::format(R"({{"id":"{}","n":{},"d":1}})", id, count));
   constexpr std::size_t kNever = std::size_t{1} << 30U;
   for (const std::size_t resident_bytes : {kNever, std::size_t{300'000}}) {
-    Harness harness({.parts = 2, .sharing = {{kNever, 1, kNever, resident_bytes}}});
+    Harness harness({.parts = 2, .sharing = {{kNever, kNever, 1, resident_bytes}}});
     std::vector<std::string> rows =
         harness.stage("stats count(id) AS n, dc(id) AS d by id", batches);
     std::erase(rows, R"({"id":null,"n":0,"d":0})");
