@@ -37,8 +37,7 @@ event::Value best_value(const Unit& unit, const query::ScanLimit& limit) {
   return has_order ? bound : event::Value();
 }
 
-// Keeps the rows whose values do not sort behind `border`, as nulls do. Rounding to floats only
-// keeps more.
+// Drops nulls, and the rows whose values sort behind `border`. Rounding to floats only keeps more.
 template <typename T>
 void keep_up_to(double border, bool descending, const event::Column& column,
                 std::span<const T> values, segment::RowIds& rows) {

@@ -10,10 +10,10 @@
 namespace lynxdb::query {
 namespace {
 
-event::ColumnPtr first_present(const event::ColumnPtr& a, const event::ColumnPtr& b) {
+event::ColumnPtr own_or_other(const event::ColumnPtr& a, const event::ColumnPtr& b) {
   if (a->null_count() == 0 || b->null_count() == b->size()) return a;
   if (a->null_count() == a->size()) return b;
-  return choose(std::array{a, b}, a->null_flags());
+  return first_present(std::array{a, b});
 }
 
 // The rows that do not print `field` as null; null when all do. Rows that kNoRow made are among
@@ -75,7 +75,7 @@ void merge_fields(event::EventBatch& batch, std::span<const event::Field> others
       fields.push_back(other);
       continue;
     }
-    fields[*own].column = first_present(fields[*own].column, other.column);
+    fields[*own].column = own_or_other(fields[*own].column, other.column);
     name_as(fields[*own], other);
   }
   batch.replace_fields(std::move(fields));
