@@ -3,7 +3,8 @@
 lynxdb_module(groups
   COMPILE hot
   SOURCES aggregation.cc aggregation_gather.cc aggregation_groups.cc aggregation_partitions.cc aggregation_rows.cc
-          compile_spec.cc first_groups.cc group_partition.cc group_rows.cc partitioned_rows.cc shared_groups.cc
+          compile_spec.cc first_groups.cc group_partition.cc group_rows.cc partitioned_rows.cc passing_groups.cc
+          shared_groups.cc
           aggregates/aggregate.cc aggregates/chronological.cc aggregates/count.cc aggregates/decimal_set.cc aggregates/distinct.cc
           aggregates/distinct_hashes.cc aggregates/exact_sum.cc aggregates/hyperloglog.cc aggregates/list.cc aggregates/min_max.cc
           aggregates/percentile.cc aggregates/positional.cc aggregates/quantile_sketch.cc aggregates/range.cc
@@ -16,6 +17,6 @@ lynxdb_module(groups
   TESTS   aggregates/aggregate_test.cc aggregates/distinct_test.cc aggregates/exact_sum_test.cc aggregates/sketches_test.cc
           aggregates/split_sums_test.cc
           keys/dense_codes_test.cc keys/group_table_test.cc keys/key_encoder_test.cc keys/key_table_test.cc
-  DEPS    base event spl2 execution expression)
+  DEPS    base event spl2 execution expression sort)
 
 lynxdb_compile_apart(aggregates/range.cc)

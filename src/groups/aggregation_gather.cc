@@ -108,7 +108,7 @@ Result<const GroupSet*> MergedGroups::load_once(std::size_t partition) {
   return read(partition);
 }
 
-Result<bool> MergedGroups::keep_first_groups(GroupPartition& partition) {
+Result<bool> MergedGroups::cut(GroupPartition& partition, const See& see) {
   std::optional<GroupPartition> read;
   if (!partition.is_grouped()) {
     read = TRY(read_if_it_fits(partition));
@@ -116,28 +116,41 @@ Result<bool> MergedGroups::keep_first_groups(GroupPartition& partition) {
   }
   const GroupSet* const all = (read ? *read : partition).groups.get();
   if (all == nullptr) return true;
-  const std::vector<std::uint32_t> first = first_groups(*all);
+  const std::vector<std::uint32_t> first = first_groups(*all, execution_);
   TRY(execution_.cancellation.check());
   if (first.size() > std::max(kBatchRows, all->size() / 4)) return false;
-  if (first.size() == all->size() && !read) return true;
+  const auto done = [&] {
+    if (see) see(*all);
+    return partition.is_cut = true;
+  };
+  if (first.size() == all->size() && !read) return done();
 
   GroupPartition kept{.groups = std::make_unique<GroupSet>(spec_),
-                      .memory = base::MemoryReservation(execution_.memory)};
+                      .memory = base::MemoryReservation(execution_.memory),
+                      .is_cut = true};
   std::string entries;
   for (const std::uint32_t group : first) all->encode(group, entries);
   TRY(kept.groups->merge_encoded(entries));
   if (!kept.memory.resize(kept.groups->memory_bytes())) return false;
+  done();
   partition = std::move(kept);
   return true;
 }
 
-Result<> MergedGroups::keep_first_groups() {
-  // Those in memory first: they make room for the others.
-  std::vector<GroupPartition*> order;
-  for (GroupPartition& partition : partitions_) order.push_back(&partition);
-  std::ranges::sort(order, std::greater(),
-                    [](const GroupPartition* partition) { return partition->memory.bytes(); });
-  return for_each(order, [&](GroupPartition& partition) { return keep_first_groups(partition); });
+Result<> MergedGroups::keep_first_groups(const See& see) {
+  if (std::exchange(first_kept_, true)) return {};
+  if (partitioned_ && !spec_->keys.empty() && spec_->first_rows) {
+    unload();
+    // Those in memory first: they make room for the others.
+    std::vector<GroupPartition*> order;
+    for (GroupPartition& partition : partitions_) order.push_back(&partition);
+    std::ranges::sort(order, std::greater(),
+                      [](const GroupPartition* partition) { return partition->memory.bytes(); });
+    TRY(for_each(order, [&](GroupPartition& partition) { return cut(partition, see); }));
+  }
+  for (std::size_t p = 0; see && p < partitions(); ++p)
+    if (!partitioned_ || !partitions_[p].is_cut) see(*TRY(load(p)));
+  return {};
 }
 
 Result<> MergedGroups::unite() {
@@ -166,7 +179,7 @@ Result<> MergedGroups::unite() {
 Result<> MergedGroups::gather() {
   if (!partitioned_ || spec_->keys.empty()) return {};
   unload();
-  if (spec_->first_rows) TRY(keep_first_groups());
+  TRY(keep_first_groups());
   return unite();
 }
 

@@ -21,8 +21,12 @@ class MergedGroups {
 
   // Call it first; more calls do nothing. Errors: kOutOfBudget, kIo, kCancelled...
   Result<> prepare();
-  // For rows: leaves out groups that AggregationSpec::first_rows does not need, and makes one
-  // partition of all, as far as memory allows. Errors: as prepare().
+  // Leaves out groups that AggregationSpec::first_rows does not need, where that saves much. Before
+  // that, `see` gets each group once, on several threads. Only the first call does anything.
+  // Errors: as prepare().
+  using See = std::function<void(const GroupSet&)>;
+  Result<> keep_first_groups(const See& see = nullptr);
+  // For rows: does that, and makes one partition of all, as far as memory allows.
   Result<> gather();
   // May become more when a partition is loaded for the first time.
   std::size_t partitions() const { return partitioned_ ? partitions_.size() : 1; }
@@ -58,9 +62,8 @@ class MergedGroups {
   Result<bool> group(GroupPartition& partition);
   // Groups those that have no files, as far as groups may stay in memory. Only the first call does.
   Result<> group_resident();
-  Result<> keep_first_groups();
   // False, with nothing done, when that saves little or needs too much memory. Thread-safe.
-  Result<bool> keep_first_groups(GroupPartition& partition);
+  Result<bool> cut(GroupPartition& partition, const See& see);
   Result<> unite();
   Result<const GroupSet*> read(std::size_t partition);
   // Whether the groups of the partition fit in memory; splits it if not.
@@ -75,6 +78,7 @@ class MergedGroups {
   bool prepared_ = false;
   bool partitioned_ = false;
   bool resident_grouped_ = false;
+  bool first_kept_ = false;
   bool is_tight_ = false;                   // A partition did not fit beside the others.
   std::vector<GroupPartition> partitions_;  // When partitioned.
   std::optional<std::size_t> loaded_;

@@ -128,8 +128,9 @@ class SortedRows final : public Operator {
     return {};
   }
 
-  static std::vector<std::uint32_t> sorted(const GroupSet& groups) {
-    return groups.table().sorted(first_groups(groups), groups.spec().keys_by_text);
+  std::vector<std::uint32_t> sorted(const GroupSet& groups) {
+    return groups.table().sorted(first_groups(groups, groups_->execution()),
+                                 groups.spec().keys_by_text);
   }
 
   // Rows from `begin` on of the groups in this order. Batch by batch: nobody waits for all of them
@@ -223,6 +224,7 @@ class UnsortedRows final : public Operator {
 
   Result<std::optional<EventBatch>> next() override {
     TRY(groups_->prepare());
+    TRY(groups_->keep_first_groups());
     for (; partition_ < groups_->partitions(); begin_ = 0, groups_->drop(partition_++)) {
       const GroupSet& groups = *TRY(groups_->load_once(partition_));
       if (begin_ == groups.size()) continue;

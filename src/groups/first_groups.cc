@@ -7,16 +7,25 @@
 #include "execution/interrupted.h"
 #include "expression/nodes/field.h"
 #include "groups/keys/sortable.h"
+#include "groups/passing_groups.h"
 
 namespace lynxdb::query {
 namespace {
 
+// With fewer groups, running the steps twice costs more than it saves.
+constexpr std::size_t kSteppedGroupsMin = 256;
+
+std::vector<std::uint32_t> all_groups(const GroupSet& groups) {
+  std::vector<std::uint32_t> all(groups.size());
+  std::iota(all.begin(), all.end(), 0U);
+  return all;
+}
+
 // Column by column, groups are found to be among the first, or not, or to stand level.
 class FirstChoice {
  public:
-  FirstChoice(std::size_t groups, std::size_t wanted) : level_(groups), wanted_(wanted) {
-    std::iota(level_.begin(), level_.end(), 0U);
-  }
+  FirstChoice(std::vector<std::uint32_t> groups, std::size_t wanted)
+      : level_(std::move(groups)), wanted_(wanted) {}
 
   bool is_decided() const { return level_.size() <= wanted_; }
   // Those among which the next column decides.
@@ -89,9 +98,8 @@ void decide_by_key(const GroupTable& table, std::size_t key, bool descending, Fi
                    descending, choice);
 }
 
-void decide_by_states(const AggregateStates& states, bool descending, FirstChoice& choice) {
-  Hints unused;
-  const event::ColumnPtr column = states.finish(choice.level(), unused);
+// `column`: a row for each of choice.level(), without lists.
+void decide_by_rows(const event::ColumnPtr& column, bool descending, FirstChoice& choice) {
   if (column->kind() == event::Kind::kInt && !column->has_nulls())
     return decide_by_numbers(column->int_values(), descending, choice);
   if (column->kind() == event::Kind::kFloat && !column->has_nulls())
@@ -122,7 +130,8 @@ bool decide_by_column(const GroupSet& groups, const FirstRows::By& by, FirstChoi
     const spl2::Aggregate& aggregate = spec.calls[i].aggregate;
     if (aggregate.output != by.column) continue;
     if (aggregate.function == "values" || aggregate.function == "list") return false;
-    decide_by_states(groups.states(i), by.descending, choice);
+    Hints unused;
+    decide_by_rows(groups.states(i).finish(choice.level(), unused), by.descending, choice);
     return true;
   }
   return false;
@@ -140,17 +149,40 @@ void decide_by_order_of_rows(const GroupTable& table, FirstChoice& choice) {
   }
 }
 
+bool has_lists(const event::Column& column) {
+  return column.kind() == event::Kind::kList ||
+         std::ranges::count(column.mixed_values(), event::Type::kList, &event::Value::type) > 0;
+}
+
+// False when the order of the key at that place is not known here.
+bool decide_by_steps(const PassingGroups& passing, std::size_t key, const FirstRows::By& by,
+                     FirstChoice& choice) {
+  if (by.column.empty() || has_lists(*passing.order[key])) return false;
+  std::vector<std::uint32_t> row_of(passing.groups.back() + std::size_t{1});
+  for (std::uint32_t row = 0; row < passing.groups.size(); ++row) row_of[passing.groups[row]] = row;
+  std::vector<std::uint32_t> rows(choice.level().size());
+  std::ranges::transform(choice.level(), rows.begin(), [&](auto group) { return row_of[group]; });
+  decide_by_rows(event::take(passing.order[key], rows), by.descending, choice);
+  return true;
+}
+
 }  // namespace
 
-std::vector<std::uint32_t> first_groups(const GroupSet& groups) {
+std::vector<std::uint32_t> first_groups(const GroupSet& groups, Execution& execution) {
   const std::optional<FirstRows>& first = groups.spec().first_rows;
-  if (first && first->count == 0) return {};
-  FirstChoice choice(groups.size(), first ? first->count : groups.size());
-  if (choice.is_decided()) return std::move(choice).groups();
-  const bool all_known = std::ranges::all_of(first->order, [&](const FirstRows::By& by) {
-    return !choice.is_decided() && decide_by_column(groups, by, choice);
-  });
-  if (all_known && groups.spec().keys_by_text == 0) decide_by_order_of_rows(groups.table(), choice);
+  if (!first) return all_groups(groups);
+  if (first->count == 0) return {};
+  std::optional<PassingGroups> passing;
+  if (!first->steps.empty()) {
+    if (groups.size() >= kSteppedGroupsMin) passing = passing_groups(groups, *first, execution);
+    if (!passing) return all_groups(groups);
+  }
+  FirstChoice choice(passing ? passing->groups : all_groups(groups), first->count);
+  bool is_known = true;
+  for (std::size_t i = 0; i < first->order.size() && is_known && !choice.is_decided(); ++i)
+    is_known = passing ? decide_by_steps(*passing, i, first->order[i], choice)
+                       : decide_by_column(groups, first->order[i], choice);
+  if (is_known && groups.spec().keys_by_text == 0) decide_by_order_of_rows(groups.table(), choice);
   return std::move(choice).groups();
 }
 

@@ -1,4 +1,4 @@
-// The groups that a sort and a head behind a group-by keep, found before any row is made.
+// The groups that the commands behind a group-by keep, found before any row is made.
 #pragma once
 
 #include <cstdint>
@@ -9,6 +9,6 @@
 namespace lynxdb::query {
 
 // Those that AggregationSpec::first_rows asks for, or more; in no order. Any once interrupted().
-std::vector<std::uint32_t> first_groups(const GroupSet& groups);
+std::vector<std::uint32_t> first_groups(const GroupSet& groups, Execution& execution);
 
 }  // namespace lynxdb::query

@@ -34,6 +34,7 @@ struct GroupPartition {
   base::MemoryReservation memory{};                 // Of these two.
   std::vector<std::unique_ptr<SpillFile>> files{};  // Finished.
   unsigned splits = 0;
+  bool is_cut = false;  // It has only the groups that first_groups() chose.
 
   bool is_grouped() const { return blocks.empty() && files.empty(); }
 };

@@ -9,7 +9,7 @@
 lynxdb_module(query
   SOURCES engine.cc explain.cc field_summary.cc filtered_scan.cc parse_query.cc rounds.cc shard.cc
           rows/batch_spool.cc rows/batch_store.cc rows/external_sort.cc rows/ordered_results.cc
-          rows/partition_files.cc rows/radix_sort.cc rows/run_merge.cc rows/sort_keys.cc rows/top_rows.cc rows/row_spool.cc
+          rows/partition_files.cc rows/run_merge.cc rows/top_rows.cc rows/row_spool.cc
           transforms/bin.cc transforms/eval.cc transforms/field_names.cc transforms/fields.cc
           transforms/fillnull.cc transforms/raw_text.cc transforms/regex_filter.cc transforms/rename.cc
           transforms/rex.cc transforms/scalar_condition.cc transforms/search.cc
@@ -33,13 +33,12 @@ lynxdb_module(query
           run/command_compiler.cc run/parallel.cc run/pipeline_builder.cc run/profile.cc run/shard_text.cc
           run/compare_readings.cc run/context_readings.cc run/misread_values.cc
           run/missing_fields.cc run/unquoted_values.cc transforms/written_forms.cc run/usual_names.cc
-          run/found_events.cc plan/matched_fields.cc
-  DEPS    base event patterns spl2 execution expression groups)
+          run/found_events.cc run/rows_behind.cc plan/matched_fields.cc
+  DEPS    base event patterns spl2 execution expression sort groups)
 
 lynxdb_test(query_operator_test
   SOURCES operators/append_test.cc operators/commands_guide_test.cc operators/dedup_test.cc operators/fillnull_test.cc
           operators/head_tail_test.cc operators/join_test.cc operators/sort_test.cc operators/transaction_test.cc
-          rows/sort_keys_test.cc
           transforms/bin_test.cc transforms/eval_test.cc transforms/fields_test.cc transforms/rex_test.cc
           transforms/row_filters_test.cc transforms/search_test.cc transforms/unroll_test.cc
           transforms/written_forms_test.cc

@@ -49,6 +49,20 @@ void keep_up_to(double border, bool descending, const event::Column& column,
   rows.resize(kept);
 }
 
+// The same of a dictionary without nulls, and the first row of `border`.
+void keep_entries_up_to(const event::ColumnPtr& border, bool descending,
+                        const event::Column& column, segment::RowIds& rows) {
+  const SortKeys entries(column.dictionary(), descending);
+  const SortKeys last(border, descending);
+  std::vector<std::uint8_t> is_kept(column.dictionary()->size());
+  for (std::uint32_t i = 0; i < is_kept.size(); ++i)
+    is_kept[i] = SortKeys::compare(entries, i, last, 0) <= 0 ? 1 : 0;
+  std::size_t kept = 0;
+  for (std::size_t i = 0; i < rows.size(); ++i)
+    if (is_kept[column.codes()[i]] != 0) rows[kept++] = rows[i];
+  rows.resize(kept);
+}
+
 }  // namespace
 
 BestRows::BestRows(query::ScanLimit limit, query::Execution& execution)
@@ -138,7 +152,15 @@ Result<> BestRows::drop_losers(UnitReader& reader, segment::RowIds& rows) const 
   const auto last = worst();
   const spl2::SortKey& key = keys_.front();
   if (last == nullptr || key.of_levels || rows.size() < kFewRows) return {};
-  const event::ValueView border = query::resolve_field(*last, key.field)->view(0);
+  const event::ColumnPtr of_last = query::resolve_field(*last, key.field);
+  const event::ValueView border = of_last->view(0);
+  if (border.type() == event::Type::kString && keys_.size() > 1 &&
+      reader.is_cheap(first_key_fields_)) {
+    const event::ColumnPtr texts =
+        query::resolve_field(TRY(keys_of(reader, first_key_fields_, rows)), key.field);
+    if (texts->kind() == event::Kind::kDictionary && !texts->has_nulls())
+      keep_entries_up_to(of_last, key.descending, *texts, rows);
+  }
   const bool is_int = border.type() == event::Type::kInt;
   if (!is_int && border.type() != event::Type::kFloat) return {};
   const double number = is_int ? static_cast<double>(border.as_int()) : border.as_float();

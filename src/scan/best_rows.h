@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "base/mutex.h"
-#include "query/rows/sort_keys.h"
 #include "scan/unit_reader.h"
+#include "sort/sort_keys.h"
 
 namespace lynxdb::scan {
 

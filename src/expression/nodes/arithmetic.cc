@@ -219,12 +219,13 @@ ColumnPtr concat_strings(const Side& a, const Side& b, std::size_t rows) {
   return Column::strings(std::move(texts), {block}, std::move(nulls));
 }
 
-// Of two dictionaries with far fewer pairs of entries than rows: each pair once. Else null.
+// Of two dictionaries with few pairs of entries for each row: each pair that occurs, once. Else
+// null.
 ColumnPtr concat_dictionaries(const Side& a, const Side& b, std::size_t rows) {
   if (a.kind() != Kind::kDictionary || b.kind() != Kind::kDictionary) return nullptr;
   const auto seconds = static_cast<std::uint32_t>(b.column->dictionary()->size());
   const std::size_t pairs = a.column->dictionary()->size() * seconds;
-  if (pairs > rows / 4) return nullptr;
+  if (pairs > rows * 4) return nullptr;
   NullBitmap nulls = merge_nulls(a.nulls(), b.nulls());
   std::vector<std::uint32_t> code_of(pairs, event::kNoRow);
   std::vector<std::uint32_t> codes(rows);
@@ -241,9 +242,10 @@ ColumnPtr concat_dictionaries(const Side& a, const Side& b, std::size_t rows) {
   });
   if (left.empty()) return Column::nulls(rows);
   const ColumnPtr firsts = event::take(a.column->dictionary(), left);
-  return gather_entries(
-      concat_by_row({firsts, {}}, {event::take(b.column->dictionary(), right), {}}, left.size()),
-      *Column::dictionary(std::move(codes), firsts, std::move(nulls)));
+  ColumnPtr entries =
+      concat_strings({firsts, {}}, {event::take(b.column->dictionary(), right), {}}, left.size());
+  if (entries == nullptr || entries->kind() != Kind::kString) return nullptr;
+  return Column::dictionary(std::move(codes), std::move(entries), std::move(nulls));
 }
 
 ColumnPtr apply(Op op, const Side& a, const Side& b, std::size_t rows) {

@@ -4,6 +4,7 @@
 #include <array>
 #include <boost/unordered/unordered_flat_map.hpp>
 #include <functional>
+#include <numeric>
 #include <string_view>
 
 #include "base/text_hash.h"
@@ -55,9 +56,13 @@ ColumnPtr constant_where_present(const Column& column, bool value) {
 
 namespace {
 
-// Equal results of different entries become one: a dictionary stays free of duplicates, and group
-// keys made from it small.
+// Equal results of different entries become one, so that what follows has fewer to look at. Of many
+// entries that would take as long as it can save.
 ColumnPtr gather_strings(const ColumnPtr& per_entry, const Column& codes) {
+  constexpr std::size_t kUnitedEntriesMax = 2048;
+  if (per_entry->size() > kUnitedEntriesMax && !per_entry->has_nulls())
+    return Column::dictionary({codes.codes().begin(), codes.codes().end()}, per_entry,
+                              codes.null_bitmap());
   boost::unordered_flat_map<std::string_view, std::uint32_t, base::TextHash> known;
   known.reserve(per_entry->size());
   std::vector<std::string_view> entries;
@@ -84,6 +89,16 @@ ColumnPtr gather_strings(const ColumnPtr& per_entry, const Column& codes) {
   std::vector<Column::Owner> owners = per_entry->owners();
   return Column::dictionary(std::move(rows), Column::strings(std::move(entries), std::move(owners)),
                             std::move(nulls));
+}
+
+// The same lists with texts that are a dictionary: rows that share a list then share its codes.
+ColumnPtr with_coded_elements(const ColumnPtr& lists) {
+  const ColumnPtr& elements = lists->elements();
+  if (elements->kind() != Kind::kString || elements->has_nulls()) return lists;
+  std::vector<std::uint32_t> codes(elements->size());
+  std::iota(codes.begin(), codes.end(), 0U);
+  return Column::lists({lists->offsets().begin(), lists->offsets().end()},
+                       gather_strings(elements, *Column::dictionary(std::move(codes), elements)));
 }
 
 }  // namespace
@@ -117,11 +132,13 @@ ColumnPtr gather_entries(const ColumnPtr& per_entry, const Column& codes) {
   if (per_entry->kind() == Kind::kString) return gather_strings(per_entry, codes);
   if (per_entry->kind() == Kind::kDictionary)
     return gather_strings(event::flatten(per_entry), codes);
-  if (!codes.null_bitmap().any()) return event::take(per_entry, codes.codes());
+  const ColumnPtr from =
+      per_entry->kind() == Kind::kList ? with_coded_elements(per_entry) : per_entry;
+  if (!codes.null_bitmap().any()) return event::take(from, codes.codes());
   std::vector<std::uint32_t> rows(codes.size(), event::kNoRow);
   codes.null_bitmap().for_each_present(rows.size(),
                                        [&](std::size_t row) { rows[row] = codes.codes()[row]; });
-  return event::take(per_entry, rows);
+  return event::take(from, rows);
 }
 
 namespace {

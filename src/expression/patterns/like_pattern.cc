@@ -1,5 +1,7 @@
 #include "expression/patterns/like_pattern.h"
 
+#include <algorithm>
+
 #include "base/utf8.h"
 
 namespace lynxdb::query {
@@ -93,6 +95,11 @@ bool LikePattern::matches_shape(std::string_view text) const {
 }
 
 bool LikePattern::matches_folded(std::string_view text) const {
+  // What lies beyond the pattern does not matter, and is not copied.
+  if (shape_ == Shape::kPrefix || shape_ == Shape::kExact)
+    text = text.substr(0, pieces_[0].bytes.size() + 1);
+  if (shape_ == Shape::kSuffix)
+    text.remove_prefix(text.size() - std::min(text.size(), pieces_[1].bytes.size()));
   std::string folded(text);
   for (char& c : folded) c = fold(c);
   return matches_shape(folded);

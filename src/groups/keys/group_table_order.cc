@@ -7,7 +7,7 @@
 #include "execution/interrupted.h"
 #include "execution/interruptible_sort.h"
 #include "groups/keys/group_table.h"
-#include "groups/keys/sortable.h"
+#include "sort/sort_keys.h"
 
 namespace lynxdb::query {
 
@@ -17,11 +17,6 @@ using event::ValueView;
 namespace {
 
 constexpr std::uint32_t kNoRank = 0xffffffffU;
-
-struct OwnedValue {
-  Sortable value;
-  std::uint32_t owner = 0;  // Index of what is sorted.
-};
 
 // Whether ranks decide alone: no two texts of the key share one.
 bool ranks_decide(const GroupTable& table, std::size_t key, std::span<const std::uint32_t> ranks,
@@ -61,8 +56,9 @@ std::vector<std::uint32_t> GroupTable::ranks(std::size_t key, bool by_text,
 
   // What is sorted: codes, or the groups themselves.
   std::vector<std::uint32_t> rank_of(per_code ? keys_[key].interner.size() : size_, kNoRank);
-  std::vector<OwnedValue> order;
-  order.reserve(std::min(groups.size(), rank_of.size()));
+  std::vector<std::uint32_t> owners;
+  event::ColumnBuilder values;
+  values.reserve(std::min(groups.size(), rank_of.size()));
   std::string scratch;
   for (const std::uint32_t group : groups) {
     if (interrupted()) break;
@@ -70,16 +66,20 @@ std::vector<std::uint32_t> GroupTable::ranks(std::size_t key, bool by_text,
     if (std::exchange(rank_of[owner], 0) != kNoRank) continue;
     const ValueView v =
         per_code ? keys_[key].interner.value(owner, type, scratch) : value(key, group, scratch);
-    order.push_back({Sortable(v), owner});
+    owners.push_back(owner);
+    if (v.type() == Type::kString && v.as_string().data() != scratch.data())
+      values.append_borrowed_string(v.as_string());
+    else
+      values.append(v);
   }
-  (void)interruptible_sort(
-      order.begin(), order.end(), current_cancellation(),
-      [](const OwnedValue& a, const OwnedValue& b) { return compare(a.value, b.value) < 0; });
+  const SortKeys sort_keys(values.finish());
+  const Result<std::vector<std::uint32_t>> sorted = sort_keys.sorted_rows(current_cancellation());
+  const auto order = sorted ? std::span(*sorted) : std::span<const std::uint32_t>();
 
   std::uint32_t rank = 0;
   for (std::size_t i = 0; i < order.size(); ++i) {
-    if (i > 0 && compare(order[i - 1].value, order[i].value) != 0) ++rank;
-    rank_of[order[i].owner] = rank;
+    if (i > 0 && SortKeys::compare(sort_keys, order[i - 1], sort_keys, order[i]) != 0) ++rank;
+    rank_of[owners[order[i]]] = rank;
   }
   if (!per_code || keys_.size() == 1) return rank_of;
   std::vector<std::uint32_t> result(size_);

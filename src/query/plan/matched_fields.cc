@@ -61,6 +61,60 @@ bool asks_for_presence(const spl2::Expr& expr) {
          expr.args[0]->kind == spl2::ExprKind::kField;
 }
 
+std::optional<std::int64_t> int_literal(const spl2::Expr& expr) {
+  const auto* number = std::get_if<std::int64_t>(&expr.literal);
+  return expr.kind == spl2::ExprKind::kLiteral && number != nullptr ? std::optional(*number)
+                                                                    : std::nullopt;
+}
+
+RegexTree sequence_of(std::vector<RegexTree> parts) { return {.parts = std::move(parts)}; }
+
+// Matches each text but the empty one, up to the end of that many characters.
+RegexTree tree_of_first_characters(std::int64_t count) {
+  const RegexTree character{
+      .kind = RegexTree::Kind::kBytes, .bytes = RegexTree::Bytes().set(), .wide = true};
+  RegexTree tree = character;
+  while (--count > 0) tree = sequence_of({character, RegexTree::repeated(std::move(tree), 0, 1)});
+  return sequence_of({RegexTree::of(RegexTree::Assertion::kTextBegin), std::move(tree)});
+}
+
+// The same up to the delimiter behind that many parts.
+RegexTree tree_of_first_parts(std::int64_t count, char delimiter) {
+  const RegexTree any{.kind = RegexTree::Kind::kBytes, .bytes = RegexTree::Bytes().set()};
+  RegexTree other = any;
+  other.bytes.reset(static_cast<unsigned char>(delimiter));
+  const RegexTree part = RegexTree::repeated(other, 0, RegexTree::kNoLimit);
+  RegexTree tree = sequence_of({RegexTree::of(RegexTree::Assertion::kTextBegin)});
+  while (--count > 0)
+    tree.parts.push_back(
+        RegexTree::repeated(sequence_of({part, RegexTree::of_byte(delimiter)}), 0, 1));
+  tree.parts.push_back(part);
+  tree.parts.push_back(any);
+  return tree;
+}
+
+// Of `substr(f, 1, 8)` and `mvindex(split(f, " "), 0)`: the field, and a pattern that covers all
+// that the call reads of it.
+std::optional<std::pair<std::string, RegexTree>> beginning_read_by(const spl2::Expr& call) {
+  constexpr std::int64_t kCharactersMax = 24;
+  constexpr std::int64_t kPartsMax = 4;
+  if (call.kind != spl2::ExprKind::kCall || call.args.size() < 2) return std::nullopt;
+  const spl2::Expr& text = *call.args[0];
+  const std::int64_t first = int_literal(*call.args[1]).value_or(-1);
+  if (call.name == "substr" && call.args.size() == 3 && text.kind == spl2::ExprKind::kField) {
+    const std::int64_t count = int_literal(*call.args[2]).value_or(-1);
+    if (first < 1 || count < 1 || count > kCharactersMax - first) return std::nullopt;
+    // One more than it reads: bytes that continue no character may come first.
+    return std::pair(text.name, tree_of_first_characters(first + count));
+  }
+  const bool splits = call.name == "mvindex" && call.args.size() == 2 &&
+                      text.kind == spl2::ExprKind::kCall && text.name == "split";
+  const std::string* delimiter = splits ? text_beside_field(text) : nullptr;
+  if (delimiter == nullptr || delimiter->size() != 1 || first < 0 || first >= kPartsMax)
+    return std::nullopt;
+  return std::pair(text.args[0]->name, tree_of_first_parts(first + 1, delimiter->front()));
+}
+
 // Sorts what is read into patterns, lengths, presence and all else. Nesting is bounded by the
 // parser.
 class FieldUses {
@@ -74,6 +128,10 @@ class FieldUses {
         expr.args[0]->kind == spl2::ExprKind::kField)
       return measure(expr.args[0]->name);
     if (asks_for_presence(expr)) return look_for(expr.args[0]->name);
+    if (auto beginning = beginning_read_by(expr)) {
+      if (!expr.args[0]->call_text.empty()) others_.add(expr.args[0]->call_text);
+      return match(beginning->first, std::move(beginning->second));
+    }
     if (const std::string* pattern = text_beside_field(expr))
       return match(expr.args[0]->name, tree_of_test(expr, *pattern));
     for (const spl2::ExprPtr& arg : expr.args) add(*arg);
@@ -101,14 +159,19 @@ class FieldUses {
     match(regex.field, parse_regex(regex.regex, regex.ascii_words));
   }
 
-  void add(spl2::StatsCommand stats) {
-    for (spl2::Aggregate& each : stats.aggregates)
-      if (each.function == "count" && !each.counts_condition && each.argument != nullptr &&
-          each.argument->kind == spl2::ExprKind::kField)
-        look_for(std::exchange(each.argument, nullptr)->name);
-    spl2::Command rest;
-    rest.node = std::move(stats);
-    others_.add(fields_before(rest, FieldSet()));
+  // False for commands that make no groups, and for those that read fields in ways of their own.
+  bool add_grouping(spl2::Command command) {
+    if (auto* stats = std::get_if<spl2::StatsCommand>(&command.node)) {
+      take_arguments(stats->aggregates);
+      for (const spl2::ByKey& key : std::exchange(stats->by, {})) add(*key.expr);
+    } else if (auto* timechart = std::get_if<spl2::TimechartCommand>(&command.node)) {
+      take_arguments(timechart->aggregates);
+      if (timechart->by) add(*std::exchange(timechart->by, {})->expr);
+    } else {
+      return false;
+    }
+    others_.add(fields_before(command, FieldSet()));
+    return true;
   }
 
   // False for commands of other kinds, which may join or move texts without naming them.
@@ -147,6 +210,18 @@ class FieldUses {
 
  private:
   static constexpr std::size_t kFieldsMax = 8;
+
+  void take_arguments(std::vector<spl2::Aggregate>& aggregates) {
+    for (spl2::Aggregate& each : aggregates) {
+      const spl2::ExprPtr argument = std::exchange(each.argument, nullptr);
+      if (argument == nullptr) continue;
+      if (each.function == "count" && !each.counts_condition &&
+          argument->kind == spl2::ExprKind::kField)
+        look_for(argument->name);
+      else
+        add(*argument);
+    }
+  }
 
   void add_words(const spl2::SearchExpr& expr) {
     const bool ignore_case = expr.kind == spl2::SearchKind::kText;
@@ -211,13 +286,8 @@ std::vector<MatchedField> matched_fields(const PlannedCommands& commands, const 
   std::size_t first_other = 0;
   while (first_other < commands.size() && uses.add_command(commands[first_other].command))
     ++first_other;
-  const auto* stats = first_other < commands.size()
-                          ? std::get_if<spl2::StatsCommand>(&commands[first_other].command.node)
-                          : nullptr;
-  if (stats != nullptr) {
-    uses.add(*stats);
+  if (first_other < commands.size() && uses.add_grouping(commands[first_other].command))
     return uses.matched();
-  }
   FieldSet read = needed;
   for (std::size_t i = commands.size(); i-- > first_other;)
     read = fields_before(commands[i].command, std::move(read));

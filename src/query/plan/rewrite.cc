@@ -113,11 +113,6 @@ void limit_sorts(PlannedCommands& commands) {
     const auto* head = as<spl2::HeadCommand>(commands[next].command);
     if (head == nullptr) continue;
     commands[i].row_limit = head->count;
-    if (i == 0 || as<spl2::StatsCommand>(commands[i - 1].command) == nullptr) continue;
-    FirstRows first{{}, head->count};
-    for (const spl2::SortKey& key : as<spl2::SortCommand>(commands[i].command)->keys)
-      first.order.push_back({key.of_levels ? "" : key.field, key.descending});
-    commands[i - 1].first_rows = std::move(first);
   }
 }
 

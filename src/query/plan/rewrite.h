@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "execution/scan_request.h"
-#include "groups/first_rows.h"
 #include "query/plan/field_usage.h"
 #include "spl2/ast.h"
 
@@ -18,8 +17,6 @@ struct PlannedCommand {
   spl2::Command command;
   // Of a sort: only the first so many rows are wanted (`sort ... | head N`); exact.
   std::optional<std::uint64_t> row_limit{};
-  // Of stats: what the sort behind it leaves of its rows.
-  std::optional<FirstRows> first_rows{};
   // Of stats: the commands behind it answer the same for any order of its rows.
   bool any_order = false;
 };
@@ -39,8 +36,7 @@ bool commutes(const FieldSet& read, const spl2::Command& command);
 void fold_conditions(PlannedCommands& commands, std::int64_t now_ns);
 // Filters move towards the source, past commands that neither make nor remove the fields they read.
 void push_down_filters(PlannedCommands& commands);
-// `sort ... | head N`, with row-by-row commands that keep the number of rows between them; tells
-// stats before it.
+// `sort ... | head N`, with row-by-row commands that keep the number of rows between them.
 void limit_sorts(PlannedCommands& commands);
 // Removes assignments of eval that nobody reads. `needed`: fields read behind the last command.
 void drop_dead_evals(PlannedCommands& commands, const FieldSet& needed);

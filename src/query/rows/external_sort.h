@@ -12,7 +12,7 @@
 #include "execution/spill.h"
 #include "query/rows/missing_cells.h"
 #include "query/rows/run_merge.h"
-#include "query/rows/sort_keys.h"
+#include "sort/sort_keys.h"
 
 namespace lynxdb::query {
 

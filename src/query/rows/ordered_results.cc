@@ -52,13 +52,18 @@ Result<event::EventBatch> OrderedResults::complete(event::EventBatch& rows) {
 
 std::size_t rows_to_take(std::span<const event::ColumnPtr> columns,
                          std::span<const std::uint32_t> picks, std::size_t begin) {
+  const auto may_have_lists = [](const event::ColumnPtr& column) {
+    return column->kind() == event::Kind::kList || column->kind() == event::Kind::kMixed;
+  };
+  if (std::ranges::none_of(columns, may_have_lists))
+    return std::min(picks.size() - begin,
+                    kTakenBytesMax / (columns.size() * sizeof(event::Value) + 1) + 1);
   std::size_t bytes = 0;
   std::size_t end = begin;
   while (end < picks.size() && (end == begin || bytes < kTakenBytesMax)) {
     for (const event::ColumnPtr& column : columns) {
       bytes += sizeof(event::Value);
-      if (picks[end] == event::kNoRow) continue;
-      if (column->kind() != event::Kind::kList && column->kind() != event::Kind::kMixed) continue;
+      if (picks[end] == event::kNoRow || !may_have_lists(column)) continue;
       const event::ValueView value = column->view(picks[end]);
       if (value.type() == event::Type::kList) bytes += value.list_size() * sizeof(event::Value);
     }

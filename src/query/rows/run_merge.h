@@ -9,7 +9,7 @@
 
 #include "event/event_batch.h"
 #include "execution/spill.h"
-#include "query/rows/sort_keys.h"
+#include "sort/sort_keys.h"
 
 namespace lynxdb::query {
 

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "execution/execution.h"
-#include "query/rows/sort_keys.h"
+#include "sort/sort_keys.h"
 
 namespace lynxdb::query {
 

@@ -8,6 +8,7 @@
 #include "query/run/command_compiler.h"
 #include "query/run/misread_values.h"
 #include "query/run/parallel.h"
+#include "query/run/rows_behind.h"
 #include "query/run/shard_text.h"
 #include "query/transforms/transforms.h"
 #include "spl2/printer.h"
@@ -63,6 +64,16 @@ CompileContext PipelineBuilder::context(const spl2::Command& command, const Shap
           .to_ns = options_.to_ns,
           .newest_first = options_.newest_first,
           .command_span = command.span};
+}
+
+CompileContext PipelineBuilder::context(const Plan& plan, std::size_t place) const {
+  CompileContext result = context(plan.commands[place].command, plan.shapes[place]);
+  result.any_order = plan.commands[place].any_order;
+  result.first_rows = first_rows_behind(plan, place, [&](std::size_t i) {
+    const spl2::Command& command = plan.commands[i].command;
+    return compile_transform(command, context(command, plan.shapes[i]));
+  });
+  return result;
 }
 
 StepCountersPtr PipelineBuilder::step(const spl2::Command& command, std::string where,
@@ -204,11 +215,8 @@ Result<OpenShard> PipelineBuilder::open_shard(const Plan& plan) {
     shard.transforms.push_back(profiled(std::move(transform), step(command, "shard")));
   }
   if (!plan.partial_aggregation) return shard;
-  const PlannedCommand& aggregation = plan.commands[plan.transforms];
-  CompileContext compile_context = context(aggregation.command, plan.shapes[plan.transforms]);
-  compile_context.first_rows = aggregation.first_rows;
-  compile_context.any_order = aggregation.any_order;
-  shard.stage = TRY(compile_stage(aggregation.command, compile_context));
+  shard.stage =
+      TRY(compile_stage(plan.commands[plan.transforms].command, context(plan, plan.transforms)));
   return shard;
 }
 
@@ -336,9 +344,7 @@ Result<OperatorPtr> PipelineBuilder::add_operator(const Plan& plan, std::size_t 
                                                   const Sources& sources) {
   const PlannedCommand& planned = plan.commands[i];
   const spl2::Command& command = planned.command;
-  CompileContext compile_context = context(command, plan.shapes[i]);
-  compile_context.first_rows = planned.first_rows;
-  compile_context.any_order = planned.any_order;
+  const CompileContext compile_context = context(plan, i);
   const StepCountersPtr counters = step(command, "coordinator");
   if (input != nullptr) {
     // Rows that go in are counted at the input.

@@ -69,6 +69,8 @@ class PipelineBuilder {
                                    const FieldSet& needed_behind, const Sources& sources);
 
   CompileContext context(const spl2::Command& command, const Shape& before) const;
+  // The same of a plan's command, with what those behind it use of its rows.
+  CompileContext context(const Plan& plan, std::size_t place) const;
   StepCountersPtr step(const spl2::Command& command, std::string where,
                        StepCountersPtr input = nullptr);
 

@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <atomic>
 #include <limits>
 #include <optional>
 
@@ -69,9 +70,9 @@ class TopOperator final : public Operator {
   Result<> start() {
     TRY(groups_->prepare());
     if (command_.by.empty()) {
-      total_of_all_ = 0;
-      for (std::size_t p = 0; p < groups_->partitions(); ++p)
-        *total_of_all_ += total_of(*TRY(groups_->load(p)));
+      std::atomic<std::int64_t> total{0};
+      TRY(groups_->keep_first_groups([&](const GroupSet& counts) { total += total_of(counts); }));
+      total_of_all_ = total;
     }
     if (!command_.by.empty() && command_.limit != 0) TRY(keep_candidates());
     counts_ = sorted_rows(std::move(groups_));

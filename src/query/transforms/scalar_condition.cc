@@ -16,6 +16,16 @@ bool passes(event::ValueView value, const ScalarCondition& condition) {
   return false;
 }
 
+// Most conditions look at one end of a text. Of long texts, the processor does not foresee these.
+void keep_texts(std::span<const std::string_view> texts, const ScalarCondition& condition,
+                RowMask& mask) {
+  constexpr std::size_t kAhead = 12;
+  mask.filter([&](std::size_t row) {
+    __builtin_prefetch(texts[std::min(row + kAhead, texts.size() - 1)].data());
+    return condition.text(texts[row]);
+  });
+}
+
 void keep_dictionary(const event::Column& column, const ScalarCondition& condition, RowMask& mask) {
   const std::span<const std::string_view> entries = column.dictionary()->string_values();
   const std::span<const std::uint32_t> codes = column.codes();
@@ -72,8 +82,7 @@ void keep_passing(const event::Column& column, const ScalarCondition& condition,
   keep_present(column, mask);
   switch (column.kind()) {
     case event::Kind::kString:
-      mask.filter([&](std::size_t row) { return condition.text(column.string_values()[row]); });
-      return;
+      return keep_texts(column.string_values(), condition, mask);
     case event::Kind::kDictionary:
       keep_dictionary(column, condition, mask);
       return;

@@ -1,6 +1,8 @@
 #include <simdjson.h>
 
+#include <algorithm>
 #include <map>
+#include <numeric>
 #include <utility>
 
 #include "execution/expression_memory.h"
@@ -46,6 +48,16 @@ event::Value value_of(simdjson::dom::element element) {
   return event::Value::list(std::move(elements));
 }
 
+// Row i is row sources[i] of the batch, with row i of `values` in `field`.
+event::EventBatch repeat_rows(event::EventBatch batch, std::span<const std::uint32_t> sources,
+                              const std::string& field, event::ColumnPtr values) {
+  // Or each of its rows would first get a copy of the whole list.
+  if (batch.find(field) != nullptr) batch.set(field, event::Column::nulls(batch.rows()));
+  event::EventBatch rows = batch.take(sources);
+  rows.set(field, std::move(values));
+  return rows;
+}
+
 // The rows that come out of one batch.
 class UnrolledRows {
  public:
@@ -65,10 +77,7 @@ class UnrolledRows {
   }
 
   event::EventBatch apply_to(event::EventBatch batch) && {
-    // Or each of its rows would first get a copy of the whole list.
-    if (batch.find(field_) != nullptr) batch.set(field_, event::Column::nulls(batch.rows()));
-    event::EventBatch rows = batch.take(sources_);
-    rows.set(field_, values_.finish());
+    event::EventBatch rows = repeat_rows(std::move(batch), sources_, field_, values_.finish());
     for (auto& [name, member] : members_) rows.set(name, member_column(rows, name, member));
     return rows;
   }
@@ -124,13 +133,15 @@ class UnrollTransform final : public Transform {
   Result<event::EventBatch> apply(event::EventBatch batch) const override {
     const event::ColumnPtr column = resolve_field(batch, field_);
     if (!any_to_unroll(*column)) return batch;
-    UnrolledRows rows(field_);
     std::vector<const event::Column*> copied;
     for (const auto& other : batch.fields()) {
       const event::Kind kind = other.column->kind();
       if (other.name != field_ && (kind == event::Kind::kList || kind == event::Kind::kMixed))
         copied.push_back(other.column.get());
     }
+    if (column->kind() == event::Kind::kList && copied.empty())
+      return unroll_lists(std::move(batch), *column);
+    UnrolledRows rows(field_);
     simdjson::dom::parser parser;
     for (std::uint32_t row = 0; row < batch.rows(); ++row) {
       const std::size_t before = rows.size();
@@ -139,12 +150,7 @@ class UnrollTransform final : public Transform {
       std::size_t row_bytes = batch.field_count() * sizeof(std::string_view);
       for (const event::Column* other : copied) row_bytes += bytes_of_copy(other->view(row));
       if (!take_expression_memory((rows.size() - before) * row_bytes)) return event::EventBatch();
-      if (rows.size() > kUnrolledRowsMax) {
-        return Error{ErrorCode::kOutOfBudget,
-                     "unroll: " + std::to_string(batch.rows()) + " events give more than " +
-                         std::to_string(kUnrolledRowsMax) + " rows",
-                     "filter the events before unroll"};
-      }
+      if (rows.size() > kUnrolledRowsMax) return too_many_rows(batch);
     }
     // Each member is a column of all rows.
     if (!take_expression_memory(rows.size() * rows.member_count() * sizeof(event::Value)))
@@ -154,6 +160,36 @@ class UnrollTransform final : public Transform {
   std::string_view command() const override { return "unroll"; }
 
  private:
+  static Error too_many_rows(const event::EventBatch& batch) {
+    return {ErrorCode::kOutOfBudget,
+            "unroll: " + std::to_string(batch.rows()) + " events give more than " +
+                std::to_string(kUnrolledRowsMax) + " rows",
+            "filter the events before unroll"};
+  }
+
+  // The elements of a column of lists are a column already.
+  Result<event::EventBatch> unroll_lists(event::EventBatch batch,
+                                         const event::Column& lists) const {
+    const std::span<const std::uint32_t> offsets = lists.offsets();
+    const std::size_t nulls = lists.null_count();
+    const std::size_t size = offsets[batch.rows()] - offsets[0] + nulls;
+    if (size > kUnrolledRowsMax) return too_many_rows(batch);
+    if (!take_expression_memory(size * batch.field_count() * sizeof(std::string_view)))
+      return event::EventBatch();
+    std::vector<std::uint32_t> sources(size);
+    std::vector<std::uint32_t> elements(nulls == 0 ? 0 : size, event::kNoRow);
+    // Each row marks where it begins, and the others follow by sum: lists have any length, and a
+    // loop over each would often end where the processor does not expect it.
+    for (std::size_t row = 1, at = 0; row < batch.rows(); ++row)
+      sources[at += std::max(offsets[row] - offsets[row - 1], 1U)] = 1;
+    std::partial_sum(sources.begin(), sources.end(), sources.begin());
+    for (std::uint32_t i = 0, next = offsets[0]; i < elements.size(); ++i)
+      if (next < offsets[sources[i] + 1]) elements[i] = next++;
+    return repeat_rows(std::move(batch), sources, field_,
+                       nulls == 0 ? event::slice(lists.elements(), offsets[0], size)
+                                  : event::take(lists.elements(), elements));
+  }
+
   static bool any_to_unroll(const event::Column& column) {
     for (std::size_t row = 0; row < column.size(); ++row) {
       const event::ValueView value = column.view(row);

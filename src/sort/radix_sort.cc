@@ -1,4 +1,4 @@
-#include "query/rows/radix_sort.h"
+#include "sort/radix_sort.h"
 
 #include <algorithm>
 #include <array>

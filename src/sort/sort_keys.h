@@ -12,12 +12,14 @@
 
 namespace lynxdb::query {
 
-// Order of 1.4 (event::sort_compare), nulls first ascending and last descending. Immutable; keeps
+// The order of event::sort_compare, nulls first ascending and last descending. Immutable; keeps
 // the key columns alive.
 class SortKeys {
  public:
   SortKeys() = default;
   SortKeys(const event::EventBatch& batch, std::span<const spl2::SortKey> keys);
+  explicit SortKeys(const event::ColumnPtr& column, bool descending = false)
+      : rows_(column->size()), keys_{extract(column, descending)} {}
 
   // <0, 0, >0 for a row of `a` and one of `b`; both have the same keys.
   static int compare(const SortKeys& a, std::uint32_t a_row, const SortKeys& b,

@@ -1,5 +1,5 @@
 // The order that is found word by word is the one that comparing values gives.
-#include "query/rows/sort_keys.h"
+#include "sort/sort_keys.h"
 
 #include <gtest/gtest.h>
 
@@ -8,8 +8,6 @@
 #include <cmath>
 #include <numeric>
 #include <random>
-
-#include "query/testing/command_builder.h"
 
 namespace lynxdb::query {
 namespace {
@@ -51,7 +49,7 @@ int expected_order(const Value& a, const Value& b) {
 
 TEST(SortKeys, SortsAsValuesCompare) {
   std::mt19937 random(7);
-  testing::TestExecution run;
+  const Cancellation cancellation;
   const std::array makers{close_text, close_int, close_float, close_time, any_value};
   for (std::size_t round = 0; round < 4 * makers.size() * makers.size(); ++round) {
     const std::size_t rows = round % 3 == 0 ? 1500 : random() % 60;
@@ -73,7 +71,7 @@ TEST(SortKeys, SortsAsValuesCompare) {
           return keys[k].descending ? order > 0 : order < 0;
       return a < b;
     });
-    ASSERT_EQ(*SortKeys(batch, keys).sorted_rows(run.execution.cancellation), expected) << round;
+    ASSERT_EQ(*SortKeys(batch, keys).sorted_rows(cancellation), expected) << round;
   }
 }
 

@@ -1,4 +1,4 @@
-#include "query/rows/sort_keys.h"
+#include "sort/sort_keys.h"
 
 #include <algorithm>
 #include <bit>
@@ -9,7 +9,7 @@
 #include "execution/interruptible_sort.h"
 #include "expression/nodes/columns.h"
 #include "expression/nodes/field.h"
-#include "query/rows/radix_sort.h"
+#include "sort/radix_sort.h"
 #include "spl2/level_scale.h"
 
 namespace lynxdb::query {
