@@ -93,6 +93,8 @@ struct ScanRequest {
   std::vector<std::string> only_filtered_by{};
   // For a source that applies the filters and the time range exactly.
   std::optional<ScanLimit> limit{};
+  // Likewise. Of any rows that pass the filters, in their order, only those matter that it keeps.
+  std::optional<ScanFilter> thinning{};
   // Likewise. If there are any, nothing else is asked of the events.
   std::vector<ScanExtreme> extremes{};
   // Those of `fields` in which the whole pipeline only matches patterns.
@@ -109,8 +111,9 @@ struct ScanRequest {
   // Nobody can see in what order events come.
   bool any_order = false;
   // For sources that let others read a part of the rows (QueryOptions::describes_shards): the
-  // commands that `filters` come from, and everything up to the groups of an aggregation whose
-  // shares may be merged in any order; canonical, "" when there is nothing of that kind.
+  // commands that `filters` come from, with those that a `limit` with an order comes from, and
+  // everything up to the groups of an aggregation whose shares may be merged in any order;
+  // canonical, "" when there is nothing of that kind.
   std::string filter_text{};
   std::string shard_text{};
   base::FeatureLevel level = base::kNewestFeatureLevel;  // Whose rules these texts follow.

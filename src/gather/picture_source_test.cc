@@ -306,6 +306,10 @@ const std::vector<std::string> kTexts = {
     "level=error | head 3 | append [ | stats count ]",
     "level=error n>100 | eval k=n%3 | head 40 | table n, k",
     "level=nothing | stats count",
+    "level=error | sort host, -n | head 5 | table n",
+    "| eval k=n%13 | sort -k | tail 40 | table n",
+    "| reverse | head 9 | table n",
+    "| sort -n | dedup host | table n",
 };
 
 TEST(PictureSource, GivesWhatOnePlaceGives) {
@@ -372,8 +376,10 @@ TEST(PictureSource, WhenNobodyLeadsTheQueryEndsUnlessItTakesLess) {
 }
 
 TEST(PictureSource, ALostNodesSegmentsAreReadOnWhereItStopped) {
-  for (const std::string text : {"n>=0 | table n", "n>=0 | stats count, sum(n), max(n) by host",
-                                 "n>=0 | where n%97=len(host) | head 900 | table n"}) {
+  for (const std::string text :
+       {"n>=0 | table n", "n>=0 | stats count, sum(n), max(n) by host",
+        "n>=0 | where n%97=len(host) | head 900 | table n",
+        "n>=0 | sort -host | head 900 | table n", "n>=0 | sort level | dedup 2 host | table n"}) {
     FakeNodes nodes;
     nodes.store_segments();
     nodes.makes_groups = false;
@@ -459,6 +465,27 @@ TEST(PictureSource, OfTheNewestFewThatPassNoMoreTravel) {
   ASSERT_TRUE(rows.has_value()) << rows.error().message;
   EXPECT_EQ(rows->size(), 7U);
   EXPECT_EQ(nodes.rows_sent, 2U * 7U);
+}
+
+TEST(PictureSource, OfTheFirstFewOfASortNoMoreTravel) {
+  for (const std::string text : {"n>0 | sort -n | head 7", "n>0 | tail 7"}) {
+    FakeNodes nodes;
+    nodes.store_segments();
+    EXPECT_EQ(*over_nodes(text, nodes), in_one_place(text, nodes));
+    EXPECT_EQ(nodes.rows_sent, 2U * 7U) << text;
+  }
+}
+
+TEST(PictureSource, NodesThatIgnoreTheSortAreReadOnWhereTheyStopped) {
+  const std::string text = "n>=0 | sort -host | head 900 | table n";
+  FakeNodes nodes;
+  nodes.store_segments();
+  nodes.level = base::FeatureLevel::kSavedSearches;
+  for (const std::size_t frames : {0U, 1U, 2U}) {
+    nodes.dies_after[2] = frames;
+    EXPECT_EQ(*over_nodes(text, nodes), in_one_place(text, nodes)) << frames;
+    EXPECT_EQ(nodes.requested.front().scan.filter_text, "search n>=0");
+  }
 }
 
 TEST(PictureSource, BesideNamedRowsTheNewestThatPassAreNotTheNewestOfAll) {

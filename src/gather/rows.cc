@@ -1,6 +1,7 @@
 #include "gather/rows.h"
 
 #include <algorithm>
+#include <deque>
 #include <numeric>
 #include <ranges>
 #include <span>
@@ -98,11 +99,12 @@ class ShareRows final : public query::Operator {
   ShareRows(const ScanTask& task, Share share)
       : task_(task),
         share_(std::move(share)),
-        answer_(std::make_unique<ShareAnswer>(task_, share_)) {}
+        answer_(std::make_unique<ShareAnswer>(task_, share_)),
+        holds_back_(task.request.limit && !task.request.limit->order.empty()) {}
 
   Result<std::optional<EventBatch>> next() override {
     while (answer_ != nullptr) {
-      auto batch = next_of_node();
+      auto batch = next_of_whole();
       if (batch) {
         if (*batch) given_.add(**batch);
         return batch;
@@ -115,6 +117,20 @@ class ShareRows final : public query::Operator {
   }
 
  private:
+  // A node that knows the limit sends its best rows alone, and a replacement sends others between
+  // them. So nothing is given until the answer is complete, or has more rows than such a one.
+  Result<std::optional<EventBatch>> next_of_whole() {
+    for (std::uint64_t rows = 0; holds_back_;) {
+      std::optional<EventBatch> batch = TRY(next_of_node());
+      if (batch) rows += held_.emplace_back(*std::move(batch)).rows();
+      holds_back_ = batch && rows <= task_.request.limit->rows;
+    }
+    if (held_.empty()) return next_of_node();
+    EventBatch first = std::move(held_.front());
+    held_.pop_front();
+    return std::optional(std::move(first));
+  }
+
   Result<std::optional<EventBatch>> next_of_node() {
     std::optional<std::string> bytes = TRY(answer_->next());
     if (!bytes) return std::optional<EventBatch>();
@@ -146,8 +162,12 @@ class ShareRows final : public query::Operator {
       if (!is_own && share.tail_rows > 0) inputs.push_back(share_rows(task_, std::move(share)));
     }
     if (!own.empty() || !share_.segments.empty()) {
-      auto source = TRY(open_here(task_, share_.segments, std::move(own), scan::KeepOrder::kYes));
       // The same rows as the lost node gave: they are told apart by their number.
+      ScanTask task = task_;
+      task.request.thinning.reset();
+      if (!holds_back_ && task.request.limit && !task.request.limit->order.empty())
+        task.request.limit.reset();
+      auto source = TRY(open_here(task, share_.segments, std::move(own), scan::KeepOrder::kYes));
       auto passing = TRY(query::compile_filters(task_.request, task_.execution.now_ns));
       inputs.push_back(
           query::make_parallel_scan(std::move(source), std::move(passing), task_.execution));
@@ -158,6 +178,8 @@ class ShareRows final : public query::Operator {
   const ScanTask& task_;
   const Share share_;
   std::unique_ptr<ShareAnswer> answer_;  // Null: the node was lost.
+  bool holds_back_;
+  std::deque<EventBatch> held_;
   OperatorPtr replacement_;
   RowsGiven given_;
 };

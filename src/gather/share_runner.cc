@@ -124,7 +124,7 @@ Result<query::SourcePtr> ShareRunner::open(Running& running, const query::ScanRe
 
 Result<> ShareRunner::send_rows(Running& running, const cluster::ShareOutput& out) {
   query::ScanRequest scan = running.request.scan;
-  scan.filters = TRY(query::read_filters(scan, running.request.now_ns));
+  TRY(query::read_filters(scan, running.request.now_ns));
   query::SpillSpace spill(options_.spill_directory, options_.spill_bytes_max);
   query::Execution execution(running.request.memory_bytes, spill, &running.cancellation,
                              running.memory);

@@ -27,7 +27,15 @@ constexpr std::size_t kListsAtOnce = 256;
 GroupSet::GroupSet(std::shared_ptr<const AggregationSpec> spec)
     : spec_(std::move(spec)), table_(spec_->keys.size()) {
   for (const AggregationSpec::Call& call : spec_->calls) {
-    states_.push_back(make_states(call.aggregate));
+    const auto earlier = std::span(spec_->calls).first(states_.size());
+    const auto owner = std::ranges::find_if(earlier, [&](const AggregationSpec::Call& other) {
+      return can_share_states(other.aggregate, call.aggregate);
+    });
+    states_.push_back(
+        owner == earlier.end()
+            ? make_states(call.aggregate)
+            : make_shared_states(call.aggregate,
+                                 *states_[static_cast<std::size_t>(owner - earlier.begin())]));
     states_.back()->resize(table_.size());
   }
 }

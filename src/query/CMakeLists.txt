@@ -11,7 +11,8 @@ lynxdb_module(query
           rows/batch_spool.cc rows/batch_store.cc rows/external_sort.cc rows/ordered_results.cc
           rows/partition_files.cc rows/run_merge.cc rows/top_rows.cc rows/row_spool.cc
           transforms/bin.cc transforms/eval.cc transforms/field_names.cc transforms/fields.cc
-          transforms/fillnull.cc transforms/raw_text.cc transforms/regex_filter.cc transforms/rename.cc
+          transforms/fillnull.cc transforms/first_of_keys.cc
+          transforms/raw_text.cc transforms/regex_filter.cc transforms/rename.cc
           transforms/rex.cc transforms/scalar_condition.cc transforms/search.cc
           transforms/search_conditions.cc transforms/search_matcher.cc transforms/text_pattern.cc
           transforms/time_range.cc transforms/unroll.cc transforms/where.cc
@@ -29,7 +30,7 @@ lynxdb_module(query
           stages/timechart_rows.cc stages/timechart_series.cc stages/timechart_span.cc stages/top.cc
           stages/top_candidates.cc
           plan/like_case.cc plan/field_usage.cc plan/plan.cc plan/rewrite.cc plan/scan_filters.cc plan/shape.cc
-          plan/row_condition.cc plan/store_shortcuts.cc transforms/mask_kernels.cc
+          plan/dedup_ahead.cc plan/row_condition.cc plan/store_shortcuts.cc transforms/mask_kernels.cc
           run/command_compiler.cc run/parallel.cc run/pipeline_builder.cc run/profile.cc run/shard_text.cc
           run/compare_readings.cc run/context_readings.cc run/misread_values.cc
           run/missing_fields.cc run/unquoted_values.cc transforms/written_forms.cc run/usual_names.cc

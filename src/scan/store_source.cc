@@ -17,6 +17,7 @@
 #include "scan/read_ahead.h"
 #include "scan/store_parts.h"
 #include "scan/unit.h"
+#include "scan/unit_filter.h"
 #include "scan/unit_reader.h"
 #include "scan/unit_scan.h"
 #include "scan/waves.h"
@@ -87,8 +88,7 @@ class StoreSource final : public query::Source {
     marks_batches_ = request_.whole_filters > 0 && !keeps_order_;
     if (marks_batches_)
       for (const std::string& field : request_.only_filtered_by) std::erase(scan_.fields, field);
-    if (request_.limit && !request_.window && (request_.limit->order.empty() || !keeps_order_))
-      limit_ = &*request_.limit;
+    if (request_.limit && !request_.window) limit_ = &*request_.limit;
   }
 
   Result<> plan(SegmentOpener& opener, std::vector<std::string> indexes);
@@ -367,6 +367,7 @@ Result<EventBatch> StoreSource::scan_slice(std::size_t number, std::uint64_t row
       has_rows = rows.any();
       if (!has_rows) return {};
       if (rows_max > 0) reader.keep_first(rows_max, rows);
+      if (request_.thinning && !request_.window) TRY(thin_rows(reader, scan_, rows));
       if (best) return best->add(i, reader, rows);
       parts.push_back(TRY(fetch_rows(reader, rows, scan_, order)));
       return {};

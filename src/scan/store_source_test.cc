@@ -543,6 +543,62 @@ TEST_F(StoreShortcuts, TheFirstRowsAreThoseOfAFullSort) {
     expect_plain_answer(text);
 }
 
+// It keeps all rows, and no shortcut sees past it.
+constexpr const char* kBarrier = " | head 99999";
+
+TEST_F(StoreShortcuts, TheLastRowsAndTheFirstOfEachKeyAreThoseOfAllRows) {
+  for (const std::string before : {"*", "level=error", "size=3 | eval k = n % 3"}) {
+    for (const std::string behind : {"| tail 7",
+                                     "| reverse | head 30 | table n",
+                                     "| reverse | tail 4 | table n",
+                                     "| reverse | reverse | head 4 | table n",
+                                     "| eval _time = n | tail 5 | table n",
+                                     "| sort size | tail 9 | table n",
+                                     "| sort -size, level | reverse | head 9 | table n",
+                                     "| sort _time | tail 25 | table n",
+                                     "| sort level, -price | head 5 | table n",
+                                     "| eval r = price / size | sort r | tail 6 | table n",
+                                     "| dedup size",
+                                     "| dedup 3 level, paid | table n",
+                                     "| dedup code | table n",
+                                     "| dedup k | table n",
+                                     "| dedup _level | table n",
+                                     "| sort -price | dedup size | table n",
+                                     "| sort size | dedup 2 level | table n",
+                                     "| sort _time | dedup level | table n",
+                                     "| sort size, _time | dedup 3 paid | table n",
+                                     "| sort -price | eval size = n % 5 | dedup size | table n",
+                                     "| eval price = n % 11 | sort price | dedup size | table n"})
+      EXPECT_EQ(rows_of(stored_, before + behind), rows_of(stored_, before + kBarrier + behind))
+          << before << behind;
+  }
+}
+
+TEST_F(StoreShortcuts, GroupsAreChosenAsTheirRowsWouldBe) {
+  const std::string stats = "| stats count AS c, sum(price) AS s, values(size) AS v by ip, paid";
+  for (const std::string behind :
+       {"| head 5", "| where c > 1", "| where s > 45 | head 4", "| search ip=*.7 | stats count",
+        "| where c > 9999", "| eval r = s / c | where r < 40 | sort -r | head 9",
+        "| rename s AS t | sort c, -t | head 9", "| eval k = c % 2 | sort -k | head 30",
+        "| eval c = null() | sort c | head 3", "| where c = 1 | sort -v | head 5",
+        "| table ip, s | where s > 49 | sort -paid | head 5", "| where s = c"})
+    EXPECT_EQ(rows_of(stored_, stats + behind), rows_of(stored_, stats + kBarrier + behind))
+        << behind;
+}
+
+TEST_F(StoreShortcuts, BeginningsOfTextsAreThoseOfTheWholeTexts) {
+  for (const std::string part :
+       {"substr(message, 1, 3)", "substr(message, 3, 2)", "substr(message, 2, 22)",
+        "substr(user.mail, 1, 4)", "substr(ip, 6, 3)", "substr(_raw, 1, 12)",
+        R"(mvindex(split(message, " "), 0))", R"(mvindex(split(message, " "), 3))",
+        R"(mvindex(split(user.mail, "@"), 1))", R"(mvindex(split(ip, "."), 2))", "len(message)",
+        R"(if(like(message, "%one%"), 1, 0))"}) {
+    expect_plain_answer("| eval x = " + part + " | stats count by x");
+    expect_plain_answer("| stats dc(eval(" + part + ")) by level");
+    expect_plain_answer("| timechart span=1m max(eval(" + part + "))");
+  }
+}
+
 TEST_F(StoreShortcuts, TextsAreCountedWithoutBeingRead) {
   for (
       const std::string text :

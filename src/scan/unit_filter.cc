@@ -128,4 +128,8 @@ Result<> filter_rows(UnitReader& reader, const UnitScan& scan, query::RowMask& m
   return {};
 }
 
+Result<> thin_rows(UnitReader& reader, const UnitScan& scan, query::RowMask& mask) {
+  return RowFilter(reader, scan).apply(*scan.request.thinning, mask);
+}
+
 }  // namespace lynxdb::scan

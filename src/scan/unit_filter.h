@@ -15,4 +15,8 @@ Result<> rule_out_rows(UnitReader& reader, const UnitScan& scan, query::RowMask&
 // Errors: the reader's, kCancelled, kTimeout, kOutOfBudget.
 Result<> filter_rows(UnitReader& reader, const UnitScan& scan, query::RowMask& mask);
 
+// Takes those out of the rows that pass which ScanRequest::thinning does not keep. Errors: as
+// above.
+Result<> thin_rows(UnitReader& reader, const UnitScan& scan, query::RowMask& mask);
+
 }  // namespace lynxdb::scan

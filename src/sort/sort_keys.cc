@@ -298,10 +298,24 @@ class SortKeys::Sorter {
     return {};
   }
 
+  // Sorted rows lie all over the memory, and so do their texts.
+  Result<> load_text_words(const Key& key, std::size_t offset, std::span<WordOfRow> rows) {
+    constexpr std::size_t kAhead = 8;
+    const std::span<const std::string_view> texts = key.column->string_values();
+    std::size_t i = 0;
+    return load(rows, key.descending, [&](std::uint32_t row) {
+      if (!texts.empty() && ++i + 2 * kAhead < rows.size()) {
+        __builtin_prefetch(&texts[rows[i + 2 * kAhead].row]);
+        const std::string_view soon = texts[rows[i + kAhead].row];
+        __builtin_prefetch(soon.data() + std::min(offset, soon.size()));
+      }
+      return text_word(text_at(*key.column, row), offset);
+    });
+  }
+
   Result<> load_texts(const Key& key, std::size_t& offset, std::span<WordOfRow> rows) {
     const auto text = [&](std::uint32_t row) { return text_at(*key.column, row); };
-    const auto word = [&](std::uint32_t row) { return text_word(text(row), offset); };
-    TRY(load(rows, key.descending, word));
+    TRY(load_text_words(key, offset, rows));
     const std::string_view first = text(rows[0].row);
     const auto is_alike = [&](const WordOfRow& each) { return each.word == rows[0].word; };
     if (first.size() <= offset + kTextWordBytes || !std::ranges::all_of(rows, is_alike)) return {};
@@ -314,7 +328,7 @@ class SortKeys::Sorter {
       TRY(count(1));
     }
     offset += common.size();
-    return load(rows, key.descending, word);
+    return load_text_words(key, offset, rows);
   }
 
   Result<> sort_by(Word word, std::span<WordOfRow> rows) {

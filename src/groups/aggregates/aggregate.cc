@@ -107,6 +107,17 @@ event::ColumnPtr AggregateStates::finish(Hints& hints) const {
   return finish(all, hints);
 }
 
+bool can_share_states(const spl2::Aggregate& a, const spl2::Aggregate& b) {
+  return a.function == "perc" && b.function == "perc" && a.level == b.level &&
+         a.argument != nullptr && b.argument != nullptr &&
+         a.argument->kind == spl2::ExprKind::kField && b.argument->kind == spl2::ExprKind::kField &&
+         a.argument->name == b.argument->name;
+}
+
+StatesPtr make_shared_states(const spl2::Aggregate& aggregate, const AggregateStates& owner) {
+  return make_other_percentile_states(aggregate.percentile, owner);
+}
+
 StatesPtr make_states(const spl2::Aggregate& aggregate) {
   const Family* family = find(aggregate.function);
   LYNXDB_CHECK(family != nullptr);

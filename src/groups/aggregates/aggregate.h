@@ -74,6 +74,12 @@ class AggregateStates {
 // must be one of is_aggregate().
 std::unique_ptr<AggregateStates> make_states(const spl2::Aggregate& aggregate);
 
+// Whether two aggregates of one group-by keep the same states: percentiles of one argument.
+bool can_share_states(const spl2::Aggregate& a, const spl2::Aggregate& b);
+// States that only read those of `owner`, which outlive them and get the same rows.
+std::unique_ptr<AggregateStates> make_shared_states(const spl2::Aggregate& aggregate,
+                                                    const AggregateStates& owner);
+
 // count, dc and estdc give 0 where others give null: cells that timechart fills.
 bool counts(const spl2::Aggregate& aggregate);
 

@@ -30,6 +30,8 @@ StatesPtr make_values_states();
 StatesPtr make_mode_states();
 StatesPtr make_list_states();
 StatesPtr make_percentile_states(double percentile);
+// `owner`: of make_percentile_states().
+StatesPtr make_other_percentile_states(double percentile, const AggregateStates& owner);
 StatesPtr make_first_states();
 StatesPtr make_last_states();
 StatesPtr make_earliest_states();

@@ -147,18 +147,22 @@ class PercentileStates final : public ScalarStates {
     }
   }
 
-  Value current(std::size_t group) const override { return states_[group].percentile(percentile_); }
+  Value at(std::size_t group, double p) const { return states_[group].percentile(p); }
+  Value current(std::size_t group) const override { return at(group, percentile_); }
   void hint_at_estimate(std::size_t group, Hints& hints) const override {
     hint_at_percentile_error(states_[group].relative_error(), hints);
   }
 
   using AggregateStates::finish;
   event::ColumnPtr finish(std::span<const std::uint32_t> groups, Hints& hints) const override {
+    hint_at_estimates(groups, hints);
+    return ScalarStates::finish(groups, hints);
+  }
+  void hint_at_estimates(std::span<const std::uint32_t> groups, Hints& hints) const {
     double error = 0;
     for (const std::uint32_t group : groups)
       error = std::max(error, states_[group].relative_error());
     hint_at_percentile_error(error, hints);
-    return ScalarStates::finish(groups, hints);
   }
 
   void encode(std::size_t group, std::string& out) const override { states_[group].encode(out); }
@@ -187,7 +191,42 @@ class PercentileStates final : public ScalarStates {
   std::size_t heap_bytes_ = 0;  // Of all states; wraps harmlessly when one shrinks.
 };
 
+// Another percentile of the same values. It is encoded as if it had states of its own.
+class OtherPercentileStates final : public ScalarStates {
+ public:
+  OtherPercentileStates(double percentile, const PercentileStates& owner)
+      : percentile_(percentile), owner_(owner) {}
+
+  void resize(std::size_t) override {}
+  void update(std::span<const std::uint32_t>, const event::Column*, const RowOrigin&) override {}
+  void merge(const AggregateStates&, std::span<const std::uint32_t>) override {}
+
+  Value current(std::size_t group) const override { return owner_.at(group, percentile_); }
+  void hint_at_estimate(std::size_t group, Hints& hints) const override {
+    owner_.hint_at_estimate(group, hints);
+  }
+  using AggregateStates::finish;
+  event::ColumnPtr finish(std::span<const std::uint32_t> groups, Hints& hints) const override {
+    owner_.hint_at_estimates(groups, hints);
+    return ScalarStates::finish(groups, hints);
+  }
+
+  void encode(std::size_t group, std::string& out) const override { owner_.encode(group, out); }
+  Result<> decode_append(std::string_view& bytes) override { return Distribution().decode(bytes); }
+  std::size_t groups() const override { return owner_.groups(); }
+  std::size_t memory_bytes() const override { return 0; }
+
+ private:
+  const double percentile_;
+  const PercentileStates& owner_;
+};
+
 }  // namespace
+
+StatesPtr make_other_percentile_states(double percentile, const AggregateStates& owner) {
+  return std::make_unique<OtherPercentileStates>(percentile,
+                                                 static_cast<const PercentileStates&>(owner));
+}
 
 StatesPtr make_percentile_states(double percentile) {
   return std::make_unique<PercentileStates>(percentile);

@@ -11,12 +11,14 @@
 
 namespace lynxdb::query {
 
+using event::ColumnPtr;
 using event::Type;
 using event::ValueView;
 
 namespace {
 
 constexpr std::uint32_t kNoRank = 0xffffffffU;
+constexpr std::size_t kRanksAhead = 8;
 
 // Whether ranks decide alone: no two texts of the key share one.
 bool ranks_decide(const GroupTable& table, std::size_t key, std::span<const std::uint32_t> ranks,
@@ -72,12 +74,18 @@ std::vector<std::uint32_t> GroupTable::ranks(std::size_t key, bool by_text,
     else
       values.append(v);
   }
-  const SortKeys sort_keys(values.finish());
+  const ColumnPtr column = values.finish();
+  const SortKeys sort_keys(column);
   const Result<std::vector<std::uint32_t>> sorted = sort_keys.sorted_rows(current_cancellation());
   const auto order = sorted ? std::span(*sorted) : std::span<const std::uint32_t>();
 
   std::uint32_t rank = 0;
+  const std::span<const std::string_view> texts = column->string_values();
   for (std::size_t i = 0; i < order.size(); ++i) {
+    if (!texts.empty() && i + 2 * kRanksAhead < order.size()) {
+      __builtin_prefetch(&texts[order[i + 2 * kRanksAhead]]);
+      __builtin_prefetch(texts[order[i + kRanksAhead]].data());
+    }
     if (i > 0 && SortKeys::compare(sort_keys, order[i - 1], sort_keys, order[i]) != 0) ++rank;
     rank_of[owners[order[i]]] = rank;
   }

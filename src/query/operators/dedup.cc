@@ -4,7 +4,6 @@
 
 #include "execution/budget_error.h"
 #include "expression/nodes/field.h"
-#include "groups/keys/group_table.h"
 #include "groups/keys/key_table.h"
 #include "query/operators/operators.h"
 #include "query/rows/external_sort.h"
@@ -17,8 +16,6 @@ namespace {
 constexpr std::string_view kDedupCommand = "dedup";
 // The rest is for the tables of the passes that feed it.
 constexpr std::size_t kLateShare = 4;
-// After a batch in which few keys repeated.
-constexpr std::size_t kBatchesBetweenTries = 32;
 
 // Decides about rows in input order while its table of keys has room. Rows whose key is not in the
 // full table are put off: they go to files by key, to be decided by a pass of their own.
@@ -35,7 +32,6 @@ class DedupPass {
     std::vector<event::ColumnPtr> columns;
     for (const std::string& field : command_.fields) columns.push_back(resolve_field(batch, field));
     std::vector<std::uint32_t> kept;
-    if (columns.size() == 1 && decide_by_dictionary(*columns[0], kept)) return kept;
     keys_.encode(columns, batch.rows());
     std::vector<std::uint32_t> undecided;
     std::array<std::uint32_t, kKeysAtOnce> known;
@@ -62,24 +58,6 @@ class DedupPass {
  private:
   // To keep one row of each key, it is enough to know whether the key is new.
   bool counts_rows() const { return command_.count != 1; }
-
-  // Looks up each entry instead of each row. False, with nothing done, unless all are known.
-  bool decide_by_dictionary(const event::Column& column, std::vector<std::uint32_t>& kept) {
-    if (column.kind() != event::Kind::kDictionary || column.null_bitmap().any() ||
-        column.dictionary()->size() > column.size() / 2)
-      return false;
-    keys_.encode({&column.dictionary(), 1}, column.dictionary()->size());
-    std::vector<std::uint32_t> indexes;
-    for (std::size_t entry = 0; entry < keys_.size(); ++entry) {
-      const std::optional<std::uint32_t> index = table_.find(KeyTable::Key::of(keys_.key(entry)));
-      if (!index) return false;
-      indexes.push_back(*index);
-    }
-    if (!counts_rows()) return true;
-    for (std::uint32_t row = 0; row < column.size(); ++row)
-      if (seen_[indexes[column.codes()[row]]]++ < command_.count) kept.push_back(row);
-    return true;
-  }
 
   // A key that was once put off must stay so, even if memory is free again: its first rows are in
   // the files.
@@ -112,30 +90,6 @@ class DedupPass {
   RowKeys keys_;
   std::unique_ptr<PartitionFiles> files_;
 };
-
-// The first `count` rows of each key in the batch: no others can be kept. Groups are found several
-// times as fast as the keys of a pass, as long as they are few.
-event::EventBatch without_repeats(event::EventBatch batch, const spl2::DedupCommand& command) {
-  using event::Kind;
-  std::vector<event::ColumnPtr> keys;
-  for (const std::string& field : command.fields) {
-    const Kind kind = keys.emplace_back(resolve_field(batch, field))->kind();
-    if (kind == Kind::kList || kind == Kind::kMixed || kind == Kind::kFloat ||
-        kind == Kind::kTimestamp)
-      return batch;
-  }
-  GroupTable table(keys.size());
-  std::vector<std::uint32_t> groups(batch.rows());
-  table.assign(keys, 0, groups);
-  std::vector<std::uint32_t> seen(table.size());
-  std::vector<std::uint32_t> first;
-  for (std::uint32_t row = 0; row < groups.size(); ++row) {
-    if (std::cmp_greater_equal(seen[groups[row]], command.count)) continue;
-    ++seen[groups[row]];
-    first.push_back(row);
-  }
-  return first.size() == batch.rows() ? std::move(batch) : batch.take(first);
-}
 
 // Gives rows at once until the first row is put off; from there on, what is kept is collected and
 // given in input order at the end.
@@ -174,13 +128,6 @@ class DedupOperator final : public Operator {
     sequence_ = batch.sequence() + 1;
     set_ordinals(batch, kOrdinalField, rows_);
     rows_ += static_cast<std::int64_t>(batch.rows());
-    if (batches_to_wait_ == 0) {
-      const std::size_t all = batch.rows();
-      batch = without_repeats(std::move(batch), command_);
-      if (batch.rows() > all / 2) batches_to_wait_ = kBatchesBetweenTries;
-    } else {
-      --batches_to_wait_;
-    }
     const std::vector<std::uint32_t> rows = TRY(pass_->consume(batch));
     event::EventBatch kept = rows.size() == batch.rows() ? std::move(batch) : batch.take(rows);
     if (!pass_->put_off()) {
@@ -223,7 +170,6 @@ class DedupOperator final : public Operator {
   std::int64_t rows_ = 0;
   std::uint64_t sequence_ = 0;
   std::unique_ptr<DedupPass> pass_;
-  std::size_t batches_to_wait_ = 0;  // Until without_repeats() is tried again.
   ExternalSort late_;
 };
 

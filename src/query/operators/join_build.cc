@@ -1,5 +1,7 @@
 #include "query/operators/join_build.h"
 
+#include <algorithm>
+#include <array>
 #include <utility>
 
 namespace lynxdb::query {
@@ -39,11 +41,16 @@ bool JoinBuild::has_room(const event::EventBatch& batch, const RowKeys& keys) {
 }
 
 bool JoinBuild::index_rows(const RowKeys& keys) {
+  std::array<std::uint32_t, kKeysAtOnce> known;
+  std::array<KeyTable::Key, kKeysAtOnce> some;
   for (std::size_t i = 0; i < keys.size(); ++i) {
+    if (i % kKeysAtOnce == 0)
+      table_.find(keys, i, std::span(known).first(std::min(kKeysAtOnce, keys.size() - i)), some);
     const auto row = static_cast<std::uint32_t>(next_.size());
     if (!keys.has_null(i)) {
       const std::optional<KeyTable::Found> found =
-          table_.find_or_insert(KeyTable::Key::of(keys.key(i)));
+          known[i % kKeysAtOnce] != kNoCode ? KeyTable::Found{known[i % kKeysAtOnce], false}
+                                            : table_.find_or_insert(some[i % kKeysAtOnce]);
       if (!found) return false;  // The index is thrown away with this object.
       if (found->inserted) {
         first_.push_back(row);

@@ -25,7 +25,9 @@ TEST(MatchedFields, AreThoseThatOnlyPatternsRead) {
        {R"q(| rex field=m "a(?<x>.)" | stats count by x)q",
         R"q(| rex field=m max_match=0 "a(?<x>.)" | regex m!="b" | stats dc(x))q",
         R"q(| where like(m, "%a%") OR NOT match(m, "b+") OR contains(m, "c") | stats count)q",
-        R"q(| eval x=if(m LIKE "a%", 1, 0) | stats sum(x))q", "m=*a*b | stats count by n"})
+        R"q(| eval x=if(m LIKE "a%", 1, 0) | stats sum(x))q", "m=*a*b | stats count by n",
+        R"q(| timechart count(eval(like(m, "%a%"))))q", "| eval x=substr(m, 2, 5) | top x",
+        R"q(| stats dc(eval(mvindex(split(m, "/"), 1))))q"})
     EXPECT_EQ(names_of_matched(request_of_query(query).matched), "m") << query;
 }
 
@@ -36,6 +38,8 @@ TEST(MatchedFields, AreNoneThatAnythingElseReads) {
         R"q(| rex field=m "a(?<x>.)" | where len(m) > 3 | stats count by x)q",
         R"q(| regex m="a" | stats count by m.inner)q", R"q(| regex m="a*" | stats count)q",
         R"q(| where like(m, n) | stats count)q", "m=*a* m!=ab | stats count",
+        "| eval x=substr(m, 2) | top x", "| eval x=substr(m, -2, 2) | top x",
+        R"q(| stats dc(eval(mvindex(split(m, "/"), -1))))q", "| timechart count(m) by m",
         R"q(| transaction n | regex _raw="ab" | stats count)q"})
     EXPECT_EQ(names_of_matched(request_of_query(query).matched), "") << query;
 }

@@ -106,7 +106,9 @@ void push_down_filters(PlannedCommands& commands) {
 
 void limit_sorts(PlannedCommands& commands) {
   for (std::size_t i = 0; i < commands.size(); ++i) {
-    if (as<spl2::SortCommand>(commands[i].command) == nullptr) continue;
+    if (as<spl2::SortCommand>(commands[i].command) == nullptr &&
+        as<spl2::ReverseCommand>(commands[i].command) == nullptr)
+      continue;
     std::size_t next = i + 1;
     while (next < commands.size() && keeps_row_count(commands[next].command)) ++next;
     if (next == commands.size()) continue;

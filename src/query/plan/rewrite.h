@@ -15,7 +15,7 @@ namespace lynxdb::query {
 // A command after rewriting, with what the rewriter found out about it.
 struct PlannedCommand {
   spl2::Command command;
-  // Of a sort: only the first so many rows are wanted (`sort ... | head N`); exact.
+  // Of sort and reverse: only the first so many rows are wanted (`sort ... | head N`); exact.
   std::optional<std::uint64_t> row_limit{};
   // Of stats: the commands behind it answer the same for any order of its rows.
   bool any_order = false;
@@ -36,7 +36,8 @@ bool commutes(const FieldSet& read, const spl2::Command& command);
 void fold_conditions(PlannedCommands& commands, std::int64_t now_ns);
 // Filters move towards the source, past commands that neither make nor remove the fields they read.
 void push_down_filters(PlannedCommands& commands);
-// `sort ... | head N`, with row-by-row commands that keep the number of rows between them.
+// `sort ... | head N` and `reverse | head N`, with row-by-row commands that keep the number of rows
+// between them.
 void limit_sorts(PlannedCommands& commands);
 // Removes assignments of eval that nobody reads. `needed`: fields read behind the last command.
 void drop_dead_evals(PlannedCommands& commands, const FieldSet& needed);

@@ -6,6 +6,7 @@
 #include "execution/execution.h"
 #include "expression/compile.h"
 #include "expression/nodes/field.h"
+#include "query/plan/dedup_ahead.h"
 #include "query/plan/matched_fields.h"
 #include "query/plan/scan_filters.h"
 #include "query/transforms/transforms.h"
@@ -112,20 +113,45 @@ std::optional<ScanLimit> with_key_steps(ScanLimit limit, const PlannedCommands& 
   return limit;
 }
 
+// Of `[sort] reverse... head` or `tail`: how many rows are left, and whether they are the last.
+struct EndOfRows {
+  std::uint64_t rows = 0;
+  bool is_last = false;
+};
+
+std::optional<EndOfRows> end_of_rows(std::span<const PlannedCommand> commands) {
+  bool is_reversed = false;
+  for (const PlannedCommand& planned : commands) {
+    const auto& node = planned.command.node;
+    if (const auto* head = std::get_if<spl2::HeadCommand>(&node))
+      return EndOfRows{head->count, is_reversed};
+    if (const auto* tail = std::get_if<spl2::TailCommand>(&node))
+      return EndOfRows{tail->count, !is_reversed};
+    if (std::holds_alternative<spl2::ReverseCommand>(node))
+      is_reversed = !is_reversed;
+    else if (!keeps_row_count(planned.command))
+      break;
+  }
+  return std::nullopt;
+}
+
 std::optional<ScanLimit> limit_of(const Plan& plan, std::int64_t now_ns) {
   const PlannedCommands& commands = plan.commands;
   std::size_t next = plan.scan.whole_filters;
   while (next < commands.size() && keeps_row_count(commands[next].command)) ++next;
   if (next == commands.size()) return std::nullopt;
-  if (const auto* head = std::get_if<spl2::HeadCommand>(&commands[next].command.node))
-    return ScanLimit{.rows = head->count};
   const auto* sort = std::get_if<spl2::SortCommand>(&commands[next].command.node);
-  if (sort == nullptr || !commands[next].row_limit || sort->keys.empty()) return std::nullopt;
-  ScanLimit limit{.rows = *commands[next].row_limit,
-                  .reverses_ties = reverses_ties(plan, next, true)};
+  const auto end = end_of_rows(std::span(commands).subspan(next + (sort != nullptr ? 1 : 0)));
+  if (!end || (sort != nullptr && sort->keys.empty())) return std::nullopt;
+  if (sort == nullptr && !end->is_last) return ScanLimit{.rows = end->rows};
+  if (sort == nullptr)
+    return ScanLimit{
+        .rows = end->rows, .order = {{std::string(event::kTime)}}, .reverses_ties = true};
+  ScanLimit limit{.rows = end->rows,
+                  .reverses_ties = reverses_ties(plan, next, true) != end->is_last};
   FieldSet keys;
   for (const spl2::SortKey& key : sort->keys) {
-    limit.order.push_back({key.field, key.descending, key.of_levels});
+    limit.order.push_back({key.field, key.descending != end->is_last, key.of_levels});
     keys.add(key.field);
   }
   // Behind `fields` a name means a column, even where events would have it by another name.
@@ -166,6 +192,7 @@ void plan_store_shortcuts(Plan& plan, const FieldSet& needed, std::int64_t now_n
   scan.extremes = extremes_of(plan);
   scan.limit = limit_of(plan, now_ns);
   if (scan.limit && (scan.limit->rows == 0 || scan.limit->rows > kLimitRowsMax)) scan.limit.reset();
+  scan.thinning = dedup_ahead(plan, scan.whole_filters, true);
 }
 
 TransformPtr unless_filtered(TransformPtr filter, bool is_last) {

@@ -48,12 +48,12 @@ class FoundEvents::Watch final : public Transform {
 
   std::map<std::string, Field> fields;
   mutable std::atomic<bool> has_events{false};
-  bool sees_all = true;  // Not where a store leaves out what a sort would drop.
+  bool sees_all = true;  // Not where a store leaves out what later commands drop.
 };
 
 FoundEvents::FoundEvents(const Plan& plan, const std::set<std::string>& fields, bool is_partial)
     : watch_(std::make_shared<Watch>()), is_partial_(is_partial) {
-  watch_->sees_all = !plan.scan.limit || plan.scan.limit->order.empty();
+  watch_->sees_all = !plan.scan.thinning && (!plan.scan.limit || plan.scan.limit->order.empty());
   const auto is_scanned = [&](const std::string& name) {
     return plan.scan.all_fields || (std::ranges::count(plan.scan.fields, name) > 0 &&
                                     std::ranges::count(plan.scan.only_filtered_by, name) == 0);

@@ -4,6 +4,7 @@
 
 #include "execution/error_place.h"
 #include "query/operators/operators.h"
+#include "query/plan/dedup_ahead.h"
 #include "query/plan/store_shortcuts.h"
 #include "query/run/command_compiler.h"
 #include "query/run/misread_values.h"
@@ -233,6 +234,8 @@ Result<OperatorPtr> PipelineBuilder::open_pipeline(const spl2::Pipeline& pipelin
   plan.scan.level = query_->level;
   if (options_.newest_first) plan_store_shortcuts(plan, needed, options_.now_ns);
   if (options_.describes_shards) describe_shard(plan, options_);
+  // A reading may have a filter that other nodes are not told of.
+  if (options_.describes_shards && !is_reading_) describe_limit(plan);
   // Fields that are read behind each command: what subsearches must deliver.
   std::vector<FieldSet> needed_behind(plan.commands.size() + 1, needed);
   for (std::size_t i = plan.commands.size(); i-- > 0;)
@@ -255,6 +258,8 @@ Result<OperatorPtr> PipelineBuilder::open_pipeline(const spl2::Pipeline& pipelin
                    step(plan.commands[next].command, "shard + coordinator"));
       ++next;
     } else {
+      if (const auto thinning = dedup_ahead(plan, next, options_.newest_first))
+        shard.transforms.push_back(thinning->keep);
       const bool wants_few = plan.scan.limit && plan.scan.limit->order.empty();
       rows = make_parallel_scan(std::move(shard.source), std::move(shard.transforms), execution_,
                                 wants_few);
@@ -379,6 +384,7 @@ Result<OperatorPtr> PipelineBuilder::add_operator(const Plan& plan, std::size_t 
   } else if (const auto* fillnull = std::get_if<spl2::FillnullCommand>(&command.node)) {
     made = make_fillnull_all(std::move(input), *fillnull, execution_);
   } else if (std::holds_alternative<spl2::ReverseCommand>(command.node)) {
+    if (planned.row_limit) input = make_tail(std::move(input), *planned.row_limit, execution_);
     made = make_reverse(std::move(input), execution_);
   } else if (const auto* eventstats = std::get_if<spl2::EventstatsCommand>(&command.node)) {
     made = TRY(make_eventstats(std::move(input), *eventstats, compile_context, execution_));

@@ -7,6 +7,7 @@
 #include "expression/nodes/level.h"
 #include "query/plan/rewrite.h"
 #include "query/plan/scan_filters.h"
+#include "query/plan/store_shortcuts.h"
 #include "query/run/command_compiler.h"
 #include "query/transforms/transforms.h"
 #include "spl2/parser.h"
@@ -64,13 +65,36 @@ void describe_shard(Plan& plan, const QueryOptions& options) {
   plan.scan.query_to_ns = options.to_ns;
 }
 
-Result<std::vector<ScanFilter>> read_filters(const ScanRequest& scan, std::int64_t now_ns) {
-  if (scan.filter_text.empty()) return std::vector<ScanFilter>();
+void describe_limit(Plan& plan) {
+  ScanRequest& scan = plan.scan;
+  if (!scan.limit || scan.limit->order.empty() || scan.level < base::FeatureLevel::kExactCounts ||
+      std::ranges::any_of(plan.sources, &spl2::SourceName::cte))
+    return;
+  const auto end = std::ranges::find_if(plan.commands, [](const PlannedCommand& planned) {
+    return std::holds_alternative<spl2::HeadCommand>(planned.command.node) ||
+           std::holds_alternative<spl2::TailCommand>(planned.command.node);
+  });
+  const auto count = static_cast<std::size_t>(end - plan.commands.begin()) + 1;
+  if (std::string text = text_of(plan.commands, count, scan.level); !text.empty())
+    scan.filter_text = std::move(text);
+}
+
+Result<> read_filters(ScanRequest& scan, std::int64_t now_ns) {
+  if (scan.filter_text.empty()) return {};
   const spl2::Query query = TRY(read_shard_text(scan.filter_text, scan.level));
   PlannedCommands commands;
   for (const spl2::Command& command : query.main->commands)
     commands.push_back({.command = command});
-  return scan_filters(commands, now_ns);
+  if (std::ranges::all_of(query.main->commands, is_filter)) {
+    scan.filters = scan_filters(commands, now_ns);
+    return {};
+  }
+  Plan plan = make_plan(*query.main, FieldSet::everything(), {}, now_ns,
+                        [](const auto&) { return Shape(); });
+  plan_store_shortcuts(plan, FieldSet::everything(), now_ns);
+  scan.filters = std::move(plan.scan.filters);
+  scan.limit = std::move(plan.scan.limit);
+  return {};
 }
 
 Result<std::vector<TransformPtr>> compile_filters(const ScanRequest& scan, std::int64_t now_ns) {

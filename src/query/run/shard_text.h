@@ -20,8 +20,13 @@ Result<spl2::Query> read_shard_text(const std::string& text, base::FeatureLevel 
 // Fills in ScanRequest::filter_text, shard_text and what belongs to it.
 void describe_shard(Plan& plan, const QueryOptions& options);
 
-// The filters that filter_text says. Errors: kInvalidArgument, it is no such text.
-Result<std::vector<ScanFilter>> read_filters(const ScanRequest& scan, std::int64_t now_ns);
+// Where the scan has a limit with an order, lets filter_text go on to the `head` or `tail`. Nodes
+// that don't know this stop reading at the first command that is no filter.
+void describe_limit(Plan& plan);
+
+// Sets the filters and the limit that filter_text says. Errors: kInvalidArgument, it is no such
+// text.
+Result<> read_filters(ScanRequest& scan, std::int64_t now_ns);
 
 // What exactly the events pass that `scan.passing_wanted` counts: its time and the commands of its
 // filter_text. Nothing when it counts none. Errors: as above.

@@ -302,6 +302,15 @@ std::vector<std::string> sorted_head(const std::vector<std::string>& rows, const
   return *testing::drain(*sorted);
 }
 
+TEST(ManyGroups, PercentilesOfOneFieldAreThoseOfEachAlone) {
+  const std::vector<std::string> lines = lines_of_many_groups(5);
+  const auto apart =
+      Harness().stage("stats p10(x) AS a, count, p90(eval(coalesce(x, x))) AS b by k", lines);
+  ASSERT_GT(apart.size(), 100U) << apart[0];
+  for (const HarnessOptions& options : ways_to_share())
+    EXPECT_EQ(Harness(options).stage("stats p10(x) AS a, count, p90(x) AS b by k", lines), apart);
+}
+
 TEST(ManyGroups, KeepTheFirstOfAnySortWithTiesInTheOrderOfRows) {
   const std::vector<std::string> lines = lines_of_many_groups(4);
   const std::string command = "stats count, sum(x) AS s, max(x) AS m, values(x) AS v by k, g";

@@ -45,7 +45,7 @@ class TimechartRows final : public Operator {
         calls_(groups_->spec().calls),
         wide_(groups_->spec().keys.size() > 1),
         choice_(options_),
-        series_(execution_) {}
+        series_(options_.limit, execution_) {}
 
   Result<std::optional<EventBatch>> next() override {
     TRY(execution_.cancellation.check());
@@ -97,8 +97,7 @@ class TimechartRows final : public Operator {
       columns_ = 1;
       return {};
     }
-    const bool chosen =
-        TRY(series_.choose(options_.limit, options_.use_other, options_.use_null, kColumnsMax));
+    const bool chosen = TRY(series_.choose(options_.use_other, options_.use_null, kColumnsMax));
     columns_ = series_.names().size();
     if (!chosen || columns_ * calls_.size() > kColumnsMax)
       return Error{ErrorCode::kInvalidArgument,

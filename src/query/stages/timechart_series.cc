@@ -15,9 +15,11 @@ const std::string kSeries = "series";
 const std::string kTotal = "total";
 
 // The exact sum of the cells of each series: it does not depend on their order.
-std::shared_ptr<const AggregationSpec> totals_spec() {
+std::shared_ptr<const AggregationSpec> totals_spec(std::uint64_t limit) {
   auto spec = std::make_shared<AggregationSpec>();
   spec->command = "timechart";
+  // One more tells that there are others.
+  if (limit != 0 && limit != FirstRows::kAll) spec->first_rows = {{{kTotal, true}}, limit + 1};
   spec->keys.push_back({make_field(kSeries), kSeries});
   spl2::Aggregate sum;
   sum.function = "sum";
@@ -35,16 +37,23 @@ double number_of(ValueView total) {
 
 }  // namespace
 
-SeriesChoice::SeriesChoice(Execution& execution)
-    : execution_(execution),
-      spec_(totals_spec()),
+SeriesChoice::SeriesChoice(std::uint64_t limit, Execution& execution)
+    : limit_(limit),
+      execution_(execution),
+      spec_(totals_spec(limit)),
       totals_(std::make_unique<PartialAggregation>(spec_, execution)) {}
 
 Result<> SeriesChoice::add(const GroupSet& groups, const event::Column& cells) {
   const GroupTable& table = groups.table();
   std::string scratch;
+  const KeyInterner& series = table.interner(1);
+  event::ColumnBuilder texts;
+  for (std::uint32_t code = 0; code < series.size(); ++code)
+    texts.append_string(
+        series.is_null(code) ? "" : series.value(code, Type::kString, scratch).as_string());
+  const event::ColumnPtr all_names = event::flatten(texts.finish());
   for (std::uint32_t begin = 0; begin < table.size();) {
-    event::ColumnBuilder names;
+    std::vector<std::uint32_t> names;
     event::ColumnBuilder totals;
     for (; begin < table.size() && names.size() < kBatchRows; ++begin) {
       if (table.interner(0).is_null(table.code(0, begin))) continue;
@@ -53,13 +62,12 @@ Result<> SeriesChoice::add(const GroupSet& groups, const event::Column& cells) {
         continue;
       }
       const ValueView number = to_number(cells.view(begin));
-      const ValueView name = table.interner(1).value(table.code(1, begin), Type::kString, scratch);
-      names.append_string(name.as_string());
+      names.push_back(table.code(1, begin));
       const bool counts = number.type() == Type::kInt || number.type() == Type::kFloat;
-      totals.append(counts ? number : ValueView());
+      totals.append(counts ? number : ValueView::integer(0));
     }
     event::EventBatch batch(names.size());
-    batch.set(kSeries, names.finish());
+    batch.set(kSeries, event::Column::dictionary(std::move(names), all_names));
     batch.set(kTotal, totals.finish());
     TRY(totals_->consume(batch));
   }
@@ -67,7 +75,7 @@ Result<> SeriesChoice::add(const GroupSet& groups, const event::Column& cells) {
 }
 
 Result<std::optional<std::vector<SeriesChoice::Candidate>>> SeriesChoice::best(
-    std::uint64_t limit, std::size_t columns_max) {
+    std::size_t columns_max) {
   std::vector<std::unique_ptr<PartialAggregation>> parts;
   parts.push_back(std::move(totals_));
   const OperatorPtr rows = merge_aggregation(spec_, std::move(parts), execution_);
@@ -82,7 +90,7 @@ Result<std::optional<std::vector<SeriesChoice::Candidate>>> SeriesChoice::best(
       kept.push_back({std::string(batch->fields()[0].column->view(row).as_string()),
                       number_of(batch->fields()[1].column->view(row)), place++});
       std::push_heap(kept.begin(), kept.end(), better);
-      if (limit != 0 && kept.size() > limit) {
+      if (limit_ != 0 && kept.size() > limit_) {
         std::pop_heap(kept.begin(), kept.end(), better);
         kept.pop_back();
         rest_ = true;
@@ -111,9 +119,8 @@ std::uint32_t SeriesChoice::add_special(std::string_view name, bool is_series,
   return column;
 }
 
-Result<bool> SeriesChoice::choose(std::uint64_t limit, bool use_other, bool use_null,
-                                  std::size_t columns_max) {
-  std::optional<std::vector<Candidate>> kept = TRY(best(limit, columns_max));
+Result<bool> SeriesChoice::choose(bool use_other, bool use_null, std::size_t columns_max) {
+  std::optional<std::vector<Candidate>> kept = TRY(best(columns_max));
   if (!kept) return false;
   const bool shows_nulls = nulls_ && use_null;
   const bool shows_rest = rest_ && use_other;

@@ -21,7 +21,7 @@ class SeriesChoice {
  public:
   static constexpr std::uint32_t kDropped = 0xffffffffU;
 
-  explicit SeriesChoice(Execution& execution);
+  SeriesChoice(std::uint64_t limit, Execution& execution);
 
   // Adds the first aggregate's cells to the totals of their series. Key 1 of the groups is the
   // series.
@@ -29,7 +29,7 @@ class SeriesChoice {
   // Keeps the `limit` series (0 = all) with the largest totals, ties by name; decides where groups
   // without a value and the rest go: into columns behind all others. False when that would be more
   // than `columns_max` series.
-  Result<bool> choose(std::uint64_t limit, bool use_other, bool use_null, std::size_t columns_max);
+  Result<bool> choose(bool use_other, bool use_null, std::size_t columns_max);
 
   // After choose(): names in the order of columns, and the column of a series (kDropped: none).
   const std::vector<std::string>& names() const { return names_; }
@@ -43,10 +43,11 @@ class SeriesChoice {
     std::uint64_t place = 0;  // By name among all.
   };
   // Nullopt when there are too many to be columns.
-  Result<std::optional<std::vector<Candidate>>> best(std::uint64_t limit, std::size_t columns_max);
+  Result<std::optional<std::vector<Candidate>>> best(std::size_t columns_max);
   std::uint32_t add_column(std::string_view name);
   std::uint32_t add_special(std::string_view name, bool is_series, std::string_view hint);
 
+  const std::uint64_t limit_;
   Execution& execution_;
   std::shared_ptr<const AggregationSpec> spec_;
   std::unique_ptr<PartialAggregation> totals_;  // Until choose().

@@ -23,6 +23,14 @@ TEST(Unroll, GivesARowPerElementOfALists) {
       ElementsAre(R"({"f":1,"k":7})", R"({"f":"x","k":7})", R"({"f":5,"k":8})", R"({"k":9})"));
 }
 
+TEST(Unroll, KeepsTheRowsOfEmptyListsBetweenTheOthers) {
+  event::EventBatch batch(5);
+  batch.set("f", event::Column::lists({0, 0, 2, 2, 3, 3}, event::Column::ints({7, 8, 9})));
+  batch.set("k", event::Column::ints({0, 1, 2, 3, 4}));
+  EXPECT_THAT(unroll("f", batch), ElementsAre(R"({"k":0})", R"({"f":7,"k":1})", R"({"f":8,"k":1})",
+                                              R"({"k":2})", R"({"f":9,"k":3})", R"({"k":4})"));
+}
+
 // A copy of the list for each row would take 300 GB.
 TEST(Unroll, TakesMemoryByTheLengthOfAList) {
   constexpr std::uint32_t kLength = 200'000;

@@ -1,0 +1,15 @@
+// A `dedup`, perhaps behind a `sort`, that lets most rows be dropped before they get there.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+
+#include "query/plan/plan.h"
+
+namespace lynxdb::query {
+
+// For the rows that come to the command at `place`: a filter that drops only rows which a `dedup`
+// behind would drop. Nullopt if there is none, or a command on the way could tell the difference.
+std::optional<ScanFilter> dedup_ahead(const Plan& plan, std::size_t place, bool newest_first);
+
+}  // namespace lynxdb::query
