@@ -28,5 +28,5 @@ def agree(question: Question, ours: list[dict[str, Any]], theirs: list[list[str]
     if question.compare:
         ours = [{question.compare: row[question.compare]} for row in ours]
     return len(ours) == len(theirs) > 0 and all(
-        same_cell(value, cell, name.startswith("p95") or (name.startswith("dc") and value > EXACT_DISTINCT_VALUES))
+        same_cell(value, cell, name.startswith(("p50", "p95", "p99")) or (name.startswith("dc") and value > EXACT_DISTINCT_VALUES))
         for row, cells in zip(ours, theirs) for (name, value), cell in zip(row.items(), cells))

@@ -88,6 +88,9 @@ class ClickHouse(Peer):
         for theirs, ours in ((r"regexp_extract\((\w+), ('[^']*'), 1\)", r"extract(\1, \2)"),
                              (r"regexp_matches\(", "match("),
                              (r"string_split\((\w+), ('.')\)", r"splitByChar(\2, \1)"),
+                             (r"unnest\(", "arrayJoin("),
+                             (r"arg_max\(", "argMax("),
+                             (r"quantile_cont\((\w+), \[([^]]*)\]\)", r"quantilesExactInclusive(\2)(\1)"),
                              (r"quantile_cont\(([\w.]+), ([\d.]+)\)", r"quantileExactInclusive(\2)(\1)"),
                              (r"time_bucket\(INTERVAL (\d+ \w+), (\w+)\)", r"toStartOfInterval(\2, INTERVAL \1)")):
             sql = re.sub(theirs, ours, sql)

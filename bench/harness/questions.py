@@ -114,7 +114,24 @@ SHAPES = {
          newest("newest 10 of a filter", "status=503 method=POST", "status = 503 AND method = 'POST'", "user"),
          Question("heavy users", "| stats count, avg(duration_ms), sum(bytes) by user | sort -count, user | head 10",
                   "SELECT user, count(*) c, avg(duration_ms), sum(bytes) FROM logs GROUP BY user"
-                  " ORDER BY c DESC, user LIMIT 10")]),
+                  " ORDER BY c DESC, user LIMIT 10"),
+         Question("oldest 10 of a filter", "status=200 | reverse | head 10",
+                  "SELECT user AS k, * FROM logs WHERE status = 200 ORDER BY time LIMIT 10", "user"),
+         Question("slowest of each host", "| sort -duration_ms | dedup host | table host, duration_ms, uri | sort host",
+                  "SELECT host, max(duration_ms), arg_max(uri, duration_ms) FROM logs GROUP BY host ORDER BY host"),
+         Question("three percentiles", "| stats p50(duration_ms), p95(duration_ms), p99(duration_ms) by method",
+                  "SELECT method, q[1], q[2], q[3] FROM (SELECT method, quantile_cont(duration_ms, [0.5, 0.95, 0.99]) q"
+                  " FROM logs GROUP BY method) ORDER BY method"),
+         Question("parts of URIs", '| eval x=split(uri, "/") | mvexpand x | stats count by x | sort -count, x | head 5',
+                  "SELECT x, count(*) c FROM (SELECT unnest(string_split(uri, '/')) x FROM logs) GROUP BY x"
+                  " ORDER BY c DESC, x LIMIT 5"),
+         Question("far above the mean", "| eventstats avg(duration_ms) AS a by host | where duration_ms>10*a | stats count",
+                  "SELECT count(*) FROM logs JOIN (SELECT host, avg(duration_ms) a FROM logs GROUP BY host) x"
+                  " USING(host) WHERE duration_ms > 10 * a"),
+         Question("by hour and user", "| timechart span=1h count by user",
+                  "SELECT count(*), time_bucket(INTERVAL 1 hour, time) t, CASE WHEN user IN (SELECT user FROM logs"
+                  " GROUP BY user ORDER BY count(*) DESC LIMIT 10) THEN user ELSE 'OTHER' END u FROM logs GROUP BY t, u",
+                  "total")]),
     "shop": Shape(
         typed(TIME, host=FEW, service=FEW, level=FEW, request_id="String", order_id="UInt32", email="String",
               country=FEW, price="Float64", took_ms="UInt32", message="String"),
@@ -137,6 +154,8 @@ SHAPES = {
          Question("first and last address", "| stats min(email), max(email) by country",
                   "SELECT country, min(email), max(email) FROM logs GROUP BY country ORDER BY country"),
          Question("one event per address", "| dedup email | stats count", "SELECT count(DISTINCT email) FROM logs"),
+         Question("first words", '| eval x=mvindex(split(message, " "), 0) | stats count by x | sort -count, x | head 5',
+                  "SELECT string_split(message, ' ')[1] x, count(*) c FROM logs GROUP BY x ORDER BY c DESC, x LIMIT 5"),
          count("long messages", "| where len(message)>70", "char_length(message) > 70"),
          count("phrase in lower case", '| where lower(message) LIKE "%aisle b%"', "lower(message) LIKE '%aisle b%'"),
          newest("newest 10 of a filter", "level=error service=payment", "level = 'error' AND service = 'payment'",
@@ -183,6 +202,10 @@ SHAPES = {
                   "SELECT n, count(*) FROM (SELECT count(DISTINCT service) n FROM logs GROUP BY trace_id)"
                   " GROUP BY n ORDER BY n"),
          largest("slowest spans", "duration_us"),
+         Question("callers of errors", "status=error | join parent_id [kind=server | rename span_id AS parent_id,"
+                  " service AS caller | fields parent_id, caller] | stats count by caller",
+                  "SELECT caller, count(*) FROM logs JOIN (SELECT span_id id, service caller FROM logs"
+                  " WHERE kind = 'server') x ON parent_id = id WHERE status = 'error' GROUP BY caller ORDER BY caller"),
          top("top statements", "statement", "kind=client", "kind = 'client'")]),
     "wide": Shape(
         typed(TIME, host=FEW, request_id="String", tenant="String", plan=FEW, status="UInt16", duration_ms="Float64",
@@ -207,6 +230,10 @@ SHAPES = {
          Question("hit rate by edge", '| stats count, sum(eval(if(cache="HIT", 1, 0))) by edge | sort edge',
                   "SELECT edge, count(*), sum(CASE WHEN cache = 'HIT' THEN 1 ELSE 0 END) FROM logs GROUP BY edge"
                   " ORDER BY edge"),
+         Question("error rates of clients", "| stats count, count(eval(status>=500)) AS e by client | where count>20"
+                  " | eval rate=e/count | sort -rate, client | head 10",
+                  "SELECT client, count(*) c, sum(CASE WHEN status >= 500 THEN 1 ELSE 0 END) e FROM logs GROUP BY client"
+                  " HAVING c > 20 ORDER BY e / c DESC, client LIMIT 10"),
          Question("last URL", "| stats max(url)", "SELECT max(url) FROM logs")]),
     "java": Shape(
         typed(TIME, host=FEW, level=FEW, thread=FEW, logger=FEW, trace="String", message="String"),

@@ -120,6 +120,7 @@ void FoundEvents::add_hints(const std::set<std::string>& told,
       hints.push_back(fmt::format("{} is null in all rows of the result", name));
     else if (has_rows_ || field.exists)
       continue;
+    if (has_rows_ && !watch_->sees_all) continue;  // Events that were left out may have it.
     if (std::string hint = substitute_hint(name); !field.exists && !hint.empty())
       hints.push_back(std::move(hint));
   }

@@ -302,6 +302,14 @@ std::vector<std::string> sorted_head(const std::vector<std::string>& rows, const
   return *testing::drain(*sorted);
 }
 
+TEST(ManyGroups, SeriesAreChosenByTheirExactTotals) {
+  std::vector<std::string> lines;
+  for (int i = 0; i < 3; ++i)
+    lines.push_back(fmt::format(R"({{"_time":0,"k":"s{0}","v":176847120000000000{0}}})", i));
+  EXPECT_THAT(Harness().stage("timechart span=5m limit=1 useother=false sum(v) by k", lines),
+              ::testing::ElementsAre(::testing::HasSubstr("s2")));
+}
+
 TEST(ManyGroups, PercentilesOfOneFieldAreThoseOfEachAlone) {
   const std::vector<std::string> lines = lines_of_many_groups(5);
   const auto apart =

@@ -30,11 +30,6 @@ std::shared_ptr<const AggregationSpec> totals_spec(std::uint64_t limit) {
   return spec;
 }
 
-double number_of(ValueView total) {
-  if (total.type() == Type::kInt) return static_cast<double>(total.as_int());
-  return total.type() == Type::kFloat ? total.as_float() : 0;
-}
-
 }  // namespace
 
 SeriesChoice::SeriesChoice(std::uint64_t limit, Execution& execution)
@@ -81,14 +76,15 @@ Result<std::optional<std::vector<SeriesChoice::Candidate>>> SeriesChoice::best(
   const OperatorPtr rows = merge_aggregation(spec_, std::move(parts), execution_);
   // A heap with the candidate that goes first on top. Rows come by name.
   const auto better = [](const Candidate& a, const Candidate& b) {
-    return a.total != b.total ? a.total > b.total : a.place < b.place;
+    const int order = event::sort_compare(a.total, b.total);
+    return order != 0 ? order > 0 : a.place < b.place;
   };
   std::vector<Candidate> kept;
   std::uint64_t place = 0;
   while (const std::optional<event::EventBatch> batch = TRY(rows->next())) {
     for (std::size_t row = 0; row < batch->rows(); ++row) {
       kept.push_back({std::string(batch->fields()[0].column->view(row).as_string()),
-                      number_of(batch->fields()[1].column->view(row)), place++});
+                      batch->fields()[1].column->value(row), place++});
       std::push_heap(kept.begin(), kept.end(), better);
       if (limit_ != 0 && kept.size() > limit_) {
         std::pop_heap(kept.begin(), kept.end(), better);

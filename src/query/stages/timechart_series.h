@@ -39,7 +39,7 @@ class SeriesChoice {
  private:
   struct Candidate {
     std::string name;
-    double total = 0;
+    event::Value total;
     std::uint64_t place = 0;  // By name among all.
   };
   // Nullopt when there are too many to be columns.
