@@ -202,10 +202,10 @@ SHAPES = {
                   "SELECT n, count(*) FROM (SELECT count(DISTINCT service) n FROM logs GROUP BY trace_id)"
                   " GROUP BY n ORDER BY n"),
          largest("slowest spans", "duration_us"),
-         Question("callers of errors", "status=error | join parent_id [kind=server | rename span_id AS parent_id,"
-                  " service AS caller | fields parent_id, caller] | stats count by caller",
-                  "SELECT caller, count(*) FROM logs JOIN (SELECT span_id id, service caller FROM logs"
-                  " WHERE kind = 'server') x ON parent_id = id WHERE status = 'error' GROUP BY caller ORDER BY caller"),
+         Question("services around errors", "status=error | join trace_id [kind=server | rename service AS caller"
+                  " | fields trace_id, caller] | stats count by caller",
+                  "SELECT caller, count(*) FROM logs JOIN (SELECT trace_id, service caller FROM logs"
+                  " WHERE kind = 'server') x USING(trace_id) WHERE status = 'error' GROUP BY caller ORDER BY caller"),
          top("top statements", "statement", "kind=client", "kind = 'client'")]),
     "wide": Shape(
         typed(TIME, host=FEW, request_id="String", tenant="String", plan=FEW, status="UInt16", duration_ms="Float64",

@@ -4,6 +4,7 @@
 
 #include "execution/budget_error.h"
 #include "query/operators/join_probe.h"
+#include "query/operators/join_sides.h"
 #include "query/operators/operators.h"
 #include "query/rows/batch_spool.h"
 #include "query/rows/external_sort.h"
@@ -362,7 +363,11 @@ class JoinOperator final : public Operator {
 
 OperatorPtr make_join(OperatorPtr left, OperatorPtr right, const spl2::JoinCommand& command,
                       Execution& execution) {
-  return std::make_unique<JoinOperator>(std::move(left), std::move(right), command, execution);
+  JoinSides sides{std::move(left), std::move(right)};
+  if (command.type != spl2::JoinCommand::Type::kFull)
+    sides = without_lone_right_rows(std::move(sides), command.fields, execution);
+  return std::make_unique<JoinOperator>(std::move(sides.left), std::move(sides.right), command,
+                                        execution);
 }
 
 }  // namespace lynxdb::query

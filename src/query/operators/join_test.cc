@@ -43,6 +43,44 @@ TEST(Join, InnerGivesEveryMatchByTextForm) {
                           R"({"k":"1","l":"d","r":10})", R"({"k":"1","l":"d","r":11})"));
 }
 
+// `batches` times 4,096 rows whose key, which is also in `name`, rises from 0 by `step`.
+OperatorPtr numbered_rows(const std::string& name, std::int64_t batches, std::int64_t step = 1) {
+  std::vector<event::EventBatch> all;
+  for (std::int64_t first = 0; first < batches * 4096; first += 4096) {
+    std::vector<std::int64_t> keys;
+    for (std::int64_t row = first; row < first + 4096; ++row) keys.push_back(row * step);
+    all.emplace_back(keys.size()).set("k", event::Column::ints(keys));
+    all.back().set(name, *all.back().find("k"));
+  }
+  return testing::operator_of(std::move(all));
+}
+
+TEST(Join, HoldsOfALargeSubsearchOnlyWhatFewLeftRowsNeed) {
+  for (const Type type : {Type::kInner, Type::kLeft}) {
+    spl2::JoinCommand command;
+    command.type = type;
+    command.fields = {"k"};
+    testing::TestExecution run(24U << 20U);
+    const Rows rows = *testing::drain(
+        *make_join(numbered_rows("l", 1, 101), numbered_rows("r", 100), command, run.execution));
+    EXPECT_EQ(run.spill.spilled_bytes(), 0U);
+    ASSERT_EQ(rows.size(), type == Type::kInner ? 4056U : 4096U);
+    EXPECT_EQ(rows[4055], R"({"k":409555,"l":409555,"r":409555})");
+  }
+}
+
+TEST(Join, GivesAllLeftRowsWhereTheseAreTooManyToReadAhead) {
+  spl2::JoinCommand command;
+  command.type = Type::kInner;
+  command.fields = {"k"};
+  testing::TestExecution run(16U << 20U);
+  const Rows rows = *testing::drain(
+      *make_join(numbered_rows("l", 20), numbered_rows("r", 17, 40), command, run.execution));
+  ASSERT_EQ(rows.size(), 2048U);
+  for (std::size_t i = 0; i < rows.size(); ++i)
+    ASSERT_THAT(rows[i], HasSubstr(":" + std::to_string(i * 40) + "}"));
+}
+
 TEST(Join, TakesKeysFromDictionariesOfAnySize) {
   const auto entries = [](std::vector<std::string_view> texts) {
     return event::Column::strings(std::move(texts), {});

@@ -1,0 +1,22 @@
+// A join holds its right side, which is often the larger one: few errors, and all requests.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "execution/execution.h"
+#include "execution/operator.h"
+
+namespace lynxdb::query {
+
+struct JoinSides {
+  OperatorPtr left;
+  OperatorPtr right;  // Uses `left`, and must be read to its end first.
+};
+
+// Once the right side has given many rows, the left one is read ahead. If all of it fits in a small
+// part of the query's memory, right rows without a partner are left out from then on.
+JoinSides without_lone_right_rows(JoinSides sides, std::vector<std::string> fields,
+                                  Execution& execution);
+
+}  // namespace lynxdb::query
