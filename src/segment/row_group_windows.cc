@@ -62,7 +62,9 @@ class WindowedColumn final : private WindowSiblings {
   // Once: it gives its windows away.
   Result<event::ColumnPtr> take_windows() {
     TRY(own_windows());
-    return column_of(*std::move(windows_));
+    const event::ColumnPtr column = column_of(*std::move(windows_));
+    // Where hardly any repeat, codes only make work for those who read them.
+    return column->dictionary()->size() > column->size() / 8 * 7 ? event::flatten(column) : column;
   }
 
  private:

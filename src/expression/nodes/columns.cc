@@ -56,13 +56,27 @@ ColumnPtr constant_where_present(const Column& column, bool value) {
 
 namespace {
 
+// Null where `codes` is, or the entry that it names.
+NullBitmap gather_nulls(const Column& per_entry, const Column& codes) {
+  if (!per_entry.has_nulls()) return codes.null_bitmap();
+  const std::vector<std::uint8_t> of_entry = per_entry.null_flags();
+  std::vector<std::uint8_t> flags(codes.size(), 1);
+  codes.null_bitmap().for_each_present(
+      flags.size(), [&](std::size_t row) { flags[row] = of_entry[codes.codes()[row]]; });
+  return NullBitmap::of_flags(flags);
+}
+
 // Equal results of different entries become one, so that what follows has fewer to look at. Of many
 // entries that would take as long as it can save.
 ColumnPtr gather_strings(const ColumnPtr& per_entry, const Column& codes) {
   constexpr std::size_t kUnitedEntriesMax = 2048;
-  if (per_entry->size() > kUnitedEntriesMax && !per_entry->has_nulls())
-    return Column::dictionary({codes.codes().begin(), codes.codes().end()}, per_entry,
-                              codes.null_bitmap());
+  if (const auto texts = per_entry->string_values(); texts.size() > kUnitedEntriesMax) {
+    return Column::dictionary(
+        {codes.codes().begin(), codes.codes().end()},
+        per_entry->has_nulls() ? Column::strings({texts.begin(), texts.end()}, per_entry->owners())
+                               : per_entry,
+        gather_nulls(*per_entry, codes));
+  }
   boost::unordered_flat_map<std::string_view, std::uint32_t, base::TextHash> known;
   known.reserve(per_entry->size());
   std::vector<std::string_view> entries;
@@ -76,19 +90,11 @@ ColumnPtr gather_strings(const ColumnPtr& per_entry, const Column& codes) {
   }
   std::vector<std::uint32_t> rows(codes.size());
   const std::span<const std::uint32_t> old_codes = codes.codes();
-  NullBitmap nulls = codes.null_bitmap();
-  nulls.for_each_present(rows.size(),
-                         [&](std::size_t row) { rows[row] = new_code[old_codes[row]]; });
-  if (per_entry->has_nulls()) {
-    const std::vector<std::uint8_t> of_entry = per_entry->null_flags();
-    std::vector<std::uint8_t> flags(rows.size(), 1);
-    nulls.for_each_present(rows.size(),
-                           [&](std::size_t row) { flags[row] = of_entry[old_codes[row]]; });
-    nulls = NullBitmap::of_flags(flags);
-  }
+  codes.null_bitmap().for_each_present(
+      rows.size(), [&](std::size_t row) { rows[row] = new_code[old_codes[row]]; });
   std::vector<Column::Owner> owners = per_entry->owners();
   return Column::dictionary(std::move(rows), Column::strings(std::move(entries), std::move(owners)),
-                            std::move(nulls));
+                            gather_nulls(*per_entry, codes));
 }
 
 // The same lists with texts that are a dictionary: rows that share a list then share its codes.

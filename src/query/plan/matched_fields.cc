@@ -78,26 +78,19 @@ RegexTree tree_of_first_characters(std::int64_t count) {
   return sequence_of({RegexTree::of(RegexTree::Assertion::kTextBegin), std::move(tree)});
 }
 
-// The same up to the delimiter behind that many parts.
-RegexTree tree_of_first_parts(std::int64_t count, char delimiter) {
+// The same up to the first delimiter.
+RegexTree tree_of_first_part(char delimiter) {
   const RegexTree any{.kind = RegexTree::Kind::kBytes, .bytes = RegexTree::Bytes().set()};
   RegexTree other = any;
   other.bytes.reset(static_cast<unsigned char>(delimiter));
-  const RegexTree part = RegexTree::repeated(other, 0, RegexTree::kNoLimit);
-  RegexTree tree = sequence_of({RegexTree::of(RegexTree::Assertion::kTextBegin)});
-  while (--count > 0)
-    tree.parts.push_back(
-        RegexTree::repeated(sequence_of({part, RegexTree::of_byte(delimiter)}), 0, 1));
-  tree.parts.push_back(part);
-  tree.parts.push_back(any);
-  return tree;
+  return sequence_of({RegexTree::of(RegexTree::Assertion::kTextBegin),
+                      RegexTree::repeated(other, 0, RegexTree::kNoLimit), any});
 }
 
 // Of `substr(f, 1, 8)` and `mvindex(split(f, " "), 0)`: the field, and a pattern that covers all
 // that the call reads of it.
 std::optional<std::pair<std::string, RegexTree>> beginning_read_by(const spl2::Expr& call) {
   constexpr std::int64_t kCharactersMax = 24;
-  constexpr std::int64_t kPartsMax = 4;
   if (call.kind != spl2::ExprKind::kCall || call.args.size() < 2) return std::nullopt;
   const spl2::Expr& text = *call.args[0];
   const std::int64_t first = int_literal(*call.args[1]).value_or(-1);
@@ -110,9 +103,8 @@ std::optional<std::pair<std::string, RegexTree>> beginning_read_by(const spl2::E
   const bool splits = call.name == "mvindex" && call.args.size() == 2 &&
                       text.kind == spl2::ExprKind::kCall && text.name == "split";
   const std::string* delimiter = splits ? text_beside_field(text) : nullptr;
-  if (delimiter == nullptr || delimiter->size() != 1 || first < 0 || first >= kPartsMax)
-    return std::nullopt;
-  return std::pair(text.args[0]->name, tree_of_first_parts(first + 1, delimiter->front()));
+  if (delimiter == nullptr || delimiter->size() != 1 || first != 0) return std::nullopt;
+  return std::pair(text.args[0]->name, tree_of_first_part(delimiter->front()));
 }
 
 // Sorts what is read into patterns, lengths, presence and all else. Nesting is bounded by the

@@ -27,7 +27,7 @@ TEST(MatchedFields, AreThoseThatOnlyPatternsRead) {
         R"q(| where like(m, "%a%") OR NOT match(m, "b+") OR contains(m, "c") | stats count)q",
         R"q(| eval x=if(m LIKE "a%", 1, 0) | stats sum(x))q", "m=*a*b | stats count by n",
         R"q(| timechart count(eval(like(m, "%a%"))))q", "| eval x=substr(m, 2, 5) | top x",
-        R"q(| stats dc(eval(mvindex(split(m, "/"), 1))))q"})
+        R"q(| stats dc(eval(mvindex(split(m, "/"), 0))))q"})
     EXPECT_EQ(names_of_matched(request_of_query(query).matched), "m") << query;
 }
 
