@@ -72,25 +72,15 @@ void GroupSet::update(AggregateStates& states, const event::Column* argument,
   }
 }
 
-std::vector<std::uint32_t> GroupSet::groups_of(const EventBatch& batch) {
-  const ExplodedKeys keys = explode_lists(key_columns(*spec_, batch));
-  std::vector<std::uint32_t> groups(keys.exploded ? keys.rows.size() : batch.rows());
-  table_.assign(keys.columns, 0, groups);
-  if (!keys.exploded) return groups;
-  std::vector<std::uint32_t> first(batch.rows());
-  for (std::size_t i = groups.size(); i > 0; --i) first[keys.rows[i - 1]] = groups[i - 1];
-  return first;
-}
-
 std::vector<std::uint32_t> GroupSet::groups_of(const GroupRows& rows) {
   std::vector<std::uint32_t> groups(rows.size);
   table_.assign(rows.keys, 0, groups);
   return groups;
 }
 
-void GroupSet::merge(const GroupSet& other, Execution* execution) {
-  const std::vector<std::uint32_t> mapping = table_.merge(other.table_);
-  if (interrupted()) return;
+std::vector<std::uint32_t> GroupSet::merge(const GroupSet& other, Execution* execution) {
+  std::vector<std::uint32_t> mapping = table_.merge(other.table_);
+  if (interrupted()) return mapping;
   std::atomic<std::size_t> next{0};
   const auto work = [&] {
     for (std::size_t i = next++; i < states_.size(); i = next++) {
@@ -107,6 +97,7 @@ void GroupSet::merge(const GroupSet& other, Execution* execution) {
       });
   work();
   for (std::thread& thread : others) thread.join();
+  return mapping;
 }
 
 void GroupSet::merge_as(std::span<const ColumnPtr> keys, const GroupSet& other) {

@@ -27,8 +27,8 @@ class GroupSet {
   // The same of rows [begin, end).
   void add(const GroupRows& rows, std::size_t begin, std::size_t end);
   // With `execution` large states are merged side by side, on its threads. Leaves anything once
-  // interrupted().
-  void merge(const GroupSet& other, Execution* execution = nullptr);
+  // interrupted(). Group g of `other` is group result[g] here.
+  std::vector<std::uint32_t> merge(const GroupSet& other, Execution* execution = nullptr);
   // The same under other keys: group g of `other` has those of row g, which hold no lists. Leaves
   // anything once interrupted().
   void merge_as(std::span<const event::ColumnPtr> keys, const GroupSet& other);
@@ -40,9 +40,9 @@ class GroupSet {
   const GroupTable& table() const { return table_; }
   std::size_t size() const { return table_.size(); }
   const AggregateStates& states(std::size_t call) const { return *states_[call]; }
-  // Groups of the rows of a batch whose keys were all added before (second pass of eventstats). A
-  // row of several groups has the first one.
-  std::vector<std::uint32_t> groups_of(const event::EventBatch& batch);
+  // Of the rows that were added last.
+  std::span<const std::uint32_t> last_groups() const { return groups_; }
+  // Of rows whose keys were all added before.
   std::vector<std::uint32_t> groups_of(const GroupRows& rows);
   // The rows of these groups: keys, then aggregates.
   event::EventBatch rows(std::span<const std::uint32_t> groups, Hints& hints) const;

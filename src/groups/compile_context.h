@@ -4,6 +4,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "base/result.h"
 #include "groups/first_rows.h"
@@ -23,6 +24,8 @@ struct CompileContext {
   // Of the command's rows, as the commands behind it use them.
   std::optional<FirstRows> first_rows{};
   bool any_order = false;
+  // Of a timechart: the only series that may get a column, where an earlier reading has found them.
+  std::optional<std::vector<std::string>> series{};
   // The command in the query's text, for mistakes that only its rows show.
   base::TextSpan command_span{};
 };

@@ -17,9 +17,10 @@ lynxdb_module(query
           transforms/search_conditions.cc transforms/search_matcher.cc transforms/text_pattern.cc
           transforms/time_range.cc transforms/unroll.cc transforms/where.cc
           operators/append.cc operators/dedup.cc operators/distinct_values.cc operators/eventstats.cc
-          operators/eventstats_on_disk.cc operators/fillnull_all.cc operators/head.cc operators/join.cc
+          operators/eventstats_on_disk.cc operators/eventstats_rows.cc operators/fillnull_all.cc
+          operators/head.cc operators/join.cc
           operators/join_build.cc operators/join_probe.cc operators/join_rows.cc operators/join_sides.cc
-          operators/reverse.cc
+          operators/key_filter.cc operators/reverse.cc
           operators/sort.cc operators/streamstats.cc operators/streamstats_groups.cc
           operators/streamstats_on_disk.cc operators/streamstats_window.cc operators/tail.cc
           operators/transaction.cc operators/transaction_rows.cc operators/transform_operator.cc
@@ -35,7 +36,7 @@ lynxdb_module(query
           run/command_compiler.cc run/parallel.cc run/pipeline_builder.cc run/profile.cc run/shard_text.cc
           run/compare_readings.cc run/context_readings.cc run/misread_values.cc
           run/missing_fields.cc run/unquoted_values.cc transforms/written_forms.cc run/usual_names.cc
-          run/found_events.cc run/rows_behind.cc plan/matched_fields.cc
+          run/found_events.cc run/rows_behind.cc run/series_first.cc plan/matched_fields.cc
   DEPS    base event patterns spl2 execution expression sort groups)
 
 lynxdb_test(query_operator_test

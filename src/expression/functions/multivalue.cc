@@ -37,11 +37,32 @@ ExpressionPtr make_list_call(FunctionArguments arguments, RowFunction::Row row,
                    {.row = std::move(row), .lists = ListMode::kWhole, .sees_nulls = sees_nulls});
 }
 
+class ElementCount final : public Expression {
+ public:
+  explicit ElementCount(ExpressionPtr value) : value_(std::move(value)) {}
+
+  event::ColumnPtr evaluate(const event::EventBatch& batch) const override {
+    const event::ColumnPtr values = value_->evaluate(batch);
+    std::vector<std::int64_t> counts(values->size());
+    if (values->kind() == event::Kind::kList || values->kind() == event::Kind::kMixed) {
+      for (std::size_t row = 0; row < counts.size(); ++row)
+        counts[row] = static_cast<std::int64_t>(element_count(values->view(row)));
+    } else if (values->kind() != event::Kind::kNull) {
+      values->null_bitmap().for_each_present(counts.size(),
+                                             [&](std::size_t row) { counts[row] = 1; });
+    }
+    return event::Column::ints(std::move(counts));
+  }
+  void collect_fields(std::set<std::string>& fields) const override {
+    value_->collect_fields(fields);
+  }
+
+ private:
+  const ExpressionPtr value_;
+};
+
 Result<ExpressionPtr> build_mvcount(FunctionArguments arguments, const FunctionContext&) {
-  const auto row = [](Arguments values, ColumnBuilder& out) {
-    out.append_int(static_cast<std::int64_t>(element_count(values[0])));
-  };
-  return make_list_call(std::move(arguments), row, true);
+  return ExpressionPtr(std::make_shared<ElementCount>(arguments.front()));
 }
 
 void mvjoin(Arguments values, ColumnBuilder& out) {

@@ -48,6 +48,9 @@ void RowKeys::encode(std::span<const event::ColumnPtr> columns, std::size_t rows
   has_null_.assign(rows, 0);
   if (columns.size() == 1 && columns[0]->kind() == event::Kind::kString && !columns[0]->has_nulls())
     return encode_texts(columns[0]->string_values());
+  if (columns.size() == 1 && columns[0]->kind() == event::Kind::kDictionary &&
+      !columns[0]->has_nulls())
+    return encode_texts(event::flatten(columns[0])->string_values());
   bytes_.clear();
   std::string scratch;
   for (std::size_t row = 0; row < rows; ++row) {

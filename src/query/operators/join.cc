@@ -361,13 +361,15 @@ class JoinOperator final : public Operator {
 
 }  // namespace
 
-OperatorPtr make_join(OperatorPtr left, OperatorPtr right, const spl2::JoinCommand& command,
-                      Execution& execution) {
-  JoinSides sides{std::move(left), std::move(right)};
-  if (command.type != spl2::JoinCommand::Type::kFull)
-    sides = without_lone_right_rows(std::move(sides), command.fields, execution);
-  return std::make_unique<JoinOperator>(std::move(sides.left), std::move(sides.right), command,
-                                        execution);
+Result<OperatorPtr> make_join(OperatorPtr left, const OpenRightSide& open_right,
+                              const spl2::JoinCommand& command, Execution& execution) {
+  JoinSides sides;
+  if (command.type == spl2::JoinCommand::Type::kFull)
+    sides = {std::move(left), TRY(open_right(nullptr))};
+  else
+    sides = TRY(without_lone_right_rows(std::move(left), open_right, command.fields, execution));
+  return OperatorPtr(std::make_unique<JoinOperator>(std::move(sides.left), std::move(sides.right),
+                                                    command, execution));
 }
 
 }  // namespace lynxdb::query

@@ -1,13 +1,12 @@
 #include "query/operators/join_sides.h"
 
 #include <algorithm>
-#include <array>
+#include <atomic>
 #include <deque>
 #include <utility>
 
 #include "execution/spill.h"
-#include "groups/keys/key_table.h"
-#include "query/operators/join_probe.h"
+#include "query/operators/key_filter.h"
 
 namespace lynxdb::query {
 namespace {
@@ -48,70 +47,77 @@ class LeftAhead final : public Operator {
   base::MemoryReservation memory_;
 };
 
+// Keeps all rows until it has the keys of the left side.
+class PartnerFilter final : public Transform {
+ public:
+  explicit PartnerFilter(Execution& execution) : memory_(execution.memory) {}
+
+  Result<event::EventBatch> apply(event::EventBatch batch) const override {
+    if (!has_keys_ || batch.rows() == 0) return batch;
+    std::vector<std::uint32_t> rows = keys_->passing_rows(batch);
+    if (rows.size() == batch.rows()) return batch;
+    // The columns of the result are those of all batches.
+    if (rows.empty()) rows.push_back(0);
+    return batch.take(rows);
+  }
+  std::string_view command() const override { return "join"; }
+
+  // Once at most.
+  void learn(const std::deque<event::EventBatch>& left, const std::vector<std::string>& fields) {
+    std::size_t rows = 0;
+    for (const event::EventBatch& batch : left) rows += batch.rows();
+    keys_.emplace(fields, rows);
+    if (!memory_.resize(keys_->memory_bytes())) return keys_.reset();
+    for (const event::EventBatch& batch : left) keys_->add(batch);
+    has_keys_ = true;
+  }
+
+ private:
+  std::optional<KeyFilter> keys_;
+  std::atomic<bool> has_keys_{false};
+  base::MemoryReservation memory_;
+};
+
 class RightWithPartners final : public Operator {
  public:
-  RightWithPartners(OperatorPtr input, LeftAhead& left, std::vector<std::string> fields,
-                    Execution& execution)
-      : input_(std::move(input)), left_(left), fields_(std::move(fields)), execution_(execution) {}
+  RightWithPartners(OperatorPtr input, std::shared_ptr<PartnerFilter> filter, LeftAhead& left,
+                    std::vector<std::string> fields)
+      : input_(std::move(input)),
+        filter_(std::move(filter)),
+        left_(left),
+        fields_(std::move(fields)) {}
 
   Result<std::optional<event::EventBatch>> next() override {
     std::optional<event::EventBatch> batch = TRY(input_->next());
     if (!batch) return batch;
-    if (rows_ < kManyRows && (rows_ += batch->rows()) >= kManyRows) TRY(find_left_keys());
-    if (left_keys_) batch = batch->take(rows_with_partners(*batch));
-    return batch;
+    if (rows_ < kManyRows && (rows_ += batch->rows()) >= kManyRows) {
+      const std::deque<event::EventBatch>* left = TRY(left_.read_ahead());
+      if (left != nullptr) filter_->learn(*left, fields_);
+    }
+    // The workers were ahead when the keys came.
+    return std::optional(TRY(filter_->apply(*std::move(batch))));
   }
 
  private:
-  static constexpr std::size_t kManyRows = 64U << 10U;
-
-  Result<> find_left_keys() {
-    const std::deque<event::EventBatch>* left = TRY(left_.read_ahead());
-    if (left == nullptr) return {};
-    KeyTable table(execution_.memory, 0);
-    for (const event::EventBatch& batch : *left) {
-      TRY(execution_.cancellation.check());
-      keys_.encode(key_columns(batch, fields_), batch.rows());
-      for (std::size_t row = 0; row < batch.rows(); ++row)
-        if (!table.find_or_insert(KeyTable::Key::of(keys_.key(row)))) return {};
-    }
-    left_keys_.emplace(std::move(table));
-    return {};
-  }
-
-  // With the first row in any case: the columns of the result are those of all batches.
-  std::vector<std::uint32_t> rows_with_partners(const event::EventBatch& batch) {
-    keys_.encode(key_columns(batch, fields_), batch.rows());
-    std::vector<std::uint32_t> rows;
-    std::array<std::uint32_t, kKeysAtOnce> found;
-    std::array<KeyTable::Key, kKeysAtOnce> scratch;
-    for (std::uint32_t row = 0; row < batch.rows(); ++row) {
-      if (row % kKeysAtOnce == 0)
-        left_keys_->find(
-            keys_, row, std::span(found).first(std::min(kKeysAtOnce, batch.rows() - row)), scratch);
-      if (row == 0 || found[row % kKeysAtOnce] != kNoCode) rows.push_back(row);
-    }
-    return rows;
-  }
+  static constexpr std::size_t kManyRows = 16U << 10U;
 
   const OperatorPtr input_;
+  const std::shared_ptr<PartnerFilter> filter_;
   LeftAhead& left_;
   const std::vector<std::string> fields_;
-  Execution& execution_;
   std::size_t rows_ = 0;  // Counted up to kManyRows.
-  RowKeys keys_;
-  std::optional<KeyTable> left_keys_;
 };
 
 }  // namespace
 
-JoinSides without_lone_right_rows(JoinSides sides, std::vector<std::string> fields,
-                                  Execution& execution) {
-  auto left = std::make_unique<LeftAhead>(std::move(sides.left), execution);
-  sides.right = std::make_unique<RightWithPartners>(std::move(sides.right), *left,
-                                                    std::move(fields), execution);
-  sides.left = std::move(left);
-  return sides;
+Result<JoinSides> without_lone_right_rows(OperatorPtr left, const OpenRightSide& open_right,
+                                          std::vector<std::string> fields, Execution& execution) {
+  auto ahead = std::make_unique<LeftAhead>(std::move(left), execution);
+  const auto filter = std::make_shared<PartnerFilter>(execution);
+  OperatorPtr input = TRY(open_right(filter));
+  auto right =
+      std::make_unique<RightWithPartners>(std::move(input), filter, *ahead, std::move(fields));
+  return JoinSides{std::move(ahead), std::move(right)};
 }
 
 }  // namespace lynxdb::query

@@ -6,6 +6,7 @@
 
 #include "execution/execution.h"
 #include "execution/operator.h"
+#include "query/operators/operators.h"
 
 namespace lynxdb::query {
 
@@ -15,8 +16,8 @@ struct JoinSides {
 };
 
 // Once the right side has given many rows, the left one is read ahead. If all of it fits in a small
-// part of the query's memory, right rows without a partner are left out from then on.
-JoinSides without_lone_right_rows(JoinSides sides, std::vector<std::string> fields,
-                                  Execution& execution);
+// part of the query's memory, most right rows without a partner are left out from then on.
+Result<JoinSides> without_lone_right_rows(OperatorPtr left, const OpenRightSide& open_right,
+                                          std::vector<std::string> fields, Execution& execution);
 
 }  // namespace lynxdb::query

@@ -12,6 +12,14 @@
 namespace lynxdb::query {
 namespace {
 
+OperatorPtr join_of(OperatorPtr left, OperatorPtr right, const spl2::JoinCommand& command,
+                    Execution& execution) {
+  const auto open_right = [&](const TransformPtr&) {
+    return Result<OperatorPtr>(std::move(right));
+  };
+  return *make_join(std::move(left), open_right, command, execution);
+}
+
 using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::IsEmpty;
@@ -24,9 +32,8 @@ Result<Rows> join(Type type, const Rows& left, const Rows& right,
   spl2::JoinCommand command;
   command.type = type;
   command.fields = {"k"};
-  const OperatorPtr joined =
-      make_join(testing::operator_of_json(left, 40), testing::operator_of_json(right, 40), command,
-                run.execution);
+  const OperatorPtr joined = join_of(testing::operator_of_json(left, 40),
+                                     testing::operator_of_json(right, 40), command, run.execution);
   auto rows = testing::drain(*joined);
   if (spilled != nullptr) *spilled = run.spill.spilled_bytes();
   return rows;
@@ -62,7 +69,7 @@ TEST(Join, HoldsOfALargeSubsearchOnlyWhatFewLeftRowsNeed) {
     command.fields = {"k"};
     testing::TestExecution run(24U << 20U);
     const Rows rows = *testing::drain(
-        *make_join(numbered_rows("l", 1, 101), numbered_rows("r", 100), command, run.execution));
+        *join_of(numbered_rows("l", 1, 101), numbered_rows("r", 100), command, run.execution));
     EXPECT_EQ(run.spill.spilled_bytes(), 0U);
     ASSERT_EQ(rows.size(), type == Type::kInner ? 4056U : 4096U);
     EXPECT_EQ(rows[4055], R"({"k":409555,"l":409555,"r":409555})");
@@ -75,7 +82,7 @@ TEST(Join, GivesAllLeftRowsWhereTheseAreTooManyToReadAhead) {
   command.fields = {"k"};
   testing::TestExecution run(16U << 20U);
   const Rows rows = *testing::drain(
-      *make_join(numbered_rows("l", 20), numbered_rows("r", 17, 40), command, run.execution));
+      *join_of(numbered_rows("l", 20), numbered_rows("r", 17, 40), command, run.execution));
   ASSERT_EQ(rows.size(), 2048U);
   for (std::size_t i = 0; i < rows.size(); ++i)
     ASSERT_THAT(rows[i], HasSubstr(":" + std::to_string(i * 40) + "}"));
@@ -96,7 +103,7 @@ TEST(Join, TakesKeysFromDictionariesOfAnySize) {
   spl2::JoinCommand command;
   command.type = Type::kInner;
   command.fields = {"k"};
-  const OperatorPtr joined = make_join(
+  const OperatorPtr joined = join_of(
       testing::operator_of({left(shared, {0, 1}), left(shared, {1, 1}, event::NullBitmap({1})),
                             left(entries({"3", "2"}), {0, 1}),
                             left(entries({"a", "b", "c", "d", "1"}), {4})}),
@@ -143,8 +150,8 @@ TEST(Join, RowsWithoutAPartnerPrintTheColumnsThatTheSubsearchNamed) {
   spl2::JoinCommand command;
   command.type = Type::kLeft;
   command.fields = {"k"};
-  const OperatorPtr joined = make_join(testing::operator_of({left}), testing::operator_of({right}),
-                                       command, run.execution);
+  const OperatorPtr joined =
+      join_of(testing::operator_of({left}), testing::operator_of({right}), command, run.execution);
   EXPECT_THAT(*testing::drain(*joined), ElementsAre(R"({"k":1,"r":10})", R"({"k":2,"r":null})"));
 }
 

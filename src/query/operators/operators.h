@@ -32,8 +32,11 @@ OperatorPtr make_dedup(OperatorPtr input, const spl2::DedupCommand& command, Exe
 OperatorPtr make_fillnull_all(OperatorPtr input, const spl2::FillnullCommand& command,
                               Execution& execution);  // Without fields: blocking.
 OperatorPtr make_reverse(OperatorPtr input, Execution& execution);
-OperatorPtr make_join(OperatorPtr left, OperatorPtr right, const spl2::JoinCommand& command,
-                      Execution& execution);
+// `filter`, unless null, leaves out rows that the join does not need. It may run beside the
+// workers.
+using OpenRightSide = std::function<Result<OperatorPtr>(TransformPtr filter)>;
+Result<OperatorPtr> make_join(OperatorPtr left, const OpenRightSide& open_right,
+                              const spl2::JoinCommand& command, Execution& execution);
 // Opened when the rows before it are done.
 using OpenPipeline = std::function<Result<OperatorPtr>()>;
 OperatorPtr make_append(OperatorPtr input, OpenPipeline sub, Execution& execution);

@@ -52,27 +52,36 @@ bool ignores_order(const spl2::Aggregate& aggregate) {
   return std::find(kNames.begin(), kNames.end(), aggregate.function) != kNames.end();
 }
 
-bool ignores_order(const spl2::Command& command) {
-  const auto all_ignore = [](const std::vector<spl2::Aggregate>& aggregates) {
-    return std::all_of(aggregates.begin(), aggregates.end(),
-                       [](const spl2::Aggregate& aggregate) { return ignores_order(aggregate); });
-  };
+bool all_ignore_order(const std::vector<spl2::Aggregate>& aggregates) {
+  return std::ranges::all_of(aggregates, ignores_order);
+}
+
+// Whether the command may get its rows in any order. `behind`: those behind it may.
+bool takes_any_order(const spl2::Command& command, bool behind) {
   if (const auto* stats = std::get_if<spl2::StatsCommand>(&command.node))
-    return all_ignore(stats->aggregates);
+    return all_ignore_order(stats->aggregates);
   if (const auto* timechart = std::get_if<spl2::TimechartCommand>(&command.node))
-    return all_ignore(timechart->aggregates);
+    return all_ignore_order(timechart->aggregates);
+  if (const auto* eventstats = std::get_if<spl2::EventstatsCommand>(&command.node))
+    return behind && all_ignore_order(eventstats->aggregates);
+  if (is_transform(command) || std::holds_alternative<spl2::JoinCommand>(command.node))
+    return behind;
   // Counts, ordered by their values.
   return is_aggregating(command);
 }
 
-// Tells stats whose rows only go, row by row, into other groups.
-void allow_any_order(PlannedCommands& commands) {
-  bool is_ignored = false;
+// Gives whether the source's rows may come in any order.
+bool allow_any_order(PlannedCommands& commands, bool any_order) {
   for (std::size_t i = commands.size(); i-- > 0;) {
     const spl2::Command& command = commands[i].command;
-    commands[i].any_order = is_ignored && std::holds_alternative<spl2::StatsCommand>(command.node);
-    if (!is_transform(command)) is_ignored = ignores_order(command);
+    const bool of_input = takes_any_order(command, any_order);
+    if (std::holds_alternative<spl2::StatsCommand>(command.node))
+      commands[i].any_order = any_order;
+    else if (!is_transform(command) && !is_aggregating(command))
+      commands[i].any_order = of_input;
+    any_order = of_input;
   }
+  return any_order;
 }
 
 }  // namespace
@@ -97,7 +106,7 @@ std::vector<spl2::SourceName> sources_of(const spl2::Pipeline& pipeline,
 
 Plan make_plan(const spl2::Pipeline& pipeline, const FieldSet& needed,
                const std::vector<spl2::SourceName>& default_sources, std::int64_t now_ns,
-               const ShapeOfCte& cte) {
+               const ShapeOfCte& cte, bool any_order) {
   Plan plan;
   for (const spl2::Command& command : pipeline.commands)
     plan.commands.push_back({.command = command});
@@ -109,7 +118,7 @@ Plan make_plan(const spl2::Pipeline& pipeline, const FieldSet& needed,
     ignore_case_instead_of_changing_it(plan.commands);
   limit_sorts(plan.commands);
   drop_dead_evals(plan.commands, needed);
-  allow_any_order(plan.commands);
+  any_order = allow_any_order(plan.commands, any_order);
   plan.scan = scan_request(plan.commands, needed, now_ns);
 
   spl2::Pipeline start = pipeline;
@@ -125,8 +134,7 @@ Plan make_plan(const spl2::Pipeline& pipeline, const FieldSet& needed,
     ++plan.transforms;
   plan.partial_aggregation = plan.transforms < plan.commands.size() &&
                              is_aggregating(plan.commands[plan.transforms].command);
-  plan.scan.any_order =
-      plan.partial_aggregation && ignores_order(plan.commands[plan.transforms].command);
+  plan.scan.any_order = any_order;
   return plan;
 }
 

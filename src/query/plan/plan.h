@@ -29,9 +29,10 @@ std::vector<spl2::SourceName> sources_of(const spl2::Pipeline& pipeline,
                                          const std::vector<spl2::SourceName>& default_sources);
 
 // `needed`: fields that the reader of the pipeline's rows uses. `default_sources` as above.
+// `any_order`: that reader does not mind their order.
 Plan make_plan(const spl2::Pipeline& pipeline, const FieldSet& needed,
                const std::vector<spl2::SourceName>& default_sources, std::int64_t now_ns,
-               const ShapeOfCte& cte);
+               const ShapeOfCte& cte, bool any_order = false);
 
 // Fields that the subsearch of a command must deliver when `needed` are read behind the command.
 FieldSet fields_of_sub(const spl2::Command& command, const FieldSet& needed);

@@ -17,7 +17,7 @@ struct PlannedCommand {
   spl2::Command command;
   // Of sort and reverse: only the first so many rows are wanted (`sort ... | head N`); exact.
   std::optional<std::uint64_t> row_limit{};
-  // Of stats: the commands behind it answer the same for any order of its rows.
+  // Of stats, eventstats and join: the answer is the same for any order of its rows.
   bool any_order = false;
 };
 

@@ -250,6 +250,22 @@ class ParallelScan final : public Operator {
   std::vector<std::thread> workers_;
 };
 
+class OneAfterOther final : public Operator {
+ public:
+  OneAfterOther(OperatorPtr first, OperatorPtr second)
+      : first_(std::move(first)), second_(std::move(second)) {}
+
+  Result<std::optional<EventBatch>> next() override {
+    while (first_ != nullptr)
+      if (!TRY(first_->next())) first_.reset();
+    return second_->next();
+  }
+
+ private:
+  OperatorPtr first_;
+  const OperatorPtr second_;
+};
+
 // Runs the aggregation at the first pull, then hands out its rows.
 class AggregationOperator : public Operator {
  public:
@@ -348,6 +364,10 @@ OperatorPtr make_parallel_scan(SourcePtr source, std::vector<TransformPtr> trans
     return std::make_unique<SerialScan>(std::move(source), std::move(transforms), execution);
   return std::make_unique<ParallelScan>(std::move(source), std::move(transforms), execution,
                                         wants_few);
+}
+
+OperatorPtr make_after(OperatorPtr first, OperatorPtr second) {
+  return std::make_unique<OneAfterOther>(std::move(first), std::move(second));
 }
 
 Result<AggregationParts> aggregate_rows(Source& source, const std::vector<TransformPtr>& transforms,

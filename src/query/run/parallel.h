@@ -22,6 +22,9 @@ Result<event::EventBatch> apply_all(const std::vector<TransformPtr>& transforms,
 OperatorPtr make_parallel_scan(SourcePtr source, std::vector<TransformPtr> transforms,
                                Execution& execution, bool wants_few = false);
 
+// Reads `first` to its end, and then gives the rows of `second`.
+OperatorPtr make_after(OperatorPtr first, OperatorPtr second);
+
 // Consumes the whole source, one partial aggregation per worker.
 Result<AggregationParts> aggregate_rows(Source& source, const std::vector<TransformPtr>& transforms,
                                         const std::shared_ptr<const AggregationSpec>& spec,

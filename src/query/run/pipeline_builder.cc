@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "execution/error_place.h"
+#include "query/operators/eventstats.h"
 #include "query/operators/operators.h"
 #include "query/plan/dedup_ahead.h"
 #include "query/plan/store_shortcuts.h"
@@ -10,6 +11,7 @@
 #include "query/run/misread_values.h"
 #include "query/run/parallel.h"
 #include "query/run/rows_behind.h"
+#include "query/run/series_first.h"
 #include "query/run/shard_text.h"
 #include "query/transforms/transforms.h"
 #include "spl2/printer.h"
@@ -70,6 +72,7 @@ CompileContext PipelineBuilder::context(const spl2::Command& command, const Shap
 CompileContext PipelineBuilder::context(const Plan& plan, std::size_t place) const {
   CompileContext result = context(plan.commands[place].command, plan.shapes[place]);
   result.any_order = plan.commands[place].any_order;
+  result.series = series_;
   result.first_rows = first_rows_behind(plan, place, [&](std::size_t i) {
     const spl2::Command& command = plan.commands[i].command;
     return compile_transform(command, context(command, plan.shapes[i]));
@@ -94,7 +97,7 @@ Result<OperatorPtr> PipelineBuilder::open_main() {
     printed = FieldSet();
     for (const std::string& name : *shape.columns) printed.add(name);
   }
-  return open_pipeline(*query_->main, printed, {});
+  return open_pipeline(*query_->main, {printed}, {});
 }
 
 // --- Checking
@@ -172,7 +175,7 @@ Result<SourcePtr> PipelineBuilder::open_cte(const std::string& name) {
     return BatchStore::open(known->second);
   for (const spl2::Cte& cte : query_->ctes) {
     if (cte.name != name) continue;
-    const OperatorPtr rows = TRY(open_pipeline(*cte.pipeline, FieldSet::everything(), {}));
+    const OperatorPtr rows = TRY(open_pipeline(*cte.pipeline, {}, {}));
     auto store = std::make_shared<BatchStore>(execution_);
     TRY(store->fill(*rows));
     stores_.emplace(name, store);
@@ -228,9 +231,11 @@ Result<OpenShard> PipelineBuilder::open_main_shard() {
 }
 
 Result<OperatorPtr> PipelineBuilder::open_pipeline(const spl2::Pipeline& pipeline,
-                                                   const FieldSet& needed,
+                                                   const Reader& reader,
                                                    const Sources& default_sources) {
-  Plan plan = make_plan(pipeline, needed, default_sources, options_.now_ns, ctes_.lookup());
+  const FieldSet& needed = reader.needed;
+  Plan plan = make_plan(pipeline, needed, default_sources, options_.now_ns, ctes_.lookup(),
+                        reader.any_order);
   plan.scan.level = query_->level;
   if (options_.newest_first) plan_store_shortcuts(plan, needed, options_.now_ns);
   if (options_.describes_shards) describe_shard(plan, options_);
@@ -250,24 +255,82 @@ Result<OperatorPtr> PipelineBuilder::open_pipeline(const spl2::Pipeline& pipelin
     OpenShard shard = TRY(open_shard(plan));
     if (&pipeline == query_->main.get()) watch_found_events(plan, shard);
     watch_fields(pipeline, plan, shard);
-    next = plan.transforms;
-    if (shard.stage != nullptr) {
-      rows =
-          profiled(make_parallel_aggregation(std::move(shard.source), std::move(shard.transforms),
-                                             std::move(shard.stage), execution_, shard.remote),
-                   step(plan.commands[next].command, "shard + coordinator"));
-      ++next;
-    } else {
-      if (const auto thinning = dedup_ahead(plan, next, options_.newest_first))
-        shard.transforms.push_back(thinning->keep);
-      const bool wants_few = plan.scan.limit && plan.scan.limit->order.empty();
-      rows = make_parallel_scan(std::move(shard.source), std::move(shard.transforms), execution_,
-                                wants_few);
-    }
+    Opened opened = TRY(open_parallel(plan, plan.transforms, std::move(shard), reader.filter));
+    rows = std::move(opened.rows);
+    next = opened.commands;
   }
   for (; next < plan.commands.size(); ++next)
     rows = TRY(add_operator(plan, next, std::move(rows), needed_behind[next + 1], plan.sources));
   return rows;
+}
+
+Result<PipelineBuilder::Opened> PipelineBuilder::open_parallel(const Plan& plan, std::size_t next,
+                                                               OpenShard shard,
+                                                               const TransformPtr& filter) {
+  if (shard.stage != nullptr) return Opened{aggregate(plan, next, std::move(shard)), next + 1};
+  const bool is_all = next == plan.commands.size();
+  if (!is_all && std::holds_alternative<spl2::EventstatsCommand>(plan.commands[next].command.node))
+    return open_parallel_eventstats(plan, next, std::move(shard), filter);
+  if (is_all && filter != nullptr) shard.transforms.push_back(filter);
+  if (const auto thinning = dedup_ahead(plan, next, options_.newest_first))
+    shard.transforms.push_back(thinning->keep);
+  const bool wants_few = plan.scan.limit && plan.scan.limit->order.empty();
+  return Opened{make_parallel_scan(std::move(shard.source), std::move(shard.transforms), execution_,
+                                   wants_few),
+                next};
+}
+
+// Its completed rows are the source of the commands behind it.
+Result<PipelineBuilder::Opened> PipelineBuilder::open_parallel_eventstats(
+    const Plan& plan, std::size_t place, OpenShard shard, const TransformPtr& filter) {
+  const PlannedCommand& planned = plan.commands[place];
+  const EventstatsSteps steps = TRY(make_eventstats_steps(
+      std::get<spl2::EventstatsCommand>(planned.command.node), context(plan, place), execution_));
+  const StepCountersPtr counters = step(planned.command, "coordinator");
+  std::vector<TransformPtr> in_order;
+  (planned.any_order ? shard.transforms : in_order).push_back(profiled(steps.keep, counters));
+  OperatorPtr keeping = make_transform_operator(
+      make_parallel_scan(std::move(shard.source), std::move(shard.transforms), execution_),
+      std::move(in_order), execution_);
+
+  OpenShard behind;
+  behind.source = profiled(steps.rows, counters);
+  std::size_t next = place + 1;
+  for (; next < plan.commands.size() && is_transform(plan.commands[next].command); ++next) {
+    const spl2::Command& command = plan.commands[next].command;
+    TransformPtr transform = TRY(compile_transform(command, context(command, plan.shapes[next])));
+    behind.transforms.push_back(
+        profiled(unquoted_.watch(command, std::move(transform)), step(command, "coordinator")));
+  }
+  if (next < plan.commands.size() && is_aggregating(plan.commands[next].command))
+    behind.stage = TRY(compile_stage(plan.commands[next].command, context(plan, next)));
+  Opened opened = TRY(open_parallel(plan, next, std::move(behind), filter));
+  return Opened{make_after(std::move(keeping), std::move(opened.rows)), opened.commands};
+}
+
+OperatorPtr PipelineBuilder::aggregate(const Plan& plan, std::size_t place, OpenShard shard) {
+  const spl2::Command& command = plan.commands[place].command;
+  const auto watch =
+      options_.newest_first && !series_ ? watch_series(plan, options_.now_ns) : nullptr;
+  if (watch != nullptr) shard.transforms.push_back(watch);
+  OperatorPtr rows = make_parallel_aggregation(std::move(shard.source), std::move(shard.transforms),
+                                               std::move(shard.stage), execution_, shard.remote);
+  if (watch != nullptr)
+    rows = with_series_first(std::move(rows), watch, command,
+                             rereading(plan, place, FieldSet::everything()));
+  return profiled(std::move(rows),
+                  step(command, place == plan.transforms ? "shard + coordinator" : "coordinator"));
+}
+
+Rereading PipelineBuilder::rereading(const Plan& plan, std::size_t place, const FieldSet& needed) {
+  Rereading parts{
+      {{}, {options_.from_ns.value_or(INT64_MIN), options_.to_ns.value_or(INT64_MAX)}, needed},
+      std::bind_front(&PipelineBuilder::open_reading, this, plan.sources),
+      options_,
+      execution_};
+  for (std::size_t before = 0; before < place; ++before)
+    parts.before.commands.push_back(plan.commands[before].command);
+  return parts;
 }
 
 Result<OperatorPtr> PipelineBuilder::add_rereading(const Plan& plan, std::size_t i,
@@ -278,14 +341,7 @@ Result<OperatorPtr> PipelineBuilder::add_rereading(const Plan& plan, std::size_t
     return placed(Error{ErrorCode::kInvalidArgument,
                         "context reads an index, not the rows of another pipeline"},
                   command.span);
-  Rereading parts{
-      {{}, {options_.from_ns.value_or(INT64_MIN), options_.to_ns.value_or(INT64_MAX)}, needed},
-      std::bind_front(&PipelineBuilder::open_reading, this, plan.sources),
-      options_,
-      execution_};
-  for (std::size_t before = 0; before < i; ++before)
-    parts.before.commands.push_back(plan.commands[before].command);
-  const auto open = [command, parts = std::move(parts)] {
+  const auto open = [command, parts = rereading(plan, i, needed)] {
     if (const auto* context = std::get_if<spl2::ContextCommand>(&command.node))
       return open_rereading(*context, parts);
     const auto* compare = std::get_if<spl2::CompareCommand>(&command.node);
@@ -313,7 +369,9 @@ Result<OperatorPtr> PipelineBuilder::open_reading(const Sources& sources, const 
   };
   readings_.push_back(std::make_unique<PipelineBuilder>(query_, options, open, execution_));
   readings_.back()->is_reading_ = true;
-  return readings_.back()->open_pipeline({sources, true, reading.commands, {}}, reading.needed, {});
+  readings_.back()->series_ = reading.series;
+  return readings_.back()->open_pipeline({sources, true, reading.commands, {}}, {reading.needed},
+                                         {});
 }
 
 // Rows of a CTE have the fields that the query made.
@@ -357,10 +415,10 @@ Result<OperatorPtr> PipelineBuilder::add_operator(const Plan& plan, std::size_t 
     counters->input = below;
     input = profiled(std::move(input), std::move(below));
   }
-  const auto open_sub = [this, sources, needed = fields_of_sub(command, needed_behind)](
-                            const spl2::PipelinePtr& sub) {
+  const FieldSet needed = fields_of_sub(command, needed_behind);
+  const auto open_sub = [&](const spl2::PipelinePtr& sub) {
     return OpenPipeline(
-        [this, sources, needed, sub] { return open_pipeline(*sub, needed, sources); });
+        [this, sources, needed, sub] { return open_pipeline(*sub, {needed}, sources); });
   };
 
   OperatorPtr made;
@@ -391,7 +449,10 @@ Result<OperatorPtr> PipelineBuilder::add_operator(const Plan& plan, std::size_t 
   } else if (const auto* streamstats = std::get_if<spl2::StreamstatsCommand>(&command.node)) {
     made = TRY(make_streamstats(std::move(input), *streamstats, compile_context, execution_));
   } else if (const auto* join = std::get_if<spl2::JoinCommand>(&command.node)) {
-    made = make_join(std::move(input), TRY(open_sub(join->sub)()), *join, execution_);
+    const auto open_right = [&](TransformPtr filter) {
+      return open_pipeline(*join->sub, {needed, planned.any_order, std::move(filter)}, sources);
+    };
+    made = TRY(make_join(std::move(input), open_right, *join, execution_));
   } else if (const auto* append = std::get_if<spl2::AppendCommand>(&command.node)) {
     made = make_append(std::move(input), open_sub(append->sub), execution_);
   } else if (const auto* multi = std::get_if<spl2::MultisearchCommand>(&command.node)) {
@@ -432,7 +493,11 @@ void PipelineBuilder::see_result(const std::optional<EventBatch>& batch) {
 std::vector<std::string> PipelineBuilder::hints() const {
   std::vector<std::string> hints = unquoted_.hints();
   const bool lacks_quotes = !hints.empty();
-  if (!readings_.empty()) std::ranges::move(readings_.front()->hints(), std::back_inserter(hints));
+  // A reading that was begun and given up has seen less than the last one.
+  if (!readings_.empty())
+    for (std::string& hint :
+         (readings_.back()->series_ ? readings_.back() : readings_.front())->hints())
+      if (std::ranges::find(hints, hint) == hints.end()) hints.push_back(std::move(hint));
   std::set<std::string> known;
   const auto has_unseen = [](const MissingFields& fields) { return !fields.missing({}).empty(); };
   if (std::ranges::any_of(missing_, has_unseen)) {

@@ -54,8 +54,27 @@ class PipelineBuilder {
  private:
   using Sources = std::vector<spl2::SourceName>;
 
-  Result<OperatorPtr> open_pipeline(const spl2::Pipeline& pipeline, const FieldSet& needed,
+  // What the reader of a pipeline's rows wants of them.
+  struct Reader {
+    FieldSet needed = FieldSet::everything();
+    bool any_order = false;
+    TransformPtr filter{};  // May be null. Runs behind the last command if that is a worker's.
+  };
+  // The first commands of a plan, running.
+  struct Opened {
+    OperatorPtr rows;
+    std::size_t commands = 0;
+  };
+
+  Result<OperatorPtr> open_pipeline(const spl2::Pipeline& pipeline, const Reader& reader,
                                     const Sources& default_sources);
+  // As far as workers can run the plan; `shard` runs its commands before `next`.
+  Result<Opened> open_parallel(const Plan& plan, std::size_t next, OpenShard shard,
+                               const TransformPtr& filter);
+  Result<Opened> open_parallel_eventstats(const Plan& plan, std::size_t place, OpenShard shard,
+                                          const TransformPtr& filter);
+  OperatorPtr aggregate(const Plan& plan, std::size_t place, OpenShard shard);
+  Rereading rereading(const Plan& plan, std::size_t place, const FieldSet& needed);
   Result<> check_pipeline(const spl2::Pipeline& pipeline, const Sources& default_sources);
   Result<OpenShard> open_shard(const Plan& plan);
   Result<OperatorPtr> add_rereading(const Plan& plan, std::size_t i, const FieldSet& needed);
@@ -82,7 +101,8 @@ class PipelineBuilder {
   std::map<std::string, std::shared_ptr<BatchStore>> stores_;
   std::vector<StepCountersPtr> steps_;
   std::vector<std::unique_ptr<PipelineBuilder>> readings_;
-  bool is_reading_ = false;  // One of another builder's readings_.
+  bool is_reading_ = false;                         // One of another builder's readings_.
+  std::optional<std::vector<std::string>> series_;  // Reading::series
   UnquotedValues unquoted_;
   std::optional<FoundEvents> found_;
   std::vector<MissingFields> missing_;     // Of each pipeline that reads events.

@@ -4,6 +4,7 @@
 
 #include <functional>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "query/operators/neighbourhoods.h"
@@ -16,7 +17,8 @@ struct Reading {
   std::vector<spl2::Command> commands;
   Stretch range;
   FieldSet needed = FieldSet::everything();
-  std::optional<ScanFilter> filter{};  // For the source, which may ignore it.
+  std::optional<ScanFilter> filter{};                // For the source, which may ignore it.
+  std::optional<std::vector<std::string>> series{};  // For the timechart, as in CompileContext.
 };
 
 struct Rereading {

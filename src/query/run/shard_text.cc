@@ -59,7 +59,7 @@ void describe_shard(Plan& plan, const QueryOptions& options) {
   if (!reads_cte) plan.scan.filter_text = text_of(plan.commands, filters, plan.scan.level);
   // Others would count events that do not pass.
   if (filters > 0 && plan.scan.filter_text.empty()) plan.scan.passing_wanted = 0;
-  if (reads_cte || !plan.scan.any_order) return;
+  if (reads_cte || !plan.partial_aggregation || !plan.scan.any_order) return;
   plan.scan.shard_text = text_of(plan.commands, plan.transforms + 1, plan.scan.level);
   plan.scan.query_from_ns = options.from_ns;
   plan.scan.query_to_ns = options.to_ns;

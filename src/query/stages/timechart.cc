@@ -41,6 +41,7 @@ Result<StagePtr> make_stage(const spl2::TimechartCommand& command, const Compile
   options.span_given = command.span.has_value();
   options.zone = TRY(zone_named(command.zone));
   options.limit = command.limit;
+  options.series = context.series;
   options.use_other = command.use_other;
   options.use_null = command.use_null;
   options.fill = command.fill;

@@ -45,7 +45,7 @@ class TimechartRows final : public Operator {
         calls_(groups_->spec().calls),
         wide_(groups_->spec().keys.size() > 1),
         choice_(options_),
-        series_(options_.limit, execution_) {}
+        series_(options_.limit, options_.series, execution_) {}
 
   Result<std::optional<EventBatch>> next() override {
     TRY(execution_.cancellation.check());

@@ -2,7 +2,9 @@
 #pragma once
 
 #include <optional>
+#include <string>
 #include <string_view>
+#include <vector>
 
 #include "event/time/time_zone.h"
 #include "groups/aggregation_partitions.h"
@@ -15,6 +17,7 @@ struct TimechartOptions {
   bool span_fitted = false;            // It was found from the events.
   event::TimeZone zone;
   std::uint64_t limit = 10;
+  std::optional<std::vector<std::string>> series;  // As in CompileContext.
   bool use_other = true;
   bool use_null = true;
   bool fill = true;

@@ -32,8 +32,10 @@ std::shared_ptr<const AggregationSpec> totals_spec(std::uint64_t limit) {
 
 }  // namespace
 
-SeriesChoice::SeriesChoice(std::uint64_t limit, Execution& execution)
+SeriesChoice::SeriesChoice(std::uint64_t limit, std::optional<std::vector<std::string>> only,
+                           Execution& execution)
     : limit_(limit),
+      only_(std::move(only)),
       execution_(execution),
       spec_(totals_spec(limit)),
       totals_(std::make_unique<PartialAggregation>(spec_, execution)) {}
@@ -54,6 +56,11 @@ Result<> SeriesChoice::add(const GroupSet& groups, const event::Column& cells) {
       if (table.interner(0).is_null(table.code(0, begin))) continue;
       if (table.interner(1).is_null(table.code(1, begin))) {
         nulls_ = true;
+        continue;
+      }
+      if (only_ && std::ranges::find(*only_, all_names->view(table.code(1, begin)).as_string()) ==
+                       only_->end()) {
+        rest_ = true;
         continue;
       }
       const ValueView number = to_number(cells.view(begin));

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -21,7 +22,9 @@ class SeriesChoice {
  public:
   static constexpr std::uint32_t kDropped = 0xffffffffU;
 
-  SeriesChoice(std::uint64_t limit, Execution& execution);
+  // With `only`, no other series is kept.
+  SeriesChoice(std::uint64_t limit, std::optional<std::vector<std::string>> only,
+               Execution& execution);
 
   // Adds the first aggregate's cells to the totals of their series. Key 1 of the groups is the
   // series.
@@ -48,6 +51,7 @@ class SeriesChoice {
   std::uint32_t add_special(std::string_view name, bool is_series, std::string_view hint);
 
   const std::uint64_t limit_;
+  const std::optional<std::vector<std::string>> only_;
   Execution& execution_;
   std::shared_ptr<const AggregationSpec> spec_;
   std::unique_ptr<PartialAggregation> totals_;  // Until choose().

@@ -4,7 +4,7 @@
 #include <optional>
 #include <utility>
 
-#include "query/plan/rewrite.h"
+#include "query/plan/plan.h"
 #include "query/rounds.h"
 
 namespace lynxdb::server {
@@ -17,6 +17,11 @@ bool follows_events(const spl2::Query& query) {
   });
 }
 
+bool aggregates_events(const spl2::Query& query) {
+  const auto first = std::ranges::find_if_not(query.main->commands, query::is_transform);
+  return first != query.main->commands.end() && query::is_aggregating(*first);
+}
+
 // Opens the stored events for a job's query, in a way that has something to show early.
 class JobScan {
  public:
@@ -25,15 +30,21 @@ class JobScan {
 
   Result<query::SourcePtr> open(const std::vector<spl2::SourceName>& names,
                                 query::ScanRequest request, query::Execution& execution) {
+    const bool has_one_scan = work_.query->ctes.empty() && query::stored_scans(*work_.query) == 1;
+    // The query has given up its first way, and these readings are no part of it.
+    if (std::exchange(has_opened_, true) && has_one_scan) {
+      context_.activity().count_slices_from_now();
+      return view_.open(names, request, execution);
+    }
     std::vector<query::SegmentSize> segments = view_.segments(names, request);
     for (const query::SegmentSize& segment : segments) rows_total_ += segment.rows;
     context_.activity().set_rows_total(rows_total_);
-    const bool has_one_scan = work_.query->ctes.empty() && query::stored_scans(*work_.query) == 1;
     // Older nodes would read more than the time range of a round.
     if (request.level < base::FeatureLevel::kKeys || !has_one_scan || segments.empty())
       return view_.open(names, request, execution);
     context_.activity().set_rows_done(0);
-    if (request.any_order) return open_rounds(names, request, std::move(segments), execution);
+    if (request.any_order && aggregates_events(*work_.query))
+      return open_rounds(names, request, std::move(segments), execution);
     request.from_ns = show_previews(names, request, segments);
     context_.activity().count_slices_from_now();
     return view_.open(names, request, execution);
@@ -91,6 +102,7 @@ class JobScan {
   const JobWork& work_;
   QueryView& view_;
   std::uint64_t rows_total_ = 0;
+  bool has_opened_ = false;
 };
 
 }  // namespace
