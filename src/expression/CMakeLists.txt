@@ -12,7 +12,8 @@ lynxdb_module(expression NO_TSAN
           nodes/json_path.cc nodes/logic.cc nodes/membership.cc nodes/text_match.cc nodes/time_value.cc
           nodes/values.cc
           patterns/like_pattern.cc patterns/regex.cc patterns/regex_direct.cc patterns/regex_literal.cc
-          patterns/match_automata.cc patterns/regex_landmark.cc patterns/regex_program.cc patterns/regex_tree.cc
+          patterns/match_automata.cc patterns/regex_landmark.cc patterns/regex_program.cc
+          patterns/regex_stencil.cc patterns/regex_tree.cc
           nodes/level.cc functions/formatting.cc
   TESTS   expression_differential_test.cc expression_test.cc
           buckets/number_bucket_test.cc buckets/time_bucket_test.cc functions/functions_guide_test.cc functions/functions_test.cc

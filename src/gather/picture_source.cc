@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <mutex>
 #include <utility>
 
 #include "base/mutex.h"
@@ -22,7 +23,11 @@ class GroupsSource final : public query::Source {
       : task_(std::move(task)), own_(std::move(own)), groups_(*task_, std::move(shares)) {}
 
   Result<std::optional<EventBatch>> next() override { return own_->next(); }
-  void stop() override { own_->stop(); }
+  // Not while groups are collected.
+  void stop() override {
+    own_->stop();
+    std::call_once(stopped_, [this] { groups_.stop(); });
+  }
   Progress progress() const override { return own_->progress(); }
   query::RemoteGroups* remote_groups() override { return &groups_; }
 
@@ -30,6 +35,7 @@ class GroupsSource final : public query::Source {
   const std::unique_ptr<ScanTask> task_;
   const query::SourcePtr own_;
   ShareGroups groups_;
+  std::once_flag stopped_;
 };
 
 // All rows in one order. What workers ask for at the same time is merged one after the other.

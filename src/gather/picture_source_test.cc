@@ -310,6 +310,8 @@ const std::vector<std::string> kTexts = {
     "| eval k=n%13 | sort -k | tail 40 | table n",
     "| reverse | head 9 | table n",
     "| sort -n | dedup host | table n",
+    "| stats values(host), mode(host), sumsq(n) by level",
+    "| eventstats avg(n) AS a by host | where n > a | stats count by level",
 };
 
 TEST(PictureSource, GivesWhatOnePlaceGives) {
@@ -427,6 +429,17 @@ TEST(PictureSource, OnlyWhatAQueryNeedsTravels) {
   nodes.requested.clear();
   ASSERT_TRUE(over_nodes("level=error | stats count by host", nodes).has_value());
   EXPECT_EQ(nodes.requested.front().scan.shard_text, "search level=error | stats count by host");
+}
+
+TEST(PictureSource, OlderNodesAreNotAskedForTheValuesOfGroups) {
+  const std::string text = "| stats values(host) by level";
+  FakeNodes nodes;
+  ASSERT_TRUE(over_nodes(text, nodes).has_value());
+  EXPECT_NE(nodes.requested.front().scan.shard_text, "");
+  nodes.requested.clear();
+  EXPECT_EQ(*over_nodes(text, nodes, false, base::FeatureLevel::kSavedSearches),
+            in_one_place(text));
+  EXPECT_EQ(nodes.requested.front().scan.shard_text, "");
 }
 
 TEST(PictureSource, OlderNodesAreToldOfNoTimeZones) {

@@ -76,8 +76,13 @@ bool SharedGroups::wants(const GroupSet& own, std::size_t rows, KeySamples& samp
   if (values <= limits_.own_values_max / 4 * 3) samples.late = {rows, values};
   const bool has_many_rare = values > limits_.own_values_max &&
                              rows - samples.late.rows <= 2 * (values - samples.late.values);
+  // Handing over costs as much for a group as for five rows. Where few rows still bring a new one,
+  // it may never be needed.
+  const bool has_levelled_off = values > limits_.own_values_max &&
+                                rows - samples.late.rows > 4 * (values - samples.late.values);
+  const std::size_t bytes_max = limits_.own_bytes_max / 2 * (has_levelled_off ? 3 : 2);
   return hardly_repeats || keeps_growing || combines_widely || has_many_rare ||
-         (own.size() >= kSharedGroupsMin && own.memory_bytes() > limits_.own_bytes_max);
+         (own.size() >= kSharedGroupsMin && own.memory_bytes() > bytes_max);
 }
 
 GroupSet& SharedGroups::groups_of(Part& part) {

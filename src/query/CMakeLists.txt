@@ -23,7 +23,8 @@ lynxdb_module(query
           operators/key_filter.cc operators/reverse.cc
           operators/sort.cc operators/streamstats.cc operators/streamstats_groups.cc
           operators/streamstats_on_disk.cc operators/streamstats_window.cc operators/tail.cc
-          operators/transaction.cc operators/transaction_rows.cc operators/transform_operator.cc
+          operators/transaction.cc operators/transaction_keys.cc operators/transaction_rows.cc
+          operators/transform_operator.cc
           operators/xyseries.cc operators/xyseries_on_disk.cc
           operators/compare.cc operators/context.cc operators/facet_rows.cc operators/neighbourhoods.cc
           operators/pattern_rows.cc stages/facets.cc stages/messages.cc stages/patterns.cc

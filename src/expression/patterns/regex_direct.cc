@@ -234,6 +234,31 @@ class Backtracking {
   std::array<Choice, kChoicesMax> choices_;
 };
 
+// Tries the places from `start` on from which a match can reach `mark`; without a match, moves
+// `start` behind those that are ruled out.
+DirectMatcher::Found match_up_to(std::size_t mark, std::size_t before_bytes_max,
+                                 const RegexProgram& program, std::string_view text,
+                                 std::size_t& start, Backtracking& search) {
+  const char* at = text.data() + mark;
+  const char* const earliest = at - std::min(before_bytes_max, mark - start);
+  while (at != earliest && program.before_landmarks[static_cast<unsigned char>(at[-1])]) --at;
+  const DirectMatcher::Found found = search.first_match(at, text.data() + mark);
+  start = static_cast<std::size_t>(at - text.data()) + 1;
+  return found;
+}
+
+DirectMatcher::Found match_by_stencil(const RegexProgram& program, std::string_view text,
+                                      std::size_t start, Backtracking& search) {
+  const RegexStencil& stencil = *program.stencil;
+  for (;;) {
+    const std::size_t mark = stencil.find(text, start);
+    if (mark == std::string_view::npos) return DirectMatcher::Found::kNo;
+    const DirectMatcher::Found found =
+        match_up_to(mark, stencil.before_bytes_max, program, text, start, search);
+    if (found != DirectMatcher::Found::kNo) return found;
+  }
+}
+
 constexpr std::size_t kFirstStrideBytes = 1024;
 
 // Tries only the places from which a match can reach a landmark.
@@ -259,12 +284,9 @@ DirectMatcher::Found match_by_landmarks(const RegexProgram& program, std::string
       horizon += stride *= 8;
       continue;
     }
-    const char* at = text.data() + mark;
-    const char* const earliest = at - std::min(landmarks.before_bytes_max, mark - start);
-    while (at != earliest && program.before_landmarks[static_cast<unsigned char>(at[-1])]) --at;
-    const DirectMatcher::Found found = search.first_match(at, text.data() + mark);
+    const DirectMatcher::Found found =
+        match_up_to(mark, landmarks.before_bytes_max, program, text, start, search);
     if (found != DirectMatcher::Found::kNo) return found;
-    start = static_cast<std::size_t>(at - text.data()) + 1;
   }
 }
 
@@ -300,12 +322,13 @@ std::optional<DirectMatcher> DirectMatcher::compile(std::string_view pattern, bo
 
 DirectMatcher::Found DirectMatcher::find(std::string_view text, std::span<std::string_view> groups,
                                          std::size_t start) const {
-  if (!program_.landmarks && is_one_run(program_))
+  if (!program_.landmarks && !program_.stencil && is_one_run(program_))
     return find_run(program_.steps.front(), text, groups, start);
   Backtracking search(program_, text, start);
   const char* at = text.data() + start;
   const Found found =
-      program_.landmarks
+      program_.stencil ? match_by_stencil(program_, text, start, search)
+      : program_.landmarks
           ? match_by_landmarks(program_, text, start, search)
           : search.first_match(at, program_.anchored ? at : text.data() + text.size());
   if (found == Found::kYes) search.give(groups);

@@ -27,7 +27,9 @@ class DirectMatcher {
   Found find(std::string_view text, std::span<std::string_view> groups, std::size_t start) const;
 
   // Whether it has to try every place of a text.
-  bool tries_all_places() const { return !program_.anchored && !program_.landmarks; }
+  bool tries_all_places() const {
+    return !program_.anchored && !program_.landmarks && !program_.stencil;
+  }
 
  private:
   explicit DirectMatcher(RegexProgram program) : program_(std::move(program)) {}

@@ -157,6 +157,31 @@ TEST(DirectMatcher, AgreesWithTheEngineOnAnyPatternAndText) {
   EXPECT_GT(misses, 3 * kPatterns);
 }
 
+TEST(DirectMatcher, FindsMatchesOfClassesAtAnyPlaceOfALongText) {
+  const std::pair<const char*, std::string> cases[] = {
+      {R"(\d{3}-\d{2}-\d{4})", "123-45-6789"},
+      {R"(\b\d{1,3}\.\d{1,3}\.\d+)", "10.2.345"},
+      {R"([a-z]+\d [A-Z]{2}x?)", "web1 DE"},
+      {R"((?:[a-z]+|_+)\d{30}[A-F])", "off" + std::string(30, '7') + "C"},
+      {R"([0-9a-f]{8})", "00c0ffee"}};
+  const std::string others = "1.x 12-3 q1 D 123-45-678 #";
+  for (const auto& [pattern, match] : cases) {
+    const RegexTree tree = *parse_regex(pattern, true);
+    ASSERT_TRUE(stencil_of(tree, landmarks_of(tree)).has_value()) << pattern;
+    const DirectMatcher matcher = *DirectMatcher::compile(pattern, true);
+    for (std::size_t before = 0; before < 100; ++before) {
+      for (const std::size_t behind : {0U, 1U, 40U}) {
+        const std::string head = (before % 2 == 0 ? "" : others) + std::string(before, ' ');
+        const std::string text = head + match + std::string(behind, '!');
+        std::array<std::string_view, 1> found;
+        ASSERT_EQ(matcher.find(text, found, 0), Found::kYes) << pattern << " in " << text;
+        ASSERT_EQ(found[0], match) << text;
+        ASSERT_EQ(matcher.find(text, found, head.size() + 4), Found::kNo) << text;
+      }
+    }
+  }
+}
+
 TEST(DirectMatcher, AgreesWithTheEngineWhereWordsHaveAllLetters) {
   RandomPatterns random(18);
   std::size_t answers = 0;

@@ -8,25 +8,10 @@
 namespace lynxdb::query {
 namespace {
 
-// What each match consists of, front to back.
 void add_parts_in_order(const RegexTree& tree, std::vector<const RegexTree*>& parts) {
   if (tree.kind != RegexTree::Kind::kSequence && tree.kind != RegexTree::Kind::kGroup)
     return parts.push_back(&tree);
   for (const RegexTree& part : tree.parts) add_parts_in_order(part, parts);
-}
-
-// Adds the bytes that `tree` can take; gives at least as many as it takes at most.
-std::size_t add_bytes_taken(const RegexTree& tree, RegexTree::Bytes& bytes) {
-  constexpr std::size_t kAny = std::size_t{1} << 31U;
-  if (tree.kind == RegexTree::Kind::kBytes) {
-    bytes |= tree.possible_bytes();
-    return tree.wide ? 4 : 1;
-  }
-  std::size_t size = 0;
-  for (const RegexTree& part : tree.parts)
-    size = std::min(kAny, size + add_bytes_taken(part, bytes));
-  if (tree.kind == RegexTree::Kind::kRepeat) size *= std::min(kAny, tree.max);
-  return std::min(kAny, size);
 }
 
 // The text that `parts` begin with; `size`: how many of them it takes.
@@ -72,10 +57,28 @@ std::size_t worth_of(const RegexLandmarks& landmarks) {
 
 }  // namespace
 
-// Of equal ones the first, as less stands before it.
-std::optional<RegexLandmarks> landmarks_of(const RegexTree& tree) {
+std::vector<const RegexTree*> parts_in_order(const RegexTree& tree) {
   std::vector<const RegexTree*> parts;
   add_parts_in_order(tree, parts);
+  return parts;
+}
+
+std::size_t add_bytes_taken(const RegexTree& tree, RegexTree::Bytes& bytes) {
+  constexpr std::size_t kAny = std::size_t{1} << 31U;
+  if (tree.kind == RegexTree::Kind::kBytes) {
+    bytes |= tree.possible_bytes();
+    return tree.wide ? 4 : 1;
+  }
+  std::size_t size = 0;
+  for (const RegexTree& part : tree.parts)
+    size = std::min(kAny, size + add_bytes_taken(part, bytes));
+  if (tree.kind == RegexTree::Kind::kRepeat) size *= std::min(kAny, tree.max);
+  return std::min(kAny, size);
+}
+
+// Of equal ones the first, as less stands before it.
+std::optional<RegexLandmarks> landmarks_of(const RegexTree& tree) {
+  const std::vector<const RegexTree*> parts = parts_in_order(tree);
   std::optional<RegexLandmarks> best;
   std::size_t best_at = 0;
   for (std::size_t at = 0; at < parts.size();) {

@@ -20,6 +20,11 @@ struct RegexLandmarks {
   std::size_t before_bytes_max = 0;
 };
 
+// What each match consists of, front to back.
+std::vector<const RegexTree*> parts_in_order(const RegexTree& tree);
+// Adds the bytes that `tree` can take; gives at least as many as it takes at most.
+std::size_t add_bytes_taken(const RegexTree& tree, RegexTree::Bytes& bytes);
+
 // The longest there are; nullopt when there are none.
 std::optional<RegexLandmarks> landmarks_of(const RegexTree& tree);
 

@@ -184,7 +184,13 @@ std::optional<RegexProgram> RegexProgram::compile(const RegexTree& tree) {
                      step.assertion == RegexTree::Assertion::kTextBegin;
   if (step.max == RegexTree::kNoLimit) program.first_run = first;
 
-  if (!program.anchored) program.landmarks = landmarks_of(tree);
+  if (program.anchored) return program;
+  program.landmarks = landmarks_of(tree);
+  program.stencil = stencil_of(tree, program.landmarks);
+  if (program.stencil) {
+    program.landmarks.reset();
+    program.before_landmarks = table_of(program.stencil->before);
+  }
   if (program.landmarks) program.before_landmarks = table_of(program.landmarks->before);
   return program;
 }

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "expression/patterns/regex_landmark.h"
+#include "expression/patterns/regex_stencil.h"
 #include "expression/patterns/regex_tree.h"
 
 namespace lynxdb::query {
@@ -49,7 +50,8 @@ struct RegexProgram {
   std::size_t groups = 1;  // With the whole match.
   bool anchored = false;   // Matches begin where the text does.
   std::optional<RegexLandmarks> landmarks;
-  ByteTable before_landmarks{};
+  std::optional<RegexStencil> stencil;  // In their place.
+  ByteTable before_landmarks{};         // Or before the stencil.
   // The step of a run without a limit that all matches begin with.
   std::optional<std::size_t> first_run;
 

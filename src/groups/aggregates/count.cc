@@ -100,10 +100,15 @@ class CountStates final : public AggregateStates {
   void count_true(std::span<const std::uint32_t> groups, const Column& argument,
                   std::size_t first) {
     if (argument.kind() == Kind::kBool) {
-      visit_internal::non_null(
-          argument, argument.bool_values(), first, groups.size(),
-          [&](std::size_t i, std::uint8_t v) { counts_[groups[i]] += v != 0 ? 1 : 0; });
-      return;
+      // Often few rows are true, and the counts of the others need not come from memory.
+      std::vector<std::uint32_t> of_true(groups.size());
+      std::size_t size = 0;
+      visit_internal::non_null(argument, argument.bool_values(), first, groups.size(),
+                               [&](std::size_t i, std::uint8_t v) {
+                                 of_true[size] = groups[i];
+                                 size += v != 0 ? 1 : 0;
+                               });
+      return count_rows(std::span(of_true).first(size));
     }
     for (std::size_t i = 0; i < groups.size(); ++i)
       if (truth(argument.view(first + i)).value_or(false)) ++counts_[groups[i]];

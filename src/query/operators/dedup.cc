@@ -17,6 +17,11 @@ constexpr std::string_view kDedupCommand = "dedup";
 // The rest is for the tables of the passes that feed it.
 constexpr std::size_t kLateShare = 4;
 
+// A table reserves more than it usually holds.
+std::size_t table_bytes_max(const Execution& execution) {
+  return resident_bytes_max(execution) + resident_bytes_max(execution) / 2;
+}
+
 // Decides about rows in input order while its table of keys has room. Rows whose key is not in the
 // full table are put off: they go to files by key, to be decided by a pass of their own.
 class DedupPass {
@@ -25,7 +30,8 @@ class DedupPass {
       : command_(command),
         execution_(execution),
         depth_(depth),
-        table_(execution.memory, counts_rows() ? sizeof(std::uint64_t) : 0) {}
+        memory_(table_bytes_max(execution), &execution.memory),
+        table_(memory_, counts_rows() ? sizeof(std::uint64_t) : 0) {}
 
   // The rows to keep. Puts rows off only when it returns with put_off().
   Result<std::vector<std::uint32_t>> consume(const event::EventBatch& batch) {
@@ -84,6 +90,7 @@ class DedupPass {
   const spl2::DedupCommand& command_;
   Execution& execution_;
   unsigned depth_;
+  base::MemoryBudget memory_;
   KeyTable table_;
   bool full_ = false;
   std::vector<std::uint64_t> seen_;  // Rows per key, if they are counted.

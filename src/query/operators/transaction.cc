@@ -8,8 +8,8 @@
 #include "expression/compile.h"
 #include "expression/nodes/field.h"
 #include "expression/nodes/time_value.h"
-#include "groups/keys/key_encoder.h"
 #include "query/operators/operators.h"
+#include "query/operators/transaction_keys.h"
 #include "query/operators/transaction_rows.h"
 #include "query/rows/external_sort.h"
 #include "query/rows/ordinal.h"
@@ -24,9 +24,6 @@ constexpr std::string_view kTransactionCommand = "transaction";
 constexpr std::size_t kEventShare = 2;
 constexpr std::size_t kRowShare = 4;
 constexpr std::size_t kBuiltBytesMax = 1U << 20U;
-
-// Encoded keys begin with a tag byte: none of them is taken for a number by the sort.
-const std::string& key_field() { return kSecondOrdinalField; }
 
 // startswith or endswith. Immutable.
 class EventCondition {
@@ -93,7 +90,8 @@ class TransactionOperator final : public Operator {
  private:
   // Of events of one time the later one comes first where all come newest first.
   static std::vector<spl2::SortKey> event_order(bool newest_first) {
-    std::vector<spl2::SortKey> keys = {{key_field(), false, {}},
+    std::vector<spl2::SortKey> keys = {{kSecondOrdinalField, false, {}},
+                                       {kThirdOrdinalField, false, {}},
                                        {std::string(event::kTime), false, {}}};
     if (newest_first) keys.push_back({kOrdinalField, true, {}});
     return keys;
@@ -101,13 +99,15 @@ class TransactionOperator final : public Operator {
 
   Result<> sort_events() {
     std::int64_t row = 0;
-    RowKeys keys;
+    TransactionKeys keys(execution_);
     while (std::optional<event::EventBatch> batch = TRY(input_->next())) {
       leave_out_keyless(*batch);
       if (batch->rows() == 0) continue;
       set_ordinals(*batch, kOrdinalField, row);
       row += static_cast<std::int64_t>(batch->rows());
-      set_keys(keys, *batch);
+      const std::array<event::ColumnPtr, 2> words = keys.of(key_columns(*batch), batch->rows());
+      batch->set(kSecondOrdinalField, words[0]);
+      batch->set(kThirdOrdinalField, words[1]);
       // rename, rex and stats leave numbers and text there.
       if (const event::ColumnPtr* times = batch->find(event::kTime))
         batch->set(event::kTime, timestamps_of(*times));
@@ -126,6 +126,7 @@ class TransactionOperator final : public Operator {
   // Events that have none of the fields have nothing in common.
   void leave_out_keyless(event::EventBatch& batch) const {
     const std::vector<event::ColumnPtr> columns = key_columns(batch);
+    if (!std::ranges::all_of(columns, &event::Column::has_nulls)) return;
     std::vector<std::uint32_t> rows;
     for (std::uint32_t row = 0; row < batch.rows(); ++row)
       if (std::ranges::any_of(columns, [&](const auto& column) { return !column->is_null(row); }))
@@ -134,13 +135,6 @@ class TransactionOperator final : public Operator {
     execution_.hints.add(fmt::format("transaction leaves out events without {}",
                                      fmt::join(command_.fields, " and ")));
     batch = batch.take(rows);
-  }
-
-  void set_keys(RowKeys& keys, event::EventBatch& batch) const {
-    keys.encode(key_columns(batch), batch.rows());
-    event::ColumnBuilder encoded;
-    for (std::size_t row = 0; row < batch.rows(); ++row) encoded.append_string(keys.key(row));
-    batch.set(key_field(), encoded.finish());
   }
 
   Result<> group_events() {
@@ -157,10 +151,11 @@ class TransactionOperator final : public Operator {
         starts_ ? std::optional(starts_->rows_of(*batch)) : std::nullopt;
     const std::optional<RowMask> ends =
         ends_ ? std::optional(ends_->rows_of(*batch)) : std::nullopt;
-    const event::Column& keys = **batch->find(key_field());
+    const std::span<const std::int64_t> highs = (*batch->find(kSecondOrdinalField))->int_values();
+    const std::span<const std::int64_t> lows = (*batch->find(kThirdOrdinalField))->int_values();
     const event::ColumnPtr times = resolve_field(*batch, event::kTime);
     for (std::uint32_t row = 0; row < batch->rows(); ++row) {
-      const std::string_view key = keys.view(row).as_string();
+      const std::pair key(highs[row], lows[row]);
       const std::optional<std::int64_t> ns = time_of(*times, row);
       const bool begins = starts && starts->test(row);
       if (!open_.empty() && (key != open_key_ || begins || is_full(ns))) {
@@ -248,7 +243,7 @@ class TransactionOperator final : public Operator {
 
   // The open transaction; none when there are no events.
   std::vector<EventRange> open_;
-  std::string open_key_;
+  std::pair<std::int64_t, std::int64_t> open_key_;
   TransactionSummary summary_;
   base::MemoryReservation open_memory_;
 };

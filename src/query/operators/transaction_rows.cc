@@ -1,6 +1,7 @@
 #include "query/operators/transaction_rows.h"
 
 #include <algorithm>
+#include <array>
 #include <set>
 #include <utility>
 
@@ -15,14 +16,16 @@ constexpr std::string_view kEventCount = "eventcount";
 constexpr std::string_view kEarliest = "earliest_time";
 constexpr std::string_view kLatest = "latest_time";
 constexpr std::string_view kClosed = "closed";
+constexpr std::size_t kComputedColumns = 6;  // These and _time.
 
-event::Value timestamp_or_null(std::optional<std::int64_t> ns) {
-  return ns ? event::Value::timestamp(*ns) : event::Value();
+event::ValueView timestamp_or_null(std::optional<std::int64_t> ns) {
+  return ns ? event::ValueView::timestamp(*ns) : event::ValueView();
 }
 
-event::Value duration_of(const TransactionSummary& summary) {
+event::ValueView duration_of(const TransactionSummary& summary) {
   if (!summary.first_ns || !summary.last_ns) return {};
-  return event::Value::floating(static_cast<double>(*summary.last_ns - *summary.first_ns) / 1e9);
+  return event::ValueView::floating(static_cast<double>(*summary.last_ns - *summary.first_ns) /
+                                    1e9);
 }
 
 std::set<std::string> key_fields_of(const std::vector<EventRange>& events) {
@@ -48,7 +51,7 @@ TransactionRows::TransactionRows(const std::vector<std::string>& key_fields) {
 }
 
 bool TransactionRows::is_computed(const std::string& name) const {
-  return name == kOrdinalField || name == kSecondOrdinalField ||
+  return name == kOrdinalField || name == kSecondOrdinalField || name == kThirdOrdinalField ||
          std::find(leading_.begin(), leading_.end(), name) != leading_.end();
 }
 
@@ -59,21 +62,48 @@ event::ColumnBuilder& TransactionRows::column(const std::string& name) {
   return builder;
 }
 
+event::ColumnBuilder& TransactionRows::column(Source::Field& field) {
+  if (field.out == nullptr) field.out = &columns_[field.name];
+  if (field.out->size() < rows_) field.out->append_nulls(rows_ - field.out->size());
+  return *field.out;
+}
+
+void TransactionRows::read_from(const std::shared_ptr<const event::EventBatch>& batch) {
+  source_ = {batch, {}, {{kOrdinalField, *batch->find(kOrdinalField)}}, {}};
+  for (const std::string& name : std::span(leading_).first(kComputedColumns))
+    source_.computed.push_back(&column(name));
+  for (const std::string& key : key_fields_)
+    source_.of_first.push_back({key, resolve_field(*batch, key)});
+  for (const event::Field& field : batch->fields())
+    if (!is_computed(field.name)) source_.others.push_back({field.name, field.column});
+}
+
 void TransactionRows::add(const std::vector<EventRange>& events,
                           const TransactionSummary& summary) {
   const EventRange& first = events.front();
-  column(std::string(event::kTime)).append(timestamp_or_null(summary.first_ns));
-  column(std::string(kDuration)).append(duration_of(summary));
-  column(std::string(kEventCount)).append_int(static_cast<std::int64_t>(summary.events));
-  column(std::string(kEarliest)).append(timestamp_or_null(summary.first_ns));
-  column(std::string(kLatest)).append(timestamp_or_null(summary.last_ns));
-  column(std::string(kClosed)).append_bool(summary.closed);
-  column(kOrdinalField).append((*first.batch->find(kOrdinalField))->view(first.begin));
-  for (const std::string& key : key_fields_)
-    column(key).append(resolve_field(*first.batch, key)->view(first.begin));
+  if (source_.batch != first.batch) read_from(first.batch);
+  const std::array<event::ValueView, kComputedColumns> computed = {
+      timestamp_or_null(summary.first_ns),
+      duration_of(summary),
+      event::ValueView::integer(static_cast<std::int64_t>(summary.events)),
+      timestamp_or_null(summary.first_ns),
+      timestamp_or_null(summary.last_ns),
+      event::ValueView::boolean(summary.closed)};
+  for (std::size_t i = 0; i < computed.size(); ++i) source_.computed[i]->append(computed[i]);
+  for (Source::Field& field : source_.of_first)
+    column(field).append(field.values->view(first.begin));
   add_raw(events);
-  for (const std::string& name : key_fields_of(events))
-    if (!is_computed(name)) add_field(name, events);
+  if (events.size() == 1) {
+    for (Source::Field& field : source_.others) {
+      for (std::uint32_t row = first.begin; row < first.end; ++row)
+        distinct_.add(field.values->view(row));
+      if (const event::Value value = distinct_.take(); !value.is_null())
+        column(field).append(value);
+    }
+  } else {
+    for (const std::string& name : key_fields_of(events))
+      if (!is_computed(name)) add_field(name, events);
+  }
   ++rows_;
 }
 
@@ -117,6 +147,7 @@ event::EventBatch TransactionRows::take() {
   }
   batch.set_ordered(true);
   columns_.clear();
+  source_ = {};
   rows_ = 0;
   return batch;
 }

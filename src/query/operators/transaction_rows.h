@@ -41,7 +41,22 @@ class TransactionRows {
   event::EventBatch in_print_order(const event::EventBatch& batch) const;
 
  private:
+  // The columns of the batch that the last transaction began in.
+  struct Source {
+    struct Field {
+      std::string name;
+      event::ColumnPtr values;
+      event::ColumnBuilder* out = nullptr;  // Until a transaction has a value.
+    };
+    std::shared_ptr<const event::EventBatch> batch;
+    std::vector<event::ColumnBuilder*> computed;  // In the order of leading_.
+    std::vector<Field> of_first;                  // Of the first event: its number, the keys.
+    std::vector<Field> others;
+  };
+
+  void read_from(const std::shared_ptr<const event::EventBatch>& batch);
   event::ColumnBuilder& column(const std::string& name);
+  event::ColumnBuilder& column(Source::Field& field);
   void add_field(const std::string& name, const std::vector<EventRange>& events);
   void add_raw(const std::vector<EventRange>& events);
   bool is_computed(const std::string& name) const;
@@ -50,6 +65,7 @@ class TransactionRows {
   std::vector<std::string> leading_;  // Columns in front, in order.
   std::map<std::string, event::ColumnBuilder> columns_;
   std::size_t rows_ = 0;
+  Source source_;
   DistinctValues distinct_;
 };
 

@@ -134,6 +134,13 @@ TEST(Transaction, GivesTheSameWhenItSpills) {
   EXPECT_GT(spilled, 0U);
 }
 
+TEST(Transaction, TellsKeysApartThatWereTooManyToBeNumbered) {
+  const Rows lines = interleaved(3000, 1000);
+  const Rows expected = *transaction("k", lines);
+  ASSERT_EQ(expected.size(), 1000U);
+  EXPECT_EQ(*transaction("k", lines, 200'000), expected);
+}
+
 TEST(Transaction, OpenAcrossBatchesHoldsOnlyItsOwnEvents) {
   const Rows lines = interleaved(9000, 1);
   const Rows rows = *transaction("k maxevents=9000", lines);

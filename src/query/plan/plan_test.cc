@@ -78,6 +78,12 @@ TEST(Scan, MayComeInAnyOrderWhenNobodyCanTell) {
   EXPECT_FALSE(describe_main("| stats latest(y)").scan.any_order);
   EXPECT_FALSE(describe_main("| head 5 | stats count").scan.any_order);
   EXPECT_FALSE(describe_main("| where a=1").scan.any_order);
+  EXPECT_TRUE(describe_main("| stats values(a), mode(b)").scan.any_order);
+  EXPECT_TRUE(describe_main("| eventstats avg(a) AS m | where a > m | stats count").scan.any_order);
+  EXPECT_TRUE(describe_main("| join k [ | head 5 ] | top a").scan.any_order);
+  EXPECT_FALSE(describe_main("| eventstats first(a) AS f | stats count by f").scan.any_order);
+  EXPECT_FALSE(describe_main("| eventstats avg(a) | head 5 | stats count").scan.any_order);
+  EXPECT_FALSE(describe_main("| join k [ | head 5 ] | stats list(a)").scan.any_order);
 }
 
 TEST(ScanFilters, AreTheAndedPartsOfTheLeadingFilters) {

@@ -12,6 +12,7 @@ namespace lynxdb::query {
 // Longer than a field name can be (256 bytes): no event has such a field.
 inline const std::string kOrdinalField = "ordinal" + std::string(250, '.');
 inline const std::string kSecondOrdinalField = "second" + kOrdinalField;
+inline const std::string kThirdOrdinalField = "third" + kOrdinalField;
 
 // Numbers the rows first, first + 1...
 inline void set_ordinals(event::EventBatch& batch, const std::string& field, std::int64_t first) {

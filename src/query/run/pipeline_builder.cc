@@ -274,7 +274,9 @@ Result<PipelineBuilder::Opened> PipelineBuilder::open_parallel(const Plan& plan,
   if (is_all && filter != nullptr) shard.transforms.push_back(filter);
   if (const auto thinning = dedup_ahead(plan, next, options_.newest_first))
     shard.transforms.push_back(thinning->keep);
-  const bool wants_few = plan.scan.limit && plan.scan.limit->order.empty();
+  // The filter of a join learns its keys behind the first rows, and workers should not run ahead.
+  const bool wants_few =
+      (is_all && filter != nullptr) || (plan.scan.limit && plan.scan.limit->order.empty());
   return Opened{make_parallel_scan(std::move(shard.source), std::move(shard.transforms), execution_,
                                    wants_few),
                 next};
