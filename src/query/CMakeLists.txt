@@ -18,7 +18,7 @@ lynxdb_module(query
           transforms/time_range.cc transforms/unroll.cc transforms/where.cc
           operators/append.cc operators/dedup.cc operators/distinct_values.cc operators/eventstats.cc
           operators/eventstats_on_disk.cc operators/eventstats_rows.cc operators/fillnull_all.cc
-          operators/head.cc operators/join.cc
+          operators/head.cc operators/join.cc operators/join_ahead.cc
           operators/join_build.cc operators/join_probe.cc operators/join_rows.cc operators/join_sides.cc
           operators/key_filter.cc operators/reverse.cc
           operators/sort.cc operators/streamstats.cc operators/streamstats_groups.cc

@@ -131,5 +131,19 @@ TEST_F(StoreCommands, AJoinLeavesOutOnlyRowsWithoutAPartner) {
   }
 }
 
+TEST_F(StoreCommands, WorkersJoinAsOneThreadWould) {
+  for (const std::string type : {"inner", "left"}) {
+    for (const std::string rest :
+         {"host [ host!=h2 | stats max(ms) AS m, min(n) AS id by host ] | where n % 40 = 0",
+          "user [ ms=3 | stats count AS c by user ] | table n, c",
+          "trace [ ms<-35 | rename n AS r | table trace, r ] | table n, r",
+          "n [ | eval n = n * 2 | rename ms AS r | table n, r ] | stats count, sum(r) by host",
+          "host [ n<0 | stats count AS c by host ] | head 3"}) {
+      const std::string text = fmt::format("| join type={} {}", type, rest);
+      EXPECT_EQ(answer(text).rows, answer(kInOrder + text).rows) << text;
+    }
+  }
+}
+
 }  // namespace
 }  // namespace lynxdb::scan::stored_testing

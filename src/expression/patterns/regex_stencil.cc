@@ -124,53 +124,53 @@ class StencilChoice {
   double best_share_ = 1;
 };
 
-// Bit i: whether the stencil fits at p + i.
-LYNXDB_INLINE std::uint32_t stencil_fits(const std::array<Probe, RegexStencil::kProbes>& probes,
-                                         const char* p) {
-  std::uint32_t all = ~0U;
-  for (const Probe& probe : probes) {
-    base::ByteBlock block;
-    std::memcpy(&block, p + probe.offset, sizeof block);
-    using base::BlockBits;
-    all &= LYNXDB_BLOCK_MASK(((block - probe.ranges[0].low) <= probe.ranges[0].width) |
-                             ((block - probe.ranges[1].low) <= probe.ranges[1].width));
-  }
-  return all;
+// Bit i: whether the probe fits at p + i.
+LYNXDB_INLINE std::uint32_t probe_fits(const Probe& probe, const char* p) {
+  base::ByteBlock block;
+  std::memcpy(&block, p + probe.offset, sizeof block);
+  using base::BlockBits;
+  return LYNXDB_BLOCK_MASK(((block - probe.ranges[0].low) <= probe.ranges[0].width) |
+                           ((block - probe.ranges[1].low) <= probe.ranges[1].width));
 }
 
-// Of the places before `end`, which are a block at least.
-LYNXDB_INLINE std::size_t find_stencil(const RegexStencil& stencil, const char* text,
-                                       std::size_t at, std::size_t end) {
-  const std::array<Probe, RegexStencil::kProbes> probes = stencil.probes;
+// The two rarest rule out most blocks.
+LYNXDB_INLINE std::uint32_t stencil_fits(const std::array<Probe, RegexStencil::kProbes>& probes,
+                                         const char* p) {
+  static_assert(RegexStencil::kProbes == 4);
+  const std::uint32_t some = probe_fits(probes[0], p) & probe_fits(probes[1], p);
+  return some == 0 ? 0 : some & probe_fits(probes[2], p) & probe_fits(probes[3], p);
+}
+
+LYNXDB_INLINE std::size_t find_stencil(const RegexStencil& stencil, std::string_view text,
+                                       std::size_t at) {
+  const std::size_t end = text.size() - stencil.bytes + 1;
   for (; at + base::kBlockBytes <= end; at += base::kBlockBytes)
-    if (const std::uint32_t fits = stencil_fits(probes, text + at); fits != 0)
+    if (const std::uint32_t fits = stencil_fits(stencil.probes, &text[at]); fits != 0)
       return at + static_cast<std::size_t>(std::countr_zero(fits));
   if (at == end) return std::string_view::npos;
-  const std::size_t last = end - base::kBlockBytes;
-  const std::uint32_t fits = stencil_fits(probes, text + last) >> (at - last);
+  std::uint32_t fits = 0;
+  if (end >= base::kBlockBytes) {
+    const std::size_t last = end - base::kBlockBytes;
+    fits = stencil_fits(stencil.probes, &text[last]) >> (at - last);
+  } else {
+    std::array<char, base::kBlockBytes + kStencilBytesMax> padded{};
+    text.copy(padded.data(), text.size() - at, at);
+    fits = stencil_fits(stencil.probes, padded.data()) & ((1U << (end - at)) - 1);
+  }
   return fits == 0 ? std::string_view::npos : at + static_cast<std::size_t>(std::countr_zero(fits));
 }
 
-LYNXDB_TARGET_AVX2 std::size_t find_stencil_avx2(const RegexStencil& stencil, const char* text,
-                                                 std::size_t at, std::size_t end) {
-  return find_stencil(stencil, text, at, end);
+LYNXDB_TARGET_AVX2 std::size_t find_stencil_avx2(const RegexStencil& stencil, std::string_view text,
+                                                 std::size_t at) {
+  return find_stencil(stencil, text, at);
 }
 
 }  // namespace
 
 std::size_t RegexStencil::find(std::string_view text, std::size_t start) const {
   if (start + bytes > text.size()) return std::string_view::npos;
-  const std::size_t end = text.size() - bytes + 1;
-  if (end >= base::kBlockBytes)
-    return base::has_avx2() ? find_stencil_avx2(*this, text.data(), start, end)
-                            : find_stencil(*this, text.data(), start, end);
-  for (; start < end; ++start) {
-    const auto fits = [&](const Probe& probe) {
-      return fits_probe(probe, static_cast<unsigned char>(text[start + probe.offset]));
-    };
-    if (std::ranges::all_of(probes, fits)) return start;
-  }
-  return std::string_view::npos;
+  return base::has_avx2() ? find_stencil_avx2(*this, text, start)
+                          : find_stencil(*this, text, start);
 }
 
 std::optional<RegexStencil> stencil_of(const RegexTree& tree,

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "execution/budget_error.h"
+#include "query/operators/join_ahead.h"
 #include "query/operators/join_probe.h"
 #include "query/operators/join_sides.h"
 #include "query/operators/operators.h"
@@ -39,10 +40,11 @@ class FileOperator final : public Operator {
 // sorted by the row numbers that were carried along.
 class JoinOperator final : public Operator {
  public:
-  JoinOperator(OperatorPtr left, OperatorPtr right, const spl2::JoinCommand& command,
-               Execution& execution)
+  JoinOperator(OperatorPtr left, OperatorPtr right, std::shared_ptr<JoinAhead> ahead,
+               const spl2::JoinCommand& command, Execution& execution)
       : left_(std::move(left)),
         right_(std::move(right)),
+        ahead_(std::move(ahead)),
         command_(command),
         execution_(execution),
         sort_({{kOrdinalField, false, {}}, {kSecondOrdinalField, false, {}}}, execution,
@@ -80,6 +82,7 @@ class JoinOperator final : public Operator {
     build->finish();
     build_ = std::move(build);
     probe_ = std::make_unique<JoinProbe>(*build_, command_);
+    if (ahead_ != nullptr) ahead_->start(build_, command_);
     return {};
   }
 
@@ -100,6 +103,7 @@ class JoinOperator final : public Operator {
       }
       left_names_.see(*batch);
       left_ordered_ = left_ordered_.value_or(false) || batch->ordered();
+      if (batch->find(kSecondOrdinalField) != nullptr) return finish_left_rows(*std::move(batch));
       probe_->start(*std::move(batch));
     }
   }
@@ -344,7 +348,8 @@ class JoinOperator final : public Operator {
   }
 
   OperatorPtr left_;
-  OperatorPtr right_;  // Null once it was read.
+  OperatorPtr right_;                       // Null once it was read.
+  const std::shared_ptr<JoinAhead> ahead_;  // May be null.
   const spl2::JoinCommand command_;
   Execution& execution_;
   NamedColumns left_names_;
@@ -353,7 +358,7 @@ class JoinOperator final : public Operator {
   bool right_ordered_ = false;
   std::uint64_t sequence_ = 0;
 
-  std::unique_ptr<JoinBuild> build_;
+  std::shared_ptr<const JoinBuild> build_;
   std::unique_ptr<JoinProbe> probe_;  // Null when the join went to disk.
   ExternalSort sort_;
   std::optional<event::EventBatch> right_rows_;  // Sorted, the next to be given.
@@ -362,14 +367,17 @@ class JoinOperator final : public Operator {
 }  // namespace
 
 Result<OperatorPtr> make_join(OperatorPtr left, const OpenRightSide& open_right,
-                              const spl2::JoinCommand& command, Execution& execution) {
+                              const spl2::JoinCommand& command, Execution& execution,
+                              std::shared_ptr<JoinAhead> ahead) {
   JoinSides sides;
-  if (command.type == spl2::JoinCommand::Type::kFull)
+  if (command.type == spl2::JoinCommand::Type::kFull) {
     sides = {std::move(left), TRY(open_right(nullptr))};
-  else
+    ahead = nullptr;
+  } else {
     sides = TRY(without_lone_right_rows(std::move(left), open_right, command.fields, execution));
+  }
   return OperatorPtr(std::make_unique<JoinOperator>(std::move(sides.left), std::move(sides.right),
-                                                    command, execution));
+                                                    std::move(ahead), command, execution));
 }
 
 }  // namespace lynxdb::query

@@ -56,6 +56,7 @@ bool JoinBuild::index_rows(const RowKeys& keys) {
         first_.push_back(row);
         last_.push_back(row);
       } else {
+        repeats_keys_ = true;
         next_[last_[found->index]] = row;
         last_[found->index] = row;
       }

@@ -28,6 +28,7 @@ class JoinBuild {
 
   bool empty() const { return next_.empty(); }
   std::size_t keys() const { return table_.size(); }
+  bool repeats_keys() const { return repeats_keys_; }
   const event::EventBatch& rows() const { return rows_; }
   static constexpr std::uint32_t kNone = ~std::uint32_t{0};
   // The first row with each key, and the one after a row; kNone at the end, and for a key with a
@@ -42,6 +43,7 @@ class JoinBuild {
   std::size_t bytes_ = 0;
   MissingCells missing_;
   KeyTable table_;
+  bool repeats_keys_ = false;
   std::vector<std::uint32_t> first_;  // Per key.
   std::vector<std::uint32_t> last_;
   std::vector<std::uint32_t> next_;  // Per row.

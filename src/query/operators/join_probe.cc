@@ -20,7 +20,7 @@ JoinProbe::JoinProbe(const JoinBuild& build, const spl2::JoinCommand& command)
   if (command.type == spl2::JoinCommand::Type::kFull) matched_.resize(build.rows().rows());
 }
 
-void JoinProbe::find_partners(const event::EventBatch& left) {
+std::vector<std::uint32_t> JoinProbe::first_partners(const event::EventBatch& left) {
   const std::vector<event::ColumnPtr> columns = key_columns(left, command_.fields);
   const event::ColumnPtr entries =
       columns.size() == 1 && columns[0]->kind() == event::Kind::kDictionary
@@ -29,22 +29,22 @@ void JoinProbe::find_partners(const event::EventBatch& left) {
   // Batches of one source often share their dictionary, so one of a few times the rows still pays.
   if (entries == nullptr || (entries != dictionary_ && entries->size() > 4 * left.rows())) {
     keys_.encode(columns, left.rows());
-    firsts_ = build_.firsts(keys_);
-    return;
+    return build_.firsts(keys_);
   }
   if (entries != dictionary_) {
     dictionary_ = entries;
     keys_.encode({&entries, 1}, entries->size());
     firsts_of_entries_ = build_.firsts(keys_);
   }
-  firsts_.assign(left.rows(), JoinBuild::kNone);
-  columns[0]->null_bitmap().for_each_present(left.rows(), [&](std::size_t row) {
-    firsts_[row] = firsts_of_entries_[columns[0]->codes()[row]];
-  });
+  std::vector<std::uint32_t> firsts(left.rows(), JoinBuild::kNone);
+  const std::span<const std::uint32_t> codes = columns[0]->codes();
+  columns[0]->null_bitmap().for_each_present(
+      left.rows(), [&](std::size_t row) { firsts[row] = firsts_of_entries_[codes[row]]; });
+  return firsts;
 }
 
 void JoinProbe::start(event::EventBatch left) {
-  find_partners(left);
+  firsts_ = first_partners(left);
   left_before_ += left_.rows();
   left_ = std::move(left);
   if (partners_ != nullptr && partners_->size() < left_before_ + left_.rows())
@@ -80,7 +80,7 @@ std::optional<event::EventBatch> JoinProbe::next_rows() {
     }
   }
   if (left_rows.empty()) return std::nullopt;
-  return combine(left_, left_rows, build_.rows(), right_rows);
+  return combine(left_.take(left_rows), build_.rows(), right_rows);
 }
 
 std::optional<event::EventBatch> JoinProbe::next_unmatched_right() {

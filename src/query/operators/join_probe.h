@@ -20,6 +20,9 @@ class JoinProbe {
  public:
   JoinProbe(const JoinBuild& build, const spl2::JoinCommand& command);
 
+  // Of each row; JoinBuild::kNone where it has none.
+  std::vector<std::uint32_t> first_partners(const event::EventBatch& left);
+
   // Starts on a left batch; `next_rows` then gives its results, at most kBatchRows rows at a time,
   // in order: left rows as they stand, for each the right rows as they came. Nullopt: batch done.
   void start(event::EventBatch left);
@@ -32,7 +35,6 @@ class JoinProbe {
   std::optional<event::EventBatch> next_unmatched_right();
 
  private:
-  void find_partners(const event::EventBatch& left);
   bool keeps_left() const {
     return command_.type != spl2::JoinCommand::Type::kInner && partners_ == nullptr;
   }

@@ -81,10 +81,8 @@ void merge_fields(event::EventBatch& batch, std::span<const event::Field> others
   batch.replace_fields(std::move(fields));
 }
 
-event::EventBatch combine(const event::EventBatch& left, std::span<const std::uint32_t> left_rows,
-                          const event::EventBatch& right,
+event::EventBatch combine(event::EventBatch left, const event::EventBatch& right,
                           std::span<const std::uint32_t> right_rows) {
-  event::EventBatch rows = left.take(left_rows);
   std::vector<event::Field> partners;
   partners.reserve(right.field_count());
   for (const event::Field& field : right.fields()) {
@@ -93,8 +91,8 @@ event::EventBatch combine(const event::EventBatch& left, std::span<const std::ui
                         .named = field.named,
                         .unnamed_rows = unnamed_rows(field, right_rows)});
   }
-  merge_fields(rows, partners);
-  return rows;
+  merge_fields(left, partners);
+  return left;
 }
 
 }  // namespace lynxdb::query

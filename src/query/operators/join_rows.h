@@ -28,10 +28,9 @@ class NamedColumns {
 // filled, and a row prints it as null if either of them says so.
 void merge_fields(event::EventBatch& batch, std::span<const event::Field> others);
 
-// Row i has the fields of left row left_rows[i] and those of right row right_rows[i] that are null
-// on the left. event::kNoRow on the right gives null.
-event::EventBatch combine(const event::EventBatch& left, std::span<const std::uint32_t> left_rows,
-                          const event::EventBatch& right,
+// Row i of `left` gets those fields of right row right_rows[i] that are null in it. event::kNoRow
+// gives null.
+event::EventBatch combine(event::EventBatch left, const event::EventBatch& right,
                           std::span<const std::uint32_t> right_rows);
 
 }  // namespace lynxdb::query

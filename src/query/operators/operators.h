@@ -35,8 +35,11 @@ OperatorPtr make_reverse(OperatorPtr input, Execution& execution);
 // `filter`, unless null, leaves out rows that the join does not need. It may run beside the
 // workers.
 using OpenRightSide = std::function<Result<OperatorPtr>(TransformPtr filter)>;
+class JoinAhead;  // join_ahead.h
+// `ahead`, unless null, is the last step that makes the rows of `left`.
 Result<OperatorPtr> make_join(OperatorPtr left, const OpenRightSide& open_right,
-                              const spl2::JoinCommand& command, Execution& execution);
+                              const spl2::JoinCommand& command, Execution& execution,
+                              std::shared_ptr<JoinAhead> ahead = nullptr);
 // Opened when the rows before it are done.
 using OpenPipeline = std::function<Result<OperatorPtr>()>;
 OperatorPtr make_append(OperatorPtr input, OpenPipeline sub, Execution& execution);

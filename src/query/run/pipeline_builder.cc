@@ -4,6 +4,7 @@
 
 #include "execution/error_place.h"
 #include "query/operators/eventstats.h"
+#include "query/operators/join_ahead.h"
 #include "query/operators/operators.h"
 #include "query/plan/dedup_ahead.h"
 #include "query/plan/store_shortcuts.h"
@@ -247,6 +248,7 @@ Result<OperatorPtr> PipelineBuilder::open_pipeline(const spl2::Pipeline& pipelin
     needed_behind[i] = fields_before(plan.commands[i].command, needed_behind[i + 1]);
 
   OperatorPtr rows;
+  std::shared_ptr<JoinAhead> join;
   std::size_t next = plan.commands.size();
   while (next > 0 && !rereads(plan.commands[next - 1].command)) --next;
   if (next > 0) {
@@ -258,9 +260,11 @@ Result<OperatorPtr> PipelineBuilder::open_pipeline(const spl2::Pipeline& pipelin
     Opened opened = TRY(open_parallel(plan, plan.transforms, std::move(shard), reader.filter));
     rows = std::move(opened.rows);
     next = opened.commands;
+    join = std::move(opened.join);
   }
   for (; next < plan.commands.size(); ++next)
-    rows = TRY(add_operator(plan, next, std::move(rows), needed_behind[next + 1], plan.sources));
+    rows = TRY(add_operator(plan, next, std::move(rows), needed_behind[next + 1],
+                            std::exchange(join, nullptr)));
   return rows;
 }
 
@@ -272,6 +276,9 @@ Result<PipelineBuilder::Opened> PipelineBuilder::open_parallel(const Plan& plan,
   if (!is_all && std::holds_alternative<spl2::EventstatsCommand>(plan.commands[next].command.node))
     return open_parallel_eventstats(plan, next, std::move(shard), filter);
   if (is_all && filter != nullptr) shard.transforms.push_back(filter);
+  std::shared_ptr<JoinAhead> join;
+  if (!is_all && std::holds_alternative<spl2::JoinCommand>(plan.commands[next].command.node))
+    shard.transforms.push_back(join = std::make_shared<JoinAhead>());
   if (const auto thinning = dedup_ahead(plan, next, options_.newest_first))
     shard.transforms.push_back(thinning->keep);
   // The filter of a join learns its keys behind the first rows, and workers should not run ahead.
@@ -279,7 +286,7 @@ Result<PipelineBuilder::Opened> PipelineBuilder::open_parallel(const Plan& plan,
       (is_all && filter != nullptr) || (plan.scan.limit && plan.scan.limit->order.empty());
   return Opened{make_parallel_scan(std::move(shard.source), std::move(shard.transforms), execution_,
                                    wants_few),
-                next};
+                next, std::move(join)};
 }
 
 // Its completed rows are the source of the commands behind it.
@@ -307,7 +314,8 @@ Result<PipelineBuilder::Opened> PipelineBuilder::open_parallel_eventstats(
   if (next < plan.commands.size() && is_aggregating(plan.commands[next].command))
     behind.stage = TRY(compile_stage(plan.commands[next].command, context(plan, next)));
   Opened opened = TRY(open_parallel(plan, next, std::move(behind), filter));
-  return Opened{make_after(std::move(keeping), std::move(opened.rows)), opened.commands};
+  opened.rows = make_after(std::move(keeping), std::move(opened.rows));
+  return opened;
 }
 
 OperatorPtr PipelineBuilder::aggregate(const Plan& plan, std::size_t place, OpenShard shard) {
@@ -406,7 +414,8 @@ void PipelineBuilder::watch_found_events(const Plan& plan, OpenShard& shard) {
 
 Result<OperatorPtr> PipelineBuilder::add_operator(const Plan& plan, std::size_t i,
                                                   OperatorPtr input, const FieldSet& needed_behind,
-                                                  const Sources& sources) {
+                                                  std::shared_ptr<JoinAhead> ahead) {
+  const Sources& sources = plan.sources;
   const PlannedCommand& planned = plan.commands[i];
   const spl2::Command& command = planned.command;
   const CompileContext compile_context = context(plan, i);
@@ -454,7 +463,7 @@ Result<OperatorPtr> PipelineBuilder::add_operator(const Plan& plan, std::size_t 
     const auto open_right = [&](TransformPtr filter) {
       return open_pipeline(*join->sub, {needed, planned.any_order, std::move(filter)}, sources);
     };
-    made = TRY(make_join(std::move(input), open_right, *join, execution_));
+    made = TRY(make_join(std::move(input), open_right, *join, execution_, std::move(ahead)));
   } else if (const auto* append = std::get_if<spl2::AppendCommand>(&command.node)) {
     made = make_append(std::move(input), open_sub(append->sub), execution_);
   } else if (const auto* multi = std::get_if<spl2::MultisearchCommand>(&command.node)) {

@@ -64,6 +64,7 @@ class PipelineBuilder {
   struct Opened {
     OperatorPtr rows;
     std::size_t commands = 0;
+    std::shared_ptr<JoinAhead> join{};  // If the next one is a join.
   };
 
   Result<OperatorPtr> open_pipeline(const spl2::Pipeline& pipeline, const Reader& reader,
@@ -85,7 +86,7 @@ class PipelineBuilder {
   Result<SourcePtr> open_stored(const Sources& names, const ScanRequest& request);
   Result<SourcePtr> open_cte(const std::string& name);
   Result<OperatorPtr> add_operator(const Plan& plan, std::size_t i, OperatorPtr input,
-                                   const FieldSet& needed_behind, const Sources& sources);
+                                   const FieldSet& needed_behind, std::shared_ptr<JoinAhead> ahead);
 
   CompileContext context(const spl2::Command& command, const Shape& before) const;
   // The same of a plan's command, with what those behind it use of its rows.
