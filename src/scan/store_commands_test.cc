@@ -70,9 +70,19 @@ TEST_F(StoreCommands, ManySeriesAreChosenInAReadingOfTheirOwn) {
   }
 }
 
+TEST_F(StoreCommands, SeriesWithEqualTotalsAreChosenByNameWhateverTheirTypes) {
+  std::string lines;
+  for (const char* user : {"true", "false", R"("apple")", "5", "2.5"})
+    for (int i = 0; i < 300; ++i) lines += line(1, 0, fmt::format(R"(,"user":{})", user));
+  stored_.unflushed(parse(lines));
+  const std::string text = "| timechart span=1d limit=3 count by user";
+  EXPECT_EQ(answer(text).rows, answer(kInOrder + text).rows);
+}
+
 TEST_F(StoreCommands, OtherTimechartsReadOnce) {
   for (const std::string text :
        {"| timechart count by host", "| timechart avg(ms) by user",
+        "| timechart count by upper(user)",
         "| eval _time = if(ms > 0, _time, null()) | timechart span=1h count by user"}) {
     answer(text);
     EXPECT_EQ(rows_read_, kManyEvents) << text;
@@ -122,7 +132,7 @@ TEST_F(StoreCommands, AJoinLeavesOutOnlyRowsWithoutAPartner) {
   for (const std::string keys : {"trace", "user", "host, id"}) {
     const auto joined = [&](std::string_view type) {
       return answer(fmt::format("ms=7 | join type={} {} [ | rename n AS r | fields r, {} ]"
-                                " | where isnotnull(n) | table n, r",
+                                " | where isnotnull(n) | stats count, sum(r) by n",
                                 type, keys, keys))
           .rows;
     };

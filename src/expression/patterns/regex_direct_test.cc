@@ -182,6 +182,11 @@ TEST(DirectMatcher, FindsMatchesOfClassesAtAnyPlaceOfALongText) {
   }
 }
 
+TEST(DirectMatcher, KeepsAFixedTextThatNoStencilHas) {
+  const RegexTree tree = *parse_regex(R"(\d{4}.*y)", true);
+  EXPECT_FALSE(stencil_of(tree, landmarks_of(tree)).has_value());
+}
+
 TEST(DirectMatcher, AgreesWithTheEngineWhereWordsHaveAllLetters) {
   RandomPatterns random(18);
   std::size_t answers = 0;

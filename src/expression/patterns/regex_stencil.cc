@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <bit>
 #include <cstring>
+#include <span>
 #include <vector>
 
 #include "base/byte_block.h"
@@ -42,16 +43,13 @@ double share_of_probe(const Probe& probe) {
   return std::min(share, 1.0);
 }
 
-double share_of_landmarks(const RegexLandmarks& landmarks) {
-  double all = 0;
-  for (const base::SubstringFinder& text : landmarks.texts) {
-    // Finders of longer texts are faster than any stencil.
-    if (text.needle().size() > 2) continue;
-    double share = 1;
-    for (const char byte : text.needle()) share *= share_of_byte(static_cast<unsigned char>(byte));
-    all += share;
-  }
-  return all;
+// Whether these probes ask for that byte, in one case or both, and for no other.
+bool asks_for(std::span<const Probe> probes, char byte) {
+  const auto own = static_cast<unsigned char>(byte);
+  return std::ranges::any_of(probes, [&](const Probe& probe) {
+    return fits_probe(probe, own) && probe.ranges[0].width == 0 && probe.ranges[1].width == 0 &&
+           (probe.ranges[0].low | 0x20U) == (probe.ranges[1].low | 0x20U);
+  });
 }
 
 // Two ranges around the widest gap. `bytes` are not empty.
@@ -71,6 +69,9 @@ Probe probe_for(const RegexTree::Bytes& bytes, std::size_t offset) {
 // Looks at each stretch of a match in which all bytes have a fixed place, and keeps the rarest.
 class StencilChoice {
  public:
+  // Only stretches whose probes ask for the bytes of `text` count.
+  explicit StencilChoice(std::string_view text) : text_(text) {}
+
   void add(const RegexTree& part) {
     if (part.kind == RegexTree::Kind::kAssertion) return;
     const bool repeats = part.kind == RegexTree::Kind::kRepeat;
@@ -107,7 +108,9 @@ class StencilChoice {
     probes.resize(std::min(probes.size(), RegexStencil::kProbes));
     double share = 1;
     for (const Probe& probe : probes) share *= share_of_probe(probe);
-    if (share >= best_share_) return;
+    if (share >= best_share_ ||
+        !std::ranges::all_of(text_, [&](char byte) { return asks_for(probes, byte); }))
+      return;
     best_share_ = share;
     best_ = stretch_;
     for (std::size_t i = 0; i < best_.probes.size(); ++i) {
@@ -116,6 +119,7 @@ class StencilChoice {
     }
   }
 
+  const std::string_view text_;
   // Of these two only what can stand before: the next part, and this stretch.
   RegexStencil passed_;
   RegexStencil stretch_;
@@ -175,12 +179,15 @@ std::size_t RegexStencil::find(std::string_view text, std::size_t start) const {
 
 std::optional<RegexStencil> stencil_of(const RegexTree& tree,
                                        const std::optional<RegexLandmarks>& landmarks) {
-  const double share_max =
-      landmarks ? share_of_landmarks(*landmarks) / kTimesRarerMin : kStencilShareMax;
-  if (share_max == 0) return std::nullopt;
-  StencilChoice choice;
+  // Finders of longer texts are faster than any stencil.
+  if (landmarks && (landmarks->texts.size() > 1 || landmarks->texts.front().needle().size() > 2))
+    return std::nullopt;
+  const std::string_view text = landmarks ? landmarks->texts.front().needle() : std::string_view();
+  double share = 1;
+  for (const char byte : text) share *= share_of_byte(static_cast<unsigned char>(byte));
+  StencilChoice choice(text);
   for (const RegexTree* part : parts_in_order(tree)) choice.add(*part);
-  return choice.rarest_below(std::min(share_max, kStencilShareMax));
+  return choice.rarest_below(std::min(share / kTimesRarerMin, kStencilShareMax));
 }
 
 }  // namespace lynxdb::query

@@ -33,7 +33,8 @@ struct RegexStencil {
   std::size_t before_bytes_max = 0;
 };
 
-// Nullopt unless there is one that is rare in logs, and far rarer than `landmarks`.
+// Nullopt unless there is one that is rare in logs, and far rarer than `landmarks`. It has
+// their bytes too, since no estimate knows that a log lacks one.
 std::optional<RegexStencil> stencil_of(const RegexTree& tree,
                                        const std::optional<RegexLandmarks>& landmarks);
 

@@ -12,6 +12,7 @@
 #include "query/operators/eventstats_on_disk.h"
 #include "query/operators/eventstats_rows.h"
 #include "query/operators/operators.h"
+#include "query/rows/lists.h"
 #include "query/rows/ordered_results.h"
 
 namespace lynxdb::query {
@@ -193,9 +194,6 @@ class Eventstats final : public Transform, public Source {
       if (pending_.rows.rows() == 0) return EventstatsRows::Batch();
     }
     if (has_too_many_) return complete_from_disk();
-    const auto may_have_lists = [](const event::ColumnPtr& column) {
-      return column->kind() == event::Kind::kList || column->kind() == event::Kind::kMixed;
-    };
     if (std::ranges::none_of(results_, may_have_lists)) return std::exchange(pending_, {});
     if (const std::uint32_t table = std::exchange(pending_.table, 0); table != 0)
       renumber(pending_.groups, tables_[table].merged);

@@ -368,16 +368,17 @@ class JoinOperator final : public Operator {
 
 Result<OperatorPtr> make_join(OperatorPtr left, const OpenRightSide& open_right,
                               const spl2::JoinCommand& command, Execution& execution,
-                              std::shared_ptr<JoinAhead> ahead) {
+                              JoinPlace place) {
   JoinSides sides;
   if (command.type == spl2::JoinCommand::Type::kFull) {
     sides = {std::move(left), TRY(open_right(nullptr))};
-    ahead = nullptr;
+    place.ahead = nullptr;
   } else {
-    sides = TRY(without_lone_right_rows(std::move(left), open_right, command.fields, execution));
+    sides = TRY(without_lone_right_rows(std::move(left), open_right, command.fields,
+                                        place.is_read_whole, execution));
   }
   return OperatorPtr(std::make_unique<JoinOperator>(std::move(sides.left), std::move(sides.right),
-                                                    std::move(ahead), command, execution));
+                                                    std::move(place.ahead), command, execution));
 }
 
 }  // namespace lynxdb::query

@@ -4,18 +4,15 @@
 #include <utility>
 
 #include "query/operators/join_probe.h"
+#include "query/rows/lists.h"
 #include "query/rows/ordinal.h"
 
 namespace lynxdb::query {
 
 void JoinAhead::start(std::shared_ptr<const JoinBuild> build, const spl2::JoinCommand& command) {
-  const auto may_have_lists = [](const event::Field& field) {
-    return field.column->kind() == event::Kind::kList ||
-           field.column->kind() == event::Kind::kMixed;
-  };
   // A worker's batch is large, and must not grow much.
   joins_ = !build->repeats_keys() && build->rows().field_count() <= kFieldsMax &&
-           std::ranges::none_of(build->rows().fields(), may_have_lists);
+           std::ranges::none_of(build->rows().fields(), may_have_lists, &event::Field::column);
   if (!joins_ && command.type != spl2::JoinCommand::Type::kInner) return;
   build_ = std::move(build);
   command_ = command;

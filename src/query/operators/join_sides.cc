@@ -81,16 +81,17 @@ class PartnerFilter final : public Transform {
 class RightWithPartners final : public Operator {
  public:
   RightWithPartners(OperatorPtr input, std::shared_ptr<PartnerFilter> filter, LeftAhead& left,
-                    std::vector<std::string> fields)
+                    std::vector<std::string> fields, std::size_t many_rows)
       : input_(std::move(input)),
         filter_(std::move(filter)),
         left_(left),
-        fields_(std::move(fields)) {}
+        fields_(std::move(fields)),
+        many_rows_(many_rows) {}
 
   Result<std::optional<event::EventBatch>> next() override {
     std::optional<event::EventBatch> batch = TRY(input_->next());
     if (!batch) return batch;
-    if (rows_ < kManyRows && (rows_ += batch->rows()) >= kManyRows) {
+    if (rows_ < many_rows_ && (rows_ += batch->rows()) >= many_rows_) {
       const std::deque<event::EventBatch>* left = TRY(left_.read_ahead());
       if (left != nullptr) filter_->learn(*left, fields_);
     }
@@ -99,24 +100,24 @@ class RightWithPartners final : public Operator {
   }
 
  private:
-  static constexpr std::size_t kManyRows = 16U << 10U;
-
   const OperatorPtr input_;
   const std::shared_ptr<PartnerFilter> filter_;
   LeftAhead& left_;
   const std::vector<std::string> fields_;
-  std::size_t rows_ = 0;  // Counted up to kManyRows.
+  const std::size_t many_rows_;
+  std::size_t rows_ = 0;  // Counted up to that.
 };
 
 }  // namespace
 
 Result<JoinSides> without_lone_right_rows(OperatorPtr left, const OpenRightSide& open_right,
-                                          std::vector<std::string> fields, Execution& execution) {
+                                          std::vector<std::string> fields, bool is_read_whole,
+                                          Execution& execution) {
   auto ahead = std::make_unique<LeftAhead>(std::move(left), execution);
   const auto filter = std::make_shared<PartnerFilter>(execution);
   OperatorPtr input = TRY(open_right(filter));
-  auto right =
-      std::make_unique<RightWithPartners>(std::move(input), filter, *ahead, std::move(fields));
+  auto right = std::make_unique<RightWithPartners>(
+      std::move(input), filter, *ahead, std::move(fields), is_read_whole ? 16U << 10U : 64U << 10U);
   return JoinSides{std::move(ahead), std::move(right)};
 }
 

@@ -17,7 +17,9 @@ struct JoinSides {
 
 // Once the right side has given many rows, the left one is read ahead. If all of it fits in a small
 // part of the query's memory, most right rows without a partner are left out from then on.
+// `is_read_whole`: as in JoinPlace; then reading ahead costs nothing, and begins sooner.
 Result<JoinSides> without_lone_right_rows(OperatorPtr left, const OpenRightSide& open_right,
-                                          std::vector<std::string> fields, Execution& execution);
+                                          std::vector<std::string> fields, bool is_read_whole,
+                                          Execution& execution);
 
 }  // namespace lynxdb::query

@@ -5,6 +5,7 @@
 
 #include "groups/keys/value_hash.h"
 #include "query/operators/join_probe.h"
+#include "query/rows/lists.h"
 
 namespace lynxdb::query {
 namespace {
@@ -21,7 +22,7 @@ std::uint64_t bits_of_key(std::uint64_t hash) {
 }
 
 event::ColumnPtr lists_as_texts(const event::ColumnPtr& column) {
-  if (column->kind() != event::Kind::kList && column->kind() != event::Kind::kMixed) return column;
+  if (!may_have_lists(column)) return column;
   event::ColumnBuilder texts;
   for (std::size_t row = 0; row < column->size(); ++row) {
     event::ValueView value = column->view(row);

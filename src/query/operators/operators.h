@@ -36,10 +36,13 @@ OperatorPtr make_reverse(OperatorPtr input, Execution& execution);
 // workers.
 using OpenRightSide = std::function<Result<OperatorPtr>(TransformPtr filter)>;
 class JoinAhead;  // join_ahead.h
-// `ahead`, unless null, is the last step that makes the rows of `left`.
+struct JoinPlace {
+  std::shared_ptr<JoinAhead> ahead{};  // Unless null, the last step that makes the left rows.
+  bool is_read_whole = false;          // No `head` behind it spares most of the left rows.
+};
 Result<OperatorPtr> make_join(OperatorPtr left, const OpenRightSide& open_right,
                               const spl2::JoinCommand& command, Execution& execution,
-                              std::shared_ptr<JoinAhead> ahead = nullptr);
+                              JoinPlace place = {});
 // Opened when the rows before it are done.
 using OpenPipeline = std::function<Result<OperatorPtr>()>;
 OperatorPtr make_append(OperatorPtr input, OpenPipeline sub, Execution& execution);

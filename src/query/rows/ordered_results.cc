@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/check.h"
+#include "query/rows/lists.h"
 #include "query/rows/ordinal.h"
 
 namespace lynxdb::query {
@@ -52,9 +53,6 @@ Result<event::EventBatch> OrderedResults::complete(event::EventBatch& rows) {
 
 std::size_t rows_to_take(std::span<const event::ColumnPtr> columns,
                          std::span<const std::uint32_t> picks, std::size_t begin) {
-  const auto may_have_lists = [](const event::ColumnPtr& column) {
-    return column->kind() == event::Kind::kList || column->kind() == event::Kind::kMixed;
-  };
   if (std::ranges::none_of(columns, may_have_lists))
     return std::min(picks.size() - begin,
                     kTakenBytesMax / (columns.size() * sizeof(event::Value) + 1) + 1);

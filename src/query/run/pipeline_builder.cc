@@ -73,7 +73,7 @@ CompileContext PipelineBuilder::context(const spl2::Command& command, const Shap
 CompileContext PipelineBuilder::context(const Plan& plan, std::size_t place) const {
   CompileContext result = context(plan.commands[place].command, plan.shapes[place]);
   result.any_order = plan.commands[place].any_order;
-  result.series = series_;
+  if (series_ && !series_->empty()) result.series = series_;
   result.first_rows = first_rows_behind(plan, place, [&](std::size_t i) {
     const spl2::Command& command = plan.commands[i].command;
     return compile_transform(command, context(command, plan.shapes[i]));
@@ -463,7 +463,8 @@ Result<OperatorPtr> PipelineBuilder::add_operator(const Plan& plan, std::size_t 
     const auto open_right = [&](TransformPtr filter) {
       return open_pipeline(*join->sub, {needed, planned.any_order, std::move(filter)}, sources);
     };
-    made = TRY(make_join(std::move(input), open_right, *join, execution_, std::move(ahead)));
+    made = TRY(make_join(std::move(input), open_right, *join, execution_,
+                         {std::move(ahead), planned.any_order}));
   } else if (const auto* append = std::get_if<spl2::AppendCommand>(&command.node)) {
     made = make_append(std::move(input), open_sub(append->sub), execution_);
   } else if (const auto* multi = std::get_if<spl2::MultisearchCommand>(&command.node)) {

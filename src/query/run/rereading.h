@@ -18,7 +18,7 @@ struct Reading {
   Stretch range;
   FieldSet needed = FieldSet::everything();
   std::optional<ScanFilter> filter{};                // For the source, which may ignore it.
-  std::optional<std::vector<std::string>> series{};  // For the timechart, as in CompileContext.
+  std::optional<std::vector<std::string>> series{};  // Of a timechart's last reading; empty: any.
 };
 
 struct Rereading {

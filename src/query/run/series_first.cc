@@ -6,6 +6,7 @@
 
 #include "expression/compile.h"
 #include "groups/keys/group_table_interner.h"
+#include "query/rows/lists.h"
 
 namespace lynxdb::query {
 namespace {
@@ -26,7 +27,7 @@ class ManySeriesWatch final : public SeriesWatch {
 
   Result<event::EventBatch> apply(event::EventBatch batch) const override {
     if (batch.rows() < kManySeries || batches_++ >= kWatchedBatches ||
-        !has_many(*series_->evaluate(batch)))
+        !has_many(series_->evaluate(batch)))
       return batch;
     gave_up_ = true;
     return Error{ErrorCode::kCancelled, "timechart: too many series for one reading"};
@@ -35,8 +36,9 @@ class ManySeriesWatch final : public SeriesWatch {
   bool gave_up() const override { return gave_up_; }
 
  private:
-  static bool has_many(const event::Column& values) {
-    if (values.kind() == event::Kind::kList || values.kind() == event::Kind::kMixed) return false;
+  static bool has_many(const event::ColumnPtr& column) {
+    if (may_have_lists(column)) return false;
+    const event::Column& values = *column;
     if (values.kind() == event::Kind::kDictionary && values.dictionary()->size() < kManySeries)
       return false;
     KeyInterner seen;
@@ -114,18 +116,35 @@ Result<OperatorPtr> open_twice(spl2::Command command, const Rereading& parts) {
   const std::vector<event::Value> kept = TRY(largest_series(timechart, parts));
   Reading reading = parts.before;
   reading.series.emplace();
-  for (const event::Value& value : kept) reading.series->push_back(event::text(value));
-  // IN does not find all values of other types that print alike.
+  // Values of other types sort otherwise than their texts, and IN does not find all that print
+  // alike.
   const auto is_plain = [](const event::Value& value) {
     return value.type() == event::Type::kString || value.type() == event::Type::kInt;
   };
   if (!kept.empty() && std::ranges::all_of(kept, is_plain)) {
+    for (const event::Value& value : kept) reading.series->push_back(event::text(value));
     reading.commands.push_back(
         eval_command(kSeriesColumn, rest_as_one(timechart.by->expr, kept, *reading.series)));
     timechart.by = {field_node(kSeriesColumn), kSeriesColumn, timechart.by->span};
   }
   reading.commands.push_back(std::move(command));
   return parts.open(reading);
+}
+
+// Functions and patterns may cost more for a row than its group would.
+bool is_cheap(const spl2::Expr& expr) {
+  return expr.kind != ExprKind::kCall && expr.kind != ExprKind::kRegex &&
+         std::ranges::all_of(expr.args, [](const ExprPtr& arg) { return is_cheap(*arg); });
+}
+
+bool is_cheap(const spl2::Command& command) {
+  if (const auto* where = std::get_if<spl2::WhereCommand>(&command.node))
+    return is_cheap(*where->expr);
+  if (const auto* eval = std::get_if<spl2::EvalCommand>(&command.node))
+    return std::ranges::all_of(eval->assignments,
+                               [](const auto& each) { return is_cheap(*each.expr); });
+  return !std::holds_alternative<spl2::RexCommand>(command.node) &&
+         !std::holds_alternative<spl2::RegexCommand>(command.node);
 }
 
 class SeriesFirst final : public Operator {
@@ -170,7 +189,10 @@ std::shared_ptr<const SeriesWatch> watch_series(const Plan& plan, std::int64_t n
   FieldSet time;
   time.add(event::kTime);
   for (const PlannedCommand& before : std::span(plan.commands).first(plan.transforms))
-    if (!is_filter(before.command) && !commutes(time, before.command)) return nullptr;
+    if (!is_cheap(before.command) ||
+        (!is_filter(before.command) && !commutes(time, before.command)))
+      return nullptr;
+  if (!is_cheap(*timechart->by->expr)) return nullptr;
   Result<ExpressionPtr> series =
       compile(*timechart->by->expr, now_ns, plan.shapes[plan.transforms].made);
   return series ? std::make_shared<ManySeriesWatch>(*std::move(series)) : nullptr;
