@@ -76,7 +76,9 @@ TEST_F(StoreCommands, SeriesWithEqualTotalsAreChosenByNameWhateverTheirTypes) {
     for (int i = 0; i < 300; ++i) lines += line(1, 0, fmt::format(R"(,"user":{})", user));
   stored_.unflushed(parse(lines));
   const std::string text = "| timechart span=1d limit=3 count by user";
-  EXPECT_EQ(answer(text).rows, answer(kInOrder + text).rows);
+  const Answer twice = answer(text);
+  EXPECT_GT(rows_read_, 2 * kManyEvents);
+  EXPECT_EQ(twice.rows, answer(kInOrder + text).rows);
 }
 
 TEST_F(StoreCommands, OtherTimechartsReadOnce) {

@@ -2,8 +2,6 @@
 
 #include <utility>
 
-#include "base/check.h"
-
 namespace lynxdb::query {
 
 BatchSpool::BatchSpool(Execution& execution, std::string command)
@@ -56,11 +54,6 @@ void BatchSpool::drop_front(std::uint64_t rows) {
 Result<> BatchSpool::finish() {
   if (file_ != nullptr) TRY(file_->finish());
   return {};
-}
-
-Result<> BatchSpool::rewind() {
-  LYNXDB_CHECK(file_ != nullptr);
-  return file_->rewind();
 }
 
 Result<std::optional<event::EventBatch>> BatchSpool::next() {
