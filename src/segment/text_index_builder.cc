@@ -29,27 +29,50 @@ constexpr std::size_t kTextPerIndexByte = 16;
 constexpr std::size_t kBitmapWords = kSlots / 32;
 using Bitmap = std::array<std::uint32_t, kBitmapWords>;
 
-// Where the grams of a slot stand: blocks, and the first few rows.
-struct Slot {
-  std::uint32_t blocks = 0;
-  std::uint16_t row_count = 0;  // kListRowsMax + 1: too many to list.
-  std::array<std::uint16_t, kListRowsMax> rows{};
+// The rows of a slot, while they are few.
+struct RowList {
+  static constexpr std::uint32_t kNoRow = 0x1'ffff;
+  std::uint32_t count = 0;  // Above kListRowsMax: too many to list.
+  std::array<std::uint32_t, kListRowsMax> rows{kNoRow, kNoRow, kNoRow, kNoRow};
 
-  void add(std::uint16_t row) {
-    if (row_count > kListRowsMax) return;
-    const auto end = rows.begin() + row_count;
-    if (std::find(rows.begin(), end, row) != end) return;
-    if (row_count < kListRowsMax) rows[row_count] = row;
-    ++row_count;
+  void add(std::uint32_t row) {
+    if (count > kListRowsMax || std::ranges::find(rows, row) != rows.end()) return;
+    if (count < kListRowsMax) rows[count] = row;
+    ++count;
+  }
+
+  // Gives the end. Writes kListBytesMax at `out`, however short the list is.
+  char* put(char* out) {
+    const auto order = [&](std::size_t a, std::size_t b) {
+      const std::uint32_t low = std::min(rows[a], rows[b]);
+      rows[b] = std::max(rows[a], rows[b]);
+      rows[a] = low;
+    };
+    static_assert(kListRowsMax == 4);
+    order(0, 1);
+    order(2, 3);
+    order(0, 2);
+    order(1, 3);
+    order(1, 2);
+    *out++ = static_cast<char>(count);
+    for (std::size_t i = 0; i < kListRowsMax; ++i) {
+      const auto row = static_cast<std::uint16_t>(rows[i]);
+      std::memcpy(out + i * sizeof row, &row, sizeof row);
+    }
+    return out + count * sizeof(std::uint16_t);
   }
 };
+constexpr std::size_t kListBytesMax = 1 + kListRowsMax * sizeof(std::uint16_t);
 
-// Bit j of word i becomes bit i of word j.
-void transpose_bits(std::span<std::uint32_t, 32> words) {
+using FourWords = std::uint32_t __attribute__((vector_size(16)));
+
+// In each lane, bit j of word i becomes bit i of word j.
+void transpose_bits(std::span<FourWords, 32> words) {
   std::uint32_t mask = 0x0000ffffU;
+#pragma clang loop unroll(full)
   for (unsigned half = 16; half != 0; half /= 2, mask ^= mask << half) {
     for (unsigned i = 0; i < 32; i = (i + half + 1) & ~half) {
-      const std::uint32_t swapped = ((words[i] >> half) ^ words[i + half]) & mask;
+      const FourWords swapped = ((words[i] >> half) ^ words[i + half]) & mask;
       words[i] ^= swapped << half;
       words[i + half] ^= swapped;
     }
@@ -83,43 +106,38 @@ LYNXDB_INLINE void hash_window(const char* text, std::uint32_t* slots) {
   hash_eight_grams<kWindowGrams - 8>(text, slots + kWindowGrams - 8);
 }
 
-GramSlotKind kind_of(const Slot& slot, std::size_t blocks) {
-  if (slot.blocks == 0) return GramSlotKind::kEmpty;
-  if (blocks >= kBlocksForLists && slot.row_count <= kListRowsMax) return GramSlotKind::kRows;
-  return slot.blocks == all_blocks(blocks) ? GramSlotKind::kEverywhere : GramSlotKind::kBlocks;
-}
+// The slots of a page. What kind each has cannot be foreseen, so no loop over them branches on it.
+struct IndexPage {
+  std::array<std::uint32_t, kPageSlots> blocks;
+  std::array<GramSlotKind, kPageSlots> kinds;
+  std::array<char, kPageSlots * kListBytesMax> lists;
+  std::size_t list_bytes = 0;
+};
 
-void put_list(Slot& slot, std::string& lists) {
-  std::sort(slot.rows.begin(), slot.rows.begin() + slot.row_count);
-  lists.push_back(static_cast<char>(slot.row_count));
-  for (std::size_t i = 0; i < slot.row_count; ++i) base::put_fixed(slot.rows[i], lists);
-}
-
-std::string encode_page(std::span<Slot> slots, std::size_t blocks) {
-  std::string kinds(kKindsBytes, '\0');
-  std::string masks;
-  std::string lists;
+void put_page(const IndexPage& page, std::size_t blocks, std::string& out) {
+  std::array<char, kKindsBytes + (kPageSlots + 1) * sizeof(std::uint32_t)> bytes;
+  for (std::size_t i = 0; i < kKindsBytes; ++i) {
+    unsigned four = 0;
+    for (unsigned k = 0; k < 4; ++k) four |= static_cast<unsigned>(page.kinds[4 * i + k]) << 2 * k;
+    bytes[i] = static_cast<char>(four);
+  }
+  std::size_t end = kKindsBytes;
   std::uint64_t waiting = 0;  // Bits of masks that make no whole word yet.
   std::size_t waiting_bits = 0;
-  for (std::size_t i = 0; i < slots.size(); ++i) {
-    const GramSlotKind kind = kind_of(slots[i], blocks);
-    kinds[i / 4] = static_cast<char>(static_cast<unsigned>(kinds[i / 4]) |
-                                     static_cast<unsigned>(kind) << (2 * (i % 4)));
-    if (kind == GramSlotKind::kRows) put_list(slots[i], lists);
-    if (kind != GramSlotKind::kBlocks) continue;
-    waiting |= std::uint64_t{slots[i].blocks} << waiting_bits;
-    waiting_bits += blocks;
-    if (waiting_bits < 32) continue;
-    base::put_fixed(static_cast<std::uint32_t>(waiting), masks);
-    waiting >>= 32U;
-    waiting_bits -= 32;
+  for (std::size_t i = 0; i < kPageSlots; ++i) {
+    const std::uint64_t has_mask = page.kinds[i] == GramSlotKind::kBlocks ? 1 : 0;
+    waiting |= page.blocks[i] * has_mask << waiting_bits;
+    waiting_bits += blocks * has_mask;
+    std::memcpy(&bytes[end], &waiting, sizeof(std::uint32_t));
+    end += waiting_bits / 32 * sizeof(std::uint32_t);
+    waiting >>= waiting_bits & 32U;
+    waiting_bits %= 32;
   }
-  for (std::size_t bit = 0; bit < waiting_bits; bit += 8)
-    masks += static_cast<char>(waiting >> bit);
-  const std::string content = kinds + masks + lists;
-  std::string page;
-  base::put_fixed(base::crc32c(content), page);
-  return page += content;
+  std::memcpy(&bytes[end], &waiting, sizeof(std::uint32_t));
+  const std::string_view head(bytes.data(), end + (waiting_bits + 7) / 8);
+  const std::string_view lists(page.lists.data(), page.list_bytes);
+  base::put_fixed(base::crc32c(lists, base::crc32c(head)), out);
+  out.append(head).append(lists);
 }
 
 }  // namespace
@@ -164,7 +182,8 @@ struct TextIndexBuilder::Work {
   void end_block();
   unsigned slot_bits(std::size_t block_count) const;
   void collect_blocks(std::size_t count);
-  Slot folded(std::size_t first, std::size_t count) const;
+  RowList rows_of(std::size_t first, std::size_t count) const;
+  void fill_page(std::size_t first, std::size_t fold, std::size_t block_count, IndexPage& page) const;
 };
 
 // What is new cannot be foreseen, so each step collects that for the next without a branch.
@@ -267,29 +286,62 @@ unsigned TextIndexBuilder::Work::slot_bits(std::size_t block_count) const {
 
 // Tells each slot its blocks.
 void TextIndexBuilder::Work::collect_blocks(std::size_t count) {
-  for (std::size_t word = 0; word < kBitmapWords; ++word) {
-    const std::span<std::uint32_t, 32> of_slots(&masks[word * 32], 32);
-    std::uint32_t any = 0;
-    for (std::size_t b = 0; b < kBlocksMax; ++b)
-      any |= of_slots[b] = b < count ? blocks[b][word] : 0;
-    if (any != 0) transpose_bits(of_slots);
+  for (std::size_t word = 0; word < kBitmapWords; word += 4) {
+    std::array<FourWords, 32> words{};
+    for (std::size_t b = 0; b < count; ++b) std::memcpy(&words[b], &blocks[b][word], sizeof(FourWords));
+    transpose_bits(words);
+    for (std::size_t lane = 0; lane < 4; ++lane)
+      for (std::size_t i = 0; i < 32; ++i) masks[(word + lane) * 32 + i] = words[i][lane];
   }
 }
 
-// These slots as one of a smaller index.
-Slot TextIndexBuilder::Work::folded(std::size_t first, std::size_t count) const {
-  Slot slot;
-  std::uint8_t most = 0;
-  for (std::size_t i = first; i < first + count; ++i) {
-    slot.blocks |= masks[i];
-    most = std::max(most, states[i]);
+// Of slots that are not crowded, and are one in a smaller index.
+RowList TextIndexBuilder::Work::rows_of(std::size_t first, std::size_t count) const {
+  const auto row = [&](std::size_t slot, unsigned k) {
+    return static_cast<std::uint32_t>(rows[slot] >> (16 * k) & 0xffffU);
+  };
+  RowList list;
+  list.count = states[first] - kNoRows;
+  for (unsigned k = 0; k < kListRowsMax; ++k)
+    list.rows[k] = row(first, k) | (k < list.count ? 0 : RowList::kNoRow);
+  for (std::size_t i = first + 1; i < first + count; ++i)
+    for (unsigned k = 0; k + kNoRows < states[i]; ++k) list.add(row(i, k));
+  return list;
+}
+
+// From slot `first` on, `fold` slots make one of the page.
+void TextIndexBuilder::Work::fill_page(std::size_t first, std::size_t fold, std::size_t block_count,
+                                       IndexPage& page) const {
+  std::array<std::uint8_t, kPageSlots> most{};
+  page.blocks.fill(0);
+  for (std::size_t k = 0; k < fold; ++k) {
+    for (std::size_t i = 0; i < kPageSlots; ++i) {
+      page.blocks[i] |= masks[first + i * fold + k];
+      most[i] = std::max(most[i], states[first + i * fold + k]);
+    }
   }
-  if (most == kCrowded) slot.row_count = kListRowsMax + 1;
-  if (most == kCrowded || most == kNoRows) return slot;
-  for (std::size_t i = first; i < first + count; ++i)
-    for (unsigned k = 0; k + kNoRows < states[i]; ++k)
-      slot.add(static_cast<std::uint16_t>(rows[i] >> (16 * k)));
-  return slot;
+  const std::uint32_t all = all_blocks(block_count);
+  for (std::size_t i = 0; i < kPageSlots; ++i) {
+    const GramSlotKind kind =
+        page.blocks[i] == all ? GramSlotKind::kEverywhere : GramSlotKind::kBlocks;
+    page.kinds[i] = page.blocks[i] == 0 ? GramSlotKind::kEmpty : kind;
+  }
+  page.list_bytes = 0;
+  if (block_count < kBlocksForLists) return;
+  std::array<std::uint16_t, kPageSlots> few;
+  std::size_t count = 0;
+  for (std::size_t i = 0; i < kPageSlots; ++i) {
+    few[count] = static_cast<std::uint16_t>(i);
+    count += unsigned{most[i] != kNoRows} & unsigned{most[i] != kCrowded};
+  }
+  char* end = page.lists.data();
+  for (const std::size_t i : std::span(few).first(count)) {
+    RowList list = rows_of(first + i * fold, fold);
+    if (list.count > kListRowsMax) continue;
+    page.kinds[i] = GramSlotKind::kRows;
+    end = list.put(end);
+  }
+  page.list_bytes = static_cast<std::size_t>(end - page.lists.data());
 }
 
 TextIndexBuilder::TextIndexBuilder() : work_(std::make_unique<Work>()) {}
@@ -325,12 +377,12 @@ std::string TextIndexBuilder::finish() {
   base::put_fixed(static_cast<std::uint8_t>(bits), head);
   base::put_fixed(rows_, head);
   std::string pages;
-  std::vector<Slot> slots(kPageSlots);
-  for (std::size_t begin = 0; begin < (std::size_t{1} << bits); begin += kPageSlots) {
-    for (std::size_t i = 0; i < kPageSlots; ++i) slots[i] = work_->folded((begin + i) * fold, fold);
-    const std::string page = encode_page(slots, blocks);
-    base::put_fixed(static_cast<std::uint16_t>(page.size()), head);
-    pages += page;
+  IndexPage page;
+  for (std::size_t first = 0; first < kSlots; first += kPageSlots * fold) {
+    work_->fill_page(first, fold, blocks, page);
+    const std::size_t before = pages.size();
+    put_page(page, blocks, pages);
+    base::put_fixed(static_cast<std::uint16_t>(pages.size() - before), head);
   }
   base::put_fixed(base::crc32c(head), head);
 
