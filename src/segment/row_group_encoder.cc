@@ -7,7 +7,9 @@
 #include <thread>
 #include <utility>
 
+#include "segment/log_positions.h"
 #include "segment/row_group_codec.h"
+#include "segment/value_index.h"
 
 namespace lynxdb::segment {
 namespace {
@@ -98,32 +100,39 @@ class FieldEncoder {
 
 }  // namespace
 
-std::vector<EncodedChunk> encode_chunks(const EventBatch& batch, Compression compression,
-                                        std::size_t threads, const std::function<void()>& beside) {
+std::vector<EncodedField> encode_fields(const EventBatch& batch, const FieldOptions& options,
+                                        const std::function<void()>& beside) {
   const std::vector<std::size_t> order = encoding_order(batch);
-  std::vector<EncodedChunk> chunks(order.size());
+  std::vector<EncodedField> fields(order.size());
   std::atomic<std::size_t> next{0};
   // What takes longest begins first: `beside`, then the last field, which has the longest texts.
   const auto work = [&] {
-    FieldEncoder encoder(batch, order, compression);
+    FieldEncoder encoder(batch, order, options.compression);
     for (std::size_t task = next++; task <= order.size(); task = next++) {
       if (task == 0) {
         beside();
         continue;
       }
       const std::size_t place = task == 1 ? order.size() - 1 : task - 2;
-      chunks[order[place]] = encoder.encode(place);
+      const Field& from = batch.fields()[order[place]];
+      EncodedField& field = fields[order[place]];
+      field.chunk = encoder.encode(place);
+      if (options.indexes_values && from.name != event::kRaw && from.name != kLogOffset)
+        field.value_index = build_value_index(*from.column, field.chunk.bytes.size());
     }
   };
   std::vector<std::thread> helpers;
-  while (helpers.size() + 1 < threads) helpers.emplace_back(work);
+  while (helpers.size() + 1 < options.threads) helpers.emplace_back(work);
   work();
   for (std::thread& helper : helpers) helper.join();
-  return chunks;
+  return fields;
 }
 
 std::vector<EncodedChunk> encode_row_group(const EventBatch& batch, Compression compression) {
-  return encode_chunks(batch, compression, 1, [] {});
+  std::vector<EncodedChunk> chunks;
+  for (EncodedField& field : encode_fields(batch, {.compression = compression}, [] {}))
+    chunks.push_back(std::move(field.chunk));
+  return chunks;
 }
 
 }  // namespace lynxdb::segment

@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <functional>
+#include <string>
 #include <vector>
 
 #include "event/event_batch.h"
@@ -10,9 +11,20 @@
 
 namespace lynxdb::segment {
 
+struct FieldOptions {
+  Compression compression = Compression::kZstd;
+  bool indexes_values = false;
+  std::size_t threads = 1;
+};
+
+struct EncodedField {
+  EncodedChunk chunk;
+  std::string value_index;  // Empty: it has none.
+};
+
 // As encode_row_group (row_group_codec.h), on the caller's thread and `threads` - 1 others, which
 // have ended when it returns. One of them runs `beside`.
-std::vector<EncodedChunk> encode_chunks(const event::EventBatch& batch, Compression compression,
-                                        std::size_t threads, const std::function<void()>& beside);
+std::vector<EncodedField> encode_fields(const event::EventBatch& batch, const FieldOptions& options,
+                                        const std::function<void()>& beside);
 
 }  // namespace lynxdb::segment

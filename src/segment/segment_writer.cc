@@ -38,7 +38,6 @@ struct SegmentWriter::Impl {
   Result<> write_row_group();
   Result<> write_parts(const EventBatch& batch, RowGroup& group);
   std::string make_text_index(const EventBatch& batch);
-  Result<> write_value_indexes(const EventBatch& batch, RowGroup& group);
   Result<> copy_chunks(std::string_view bytes, const Footer& from, RowGroup& group);
   void add_group(RowGroup group);
   // How many rows the next row group may have if some are of `batch`.
@@ -123,31 +122,26 @@ Result<> SegmentWriter::Impl::write_parts(const EventBatch& batch, RowGroup& gro
   EventBatch packed = batch;
   pack_log_offsets(packed);
   std::string index;
-  const std::vector<EncodedChunk> chunks =
-      encode_chunks(packed, options.compression, options.threads ? options.threads() : 1,
+  const std::vector<EncodedField> fields =
+      encode_fields(packed,
+                    {.compression = options.compression,
+                     .indexes_values = options.indexes_values,
+                     .threads = options.threads ? options.threads() : 1},
                     [&] { index = make_text_index(batch); });
-  LYNXDB_CHECK(chunks.size() == batch.field_count());
-  for (std::size_t i = 0; i < chunks.size(); ++i) {
+  LYNXDB_CHECK(fields.size() == batch.field_count());
+  for (std::size_t i = 0; i < fields.size(); ++i) {
+    const EncodedChunk& encoded = fields[i].chunk;
     const std::uint32_t column = column_number(batch.fields()[i].name);
-    ColumnChunk chunk = chunk_of(chunks[i].stats, column, TRY(put_part(chunks[i].bytes)));
-    for (const std::string& need : chunks[i].needs) chunk.needs.push_back(column_number(need));
+    ColumnChunk chunk = chunk_of(encoded.stats, column, TRY(put_part(encoded.bytes)));
+    for (const std::string& need : encoded.needs) chunk.needs.push_back(column_number(need));
     group.columns.push_back(std::move(chunk));
   }
-  if (options.indexes_values) TRY(write_value_indexes(batch, group));
+  for (std::size_t i = 0; i < fields.size(); ++i) {
+    if (!fields[i].value_index.empty())
+      group.columns[i].value_index = TRY(put_part(fields[i].value_index));
+  }
   std::ranges::sort(group.columns, {}, &ColumnChunk::column);
   if (!index.empty()) group.text_index = TRY(put_part(index));
-  return {};
-}
-
-// The chunks of `group` stand as the fields of `batch` do.
-Result<> SegmentWriter::Impl::write_value_indexes(const EventBatch& batch, RowGroup& group) {
-  for (std::size_t i = 0; i < batch.field_count(); ++i) {
-    const event::Field& field = batch.fields()[i];
-    if (field.name == event::kRaw || field.name == kLogOffset) continue;
-    ColumnChunk& chunk = group.columns[i];
-    const std::string index = build_value_index(*field.column, chunk.bytes.size);
-    if (!index.empty()) chunk.value_index = TRY(put_part(index));
-  }
   return {};
 }
 
@@ -156,11 +150,15 @@ std::string SegmentWriter::Impl::make_text_index(const EventBatch& batch) {
   const ColumnPtr* raw = batch.find(event::kRaw);
   if (raw == nullptr) return {};
   // A `_raw` that is no text in some row has a text form, which a search would look into.
+  const std::span<const std::string_view> texts = (*raw)->string_values();
+  const bool is_plain = !texts.empty() && !(*raw)->has_nulls();
+  std::string other;
+  const auto text_of = [&](event::ValueView value) -> std::string_view {
+    return value.type() == event::Type::kString ? value.as_string() : other = event::text(value);
+  };
   for (std::size_t row = 0; row < batch.rows(); ++row) {
-    prefetch_text((*raw)->string_values(), row);
-    const event::ValueView value = (*raw)->view(row);
-    const std::string other = value.type() == event::Type::kString ? "" : event::text(value);
-    const std::string_view text = other.empty() && !value.is_null() ? value.as_string() : other;
+    prefetch_text(texts, row);
+    const std::string_view text = is_plain ? texts[row] : text_of((*raw)->view(row));
     text_index.add(text);
     footer.raw_bytes += text.size();
   }
