@@ -123,6 +123,8 @@ class PosixFile final : public File {
                             POSIX_FADV_DONTNEED);
   }
 
+  const std::string& path() const { return path_; }
+
  private:
   Result<> usable() const {
     if (!sync_failed_) return {};
@@ -171,6 +173,14 @@ class PosixFileSystem final : public FileSystem {
     TRY(sync_directory(parent_of(to)));
     if (parent_of(from) != parent_of(to)) TRY(sync_directory(parent_of(from)));
     return {};
+  }
+
+  bool link(File& file, const std::string& path) override {
+    const auto* own = dynamic_cast<const PosixFile*>(&file);
+    if (own == nullptr || ::link(own->path().c_str(), path.c_str()) != 0) return false;
+    if (::utimensat(AT_FDCWD, path.c_str(), nullptr, 0) == 0) return true;
+    ::unlink(path.c_str());
+    return false;
   }
 
   Result<> remove(const std::string& path) override {

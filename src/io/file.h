@@ -53,6 +53,9 @@ class FileSystem {
   // Atomic, replaces `to`, survives power loss. Of the content only what was synced does: sync
   // first. kNotFound.
   virtual Result<> rename(const std::string& from, const std::string& to) = 0;
+  // Gives `file` the new name `path`, too, and makes it as young as a copy would be. False when
+  // that can't be done, as on another disk; then nothing has changed.
+  virtual bool link(File& /*file*/, const std::string& /*path*/) { return false; }
   // Power loss may bring the file back. kNotFound.
   virtual Result<> remove(const std::string& path) = 0;
   // With all parents; fine when it exists. Survives power loss.

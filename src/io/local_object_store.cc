@@ -33,6 +33,13 @@ class LocalObjectStore::Upload {
     auto file = TRY(file_system.open(path, OpenMode::kCreate));
     return Upload(file_system, std::move(path), std::move(file));
   }
+  // Of a complete file that has just been given the name `path`.
+  static Result<Upload> of_link(FileSystem& file_system, std::string path) {
+    auto file = TRY(file_system.open(path, OpenMode::kReadWrite));
+    Upload upload(file_system, std::move(path), std::move(file));
+    upload.is_copy_ = false;
+    return upload;
+  }
   Upload(Upload&&) = default;
   Upload& operator=(Upload&&) = delete;
   ~Upload() {
@@ -49,7 +56,7 @@ class LocalObjectStore::Upload {
 
   Result<> commit(const std::string& path) {
     TRY(file_->sync());
-    TRY(verify());
+    if (is_copy_) TRY(verify());
     TRY(file_system_->create_directories(path.substr(0, path.rfind('/'))));
     TRY(file_system_->rename(path_, path));
     file_.reset();
@@ -80,6 +87,7 @@ class LocalObjectStore::Upload {
   std::unique_ptr<File> file_;
   std::uint64_t size_bytes_ = 0;
   std::uint32_t crc_ = 0;
+  bool is_copy_ = true;
 };
 
 LocalObjectStore::LocalObjectStore(FileSystem& file_system, std::string directory)
@@ -157,8 +165,15 @@ Result<> LocalObjectStore::put(std::string_view key, std::string_view bytes) {
 Result<> LocalObjectStore::put_file(std::string_view key, File& file) {
   TRY(begin(key));
   return finish(key, [&]() -> Result<> {
-    Upload upload =
-        TRY(Upload::begin(file_system_, upload_prefix_ + std::to_string(uploads_.fetch_add(1))));
+    const std::string path = upload_prefix_ + std::to_string(uploads_.fetch_add(1));
+    if (links_files_ && file_system_.link(file, path)) {
+      TRY(TRY(Upload::of_link(file_system_, path)).commit(path_of(key)));
+      // Renaming does nothing if the object is this file already.
+      (void)file_system_.remove(path);
+      bytes_sent_.fetch_add(TRY(file.size()), std::memory_order_relaxed);
+      return {};
+    }
+    Upload upload = TRY(Upload::begin(file_system_, path));
     TRY(copy(file, upload));
     return upload.commit(path_of(key));
   }());

@@ -29,6 +29,10 @@ class LocalObjectStore final : public ObjectStore {
                                                         const base::Clock& clock,
                                                         Use use = Use::kFirst);
 
+  // Before its first use. put_file() then makes a hard link where it can, instead of a copy: the
+  // file may be removed afterwards, but never changed, and the object has its owner and group.
+  void link_files() { links_files_ = true; }
+
   Result<> put(std::string_view key, std::string_view bytes) override;
   Result<> put_file(std::string_view key, File& file) override;
   Result<std::string> get(std::string_view key, ByteRange range) override;
@@ -57,6 +61,7 @@ class LocalObjectStore final : public ObjectStore {
   FileSystem& file_system_;
   const std::string directory_;
   const std::string upload_prefix_;  // Of the names this store gives, unique in a shared directory.
+  bool links_files_ = false;
   std::atomic<std::uint64_t> uploads_{0};
   std::atomic<bool> cancelled_{false};
   std::atomic<std::uint64_t> requests_{0};

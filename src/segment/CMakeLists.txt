@@ -7,7 +7,7 @@ lynxdb_module(segment
           encoding/column_body_writer.cc encoding/compression.cc encoding/distinct_texts.cc
           encoding/floats.cc encoding/integers.cc encoding/integers_writer.cc encoding/null_rows.cc
           encoding/slot_values.cc encoding/template_draft.cc encoding/template_matcher.cc
-          encoding/template_parser.cc encoding/template_renderer.cc
+          encoding/template_memory.cc encoding/template_parser.cc encoding/template_renderer.cc
           encoding/template_rules.cc encoding/template_tokens.cc encoding/templates.cc
           encoding/templates_writer.cc encoding/text_blocks.cc encoding/text_hits.cc encoding/texts.cc log_positions.cc
           row_group_lengths.cc encoding/text_lengths.cc

@@ -10,6 +10,7 @@
 #include "segment/chunk_stats.h"
 #include "segment/encoding/column_body.h"
 #include "segment/encoding/limits.h"
+#include "segment/encoding/template_memory.h"
 #include "segment/encoding/text_hits.h"
 
 namespace lynxdb::segment {
@@ -95,12 +96,15 @@ EncodedChunk encode_chunk(const Column& column, const ChunkOptions& options) {
   std::string body;
   std::uint64_t distinct = 0;
   std::optional<TextBounds> text_bounds;
-  put_column(column, {options.compression, siblings, &used, &distinct, &text_bounds}, body);
+  if (options.memory != nullptr) options.memory->set_siblings(options.siblings);
+  put_column(column,
+             {options.compression, siblings, &used, &distinct, &text_bounds, options.memory}, body);
   chunk.stats = chunk_stats(column, text_bounds);
   chunk.stats.distinct = distinct;
 
   for (const std::uint32_t sibling : used) chunk.needs.emplace_back(names[sibling]);
   put_head(column, chunk.needs, chunk.bytes);
+  chunk.bytes.reserve(chunk.bytes.size() + body.size() + kCrcBytes);
   chunk.bytes += body;
   base::put_fixed(base::crc32c(chunk.bytes), chunk.bytes);
   return chunk;

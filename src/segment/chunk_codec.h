@@ -26,8 +26,9 @@
 
 namespace lynxdb::segment {
 
-struct StoredTexts;  // encoding/column_body.h
-class LiteralQuery;  // encoding/text_hits.h
+class TemplateMemory;  // encoding/template_memory.h
+struct StoredTexts;    // encoding/column_body.h
+class LiteralQuery;    // encoding/text_hits.h
 struct Stretch;
 struct TextHits;
 
@@ -41,6 +42,7 @@ struct ChunkOptions {
   // Other columns of the same rows that will be at hand whenever this chunk is decoded. Two chunks
   // must not need each other, not even by way of others: row_group_codec.h sees to the order.
   const event::EventBatch* siblings = nullptr;
+  TemplateMemory* memory = nullptr;  // Of this column's earlier chunks.
 };
 
 // What is known of a chunk without reading it; for the footer.

@@ -66,15 +66,32 @@ std::vector<std::size_t> encoding_order(const EventBatch& batch) {
   return order;
 }
 
+// Of each field, or null. Those of other fields are dropped.
+std::vector<TemplateMemory*> memories_of(const EventBatch& batch, TemplateMemories* memories) {
+  // Each memory lists the other columns.
+  constexpr std::size_t kColumnsMax = 512;
+  std::vector<TemplateMemory*> of_field(batch.field_count());
+  if (memories == nullptr) return of_field;
+  TemplateMemories before = std::exchange(*memories, {});
+  if (batch.field_count() > kColumnsMax) return of_field;
+  for (std::size_t i = 0; i < batch.field_count(); ++i) {
+    const Field& field = batch.fields()[i];
+    if (holds_strings(*field.column))
+      of_field[i] = &((*memories)[field.name] = std::move(before[field.name]));
+  }
+  return of_field;
+}
+
 // Of one thread; quickest when it is asked for ascending places.
 class FieldEncoder {
  public:
   FieldEncoder(const EventBatch& batch, std::span<const std::size_t> order, Compression compression)
       : batch_(batch), order_(order), compression_(compression), siblings_(batch.rows()) {}
 
-  EncodedChunk encode(std::size_t place) {
+  EncodedChunk encode(std::size_t place, TemplateMemory* memory) {
     const Column& column = *batch_.fields()[order_[place]].column;
-    return encode_chunk(column, {compression_, holds_strings(column) ? &before(place) : nullptr});
+    return encode_chunk(column,
+                        {compression_, holds_strings(column) ? &before(place) : nullptr, memory});
   }
 
  private:
@@ -104,6 +121,7 @@ std::vector<EncodedField> encode_fields(const EventBatch& batch, const FieldOpti
                                         const std::function<void()>& beside) {
   const std::vector<std::size_t> order = encoding_order(batch);
   std::vector<EncodedField> fields(order.size());
+  const std::vector<TemplateMemory*> memories = memories_of(batch, options.memories);
   std::atomic<std::size_t> next{0};
   // What takes longest begins first: `beside`, then the last field, which has the longest texts.
   const auto work = [&] {
@@ -116,7 +134,7 @@ std::vector<EncodedField> encode_fields(const EventBatch& batch, const FieldOpti
       const std::size_t place = task == 1 ? order.size() - 1 : task - 2;
       const Field& from = batch.fields()[order[place]];
       EncodedField& field = fields[order[place]];
-      field.chunk = encoder.encode(place);
+      field.chunk = encoder.encode(place, memories[order[place]]);
       if (options.indexes_values && from.name != event::kRaw && from.name != kLogOffset)
         field.value_index = build_value_index(*from.column, field.chunk.bytes.size());
     }

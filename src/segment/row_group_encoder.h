@@ -4,17 +4,24 @@
 #include <cstddef>
 #include <functional>
 #include <string>
+#include <unordered_map>
 #include <vector>
 
 #include "event/event_batch.h"
 #include "segment/chunk_codec.h"
+#include "segment/encoding/template_memory.h"
 
 namespace lynxdb::segment {
+
+// By the names of columns.
+using TemplateMemories = std::unordered_map<std::string, TemplateMemory>;
 
 struct FieldOptions {
   Compression compression = Compression::kZstd;
   bool indexes_values = false;
   std::size_t threads = 1;
+  // Of the row group before; is left with those of this one.
+  TemplateMemories* memories = nullptr;
 };
 
 struct EncodedField {

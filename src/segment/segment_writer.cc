@@ -47,6 +47,7 @@ struct SegmentWriter::Impl {
   ByteSink& sink;
   const WriterOptions options;
   TextIndexBuilder text_index;
+  TemplateMemories template_memories;
   Footer footer;
   std::unordered_map<std::string, std::uint32_t> numbers;  // Of footer.columns.
   std::vector<EventBatch> pending;                         // Rows of the next row group.
@@ -126,7 +127,8 @@ Result<> SegmentWriter::Impl::write_parts(const EventBatch& batch, RowGroup& gro
       encode_fields(packed,
                     {.compression = options.compression,
                      .indexes_values = options.indexes_values,
-                     .threads = options.threads ? options.threads() : 1},
+                     .threads = options.threads ? options.threads() : 1,
+                     .memories = &template_memories},
                     [&] { index = make_text_index(batch); });
   LYNXDB_CHECK(fields.size() == batch.field_count());
   for (std::size_t i = 0; i < fields.size(); ++i) {

@@ -28,8 +28,10 @@ Result<std::unique_ptr<DataDirectory>> DataDirectory::open(
     directory->lock_ = TRY(io::DirectoryLock::acquire(path));
   }
   if (objects == nullptr) {
-    objects =
+    auto local =
         TRY(io::LocalObjectStore::open(*directory->files_, directory->path_ + "/objects", clock));
+    local->link_files();
+    objects = std::move(local);
   }
   directory->objects_ = std::move(objects);
   metadata::LocalMetadataOptions metadata;

@@ -48,6 +48,7 @@ struct BodyOptions {
   std::vector<std::uint32_t>* used_siblings = nullptr;
   std::uint64_t* distinct = nullptr;  // Set to the number of distinct values when it is known.
   std::optional<TextBounds>* text_bounds = nullptr;  // Set when they are known.
+  TemplateMemory* memory = nullptr;
 };
 
 void put_column(const event::Column& column, const BodyOptions& options, std::string& out);

@@ -96,6 +96,7 @@ void put_strings(const Column& column, std::span<const std::uint32_t> rows,
   text_options.siblings.columns = options.siblings;
   if (rows.size() != column.size()) text_options.siblings.rows = rows;
   text_options.used_siblings = options.used_siblings;
+  text_options.memory = options.memory;
   put_texts(values, distinct, text_options, out);
 }
 

@@ -29,6 +29,8 @@
 
 namespace lynxdb::segment {
 
+class TemplateMemory;
+
 struct EncodedTemplates {
   std::string bytes;
   std::vector<std::uint32_t> used_siblings;  // Reference number i means column used_siblings[i].
@@ -38,7 +40,8 @@ struct EncodedTemplates {
 // be stored as a dictionary.
 std::optional<EncodedTemplates> encode_templates(std::span<const std::string_view> values,
                                                  const Siblings& siblings, bool inner_dictionary,
-                                                 Compression compression);
+                                                 Compression compression,
+                                                 TemplateMemory* memory = nullptr);
 
 struct TemplateLayout;  // template_layout.h
 

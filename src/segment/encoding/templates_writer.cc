@@ -11,6 +11,7 @@
 #include "segment/encoding/slot_values.h"
 #include "segment/encoding/template_draft.h"
 #include "segment/encoding/template_matcher.h"
+#include "segment/encoding/template_memory.h"
 #include "segment/encoding/template_parser.h"
 #include "segment/encoding/template_rules.h"
 #include "segment/encoding/templates.h"
@@ -241,16 +242,10 @@ std::optional<EncodedTemplates> encode_sample(Strings values, std::size_t sample
   return templates;
 }
 
-}  // namespace
-
-std::optional<EncodedTemplates> encode_templates(Strings values, const Siblings& siblings,
-                                                 bool inner_dictionary, Compression compression) {
-  constexpr std::size_t kRowsMin = 16;
-  if (values.size() < kRowsMin) return std::nullopt;
-  std::size_t text_bytes = 0;
-  for (const std::string_view value : values) text_bytes += value.size();
-  if (text_bytes > kTextBytesMax) return std::nullopt;
-  const TemplateRules rules = learn_rules(values, siblings);
+std::optional<EncodedTemplates> encode_if_it_pays(Strings values, std::size_t text_bytes,
+                                                  const TemplateRules& rules,
+                                                  const Siblings& siblings, bool inner_dictionary,
+                                                  Compression compression) {
   constexpr std::size_t kSampleRowsMin = 256;
   const std::size_t sample_rows = std::min(
       values.size(),
@@ -258,6 +253,34 @@ std::optional<EncodedTemplates> encode_templates(Strings values, const Siblings&
   auto sample = encode_sample(values, sample_rows, rules, siblings, inner_dictionary, compression);
   if (!sample || sample_rows == values.size()) return sample;
   return encode(values, rules, siblings, inner_dictionary, compression);
+}
+
+}  // namespace
+
+std::optional<EncodedTemplates> encode_templates(Strings values, const Siblings& siblings,
+                                                 bool inner_dictionary, Compression compression,
+                                                 TemplateMemory* memory) {
+  constexpr std::size_t kRowsMin = 16;
+  if (values.size() < kRowsMin) return std::nullopt;
+  std::size_t text_bytes = 0;
+  for (const std::string_view value : values) text_bytes += value.size();
+  if (text_bytes > kTextBytesMax) return std::nullopt;
+  if (const auto* lesson =
+          memory == nullptr ? nullptr : memory->recall(values.size(), text_bytes)) {
+    if (!lesson->rules) return std::nullopt;
+    auto again = encode(values, *lesson->rules, siblings, inner_dictionary, compression);
+    if (again && lesson->holds_for(text_bytes, again->bytes.size())) return again;
+  }
+  TemplateRules rules = learn_rules(values, siblings);
+  auto templates =
+      encode_if_it_pays(values, text_bytes, rules, siblings, inner_dictionary, compression);
+  if (memory != nullptr) {
+    memory->keep({.rules = templates ? std::optional(std::move(rules)) : std::nullopt,
+                  .values = values.size(),
+                  .text_bytes = text_bytes,
+                  .encoded_bytes = templates ? templates->bytes.size() : 0});
+  }
+  return templates;
 }
 
 }  // namespace lynxdb::segment

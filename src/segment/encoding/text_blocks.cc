@@ -6,6 +6,7 @@
 
 #include "base/stop_scope.h"
 #include "segment/encoding/limits.h"
+#include "segment/encoding/prefetch.h"
 #include "segment/encoding/text_room.h"
 
 namespace lynxdb::segment {
@@ -35,15 +36,18 @@ void put_text_blocks(std::span<const std::string_view> values, Compression compr
                      std::string& out) {
   std::vector<std::int64_t> lengths;
   std::vector<std::int64_t> block_rows;
-  std::string blocks;
+  std::vector<std::string> blocks;  // One string would be copied each time it grows.
+  std::size_t blocks_bytes = 0;
   std::string text;
   lengths.reserve(values.size());
   std::size_t first = 0;
   for (std::size_t i = 0; i < values.size(); ++i) {
     lengths.push_back(static_cast<std::int64_t>(values[i].size()));
+    prefetch_text(values, i);
     text += values[i];
     if (text.size() < kBlockBytes && i + 1 < values.size()) continue;
-    put_compressed(text, compression, blocks);
+    put_compressed(text, compression, blocks.emplace_back());
+    blocks_bytes += blocks.back().size();
     text.clear();
     block_rows.push_back(static_cast<std::int64_t>(i + 1 - first));
     first = i + 1;
@@ -51,7 +55,8 @@ void put_text_blocks(std::span<const std::string_view> values, Compression compr
   put_integers(lengths, out);
   base::put_varint(block_rows.size(), out);
   put_integers(block_rows, out);
-  out += blocks;
+  out.reserve(out.size() + blocks_bytes);
+  for (const std::string& block : blocks) out += block;
 }
 
 Result<TextBlocks> TextBlocks::parse(base::ByteReader& in, std::size_t count) {

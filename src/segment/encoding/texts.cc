@@ -21,7 +21,8 @@ void put_blocks_or_templates(Strings values, const TextOptions& options, TextFor
                              std::string& out) {
   std::optional<EncodedTemplates> templates;
   if (forms.templates) {
-    templates = encode_templates(values, options.siblings, forms.dictionary, options.compression);
+    templates = encode_templates(values, options.siblings, forms.dictionary, options.compression,
+                                 options.memory);
   }
   if (templates) {
     out.push_back(static_cast<char>(kTemplates));

@@ -37,6 +37,7 @@ struct TextOptions {
   // Columns that may be referred to, and where to say which were.
   Siblings siblings;
   std::vector<std::uint32_t>* used_siblings = nullptr;
+  TemplateMemory* memory = nullptr;
 };
 
 // `distinct`: what distinct_texts says of `values`.

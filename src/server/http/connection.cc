@@ -334,8 +334,10 @@ class Connection final : public ConnectionBase,
     std::size_t filled = 0;
     while (filled < length) {
       if (filled == body.size()) {
-        const auto size = static_cast<std::size_t>(
-            std::min<std::uint64_t>(length, std::max(kBodyStepBytes, kBodyGrowth * filled)));
+        // The steps end at the length, so that little is copied from one to the next.
+        auto size = static_cast<std::size_t>(length);
+        while (size > std::max(kBodyStepBytes, kBodyGrowth * filled))
+          size = (size + kBodyGrowth - 1) / kBodyGrowth;
         if (!co_await has_room(memory, size, whole_bytes)) co_return BodyOutcome::kNoMemory;
         base::set_capacity(body, size + kBodyPaddingBytes);
         body.resize(size);

@@ -9,6 +9,8 @@
 namespace lynxdb::storage {
 namespace {
 
+constexpr std::uint64_t kUnsyncedAtRotationMax = std::uint64_t{4} << 20U;
+
 // A file of that name holds no record: its creation failed half-way.
 Result<io::RecordLogWriter> create_file(io::FileSystem& files, const std::string& path,
                                         std::uint64_t first_sequence) {
@@ -130,6 +132,8 @@ Result<> Wal::sync_aside() {
 }
 
 Result<> Wal::rotate() {
+  // Appends wait for the sync that ends the file, so little should be left for it.
+  if (unsynced_bytes() > kUnsyncedAtRotationMax) TRY(sync_aside());
   const base::MutexLock lock(mutex_);
   return rotate_locked();
 }
