@@ -66,17 +66,8 @@ void StoreImpl::append(AppendRequest request, AppendCallback done) {
   }
   if (!checked) return answer(done, std::move(checked).error());
   if (request.batch.rows() > 0) set_default_index(request.batch);
-  if (!is_replicated() && !request.room) await_room();
+  if (!is_replicated() && !request.room) pace_.await_room([this] { return tail_.size().bytes; });
   take(std::make_shared<Incoming>(std::move(request), std::move(done)));
-}
-
-// A sender that is refused stays away for a second or more, mostly long after there is room again.
-void StoreImpl::await_room() {
-  if (tail_.size().bytes < options_.flush.threshold_bytes) return;
-  const base::MutexLock lock(mutex_);
-  const auto due = flush_due_;
-  while (due && flush_due_ == due && flush_ended_.wait_until(mutex_, *due)) {
-  }
 }
 
 // What takes the append again when the batch that it repeats is decided; empty when too many wait

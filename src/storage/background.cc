@@ -29,8 +29,6 @@ constexpr std::uint64_t kManifestBytesPerMs = 4'000;
 // Flushes free memory every few seconds where much comes in. Once none has for so long, something
 // is in their way, and events leave memory for files of this machine.
 constexpr std::chrono::seconds kHeldUp{5};
-// A flush that takes longer is in trouble, and nobody waits for it.
-constexpr std::chrono::seconds kFlushPatience{3};
 
 }  // namespace
 
@@ -39,9 +37,9 @@ void StoreImpl::run_flushes() {
   for (auto wait = kFlushCheck; pause(wait);) {
     wait = kFlushCheck;
     if (!should_flush()) continue;
-    set_flushing(true);
+    pace_.begin();
     const bool is_staged = stage_now().has_value();
-    set_flushing(false);
+    pace_.end();
     if (is_staged) {
       retry = kRetryMin;
       if (!is_replicated() && tail_.size().bytes >= options_.flush.begin_bytes()) wait = {};
@@ -50,13 +48,6 @@ void StoreImpl::run_flushes() {
     if (!pause(retry)) return;
     retry = std::min(2 * retry, kRetryMax);
   }
-}
-
-void StoreImpl::set_flushing(bool is_flushing) {
-  const base::MutexLock lock(mutex_);
-  flush_due_.reset();
-  if (is_flushing) flush_due_ = std::chrono::steady_clock::now() + kFlushPatience;
-  flush_ended_.notify_all();
 }
 
 void StoreImpl::run_uploads() {

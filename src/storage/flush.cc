@@ -134,9 +134,14 @@ Result<> Flusher::sync_log(std::uint64_t written_bytes) {
 // Those that were built before an error are in `segments`.
 Result<> Flusher::build_all(std::span<const TailBatchPtr> batches, std::span<FlushPart> parts,
                             std::vector<StagedSegmentPtr>& segments) {
+  std::size_t rows = 0;
+  for (const FlushPart& part : parts) rows += part.rows.size();
+  std::size_t done = 0;
+  const auto on_rows = [&](std::size_t of_part) { pace_.advance(done + of_part, rows); };
   for (FlushPart& part : parts) {
     sort_newest_first(batches, part.rows);
-    segments.push_back(TRY(build(batches, part)));
+    segments.push_back(TRY(build(batches, part, on_rows)));
+    done += part.rows.size();
     part.rows = {};
   }
   return {};
@@ -152,7 +157,8 @@ std::size_t Flusher::threads() const {
 }
 
 Result<StagedSegmentPtr> Flusher::build(std::span<const TailBatchPtr> batches,
-                                        const FlushPart& part) {
+                                        const FlushPart& part,
+                                        const std::function<void(std::size_t)>& on_rows) {
   std::vector<const event::EventBatch*> events;
   for (const TailBatchPtr& batch : batches) events.push_back(batch->events.get());
   const base::FeatureLevel level = metadata_.state()->feature_level;
@@ -169,6 +175,8 @@ Result<StagedSegmentPtr> Flusher::build(std::span<const TailBatchPtr> batches,
     if (has_positions) add_log_positions(batches, rest, rows);
     TRY(builder->add(rows));
     rest = rest.subspan(rows.rows());
+    if (rest.empty()) TRY(builder->cut());
+    on_rows(part.rows.size() - rest.size());
   }
   return builder->stage();
 }

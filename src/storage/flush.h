@@ -10,6 +10,7 @@
 #include "base/mutex.h"
 #include "base/result.h"
 #include "metadata/metadata_store.h"
+#include "storage/flush_pace.h"
 #include "storage/options.h"
 #include "storage/row_order.h"
 #include "storage/segment_builder.h"
@@ -36,12 +37,13 @@ class Flusher {
  public:
   // `next_number`: of the next staged flush.
   Flusher(const SegmentContext& context, const metadata::MetadataStore& metadata, Tail& tail,
-          Wal& wal, Replicator& replicator, std::uint64_t next_number)
+          Wal& wal, Replicator& replicator, FlushPace& pace, std::uint64_t next_number)
       : context_(context),
         metadata_(metadata),
         tail_(tail),
         wal_(wal),
         replicator_(replicator),
+        pace_(pace),
         next_number_(next_number) {}
 
   // Everything committed before the call is in staged segments afterwards (or further). On an error
@@ -72,13 +74,16 @@ class Flusher {
   Result<> build_all(std::span<const TailBatchPtr> batches, std::span<FlushPart> parts,
                      std::vector<StagedSegmentPtr>& segments);
   std::size_t threads() const;
-  Result<StagedSegmentPtr> build(std::span<const TailBatchPtr> batches, const FlushPart& part);
+  // `on_rows` is told how many of them are encoded.
+  Result<StagedSegmentPtr> build(std::span<const TailBatchPtr> batches, const FlushPart& part,
+                                 const std::function<void(std::size_t)>& on_rows);
 
   const SegmentContext& context_;
   const metadata::MetadataStore& metadata_;
   Tail& tail_;
   Wal& wal_;
   Replicator& replicator_;
+  FlushPace& pace_;
   std::atomic<std::uint64_t> failures_{0};
   base::Mutex mutex_;  // Held during a whole flush.
   std::uint64_t next_number_ GUARDED_BY(mutex_);

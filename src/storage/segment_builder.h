@@ -61,6 +61,7 @@ class SegmentBuilder {
 
   // Rows newest first; see segment::SegmentWriter.
   Result<> add(const event::EventBatch& batch) { return writer_->add(batch); }
+  Result<> cut() { return writer_->cut(); }
   segment::SegmentWriter& writer() { return *writer_; }
 
   // Completes the file, synced, for queries to read and for an upload later on.

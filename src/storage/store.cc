@@ -9,6 +9,8 @@
 namespace lynxdb::storage {
 namespace {
 
+constexpr std::chrono::seconds kFlushPatience{3};
+
 // Who leads since a moment ago has applied by then what others agreed on.
 constexpr std::chrono::milliseconds kApplied{5000};
 // What followers are given without reading the disk.
@@ -52,7 +54,9 @@ StoreImpl::StoreImpl(StoreOptions options, io::FileSystem& files, io::ObjectStor
                                             : nullptr),
       replicator_(local_ ? *local_ : *options_.replicator),
       partition_count_(local_ ? options_.partition_count : partitions_in(*metadata.state())),
-      flusher_(segments_, metadata, tail_, *wal_, replicator_, recovered.staging.next_number),
+      pace_(options_.flush.threshold_bytes, kFlushPatience),
+      flusher_(segments_, metadata, tail_, *wal_, replicator_, pace_,
+               recovered.staging.next_number),
       uploader_(segments_, metadata, tail_, *wal_, replicator_,
                 // In a cluster each node looks before it takes part.
                 [this] { return is_replicated() ? Result<>() : manifest_.ready(); }),

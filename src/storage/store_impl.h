@@ -93,7 +93,6 @@ class StoreImpl final : public Store, public ReplicatedLog {
   bool is_replicated() const { return local_ == nullptr; }
 
   // --- append.cc
-  void await_room() EXCLUDES(mutex_);
   void take(const std::shared_ptr<Incoming>& incoming);
   Then once_decided(const std::shared_ptr<Incoming>& incoming);
   void begin(Incoming& incoming, PendingAppend pending);
@@ -121,7 +120,6 @@ class StoreImpl final : public Store, public ReplicatedLog {
   // --- background.cc
   void run_flushes() EXCLUDES(mutex_);
   void run_uploads() EXCLUDES(mutex_);
-  void set_flushing(bool is_flushing) EXCLUDES(mutex_);
   Result<> stage_now();
   void run_manifest() EXCLUDES(mutex_);
   void run_parking() EXCLUDES(mutex_);
@@ -147,6 +145,7 @@ class StoreImpl final : public Store, public ReplicatedLog {
   std::unique_ptr<LocalReplicator> local_;  // Null: the store is a node's of a cluster.
   Replicator& replicator_;
   const std::uint32_t partition_count_;
+  FlushPace pace_;  // Of the flush that runs in the background.
   Flusher flusher_;
   Uploader uploader_;
   RateLimit rate_;
@@ -167,9 +166,6 @@ class StoreImpl final : public Store, public ReplicatedLog {
   bool is_sure_of_time_ GUARDED_BY(maintenance_mutex_) = true;
   mutable base::Mutex mutex_;
   base::CondVar wake_;
-  base::CondVar flush_ended_;
-  // Of the flush that runs in the background: until when appends wait for the memory it will free.
-  std::optional<std::chrono::steady_clock::time_point> flush_due_ GUARDED_BY(mutex_);
   RetentionOptions retention_ GUARDED_BY(mutex_);
   bool stopped_ GUARDED_BY(mutex_) = false;
   std::optional<Error> log_failure_ GUARDED_BY(mutex_);  // The last.

@@ -55,6 +55,11 @@ const TemplateMemory::Lesson* TemplateMemory::recall(std::size_t values, std::si
   return &*lesson_;
 }
 
+TemplateMemory& TemplateMemory::of_entries() {
+  if (of_entries_ == nullptr) of_entries_ = std::make_unique<TemplateMemory>();
+  return *of_entries_;
+}
+
 void TemplateMemory::keep(Lesson lesson) {
   uses_left_ = lesson.rules ? kUsesOfRules : kUsesOfRefusal;
   lesson_ = std::move(lesson);

@@ -3,8 +3,10 @@
 #pragma once
 
 #include <cstddef>
+#include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "event/event_batch.h"
@@ -33,10 +35,14 @@ class TemplateMemory {
   const Lesson* recall(std::size_t values, std::size_t text_bytes);
   void keep(Lesson lesson);
 
+  // Of the entries of the column's dictionaries, which refer to no other column.
+  TemplateMemory& of_entries();
+
  private:
   std::vector<std::pair<std::string, event::Kind>> siblings_;
   std::optional<Lesson> lesson_;
   unsigned uses_left_ = 0;
+  std::unique_ptr<TemplateMemory> of_entries_;
 };
 
 }  // namespace lynxdb::segment

@@ -7,6 +7,7 @@
 
 #include "segment/encoding/limits.h"
 #include "segment/encoding/row_places.h"
+#include "segment/encoding/template_memory.h"
 
 namespace lynxdb::segment {
 namespace {
@@ -35,11 +36,14 @@ void put_blocks_or_templates(Strings values, const TextOptions& options, TextFor
 }
 
 void put_dictionary(const DistinctTexts& distinct, TextForms forms, Compression compression,
-                    std::string& out) {
+                    TemplateMemory* memory, std::string& out) {
   out.push_back(static_cast<char>(kDictionary));
   base::put_varint(distinct.entries.size(), out);
   forms.dictionary = false;
-  put_inner_texts(distinct.entries, forms, compression, out);
+  TextOptions options;
+  options.compression = compression;
+  if (memory != nullptr) options.memory = &memory->of_entries();
+  put_blocks_or_templates(distinct.entries, options, forms, out);
   put_codes(distinct.codes, out);
 }
 
@@ -78,7 +82,7 @@ bool is_repetitive(const DistinctTexts& distinct) {
 void put_texts(Strings values, const std::optional<DistinctTexts>& distinct,
                const TextOptions& options, std::string& out) {
   if (distinct && is_repetitive(*distinct)) {
-    put_dictionary(*distinct, {}, options.compression, out);
+    put_dictionary(*distinct, {}, options.compression, options.memory, out);
   } else {
     put_blocks_or_templates(values, options, {}, out);
   }
@@ -87,7 +91,7 @@ void put_texts(Strings values, const std::optional<DistinctTexts>& distinct,
 void put_inner_texts(Strings values, TextForms forms, Compression compression, std::string& out) {
   if (forms.dictionary) {
     if (const auto distinct = distinct_texts(values); distinct && is_repetitive(*distinct)) {
-      return put_dictionary(*distinct, forms, compression, out);
+      return put_dictionary(*distinct, forms, compression, nullptr, out);
     }
   }
   TextOptions options;
