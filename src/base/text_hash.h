@@ -1,6 +1,7 @@
 // Hashing short texts without a call, for hash tables whose keys come from logs.
 #pragma once
 
+#include <bit>
 #include <cstdint>
 #include <string_view>
 
@@ -26,6 +27,13 @@ __attribute__((always_inline)) inline std::uint64_t text_hash(std::string_view t
   const std::uint64_t key = kHashSecret;
   if (size > 96) return xxh3(text, key);
   std::uint64_t hash = ~key + size * kOdd;
+  if (size > 16 && size <= 48) {
+    // Three parts that may overlap, each with a key of its own, and none waits for another.
+    const auto part = [&](std::size_t at, int turn) {
+      return folded_product(word_at(text, at) ^ std::rotl(key, turn), word_at(text, at + 8) ^ hash);
+    };
+    return folded_product(part(0, 0) + part(size / 2 - 8, 21) + part(size - 16, 42), kOdd);
+  }
   std::uint64_t a = 0;
   std::uint64_t b = 0;
   if (size > 16) {

@@ -29,8 +29,9 @@ Value certain_value(const segment::ColumnChunk& chunk, bool is_max) {
   const Value& bound = is_max ? chunk.max : chunk.min;
   if (chunk.type != Type::kString) return bound;
   std::string text = bound.as_string();
+  if (text.size() > segment::ChunkStats::kCutBoundBytes) return bound;
   const auto last = static_cast<unsigned char>(text.back());
-  if (is_max ? last == 0 : text.size() < segment::ChunkStats::kBoundBytesMax) return bound;
+  if (is_max ? last == 0 : text.size() < segment::ChunkStats::kCutBoundBytes) return bound;
   if (!is_max && last == 0xff) return chunk.max;
   text.back() = static_cast<char>(is_max ? last - 1 : last + 1);
   return Value::string(std::max(text, chunk.min.as_string()));
@@ -52,9 +53,9 @@ class KnownBest {
       if (unit.reader == nullptr || !is_wholly_read(unit)) continue;
       const segment::ColumnChunk* chunk = chunk_of(unit, extreme.field);
       if (chunk == nullptr || !has_ordered_bounds(*chunk)) continue;
-      const Value certain = certain_value(*chunk, extreme.is_max);
-      Value& best = best_.try_emplace(chunk->type, certain).first->second;
-      if (is_better(certain, best)) best = certain;
+      const Best certain{certain_value(*chunk, extreme.is_max), chunk};
+      Best& best = best_.try_emplace(chunk->type, certain).first->second;
+      if (is_better(certain.value, best.value)) best = certain;
     }
   }
 
@@ -64,11 +65,20 @@ class KnownBest {
     if (has_stand_ins_ && (chunk == nullptr || chunk->null_count > 0)) return false;
     if (chunk == nullptr || chunk->null_count == unit.rows) return true;
     const auto best = best_.find(chunk->type);
-    return best != best_.end() && has_ordered_bounds(*chunk) &&
-           is_better(best->second, extreme_.is_max ? chunk->max : chunk->min);
+    if (best == best_.end() || best->second.chunk == chunk || !has_ordered_bounds(*chunk))
+      return false;
+    const Value& bound = extreme_.is_max ? chunk->max : chunk->min;
+    // Equal floats may be written differently: 1.5 and 1.50.
+    return chunk->type == Type::kFloat ? is_better(best->second.value, bound)
+                                       : !is_better(bound, best->second.value);
   }
 
  private:
+  struct Best {
+    Value value;
+    const segment::ColumnChunk* chunk = nullptr;  // That has it.
+  };
+
   bool is_better(const Value& a, const Value& b) const {
     const int order = event::sort_compare(a, b);
     return extreme_.is_max ? order > 0 : order < 0;
@@ -76,7 +86,7 @@ class KnownBest {
 
   const query::ScanExtreme& extreme_;
   const bool has_stand_ins_;  // Where it is null, its value may come from elsewhere.
-  std::map<Type, Value> best_;
+  std::map<Type, Best> best_;
 };
 
 }  // namespace

@@ -10,7 +10,7 @@
 
 namespace lynxdb::scan {
 
-// Removes the row groups in which each of `extremes` is worse than a value that another one is
+// Removes the row groups in which each of `extremes` is no better than a value that another one is
 // known to have. All events of the units must count. Returns how many were removed.
 std::size_t drop_units_without(std::span<const query::ScanExtreme> extremes,
                                std::vector<Unit>& units);

@@ -143,13 +143,15 @@ TEST(StoreSource, SkipsRowGroupsByTimeTextAndBounds) {
 }
 
 TEST(StoreSource, ReadsOnlyTheRowGroupsThatMayHaveTheExtremes) {
-  const std::string long_path = "/" + std::string(40, 'p');
+  const std::string long_path = "/" + std::string(140, 'p');
   std::string lines;
   for (std::size_t i = 0; i < 1000; ++i) {
     const std::size_t k = (i + 450) % 1000;
     std::string more =
         fmt::format(R"(,"ms":{}.5,"path":"/{:03}{}","tied":"{}{:03}","digits":"{}","a":{{"b":{}}})",
                     k, k, long_path, long_path, k, k, k);
+    more +=
+        fmt::format(R"(,"url":"{}{}","status":{})", long_path.substr(0, 60), i % 7, 200 + i % 3);
     if (i / 100 == 3) more += fmt::format(R"(,"rare":"w{}")", i);
     more += i < 500 ? fmt::format(R"(,"two":{})", i) : fmt::format(R"(,"two":"w{}")", i);
     lines += line(static_cast<std::int64_t>(i), i, more);
@@ -169,6 +171,8 @@ TEST(StoreSource, ReadsOnlyTheRowGroupsThatMayHaveTheExtremes) {
   EXPECT_EQ(read("| stats min(path), max(path)"), 1U);
   EXPECT_EQ(read("| stats max(rare)"), 1U);
   EXPECT_EQ(read("| stats max(two)"), 2U);
+  // All row groups have these.
+  EXPECT_EQ(read("| stats min(url), max(url), min(status), max(status)"), 1U);
   for (const char* text : {"| stats min(tied)", "| stats max(tied)", "| stats max(digits)",
                            "| stats max(none)", "| stats max(n), count", "| stats max(n) by two",
                            "| stats max(eval(0 - n))", "| where n % 100 < 50 | stats max(n)"})

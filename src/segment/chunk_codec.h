@@ -53,14 +53,17 @@ struct ChunkStats {
   event::Type type = event::Type::kNull;
   bool mixed = false;
   // Bounds of all values: min <= value <= max. Numbers and times by value, bools false < true,
-  // strings by bytes and cut to kBoundBytesMax (max is then rounded up, or missing when it cannot
-  // be). Null for mixed columns, lists and columns without values.
+  // strings by bytes. A string of more than kWholeBoundBytesMax is cut to kCutBoundBytes (max is
+  // then rounded up, or missing when it cannot be). Null for mixed columns, lists and columns
+  // without values.
   event::Value min;
   event::Value max;
   // Distinct values (not null), when they were counted on the way; 0 when unknown.
   std::uint64_t distinct = 0;
 
-  static constexpr std::size_t kBoundBytesMax = 32;
+  // A bound that is longer than a cut one is a value of the column, in segments of any age.
+  static constexpr std::size_t kCutBoundBytes = 32;
+  static constexpr std::size_t kWholeBoundBytesMax = 128;
 };
 
 struct EncodedChunk {

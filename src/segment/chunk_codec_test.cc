@@ -450,8 +450,8 @@ TEST_P(Chunk, HasBoundsThatHoldForEveryValue) {
 }
 
 TEST(ChunkStats, CutsLongStringsToBoundsThatStillHold) {
-  const std::string a(100, 'a');
-  const std::string b = std::string(31, 'b') + std::string(10, '\xff');
+  const std::string a(129, 'a');
+  const std::string b = std::string(31, 'b') + std::string(100, '\xff');
   ColumnBuilder builder;
   builder.append_string(a);
   builder.append_string(b);
@@ -460,9 +460,20 @@ TEST(ChunkStats, CutsLongStringsToBoundsThatStillHold) {
   EXPECT_EQ(stats.max, Value::string(std::string(30, 'b') + "c"));
 }
 
+TEST(ChunkStats, KeepsStringsOfUpTo128BytesWhole) {
+  const std::string stem(127, 'a');
+  ColumnBuilder builder;
+  for (std::size_t i = 0; i < 3000; ++i)
+    builder.append_string(stem.substr(4) + std::to_string(5999 - i));
+  builder.append_string(stem + "z");
+  const ChunkStats stats = encode_chunk(*builder.finish(), {}).stats;
+  EXPECT_EQ(stats.min, Value::string(stem.substr(4) + "3000"));
+  EXPECT_EQ(stats.max, Value::string(stem + "z"));
+}
+
 TEST(ChunkStats, HasNoUpperBoundWhereNoneIsShortEnough) {
   ColumnBuilder builder;
-  builder.append_string(std::string(40, '\xff'));
+  builder.append_string(std::string(140, '\xff'));
   const ChunkStats stats = encode_chunk(*builder.finish(), {}).stats;
   EXPECT_EQ(stats.min, Value::string(std::string(32, '\xff')));
   EXPECT_TRUE(stats.max.is_null());

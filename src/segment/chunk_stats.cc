@@ -36,14 +36,15 @@ Bounds<T> bounds(const Column& column, At at) {
 }
 
 Value lower_bound_of(std::string_view text) {
-  return Value::string(std::string(text.substr(0, ChunkStats::kBoundBytesMax)));
+  if (text.size() <= ChunkStats::kWholeBoundBytesMax) return Value::string(std::string(text));
+  return Value::string(std::string(text.substr(0, ChunkStats::kCutBoundBytes)));
 }
 
-// The shortest string of that length or less that is not below `text`; null when all its bytes are
-// 0xff and nothing of the length is.
+// Of a long text, the first string of at most kCutBoundBytes that is above it; null when there is
+// none.
 Value upper_bound_of(std::string_view text) {
-  if (text.size() <= ChunkStats::kBoundBytesMax) return Value::string(std::string(text));
-  std::string bound(text.substr(0, ChunkStats::kBoundBytesMax));
+  if (text.size() <= ChunkStats::kWholeBoundBytesMax) return Value::string(std::string(text));
+  std::string bound(text.substr(0, ChunkStats::kCutBoundBytes));
   while (!bound.empty() && static_cast<unsigned char>(bound.back()) == 0xff) bound.pop_back();
   if (bound.empty()) return {};
   bound.back() = static_cast<char>(bound.back() + 1);
@@ -71,14 +72,14 @@ TextBounds text_bounds(const Column& column) {
   const RowStrings strings(column);
   const std::span<const std::string_view> texts = column.string_values();
   const auto text_at = [&](std::size_t row) {
-    return strings.at(row).substr(0, ChunkStats::kBoundBytesMax + 1);
+    return strings.at(row).substr(0, ChunkStats::kWholeBoundBytesMax + 1);
   };
   std::size_t first = 0;
   while (column.null_bitmap().test(first)) ++first;
   TextBounds found{text_at(first), text_at(first)};
   for (std::size_t row = first; row < column.size(); ++row) {
     if (column.null_bitmap().test(row)) continue;
-    prefetch_begin(texts, row, ChunkStats::kBoundBytesMax);
+    prefetch_begin(texts, row, ChunkStats::kCutBoundBytes);
     const std::string_view text = text_at(row);
     if (sorts_before(text, found.min)) {
       found.min = text;

@@ -129,6 +129,29 @@ void KeyInterner::note_new_entries(std::span<const std::uint32_t> entries) {
   unnumbered_ -= size;
 }
 
+// Looks at each row once, and again only at those whose entry has no code yet.
+void KeyInterner::encode_mostly_known(std::span<const std::uint32_t> entries,
+                                      std::uint32_t* codes) {
+  constexpr std::size_t kLookedUpAtOnce = 2048;
+  const std::uint32_t* const of_entry = dictionary_codes_.data();
+  for (std::size_t begin = 0; begin < entries.size(); begin += kLookedUpAtOnce) {
+    std::uint32_t rows[kLookedUpAtOnce];
+    std::uint32_t unknown[kLookedUpAtOnce];
+    std::size_t size = 0;
+    const std::size_t end = std::min(begin + kLookedUpAtOnce, entries.size());
+    for (std::size_t i = begin; i < end; ++i) codes[i] = of_entry[entries[i]];
+    for (std::size_t i = begin; i < end; ++i) {
+      rows[size] = static_cast<std::uint32_t>(i);
+      size += codes[i] == kNone ? 1 : 0;
+    }
+    if (size == 0) continue;
+    for (std::size_t i = 0; i < size; ++i) unknown[i] = entries[rows[i]];
+    note_new_entries({unknown, size});
+    intern_new_entries();
+    for (std::size_t i = 0; i < size; ++i) codes[rows[i]] = of_entry[unknown[i]];
+  }
+}
+
 // The entries that the rows use first, each once, in the order of the rows.
 void KeyInterner::encode_dictionary(const Column& column, std::size_t first, std::size_t count,
                                     std::uint32_t* codes) {
@@ -141,6 +164,8 @@ void KeyInterner::encode_dictionary(const Column& column, std::size_t first, std
   }
   const auto encode_entries = [this](const std::uint32_t* entries, std::size_t size,
                                      std::uint32_t* out) {
+    if (unnumbered_ > 0 && 4 * unnumbered_ < dictionary_codes_.size())
+      return encode_mostly_known({entries, size}, out);
     // Often the first rows have all entries.
     if (unnumbered_ > 0) {
       note_new_entries(std::span(entries, size));

@@ -142,6 +142,7 @@ class KeyInterner {
   void find_known_entries();
   void note_new_entries(std::span<const std::uint32_t> entries);
   void intern_new_entries();
+  void encode_mostly_known(std::span<const std::uint32_t> entries, std::uint32_t* codes);
   void encode_dictionary(const event::Column& column, std::size_t first, std::size_t count,
                          std::uint32_t* codes);
 

@@ -2,10 +2,12 @@
 #pragma once
 
 #include <array>
+#include <bit>
 #include <cstdint>
 #include <cstring>
 #include <vector>
 
+#include "base/byte_block.h"
 #include "groups/keys/word_table.h"
 
 namespace lynxdb::query {
@@ -28,8 +30,11 @@ class TextTable {
     static_assert(sizeof near == kNearSlots * sizeof(Slot));
     std::memcpy(near.data(), &slots_[hash & mask_], sizeof near);
     const Four hashes = __builtin_shufflevector(near[0], near[1], 0, 2, 4, 6);
-    const Four codes = __builtin_shufflevector(near[0], near[1], 1, 3, 5, 7);
-    return __builtin_reduce_min(codes | static_cast<Four>(hashes != hash));
+    using FourBits = bool __attribute__((ext_vector_type(kNearSlots)));
+    const unsigned same = LYNXDB_MASK_OF(hashes == hash, FourBits, std::uint8_t) & 0xfU;
+    const std::uint32_t code = slots_[(hash & mask_) + std::countr_zero(same | 8U)].code;
+    static_assert(kNoCode == ~std::uint32_t{0});
+    return code | (0U - (same == 0 ? 1U : 0U));
   }
 
   // The code of that hash for which `same` is true, or kNoCode.

@@ -96,10 +96,10 @@ Result<ColumnPtr> picked_strings(const Texts& texts, Picks picks,
                                  std::span<const ColumnPtr> siblings) {
   // A few rows are not worth a dictionary of thousands.
   if (texts.has_dictionary() && (picks.all || picks.positions.size() >= texts.dictionary_size())) {
-    const TextValues entries = TRY(texts.dictionary());
+    TextValues entries = TRY(texts.dictionary());
     std::vector<std::uint32_t> codes = TRY(fetch(texts.codes(), picks));
     return Column::dictionary(spread(std::move(codes), picks),
-                              Column::strings(entries.values, owners(entries)),
+                              Column::strings(std::move(entries.values), owners(entries)),
                               std::move(picks.nulls));
   }
   const Siblings at_rows{siblings, picks.targets};
@@ -230,8 +230,8 @@ Result<ColumnPtr> take_dictionary(base::ByteReader& in, std::size_t rows, std::s
   const NullRows nulls = TRY(NullRows::parse(in, rows));
   const Texts texts = TRY(Texts::parse(in, nulls.present(), {}, siblings));
   if (!texts.has_dictionary()) return ColumnPtr();
-  const TextValues entries = TRY(texts.dictionary());
-  return Column::strings(entries.values, owners(entries));
+  TextValues entries = TRY(texts.dictionary());
+  return Column::strings(std::move(entries.values), owners(entries));
 }
 
 Result<StoredTexts> take_stored_texts(base::ByteReader& in, std::size_t rows,
