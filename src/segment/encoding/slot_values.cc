@@ -32,7 +32,7 @@ bool is_possible(const SlotSpec& spec, std::size_t siblings) {
 
 std::size_t SlotData::count(const SlotSpec& spec) const {
   if (spec.kind == SlotKind::kText) return codes.empty() ? texts.values.size() : codes.size();
-  return spec.kind == SlotKind::kHex ? bytes.size() / spec.size : numbers.size();
+  return spec.kind == SlotKind::kHex ? hex().size() / spec.size : numbers.size();
 }
 
 // count:varint, then the values as their kind has them.
@@ -81,6 +81,8 @@ Result<SlotData> SlotValues::all() const {
     data.codes = TRY(texts_->codes().all());
   } else if (texts_) {
     data.texts = TRY(texts_->all({}));
+  } else if (hex_bytes_ != 0 && bytes_.method == Compression::kNone) {
+    data.stored_bytes = bytes_.stored;
   } else if (hex_bytes_ != 0) {
     data.bytes.resize(bytes_.size);
     TRY(decompress(bytes_, data.bytes.data()));

@@ -24,10 +24,12 @@ bool is_possible(const SlotSpec& spec, std::size_t siblings);
 // Values of a slot, decoded: only what its kind needs. For references: none.
 struct SlotData {
   std::vector<std::int64_t> numbers;
-  std::string bytes;  // Of kHex.
-  TextValues texts;   // Behind each that was decoded, kRenderSlack bytes can be read.
+  std::string bytes;              // Of kHex,
+  std::string_view stored_bytes;  // or these, where all are read as they lie in the chunk.
+  TextValues texts;               // Behind each that was decoded, kRenderSlack bytes can be read.
   std::vector<std::uint32_t> codes;  // Unless empty: which of `texts` each value is.
 
+  std::string_view hex() const { return stored_bytes.empty() ? bytes : stored_bytes; }
   std::size_t count(const SlotSpec& spec) const;
 };
 

@@ -61,6 +61,10 @@ void TemplateLayout::count_values(std::span<const std::uint32_t> of_codes, Count
   constexpr std::size_t kRowsPerTemplate = 4;
   if (of_codes.size() <= kRowsPerTemplate * templates.size())
     return count_row_by_row(stored_slots, of_codes, counts);
+  if (templates.size() == 1) {
+    for (const std::uint16_t slot : stored_slots.of(0)) counts[slot] += of_codes.size();
+    return;
+  }
   // Neighbours mostly have the same template, and a counter can be raised once in a few cycles.
   Counts even(templates.size());
   Counts odd(templates.size());

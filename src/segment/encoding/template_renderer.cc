@@ -223,7 +223,7 @@ class Rendering {
     if (spec.kind == SlotKind::kText)
       return take(Action::kText, data.texts.values.data(), sizeof(std::string_view));
     if (spec.kind == SlotKind::kHex) {
-      source.bytes = data.bytes;
+      source.bytes = data.hex();
       return take(Action::kHex, nullptr, std::size_t{spec.size} * 2);
     }
     if (!is_reference(spec.kind)) {
