@@ -35,6 +35,20 @@ bool begins_word(std::uint64_t byte) {
   return byte > '9' || (kOthers >> byte & 1U) == 0;
 }
 
+// Whether its first 16 bytes have one that no number has, as nearly all ids do.
+LYNXDB_INLINE bool has_letter(std::string_view text) {
+  base::ShortBlock bytes;
+  if (text.size() < sizeof bytes) return false;
+  std::memcpy(&bytes, text.data(), sizeof bytes);
+  return LYNXDB_MASK_OF((bytes > '9') & ((bytes | 0x20) != 'e'), base::ShortBlockBits,
+                        std::uint16_t) != 0;
+}
+
+bool is_no_number(std::string_view text) {
+  return has_letter(text) || text.empty() || begins_word(static_cast<unsigned char>(text[0])) ||
+         event::to_number(ValueView::string(text)).is_null();
+}
+
 template <bool kMax>
 LYNXDB_INLINE std::int64_t extreme_plain(std::span<const std::int64_t> values) {
   std::int64_t best = values[0];
@@ -119,7 +133,7 @@ class MinMaxStates final : public ScalarStates {
   Result<> decode_append(std::string_view& bytes) override {
     const ValueView value = TRY(get_scalar(bytes));
     store_.resize(store_.size() + 1);
-    store_.set(store_.size() - 1, value);
+    keep(store_.size() - 1, value);
     return {};
   }
 
@@ -134,23 +148,34 @@ class MinMaxStates final : public ScalarStates {
     if (text.size() >= 8 && best.size() >= 8) {
       const std::uint64_t own = __builtin_bswap64(base::word_at(text, 0));
       const std::uint64_t other = __builtin_bswap64(base::word_at(best, 0));
-      if ((kMax ? own < other : own > other) && begins_word(own >> 56U) &&
-          begins_word(other >> 56U))
+      if ((kMax ? own < other : own > other) && holds_no_number(group) &&
+          (begins_word(own >> 56U) || has_letter(text)))
         return;
     }
     consider_whole_text(group, text);
   }
 
   void consider_whole_text(std::size_t group, std::string_view text) {
-    const auto is_word = [](std::string_view t) {
-      return !t.empty() && begins_word(static_cast<unsigned char>(t[0]));
-    };
-    const std::string_view best = store_.text(group);
-    if (!is_word(text) || !is_word(best)) return consider(group, ValueView::string(text));
-    const int order = text[0] == best[0] ? text.compare(best)
-                                         : static_cast<unsigned char>(text[0]) -
-                                               static_cast<unsigned char>(best[0]);
-    if (kMax ? order > 0 : order < 0) store_.set(group, ValueView::string(text));
+    if (store_.cell(group).type == Type::kNull || !is_no_number(text))
+      return consider(group, ValueView::string(text));
+    if (!holds_no_number(group)) {
+      if (kMax && !text_first_) keep(group, ValueView::string(text));
+      return;
+    }
+    const int order = text.compare(store_.text(group));
+    if (kMax ? order > 0 : order < 0) keep(group, ValueView::string(text));
+  }
+
+  // Whether it holds a text that is no number. The word of a text's cell is free to say so.
+  bool holds_no_number(std::size_t group) const {
+    const ScalarStore::Cell& cell = store_.cell(group);
+    return cell.type == Type::kString && cell.word != 0;
+  }
+
+  void keep(std::size_t group, ValueView value) {
+    store_.set(group, value);
+    if (value.type() == Type::kString)
+      store_.cell(group).word = is_no_number(value.as_string()) ? 1 : 0;
   }
 
   void consider(std::size_t group, ValueView value) {
@@ -163,7 +188,7 @@ class MinMaxStates final : public ScalarStates {
                                    : compare(value, best);
       if (order == 0 ? !precedes_among_equals(value, best) : (order > 0) != kMax) return;
     }
-    store_.set(group, value);
+    keep(group, value);
   }
 
   int compare(ValueView a, ValueView b) const {
