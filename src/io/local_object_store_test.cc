@@ -149,6 +149,27 @@ TEST(LocalStoreOnAMount, IsAwayWhileItIsUnmounted) {
   fs::remove_all(mount);
 }
 
+TEST(LocalStoreOnDisk, LinksAFileOfItsDiskAndCopiesOthers) {
+  const fs::path root = fs::temp_directory_path() / ("lynxdb-links-" + std::to_string(::getpid()));
+  const auto store = *LocalObjectStore::open(posix(), root / "objects", base::real_clock());
+  store->link_files();
+  const auto file = *posix().open(root / "staged", OpenMode::kCreate);
+  ASSERT_TRUE(file->append("bytes"));
+  fs::last_write_time(root / "staged",
+                      fs::last_write_time(root / "staged") - std::chrono::hours(5));
+  for (int attempt = 0; attempt < 2; ++attempt) ASSERT_TRUE(store->put_file("a/b", *file));
+  EXPECT_EQ(fs::hard_link_count(root / "staged"), 2U);
+  EXPECT_TRUE(fs::is_empty(root / "objects" / ".uploads"));
+  // An old object that no manifest names yet would be taken for an orphan.
+  EXPECT_GT(store->head("a/b")->modified_ns, base::real_clock().wall_ns() - kHourNs);
+  fs::remove(root / "staged");
+  EXPECT_EQ(*store->get("a/b", {0, 5}), "bytes");
+
+  ASSERT_TRUE(store->put_file("c", *file));  // It has no name any more.
+  EXPECT_EQ(*store->get("c", {0, 5}), "bytes");
+  fs::remove_all(root);
+}
+
 TEST(ObjectKeys, StayBelowTheirDirectory) {
   const std::string long_part(200, 'x');
   const std::string long_key = long_part + "/" + long_part + "/" + long_part + "/" + long_part;

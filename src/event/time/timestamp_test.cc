@@ -27,6 +27,24 @@ std::string in_document(std::string_view text) {
   return ns ? shown(*ns) : "none";
 }
 
+// A space in front keeps a time from the short way that plain ones in UTC take.
+TEST(PlainUtcTime, IsReadLikeAnyOther) {
+  for (const std::string time :
+       {"2024-02-29T23:59:60Z", "1970-01-01T00:00:00.1Z", "2262-04-11T23:47:15.999Z",
+        "2026-01-15T10:30:00.123456789Z", "2026-01-15T10:30:00.1234567891Z"}) {
+    EXPECT_NE(in_document(time), "none") << time;
+    for (std::size_t at = 0; at < time.size(); ++at) {
+      for (const char other : std::string_view("0123679/:.,- TZx\xb0")) {
+        std::string changed = time;
+        changed[at] = other;
+        EXPECT_EQ(in_document(changed), in_document(" " + changed)) << changed;
+        changed.erase(at, 1);
+        EXPECT_EQ(in_document(changed), in_document(" " + changed)) << changed;
+      }
+    }
+  }
+}
+
 struct Case {
   const char* text;
   const char* want;

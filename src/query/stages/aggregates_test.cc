@@ -81,6 +81,20 @@ TEST(Aggregates, MinAndMaxOfTextsGoByBytesBehindThoseThatAreNumbers) {
   EXPECT_EQ(only("min(x), max(x)", lines), R"j({"min(x)":"9","max(x)":"10"})j");
 }
 
+TEST(Aggregates, MinAndMaxOfIdsKnowThoseThatAreNumbers) {
+  std::vector<std::string> lines = {R"j({"x":"12345678901234a6"})j",
+                                    R"j({"x":"02345678901234567f"})j",
+                                    R"j({"x":"9234567890123e456789"})j", R"j({"x":"10.0.0.1"})j"};
+  EXPECT_EQ(only("min(x), max(x)", lines),
+            R"j({"min(x)":"02345678901234567f","max(x)":"9234567890123e456789"})j");
+  for (const std::ptrdiff_t at : {0, 2, 4}) {
+    std::vector<std::string> more = lines;
+    more.insert(more.begin() + at, R"j({"x":"5234567890123E45"})j");
+    EXPECT_EQ(only("min(x), max(x)", more),
+              R"j({"min(x)":"5234567890123E45","max(x)":"5234567890123E45"})j");
+  }
+}
+
 TEST(Aggregates, MaxLeavesOutTextBesideOtherValues) {
   const std::vector<std::string> lines = {R"j({"x":12})j", R"j({"x":7})j", R"j({"x":"-"})j"};
   EXPECT_EQ(only("min(x), max(x), range(x)", lines), R"j({"min(x)":7,"max(x)":12,"range(x)":5})j");
