@@ -254,6 +254,61 @@ void distinct_elements(ValueView value, std::vector<ValueView>& elements) {
   elements.resize(kept);
 }
 
+// A row for each distinct element of a column's rows, and one for each null.
+struct Elements {
+  ColumnPtr column;
+  std::vector<std::uint32_t> sources;  // The row that each is of.
+};
+
+// These are nullopt when the query has no memory for so many rows of `keys` keys.
+std::optional<Elements> elements_of_mixed(const Column& column, std::size_t keys) {
+  Elements result;
+  std::vector<ValueView> elements;
+  event::ColumnBuilder builder;
+  for (std::uint32_t row = 0; row < column.size(); ++row) {
+    distinct_elements(column.view(row), elements);
+    if (elements.size() > 1 && !take_expression_memory(elements.size() * keys * kExplodedBytes))
+      return std::nullopt;
+    for (const ValueView element : elements) {
+      result.sources.push_back(row);
+      builder.append(element);
+    }
+  }
+  result.column = builder.finish();
+  return result;
+}
+
+// Numbers the elements of all rows at once, and keeps their dictionary.
+std::optional<Elements> elements_of_lists(const Column& column, std::size_t keys) {
+  const std::span<const std::uint32_t> offsets = column.offsets();
+  const std::uint32_t first = offsets.front();
+  std::vector<std::uint32_t> codes(offsets.back() - first);
+  KeyInterner interner;
+  interner.encode(*column.elements(), first, codes.size(), codes.data());
+  std::vector<std::uint32_t> last_rows(interner.size(), event::kNoRow);  // Of each code.
+  std::vector<std::uint32_t> sources(codes.size() + column.size());
+  std::vector<std::uint32_t> picks(sources.size());
+  std::size_t size = 0;
+  std::size_t of_several = 0;
+  for (std::uint32_t row = 0; row < column.size(); ++row) {
+    const std::size_t before = size;
+    sources[size] = row;
+    picks[size] = event::kNoRow;
+    for (std::uint32_t at = offsets[row]; at < offsets[row + 1]; ++at) {
+      sources[size] = row;
+      picks[size] = at;
+      size += std::exchange(last_rows[codes[at - first]], row) != row ? 1 : 0;
+    }
+    size = std::max(size, before + 1);
+    of_several += size - before > 1 ? size - before : 0;
+  }
+  if (!take_expression_memory(of_several * keys * kExplodedBytes)) return std::nullopt;
+  sources.resize(size);
+  picks.resize(size);
+  return Elements{codes.empty() ? Column::nulls(size) : event::take(column.elements(), picks),
+                  std::move(sources)};
+}
+
 ExplodedKeys no_rows(ExplodedKeys keys) {
   for (ColumnPtr& column : keys.columns) column = Column::nulls(0);
   keys.rows.clear();
@@ -271,24 +326,21 @@ ExplodedKeys explode_lists(std::vector<ColumnPtr> keys) {
   for (std::size_t k = 0; k < result.columns.size(); ++k) {
     const ColumnPtr column = result.columns[k];
     if (!holds_lists(*column)) continue;
-    std::vector<std::uint32_t> sources;
-    std::vector<ValueView> elements;
-    event::ColumnBuilder builder;
-    for (std::uint32_t row = 0; row < column->size(); ++row) {
-      distinct_elements(column->view(row), elements);
-      // Lists in several keys multiply; a refusal ends the query (expression_memory.h).
-      if (elements.size() > 1 &&
-          !take_expression_memory(elements.size() * result.columns.size() * kExplodedBytes))
-        return no_rows(std::move(result));
-      for (std::size_t i = 0; i < elements.size(); ++i) {
-        sources.push_back(row);
-        builder.append(elements[i]);
-        if (k + 1 == result.columns.size()) result.repeats.push_back(i > 0);
-      }
+    const std::size_t count = result.columns.size();
+    std::optional<Elements> elements = column->kind() == Kind::kList
+                                           ? elements_of_lists(*column, count)
+                                           : elements_of_mixed(*column, count);
+    // Lists in several keys multiply; a refusal ends the query (expression_memory.h).
+    if (!elements) return no_rows(std::move(result));
+    std::vector<std::uint32_t>& sources = elements->sources;
+    if (k + 1 == count) {
+      result.repeats.resize(sources.size());
+      for (std::size_t i = 1; i < sources.size(); ++i)
+        result.repeats[i] = sources[i] == sources[i - 1];
     }
-    for (std::size_t other = 0; other < result.columns.size(); ++other)
+    for (std::size_t other = 0; other < count; ++other)
       result.columns[other] =
-          other == k ? builder.finish() : event::take(result.columns[other], sources);
+          other == k ? elements->column : event::take(result.columns[other], sources);
     if (result.exploded)
       for (std::uint32_t& source : sources) source = result.rows[source];
     result.rows = std::move(sources);

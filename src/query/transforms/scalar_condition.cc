@@ -16,6 +16,26 @@ bool passes(event::ValueView value, const ScalarCondition& condition) {
   return false;
 }
 
+bool are_most_elements_wanted(const event::Column& lists, const RowMask& mask) {
+  const std::size_t own = lists.offsets().back() - lists.offsets().front();
+  return 4 * mask.count() >= lists.size() && 2 * own >= lists.elements()->size();
+}
+
+// Tests the elements of all rows as one column.
+void keep_lists(const event::Column& lists, const ScalarCondition& condition, RowMask& mask) {
+  RowMask passing(lists.elements()->size(), true);
+  keep_passing(*lists.elements(), condition, passing);
+  const std::span<const std::uint32_t> offsets = lists.offsets();
+  RowMask failing(lists.size(), true);
+  std::size_t row = 0;
+  passing.keep_stretch(offsets.front(), offsets.back());
+  for (const std::uint32_t element : passing.selected()) {
+    while (offsets[row + 1] <= element) ++row;
+    failing.clear(row);
+  }
+  mask.subtract(failing);
+}
+
 // Most conditions look at one end of a text. Of long texts, the processor does not foresee these.
 void keep_texts(std::span<const std::string_view> texts, const ScalarCondition& condition,
                 RowMask& mask) {
@@ -101,6 +121,9 @@ void keep_passing(const event::Column& column, const ScalarCondition& condition,
       break;
     case event::Kind::kBool:
       return keep_bools(column, condition, mask);
+    case event::Kind::kList:
+      if (are_most_elements_wanted(column, mask)) return keep_lists(column, condition, mask);
+      break;
     default:
       break;
   }

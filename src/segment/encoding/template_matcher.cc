@@ -4,6 +4,7 @@
 
 #include "base/text_words.h"
 #include "segment/encoding/floats.h"
+#include "segment/encoding/json_arrays.h"
 
 namespace lynxdb::segment {
 namespace {
@@ -80,7 +81,7 @@ void TemplateMatcher::learn(std::uint32_t number, std::string_view text,
   std::size_t end = 0;
   for (std::size_t i = 0; i < pieces.size(); ++i) {
     const Piece& piece = pieces[i];
-    if (!follow({.step = step_of(piece.spec),
+    if (!follow({.step = step_of(piece.spec, text[piece.token.begin]),
                  .slot = slots[i],
                  .literal = text.substr(end, piece.token.begin - end),
                  .spec = piece.spec,
@@ -91,8 +92,8 @@ void TemplateMatcher::learn(std::uint32_t number, std::string_view text,
   follow({.step = Step::kEnd, .slot = number, .literal = text.substr(end), .spec = {}});
 }
 
-TemplateMatcher::Step TemplateMatcher::step_of(const SlotSpec& spec) const {
-  if (!is_reference(spec.kind)) return Step::kValue;
+TemplateMatcher::Step TemplateMatcher::step_of(const SlotSpec& spec, char first) const {
+  if (!is_reference(spec.kind)) return first == '[' ? Step::kArray : Step::kValue;
   if (!strings_[spec.sibling].any()) return Step::kSameNumber;
   return spec.kind == SlotKind::kSameJson ? Step::kSameJson : Step::kSameString;
 }
@@ -173,6 +174,11 @@ std::optional<std::uint32_t> TemplateMatcher::match_from(std::uint32_t first,
         case Step::kValue:
           end = take(part, text, begin, values_[values]);
           break;
+        case Step::kArray:
+          end = member_array_end(text, begin).value_or(kNoEnd);
+          if (end != kNoEnd)
+            values_[values] = {part.slot, SlotKind::kText, 0, text.substr(begin, end - begin)};
+          break;
         case Step::kSameString:
           end = take_string(part, text, begin);
           break;
@@ -190,7 +196,7 @@ std::optional<std::uint32_t> TemplateMatcher::match_from(std::uint32_t first,
       continue;
     }
     if (part.other != kNoPart) *fork++ = {part.other, values, at};
-    values += part.step == Step::kValue ? 1 : 0;
+    values += part.step == Step::kValue || part.step == Step::kArray ? 1 : 0;
     at = end;
     tried = part.next;
   }

@@ -53,7 +53,7 @@ class TemplateMatcher {
   static constexpr std::uint32_t kNoPart = 0xffffffffU;
 
   // What stands behind a literal.
-  enum class Step : std::uint8_t { kEnd, kValue, kSameString, kSameJson, kSameNumber };
+  enum class Step : std::uint8_t { kEnd, kValue, kArray, kSameString, kSameJson, kSameNumber };
   // A literal and the slot behind it, or the literal that ends a template.
   struct Part {
     std::array<char, base::kShortBlockBytes> head{};  // Of the literal.
@@ -78,7 +78,7 @@ class TemplateMatcher {
   // these are too many.
   std::uint32_t place(std::uint32_t first, const Part& part);
   std::optional<std::uint32_t> match_from(std::uint32_t first, std::string_view text);
-  Step step_of(const SlotSpec& spec) const;
+  Step step_of(const SlotSpec& spec, char first) const;
   static bool has_literal(const Part& part, std::string_view text, std::size_t at);
   // Where the value that stands at `at` ends; kNoEnd when it is none for the part.
   std::size_t take(Part& part, std::string_view text, std::size_t at, Value& value);

@@ -8,7 +8,7 @@
 namespace lynxdb::segment {
 namespace {
 
-// Nothing shows that texts have become fit for templates, so a "no" is kept for less long.
+// A "no" has no result by which it could be checked, so it is kept for less long.
 constexpr unsigned kUsesOfRules = 7;
 constexpr unsigned kUsesOfRefusal = 3;
 
@@ -46,8 +46,10 @@ void TemplateMemory::set_siblings(const event::EventBatch* siblings) {
     if (rule.sibling) rule.sibling = moved[*rule.sibling];
 }
 
-const TemplateMemory::Lesson* TemplateMemory::recall(std::size_t values, std::size_t text_bytes) {
+const TemplateMemory::Lesson* TemplateMemory::recall(const TextsLook& look, std::size_t values,
+                                                     std::size_t text_bytes) {
   if (!lesson_ || uses_left_ == 0 || values > 2 * lesson_->values) return nullptr;
+  if (!look.resembles(lesson_->look)) return nullptr;
   // Texts of another length are other texts.
   const std::size_t expected = lesson_->text_bytes * values / lesson_->values;
   if (text_bytes > expected + expected / 4 || text_bytes < expected - expected / 4) return nullptr;

@@ -19,6 +19,7 @@ class TemplateMemory {
  public:
   struct Lesson {
     std::optional<TemplateRules> rules;  // Nullopt: templates did not pay.
+    TextsLook look{};
     std::size_t values = 0;
     std::size_t text_bytes = 0;
     std::size_t encoded_bytes = 0;
@@ -32,7 +33,7 @@ class TemplateMemory {
   void set_siblings(const event::EventBatch* siblings);
 
   // Null when it is time to learn anew.
-  const Lesson* recall(std::size_t values, std::size_t text_bytes);
+  const Lesson* recall(const TextsLook& look, std::size_t values, std::size_t text_bytes);
   void keep(Lesson lesson);
 
   // Of the entries of the column's dictionaries, which refer to no other column.

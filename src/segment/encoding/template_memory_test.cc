@@ -33,20 +33,20 @@ TEST(TemplateMemory, FollowsColumnsThatMoveAndForgetsWhenTheyChange) {
   learn();
   const event::EventBatch moved = batch_of_columns({{"s", text}, {"n", number}});
   memory.set_siblings(&moved);
-  const TemplateMemory::Lesson* lesson = memory.recall(100, 1000);
+  const TemplateMemory::Lesson* lesson = memory.recall({}, 100, 1000);
   ASSERT_NE(lesson, nullptr);
   const TemplateRules rules = lesson->rules.value_or(TemplateRules());
   EXPECT_EQ(rules.texts, std::vector<std::uint32_t>{0});
   EXPECT_EQ(rules.of_context.at("n=").sibling, 1U);
-  EXPECT_EQ(memory.recall(100, 2000), nullptr);
-  EXPECT_EQ(memory.recall(300, 3000), nullptr);
+  EXPECT_EQ(memory.recall({}, 100, 2000), nullptr);
+  EXPECT_EQ(memory.recall({}, 300, 3000), nullptr);
 
   for (const event::EventBatch& changed :
        {batch_of_columns({{"n", number}}), batch_of_columns({{"n", number}, {"s", number}}),
         batch_of_columns({{"n", number}, {"t", text}})}) {
     learn();
     memory.set_siblings(&changed);
-    EXPECT_EQ(memory.recall(100, 1000), nullptr);
+    EXPECT_EQ(memory.recall({}, 100, 1000), nullptr);
   }
 }
 
@@ -70,15 +70,30 @@ event::ColumnPtr drifting_texts(int kind, std::mt19937_64& random) {
 TEST(TemplateMemory, CostsLittleRoomWhenTextsChange) {
   std::mt19937_64 random(1);
   TemplateMemory memory;
-  for (const int kind : {0, 0, 1, 1, 0, 2, 2}) {
+  for (const int kind : {0, 0, 1, 1, 0, 2, 2, 0}) {
     const event::ColumnPtr texts = drifting_texts(kind, random);
     const std::size_t afresh = encode_chunk(*texts, {}).bytes.size();
     EXPECT_LE(encode_chunk(*texts, {.memory = &memory}).bytes.size(), afresh * 11 / 10) << kind;
   }
-  // It tries templates again after a few chunks.
-  for (int i = 0; i < 2; ++i) encode_chunk(*drifting_texts(0, random), {.memory = &memory});
-  const event::ColumnPtr texts = drifting_texts(0, random);
-  EXPECT_EQ(encode_chunk(*texts, {.memory = &memory}).bytes, encode_chunk(*texts, {}).bytes);
+}
+
+TEST(TemplateMemory, NoticesThatTextsHaveBegunToRepeatAnotherColumn) {
+  std::mt19937_64 random(2);
+  TemplateMemory memory;
+  for (const bool repeats : {false, true}) {
+    event::ColumnBuilder ids;
+    event::ColumnBuilder messages;
+    for (std::size_t row = 0; row < 2000; ++row) {
+      const std::uint64_t id = random();
+      ids.append_string(fmt::format("{:016x}", id));
+      messages.append_string(fmt::format("handled request {:016x}", repeats ? id : random()));
+    }
+    event::EventBatch siblings(2000);
+    siblings.set("id", ids.finish());
+    const EncodedChunk chunk =
+        encode_chunk(*messages.finish(), {.siblings = &siblings, .memory = &memory});
+    EXPECT_EQ(chunk.needs.size(), repeats ? 1U : 0U);
+  }
 }
 
 TEST(TemplateMemory, LosesNothingOfRowGroupsWhoseFieldsDrift) {

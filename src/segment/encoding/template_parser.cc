@@ -1,5 +1,7 @@
 #include "segment/encoding/template_parser.h"
 
+#include "segment/encoding/json_arrays.h"
+
 namespace lynxdb::segment {
 TemplateParser::TemplateParser(const TemplateRules& rules, const Siblings& siblings)
     : rules_(rules), siblings_(siblings) {
@@ -60,6 +62,14 @@ std::size_t TemplateParser::take_uuid(std::size_t at) {
   return last_end_;
 }
 
+// Gives where to go on, whether one begins at `at` or not.
+std::size_t TemplateParser::take_array(std::string_view text, std::size_t at) {
+  const std::optional<std::size_t> end = member_array_end(text, at);
+  if (!end) return at + 1;
+  add({SlotKind::kText, 0, 0}, {.begin = at, .end = *end}, context_of(text, last_end_, at));
+  return *end;
+}
+
 // Takes what `word` begins with or contains; gives where to go on.
 std::size_t TemplateParser::take_word(std::string_view text, const Word& word) {
   if (begins_uuid(text, word)) return take_uuid(word.begin);
@@ -113,7 +123,7 @@ const std::vector<Piece>* TemplateParser::parse(std::string_view text, std::size
       continue;
     }
     if (!is_word_char(text[at])) {
-      ++at;
+      at = text[at] == '[' && rules_.takes_arrays ? take_array(text, at) : at + 1;
       continue;
     }
     at = take_word(text, word_at(text, at));

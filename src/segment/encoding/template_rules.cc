@@ -1,6 +1,7 @@
 #include "segment/encoding/template_rules.h"
 
 #include <algorithm>
+#include <cmath>
 #include <map>
 #include <unordered_set>
 
@@ -52,17 +53,20 @@ std::vector<std::size_t> sample_of(std::span<const std::string_view> values,
 
 // --- Strings -------------------------------------------------------------------------------------
 
+TemplateRules looking_for_all_texts(const Siblings& siblings) {
+  TemplateRules rules;
+  for (std::uint32_t i = 0; i < siblings.columns.size(); ++i) {
+    const event::Kind kind = siblings.columns[i]->kind();
+    if (kind == event::Kind::kString || kind == event::Kind::kDictionary) rules.texts.push_back(i);
+  }
+  return rules;
+}
+
 // The columns of strings that are worth looking for.
 std::vector<std::uint32_t> found_texts(std::span<const std::string_view> values,
                                        std::span<const std::size_t> sample,
                                        const Siblings& siblings) {
-  TemplateRules candidates;
-  for (std::uint32_t i = 0; i < siblings.columns.size(); ++i) {
-    const event::Kind kind = siblings.columns[i]->kind();
-    if (kind == event::Kind::kString || kind == event::Kind::kDictionary) {
-      candidates.texts.push_back(i);
-    }
-  }
+  const TemplateRules candidates = looking_for_all_texts(siblings);
   if (candidates.texts.empty()) return {};
   std::vector<std::size_t> hits(siblings.columns.size());
   TemplateParser parser(candidates, siblings);
@@ -164,7 +168,48 @@ std::size_t learn_numbers(std::span<const std::string_view> values,
   return templates.size();
 }
 
+bool has_arrays(std::span<const std::string_view> values, std::span<const std::size_t> sample) {
+  return std::ranges::any_of(sample, [&](std::size_t row) {
+    return values[row].find("\":[") != std::string_view::npos ||
+           values[row].find("\": [") != std::string_view::npos;
+  });
+}
+
 }  // namespace
+
+bool TextsLook::resembles(const TextsLook& other) const {
+  // Above what differs between two samples of the same texts.
+  constexpr double kShareMax = 0.1;
+  constexpr double kDifferentMax = 0.2;
+  return std::abs(referred - other.referred) <= kShareMax &&
+         std::abs(in_values - other.in_values) <= kShareMax &&
+         std::abs(different - other.different) <= kDifferentMax;
+}
+
+TextsLook look_of_texts(std::span<const std::string_view> values, const Siblings& siblings) {
+  constexpr std::size_t kRows = 96;
+  constexpr std::size_t kRowBytesMax = 1024;
+  const TemplateRules rules = looking_for_all_texts(siblings);
+  TemplateParser parser(rules, siblings);
+  std::unordered_set<std::uint64_t> templates;
+  std::size_t rows = 0;
+  std::size_t bytes = 1;
+  std::size_t referred = 0;
+  std::size_t in_values = 0;
+  for (std::size_t row = 0; row < values.size(); row += values.size() / kRows + 1, ++rows) {
+    const std::string_view text = values[row].substr(0, kRowBytesMax);
+    const auto* pieces = parser.parse(text, row);
+    if (pieces == nullptr) continue;
+    bytes += text.size();
+    templates.insert(hash_of_literals(text, *pieces));
+    for (const Piece& piece : *pieces)
+      (is_reference(piece.spec.kind) ? referred : in_values) += piece.token.end - piece.token.begin;
+  }
+  const auto share = [](std::size_t part, std::size_t all) {
+    return static_cast<double>(part) / static_cast<double>(all);
+  };
+  return {share(referred, bytes), share(in_values, bytes), share(templates.size(), rows)};
+}
 
 std::string_view context_of(std::string_view text, std::size_t from, std::size_t token) {
   const std::size_t least =
@@ -231,9 +276,17 @@ TemplateRules learn_rules(std::span<const std::string_view> values, const Siblin
   TemplateRules rules;
   rules.texts = found_texts(values, sample, siblings);
   constexpr std::size_t kRowsPerUsualTemplate = 16;
-  const std::size_t templates = learn_numbers(values, sample, siblings, rules);
-  if (templates > sample.size() / kRowsPerUsualTemplate &&
-      learn_varying_words(values, sample, siblings, rules))
+  const std::size_t usual = sample.size() / kRowsPerUsualTemplate;
+  std::size_t templates = learn_numbers(values, sample, siblings, rules);
+  if (templates > usual && has_arrays(values, sample)) {
+    TemplateRules with_arrays{.texts = rules.texts, .of_context = {}, .takes_arrays = true};
+    const std::size_t fewer = learn_numbers(values, sample, siblings, with_arrays);
+    if (fewer <= templates / 2) {
+      rules = std::move(with_arrays);
+      templates = fewer;
+    }
+  }
+  if (templates > usual && learn_varying_words(values, sample, siblings, rules))
     learn_numbers(values, sample, siblings, rules);
   rules.of_context[std::string(kUuidContext)].uuid = true;
   return rules;

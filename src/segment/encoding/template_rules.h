@@ -42,6 +42,7 @@ using TextMap = std::unordered_map<std::string, T, base::TextHash, std::equal_to
 struct TemplateRules {
   std::vector<std::uint32_t> texts;  // Columns of strings that occur in the texts.
   TextMap<TokenRule> of_context;
+  bool takes_arrays = false;  // Each as one text (json_arrays.h).
 
   const TokenRule* find(std::string_view context) const {
     const auto found = of_context.find(context);
@@ -50,6 +51,17 @@ struct TemplateRules {
 };
 
 TemplateRules learn_rules(std::span<const std::string_view> values, const Siblings& siblings);
+
+// What a few of the texts look like, without any rules: enough to tell that they are of another
+// kind than those of an earlier row group.
+struct TextsLook {
+  double referred = 0;   // The share of their bytes that other columns hold,
+  double in_values = 0;  // and of those in numbers and ids.
+  double different = 0;  // Their templates, for each text.
+
+  bool resembles(const TextsLook& other) const;
+};
+TextsLook look_of_texts(std::span<const std::string_view> values, const Siblings& siblings);
 
 // --- Columns as text -----------------------------------------------------------------------------
 

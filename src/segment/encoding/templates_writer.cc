@@ -265,8 +265,9 @@ std::optional<EncodedTemplates> encode_templates(Strings values, const Siblings&
   std::size_t text_bytes = 0;
   for (const std::string_view value : values) text_bytes += value.size();
   if (text_bytes > kTextBytesMax) return std::nullopt;
+  const TextsLook look = memory == nullptr ? TextsLook() : look_of_texts(values, siblings);
   if (const auto* lesson =
-          memory == nullptr ? nullptr : memory->recall(values.size(), text_bytes)) {
+          memory == nullptr ? nullptr : memory->recall(look, values.size(), text_bytes)) {
     if (!lesson->rules) return std::nullopt;
     auto again = encode(values, *lesson->rules, siblings, inner_dictionary, compression);
     if (again && lesson->holds_for(text_bytes, again->bytes.size())) return again;
@@ -276,6 +277,7 @@ std::optional<EncodedTemplates> encode_templates(Strings values, const Siblings&
       encode_if_it_pays(values, text_bytes, rules, siblings, inner_dictionary, compression);
   if (memory != nullptr) {
     memory->keep({.rules = templates ? std::optional(std::move(rules)) : std::nullopt,
+                  .look = look,
                   .values = values.size(),
                   .text_bytes = text_bytes,
                   .encoded_bytes = templates ? templates->bytes.size() : 0});
