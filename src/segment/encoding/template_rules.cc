@@ -7,6 +7,7 @@
 
 #include "base/hash.h"
 #include "segment/encoding/floats.h"
+#include "segment/encoding/json_arrays.h"
 #include "segment/encoding/template_parser.h"
 #include "segment/encoding/template_words.h"
 
@@ -168,11 +169,22 @@ std::size_t learn_numbers(std::span<const std::string_view> values,
   return templates.size();
 }
 
-bool has_arrays(std::span<const std::string_view> values, std::span<const std::size_t> sample) {
-  return std::ranges::any_of(sample, [&](std::size_t row) {
-    return values[row].find("\":[") != std::string_view::npos ||
-           values[row].find("\": [") != std::string_view::npos;
-  });
+// In how many ways the rows' arrays differ, other than by their digits.
+std::size_t kinds_of_arrays(std::span<const std::string_view> values,
+                            std::span<const std::size_t> sample) {
+  std::unordered_set<std::uint64_t> kinds;
+  for (const std::size_t row : sample) {
+    const std::string_view text = values[row];
+    std::uint64_t hash = 0;
+    for (std::size_t at = text.find('['); at != std::string_view::npos; at = text.find('[', at)) {
+      const std::size_t end = member_array_end(text, at).value_or(at);
+      for (const char c : text.substr(at, end - at))
+        if (char_class(c) != kDigitChar) hash = hash * 131 + static_cast<unsigned char>(c);
+      at = std::max(end, at + 1);
+    }
+    kinds.insert(hash);
+  }
+  return kinds.size();
 }
 
 }  // namespace
@@ -235,7 +247,9 @@ std::optional<SameText> same_text(std::string_view text, std::size_t at, std::st
   }
   // Where an escape begins, the rest may still be the value as JSON has it.
   const char c = value[same];
-  const bool special = c == '"' || c == '\\' || static_cast<unsigned char>(c) < ' ';
+  // A backslash is the same as the first of the two that JSON has for it.
+  const bool special = c == '"' || c == '\\' || static_cast<unsigned char>(c) < ' ' ||
+                       (same > 0 && value[same - 1] == '\\');
   if (!special || same >= from.size() || from[same] != '\\') return std::nullopt;
   std::string escaped;
   event::append_json_string(value, escaped);
@@ -278,13 +292,9 @@ TemplateRules learn_rules(std::span<const std::string_view> values, const Siblin
   constexpr std::size_t kRowsPerUsualTemplate = 16;
   const std::size_t usual = sample.size() / kRowsPerUsualTemplate;
   std::size_t templates = learn_numbers(values, sample, siblings, rules);
-  if (templates > usual && has_arrays(values, sample)) {
-    TemplateRules with_arrays{.texts = rules.texts, .of_context = {}, .takes_arrays = true};
-    const std::size_t fewer = learn_numbers(values, sample, siblings, with_arrays);
-    if (fewer <= templates / 2) {
-      rules = std::move(with_arrays);
-      templates = fewer;
-    }
+  if (templates > usual && kinds_of_arrays(values, sample) > usual / 2 + 1) {
+    rules.takes_arrays = true;
+    templates = learn_numbers(values, sample, siblings, rules);
   }
   if (templates > usual && learn_varying_words(values, sample, siblings, rules))
     learn_numbers(values, sample, siblings, rules);
