@@ -183,7 +183,8 @@ struct TextIndexBuilder::Work {
   unsigned slot_bits(std::size_t block_count) const;
   void collect_blocks(std::size_t count);
   RowList rows_of(std::size_t first, std::size_t count) const;
-  void fill_page(std::size_t first, std::size_t fold, std::size_t block_count, IndexPage& page) const;
+  void fill_page(std::size_t first, std::size_t fold, std::size_t block_count,
+                 IndexPage& page) const;
 };
 
 // What is new cannot be foreseen, so each step collects that for the next without a branch.
@@ -288,7 +289,8 @@ unsigned TextIndexBuilder::Work::slot_bits(std::size_t block_count) const {
 void TextIndexBuilder::Work::collect_blocks(std::size_t count) {
   for (std::size_t word = 0; word < kBitmapWords; word += 4) {
     std::array<FourWords, 32> words{};
-    for (std::size_t b = 0; b < count; ++b) std::memcpy(&words[b], &blocks[b][word], sizeof(FourWords));
+    for (std::size_t b = 0; b < count; ++b)
+      std::memcpy(&words[b], &blocks[b][word], sizeof(FourWords));
     transpose_bits(words);
     for (std::size_t lane = 0; lane < 4; ++lane)
       for (std::size_t i = 0; i < 32; ++i) masks[(word + lane) * 32 + i] = words[i][lane];

@@ -129,7 +129,7 @@ const char* match_digits(const char* p, const TimestampText& text, const Place& 
   return end == nullptr && place.is_line_start ? scan_after_pid(p, text, ns) : end;
 }
 
-// 2026-01-15T10:30:00.123Z and nothing else, which most JSON has: in a quarter of scan_iso's time.
+// 2026-01-15T10:30:00.123Z and nothing else, as most JSON has it, without the search for a format.
 std::optional<std::int64_t> plain_utc_time(std::string_view text) {
   constexpr std::size_t kSecondsEnd = 19;
   constexpr std::size_t kFractionMax = 9;
