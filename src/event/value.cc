@@ -8,6 +8,7 @@
 #include "base/ascii.h"
 #include "base/check.h"
 #include "event/column.h"
+#include "event/plain_decimal.h"
 #include "event/time/civil.h"
 
 namespace lynxdb::event {
@@ -164,6 +165,11 @@ using base::is_space;
 }  // namespace
 
 std::optional<ValueView> parse_number(std::string_view text) {
+  ValueView plain;
+  if (visit_plain_decimal(
+          text, [&](std::int64_t v) { plain = ValueView::integer(v); },
+          [&](double v) { plain = ValueView::floating(v); }))
+    return plain;
   while (!text.empty() && is_space(text.front())) text.remove_prefix(1);
   while (!text.empty() && is_space(text.back())) text.remove_suffix(1);
   std::string_view digits = text;

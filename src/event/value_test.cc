@@ -103,9 +103,22 @@ TEST(ParseNumber, TakesDecimalNumbersWithOuterSpaces) {
   EXPECT_EQ(parse_number("9223372036854775808")->type(), Type::kFloat);
 }
 
+TEST(ParseNumber, GivesTheNearestFloatOfDecimalsOfAnyLength) {
+  std::mt19937_64 random(1);
+  for (int i = 0; i < 20'000; ++i) {
+    std::string written(2 + random() % 18, '0');
+    for (char& digit : written) digit = static_cast<char>('0' + random() % 10);
+    written.insert(1 + random() % (written.size() - 1), ".");
+    if (i % 3 == 0) written.insert(0, "-");
+    ASSERT_EQ(parse_number(written)->as_float(), std::strtod(written.c_str(), nullptr)) << written;
+  }
+  EXPECT_TRUE(std::signbit(parse_number("-0.0")->as_float()));
+  EXPECT_EQ(parse_number("-999999999999999")->as_int(), -999'999'999'999'999);
+}
+
 TEST(ParseNumber, RefusesEverythingElse) {
-  for (const char* text :
-       {"", " ", "0x10", "inf", "nan", "1.", ".5", "1e", "--1", "1 2", "5m", "+"})
+  for (const char* text : {"", " ", "0x10", "inf", "nan", "1.", ".5", "1e", "--1", "1 2", "5m", "+",
+                           "-", "-.5", "1.2.3"})
     EXPECT_FALSE(parse_number(text)) << text;
   EXPECT_TRUE(parse_number("1e999")->is_null());
 }

@@ -137,6 +137,7 @@ class DistinctStates final : public AggregateStates {
 
  private:
   static constexpr std::size_t kLargeSetBytes = 1U << 20U;  // Takes a millisecond to merge.
+  static constexpr std::size_t kEntriesHashedAheadMin = 4096;
 
   std::int64_t count(std::size_t group) const {
     return static_cast<std::int64_t>(sets_[group].count(exact_max_) + unhashed(group));
@@ -188,6 +189,10 @@ class DistinctStates final : public AggregateStates {
     };
     if (!comes_again && texts.size() / 4 > rows)
       return visit([&](std::size_t i, std::uint32_t code) { add(i, value_hash(texts[code])); });
+    // In the order of the rows, each text of a large dictionary would be a miss of the cache.
+    if (hashes_.empty() && texts.size() >= kEntriesHashedAheadMin &&
+        texts.size() <= argument.size())
+      for (const std::string_view text : texts) hashes_.push_back(value_hash(text));
     if (sets_.size() == 1) {
       added_.resize(texts.size());
       new_entries_.resize(rows);
@@ -198,7 +203,8 @@ class DistinctStates final : public AggregateStates {
         entries[size] = code;
         size += 1U - std::exchange(added[code], std::uint8_t{1});
       });
-      for (std::size_t i = 0; i < size; ++i) add(0, value_hash(texts[entries[i]]));
+      for (std::size_t i = 0; i < size; ++i)
+        add(0, hashes_.empty() ? value_hash(texts[entries[i]]) : hashes_[entries[i]]);
       return;
     }
     hashes_.resize(texts.size());

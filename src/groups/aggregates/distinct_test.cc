@@ -79,5 +79,20 @@ TEST(DistinctCount, OfFloatsIsThatOfTheirTextsHoweverTheyAreMergedAndSent) {
   }
 }
 
+TEST(DistinctCount, OfALargeDictionaryIsThatOfTheEntriesInUse) {
+  std::vector<std::string> texts;
+  while (texts.size() < 5000) texts.push_back("user-" + std::to_string(texts.size()));
+  std::vector<std::uint32_t> codes;
+  while (codes.size() < 6000) codes.push_back(static_cast<std::uint32_t>(codes.size() * 5 % 5000));
+  const event::ColumnPtr column =
+      event::Column::dictionary(codes, event::Column::strings({texts.begin(), texts.end()}, {}));
+  for (const std::uint32_t groups : {1U, 2U}) {
+    const StatesPtr states = make_dc_states(kExactDistinctMax, false);
+    states->resize(groups);
+    states->update(std::vector<std::uint32_t>(codes.size(), groups - 1), column.get(), {});
+    EXPECT_EQ(states->current(groups - 1), Value::integer(1000));
+  }
+}
+
 }  // namespace
 }  // namespace lynxdb::query

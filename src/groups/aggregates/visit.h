@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "event/column.h"
+#include "event/plain_decimal.h"
 
 namespace lynxdb::query {
 
@@ -132,9 +133,23 @@ void visit_numbers(const event::Column& column, std::size_t first, std::size_t c
                                       visit_internal::number(i, numbers[code], on_int, on_float);
                                     });
   }
-  visit_values(column, first, count, [&](std::size_t i, event::ValueView value) {
+  const auto on_value = [&](std::size_t i, event::ValueView value) {
     visit_internal::number(i, visit_internal::number_in(value, skips_names), on_int, on_float);
-  });
+  };
+  const auto on_text = [&](std::size_t i, std::string_view text) {
+    if (!event::visit_plain_decimal(
+            text, [&](std::int64_t v) { on_int(i, v); }, [&](double v) { on_float(i, v); }))
+      on_value(i, event::ValueView::string(text));
+  };
+  if (column.kind() == Kind::kString)
+    return visit_internal::non_null(column, column.string_values(), first, count, on_text);
+  if (column.kind() == Kind::kDictionary)
+    return visit_internal::non_null(
+        column, column.codes(), first, count,
+        [&, texts = column.dictionary()->string_values()](std::size_t i, std::uint32_t code) {
+          on_text(i, texts[code]);
+        });
+  visit_values(column, first, count, on_value);
 }
 
 }  // namespace lynxdb::query

@@ -14,9 +14,9 @@ static_assert(event::kFractionDigitsMax < (kNoCode & kDigitsMask));
 
 }  // namespace
 
-inline std::uint32_t KeyInterner::add_number(double value, std::uint8_t digits) {
+inline std::uint32_t KeyInterner::add_number(double value, std::uint8_t digits, bool has_units) {
   if (const auto whole = canonical_int(value); whole && digits == 0) return whole_code(*whole);
-  if (!is_short_decimal(value, digits)) return kNone;
+  if (!(has_units && digits == 0) && !is_short_decimal(value, digits)) return kNone;
   return add(static_cast<Form>(static_cast<int>(Form::kDecimal) + digits),
              std::bit_cast<std::uint64_t>(value));
 }
@@ -70,7 +70,9 @@ void KeyInterner::encode_floats(const double* values, const std::uint8_t* digits
   for (const std::uint8_t i : std::span(missing, size)) {
     if (codes[i] == kNone && unknown == 0 && !has_texts_) {
       codes[i] = find_again(i);
-      if (codes[i] == kNone && (codes[i] = add_number(values[i], digits[i])) != kNone) note(i);
+      if (codes[i] != kNone) continue;
+      codes[i] = add_number(values[i], digits[i], units[i] != DecimalUnits::kNone);
+      if (codes[i] != kNone) note(i);
     } else if (codes[i] != kNone) {
       keep(i);
     }

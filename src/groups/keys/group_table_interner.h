@@ -122,8 +122,8 @@ class KeyInterner {
   void encode_floats(const double* values, const std::uint8_t* digits, std::size_t count,
                      std::uint32_t* codes);
   void encode_texts(const std::string_view* texts, std::size_t count, std::uint32_t* codes);
-  // Of a float that has no code yet; kNone if it has to be printed.
-  std::uint32_t add_number(double value, std::uint8_t digits);
+  // Of a float that has no code yet; kNone if it has to be printed. One with units_ is short.
+  std::uint32_t add_number(double value, std::uint8_t digits, bool has_units);
   // Sets codes[i] for each i of `places`.
   void encode_by_text(const double* values, const std::uint8_t* digits,
                       std::span<const std::uint8_t> places, std::uint32_t* codes);
