@@ -10,6 +10,7 @@
 #include "base/check.h"
 #include "base/hash.h"
 #include "segment/chunk_codec.h"
+#include "segment/encoding/dictionary_search.h"
 
 namespace {
 
@@ -54,7 +55,9 @@ EventBatch siblings_for(const std::vector<std::string>& needs, std::size_t rows)
 }
 
 void check_survives(const Column& column) {
-  const std::string once = lynxdb::segment::encode_chunk(column, {}).bytes;
+  const std::string once = lynxdb::segment::encode_chunk(
+                               column, {.version_max = lynxdb::segment::ChunkVersion::kUpperHex})
+                               .bytes;
   const auto back = lynxdb::segment::decode_chunk(once, nullptr);
   LYNXDB_CHECK(back.has_value());
   LYNXDB_CHECK((*back)->size() == column.size());
@@ -74,6 +77,9 @@ void check(std::string_view bytes) {
   if (!needs) return;
   (void)reader->dictionary().has_value();
   if (needs->size() > 16) return;
+  if (const auto stored = reader->stored_texts())
+    (void)lynxdb::segment::search_dictionary(*stored, std::vector<std::string>{"c0ffee01"})
+        .has_value();
   if (reader->rows() > 2) {
     const EventBatch few = siblings_for(*needs, 2);
     const std::vector<std::uint32_t> rows = {0, static_cast<std::uint32_t>(reader->rows() - 1)};

@@ -118,11 +118,12 @@ LYNXDB_INLINE std::uint32_t short_special_in_json(const char* p) {
                         std::uint16_t);
 }
 
-// Of exactly 16 bytes, those that are none of 0-9a-f.
-LYNXDB_INLINE std::uint32_t short_not_hex(const char* p) {
+// Of exactly 16 bytes, those that are no hexadecimal digits. `ten` is 'a' or 'A'.
+LYNXDB_INLINE std::uint32_t short_not_hex(const char* p, char ten) {
   ShortBlock block;
   std::memcpy(&block, p, sizeof block);
-  return LYNXDB_MASK_OF(((block - '0') > 9) & ((block - 'a') > 5), ShortBlockBits, std::uint16_t);
+  return LYNXDB_MASK_OF(((block - '0') > 9) & ((block - static_cast<unsigned char>(ten)) > 5),
+                        ShortBlockBits, std::uint16_t);
 }
 
 // `bytes_different` of exactly 16 bytes.

@@ -33,9 +33,11 @@ enum class FeatureLevel : std::uint32_t {
   kSavedSearches = 5,
   // dc counts exactly up to a million values, and nodes know estdc.
   kExactCounts = 6,
+  // Segments store hexadecimal ids in upper case as bytes, too.
+  kUpperCaseIds = 7,
 };
 
-inline constexpr FeatureLevel kNewestFeatureLevel = FeatureLevel::kExactCounts;
+inline constexpr FeatureLevel kNewestFeatureLevel = FeatureLevel::kUpperCaseIds;
 
 constexpr std::uint32_t number_of(FeatureLevel level) { return static_cast<std::uint32_t>(level); }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "query/transforms/mask_kernels.h"
+#include "segment/encoding/dictionary_search.h"
 #include "segment/encoding/text_hits.h"
 #include "segment/value_index.h"
 
@@ -49,6 +50,15 @@ void keep_blocks(std::uint32_t blocks, RowMask& mask) {
       mask.clear_stretch(block * block_rows, (block + 1) * block_rows);
 }
 
+void keep_rows(const segment::RowIds& rows, RowMask& mask) {
+  std::size_t behind = 0;
+  for (const std::uint32_t row : rows) {
+    if (row > behind) mask.clear_stretch(behind, row);
+    behind = std::size_t{row} + 1;
+  }
+  mask.clear_stretch(behind, mask.rows());
+}
+
 Result<> rule_out_by_values(const Unit& unit, const segment::ColumnChunk& chunk,
                             const RowCondition& condition, RowMask& mask) {
   if (chunk.value_index.size == 0 && chunk.type != event::Type::kInt) return {};
@@ -65,13 +75,7 @@ Result<RowMask> text_candidates(const Unit& unit, std::span<const std::string> l
                                 RowMask rows) {
   const std::optional<segment::RowIds> found =
       TRY(unit.reader->candidates(unit.row_group, literals));
-  if (!found) return rows;
-  std::size_t behind = 0;
-  for (const std::uint32_t row : *found) {
-    if (row > behind) rows.clear_stretch(behind, row);
-    behind = std::size_t{row} + 1;
-  }
-  rows.clear_stretch(behind, rows.rows());
+  if (found) keep_rows(*found, rows);
   return rows;
 }
 
@@ -103,15 +107,22 @@ bool is_address(std::string_view text) {
 
 // A busy client's address is in every block of the value index, but in few rows. Looking for other
 // values in their encoded text costs up to twice as much as building it.
-Result<> narrow_to_address(const Unit& unit, segment::ParsedChunks& parsed,
-                           const RowCondition& condition, RowMask& mask) {
-  if (condition.texts->size() != 1 || !is_address(condition.texts->front()) ||
-      mask.count() < mask.rows() / 2)
-    return {};
+bool is_worth_a_search(std::span<const std::string> texts, const RowMask& mask) {
+  return texts.size() == 1 && is_address(texts.front()) && mask.count() >= mask.rows() / 2;
+}
+
+Result<> narrow_to_texts(const Unit& unit, segment::ParsedChunks& parsed,
+                         const RowCondition& condition, RowMask& mask) {
   const segment::ColumnChunk* chunk = subject_of(unit, condition);
-  if (chunk == nullptr || chunk->type != event::Type::kString || has_few_values(unit, *chunk))
-    return {};
-  (void)TRY(narrow_by_hits(unit, parsed, condition.subject, *condition.texts, mask));
+  if (chunk == nullptr || chunk->type != event::Type::kString) return {};
+  const std::vector<std::string>& texts = *condition.texts;
+  std::optional<segment::RowIds> rows;
+  if (chunk->distinct >= segment::kSearchedEntriesMin)
+    rows = TRY(unit.reader->rows_with_texts(unit.row_group, condition.subject, texts, &parsed));
+  if (rows)
+    keep_rows(*rows, mask);
+  else if (!has_few_values(unit, *chunk) && is_worth_a_search(texts, mask))
+    (void)TRY(narrow_by_hits(unit, parsed, condition.subject, texts, mask));
   return {};
 }
 
@@ -160,7 +171,7 @@ Result<> settle_by_encoded_text(const Unit& unit, segment::ParsedChunks& parsed,
                                 const RowCondition& condition, RowMask& mask, RowMask& passing) {
   if (mask.count() <= kRowsToBuild) return {};
   if (condition.literals.empty())
-    return condition.texts ? narrow_to_address(unit, parsed, condition, mask) : Result<>();
+    return condition.texts ? narrow_to_texts(unit, parsed, condition, mask) : Result<>();
   // Windows cost no more than this, and tell more.
   if (condition.has_pattern && mask.count() >= mask.rows() / kRowsPerWindowed) return {};
   const segment::ColumnChunk* chunk = subject_of(unit, condition);

@@ -6,6 +6,7 @@
 #include <atomic>
 #include <random>
 
+#include "base/ascii.h"
 #include "base/hash.h"
 #include "scan/stored_testing.h"
 
@@ -30,6 +31,10 @@ class PlainSource final : public query::Source {
 };
 
 std::string id_of(std::size_t n) { return fmt::format("R-{:016x}", base::mix64(n + 1)); }
+std::string tenant_of(std::size_t n) {
+  return fmt::format("{:032X}",
+                     static_cast<__uint128_t>(base::mix64(n % 1400 + 1)) * 0x9e37'79b9'7f4a'7c15U);
+}
 std::uint64_t order_of(std::size_t n) { return base::mix64(n + 7) % 900'000'000'000; }
 
 std::string shop_line(std::size_t n, std::mt19937& random) {
@@ -41,6 +46,7 @@ std::string shop_line(std::size_t n, std::mt19937& random) {
       order_of(n), random() % 50, random() % 10, random() % 3 == 0,
       random() % 9 == 0 ? "ERROR" : "info", messages[random() % messages.size()], random() % 9000);
   if (random() % 4 != 0) more += fmt::format(R"(,"user":{{"mail":"u{}@x{}.org"}})", n, n % 3);
+  if (n % 11 != 0) more += fmt::format(R"(,"tenant":"{}")", tenant_of(n));
   if (random() % 3 == 0) more += fmt::format(R"(,"size":{})", random() % 20);
   more += fmt::format(R"(,"ip":"10.0.{}.{}")", n % 9 == 0 ? 1 : n / 250, n % 9 == 0 ? 2 : n % 250);
   // By bytes, each segment's bounds are numbers; in sort order, a text lies above them.
@@ -83,6 +89,8 @@ class StoreShortcuts : public ::testing::Test {
 TEST_F(StoreShortcuts, FiltersKeepTheRowsThatThePipelineWould) {
   std::string lower = id_of(3000);
   lower[0] = 'r';
+  std::string tenant = tenant_of(3);
+  std::ranges::transform(tenant, tenant.begin(), base::to_lower);
   for (const std::string& filter : std::vector<std::string>{
            "id=" + lower,
            fmt::format("id IN ({}, {}, none)", id_of(5), id_of(4700)),
@@ -94,6 +102,11 @@ TEST_F(StoreShortcuts, FiltersKeepTheRowsThatThePipelineWould) {
            "id!=" + lower,
            fmt::format(R"(| where id != "{}" AND id != "{}")", lower, id_of(8)),
            fmt::format(R"(| where id NOT IN ("{}", "{}"))", id_of(5), id_of(4700)),
+           "tenant=" + tenant,
+           "NOT tenant=" + tenant,
+           fmt::format(R"(| where tenant = "{}" OR tenant = "{}")", tenant, tenant_of(4)),
+           fmt::format("tenant=*{}* OR {}", tenant.substr(5, 3), tenant.substr(20)),
+           "| regex tenant=\"^[a-cD]\" | where len(tenant) = 32",
            "user.mail!=u1@x1.org",
            "ip=10.0.1.2",
            "NOT ip=10.0.1.2",

@@ -55,7 +55,8 @@ class Stored {
     segment::SegmentWriter writer(sink, {.segment_id = "s",
                                          .index = index,
                                          .row_group_rows = row_group_rows_,
-                                         .indexes_values = true});
+                                         .indexes_values = true,
+                                         .chunk_version_max = segment::ChunkVersion::kUpperHex});
     LYNXDB_CHECK(writer.add(batch.take(newest_first(batch))).has_value());
     const auto info = writer.finish(
         {{.partition = 0, .begin = end_, .end = end_ + batch.rows(), .rows = batch.rows()}});

@@ -9,6 +9,7 @@
 #include "expression/patterns/like_pattern.h"
 #include "expression/patterns/match_automata.h"
 #include "expression/patterns/regex.h"
+#include "segment/row_group_encoder.h"
 #include "segment/row_group_windows.h"
 
 namespace lynxdb::scan {
@@ -107,7 +108,7 @@ class WindowLines {
                        "shard=",         "é ~w é",      "a~n",       " ",
                        "shard= ",        "tax ~n",      "id=~w",     "~x=~n ",
                        "shard~w=~n",     "~w shard=~n", "\n",        "SKU-~s ",
-                       "cart ~U "});
+                       "cart ~U ",       "id=~X ",      "SKU-~X"});
       shapes.push_back(parts);
     }
     return shapes;
@@ -144,6 +145,8 @@ class WindowLines {
         return word();
       case 'x':
         return letters("xxxxxxxxxxxxxxxx", kHex);
+      case 'X':
+        return letters("xxxxxxxxxxxxxxxx", "0123456789ABCDEF");
       case 'U':
         return letters("xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx", kHex);
       case 's':
@@ -208,8 +211,11 @@ class WindowReader {
 };
 
 struct StoredLines {
-  explicit StoredLines(const event::EventBatch& batch)
-      : chunks(segment::encode_row_group(batch, segment::Compression::kLz4)) {
+  explicit StoredLines(const event::EventBatch& batch) {
+    const segment::FieldOptions options{.compression = segment::Compression::kLz4,
+                                        .version_max = segment::ChunkVersion::kUpperHex};
+    for (segment::EncodedField& field : segment::encode_fields(batch, options, [] {}))
+      chunks.push_back(std::move(field.chunk));
     for (std::size_t i = 0; i < chunks.size(); ++i)
       named.push_back({batch.fields()[i].name, chunks[i].bytes});
   }

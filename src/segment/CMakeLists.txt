@@ -4,7 +4,7 @@ lynxdb_module(segment
           row_group_encoder.cc text_index_builder.cc text_index_lookup.cc value_index.cc
           chunk_codec.cc chunk_stats.cc row_group_codec.cc
           encoding/address_part.cc encoding/bit_packing.cc encoding/codes.cc encoding/column_body.cc
-          encoding/column_body_writer.cc encoding/compression.cc encoding/distinct_texts.cc
+          encoding/column_body_writer.cc encoding/compression.cc encoding/dictionary_search.cc encoding/distinct_texts.cc
           encoding/floats.cc encoding/integers.cc encoding/integers_writer.cc encoding/null_rows.cc
           encoding/slot_values.cc encoding/template_draft.cc encoding/template_matcher.cc
           encoding/template_memory.cc encoding/template_parser.cc encoding/template_renderer.cc
@@ -15,7 +15,7 @@ lynxdb_module(segment
   TESTS   encoding/slot_text_test.cc encoding/template_matcher_test.cc encoding/template_renderer_test.cc encoding/text_hits_test.cc
           footer_test.cc segment_format_test.cc segment_test.cc segment_test_support.cc sparse_events_test.cc text_index_test.cc mapped_source_test.cc
           chunk_codec_test.cc chunk_format_test.cc row_group_codec_test.cc
-          encoding/bit_packing_test.cc encoding/integers_test.cc encoding/template_memory_test.cc raw_size_test.cc value_index_test.cc
+          encoding/bit_packing_test.cc encoding/dictionary_search_test.cc encoding/integers_test.cc encoding/template_memory_test.cc raw_size_test.cc value_index_test.cc
   DEPS    base io event
   LIBS    PkgConfig::LZ4 PkgConfig::ZSTD)
 

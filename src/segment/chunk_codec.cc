@@ -20,9 +20,6 @@ using event::Column;
 using event::ColumnPtr;
 using event::EventBatch;
 
-// A chunk has the least version that has what it needs.
-constexpr std::uint8_t kFirstVersion = 1;
-constexpr std::uint8_t kFractionDigitsVersion = 2;  // Floats may have fraction digits.
 constexpr std::size_t kCrcBytes = 4;
 constexpr std::size_t kNeedsMax = 65'536;
 
@@ -31,16 +28,18 @@ struct Head {
   std::vector<std::string> needs;
 };
 
-void put_head(const Column& column, std::span<const std::string> needs, std::string& out) {
-  base::put_fixed(has_fraction_digits(column) ? kFractionDigitsVersion : kFirstVersion, out);
-  base::put_varint(column.size(), out);
+void put_head(ChunkVersion version, std::size_t rows, std::span<const std::string> needs,
+              std::string& out) {
+  base::put_fixed(static_cast<std::uint8_t>(version), out);
+  base::put_varint(rows, out);
   base::put_varint(needs.size(), out);
   for (const std::string& name : needs) base::put_string(name, out);
 }
 
 Result<Head> take_head(base::ByteReader& in) {
   const auto version = in.fixed<std::uint8_t>();
-  if (!in.failed() && (version < kFirstVersion || version > kFractionDigitsVersion)) {
+  if (!in.failed() && (ChunkVersion{version} < ChunkVersion::kFirst ||
+                       ChunkVersion{version} > ChunkVersion::kUpperHex)) {
     return corrupt("a column chunk of unknown version " + std::to_string(version));
   }
   Head head;
@@ -96,14 +95,18 @@ EncodedChunk encode_chunk(const Column& column, const ChunkOptions& options) {
   std::string body;
   std::uint64_t distinct = 0;
   std::optional<TextBounds> text_bounds;
+  VersionRange version{.max = options.version_max};
+  if (has_fraction_digits(column)) version.needed = ChunkVersion::kFractionDigits;
   if (options.memory != nullptr) options.memory->set_siblings(options.siblings);
-  put_column(column,
-             {options.compression, siblings, &used, &distinct, &text_bounds, options.memory}, body);
+  put_column(
+      column,
+      {options.compression, siblings, &used, &distinct, &text_bounds, options.memory, &version},
+      body);
   chunk.stats = chunk_stats(column, text_bounds);
   chunk.stats.distinct = distinct;
 
   for (const std::uint32_t sibling : used) chunk.needs.emplace_back(names[sibling]);
-  put_head(column, chunk.needs, chunk.bytes);
+  put_head(version.needed, column.size(), chunk.needs, chunk.bytes);
   chunk.bytes.reserve(chunk.bytes.size() + body.size() + kCrcBytes);
   chunk.bytes += body;
   base::put_fixed(base::crc32c(chunk.bytes), chunk.bytes);

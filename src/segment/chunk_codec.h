@@ -37,12 +37,26 @@ inline constexpr std::size_t kChunkRowsMax = 1U << 20U;
 
 enum class Compression : std::uint8_t { kNone = 0, kLz4 = 1, kZstd = 2 };
 
+// A chunk has the least version that has its forms.
+enum class ChunkVersion : std::uint8_t {
+  kFirst = 1,
+  kFractionDigits = 2,  // Of floats. Columns have them only where this version may be written.
+  kUpperHex = 3,
+};
+
+// Of a chunk that is being written: which forms it may take, and which it has taken.
+struct VersionRange {
+  ChunkVersion max = ChunkVersion::kFirst;
+  ChunkVersion needed = ChunkVersion::kFirst;
+};
+
 struct ChunkOptions {
   Compression compression = Compression::kZstd;
   // Other columns of the same rows that will be at hand whenever this chunk is decoded. Two chunks
   // must not need each other, not even by way of others: row_group_codec.h sees to the order.
   const event::EventBatch* siblings = nullptr;
   TemplateMemory* memory = nullptr;  // Of this column's earlier chunks.
+  ChunkVersion version_max = ChunkVersion::kFractionDigits;
 };
 
 // What is known of a chunk without reading it; for the footer.

@@ -47,16 +47,22 @@ Value log_line(Random& random, std::size_t row) {
   return Value::string(line);
 }
 
-// One of `kinds`: `shape` with a hexadecimal digit for each x.
+// One of `kinds`: `shape` with a hexadecimal digit for each x, in upper case for X.
 Value id(Random& random, std::size_t kinds, std::string shape) {
   Random of_id(random() % kinds);
-  for (char& c : shape)
+  for (char& c : shape) {
     if (c == 'x') c = "0123456789abcdef"[of_id() % 16];
+    if (c == 'X') c = "0123456789ABCDEF"[of_id() % 16];
+  }
   return Value::string(std::move(shape));
 }
 
 Value uuid(Random& random, std::size_t kinds) {
   return id(random, kinds, "xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx");
+}
+
+Value guid(Random& random, std::size_t) {
+  return id(random, SIZE_MAX, "{XXXXXXXX-XXXX-XXXX-XXXX-XXXXXXXXXXXX}");
 }
 
 Value any_scalar(Random& random, std::size_t row) {
@@ -136,6 +142,15 @@ const Shape kShapes[] = {
      }},
     {"log lines", log_line},
     {"uuids", [](Random& r, std::size_t) { return uuid(r, SIZE_MAX); }},
+    {"guids", guid},
+    {"ids in either case",
+     [](Random& r, std::size_t row) {
+       const char* const shapes[] = {"XXXXXXXX-XXXX-XXXX-XXXX-XXXXXXXXXXXX",
+                                     "xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx", "id XXXXXXXX",
+                                     "id xxxxxxxx", "by XXXXXXXXXXXXXXXXXXXX"};
+       return id(r, SIZE_MAX,
+                 row % 97 == 96 ? "XXXXXXXX-xxxx-XXxx-XXXX-XXXXXXXXXXXX" : shapes[r() % 5]);
+     }},
     {"ids between words",
      [](Random& r, std::size_t) {
        return id(r, SIZE_MAX,
@@ -165,7 +180,8 @@ ColumnPtr make(const Shape& shape, std::size_t rows, unsigned null_share) {
 }
 
 std::string encoded(const Column& column, Compression compression = Compression::kZstd) {
-  return encode_chunk(column, {compression, nullptr}).bytes;
+  return encode_chunk(column, {.compression = compression, .version_max = ChunkVersion::kUpperHex})
+      .bytes;
 }
 
 // Values by their bits: -0.0 is not 0.0.
@@ -359,7 +375,11 @@ TEST(Chunk, HasADictionaryOfLongIdsThatRepeatLessThanWordsMust) {
   };
   // 63 % of the values are distinct.
   EXPECT_TRUE(has_dictionary([](Random& r, std::size_t) { return uuid(r, 2000); }));
+  EXPECT_TRUE(has_dictionary([](Random& r, std::size_t) { return id(r, 2000, "/item/xxxxxx"); }));
   EXPECT_FALSE(has_dictionary([](Random& r, std::size_t) { return word(r, 2000); }));
+  EXPECT_FALSE(has_dictionary([](Random& r, std::size_t) { return id(r, 2000, "got xxxxxx"); }));
+  EXPECT_FALSE(has_dictionary(
+      [](Random& r, std::size_t) { return id(r, 2000, "2026-01-15T10:30:05.xxxxxx"); }));
 }
 
 // --- Size ----------------------------------------------------------------------------------------
@@ -369,6 +389,22 @@ TEST(Chunk, StoresLogLinesInFewMoreBytesThanTheirRandomParts) {
   const double bytes_per_row = static_cast<double>(encoded(*column).size()) / 20'000;
   // 16 of the trace, 13 bits of the item, 10 of the time, 16 of the address, 20 of the user.
   EXPECT_LT(bytes_per_row, 16 + 59.0 / 8 + 1.5);
+}
+
+TEST(Chunk, StoresIdsInUpperCaseAsBytesOnlyInTheVersionThatHasThem) {
+  const ValueAt few = [](Random& r, std::size_t) { return id(r, 300, std::string(32, 'X')); };
+  const ValueAt listed = [](Random& r, std::size_t) {
+    return Value::list({guid(r, 0), guid(r, 0)});
+  };
+  for (const ValueAt value_at : {guid, few, listed}) {
+    const ColumnPtr column = make({"", value_at}, 2000, 0);
+    const std::string old = encode_chunk(*column, {.compression = Compression::kLz4}).bytes;
+    const std::string bytes = encoded(*column, Compression::kLz4);
+    EXPECT_EQ(old[0], 1);
+    EXPECT_EQ(bytes[0], 3);
+    EXPECT_LT(bytes.size(), old.size() * 2 / 3);
+  }
+  EXPECT_EQ(encoded(*make({"", log_line}, 2000, 0))[0], 1);
 }
 
 // --- Damage --------------------------------------------------------------------------------------
@@ -419,12 +455,12 @@ TEST_P(Chunk, IsNeverReadOutsideItsBytes) {
 
 TEST(Chunk, NamesAnUnknownVersion) {
   std::string bytes = encoded(*Column::ints({1}));
-  bytes[0] = 3;
+  bytes[0] = 4;
   bytes.resize(bytes.size() - 4);
   base::put_fixed(base::crc32c(bytes), bytes);
   const auto back = decode_chunk(bytes, nullptr);
   ASSERT_FALSE(back.has_value());
-  EXPECT_THAT(back.error().message, testing::HasSubstr("unknown version 3"));
+  EXPECT_THAT(back.error().message, testing::HasSubstr("unknown version 4"));
 }
 
 // --- Statistics ----------------------------------------------------------------------------------

@@ -44,6 +44,13 @@ ColumnPtr levels() {
   return builder.finish();
 }
 
+ColumnPtr upper_case_ids() {
+  ColumnBuilder builder;
+  for (const char last : std::string_view("0123456789ABCDEF"))
+    builder.append_string(std::string("C0FFEE0") + last);
+  return builder.finish();
+}
+
 ColumnPtr lines() {
   ColumnBuilder builder;
   for (int i = 0; i < 16; ++i) {
@@ -54,7 +61,9 @@ ColumnPtr lines() {
 }
 
 void expect_worked(const std::string& shown, const Column& column) {
-  const std::string written = encode_chunk(column, {Compression::kNone, nullptr}).bytes;
+  const std::string written = encode_chunk(column, {.compression = Compression::kNone,
+                                                    .version_max = ChunkVersion::kUpperHex})
+                                  .bytes;
   EXPECT_EQ(testing::PrintToString(written), testing::PrintToString(shown));
   const auto back = decode_chunk(shown, nullptr);
   ASSERT_TRUE(back.has_value()) << back.error().message;
@@ -66,12 +75,13 @@ void expect_worked(const std::string& shown, const Column& column) {
 
 TEST(ChunkFormat, IsWrittenAsItsPageShows) {
   const std::vector<std::string> shown = worked_bytes();
-  ASSERT_EQ(shown.size(), 5U);
+  ASSERT_EQ(shown.size(), 6U);
   expect_worked(shown[0], *Column::ints({200, 404, 200, 503}));
   expect_worked(shown[1], *levels());
   expect_worked(shown[2], *lines());
   expect_worked(shown[3], *Column::floats({0.01, 0.25, 0.123}, {}, {3, 3, 0}));
   expect_worked(shown[4], *Column::floats({3.9, 3.1, 3.1}, {}, {0, 2, 0}));
+  expect_worked(shown[5], *upper_case_ids());
 }
 
 }  // namespace

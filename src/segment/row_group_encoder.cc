@@ -85,13 +85,15 @@ std::vector<TemplateMemory*> memories_of(const EventBatch& batch, TemplateMemori
 // Of one thread; quickest when it is asked for ascending places.
 class FieldEncoder {
  public:
-  FieldEncoder(const EventBatch& batch, std::span<const std::size_t> order, Compression compression)
-      : batch_(batch), order_(order), compression_(compression), siblings_(batch.rows()) {}
+  FieldEncoder(const EventBatch& batch, std::span<const std::size_t> order,
+               const FieldOptions& options)
+      : batch_(batch), order_(order), options_(options), siblings_(batch.rows()) {}
 
   EncodedChunk encode(std::size_t place, TemplateMemory* memory) {
     const Column& column = *batch_.fields()[order_[place]].column;
-    return encode_chunk(column,
-                        {compression_, holds_strings(column) ? &before(place) : nullptr, memory});
+    return encode_chunk(
+        column, {options_.compression, holds_strings(column) ? &before(place) : nullptr, memory,
+                 options_.version_max});
   }
 
  private:
@@ -110,7 +112,7 @@ class FieldEncoder {
 
   const EventBatch& batch_;
   const std::span<const std::size_t> order_;
-  const Compression compression_;
+  const FieldOptions& options_;
   EventBatch siblings_;
   std::size_t seen_ = 0;
 };
@@ -125,7 +127,7 @@ std::vector<EncodedField> encode_fields(const EventBatch& batch, const FieldOpti
   std::atomic<std::size_t> next{0};
   // What takes longest begins first: `beside`, then the last field, which has the longest texts.
   const auto work = [&] {
-    FieldEncoder encoder(batch, order, options.compression);
+    FieldEncoder encoder(batch, order, options);
     for (std::size_t task = next++; task <= order.size(); task = next++) {
       if (task == 0) {
         beside();

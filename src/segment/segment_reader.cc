@@ -9,6 +9,7 @@
 
 #include "base/check.h"
 #include "base/text_search.h"
+#include "segment/encoding/dictionary_search.h"
 #include "segment/encoding/text_hits.h"
 #include "segment/range_reader.h"
 #include "segment/row_group_codec.h"
@@ -252,6 +253,25 @@ Result<std::uint32_t> SegmentReader::blocks_with_values(
   TRY(source_->check());
   if (!blocks) return std::move(blocks).error().in(fmt::format("row group {}", row_group));
   return blocks;
+}
+
+Result<std::optional<RowIds>> SegmentReader::rows_with_texts(std::size_t row_group,
+                                                             const std::string& field,
+                                                             std::span<const std::string> texts,
+                                                             ParsedChunks* parsed) const {
+  const Chunks chunks = TRY(read_chunks(row_group, std::span(&field, 1), parsed));
+  const auto chunk = std::ranges::find(chunks.named, field, &NamedChunk::name);
+  if (chunk == chunks.named.end()) return std::optional(RowIds());
+  const auto search = [&]() -> Result<std::optional<RowIds>> {
+    const ChunkReader reader = TRY(open_chunk(*chunk, chunks.owner));
+    if (reader.rows() != group_at(row_group).rows)
+      return Error{ErrorCode::kCorruption, "a column has another number of rows than its group"};
+    return search_dictionary(TRY(reader.stored_texts()), texts);
+  };
+  Result<std::optional<RowIds>> rows = search();
+  TRY(source_->check());
+  if (!rows) return std::move(rows).error().in(field).in(fmt::format("row group {}", row_group));
+  return rows;
 }
 
 }  // namespace lynxdb::segment

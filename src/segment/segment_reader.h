@@ -83,6 +83,10 @@ class SegmentReader {
   // find_in_value_index() for a chunk of the row group that has an index.
   Result<std::uint32_t> blocks_with_values(std::size_t row_group, const ColumnChunk& chunk,
                                            std::span<const std::uint64_t> hashes) const;
+  // search_dictionary() in the column `field`.
+  Result<std::optional<RowIds>> rows_with_texts(std::size_t row_group, const std::string& field,
+                                                std::span<const std::string> texts,
+                                                ParsedChunks* parsed = nullptr) const;
 
  private:
   SegmentReader(std::shared_ptr<ByteSource> source, Footer footer);

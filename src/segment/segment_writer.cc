@@ -126,6 +126,7 @@ Result<> SegmentWriter::Impl::write_parts(const EventBatch& batch, RowGroup& gro
   const std::vector<EncodedField> fields =
       encode_fields(packed,
                     {.compression = options.compression,
+                     .version_max = options.chunk_version_max,
                      .indexes_values = options.indexes_values,
                      .threads = options.threads ? options.threads() : 1,
                      .memories = &template_memories},

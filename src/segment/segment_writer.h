@@ -69,6 +69,7 @@ struct WriterOptions {
   std::function<std::size_t()> threads{};
   // Columns of ids get an index (value_index.h). From FeatureLevel::kExactCounts on.
   bool indexes_values = false;
+  ChunkVersion chunk_version_max = ChunkVersion::kFractionDigits;
 };
 
 struct SegmentInfo {

@@ -49,6 +49,8 @@ SegmentBuilder::SegmentBuilder(const SegmentContext& context, SegmentPlan plan, 
   writer.rows_expected = plan_.rows_expected;
   writer.threads = plan_.threads;
   writer.indexes_values = plan_.feature_level >= base::FeatureLevel::kExactCounts;
+  if (plan_.feature_level >= base::FeatureLevel::kUpperCaseIds)
+    writer.chunk_version_max = segment::ChunkVersion::kUpperHex;
   writer_ = std::make_unique<segment::SegmentWriter>(sink_, std::move(writer));
 }
 

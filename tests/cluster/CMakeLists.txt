@@ -57,7 +57,7 @@ if(NOT LYNXDB_SANITIZE AND NOT LYNXDB_FUZZ)
     LABELS long TIMEOUT 1800 SKIP_RETURN_CODE 77 RUN_SERIAL TRUE)
   add_test(NAME cluster_queries
     COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/queries.py" $<TARGET_FILE:lynxdb> few_answers distinct_counts
-            partial_results scripts)
+            partial_results scripts upper_case_ids)
   add_test(NAME cluster_queries_all
     COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/queries.py" $<TARGET_FILE:lynxdb>)
   set_tests_properties(cluster_queries cluster_queries_all PROPERTIES TIMEOUT 900 RUN_SERIAL TRUE)

@@ -14,12 +14,13 @@ import sys
 import tempfile
 import threading
 import time
+from pathlib import Path
 
 import cluster as c
 
 # Within what is kept.
 START = int(time.time()) // 86_400 * 86_400 - 3 * 86_400
-NEWEST_FEATURE_LEVEL = 6  # src/base/feature_level.h
+NEWEST_FEATURE_LEVEL = 7  # src/base/feature_level.h
 
 
 class Alone:
@@ -264,6 +265,25 @@ def test_distinct_counts(binary):
             assert ("are estimates" in json.dumps(whole["meta"])) == (level == 5), whole
 
 
+def test_upper_case_ids(binary):
+    """Stored as bytes from feature level 7 on; nodes of older versions could not read that."""
+    rng = random.Random(7)
+    ids = [f"{rng.getrandbits(128):032X}" for _ in range(200)]
+    for level in (6, NEWEST_FEATURE_LEVEL):
+        settings = ["partition_count: 1", f"feature_level_max: {level}"]
+        with c.Cluster(binary, cluster_settings=settings) as cluster:
+            cluster.start()
+            for node in cluster.nodes:
+                c.await_true(f"level {level}", lambda node=node: feature_level(node) == level)
+            ingest(cluster.nodes[0], [{"timestamp": START + i, "id": each} for i, each in enumerate(ids)])
+            await_flushed(cluster.nodes[0])
+            whole = ask(cluster.nodes[0], f"id={ids[9].lower()} | stats count by id")[1]
+            assert whole["data"]["rows"] == [[ids[9], 1]], whole
+            # None are here when they are in S3.
+            for path in Path(cluster.directory, "objects").rglob("*.lsg"):
+                assert (bytes.fromhex(ids[9]) in path.read_bytes()) == (level >= 7), level
+
+
 def test_lost_nodes(binary):
     """Nodes are killed while queries run and events are written and flushed: each answer is right,
     or there is none."""
@@ -426,4 +446,5 @@ if __name__ == "__main__":
         "same_answers": test_same_answers,
         "lost_nodes": test_lost_nodes,
         "scripts": test_scripts,
+        "upper_case_ids": test_upper_case_ids,
     })

@@ -164,4 +164,22 @@ Result<std::vector<std::uint32_t>> Codes::at(std::span<const std::uint32_t> rows
   return checked(std::move(codes));
 }
 
+Result<std::vector<std::uint32_t>> Codes::places_of(std::span<const std::uint32_t> wanted) const {
+  constexpr std::size_t kComparedAtOnce = 128;
+  const std::vector<std::uint32_t> codes = TRY(all());
+  std::vector<std::uint32_t> places;
+  for (std::size_t begin = 0; begin < count_; begin += kComparedAtOnce) {
+    const auto some = std::span(codes).subspan(begin, std::min(kComparedAtOnce, count_ - begin));
+    std::uint32_t found = 0;
+    for (const std::uint32_t one : wanted)
+      for (const std::uint32_t code : some) found += code == one ? 1 : 0;
+    for (std::size_t at = begin; found > 0; ++at) {
+      if (std::ranges::find(wanted, codes[at]) == wanted.end()) continue;
+      places.push_back(static_cast<std::uint32_t>(at));
+      --found;
+    }
+  }
+  return places;
+}
+
 }  // namespace lynxdb::segment

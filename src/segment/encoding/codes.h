@@ -31,12 +31,14 @@ class Codes {
   static Result<Codes> parse(base::ByteReader& in, std::size_t count, std::uint64_t limit);
 
   std::size_t size() const { return count_; }
-  // Errors (all three): kCorruption for a code that is not below the limit.
+  // Errors (all four): kCorruption for a code that is not below the limit.
   Result<std::vector<std::uint32_t>> all() const { return first(count_); }
   // So many at least.
   Result<std::vector<std::uint32_t>> first(std::size_t count) const;
   // By position: ascending, each below size().
   Result<std::vector<std::uint32_t>> at(std::span<const std::uint32_t> rows) const;
+  // The positions of those that are among `wanted`, a few different codes.
+  Result<std::vector<std::uint32_t>> places_of(std::span<const std::uint32_t> wanted) const;
 
  private:
   Codes() = default;

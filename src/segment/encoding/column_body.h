@@ -49,6 +49,7 @@ struct BodyOptions {
   std::uint64_t* distinct = nullptr;  // Set to the number of distinct values when it is known.
   std::optional<TextBounds>* text_bounds = nullptr;  // Set when they are known.
   TemplateMemory* memory = nullptr;
+  VersionRange* version = nullptr;
 };
 
 void put_column(const event::Column& column, const BodyOptions& options, std::string& out);

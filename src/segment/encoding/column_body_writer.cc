@@ -97,11 +97,12 @@ void put_strings(const Column& column, std::span<const std::uint32_t> rows,
   if (rows.size() != column.size()) text_options.siblings.rows = rows;
   text_options.used_siblings = options.used_siblings;
   text_options.memory = options.memory;
+  text_options.version = options.version;
   put_texts(values, distinct, text_options, out);
 }
 
 BodyOptions inner(const BodyOptions& options) {
-  return {options.compression, {}, nullptr, nullptr, nullptr};
+  return {.compression = options.compression, .siblings = {}, .version = options.version};
 }
 
 void put_lists(const Column& column, std::span<const std::uint32_t> rows,

@@ -9,6 +9,7 @@
 #include "base/byte_block.h"
 #include "base/text_hash.h"
 #include "segment/encoding/prefetch.h"
+#include "segment/encoding/template_tokens.h"
 
 namespace lynxdb::segment {
 namespace {
@@ -114,14 +115,14 @@ DistinctTexts sorted(std::vector<std::string_view> entries, std::vector<std::uin
 
 }  // namespace
 
-// Up to a half, the codes save more than they add. Long ids take many times the bytes of a code,
-// and unlike sentences they have no parts that other columns or a template could stand for.
+// Up to a half, the codes save more than they add. Ids, addresses and URLs may repeat less: they
+// are what people group by, and unlike sentences and times they seldom hold what other columns do.
 std::size_t dictionary_entries_max(std::size_t count, std::string_view one) {
-  constexpr std::size_t kLongIdBytes = 32;
-  const bool is_long_id =
-      one.size() >= kLongIdBytes &&
-      one.find_first_not_of("0123456789abcdefABCDEF-") == std::string_view::npos;
-  return is_long_id ? (3 * count + 1) / 4 : (count + 1) / 2;
+  constexpr std::size_t kLongWordBytes = 8;
+  const bool is_long_word =
+      one.size() >= kLongWordBytes && one.find_first_of(" \"") == std::string_view::npos;
+  const bool is_time = exact_minute(one.substr(0, kMinuteBytes)).has_value();
+  return is_long_word && !is_time ? (3 * count + 1) / 4 : (count + 1) / 2;
 }
 
 std::optional<DistinctTexts> distinct_texts(std::span<const std::string_view> values) {

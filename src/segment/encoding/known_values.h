@@ -19,6 +19,8 @@ namespace lynxdb::segment {
 // false when no such value stands there.
 class KnownValues {
  public:
+  explicit KnownValues(const TemplateRules& rules) : takes_upper_hex_(rules.takes_upper_hex) {}
+
   // Also false when the parser, with `rule`, would take the characters as another kind.
   LYNXDB_INLINE bool take(std::string_view text, const TokenRule* rule, Token& token) {
     switch (token.kind) {
@@ -33,9 +35,9 @@ class KnownValues {
       case SlotKind::kDecimal:
         return take_decimal(text, token);
       case SlotKind::kHex:
-        return take_hex(text, token) &&
-               ((rule != nullptr && (rule->uuid || rule->hex == token.size)) ||
-                word_at(text, token.begin).classes == (kDigitChar | kHexChar));
+        return take_hex<SlotKind::kHex>(text, rule, token);
+      case SlotKind::kUpperHex:
+        return take_hex<SlotKind::kUpperHex>(text, rule, token);
       case SlotKind::kAddress:
         return take_found(address_at(text, token.begin), token);
       case SlotKind::kTime:
@@ -50,7 +52,7 @@ class KnownValues {
   LYNXDB_INLINE static bool take_integer(std::string_view text, Token& token) {
     if (!take_whole(text, token)) return false;
     if (!may_go_on(text, token.end)) return true;
-    const auto found = token_in(text, word_at(text, token.begin));
+    const auto found = token_in(text, word_at(text, token.begin), false);
     return found && found->kind == SlotKind::kInteger && found->end == token.end;
   }
 
@@ -116,7 +118,16 @@ class KnownValues {
            base::is_digit(text[end + 1]);
   }
 
-  LYNXDB_INLINE static bool take_hex(std::string_view text, Token& token) {
+  template <SlotKind kKind>
+  LYNXDB_INLINE static bool take_hex(std::string_view text, const TokenRule* rule, Token& token) {
+    if (!take_hex_digits<kKind>(text, token)) return false;
+    if (rule != nullptr && (rule->uuid || (rule->hex == token.size && rule->hex_kind == kKind)))
+      return true;
+    return word_at(text, token.begin).classes == hex_classes(kKind);
+  }
+
+  template <SlotKind kKind>
+  LYNXDB_INLINE static bool take_hex_digits(std::string_view text, Token& token) {
     const std::size_t size = std::size_t{token.size} * 2;
     if (text.size() - token.begin < size) return false;
     token.end = token.begin + size;
@@ -124,23 +135,23 @@ class KnownValues {
     constexpr std::size_t kBlock = base::kShortBlockBytes;
     if (token.end < kBlock) {
       const Word word = word_at(text, token.begin);
-      return word.end == token.end && (word.classes & kOtherChar) == 0;
+      return word.end == token.end && fit_hex(word.classes, kKind);
     }
     // The last block ends with the token, and may begin before it.
-    std::uint32_t others = base::short_not_hex(&text[token.end - kBlock]);
+    std::uint32_t others = base::short_not_hex(&text[token.end - kBlock], hex_ten(kKind));
     if (size < kBlock) others >>= kBlock - size;
     for (std::size_t at = token.begin; at + kBlock < token.end; at += kBlock)
-      others |= base::short_not_hex(&text[at]);
+      others |= base::short_not_hex(&text[at], hex_ten(kKind));
     return others == 0;
   }
 
-  static bool take_word(std::string_view text, const TokenRule* rule, Token& token) {
+  bool take_word(std::string_view text, const TokenRule* rule, Token& token) const {
     const Word word = word_at(text, token.begin);
     token.end = word.end;
     if (word.end == word.begin) return false;
     if (rule != nullptr && rule->text) return true;
     if ((word.classes & kDigitChar) == 0) return false;
-    const auto found = token_in(text, word);
+    const auto found = token_in(text, word, takes_upper_hex_);
     return found && found->kind == SlotKind::kText && found->end == token.end;
   }
 
@@ -149,6 +160,7 @@ class KnownValues {
     return found.has_value();
   }
 
+  bool takes_upper_hex_;
   // Of the last time, borrowed from its text: the next is mostly of the same.
   std::string_view minute_;
   std::int64_t minute_ns_ = 0;

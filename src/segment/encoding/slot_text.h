@@ -168,9 +168,9 @@ inline char* put_address(std::uint64_t number, char* out) {
 }
 
 // Two digits a byte, and nothing beyond them. Vectorized by the compiler.
-inline char* put_hex(const char* bytes, std::size_t size, char* out) {
-  const auto digit = [](unsigned char nibble) {
-    return static_cast<char>(nibble + (nibble < 10 ? '0' : 'a' - 10));
+inline char* put_hex(const char* bytes, std::size_t size, char ten, char* out) {
+  const auto digit = [ten](unsigned char nibble) {
+    return static_cast<char>(nibble + (nibble < 10 ? '0' : ten - 10));
   };
   for (std::size_t i = 0; i < size; ++i) {
     const auto byte = static_cast<unsigned char>(bytes[i]);

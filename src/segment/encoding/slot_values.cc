@@ -16,6 +16,7 @@ bool is_possible(const SlotSpec& spec, std::size_t siblings) {
     case SlotKind::kDecimal:
       return spec.size >= 1 && spec.size <= kNumberDigitsMax;
     case SlotKind::kHex:
+    case SlotKind::kUpperHex:
       return spec.size >= 1 && spec.size <= kHexBytesMax;
     case SlotKind::kTime:
       return spec.size <= kTimeDigitsMax;
@@ -32,7 +33,7 @@ bool is_possible(const SlotSpec& spec, std::size_t siblings) {
 
 std::size_t SlotData::count(const SlotSpec& spec) const {
   if (spec.kind == SlotKind::kText) return codes.empty() ? texts.values.size() : codes.size();
-  return spec.kind == SlotKind::kHex ? hex().size() / spec.size : numbers.size();
+  return is_hex(spec.kind) ? hex().size() / spec.size : numbers.size();
 }
 
 // count:varint, then the values as their kind has them.
@@ -42,7 +43,7 @@ void put_slot(const SlotSpec& spec, const SlotData& data, bool inner_dictionary,
   if (spec.kind == SlotKind::kText) {
     put_inner_texts(data.texts.values, {.dictionary = inner_dictionary, .templates = false},
                     compression, out);
-  } else if (spec.kind == SlotKind::kHex) {
+  } else if (is_hex(spec.kind)) {
     put_compressed(data.bytes, compression, out);
   } else {
     put_integers(data.numbers, out);
@@ -54,15 +55,15 @@ Result<SlotValues> SlotValues::parse(base::ByteReader& in, const SlotSpec& spec,
   SlotValues result;
   const std::uint64_t count = in.varint();
   // Hexadecimal values are compressed as a whole, and their bytes counted.
-  const bool may_be = spec.kind == SlotKind::kHex ||
-                      plausible_count(static_cast<std::size_t>(count), in.remaining());
+  const bool may_be =
+      is_hex(spec.kind) || plausible_count(static_cast<std::size_t>(count), in.remaining());
   if (in.failed() || count > kTextBytesMax || !may_be)
     return corrupt("an impossible number of slot values");
   result.count_ = static_cast<std::size_t>(count);
   if (spec.kind == SlotKind::kText) {
     result.texts_ = TRY(
         Texts::parse(in, result.count_, {.dictionary = inner_dictionary, .templates = false}, 0));
-  } else if (spec.kind == SlotKind::kHex) {
+  } else if (is_hex(spec.kind)) {
     result.hex_bytes_ = spec.size;
     result.bytes_ = TRY(take_compressed(in, kTextBytesMax));
     if (result.bytes_.size != result.count_ * spec.size) {

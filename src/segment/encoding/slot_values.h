@@ -24,7 +24,7 @@ bool is_possible(const SlotSpec& spec, std::size_t siblings);
 // Values of a slot, decoded: only what its kind needs. For references: none.
 struct SlotData {
   std::vector<std::int64_t> numbers;
-  std::string bytes;              // Of kHex,
+  std::string bytes;              // Of hexadecimal slots,
   std::string_view stored_bytes;  // or these, where all are read as they lie in the chunk.
   TextValues texts;               // Behind each that was decoded, kRenderSlack bytes can be read.
   std::vector<std::uint32_t> codes;  // Unless empty: which of `texts` each value is.
@@ -48,13 +48,13 @@ class SlotValues {
   Result<SlotData> all() const;
   // By position: ascending, each below size().
   Result<SlotData> at(std::span<const std::uint32_t> positions) const;
-  // Which values of `stretch` may hold the literal; only of kText, kHex and kAddress.
+  // Which values of `stretch` may hold the literal; only of texts, hex and addresses.
   Result<TextHits> hits(const LiteralQuery& query, Stretch stretch, Crossings crossings) const;
 
  private:
   SlotValues() = default;
 
-  // The bytes of all values of kHex, decompressed in `room` where they need be.
+  // The bytes of all hexadecimal values, decompressed in `room` where they need be.
   Result<std::string_view> hex_values(std::string& room) const;
 
   std::size_t count_ = 0;

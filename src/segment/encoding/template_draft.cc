@@ -27,7 +27,7 @@ std::vector<TemplateParts> templates_of(const TemplateDraft& draft) {
 void copy_value(const TemplateDraft::Slot& from, std::size_t position, SlotData& to) {
   if (from.spec.kind == SlotKind::kText)
     to.texts.values.push_back(from.data.texts.values[position]);
-  else if (from.spec.kind == SlotKind::kHex)
+  else if (is_hex(from.spec.kind))
     to.bytes.append(from.data.bytes, position * from.spec.size, from.spec.size);
   else if (!is_reference(from.spec.kind))
     to.numbers.push_back(from.data.numbers[position]);

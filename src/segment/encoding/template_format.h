@@ -16,13 +16,14 @@ namespace lynxdb::segment {
 
 // Values are part of the format.
 enum class SlotKind : std::uint8_t {
-  kInteger = 0,  // Decimal digits without leading zeros.
-  kPadded = 1,   // `size` digits, zeros in front.
-  kDecimal = 2,  // An integer, a point and `size` digits.
-  kHex = 3,      // `size` bytes as pairs of 0-9a-f.
-  kAddress = 4,  // An IPv4 address.
-  kTime = 5,     // RFC 3339 in UTC with Z and `size` digits of a second's fraction.
-  kText = 6,     // Anything.
+  kInteger = 0,   // Decimal digits without leading zeros.
+  kPadded = 1,    // `size` digits, zeros in front.
+  kDecimal = 2,   // An integer, a point and `size` digits.
+  kHex = 3,       // `size` bytes as pairs of 0-9a-f.
+  kAddress = 4,   // An IPv4 address.
+  kTime = 5,      // RFC 3339 in UTC with Z and `size` digits of a second's fraction.
+  kText = 6,      // Anything.
+  kUpperHex = 7,  // As kHex, with A-F.
   // Text of another column of the same row:
   kSameText = 16,     // Its text form.
   kSameJson = 17,     // A string as it stands between the quotes of JSON.
@@ -33,6 +34,11 @@ enum class SlotKind : std::uint8_t {
 inline constexpr std::size_t kSlotKinds = static_cast<std::size_t>(SlotKind::kSameTime) + 1;
 
 constexpr bool is_reference(SlotKind kind) { return kind >= SlotKind::kSameText; }
+constexpr bool is_hex(SlotKind kind) {
+  return kind == SlotKind::kHex || kind == SlotKind::kUpperHex;
+}
+// The digit that stands for ten.
+constexpr char hex_ten(SlotKind kind) { return kind == SlotKind::kUpperHex ? 'A' : 'a'; }
 
 struct SlotSpec {
   SlotKind kind = SlotKind::kText;

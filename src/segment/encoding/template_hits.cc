@@ -10,7 +10,7 @@ namespace {
 using Counts = TemplateLayout::Counts;
 
 bool is_looked_at(const SlotSpec& spec, const LiteralQuery& query) {
-  return spec.kind == SlotKind::kText || spec.kind == SlotKind::kHex ||
+  return spec.kind == SlotKind::kText || is_hex(spec.kind) ||
          (spec.kind == SlotKind::kAddress && query.may_be_in_address());
 }
 

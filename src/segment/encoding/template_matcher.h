@@ -33,7 +33,7 @@ class TemplateMatcher {
   struct Value {
     std::uint32_t slot = 0;
     SlotKind kind = SlotKind::kText;
-    std::int64_t number = 0;  // Of all kinds but kHex and kText.
+    std::int64_t number = 0;  // Of all kinds but hex and text.
     std::string_view token;
   };
 

@@ -41,7 +41,7 @@ class Matching {
       : texts_(std::move(texts)), columns_(std::move(columns)) {
     std::vector<std::string_view> values(texts_.begin(), texts_.end());
     const Siblings siblings{columns_, {}};
-    const TemplateRules rules = learn_rules(values, siblings);
+    const TemplateRules rules = learn_rules(values, siblings, true);
     TemplateParser parser(rules, siblings);
     TemplateMatcher matcher(rules, siblings);
     for (std::size_t row = 0; row < values.size(); ++row) {
@@ -185,6 +185,8 @@ TEST(TemplateMatcher, AgreesWithTheParserOnWhatNearlyIsAValue) {
         "2026-02-30T10:30:05.120Z", "2026-01-15T10:30:05.12xZ", "2026-01-15T10:30:05,120Z",
         "2026-01-15T10:30:05.120z", "2262-04-11T23:47:15.000Z", "2026-01-15T10:30"}},
       {"00ff17ab", {"00ff17ag", "g0ff17ab", "00ff17AB", "00ff17a", "00ff17ab0"}},
+      {"00FF17AB", {"00FF17AG", "@0FF17AB", "00FF17ab", "00ff17ab", "00112233", "00FF17A"}},
+      {"0123456789ABCDEF01234567", {"G123456789ABCDEF01234567", "0123456789ABCDEf01234567"}},
       {"0123456789abcdef01234567", {"g123456789abcdef01234567", "0123456789abcdef0123456/"}},
       {"12.50", {"0.00", "012.50", "12.5", "12.500", "12.50.1", "12.", "12345678901234567.50"}}};
   for (const auto& [usual, others] : near) {

@@ -52,11 +52,10 @@ bool TemplateParser::take_reference(std::string_view text, std::size_t at) {
   return true;
 }
 
-std::size_t TemplateParser::take_uuid(std::size_t at) {
+std::size_t TemplateParser::take_uuid(std::size_t at, SlotKind kind) {
   for (const std::uint8_t bytes : kUuidGroupBytes) {
-    const Token token{
-        .kind = SlotKind::kHex, .size = bytes, .begin = at, .end = at + std::size_t{bytes} * 2};
-    add({SlotKind::kHex, bytes, 0}, token, kUuidContext);
+    const Token token{.kind = kind, .size = bytes, .begin = at, .end = at + std::size_t{bytes} * 2};
+    add({kind, bytes, 0}, token, kUuidContext);
     at = token.end + 1;
   }
   return last_end_;
@@ -72,7 +71,9 @@ std::size_t TemplateParser::take_array(std::string_view text, std::size_t at) {
 
 // Takes what `word` begins with or contains; gives where to go on.
 std::size_t TemplateParser::take_word(std::string_view text, const Word& word) {
-  if (begins_uuid(text, word)) return take_uuid(word.begin);
+  if (begins_uuid(text, word, SlotKind::kHex)) return take_uuid(word.begin, SlotKind::kHex);
+  if (rules_.takes_upper_hex && begins_uuid(text, word, SlotKind::kUpperHex))
+    return take_uuid(word.begin, SlotKind::kUpperHex);
   const std::string_view context = context_of(text, last_end_, word.begin);
   const TokenRule* rule = rules_.find(context);
   if (rule != nullptr && rule->text) {
@@ -80,14 +81,14 @@ std::size_t TemplateParser::take_word(std::string_view text, const Word& word) {
     return word.end;
   }
   if (rule != nullptr && rule->hex != 0) {
-    const auto hex = hex_token(word);
+    const auto hex = hex_token(word, rule->hex_kind);
     if (hex && hex->size == rule->hex) {
-      add({SlotKind::kHex, hex->size, 0}, *hex, context);
+      add({hex->kind, hex->size, 0}, *hex, context);
       return word.end;
     }
   }
   if ((word.classes & kDigitChar) == 0) return word.end;
-  const auto token = token_in(text, word);
+  const auto token = token_in(text, word, rules_.takes_upper_hex);
   if (!token) return word.end;
   // The context of digits within a word includes the letters before them.
   const std::string_view own =

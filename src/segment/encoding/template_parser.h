@@ -38,7 +38,7 @@ class TemplateParser {
   void take_row(std::size_t row, std::size_t bytes_max);
   bool take_reference(std::string_view text, std::size_t at);
   std::size_t take_array(std::string_view text, std::size_t at);
-  std::size_t take_uuid(std::size_t at);
+  std::size_t take_uuid(std::size_t at, SlotKind kind);
   std::size_t take_word(std::string_view text, const Word& word);
   void add(const SlotSpec& spec, const Token& token, std::string_view context);
 

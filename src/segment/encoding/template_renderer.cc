@@ -32,13 +32,13 @@ void copy_strided(const char* from, std::size_t from_step, char* to, std::size_t
   if constexpr (kPiece > 1) copy_strided<kPiece / 2>(from, from_step, to, to_step, bytes, rows);
 }
 
-LYNXDB_TARGET_AVX2 void spell_avx2(std::string_view bytes, char* digits) {
-  slot_text::put_hex(bytes.data(), bytes.size(), digits);
+LYNXDB_TARGET_AVX2 void spell_avx2(std::string_view bytes, char ten, char* digits) {
+  slot_text::put_hex(bytes.data(), bytes.size(), ten, digits);
 }
 
-void spell(std::string_view bytes, char* digits) {
-  if (base::has_avx2()) return spell_avx2(bytes, digits);
-  slot_text::put_hex(bytes.data(), bytes.size(), digits);
+void spell(std::string_view bytes, SlotKind kind, char* digits) {
+  if (base::has_avx2()) return spell_avx2(bytes, hex_ten(kind), digits);
+  slot_text::put_hex(bytes.data(), bytes.size(), hex_ten(kind), digits);
 }
 
 // Templates become steps, in which all is decided that is the same for each row.
@@ -172,7 +172,8 @@ class Rendering {
         const Source& source = sources_[steps[i].slot];
         const std::size_t stride = row_digits[steps[i].slot];
         if (offsets[i] == 0)
-          spell(source.bytes.substr(first * stride / 2, count * stride / 2), source.digits.get());
+          spell(source.bytes.substr(first * stride / 2, count * stride / 2), source.spec.kind,
+                source.digits.get());
         copy_strided(source.digits.get() + offsets[i], stride, at, width, steps[i].size, count);
         at += steps[i].size;
       }
@@ -222,7 +223,7 @@ class Rendering {
     }
     if (spec.kind == SlotKind::kText)
       return take(Action::kText, data.texts.values.data(), sizeof(std::string_view));
-    if (spec.kind == SlotKind::kHex) {
+    if (is_hex(spec.kind)) {
       source.bytes = data.hex();
       return take(Action::kHex, nullptr, std::size_t{spec.size} * 2);
     }
@@ -255,7 +256,7 @@ class Rendering {
       if (source.action != Action::kHex) continue;
       source.digits =
           std::make_unique_for_overwrite<char[]>(2 * source.bytes.size() + kRenderSlack);
-      spell(source.bytes, source.digits.get());
+      spell(source.bytes, source.spec.kind, source.digits.get());
       cursors_[slot] = source.digits.get();
     }
   }
@@ -290,9 +291,9 @@ class Rendering {
       step.slot = static_cast<std::uint16_t>(part.slot - 1);
       const Source& source = sources_[step.slot];
       step.action = part.skipped ? Action::kSkip : source.action;
-      const bool is_hex = step.action == Action::kHex;
-      step.size = is_hex || can_skip(step.action) ? source.value_bytes : source.spec.size;
-      program.bytes += is_hex ? step.size : slot_text::kNumberBytesMax;
+      const bool is_spelled = step.action == Action::kHex;
+      step.size = is_spelled || can_skip(step.action) ? source.value_bytes : source.spec.size;
+      program.bytes += is_spelled ? step.size : slot_text::kNumberBytesMax;
     }
     steps_.push_back({kNoLiteral.data()});
   }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 #include <map>
+#include <tuple>
 #include <unordered_set>
 
 #include "base/hash.h"
@@ -23,7 +24,7 @@ struct Sightings {
   std::size_t tokens = 0;
   std::map<std::uint32_t, std::size_t> same_as;  // Columns: how often they had the same value.
   std::map<std::uint8_t, std::size_t> padded;    // Numbers with zeros ahead, by their digits.
-  std::map<std::uint8_t, std::size_t> hex;
+  std::map<std::pair<std::uint8_t, SlotKind>, std::size_t> hex;
 };
 
 bool is_number(event::Type type) {
@@ -104,8 +105,8 @@ void look_at(const Token& token, std::string_view text, std::span<const RowNumbe
              Sightings& seen) {
   ++seen.tokens;
   if (token.zeros_ahead) ++seen.padded[token.size];
-  if (token.kind == SlotKind::kHex) ++seen.hex[token.size];
-  if (token.kind == SlotKind::kHex || token.kind == SlotKind::kText) return;
+  if (is_hex(token.kind)) ++seen.hex[{token.size, token.kind}];
+  if (is_hex(token.kind) || token.kind == SlotKind::kText) return;
   for (const auto& [sibling, value] : numbers) {
     if (same_value(text, token, value)) ++seen.same_as[sibling];
   }
@@ -126,7 +127,8 @@ TokenRule rule_for(const Sightings& seen) {
   // Numbers are equal by chance now and then; a column that is repeated is so nearly always.
   rule.sibling = most_frequent(seen.same_as, std::max<std::size_t>(3, seen.tokens * 6 / 10));
   rule.padded = most_frequent(seen.padded, std::max<std::size_t>(2, seen.tokens / 100)).value_or(0);
-  rule.hex = most_frequent(seen.hex, std::max<std::size_t>(2, seen.tokens / 4)).value_or(0);
+  if (const auto hex = most_frequent(seen.hex, std::max<std::size_t>(2, seen.tokens / 4)))
+    std::tie(rule.hex, rule.hex_kind) = *hex;
   return rule;
 }
 
@@ -154,7 +156,7 @@ std::size_t learn_numbers(std::span<const std::string_view> values,
     templates.insert(hash_of_literals(values[row], *pieces));
     const auto may_be_number = [](const Piece& piece) {
       const SlotKind kind = piece.spec.kind;
-      return !is_reference(kind) && kind != SlotKind::kHex && kind != SlotKind::kText;
+      return !is_reference(kind) && !is_hex(kind) && kind != SlotKind::kText;
     };
     if (std::ranges::any_of(*pieces, may_be_number)) numbers_of(siblings, row, numbers);
     for (const Piece& piece : *pieces) {
@@ -285,9 +287,11 @@ std::optional<SlotSpec> same_value(std::string_view text, const Token& token,
   }
 }
 
-TemplateRules learn_rules(std::span<const std::string_view> values, const Siblings& siblings) {
+TemplateRules learn_rules(std::span<const std::string_view> values, const Siblings& siblings,
+                          bool takes_upper_hex) {
   const std::vector<std::size_t> sample = sample_of(values, siblings);
   TemplateRules rules;
+  rules.takes_upper_hex = takes_upper_hex;
   rules.texts = found_texts(values, sample, siblings);
   constexpr std::size_t kRowsPerUsualTemplate = 16;
   const std::size_t usual = sample.size() / kRowsPerUsualTemplate;

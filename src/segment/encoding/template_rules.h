@@ -31,7 +31,8 @@ inline constexpr std::string_view kUuidContext = "a group of a UUID";
 struct TokenRule {
   std::optional<std::uint32_t> sibling;  // Compare with this column first.
   std::uint8_t padded = 0;               // Numbers of this many digits are kPadded.
-  std::uint8_t hex = 0;                  // Words of this many bytes are kHex.
+  std::uint8_t hex = 0;                  // Words of this many bytes are hexadecimal,
+  SlotKind hex_kind = SlotKind::kHex;    // in this case.
   bool text = false;                     // Words are kText, with digits or without.
   bool uuid = false;                     // Of kUuidContext.
 };
@@ -42,7 +43,8 @@ using TextMap = std::unordered_map<std::string, T, base::TextHash, std::equal_to
 struct TemplateRules {
   std::vector<std::uint32_t> texts;  // Columns of strings that occur in the texts.
   TextMap<TokenRule> of_context;
-  bool takes_arrays = false;  // Each as one text (json_arrays.h).
+  bool takes_arrays = false;     // Each as one text (json_arrays.h).
+  bool takes_upper_hex = false;  // The chunk's version may have such slots.
 
   const TokenRule* find(std::string_view context) const {
     const auto found = of_context.find(context);
@@ -50,7 +52,8 @@ struct TemplateRules {
   }
 };
 
-TemplateRules learn_rules(std::span<const std::string_view> values, const Siblings& siblings);
+TemplateRules learn_rules(std::span<const std::string_view> values, const Siblings& siblings,
+                          bool takes_upper_hex = false);
 
 // What a few of the texts look like, without any rules: enough to tell that they are of another
 // kind than those of an earlier row group.

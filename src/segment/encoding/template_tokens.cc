@@ -114,23 +114,23 @@ Word word_at(std::string_view text, std::size_t begin) {
   return word;
 }
 
-std::optional<Token> hex_token(const Word& word) {
+std::optional<Token> hex_token(const Word& word, SlotKind kind) {
   const std::size_t size = word.end - word.begin;
-  if ((word.classes & kOtherChar) != 0 || size < kHexCharsMin || size % 2 != 0 ||
+  if (!fit_hex(word.classes, kind) || size < kHexCharsMin || size % 2 != 0 ||
       size / 2 > kHexBytesMax) {
     return std::nullopt;
   }
-  return Token{.kind = SlotKind::kHex,
+  return Token{.kind = kind,
                .size = static_cast<std::uint8_t>(size / 2),
                .begin = word.begin,
                .end = word.end};
 }
 
-bool begins_uuid(std::string_view text, const Word& word) {
+bool begins_uuid(std::string_view text, const Word& word, SlotKind kind) {
   Word group = word;
   for (std::size_t i = 0;; ++i) {
     if (group.end - group.begin != std::size_t{kUuidGroupBytes[i]} * 2 ||
-        (group.classes & kOtherChar) != 0)
+        !fit_hex(group.classes, kind))
       return false;
     if (i + 1 == kUuidGroupBytes.size()) return true;
     if (group.end == text.size() || text[group.end] != '-') return false;
@@ -138,10 +138,13 @@ bool begins_uuid(std::string_view text, const Word& word) {
   }
 }
 
-std::optional<Token> token_in(std::string_view text, const Word& word) {
+std::optional<Token> token_in(std::string_view text, const Word& word, bool takes_upper_hex) {
   const std::size_t size = word.end - word.begin;
-  if (word.classes == (kDigitChar | kHexChar)) {
-    if (auto token = hex_token(word)) return token;
+  if (word.classes == hex_classes(SlotKind::kHex)) {
+    if (auto token = hex_token(word, SlotKind::kHex)) return token;
+  }
+  if (takes_upper_hex && word.classes == hex_classes(SlotKind::kUpperHex)) {
+    if (auto token = hex_token(word, SlotKind::kUpperHex)) return token;
   }
   if ((word.classes & ~kDigitChar) == 0) {
     if (size == 4) {

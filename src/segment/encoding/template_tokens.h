@@ -13,8 +13,9 @@ namespace lynxdb::segment {
 
 // Bits of a character's class.
 inline constexpr std::uint8_t kDigitChar = 1;
-inline constexpr std::uint8_t kHexChar = 2;    // a-f
-inline constexpr std::uint8_t kOtherChar = 4;  // All other letters, '_' and bytes from 0x80.
+inline constexpr std::uint8_t kHexChar = 2;       // a-f
+inline constexpr std::uint8_t kOtherChar = 4;     // All other letters, '_' and bytes from 0x80.
+inline constexpr std::uint8_t kUpperHexChar = 8;  // A-F
 
 inline constexpr std::array<std::uint8_t, 256> kCharClasses = [] {
   std::array<std::uint8_t, 256> classes{};
@@ -24,6 +25,8 @@ inline constexpr std::array<std::uint8_t, 256> kCharClasses = [] {
       classes[c] = kDigitChar;
     } else if (c >= 'a' && c <= 'f') {
       classes[c] = kHexChar;
+    } else if (c >= 'A' && c <= 'F') {
+      classes[c] = kUpperHexChar;
     } else if (letter || c == '_' || c >= 0x80) {
       classes[c] = kOtherChar;
     }
@@ -39,7 +42,7 @@ struct Token {
   std::uint8_t size = 0;
   std::size_t begin = 0;
   std::size_t end = 0;
-  std::int64_t number = 0;   // Of all kinds but kHex and kText.
+  std::int64_t number = 0;   // Of all kinds but hex and text.
   bool zeros_ahead = false;  // A kPadded one that is no kInteger.
 };
 
@@ -50,19 +53,27 @@ struct Word {
   std::uint8_t classes = 0;  // Of all its characters together.
 };
 
+// Those that a hexadecimal slot of this kind can hold.
+constexpr std::uint8_t hex_classes(SlotKind kind) {
+  return kDigitChar | (kind == SlotKind::kUpperHex ? kUpperHexChar : kHexChar);
+}
+constexpr bool fit_hex(std::uint8_t classes, SlotKind kind) {
+  return (classes & ~hex_classes(kind)) == 0;
+}
+
 Word word_at(std::string_view text, std::size_t begin);
 
 // The first token in `word`, which has digits; it may reach beyond it (an address, a decimal).
 // Nullopt when nothing of it is worth taking out.
-std::optional<Token> token_in(std::string_view text, const Word& word);
+std::optional<Token> token_in(std::string_view text, const Word& word, bool takes_upper_hex);
 
 // `word` as one token of hexadecimal digits, whatever they are; nullopt when it is none.
-std::optional<Token> hex_token(const Word& word);
+std::optional<Token> hex_token(const Word& word, SlotKind kind);
 
 // A UUID is five groups of so many bytes in hexadecimal digits, with a minus between them.
 inline constexpr std::array<std::uint8_t, 5> kUuidGroupBytes = {4, 2, 2, 2, 6};
-// Whether one in lower case begins with `word`.
-bool begins_uuid(std::string_view text, const Word& word);
+// Whether one begins with `word` whose groups all fit slots of `kind`.
+bool begins_uuid(std::string_view text, const Word& word, SlotKind kind);
 
 // The IPv4 address that begins at `begin`, if one does.
 std::optional<Token> address_at(std::string_view text, std::size_t begin);

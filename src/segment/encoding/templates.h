@@ -34,6 +34,8 @@ class TemplateMemory;
 struct EncodedTemplates {
   std::string bytes;
   std::vector<std::uint32_t> used_siblings;  // Reference number i means column used_siblings[i].
+  std::size_t slot_values = 0;               // That are stored, in all.
+  bool has_upper_hex = false;
 };
 
 // Nullopt when the strings have too little in common. `inner_dictionary`: whether text in slots may
@@ -41,7 +43,8 @@ struct EncodedTemplates {
 std::optional<EncodedTemplates> encode_templates(std::span<const std::string_view> values,
                                                  const Siblings& siblings, bool inner_dictionary,
                                                  Compression compression,
-                                                 TemplateMemory* memory = nullptr);
+                                                 TemplateMemory* memory = nullptr,
+                                                 bool takes_upper_hex = false);
 
 struct TemplateLayout;  // template_layout.h
 

@@ -76,7 +76,7 @@ std::optional<std::uint32_t> Builder::slot_of(const Piece& piece) {
   return slot;
 }
 
-// Four or eight of 0-9a-f as half as many bytes.
+// Four or eight hexadecimal digits as half as many bytes.
 template <typename Digits>
 void put_hex_pairs(std::string_view token, std::size_t at, char* out) {
   std::uint64_t word = base::word_at<Digits>(token, at);
@@ -102,7 +102,7 @@ LYNXDB_INLINE void put_value(SlotKind kind, std::int64_t number, std::string_vie
                              SlotData& data) {
   if (kind == SlotKind::kText) {
     data.texts.values.emplace_back(token.data(), token.size());
-  } else if (kind == SlotKind::kHex) {
+  } else if (is_hex(kind)) {
     token.size() < 8 ? put_hex<std::uint32_t>(token, data.bytes)
                      : put_hex<std::uint64_t>(token, data.bytes);
   } else if (!is_reference(kind)) {
@@ -192,6 +192,7 @@ EncodedTemplates Builder::encode(Strings texts, bool inner_dictionary, Compressi
   for (const TemplateDraft::Slot& slot : draft_.slots) {
     base::put_fixed(static_cast<std::uint8_t>(slot.spec.kind), out);
     base::put_fixed(slot.spec.size, out);
+    result.has_upper_hex |= slot.spec.kind == SlotKind::kUpperHex;
     if (!is_reference(slot.spec.kind)) continue;
     auto& used = result.used_siblings;
     const auto found = std::find(used.begin(), used.end(), slot.spec.sibling);
@@ -203,6 +204,7 @@ EncodedTemplates Builder::encode(Strings texts, bool inner_dictionary, Compressi
   put_codes(draft_.codes, out);
   for (const TemplateDraft::Slot& slot : draft_.slots) {
     if (!is_reference(slot.spec.kind)) {
+      result.slot_values += slot.data.count(slot.spec);
       put_slot(slot.spec, slot.data, inner_dictionary, compression, out);
     }
   }
@@ -224,7 +226,8 @@ std::optional<EncodedTemplates> encode(Strings values, const TemplateRules& rule
   return builder.encode(values, inner_dictionary, compression);
 }
 
-// Of a part of the strings, if it gets clearly smaller: templates take longer to read than blocks.
+// Of a part of the strings, if it gets clearly smaller. Templates take longer to read than blocks,
+// and the more so the more values they have: each must save a byte.
 std::optional<EncodedTemplates> encode_sample(Strings values, std::size_t sample_rows,
                                               const TemplateRules& rules, const Siblings& siblings,
                                               bool inner_dictionary, Compression compression) {
@@ -238,7 +241,8 @@ std::optional<EncodedTemplates> encode_sample(Strings values, std::size_t sample
   if (!templates) return std::nullopt;
   std::string blocks;
   put_text_blocks(sample, compression, blocks);
-  if (templates->bytes.size() >= blocks.size() / 10 * 9) return std::nullopt;
+  const std::size_t saved_min = std::max(blocks.size() / 10, templates->slot_values);
+  if (templates->bytes.size() + saved_min >= blocks.size()) return std::nullopt;
   return templates;
 }
 
@@ -259,7 +263,7 @@ std::optional<EncodedTemplates> encode_if_it_pays(Strings values, std::size_t te
 
 std::optional<EncodedTemplates> encode_templates(Strings values, const Siblings& siblings,
                                                  bool inner_dictionary, Compression compression,
-                                                 TemplateMemory* memory) {
+                                                 TemplateMemory* memory, bool takes_upper_hex) {
   constexpr std::size_t kRowsMin = 16;
   if (values.size() < kRowsMin) return std::nullopt;
   std::size_t text_bytes = 0;
@@ -272,7 +276,7 @@ std::optional<EncodedTemplates> encode_templates(Strings values, const Siblings&
     auto again = encode(values, *lesson->rules, siblings, inner_dictionary, compression);
     if (again && lesson->holds_for(text_bytes, again->bytes.size())) return again;
   }
-  TemplateRules rules = learn_rules(values, siblings);
+  TemplateRules rules = learn_rules(values, siblings, takes_upper_hex);
   auto templates =
       encode_if_it_pays(values, text_bytes, rules, siblings, inner_dictionary, compression);
   if (memory != nullptr) {

@@ -6,6 +6,7 @@
 #include <cstring>
 #include <utility>
 
+#include "base/ascii.h"
 #include "base/byte_block.h"
 #include "base/text_words.h"
 #include "segment/encoding/prefetch.h"
@@ -43,6 +44,7 @@ const Look& look_of(SlotKind kind) {
     case SlotKind::kDecimal:
       return kPlainDecimal;
     case SlotKind::kHex:
+    case SlotKind::kUpperHex:
       return kHexDigits;
     case SlotKind::kAddress:
       return kAddressLook;
@@ -53,8 +55,6 @@ const Look& look_of(SlotKind kind) {
       return kFloatLook;
   }
 }
-
-char upper(char c) { return c >= 'a' && c <= 'z' ? static_cast<char>(c & ~0x20) : c; }
 
 bool holds_any_text(SlotKind kind) {
   return kind == SlotKind::kText || kind == SlotKind::kSameText || kind == SlotKind::kSameJson;
@@ -163,7 +163,7 @@ LiteralQuery::LiteralQuery(std::string_view literal)
   }
   for (std::size_t i = 0; i < needle().size(); ++i) {
     const char c = needle()[i];
-    for (const char spelling : {c, upper(c)})
+    for (const char spelling : {c, base::to_upper(c)})
       places_[static_cast<unsigned char>(spelling)] |= std::uint64_t{1} << i;
   }
   for (std::size_t number = 0; number < slots_.size(); ++number) {
@@ -316,7 +316,7 @@ TextHits LiteralQuery::hits_of_hex(std::string_view bytes, std::size_t digits,
   std::string text(kHexAtOnce * digits + sizeof(std::uint64_t), 0);
   for (std::size_t first = 0; first < count; first += kHexAtOnce) {
     const std::string_view all(text.data(), std::min(kHexAtOnce, count - first) * digits);
-    slot_text::put_hex(bytes.data() + first * (digits / 2), all.size() / 2, text.data());
+    slot_text::put_hex(bytes.data() + first * (digits / 2), all.size() / 2, 'a', text.data());
     for (std::size_t at = within ? finder_.find(all) : all.npos; at != all.npos;) {
       const std::size_t end = (at / digits + 1) * digits;
       if (at + needle().size() <= end) {
@@ -402,7 +402,7 @@ void LiteralWalk::take_hex(std::size_t digits) {
 void LiteralWalk::take_slot(const SlotSpec& spec) {
   if (hit_) return;
   const SlotKind kind = spec.kind;
-  if (kind == SlotKind::kHex) return take_hex(std::size_t{spec.size} * 2);
+  if (is_hex(kind)) return take_hex(std::size_t{spec.size} * 2);
   if (kind == SlotKind::kText) {
     begun_ = 0;
     return;

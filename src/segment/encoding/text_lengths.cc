@@ -45,6 +45,7 @@ std::optional<std::uint32_t> fixed_length(const SlotSpec& spec) {
     case SlotKind::kPadded:
       return spec.size;
     case SlotKind::kHex:
+    case SlotKind::kUpperHex:
       return 2U * spec.size;
     case SlotKind::kTime:
     case SlotKind::kSameTime:

@@ -27,6 +27,8 @@ std::string_view bytes_of_kind(SlotKind kind) {
       return "0123456789.";
     case SlotKind::kHex:
       return "0123456789abcdef";
+    case SlotKind::kUpperHex:
+      return "0123456789ABCDEF";
     case SlotKind::kTime:
     case SlotKind::kSameTime:
       return "0123456789.:-TZ";

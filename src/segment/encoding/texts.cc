@@ -22,27 +22,31 @@ void put_blocks_or_templates(Strings values, const TextOptions& options, TextFor
                              std::string& out) {
   std::optional<EncodedTemplates> templates;
   if (forms.templates) {
+    const bool takes_upper_hex =
+        options.version != nullptr && options.version->max >= ChunkVersion::kUpperHex;
     templates = encode_templates(values, options.siblings, forms.dictionary, options.compression,
-                                 options.memory);
+                                 options.memory, takes_upper_hex);
   }
   if (templates) {
     out.push_back(static_cast<char>(kTemplates));
     out += templates->bytes;
     if (options.used_siblings != nullptr) *options.used_siblings = templates->used_siblings;
+    if (templates->has_upper_hex) options.version->needed = ChunkVersion::kUpperHex;
     return;
   }
   out.push_back(static_cast<char>(kBlocks));
   put_text_blocks(values, options.compression, out);
 }
 
-void put_dictionary(const DistinctTexts& distinct, TextForms forms, Compression compression,
-                    TemplateMemory* memory, std::string& out) {
+void put_dictionary(const DistinctTexts& distinct, TextForms forms, const TextOptions& outer,
+                    std::string& out) {
   out.push_back(static_cast<char>(kDictionary));
   base::put_varint(distinct.entries.size(), out);
   forms.dictionary = false;
   TextOptions options;
-  options.compression = compression;
-  if (memory != nullptr) options.memory = &memory->of_entries();
+  options.compression = outer.compression;
+  options.version = outer.version;
+  if (outer.memory != nullptr) options.memory = &outer.memory->of_entries();
   put_blocks_or_templates(distinct.entries, options, forms, out);
   put_codes(distinct.codes, out);
 }
@@ -82,20 +86,20 @@ bool is_repetitive(const DistinctTexts& distinct) {
 void put_texts(Strings values, const std::optional<DistinctTexts>& distinct,
                const TextOptions& options, std::string& out) {
   if (distinct && is_repetitive(*distinct)) {
-    put_dictionary(*distinct, {}, options.compression, options.memory, out);
+    put_dictionary(*distinct, {}, options, out);
   } else {
     put_blocks_or_templates(values, options, {}, out);
   }
 }
 
 void put_inner_texts(Strings values, TextForms forms, Compression compression, std::string& out) {
-  if (forms.dictionary) {
-    if (const auto distinct = distinct_texts(values); distinct && is_repetitive(*distinct)) {
-      return put_dictionary(*distinct, forms, compression, nullptr, out);
-    }
-  }
   TextOptions options;
   options.compression = compression;
+  if (forms.dictionary) {
+    if (const auto distinct = distinct_texts(values); distinct && is_repetitive(*distinct)) {
+      return put_dictionary(*distinct, forms, options, out);
+    }
+  }
   put_blocks_or_templates(values, options, forms, out);
 }
 
@@ -146,7 +150,7 @@ Result<TextValues> Texts::at(std::span<const std::uint32_t> rows, const Siblings
   if (blocks_) return blocks_->at(rows);
   if (templates_ != nullptr) return templates_->at(rows, siblings);
   std::vector<std::uint32_t> codes = TRY(codes_->at(rows));
-  const bool most = rows.size() >= codes_->size() / 16;
+  const bool most = rows.size() >= std::max(codes_->size() / 16, entry_count_ / 6);
   TextValues entries = TRY(most ? dictionary() : entries_->at(renumber(codes, entry_count_), {}));
   TextValues result{std::vector<std::string_view>(codes.size()), std::move(entries.owner)};
   for (std::size_t i = 0; i < codes.size(); ++i) result.values[i] = entries.values[codes[i]];

@@ -38,6 +38,7 @@ struct TextOptions {
   Siblings siblings;
   std::vector<std::uint32_t>* used_siblings = nullptr;
   TemplateMemory* memory = nullptr;
+  VersionRange* version = nullptr;  // Null: only forms of the first version.
 };
 
 // `distinct`: what distinct_texts says of `values`.
