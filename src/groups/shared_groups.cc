@@ -16,6 +16,8 @@ constexpr std::size_t kSharingMemoryMin = 64U << 20U;
 constexpr std::size_t kSharedGroupsMin = 16;
 // A key with so many values is shared if it still brings new ones as fast as it did.
 constexpr std::size_t kGrowingValuesMin = 24U << 10U;
+// With more rows for each, sharing the rows costs more than merging the groups.
+constexpr std::size_t kRowsPerGrowingValueMax = 6;
 constexpr double kSparseCombinations = 8;  // Possible ones for each that occurs.
 constexpr std::size_t kSharedBlockBytes = 32U << 10U;
 // Always groups its rows. As keys spread evenly, the others would make as many groups as it does.
@@ -63,7 +65,8 @@ bool SharedGroups::wants(const GroupSet& own, std::size_t rows, KeySamples& samp
   // Ids of traces or sessions repeat, but only for a moment.
   KeySample& sample = samples.early;
   if (sample.rows == 0 && values >= kGrowingValuesMin / 4) sample = {rows, values};
-  const bool keeps_growing = values >= kGrowingValuesMin && rows >= 3 * sample.rows &&
+  const bool keeps_growing = rows < kRowsPerGrowingValueMax * values &&
+                             values >= kGrowingValuesMin && rows >= 3 * sample.rows &&
                              values * sample.rows * 100 > sample.values * rows * 95;
   // Address and browser have few values each, and many pairs. If most pairs occur, a grid holds
   // them cheaply.

@@ -44,6 +44,18 @@ ColumnPtr decimals(std::mt19937& random, bool has_nulls) {
   return column.finish();
 }
 
+// Seconds, from microseconds to minutes.
+ColumnPtr durations(std::mt19937& random, bool has_nulls) {
+  event::ColumnBuilder column;
+  for (std::size_t row = 0; row < kRowsOfColumn; ++row) {
+    if (has_nulls && random() % 4 == 0)
+      column.append_null();
+    else
+      column.append_float(static_cast<double>(random() % 100'000'000 >> random() % 26) / 1e6);
+  }
+  return column.finish();
+}
+
 ColumnPtr ints(std::mt19937& random) {
   std::vector<std::int64_t> values(kRowsOfColumn);
   for (std::int64_t& value : values) value = static_cast<std::int64_t>(random() % 5000) - 100;
@@ -66,6 +78,9 @@ std::vector<StatesPtr> all_states() {
   all.push_back(make_dc_states(1'000'000, false));
   all.push_back(make_dc_states(100, false));
   all.push_back(make_values_states());
+  all.push_back(make_sum_states());
+  all.push_back(make_avg_states());
+  all.push_back(make_range_states());
   return all;
 }
 
@@ -74,8 +89,13 @@ TEST(Aggregates, TakeColumnsAsTheyTakeSingleRows) {
     std::mt19937 random(3);
     const std::vector<StatesPtr> whole = all_states();
     const std::vector<StatesPtr> single = all_states();
-    const std::vector<ColumnPtr> columns = {ints(random), decimals(random, false),
-                                            decimals(random, true), words(random), ints(random)};
+    const std::vector<ColumnPtr> columns = {ints(random),
+                                            durations(random, false),
+                                            durations(random, true),
+                                            decimals(random, false),
+                                            decimals(random, true),
+                                            words(random),
+                                            ints(random)};
     for (const ColumnPtr& column : columns) {
       constexpr std::size_t kFirst = 7;
       std::vector<std::uint32_t> groups(kRowsOfColumn - kFirst);

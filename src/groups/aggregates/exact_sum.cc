@@ -1,5 +1,6 @@
 #include "groups/aggregates/exact_sum.h"
 
+#include <algorithm>
 #include <cmath>
 #include <limits>
 
@@ -33,60 +34,64 @@ Result<Int128> get_int128(std::string_view& bytes) {
 
 // --- WideAccumulator -----------------------------------------------------------------------------
 
-void WideAccumulator::add(std::uint64_t magnitude, unsigned position, bool negative) {
-  const UInt128 wide = static_cast<UInt128>(magnitude) << (position & 31U);
-  std::int64_t* limb = limbs_.data() + (position >> 5U);
-  const auto d0 = static_cast<std::int64_t>(static_cast<std::uint64_t>(wide) & kDigitMask);
-  const auto d1 = static_cast<std::int64_t>(static_cast<std::uint64_t>(wide >> 32U) & kDigitMask);
-  const auto d2 = static_cast<std::int64_t>(static_cast<std::uint64_t>(wide >> 64U));
-  if (negative) {
-    limb[0] -= d0;
-    limb[1] -= d1;
-    limb[2] -= d2;
-  } else {
-    limb[0] += d0;
-    limb[1] += d1;
-    limb[2] += d2;
-  }
+inline std::int64_t* WideAccumulator::limbs_from(std::size_t first, std::size_t count) {
+  if (first < first_ || first + count > first_ + limbs_.size()) [[unlikely]]
+    widen(first, first + count);
+  return limbs_.data() + (first - first_);
+}
+
+void WideAccumulator::widen(std::size_t first, std::size_t end) {
+  if (!limbs_.empty() && first < first_) limbs_.insert(limbs_.begin(), first_ - first, 0);
+  if (limbs_.empty() || first < first_) first_ = static_cast<std::uint32_t>(first);
+  limbs_.resize(std::max(limbs_.size(), end - first_));
+}
+
+void WideAccumulator::add(UInt128 magnitude, unsigned position, bool negative) {
+  if (magnitude == 0) return;
+  std::int64_t* const limb = limbs_from(position >> 5U, 5);
+  const unsigned shift = position & 31U;
+  const UInt128 low = magnitude << shift;
+  const std::int64_t sign = negative ? -1 : 1;
+  for (unsigned i = 0; i < 4; ++i)
+    limb[i] +=
+        sign * static_cast<std::int64_t>(static_cast<std::uint64_t>(low >> (32 * i)) & kDigitMask);
+  limb[4] += sign * static_cast<std::int64_t>(static_cast<std::uint64_t>(magnitude >> 96U) >>
+                                              (32 - shift));
   if (++additions_ >= kAdditionsMax) [[unlikely]]
     normalize();
 }
 
-void WideAccumulator::add(UInt128 magnitude, unsigned position, bool negative) {
-  add(static_cast<std::uint64_t>(magnitude), position, negative);
-  add(static_cast<std::uint64_t>(magnitude >> 64U), position + 64, negative);
-}
-
 void WideAccumulator::add(const WideAccumulator& other) {
-  normalize();
-  WideAccumulator addend = other;
-  addend.normalize();
-  for (std::size_t i = 0; i < kLimbs; ++i) limbs_[i] += addend.limbs_[i];
-  additions_ = 2;
+  if (other.limbs_.empty()) return;
+  std::int64_t* limb = limbs_from(other.first_, other.limbs_.size());
+  for (const std::int64_t addend : other.limbs_) *limb++ += addend;
+  if ((additions_ += other.additions_) >= kAdditionsMax) normalize();
 }
 
 void WideAccumulator::normalize() {
-  std::int64_t carry = 0;
-  for (std::size_t i = 0; i + 1 < kLimbs; ++i) {
-    const std::int64_t sum = limbs_[i] + carry;
-    const auto digit = static_cast<std::int64_t>(static_cast<std::uint64_t>(sum) & kDigitMask);
-    carry = (sum - digit) / (std::int64_t{1} << 32);
-    limbs_[i] = digit;
+  constexpr std::int64_t kBase = std::int64_t{1} << 32U;
+  for (std::size_t i = 0; i < limbs_.size(); ++i) {
+    if (i + 1 == limbs_.size()) {
+      if (std::abs(limbs_[i]) < kBase || first_ + limbs_.size() == kLimbs) break;
+      limbs_.push_back(0);
+    }
+    limbs_[i + 1] += limbs_[i] >> 32U;
+    limbs_[i] &= kBase - 1;
   }
-  limbs_[kLimbs - 1] += carry;
   additions_ = 1;
 }
 
 double WideAccumulator::round() const {
+  if (limbs_.empty()) return 0.0;
   WideAccumulator value = *this;
   value.normalize();
-  const bool negative = value.limbs_[kLimbs - 1] < 0;
+  const bool negative = value.limbs_.back() < 0;
   if (negative) {
     for (std::int64_t& limb : value.limbs_) limb = -limb;
     value.normalize();
   }
   const auto& digits = value.limbs_;
-  std::size_t top = kLimbs;
+  std::size_t top = digits.size();
   while (top > 0 && digits[top - 1] == 0) --top;
   if (top == 0) return 0.0;
 
@@ -100,13 +105,12 @@ double WideAccumulator::round() const {
   if (base + 2 < top) window |= digit(base + 2) << 64U;
   bool sticky = false;
   for (std::size_t i = 0; i < base; ++i) sticky = sticky || digits[i] != 0;
-  int exponent = static_cast<int>(base * 32) - static_cast<int>(kOnePosition);
-  while ((window >> 64U) != 0) {
-    sticky = sticky || (window & 1U) != 0;
-    window >>= 1U;
-    ++exponent;
-  }
-  auto bits = static_cast<std::uint64_t>(window);
+  int exponent = static_cast<int>((first_ + base) * 32) - static_cast<int>(kOnePosition);
+  const auto excess =
+      static_cast<unsigned>(std::bit_width(static_cast<std::uint64_t>(window >> 64U)));
+  sticky = sticky || (window & ((UInt128{1} << excess) - 1)) != 0;
+  exponent += static_cast<int>(excess);
+  auto bits = static_cast<std::uint64_t>(window >> excess);
 
   const int drop = 64 - std::countl_zero(bits) - 53;
   if (drop > 0) {
@@ -120,20 +124,32 @@ double WideAccumulator::round() const {
   return negative ? -magnitude : magnitude;
 }
 
+// All limbs, of which the last alone may be negative.
 void WideAccumulator::encode(std::string& out) const {
   WideAccumulator value = *this;
   value.normalize();
+  if (!value.limbs_.empty() && value.limbs_.back() < 0) {
+    value.widen(first_, kLimbs);
+    value.normalize();
+  }
+  out.append(first_, 0);
   for (const std::int64_t limb : value.limbs_) put_varint(static_cast<std::uint64_t>(limb), out);
+  out.append(kLimbs - first_ - value.limbs_.size(), 0);
 }
 
 Result<> WideAccumulator::decode(std::string_view& bytes) {
+  *this = {};
   for (std::size_t i = 0; i < kLimbs; ++i) {
+    if (bytes.starts_with('\0')) {
+      bytes.remove_prefix(1);
+      continue;
+    }
     const auto limb = static_cast<std::int64_t>(TRY(get_varint(bytes)));
     const bool digit = limb >= 0 && limb <= static_cast<std::int64_t>(kDigitMask);
     const bool last =
         i + 1 == kLimbs && limb >= -(std::int64_t{1} << 40) && limb <= (std::int64_t{1} << 40);
     if (!digit && !last) return corrupt_state();
-    limbs_[i] = limb;
+    *limbs_from(i, 1) = limb;
   }
   additions_ = 1;
   return {};
@@ -160,7 +176,7 @@ void ExactSum::add_slow(double v) {
     const auto magnitude = static_cast<Int128>(mantissa >> down);
     return add_fixed(negative ? -magnitude : magnitude);
   }
-  wide().add(mantissa, position, negative);
+  wide().add(UInt128{mantissa}, position, negative);
 }
 
 void ExactSum::add_square(std::int64_t v) {

@@ -7,8 +7,8 @@
 // superaccumulators", arXiv:1505.05571).
 #pragma once
 
-#include <array>
 #include <bit>
+#include <boost/container/small_vector.hpp>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -23,23 +23,33 @@ __extension__ using Int128 = __int128;
 __extension__ using UInt128 = unsigned __int128;
 
 // A signed integer in units of 2^-1074, the smallest double, with room for 2^64 of the largest.
+// Keeps only the limbs that its values have reached.
 class WideAccumulator {
  public:
   // Adds (or subtracts) magnitude * 2^(position - 1074).
-  void add(std::uint64_t magnitude, unsigned position, bool negative);
   void add(UInt128 magnitude, unsigned position, bool negative);
   void add(const WideAccumulator& other);
   // Nearest double, ties to even; infinite beyond the range.
   double round() const;
   void encode(std::string& out) const;
   Result<> decode(std::string_view& bytes);
+  std::size_t memory_bytes() const {
+    return sizeof(*this) +
+           (limbs_.capacity() > kUsualLimbs ? limbs_.capacity() * sizeof(std::int64_t) : 0);
+  }
 
  private:
   static constexpr std::size_t kLimbs = 70;
+  static constexpr std::size_t kUsualLimbs = 10;  // For squares of floats from 1e-9 to 1e9.
+
+  // Limb `first`, with room for `count` from there on.
+  std::int64_t* limbs_from(std::size_t first, std::size_t count);
+  void widen(std::size_t first, std::size_t end);
   // Makes every limb but the last one a digit in [0, 2^32); the last one carries the sign.
   void normalize();
 
-  std::array<std::int64_t, kLimbs> limbs_{};
+  boost::container::small_vector<std::int64_t, kUsualLimbs> limbs_;
+  std::uint32_t first_ = 0;      // Which of all limbs they begin with.
   std::uint32_t additions_ = 0;  // Since the last normalize(); limbs overflow after 2^31.
 };
 
@@ -89,7 +99,7 @@ class ExactSum {
                                const ExactSum& squares);
 
   // Bytes beyond sizeof(ExactSum).
-  std::size_t heap_bytes() const { return wide_ ? sizeof(WideAccumulator) : 0; }
+  std::size_t heap_bytes() const { return wide_ ? wide_->memory_bytes() : 0; }
 
  private:
   static constexpr int kFractionBits = 64;  // Of fixed_.

@@ -69,6 +69,22 @@ TEST(ExactSum, DoesNotDependOnOrderOrGrouping) {
   }
 }
 
+TEST(ExactSum, SendsAllSeventyLimbsWithTheSignInTheLast) {
+  const auto limbs_of = [](double v) {
+    ExactSum sum;
+    sum.add(v);
+    std::string bytes;
+    sum.encode(bytes);
+    return bytes.substr(1 + 16 + 16);
+  };
+  const std::string zeros(40, 0);
+  constexpr double kLimb40 = 0x1p206;
+  EXPECT_EQ(limbs_of(3 * kLimb40), zeros + '\x03' + std::string(29, 0));
+  std::string negative = zeros;
+  for (int limb = 40; limb < 69; ++limb) negative += "\xff\xff\xff\xff\x0f";
+  EXPECT_EQ(limbs_of(-kLimb40), negative + std::string(9, '\xff') + '\x01');
+}
+
 TEST(ExactSum, KeepsIntsWhileTheyFit) {
   ExactSum sum;
   sum.add(std::numeric_limits<std::int64_t>::max());

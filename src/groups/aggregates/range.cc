@@ -1,4 +1,6 @@
 // range: the largest number minus the smallest; int when both are ints and it fits, else float.
+#include <algorithm>
+#include <array>
 #include <cmath>
 
 #include "execution/interrupted.h"
@@ -26,6 +28,19 @@ struct State {
 
   bool has_only(Type type) const { return min.type() == type && max.type() == type; }
 
+  void add(std::int64_t v) {
+    if (!has_only(Type::kInt)) return add(ValueView::integer(v), ValueView::integer(v));
+    if (v < min.as_int()) min = ValueView::integer(v);
+    if (v > max.as_int()) max = ValueView::integer(v);
+  }
+
+  void add(double v) {
+    v += 0.0;  // One zero only.
+    if (!has_only(Type::kFloat)) return add(ValueView::floating(v), ValueView::floating(v));
+    if (v < min.as_float()) min = ValueView::floating(v);
+    if (v > max.as_float()) max = ValueView::floating(v);
+  }
+
   void add(ValueView low, ValueView high) {
     if (low.is_null()) return;
     if (min.is_null() || compare(low, min) < 0) min = low;
@@ -35,6 +50,13 @@ struct State {
       max = high;
   }
 };
+
+template <typename T>
+std::array<T, 2> bounds_of(std::span<const T> values) {
+  std::array bounds = {values[0], values[0]};
+  for (const T v : values) bounds = {std::min(bounds[0], v), std::max(bounds[1], v)};
+  return bounds;
+}
 
 double as_double(ValueView v) {
   return v.type() == Type::kInt ? static_cast<double>(v.as_int()) : v.as_float();
@@ -56,21 +78,15 @@ class RangeStates final : public ScalarStates {
 
   void update(std::span<const std::uint32_t> groups, const event::Column* argument,
               const RowOrigin& origin) override {
-    visit_numbers(
-        *argument, origin.first, groups.size(), skips_names(),
-        [&](std::size_t i, std::int64_t v) {
-          State& state = states_[groups[i]];
-          if (state.has_only(Type::kInt) && v >= state.min.as_int() && v <= state.max.as_int())
-            return;
-          state.add(ValueView::integer(v), ValueView::integer(v));
-        },
-        [&](std::size_t i, double v) {
-          State& state = states_[groups[i]];
-          if (state.has_only(Type::kFloat) && v >= state.min.as_float() &&
-              v <= state.max.as_float())
-            return;
-          state.add(ValueView::floating(v + 0.0), ValueView::floating(v + 0.0));
-        });
+    if (states_.size() == 1 && !groups.empty() && !argument->null_bitmap().any() &&
+        add_bounds(*argument, origin.first, groups.size()))
+      return;
+    const StatesAhead ahead(states_, groups);
+    const auto add = [&](std::size_t i, auto v) {
+      ahead.at(i);
+      states_[groups[i]].add(v);
+    };
+    visit_numbers(*argument, origin.first, groups.size(), skips_names(), add, add);
   }
 
   void merge(const AggregateStates& other, std::span<const std::uint32_t> mapping) override {
@@ -106,6 +122,23 @@ class RangeStates final : public ScalarStates {
   std::size_t memory_bytes() const override { return states_.capacity() * sizeof(State); }
 
  private:
+  // To the only group. False, with nothing done, for a column of other values than numbers or
+  // times.
+  bool add_bounds(const event::Column& column, std::size_t first, std::size_t rows) {
+    State& state = states_[0];
+    if (column.kind() == event::Kind::kFloat) {
+      for (const double v : bounds_of(column.float_values().subspan(first, rows))) state.add(v);
+    } else if (column.kind() == event::Kind::kInt) {
+      for (const std::int64_t v : bounds_of(column.int_values().subspan(first, rows))) state.add(v);
+    } else if (column.kind() == event::Kind::kTimestamp) {
+      for (const std::int64_t ns : bounds_of(column.int_values().subspan(first, rows)))
+        state.add(event::epoch_seconds(ns));
+    } else {
+      return false;
+    }
+    return true;
+  }
+
   static Result<ValueView> get_number(std::string_view& bytes) {
     const ValueView value = TRY(get_scalar(bytes));
     if (!value.is_null() && value.type() != Type::kInt && value.type() != Type::kFloat)

@@ -1,5 +1,6 @@
 // sum, avg and sumsq: exact sums (exact_sum.h), rounded once.
 #include <algorithm>
+#include <array>
 #include <optional>
 #include <span>
 #include <utility>
@@ -49,6 +50,8 @@ class SumStates final : public ScalarStates {
       return add_all(groups, argument->int_values().data() + origin.first);
     if (is_plain && argument->kind() == event::Kind::kFloat)
       return add_floats(groups, argument->float_values().subspan(origin.first, groups.size()));
+    if (argument->kind() == event::Kind::kFloat && splits_floats())
+      return add_present_floats(groups, *argument, origin.first);
     const StatesAhead ahead(states_, groups);
     const auto add_row = [&](std::size_t i, auto v) {
       ahead.at(i);
@@ -115,22 +118,47 @@ class SumStates final : public ScalarStates {
   }
 
  private:
+  bool splits_floats() const {
+    return kKind != SumKind::kSumOfSquares && states_.size() <= SplitSums::kGroupsMax;
+  }
+
   void add_floats(std::span<const std::uint32_t> groups, std::span<const double> values) {
-    if (kKind == SumKind::kSumOfSquares || states_.size() > SplitSums::kGroupsMax ||
-        states_.size() == 1)
-      return add_all(groups, values.data());
+    constexpr std::size_t kValuesPerGroupMin = 16;
+    if (!splits_floats()) return add_all(groups, values.data());
     SplitSums sums;
     for (std::size_t begin = 0; begin < groups.size(); begin += SplitSums::kValuesMax) {
       const auto some =
           groups.subspan(begin, std::min(SplitSums::kValuesMax, groups.size() - begin));
-      if (some.size() < 8 * states_.size() || !sums.compute(some, &values[begin], states_.size())) {
+      if (some.size() < kValuesPerGroupMin * states_.size() ||
+          !sums.compute(some, &values[begin], states_.size())) {
         add_all(some, &values[begin]);
         continue;
       }
-      for (std::size_t g = 0; g < states_.size(); ++g)
-        if (sums.count(g) != 0)
-          merge_state(states_[g], *this, {sums.fixed(g), sums.count(g), SumState::kFloats});
+      for (std::size_t g = 0; g < states_.size(); ++g) {
+        if (sums.count(g) == 0) continue;
+        const std::uint64_t count = states_[g].count + sums.count(g);
+        for (const double part : sums.parts(g)) add(states_[g], part);
+        states_[g].count = count;
+      }
     }
+  }
+
+  void add_present_floats(std::span<const std::uint32_t> groups, const event::Column& floats,
+                          std::size_t first) {
+    std::array<std::uint32_t, SplitSums::kValuesMax> own_groups;
+    std::array<double, SplitSums::kValuesMax> values;
+    std::size_t size = 0;
+    const auto add_them = [&] {
+      add_floats({own_groups.data(), size}, {values.data(), size});
+      size = 0;
+    };
+    visit_internal::non_null(floats, floats.float_values(), first, groups.size(),
+                             [&](std::size_t i, double v) {
+                               own_groups[size] = groups[i];
+                               values[size] = v;
+                               if (++size == values.size()) add_them();
+                             });
+    add_them();
   }
 
   void merge_state(SumState& state, const SumStates& from, const SumState& share) {

@@ -115,7 +115,11 @@ class VarianceStates final : public ScalarStates {
     if (argument->kind() == event::Kind::kFloat && groups.size() <= BinnedSquares::kValuesMax &&
         states_.size() * BinnedSquares::kExponents <= groups.size())
       return add_in_bins(groups, *argument, origin.first);
-    const auto add = [&](std::size_t i, auto v) { add_one(states_[groups[i]], v); };
+    const StatesAhead ahead(states_, groups);
+    const auto add = [&](std::size_t i, auto v) {
+      ahead.at(i);
+      add_one(states_[groups[i]], v);
+    };
     visit_numbers(*argument, origin.first, groups.size(), skips_names(), add, add);
   }
 

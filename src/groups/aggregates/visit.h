@@ -122,6 +122,10 @@ void visit_numbers(const event::Column& column, std::size_t first, std::size_t c
     return visit_internal::non_null(column, column.int_values(), first, count, on_int);
   if (column.kind() == Kind::kFloat)
     return visit_internal::non_null(column, column.float_values(), first, count, on_float);
+  if (column.kind() == Kind::kTimestamp)
+    return visit_internal::non_null(
+        column, column.int_values(), first, count,
+        [&](std::size_t i, std::int64_t ns) { on_float(i, event::epoch_seconds(ns)); });
   if (column.kind() == Kind::kDictionary && column.dictionary()->size() <= count) {
     // Each text is parsed once, not once per row.
     const event::Column& texts = *column.dictionary();
