@@ -327,6 +327,10 @@ int compare_digits(std::string_view a, std::string_view b) {
 }  // namespace
 
 int sort_compare(ValueView a, ValueView b) {
+  const auto is_number = [](ValueView v) {
+    return v.type() == Type::kInt || v.type() == Type::kFloat;
+  };
+  if (is_number(a) && is_number(b)) return compare_numbers(a, b);
   const Ranked left = ranked(a);
   const Ranked right = ranked(b);
   if (left.rank != right.rank) return left.rank < right.rank ? -1 : 1;

@@ -167,6 +167,8 @@ TEST(StoreSource, ReadsOnlyTheRowGroupsThatMayHaveTheExtremes) {
   };
   EXPECT_EQ(read("| stats max(n)"), 1U);
   EXPECT_EQ(read("| stats min(_time), max(_time)"), 2U);
+  EXPECT_EQ(read("| stats range(_time), range(n)"), 2U);
+  EXPECT_EQ(read("| stats range(two), range(digits)"), 10U);
   EXPECT_EQ(read("| stats min(ms), max(a.b)"), 1U);
   EXPECT_EQ(read("| stats min(path), max(path)"), 1U);
   EXPECT_EQ(read("| stats max(rare)"), 1U);

@@ -172,11 +172,13 @@ std::vector<ScanExtreme> extremes_of(const Plan& plan) {
   if (stats == nullptr || !stats->by.empty()) return {};
   std::vector<ScanExtreme> extremes;
   for (const spl2::Aggregate& call : stats->aggregates) {
-    const bool is_extreme = call.function == "min" || call.function == "max";
-    if (!is_extreme || call.of_levels || call.argument == nullptr ||
+    const bool needs_min = call.function == "min" || call.function == "range";
+    const bool needs_max = call.function == "max" || call.function == "range";
+    if ((!needs_min && !needs_max) || call.of_levels || call.argument == nullptr ||
         call.argument->kind != spl2::ExprKind::kField)
       return {};
-    extremes.push_back({call.argument->name, call.function == "max"});
+    if (needs_min) extremes.push_back({call.argument->name, false});
+    if (needs_max) extremes.push_back({call.argument->name, true});
   }
   return extremes;
 }
