@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/text_words.h"
 #include "execution/expression_memory.h"
 #include "execution/interrupted.h"
 #include "expression/nodes/field.h"
@@ -46,6 +47,24 @@ void each_text(event::ValueView value, std::string& scratch, Use&& use) {
 
 // What a capture takes of the query's memory.
 constexpr std::size_t kViewBytes = sizeof(std::string_view);
+
+// Stored dictionaries are sorted, so captures near the beginning come in runs. Leaves one entry of
+// each run, and gives the codes for these.
+std::vector<std::uint32_t> merge_neighbours(std::vector<std::string_view>& entries,
+                                            std::span<const std::uint32_t> codes) {
+  std::vector<std::uint32_t> places(entries.size());
+  std::uint32_t last = 0;
+  for (std::size_t i = 1; i < entries.size(); ++i) {
+    if (!base::same_text(entries[i], entries[last])) entries[++last] = entries[i];
+    places[i] = last;
+  }
+  entries.resize(last + 1);
+  std::vector<std::uint32_t> merged(codes.size());
+  // A null row may have any code.
+  for (std::size_t row = 0; row < codes.size(); ++row)
+    merged[row] = places[std::min<std::size_t>(codes[row], places.size() - 1)];
+  return merged;
+}
 
 class RexTransform final : public Transform {
  public:
@@ -119,8 +138,11 @@ class RexTransform final : public Transform {
                 Found& found) const {
     if (!regex_->find(with_data(text), scratch)) return false;
     found.matched[row] = 1;
-    for (std::size_t g = 0; g < found.groups.size(); ++g)
-      found.groups[g][row] = scratch[regex_->named_groups()[g].index];
+    for (std::size_t g = 0; g < found.groups.size(); ++g) {
+      // Half by half, as it was just written: one load of both would wait for the stores.
+      const std::string_view& group = scratch[regex_->named_groups()[g].index];
+      found.groups[g][row] = {group.data(), group.size()};
+    }
     return true;
   }
 
@@ -161,23 +183,27 @@ class RexTransform final : public Transform {
   // The captures in the entries of a dictionary stay one, so that groups are found by code.
   static event::ColumnPtr dictionary_of(std::vector<std::string_view> entries,
                                         const event::Column& source) {
-    const auto is_missing = [](std::string_view entry) { return entry.data() == nullptr; };
-    if (std::ranges::all_of(entries, is_missing)) return event::Column::nulls(source.size());
+    std::vector<std::uint8_t> is_missing(entries.size());  // Small enough for the cache.
+    std::ranges::transform(entries, is_missing.begin(),
+                           [](auto entry) { return entry.data() == nullptr; });
+    const auto missed = static_cast<std::size_t>(std::ranges::count(is_missing, 1));
+    if (missed == entries.size()) return event::Column::nulls(source.size());
     const std::span<const std::uint32_t> codes = source.codes();
     event::NullBitmap nulls = source.null_bitmap();
-    for (std::size_t first = 0; first < codes.size(); first += 64) {
+    for (std::size_t first = 0; missed > 0 && first < codes.size(); first += 64) {
       // Without a branch for each row, which would often be guessed wrong.
       std::uint64_t missing = 0;
       for (std::size_t i = 0; i < std::min<std::size_t>(64, codes.size() - first); ++i) {
         const std::size_t code = std::min<std::size_t>(codes[first + i], entries.size() - 1);
-        missing |= std::uint64_t{is_missing(entries[code])} << i;
+        missing |= std::uint64_t{is_missing[code]} << i;
       }
       for (; missing != 0; missing &= missing - 1) nulls.set(first + std::countr_zero(missing));
     }
     std::ranges::transform(entries, entries.begin(), with_data);
+    std::vector<std::uint32_t> own_codes = merge_neighbours(entries, codes);
     return event::Column::dictionary(
-        {codes.begin(), codes.end()},
-        event::Column::strings(std::move(entries), string_owners(source)), std::move(nulls));
+        std::move(own_codes), event::Column::strings(std::move(entries), string_owners(source)),
+        std::move(nulls));
   }
 
   // Rows without a match keep what they had. `by_entry`: what was found is of the dictionary.

@@ -56,6 +56,17 @@ TEST(Rex, SearchesEachDictionaryEntryForAllItsRows) {
               ElementsAre(R"({"d":"2","f":"b2"})", R"({"d":null})", R"({"d":"1","f":"a1"})"));
 }
 
+TEST(Rex, TellsEmptyCapturesFromMissingOnesAmongEqualNeighbours) {
+  event::EventBatch batch(6);
+  batch.set("f", event::Column::dictionary(
+                     {5, 4, 3, 2, 1, 0},
+                     event::Column::strings({"-", "/1", "/a1", "/a2", "/b", "x"}, {})));
+  EXPECT_THAT(
+      rex(rex_on("f", "^/(?<d>[a-z]*)"), batch),
+      ElementsAre(R"({"d":null,"f":"x"})", R"({"d":"b","f":"/b"})", R"({"d":"a","f":"/a2"})",
+                  R"({"d":"a","f":"/a1"})", R"({"d":"","f":"/1"})", R"({"d":null,"f":"-"})"));
+}
+
 // So that all nodes of a query give one answer while some of them are older.
 TEST(Rex, WordsHaveLettersBeyondAsciiFromTheThirdLevelOn) {
   const auto kept = [](const std::string& text, base::FeatureLevel level) {
