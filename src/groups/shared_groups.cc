@@ -93,6 +93,13 @@ GroupSet& SharedGroups::groups_of(Part& part) {
   return *part.held.groups;
 }
 
+// Once most groups go to disk anyway, memory saves little. What is then left free makes up for the
+// gaps that spilled groups leave in the heap, and holds the files when they are read again.
+std::size_t SharedGroups::resident_limit() const {
+  const std::size_t most = limits_.resident_bytes_max;
+  return spilled_bytes_ > most ? most / 2 : most;
+}
+
 Result<> SharedGroups::settle(Part& part, std::unique_lock<std::mutex> lock) {
   const std::size_t before = part.held.memory.bytes();
   const std::size_t bytes =
@@ -100,7 +107,7 @@ Result<> SharedGroups::settle(Part& part, std::unique_lock<std::mutex> lock) {
   if (bytes == before) return {};
   const std::size_t total = resident_bytes_ + bytes - before;
   // One that was spilled a moment ago would not make room.
-  const bool is_surplus = total > limits_.resident_bytes_max && bytes * kGroupPartitions >= total;
+  const bool is_surplus = total > resident_limit() && bytes * kGroupPartitions >= total;
   if (!is_surplus && part.held.memory.resize(bytes)) {
     resident_bytes_ += bytes - before;
     return {};
@@ -109,6 +116,7 @@ Result<> SharedGroups::settle(Part& part, std::unique_lock<std::mutex> lock) {
       std::exchange(part.held, {.memory = base::MemoryReservation(execution_.memory)});
   part.block_bytes = 0;
   resident_bytes_ -= before;
+  spilled_bytes_ += bytes;
   lock.unlock();
   const std::lock_guard writing(part.file_mutex);
   return move_to_file(leaving, part.file, *spec_, execution_);

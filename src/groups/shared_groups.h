@@ -64,6 +64,7 @@ class SharedGroups {
 
   // `rows_so_far`: of their partition.
   bool should_keep(const GroupRows& rows, std::size_t rows_so_far) const;
+  std::size_t resident_limit() const;
   GroupSet& groups_of(Part& part);
   Result<> group(Part& part, std::unique_lock<std::mutex> lock, const GroupRows& rows);
   // Accounts for what the part holds, or spills it, while others go on with the part.
@@ -75,6 +76,7 @@ class SharedGroups {
   std::array<Part, kGroupPartitions> parts_;
   std::atomic<bool> is_used_{false};
   std::atomic<std::size_t> resident_bytes_{0};
+  std::atomic<std::size_t> spilled_bytes_{0};      // As they were in memory.
   std::atomic<std::size_t> probe_groups_{0};       // That rows ever made in one of the parts.
   std::atomic<std::size_t> probe_group_bytes_{0};  // Of each.
   std::atomic<std::size_t> turns_{0};

@@ -98,6 +98,11 @@ class ExactSum {
   static double squares_around(std::int64_t centre, std::uint64_t n, Int128 sum,
                                const ExactSum& squares);
 
+  void prefetch_heap() const {
+    __builtin_prefetch(wide_.get(), 1);
+    __builtin_prefetch(std::bit_cast<const char*>(std::bit_cast<std::uintptr_t>(wide_.get()) + 64),
+                       1);
+  }
   // Bytes beyond sizeof(ExactSum).
   std::size_t heap_bytes() const { return wide_ ? wide_->memory_bytes() : 0; }
 

@@ -115,9 +115,9 @@ class VarianceStates final : public ScalarStates {
     if (argument->kind() == event::Kind::kFloat && groups.size() <= BinnedSquares::kValuesMax &&
         states_.size() * BinnedSquares::kExponents <= groups.size())
       return add_in_bins(groups, *argument, origin.first);
-    const StatesAhead ahead(states_, groups);
+    const bool are_many = states_.size() > kCachedStates;
     const auto add = [&](std::size_t i, auto v) {
-      ahead.at(i);
+      if (are_many && i + kRowsAhead < groups.size()) prefetch(groups.subspan(i));
       add_one(states_[groups[i]], v);
     };
     visit_numbers(*argument, origin.first, groups.size(), skips_names(), add, add);
@@ -182,6 +182,18 @@ class VarianceStates final : public ScalarStates {
   }
 
  private:
+  static constexpr std::size_t kCachedStates = 1024;
+  static constexpr std::size_t kRowsAhead = 16;
+
+  // A state spans three lines of memory, and points to its squares.
+  void prefetch(std::span<const std::uint32_t> next_groups) const {
+    const State& far = states_[next_groups[kRowsAhead]];
+    __builtin_prefetch(&far.count, 1);
+    __builtin_prefetch(&far.squares, 1);
+    __builtin_prefetch(&far.far_squares, 1);
+    states_[next_groups[kRowsAhead / 2]].squares.prefetch_heap();
+  }
+
   template <typename Number>
   void add_one(State& state, Number v) {
     const std::size_t before = state.heap_bytes();
