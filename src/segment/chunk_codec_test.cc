@@ -407,6 +407,25 @@ TEST(Chunk, StoresIdsInUpperCaseAsBytesOnlyInTheVersionThatHasThem) {
   EXPECT_EQ(encoded(*make({"", log_line}, 2000, 0))[0], 1);
 }
 
+TEST(Chunk, StoresAFewIdsThatManyLinesShareOnce) {
+  const ValueAt line = [](Random& r, std::size_t) {
+    return id(r, 500, "session " + std::string(64, 'X') + " took " + std::to_string(r() % 999));
+  };
+  EXPECT_LT(encoded(*make({"", line}, 20'000, 0), Compression::kLz4).size(), 20'000U * 5);
+}
+
+TEST(Chunk, RefersToTheIdInAUrlRatherThanKeepADictionaryOfRareUrls) {
+  const ColumnPtr ids = make({"", [](Random& r, std::size_t) { return uuid(r, 2000); }}, 2000, 0);
+  ColumnBuilder urls;
+  for (std::size_t row = 0; row < ids->size(); ++row)
+    urls.append_string("/orders/" + std::string(ids->view(row).as_string()));
+  event::EventBatch siblings(ids->size());
+  siblings.set("id", ids);
+  const EncodedChunk chunk = encode_chunk(*urls.finish(), {.siblings = &siblings});
+  EXPECT_THAT(chunk.needs, testing::ElementsAre("id"));
+  EXPECT_LT(chunk.bytes.size(), 100U);
+}
+
 // --- Damage --------------------------------------------------------------------------------------
 
 // Every read of a damaged chunk, with the checksum set right: chance never does that.

@@ -185,8 +185,6 @@ TEST(TemplateMatcher, AgreesWithTheParserOnWhatNearlyIsAValue) {
         "2026-02-30T10:30:05.120Z", "2026-01-15T10:30:05.12xZ", "2026-01-15T10:30:05,120Z",
         "2026-01-15T10:30:05.120z", "2262-04-11T23:47:15.000Z", "2026-01-15T10:30"}},
       {"00ff17ab", {"00ff17ag", "g0ff17ab", "00ff17AB", "00ff17a", "00ff17ab0"}},
-      {"00FF17AB", {"00FF17AG", "@0FF17AB", "00FF17ab", "00ff17ab", "00112233", "00FF17A"}},
-      {"0123456789ABCDEF01234567", {"G123456789ABCDEF01234567", "0123456789ABCDEf01234567"}},
       {"0123456789abcdef01234567", {"g123456789abcdef01234567", "0123456789abcdef0123456/"}},
       {"12.50", {"0.00", "012.50", "12.5", "12.500", "12.50.1", "12.", "12345678901234567.50"}}};
   for (const auto& [usual, others] : near) {
@@ -196,6 +194,18 @@ TEST(TemplateMatcher, AgreesWithTheParserOnWhatNearlyIsAValue) {
       EXPECT_GE(Matching(std::move(texts), {}).matched(), 99U) << usual;
     }
   }
+}
+
+TEST(TemplateMatcher, AgreesWithTheParserOnIdsInUpperCase) {
+  std::mt19937_64 random(4);
+  std::vector<std::string> texts;
+  while (texts.size() < 500) {
+    std::string id(texts.size() % 2 == 0 ? 8 : 24, '0');
+    for (char& digit : id) digit = "0123456789ABCDEF"[random() % 16];
+    if (texts.size() % 9 == 8) id[random() % id.size()] = "G@af"[random() % 4];
+    texts.push_back((id.size() == 8 ? "a " : "the longer one: ") + id);
+  }
+  EXPECT_GT(Matching(std::move(texts), {}).matched(), 430U);
 }
 
 // Places whose values never were references are looked at only now and then.

@@ -8,6 +8,7 @@
 #include "segment/encoding/limits.h"
 #include "segment/encoding/row_places.h"
 #include "segment/encoding/template_memory.h"
+#include "segment/encoding/template_rules.h"
 
 namespace lynxdb::segment {
 namespace {
@@ -81,11 +82,20 @@ bool is_repetitive(const DistinctTexts& distinct) {
              dictionary_entries_max(distinct.codes.size(), distinct.entries[distinct.codes[0]]);
 }
 
+// Entries cannot refer to other columns, as a URL that holds the ids of its row would.
+bool gains_more_by_references(Strings values, const DistinctTexts& distinct,
+                              const Siblings& siblings) {
+  constexpr double kReferredMin = 0.25;
+  return distinct.entries.size() > (values.size() + 1) / 2 &&
+         look_of_texts(values, siblings).referred >= kReferredMin;
+}
+
 }  // namespace
 
 void put_texts(Strings values, const std::optional<DistinctTexts>& distinct,
                const TextOptions& options, std::string& out) {
-  if (distinct && is_repetitive(*distinct)) {
+  if (distinct && is_repetitive(*distinct) &&
+      !gains_more_by_references(values, *distinct, options.siblings)) {
     put_dictionary(*distinct, {}, options, out);
   } else {
     put_blocks_or_templates(values, options, {}, out);
