@@ -1,18 +1,53 @@
 // Builds the page into one flat folder, which CMake embeds: node build.mjs OUTDIR
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { basename, dirname, join, resolve } from "node:path";
+import { basename, dirname, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { brotliCompressSync, gzipSync } from "node:zlib";
 import { build } from "esbuild";
 
 const here = dirname(fileURLToPath(import.meta.url));
 
+/**
+ * esbuild makes a chunk for each combination of dynamic imports that share a module, and many small
+ * files compress badly. If each also imports the whole search page, that page stays one chunk.
+ */
+const oneSharedChunk = {
+  name: "one-shared-chunk",
+  setup(plugin) {
+    plugin.onResolve({ filter: /^\./ }, ({ kind, path, resolveDir }) =>
+      kind === "dynamic-import"
+        ? { namespace: "late", path: relative(here, join(resolveDir, path)) }
+        : undefined,
+    );
+    plugin.onLoad({ filter: /./, namespace: "late" }, ({ path }) => ({
+      contents: `import "./src/main"; export * from "./${path}";`,
+      resolveDir: here,
+    }));
+  },
+};
+
+/** The search page needs these at once, and only starts them late (state/deferred.ts). */
+const PRELOADED = /\/(editor|plot)$/;
+
+/** The scripts that a browser should fetch together with `entry`. */
+function preloadsOf(outputs, entry) {
+  const paths = new Set([entry]);
+  for (const each of paths)
+    for (const { path, kind } of outputs[each].imports)
+      if (kind !== "dynamic-import" || PRELOADED.test(outputs[path].entryPoint)) paths.add(path);
+  return [...paths].slice(1).map((path) => basename(path));
+}
+
 /** The files of the page by their names. All but index.html have a hash in their name. */
 export async function buildPage({ minify }) {
-  const { outputFiles } = await build({
+  const { outputFiles, metafile } = await build({
     absWorkingDir: here,
     entryPoints: { app: "src/main.tsx", icon: "src/icon.svg" },
     entryNames: "[name]-[hash]",
+    chunkNames: "[name]-[hash]",
+    splitting: true,
+    metafile: true,
+    plugins: [oneSharedChunk],
     loader: { ".svg": "copy" },
     outdir: "out",
     write: false,
@@ -24,9 +59,17 @@ export async function buildPage({ minify }) {
     legalComments: "none",
   });
   const files = new Map(outputFiles.map((file) => [basename(file.path), file.contents]));
-  const named = (ending) => [...files.keys()].find((name) => name.endsWith(ending));
-  const html = readFileSync(join(here, "src/index.html"), "utf8");
-  files.set("index.html", Buffer.from(html.replace(/\{\{(\.\w+)\}\}/g, (_, end) => named(end))));
+  // The first style sheet has the rules of all chunks.
+  for (const name of files.keys()) if (/^(?!app-).*\.css$/.test(name)) files.delete(name);
+  const named = (ending) =>
+    [...files.keys()].find((name) => /^(app|icon)-/.test(name) && name.endsWith(ending));
+  const preloads = preloadsOf(metafile.outputs, `out/${named(".js")}`)
+    .map((name) => `<link rel="modulepreload" href="${name}">`)
+    .join("\n    ");
+  const html = readFileSync(join(here, "src/index.html"), "utf8")
+    .replace("{{preloads}}", preloads)
+    .replace(/\{\{(\.\w+)\}\}/g, (_, ending) => named(ending));
+  files.set("index.html", Buffer.from(html));
   return files;
 }
 

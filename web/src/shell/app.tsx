@@ -1,19 +1,21 @@
 import { effect } from "@preact/signals";
 import { useLayoutEffect } from "preact/hooks";
 import { refusal } from "../api/http";
-import { ClusterPage } from "../cluster/cluster_page";
 
 import { showFirstEvents } from "../search/first_view";
 import { text } from "../search/question";
 import { SearchPage } from "../search/search_page";
 
 import { isArriving, isEmpty, watchServer } from "../state/session";
+import { onDemand } from "../ui/on_demand";
 import { Toast } from "../ui/toast";
 import { Header, page } from "./header";
 import { Help } from "./shortcuts";
 import { SignIn } from "./sign_in";
 import { Welcome } from "./welcome";
 import "./shell.css";
+
+const ClusterPage = onDemand(async () => (await import("../cluster/cluster_page")).ClusterPage);
 
 function SignedIn() {
   useLayoutEffect(watchServer, []);

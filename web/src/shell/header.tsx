@@ -1,7 +1,7 @@
 import { apiKey, now } from "../api/http";
 import { isUp, type Mood } from "../cluster/overview";
 import { iso, zoneName } from "../format/time";
-import { formatAddress } from "../state/address";
+import { formatAddress, NOTHING_OPEN } from "../state/address";
 import { go, part, place } from "../state/place";
 import { server, signOut, visitor } from "../state/session";
 import { switchTheme, theme, utc } from "../state/settings";
@@ -22,11 +22,11 @@ function PageLink({
   const onClick = (event: MouseEvent) => {
     if (event.ctrlKey || event.metaKey || event.shiftKey) return;
     event.preventDefault();
-    go({ page: to, at: iso(now()) });
+    go({ ...NOTHING_OPEN, page: to, at: iso(now()) });
   };
   return (
     <a
-      href={formatAddress({ ...place.value, page: to })}
+      href={formatAddress({ ...place.value, ...NOTHING_OPEN, page: to })}
       class={rest.class}
       aria-current={!rest.class && page.value === to ? "page" : undefined}
       onClick={onClick}

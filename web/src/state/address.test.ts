@@ -8,6 +8,8 @@ test("an address holds everything, whatever is in the texts", () => {
     ...parseAddress(""),
     q: 'a="#1" | x&y+%3A\n',
     columns: ["a,b", "é"],
+    filters: ['host="a=b&c"', "status=500"],
+    variables: ["route=#1"],
     tab: "patterns",
     event,
     around: true,

@@ -6,6 +6,14 @@ export type Tab = (typeof TABS)[number];
 
 const TEXTS = {
   page: "search",
+  /** The open rule or dashboard. */
+  name: "",
+  /** Which part of the alerts or dashboards page is open, such as `new` or `edit`. */
+  view: "",
+  /** The time range of a dashboard, where it is not the dashboard's own. */
+  since: "",
+  until: "",
+  kiosk: "",
   q: "",
   /** `-1h`, `all` or a time. */
   from: "-1h",
@@ -27,6 +35,9 @@ const TEXTS = {
 
 export type Place = typeof TEXTS & {
   tab: Tab;
+  /** A dashboard's filters and variables, each as `NAME=VALUE`. */
+  filters: string[];
+  variables: string[];
   columns: string[];
   live: boolean;
   event: EventAddress | null;
@@ -35,6 +46,17 @@ export type Place = typeof TEXTS & {
 };
 
 const TEXT_NAMES = Object.keys(TEXTS) as (keyof typeof TEXTS)[];
+
+/** What belongs to one rule or dashboard, and is left behind with it. */
+export const NOTHING_OPEN = {
+  name: "",
+  view: "",
+  since: "",
+  until: "",
+  kiosk: "",
+  filters: [],
+  variables: [],
+} satisfies Partial<Place>;
 
 export function parseAddress(hash: string): Place {
   const given = new URLSearchParams(hash.replace(/^#/, ""));
@@ -49,6 +71,8 @@ export function parseAddress(hash: string): Place {
   };
   return {
     ...texts,
+    filters: given.getAll("filter"),
+    variables: given.getAll("var"),
     tab: TABS.find((tab) => tab === text("tab")) ?? "",
     columns: given.has("column") ? given.getAll("column").filter(Boolean) : ["host"],
     live: given.has("live"),
@@ -60,6 +84,8 @@ export function parseAddress(hash: string): Place {
 export function formatAddress(place: Place): string {
   const out = new URLSearchParams();
   for (const name of TEXT_NAMES) if (place[name] !== TEXTS[name]) out.set(name, place[name]);
+  for (const filter of place.filters) out.append("filter", filter);
+  for (const variable of place.variables) out.append("var", variable);
   if (place.tab) out.set("tab", place.tab);
   if (place.columns.length !== 1 || place.columns[0] !== "host")
     for (const column of place.columns.length ? place.columns : [""]) out.append("column", column);

@@ -1,5 +1,5 @@
-// Code that is slow to start, and that the first events on screen do not need. It is in the same
-// file as the rest of the page, so loading it asks nothing of the network and cannot fail.
+// Code that is slow to start, and that the first events on screen do not need. The browser
+// fetches it together with the rest of the page (build.mjs), so loading it only runs it.
 import { signal } from "@preact/signals";
 
 export function deferred<T>(start: () => Promise<T>) {
