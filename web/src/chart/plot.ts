@@ -2,17 +2,35 @@
 import uPlot from "uplot";
 import { compact } from "../format/number";
 import { DAY_MS, day, stamp } from "../format/time";
-import { type ChartKind, stack, type TimeData } from "./series";
+import { type ChartKind, isStacked, partialBuckets, stack, type TimeData } from "./series";
 
 export { uPlot as Plot };
 
 const styleOf = (property: string) =>
   getComputedStyle(document.documentElement).getPropertyValue(property).trim();
 
-/** Stacks are drawn from the top down, each over the one before. */
-export function plotData({ times, series }: TimeData, kind: ChartKind): uPlot.AlignedData {
-  const columns = kind === "lines" ? series.map(({ values }) => values) : stack(series);
-  return [times, ...columns.reverse()];
+/**
+ * Stacks are drawn from the top down, each over the one before. Lines and areas stop short of a partial
+ * bucket, where they would plunge as if the events had stopped; a second set of series draws it as rings.
+ */
+export function plotData(data: TimeData, kind: ChartKind): uPlot.AlignedData {
+  const { times, series } = data;
+  const columns = isStacked(data, kind) ? stack(series) : series.map(({ values }) => values);
+  columns.reverse();
+  if (kind === "bars") return [times, ...columns];
+  const partial = partialBuckets(data);
+  const only = (isPartial: boolean) =>
+    columns.map((values) =>
+      values.map((value, i) => (partial.has(i) === isPartial ? value : null)),
+    );
+  return [times, ...only(false), ...only(true)];
+}
+
+/** The bar of one series, beside those of the others in its bucket. */
+function barsBeside(current: () => TimeData, index: number) {
+  const width = () => (0.86 * current().stepMs) / current().series.length;
+  const x0 = { unit: 1, values: () => current().times.map((time) => time + index * width()) };
+  return uPlot.paths.bars?.({ align: 1, disp: { x0, size: { unit: 1, values: () => [width()] } } });
 }
 
 function tickName(ms: number, stepMs: number, utc: boolean): string {
@@ -39,21 +57,27 @@ export function plotOptions(current: () => TimeData, kind: ChartKind, utc: boole
   };
   const grid = { stroke: styleOf("--line"), width: 1 };
   const bars = uPlot.paths.bars?.({ size: [0.86, Infinity], align: 1 });
-  const series = current().series.map(({ colour }): uPlot.Series => {
-    const paint = styleOf(colour);
-    const points = {
-      show: kind !== "bars" && current().times.length < 3,
-      filter: kind === "lines" ? lonePoints : null,
-      fill: paint,
-    };
-    if (kind === "bars") return { fill: paint, width: 0, paths: bars, points };
+  const stacks = isStacked(current(), kind);
+  const paints = current().series.map(({ colour }) => styleOf(colour));
+  const series = paints.map((paint, i): uPlot.Series => {
+    if (kind === "bars") {
+      const paths = stacks ? bars : barsBeside(current, i);
+      return { fill: paint, width: 0, paths, points: { show: false } };
+    }
     return {
       stroke: paint,
-      width: kind === "lines" ? 1.75 : 0,
-      fill: kind === "areas" ? paint : undefined,
-      points,
+      width: stacks ? 0 : 1.75,
+      fill: kind === "lines" ? undefined : stacks ? paint : `${paint}2e`,
+      points: { show: false, filter: lonePoints, fill: paint, size: 5 },
     };
   });
+  const rings = (kind === "bars" ? [] : paints).map(
+    (stroke): uPlot.Series => ({
+      stroke,
+      paths: () => null,
+      points: { show: true, size: 7, width: 1.5, fill: styleOf("--bg") },
+    }),
+  );
   const timeRange = (): uPlot.Range.MinMax => {
     const { times, stepMs } = current();
     const hasWidth = kind === "bars" || times.length < 2;
@@ -80,7 +104,7 @@ export function plotOptions(current: () => TimeData, kind: ChartKind, utc: boole
       },
       {
         ...axis,
-        size: 44,
+        size: current().format ? 60 : 44,
         gap: 6,
         space: (_, _axis, _min, _max, height) => Math.min(28, height / 2.5),
         grid,
@@ -88,10 +112,12 @@ export function plotOptions(current: () => TimeData, kind: ChartKind, utc: boole
           const areWhole = current().series.every(({ values }) =>
             values.every((value) => (value ?? 0) % 1 === 0),
           );
-          return ticks.map((tick) => (areWhole && tick % 1 !== 0 ? "" : compact(tick)));
+          return ticks.map((tick) =>
+            areWhole && tick % 1 !== 0 ? "" : (current().format ?? compact)(tick),
+          );
         },
       },
     ],
-    series: [{}, ...series.reverse()],
+    series: [{}, ...series.reverse(), ...rings.reverse()],
   } satisfies Omit<uPlot.Options, "width" | "height">;
 }

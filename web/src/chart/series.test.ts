@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { overRange } from "./series";
+import { overRange, partialBuckets, stack } from "./series";
 
 test("a chart covers its range, also where no events are", () => {
   const data = { times: [20, 30], stepMs: 10, series: [{ name: "a", colour: "", values: [1, 2] }] };
@@ -9,4 +9,30 @@ test("a chart covers its range, also where no events are", () => {
   assert.deepEqual(series[0]?.values, [0, 0, 1, 2, 0]);
   assert.deepEqual(overRange(data, { from: 20, to: 40 }, null), data);
   assert.equal(overRange(data, { from: 0, to: 1e9 }, null), data);
+});
+
+test("the buckets that a range cuts are partial, and a day of 23 hours is not", () => {
+  const data = { times: [0, 300, 600, 900], stepMs: 300, series: [] };
+  const partial = (from: number, to: number) => [
+    ...partialBuckets({ ...data, covered: { from, to } }),
+  ];
+  assert.deepEqual(partial(100, 920), [
+    [0, 200],
+    [3, 20],
+  ]);
+  assert.deepEqual(partial(0, 1200), []);
+  assert.deepEqual(partial(0, 900 + (300 * 23) / 24), []);
+  assert.deepEqual(partial(310, 320), [[1, 10]]);
+  assert.equal(partialBuckets(data).size, 0);
+});
+
+test("a stack has a gap only where no series has a value", () => {
+  const series = [
+    [1, null, null],
+    [2, 3, null],
+  ].map((values) => ({ name: "", colour: "", values }));
+  assert.deepEqual(stack(series), [
+    [1, 0, null],
+    [3, 3, null],
+  ]);
 });

@@ -13,6 +13,12 @@ export interface TimeData {
   times: number[];
   stepMs: number;
   series: Series[];
+  /** The time that was read. A bucket that reaches beyond it is marked as partial. */
+  covered?: Range;
+  /** The series don't add up, so they are never stacked. */
+  overlaid?: boolean;
+  /** Writes a value with its unit, for the axis and the readings. */
+  format?: (value: number) => string;
 }
 
 export type ChartKind = "lines" | "areas" | "bars";
@@ -27,12 +33,33 @@ export function colourOf(name: string, index: number): string {
   return name === "OTHER" ? "--chart-debug" : `--chart-${index % PALETTE_SIZE}`;
 }
 
-export function stack(series: Series[]): number[][] {
-  let sums: number[] = [];
+export const isStacked = ({ overlaid }: TimeData, kind: ChartKind) => kind !== "lines" && !overlaid;
+
+/** Running sums. A bucket in which no series has a value stays a gap. */
+export function stack(series: Series[]): (number | null)[][] {
+  let sums = (series[0]?.values ?? []).map((_, i) =>
+    series.some(({ values }) => values[i] != null) ? 0 : null,
+  ) as (number | null)[];
   return series.map(({ values }) => {
-    sums = values.map((value, i) => (value ?? 0) + (sums[i] ?? 0));
+    sums = sums.map((sum, i) => (sum === null ? null : sum + (values[i] ?? 0)));
     return sums;
   });
+}
+
+/** Leaves room for the day on which clocks go forward. */
+const COMPLETE_SHARE = 0.95;
+
+/** The buckets that the range cuts, each with how many of its milliseconds were read. */
+export function partialBuckets(data: TimeData): Map<number, number> {
+  const { times, stepMs, covered } = data;
+  const partial = new Map<number, number>();
+  if (!covered || times.length === 0) return partial;
+  for (const at of [bucketAt(data, covered.from), bucketAt(data, covered.to - 1)]) {
+    const start = times[at] ?? 0;
+    const ms = Math.min(start + stepMs, covered.to) - Math.max(start, covered.from);
+    if (ms > 0 && ms < COMPLETE_SHARE * stepMs) partial.set(at, ms);
+  }
+  return partial;
 }
 
 export function bucketAt({ times }: TimeData, ms: number): number {
@@ -55,7 +82,7 @@ export function overRange(data: TimeData, { from, to }: Range, empty: 0 | null):
     Array.from({ length }, (_, i) => start + i * stepMs);
   const gap = (length: number) => new Array<0 | null>(length).fill(empty);
   return {
-    stepMs,
+    ...data,
     times: [...steps(before, first - before * stepMs), ...times, ...steps(after, last + stepMs)],
     series: data.series.map((each) => ({
       ...each,

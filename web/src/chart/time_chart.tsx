@@ -1,18 +1,23 @@
 // A chart over time whose buckets can be read and chosen with the pointer or the keyboard.
-import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useRef, useState } from "preact/hooks";
 import type uPlot from "uplot";
 import { now } from "../api/http";
-import { rounded } from "../format/number";
+import { duration, rounded } from "../format/number";
 import { type Range, rangeName } from "../format/time";
-import { deferred } from "../state/deferred";
-import { theme, utc } from "../state/settings";
-import { bucketAt, type ChartKind, stack, type TimeData } from "./series";
+import { utc } from "../state/settings";
+import {
+  bucketAt,
+  type ChartKind,
+  isStacked,
+  partialBuckets,
+  stack,
+  type TimeData,
+} from "./series";
+import { usePlot } from "./use_plot";
 import "uplot/dist/uPlot.min.css";
 import "./chart.css";
 
-const library = deferred(() => import("./plot"));
-
-interface TimeChartProps {
+export interface TimeChartProps {
   label: string;
   data: TimeData;
   kind: ChartKind;
@@ -21,6 +26,8 @@ interface TimeChartProps {
   onRange?: (range: Range, withShift: boolean) => void;
   /** A click on a colour of a stack. */
   onSeries?: (name: string) => void;
+  /** A click on a bucket, or Space. Without `series` it means all of them. */
+  onPoint?: (range: Range, series?: string) => void;
 }
 
 /** The bucket under the pointer or cursor, and the one where a drag began. */
@@ -29,40 +36,25 @@ interface Pointing {
   anchor?: number;
 }
 
-function usePlot(data: TimeData, kind: ChartKind) {
-  const frame = useRef<HTMLDivElement>(null);
-  const plot = useRef<uPlot>();
-  const latest = useRef(data);
-  latest.current = data;
-  const [, setDrawn] = useState({});
-  const colours = data.series.map(({ colour }) => colour).join();
-  const plotting = library.module.value;
-  useLayoutEffect(() => {
-    const element = frame.current;
-    if (!plotting) return void library.load();
-    if (!element) return;
-    const { Plot, plotData, plotOptions } = plotting;
-    const size = () => ({ width: element.clientWidth, height: element.clientHeight });
-    const options = plotOptions(() => latest.current, kind, utc.value);
-    const hooks = { draw: [() => setDrawn({})] };
-    const made = new Plot(
-      { ...options, ...size(), hooks },
-      plotData(latest.current, kind),
-      element,
-    );
-    plot.current = made;
-    const observer = new ResizeObserver(() => made.setSize(size()));
-    observer.observe(element);
-    return () => {
-      observer.disconnect();
-      made.destroy();
-    };
-  }, [plotting, colours, kind, theme.value, utc.value]);
-  useLayoutEffect(() => plotting && plot.current?.setData(plotting.plotData(data, kind)), [data]);
-  return { frame, plot: plot.current };
+/** A click further than this from every line means the whole bucket. */
+const NEAR_PX = 24;
+
+/** The series that is drawn at a place in a bucket, given in the units of the two axes. */
+function seriesAt(plot: uPlot, data: TimeData, kind: ChartKind, at: number, ms: number, y: number) {
+  const { series, times, stepMs } = data;
+  const height = plot.posToVal(y, "y");
+  if (isStacked(data, kind))
+    return series[stack(series).findIndex((sums) => height >= 0 && height <= (sums[at] ?? -1))];
+  if (kind === "bars")
+    return series[Math.floor((series.length * (ms - (times[at] ?? 0))) / stepMs)];
+  const distances = series.map(({ values }) =>
+    values[at] == null ? Infinity : Math.abs(plot.valToPos(values[at], "y") - y),
+  );
+  return series[distances.indexOf(Math.min(NEAR_PX, ...distances))];
 }
 
-export function TimeChart({ label, data, kind, marked, onRange, onSeries }: TimeChartProps) {
+export function TimeChart(props: TimeChartProps) {
+  const { label, data, kind, marked, onRange, onSeries, onPoint } = props;
   const { frame, plot } = usePlot(data, kind);
   const [pointing, setPointing] = useState<Pointing | null>(null);
   const pressedX = useRef<number | null>(null);
@@ -71,6 +63,7 @@ export function TimeChart({ label, data, kind, marked, onRange, onSeries }: Time
     from: times[Math.min(at, anchor)] ?? 0,
     to: (times[Math.max(at, anchor)] ?? 0) + stepMs,
   });
+  const onlySeries = series.length === 1 ? series[0]?.name : undefined;
   const halfStep = kind === "bars" ? 0 : stepMs / 2;
   const bucketUnder = ({ clientX }: PointerEvent) =>
     plot
@@ -90,7 +83,7 @@ export function TimeChart({ label, data, kind, marked, onRange, onSeries }: Time
   });
 
   const onPointerDown = (event: PointerEvent) => {
-    if (event.button !== 0 || !onRange) return;
+    if (event.button !== 0 || !(onRange || onPoint)) return;
     (event.currentTarget as HTMLElement).setPointerCapture(event.pointerId);
     pressedX.current = event.clientX;
     setPointing({ at: bucketUnder(event), anchor: bucketUnder(event) });
@@ -111,9 +104,11 @@ export function TimeChart({ label, data, kind, marked, onRange, onSeries }: Time
     // The readings would cover what has just been chosen.
     setPointing(isDrag ? null : { at });
     if (isDrag) return onRange?.(rangeOf({ ...pointing, at }), event.shiftKey);
-    const height = plot.posToVal(event.clientY - plot.over.getBoundingClientRect().top, "y");
-    const hit = series[stack(series).findIndex((sums) => height >= 0 && height <= (sums[at] ?? 0))];
+    const { left, top } = plot.over.getBoundingClientRect();
+    const ms = plot.posToVal(event.clientX - left, "x");
+    const hit = seriesAt(plot, data, kind, at, ms, event.clientY - top);
     if (hit && kind !== "lines") onSeries?.(hit.name);
+    onPoint?.(rangeOf({ at }), hit?.name ?? onlySeries);
   };
   const onKeyDown = (event: KeyboardEvent) => {
     const step = { ArrowLeft: -1, ArrowRight: 1, Home: -times.length, End: times.length }[
@@ -126,6 +121,7 @@ export function TimeChart({ label, data, kind, marked, onRange, onSeries }: Time
         return { at, anchor: event.shiftKey ? (before?.anchor ?? from) : undefined };
       });
     } else if (event.key === "Enter" && pointing) onRange?.(rangeOf(pointing), event.shiftKey);
+    else if (event.key === " " && pointing && onPoint) onPoint(rangeOf(pointing), onlySeries);
     else return;
     event.preventDefault();
     event.stopPropagation();
@@ -136,7 +132,11 @@ export function TimeChart({ label, data, kind, marked, onRange, onSeries }: Time
   const isSpan = shown?.anchor !== undefined && shown.anchor !== shown.at;
   const readings =
     shown && !isSpan ? series.filter(({ values }) => values[shown.at] != null).slice(0, 16) : [];
-  const reading = ({ values }: (typeof series)[number]) => rounded(values[shown?.at ?? 0] ?? 0);
+  const reading = ({ values }: (typeof series)[number]) =>
+    (data.format ?? rounded)(values[shown?.at ?? 0] ?? 0);
+  const partial = partialBuckets(data);
+  const coveredMs = shown && !isSpan ? partial.get(shown.at) : undefined;
+  const caveat = coveredMs ? `Partial: ${duration(coveredMs)} of ${duration(stepMs)}` : "";
   const x = shown ? xOf(times[shown.at] ?? 0) : 0;
   const isOnRight = x > (plot?.width ?? 0) / 2;
   return (
@@ -148,9 +148,9 @@ export function TimeChart({ label, data, kind, marked, onRange, onSeries }: Time
       aria-valuemin={0}
       aria-valuemax={Math.max(0, times.length - 1)}
       aria-valuenow={shown?.at ?? 0}
-      aria-valuetext={[title, ...readings.map((each) => `${each.name} ${reading(each)}`)].join(
-        ", ",
-      )}
+      aria-valuetext={[title, caveat, ...readings.map((each) => `${each.name} ${reading(each)}`)]
+        .filter(Boolean)
+        .join(", ")}
       onPointerDown={onPointerDown}
       onPointerMove={onPointerMove}
       onPointerUp={onPointerUp}
@@ -159,6 +159,16 @@ export function TimeChart({ label, data, kind, marked, onRange, onSeries }: Time
       onKeyDown={onKeyDown}
     >
       <div ref={frame} class="plot" />
+      {plot &&
+        [...partial.keys()].map((at) => (
+          <div
+            key={at}
+            class={`band partial ${at === 0 ? "first" : ""}`}
+            style={box(rangeOf({ at }))}
+          >
+            {kind !== "bars" && <span>partial</span>}
+          </div>
+        ))}
       {marked && <div class="band marked" style={box(marked)} />}
       {shown && <div class={isSpan ? "band marked" : "band"} style={box(rangeOf(shown))} />}
       {shown && (
@@ -167,6 +177,7 @@ export function TimeChart({ label, data, kind, marked, onRange, onSeries }: Time
           style={isOnRight ? { right: `calc(100% - ${x - 12}px)` } : { left: `${x + 36}px` }}
         >
           <b>{title}</b>
+          {caveat && <div class="caveat">{caveat}</div>}
           {readings.map((each) => (
             <div key={each.name}>
               <Swatch colour={each.colour} />

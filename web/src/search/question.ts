@@ -50,6 +50,12 @@ export const range = computed((): Range => {
   return { from: Math.min(start ?? all.from, last - 1), to: last };
 });
 
+/** The part of the range that can have events yet. Peeked, for an answer that has just arrived. */
+export function coveredRange(): Range | undefined {
+  if (!hasOwnRange.peek() && [from.peek(), to.peek()].some(isForServer)) return undefined;
+  return { from: range.peek().from, to: Math.min(range.peek().to, now()) };
+}
+
 /** A saved search or an address can have a time that only the server reads, such as `@w1`. */
 export const isForServer = (time: string) => time !== "all" && parseTime(time, 0, true) === null;
 

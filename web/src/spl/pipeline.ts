@@ -3,14 +3,14 @@ import { stringifyExact, textOf, type Value } from "../api/values";
 import { LIST_COMMANDS, ROW_COMMANDS, type Token, tokenize } from "./lexer";
 import { quoteField, quotePieces, quoteString, quoteValue, unquote } from "./quote";
 
-interface Stage {
+export interface Stage {
   command: string;
   /** Without the pipe before it, and without comments. Never empty. */
   tokens: Token[];
 }
 
 /** Of the main pipeline, which follows the named ones. */
-function stagesOf(query: string): Stage[] {
+export function stagesOf(query: string): Stage[] {
   let stages: Token[][] = [[]];
   for (const token of tokenize(query.replace(/;\s*$/, ""))) {
     if (token.depth === 0 && token.text === ";") stages = [[]];
@@ -27,7 +27,7 @@ function leadingStages(query: string): Stage[] {
   return end < 0 ? stages : stages.slice(0, end);
 }
 
-const endOf = (stages: Stage[]) => stages.at(-1)?.tokens.at(-1)?.to ?? 0;
+export const endOf = (stages: Stage[]) => stages.at(-1)?.tokens.at(-1)?.to ?? 0;
 
 /** The query whose rows are the events that this one looks at. */
 export const eventsQuery = (query: string) => query.slice(0, endOf(leadingStages(query))) || "*";

@@ -1,97 +1,59 @@
 // Answers that are not events draw themselves.
 import { computed } from "@preact/signals";
-import { cell, cutFields, numberOf, textOf } from "../../api/values";
-import { withFilter } from "../../spl/pipeline";
-import { VirtualList } from "../../ui/virtual_list";
-import { rankedFields } from "../fields/field_data";
+import type { Row } from "../../api/values";
+import { iso, type Range } from "../../format/time";
+import { withSort } from "../../spl/pipeline";
 import { answer } from "../loads";
 import { NothingFound } from "../nothing_found";
-import { eventsText, narrow, tab } from "../question";
-import { Cell } from "./cell";
+import { coveredRange, narrow, range, tab, text } from "../question";
+import { Bars } from "./bars";
 import { DataTable } from "./data_table";
+import { drillOf, type Target } from "./drill";
+import { Numbers } from "./numbers";
 import { SeriesChart } from "./series_chart";
-import { shapeOf, type Table, tableOf } from "./shape";
+import { shapeOf, tableOf } from "./shape";
 import "./answer.css";
 
 export const drawing = computed(() => {
   const result = answer.data.value;
   if (!result) return null;
+  // Peeked: a newer query is not the one that this answers.
+  const query = text.peek();
+  const covered = coveredRange();
   const table = tableOf(result);
-  return { table, shape: shapeOf(result, table) };
+  const shape = shapeOf(result, table, query);
+  return { table, shape, covered, drill: drillOf(query, table, shape) };
 });
 
-function Numbers({ table: { columns, rows } }: { table: Table }) {
-  return (
-    <dl class="numbers">
-      {columns.map((name) => (
-        <div key={name}>
-          <dt>{name}</dt>
-          <dd>
-            <Cell name={name} value={cell(rows[0] ?? {}, name)} isMeasure />
-          </dd>
-        </div>
-      ))}
-    </dl>
-  );
+/** A partial bucket counted only the events within the range. */
+function showEvents({ q, range: bucket }: Target) {
+  const { from, to } = range.peek();
+  const times = bucket && {
+    from: iso(Math.max(from, bucket.from)),
+    to: iso(bucket.from < to ? Math.min(to, bucket.to) : bucket.to),
+  };
+  narrow(q, { tab: "", live: false, ...times });
 }
 
-function Bars({ table: { rows }, name, measure }: { table: Table; name: string; measure: string }) {
-  const sizes = rows.map((row) => Math.abs(numberOf(cell(row, measure)) ?? 0));
-  const largest = Math.max(...sizes) || 1;
-  // A key that the query computed or renamed is no field of the events.
-  const isField = rankedFields.value.some((field) => field.name === name);
-  const keyLength = Math.max(
-    name.length,
-    ...rows.slice(0, 200).map((row) => textOf(cell(row, name)).length),
-  );
-  return (
-    <div class="bar-chart" style={{ "--key-width": `${keyLength + 3}ch` }}>
-      <div class="bar bar-head faint">
-        <span class="clip">{name}</span>
-        <span class="clip number">{measure}</span>
-      </div>
-      <VirtualList
-        count={rows.length}
-        rowHeight={28}
-        attributes={{ class: "scroll", role: "region", "aria-label": "Bars" }}
-      >
-        {(index) => {
-          const row = rows[index] ?? {};
-          const by = { field: name, value: cell(row, name), isCut: cutFields(row).includes(name) };
-          const show = () =>
-            narrow(
-              withFilter(eventsText.peek(), { ...by, among: rows.map((each) => cell(each, name)) }),
-              { tab: "" },
-            );
-          return (
-            <button
-              type="button"
-              class="bar"
-              aria-disabled={!isField}
-              onClick={isField ? show : undefined}
-            >
-              <Cell name={name} value={by.value} />
-              <span class="number">
-                <Cell name={measure} value={cell(row, measure)} isMeasure />
-              </span>
-              <i
-                class={(numberOf(cell(row, measure)) ?? 0) < 0 ? "negative" : ""}
-                style={{ width: `${(100 * (sizes[index] ?? 0)) / largest}%` }}
-              />
-            </button>
-          );
-        }}
-      </VirtualList>
-    </div>
-  );
+/** The rows that belong at the top may not be here. */
+function sortOnServer(name: string, sign: number) {
+  if (answer.data.peek()?.has_more) narrow(withSort(text.peek(), name, sign));
 }
 
 export function Answer() {
   if (!drawing.value) return null;
-  const { table, shape } = drawing.value;
+  const { table, shape, covered, drill } = drawing.value;
   if (table.rows.length === 0) return answer.busy.value ? null : <NothingFound />;
-  if (tab.value === "table" || shape.kind === "table") return <DataTable table={table} />;
-  if (shape.kind === "time") return <SeriesChart data={shape.data} />;
-  if (shape.kind === "bars") return <Bars table={table} name={shape.key} measure={shape.measure} />;
-  return <Numbers table={table} />;
+  const onPick = drill
+    ? (row: Row, column: string) => showEvents(drill.cell(row, column))
+    : undefined;
+  const onPoint = drill
+    ? (bucket: Range, series?: string) => showEvents(drill.point(bucket, series))
+    : undefined;
+  if (tab.value === "table" || shape.kind === "table")
+    return <DataTable table={table} onPick={onPick} onSort={sortOnServer} />;
+  if (shape.kind === "time")
+    return <SeriesChart data={shape.data} covered={covered} onPoint={onPoint} />;
+  if (shape.kind === "bars") return <Bars table={table} shape={shape} onPick={onPick} />;
+  return <Numbers table={table} onPick={onPick} />;
 }

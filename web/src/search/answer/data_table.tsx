@@ -1,13 +1,11 @@
 // biome-ignore-all lint/a11y: the rows of a virtual list cannot be a <table>, so they have its roles
 import { useMemo, useState } from "preact/hooks";
-import { cell, numberOf, textOf, type Value } from "../../api/values";
+import { cell, numberOf, type Row, textOf, type Value } from "../../api/values";
 import { rounded } from "../../format/number";
-import { withSort } from "../../spl/pipeline";
 import { VirtualList } from "../../ui/virtual_list";
-import { answer } from "../loads";
-import { narrow, text } from "../question";
 import { Cell } from "./cell";
 import { isNumeric, type Table } from "./shape";
+import "./answer.css";
 
 const COLUMNS_MAX = 50;
 const ROW_HEIGHT = 26;
@@ -19,7 +17,24 @@ function compare(a: Value, b: Value): number {
   return x !== null && y !== null ? x - y : collator.compare(textOf(a), textOf(b));
 }
 
-export function DataTable({ table }: { table: Table }) {
+/** Tab goes from row to row, and the arrow keys along one. */
+function moveAlongRow(event: KeyboardEvent) {
+  const from = (event.currentTarget as HTMLElement).parentElement;
+  const to = { ArrowLeft: from?.previousElementSibling, ArrowRight: from?.nextElementSibling }[
+    event.key
+  ];
+  if (!to) return;
+  event.preventDefault();
+  to.querySelector("button")?.focus();
+}
+
+interface DataTableProps {
+  table: Table;
+  onPick?: (row: Row, column: string) => void;
+  onSort?: (column: string, sign: number) => void;
+}
+
+export function DataTable({ table, onPick, onSort }: DataTableProps) {
   const [order, setOrder] = useState<{ name: string; sign: number }>();
   const columns = useMemo(
     () =>
@@ -45,8 +60,7 @@ export function DataTable({ table }: { table: Table }) {
   }, [table, order]);
   const sortBy = (name: string, sign: number) => {
     setOrder({ name, sign });
-    // The rows that belong at the top may not be here.
-    if (answer.data.peek()?.has_more) narrow(withSort(text.peek(), name, sign));
+    onSort?.(name, sign);
   };
   const header = (
     <div role="row" class="table-row table-head" aria-rowindex={1}>
@@ -91,15 +105,33 @@ export function DataTable({ table }: { table: Table }) {
         rowAttributes={(index) => ({ role: "row", class: "table-row", "aria-rowindex": index + 2 })}
       >
         {(index) =>
-          columns.map(({ name, ...column }) => (
-            <div key={name} role="cell" class={column.class}>
-              <Cell
-                name={name}
-                value={cell(rows[index] ?? {}, name)}
-                isMeasure={column.isMeasure}
-              />
-            </div>
-          ))
+          columns.map(({ name, ...column }, at) => {
+            const row = rows[index] ?? {};
+            const value = <Cell name={name} value={cell(row, name)} isMeasure={column.isMeasure} />;
+            return (
+              <div key={name} role="cell" class={column.class}>
+                {onPick ? (
+                  <button
+                    type="button"
+                    class="pick"
+                    tabIndex={at === 0 ? 0 : -1}
+                    onKeyDown={moveAlongRow}
+                    onClick={({ currentTarget }) => {
+                      const selection = getSelection();
+                      const isSelecting =
+                        !selection?.isCollapsed &&
+                        currentTarget.contains(selection?.anchorNode ?? null);
+                      if (!isSelecting) onPick(row, name);
+                    }}
+                  >
+                    {value}
+                  </button>
+                ) : (
+                  value
+                )}
+              </div>
+            );
+          })
         }
       </VirtualList>
       {table.columns.length > COLUMNS_MAX && (

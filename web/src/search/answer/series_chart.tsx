@@ -1,12 +1,12 @@
 // The answer of `timechart`.
-import { useMemo, useState } from "preact/hooks";
-import { now } from "../../api/http";
+import { useMemo } from "preact/hooks";
+import { LegendChart } from "../../chart/legend_chart";
 import { type ChartKind, overRange, type TimeData } from "../../chart/series";
-import { Swatch, TimeChart } from "../../chart/time_chart";
+import type { Range } from "../../format/time";
 import { endsInCounts } from "../../spl/pipeline";
 import { go, part, place } from "../../state/place";
 import { answer } from "../loads";
-import { hasOwnRange, isForServer, range, text } from "../question";
+import { hasOwnRange, isForServer, text } from "../question";
 import { select, zoomIn } from "../time/zoom";
 
 const KINDS: [ChartKind, string][] = [
@@ -25,25 +25,18 @@ function coversRange(): boolean {
   );
 }
 
-export function SeriesChart({ data }: { data: TimeData }) {
-  const [hidden, setHidden] = useState<string[]>([]);
+interface SeriesChartProps {
+  data: TimeData;
+  covered?: Range;
+  onPoint?: (bucket: Range, series?: string) => void;
+}
+
+export function SeriesChart({ data, covered, onPoint }: SeriesChartProps) {
   const kind = KINDS.find(([name]) => name === chosenKind.value)?.[0] ?? "lines";
-  const shown = useMemo(
-    // Peeked: the range of a newer query is not that of this answer.
-    () =>
-      overRange(
-        { ...data, series: data.series.filter(({ name }) => !hidden.includes(name)) },
-        { from: range.peek().from, to: Math.min(range.peek().to, now()) },
-        endsInCounts(text.peek()) && coversRange() ? 0 : null,
-      ),
-    [data, hidden],
-  );
-  const isolate = (name: string) => {
-    const isAlone = shown.series.length === 1 && !hidden.includes(name);
-    setHidden(isAlone ? [] : data.series.map((each) => each.name).filter((each) => each !== name));
-  };
-  const toggle = (name: string) =>
-    setHidden(hidden.includes(name) ? hidden.filter((each) => each !== name) : [...hidden, name]);
+  const shown = useMemo(() => {
+    const empty = endsInCounts(text.peek()) && coversRange() ? 0 : null;
+    return covered ? overRange({ ...data, covered }, covered, empty) : data;
+  }, [data]);
   return (
     <div class="series-chart">
       <div class="toolbar">
@@ -59,28 +52,14 @@ export function SeriesChart({ data }: { data: TimeData }) {
           </button>
         ))}
       </div>
-      <div class="canvas">
-        <TimeChart
-          label="Result over time"
-          data={shown}
-          kind={kind}
-          onRange={(dragged, withShift) => (withShift ? select : zoomIn)(dragged)}
-        />
-      </div>
-      <div class="legend">
-        {data.series.map(({ name, colour }) => (
-          <button
-            key={name}
-            type="button"
-            aria-pressed={!hidden.includes(name)}
-            onClick={({ shiftKey }) => (shiftKey ? toggle : isolate)(name)}
-          >
-            <Swatch colour={colour} />
-            <span class="clip">{name}</span>
-          </button>
-        ))}
-        <span class="faint advice">Click to isolate a series, Shift-click to hide it</span>
-      </div>
+      <LegendChart
+        label="Result over time"
+        data={shown}
+        kind={kind}
+        advice={onPoint ? "Click a point to see its events, drag to zoom" : "Drag to zoom"}
+        onRange={(dragged, withShift) => (withShift ? select : zoomIn)(dragged)}
+        onPoint={onPoint}
+      />
     </div>
   );
 }

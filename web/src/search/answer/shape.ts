@@ -1,21 +1,32 @@
 // Which picture fits an answer.
 import { type Result, rowsOf } from "../../api/search";
-import { cell, numberOf, type Row, textOf } from "../../api/values";
+import { cell, numberOf, type Row, textOf, type Value } from "../../api/values";
 import { colourOf, type TimeData } from "../../chart/series";
 import { spanMs } from "../../format/time";
+import { addsUp, type Grouping, groupingOf } from "../../spl/grouping";
 
 const SERIES_MAX = 30;
+const BAR_KEYS_MAX = 3;
+const BAR_MEASURES_MAX = 4;
 
 export interface Table {
   columns: string[];
   rows: Row[];
 }
 
+export interface BarShape {
+  kind: "bars";
+  /** The first of each. */
+  key: string;
+  measure: string;
+  keys: string[];
+  measures: string[];
+  /** The measures are parts of one bar. */
+  isStacked: boolean;
+}
+
 export type Shape =
-  | { kind: "time"; data: TimeData }
-  | { kind: "numbers" }
-  | { kind: "bars"; key: string; measure: string }
-  | { kind: "table" };
+  { kind: "time"; data: TimeData } | { kind: "numbers" } | BarShape | { kind: "table" };
 
 export function tableOf(result: Result): Table {
   const rows = rowsOf(result);
@@ -32,7 +43,7 @@ export const isNumeric = ({ rows }: Table, name: string) =>
 
 function timeDataOf({ columns, rows }: Table, interval = ""): TimeData | null {
   const timed = rows
-    .map((row) => ({ row, ms: Date.parse(textOf(cell(row, "_time"))) }))
+    .map((row) => ({ row, ms: Date.parse(textOf(cell(row, columns[0] ?? ""))) }))
     .sort((a, b) => a.ms - b.ms);
   const times = timed.map(({ ms }) => ms);
   const closest = times.reduce(
@@ -52,19 +63,59 @@ function timeDataOf({ columns, rows }: Table, interval = ""): TimeData | null {
   };
 }
 
-export function shapeOf(result: Result, table: Table): Shape {
-  const [key, measure, ...others] = table.columns;
-  if (key === undefined || table.rows.length === 0) return { kind: "table" };
-  const areMeasures = table.columns.slice(1).every((name) => isNumeric(table, name));
-  if (key === "_time" && measure && areMeasures && others.length < SERIES_MAX) {
-    const data = timeDataOf(table, result.type === "timechart" ? result.interval : undefined);
-    if (data) return { kind: "time", data };
+/** Rows of a time, a key and a number as one column for each value of the key. */
+function pivoted(
+  { columns: [time = "", key = "", measure = ""], rows }: Table,
+  empty: 0 | null,
+): Table {
+  const nameOf = (row: Row) => (cell(row, key) === null ? "NULL" : textOf(cell(row, key)));
+  const names = [...new Set(rows.map(nameOf))].sort();
+  if (names.length > SERIES_MAX || names.includes(time)) return { columns: [], rows: [] };
+  const byTime = new Map<Value, Map<string, Value>>();
+  for (const row of rows) {
+    const cells = byTime.get(cell(row, time)) ?? new Map(names.map((name) => [name, empty]));
+    byTime.set(cell(row, time), cells.set(nameOf(row), cell(row, measure)));
   }
-  if (result.type === "events" || !areMeasures) return { kind: "table" };
+  return {
+    columns: [time, ...names],
+    rows: [...byTime].map(([at, cells]) => Object.fromEntries([[time, at], ...cells])),
+  };
+}
+
+function keysOf(table: Table, grouping: Grouping | null): string[] {
+  const { columns, rows } = table;
+  if (grouping)
+    return columns.filter((column) => grouping.keys.some(({ name }) => name === column));
+  const count = columns.findLastIndex((name) => !isNumeric(table, name)) + 1;
   // A status is a number, too, but not one that was computed.
-  const isKey = measure === "count" || !isNumeric(table, key) || table.rows.length > 1;
-  if (!isKey) return others.length < 8 ? { kind: "numbers" } : { kind: "table" };
-  return measure && others.every((name) => name === "percent")
-    ? { kind: "bars", key, measure }
+  return columns.slice(0, count || (columns[1] === "count" || rows.length > 1 ? 1 : 0));
+}
+
+/** Without its `query`, keys are guessed from the values and nothing is stacked. */
+export function shapeOf(result: Result, table: Table, query = ""): Shape {
+  const [first] = table.columns;
+  if (first === undefined || table.rows.length === 0) return { kind: "table" };
+  const grouping = groupingOf(query);
+  const keys = keysOf(table, grouping);
+  const values = table.columns.filter((name) => !keys.includes(name));
+  if (!values.every((name) => isNumeric(table, name))) return { kind: "table" };
+  const isWhole = addsUp(grouping);
+  const isLong = keys.length === 2 && values.length === 1 && keys[1] === table.columns[1];
+  if (first === "_time" && values.length > 0 && values.length <= SERIES_MAX) {
+    const wide = isLong ? pivoted(table, isWhole && !result.has_more ? 0 : null) : table;
+    const interval = result.type === "timechart" ? result.interval : undefined;
+    const data =
+      (isLong || keys.length === 1) && wide.rows.length > 0 && timeDataOf(wide, interval);
+    if (data) return { kind: "time", data: { ...data, overlaid: !isWhole } };
+  }
+  if (result.type === "events") return { kind: "table" };
+  if (keys.length === 0)
+    return values.length < 10 && table.rows.length === 1 ? { kind: "numbers" } : { kind: "table" };
+  const measures = values.filter((name, i) => name !== "percent" || i === 0);
+  const isStacked = isWhole && grouping?.pivot !== undefined;
+  const [key = "", measure] = [keys[0], measures[0]];
+  const fits = measures.length <= (isStacked ? SERIES_MAX : BAR_MEASURES_MAX);
+  return measure !== undefined && fits && keys.length <= BAR_KEYS_MAX
+    ? { kind: "bars", key, measure, keys, measures, isStacked }
     : { kind: "table" };
 }

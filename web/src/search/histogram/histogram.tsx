@@ -9,7 +9,7 @@ import { withFilter } from "../../spl/pipeline";
 import { go, part } from "../../state/place";
 import { rankedFields } from "../fields/field_data";
 import { colouredBy, histogram } from "../loads";
-import { filter, narrow, tab, text } from "../question";
+import { coveredRange, filter, narrow, tab, text } from "../question";
 import { select, selectedRange, zoomIn } from "../time/zoom";
 
 const FIELDS_OFFERED = 30;
@@ -101,7 +101,10 @@ function Legend({ data }: { data: TimeData }) {
 
 export function Histogram() {
   const counts = histogram.isEmptyHanded ? undefined : histogram.data.value;
-  const data = useMemo(() => counts && timeDataOf(counts), [counts]);
+  const data = useMemo(
+    () => counts && { ...timeDataOf(counts), covered: coveredRange() },
+    [counts],
+  );
   const compares = tab.value === "changes";
   return (
     <section class={`histogram ${histogram.busy.value ? "stale" : ""}`} aria-label="Histogram">

@@ -1,0 +1,43 @@
+// A chart over time with a legend that hides and isolates its series.
+import { useMemo, useState } from "preact/hooks";
+import { Swatch, TimeChart, type TimeChartProps } from "./time_chart";
+
+/** `advice` stands at the end of the legend. */
+export function LegendChart({ data, advice, ...rest }: TimeChartProps & { advice?: string }) {
+  const names = data.series.map(({ name }) => name);
+  // Events without the field often outnumber the rest, and would flatten every other series.
+  const [unwanted, setUnwanted] = useState(["NULL"]);
+  const hidden = names.every((name) => unwanted.includes(name)) ? [] : unwanted;
+  const shown = useMemo(
+    () => ({ ...data, series: data.series.filter(({ name }) => !hidden.includes(name)) }),
+    [data, unwanted],
+  );
+  const toggle = (name: string) =>
+    setUnwanted(hidden.includes(name) ? hidden.filter((each) => each !== name) : [...hidden, name]);
+  const isolate = (name: string) => {
+    const isAlone = shown.series.length === 1 && !hidden.includes(name);
+    setUnwanted(isAlone ? [] : names.filter((each) => each !== name));
+  };
+  return (
+    <>
+      <div class="canvas">
+        <TimeChart data={shown} {...rest} />
+      </div>
+      <div class="legend">
+        {data.series.map(({ name, colour }) => (
+          <button
+            key={name}
+            type="button"
+            title="Click to isolate this series, Shift-click to hide or show it"
+            aria-pressed={!hidden.includes(name)}
+            onClick={({ shiftKey }) => (shiftKey ? toggle : isolate)(name)}
+          >
+            <Swatch colour={colour} />
+            <span class="clip">{name}</span>
+          </button>
+        ))}
+        {advice && <span class="faint advice">{advice}</span>}
+      </div>
+    </>
+  );
+}

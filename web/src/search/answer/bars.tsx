@@ -1,0 +1,124 @@
+// Keys with their measures as horizontal bars.
+import { useMemo } from "preact/hooks";
+import { cell, numberOf, type Row, textOf } from "../../api/values";
+import { colourOf } from "../../chart/series";
+import { Swatch } from "../../chart/time_chart";
+import { rounded } from "../../format/number";
+import { VirtualList } from "../../ui/virtual_list";
+import { Cell } from "./cell";
+import type { BarShape, Table } from "./shape";
+import "./answer.css";
+
+interface BarsProps {
+  table: Table;
+  shape: BarShape;
+  onPick?: (row: Row, column: string) => void;
+}
+
+const sizeOf = (row: Row, name: string) => numberOf(cell(row, name)) ?? 0;
+const totalOf = (row: Row, names: string[]) =>
+  names.reduce((sum, name) => sum + sizeOf(row, name), 0);
+
+export function Bars({ table: { rows }, shape: { keys, measures, isStacked }, onPick }: BarsProps) {
+  // Each measure has its own scale, unless they are parts of one bar.
+  const lanes = isStacked ? [measures] : measures.map((name) => [name]);
+  const { largest, widths, tints } = useMemo(() => {
+    const lengthOf = (name: string) =>
+      Math.max(name.length, ...rows.slice(0, 200).map((row) => textOf(cell(row, name)).length));
+    const lastKey = keys.length > 1 ? (keys.at(-1) ?? "") : "";
+    return {
+      largest: lanes.map(
+        (lane) => Math.max(...rows.map((row) => Math.abs(totalOf(row, lane)))) || 1,
+      ),
+      widths: keys.map((name) => `min(${lengthOf(name) + 3}ch, ${45 / keys.length}%)`).join(" "),
+      tints: lastKey ? [...new Set(rows.map((row) => textOf(cell(row, lastKey))))] : [],
+    };
+  }, [rows, keys, measures]);
+  const paint = (row: Row, name: string) => {
+    if (sizeOf(row, name) < 0) return "--chart-2";
+    if (measures.length > 1) return colourOf(name, measures.indexOf(name));
+    const tint = textOf(cell(row, keys.at(-1) ?? ""));
+    return keys.length > 1 ? colourOf(tint || "NULL", tints.indexOf(tint)) : "--chart-0";
+  };
+  return (
+    <div
+      class="bar-chart"
+      style={{ "--columns": `${widths} repeat(${lanes.length}, minmax(0, 1fr))` }}
+    >
+      <div class="bar bar-head faint">
+        {keys.map((name) => (
+          <span key={name} class="clip">
+            {name}
+          </span>
+        ))}
+        {isStacked ? (
+          <span class="legend">
+            {measures.map((name, i) => (
+              <span key={name}>
+                <Swatch colour={colourOf(name, i)} /> {name.slice(0, 40)}
+              </span>
+            ))}
+          </span>
+        ) : (
+          measures.map((name) => (
+            <span key={name} class="lane">
+              <span class="number" title={name}>
+                {name}
+              </span>
+            </span>
+          ))
+        )}
+      </div>
+      <VirtualList
+        count={rows.length}
+        rowHeight={28}
+        attributes={{ class: "scroll", role: "region", "aria-label": "Bars" }}
+      >
+        {(index) => {
+          const row = rows[index] ?? {};
+          const pick = ({ target }: MouseEvent) => {
+            const part = (target as HTMLElement).closest<HTMLElement>("[data-column]");
+            const only = measures.length === 1 ? measures[0] : keys[0];
+            onPick?.(row, part?.dataset.column ?? only ?? "");
+          };
+          return (
+            <button type="button" class="bar" aria-disabled={!onPick} onClick={pick}>
+              {keys.map((name) => (
+                <Cell key={name} name={name} value={cell(row, name)} />
+              ))}
+              {lanes.map((lane, at) => {
+                const [first = ""] = lane;
+                return (
+                  <span key={first} class="lane" data-column={isStacked ? undefined : first}>
+                    <span class="number">
+                      <Cell
+                        name={first}
+                        value={isStacked ? totalOf(row, lane) : cell(row, first)}
+                        isMeasure
+                      />
+                    </span>
+                    <span class="parts">
+                      {lane
+                        .filter((name) => sizeOf(row, name) !== 0)
+                        .map((name) => (
+                          <i
+                            key={name}
+                            data-column={name}
+                            title={`${name}: ${rounded(sizeOf(row, name))}`}
+                            style={{
+                              width: `${(100 * Math.abs(sizeOf(row, name))) / (largest[at] ?? 1)}%`,
+                              background: `var(${paint(row, name)})`,
+                            }}
+                          />
+                        ))}
+                    </span>
+                  </span>
+                );
+              })}
+            </button>
+          );
+        }}
+      </VirtualList>
+    </div>
+  );
+}
