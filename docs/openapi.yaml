@@ -959,6 +959,15 @@ paths:
                       commands: {type: array, items: {type: string}}
                       functions: {type: array, items: {type: string}}
                       aggregates: {type: array, items: {type: string}}
+                      command_details:
+                        type: object
+                        description: The syntax and traits of each command, by name.
+                        additionalProperties:
+                          type: object
+                          properties:
+                            arguments: {type: string}
+                            summary: {type: string}
+                            traits: {type: array, items: {type: string}}
         default: {$ref: "#/components/responses/Error"}
 
   /health:

@@ -10,6 +10,7 @@
 
 #include "cli/server_call.h"
 #include "event/event_batch.h"
+#include "spl2/traits.h"
 
 namespace lynxdb::cli {
 namespace {
@@ -18,12 +19,7 @@ bool has_source_names(const spl2::Pipeline& pipeline) {
   const auto of_sub = [](const spl2::PipelinePtr& sub) { return has_source_names(*sub); };
   return !std::ranges::all_of(pipeline.sources, &spl2::SourceName::cte) ||
          std::ranges::any_of(pipeline.commands, [&](const spl2::Command& command) {
-           if (const auto* join = std::get_if<spl2::JoinCommand>(&command.node))
-             return of_sub(join->sub);
-           if (const auto* append = std::get_if<spl2::AppendCommand>(&command.node))
-             return of_sub(append->sub);
-           const auto* multi = std::get_if<spl2::MultisearchCommand>(&command.node);
-           return multi != nullptr && std::ranges::any_of(multi->subs, of_sub);
+           return std::ranges::any_of(spl2::subsearches_of(command), of_sub);
          });
 }
 

@@ -3,6 +3,7 @@
 #include "event/attached_fields.h"
 #include "query/run/pipeline_builder.h"
 #include "query/stages/timechart_span.h"
+#include "spl2/traits.h"
 
 namespace lynxdb::query {
 
@@ -94,12 +95,8 @@ std::size_t stored_scans(const spl2::Pipeline& pipeline, std::size_t default_sca
   const std::size_t inherited = pipeline.sources.empty() ? default_scans : scans;
   for (const spl2::Command& command : pipeline.commands) {
     if (rereads(command)) scans += 2;
-    if (const auto* join = std::get_if<spl2::JoinCommand>(&command.node))
-      scans += stored_scans(*join->sub, inherited);
-    if (const auto* append = std::get_if<spl2::AppendCommand>(&command.node))
-      scans += stored_scans(*append->sub, inherited);
-    if (const auto* multi = std::get_if<spl2::MultisearchCommand>(&command.node))
-      for (const spl2::PipelinePtr& sub : multi->subs) scans += stored_scans(*sub, inherited);
+    for (const spl2::PipelinePtr& sub : spl2::subsearches_of(command))
+      scans += stored_scans(*sub, inherited);
   }
   return scans;
 }

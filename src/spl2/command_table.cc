@@ -13,62 +13,90 @@
 namespace lynxdb::spl2 {
 namespace {
 
-struct Entry {
-  std::string_view word;
-  CommandParser parse;
-  bool leading;
-};
-
-constexpr std::array kCommands{
-    Entry{"search", parse_search_command, true},
-    Entry{"where", parse_where_command, true},
-    Entry{"eval", parse_eval_command, true},
-    Entry{"stats", parse_stats_command, true},
-    Entry{"sort", parse_sort_command, true},
-    Entry{"head", parse_head_command, true},
-    Entry{"tail", parse_head_command, true},
-    Entry{"limit", parse_head_command, true},
-    Entry{"timechart", parse_timechart_command, true},
-    Entry{"rex", parse_rex_command, true},
-    Entry{"fields", parse_fields_command, true},
-    Entry{"table", parse_fields_command, true},
-    Entry{"dedup", parse_dedup_command, true},
-    Entry{"rename", parse_rename_command, true},
-    Entry{"bin", parse_bin_command, true},
-    Entry{"streamstats", parse_streamstats_command, true},
-    Entry{"eventstats", parse_eventstats_command, true},
-    Entry{"join", parse_join_command, true},
-    Entry{"append", parse_append_command, true},
-    Entry{"multisearch", parse_multisearch_command, true},
-    Entry{"transaction", parse_transaction_command, true},
-    Entry{"xyseries", parse_xyseries_command, true},
-    Entry{"top", parse_top_command, true},
-    Entry{"rare", parse_top_command, true},
-    Entry{"fillnull", parse_fillnull_command, true},
-    Entry{"regex", parse_regex_command, false},
-    Entry{"reverse", parse_reverse_command, false},
-    Entry{"unroll", parse_unroll_command, false},
-    Entry{"mvexpand", parse_unroll_command, false},
-    Entry{"extract", parse_fields_command, false},
-    Entry{"patterns", parse_patterns_command, false},
-    Entry{"facets", parse_facets_command, false},
-    Entry{"spotlight", parse_facets_command, false},
-    Entry{"compare", parse_compare_command, false},
-    Entry{"context", parse_context_command, false},
-    Entry{"chart", parse_chart_command, false},
-    Entry{"bucket", parse_bin_command, false},
-    Entry{"addtotals", parse_totals_command, false},
-    Entry{"addcoltotals", parse_totals_command, false},
-    Entry{"transpose", parse_transpose_command, false},
-    Entry{"accum", parse_accum_command, false},
-    Entry{"delta", parse_delta_command, false},
-    Entry{"filldown", parse_filldown_command, false},
-    Entry{"convert", parse_convert_command, false},
-    Entry{"makemv", parse_makemv_command, false},
-    Entry{"nomv", parse_nomv_command, false},
-    Entry{"replace", parse_replace_command, false},
-    Entry{"spath", parse_spath_command, false},
-    Entry{"strcat", parse_strcat_command, false},
+constexpr CommandEntry kCommands[] = {
+    {"search", parse_search_command, true, "word \"a phrase\" f=v f>5 NOT a OR b", "a=1",
+     "keeps the rows that match; * is a wildcard"},
+    {"where", parse_where_command, true, "EXPRESSION", "a > 1",
+     "keeps the rows for which it is true; strings need quotes"},
+    {"eval", parse_eval_command, true, "f = EXPRESSION, ...", "c = a", "sets fields"},
+    {"stats", parse_stats_command, true, "AGGREGATES [by k, ...]", "count by a",
+     "returns one row per group with count, avg(f) AS g, sum, min, max, dc, p95, values"},
+    {"sort", parse_sort_command, true, "[-]f, ...", "a", "sorts rows; - means descending"},
+    {"head", parse_head_command, true, "[N]", "3", "keeps the first N rows"},
+    {"tail", parse_head_command, true, "[N]", "3", "keeps the last N rows"},
+    {"limit", parse_head_command, true, "[N]", "3", "alias of head"},
+    {"timechart", parse_timechart_command, true, "[span=5m] AGGREGATES [by f]", "span=1m count",
+     "returns one row per time bucket"},
+    {"rex", parse_rex_command, true, "[field=f] \"id=(?<id>[0-9]+)\"", "\"(?<c>a)\"",
+     "extracts named groups as fields; mode=sed \"s/a/b/g\" edits text"},
+    {"fields", parse_fields_command, true, "[-] f, ...", "a",
+     "keeps these fields, or removes them; * is a wildcard"},
+    {"table", parse_fields_command, true, "f, ...", "a", "keeps these columns, in this order"},
+    {"dedup", parse_dedup_command, true, "[N] f, ... [sortby -g]", "a",
+     "keeps the first rows of each combination of values"},
+    {"rename", parse_rename_command, true, "a AS b, ...", "a AS c", "renames fields"},
+    {"bin", parse_bin_command, true, "f [span=5m] [tz=ZONE] [AS g]", "a span=5",
+     "rounds times or numbers down"},
+    {"streamstats", parse_streamstats_command, true,
+     "[window=N] [current=false] AGGREGATES [by k, ...]", "count", "adds running aggregates"},
+    {"eventstats", parse_eventstats_command, true, "AGGREGATES [by k, ...]", "count",
+     "adds group aggregates to each row"},
+    {"join", parse_join_command, true, "[type=inner|left|full] f, ... [SUBSEARCH]",
+     "a [search b=1]", "joins rows with matching keys"},
+    {"append", parse_append_command, true, "[SUBSEARCH]", "[search b=1]",
+     "adds the rows of another search"},
+    {"multisearch", parse_multisearch_command, true, "[SUBSEARCH] [SUBSEARCH] ...",
+     "[search a=1] [search b=1]", "combines the rows of several searches"},
+    {"transaction", parse_transaction_command, true,
+     "f, ... [maxspan=D] [maxpause=D] [startswith=S] [endswith=S]", "a", "groups related events"},
+    {"xyseries", parse_xyseries_command, true, "x y value", "a b c",
+     "returns one row per x, one column per y"},
+    {"top", parse_top_command, true, "[N] f, ... [by k, ...]", "a",
+     "lists the most common values, with count and percent"},
+    {"rare", parse_top_command, true, "[N] f, ... [by k, ...]", "a",
+     "lists the least common values"},
+    {"fillnull", parse_fillnull_command, true, "[value=0] [f, ...]", "c", "replaces nulls"},
+    {"regex", parse_regex_command, false, "[f=|f!=]\"REGEX\"", "\"1\"",
+     "keeps the rows that match"},
+    {"reverse", parse_reverse_command, false, "", "", "reverses the row order"},
+    {"unroll", parse_unroll_command, false, "f", "a", "returns one row per element of a list"},
+    {"mvexpand", parse_unroll_command, false, "f", "a", "alias of unroll"},
+    {"extract", parse_fields_command, false, "f, ...", "a", "alias of fields"},
+    {"patterns", parse_patterns_command, false, "[field=f] [by k, ...]", "",
+     "groups messages that differ only in their values"},
+    {"facets", parse_facets_command, false, "[N] [f, ...]", "",
+     "lists the most frequent values of each field"},
+    {"spotlight", parse_facets_command, false, "CONDITION [f, ...]", "a > 1",
+     "shows what distinguishes the rows that meet a condition"},
+    {"compare", parse_compare_command, false, "DURATION [by k, ...]", "1h",
+     "compares the result with an earlier time range"},
+    {"context", parse_context_command, false, "[before=5] [after=5] [by f, ...]", "",
+     "adds the events around each match, like grep -C"},
+    {"chart", parse_chart_command, false, "[limit=10] AGGREGATES [over x] [by y]",
+     "count over a by b", "returns one row per x, one column per y"},
+    {"bucket", parse_bin_command, false, "f [span=5m] [tz=ZONE] [AS g]", "a span=5",
+     "alias of bin"},
+    {"addtotals", parse_totals_command, false, "[col=true] [fieldname=Total] [f, ...]", "a, b",
+     "adds the sum of each row's numbers"},
+    {"addcoltotals", parse_totals_command, false, "[labelfield=f] [label=Total] [f, ...]", "a, b",
+     "adds a final row with the sum of each column"},
+    {"transpose", parse_transpose_command, false, "[N] [header_field=f]", "",
+     "turns columns into rows"},
+    {"accum", parse_accum_command, false, "f [AS g]", "a", "computes the running sum of f"},
+    {"delta", parse_delta_command, false, "f [AS g] [p=1]", "a",
+     "computes the change in f since the previous row"},
+    {"filldown", parse_filldown_command, false, "[f, ...]", "a",
+     "replaces nulls with the previous value"},
+    {"convert", parse_convert_command, false, "[timeformat=\"%F\"] ctime(f) [AS g] ...", "num(a)",
+     "converts values; also mktime, num, auto, rmcomma and rmunit"},
+    {"makemv", parse_makemv_command, false, "[delim=\" \"] f", "a", "splits text into a list"},
+    {"nomv", parse_nomv_command, false, "f", "a", "joins a list into one string"},
+    {"replace", parse_replace_command, false, "old WITH new, ... [IN f, ...]", "x WITH y IN a",
+     "replaces whole values; * is a wildcard"},
+    {"spath", parse_spath_command, false, "[input=f] [output=g] PATH", "output=c a",
+     "extracts a value from JSON text"},
+    {"strcat", parse_strcat_command, false, "a \"text\" b ... g", "a b c",
+     "concatenates fields and strings into g"},
 };
 
 struct Missing {
@@ -127,10 +155,9 @@ constexpr std::array kElsewhere{
     Missing{"subsearch", "join or a CTE"},
 };
 
-const Entry* find_entry(std::string_view word) {
-  const auto* const entry = std::find_if(kCommands.begin(), kCommands.end(),
-                                         [&](const Entry& e) { return e.word == word; });
-  return entry == kCommands.end() ? nullptr : entry;
+const CommandEntry* find_entry(std::string_view word) {
+  const auto* const entry = std::ranges::find(kCommands, word, &CommandEntry::word);
+  return entry == std::end(kCommands) ? nullptr : entry;
 }
 
 template <typename Table>
@@ -144,16 +171,23 @@ bool is_unpack(std::string_view word) { return word.starts_with("unpack_"); }
 
 }  // namespace
 
+std::span<const CommandEntry> command_entries() { return kCommands; }
+
 CommandParser find_command(std::string_view word) {
-  const Entry* entry = find_entry(word);
+  const CommandEntry* entry = find_entry(word);
   return entry == nullptr ? nullptr : entry->parse;
 }
 
 bool is_command(std::string_view word) { return find_entry(word) != nullptr; }
 
+bool takes_aggregates(std::string_view word) {
+  const CommandEntry* entry = find_entry(word);
+  return entry != nullptr && entry->arguments.find("AGGREGATES") != std::string_view::npos;
+}
+
 bool is_leading_command(std::string_view word) {
   const std::string lower = to_lower(word);
-  const Entry* entry = find_entry(lower);
+  const CommandEntry* entry = find_entry(lower);
   if (entry != nullptr) return entry->leading;
   return is_unpack(lower) || lower == "pack_json";
 }
@@ -181,7 +215,7 @@ Failure fail_unknown_command(Context& context, std::string_view word, Span span)
 
 std::vector<std::string_view> command_names() {
   std::vector<std::string_view> names;
-  for (const Entry& entry : kCommands) names.push_back(entry.word);
+  for (const CommandEntry& entry : kCommands) names.push_back(entry.word);
   names.emplace_back("from");
   return names;
 }

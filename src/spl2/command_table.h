@@ -1,6 +1,7 @@
 // The commands: which word is parsed by what, and what to say about words that are none.
 #pragma once
 
+#include <span>
 #include <string_view>
 #include <vector>
 
@@ -13,6 +14,19 @@ namespace lynxdb::spl2 {
 // commands it stands for. False, with an error recorded, on a mistake.
 using CommandParser = bool (*)(Context& context, std::string_view word,
                                std::vector<Command>& commands);
+
+struct CommandEntry {
+  std::string_view word;
+  CommandParser parse;
+  bool leading;                // See is_leading_command().
+  std::string_view arguments;  // The syntax, for help and completion.
+  std::string_view example;    // Typical arguments. They determine the word's traits (traits.h).
+  std::string_view summary;
+};
+
+std::span<const CommandEntry> command_entries();
+// Whether the syntax of `word` has a list of aggregates.
+bool takes_aggregates(std::string_view word);
 
 // Null if `word`, in lower case, is no command that is built.
 CommandParser find_command(std::string_view word);

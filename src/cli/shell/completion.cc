@@ -4,6 +4,7 @@
 #include <array>
 #include <cctype>
 
+#include "spl2/command_table.h"
 #include "spl2/parser.h"
 
 namespace lynxdb::cli {
@@ -62,11 +63,7 @@ Place place_of(std::string_view before) {
   return place;
 }
 
-bool takes_aggregates(std::string_view command) {
-  constexpr std::array<std::string_view, 5> kAll = {"stats", "eventstats", "streamstats",
-                                                    "timechart", "chart"};
-  return std::ranges::find(kAll, command) != kAll.end();
-}
+using spl2::takes_aggregates;
 
 bool takes_functions(std::string_view command) {
   return takes_aggregates(command) || command == "eval" || command == "where";

@@ -6,6 +6,7 @@
 
 #include "event/attached_fields.h"
 #include "query/plan/field_usage.h"
+#include "spl2/traits.h"
 
 namespace lynxdb::query {
 namespace {
@@ -43,13 +44,6 @@ std::size_t attached_readers_end(const Plan& plan) {
   return end;
 }
 
-std::vector<spl2::PipelinePtr> subsearches_in(const spl2::Command& command) {
-  if (const auto* join = std::get_if<spl2::JoinCommand>(&command.node)) return {join->sub};
-  if (const auto* append = std::get_if<spl2::AppendCommand>(&command.node)) return {append->sub};
-  if (const auto* multi = std::get_if<spl2::MultisearchCommand>(&command.node)) return multi->subs;
-  return {};
-}
-
 // A subsearch without a source inherits `reads_cte`.
 bool searches_foreign_rows(const spl2::Pipeline& pipeline, bool reads_cte) {
   reads_cte = reads_cte || std::ranges::any_of(pipeline.sources, &spl2::SourceName::cte);
@@ -62,7 +56,7 @@ bool searches_foreign_rows(const spl2::Pipeline& pipeline, bool reads_cte) {
     // `context` runs the search again on the neighbours, to tell which of them are matches.
     if (has_searched && std::holds_alternative<spl2::ContextCommand>(command.node)) return true;
     has_foreign_rows = has_foreign_rows || rereads(command);
-    for (const spl2::PipelinePtr& sub : subsearches_in(command)) {
+    for (const spl2::PipelinePtr& sub : spl2::subsearches_of(command)) {
       if (searches_foreign_rows(*sub, reads_cte)) return true;
       has_foreign_rows = true;
     }

@@ -5,16 +5,11 @@
 #include <string_view>
 
 #include "query/plan/like_case.h"
+#include "spl2/traits.h"
 
 namespace lynxdb::query {
 
-bool is_aggregating(const spl2::Command& command) {
-  return std::holds_alternative<spl2::StatsCommand>(command.node) ||
-         std::holds_alternative<spl2::TimechartCommand>(command.node) ||
-         std::holds_alternative<spl2::PatternsCommand>(command.node) ||
-         std::holds_alternative<spl2::FacetsCommand>(command.node) ||
-         std::holds_alternative<spl2::TopCommand>(command.node);
-}
+bool is_aggregating(const spl2::Command& command) { return spl2::traits_of(command).aggregates(); }
 
 bool rereads(const spl2::Command& command) {
   const auto* patterns = std::get_if<spl2::PatternsCommand>(&command.node);
@@ -27,14 +22,12 @@ bool reverses_ties(const Plan& plan, std::size_t sort, bool newest_first) {
   if (plan.sources.empty() || std::ranges::any_of(plan.sources, &spl2::SourceName::cte))
     return false;
   for (std::size_t i = 0; i < sort; ++i) {
-    const auto& node = plan.commands[i].command.node;
-    const bool picks_rows = std::holds_alternative<spl2::HeadCommand>(node) ||
-                            std::holds_alternative<spl2::TailCommand>(node) ||
-                            std::holds_alternative<spl2::DedupCommand>(node);
-    if (std::holds_alternative<spl2::ContextCommand>(node))
+    const spl2::Command& command = plan.commands[i].command;
+    const spl2::Traits traits = spl2::traits_of(command);
+    const bool picks_rows = traits.keeps_order() && traits.count == spl2::Traits::Count::kFewer;
+    if (std::holds_alternative<spl2::ContextCommand>(command.node))
       newest_first = true;
-    else if (std::holds_alternative<spl2::UnrollCommand>(node) ||
-             (!picks_rows && !is_transform(plan.commands[i].command)))
+    else if (!picks_rows && !keeps_row_count(command))
       return false;
   }
   const spl2::SortKey& last =

@@ -11,6 +11,7 @@
 #include "query/plan/scan_filters.h"
 #include "query/transforms/scalar_condition.h"
 #include "query/transforms/search.h"
+#include "spl2/traits.h"
 
 namespace lynxdb::query {
 namespace {
@@ -32,8 +33,8 @@ bool reads_none_of(const FieldSet& read, const std::vector<std::string>& made) {
 }  // namespace
 
 bool keeps_row_count(const spl2::Command& command) {
-  return is_transform(command) && !is_filter(command) &&
-         as<spl2::UnrollCommand>(command) == nullptr;
+  const spl2::Traits traits = spl2::traits_of(command);
+  return traits.is_row_wise() && traits.keeps_row_count();
 }
 
 bool commutes(const FieldSet& read, const spl2::Command& command) {
@@ -60,18 +61,9 @@ bool commutes(const FieldSet& read, const spl2::Command& command) {
   return false;
 }
 
-bool is_filter(const spl2::Command& command) {
-  return as<spl2::SearchCommand>(command) != nullptr ||
-         as<spl2::WhereCommand>(command) != nullptr || as<spl2::RegexCommand>(command) != nullptr;
-}
+bool is_filter(const spl2::Command& command) { return spl2::traits_of(command).filters(); }
 
-bool is_transform(const spl2::Command& command) {
-  if (const auto* fillnull = as<spl2::FillnullCommand>(command)) return !fillnull->fields.empty();
-  return is_filter(command) || as<spl2::EvalCommand>(command) != nullptr ||
-         as<spl2::FieldsCommand>(command) != nullptr ||
-         as<spl2::RenameCommand>(command) != nullptr || as<spl2::RexCommand>(command) != nullptr ||
-         as<spl2::BinCommand>(command) != nullptr || as<spl2::UnrollCommand>(command) != nullptr;
-}
+bool is_transform(const spl2::Command& command) { return spl2::traits_of(command).is_row_wise(); }
 
 void fold_conditions(PlannedCommands& commands, std::int64_t now_ns) {
   for (std::size_t i = 0; i < commands.size();) {

@@ -17,6 +17,7 @@
 #include "query/run/shard_text.h"
 #include "query/transforms/transforms.h"
 #include "spl2/printer.h"
+#include "spl2/traits.h"
 
 namespace lynxdb::query {
 namespace {
@@ -127,12 +128,8 @@ Result<> PipelineBuilder::check_pipeline(const spl2::Pipeline& pipeline,
         std::holds_alternative<spl2::ContextCommand>(command.node))
       execution_.hints.add(
           "context returns the newest event first: add | reverse to read in file order");
-    if (const auto* join = std::get_if<spl2::JoinCommand>(&command.node))
-      TRY(check_pipeline(*join->sub, start.sources));
-    if (const auto* append = std::get_if<spl2::AppendCommand>(&command.node))
-      TRY(check_pipeline(*append->sub, start.sources));
-    if (const auto* multi = std::get_if<spl2::MultisearchCommand>(&command.node))
-      for (const spl2::PipelinePtr& sub : multi->subs) TRY(check_pipeline(*sub, start.sources));
+    for (const spl2::PipelinePtr& sub : spl2::subsearches_of(command))
+      TRY(check_pipeline(*sub, start.sources));
     shape = shape_after(command, std::move(shape), cte);
   }
   return {};

@@ -9,12 +9,13 @@
 #include "query/parse_query.h"
 #include "query/plan/rewrite.h"
 #include "server/query/internal_query.h"
+#include "spl2/traits.h"
 
 namespace lynxdb::server {
 namespace {
 
-bool is_unroll(const spl2::Command& command) {
-  return std::holds_alternative<spl2::UnrollCommand>(command.node);
+bool multiplies_rows(const spl2::Command& command) {
+  return spl2::traits_of(command).multiplies_rows();
 }
 
 Result<> read_tail_parameters(const Request& request, TailQuery& tail, std::uint64_t& count) {
@@ -42,11 +43,12 @@ std::vector<std::string> take_heads(std::vector<spl2::Command>& commands, std::u
   std::vector<std::string> unsupported;
   std::erase_if(commands, [&](const spl2::Command& command) {
     const auto* head = std::get_if<spl2::HeadCommand>(&command.node);
+    const spl2::Traits traits = spl2::traits_of(command);
     if (head != nullptr)
       rows_max = std::min(rows_max, head->count);
-    else if (!query::is_transform(command))
+    else if (!traits.is_row_wise() || traits.writes())
       unsupported.push_back(command.name);
-    else if (rows_max != UINT64_MAX && (query::is_filter(command) || is_unroll(command)))
+    else if (rows_max != UINT64_MAX && !traits.keeps_row_count())
       unsupported.push_back(command.name + " after head");
     return head != nullptr;
   });
@@ -94,7 +96,7 @@ std::variant<TailQuery, ApiError> read_tail_query(const Request& request,
   if (!unsupported.empty()) return unsupported_error(unsupported);
   // The rows that unroll makes of one event keep their order.
   const std::ptrdiff_t place =
-      std::ranges::find_if(pipeline.commands, is_unroll) - pipeline.commands.begin();
+      std::ranges::find_if(pipeline.commands, multiplies_rows) - pipeline.commands.begin();
   const std::ptrdiff_t behind_filters =
       std::find_if(pipeline.commands.rbegin(), pipeline.commands.rend(), query::is_filter).base() -
       pipeline.commands.begin();

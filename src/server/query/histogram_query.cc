@@ -22,7 +22,7 @@ bool is_one_of(const spl2::Command& command) {
 
 // Of the last of the commands that count: whether the counts would be the same without it.
 bool changes_no_count(const spl2::Command& command, const std::string& by) {
-  if (query::is_filter(command) || is_one_of<spl2::UnrollCommand>(command)) return false;
+  if (!query::keeps_row_count(command)) return false;
   if (by.empty() || is_one_of<spl2::FieldsCommand>(command)) return true;
   const auto* rex = std::get_if<spl2::RexCommand>(&command.node);
   query::FieldSet read;

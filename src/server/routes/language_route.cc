@@ -2,10 +2,33 @@
 #include "event/json_writer.h"
 #include "server/http/exchange.h"
 #include "server/routes/routes.h"
+#include "spl2/command_table.h"
 #include "spl2/parser.h"
+#include "spl2/traits.h"
 
 namespace lynxdb::server {
 namespace {
+
+void write_command_details(event::JsonWriter& out) {
+  out.name("command_details").begin_object();
+  for (const spl2::CommandEntry& entry : spl2::command_entries()) {
+    const spl2::Traits traits = spl2::traits_of_word(entry.word);
+    out.name(entry.word).begin_object();
+    out.member("arguments", entry.arguments).member("summary", entry.summary);
+    out.name("traits").begin_array();
+    for (const auto& [name, holds] : {std::pair("leading", entry.leading),
+                                      {"row_wise", traits.is_row_wise()},
+                                      {"filters", traits.filters()},
+                                      {"keeps_row_count", traits.keeps_row_count()},
+                                      {"keeps_order", traits.keeps_order()},
+                                      {"keeps_events", traits.keeps_events()},
+                                      {"takes_aggregates", spl2::takes_aggregates(entry.word)},
+                                      {"writes", traits.writes()}})
+      if (holds) out.string(name);
+    out.end_array().end_object();
+  }
+  out.end_object();
+}
 
 std::string language_json() {
   std::string text;
@@ -18,6 +41,7 @@ std::string language_json() {
     for (const std::string_view name : names) out.string(name);
     out.end_array();
   }
+  write_command_details(out);
   out.end_object();
   return text;
 }
