@@ -86,7 +86,10 @@ Traits traits_of_word(std::string_view word) {
   const auto entries = command_entries();
   const auto entry = std::ranges::find(entries, word, &CommandEntry::word);
   LYNXDB_CHECK(entry != entries.end());
-  const auto parsed = parse("| " + std::string(word) + " " + std::string(entry->example));
+  const std::string text = "| " + std::string(word) + " " + std::string(entry->example);
+  auto parsed = parse(text);
+  // Some commands need known columns.
+  if (!std::holds_alternative<Query>(parsed)) parsed = parse("| table a, b " + text);
   Traits all = DeclaredTraits::kSetsFields;
   for (const Command& command : std::get<Query>(parsed).main->commands) {
     const Traits each = traits_of(command);
