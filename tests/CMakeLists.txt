@@ -6,7 +6,8 @@ target_link_libraries(test_support PUBLIC lynxdb_options lynxdb_cli)
 lynxdb_compile_as(test_support test)
 
 lynxdb_test(query_script_test END_TO_END
-  SOURCES query/script_test.cc query/script.cc query/coverage_test.cc LIBS test_support)
+  SOURCES query/script_test.cc query/script.cc query/coverage_test.cc query/traits_test.cc
+  LIBS    test_support)
 target_compile_definitions(query_script_test PRIVATE
   LYNXDB_QUERY_SCRIPTS="${LYNXDB_CHECKOUT}/tests/query")
 # The same scripts on a server, whose clock stands still.

@@ -1,6 +1,7 @@
 // The query line, the time range and the histogram.
 import assert from "node:assert/strict";
 import { it } from "node:test";
+import commands from "../src/spl/commands.json";
 import { Visitor } from "./support/browser";
 import { becomes, comesToMatch } from "./support/eventually";
 import {
@@ -23,6 +24,9 @@ suite(
   startFerryServer,
   (self) => {
     const { visit } = self;
+
+    it("the page's command table is the server's", async () =>
+      assert.deepEqual(commands, (await self.server.call("language")).command_details));
 
     visit("the query has colours, Enter runs it and Shift-Enter breaks the line", async (me) => {
       await me.finds(LOGS.length);

@@ -1,4 +1,5 @@
 // Enough of SPL2 to colour a query and to edit it. Whether it is valid is for the server to say.
+import { hasTraits } from "./commands";
 
 export type TokenKind =
   | "command"
@@ -22,18 +23,6 @@ export interface Token {
   /** The command that it belongs to, in lower case. */
   command: string;
 }
-
-/** These work on one event at a time, and leave it an event. */
-export const ROW_COMMANDS = new Set(
-  "from search where regex eval rex rename fillnull bin unroll".split(" "),
-);
-/** These leave events whole, but look at more than one. */
-export const LIST_COMMANDS = new Set(
-  "head tail sort reverse dedup eventstats streamstats context join".split(" "),
-);
-const OTHER_COMMANDS =
-  "fields table stats timechart top rare xyseries transaction patterns facets spotlight multisearch";
-const FIRST_COMMANDS = new Set([...ROW_COMMANDS, ...LIST_COMMANDS, ...OTHER_COMMANDS.split(" ")]);
 
 const TOKEN =
   /(?<=^|\s)--(?=\s|$)[^\n]*|(?<=(?:^|\n)[ \t]*)#(?=\s|$)[^\n]*|"(?:[^"\\]|\\.)*"?|`(?:[^`\\]|\\.)*`?|'(?:[^'\\]|\\.)*'?|[!=<>]=|[=<>]|[|()[\],;]|(?:[^\s|()[\],;"`=<>!]|!(?!=))+/gs;
@@ -70,7 +59,7 @@ export function tokenize(query: string): Token[] {
     if (text === ")" || text === "]") depth = Math.max(0, depth - 1);
     let kind = kindOf(text, command, tokens.at(-1), after);
     const isFirst =
-      expects === "either" && FIRST_COMMANDS.has(text.toLowerCase()) && kind === "word";
+      expects === "either" && hasTraits(text.toLowerCase(), "leading") && kind === "word";
     // Alone, "sort" or "table" is more likely a word to search for.
     if ((expects === "command" && /^\w+$/.test(text)) || (isFirst && /^\s+[^\s|]/.test(after))) {
       kind = "command";

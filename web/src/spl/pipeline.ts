@@ -1,6 +1,7 @@
 // A query as a row of commands: what it gives, and how a click changes it.
 import { stringifyExact, textOf, type Value } from "../api/values";
-import { LIST_COMMANDS, ROW_COMMANDS, type Token, tokenize } from "./lexer";
+import { hasTraits } from "./commands";
+import { type Token, tokenize } from "./lexer";
 import { quoteField, quotePieces, quoteString, quoteValue, unquote } from "./quote";
 
 export interface Stage {
@@ -23,7 +24,7 @@ export function stagesOf(query: string): Stage[] {
 /** The commands at the start that choose events and give them fields. */
 function leadingStages(query: string): Stage[] {
   const stages = stagesOf(query);
-  const end = stages.findIndex((stage) => !ROW_COMMANDS.has(stage.command));
+  const end = stages.findIndex((stage) => !hasTraits(stage.command, "row_wise", "keeps_events"));
   return end < 0 ? stages : stages.slice(0, end);
 }
 
@@ -36,14 +37,14 @@ export const piped = (query: string, commands: string) =>
   `${query.slice(0, endOf(stagesOf(query))) || "*"} | ${commands}`;
 
 export const givesEvents = (query: string) =>
-  stagesOf(query).every(({ command }) => ROW_COMMANDS.has(command) || LIST_COMMANDS.has(command));
+  stagesOf(query).every(({ command }) => hasTraits(command, "keeps_events"));
 
 /** Whether its events come newest first and once each, so that a time says where a page ends. */
 export const keepsTimeOrder = (query: string) =>
   stagesOf(query).every(
     ({ command, tokens }) =>
-      ["from", "search", "where", "regex"].includes(command) ||
-      (["eval", "rex", "rename", "fillnull"].includes(command) &&
+      hasTraits(command, "filters") ||
+      (hasTraits(command, "row_wise", "keeps_row_count", "keeps_events") &&
         !tokens.some((token) => token.text.includes("_time"))),
   );
 

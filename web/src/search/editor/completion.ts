@@ -2,12 +2,12 @@ import type { Completion, CompletionContext, CompletionResult } from "@codemirro
 import { type Language, loadLanguage } from "../../api/search";
 import { textOf } from "../../api/values";
 import { compact } from "../../format/number";
+import { COMMANDS, hasTraits } from "../../spl/commands";
 import { type Expected, expectedAt } from "../../spl/cursor";
 import { eventsQuery, madeFields } from "../../spl/pipeline";
 import { quoteField, quoteString, quoteValue, unquote } from "../../spl/quote";
 import { knownFields, topValues } from "../fields/field_data";
 
-const AGGREGATING = ["stats", "timechart", "eventstats", "streamstats"];
 const NAME = /^[\p{L}\p{N}_.]*$/u;
 
 let language: Language | undefined;
@@ -57,7 +57,7 @@ function nameOptions(
       detail,
       boost,
     }));
-  if (AGGREGATING.includes(command) && !/\bby\b[^|]*$/i.test(before))
+  if (hasTraits(command, "takes_aggregates") && !/\bby\b[^|]*$/i.test(before))
     return [
       ...fields,
       ...calls(aggregates, "aggregate", /\([^)]*$/.test(before) ? 0 : 3),
@@ -86,10 +86,11 @@ export async function complete(context: CompletionContext): Promise<CompletionRe
   }
   const options =
     expected.kind === "command"
-      ? language.commands.map((label) => ({
+      ? [...COMMANDS].map(([label, details]) => ({
           label,
           apply: `${before[from - 1] === "|" ? " " : ""}${label} `,
-          detail: "command",
+          detail: details.arguments,
+          info: details.summary,
         }))
       : nameOptions(expected.command, before.slice(0, from), language);
   return { from, options, validFor: NAME };
