@@ -1,13 +1,26 @@
 // axe on each view of the search page. The other pages are checked where they are tested.
+// The tests on mixed logs share this server, in indexes of their own.
+import { chartTests } from "./mixed/charts";
+import { narrowingTests } from "./mixed/narrowing";
+import { readingTests } from "./mixed/reading";
 import { startFerryServer, THE_HOUR } from "./support/ferries";
+import { sendShopLogs } from "./support/shop";
 import { suite } from "./support/suite";
 
 const POPUP = "dialog, [role=dialog]";
 
+async function start() {
+  const server = await startFerryServer();
+  await sendShopLogs(server);
+  return server;
+}
+
 suite(
   "accessibility",
-  startFerryServer,
-  ({ visit }) => {
+  start,
+  (self) => {
+    const { visit } = self;
+    for (const define of [readingTests, chartTests, narrowingTests]) define(self);
     for (const [colorScheme, viewport] of [
       ["light", { width: 1400, height: 560 }],
       // 1280 by 800 at a zoom of 200 %

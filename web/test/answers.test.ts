@@ -1,6 +1,5 @@
 // Charts and tables, patterns, what changed, and sharing.
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
 import { Visitor } from "./support/browser";
 import { becomes, comesToMatch } from "./support/eventually";
 import { countOf, END_MS, LOGS, startFerryServer, THE_HOUR } from "./support/ferries";
@@ -8,15 +7,6 @@ import { suite } from "./support/suite";
 
 const ERRORS = countOf(({ level }) => level === "error");
 const minute = (count: number) => new Date(END_MS - (60 - count) * 60_000).toISOString();
-
-async function downloaded(me: Visitor, format: string) {
-  await me.click("Download");
-  const [file] = await Promise.all([
-    me.page.waitForEvent("download"),
-    me.click(`Full result as ${format}`),
-  ]);
-  return readFileSync(await file.path(), "utf8");
-}
 
 suite(
   "answers",
@@ -279,14 +269,14 @@ suite(
       "a download has the whole result, and a spreadsheet computes nothing from it",
       async (me) => {
         await me.finds(LOGS.length);
-        const lines = (await downloaded(me, "NDJSON")).trimEnd().split("\n");
+        const lines = (await me.download("Events as NDJSON")).trimEnd().split("\n");
         assert.deepEqual(
           lines.map((line) => JSON.parse(line).message).reverse(),
           LOGS.map(({ message }) => message),
         );
         await me.run('| eval `=name`="=1+1", n=-1/3 | table `=name`, n');
         assert.equal(
-          await downloaded(me, "CSV"),
+          await me.download("Full result as CSV"),
           `\ufeff'=name,n\r\n${`'=1+1,${-1 / 3}\r\n`.repeat(LOGS.length)}`,
         );
       },

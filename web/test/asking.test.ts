@@ -153,16 +153,16 @@ suite(
       await comesToMatch(me.firstEvent, new RegExp(inIndia(newest()[0]?.time ?? "").slice(11, 23)));
       const picker = me.page.getByTitle("Time range");
       await picker.click();
-      await me.page.getByLabel("From").fill("yesterday");
+      await me.page.getByLabel("From").fill("soon");
       await me.click("Apply");
       await comesToMatch(
         () => me.page.getByRole("alert").innerText(),
-        /^Enter a time such as 2026/,
+        /^Invalid start. Enter a time such as 2026/,
       );
       await me.page.getByLabel("From").fill(inIndia(minute(50)).slice(0, 16));
       await me.click("Apply");
       await me.finds(between(50, 60));
-      await me.click("UTC+5:30");
+      await me.click(/^(Kolkata|Calcutta)$/);
       await comesToMatch(me.firstEvent, new RegExp(clockOf(newest()[0])));
       await picker.click();
       await me.click("Last 5 minutes");

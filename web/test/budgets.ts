@@ -190,7 +190,7 @@ async function measureLists(browser: Browser, server: Server) {
     await me.press("Escape");
     await browse(me, /^level/);
     await me.events.first().click();
-    await me.button("… Show all").first().click();
+    await me.click("Show all of message");
     await sleep(1000);
     await me.panel.locator(".tree").hover();
     await me.page.mouse.wheel(0, 20_000);

@@ -112,7 +112,10 @@ suite(
         await me.page.goto(`${self.server.url}/ui/${THE_HOUR}`);
         await comesToMatch(me.notice, /partitions? are missing/);
         await me.click("Download");
-        await Promise.all([me.page.waitForEvent("download"), me.click("Partial result as NDJSON")]);
+        await Promise.all([
+          me.page.waitForEvent("download"),
+          me.click("Events as NDJSON (partial)"),
+        ]);
         await me.page.getByText(/^Downloaded .*Events may be missing\.$/).waitFor();
       },
       { address: "#page=cluster" },

@@ -76,11 +76,12 @@ suite(
       await me.finds(countOf(({ service }) => service !== "web"));
       await me.click("Include service booking");
       await me.finds(countOf(({ service }) => service === "booking"));
+      const columns = () => me.events.first().locator(".column").allInnerTexts();
+      assert.equal((await columns())[0], "booking");
       await me.click("Column");
-      await comesToMatch(
-        () => me.events.first().locator(".column").last().innerText(),
-        /^booking$/,
-      );
+      await becomes(async () => (await columns()).length, 1);
+      await me.click("Column");
+      await becomes(async () => (await columns())[1], "booking");
       await me.click("Group by");
       await becomes(
         me.query,
@@ -235,11 +236,10 @@ suite(
     );
 
     visit(
-      "a long value is cut, which the page says, and comes whole on a click",
+      "a very long value is cut, and comes whole on a click",
       async (me) => {
-        assert.match(await me.notice(), /Long values are truncated/);
         await me.events.first().click();
-        await me.button("… Show all").first().click();
+        await me.click("Show all of message");
         await me.click("Copy message");
         await becomes(async () => (await me.clipboard()) === LONG, true);
         await me.page.getByLabel("Find in this event").fill("the end");

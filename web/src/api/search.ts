@@ -112,12 +112,15 @@ export function addressOf(row: Row): EventAddress | null {
   return { id: text("_id"), time: text("_time"), index: text("_index"), source: text("_source") };
 }
 
+/** Of each value of an opened event: enough for any stack trace, and still quick to draw. */
+const OPENED_VALUE_BYTES = 64 << 10;
+
 /** With `whole`, no value is cut. */
 export function loadEvent(
   { id, ...where }: EventAddress,
   { whole, field, signal }: { whole?: boolean; field?: string; signal?: AbortSignal },
 ) {
-  const parameters = { ...where, field, max_value_bytes: whole ? undefined : VALUE_BYTES };
+  const parameters = { ...where, field, max_value_bytes: whole ? undefined : OPENED_VALUE_BYTES };
   return request<Row>(`events/${encodeURIComponent(id)}`, { parameters, signal, exact: true });
 }
 

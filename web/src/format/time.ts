@@ -9,7 +9,7 @@ export const DAY_MS = 86_400_000;
 const UNIT_MS = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: DAY_MS, w: 7 * DAY_MS };
 const UNIT_NAMES = { ms: "millisecond", s: "second", m: "minute", h: "hour", d: "day", w: "week" };
 const SPAN = /^(\d+)(ms|[smhdw])$/;
-const MONTHS = "Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec".split(" ");
+export const MONTHS = "Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec".split(" ");
 /** The server's times end in 2262. */
 const LAST_MS = Date.UTC(2262, 0);
 
@@ -87,8 +87,9 @@ export function rangeName({ from, to }: Range, now: number, utc: boolean): strin
   return `${moment(from, now, utc, seconds)} – ${moment(to, from, utc, seconds)}`;
 }
 
-export function zoneName(utc: boolean): string {
-  const minutes = utc ? 0 : -new Date().getTimezoneOffset();
+/** The offset at that time, which daylight saving changes. */
+export function zoneName(utc: boolean, ms = Date.now()): string {
+  const minutes = utc ? 0 : -new Date(ms).getTimezoneOffset();
   if (minutes === 0) return "UTC";
   const rest = Math.abs(minutes) % 60;
   return `UTC${minutes < 0 ? "−" : "+"}${Math.floor(Math.abs(minutes) / 60)}${rest ? `:${rest}` : ""}`;

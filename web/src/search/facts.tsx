@@ -4,7 +4,7 @@ import { keepsTimeOrder } from "../spl/pipeline";
 import type { Tab } from "../state/address";
 import { go, linkTo, pinned, place } from "../state/place";
 import { copy } from "../ui/clipboard";
-import { drawing } from "./answer/answer";
+import { drawing } from "./answer/drawing";
 import { entries } from "./events/entries";
 import { rest } from "./events/pages";
 import { LiveControls } from "./live/live_controls";

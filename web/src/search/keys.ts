@@ -5,7 +5,7 @@ import { focusQuery } from "./editor/query_bar";
 import { list, returnToTop } from "./events/entries";
 import { closeEvent, excludeAtCursor, moveBy, moveToError, openAtCursor } from "./events/moves";
 import { toggleLive } from "./question";
-import { zoomOut } from "./time/zoom";
+import { shiftRange, zoomOut } from "./time/zoom";
 
 function exclude() {
   const row =
@@ -36,4 +36,6 @@ export const SEARCH_KEYS: Record<string, { does: string; act: () => unknown }> =
   t: { does: "Toggle live tail", act: toggleLive },
   w: { does: "Wrap lines", act: toggleWrap },
   "-": { does: "Zoom out", act: zoomOut },
+  "[": { does: "Earlier time range", act: () => shiftRange(-1) },
+  "]": { does: "Later time range", act: () => shiftRange(1) },
 };

@@ -4,14 +4,26 @@ import { now, sleep } from "../api/http";
 import { type Histogram, loadFields, loadHistogram, type Result, runQuery } from "../api/search";
 import { iso, spanMs } from "../format/time";
 import { offsetOfByte } from "../spl/cursor";
+import { stagesOf } from "../spl/pipeline";
 import { Load } from "../state/load";
 import { adjust, part } from "../state/place";
 import { server } from "../state/session";
 import { refreshEvery, zone } from "../state/settings";
 import { firstPage, startPages, stopPages, withLevel } from "./events/pages";
 import { FIELD_SAMPLE, fields } from "./fields/field_data";
+import { fittedRange, loadFitted } from "./histogram/fitted";
 import { isHeld, LiveSession, liveError } from "./live/live";
-import { askedAt, asksForEvents, eventsText, isLive, queryOf, tab, text } from "./question";
+import {
+  askedAt,
+  asksForEvents,
+  eventsText,
+  isAllTime,
+  isLive,
+  isOldestFirst,
+  queryOf,
+  tab,
+  text,
+} from "./question";
 
 export const ANSWER_ROWS = 10_000;
 const LIVE_REFRESH_MS = 5000;
@@ -114,11 +126,15 @@ export function startSearching() {
   const ends = [
     whenAsked(() => {
       const query = listText.value === null ? null : queryOf(listText.value);
-      untracked(() => (query ? startPages(query) : stopPages()));
+      const isReversed = isOldestFirst.value;
+      untracked(() => (query ? startPages(query, isReversed) : stopPages()));
     }),
     whenAsked(() => {
       if (answerText.value === null) return answer.rest();
-      const query = { ...queryOf(answerText.value), limit: ANSWER_ROWS };
+      const { q, tz, ...times } = queryOf(answerText.value);
+      // Without a range, `timechart` fits its buckets to the events.
+      const isFitted = isAllTime.value && stagesOf(q).at(-1)?.command === "timechart";
+      const query = { q, tz, ...(!isFitted && times), limit: ANSWER_ROWS };
       answer.start((watcher) => runQuery("answer", query, watcher));
     }),
     whenAsked(() => {
@@ -127,8 +143,10 @@ export function startSearching() {
         by: colouredBy.value,
         buckets: innerWidth < 700 ? 60 : 180,
       };
+      const load = isAllTime.value ? loadFitted : loadHistogram;
+      fittedRange.value = null;
       histogram.start((watcher) =>
-        sleep(HEAD_START_MS, watcher.signal).then(() => loadHistogram(query, watcher)),
+        sleep(HEAD_START_MS, watcher.signal).then(() => load(query, watcher)),
       );
     }),
     whenAsked(() => {

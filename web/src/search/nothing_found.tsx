@@ -6,6 +6,7 @@ import { indexes, storedRange } from "../state/session";
 import { utc } from "../state/settings";
 import { allLoads } from "./loads";
 import { ask, hasOwnRange, range, text } from "./question";
+import { RejectionsNote } from "./rejections/rejections";
 
 export function NothingFound() {
   if (allLoads.value.some((load) => load.meta.value.partial))
@@ -26,6 +27,7 @@ export function NothingFound() {
       {all && all.to < from && (
         <p>The newest stored event is from {moment(all.to, now(), utc.value)}.</p>
       )}
+      <RejectionsNote />
       <div class="actions">
         {hasOtherTimes && (
           <button type="button" onClick={() => ask({ from: "all", to: "now" })}>

@@ -5,13 +5,13 @@ import type { ApiError } from "../api/http";
 import { rowsOf } from "../api/search";
 import { cutFields } from "../api/values";
 import { counted, duration, rounded } from "../format/number";
+import { rewriteOf } from "../spl/habits";
 import { withFieldRenamed } from "../spl/pipeline";
 import { describe, sentence } from "../ui/toast";
-import { entries } from "./events/entries";
 import { firstPage } from "./events/pages";
-import { fields } from "./fields/field_data";
+import { fields, knownFields } from "./fields/field_data";
 import { isConnected, leftOut } from "./live/live";
-import { ANSWER_ROWS, allLoads, answer, failure, fault, main, retry } from "./loads";
+import { ANSWER_ROWS, allLoads, answer, failure, fault, histogram, main, retry } from "./loads";
 import { ask, asksForEvents, draft, isLive, text } from "./question";
 
 const SLOW_MS = 3000;
@@ -56,16 +56,8 @@ const cutNote = computed(() => {
   const result = asksForEvents.value ? undefined : answer.data.value;
   if (result?.has_more)
     return `Showing the first ${rounded(ANSWER_ROWS)} rows. Download the result to get them all.`;
-  if (result)
-    return rowsOf(result).some((row) => cutFields(row).length)
-      ? "Long values are truncated. Downloads contain the full values."
-      : "";
-  const isCut = entries.value
-    .slice(0, 100)
-    .some(({ row }) =>
-      cutFields(row).some((name) => name !== "_raw" || row._sourcetype !== "json"),
-    );
-  return isCut ? "Long values are truncated. Open an event to see them in full." : "";
+  const isCut = result && rowsOf(result).some((row) => cutFields(row).length);
+  return isCut ? "Long values are truncated. Downloads contain the full values." : "";
 });
 
 function progressNote(): ComponentChildren {
@@ -124,6 +116,14 @@ function answerNotes(): string[] {
   ].filter(Boolean);
 }
 
+/** Text with a colon may be meant literally, unless it finds nothing or names a field. */
+function likelyRewrite() {
+  const rewrite = rewriteOf(text.value, knownFields.value);
+  const foundNothing = histogram.data.value?.total === 0 && !histogram.isBehind.value;
+  const namesField = rewrite?.fields.some((name) => knownFields.value.includes(name));
+  return foundNothing || namesField || failure.value?.status === 400 ? rewrite : null;
+}
+
 function AnswerNotes() {
   const notes = answerNotes();
   const [, typed, meant] = notes.map((note) => MISSPELT_FIELD.exec(note)).find(Boolean) ?? [];
@@ -138,9 +138,18 @@ function AnswerNotes() {
 
 export function Notice() {
   const error = failure.value;
+  const rewrite = likelyRewrite();
   return (
     <div class="notice" role="status">
-      {error ? (
+      {rewrite && (error?.status ?? 400) === 400 ? (
+        <>
+          <code>{rewrite.typed}</code> {error ? "is not a valid filter" : "is searched literally"}.{" "}
+          <UseInstead
+            word={rewrite.fields.length > 1 ? rewrite.query : rewrite.meant}
+            q={rewrite.query}
+          />
+        </>
+      ) : error ? (
         <span class="error">
           <Failure error={error} />
         </span>

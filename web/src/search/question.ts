@@ -7,7 +7,9 @@ import {
   eventsQuery,
   type Filter,
   givesEvents,
+  keepsTimeOrder,
   optionOf,
+  piped,
   withFilter,
   withoutTimeOptions,
 } from "../spl/pipeline";
@@ -22,7 +24,11 @@ const HISTORY_LENGTH = 50;
 export const text = part("q");
 export const tab = part("tab");
 export const isLive = part("live");
-export const columns = part("columns");
+const chosenColumns = part("columns");
+/** Those that suit the events, until somebody chooses. */
+export const defaultColumns = signal<string[]>([]);
+export const columns = computed(() => chosenColumns.value ?? defaultColumns.value);
+const order = part("order");
 export const askedAt = part("at");
 const from = part("from");
 const to = part("to");
@@ -34,6 +40,15 @@ export const listedText = computed(() => (asksForEvents.value ? text.value : eve
 /** `earliest=` and `latest=` win over the time picker. */
 export const hasOwnRange = computed(
   () => (optionOf(text.value, "earliest") ?? optionOf(text.value, "latest")) !== undefined,
+);
+
+/** A query that sorts for itself keeps its order. */
+export const canReverse = computed(() => !isLive.value && keepsTimeOrder(listedText.value));
+export const isOldestFirst = computed(() => order.value === "oldest" && canReverse.value);
+export const inListOrder = (q: string) => (isOldestFirst.value ? piped(q, "sort _time") : q);
+
+export const isAllTime = computed(
+  () => from.value === "all" && to.value === "now" && !hasOwnRange.value,
 );
 
 const knowsStoredRange = computed(() => storedRange.value !== null);
@@ -52,6 +67,7 @@ export const range = computed((): Range => {
 
 /** The part of the range that can have events yet. Peeked, for an answer that has just arrived. */
 export function coveredRange(): Range | undefined {
+  if (isAllTime.peek()) return undefined;
   if (!hasOwnRange.peek() && [from.peek(), to.peek()].some(isForServer)) return undefined;
   return { from: range.peek().from, to: Math.min(range.peek().to, now()) };
 }

@@ -1,25 +1,26 @@
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { part } from "../state/place";
-import { Answer } from "./answer/answer";
-import { Changes } from "./changes/changes";
+import { onDemand } from "../ui/on_demand";
 import { QueryBar } from "./editor/query_bar";
 import { EventPanel } from "./event/event_panel";
-import { Surroundings } from "./event/surroundings";
 import { EventList } from "./events/event_list";
 import { firstPage } from "./events/pages";
 import { Facts } from "./facts";
 import { fields } from "./fields/field_data";
 import { FieldList } from "./fields/field_list";
+import { FilterChips } from "./filter_chips";
 import { Histogram } from "./histogram/histogram";
 import { allLoads, answer, startSearching } from "./loads";
 import { Notice } from "./notice";
-import { Patterns } from "./patterns/patterns";
 import { asksForEvents, tab } from "./question";
 import "./search.css";
 
+const Answer = onDemand(async () => (await import("./answer/answer")).Answer);
+const Patterns = onDemand(async () => (await import("./patterns/patterns")).Patterns);
+const Changes = onDemand(async () => (await import("./changes/changes")).Changes);
+
 const VIEWS = { events: EventList, answer: Answer, patterns: Patterns, changes: Changes };
 const opened = part("event");
-const isAround = part("around");
 
 function wantedView(): keyof typeof VIEWS {
   if (tab.value !== "" && tab.value !== "table") return tab.value;
@@ -64,16 +65,7 @@ const BusyBar = () => (
   <div class={allLoads.value.some((load) => load.busy.value) ? "busy-bar on" : "busy-bar"} />
 );
 
-function OpenedEvent() {
-  const address = opened.value;
-  if (!address) return null;
-  return (
-    <>
-      <EventPanel address={address} />
-      {isAround.value && <Surroundings address={address} />}
-    </>
-  );
-}
+const OpenedEvent = () => opened.value && <EventPanel address={opened.value} />;
 
 export function SearchPage() {
   useLayoutEffect(startSearching, []);
@@ -83,6 +75,7 @@ export function SearchPage() {
       <h1 class="unseen">Search</h1>
       <BusyBar />
       <QueryBar />
+      <FilterChips />
       <Facts showsFields={showsFields} toggleFields={() => setShowsFields(!showsFields)} />
       <Histogram />
       <Notice />

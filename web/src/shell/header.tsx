@@ -1,10 +1,11 @@
 import { apiKey, now } from "../api/http";
 import { isUp, type Mood } from "../cluster/overview";
-import { iso, zoneName } from "../format/time";
+import { iso } from "../format/time";
+import { Rejections } from "../search/rejections/rejections";
 import { formatAddress, NOTHING_OPEN } from "../state/address";
 import { go, part, place } from "../state/place";
 import { server, signOut, visitor } from "../state/session";
-import { switchTheme, theme, utc } from "../state/settings";
+import { switchTheme, theme, utc, zone } from "../state/settings";
 import { IconButton } from "../ui/icon";
 import { showsHelp } from "./shortcuts";
 
@@ -69,6 +70,7 @@ export function Header() {
         <PageLink to="search">Search</PageLink>
         {server.error.value?.status !== 403 && <PageLink to="cluster">Cluster</PageLink>}
       </nav>
+      <Rejections />
       {mood && (
         <PageLink to="cluster" class="health">
           <i class={`dot ${mood}`} />
@@ -78,10 +80,10 @@ export function Header() {
       <button
         type="button"
         class="quiet"
-        title={utc.value ? "Show local time" : "Show UTC"}
+        title={utc.value ? "Show local time" : `Times are in ${zone.value}. Click to show UTC`}
         onClick={switchZone}
       >
-        {zoneName(utc.value)}
+        {zone.value.replace(/.*\//, "").replaceAll("_", " ")}
       </button>
       {person && (
         <span class="person" title={`${person} (${key?.scope})`}>

@@ -1,5 +1,6 @@
 // What a server without events shows.
 import { apiKey, serverUrl } from "../api/http";
+import { RejectionsNote } from "../search/rejections/rejections";
 import { visitor } from "../state/session";
 import { copy } from "../ui/clipboard";
 import { IconButton } from "../ui/icon";
@@ -34,6 +35,7 @@ export function Welcome() {
         <p role="status">
           <i class="dot wary" /> No events yet. The search page opens when the first event arrives.
         </p>
+        <RejectionsNote />
         {ways().map(({ title, note, text }) => (
           <section key={title}>
             <h2>{title}</h2>

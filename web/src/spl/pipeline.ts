@@ -22,7 +22,7 @@ export function stagesOf(query: string): Stage[] {
 }
 
 /** The commands at the start that choose events and give them fields. */
-function leadingStages(query: string): Stage[] {
+export function leadingStages(query: string): Stage[] {
   const stages = stagesOf(query);
   const end = stages.findIndex((stage) => !hasTraits(stage.command, "row_wise", "keeps_events"));
   return end < 0 ? stages : stages.slice(0, end);

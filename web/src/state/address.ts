@@ -23,6 +23,8 @@ const TEXTS = {
   /** The field that colours the histogram. */
   by: "_level",
   chart: "",
+  /** `oldest` reverses the list of events. */
+  order: "",
   /** What "What changed?" sets against the rest: FROM/TO in time, or else the errors. */
   selection: "",
   /** What a selected time is compared with: `before` or `rest`. */
@@ -38,7 +40,8 @@ export type Place = typeof TEXTS & {
   /** A dashboard's filters and variables, each as `NAME=VALUE`. */
   filters: string[];
   variables: string[];
-  columns: string[];
+  /** Null: chosen from the events. */
+  columns: string[] | null;
   live: boolean;
   event: EventAddress | null;
   /** The surroundings of the event are open. */
@@ -74,7 +77,7 @@ export function parseAddress(hash: string): Place {
     filters: given.getAll("filter"),
     variables: given.getAll("var"),
     tab: TABS.find((tab) => tab === text("tab")) ?? "",
-    columns: given.has("column") ? given.getAll("column").filter(Boolean) : ["host"],
+    columns: given.has("column") ? given.getAll("column").filter(Boolean) : null,
     live: given.has("live"),
     event: event.id ? event : null,
     around: given.has("around"),
@@ -87,7 +90,7 @@ export function formatAddress(place: Place): string {
   for (const filter of place.filters) out.append("filter", filter);
   for (const variable of place.variables) out.append("var", variable);
   if (place.tab) out.set("tab", place.tab);
-  if (place.columns.length !== 1 || place.columns[0] !== "host")
+  if (place.columns)
     for (const column of place.columns.length ? place.columns : [""]) out.append("column", column);
   if (place.live) out.set("live", "1");
   if (place.event) {

@@ -3,6 +3,8 @@ const PATHS = {
   minus: "M3 8h10",
   close: "M4 4l8 8M12 4l-8 8",
   down: "M4 6l4 4 4-4",
+  up: "M4 10l4-4 4 4",
+  left: "M10 4L6 8l4 4",
   right: "M6 4l4 4-4 4",
   column: "M2.5 3h11v10h-11zM6.2 3v10M9.8 3v10",
   copy: "M5.5 5.5h8v8h-8zM3 10.5h-.5v-8h8V3",

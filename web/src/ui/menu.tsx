@@ -25,7 +25,13 @@ export function Menu({ label, name, namesButton, children, ...rest }: MenuProps)
     const anchor = button.current;
     if (!element || !anchor) return;
     const { right, bottom } = anchor.getBoundingClientRect();
-    element.style.left = `${Math.max(8, right - element.offsetWidth)}px`;
+    // Its content may still be loading.
+    const align = () => {
+      element.style.left = `${Math.max(8, right - element.offsetWidth)}px`;
+    };
+    const observer = new ResizeObserver(align);
+    observer.observe(element);
+    align();
     element.style.top = `${bottom + 6}px`;
     element.style.maxHeight = `${innerHeight - bottom - 16}px`;
     (element.querySelector<HTMLElement>("button, input") ?? element).focus();
@@ -35,7 +41,10 @@ export function Menu({ label, name, namesButton, children, ...rest }: MenuProps)
     const listening = new AbortController();
     for (const type of ["pointerdown", "focusin"])
       document.addEventListener(type, leave, { signal: listening.signal });
-    return () => listening.abort();
+    return () => {
+      observer.disconnect();
+      listening.abort();
+    };
   }, [isOpen]);
 
   const onKeyDown = (event: KeyboardEvent) => {

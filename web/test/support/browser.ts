@@ -124,6 +124,13 @@ export class Visitor {
     await this.settle();
   }
 
+  /** The text of the file that an item of the Download menu gives. */
+  async download(item: string) {
+    await this.click("Download");
+    const [file] = await Promise.all([this.page.waitForEvent("download"), this.click(item)]);
+    return readFileSync(await file.path(), "utf8");
+  }
+
   /** A place in the histogram, in shares of its width and height. */
   async pointAt(x: number, y = 0.5) {
     const box = await this.histogram.locator(".u-over").boundingBox();

@@ -1,29 +1,17 @@
 // Answers that are not events draw themselves.
-import { computed } from "@preact/signals";
 import type { Row } from "../../api/values";
 import { iso, type Range } from "../../format/time";
 import { withSort } from "../../spl/pipeline";
 import { answer } from "../loads";
 import { NothingFound } from "../nothing_found";
-import { coveredRange, narrow, range, tab, text } from "../question";
+import { narrow, range, tab, text } from "../question";
 import { Bars } from "./bars";
 import { DataTable } from "./data_table";
+import { drawing } from "./drawing";
 import { drillOf, type Target } from "./drill";
 import { Numbers } from "./numbers";
 import { SeriesChart } from "./series_chart";
-import { shapeOf, tableOf } from "./shape";
 import "./answer.css";
-
-export const drawing = computed(() => {
-  const result = answer.data.value;
-  if (!result) return null;
-  // Peeked: a newer query is not the one that this answers.
-  const query = text.peek();
-  const covered = coveredRange();
-  const table = tableOf(result);
-  const shape = shapeOf(result, table, query);
-  return { table, shape, covered, drill: drillOf(query, table, shape) };
-});
 
 /** A partial bucket counted only the events within the range. */
 function showEvents({ q, range: bucket }: Target) {
@@ -42,7 +30,8 @@ function sortOnServer(name: string, sign: number) {
 
 export function Answer() {
   if (!drawing.value) return null;
-  const { table, shape, covered, drill } = drawing.value;
+  const { query, table, shape, covered } = drawing.value;
+  const drill = drillOf(query, table, shape);
   if (table.rows.length === 0) return answer.busy.value ? null : <NothingFound />;
   const onPick = drill
     ? (row: Row, column: string) => showEvents(drill.cell(row, column))

@@ -6,7 +6,7 @@ import { Menu } from "../../ui/menu";
 import { fault, main } from "../loads";
 import { ask, draft, pastQueries, tabFor, text, typedText } from "../question";
 import { TimePicker } from "../time/time_picker";
-import { zoomOut } from "../time/zoom";
+import { shiftRange, zoomOut } from "../time/zoom";
 import type { Editor } from "./editor";
 
 /** Setting up CodeMirror takes as long as all the rest, so a quick first answer is drawn before it. */
@@ -104,7 +104,11 @@ export function QueryBar() {
           {(close) => <History close={close} />}
         </Menu>
       </div>
-      <TimePicker />
+      <div class="joined">
+        <IconButton class="button" icon="left" label="Earlier" onClick={() => shiftRange(-1)} />
+        <TimePicker />
+        <IconButton class="button" icon="right" label="Later" onClick={() => shiftRange(1)} />
+      </div>
       <IconButton class="button" icon="zoomOut" label="Zoom out" onClick={zoomOut} />
       <button type="button" class="button primary" onClick={() => run(typedText())}>
         Run

@@ -2,22 +2,29 @@
 import { useMemo, useState } from "preact/hooks";
 import { addressOf, type EventAddress, loadEvent } from "../../api/search";
 import { cell, cutFields, type Row, stringifyExact, textOf } from "../../api/values";
-import { stamp } from "../../format/time";
-import { withFilter } from "../../spl/pipeline";
+import { iso, stamp, zoneName } from "../../format/time";
 import { useLoad } from "../../state/load";
-import { go, linkTo, pinned, place } from "../../state/place";
+import { go, linkTo, part, pinned, place } from "../../state/place";
 import { utc } from "../../state/settings";
+import { stored } from "../../state/stored";
 import { copy } from "../../ui/clipboard";
 import { IconButton } from "../../ui/icon";
+import { onDemand } from "../../ui/on_demand";
+import { Splitter } from "../../ui/splitter";
 import { describe, sayFailure } from "../../ui/toast";
 import { cursor, entries } from "../events/entries";
 import { Level } from "../events/event_line";
 import { closeEvent, neighbour } from "../events/moves";
-import { narrow } from "../question";
+import { hasOwnRange, narrow, range } from "../question";
 import { FieldTree } from "./field_tree";
+import { type Trace, traceOf, traceQuery } from "./trace";
 import "./event.css";
 
-const TRACE_FIELD = /^(trace|request|correlation)[._-]?id$/i;
+const Surroundings = onDemand(async () => (await import("./surroundings")).Surroundings);
+
+const TRACE_MARGIN_MS = 15 * 60_000;
+const isAround = part("around");
+const width = stored("event-width", 42);
 
 /** The list's row has the fields that the query made, too. */
 function listedRow({ id, time }: EventAddress): Row | undefined {
@@ -33,7 +40,25 @@ function merged(row: Row, whole: Row): Row {
   const cut = cutFields(row);
   const filled = cut.filter((name) => Object.hasOwn(whole, name));
   const values = Object.fromEntries(filled.map((name) => [name, cell(whole, name)]));
-  return { ...row, ...values, _cut: cut.filter((name) => !filled.includes(name)) };
+  return {
+    ...row,
+    ...values,
+    _cut: cut.filter((name) => !filled.includes(name) || cutFields(whole).includes(name)),
+  };
+}
+
+/** The trace may have begun before the time range, or ended after it. */
+function showTrace(trace: Trace, ms: number) {
+  const { from, to } = range.peek();
+  const isOpenEnded = place.peek().to === "now";
+  narrow(traceQuery(trace), {
+    tab: "",
+    live: false,
+    ...(hasOwnRange.peek() && { from: iso(from), to: iso(to) }),
+    ...(ms - from < TRACE_MARGIN_MS &&
+      place.peek().from !== "all" && { from: iso(ms - TRACE_MARGIN_MS) }),
+    ...(to - ms < TRACE_MARGIN_MS && !isOpenEnded && { to: iso(ms + TRACE_MARGIN_MS) }),
+  });
 }
 
 function Actions({ address, row }: { address: EventAddress; row: Row }) {
@@ -44,20 +69,15 @@ function Actions({ address, row }: { address: EventAddress; row: Row }) {
       : row;
     await copy(write(whole), "Event");
   };
-  const trace = Object.keys(row).find((name) => TRACE_FIELD.test(name));
-  const showTrace = (field: string) =>
-    narrow(
-      withFilter(address.index === "main" ? "" : "FROM *", { field, value: cell(row, field) }),
-      { tab: "", live: false },
-    );
+  const trace = traceOf(row);
   return (
     <div class="actions">
       <button type="button" onClick={() => go({ around: true })}>
         Around this event
       </button>
       {trace && (
-        <button type="button" onClick={() => showTrace(trace)}>
-          This {/^trace/i.test(trace) ? "trace" : "request"}
+        <button type="button" onClick={() => showTrace(trace, Date.parse(address.time))}>
+          This {trace.kind}
         </button>
       )}
       <button
@@ -82,21 +102,22 @@ function Actions({ address, row }: { address: EventAddress; row: Row }) {
   );
 }
 
-export function EventPanel({ address }: { address: EventAddress }) {
+/** The list's row at once, and then the rest of the values that the list has cut. */
+function useEvent(address: EventAddress) {
   const listed = listedRow(address);
+  const isComplete = listed !== undefined && cutFields(listed).length === 0;
   const fetched = useLoad<Row | undefined>(
     async ({ signal }) =>
-      listed ? { data: listed, meta: {}, bytes: 0 } : loadEvent(address, { signal }),
-    [address],
+      isComplete ? { data: undefined, meta: {}, bytes: 0 } : loadEvent(address, { signal }),
+    [address, isComplete],
   );
+  const longer =
+    addressOf(fetched.data.value ?? {})?.id === address.id ? fetched.data.value : undefined;
   const [whole, setWhole] = useState<{ id: string; values: Row }>();
-  const base =
-    listed ??
-    (addressOf(fetched.data.value ?? {})?.id === address.id ? fetched.data.value : undefined);
-  const row = useMemo(
-    () => (base && whole?.id === address.id ? merged(base, whole.values) : base),
-    [base, whole],
-  );
+  const row = useMemo(() => {
+    const base = listed && longer ? merged(listed, longer) : (listed ?? longer);
+    return base && whole?.id === address.id ? merged(base, whole.values) : base;
+  }, [listed, longer, whole]);
   const loadWhole = async (field: string) => {
     const { data } = await loadEvent(address, { whole: true, field });
     setWhole((before) => ({
@@ -104,16 +125,27 @@ export function EventPanel({ address }: { address: EventAddress }) {
       values: { ...(before?.id === address.id && before.values), ...data },
     }));
   };
+  return { row, error: fetched.error.value, loadWhole };
+}
+
+export function EventPanel({ address }: { address: EventAddress }) {
+  const { row, error, loadWhole } = useEvent(address);
+  const ms = Date.parse(address.time);
   return (
-    <aside class="event" aria-label="Event">
-      <div class="heading">
-        <h2 class="mono">{stamp(Date.parse(address.time), utc.value) || "Event"}</h2>
-        {row && <Level row={row} />}
-        <IconButton icon="close" label="Close the event" onClick={closeEvent} />
-      </div>
-      {row && <Actions address={address} row={row} />}
-      {row && <FieldTree row={row} onWhole={(field) => loadWhole(field).catch(sayFailure)} />}
-      {!row && fetched.error.value && <p class="placeholder">{describe(fetched.error.value)}</p>}
-    </aside>
+    <>
+      <aside class="event" aria-label="Event" style={{ "--share": `${width.value}%` }}>
+        <Splitter label="Panel width" share={width} />
+        <div class="heading">
+          <h2 class="mono">{stamp(ms, utc.value) || "Event"}</h2>
+          {row && <Level row={row} />}
+          {ms > 0 && <span class="faint">{zoneName(utc.value, ms)}</span>}
+          <IconButton icon="close" label="Close the event" onClick={closeEvent} />
+        </div>
+        {row && <Actions address={address} row={row} />}
+        {row && <FieldTree row={row} onWhole={(field) => loadWhole(field).catch(sayFailure)} />}
+        {!row && error && <p class="placeholder">{describe(error)}</p>}
+      </aside>
+      {row && isAround.value && <Surroundings address={address} event={row} />}
+    </>
   );
 }

@@ -1,14 +1,15 @@
-import { useCallback, useMemo, useState } from "preact/hooks";
+import { useCallback, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { type Row, textOf } from "../../api/values";
 import { type Filter, withJsonFilter } from "../../spl/pipeline";
 
 import { copy } from "../../ui/clipboard";
 import { Icon, IconButton } from "../../ui/icon";
-import { VirtualList } from "../../ui/virtual_list";
-import { Marked } from "../events/event_line";
+import { type ListHandle, VirtualList } from "../../ui/virtual_list";
+import { Marked, words } from "../events/event_line";
+import { messageField } from "../events/message";
 import { FilterButtons } from "../fields/filter_buttons";
 import { columns, narrow, text, toggleColumn } from "../question";
-import { rowsOfTree, type TreeNode, treeOf } from "./tree";
+import { rowsOfTree, type TreeNode, type TreeRow, treeOf } from "./tree";
 
 const FILTER_LENGTH_MAX = 500;
 
@@ -46,6 +47,39 @@ function Tools({ node }: { node: TreeNode }) {
   );
 }
 
+const FRAME = /^\s+(at |File "|\.\.\. \d+ )/;
+const CAUSE = /^\s*(Caused by|During handling of|The above exception|---> )/;
+
+function classOf({ node, text, isFirst }: TreeRow): string {
+  if (!node.isBlock) return "node has-tools";
+  if (isFirst) return "node block-name has-tools";
+  return `node block ${FRAME.test(text) ? "faint" : CAUSE.test(text) ? "cause" : ""}`;
+}
+
+/** Scrolls to the first line that has one of the words, once for each event and place. */
+function useFirstHit(rows: TreeRow[], id: unknown, sought: string[]) {
+  const list = useRef<ListHandle | null>(null);
+  const lower = sought.map((word) => word.toLowerCase());
+  const hit = useMemo(
+    () => rows.findIndex(({ text }) => lower.some((word) => text.toLowerCase().includes(word))),
+    [rows, lower.join("\n")],
+  );
+  useLayoutEffect(() => {
+    if (hit < 0) return;
+    // The rows have their heights only after this.
+    let frame = requestAnimationFrame(() => {
+      list.current?.reveal(hit, "center");
+      frame = requestAnimationFrame(() =>
+        document
+          .querySelector(`.tree [data-index="${hit}"] mark`)
+          ?.scrollIntoView({ block: "nearest" }),
+      );
+    });
+    return () => cancelAnimationFrame(frame);
+  }, [id, rows[hit]?.key]);
+  return list;
+}
+
 interface FieldTreeProps {
   row: Row;
   onWhole: (field: string) => void;
@@ -61,10 +95,11 @@ export function FieldTree({ row, onWhole }: FieldTreeProps) {
         name === "_cut" ||
         `${name} ${name === "_raw" ? "" : textOf(value)}`.toLowerCase().includes(wanted),
     );
-    return treeOf(Object.fromEntries(matches));
+    return treeOf(Object.fromEntries(matches), messageField(row));
   }, [row, wanted]);
   const rows = useMemo(() => rowsOfTree(tree, closed), [tree, closed]);
   const keyOf = useCallback((index: number) => rows[index]?.key ?? "", [rows]);
+  const list = useFirstHit(rows, row._id, wanted ? [wanted] : words.value);
   const toggle = (path: string) => {
     const next = new Set(closed);
     if (!next.delete(path)) next.add(path);
@@ -85,8 +120,9 @@ export function FieldTree({ row, onWhole }: FieldTreeProps) {
         rowHeight={24}
         measure
         keyOf={keyOf}
-        attributes={{ class: "scroll tree" }}
-        rowAttributes={() => ({ class: "node has-tools" })}
+        attributes={{ class: "scroll tree", role: "region", tabIndex: 0, "aria-label": "Values" }}
+        handle={list}
+        rowAttributes={(index) => ({ class: rows[index] && classOf(rows[index]) })}
       >
         {(index) => {
           const each = rows[index];
@@ -96,7 +132,7 @@ export function FieldTree({ row, onWhole }: FieldTreeProps) {
           return (
             <>
               <span class="name" style={{ paddingLeft: `${Math.min(depth, 6) * 12}px` }}>
-                {node.children.length > 0 ? (
+                {node.children.length > 0 || (node.isBlock && isFirst) ? (
                   <button type="button" aria-expanded={isOpen} onClick={() => toggle(node.path)}>
                     <Icon name={isOpen ? "down" : "right"} />
                     {node.label}
@@ -107,9 +143,14 @@ export function FieldTree({ row, onWhole }: FieldTreeProps) {
               </span>
               <span class="text">
                 <Marked text={each.text} />
-                {isLast && node.isCut && (
-                  <button type="button" class="link" onClick={() => onWhole(node.field ?? "")}>
-                    … Show all
+                {(isLast || (node.isBlock && isFirst)) && isOpen && node.isCut && (
+                  <button
+                    type="button"
+                    class="link"
+                    aria-label={node.isBlock && isFirst ? `Show all of ${node.label}` : undefined}
+                    onClick={() => onWhole(node.field ?? "")}
+                  >
+                    {node.isBlock && isFirst ? "Truncated. Show all" : "… Show all"}
                   </button>
                 )}
               </span>

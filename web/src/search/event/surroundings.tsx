@@ -4,7 +4,7 @@ import { type EventAddress, type Result, rowsOf, runQuery } from "../../api/sear
 import { cell, type Row, textOf } from "../../api/values";
 import { duration } from "../../format/number";
 import { nanosecondAfter } from "../../format/time";
-import { quoteString } from "../../spl/quote";
+import { quoteField, quoteString } from "../../spl/quote";
 import { useLoad } from "../../state/load";
 import { go } from "../../state/place";
 import { wrap } from "../../state/settings";
@@ -14,6 +14,7 @@ import { type ListHandle, VirtualList } from "../../ui/virtual_list";
 import { EventLine, layoutOf, timeOf } from "../events/event_line";
 import { LINE_HEIGHT } from "../events/event_list";
 import { openNeighbour } from "../events/moves";
+import { instanceField } from "../events/origin";
 import { withLevel } from "../events/pages";
 
 const FIRST_COUNT = 50;
@@ -31,12 +32,14 @@ function gapsOf(rows: Row[]): number[] {
   return gaps.map((ms) => (ms >= Math.max(GAP_MS_MIN, GAP_FACTOR_MIN * median) ? ms : 0));
 }
 
-export function Surroundings({ address }: { address: EventAddress }) {
+export function Surroundings({ address, event }: { address: EventAddress; event: Row }) {
   const [count, setCount] = useState(FIRST_COUNT);
-  const [isOfHost, setOfHost] = useState(true);
+  const [isOfInstance, setOfInstance] = useState(true);
   const [wraps, setWraps] = useState(wrap.peek() || innerWidth < NARROW);
   const { id, time, index } = address;
-  const context = `context before=${count} after=${count} within=30d${isOfHost ? "" : " by _index, _source"}`;
+  const field = instanceField(event) ?? "host";
+  const keys = `_index, _source${isOfInstance ? `, ${quoteField(field)}` : ""}`;
+  const context = `context before=${count} after=${count} within=30d by ${keys}`;
   const q = withLevel(
     `FROM ${quoteString(index || "main")} | where _id=${quoteString(id)} | ${context}`,
   );
@@ -62,7 +65,7 @@ export function Surroundings({ address }: { address: EventAddress }) {
   }, [found, wraps]);
   const keyOf = useCallback((at: number) => `${rows[at]?._id} ${at}`, [rows]);
   const { date, widths } = layoutOf(rows.slice(0, 100), rows.at(-1));
-  const host = textOf(cell(rows[match] ?? {}, "host"));
+  const instance = textOf(cell(event, field));
   const hasMore = count < COUNT_MAX && (match >= count || rows.length - match > count);
   return (
     <Dialog title="Around this event" wide onClose={() => go({ around: false })}>
@@ -71,10 +74,14 @@ export function Surroundings({ address }: { address: EventAddress }) {
           {address.source ? `From ${address.source}, without` : "Without"} your filters, newest
           first
         </span>
-        {host && (
+        {instance && (
           <label>
-            <input type="checkbox" checked={isOfHost} onChange={() => setOfHost(!isOfHost)} /> Only{" "}
-            {host}
+            <input
+              type="checkbox"
+              checked={isOfInstance}
+              onChange={() => setOfInstance(!isOfInstance)}
+            />{" "}
+            Only {instance.slice(0, 80)}
           </label>
         )}
         <label>

@@ -9,6 +9,7 @@ import {
   type Value,
 } from "../../api/values";
 import type { JsonSteps } from "../../spl/pipeline";
+import { messageField } from "../events/message";
 
 /** A long text is several rows, so that only what is in sight is laid out. */
 const PIECE_LENGTH = 2000;
@@ -26,6 +27,8 @@ export interface TreeNode {
   isCut?: boolean;
   /** Of a field that is a list, or JSON in a text. */
   isWhole?: boolean;
+  /** A message or a stack trace: below its name, at the panel's full width. */
+  isBlock?: boolean;
   children: TreeNode[];
 }
 
@@ -67,15 +70,19 @@ function partsOf(
   });
 }
 
-/** Dots in names become levels again. Built-in fields come last. */
-export function treeOf(row: Row): TreeNode[] {
+/** The message and texts of several lines come first, built-in fields last. Dots in names become levels. */
+export function treeOf(row: Row, message = messageField(row)): TreeNode[] {
   const root: TreeNode = { path: "", label: "", children: [] };
   const branches = new Map<string, TreeNode>();
   const cut = cutFields(row);
-  const rank = (name: string) => (name === "_raw" ? 2 : name[0] === "_" ? 1 : 0);
+  const isText = (name: string) => name === "_raw" || textOf(cell(row, name)).trim().includes("\n");
+  const rank = (name: string) =>
+    name === message ? -2 : name === "_raw" ? 2 : isText(name) ? -1 : name[0] === "_" ? 1 : 0;
+  const ranks = new Map(Object.keys(row).map((name) => [name, rank(name)]));
   const names = Object.keys(row).filter((name) => name !== "_cut" && cell(row, name) !== null);
-  for (const field of names.sort((a, b) => rank(a) - rank(b))) {
-    const labels = /^[^.]+(\.[^.]+){1,16}$/.test(field) ? field.split(".") : [field];
+  for (const field of names.sort((a, b) => (ranks.get(a) ?? 0) - (ranks.get(b) ?? 0))) {
+    const isBlock = field === message || isText(field);
+    const labels = !isBlock && /^[^.]+(\.[^.]+){1,16}$/.test(field) ? field.split(".") : [field];
     let parent = root;
     for (const label of labels.slice(0, -1)) {
       const path = `${parent.path}${label}.`;
@@ -90,7 +97,12 @@ export function treeOf(row: Row): TreeNode[] {
       ? partsOf(parts, field, 0, field, Array.isArray(value) ? undefined : [])
       : [];
     const node = { path: `=${field}`, label: labels.at(-1) ?? "", field, value, children };
-    parent.children.push({ ...node, isCut: cut.includes(field), isWhole: true });
+    parent.children.push({
+      ...node,
+      isCut: cut.includes(field),
+      isWhole: true,
+      isBlock: isBlock && children.length === 0,
+    });
   }
   return root.children;
 }
@@ -108,11 +120,24 @@ function piecesOf(text: string): string[] {
   return pieces.length ? pieces : [""];
 }
 
+/** Beyond this, a row for each line would take too long to set up. */
+const LINES_MAX = 5000;
+
+function linesOf(text: string): string[] {
+  const lines = text.trimEnd().split(/\r?\n/, LINES_MAX);
+  return lines.length < LINES_MAX ? lines.flatMap(piecesOf) : piecesOf(text);
+}
+
 export function rowsOfTree(nodes: TreeNode[], closed: ReadonlySet<string>, depth = 0): TreeRow[] {
   return nodes.flatMap((node) => {
-    const pieces = node.children.length
-      ? [""]
-      : piecesOf(node.value === null ? "null" : textOf(node.value ?? ""));
+    const whole = node.value === null ? "null" : textOf(node.value ?? "");
+    // The first row of a block is its name.
+    const pieces =
+      node.children.length || closed.has(node.path)
+        ? [""]
+        : node.isBlock
+          ? ["", ...linesOf(whole)]
+          : piecesOf(whole);
     const own = pieces.map((text, i) => ({
       key: `${node.path} ${i}`,
       node,

@@ -10,7 +10,7 @@ import { levelOf, lineOf, messageField, splitAtWords } from "./message";
 
 // In two steps, so that lines are drawn again only when the words change.
 const wordsJson = computed(() => JSON.stringify(searchedWords(text.value)));
-const words = computed(() => JSON.parse(wordsJson.value) as string[]);
+export const words = computed(() => JSON.parse(wordsJson.value) as string[]);
 
 export function Marked({ text }: { text: string }) {
   return (
@@ -49,11 +49,11 @@ export function layoutOf(rows: Row[], last: Row | undefined): LineLayout {
       : "none";
   const widths = columns.value.map((name) => {
     const longest = Math.max(name.length + 2, ...rows.map((row) => textOf(cell(row, name)).length));
-    return `minmax(4ch, ${Math.min(longest, 36)}ch)`;
+    return `minmax(4ch, min(${Math.min(longest, 36)}ch, 18cqw))`;
   });
   return {
     date,
-    widths: `${{ none: 12, day: 19, year: 23 }[date]}ch 5ch ${widths.join(" ")} minmax(30%, 1fr)`,
+    widths: `${{ none: 12, day: 19, year: 23 }[date]}ch 5ch ${widths.join(" ")} minmax(42%, 1fr)`,
   };
 }
 

@@ -1,13 +1,14 @@
 import { useCallback, useEffect, useMemo } from "preact/hooks";
 import { rounded } from "../../format/number";
+import { go } from "../../state/place";
 import { wrap } from "../../state/settings";
-import { IconButton } from "../../ui/icon";
+import { Icon, IconButton } from "../../ui/icon";
 import { describe } from "../../ui/toast";
 import { VirtualList } from "../../ui/virtual_list";
 import { isFresh } from "../live/live";
 import { LivePill } from "../live/live_controls";
 import { NothingFound } from "../nothing_found";
-import { columns, isLive, toggleColumn } from "../question";
+import { canReverse, columns, isLive, isOldestFirst, toggleColumn } from "../question";
 import { cursor, entries, isScrolled, list } from "./entries";
 import { EventLine, layoutOf } from "./event_line";
 import { moveBy, moveTo, openAtCursor } from "./moves";
@@ -26,10 +27,38 @@ function onKeyDown(event: KeyboardEvent) {
   event.preventDefault();
 }
 
+export const WrapButton = () => (
+  <button
+    type="button"
+    class="quiet"
+    aria-pressed={wrap.value}
+    onClick={() => {
+      wrap.value = !wrap.value;
+    }}
+  >
+    Wrap
+  </button>
+);
+
 function Header() {
   return (
     <div class="line list-head">
-      <span>Time</span>
+      <span>
+        {canReverse.value ? (
+          <button
+            type="button"
+            class="quiet"
+            aria-label={`Time, ${isOldestFirst.value ? "oldest" : "newest"} first`}
+            title={`Show the ${isOldestFirst.value ? "newest" : "oldest"} first`}
+            onClick={() => go({ order: isOldestFirst.value ? "" : "oldest" })}
+          >
+            Time
+            <Icon name={isOldestFirst.value ? "up" : "down"} />
+          </button>
+        ) : (
+          "Time"
+        )}
+      </span>
       <span>Level</span>
       {columns.value.map((name) => (
         <span key={name} class="has-tools">
@@ -45,16 +74,7 @@ function Header() {
       ))}
       <span>
         Message
-        <button
-          type="button"
-          class="quiet"
-          aria-pressed={wrap.value}
-          onClick={() => {
-            wrap.value = !wrap.value;
-          }}
-        >
-          Wrap
-        </button>
+        <WrapButton />
       </span>
     </div>
   );

@@ -1,6 +1,7 @@
 // What of an event stands in its line.
 import { cell, type Row, textOf } from "../../api/values";
 import { escapeRegex } from "../../spl/pipeline";
+import { withoutPrefix } from "./prefix";
 
 /** As the command `patterns` chooses. */
 export const MESSAGE_FIELDS = [
@@ -15,7 +16,10 @@ export const MESSAGE_FIELDS = [
 ];
 /** Even a wrapped line stays a line. The opened event has the rest. */
 const OTHERS_LENGTH = 320;
-const SHOWN_ELSEWHERE = /^(_|(level|severity|lvl|time|timestamp|@timestamp|ts)$)/i;
+const SHOWN_ELSEWHERE = /^(_|(level|severity(_text|_number)?|lvl|time|timestamp|@timestamp|ts)$)/i;
+/** What a shipper attaches to every event of a process. */
+const RESOURCE =
+  /^(telemetry|otel|cloud|k8s|kubernetes|container|os|process|deployment|service|host)[._]|^observed_|^flags$/;
 
 export const messageField = (row: Row) =>
   MESSAGE_FIELDS.find((name) => cell(row, name) !== null) ?? "_raw";
@@ -31,13 +35,21 @@ export function lineOf(
   length: number,
 ): { message: string; others: string } {
   const field = messageField(row);
-  const message = textOf(cell(row, field)).slice(0, length);
-  if (field === "_raw") return { message, others: "" };
+  const whole = textOf(cell(row, field));
+  const message = withoutPrefix(whole, textOf(cell(row, "_time")), levelOf(row)).slice(0, length);
   let others = "";
   for (const name in row) {
     if (message.length + others.length >= length || others.length >= OTHERS_LENGTH) break;
     const value = cell(row, name);
-    if (value !== null && name !== field && !SHOWN_ELSEWHERE.test(name) && !columns.includes(name))
+    // A text line already shows the fields that were read from it.
+    const isShown = name === field || (field === "_raw" && whole.includes(textOf(value)));
+    if (
+      value !== null &&
+      !isShown &&
+      !RESOURCE.test(name) &&
+      !SHOWN_ELSEWHERE.test(name) &&
+      !columns.includes(name)
+    )
       others += ` ${name}=${textOf(value).slice(0, OTHERS_LENGTH)}`;
   }
   return { message, others };

@@ -7,7 +7,7 @@ import { withTerm } from "../../spl/pipeline";
 import { quoteField, quotePieces } from "../../spl/quote";
 import { adjust, go, place } from "../../state/place";
 import { say } from "../../ui/toast";
-import { narrow, text } from "../question";
+import { isOldestFirst, narrow, text } from "../question";
 import { cursor, entries, list } from "./entries";
 import { isError, messageField } from "./message";
 import { loadNextPage, rest } from "./pages";
@@ -33,7 +33,7 @@ export async function moveToError(step: 1 | -1) {
     for (let at = start + step; at >= 0 && at < all.length; at += step)
       if (isError(all[at]?.row ?? {})) return moveTo(at);
     if (step < 0 || rest.peek() === "none")
-      return say(`No ${step < 0 ? "newer" : "older"} errors.`);
+      return say(`No ${step < 0 === isOldestFirst.peek() ? "older" : "newer"} errors.`);
     if (pages === PAGES_SEARCHED)
       return say(
         `No errors in the next ${rounded(all.length - start - 1)} events. Search for _level=error.`,

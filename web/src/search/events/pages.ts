@@ -7,7 +7,7 @@ import { cell, textOf } from "../../api/values";
 import { nanosecondAfter } from "../../format/time";
 import { keepsTimeOrder, piped } from "../../spl/pipeline";
 import { Load } from "../../state/load";
-import { entries, entryOf, returnToTop } from "./entries";
+import { entries, entryOf, fitColumns, returnToTop } from "./entries";
 
 const FIRST_PAGE = 60;
 /** A larger page would take more than a frame to parse. */
@@ -21,6 +21,7 @@ export const nextPage = new Load<Result>();
 export const rest = signal<"none" | "more" | "full">("none");
 
 let listed: { query: Query; bytes: number } | undefined;
+let isReversed = false;
 let pending: Promise<void> = Promise.resolve();
 
 /** `_level` comes only when a query names it. */
@@ -31,7 +32,8 @@ async function fetchPage(
   watcher: Watcher<Result>,
 ) {
   try {
-    return await runQuery("events", { ...query, q: withLevel(query.q) }, watcher);
+    const q = isReversed ? piped(query.q, "sort _time") : query.q;
+    return await runQuery("events", { ...query, q: withLevel(q) }, watcher);
   } catch (error) {
     // An error should speak of what was typed, not of what was added here.
     if (error instanceof ApiError && error.failure.code === "INVALID_QUERY")
@@ -54,7 +56,8 @@ export function stopPages() {
   rest.value = "none";
 }
 
-export function startPages(query: Query) {
+export function startPages(query: Query, oldestFirst: boolean) {
+  isReversed = oldestFirst;
   nextPage.rest();
   listed = undefined;
   firstPage.start(async ({ signal, onProgress }) => {
@@ -75,6 +78,7 @@ export function startPages(query: Query) {
     batch(() => {
       entries.value = [];
       append(query, reply);
+      fitColumns(query.q);
       returnToTop();
     });
     return reply;
@@ -82,14 +86,14 @@ export function startPages(query: Query) {
 }
 
 /** By time where that can be: the server then reads nothing twice. */
-function behindLastEntry(query: Query): { to?: string; offset: number } {
+function behindLastEntry(query: Query): { from?: string; to?: string; offset: number } {
   const all = entries.peek();
   const timeAt = (index: number) => textOf(cell(all[index]?.row ?? {}, "_time"));
   const time = timeAt(all.length - 1);
   if (!keepsTimeOrder(query.q) || !time) return { offset: all.length };
   let offset = 1;
   while (timeAt(all.length - 1 - offset) === time) offset += 1;
-  return { to: nanosecondAfter(time), offset };
+  return isReversed ? { from: time, offset } : { to: nanosecondAfter(time), offset };
 }
 
 export function loadNextPage(): Promise<void> {

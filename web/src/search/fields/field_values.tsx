@@ -3,13 +3,14 @@ import { useState } from "preact/hooks";
 import { type Field, type Result, rowsOf, runQuery } from "../../api/search";
 import { cell, textOf } from "../../api/values";
 import { counted, percent, rounded } from "../../format/number";
-import { piped } from "../../spl/pipeline";
+import { choiceOf, isChosen, withoutTerm, withValueToggled } from "../../spl/filters";
+import { type Filter, piped, withFilter } from "../../spl/pipeline";
 import { quoteField } from "../../spl/quote";
 import { useLoad } from "../../state/load";
 import { go } from "../../state/place";
 import { describe } from "../../ui/toast";
 import { Cell } from "../answer/cell";
-import { columns, eventsText, isLive, narrow, queryOf, toggleColumn } from "../question";
+import { columns, eventsText, isLive, narrow, queryOf, text, toggleColumn } from "../question";
 import { isMeasure, type TopValue, topValues } from "./field_data";
 import { FilterButtons } from "./filter_buttons";
 
@@ -85,8 +86,16 @@ function Actions({ field }: { field: Field }) {
   );
 }
 
+/** Including one value replaces the ticked ones, which it would contradict. */
+function apply(by: Filter) {
+  const choice = by.exclude ? undefined : choiceOf(text.peek(), by.field);
+  narrow(withFilter(choice ? withoutTerm(text.peek(), choice) : text.peek(), by));
+}
+
 export function FieldValues({ field }: { field: Field }) {
-  const events = eventsText.value;
+  // Without the field's own filter, so that more values can be ticked.
+  const choice = choiceOf(eventsText.value, field.name);
+  const events = (choice ? withoutTerm(eventsText.value, choice) : eventsText.value) || "*";
   const [limit, setLimit] = useState(VALUES_SHOWN);
   const values = useLoad<TopValue[]>(
     (watcher) => topValues(events, field.name, { limit }, watcher),
@@ -110,11 +119,20 @@ export function FieldValues({ field }: { field: Field }) {
           class="value has-tools"
           title={`${textOf(value)}\n${rounded(count)} events`}
         >
-          <span class="clip">{textOf(value).slice(0, 100) || "(empty)"}</span>
+          <label>
+            <input
+              type="checkbox"
+              checked={isChosen(choice, value)}
+              disabled={isCut || /^(index|earliest|latest)$/i.test(field.name)}
+              onChange={() => narrow(withValueToggled(text.peek(), field.name, value))}
+            />
+            <span class="clip">{textOf(value).slice(0, 100) || "(empty)"}</span>
+          </label>
           <span class="faint number">{percent(share)}</span>
           <span class="tools">
             <FilterButtons
               by={{ field: field.name, value, isCut, among: found?.map((each) => each.value) }}
+              apply={apply}
             />
           </span>
           {share >= 1 && <i class="share" style={{ width: `${share}%` }} />}

@@ -4,7 +4,7 @@ import { type ApiError, asApiError } from "../../api/http";
 import { type TailListener, type TailPosition, tail } from "../../api/tail";
 import { counted } from "../../format/number";
 import { place } from "../../state/place";
-import { cursor, type Entry, entries, entryOf, isScrolled } from "../events/entries";
+import { cursor, type Entry, entries, entryOf, fitColumns, isScrolled } from "../events/entries";
 import { withLevel } from "../events/pages";
 
 const EVENTS_MAX = 10_000;
@@ -119,6 +119,7 @@ export class LiveSession {
         ? [...this.waiting, { ...entryOf({}), note: gap, bytes: 0 }]
         : newestThatFit(this.waiting.concat(this.shown ?? []));
     entries.value = this.shown;
+    fitColumns(this.filter ?? "");
     cursor.value = -1;
     leftOut.value += this.overflow;
     this.waiting = [];

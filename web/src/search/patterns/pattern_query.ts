@@ -1,8 +1,10 @@
 // The queries behind the patterns, and their rows.
 import { cell, listOf, numberOf, type Row, textOf } from "../../api/values";
+import { LEVELS } from "../../chart/series";
 import type { Range } from "../../format/time";
 import { quoteString } from "../../spl/quote";
 import { MESSAGE_FIELDS } from "../events/message";
+import { SERVICE_FIELDS } from "../events/origin";
 
 export const SLOTS = 30;
 export const PATTERNS_MAX = 2000;
@@ -20,6 +22,9 @@ export interface Pattern {
   sample: string;
   /** The fields that its messages stood in. */
   fields: string[];
+  /** The worst of its events. */
+  level?: string;
+  services?: string[];
 }
 
 const MESSAGE_FIELD = `case(${MESSAGE_FIELDS.map((name) =>
@@ -40,12 +45,13 @@ export const newPatternCommands = (condition: string) =>
 /** One query, so that counts, trend and comparison are of the same patterns. */
 export function patternCommands({ from, to }: Range, previous: string): string {
   const seconds = (ms: number) => (ms / 1000).toFixed(3);
-  const sums =
-    "sum(count) AS count, list(_slot) AS slots, list(count) AS counts, values(_field) AS fields";
+  const slot = `floor((_time - ${seconds(from)}) * ${SLOTS} / ${seconds(to - from)})`;
+  const sums = `sum(count) AS count, ${previous && "sum(previous) AS previous, "}max(sample) AS sample`;
   return [
-    `eval _slot=floor((_time - ${seconds(from)}) * ${SLOTS} / ${seconds(to - from)}), _field=${MESSAGE_FIELD}`,
-    `patterns ${previous && `previous=${previous} `}by _slot, _field`,
-    `stats ${sums}, ${previous && "sum(previous) AS previous, "}min(if(count > 0, first_seen, null())) AS first_seen, max(sample) AS sample by pattern`,
+    `eval _slot=${slot}, _field=${MESSAGE_FIELD}, _severity=_level, _service=coalesce(${SERVICE_FIELDS.join(", ")})`,
+    `patterns ${previous && `previous=${previous} `}by _slot, _field, _severity, _service`,
+    `stats ${sums}, values(_field) AS fields, values(_severity) AS levels, values(_service) AS services, min(if(count > 0, first_seen, null())) AS first_seen by pattern, _slot`,
+    `stats ${sums}, list(_slot) AS slots, list(count) AS counts, values(fields) AS fields, values(levels) AS levels, values(services) AS services, min(first_seen) AS first_seen by pattern`,
     previous
       ? "eval _rank=case(previous=0, 0, count=0, 1, 2) | sort _rank, -count, -previous"
       : "sort -count",
@@ -68,6 +74,8 @@ export function patternOf(row: Row): Pattern {
     firstSeen: Date.parse(textOf(cell(row, "first_seen"))),
     sample: textOf(cell(row, "sample")),
     fields: MESSAGE_FIELDS.filter((name) => fields.includes(name)),
+    level: LEVELS.find((name) => listOf(row.levels).includes(name)),
+    services: listOf(row.services).map(textOf),
   };
 }
 

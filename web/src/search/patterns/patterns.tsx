@@ -1,5 +1,5 @@
 // The events that are found, as templates with counts.
-import { useMemo, useState } from "preact/hooks";
+import { useCallback, useLayoutEffect, useMemo, useState } from "preact/hooks";
 import { now } from "../../api/http";
 import { rowsOf } from "../../api/search";
 import { counted, percent, rounded } from "../../format/number";
@@ -7,11 +7,14 @@ import { DAY_MS, isSameDay, moment, spanMs } from "../../format/time";
 import { keepsTimeOrder, piped, withCommand } from "../../spl/pipeline";
 import { go, part } from "../../state/place";
 import { storedRange } from "../../state/session";
-import { utc } from "../../state/settings";
+import { utc, wrap } from "../../state/settings";
 import { IconButton } from "../../ui/icon";
 import { VirtualList } from "../../ui/virtual_list";
+import { WrapButton } from "../events/event_list";
+import { fittedRange } from "../histogram/fitted";
 import { NothingFound } from "../nothing_found";
 import { listedText, narrow, range, text } from "../question";
+import { tabTable } from "../share/shown";
 import { useTabQuery } from "../tab_query";
 import {
   PATTERNS_MAX,
@@ -37,6 +40,11 @@ const ORDERS = {
   "newest first": (a: Pattern, b: Pattern) => (b.firstSeen || 0) - (a.firstSeen || 0),
 };
 type Order = keyof typeof ORDERS;
+/** The same orders, for a download. */
+const SORTS: Partial<Record<Order, string>> = {
+  "rarest first": "sort count | ",
+  "newest first": "sort -first_seen | ",
+};
 
 const comparison = part("previous");
 
@@ -76,7 +84,7 @@ function Change({ pattern: { count, previous } }: { pattern: Pattern }) {
 }
 
 export function Template({ text }: { text: string }) {
-  const pieces = text.slice(0, 400).split(PLACEHOLDER);
+  const pieces = text.slice(0, 1024).split(PLACEHOLDER);
   return <>{pieces.map((piece, i) => (i % 2 ? <var key={i}>{piece}</var> : piece))}</>;
 }
 
@@ -85,8 +93,8 @@ export function showPattern(pattern: Pattern, q = listedText.peek()) {
 }
 
 function PatternRow({ pattern, total }: { pattern: Pattern; total: number }) {
-  const { count, firstSeen } = pattern;
-  const { from, to } = range.value;
+  const { count, firstSeen, level = "", services = [] } = pattern;
+  const { from, to } = fittedRange.value ?? range.value;
   const hide = () => narrow(withCommand(text.peek(), patternFilter(pattern, true)));
   return (
     <>
@@ -102,7 +110,12 @@ function PatternRow({ pattern, total }: { pattern: Pattern; total: number }) {
         <span class={`wide-only clip ${firstSeen > from + (to - from) / 5 ? "" : "faint"}`}>
           {firstSeen ? moment(firstSeen, now(), utc.value, to - from < DAY_MS) : ""}
         </span>
-        <span class="clip mono">
+        <span class={`level mono ${level}`}>{level}</span>
+        <span class="wide-only clip mono service" title={services.join(", ")}>
+          {services[0]}
+          {services.length > 1 && <span class="faint"> +{services.length - 1}</span>}
+        </span>
+        <span class="clip mono template">
           <Change pattern={pattern} />{" "}
           <Template text={count === 1 ? pattern.sample : pattern.text} />
           {count > 1 && pattern.sample !== pattern.text && (
@@ -126,20 +139,43 @@ export function Patterns() {
   const { from, to } = range.value;
   const chosen = Object.hasOwn(COMPARISONS, comparison.value) ? comparison.value : "";
   const previous = chosen === "before" ? `${Math.ceil((to - from) / 1000)}s` : chosen;
-  const load = useTabQuery("patterns", patternCommands(range.value, previous), PATTERNS_MAX);
+  const commands = patternCommands(fittedRange.value ?? range.value, previous);
+  const load = useTabQuery("patterns", commands, PATTERNS_MAX);
   const [order, setOrder] = useState<Order>("most frequent first");
+  const columns = [
+    "pattern",
+    "count",
+    previous && "previous",
+    "levels",
+    "services",
+    "first_seen",
+    "sample",
+  ].filter(Boolean);
+  const q = piped(
+    listedText.value,
+    `${commands} | ${SORTS[order] ?? ""}table ${columns.join(", ")}`,
+  );
+  useLayoutEffect(() => {
+    tabTable.value = { name: "Patterns", q, columns };
+    return () => {
+      tabTable.value = null;
+    };
+  }, [q]);
   const result = load.data.value;
   const patterns = useMemo(
     () => (result ? rowsOf(result).map(patternOf).sort(ORDERS[order]) : []),
     [result, order],
   );
+  const keyOf = useCallback((index: number) => patterns[index]?.text ?? "", [patterns]);
   const total = patterns.reduce((sum, { count }) => sum + count, 0);
   const isToday = to - from < DAY_MS && isSameDay(from, now(), utc.value);
   const storedFrom = storedRange.value?.from ?? -Infinity;
   const isEarlierShort = previous !== "" && storedFrom > from - (spanMs(previous) ?? 0);
   if (!result) return load.busy.value ? <p class="placeholder">Finding patterns…</p> : null;
   return (
-    <div class={`patterns ${load.busy.value ? "stale" : ""} ${isToday ? "of-today" : ""}`}>
+    <div
+      class={`patterns ${load.busy.value ? "stale" : ""} ${isToday ? "of-today" : ""} ${wrap.value ? "wraps" : ""}`}
+    >
       <div class="toolbar">
         <span>
           {result.has_more ? "First " : ""}
@@ -185,11 +221,18 @@ export function Patterns() {
             <span class="number wide-only">Share</span>
             <span>Trend</span>
             <span class="wide-only">First seen</span>
-            <span>Pattern</span>
+            <span>Level</span>
+            <span class="wide-only">Service</span>
+            <span class="with-wrap">
+              Pattern
+              <WrapButton />
+            </span>
           </div>
           <VirtualList
             count={patterns.length}
             rowHeight={30}
+            measure={wrap.value}
+            keyOf={keyOf}
             attributes={{ class: "scroll", role: "region", "aria-label": "Patterns" }}
             rowAttributes={() => ({ class: "has-tools pattern-row" })}
           >

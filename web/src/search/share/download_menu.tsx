@@ -3,26 +3,19 @@ import { asApiError } from "../../api/http";
 import { compact, counted } from "../../format/number";
 import { Menu } from "../../ui/menu";
 import { say, sayFailure, sentence } from "../../ui/toast";
-import { drawing } from "../answer/answer";
 import { main } from "../loads";
-import { asksForEvents, eventsText, queryOf, tab, text } from "../question";
-import { download, type FileFormat } from "./download";
-
-const FORMATS: [FileFormat, string][] = [
-  ["ndjson", "NDJSON"],
-  ["csv", "CSV"],
-];
+import { queryOf } from "../question";
+import { download } from "./download";
+import { type Offer, offers } from "./shown";
 
 export function DownloadMenu() {
   const [running, setRunning] = useState<{ rows: number; abort: AbortController } | null>(null);
   // The server refuses the whole result while nodes are missing.
   const [wasRefused, setRefused] = useState(false);
   const isPartial = wasRefused || main.value.meta.value.partial === true;
-  const start = async (format: FileFormat) => {
+  const start = async ({ q, format, columns }: Offer) => {
     const abort = new AbortController();
-    const isAnswer = !asksForEvents.peek() && tab.peek() !== "events";
-    const query = queryOf(isAnswer || asksForEvents.peek() ? text.peek() : eventsText.peek());
-    const columns = isAnswer ? (drawing.peek()?.table.columns ?? []) : [];
+    const query = queryOf(q);
     setRunning({ rows: 0, abort });
     try {
       const rows = await download({
@@ -53,16 +46,18 @@ export function DownloadMenu() {
     <Menu name="Download" label="Download">
       {(close) => (
         <div class="choices">
-          {FORMATS.map(([format, name]) => (
+          {offers().map((offer) => (
             <button
-              key={format}
+              key={offer.name + offer.format}
               type="button"
               onClick={() => {
                 close();
-                start(format);
+                start(offer);
               }}
             >
-              {isPartial ? "Partial result" : "Full result"} as {name}
+              {isPartial ? offer.name.replace("Full result", "Result") : offer.name} as{" "}
+              {offer.format.toUpperCase()}
+              {isPartial && " (partial)"}
             </button>
           ))}
         </div>

@@ -11,8 +11,16 @@ import { describe, say } from "../../ui/toast";
 import { ask } from "../question";
 
 function searchToSave(name: string) {
-  const { q, from, to, tab, columns, by, chart, previous } = place.peek();
-  const view = formatAddress({ ...parseAddress(""), tab, columns, by, chart, previous }).slice(1);
+  const { q, from, to, tab, columns, by, chart, previous, order } = place.peek();
+  const view = formatAddress({
+    ...parseAddress(""),
+    tab,
+    columns,
+    by,
+    chart,
+    previous,
+    order,
+  }).slice(1);
   return { name, q: q.trim() || "*", ...(from !== "all" && { from }), to, view };
 }
 

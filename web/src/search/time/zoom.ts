@@ -2,6 +2,7 @@ import { now } from "../../api/http";
 import { iso, type Range } from "../../format/time";
 import type { Place } from "../../state/address";
 import { go, pinned, place } from "../../state/place";
+import { fittedRange } from "../histogram/fitted";
 import { askFor, hasOwnRange, range } from "../question";
 
 const absolute = ({ from, to }: Range) => ({ from: iso(from), to: iso(to) });
@@ -19,8 +20,17 @@ export function zoomIn(inner: Range) {
   showRange(inner);
 }
 
+const shownRange = () => fittedRange.peek() ?? range.peek();
+
+/** To the period before or after, but not into the future. */
+export function shiftRange(step: 1 | -1) {
+  const { from, to } = shownRange();
+  const end = Math.min(to + step * (to - from), Math.max(to, now()));
+  if (end > 0) showRange({ from: end - (to - from), to: end });
+}
+
 export function zoomOut() {
-  const { from, to } = range.peek();
+  const { from, to } = shownRange();
   const end = Math.max(to, Math.min(now(), to + (to - from) / 2));
   showRange({ from: end - 2 * (to - from), to: end });
 }

@@ -1,0 +1,14 @@
+// The answer on screen, with the picture that fits it.
+import { computed } from "@preact/signals";
+import { answer } from "../loads";
+import { coveredRange, text } from "../question";
+import { shapeOf, tableOf } from "./shape";
+
+export const drawing = computed(() => {
+  const result = answer.data.value;
+  if (!result) return null;
+  // Peeked: a newer query is not the one that this answers.
+  const query = text.peek();
+  const table = tableOf(result);
+  return { query, table, shape: shapeOf(result, table, query), covered: coveredRange() };
+});

@@ -1,0 +1,42 @@
+// What the open view shows, as the queries that download it.
+import { signal } from "@preact/signals";
+import { piped } from "../../spl/pipeline";
+import { quoteField } from "../../spl/quote";
+import { drawing } from "../answer/drawing";
+import { MESSAGE_FIELDS } from "../events/message";
+import { asksForEvents, columns, inListOrder, listedText, tab, text } from "../question";
+import type { FileFormat } from "./download";
+
+export interface Offer {
+  name: string;
+  format: FileFormat;
+  q: string;
+  /** Those that are known to come first. */
+  columns: string[];
+}
+
+/** Set by a tab that shows a table of its own. */
+export const tabTable = signal<Omit<Offer, "format"> | null>(null);
+
+const inBothFormats = (table: Omit<Offer, "format">): Offer[] => [
+  { ...table, format: "ndjson" },
+  { ...table, format: "csv" },
+];
+
+export function offers(): Offer[] {
+  if (tabTable.value) return inBothFormats(tabTable.value);
+  if (!asksForEvents.value && (tab.value === "" || tab.value === "table"))
+    return inBothFormats({
+      name: "Full result",
+      q: text.value,
+      columns: drawing.value?.table.columns ?? [],
+    });
+  const q = inListOrder(listedText.value);
+  const shown = [...new Set(["_time", "_level", ...columns.value, "message"])];
+  const table = `eval message=coalesce(${MESSAGE_FIELDS.join(", ")}) | table ${shown.map(quoteField).join(", ")}`;
+  return [
+    { name: "Events", format: "ndjson", q, columns: [] },
+    { name: "Shown columns", format: "csv", q: piped(q, table), columns: shown },
+    { name: "All fields", format: "csv", q, columns: [] },
+  ];
+}
