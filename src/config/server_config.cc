@@ -9,6 +9,7 @@
 #include "base/check.h"
 #include "base/machine_limits.h"
 #include "base/units.h"
+#include "config/receiver_settings.h"
 #include "config/server_config_checks.h"
 #include "config/setting_keys.h"
 #include "retention/period.h"
@@ -176,6 +177,14 @@ void read_http(Reader& in, HttpConfig& http) {
     http.path_prefix.insert(0, "/");
 }
 
+Result<> read_alerts(Reader& in, const Settings& settings, AlertsConfig& alerts) {
+  in.read("alerts.heartbeat_url", alerts.heartbeat_url);
+  in.read("http.external_url", alerts.external_url);
+  while (alerts.external_url.ends_with('/')) alerts.external_url.pop_back();
+  alerts.receivers = TRY(read_receivers(settings));
+  return check_alert_urls(alerts, settings);
+}
+
 void read_sign_in(Reader& in, SignInConfig& sign_in) {
   in.read("auth.oidc.issuer", sign_in.oidc.issuer);
   in.read("auth.oidc.client_id", sign_in.oidc.client_id);
@@ -333,6 +342,7 @@ Result<ServerConfig> make_server_config(const Settings& settings, const Machine&
   read_query(in, config.query);
   read_ingest(in, config.ingest);
   read_http(in, config.http);
+  TRY(read_alerts(in, settings, config.alerts));
   read_cluster(in, config.cluster);
   resolve_defaults(in, settings, machine, config);
   for (const SettingKey& key : setting_keys())

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "base/result.h"
+#include "config/alerts_config.h"
 #include "config/network.h"
 #include "config/settings.h"
 #include "config/values.h"
@@ -228,6 +229,7 @@ struct ServerConfig {
   IngestConfig ingest;
   HttpConfig http;
   TailConfig tail;
+  AlertsConfig alerts;
   SyslogConfig syslog;
   GelfConfig gelf;
   FluentConfig fluent;

@@ -12,6 +12,7 @@
 
 #include "base/suggest.h"
 #include "base/units.h"
+#include "config/receiver_settings.h"
 #include "config/setting_keys.h"
 #include "config/yaml_settings.h"
 #include "retention/period.h"
@@ -148,6 +149,9 @@ Result<> Settings::add_config_file(const std::string& path) {
     if (!index_of_key(setting.key).empty()) {
       const Result<> checked = check_index_key(setting.key, setting.value);
       if (!checked.has_value()) return Error(checked.error()).in(where);
+    } else if (setting.key.starts_with(kReceiverPrefix)) {
+      const Result<> checked = check_receiver_key(setting.key);
+      if (!checked.has_value()) return Error(checked.error()).in(where);
     } else if (!is_profile_key(setting.key)) {
       const SettingKey* key = find_setting_key(setting.key);
       if (key == nullptr) return unknown_setting(where, setting.key);
@@ -265,7 +269,8 @@ Settings Settings::reloaded(const Settings& fresh, Reload& reload) const {
   }
   for (const Settings* one : {this, &fresh})
     for (const auto& [key, value] : one->values_)
-      if (!index_of_key(key).empty() && text(key, "") != fresh.text(key, "") &&
+      if ((!index_of_key(key).empty() || key.starts_with(kReceiverPrefix)) &&
+          text(key, "") != fresh.text(key, "") &&
           std::ranges::find(reload.applied, key) == reload.applied.end())
         reload.applied.push_back(key);
   return merged;

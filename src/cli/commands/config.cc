@@ -116,7 +116,7 @@ int init(const Session& session) {
   return print_data(session.console, path.string() + "\n") ? kExitOk : kExitFailure;
 }
 
-// Files of TLS that a server could not read.
+// Files of TLS and of alert receivers that a server could not read.
 Result<> check_files(const config::ServerConfig& config) {
   for (const auto& [prefix, tls] : {std::pair("tls", &config.tls),
                                     {"cluster.tls", &config.cluster.tls},
@@ -125,6 +125,10 @@ Result<> check_files(const config::ServerConfig& config) {
       if (!path->empty() && ::access(path->c_str(), R_OK) != 0)
         return Error{ErrorCode::kInvalidArgument,
                      std::string(prefix) + ": cannot read " + *path + ": " + std::strerror(errno)};
+  for (const config::ReceiverConfig& receiver : config.alerts.receivers)
+    if (!receiver.error.empty())
+      return Error{ErrorCode::kInvalidArgument,
+                   "alerts.receivers." + receiver.name + "." + receiver.error};
   return {};
 }
 

@@ -1,0 +1,51 @@
+// Where alerts are delivered. URLs and secrets from here must never be logged or shown.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace lynxdb::config {
+
+enum class ReceiverType : std::uint8_t {
+  kWebhook,
+  kAlertmanager,
+  kEmail,
+  kSlack,
+  kTeams,
+  kPagerDuty,
+  kDiscord,
+  kTelegram,
+};
+
+// As written in `type`.
+std::string_view to_string(ReceiverType type);
+
+// alerts.receivers.NAME, with the contents of its *_file settings.
+struct ReceiverConfig {
+  std::string name{};
+  ReceiverType type{};
+  std::vector<std::string> urls{};  // One; an Alertmanager cluster has one for each member.
+  std::string token{};              // Bearer token, PagerDuty routing key or Telegram bot token.
+  std::string username{};
+  std::string password{};
+  std::string ca_file{};
+  std::string chat_id{};          // Telegram.
+  std::string from{};             // Email.
+  std::vector<std::string> to{};  // Email.
+  bool requires_tls = true;       // Email.
+  std::string error{};            // A *_file is unusable: deliveries wait, and `status` says this.
+
+  bool operator==(const ReceiverConfig&) const = default;
+};
+
+struct AlertsConfig {
+  std::vector<ReceiverConfig> receivers{};  // By name.
+  std::string heartbeat_url{};
+  std::string external_url{};  // http.external_url, without a final slash.
+
+  bool operator==(const AlertsConfig&) const = default;
+};
+
+}  // namespace lynxdb::config

@@ -1,0 +1,52 @@
+// What a rule has to tell a receiver. All text may be arbitrary bytes of any length: the encoders
+// escape, repair and shorten it.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace lynxdb::notify {
+
+using Labels = std::map<std::string, std::string>;
+
+enum class Kind : std::uint8_t {
+  kFiring,    // A window rule has firing alerts. Resolved ones of the same tick may come along.
+  kResolved,  // All alerts of the message have ended, or a broken rule works again.
+  kEvent,     // An event rule matched. No recovery follows.
+  kLate,      // Late events or a catch-up revealed a past firing period. No recovery follows.
+  kBroken,    // The rule keeps failing; the annotation `summary` says why.
+  kTest,      // Sent by `lynxdb alerts test-receiver`.
+};
+
+// "firing", "resolved", "event", "late", "broken" or "test".
+std::string_view to_string(Kind kind);
+
+struct Alert {
+  // The identity, which must be the same when the alert fires and resolves. `alertname` defaults to
+  // the rule's name. `severity` sets colours and PagerDuty's severity.
+  Labels labels{};
+  Labels annotations{};  // `summary` is the headline.
+  bool is_resolved = false;
+  std::optional<double> value{};       // Of window rules.
+  std::uint64_t count = 0;             // Matching events, of event rules.
+  std::int64_t starts_ns = 0;          // When it began to fire, or the first match.
+  std::int64_t ends_ns = 0;            // When it ended, or the last match; 0 while it fires.
+  std::vector<std::string> samples{};  // Log lines.
+  std::string link{};                  // The search behind this alert; empty: the message's.
+};
+
+struct Message {
+  std::string id{};  // The same whenever this message is repeated, on any node.
+  std::string rule{};
+  std::string group{};  // Tells rules of the same name apart; include the audience, if any.
+  Kind kind = Kind::kFiring;
+  std::vector<Alert> alerts{};
+  std::string link{};           // Absolute URL of the search; may be empty.
+  std::int64_t created_ns = 0;  // Retries end a day after this; 0: a day after it is queued.
+};
+
+}  // namespace lynxdb::notify
