@@ -1041,6 +1041,70 @@ paths:
                   data: {$ref: "#/components/schemas/Stats"}
         default: {$ref: "#/components/responses/Error"}
 
+  /api/v1/receivers:
+    get:
+      tags: [Monitoring]
+      operationId: listReceivers
+      summary: List the receivers of alerts
+      description: Counts cover all nodes, since each one started. URLs and secrets are never shown.
+      responses:
+        "200":
+          description: The receivers, and what is wrong with them.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [data]
+                properties:
+                  data:
+                    type: object
+                    required: [receivers, problems]
+                    properties:
+                      problems: {type: array, items: {type: string}}
+                      receivers:
+                        type: array
+                        items:
+                          type: object
+                          required: [name, type, state]
+                          properties:
+                            name: {type: string}
+                            type: {type: string}
+                            state: {type: string, enum: [unused, ok, failing]}
+                            queued: {type: integer}
+                            delivered: {type: integer}
+                            failed: {type: integer}
+                            last_success: {type: [string, "null"], format: date-time}
+                            last_failure: {type: [string, "null"], format: date-time}
+                            error: {type: string}
+        default: {$ref: "#/components/responses/Error"}
+
+  /api/v1/receivers/{name}/test:
+    post:
+      tags: [Monitoring]
+      operationId: testReceiver
+      summary: Send a test message to a receiver
+      description: The node that answers makes one attempt.
+      parameters:
+        - {name: name, in: path, required: true, schema: {type: string}}
+      responses:
+        "200":
+          description: Whether the receiver accepted the message.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [data]
+                properties:
+                  data:
+                    type: object
+                    required: [receiver, node, delivered]
+                    properties:
+                      receiver: {type: string}
+                      node: {type: string}
+                      delivered: {type: boolean}
+                      error: {type: string}
+        default: {$ref: "#/components/responses/Error"}
+
   /api/v1/shippers:
     get:
       tags: [Monitoring]

@@ -12,6 +12,7 @@
 #include "server/http/front.h"
 #include "server/live/event_streams.h"
 #include "server/metrics/rate_history.h"
+#include "server/receivers/receivers.h"
 #include "server/routes/index_routes.h"
 #include "server/routes/mcp_route.h"
 #include "server/routes/openapi_route.h"
@@ -102,6 +103,7 @@ class RunningServer final : public Server {
                [this] {
                  return RateHistory::Counts{ingest_.counters().events, query_.counters().started};
                }),
+        receivers_(config, parts.clock, info_.log, info_.node_name, parts.ask_nodes),
         searches_(parts.metadata, parts.clock, parts.catch_up),
         definitions_(
             {catalog::builtin_kinds(), parts.metadata, parts.clock, parts.catch_up, info_.log},
@@ -125,6 +127,8 @@ class RunningServer final : public Server {
              .certificate_days_left = [this] { return listener_->certificate_days_left(); }} {
     api_.write_door_metrics = [this](MetricsText& out) { socket_doors_.write_metrics(out); };
     api_.flush = parts.flush;
+    api_.receivers = &receivers_;
+    receivers_.add_routes(listener_->front().router());
     add_flush_route(listener_->front().router(), parts.flush_and_mirror, *flush_work_);
     definitions_.add_to(listener_->front().router(), *search_work_);
     add_all_routes(listener_->front().router(), api_);
@@ -167,6 +171,8 @@ class RunningServer final : public Server {
 
   Result<std::string> inquire(std::string_view question) override {
     const Inquiry inquiry = TRY(decode_inquiry(question));
+    if (inquiry.verb == Inquiry::Verb::kReceivers)
+      return encode_receiver_report(receivers_.report());
     if (inquiry.verb == Inquiry::Verb::kShippers) return encode_report(shippers_->report(inquiry));
     return activities_.answer(inquiry);
   }
@@ -177,6 +183,7 @@ class RunningServer final : public Server {
     gate_.configure(config, listener_->urls());
     ingest_.set_limits(ingest_limits(config, api_.retention));
     query_.set_limits(query_limits(config));
+    receivers_.reload(config);
     definitions_.reload(config);
     return {};
   }
@@ -196,6 +203,7 @@ class RunningServer final : public Server {
     listener_->stop(grace);
     tails_.join();
     job_streams_.join();
+    receivers_.stop();
     backups_->stop();
     flush_work_.reset();
     inquiries_.reset();
@@ -221,6 +229,7 @@ class RunningServer final : public Server {
   EventStreams tails_;
   EventStreams job_streams_;
   RateHistory rates_;
+  Receivers receivers_;
   SearchShelf searches_;
   DefinitionRoutes definitions_;
   std::optional<ingest::WorkQueue> flush_work_{std::in_place, 1, kFlushRequestsWaitingMax};

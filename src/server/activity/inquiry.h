@@ -21,7 +21,8 @@ struct Inquiry {
     kCancel = 4,
     kListSlow = 5,
     kRates = 6,
-    kShippers = 7  // Answered with shippers::encode_report().
+    kShippers = 7,    // Answered with shippers::encode_report().
+    kReceivers = 13,  // Answered with encode_receiver_report().
   };
   Verb verb = Verb::kListRunning;
   bool sees_all = false;

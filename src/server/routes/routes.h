@@ -26,6 +26,7 @@ class ClusterAdmin;   // server/cluster/cluster_admin.h
 class EventStreams;   // server/live/event_streams.h
 class Gate;           // server/auth/gate.h
 class MetricsText;    // server/metrics/metrics_text.h
+class Receivers;      // server/receivers/receivers.h
 class SearchShelf;    // server/searches/search_shelf.h
 struct QueryRequest;  // server/query/query_request.h
 
@@ -50,6 +51,7 @@ struct Api {
   // Of the certificate that HTTPS shows; negative: it ran out. Nothing without HTTPS.
   std::function<std::optional<double>()> certificate_days_left;
   const BackupApi* backups = nullptr;
+  Receivers* receivers = nullptr;
   std::function<void(MetricsText&)> write_door_metrics{};  // Of the ports beside HTTP.
   FlushAll flush{};
   indexes::RetentionManager* retention = nullptr;

@@ -3,6 +3,7 @@
 #include "server/auth/gate.h"
 #include "server/backup/backup_api.h"
 #include "server/live/event_streams.h"
+#include "server/receivers/receivers.h"
 #include "server/routes/index_routes.h"
 #include "server/routes/metrics_page.h"
 #include "server/routes/routes.h"
@@ -149,6 +150,7 @@ void status(Api& api, const ExchangePtr& exchange) {
   if (health.state != HealthState::kHealthy) out.member("health_reason", health.reason);
   if (const auto days = api.certificate_days_left()) out.member("certificate_days_left", *days);
   api.backups->write_status(out);
+  api.receivers->write_status(out);
   write_auth(out, api.gate);
   out.name("storage").begin_object().member("used_bytes", store.storage_bytes + store.wal_bytes);
   out.member("total_bytes", store.disk_total_bytes).member("usage_percent", usage).end_object();

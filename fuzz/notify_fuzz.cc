@@ -1,0 +1,35 @@
+// Any bytes as a receiver's reply, as another node's report, and as every text of a message.
+#include <cstdint>
+#include <string>
+
+#include "base/check.h"
+#include "base/utf8.h"
+#include "notify/encoders/encoder.h"
+#include "notify/normalize.h"
+#include "notify/verdict.h"
+#include "server/receivers/receiver_report.h"
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  using namespace lynxdb;
+  if (size == 0) return 0;
+  const std::string text(reinterpret_cast<const char*>(data) + 1, size - 1);
+  const config::ReceiverConfig receiver{.type = static_cast<config::ReceiverType>(data[0] % 8),
+                                        .urls = {"http://127.0.0.1/secret"},
+                                        .from = text,
+                                        .to = {text}};
+  for (const int status : {200, 429}) {
+    const notify::Verdict verdict = notify::judge(receiver, {status, "", text, text}, 0);
+    LYNXDB_CHECK(base::is_utf8(verdict.error) && verdict.error.find('\n') == std::string::npos);
+    LYNXDB_CHECK(verdict.retry_after.count() >= 0 && verdict.retry_after <= std::chrono::hours(1));
+  }
+  if (const auto report = server::decode_receiver_report(text))
+    server::summarize_receivers({*report});
+
+  const notify::Alert alert{
+      .labels = {{text, text}}, .annotations = {{"summary", text}}, .samples = {text}};
+  const notify::Message message = notify::normalized(
+      {text, text, text, static_cast<notify::Kind>(data[0] / 8 % 6), {alert}, "http://" + text}, 1);
+  for (const std::string& body : notify::encode({receiver, message, "", 1}))
+    LYNXDB_CHECK(base::is_utf8(body));
+  return 0;
+}
