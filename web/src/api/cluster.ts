@@ -38,6 +38,7 @@ export interface ServerStatus {
   uploads: { pending: number; pending_bytes: number };
   queries: { jobs: { queued: number } };
   auth: { mode: string };
+  alerts?: { firing: number };
   /** A single server has none. */
   cluster?: ClusterStatus;
 }

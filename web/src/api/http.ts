@@ -9,6 +9,8 @@ interface Failure {
   /** Where a query is wrong, in bytes. */
   position?: number;
   length?: number;
+  /** Where a YAML document is wrong. */
+  line?: number;
 }
 
 export class ApiError extends Error {
@@ -42,6 +44,9 @@ export interface Call {
   method?: "GET" | "POST" | "PUT" | "DELETE";
   parameters?: Parameters;
   body?: unknown;
+  /** Sent instead of a JSON body. */
+  yaml?: string;
+  headers?: Record<string, string>;
   signal?: AbortSignal;
   /** The answer holds values of fields. */
   exact?: boolean;
@@ -93,8 +98,12 @@ export async function send(path: string, call: Call = {}): Promise<Response> {
   const response = await fetch(url, {
     method: call.method ?? (call.body === undefined ? "GET" : "POST"),
     // Authorization is left to proxies that ask for a password of their own.
-    headers: { "Content-Type": "application/json", ...(key && { "X-LynxDB-Token": key }) },
-    body: call.body === undefined ? null : JSON.stringify(call.body),
+    headers: {
+      "Content-Type": call.yaml === undefined ? "application/json" : "application/yaml",
+      ...(key && { "X-LynxDB-Token": key }),
+      ...call.headers,
+    },
+    body: call.yaml ?? (call.body === undefined ? null : JSON.stringify(call.body)),
     signal: call.signal ?? null,
     keepalive: call.keepalive ?? false,
     cache: "no-store",
@@ -116,6 +125,10 @@ export async function request<T>(path: string, call: Call = {}): Promise<Reply<T
   const body = (call.exact ? parseExact(text) : JSON.parse(text || "{}")) as Partial<Reply<T>>;
   return { data: body.data as T, meta: body.meta ?? {}, bytes: text.length };
 }
+
+/** Refuses a write if somebody else has changed the document. Revision 0 means that it is new. */
+export const ifUnchanged = (revision: number): Record<string, string> =>
+  revision ? { "If-Match": `"${revision}"` } : { "If-None-Match": "*" };
 
 export function sleep(ms: number, signal: AbortSignal): Promise<void> {
   return new Promise((resolve, reject) => {

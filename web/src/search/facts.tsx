@@ -12,6 +12,7 @@ import { histogram, main } from "./loads";
 import { asksForEvents, isLive, tab, text } from "./question";
 import { DownloadMenu } from "./share/download_menu";
 import { SavedMenu } from "./share/saved_menu";
+import { WatchButtons } from "./share/watch_buttons";
 import { openChanges } from "./time/zoom";
 
 function found(): string {
@@ -101,6 +102,7 @@ export function Facts({
         >
           Fields
         </button>
+        <WatchButtons />
         <SavedMenu />
         <button
           type="button"

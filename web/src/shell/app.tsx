@@ -5,7 +5,8 @@ import { refusal } from "../api/http";
 import { showFirstEvents } from "../search/first_view";
 import { text } from "../search/question";
 import { SearchPage } from "../search/search_page";
-
+import { isAddingPanel } from "../search/share/watch_buttons";
+import { part } from "../state/place";
 import { isArriving, isEmpty, watchServer } from "../state/session";
 import { onDemand } from "../ui/on_demand";
 import { Toast } from "../ui/toast";
@@ -15,15 +16,26 @@ import { SignIn } from "./sign_in";
 import { Welcome } from "./welcome";
 import "./shell.css";
 
-const ClusterPage = onDemand(async () => (await import("../cluster/cluster_page")).ClusterPage);
+const PAGES = new Map([
+  ["cluster", onDemand(async () => (await import("../cluster/cluster_page")).ClusterPage)],
+  ["alerts", onDemand(async () => (await import("../alerts/alerts_page")).AlertsPage)],
+  ["dashboards", onDemand(async () => (await import("../dashboards/dashboards")).DashboardsPage)],
+]);
+const AddToDashboard = onDemand(
+  async () => (await import("../dashboards/dashboards")).AddToDashboard,
+);
+const opened = part("name");
+const kiosk = part("kiosk");
 
 function SignedIn() {
   useLayoutEffect(watchServer, []);
   useLayoutEffect(showFirstEvents, []);
+  const Page = PAGES.get(page.value) ?? (isEmpty.value ? Welcome : SearchPage);
   return (
     <>
-      <Header />
-      {page.value === "cluster" ? <ClusterPage /> : isEmpty.value ? <Welcome /> : <SearchPage />}
+      {!(page.value === "dashboards" && opened.value && kiosk.value) && <Header />}
+      <Page />
+      {isAddingPanel.value && <AddToDashboard />}
       <Help />
       <Toast />
     </>
@@ -31,7 +43,9 @@ function SignedIn() {
 }
 
 effect(() => {
-  const name = page.value === "cluster" ? "Cluster" : text.value.trim().slice(0, 80);
+  const name = PAGES.has(page.value)
+    ? opened.value || page.value.replace(/^./, (first) => first.toUpperCase())
+    : text.value.trim().slice(0, 80);
   document.title = name ? `${name} · LynxDB` : "LynxDB";
 });
 

@@ -53,6 +53,7 @@ function health(): [Mood, string] | null {
 export function Header() {
   const [mood, summary] = health() ?? [];
   const { person, key } = visitor.data.value ?? {};
+  const firing = server.data.value?.alerts?.firing ?? 0;
   const switchZone = () => {
     utc.value = !utc.value;
   };
@@ -61,13 +62,23 @@ export function Header() {
       <button
         type="button"
         class="button skip"
-        onClick={() => document.querySelector<HTMLElement>(".results")?.focus()}
+        onClick={() => document.querySelector<HTMLElement>(".results, main.page")?.focus()}
       >
         Skip to the results
       </button>
       <b>LynxDB</b>
       <nav aria-label="Pages">
         <PageLink to="search">Search</PageLink>
+        <PageLink to="dashboards">Dashboards</PageLink>
+        <PageLink to="alerts">
+          Alerts
+          {firing > 0 && (
+            <span class="firing-count">
+              {firing}
+              <span class="unseen"> firing</span>
+            </span>
+          )}
+        </PageLink>
         {server.error.value?.status !== 403 && <PageLink to="cluster">Cluster</PageLink>}
       </nav>
       <Rejections />

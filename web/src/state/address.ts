@@ -10,9 +10,10 @@ const TEXTS = {
   name: "",
   /** Which part of the alerts or dashboards page is open, such as `new` or `edit`. */
   view: "",
-  /** The time range of a dashboard, where it is not the dashboard's own. */
+  /** The time range and refresh interval of a dashboard, where they are not its own. */
   since: "",
   until: "",
+  refresh: "",
   kiosk: "",
   q: "",
   /** `-1h`, `all` or a time. */
@@ -56,6 +57,7 @@ export const NOTHING_OPEN = {
   view: "",
   since: "",
   until: "",
+  refresh: "",
   kiosk: "",
   filters: [],
   variables: [],

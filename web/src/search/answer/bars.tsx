@@ -13,13 +13,16 @@ interface BarsProps {
   table: Table;
   shape: BarShape;
   onPick?: (row: Row, column: string) => void;
+  /** Writes a measure with its unit. */
+  format?: (value: number) => string;
 }
 
 const sizeOf = (row: Row, name: string) => numberOf(cell(row, name)) ?? 0;
 const totalOf = (row: Row, names: string[]) =>
   names.reduce((sum, name) => sum + sizeOf(row, name), 0);
 
-export function Bars({ table: { rows }, shape: { keys, measures, isStacked }, onPick }: BarsProps) {
+export function Bars({ table: { rows }, shape, onPick, format }: BarsProps) {
+  const { keys, measures, isStacked } = shape;
   // Each measure has its own scale, unless they are parts of one bar.
   const lanes = isStacked ? [measures] : measures.map((name) => [name]);
   const { largest, widths, tints } = useMemo(() => {
@@ -95,6 +98,7 @@ export function Bars({ table: { rows }, shape: { keys, measures, isStacked }, on
                         name={first}
                         value={isStacked ? totalOf(row, lane) : cell(row, first)}
                         isMeasure
+                        format={format}
                       />
                     </span>
                     <span class="parts">

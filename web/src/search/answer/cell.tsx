@@ -12,16 +12,18 @@ export function Cell({
   name,
   value,
   isMeasure,
+  format = rounded,
 }: {
   name: string;
   value: Value;
   isMeasure?: boolean;
+  format?: (value: number) => string;
 }) {
   const exact = textOf(value);
   let shown = exact.slice(0, 300);
   if (typeof value === "number" && (isMeasure || !Number.isInteger(value) || COMPUTED.test(name)))
-    shown = rounded(value);
-  else if (isSpelled(value) && isMeasure) shown = rounded(Number(exact));
+    shown = format(value);
+  else if (isSpelled(value) && isMeasure) shown = format(Number(exact));
   else if (TIME.test(exact))
     shown = stamp(Date.parse(exact), utc.value).replace(/\.000$/, "") || exact;
   return (

@@ -1,0 +1,127 @@
+import { useEffect } from "preact/hooks";
+import type { Overview } from "../api/alerts";
+import { Fault } from "../editing/controls";
+import { Link, pageAt } from "../editing/link";
+import { Page } from "../editing/page";
+import { part, place } from "../state/place";
+import { addStyles } from "../ui/on_demand";
+import { describe, sentence } from "../ui/toast";
+import css from "./alerts.css" with { type: "text" };
+import { conditionForSearch } from "./condition";
+import { History } from "./history";
+import { EditRule, NewRule } from "./rule_editor";
+import { RuleList } from "./rule_list";
+import { RuleView } from "./rule_view";
+import { SilenceList } from "./silences";
+import { keyOf, overview, silences, watchAlerts } from "./state";
+import { BLANK_RULE, TEMPLATES } from "./templates";
+
+addStyles(css);
+
+const opened = part("name");
+const view = part("view");
+const PROBLEMS_SHOWN = 5;
+
+function Silences() {
+  const all = silences.data.value?.silences;
+  if (!all) return <Fault>{silences.error.value && describe(silences.error.value)}</Fault>;
+  if (all.length > 0) return <SilenceList silences={all} />;
+  return (
+    <div class="placeholder">
+      <h2>Nothing is silenced</h2>
+      <p>Open a rule to mute it, or one of its alerts, for a while.</p>
+    </div>
+  );
+}
+
+function Lists({ rules, problems, can_edit }: Overview) {
+  const silenced = silences.data.value?.silences.length;
+  const tabs = {
+    "": "Rules",
+    history: "History",
+    silences: `Silences${silenced ? ` (${silenced})` : ""}`,
+  };
+  return (
+    <>
+      <div class="page-head">
+        <h1>Alerts</h1>
+        <nav class="segments" aria-label="Alert views">
+          {Object.entries(tabs).map(([each, label]) => (
+            <Link
+              key={each}
+              class="quiet"
+              to={pageAt("alerts", { view: each })}
+              isCurrent={each === view.value}
+            >
+              {label}
+            </Link>
+          ))}
+        </nav>
+        <div class="buttons">
+          {can_edit ? (
+            <Link class="button primary" to={pageAt("alerts", { view: "new" })}>
+              New rule
+            </Link>
+          ) : (
+            <span class="faint">Read-only: changes need the scope alerts or admin.</span>
+          )}
+        </div>
+      </div>
+      {problems.length > 0 && (
+        <div class="banner wary">
+          {problems.slice(0, PROBLEMS_SHOWN).map((problem) => (
+            <p key={problem}>{sentence(problem)}</p>
+          ))}
+          {problems.length > PROBLEMS_SHOWN && <p>And {problems.length - PROBLEMS_SHOWN} more.</p>}
+        </div>
+      )}
+      {view.value === "history" ? (
+        <History />
+      ) : view.value === "silences" ? (
+        <Silences />
+      ) : (
+        <RuleList rules={rules} />
+      )}
+    </>
+  );
+}
+
+function Content({ data }: { data: Overview }) {
+  if (view.value === "new-from-search") {
+    const { q } = place.peek();
+    return <NewRule id={`search ${q}`} form={{ ...BLANK_RULE, ...conditionForSearch(q) }} />;
+  }
+  if (view.value.startsWith("new")) {
+    const template = TEMPLATES.find((each) => each.view === view.value);
+    return <NewRule id={view.value} form={{ ...BLANK_RULE, ...template?.rule }} />;
+  }
+  if (!opened.value) return <Lists {...data} />;
+  const rule = data.rules.find((each) => keyOf(each) === opened.value);
+  if (rule) return view.value === "edit" ? <EditRule rule={rule} /> : <RuleView rule={rule} />;
+  return (
+    <div class="placeholder">
+      <h2>There is no rule named {opened.value}</h2>
+      <Link class="link" to={pageAt("alerts")}>
+        Show all rules
+      </Link>
+    </div>
+  );
+}
+
+export function AlertsPage() {
+  useEffect(watchAlerts, []);
+  const [data, error] = [overview.data.value, overview.error.value];
+  return (
+    <Page
+      key={`${opened.value} ${view.value.startsWith("new") || view.value === "edit"}`}
+      class="alerts"
+    >
+      {error && (
+        <p role="alert" class="banner bad">
+          {describe(error)} {data && "Showing the last known state."}
+        </p>
+      )}
+      {data && <Content data={data} />}
+    </Page>
+  );
+}

@@ -1,0 +1,121 @@
+// Silences mute notifications. Their rules keep being checked.
+import { useState } from "preact/hooks";
+import { addSilence, endSilence, type Labels, type Rule, type Silence } from "../api/alerts";
+import { Button, Fault, Field, useAction } from "../editing/controls";
+import { counted } from "../format/number";
+import { spanName } from "../format/time";
+import { useLoad } from "../state/load";
+import { Dialog } from "../ui/dialog";
+import { describe, say, sayFailure } from "../ui/toast";
+import { LabelList, Rows, When } from "./parts";
+import { canEdit, reload } from "./state";
+
+const DURATIONS = ["30m", "2h", "8h", "1d", "7d", "30d"].map(
+  (span) => [span, spanName(span).replace(/^\D/, "1 $&")] as const,
+);
+
+export function SilenceDialog(props: { rule: Rule; labels: Labels; onClose: () => void }) {
+  const { rule, onClose } = props;
+  const [dropped, setDropped] = useState<string[]>([]);
+  const [duration, setDuration] = useState("2h");
+  const [comment, setComment] = useState("");
+  // The rule's own labels are the same for all of its alerts.
+  const offered = Object.entries(props.labels).filter(
+    ([name, value]) => rule.labels[name] !== value,
+  );
+  const labels = Object.fromEntries(offered.filter(([name]) => !dropped.includes(name)));
+  const { name, group, audience } = rule;
+  const silence = { rule: name, group, audience, labels, for: duration, comment };
+  const preview = useLoad<Silence>(({ signal }) => addSilence(silence, true, signal), [labels]);
+  const { error, submit } = useAction();
+  const save = async () => {
+    await addSilence(silence);
+    await reload();
+    say(`Silenced ${name}.`);
+    onClose();
+  };
+  const toggle = (label: string) =>
+    setDropped(
+      dropped.includes(label) ? dropped.filter((each) => each !== label) : [...dropped, label],
+    );
+  const matches = preview.data.value?.matches;
+  return (
+    <Dialog title={`Silence ${name}`} onClose={onClose}>
+      <form class="stack" onSubmit={submit(save)}>
+        {offered.length > 0 && (
+          <fieldset class="form-field">
+            <legend>Only alerts with</legend>
+            {offered.map(([label, value]) => (
+              <label key={label} class="check-row">
+                <input
+                  type="checkbox"
+                  checked={!dropped.includes(label)}
+                  onChange={() => toggle(label)}
+                />
+                <span class="mono clip">
+                  {label}={value}
+                </span>
+              </label>
+            ))}
+          </fieldset>
+        )}
+        <Field
+          label="Duration"
+          isFirst
+          value={duration}
+          options={DURATIONS}
+          onChange={setDuration}
+        />
+        <Field
+          label="Comment"
+          value={comment}
+          placeholder="Why it is silenced"
+          onChange={setComment}
+        />
+        <p class="soft" role="status">
+          {matches !== undefined &&
+            `This mutes ${counted(matches, "active alert")}, and any that match later. `}
+          The rule is still checked and keeps its history.
+        </p>
+        <Fault>{error && describe(error)}</Fault>
+        <div class="buttons">
+          <Button onClick={onClose}>Cancel</Button>
+          <Button kind="primary">Silence</Button>
+        </div>
+      </form>
+    </Dialog>
+  );
+}
+
+function end({ id, rule }: Silence) {
+  endSilence(id)
+    .then(reload)
+    .then(() => say(`Ended the silence of ${rule}.`), sayFailure);
+}
+
+export const SilenceList = ({ silences }: { silences: Silence[] }) => (
+  <Rows class="silence-rows" head={["Silenced", "Until", "Muting", "Comment", "Actions"]}>
+    {silences.map((silence) => (
+      <tr key={silence.id}>
+        <td class="whole">
+          <b>{silence.rule}</b> <LabelList labels={silence.labels} />
+        </td>
+        <td class="tight" data-label="Until">
+          <When time={silence.ends_at} />
+        </td>
+        <td class="tight">{counted(silence.matches, "alert")}</td>
+        <td class="whole soft">
+          {silence.comment}{" "}
+          {silence.created_by && <span class="faint">({silence.created_by})</span>}
+        </td>
+        <td class="tight">
+          {canEdit() && (
+            <button type="button" class="link" onClick={() => end(silence)}>
+              End silence
+            </button>
+          )}
+        </td>
+      </tr>
+    ))}
+  </Rows>
+);

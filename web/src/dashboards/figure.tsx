@@ -1,0 +1,160 @@
+// Draws a panel's answer, and leads from each part of it to the events behind it.
+import type { PanelSpec } from "../api/dashboards";
+import { now } from "../api/http";
+import { addressOf } from "../api/search";
+import { cell, type Row, textOf } from "../api/values";
+import { LegendChart } from "../chart/legend_chart";
+import { LEVELS, overRange } from "../chart/series";
+import { Link, searchFor } from "../editing/link";
+import { iso, moment, type Range, stamp } from "../format/time";
+import { Bars } from "../search/answer/bars";
+import { Cell } from "../search/answer/cell";
+import { DataTable } from "../search/answer/data_table";
+import { drillOf, type Target } from "../search/answer/drill";
+import { shapeOf, tableOf } from "../search/answer/shape";
+import { Level } from "../search/events/event_line";
+import { lineOf } from "../search/events/message";
+import { endsInCounts } from "../spl/pipeline";
+import { go } from "../state/place";
+import { utc } from "../state/settings";
+import { VirtualList } from "../ui/virtual_list";
+import type { Answer } from "./results";
+import { searchQueryOf } from "./search_query";
+import { formatFor } from "./units";
+
+const CHART_KINDS = { line: "lines", area: "areas", bar: "bars" } as const;
+const STATS_MAX = 8;
+
+/** The search for a part of an answer, within the time that the answer covers. */
+export function searchWithin({ from, to }: Answer, { q, range }: Target) {
+  const start = range ? Math.max(range.from, from ?? 0) : from;
+  const end = range && range.from < to ? Math.min(range.to, to) : (range?.to ?? to);
+  return searchFor({ q, from: start === null ? "all" : iso(start), to: iso(end) });
+}
+
+export function drawingOf({ query = "", unit }: PanelSpec, answer: Answer) {
+  const search = searchQueryOf(query, answer.drill?.query, answer.variables);
+  const table = tableOf(answer.data);
+  const shape = shapeOf(answer.data, table, search);
+  const drill = answer.drill ? drillOf(search, table, shape) : null;
+  const format = formatFor(unit);
+  if (shape.kind === "time") {
+    const covered = {
+      from: answer.from ?? shape.data.times[0] ?? 0,
+      to: Math.min(answer.to, answer.at),
+    };
+    const isZero = endsInCounts(search) && !answer.data.has_more;
+    // Levels stack worst first, as in the histogram. A single area is filled lightly.
+    const rank = (name: string) => LEVELS.indexOf(name.toLowerCase()) + 1 || LEVELS.length + 1;
+    const series = shape.data.series.toSorted((a, b) => rank(a.name) - rank(b.name));
+    const overlaid = shape.data.overlaid || series.length === 1;
+    shape.data = overRange(
+      { ...shape.data, series, overlaid, covered, format },
+      covered,
+      isZero ? 0 : null,
+    );
+  }
+  return { answer, search, table, shape, drill, format };
+}
+
+type Drawing = ReturnType<typeof drawingOf>;
+
+function Stats({ drawing: { answer, table, drill, format } }: { drawing: Drawing }) {
+  const [row = {}] = table.rows;
+  return (
+    <dl class="stats" style={{ "--count": table.columns.length }}>
+      {table.columns.map((name) => {
+        const value = cell(row, name);
+        const figure = <Cell name={name} value={value} format={format} isMeasure />;
+        return (
+          <div key={name}>
+            <dt class={table.columns.length > 1 ? "clip" : "unseen"}>{name}</dt>
+            <dd>
+              {value === null ? (
+                <span class="no-value">No events</span>
+              ) : drill ? (
+                <Link to={searchWithin(answer, drill.cell(row, name))}>{figure}</Link>
+              ) : (
+                figure
+              )}
+            </dd>
+          </div>
+        );
+      })}
+    </dl>
+  );
+}
+
+function Events({
+  drawing: { answer, table, search },
+  label,
+}: {
+  drawing: Drawing;
+  label: string;
+}) {
+  const whole = searchWithin(answer, { q: search });
+  return (
+    <VirtualList
+      count={table.rows.length}
+      rowHeight={24}
+      attributes={{
+        class: "scroll panel-events mono",
+        role: "region",
+        "aria-label": `Events of ${label}`,
+      }}
+    >
+      {(index) => {
+        const row = table.rows[index] ?? {};
+        const ms = Date.parse(textOf(cell(row, "_time")));
+        const { message, others } = lineOf(row, [], 320);
+        return (
+          <Link to={{ ...whole, event: addressOf(row) }}>
+            <time title={stamp(ms, utc.value)}>{ms ? moment(ms, now(), utc.value) : ""}</time>
+            <Level row={row} />
+            <span class="clip">
+              {message}
+              <span class="faint">{others}</span>
+            </span>
+          </Link>
+        );
+      }}
+    </VirtualList>
+  );
+}
+
+interface FigureProps {
+  panel: PanelSpec;
+  drawing: Drawing;
+  asTable: boolean;
+  onZoom?: (range: Range) => void;
+}
+
+/** A type that does not fit the data gives a table. */
+export function Figure({ panel, drawing, asTable, onZoom }: FigureProps) {
+  const { answer, table, shape, drill, format } = drawing;
+  if (table.rows.length === 0) return <p class="panel-message">No events</p>;
+  const type = asTable ? "table" : (panel.type ?? answer.panel_type ?? "table");
+  const label = panel.title || "Panel";
+  const show = (target: Target) => go(searchWithin(answer, target));
+  const onPick = drill ? (row: Row, column: string) => show(drill.cell(row, column)) : undefined;
+  const isEvents = answer.data.type === "events";
+  if (type === "events" && isEvents && table.columns.includes("_raw"))
+    return <Events drawing={drawing} label={label} />;
+  if (type === "stat" && table.rows.length === 1 && table.columns.length <= STATS_MAX)
+    return <Stats drawing={drawing} />;
+  if (shape.kind === "time" && (type === "line" || type === "area" || type === "bar"))
+    return (
+      <div class="series-chart">
+        <LegendChart
+          label={label}
+          data={shape.data}
+          kind={CHART_KINDS[type]}
+          onRange={onZoom}
+          onPoint={drill ? (range, series) => show(drill.point(range, series)) : undefined}
+        />
+      </div>
+    );
+  if (type === "bar" && shape.kind === "bars")
+    return <Bars table={table} shape={shape} format={format} onPick={onPick} />;
+  return <DataTable table={table} onPick={onPick} />;
+}

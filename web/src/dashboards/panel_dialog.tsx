@@ -1,0 +1,138 @@
+// The form of one panel, with a preview.
+import { useEffect, useState } from "preact/hooks";
+import type { PanelSpec, PanelType, Scope } from "../api/dashboards";
+import { Button, describeWithoutLine, Fault, Field, useAction } from "../editing/controls";
+import { Dialog } from "../ui/dialog";
+import { COLUMNS } from "./draft";
+import { Panel } from "./panel";
+import { UNITS } from "./units";
+import { queriesOf, useResults } from "./use_results";
+
+const TYPING_PAUSE_MS = 400;
+const TYPES = Object.entries({
+  "": "Automatic",
+  stat: "Stat",
+  line: "Line",
+  area: "Area",
+  bar: "Bar",
+  table: "Table",
+  events: "Events",
+  text: "Text",
+});
+const FRACTIONS: Record<number, string> = { 3: "quarter", 4: "third", 6: "half", 12: "full" };
+const WIDTHS = Array.from({ length: COLUMNS }, (_, i) => i + 1).map(
+  (width) =>
+    [String(width), FRACTIONS[width] ? `${width} (${FRACTIONS[width]})` : String(width)] as const,
+);
+const HEIGHTS = Object.entries({ 1: "Small", 2: "Medium", 3: "Large", 4: "Tall" });
+
+/** The form keeps both a query and a text, so that trying another type loses neither. */
+export function tidy({ query, text, unit, description, ...panel }: PanelSpec): PanelSpec {
+  const content =
+    panel.type === "text" ? { text } : { query: query?.trim(), unit: unit || undefined };
+  return { ...panel, ...content, description: description || undefined };
+}
+
+interface PanelFieldsProps {
+  panel: PanelSpec;
+  onChange: (panel: PanelSpec) => void;
+}
+
+export function LayoutFields({
+  panel,
+  onChange,
+  hasQuery,
+}: PanelFieldsProps & { hasQuery?: boolean }) {
+  return (
+    <div class="form-row">
+      <Field
+        label="Type"
+        value={panel.type ?? ""}
+        options={TYPES.filter(([type]) => !hasQuery || type !== "text")}
+        onChange={(type) => onChange({ ...panel, type: (type as PanelType) || undefined })}
+      />
+      {panel.type !== "text" && (
+        <Field
+          label="Unit"
+          value={panel.unit ?? ""}
+          suggestions={UNITS}
+          onChange={(unit) => onChange({ ...panel, unit })}
+        />
+      )}
+      <Field
+        label="Width"
+        value={String(panel.width)}
+        options={WIDTHS}
+        onChange={(width) => onChange({ ...panel, width: Number(width) })}
+      />
+      <Field
+        label="Height"
+        value={String(panel.height)}
+        options={HEIGHTS}
+        onChange={(height) => onChange({ ...panel, height: Number(height) })}
+      />
+    </div>
+  );
+}
+
+export function PanelPreview({ panel, scope }: { panel: PanelSpec; scope: Scope }) {
+  const [query, setQuery] = useState(panel.query);
+  useEffect(() => {
+    const timer = setTimeout(() => setQuery(panel.query), TYPING_PAUSE_MS);
+    return () => clearTimeout(timer);
+  }, [panel.query]);
+  const shown = tidy({ ...panel, query, title: panel.title || "Preview" });
+  const { results } = useResults(queriesOf([shown]), scope);
+  const isBlank = !shown.query && !shown.text;
+  return (
+    // Inert: a click on the figure would leave the form for the search page.
+    <div class="panel-preview" inert={!results.slot(shown.query ?? "").value.error}>
+      <Panel
+        panel={isBlank ? { ...shown, text: "The preview appears here." } : shown}
+        results={results}
+        tools={false}
+      />
+    </div>
+  );
+}
+
+export function PanelDialog(props: {
+  panel?: PanelSpec;
+  scope: Scope;
+  onApply: (panel: PanelSpec) => Promise<void>;
+  onClose: () => void;
+}) {
+  const [panel, setPanel] = useState(props.panel ?? { title: "", width: 6, height: 2 });
+  const { error, submit } = useAction();
+  const bind = (key: "title" | "query" | "text" | "description") => ({
+    value: panel[key] ?? "",
+    onChange: (value: string) => setPanel({ ...panel, [key]: value }),
+  });
+  return (
+    <Dialog title={props.panel ? "Edit panel" : "Add panel"} onClose={props.onClose}>
+      <form class="stack" onSubmit={submit(() => props.onApply(tidy(panel)).then(props.onClose))}>
+        <Field label="Title" isFirst required {...bind("title")} />
+        {panel.type === "text" ? (
+          <Field label="Text" required rows={3} {...bind("text")} />
+        ) : (
+          <Field
+            label="Query"
+            required
+            isCode
+            rows={2}
+            placeholder="status>=500 | timechart count by service"
+            {...bind("query")}
+          />
+        )}
+        <LayoutFields panel={panel} onChange={setPanel} />
+        <Field label="Description" {...bind("description")} />
+        <PanelPreview panel={panel} scope={props.scope} />
+        <Fault>{error && describeWithoutLine(error)}</Fault>
+        <div class="buttons">
+          <Button onClick={props.onClose}>Cancel</Button>
+          <Button kind="primary">Apply</Button>
+        </div>
+      </form>
+    </Dialog>
+  );
+}

@@ -1,0 +1,141 @@
+// The results of a dashboard's queries. One batch loads them all, so they share a snapshot.
+import { batch, type Signal, signal } from "@preact/signals";
+import { type BatchResult, runBatch, type Scope } from "../api/dashboards";
+import { type ApiError, asApiError, type Meta, now } from "../api/http";
+import { type Result, VALUE_BYTES } from "../api/search";
+import { givesEvents, piped } from "../spl/pipeline";
+
+/** `_level` comes only when a query names it. */
+const LEVEL = "eval _level=_level";
+const LAST_LEVEL = / *\| *eval _level *= *_level$/;
+
+export const ROWS_MAX = 1000;
+/** How long a refresh holds early results back, so that the panels change together. */
+const HOLD_MS = 1500;
+
+export interface Answer extends Omit<BatchResult, "error" | "id"> {
+  data: Result;
+  /** The server's time when it took the snapshot. */
+  at: number;
+  from: number | null;
+  to: number;
+  variables: Scope["variables"];
+}
+
+export interface Slot {
+  /** The last good one. A failed refresh leaves it. */
+  answer?: Answer;
+  error?: ApiError["failure"];
+  /** The answer is for another time range, filter or variable. */
+  isBehind?: boolean;
+}
+
+export class Results {
+  readonly busy = signal(false);
+  /** Of the batch as a whole. */
+  readonly error = signal<ApiError | null>(null);
+  readonly meta = signal<Meta>({});
+  /** When the newest snapshot that is on screen was taken. */
+  readonly shownAt = signal(0);
+  /** A new object after each load, also a failed one. */
+  readonly finished = signal<{ tookMs: number } | null>(null);
+  private readonly slots = new Map<string, Signal<Slot>>();
+  private running: AbortController | undefined;
+  private scope = "";
+
+  slot(query: string): Signal<Slot> {
+    const slot = this.slots.get(query) ?? signal({});
+    this.slots.set(query, slot);
+    return slot;
+  }
+
+  stop() {
+    this.running?.abort();
+    this.busy.value = false;
+  }
+
+  /** Cancels the load before. */
+  async load(queries: string[], scope: Scope) {
+    this.running?.abort();
+    this.running = new AbortController();
+    const { signal } = this.running;
+    const began = performance.now();
+    const isRefresh = this.prepare(queries, scope);
+    let held: (() => void)[] | null = isRefresh ? [] : null;
+    const release = () => {
+      if (!signal.aborted) batch(() => held?.map((change) => change()));
+      held = null;
+    };
+    const timer = setTimeout(release, HOLD_MS);
+    let error: ApiError | null = null;
+    try {
+      await this.read(queries, scope, signal, (change) =>
+        held ? held.push(change) : batch(change),
+      );
+    } catch (thrown) {
+      error = asApiError(thrown);
+    }
+    clearTimeout(timer);
+    if (signal.aborted) return;
+    batch(() => {
+      release();
+      this.error.value = error;
+      this.busy.value = false;
+      this.finished.value = { tookMs: performance.now() - began };
+    });
+  }
+
+  /** Says whether every panel already shows an answer to the same question. */
+  private prepare(queries: string[], scope: Scope): boolean {
+    for (const query of this.slots.keys()) if (!queries.includes(query)) this.slots.delete(query);
+    const isSame = this.scope === JSON.stringify(scope);
+    this.scope = JSON.stringify(scope);
+    const slots = queries.map((query) => this.slot(query));
+    batch(() => {
+      this.busy.value = true;
+      if (!isSame) for (const slot of slots) slot.value = { ...slot.peek(), isBehind: true };
+    });
+    return slots.every(
+      (slot) => !slot.peek().isBehind && (slot.peek().answer || slot.peek().error),
+    );
+  }
+
+  private async read(
+    queries: string[],
+    scope: Scope,
+    signal: AbortSignal,
+    apply: (change: () => void) => void,
+  ) {
+    if (queries.length === 0) return;
+    const asked = queries.map((q) => ({
+      q: givesEvents(q) ? piped(q, LEVEL) : q,
+      limit: ROWS_MAX,
+      max_value_bytes: VALUE_BYTES,
+    }));
+    let snapshot = { at: now(), from: null as number | null, to: now() };
+    for await (const line of runBatch(asked, scope, signal)) {
+      signal.throwIfAborted();
+      if ("__batch" in line) {
+        const { from, to } = line.__batch;
+        const at = Date.parse(line.__batch.now);
+        snapshot = { at, from: from ? Date.parse(from) : null, to: to ? Date.parse(to) : at };
+      } else if ("__meta" in line) this.meta.value = line.__meta;
+      else apply(() => this.take(queries[Number(line.id)] ?? "", line, snapshot, scope));
+    }
+  }
+
+  private take(
+    query: string,
+    { data, error, drill: found, ...rest }: BatchResult,
+    snapshot: Pick<Answer, "at" | "from" | "to">,
+    { variables }: Scope,
+  ) {
+    const slot = this.slot(query);
+    const { answer, isBehind } = slot.peek();
+    const drill = found && { query: found.query.replace(LAST_LEVEL, "") };
+    slot.value = data
+      ? { answer: { ...rest, ...snapshot, data, drill, variables } }
+      : { answer: isBehind ? undefined : answer, error };
+    this.shownAt.value = snapshot.at;
+  }
+}

@@ -1,0 +1,25 @@
+import type { ComponentChildren } from "preact";
+import { useEffect, useRef } from "preact/hooks";
+
+/** Give it a `key` for each view: it takes the focus when the link that led here has gone. */
+export function Page({ children, ...rest }: { class: string; children: ComponentChildren }) {
+  const main = useRef<HTMLElement>(null);
+  useEffect(() => {
+    if (document.activeElement === document.body) main.current?.focus();
+  }, []);
+  return (
+    <main ref={main} class="page scroll" tabIndex={-1}>
+      <div class={rest.class}>{children}</div>
+    </main>
+  );
+}
+
+/** Makes the browser ask before it closes the tab. */
+export function useUnsavedWarning(hasChanges: boolean) {
+  useEffect(() => {
+    if (!hasChanges) return;
+    const warn = (event: Event) => event.preventDefault();
+    addEventListener("beforeunload", warn);
+    return () => removeEventListener("beforeunload", warn);
+  }, [hasChanges]);
+}
