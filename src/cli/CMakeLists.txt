@@ -24,6 +24,7 @@ lynxdb_module(cli
           shell/completion.cc shell/history_file.cc shell/known_fields.cc shell/line_editor.cc shell/query_reader.cc
           commands/keys.cc commands/login.cc keys/profiles.cc keys/root_key_output.cc keys/saved_logins.cc user_files.cc
           commands/apply.cc commands/definitions.cc definitions/definition_files.cc
+          commands/alerts.cc alerts/alert_output.cc alerts/receiver_actions.cc alerts/rule_states.cc alerts/silence_actions.cc
           commands/jobs.cc commands/saved.cc commands/tail.cc log_line_writer.cc screen.cc
           "${LYNXDB_BUILD_INFO}"
           shell/command_syntax.cc

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "base/suggest.h"
+#include "cli/alerts/alert_actions.h"
 #include "cli/backup/location.h"
 #include "cli/command.h"
 #include "cli/definitions/definition_files.h"
@@ -120,6 +121,20 @@ bool searches_for_catalog_word(const StandardStreams& streams,
          (names_file(word) || looks_like_path(word));
 }
 
+// `lynxdb alerts app.log` and `... | lynxdb alerts` search for the word.
+bool searches_for_alerts(const StandardStreams& streams, std::span<const std::string> arguments,
+                         std::size_t position) {
+  if (arguments[position] != kAlertsCommand.name || has_server_flag(arguments) ||
+      has_flag(arguments, "--profile", "-p") || has_flag(arguments, "--help", "-h") ||
+      misspelt_flag(arguments))  // A flag that queries do not take.
+    return false;
+  const auto rest = arguments.subspan(position + 1);
+  const std::optional<std::size_t> next = command_position(rest);
+  if (!next) return has_input(streams, arguments);
+  const std::string& word = rest[*next];
+  return !is_alert_action(word) && (names_file(word) || looks_like_path(word));
+}
+
 bool is_backup_word(std::string_view word) {
   return word == "backup" || word == "restore" || word == "verify";
 }
@@ -193,6 +208,7 @@ Result<Request> understand(const StandardStreams& streams, std::vector<std::stri
   Request request;
   request.command = find_command(word);
   if (searches_for_catalog_word(streams, arguments, *position)) request.command = nullptr;
+  if (searches_for_alerts(streams, arguments, *position)) request.command = nullptr;
   if (searches_for_backup_word(streams, arguments, *position)) request.command = nullptr;
   // Without --stdio, `lynxdb mcp app.log` and `... | lynxdb mcp` search for the word.
   if (word == "mcp" && std::ranges::count(arguments, "--stdio") == 0 &&
@@ -216,7 +232,7 @@ Result<Request> understand(const StandardStreams& streams, std::vector<std::stri
   std::vector<std::string_view> names = all_command_names();
   std::erase_if(names, [&](std::string_view name) {
     if (name == kApplyCommand.name || name == kDefinitionsCommand.name) return true;
-    if (is_backup_word(name)) return true;
+    if (is_backup_word(name) || name == kAlertsCommand.name) return true;
     // Logs are full of words like these.
     constexpr std::string_view kPlainWords[] = {"keys", "login", "logout", "tail", "top",
                                                 "jobs", "saved", "save",   "run",  "shippers"};

@@ -66,6 +66,12 @@ struct Arguments {
   bool all = false;
   bool yes = false;
 
+  // Alerts.
+  std::optional<std::string> group;
+  std::optional<std::string> history_limit;
+  std::optional<std::string> silence_for;
+  std::optional<std::string> expect;
+
   // Backups.
   std::optional<std::string> backup_id;
   std::optional<std::string> keep;

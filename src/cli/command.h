@@ -25,6 +25,7 @@ struct Command {
 
 extern const Command kQueryCommand;
 extern const Command kServerCommand;
+extern const Command kAlertsCommand;
 extern const Command kApplyCommand;
 extern const Command kDefinitionsCommand;
 extern const Command kIngestCommand;

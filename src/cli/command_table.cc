@@ -19,6 +19,7 @@ constexpr std::array kExploreGroup = {&kFieldsCommand, &kFormatsCommand, &kIndex
                                       &kExplainCommand, &kExamplesCommand};
 constexpr std::array kSavedGroup = {&kSaveCommand, &kSavedCommand, &kRunCommand, &kJobsCommand};
 constexpr std::array kDefinitionsGroup = {&kApplyCommand, &kDefinitionsCommand};
+constexpr std::array kAlertsGroup = {&kAlertsCommand};
 constexpr std::array kSendGroup = {&kIngestCommand, &kImportCommand, &kShippersCommand};
 constexpr std::array kOperateGroup = {&kServerCommand, &kStatusCommand,  &kHealthCommand,
                                       &kTopCommand,    &kClusterCommand, &kConfigCommand,
@@ -33,6 +34,7 @@ constexpr CommandGroup kCommandGroups[] = {
     {"Explore data and queries", kExploreGroup},
     {"Saved searches and jobs", kSavedGroup},
     {"Definitions", kDefinitionsGroup},
+    {"Alerts", kAlertsGroup},
     {"Send logs", kSendGroup},
     {"Run a server", kOperateGroup},
     {"Backup and repair", kBackupGroup},
@@ -41,8 +43,8 @@ constexpr CommandGroup kCommandGroups[] = {
 };
 
 constexpr auto kUnbuilt =
-    std::to_array<std::string_view>({"cache", "mv", "alerts", "dashboards", "dash", "install",
-                                     "uninstall", "ui", "open", "share", "init", "upgrade"});
+    std::to_array<std::string_view>({"cache", "mv", "dashboards", "dash", "install", "uninstall",
+                                     "ui", "open", "share", "init", "upgrade"});
 
 std::string flag_usage(const FlagSet::Flag& flag) {
   std::string names;

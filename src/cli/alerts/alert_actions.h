@@ -1,0 +1,46 @@
+// The actions of `lynxdb alerts`. Each gets the words after its name, and gives the exit code.
+#pragma once
+
+#include <functional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "cli/session.h"
+
+namespace lynxdb::cli {
+
+using AlertOperands = std::span<const std::string>;
+
+bool is_alert_action(std::string_view word);
+
+int list_alert_rules(const Session& session, AlertOperands operands);
+int show_alert_history(const Session& session, AlertOperands operands);
+int list_silences(const Session& session, AlertOperands operands);
+int add_silence(const Session& session, AlertOperands operands);
+int remove_silence(const Session& session, AlertOperands operands);
+int list_receivers(const Session& session, AlertOperands operands);
+int test_receiver(const Session& session, AlertOperands operands);
+
+// Whether output is for people: a terminal without --format, or --format table.
+bool shows_alert_table(const Session& session);
+
+// JSON objects: as a table of `table_row` for people, else complete.
+int print_alert_items(const Session& session, const std::vector<std::string>& items,
+                      const std::function<std::string(const std::string&)>& table_row);
+
+// The elements of the array `name` in `object`.
+std::vector<std::string> alert_items(std::string_view object, std::string_view name);
+// The strings in the array `name`.
+std::vector<std::string> alert_strings(std::string_view object, std::string_view name);
+// The member `labels` as "host=a service=api".
+std::string alert_labels_text(std::string_view object);
+// The time `name`, to the second; "" if there is none.
+std::string alert_time_text(std::string_view object, std::string_view name);
+// One line that a terminal cannot take for commands.
+std::string visible_alert_text(std::string_view text);
+// The member `problems`, on standard error.
+void warn_of_alert_problems(const Session& session, std::string_view object);
+
+}  // namespace lynxdb::cli

@@ -1,0 +1,55 @@
+// lynxdb alerts receivers and test-receiver.
+#include "cli/alerts/alert_actions.h"
+#include "cli/exit_code.h"
+#include "cli/server_call.h"
+#include "client/address.h"
+#include "event/json_writer.h"
+
+namespace lynxdb::cli {
+namespace {
+
+std::string receiver_table_row(const std::string& receiver) {
+  std::string row;
+  event::JsonWriter out(row);
+  out.begin_object();
+  for (const char* name : {"name", "type", "state", "queued", "delivered", "failed"})
+    out.name(name).raw(json_member(receiver, name).value_or("null"));
+  out.member("last success", alert_time_text(receiver, "last_success")).end_object();
+  return row;
+}
+
+}  // namespace
+
+int list_receivers(const Session& session, AlertOperands /*operands*/) {
+  const CallOutcome answer = get_from_server(session, "/api/v1/receivers");
+  if (!answer.data) return answer.exit_code;
+  const std::vector<std::string> receivers = alert_items(*answer.data, "receivers");
+  if (receivers.empty())
+    session.console.hint(
+        "there are no receivers; add alerts.receivers to the server's configuration");
+  const int code = print_alert_items(session, receivers, receiver_table_row);
+  warn_of_alert_problems(session, *answer.data);
+  return code;
+}
+
+int test_receiver(const Session& session, AlertOperands operands) {
+  const std::string& name = operands[0];
+  const CallOutcome answer =
+      ask_server(session, "POST", "/api/v1/receivers/" + client::percent_encoded(name) + "/test");
+  if (!answer.data) return answer.exit_code;
+  if (session.arguments.format)
+    if (const int code = print_object(session, *answer.data); code != kExitOk) return code;
+  const std::string error = visible_alert_text(json_string_member(*answer.data, "error"));
+  if (error.empty()) {
+    session.console.note(name + " accepted the test message");
+    return kExitOk;
+  }
+  const bool is_partial = json_member(*answer.data, "delivered") == "true";
+  session.console.error(
+      (is_partial ? "the test message reached only part of " : "cannot deliver to ") + name + ": " +
+          error,
+      "check alerts.receivers." + name + " in the server's configuration, then reload it");
+  return kExitFailure;
+}
+
+}  // namespace lynxdb::cli
