@@ -28,9 +28,10 @@ lynxdb_module(cli
           commands/jobs.cc commands/saved.cc commands/tail.cc log_line_writer.cc screen.cc
           "${LYNXDB_BUILD_INFO}"
           shell/command_syntax.cc
+          follow/delivery.cc follow/follow_files.cc status/attention.cc status/readable.cc status/node_table.cc status/overview.cc
   TESTS   demo/picture_test.cc diff/compared_rows_test.cc flags_test.cc json_rows_test.cc line_batches_test.cc
           shell/command_syntax_test.cc shell/completion_test.cc shell/query_reader_test.cc
-  DEPS    base config client io event shape s3 metadata backup auth spl2 execution expression files query output mcp catalog server instance
+  DEPS    base config client io event shape s3 metadata backup auth spl2 execution expression files follow query output mcp catalog server instance
   LIBS    PkgConfig::EDIT)
 add_dependencies(lynxdb_cli lynxdb_build_info)
 
@@ -51,6 +52,7 @@ endif()
 
 # It changes with every commit.
 lynxdb_compile_apart("${LYNXDB_BUILD_INFO}")
+lynxdb_compile_apart(follow/delivery.cc follow/follow_files.cc status/attention.cc status/readable.cc status/node_table.cc status/overview.cc)
 lynxdb_compile_apart(cluster_rebuild.cc commands/health.cc commands/jobs.cc commands/keys.cc demo/logs.cc
   demo/sender.cc file_words.cc json_rows.cc local_times.cc screen.cc shell/history_file.cc)
 lynxdb_compile_apart(commands/saved.cc commands/shell.cc import/document_lines.cc last_query.cc

@@ -52,6 +52,8 @@ struct Arguments {
   std::optional<std::string> batch_size;
   std::optional<std::string> delimiter;
   std::optional<std::string> transform;
+  std::optional<std::string> state_directory;
+  std::vector<std::string> excluded_files;
 
   // Keys, logins and profiles.
   std::optional<std::string> name;

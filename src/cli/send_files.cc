@@ -418,6 +418,16 @@ std::string source_label(const Session& session, const std::string& path) {
   return path == "-" ? "stdin" : path;
 }
 
+Result<client::Headers> send_labels(const Session& session, const std::string& path) {
+  return labels_of(session, path, false);
+}
+
+Result<std::size_t> send_batch_lines(const Session& session) { return batch_lines(session); }
+
+Result<std::chrono::milliseconds> send_time_limit(const Session& session) {
+  return retry_limit(session);
+}
+
 Result<std::vector<std::string>> paths_to_send(const Session& session) {
   std::vector<std::string> paths = session.arguments.positionals;
   if (paths.empty()) {

@@ -1,6 +1,7 @@
 // Lines of files or of standard input to a server: what `ingest` and `import` share.
 #pragma once
 
+#include <chrono>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -9,6 +10,7 @@
 
 #include "base/result.h"
 #include "cli/session.h"
+#include "client/http_client.h"
 #include "files/byte_stream.h"
 
 namespace lynxdb::cli {
@@ -40,6 +42,12 @@ void declare_send_flags(FlagSet& flags, Arguments& arguments);
 // The `_source` of what comes from `path`, unless the events say more: --source, default_source of
 // the configuration, or the path itself ("stdin" for "-").
 std::string source_label(const Session& session, const std::string& path);
+
+// The headers that the flags give to lines from `path`. Errors: kInvalidArgument.
+Result<client::Headers> send_labels(const Session& session, const std::string& path);
+// --batch-size and --timeout. Errors: kInvalidArgument.
+Result<std::size_t> send_batch_lines(const Session& session);
+Result<std::chrono::milliseconds> send_time_limit(const Session& session);
 
 // The paths to read: those given, or standard input ("-") when it holds data. Errors:
 // kInvalidArgument.

@@ -39,6 +39,9 @@ sed -n '/^\[Unit\]/,/^\[Service\]/p' "$unit" | grep -qx 'StartLimitIntervalSec=0
 grep -qx 'Restart=always' "$unit" || fail "systemd would not restart it"
 sed -n '/^```ini$/,/^```$/p' "$work/root/usr/share/doc/lynxdb/small-cluster.md" | grep -v '^```' |
   diff "$unit" - || fail "the guide shows another unit"
+follow_settings=$(sed -n 's/^EnvironmentFile=//p' "${unit%/*}/lynxdb-follow.service")
+[ "$(stat -c %a "$work/root$follow_settings")" = 600 ] || fail "others could read the follower's API key"
+dpkg-deb -I "$package" conffiles | grep -qx "$follow_settings" || fail "an upgrade would replace $follow_settings"
 dpkg-deb --ctrl-tarfile "$package" | tar -x -C "$work" ./postinst ./prerm
 sh -n "$work/postinst" && sh -n "$work/prerm"
 

@@ -9,6 +9,7 @@
 #include "cli/command.h"
 #include "cli/exit_code.h"
 #include "cli/server_call.h"
+#include "cli/status/overview.h"
 #include "client/address.h"
 #include "event/value.h"
 
@@ -16,6 +17,7 @@ namespace lynxdb::cli {
 namespace {
 
 void declare_cluster_flags(FlagSet& flags, Arguments& arguments) {
+  flags.toggle("--all", arguments.all, "nodes: on a terminal, show every field");
   flags.toggle("--under-replicated", arguments.under_replicated,
                "partitions: list only those with out-of-sync replicas");
   flags.toggle("--dry-run", arguments.dry_run, "show what would be done without doing it");
@@ -43,7 +45,7 @@ int show_status(const Session& session, const std::string& /*operand*/) {
 int show_nodes(const Session& session, const std::string& /*operand*/) {
   const CallOutcome outcome = get_from_server(session, "/api/v1/cluster/status");
   if (!outcome.data) return outcome.exit_code;
-  return print_rows(session, json_elements(json_member(*outcome.data, "nodes").value_or("[]")));
+  return print_nodes(session, *outcome.data);
 }
 
 bool lacks_copies(const std::string& partition) {
@@ -160,6 +162,7 @@ std::string_view misplaced_flag(const Arguments& arguments, std::string_view act
   const bool takes_over = action == "rebuild" || action == "reclaim";
   const bool changes = action == "rebalance" || action == "drain" || action == "leave" ||
                        action == "remove" || action == "recover-partition" || takes_over;
+  if (arguments.all && action != "nodes") return "--all applies only to nodes";
   if (arguments.under_replicated && action != "partitions")
     return "--under-replicated applies only to partitions";
   if (arguments.dry_run && !changes) return "--dry-run applies only to changes";

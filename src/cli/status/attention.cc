@@ -1,0 +1,107 @@
+#include "cli/status/attention.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <string_view>
+
+namespace lynxdb::cli::status {
+namespace {
+
+using AttentionItems = std::vector<std::string>;
+constexpr double kCertificateWarningDays = 30;
+constexpr double kDiskWarningPercent = 80;
+constexpr double kUploadWarningSeconds = 300;
+
+void add_texts(const Json& list, std::string_view prefix, AttentionItems& items) {
+  for (const Json& text : list.items()) items.push_back(std::string(prefix) + text.string());
+}
+
+void add_health(const Json& status, AttentionItems& items) {
+  const Json cluster = status["cluster"];
+  const std::vector<Json> problems = cluster["problems"].items();
+  for (const Json& problem : problems)
+    items.push_back(joined({problem["message"].string(), problem["advice"].string()}, ": "));
+  // In a cluster the reason mostly repeats the problems; keep the clauses that say something else.
+  const std::string known = joined(items, "; ") + "; " + cluster["effect"].string();
+  const std::string reason = status["health_reason"].string();
+  AttentionItems rest;
+  for (std::size_t at = 0; at < reason.size();) {
+    const std::size_t end = std::min(reason.find("; ", at), reason.size());
+    const std::string clause = reason.substr(at, end - at);
+    const bool is_known = known.find(clause.substr(0, clause.find(": "))) != std::string::npos ||
+                          clause.starts_with("first: ");
+    if (problems.empty() || !is_known) rest.push_back(clause);
+    at = end + 2;
+  }
+  if (!rest.empty()) items.push_back(joined(rest, "; "));
+  const std::string upload_problem = status["uploads"]["problem"].string();
+  if (joined(items, "; ").find(upload_problem) == std::string::npos)
+    items.push_back("uploads are failing: " + upload_problem);
+}
+
+void add_certificate(const Json& days, const std::string& name, AttentionItems& items) {
+  // An expired one is among the problems.
+  if (days.exists() && days.number() >= 0 && days.number() < kCertificateWarningDays)
+    items.push_back(fmt::format("{} expires in {:.0f}d", name, days.number()));
+}
+
+void add_machine(const std::string& name, double disk_percent, const Json& uploads,
+                 AttentionItems& items) {
+  if (disk_percent >= kDiskWarningPercent)
+    items.push_back(fmt::format("the disk of {} is {} full", name, readable_percent(disk_percent)));
+  if (uploads["oldest_seconds"].number() >= kUploadWarningSeconds)
+    items.push_back(fmt::format("{} has had {} waiting for upload for {}", name,
+                                readable_bytes(uploads["pending_bytes"].number()),
+                                readable_seconds(uploads["oldest_seconds"].number())));
+}
+
+void add_resources(const Json& status, AttentionItems& items) {
+  add_certificate(status["certificate_days_left"], "the HTTPS certificate", items);
+  const std::vector<Json> nodes = status["cluster"]["nodes"].items();
+  if (nodes.size() <= 1)
+    add_machine("this server", status["storage"]["usage_percent"].number(), status["uploads"],
+                items);
+  for (const Json& node : nodes) {
+    const std::string name = node["node_id"].string();
+    add_certificate(node["certificate_days_left"], "the cluster certificate of " + name, items);
+    const double disk_bytes = std::max(node["disk"]["total_bytes"].number(), 1.0);
+    if (nodes.size() > 1)
+      add_machine(name, 100 * node["disk"]["used_bytes"].number() / disk_bytes, node["uploads"],
+                  items);
+  }
+}
+
+void add_retention(const Json& retention, std::int64_t now_ns, AttentionItems& items) {
+  for (const Json& loss : retention["pending"].items()) {
+    const std::int64_t left_ns = loss["delete_at"].time_ns().value_or(now_ns) - now_ns;
+    items.push_back(
+        fmt::format("{} events ({}) of index {} will be deleted in {}: see lynxdb indexes pending",
+                    readable_count(loss["events"].number()), readable_bytes(loss["bytes"].number()),
+                    loss["index"].string(), readable_seconds(static_cast<double>(left_ns) / 1e9)));
+  }
+  add_texts(retention["warnings"], "", items);
+}
+
+}  // namespace
+
+std::vector<std::string> attention_items(const Json& status, std::int64_t now_ns) {
+  AttentionItems items;
+  add_health(status, items);
+  add_texts(status["alerts"]["problems"], "", items);
+  add_texts(status["receivers"]["problems"], "", items);
+  add_resources(status, items);
+  add_retention(status["retention"], now_ns, items);
+  if (status["restore"].exists())
+    items.push_back(status["restore"].string());
+  else if (status["retention"]["paused"].is_true())
+    items.emplace_back("expiry is paused, so no events are deleted");
+  add_texts(status["auth"]["warnings"], "", items);
+  if (const Json pending = status["cluster"]["pending_min_isr"]; pending.exists())
+    items.push_back("min_isr rises to " + readable_count(pending.number()) +
+                    " once enough replicas are in sync");
+  add_texts(status["feature_level_held_by"], "the feature level is held back: ", items);
+  return items;
+}
+
+}  // namespace lynxdb::cli::status

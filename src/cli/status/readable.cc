@@ -1,0 +1,98 @@
+#include "cli/status/readable.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <cstdlib>
+#include <ctime>
+
+#include "cli/server_call.h"
+#include "output/number_text.h"
+#include "output/terminal_text.h"
+#include "output/utf8.h"
+
+namespace lynxdb::cli::status {
+namespace {
+
+std::string scaled(double value, double step, const std::array<std::string_view, 5>& units) {
+  std::size_t unit = 0;
+  for (; value >= 999.5 && unit + 1 < units.size(); ++unit) value /= step;
+  return fmt::format("{:.{}f}{}", value, unit > 0 && value < 99.95 ? 1 : 0, units[unit]);
+}
+
+}  // namespace
+
+Json Json::operator[](std::string_view name) const {
+  return Json(json_member(text_, name).value_or(""));
+}
+
+std::vector<Json> Json::items() const {
+  std::vector<Json> items;
+  for (std::string& item : json_elements(text_)) items.emplace_back(std::move(item));
+  return items;
+}
+
+double Json::number() const { return std::strtod(text_.c_str(), nullptr); }
+
+std::string Json::string() const {
+  std::string visible;
+  output::append_visible_text(json_string_member("{\"v\":" + text_ + "}", "v"), "", visible);
+  return visible;
+}
+
+std::optional<std::int64_t> Json::time_ns() const {
+  std::tm parts{};
+  const std::string text = string();
+  if (::strptime(text.c_str(), "%Y-%m-%dT%H:%M:%S", &parts) == nullptr) return std::nullopt;
+  constexpr std::int64_t kSecondsMax = 9'000'000'000;
+  return std::clamp<std::int64_t>(::timegm(&parts), 0, kSecondsMax) * 1'000'000'000;
+}
+
+std::string readable_bytes(double bytes) {
+  return scaled(bytes, 1024, {" B", " KB", " MB", " GB", " TB"});
+}
+
+std::string readable_count(double count) {
+  if (count >= 1e6) return scaled(count, 1000, {"", "K", "M", "B", "T"});
+  if (count > 0 && count < 10 && count != std::floor(count)) return fmt::format("{:.1f}", count);
+  return output::with_thousands_separators(fmt::format("{:.0f}", count));
+}
+
+std::string readable_seconds(double seconds) {
+  const auto whole = static_cast<std::int64_t>(std::clamp(seconds, 0.0, 1e12));
+  if (whole < 60) return fmt::format("{}s", whole);
+  if (whole < 3600) return fmt::format("{}m", whole / 60);
+  if (whole < 86'400) return fmt::format("{}h {}m", whole / 3600, whole % 3600 / 60);
+  return fmt::format("{}d {}h", whole / 86'400, whole % 86'400 / 3600);
+}
+
+std::string readable_percent(double percent) { return fmt::format("{:.0f}%", percent); }
+
+std::string joined(const std::vector<std::string>& parts, std::string_view separator) {
+  std::string text;
+  for (const std::string& part : parts)
+    if (!part.empty()) text.append(text.empty() ? "" : separator).append(part);
+  return text;
+}
+
+std::vector<std::string> wrapped(std::string_view text, std::size_t width) {
+  std::vector<std::string> lines;
+  while (!text.empty()) {
+    std::string_view line = output::prefix_of_width(text, std::max<std::size_t>(width, 2));
+    const std::size_t space = text.substr(0, line.size() + 1).rfind(' ');
+    if (line.size() < text.size() && space != std::string_view::npos && space > 0)
+      line = line.substr(0, space);
+    lines.emplace_back(line);
+    text.remove_prefix(std::min(text.find_first_not_of(' ', line.size()), text.size()));
+  }
+  return lines;
+}
+
+std::string clipped(std::string_view text, std::size_t width) {
+  if (output::display_width(text) <= width) return std::string(text);
+  return std::string(output::prefix_of_width(text, std::max<std::size_t>(width, 1) - 1)) + "…";
+}
+
+}  // namespace lynxdb::cli::status
