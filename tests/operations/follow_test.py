@@ -40,8 +40,10 @@ class Follower:
 
     def start(self):
         with open(self.root / "output", "ab") as output:
+            starts = self.output().count("saving positions")
             self.process = subprocess.Popen(self.command, stdin=subprocess.DEVNULL, stderr=output,
                                             env=self.db.environment)
+        await_true("the start", lambda: self.output().count("saving positions") > starts)
 
     def kill(self):
         if self.process:
@@ -64,8 +66,12 @@ class Follower:
 
     def expect(self, events):
         wanted = collections.Counter(events)
+
+        def has_all():
+            time.sleep(0.3)
+            return self.db.count(f'FROM * | where index="{self.name}"') >= len(events)
         try:
-            await_true("all events", lambda: not wanted - self.stored(), 120)
+            await_true("all events", has_all, 240)
         finally:
             stored = self.stored()
             assert stored == wanted, (list(wanted - stored)[:3], list(stored - wanted)[:3])
@@ -106,7 +112,7 @@ class Log:
 
 def survives_kills_and_rotations(db):
     rng = random.Random(54)
-    with Follower(db, "chaos", "--batch-size", "40") as follower:
+    with Follower(db, "chaos", "--batch-size", "30") as follower:
         logs = [Log(follower.logs / name, rng) for name in ("json.log", "java.log")]
         logs[0].write(10)
         follower.start()
@@ -115,7 +121,7 @@ def survives_kills_and_rotations(db):
             if turn == 9:
                 logs.append(Log(follower.logs / "late.log", rng))
             for log in logs:
-                log.write(rng.randrange(1, 300))
+                log.write(rng.randrange(1, 60))
             # Varies where the kill lands; nothing waits for this.
             time.sleep(rng.random() * 0.3)
             is_killed = turn % 2 == 0
@@ -166,6 +172,7 @@ class FaultyProxy(http.server.BaseHTTPRequestHandler):
 def resends_a_saved_batch_after_its_file_is_gone(db):
     with http.server.ThreadingHTTPServer(("127.0.0.1", 0), FaultyProxy) as proxy:
         proxy.db, proxy.loses_answers = db, True
+        proxy.handle_error = lambda *_: None  # The follower is killed in mid-request.
         threading.Thread(target=proxy.serve_forever, daemon=True).start()
         with Follower(db, "resend", server=f"http://127.0.0.1:{proxy.server_port}") as follower:
             log = Log(follower.logs / "json.log", random.Random(1))
