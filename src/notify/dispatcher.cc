@@ -57,6 +57,8 @@ void Dispatcher::set_firing(const std::vector<std::string>& receivers, const Mes
 
 void Dispatcher::drop_all() {
   for (const auto& [name, queue] : all_queues()) queue->drop_all();
+  const base::MutexLock lock(mutex_);
+  if (heartbeat_ != nullptr) heartbeat_->forget_error();
 }
 
 void Dispatcher::heartbeat() {

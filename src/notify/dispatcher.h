@@ -53,7 +53,7 @@ struct DispatcherOptions {
   std::chrono::milliseconds backoff_max = std::chrono::minutes(5);
   std::chrono::milliseconds give_up_after = std::chrono::hours(24);
   std::chrono::milliseconds resend_interval = std::chrono::minutes(1);
-  std::size_t queue_messages_max = 1000;  // Of each receiver.
+  std::size_t queue_messages_max = 2500;  // Of each receiver: one from every rule fits.
   std::size_t queue_bytes_max = std::size_t{16} << 20U;
 };
 
@@ -74,13 +74,13 @@ class Dispatcher {
 
   // Queues a message. If its id is already queued for this receiver, nothing happens and `done` is
   // discarded. Errors, after which `done` is not called: kNotFound (no such receiver), kOverloaded
-  // (the queue is full: offer it again later), kCancelled (stopped).
+  // (it does not fit, even without its samples: offer it again later), kCancelled (stopped).
   Result<> send(const std::string& receiver, Message message, Done done) EXCLUDES(mutex_);
 
   // Alertmanager forgets alerts that are not repeated. `firing` holds all of a rule's alerts that
-  // fire and are not silenced, and replaces the previous set of its group and rule; without alerts
-  // it removes the set. It is resent every minute, to those `receivers` that are Alertmanagers.
-  // Call this after each evaluation of a window rule, and when a rule is removed.
+  // were announced and still fire, and replaces the previous set of its group and rule; without
+  // alerts it removes the set. It is resent every minute, to those `receivers` that are
+  // Alertmanagers. Call this after each evaluation of a window rule, and when a rule is removed.
   void set_firing(const std::vector<std::string>& receivers, const Message& firing)
       EXCLUDES(mutex_);
 

@@ -144,6 +144,21 @@ TEST_F(DispatcherTest, BoundsTheQueueAndWaitsForPermission) {
   EXPECT_THAT(outcomes(2), ElementsAre("a: delivered", "b: delivered"));
 }
 
+TEST_F(DispatcherTest, AFullQueueGivesUpSamplesBeforeMessages) {
+  options_.queue_bytes_max = 6000;
+  may_send_ = false;
+  start();
+  for (const char* id : {"a", "b"}) {
+    Message large = message(id);
+    large.alerts[0].samples = {std::string(4000, 'x')};
+    ASSERT_TRUE(send(large).has_value());
+  }
+  may_send_ = true;
+  EXPECT_THAT(outcomes(2), ElementsAre("a: delivered", "b: delivered"));
+  EXPECT_THAT(server_.requests().at(0).body, HasSubstr("xxxx"));
+  EXPECT_THAT(server_.requests().at(1).body, Not(HasSubstr("xxxx")));
+}
+
 TEST_F(DispatcherTest, DroppingInterruptsTheRequestAndReportsNothing) {
   server_.answer({ScriptedServer::kHang, "200 OK"});
   start();
@@ -239,6 +254,8 @@ TEST_F(DispatcherTest, ReportsAFailingHeartbeat) {
   dispatcher_->heartbeat();
   ASSERT_TRUE(eventually([&] { return dispatcher_->heartbeat_error() == "HTTP 404"; }));
   EXPECT_THAT(other_.requests().at(0).head, HasSubstr("GET /ping "));
+  dispatcher_->drop_all();
+  EXPECT_EQ(dispatcher_->heartbeat_error(), "");
 }
 
 }  // namespace

@@ -33,6 +33,11 @@ void Heartbeat::beat() {
   changed_.notify_all();
 }
 
+void Heartbeat::forget_error() {
+  const base::MutexLock lock(mutex_);
+  error_.clear();
+}
+
 std::string Heartbeat::error() const {
   const base::MutexLock lock(mutex_);
   return error_;

@@ -20,6 +20,7 @@ class Heartbeat {
   Heartbeat& operator=(const Heartbeat&) = delete;
 
   void beat() EXCLUDES(mutex_);
+  void forget_error() EXCLUDES(mutex_);
   std::string error() const EXCLUDES(mutex_);
 
  private:

@@ -93,7 +93,8 @@ Message normalized(Message message, std::int64_t now_ns) {
     fill_defaults(message, alert);
   }
   put_firing_first(message.alerts);
-  if (message.link.empty() && !message.alerts.empty()) message.link = message.alerts.front().link;
+  // A lone alert's search is narrower than its rule's.
+  if (message.alerts.size() == 1) message.link = message.alerts.front().link;
   return message;
 }
 

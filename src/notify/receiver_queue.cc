@@ -57,11 +57,13 @@ void ReceiverQueue::configure(const config::ReceiverConfig& receiver,
 }
 
 Result<> ReceiverQueue::push(Message message, Done done) {
-  const std::size_t bytes = size_bytes(message);
+  std::size_t bytes = size_bytes(message);
   const base::MutexLock lock(mutex_);
   if (is_stopping_) return Error{ErrorCode::kCancelled, "the receiver is stopping"};
   const auto is_same = [&](const auto& entry) { return entry->message.id == message.id; };
   if (std::ranges::any_of(entries_, is_same)) return {};
+  if (bytes_ + bytes > options_.queue_bytes_max && remove_samples(message))
+    bytes = size_bytes(message);
   if (entries_.size() >= options_.queue_messages_max ||
       (!entries_.empty() && bytes_ + bytes > options_.queue_bytes_max))
     return Error{ErrorCode::kOverloaded, "the queue of receiver " + status_.name + " is full"};

@@ -105,8 +105,7 @@ class CurlTransfer {
     add_to_list("Expect:");
     set(CURLOPT_HTTPHEADER, list_.get());
     set(CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(transfer_.body.size()));
-    set(CURLOPT_POSTFIELDS,
-        transfer_.body.data());  // NOLINT(bugprone-suspicious-stringview-data-usage)
+    set(CURLOPT_POSTFIELDS, transfer_.body.data());
   }
 
   void set_mail_options() {
@@ -133,7 +132,6 @@ class CurlTransfer {
     return copied;
   }
 
-  // NOLINTNEXTLINE(readability-non-const-parameter): libcurl's signature.
   static std::size_t take_body(char* data, std::size_t size, std::size_t count, void* self) {
     std::string& body = static_cast<CurlTransfer*>(self)->reply_.body;
     body.append(data, std::min(size * count, kReplyBytesMax - body.size()));
@@ -141,7 +139,6 @@ class CurlTransfer {
   }
 
   // An HTTP header, or an SMTP reply.
-  // NOLINTNEXTLINE(readability-non-const-parameter): libcurl's signature.
   static std::size_t take_line(char* data, std::size_t size, std::size_t count, void* self) {
     constexpr std::string_view kRetryAfter = "retry-after:";
     auto& transfer = *static_cast<CurlTransfer*>(self);

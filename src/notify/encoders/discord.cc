@@ -14,7 +14,7 @@ constexpr std::size_t kDiscordDescriptionBytesMax = 4096;
 std::string markdown_escaped(std::string_view text) {
   std::string escaped;
   for (const char c : text) {
-    if (std::string_view("\\*_~`|<>[]").find(c) != std::string_view::npos) escaped += '\\';
+    if (std::string_view("\\*_~`|<>").find(c) != std::string_view::npos) escaped += '\\';
     escaped += c;
   }
   return escaped;

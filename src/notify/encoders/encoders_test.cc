@@ -133,6 +133,14 @@ TEST_F(EncodersTest, SayHowManyAlertsAreLeftOutAndShowFiringOnesFirst) {
   EXPECT_THAT(shown, testing::HasSubstr("15 more alerts not shown"));
 }
 
+TEST_F(EncodersTest, LinkToTheSearchOfALoneAlert) {
+  simple_.link = "https://logs.example.com/rule";
+  simple_.alerts[0].link = "https://logs.example.com/a b";
+  EXPECT_EQ(text(json(Type::kDiscord, simple_), "/embeds/0/url"), "https://logs.example.com/a%20b");
+  simple_.alerts.emplace_back();
+  EXPECT_EQ(text(json(Type::kDiscord, simple_), "/embeds/0/url"), simple_.link);
+}
+
 TEST_F(EncodersTest, AlertmanagerGetsValidNamesAndAnEnd) {
   simple_.alerts[0].labels = {{"k8s.pod", "x"}, {"k8s_pod", "y"}, {"5xx", "z"}};
   simple_.alerts[0].starts_ns = 2 * kEncodedAtNs;
