@@ -47,6 +47,10 @@ class GateTest : public testing::KeysTest {
       return {"none", "wrong", "revoked", "expired", "ingest", "query", "admin", "full", "bound"};
     if (has(route, "^/api/v1/auth/(keys|rotate-root)")) return {};
     if (has(route, "^/api/v1/(snapshots|segments|restore)/")) return {"admin", "full"};
+    if (has(route, "^/api/v1/receivers$")) return {"query", "admin", "full"};
+    if (has(route, "^/api/v1/(receivers|silences)") && route.method != Method::kGet)
+      return {"admin", "full"};
+    if (has(route, "^/api/v1/(alerts|silences)")) return {"query", "admin", "full", "bound"};
     if (is_door(route)) return {"ingest", "admin", "full", "bound"};
     if (has(route, "/definitions$") && route.method == Method::kPut) return {"admin", "full"};
     if (has(route, "/definitions")) return {"query", "admin", "full", "bound"};  // Then by kind.
@@ -121,6 +125,11 @@ TEST_F(GateTest, EveryRouteWantsAKeyThatFits) {
       if (who == "bound") EXPECT_EQ(events_of_clients(), before);
       if (may.contains(who) && has(*route, "/(definitions|indexes|retention)/")) {
         EXPECT_EQ(response.status, 404);
+        continue;
+      }
+      // Their own tests have the rules and bodies that they want.
+      if (may.contains(who) && has(*route, "^/api/v1/(alerts|silences|receivers)")) {
+        EXPECT_THAT(response.status, ::testing::AnyOf(200, 400, 404));
         continue;
       }
       if (may.contains(who) && (is_door(*route) || is_window(*route))) {
