@@ -49,7 +49,7 @@ class GateTest : public testing::KeysTest {
     if (has(route, "^/api/v1/(snapshots|segments|restore)/")) return {"admin", "full"};
     if (has(route, "^/api/v1/receivers$")) return {"query", "admin", "full"};
     if (has(route, "^/api/v1/(receivers|silences)") && route.method != Method::kGet)
-      return {"admin", "full"};
+      return {"admin", "full", "bound"};
     if (has(route, "^/api/v1/(alerts|silences)")) return {"query", "admin", "full", "bound"};
     if (is_door(route)) return {"ingest", "admin", "full", "bound"};
     if (has(route, "/definitions$") && route.method == Method::kPut) return {"admin", "full"};
