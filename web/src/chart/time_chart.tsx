@@ -160,6 +160,7 @@ export function TimeChart(props: TimeChartProps) {
     >
       <div ref={frame} class="plot" />
       {plot &&
+        series.length > 0 &&
         [...partial.keys()].map((at) => (
           <div
             key={at}

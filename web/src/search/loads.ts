@@ -133,7 +133,8 @@ export function startSearching() {
       if (answerText.value === null) return answer.rest();
       const { q, tz, ...times } = queryOf(answerText.value);
       // Without a range, `timechart` fits its buckets to the events.
-      const isFitted = isAllTime.value && stagesOf(q).at(-1)?.command === "timechart";
+      const has = (word: string) => stagesOf(q).some(({ command }) => command === word);
+      const isFitted = isAllTime.value && has("timechart") && !has("compare");
       const query = { q, tz, ...(!isFitted && times), limit: ANSWER_ROWS };
       answer.start((watcher) => runQuery("answer", query, watcher));
     }),

@@ -5,7 +5,7 @@ import type { ApiError } from "../api/http";
 import { rowsOf } from "../api/search";
 import { cutFields } from "../api/values";
 import { counted, duration, rounded } from "../format/number";
-import { rewriteOf } from "../spl/habits";
+import { type Rewrite, rewriteOf } from "../spl/habits";
 import { withFieldRenamed } from "../spl/pipeline";
 import { describe, sentence } from "../ui/toast";
 import { firstPage } from "./events/pages";
@@ -124,8 +124,27 @@ function likelyRewrite() {
   return foundNothing || namesField || failure.value?.status === 400 ? rewrite : null;
 }
 
-function AnswerNotes() {
-  const notes = answerNotes();
+const RewriteOffer = ({
+  rewrite: { typed, meant, fields, query },
+  is,
+}: {
+  rewrite: Rewrite;
+  is: string;
+}) => (
+  <>
+    <code>{typed}</code> is {is}. <UseInstead word={fields.length > 1 ? query : meant} q={query} />
+  </>
+);
+
+function AnswerNotes({ rewrite }: { rewrite: Rewrite | null }) {
+  // The server's own hint about the same term has no button.
+  const notes = answerNotes().filter((note) => !rewrite || !note.includes(rewrite.typed));
+  if (rewrite)
+    return (
+      <>
+        <RewriteOffer rewrite={rewrite} is="searched literally" /> {notes.join(" ")}
+      </>
+    );
   const [, typed, meant] = notes.map((note) => MISSPELT_FIELD.exec(note)).find(Boolean) ?? [];
   const mended = typed && meant ? withFieldRenamed(text.value, typed, meant) : text.value;
   if (mended === text.value) return notes.length > 0 ? notes.join(" ") : null;
@@ -139,22 +158,20 @@ function AnswerNotes() {
 export function Notice() {
   const error = failure.value;
   const rewrite = likelyRewrite();
+  const at = fault.value;
+  const isAtFault = at && rewrite?.typed.includes(text.value.slice(at.from, at.to));
   return (
     <div class="notice" role="status">
-      {rewrite && (error?.status ?? 400) === 400 ? (
-        <>
-          <code>{rewrite.typed}</code> {error ? "is not a valid filter" : "is searched literally"}.{" "}
-          <UseInstead
-            word={rewrite.fields.length > 1 ? rewrite.query : rewrite.meant}
-            q={rewrite.query}
-          />
-        </>
-      ) : error ? (
+      {error ? (
         <span class="error">
-          <Failure error={error} />
+          {rewrite && isAtFault ? (
+            <RewriteOffer rewrite={rewrite} is="not valid SPL2" />
+          ) : (
+            <Failure error={error} />
+          )}
         </span>
       ) : (
-        (progressNote() ?? <AnswerNotes />)
+        (progressNote() ?? <AnswerNotes rewrite={rewrite} />)
       )}
     </div>
   );

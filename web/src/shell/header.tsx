@@ -1,6 +1,6 @@
 import { apiKey, now } from "../api/http";
 import { isUp, type Mood } from "../cluster/overview";
-import { iso } from "../format/time";
+import { iso, zoneName } from "../format/time";
 import { Rejections } from "../search/rejections/rejections";
 import { formatAddress, NOTHING_OPEN } from "../state/address";
 import { go, part, place } from "../state/place";
@@ -36,6 +36,10 @@ function PageLink({
     </a>
   );
 }
+
+/** A name, since the offset changes with daylight saving. `Etc/GMT+5` is west of Greenwich. */
+const cityOf = (name: string) =>
+  name.startsWith("Etc/") ? zoneName(false) : name.replace(/.*\//, "").replaceAll("_", " ");
 
 function health(): [Mood, string] | null {
   const status = server.data.value;
@@ -90,11 +94,11 @@ export function Header() {
       )}
       <button
         type="button"
-        class="quiet"
+        class="quiet zone"
         title={utc.value ? "Show local time" : `Times are in ${zone.value}. Click to show UTC`}
         onClick={switchZone}
       >
-        {zone.value.replace(/.*\//, "").replaceAll("_", " ")}
+        <span class="clip">{cityOf(zone.value)}</span>
       </button>
       {person && (
         <span class="person" title={`${person} (${key?.scope})`}>

@@ -233,7 +233,8 @@ export function searchedWords(query: string): string[] {
       return tokens.filter((token, i) => {
         const before = tokens[i - 1];
         if (token.depth <= negatedDepth) negatedDepth = Infinity;
-        if (before?.text === "NOT" && token.text === "(") negatedDepth = token.depth;
+        // The list of an IN holds values of a field, not words.
+        if (/^(NOT|IN)$/.test(before?.text ?? "") && token.text === "(") negatedDepth = token.depth;
         if (before?.text === "NOT" || negatedDepth !== Infinity) return false;
         return ["word", "string", "number"].includes(token.kind) && before?.kind !== "operator";
       });

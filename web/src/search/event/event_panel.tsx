@@ -131,14 +131,15 @@ function useEvent(address: EventAddress) {
 export function EventPanel({ address }: { address: EventAddress }) {
   const { row, error, loadWhole } = useEvent(address);
   const ms = Date.parse(address.time);
+  const offset = zoneName(utc.value, ms);
   return (
     <>
       <aside class="event" aria-label="Event" style={{ "--share": `${width.value}%` }}>
         <Splitter label="Panel width" share={width} />
         <div class="heading">
           <h2 class="mono">{stamp(ms, utc.value) || "Event"}</h2>
+          {ms > 0 && offset !== "UTC" && <span class="faint">{offset}</span>}
           {row && <Level row={row} />}
-          {ms > 0 && <span class="faint">{zoneName(utc.value, ms)}</span>}
           <IconButton icon="close" label="Close the event" onClick={closeEvent} />
         </div>
         {row && <Actions address={address} row={row} />}

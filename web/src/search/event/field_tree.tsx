@@ -56,14 +56,16 @@ function classOf({ node, text, isFirst }: TreeRow): string {
   return `node block ${FRAME.test(text) ? "faint" : CAUSE.test(text) ? "cause" : ""}`;
 }
 
-/** Scrolls to the first line that has one of the words, once for each event and place. */
-function useFirstHit(rows: TreeRow[], id: unknown, sought: string[]) {
+/** Scrolls to what is being found, or else to the first searched word in the leading texts. */
+function useFirstHit(rows: TreeRow[], id: unknown, wanted: string) {
   const list = useRef<ListHandle | null>(null);
-  const lower = sought.map((word) => word.toLowerCase());
-  const hit = useMemo(
-    () => rows.findIndex(({ text }) => lower.some((word) => text.toLowerCase().includes(word))),
-    [rows, lower.join("\n")],
-  );
+  const sought = wanted ? [wanted] : words.value.map((word) => word.toLowerCase());
+  const hit = useMemo(() => {
+    const end = wanted ? -1 : rows.findIndex(({ node }) => !node.isBlock);
+    return rows
+      .slice(0, end < 0 ? undefined : end)
+      .findIndex(({ text }) => sought.some((word) => text.toLowerCase().includes(word)));
+  }, [rows, sought.join("\n")]);
   useLayoutEffect(() => {
     if (hit < 0) return;
     // The rows have their heights only after this.
@@ -99,7 +101,7 @@ export function FieldTree({ row, onWhole }: FieldTreeProps) {
   }, [row, wanted]);
   const rows = useMemo(() => rowsOfTree(tree, closed), [tree, closed]);
   const keyOf = useCallback((index: number) => rows[index]?.key ?? "", [rows]);
-  const list = useFirstHit(rows, row._id, wanted ? [wanted] : words.value);
+  const list = useFirstHit(rows, row._id, wanted);
   const toggle = (path: string) => {
     const next = new Set(closed);
     if (!next.delete(path)) next.add(path);

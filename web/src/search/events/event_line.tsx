@@ -48,12 +48,15 @@ export function layoutOf(rows: Row[], last: Row | undefined): LineLayout {
       ? "day"
       : "none";
   const widths = columns.value.map((name) => {
-    const longest = Math.max(name.length + 2, ...rows.map((row) => textOf(cell(row, name)).length));
+    const longest = Math.max(
+      Math.min(name.length + 2, 10),
+      ...rows.map((row) => textOf(cell(row, name)).length),
+    );
     return `minmax(4ch, min(${Math.min(longest, 36)}ch, 18cqw))`;
   });
   return {
     date,
-    widths: `${{ none: 12, day: 19, year: 23 }[date]}ch 5ch ${widths.join(" ")} minmax(42%, 1fr)`,
+    widths: `${{ none: 12, day: 19, year: 23 }[date]}ch 5ch ${widths.join(" ")} minmax(34cqw, 1fr)`,
   };
 }
 

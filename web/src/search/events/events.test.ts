@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Row } from "../../api/values";
+import { searchedWords } from "../../spl/pipeline";
 import { traceOf, traceQuery } from "../event/trace";
 import { rowsOfTree, treeOf } from "../event/tree";
 import { lineOf } from "./message";
@@ -42,6 +43,10 @@ test("a line adds the fields that its text lacks, except those of every event", 
     "k8s.node.name": "n",
   };
   assert.equal(lineOf(row, [], 100).others, " http.route=/pay");
+});
+
+test("the values of a ticked field are not searched words", () => {
+  assert.deepEqual(searchedWords("a tenant IN (elm, fir) b"), ["a", "b"]);
 });
 
 test("columns name the service and the pod or host that the events have", () => {

@@ -50,7 +50,7 @@ export function lineOf(
       !SHOWN_ELSEWHERE.test(name) &&
       !columns.includes(name)
     )
-      others += ` ${name}=${textOf(value).slice(0, OTHERS_LENGTH)}`;
+      others += ` ${name}=${textOf(value).slice(0, OTHERS_LENGTH).split("\n", 1)[0]}`;
   }
   return { message, others };
 }

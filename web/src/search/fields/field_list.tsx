@@ -64,7 +64,7 @@ export function FieldList() {
         <input
           type="search"
           aria-label="Find a field"
-          placeholder={`Search ${fields.data.value ? counted(all.length, "field") : "fields"}`}
+          placeholder={`Search ${all.length > 0 ? counted(all.length, "field") : "fields"}`}
           onInput={({ currentTarget }) => setWanted(currentTarget.value)}
         />
         <IndexMenu />

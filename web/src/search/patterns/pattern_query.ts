@@ -22,8 +22,8 @@ export interface Pattern {
   sample: string;
   /** The fields that its messages stood in. */
   fields: string[];
-  /** The worst of its events. */
-  level?: string;
+  /** The worst first. */
+  levels?: string[];
   services?: string[];
 }
 
@@ -74,7 +74,7 @@ export function patternOf(row: Row): Pattern {
     firstSeen: Date.parse(textOf(cell(row, "first_seen"))),
     sample: textOf(cell(row, "sample")),
     fields: MESSAGE_FIELDS.filter((name) => fields.includes(name)),
-    level: LEVELS.find((name) => listOf(row.levels).includes(name)),
+    levels: LEVELS.filter((name) => listOf(row.levels).includes(name)),
     services: listOf(row.services).map(textOf),
   };
 }

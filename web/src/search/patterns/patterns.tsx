@@ -92,8 +92,14 @@ export function showPattern(pattern: Pattern, q = listedText.peek()) {
   narrow((keepsTimeOrder(q) ? withCommand : piped)(q, patternFilter(pattern, false)), { tab: "" });
 }
 
+const More = ({ of }: { of: string[] }) =>
+  of.length > 1 && <span class="faint"> +{of.length - 1}</span>;
+
+/** They have columns of their own. */
+const TIME_AND_LEVEL = /^<time> +(?:(?:TRACE|DEBUG|INFO|WARN(?:ING)?|ERROR|FATAL) +)?(?=\S)/;
+
 function PatternRow({ pattern, total }: { pattern: Pattern; total: number }) {
-  const { count, firstSeen, level = "", services = [] } = pattern;
+  const { count, firstSeen, levels = [], services = [] } = pattern;
   const { from, to } = fittedRange.value ?? range.value;
   const hide = () => narrow(withCommand(text.peek(), patternFilter(pattern, true)));
   return (
@@ -110,14 +116,19 @@ function PatternRow({ pattern, total }: { pattern: Pattern; total: number }) {
         <span class={`wide-only clip ${firstSeen > from + (to - from) / 5 ? "" : "faint"}`}>
           {firstSeen ? moment(firstSeen, now(), utc.value, to - from < DAY_MS) : ""}
         </span>
-        <span class={`level mono ${level}`}>{level}</span>
+        <span class={`clip level mono ${levels[0]}`} title={levels.join(", ")}>
+          {levels[0]}
+          <More of={levels} />
+        </span>
         <span class="wide-only clip mono service" title={services.join(", ")}>
           {services[0]}
-          {services.length > 1 && <span class="faint"> +{services.length - 1}</span>}
+          <More of={services} />
         </span>
         <span class="clip mono template">
           <Change pattern={pattern} />{" "}
-          <Template text={count === 1 ? pattern.sample : pattern.text} />
+          <Template
+            text={count === 1 ? pattern.sample : pattern.text.replace(TIME_AND_LEVEL, "")}
+          />
           {count > 1 && pattern.sample !== pattern.text && (
             <span class="faint sample wide-only">{sampleOf(pattern)}</span>
           )}
