@@ -88,14 +88,20 @@ class PeerCalls {
     TlsMaterialPtr tls = material_of(tls_);
     const bool is_renewed = way.channel != nullptr && way.tls != tls &&
                             way.channel->GetState(false) != GRPC_CHANNEL_READY;
-    if (way.channel == nullptr || is_renewed)
-      way = {open_channel(address, purpose_, tls), std::move(tls)};
+    // After a failed lookup gRPC backs off for up to two minutes. A new channel asks again at once.
+    constexpr std::chrono::seconds kReopenInterval{2};
+    const auto now = std::chrono::steady_clock::now();
+    const bool is_failing = way.channel != nullptr && now - way.opened > kReopenInterval &&
+                            way.channel->GetState(false) == GRPC_CHANNEL_TRANSIENT_FAILURE;
+    if (way.channel == nullptr || is_renewed || is_failing)
+      way = {open_channel(address, purpose_, tls), std::move(tls), now};
     return way.channel;
   }
 
   struct Way {
     std::shared_ptr<grpc::Channel> channel;
     TlsMaterialPtr tls;
+    std::chrono::steady_clock::time_point opened;
   };
 
   const int purpose_;
