@@ -992,6 +992,29 @@ paths:
         "503": {$ref: "#/components/responses/Health"}
         default: {$ref: "#/components/responses/Error"}
 
+  /health/live:
+    get:
+      tags: [Monitoring]
+      operationId: getLiveness
+      summary: Liveness probe
+      description: Succeeds whenever the process serves HTTP, including during startup and without a quorum.
+      security: []
+      responses:
+        "200": {$ref: "#/components/responses/Health"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /health/ready:
+    get:
+      tags: [Monitoring]
+      operationId: getReadiness
+      summary: Readiness probe
+      description: Like `/health`, but after a start it also returns 503 until the replicas have caught up.
+      security: []
+      responses:
+        "200": {$ref: "#/components/responses/Health"}
+        "503": {$ref: "#/components/responses/Health"}
+        default: {$ref: "#/components/responses/Error"}
+
   /metrics:
     get:
       tags: [Monitoring]

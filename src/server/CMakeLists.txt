@@ -16,7 +16,7 @@ lynxdb_module(server
           query/query_service.cc
           routes/cluster_admin_routes.cc routes/cluster_routes.cc routes/es_routes.cc routes/explain_route.cc routes/field_routes.cc routes/histogram_route.cc
           routes/index_routes.cc routes/ingest_routes.cc routes/list_response.cc routes/metrics_route.cc routes/query_routes.cc routes/source_routes.cc
-          routes/status_routes.cc routes/auth_routes.cc routes/sign_in_routes.cc routes/event_route.cc routes/job_routes.cc routes/tail_route.cc
+          routes/readiness.cc routes/status_routes.cc routes/auth_routes.cc routes/sign_in_routes.cc routes/event_route.cc routes/job_routes.cc routes/tail_route.cc
           query/cut_values.cc query/histogram_query.cc
           cluster/flush_route.cc definitions/definition_json.cc definitions/definition_routes.cc
           activity/activities.cc activity/activity.cc activity/inquiry.cc activity/job.cc
@@ -29,7 +29,7 @@ lynxdb_module(server
 
 lynxdb_test(server_api_test
   SOURCES ../ingest/testing/memory_sink.cc testing/memory_store.cc routes/es_routes_test.cc routes/http_guide_test.cc routes/ingest_routes_test.cc
-          routes/query_routes_test.cc starting_test.cc auth/gate_test.cc auth/people_test.cc auth/restricted_view_test.cc
+          routes/query_routes_test.cc routes/readiness_test.cc starting_test.cc auth/gate_test.cc auth/people_test.cc auth/restricted_view_test.cc
           routes/auth_routes_test.cc routes/live_routes_test.cc routes/openapi_route_test.cc
           definitions/definition_routes_test.cc
           routes/page_routes_test.cc routes/search_routes_test.cc ui/page_test.cc

@@ -48,7 +48,13 @@ Front::Plan answer_while_starting(const Request& request, const StartStage& stag
   if (may_lose_events(request)) return {.route = nullptr, .answer = std::nullopt, .hangs_up = true};
   if (request.path == "/metrics")
     return {.route = nullptr, .answer = metrics_while_starting(stage), .hangs_up = false};
-  const bool is_health = request.path == "/health" || request.path == "/api/v1/health";
+  if (request.path == "/health/live") {
+    Response alive;
+    alive.body = "{\"status\":\"ok\"}\n";
+    return {.route = nullptr, .answer = std::move(alive), .hangs_up = false};
+  }
+  const bool is_health = request.path == "/health" || request.path == "/api/v1/health" ||
+                         request.path == "/health/ready";
   const ApiError why{
       .status = 503, .code = "STARTING", .message = "the server is starting: " + stage.reason};
   std::optional<Response> response =

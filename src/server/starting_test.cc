@@ -29,6 +29,11 @@ class Starting : public testing::ApiTest {
   std::uint16_t port_ = 0;
 };
 
+TEST_F(Starting, IsAliveButNotReady) {
+  EXPECT_EQ(ask_early(testing::get("/health/live")).status, 200);
+  EXPECT_EQ(ask_early(testing::get("/health/ready")).status, 503);
+}
+
 TEST_F(Starting, EverybodyIsToldWhatItWaitsFor) {
   const auto health = ask_early(testing::get("/health"));
   EXPECT_EQ(health.status, 503);

@@ -41,7 +41,7 @@ class GateTest : public testing::KeysTest {
   static Who allowed(const Route& route) {
     if (route.pattern == "/mcp" && route.method == Method::kGet)
       return {"ingest", "query", "admin", "full", "bound"};
-    if (has(route, "^(/api/v1)?/health$|^/ready$|/openapi.yaml$|/auth/sign-in$") ||
+    if (has(route, "^(/api/v1)?/health$|^/health/|^/ready$|/openapi.yaml$|/auth/sign-in$") ||
         route.method == Method::kOptions || (is_door(route) && has(route, "/health")) ||
         (has(route, "/auth/session$") && route.method == Method::kPost))
       return {"none", "wrong", "revoked", "expired", "ingest", "query", "admin", "full", "bound"};

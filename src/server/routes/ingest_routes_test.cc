@@ -239,6 +239,8 @@ TEST_F(IngestTest, SaysWhenTheStoreIsBusyOrDown) {
   store_.fail_appends(Error{ErrorCode::kUnavailable, "the disk is full"});
   EXPECT_EQ(ingest("{\"a\":1}").status, 503);
   EXPECT_EQ(ask_get("/health").status, 503);
+  EXPECT_EQ(ask_get("/health/ready").status, 503);
+  EXPECT_EQ(ask_get("/health/live").status, 200);
   EXPECT_THAT(ask_get("/api/v1/status").body,
               HasSubstr(R"("health":"unhealthy","health_reason":"the disk is full")"));
   EXPECT_THAT(ask_get("/metrics").body, HasSubstr("lynxdb_health{state=\"healthy\"} 0\n"));

@@ -1,4 +1,7 @@
 // /health, /stats, /status: how the server is.
+#include <atomic>
+#include <memory>
+
 #include "event/json_writer.h"
 #include "server/auth/gate.h"
 #include "server/backup/backup_api.h"
@@ -6,6 +9,7 @@
 #include "server/receivers/receivers.h"
 #include "server/routes/index_routes.h"
 #include "server/routes/metrics_page.h"
+#include "server/routes/readiness.h"
 #include "server/routes/routes.h"
 
 namespace lynxdb::server {
@@ -36,8 +40,7 @@ std::pair<std::optional<std::int64_t>, std::optional<std::int64_t>> time_range(
 
 // 503 only where events are refused with 503: who balances load must not take a server away that
 // asks its clients to send less.
-void health(Api& api, const ExchangePtr& exchange) {
-  const Health health = health_of(api);
+void respond_with_health(const Health& health, const ExchangePtr& exchange) {
   Response response;
   response.status = health.state == HealthState::kUnhealthy ? 503 : 200;
   event::JsonWriter out(response.body);
@@ -47,6 +50,27 @@ void health(Api& api, const ExchangePtr& exchange) {
   out.end_object();
   response.body += '\n';
   exchange->respond(std::move(response));
+}
+
+void health(Api& api, const ExchangePtr& exchange) {
+  respond_with_health(health_of(api), exchange);
+}
+
+// A restart mends nothing that /health reports, so any answer means that the node is alive.
+void liveness(Api& /*api*/, const ExchangePtr& exchange) { respond_with_health({}, exchange); }
+
+// Replicas are awaited only once per process: later, a peer's restart must not take this node out
+// of service.
+Health readiness_of(const Api& api, std::atomic<bool>& has_caught_up) {
+  Health health = health_of(api);
+  if (health.state == HealthState::kUnhealthy || has_caught_up) return health;
+  if (api.gate.authority().awaits_first_key()) return {HealthState::kUnhealthy, health.reason};
+  const auto cluster = api.store.cluster();
+  if (const std::size_t behind = cluster ? partitions_catching_up(*cluster) : 0; behind > 0)
+    return {HealthState::kUnhealthy,
+            "replicas of " + std::to_string(behind) + " partitions are catching up"};
+  has_caught_up = true;
+  return health;
 }
 
 // --- /stats
@@ -214,6 +238,16 @@ void add_status_routes(Router& router, Api& api) {
   };
   add("/health", health, true);
   add("/api/v1/health", health, true);
+  add("/health/live", liveness, true);
+  router.add({.method = Method::kGet,
+              .pattern = "/health/ready",
+              .needs = auth::Permission::kNone,
+              .handler =
+                  [&api, has_caught_up = std::make_shared<std::atomic<bool>>(false)](
+                      const ExchangePtr& exchange) {
+                    respond_with_health(readiness_of(api, *has_caught_up), exchange);
+                  },
+              .always = true});
   add("/api/v1/stats", stats, false);
   add("/api/v1/status", status, false);
 }
