@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "auth/token.h"
+
 namespace lynxdb::auth {
 namespace {
 
@@ -29,6 +31,12 @@ void Authority::set_mode(Mode mode) {
     audit_->add_change({.fields = {{"action", "mode"}, {"mode", std::string(to_string(mode))}}});
   if (!starts) return;
   root_draft_ = keys_.draft_root();
+  if (const RootKeyOptions& root = options_.root_key;
+      !root.initial_token.empty() && !root.wants_another) {
+    root_draft_->token = root.initial_token;
+    root_draft_->key.hash = token_hash(root.initial_token);
+    root_draft_->key.prefix = token_prefix(root.initial_token);
+  }
   if (!options_.catch_up) {
     make_root_key();
   } else if (awaits_first_key()) {
@@ -65,7 +73,9 @@ void Authority::maintain() {
 void Authority::make_root_key() {
   const Result<bool> stored = keys_.store_root(root_draft_->key, !options_.root_key.wants_another);
   if (!stored) return;  // Tried again; what ails the metadata is told by the server's health.
-  if (*stored) {
+  // With an initial token, the key may be another node's or that of an earlier start.
+  const metadata::ApiKeyPtr key = keys_.find(root_draft_->token);
+  if (*stored && (key == nullptr || key->id == root_draft_->key.id)) {
     options_.root_key.tell(root_draft_->token);
     audit_->add_change(
         {.fields = {{"action", "keys"}, {"target", "created " + describe(root_draft_->key)}}});

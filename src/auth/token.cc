@@ -47,6 +47,11 @@ std::string make_token() {
          absl::BytesToHexString({reinterpret_cast<const char*>(random.data()), random.size()});
 }
 
+bool is_token(std::string_view text) {
+  return text.size() == kMark.size() + 2 * kRandomBytes && text.starts_with(kMark) &&
+         text.find_first_not_of("0123456789abcdef", kMark.size()) == std::string_view::npos;
+}
+
 std::string_view token_prefix(std::string_view token) { return token.substr(0, kPrefixBytes); }
 
 std::string token_hash(std::string_view token) {

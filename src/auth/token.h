@@ -8,6 +8,8 @@ namespace lynxdb::auth {
 
 // "lxk_" and 192 random bits in hexadecimal digits.
 std::string make_token();
+// Whether the text has exactly that form.
+bool is_token(std::string_view text);
 // The part of it that may be shown: "lxk_3f9a1c".
 std::string_view token_prefix(std::string_view token);
 // SHA-256. Nobody can guess a token, so a salt or a slow hash would add nothing.

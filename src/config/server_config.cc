@@ -269,6 +269,8 @@ void read_rest(Reader& in, ServerConfig& config) {
   in.read("auth.mode", config.auth.mode);
   in.read("auth.public_metrics", config.auth.public_metrics);
   in.read("auth.root_key_file", config.auth.root_key_file);
+  std::string initial_root_key;  // A secret that only the server command needs.
+  in.read("auth.initial_root_key", initial_root_key);
   in.read("tail.max_concurrent_sessions", config.tail.max_concurrent_sessions);
   in.read("tail.max_session_duration", config.tail.max_session_duration);
   read_sign_in(in, config.auth.sign_in);

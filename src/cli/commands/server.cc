@@ -11,6 +11,7 @@
 #include <thread>
 #include <vector>
 
+#include "auth/token.h"
 #include "cli/build_info.h"
 #include "cli/command.h"
 #include "cli/exit_code.h"
@@ -39,6 +40,16 @@ void declare_server_flags(FlagSet& flags, Arguments& arguments) {
 Result<config::Settings> with_flags(config::Settings settings, const Arguments& arguments) {
   for (const auto& [flag, value] : arguments.overrides) TRY(settings.set_flag(flag, value));
   return settings;
+}
+
+// The error does not quote the value, which may be a real secret.
+Result<std::string> initial_root_key(const config::Settings& settings) {
+  std::string key = settings.text("auth.initial_root_key", "");
+  key.erase(key.find_last_not_of(" \r\n") + 1);  // Secrets made from files end in a line break.
+  if (key.empty() || auth::is_token(key)) return key;
+  return Error{ErrorCode::kInvalidArgument,
+               "auth.initial_root_key must be lxk_ followed by 48 lower-case hex digits",
+               "generate one with: echo lxk_$(openssl rand -hex 24)"};
 }
 
 // As many connections as the system lets us have.
@@ -194,13 +205,22 @@ int run_server_command(const Session& session) {
   }
   if (session.arguments.new_root_key && !config->auth.enabled)
     return wrong_arguments(session, kServerCommand, "--new-root-key needs --auth or auth.enabled");
+  const Result<std::string> initial_key = initial_root_key(*settings);
+  if (!initial_key) {
+    session.console.error(initial_key.error());
+    return kExitUsage;
+  }
   const Signals signals;
   raise_file_limit();
   ServerLog log(config->log_level, config->log_format);
   for (const std::string& warning : settings->warnings()) log.write(LogLevel::kWarn, warning);
   const auth::RootKeyOptions root_key{
       .wants_another = session.arguments.new_root_key,
-      .tell = [&](std::string_view token) { tell_root_key(token, *config, log); }};
+      .initial_token = *initial_key,
+      .tell = [&](std::string_view token) {
+        if (token != *initial_key) return tell_root_key(token, *config, log);
+        log.write(LogLevel::kInfo, "the root key was created from auth.initial_root_key");
+      }};
   auto instance =
       instance::Instance::start(*config,
                                 {.version = std::string(build_info().version),
