@@ -106,6 +106,8 @@ struct Arguments {
   bool force = false;
   bool prune = false;
   bool cancel = false;
+  bool wait_for_drain = false;
+  bool ignore_missing = false;
   bool accept_loss = false;
   bool with_keys = false;
   std::optional<std::string> node;

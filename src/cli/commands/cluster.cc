@@ -7,6 +7,7 @@
 #include "base/units.h"
 #include "cli/cluster_rebuild.h"
 #include "cli/command.h"
+#include "cli/drain_wait.h"
 #include "cli/exit_code.h"
 #include "cli/server_call.h"
 #include "cli/status/overview.h"
@@ -22,6 +23,10 @@ void declare_cluster_flags(FlagSet& flags, Arguments& arguments) {
                "partitions: list only those with out-of-sync replicas");
   flags.toggle("--dry-run", arguments.dry_run, "show what would be done without doing it");
   flags.toggle("--cancel", arguments.cancel, "drain: cancel it and keep the node");
+  flags.toggle("--wait", arguments.wait_for_drain,
+               "drain: wait until the node has no replicas, for at most --timeout (1h)");
+  flags.toggle("--ignore-missing", arguments.ignore_missing,
+               "drain: succeed if the node is not a member");
   flags.toggle(
       "--force", arguments.force,
       "remove: rebuild the node's replicas elsewhere; rebuild, reclaim: fence a running cluster");
@@ -99,8 +104,18 @@ std::string node_path(const std::string& node) {
 }
 
 int drain(const Session& session, const std::string& node) {
-  return change(session, "POST",
-                node_path(node) + (session.arguments.cancel ? "/drain?cancel=true" : "/drain"));
+  const Arguments& arguments = session.arguments;
+  if (arguments.ignore_missing) {
+    const CallOutcome outcome = get_from_server(session, "/api/v1/cluster/status");
+    if (!outcome.data) return outcome.exit_code;
+    if (!replicas_on_node(*outcome.data, node)) {
+      session.console.note("node '" + node + "' is not a member of the cluster");
+      return kExitOk;
+    }
+  }
+  const int code = change(session, "POST",
+                          node_path(node) + (arguments.cancel ? "/drain?cancel=true" : "/drain"));
+  return code == kExitOk && arguments.wait_for_drain ? wait_until_drained(session, node) : code;
 }
 
 // The node that is asked drains.
@@ -168,6 +183,11 @@ std::string_view misplaced_flag(const Arguments& arguments, std::string_view act
   if (arguments.dry_run && !changes) return "--dry-run applies only to changes";
   if (arguments.cancel && action != "drain" && action != "leave")
     return "--cancel applies only to drain";
+  if ((arguments.wait_for_drain || arguments.ignore_missing) && action != "drain" &&
+      action != "leave")
+    return "--wait and --ignore-missing apply only to drain";
+  if (arguments.wait_for_drain && (arguments.cancel || arguments.dry_run))
+    return "--wait cannot be combined with --cancel or --dry-run";
   if (arguments.force && action != "remove" && !takes_over)
     return "--force applies only to remove, rebuild and reclaim";
   if (arguments.accept_loss && action != "recover-partition" && !takes_over)
