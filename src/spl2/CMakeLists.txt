@@ -4,7 +4,7 @@ lynxdb_module(spl2 NO_TSAN
           expression_printer.cc field_commands.cc field_list_parser.cc filter_commands.cc functions.cc
           group_commands.cc index_source.cc lexer.cc meant_command.cc name_printer.cc option_parser.cc parser.cc
           pipeline_parser.cc pipeline_printer.cc regex_scan.cc row_commands.cc search_parser.cc search_pattern.cc
-          search_printer.cc time_bound.cc log_commands.cc
+          search_printer.cc time_bound.cc variables.cc log_commands.cc
           habit_hints.cc level_conditions.cc level_scale.cc made_fields.cc
           chart_command.cc eval_commands.cc rewriter.cc table_commands.cc top_command.cc traits.cc
   TESTS   command_parser_test.cc duration_test.cc expression_parser_test.cc parse_errors_test.cc pipeline_parser_test.cc

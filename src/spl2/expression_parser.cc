@@ -7,6 +7,7 @@
 #include "spl2/ascii_case.h"
 #include "spl2/comparison_parser.h"
 #include "spl2/expression_nodes.h"
+#include "spl2/variables.h"
 
 namespace lynxdb::spl2 {
 namespace {
@@ -245,6 +246,8 @@ ExprPtr parse_primary(Context& context) {
   if (at_quote(cursor)) return parse_string_literal(context);
   if (c == '`') return parse_quoted_field(context);
   if (is_digit(c)) return parse_number_literal(context, cursor.position());
+  if (c == '$' && !cursor.word_at(cursor.position() + 1).empty() && !context.at_command_end())
+    return parse_variable(context);
   if (is_name_start(c) && !context.at_command_end()) return parse_name(context);
   return fail_operand(context);
 }

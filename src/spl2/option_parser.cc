@@ -13,6 +13,7 @@
 #include "spl2/ascii_case.h"
 #include "spl2/duration.h"
 #include "spl2/expression_parser.h"
+#include "spl2/variables.h"
 
 namespace lynxdb::spl2 {
 
@@ -61,6 +62,10 @@ std::optional<OptionValue> read_value(Context& context) {
     ++end;
   if (end == start) return context.fail_here("expected a value");
   cursor.seek(end);
+  if (const Literal* value = variable_at(context, start, end))
+    return OptionValue{.text = variable_text(*value),
+                       .quoted = std::holds_alternative<std::string>(*value),
+                       .span = cursor.span_from(start)};
   return OptionValue{.text = std::string(cursor.text().substr(start, end - start)),
                      .quoted = false,
                      .span = cursor.span_from(start)};

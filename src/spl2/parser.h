@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -12,12 +13,16 @@
 
 namespace lynxdb::spl2 {
 
+// Values for `$name`: text, numbers and booleans.
+using Variables = std::map<std::string, Literal, std::less<>>;
+
 struct ParseOptions {
   // Of the cluster that answers: its nodes have to mean the same by the same text. Where the
   // language's rules changed, the tree says which one holds.
   base::FeatureLevel level = base::kNewestFeatureLevel;
   // Time zone of whatever in the query could name one and does not; empty: UTC.
   std::string zone{};
+  Variables variables{};
   // The text is a part of a query that a node printed. What its parser spells out (`_level>=warn`
   // as a list) is spelled out already, or else meant as older versions read it.
   bool is_from_node = false;

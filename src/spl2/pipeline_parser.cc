@@ -13,6 +13,7 @@
 #include "spl2/index_source.h"
 #include "spl2/meant_command.h"
 #include "spl2/search_parser.h"
+#include "spl2/variables.h"
 
 namespace lynxdb::spl2 {
 namespace {
@@ -183,6 +184,12 @@ bool PipelineParser::parse_cte_source() {
   cursor_.seek(start + 1 + name.size());
   const Span span = cursor_.span_from(start);
   if (name.empty()) return context_.fail(span, "expected a name after '$'");
+  if (const Literal* value = variable_at(context_, start, cursor_.position())) {
+    const std::string index = variable_text(*value);
+    if (index.empty()) return context_.fail(span, "the name of an index cannot be empty");
+    pipeline_.sources.push_back({index, index.find('*') != std::string::npos, false, span});
+    return true;
+  }
   const std::vector<std::string>& known = context_.cte_names;
   if (std::find(known.begin(), known.end(), name) == known.end()) {
     const std::vector<std::string_view> names(known.begin(), known.end());

@@ -14,6 +14,7 @@
 #include "spl2/rewriter.h"
 #include "spl2/search_pattern.h"
 #include "spl2/time_bound.h"
+#include "spl2/variables.h"
 
 namespace lynxdb::spl2 {
 namespace {
@@ -290,6 +291,8 @@ SearchPattern SearchParser::read_bare(std::size_t start, std::size_t run_end) {
     end = search_run_end(context_, close + 1, false);
   }
   cursor_.seek(end);
+  if (const Literal* value = search_variable_at(context_, start, end))
+    return variable_pattern(*value, false);
   const std::string_view word = cursor_.text().substr(start, end - start);
   SearchPattern pattern = bare_pattern(word);
   if (end != run_end) pattern.quoted = true;
@@ -445,6 +448,8 @@ std::optional<SearchPattern> SearchParser::parse_value(bool in_list, bool like) 
     return context_.fail_here("expected a value",
                               c == '~' ? "where field =~ \"regex\"" : "quotes around the value");
   cursor_.seek(end);
+  if (const Literal* value = search_variable_at(context_, start, end))
+    return variable_pattern(*value, like);
   const std::string_view written = cursor_.text().substr(start, end - start);
   return like ? like_pattern(written, false) : bare_pattern(written);
 }
