@@ -24,6 +24,7 @@ struct ScanCounters {
 
   Count segments_total{0};
   Count segments_skipped[kSkips] = {};
+  Count segments_cached{0};   // Their groups came from the result cache.
   Count row_groups_total{0};  // Of segments that were opened.
   Count row_groups_skipped[kSkips] = {};
   Count tail_batches_total{0};
@@ -41,7 +42,7 @@ struct ScanCounters {
 
   // A segment counts as one of all before it is skipped.
   std::uint64_t segments_scanned() const {
-    std::uint64_t skipped = 0;
+    std::uint64_t skipped = segments_cached;
     for (const Count& count : segments_skipped) skipped += count;
     return segments_total - skipped;
   }

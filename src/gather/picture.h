@@ -11,6 +11,7 @@
 #include "base/mutex.h"
 #include "cluster/route/cluster_reader.h"
 #include "event/read_stats.h"
+#include "execution/cache_use.h"
 #include "execution/store_part.h"
 #include "gather/nodes.h"
 #include "scan/segment_opener.h"
@@ -25,6 +26,7 @@ struct PictureOptions {
   std::chrono::milliseconds lost_leader_timeout{30'000};
   // Scans of fewer rows of segments stay on this node: asking others costs more.
   std::uint64_t spread_rows_min = 65'536;
+  query::CacheUse cache = query::CacheUse::kOff;
 };
 
 // Thread-safe. `nodes` and `segments` outlive it.

@@ -8,7 +8,9 @@
 #include "base/mutex.h"
 #include "gather/groups.h"
 #include "gather/rows.h"
+#include "gather/share_view.h"
 #include "query/run/parallel.h"
+#include "scan/cached_source.h"
 #include "scan/store_source.h"
 
 namespace lynxdb::gather {
@@ -17,7 +19,7 @@ namespace {
 using event::EventBatch;
 
 // Rows of this node come from next(), of the others come groups.
-class GroupsSource final : public query::Source {
+class GroupsSource final : public query::Source, public query::RemoteGroups {
  public:
   GroupsSource(std::unique_ptr<ScanTask> task, query::SourcePtr own, std::vector<Share> shares)
       : task_(std::move(task)), own_(std::move(own)), groups_(*task_, std::move(shares)) {}
@@ -29,7 +31,16 @@ class GroupsSource final : public query::Source {
     std::call_once(stopped_, [this] { groups_.stop(); });
   }
   Progress progress() const override { return own_->progress(); }
-  query::RemoteGroups* remote_groups() override { return &groups_; }
+  query::RemoteGroups* remote_groups() override { return this; }
+
+  Result<query::AggregationParts> collect(std::shared_ptr<const query::AggregationSpec> spec,
+                                          const Aggregate& aggregate) override {
+    query::AggregationParts parts;
+    if (query::RemoteGroups* cached = own_->remote_groups())
+      parts = TRY(cached->collect(spec, aggregate));
+    for (auto& part : TRY(groups_.collect(spec, aggregate))) parts.push_back(std::move(part));
+    return parts;
+  }
 
  private:
   const std::unique_ptr<ScanTask> task_;
@@ -118,7 +129,14 @@ Result<query::SourcePtr> open_picture(const std::shared_ptr<Picture>& picture,
   if (keep_order == scan::KeepOrder::kYes) task->request.any_order = false;
   const storage::ReadView& local = picture->local();
   query::SourcePtr own;
-  if (plan.spread) {
+  if (groups) {
+    own = TRY(scan::open_cached_source(
+        plan.spread
+            ? share_view(plan.own, {local.tail().begin(), local.tail().end()}, local.border())
+            : local,
+        picture->segments(), task->indexes, task->request, execution, picture->counters(),
+        picture->options().cache));
+  } else if (plan.spread) {
     own = TRY(open_here(*task, plan.own, {local.tail().begin(), local.tail().end()}, keep_order));
   } else {
     own = TRY(scan::open_store_source(local, picture->segments(), task->indexes, task->request,

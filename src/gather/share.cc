@@ -87,7 +87,8 @@ ShareRequest request_of(const ScanTask& task, const Share& share) {
           .indexes = task.indexes,
           .border = std::move(border),
           .segments = share.segments,
-          .memory_bytes = task.execution.memory.limit_bytes()};
+          .memory_bytes = task.execution.memory.limit_bytes(),
+          .cache = task.picture->options().cache};
 }
 
 }  // namespace
@@ -256,6 +257,7 @@ void ShareAnswer::report(const ShareReport& report) {
   counters.fetch_cache_hits += report.fetch_cache_hits;
   counters.fetch_wait_us += report.fetch_wait_us;
   counters.segments_total += work_.segments;
+  counters.segments_cached += report.segments_cached;
   for (std::size_t i = 0; i < event::kSkips; ++i) {
     counters.segments_skipped[i] += report.segments_skipped[i];
     counters.row_groups_skipped[i] += report.row_groups_skipped[i];

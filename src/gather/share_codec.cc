@@ -17,6 +17,8 @@ constexpr std::uint8_t kShareVersion = 2;
 constexpr std::uint8_t kLeveledVersion = 3;
 // The same with a window of the logs at its end.
 constexpr std::uint8_t kWindowVersion = 4;
+// Version 3 with the use of the result cache at its end.
+constexpr std::uint8_t kCacheVersion = 5;
 
 void put_bool(bool value, std::string& out) { out.push_back(value ? '\1' : '\0'); }
 bool read_bool(ByteReader& in) {
@@ -133,7 +135,10 @@ Error malformed(std::string_view what) {
 std::string encode(const ShareRequest& request) {
   const auto& window = request.scan.window;
   const bool is_leveled = window || request.scan.level != base::FeatureLevel::kFirst;
+  const bool uses_cache = !window && request.cache != query::CacheUse::kOff &&
+                          request.scan.level >= base::FeatureLevel::kShipperEvents;
   std::string out(1, static_cast<char>(window       ? kWindowVersion
+                                       : uses_cache ? kCacheVersion
                                        : is_leveled ? kLeveledVersion
                                                     : kShareVersion));
   if (is_leveled) base::put_varint(number_of(request.scan.level), out);
@@ -145,6 +150,7 @@ std::string encode(const ShareRequest& request) {
   for (const metadata::SegmentPtr& segment : request.segments) metadata::put_segment(*segment, out);
   base::put_varint(request.memory_bytes, out);
   if (window) put_window(*window, out);
+  if (uses_cache) out.push_back(static_cast<char>(request.cache));
   return sealed(std::move(out));
 }
 
@@ -152,7 +158,7 @@ Result<ShareRequest> decode_share_request(std::string_view bytes) {
   constexpr std::string_view kWhat = "a part of a query";
   ByteReader in = TRY(opened(bytes, kWhat));
   const auto version = in.fixed<std::uint8_t>();
-  if (version < kShareVersion || version > kWindowVersion) return of_another_version(kWhat);
+  if (version < kShareVersion || version > kCacheVersion) return of_another_version(kWhat);
   base::FeatureLevel level = base::FeatureLevel::kFirst;
   if (version >= kLeveledVersion) level = static_cast<base::FeatureLevel>(metadata::read_u32(in));
   if (!in.failed()) TRY(check_known(level));
@@ -167,6 +173,12 @@ Result<ShareRequest> decode_share_request(std::string_view bytes) {
         std::make_shared<const metadata::SegmentEntry>(metadata::read_segment(in)));
   request.memory_bytes = in.varint();
   if (version == kWindowVersion) request.scan.window = read_window(in);
+  if (version == kCacheVersion) {
+    request.cache = static_cast<query::CacheUse>(in.fixed<std::uint8_t>());
+    if (request.cache == query::CacheUse::kOff || request.cache > query::CacheUse::kAtOnce ||
+        level < base::FeatureLevel::kShipperEvents)
+      in.fail();
+  }
   if (in.failed() || in.remaining() > 0) return malformed(kWhat);
   return request;
 }
@@ -201,6 +213,7 @@ std::string encode(const ShareReport& report, base::FeatureLevel level) {
   for (const std::uint64_t count :
        {report.fetch_requests, report.fetch_bytes, report.fetch_cache_hits, report.fetch_wait_us})
     base::put_varint(count, out);
+  if (report.segments_cached > 0) base::put_varint(report.segments_cached, out);
   return out;
 }
 
@@ -216,6 +229,7 @@ Result<ShareReport> decode_share_report(std::string_view bytes) {
     for (std::uint64_t* count : {&report.fetch_requests, &report.fetch_bytes,
                                  &report.fetch_cache_hits, &report.fetch_wait_us})
       *count = in.varint();
+  if (in.remaining() > 0) report.segments_cached = in.varint();
   if (in.failed() || in.remaining() > 0) return malformed("the end of an answer");
   return report;
 }

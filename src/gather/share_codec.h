@@ -10,6 +10,7 @@
 
 #include "base/result.h"
 #include "event/read_stats.h"
+#include "execution/cache_use.h"
 #include "execution/scan_request.h"
 #include "metadata/state.h"
 #include "storage/read_view.h"
@@ -25,7 +26,8 @@ struct ShareRequest {
   std::vector<std::string> indexes;  // Selected; sorted.
   storage::RetentionBorder border{};
   std::vector<metadata::SegmentPtr> segments;
-  std::uint64_t memory_bytes = 0;  // That the query may use on one node.
+  std::uint64_t memory_bytes = 0;                 // That the query may use on one node.
+  query::CacheUse cache = query::CacheUse::kOff;  // Sent from level 8 on, and not with a window.
 };
 
 // Of a share that ran to its end.
@@ -40,6 +42,7 @@ struct ShareReport {
   std::uint64_t fetch_bytes = 0;
   std::uint64_t fetch_cache_hits = 0;
   std::uint64_t fetch_wait_us = 0;
+  std::uint64_t segments_cached = 0;  // Sent unless it is 0.
 };
 
 enum class FrameKind : std::uint8_t { kRows = 1, kGroups = 2, kEnd = 3 };

@@ -14,6 +14,7 @@
 #include "query/run/parallel.h"
 #include "query/run/shard_text.h"
 #include "query/shard.h"
+#include "scan/cached_source.h"
 
 namespace lynxdb::gather {
 namespace {
@@ -63,6 +64,7 @@ ShareReport report_of(const event::ScanCounters& counters) {
   report.fetch_bytes = counters.fetch_bytes;
   report.fetch_cache_hits = counters.fetch_cache_hits;
   report.fetch_wait_us = counters.fetch_wait_us;
+  report.segments_cached = counters.segments_cached;
   for (std::size_t i = 0; i < event::kSkips; ++i) {
     report.segments_skipped[i] = counters.segments_skipped[i];
     report.row_groups_skipped[i] = counters.row_groups_skipped[i];
@@ -179,7 +181,13 @@ Result<> ShareRunner::send_groups(Running& running, const cluster::ShareOutput& 
         within.window = share.scan.window;
         within.from_ns = std::max(within.from_ns, share.scan.from_ns);
         within.to_ns = std::min(within.to_ns, share.scan.to_ns);
-        return open(running, within, execution, scan::KeepOrder::kNo);
+        within.shard_text = share.scan.shard_text;
+        within.query_from_ns = share.scan.query_from_ns;
+        within.query_to_ns = share.scan.query_to_ns;
+        if (share.cache != query::CacheUse::kOff) within.level = share.scan.level;
+        return scan::open_cached_source(share_view(share.segments, running.tail, share.border),
+                                        segments_, share.indexes, within, execution,
+                                        running.counters, share.cache);
       },
       [&](const std::string& groups) {
         wanted = out.send(encode_frame(FrameKind::kGroups, groups));

@@ -22,6 +22,8 @@ class RemoteGroups {
   // those of aggregations.
   virtual Result<AggregationParts> collect(std::shared_ptr<const AggregationSpec> spec,
                                            const Aggregate& aggregate) = 0;
+  // Then Source::known_fields() covers their rows, too.
+  virtual bool is_on_this_node() const { return false; }
 };
 
 }  // namespace lynxdb::query

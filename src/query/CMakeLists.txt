@@ -6,8 +6,10 @@
 #   stages/      commands that make groups: stats, timechart, top, patterns, facets
 #   plan/        what is read and done where, found before anything runs
 #   run/         plans made into workers and operators
+#   cache/       partial results of segments, and which queries may reuse them
 lynxdb_module(query
   SOURCES engine.cc explain.cc field_summary.cc filtered_scan.cc parse_query.cc rounds.cc shard.cc
+          cache/cacheable_shard.cc cache/result_cache.cc
           rows/batch_spool.cc rows/batch_store.cc rows/external_sort.cc rows/ordered_results.cc
           rows/partition_files.cc rows/run_merge.cc rows/top_rows.cc rows/row_spool.cc
           transforms/bin.cc transforms/eval.cc transforms/field_names.cc transforms/fields.cc
@@ -49,6 +51,8 @@ lynxdb_test(query_operator_test
   LIBS    lynxdb_query)
 target_compile_definitions(query_operator_test PRIVATE
   LYNXDB_COMMANDS_GUIDE="${LYNXDB_CHECKOUT}/docs/guide/commands.md")
+
+lynxdb_test(query_cache_test SOURCES cache/cache_test.cc LIBS lynxdb_query)
 
 lynxdb_test(query_plan_test
   SOURCES plan/matched_fields_test.cc plan/plan_test.cc plan/plan_errors_test.cc run/parallel_test.cc

@@ -1,10 +1,14 @@
 #include "query/shard.h"
 
+#include <algorithm>
 #include <chrono>
 #include <memory>
 #include <utility>
 
 #include "execution/spill.h"
+#include "groups/remote_groups.h"
+#include "query/plan/rewrite.h"
+#include "query/run/misread_values.h"
 #include "query/run/parallel.h"
 #include "query/run/pipeline_builder.h"
 #include "query/run/shard_text.h"
@@ -33,6 +37,24 @@ struct ShardRun {
   PipelineBuilder builder;
 };
 
+Result<std::vector<std::string>> encode_shard(const PipelineBuilder& builder,
+                                              const OpenShard& shard, Execution& execution,
+                                              const std::function<bool(std::string)>& take) {
+  if (shard.stage == nullptr)
+    return Error{ErrorCode::kInvalidArgument, "not a part of a query that makes groups"};
+  const auto spec = shard.stage->spec();
+  const auto aggregate = [&](Source& rows) {
+    return aggregate_rows(rows, shard.transforms, spec, execution);
+  };
+  AggregationParts parts = TRY(aggregate(*shard.source));
+  if (shard.remote != nullptr)
+    for (auto& part : TRY(shard.remote->collect(spec, aggregate))) parts.push_back(std::move(part));
+  TRY(encode_groups(spec, std::move(parts), execution, take));
+  std::vector<std::string> hints = execution.hints.list();
+  for (std::string& hint : builder.hints()) hints.push_back(std::move(hint));
+  return hints;
+}
+
 }  // namespace
 
 Result<std::vector<std::string>> run_shard(const ScanRequest& scan, const QueryOptions& options,
@@ -41,15 +63,29 @@ Result<std::vector<std::string>> run_shard(const ScanRequest& scan, const QueryO
   auto query =
       std::make_shared<const spl2::Query>(TRY(read_shard_text(scan.shard_text, scan.level)));
   ShardRun run(options, std::move(query), std::move(open));
-  const OpenShard shard = TRY(run.builder.open_main_shard());
-  if (shard.stage == nullptr || shard.remote != nullptr)
-    return Error{ErrorCode::kInvalidArgument, "not a part of a query that makes groups"};
-  const auto spec = shard.stage->spec();
-  auto parts = TRY(aggregate_rows(*shard.source, shard.transforms, spec, run.execution));
-  TRY(encode_groups(spec, std::move(parts), run.execution, take));
-  std::vector<std::string> hints = run.execution.hints.list();
-  for (std::string& hint : run.builder.hints()) hints.push_back(std::move(hint));
-  return hints;
+  return encode_shard(run.builder, TRY(run.builder.open_main_shard()), run.execution, take);
+}
+
+Result<std::vector<std::string>> run_subshard(const std::string& text, base::FeatureLevel level,
+                                              Execution& parent, std::size_t threads,
+                                              OpenSource open,
+                                              const std::function<bool(std::string)>& take) {
+  const auto query = std::make_shared<const spl2::Query>(TRY(read_shard_text(text, level)));
+  Execution execution(parent.memory.limit_bytes(), parent.spill, &parent.cancellation,
+                      &parent.memory);
+  execution.cancellation.set_deadline(parent.cancellation.deadline());
+  execution.threads = threads;
+  execution.cpu = parent.cpu;
+  QueryOptions options;
+  options.threads = threads;
+  options.newest_first = true;
+  PipelineBuilder builder(query, options, std::move(open), execution);
+  OpenShard shard = TRY(builder.open_main_shard());
+  // Behind the first filter, which may be the one that hides other callers' events.
+  const bool is_filtered = !shard.transforms.empty() && is_filter(query->main->commands.front());
+  if (TransformPtr watch = watch_misread_values(*query->main, execution.hints))
+    shard.transforms.insert(shard.transforms.begin() + (is_filtered ? 1 : 0), std::move(watch));
+  return encode_shard(builder, shard, execution, take);
 }
 
 }  // namespace lynxdb::query

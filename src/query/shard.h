@@ -16,4 +16,11 @@ Result<std::vector<std::string>> run_shard(const ScanRequest& scan, const QueryO
                                            OpenSource open,
                                            const std::function<bool(std::string)>& take);
 
+// The same as a step of `parent`, whose memory, spill space and deadline it shares. `text` gets
+// neither a time range nor the time: see cacheable_shard().
+Result<std::vector<std::string>> run_subshard(const std::string& text, base::FeatureLevel level,
+                                              Execution& parent, std::size_t threads,
+                                              OpenSource open,
+                                              const std::function<bool(std::string)>& take);
+
 }  // namespace lynxdb::query

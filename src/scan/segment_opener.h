@@ -14,6 +14,7 @@
 #include "base/mutex.h"
 #include "base/result.h"
 #include "metadata/state.h"
+#include "query/cache/result_cache.h"
 #include "scan/remote_segments.h"
 #include "segment/byte_source.h"
 #include "segment/segment_reader.h"
@@ -52,6 +53,8 @@ class SegmentOpener {
 
   bool is_open(const metadata::SegmentEntry& entry) const EXCLUDES(mutex_);
   RemoteSegments* remote() const { return remote_; }
+  // What queries have computed from these segments.
+  query::ResultCache& results() { return results_; }
 
   // What a query is told that met this error in a segment. Damage is noted; that of cached bytes,
   // or bytes that changed on their way, only when they are fetched anew and damaged again.
@@ -83,6 +86,7 @@ class SegmentOpener {
   const ForgetBytes forget_bytes_;
   const base::Clock& clock_;
   RemoteSegments* const remote_;
+  query::ResultCache results_;
   mutable base::Mutex mutex_;
   std::map<std::string, std::string> damaged_ GUARDED_BY(mutex_);
   std::set<std::string, std::less<>> unopened_ GUARDED_BY(mutex_);  // Of those: nothing was read.

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "execution/error_place.h"
+#include "groups/remote_groups.h"
 #include "query/operators/eventstats.h"
 #include "query/operators/join_ahead.h"
 #include "query/operators/operators.h"
@@ -393,7 +394,8 @@ void PipelineBuilder::watch_fields(const spl2::Pipeline& pipeline, const Plan& p
   if (std::ranges::any_of(plan.sources, &spl2::SourceName::cte)) return;
   if (TransformPtr values = watch_misread_values(pipeline, execution_.hints))
     shard.transforms.insert(shard.transforms.begin(), std::move(values));
-  if (shard.remote != nullptr) return;  // Other nodes may have what this one lacks.
+  // Other nodes may have what this one lacks.
+  if (shard.remote != nullptr && !shard.remote->is_on_this_node()) return;
   const ShapeOfCte cte = ctes_.lookup();
   MissingFields missing(pipeline, Shape(), cte);
   TransformPtr watch = missing.watch();
