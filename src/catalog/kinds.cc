@@ -1,11 +1,12 @@
 // The registry of kinds.
 #include "catalog/kind.h"
+#include "catalog/kinds/dashboard.h"
 #include "catalog/kinds/index.h"
 
 namespace lynxdb::catalog {
 
 Kinds builtin_kinds() {
-  static const std::vector<Kind> kinds = {kIndexKind};
+  static const std::vector<Kind> kinds = {kDashboardKind, kIndexKind};
   return kinds;
 }
 
