@@ -27,6 +27,8 @@ tags:
     description: Inspect and cancel background jobs and running queries.
   - name: Saved searches
     description: Named queries. In paths, `id` is the id or the name of a search.
+  - name: Dashboards
+    description: Saved and built-in dashboards. Requires the `query` scope.
   - name: Definitions
     description: Stored YAML or JSON documents. Requires the `query` scope, and whatever the kind requires.
   - name: Fields
@@ -165,6 +167,7 @@ paths:
         - $ref: "#/components/parameters/wait"
         - $ref: "#/components/parameters/format"
         - $ref: "#/components/parameters/profile"
+        - $ref: "#/components/parameters/cache"
         - $ref: "#/components/parameters/partial_results"
         - $ref: "#/components/parameters/tz"
         - $ref: "#/components/parameters/max_value_bytes"
@@ -229,6 +232,75 @@ paths:
       responses:
         "204": {description: No content.}
 
+  /api/v1/query/batch:
+    post:
+      tags: [Queries]
+      operationId: queryBatch
+      summary: Run several queries over one snapshot
+      description: Requires the `query` scope.
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: "#/components/schemas/BatchRequest"}}
+      responses:
+        "200":
+          description: A `__batch` line, a line with `data` or `error` for each query as it finishes, and a `__meta` line.
+          content:
+            application/x-ndjson: {schema: {type: string}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "429": {$ref: "#/components/responses/TooManyRequests"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /api/v1/cache/stats:
+    get:
+      tags: [Monitoring]
+      operationId: getCacheStats
+      summary: Get the statistics of this node's result cache
+      description: Requires the `query` scope on an unrestricted key.
+      responses:
+        "200":
+          description: The statistics.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [data]
+                properties:
+                  data:
+                    type: object
+                    properties:
+                      node: {type: string}
+                      entries: {type: integer}
+                      bytes: {type: integer}
+                      capacity_bytes: {type: integer}
+                      hits: {type: integer}
+                      misses: {type: integer}
+                      evictions: {type: integer}
+        default: {$ref: "#/components/responses/Error"}
+
+  /api/v1/cache:
+    delete:
+      tags: [Monitoring]
+      operationId: clearCache
+      summary: Empty this node's result cache
+      description: Requires the `admin` scope on an unrestricted key.
+      responses:
+        "200":
+          description: What was removed.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [data]
+                properties:
+                  data:
+                    type: object
+                    properties:
+                      node: {type: string}
+                      removed_entries: {type: integer}
+                      removed_bytes: {type: integer}
+        default: {$ref: "#/components/responses/Error"}
+
   /api/v1/query/explain:
     get:
       tags: [Queries]
@@ -247,6 +319,7 @@ paths:
         - $ref: "#/components/parameters/wait"
         - $ref: "#/components/parameters/format"
         - $ref: "#/components/parameters/profile"
+        - $ref: "#/components/parameters/cache"
         - $ref: "#/components/parameters/partial_results"
         - $ref: "#/components/parameters/tz"
         - $ref: "#/components/parameters/max_value_bytes"
@@ -506,6 +579,75 @@ paths:
         - $ref: "#/components/parameters/offset"
       responses:
         "200": {$ref: "#/components/responses/Activities"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /api/v1/dashboards:
+    get:
+      tags: [Dashboards]
+      operationId: listDashboards
+      summary: List dashboards
+      parameters:
+        - name: builtin
+          in: query
+          description: Which built-in dashboards to include. `true` means those that fit the data.
+          schema: {type: string, enum: ["true", "false", all], default: "true"}
+      responses:
+        "200":
+          description: Saved dashboards, then built-in ones.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [data]
+                properties:
+                  data:
+                    type: object
+                    properties:
+                      dashboards: {type: array, items: {$ref: "#/components/schemas/DashboardSummary"}}
+        default: {$ref: "#/components/responses/Error"}
+
+  /api/v1/dashboards/{name}:
+    parameters:
+      - $ref: "#/components/parameters/path_name"
+    get:
+      tags: [Dashboards]
+      operationId: getDashboard
+      summary: Get a dashboard
+      responses:
+        "200": {$ref: "#/components/responses/Dashboard"}
+        default: {$ref: "#/components/responses/Error"}
+    put:
+      tags: [Dashboards]
+      operationId: putDashboard
+      summary: Create or replace a dashboard
+      parameters:
+        - $ref: "#/components/parameters/dry_run"
+        - $ref: "#/components/parameters/force_dashboard"
+        - $ref: "#/components/parameters/If-Match"
+        - $ref: "#/components/parameters/If-None-Match"
+      requestBody:
+        required: true
+        content:
+          application/yaml: {schema: {type: object}}
+          application/json: {schema: {type: object}}
+      responses:
+        "200": {$ref: "#/components/responses/Dashboard"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "412": {$ref: "#/components/responses/Error"}
+        default: {$ref: "#/components/responses/Error"}
+    delete:
+      tags: [Dashboards]
+      operationId: deleteDashboard
+      summary: Delete a dashboard
+      parameters:
+        - $ref: "#/components/parameters/dry_run"
+        - $ref: "#/components/parameters/force_dashboard"
+        - $ref: "#/components/parameters/If-Match"
+      responses:
+        "200": {$ref: "#/components/responses/DefinitionPlan"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "412": {$ref: "#/components/responses/Error"}
         default: {$ref: "#/components/responses/Error"}
 
   /api/v1/definitions:
@@ -2466,6 +2608,16 @@ components:
       in: query
       description: Reserved. Using it returns 400.
       schema: {type: string}
+    cache:
+      name: cache
+      in: query
+      description: Use the result cache.
+      schema: {type: boolean, default: true}
+    force_dashboard:
+      name: force
+      in: query
+      description: Change the dashboard even if it came from `lynxdb apply`.
+      schema: {type: boolean}
     partial_results:
       name: partial_results
       in: query
@@ -2673,6 +2825,26 @@ components:
                 type: object
                 properties:
                   hints: {type: array, items: {type: string}}
+    Dashboard:
+      description: The dashboard.
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [data]
+            properties:
+              data:
+                type: object
+                properties:
+                  name: {type: string}
+                  revision: {type: integer}
+                  from_apply: {type: boolean}
+                  builtin: {type: boolean}
+                  text: {type: string, description: The YAML.}
+                  spec: {type: object, description: The same document with its defaults filled in.}
+                  filter_queries: {type: object, additionalProperties: {type: string}}
+                  warnings: {type: array, items: {type: string}}
+        application/yaml: {schema: {type: string}}
     QueryResult:
       description: The result.
       content:
@@ -2918,6 +3090,8 @@ components:
         tz:
           description: Time zone, such as `Europe/Berlin`. The default is UTC.
           type: string
+        variables: {$ref: "#/components/schemas/Variables"}
+        cache: {type: boolean, default: true, description: Use the result cache.}
         partial_results:
           description: Skip unavailable partitions instead of failing.
           type: boolean
@@ -2939,6 +3113,58 @@ components:
           enum: [json, ndjson, csv, tsv, raw]
       additionalProperties: false
       oneOf: [{required: [q]}, {required: [query]}]
+
+    Variables:
+      description: Values for `$name` in the query.
+      type: object
+      maxProperties: 100
+      additionalProperties: {type: [string, number, boolean]}
+
+    Filters:
+      description: For each field, a value or a list of values that events must match. Null matches a missing field.
+      type: object
+      maxProperties: 10
+      additionalProperties:
+        type: [string, number, boolean, "null", array]
+        items: {type: [string, number, boolean, "null"]}
+
+    BatchRequest:
+      type: object
+      required: [queries]
+      properties:
+        queries:
+          type: array
+          minItems: 1
+          maxItems: 100
+          items:
+            type: object
+            required: [q]
+            properties:
+              id: {type: string}
+              q: {type: string}
+              limit: {type: integer}
+              max_value_bytes: {type: integer}
+              filters: {$ref: "#/components/schemas/Filters"}
+            additionalProperties: false
+        from: {type: [string, number]}
+        to: {type: [string, number]}
+        tz: {type: string}
+        filters: {$ref: "#/components/schemas/Filters"}
+        variables: {$ref: "#/components/schemas/Variables"}
+        cache: {type: boolean, default: true}
+        partial_results: {type: boolean}
+      additionalProperties: false
+
+    DashboardSummary:
+      type: object
+      properties:
+        name: {type: string}
+        title: {type: string}
+        description: {type: string}
+        panels: {type: integer}
+        revision: {type: integer}
+        from_apply: {type: boolean}
+        builtin: {type: boolean}
 
     StreamRequest:
       type: object
@@ -2967,6 +3193,8 @@ components:
         tz:
           description: Time zone, such as `Europe/Berlin`. The default is UTC.
           type: string
+        variables: {$ref: "#/components/schemas/Variables"}
+        cache: {type: boolean, default: true, description: Use the result cache.}
         partial_results:
           description: Skip unavailable partitions instead of failing.
           type: boolean
@@ -2994,6 +3222,8 @@ components:
         tz:
           description: Time zone, such as `Europe/Berlin`. The default is UTC.
           type: string
+        variables: {$ref: "#/components/schemas/Variables"}
+        cache: {type: boolean, default: true, description: Use the result cache.}
         partial_results:
           description: Skip unavailable partitions instead of failing.
           type: boolean
@@ -3073,6 +3303,7 @@ components:
       properties:
         segments_total: {type: integer}
         segments_scanned: {type: integer}
+        segments_cached: {type: integer}
         rows_read: {type: integer}
         bytes_read: {type: integer}
         spilled_bytes: {type: integer}

@@ -120,6 +120,7 @@ struct QueryConfig {
   std::string spill_dir;                      // Never empty, unless there is no data directory.
   std::uint64_t max_temp_dir_bytes = 0;
   std::uint64_t max_query_length_bytes = 0;
+  std::uint64_t result_cache_bytes = 0;  // 0 = off.
   bool es_match_words = false;
   Duration job_ttl{};
   Duration job_gc_interval{};

@@ -8,10 +8,13 @@
 #include "server/auth/gate.h"
 #include "server/backup/backup_api.h"
 #include "server/cluster/flush_route.h"
+#include "server/dashboards/dashboard_routes.h"
 #include "server/definitions/definition_routes.h"
 #include "server/http/front.h"
 #include "server/live/event_streams.h"
 #include "server/metrics/rate_history.h"
+#include "server/query/batch_route.h"
+#include "server/query/cache_routes.h"
 #include "server/receivers/receivers.h"
 #include "server/routes/index_routes.h"
 #include "server/routes/mcp_route.h"
@@ -70,7 +73,8 @@ QueryLimits query_limits(const config::ServerConfig& config) {
           .spill_bytes_max = config.query.max_temp_dir_bytes,
           .slow_threshold = std::chrono::milliseconds(config.query.slow_query_threshold_ms),
           .partial_results = config.cluster.partial_results,
-          .es_matches_words = config.query.es_match_words};
+          .es_matches_words = config.query.es_match_words,
+          .result_cache_bytes = config.query.result_cache_bytes};
 }
 
 class RunningServer final : public Server {
@@ -132,6 +136,10 @@ class RunningServer final : public Server {
     add_flush_route(listener_->front().router(), parts.flush_and_mirror, *flush_work_);
     definitions_.add_to(listener_->front().router(), *search_work_);
     add_all_routes(listener_->front().router(), api_);
+    add_batch_route(listener_->front().router(), api_);
+    add_cache_routes(listener_->front().router(), api_);
+    add_dashboard_routes(listener_->front().router(), api_,
+                         {definitions_, parts.metadata, parts.catch_up});
     add_mcp_route(listener_->front().router(), api_, config.http.cors_origins);
     add_openapi_route(listener_->front().router());
     shippers::add_shippers_route(listener_->front().router(), api_, *shippers_, parts.ask_nodes);

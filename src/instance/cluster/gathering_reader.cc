@@ -69,8 +69,10 @@ Result<std::shared_ptr<server::QueryView>> GatheringReader::view_with(
   for (const cluster::LeaderTail& tail : picture.tails)
     if (tail.is_own) own = tail.hold.batches;
   storage::ReadView local = store_.view_of(picture.state, std::move(own));
-  gather::PictureOptions how{
-      .own_name = own_name_, .partial = options.partial_results, .lost_leader_timeout = timeout};
+  gather::PictureOptions how{.own_name = own_name_,
+                             .partial = options.partial_results,
+                             .lost_leader_timeout = timeout,
+                             .cache = options.cache};
   return std::shared_ptr<server::QueryView>(
       std::make_shared<GatheredView>(std::make_shared<gather::Picture>(
           std::move(picture), std::move(local), nodes_, segments_, std::move(how))));

@@ -22,6 +22,7 @@ class GatheringReader final : public server::EventReader {
   Result<std::shared_ptr<server::QueryView>> view() override { return view_with({}); }
   Result<std::shared_ptr<server::QueryView>> view_with(const server::ViewOptions& options) override;
   base::FeatureLevel feature_level() const override { return store_.feature_level(); }
+  query::ResultCache* result_cache() override { return &segments_.results(); }
 
  private:
   cluster::ClusterReader& reader_;

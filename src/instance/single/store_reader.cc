@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "scan/cached_source.h"
 #include "scan/store_parts.h"
 #include "scan/store_source.h"
 
@@ -10,13 +11,15 @@ namespace {
 
 class StoreView final : public server::QueryView {
  public:
-  StoreView(storage::ReadView view, scan::SegmentOpener& segments)
-      : view_(std::move(view)), segments_(segments) {}
+  StoreView(storage::ReadView view, scan::SegmentOpener& segments, query::CacheUse cache)
+      : view_(std::move(view)), segments_(segments), cache_(cache) {}
 
   Result<query::SourcePtr> open(const std::vector<spl2::SourceName>& names,
                                 const query::ScanRequest& request,
                                 query::Execution& execution) override {
-    return scan::open_store_source(view_, segments_, names, request, execution, counters_);
+    return scan::open_cached_source(view_, segments_,
+                                    scan::select_indexes(view_, names, execution.hints), request,
+                                    execution, counters_, cache_);
   }
 
   const event::ScanCounters& counters() const override { return counters_; }
@@ -33,14 +36,16 @@ class StoreView final : public server::QueryView {
  private:
   const storage::ReadView view_;
   scan::SegmentOpener& segments_;
+  const query::CacheUse cache_;
   event::ScanCounters counters_;
 };
 
 }  // namespace
 
-Result<std::shared_ptr<server::QueryView>> StoreReader::view() {
+Result<std::shared_ptr<server::QueryView>> StoreReader::view_with(
+    const server::ViewOptions& options) {
   return std::shared_ptr<server::QueryView>(
-      std::make_shared<StoreView>(store_.read_view(), segments_));
+      std::make_shared<StoreView>(store_.read_view(), segments_, options.cache));
 }
 
 }  // namespace lynxdb::instance

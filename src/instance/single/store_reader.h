@@ -13,7 +13,9 @@ class StoreReader final : public server::EventReader {
   StoreReader(storage::Store& store, scan::SegmentOpener& segments)
       : store_(store), segments_(segments) {}
 
-  Result<std::shared_ptr<server::QueryView>> view() override;
+  Result<std::shared_ptr<server::QueryView>> view() override { return view_with({}); }
+  Result<std::shared_ptr<server::QueryView>> view_with(const server::ViewOptions& options) override;
+  query::ResultCache* result_cache() override { return &segments_.results(); }
   base::FeatureLevel feature_level() const override { return store_.feature_level(); }
 
  private:

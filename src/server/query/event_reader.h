@@ -10,7 +10,12 @@
 #include "base/feature_level.h"
 #include "base/result.h"
 #include "event/read_stats.h"
+#include "execution/cache_use.h"
 #include "query/engine.h"
+
+namespace lynxdb::query {
+class ResultCache;  // query/cache/result_cache.h
+}  // namespace lynxdb::query
 
 namespace lynxdb::server {
 
@@ -19,6 +24,7 @@ struct ViewOptions {
   std::chrono::steady_clock::time_point deadline = std::chrono::steady_clock::time_point::max();
   // Events below these offsets may be left out: they will not be asked for.
   query::LogPosition wanted_from{};
+  query::CacheUse cache = query::CacheUse::kOff;
 };
 
 // What is stored at one moment; outlives every source opened from it. Thread-safe.
@@ -58,6 +64,8 @@ class EventReader {
   }
   // Whose rules queries follow (spl2::ParseOptions).
   virtual base::FeatureLevel feature_level() const { return base::kNewestFeatureLevel; }
+  // That of this node; null if there are no segments.
+  virtual query::ResultCache* result_cache() { return nullptr; }
 };
 
 }  // namespace lynxdb::server

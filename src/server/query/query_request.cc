@@ -9,20 +9,35 @@
 #include "base/units.h"
 #include "event/json_object.h"
 #include "event/time/time_zone.h"
+#include "server/query/json_values.h"
 
 namespace lynxdb::server {
 namespace {
 
-constexpr std::array<std::string_view, 16> kKnown = {
-    "q",      "query",          "from",   "earliest", "to",        "latest",          "limit",
-    "offset", "wait",           "format", "profile",  "variables", "partial_results", "tz",
-    "exact",  "max_value_bytes"};
+constexpr std::array<std::string_view, 17> kKnown = {"q",
+                                                     "query",
+                                                     "from",
+                                                     "earliest",
+                                                     "to",
+                                                     "latest",
+                                                     "limit",
+                                                     "offset",
+                                                     "wait",
+                                                     "format",
+                                                     "profile",
+                                                     "variables",
+                                                     "partial_results",
+                                                     "tz",
+                                                     "exact",
+                                                     "max_value_bytes",
+                                                     "cache"};
 
 // A parameter is text; a member of a body has a type of its own.
 struct Field {
   std::string name;
   event::Value value;
   bool is_text = false;
+  std::string json{};  // Of a member.
 };
 
 std::string text_of(const Field& field) { return event::text(field.value); }
@@ -111,7 +126,11 @@ Result<> set_field(const Field& field, QueryRoute route, QueryRequest& out) {
   } else if (name == "format") {
     out.format = TRY(read_format(field));
     out.has_format = true;
-  } else if (name == "profile" || name == "variables") {
+  } else if (name == "variables") {
+    out.variables = TRY(read_variables(field.json));
+  } else if (name == "cache") {
+    out.uses_cache = TRY(read_flag(field));
+  } else if (name == "profile") {
     return Error{ErrorCode::kInvalidArgument, name + " is not available in this version"};
   } else if (name == "exact") {
     if (route != QueryRoute::kStream)
@@ -159,7 +178,8 @@ Result<std::vector<Field>> fields_of(const Request& request) {
       return Error{ErrorCode::kInvalidArgument, member.name + " must be a single value"};
     // A null is as good as absent.
     if (!member.value.is_null() || is_structure)
-      fields.push_back({std::move(member.name), std::move(member.value), false});
+      fields.push_back(
+          {std::move(member.name), std::move(member.value), false, std::move(member.json)});
   }
   return fields;
 }
@@ -168,8 +188,8 @@ Result<std::vector<Field>> fields_of(const Request& request) {
 
 std::vector<std::string_view> query_parameters(std::string_view more) {
   std::vector<std::string_view> names = {
-      "q|query", "from|earliest", "to|latest",       "limit", "offset",         "wait",
-      "format",  "profile",       "partial_results", "tz",    "max_value_bytes"};
+      "q|query", "from|earliest", "to|latest",       "limit", "offset",          "wait",
+      "format",  "profile",       "partial_results", "tz",    "max_value_bytes", "cache"};
   if (!more.empty()) names.push_back(more);
   return names;
 }
@@ -186,6 +206,25 @@ Result<QueryRequest> read_query_request(const Request& request, QueryRoute route
       request.headers.get("Accept").find("application/x-ndjson") != std::string_view::npos)
     out.format = ResultFormat::kNdjson;
   return out;
+}
+
+spl2::ParseOptions with_request(spl2::ParseOptions options, const QueryRequest& request) {
+  options.zone = request.zone;
+  options.variables = request.variables;
+  return options;
+}
+
+void prepare_context(QueryContext& context, const QueryRequest& request) {
+  context.set_partial_results(request.partial_results.value_or(context.limits().partial_results));
+  if (!request.uses_cache) context.set_cache_use(query::CacheUse::kOff);
+}
+
+Result<> set_query_member(event::JsonMember member, QueryRequest& request) {
+  if (member.json == "null") return {};
+  if (member.value.is_null() && member.name != "variables")
+    return Error{ErrorCode::kInvalidArgument, member.name + " must be a single value"};
+  return set_field({std::move(member.name), std::move(member.value), false, std::move(member.json)},
+                   QueryRoute::kQuery, request);
 }
 
 }  // namespace lynxdb::server

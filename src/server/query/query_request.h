@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/result.h"
+#include "event/json_object.h"
 #include "server/http/message.h"
 #include "server/query/query_service.h"
 
@@ -29,6 +30,8 @@ struct QueryRequest {
   bool has_format = false;
   bool exact = false;  // Of a stream: the lines of an exact export.
   std::optional<bool> partial_results;
+  bool uses_cache = true;
+  spl2::Variables variables;
 };
 
 // kSaved: the text is that of a saved search, and the body may be empty.
@@ -39,5 +42,13 @@ std::vector<std::string_view> query_parameters(std::string_view more = "");
 
 // Errors: kParse (the body is no JSON object: INVALID_JSON), kInvalidArgument (VALIDATION_ERROR).
 Result<QueryRequest> read_query_request(const Request& request, QueryRoute route);
+
+// Applies the request's zone and variables.
+spl2::ParseOptions with_request(spl2::ParseOptions options, const QueryRequest& request);
+// Applies its choices about partial results and the cache.
+void prepare_context(QueryContext& context, const QueryRequest& request);
+
+// Sets one member of a body, as POST /query does. Errors: kInvalidArgument.
+Result<> set_query_member(event::JsonMember member, QueryRequest& request);
 
 }  // namespace lynxdb::server

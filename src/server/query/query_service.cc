@@ -6,6 +6,7 @@
 
 #include "event/json_writer.h"
 #include "event/time/time_expression.h"
+#include "query/cache/result_cache.h"
 #include "server/auth/restricted_view.h"
 #include "server/http/front.h"
 #include "spl2/parser.h"
@@ -38,6 +39,7 @@ void write_stats(event::JsonWriter& out, const QueryView& view, std::uint64_t sp
   out.name("stats").begin_object();
   out.member("segments_total", counters.segments_total.load());
   out.member("segments_scanned", counters.segments_scanned());
+  out.member("segments_cached", counters.segments_cached.load());
   out.name("segments_skipped").begin_object();
   out.member("time", skipped(event::Skip::kTime)).member("index", skipped(event::Skip::kIndex));
   // Token filters and term indexes.
@@ -148,8 +150,9 @@ Result<TimeBounds> QueryContext::time_bounds(std::string_view from, std::string_
 
 Result<QueryView*> QueryContext::view() {
   if (view_ != nullptr) return view_.get();
-  view_ = TRY(
-      service_.reader_.view_with({.partial_results = partial_results_, .deadline = job_.deadline}));
+  if (limits_.result_cache_bytes == 0) cache_use_ = query::CacheUse::kOff;
+  view_ = TRY(service_.reader_.view_with(
+      {.partial_results = partial_results_, .deadline = job_.deadline, .cache = cache_use_}));
   activity_.watch(view_.get());
   if (caller_ != nullptr) view_ = restricted_view(view_, *caller_);
   return view_.get();
@@ -159,6 +162,7 @@ Result<std::unique_ptr<query::RunningQuery>> QueryContext::start(
     std::shared_ptr<const spl2::Query> query, const TimeBounds& bounds, query::OpenSource open) {
   QueryView* view = TRY(this->view());
   query::QueryOptions options = service_.query_options(*view);
+  if (cache_use_ != query::CacheUse::kOff) options.describes_shards = true;  // The cache key.
   options.cancellation = &job_.cancellation;
   options.cpu = &job_.cpu;
   options.now_ns = now_ns_;
@@ -239,10 +243,14 @@ QueryService::QueryService(EventReader& reader, Activities& activities, const ba
       tail_memory_(pool_bytes / 4),
       limits_(limits),
       pool_(limits.running_max, limits.waiting_max,
-            [this] { return memory_.used_bytes() < memory_.limit_bytes() / 2; }) {}
+            [this] { return memory_.used_bytes() < memory_.limit_bytes() / 2; }) {
+  set_limits(limits);
+}
 
 void QueryService::set_limits(QueryLimits limits) {
   pool_.set_limits(limits.running_max, limits.waiting_max);
+  if (query::ResultCache* cache = reader_.result_cache())
+    cache->set_capacity(limits.result_cache_bytes);
   const base::MutexLock lock(mutex_);
   limits_ = std::move(limits);
 }
@@ -326,6 +334,7 @@ void QueryService::submit_job(const ExchangePtr& exchange, Activity::About about
     if (const ExchangePtr waiting = weak.lock()) waiting->respond(error_response(error));
   };
   const auto run = [this, work = std::move(work)](QueryContext& context) {
+    context.set_cache_use(query::CacheUse::kOff);  // A job's rounds cut across segments.
     if (const Result<> done = work(context); !done) {
       count_failure(done.error());
       ApiError error = query_error(done.error());

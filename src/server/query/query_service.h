@@ -43,6 +43,7 @@ struct QueryLimits {
   std::chrono::milliseconds slow_threshold{1000};  // 0 = none is reported.
   bool partial_results = false;  // Where a request does not say whether it takes them.
   bool es_matches_words = false;
+  std::size_t result_cache_bytes = 0;
 };
 
 struct QueryCounters {
@@ -95,7 +96,7 @@ class QueryContext {
                                  std::string_view zone = "") const;
   // Starts a query over the context's view (the first call opens it; all queries of one request see
   // the same events). The running query must not outlive the context. `open`: in the place of the
-  // view's own.
+  // view's own. Once the view is open, several threads may start queries.
   Result<std::unique_ptr<query::RunningQuery>> start(std::shared_ptr<const spl2::Query> query,
                                                      const TimeBounds& bounds,
                                                      query::OpenSource open = nullptr);
@@ -105,6 +106,8 @@ class QueryContext {
   Result<QueryView*> view();
   // Whether to answer without what cannot be reached. Before the view is opened.
   void set_partial_results(bool allowed) { partial_results_ = allowed; }
+  // Likewise.
+  void set_cache_use(query::CacheUse use) { cache_use_ = use; }
 
   // For meta: what the query did so far. Call when it is done.
   void finished(const query::RunningQuery& running);
@@ -130,6 +133,7 @@ class QueryContext {
   const std::chrono::steady_clock::time_point started_ = std::chrono::steady_clock::now();
   std::shared_ptr<QueryView> view_;
   bool partial_results_ = false;
+  query::CacheUse cache_use_ = query::CacheUse::kWhenRepeated;
   std::uint64_t scanned_ = 0;
   std::uint64_t spilled_bytes_ = 0;
   std::optional<ApiError> failure_;  // For the list of slow queries.

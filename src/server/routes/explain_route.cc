@@ -163,11 +163,12 @@ void explain(Api& api, const ExchangePtr& exchange) {
   api.query.submit(
       exchange, api.query.limits().sync_timeout,
       [&api, runs, request = std::move(*request)](QueryContext& context) {
-        auto parsed = query::parse_query(request.text, context.parse_options(request.zone));
+        auto parsed =
+            query::parse_query(request.text, with_request(context.parse_options(), request));
         if (const auto* errors = std::get_if<std::vector<spl2::ParseError>>(&parsed))
           return explain_broken(*errors);
-        context.set_partial_results(
-            request.partial_results.value_or(context.limits().partial_results));
+        prepare_context(context, request);
+        context.set_cache_use(query::CacheUse::kOff);  // The profile shows what each step does.
         Result<Response> response = explain_parsed(
             context, request, runs,
             std::make_shared<const spl2::Query>(std::move(std::get<spl2::Query>(parsed))));

@@ -3,6 +3,7 @@
 #include "server/backup/backup_api.h"
 #include "server/live/event_streams.h"
 #include "server/metrics/metrics_text.h"
+#include "server/query/cache_routes.h"
 #include "server/receivers/receivers.h"
 #include "server/routes/metrics_page.h"
 #include "server/routes/routes.h"
@@ -86,6 +87,7 @@ Response metrics_response(Api& api) {
   api.backups->write_metrics(out);
   api.receivers->write_metrics(out);
   write_queries(out, api.query);
+  write_cache_metrics(out, api);
   out.gauge("tail_sessions", "Live tails.", api.tails.active());
   write_store(out, store_status(api));
   api.store.write_metrics(out);

@@ -32,7 +32,7 @@ QueryPtr parse(const QueryRequest& request, const QueryService& service, Respons
                                            " bytes (query.max_query_length)"});
     return nullptr;
   }
-  auto parsed = query::parse_query(text, service.parse_options(request.zone));
+  auto parsed = query::parse_query(text, with_request(service.parse_options(""), request));
   if (auto* query = std::get_if<spl2::Query>(&parsed))
     return std::make_shared<const spl2::Query>(std::move(*query));
   failure = error_response(parse_failure(text, std::get<std::vector<spl2::ParseError>>(parsed)));
@@ -215,8 +215,7 @@ void stream(Api& api, const ExchangePtr& exchange) {
         if (query == nullptr) return exchange->respond(std::move(failure));
         const auto bounds = context.time_bounds(request.from, request.to, request.zone);
         if (!bounds.has_value()) return exchange->respond(api.query.failure(bounds.error()));
-        context.set_partial_results(
-            request.partial_results.value_or(context.limits().partial_results));
+        prepare_context(context, request);
         const auto running =
             context.start(query, *bounds, request.exact ? with_attached_names(context) : nullptr);
         if (!running.has_value()) return exchange->respond(api.query.failure(running.error()));
@@ -236,8 +235,7 @@ void answer_query(Api& api, const ExchangePtr& exchange, const QueryRequest& req
         Response failure;
         const QueryPtr query = parse(request, api.query, failure);
         if (query == nullptr) return failure;
-        context.set_partial_results(
-            request.partial_results.value_or(context.limits().partial_results));
+        prepare_context(context, request);
         Result<Response> response = run_query(context, request, query);
         return response.has_value() ? std::move(*response) : api.query.failure(response.error());
       },

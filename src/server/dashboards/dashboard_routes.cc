@@ -1,0 +1,266 @@
+#include "server/dashboards/dashboard_routes.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <charconv>
+#include <utility>
+
+#include "catalog/kinds/dashboard.h"
+#include "dashboards/builtins.h"
+#include "dashboards/filters.h"
+#include "event/json_writer.h"
+#include "event/time/civil.h"
+#include "server/query/internal_query.h"
+#include "server/searches/search_shelf.h"
+
+namespace lynxdb::server {
+namespace {
+
+using catalog::kDashboardKind;
+
+struct DashboardText {
+  std::string text;
+  std::uint64_t revision = 0;
+  bool from_apply = false;
+  bool is_builtin = false;
+  std::vector<std::string> warnings{};
+};
+
+void write_dashboard_origin(event::JsonWriter& out, const DashboardText& source) {
+  out.member("revision", source.revision).member("from_apply", source.from_apply);
+  out.member("builtin", source.is_builtin);
+}
+
+// One that a later version wrote may be unreadable, but can still be found and deleted.
+void write_dashboard_item(event::JsonWriter& out, std::string_view name,
+                          const DashboardText& source) {
+  const auto dashboard = catalog::read_dashboard(source.text);
+  out.begin_object().member("name", name);
+  out.member("title", dashboard ? std::string_view(dashboard->title) : name);
+  out.member("description", dashboard ? dashboard->description : "");
+  out.member("panels", dashboard ? dashboard->panels.size() : 0);
+  write_dashboard_origin(out, source);
+  out.end_object();
+}
+
+Result<Response> dashboard_response(const Request& request, const DashboardText& source) {
+  Response response;
+  if (request.method != Method::kPut &&
+      request.headers.get("Accept").starts_with("application/yaml")) {
+    response.content_type = "application/yaml";
+    response.body = source.text;
+  } else {
+    const dashboards::Dashboard dashboard = TRY(catalog::read_dashboard(source.text));
+    std::string json;
+    event::JsonWriter out(json);
+    write_dashboard_origin(out.begin_object().member("name", dashboard.name), source);
+    out.member("text", source.text).name("spec").raw(to_json(dashboard));
+    out.name("filter_queries").begin_object();
+    for (const std::string& field : dashboard.filters)
+      out.member(field, filter_values_query(dashboard, field));
+    out.end_object().name("warnings").begin_array();
+    for (const std::string& warning : source.warnings) out.string(warning);
+    out.end_array().end_object();
+    response = data_response(json);
+  }
+  response.headers.add("Vary", "Accept");
+  if (source.revision != 0) response.headers.add("ETag", fmt::format("\"{}\"", source.revision));
+  return response;
+}
+
+// Editors get the line as a number, too.
+Response dashboard_failure(const Error& error) {
+  constexpr std::string_view kPrefix = "line ";
+  ApiError api = api_error(error);
+  if (error.message.starts_with(kPrefix))
+    api.more = "\"line\":" +
+               error.message.substr(kPrefix.size(), error.message.find(':') - kPrefix.size());
+  return error_response(api);
+}
+
+// Looks at the day before the newest event, which bounds the cost of a field that nothing has.
+dashboards::Builtin::HasRows probe_recent_events(QueryContext& context) {
+  const auto first_row = [&context](const std::string& query, const TimeBounds& bounds) {
+    const auto running = context.start_text(query, bounds);
+    if (!running) return std::optional<event::EventBatch>();
+    auto batch = (*running)->next();
+    return batch && *batch ? std::optional(event::compact(**batch)) : std::nullopt;
+  };
+  context.set_partial_results(true);
+  const auto newest = first_row("FROM * | head 1 | table _time", {std::nullopt, context.now_ns()});
+  const std::int64_t end_ns =
+      newest ? (*newest->find(event::kTime))->view(0).as_int() : context.now_ns();
+  return [first_row, end_ns](const std::string& query) {
+    return first_row(query, {std::max(end_ns, INT64_MIN / 2) - event::kNsPerDay, std::nullopt})
+        .has_value();
+  };
+}
+
+// Thread-safe. The handlers block while they wait for the metadata.
+class DashboardRoutes {
+ public:
+  // Nullopt: the handler has passed the exchange on.
+  using Answer = Result<std::optional<Response>>;
+
+  DashboardRoutes(Api& api, DashboardStore store) : api_(api), store_(std::move(store)) {}
+
+  Answer list(const ExchangePtr& exchange) const {
+    const Request& request = exchange->request();
+    const std::string_view builtin = request.query.get("builtin");
+    if (!builtin.empty() && builtin != "true" && builtin != "false" && builtin != "all")
+      return Error{ErrorCode::kInvalidArgument, "builtin must be true, false or all"};
+    if (store_.catch_up) store_.catch_up();  // Without a quorum, reads use this node's state.
+    std::vector<metadata::RecordPtr> stored;
+    const std::string audience = audience_of(request.caller.get());
+    const metadata::StatePtr state = store_.metadata.state();
+    for (const metadata::RecordPtr& record : state->records.list(kDashboardKind.name))
+      if (record->audience == audience) stored.push_back(record);
+    if (builtin == "false" || builtin == "all")
+      return std::optional(
+          list_response(stored, [&](const std::string& /*query*/) { return builtin == "all"; }));
+    api_.query.submit(exchange, api_.query.limits().sync_timeout, [stored](QueryContext& context) {
+      return list_response(stored, probe_recent_events(context));
+    });
+    return std::optional<Response>();
+  }
+
+  Answer get(const ExchangePtr& exchange) const {
+    const Request& request = exchange->request();
+    if (const metadata::RecordPtr record = find(request))
+      return std::optional(
+          TRY(dashboard_response(request, {record->body, record->revision, record->from_apply})));
+    const std::string_view name = request.path_parameters.get("name");
+    const dashboards::Builtin* const builtin = dashboards::find_builtin(name);
+    if (builtin == nullptr)
+      return Error{ErrorCode::kNotFound, fmt::format("no dashboard is named '{}'", name),
+                   "`lynxdb dashboards` lists them"};
+    const auto answer = [exchange, builtin](QueryContext& context) {
+      const auto text = builtin->variants.size() > 1
+                            ? builtin->fitting_text(probe_recent_events(context))
+                            : std::nullopt;
+      Result<Response> response =
+          dashboard_response(exchange->request(),
+                             {.text = text.value_or(builtin->default_text()), .is_builtin = true});
+      return response ? *std::move(response) : dashboard_failure(response.error());
+    };
+    api_.query.submit(exchange, api_.query.limits().sync_timeout, answer);
+    return std::optional<Response>();
+  }
+
+  Answer put(const ExchangePtr& exchange) const {
+    const Request& request = exchange->request();
+    const catalog::Definition definition =
+        TRY(catalog::read_definition({&kDashboardKind, 1}, {request.body_view()}));
+    const metadata::RecordPtr before = find(request);
+    DashboardText saved{.text = definition.text, .warnings = definition.warnings};
+    if (request.headers.get("Content-Type").starts_with("application/json")) {
+      saved.text = to_yaml(TRY(catalog::read_dashboard(definition.text)));
+      if (before && loses_comments(before->body))
+        saved.warnings.emplace_back(
+            "only the comments above the dashboard and its panels are kept; edit the YAML to keep "
+            "the others");
+    }
+    if (TRY(is_protected(request, before))) return std::optional(managed_by_apply());
+    Response stored = TRY(store_.definitions.put(as_definition(request, saved.text)));
+    if (stored.status != 200) return std::optional(std::move(stored));
+    if (const std::string_view tag = stored.headers.get("ETag"); !tag.empty())
+      std::from_chars(tag.data() + 1, tag.data() + tag.size(), saved.revision);
+    saved.from_apply = before && before->from_apply && before->revision == saved.revision;
+    return std::optional(TRY(dashboard_response(request, saved)));
+  }
+
+  Answer remove(const ExchangePtr& exchange) const {
+    const Request& request = exchange->request();
+    if (TRY(is_protected(request, find(request)))) return std::optional(managed_by_apply());
+    return std::optional(TRY(store_.definitions.remove(as_definition(request, ""))));
+  }
+
+ private:
+  static Response list_response(const std::vector<metadata::RecordPtr>& stored,
+                                const dashboards::Builtin::HasRows& has_rows) {
+    std::string json;
+    event::JsonWriter out(json);
+    out.begin_object().name("dashboards").begin_array();
+    for (const metadata::RecordPtr& record : stored)
+      write_dashboard_item(out, record->name, {record->body, record->revision, record->from_apply});
+    for (const dashboards::Builtin& builtin : dashboards::builtins()) {
+      if (std::ranges::any_of(stored, [&](const auto& each) { return each->name == builtin.name; }))
+        continue;
+      if (const std::optional<std::string> text = builtin.fitting_text(has_rows))
+        write_dashboard_item(out, builtin.name, {.text = *text, .is_builtin = true});
+    }
+    out.end_array().end_object();
+    return data_response(json);
+  }
+
+  metadata::RecordPtr find(const Request& request) const {
+    if (store_.catch_up) store_.catch_up();
+    return store_.metadata.state()->records.find(kDashboardKind.name,
+                                                 request.path_parameters.get("name"),
+                                                 audience_of(request.caller.get()));
+  }
+
+  static Request as_definition(Request request, const std::string& text) {
+    request.path_parameters.add("kind", std::string(kDashboardKind.name));
+    request.body = std::make_shared<std::string>(text + std::string(kBodyPaddingBytes, '\0'));
+    request.body_bytes = text.size();
+    return request;
+  }
+
+  static bool loses_comments(const std::string& text) {
+    const auto dashboard = catalog::read_dashboard(text);
+    return dashboard &&
+           std::ranges::count(to_yaml(*dashboard), '#') < std::ranges::count(text, '#');
+  }
+
+  static Result<bool> is_protected(const Request& request, const metadata::RecordPtr& record) {
+    const bool is_forced = TRY(flag_parameter(request, "force"));
+    return !TRY(flag_parameter(request, "dry_run")) && !is_forced && record && record->from_apply;
+  }
+
+  static Response managed_by_apply() {
+    return error_response(ApiError{
+        .status = 409,
+        .code = "MANAGED_BY_APPLY",
+        .message = "this dashboard comes from a file, and the next `lynxdb apply` would restore it",
+        .suggestion = "change the file, save a copy under another name, or add ?force=true"});
+  }
+
+  Api& api_;
+  const DashboardStore store_;
+};
+
+}  // namespace
+
+void add_dashboard_routes(Router& router, Api& api, DashboardStore store) {
+  const auto routes = std::make_shared<const DashboardRoutes>(api, std::move(store));
+  const auto add = [&](Method method, const std::string& path,
+                       DashboardRoutes::Answer (DashboardRoutes::*handle)(const ExchangePtr&) const,
+                       std::vector<std::string_view> parameters) {
+    const auto handler = [routes, handle, &work = api.search_work](const ExchangePtr& exchange) {
+      const bool is_queued = work.try_submit([routes, handle, exchange] {
+        if (exchange->cancelled()) return;
+        DashboardRoutes::Answer answer = ((*routes).*handle)(exchange);
+        if (!answer) return exchange->respond(dashboard_failure(answer.error()));
+        if (std::optional<Response>& response = *answer) exchange->respond(*std::move(response));
+      });
+      if (!is_queued)
+        exchange->respond(error_response(
+            Error{ErrorCode::kOverloaded, "too many requests for dashboards are waiting"}));
+    };
+    router.add({.method = method,
+                .pattern = "/api/v1/dashboards" + path,
+                .needs = auth::Permission::kQuery,
+                .handler = handler,
+                .body_bytes_max = method == Method::kPut ? kSmallBodyBytes : 0,
+                .cancellable = method == Method::kGet,
+                .parameters = std::move(parameters)});
+  };
+  add(Method::kGet, "", &DashboardRoutes::list, {"builtin"});
+  add(Method::kGet, "/{name}", &DashboardRoutes::get, {});
+  add(Method::kPut, "/{name}", &DashboardRoutes::put, {"dry_run", "force"});
+  add(Method::kDelete, "/{name}", &DashboardRoutes::remove, {"dry_run", "force"});
+}
+
+}  // namespace lynxdb::server

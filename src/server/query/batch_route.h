@@ -1,0 +1,17 @@
+// POST /query/batch: several queries over one snapshot, streamed as they finish.
+#pragma once
+
+#include "event/json_writer.h"
+#include "server/query/query_result.h"
+#include "server/routes/routes.h"
+
+namespace lynxdb::server {
+
+void add_batch_route(Router& router, Api& api);
+
+// The members `panel_type`, `data` and `drill` of a result. `interval`: of a timechart, or empty.
+// Errors: kOutOfBudget.
+Result<> write_panel_result(event::JsonWriter& out, const spl2::Query& query,
+                            query::ResultType type, const RowPage& page, std::string_view interval);
+
+}  // namespace lynxdb::server

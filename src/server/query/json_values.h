@@ -1,0 +1,22 @@
+// Lists, variables and filters in request bodies. All errors are kInvalidArgument.
+#pragma once
+
+#include <string_view>
+#include <vector>
+
+#include "base/result.h"
+#include "dashboards/filters.h"
+#include "spl2/parser.h"
+
+namespace lynxdb::server {
+
+// The text of each element. `what` names the list in errors.
+Result<std::vector<std::string_view>> read_json_list(std::string_view json, std::string_view what,
+                                                     std::size_t size_max);
+
+// {"NAME": VALUE, ...}
+Result<spl2::Variables> read_variables(std::string_view json);
+// {"FIELD": VALUE or [VALUE, ...], ...}
+Result<dashboards::Filters> read_filters(std::string_view json);
+
+}  // namespace lynxdb::server
