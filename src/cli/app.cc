@@ -135,6 +135,18 @@ bool searches_for_alerts(const StandardStreams& streams, std::span<const std::st
   return !is_alert_action(word) && (names_file(word) || looks_like_path(word));
 }
 
+// `lynxdb cache app.log` and `... | lynxdb dashboards` are searches: they name no action.
+bool searches_instead_of_action(const StandardStreams& streams,
+                                std::span<const std::string> arguments, std::size_t position) {
+  const Command* const command = find_command(arguments[position]);
+  if ((command != &kCacheCommand && command != &kDashboardsCommand) || has_server_flag(arguments) ||
+      has_flag(arguments, "--profile", "-p") || has_flag(arguments, "--help", "-h"))
+    return false;
+  for (const char* action : {"list", "show", "stats", "clear"})
+    if (std::ranges::count(arguments.subspan(position + 1), action) > 0) return false;
+  return has_input(streams, arguments) || has_file_behind(arguments, position);
+}
+
 bool is_backup_word(std::string_view word) {
   return word == "backup" || word == "restore" || word == "verify";
 }
@@ -210,6 +222,7 @@ Result<Request> understand(const StandardStreams& streams, std::vector<std::stri
   if (searches_for_catalog_word(streams, arguments, *position)) request.command = nullptr;
   if (searches_for_alerts(streams, arguments, *position)) request.command = nullptr;
   if (searches_for_backup_word(streams, arguments, *position)) request.command = nullptr;
+  if (searches_instead_of_action(streams, arguments, *position)) request.command = nullptr;
   // Without --stdio, `lynxdb mcp app.log` and `... | lynxdb mcp` search for the word.
   if (word == "mcp" && std::ranges::count(arguments, "--stdio") == 0 &&
       !has_server_flag(arguments) && !has_flag(arguments, "--help", "-h") &&
@@ -233,6 +246,7 @@ Result<Request> understand(const StandardStreams& streams, std::vector<std::stri
   std::erase_if(names, [&](std::string_view name) {
     if (name == kApplyCommand.name || name == kDefinitionsCommand.name) return true;
     if (is_backup_word(name) || name == kAlertsCommand.name) return true;
+    if (name == kCacheCommand.name || name == kDashboardsCommand.name) return true;
     // Logs are full of words like these.
     constexpr std::string_view kPlainWords[] = {"keys", "login", "logout", "tail", "top",
                                                 "jobs", "saved", "save",   "run",  "shippers"};

@@ -71,6 +71,7 @@ void declare_query_flags(FlagSet& flags, Arguments& arguments) {
   declare_run_flags(flags, arguments);
   flags.toggle("--partial-results", arguments.partial_results,
                "in a cluster, skip unavailable partitions with a warning");
+  flags.toggle("--no-cache", arguments.no_cache, "do not use the server's result cache");
   flags.toggle("--explain", arguments.explain, "show the query plan without running the query");
   flags.choice("--analyze", {"basic", "full", "trace"}, arguments.analyze,
                "run the query and show statistics for each step");

@@ -102,6 +102,9 @@ struct Arguments {
   std::optional<std::string> events;
   bool under_replicated = false;
   bool partial_results = false;
+  bool no_cache = false;
+  std::vector<std::string> filters;
+  std::vector<std::string> variables;
   bool dry_run = false;
   bool force = false;
   bool prune = false;

@@ -15,15 +15,15 @@ namespace {
 constexpr std::array kSearchGroup = {&kQueryCommand,  &kShellCommand, &kTailCommand,
                                      &kWatchCommand,  &kDiffCommand,  &kCountCommand,
                                      &kSampleCommand, &kLastCommand,  &kMcpCommand};
-constexpr std::array kExploreGroup = {&kFieldsCommand, &kFormatsCommand, &kIndexesCommand,
-                                      &kExplainCommand, &kExamplesCommand};
+constexpr std::array kExploreGroup = {&kFieldsCommand,  &kFormatsCommand,  &kIndexesCommand,
+                                      &kExplainCommand, &kExamplesCommand, &kDashboardsCommand};
 constexpr std::array kSavedGroup = {&kSaveCommand, &kSavedCommand, &kRunCommand, &kJobsCommand};
 constexpr std::array kDefinitionsGroup = {&kApplyCommand, &kDefinitionsCommand};
 constexpr std::array kAlertsGroup = {&kAlertsCommand};
 constexpr std::array kSendGroup = {&kIngestCommand, &kImportCommand, &kShippersCommand};
 constexpr std::array kOperateGroup = {&kServerCommand, &kStatusCommand,  &kHealthCommand,
                                       &kTopCommand,    &kClusterCommand, &kConfigCommand,
-                                      &kDoctorCommand};
+                                      &kDoctorCommand, &kCacheCommand};
 constexpr std::array kBackupGroup = {&kBackupCommand, &kRestoreCommand, &kVerifyCommand};
 constexpr std::array kAccessGroup = {&kKeysCommand, &kLoginCommand, &kLogoutCommand};
 constexpr std::array kOtherGroup = {&kDemoCommand, &kBenchCommand, &kCompletionCommand,
@@ -42,9 +42,8 @@ constexpr CommandGroup kCommandGroups[] = {
     {"Other", kOtherGroup},
 };
 
-constexpr auto kUnbuilt =
-    std::to_array<std::string_view>({"cache", "mv", "dashboards", "dash", "install", "uninstall",
-                                     "ui", "open", "share", "init", "upgrade"});
+constexpr auto kUnbuilt = std::to_array<std::string_view>(
+    {"mv", "install", "uninstall", "ui", "open", "share", "init", "upgrade"});
 
 std::string flag_usage(const FlagSet::Flag& flag) {
   std::string names;

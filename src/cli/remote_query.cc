@@ -42,6 +42,7 @@ std::string request_body(const std::string& query,
     event::append_json_string(time, body);
   }
   if (arguments.partial_results) body += R"(,"partial_results":true)";
+  if (arguments.no_cache) body += R"(,"cache":false)";
   if (arguments.exact) body += R"(,"exact":true)";
   if (arguments.zone) {
     body += R"(,"tz":)";

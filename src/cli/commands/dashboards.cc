@@ -1,0 +1,176 @@
+// lynxdb dashboards: lists dashboards, or prints one in the terminal.
+#include <algorithm>
+
+#include "base/clock.h"
+#include "catalog/kinds/dashboard.h"
+#include "cli/command.h"
+#include "cli/dashboards/panel_runs.h"
+#include "cli/dashboards/panel_text.h"
+#include "cli/definitions/definition_files.h"
+#include "cli/exit_code.h"
+#include "cli/query_setup.h"
+#include "cli/remote_range.h"
+#include "cli/server_call.h"
+#include "client/address.h"
+#include "dashboards/builtins.h"
+#include "event/json_writer.h"
+
+namespace lynxdb::cli {
+namespace {
+
+struct DashboardSource {
+  std::string text{};
+  int exit_code = kExitOk;  // Of a failure that was reported.
+};
+
+int list_dashboards(const Session& session) {
+  const CallOutcome list = get_from_server(session, "/api/v1/dashboards");
+  if (!list.data) return list.exit_code;
+  std::vector<std::string> rows;
+  for (const std::string& item :
+       json_elements(json_member(*list.data, "dashboards").value_or(""))) {
+    event::JsonWriter out(rows.emplace_back());
+    out.begin_object().member("name", json_string_member(item, "name"));
+    out.member("title", json_string_member(item, "title"));
+    out.name("panels").raw(json_member(item, "panels").value_or("0"));
+    const char* const origin = json_member(item, "from_apply") == "true" ? "apply" : "saved";
+    out.member("origin", json_member(item, "builtin") == "true" ? "built-in" : origin);
+    out.member("description", json_string_member(item, "description")).end_object();
+  }
+  if (rows.empty())
+    session.console.hint("no dashboards yet; built-in ones appear once the server has events");
+  return print_rows(session, rows);
+}
+
+bool is_dashboard_file(const std::string& word) {
+  return word.ends_with(".yaml") || word.ends_with(".yml") || word.ends_with(".json") ||
+         word.find('/') != std::string::npos;
+}
+
+DashboardSource dashboard_from_file(const Session& session, const std::string& path) {
+  std::optional<DefinitionFiles> loaded = load_definitions(session.console, {&path, 1});
+  if (!loaded) return {.exit_code = kExitUsage};
+  std::erase_if(loaded->definitions,
+                [](const auto& each) { return each.kind->name != catalog::kDashboardKind.name; });
+  if (loaded->definitions.size() == 1) return {.text = loaded->definitions.front().text};
+  session.console.error(path + (loaded->definitions.empty() ? " defines no dashboard"
+                                                            : " defines several dashboards"),
+                        "name a file with one `dashboard: NAME` document");
+  return {.exit_code = kExitUsage};
+}
+
+// `input`: null when the events are on a server.
+DashboardSource find_dashboard(const Session& session, const std::string& name,
+                               const PipeInput* input) {
+  if (is_dashboard_file(name)) return dashboard_from_file(session, name);
+  if (const auto* builtin = dashboards::find_builtin(name);
+      builtin != nullptr && input != nullptr) {
+    const auto text = builtin->fitting_text(std::bind_front(files_have_rows, session, *input));
+    if (!text) session.console.hint("no event has the fields that this dashboard shows");
+    return {.text = text.value_or(builtin->default_text())};
+  }
+  const CallOutcome found =
+      get_from_server(session, "/api/v1/dashboards/" + client::percent_encoded(name));
+  if (found.data) return {.text = json_string_member(*found.data, "text")};
+  if (input != nullptr)
+    session.console.hint(
+        "without a server, name a YAML file, or errors, access-logs, kubernetes or ingest-volume");
+  return {.exit_code = found.exit_code};
+}
+
+// Every panel reads the input again.
+Result<PipeInput> dashboard_input(const Session& session) {
+  const query::QueryOptions options = TRY(query_options(session));
+  PipeInput input = TRY(resolve_input(session, options.now_ns));
+  TRY(make_rereadable(input, options.spill_directory, options.spill_bytes_max));
+  return input;
+}
+
+std::string panel_json_line(const dashboards::Panel& panel, const std::string& result) {
+  std::string line;
+  event::JsonWriter out(line);
+  out.begin_object().member("title", panel.title);
+  out.member("type", panel.type.empty() ? json_string_member(result, "panel_type") : panel.type);
+  if (panel.is_text()) out.member("text", panel.text);
+  for (const char* name : {"data", "error"})
+    if (const auto member = json_member(result, name)) out.name(name).raw(*member);
+  out.end_object();
+  return line + "\n";
+}
+
+int print_dashboard(const Session& session, const dashboards::Dashboard& dashboard,
+                    const PanelResults& results, bool as_json) {
+  std::string text;
+  if (!as_json)
+    text = heading_text(session, dashboard.title) +
+           (results.range.empty() ? "\n" : ", " + results.range + "\n");
+  for (std::size_t i = 0; i < dashboard.panels.size(); ++i)
+    text += as_json ? panel_json_line(dashboard.panels[i], results.lines[i])
+                    : "\n" + panel_text(session, dashboard.panels[i], results.lines[i]);
+  const auto has_failed = [](const auto& line) { return json_member(line, "error").has_value(); };
+  return print_data(session.console, text) && std::ranges::none_of(results.lines, has_failed)
+             ? kExitOk
+             : kExitFailure;
+}
+
+int show_dashboard(Session session) {
+  Arguments& arguments = session.arguments;
+  const std::string format = arguments.format.value_or("auto");
+  if (format != "auto" && format != "table" && format != "json" && format != "ndjson")
+    return usage_error(session,
+                       {ErrorCode::kInvalidArgument, "a dashboard cannot be printed as " + format,
+                        "use --format json"});
+  arguments.files.insert(arguments.files.end(), arguments.positionals.begin() + 2,
+                         arguments.positionals.end());
+  std::optional<PipeInput> input;
+  if (choose_mode(session) != Mode::kServer) {
+    Result<PipeInput> resolved = dashboard_input(session);
+    if (!resolved) {
+      session.console.error(resolved.error());
+      return resolved.error().code == ErrorCode::kInvalidArgument ? kExitUsage : kExitFailure;
+    }
+    input = *std::move(resolved);
+  } else if (const Result<> allowed = refuse_input_flags(session); !allowed) {
+    return usage_error(session, allowed.error());
+  }
+  const DashboardSource source =
+      find_dashboard(session, arguments.positionals[1], input ? &*input : nullptr);
+  if (source.exit_code != kExitOk) return source.exit_code;
+  const Result<dashboards::Dashboard> dashboard = catalog::read_dashboard(source.text);
+  if (!dashboard) return usage_error(session, dashboard.error());
+  const Result<PanelParameters> parameters = panel_parameters(arguments, *dashboard);
+  if (!parameters) return usage_error(session, parameters.error());
+  const PanelResults results = input ? run_panels_on_files(session, *input, *dashboard, *parameters)
+                                     : run_panels_on_server(session, *dashboard, *parameters);
+  if (results.exit_code != kExitOk) return results.exit_code;
+  return print_dashboard(session, *dashboard, results, format.ends_with("json"));
+}
+
+int run_dashboards(const Session& session) {
+  const std::vector<std::string>& words = session.arguments.positionals;
+  if (words.empty() || (words.size() == 1 && words[0] == "list")) return list_dashboards(session);
+  if (words[0] == "show" && words.size() > 1) return show_dashboard(session);
+  return wrong_arguments(session, kDashboardsCommand,
+                         words[0] == "show" ? "show needs the name or the file of a dashboard"
+                                            : "expected list or show");
+}
+
+void declare_dashboards_flags(FlagSet& flags, Arguments& arguments) {
+  flags.list("--filter", "FIELD=VALUE", arguments.filters,
+             "show only events with this value; repeatable");
+  flags.list("--var", "NAME=VALUE", arguments.variables, "set a dashboard variable; repeatable");
+  declare_repeated_query_flags(flags, arguments);
+  flags.toggle("--no-cache", arguments.no_cache, "do not use the server's result cache");
+}
+
+}  // namespace
+
+const Command kDashboardsCommand = {"dashboards",
+                                    "dash",
+                                    "[list | show NAME|FILE.yaml [LOG...]]",
+                                    "list dashboards, or print one from a server or from log files",
+                                    declare_dashboards_flags,
+                                    run_dashboards,
+                                    true};
+
+}  // namespace lynxdb::cli

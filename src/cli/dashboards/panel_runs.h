@@ -1,0 +1,40 @@
+// Runs the panels of a dashboard, on a server or over files.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "cli/pipe_input.h"
+#include "cli/session.h"
+#include "dashboards/dashboard.h"
+#include "dashboards/filters.h"
+
+namespace lynxdb::cli {
+
+struct PanelParameters {
+  dashboards::Filters filters;
+  spl2::Variables variables;
+};
+
+// From --filter and --var, over the dashboard's defaults. Errors: kInvalidArgument.
+Result<PanelParameters> panel_parameters(const Arguments& arguments,
+                                         const dashboards::Dashboard& dashboard);
+
+struct PanelResults {
+  // For each panel, its line of POST /query/batch; empty for a text panel.
+  std::vector<std::string> lines{};
+  std::string range{};  // For the heading.
+  int exit_code = 0;    // Of a failure of the whole, which was reported.
+};
+
+PanelResults run_panels_on_server(const Session& session, const dashboards::Dashboard& dashboard,
+                                  const PanelParameters& parameters);
+// A file ends where its events end, so the dashboard's `since` does not apply.
+PanelResults run_panels_on_files(const Session& session, const PipeInput& input,
+                                 const dashboards::Dashboard& dashboard,
+                                 const PanelParameters& parameters);
+
+// Whether the query gives a row over the files.
+bool files_have_rows(const Session& session, const PipeInput& input, const std::string& text);
+
+}  // namespace lynxdb::cli
