@@ -119,7 +119,8 @@ def main():
         sys.exit(__doc__)
     lynxdb, data_dir, *names = sys.argv[1:]
     server = subprocess.Popen(
-        [lynxdb, "server", "--quiet", "--addr", f"127.0.0.1:{PORT}", "--data-dir", data_dir, "--retention", "0"]
+        [lynxdb, "server", "--quiet", "--addr", f"127.0.0.1:{PORT}", "--data-dir", data_dir, "--retention", "0"],
+        env={**os.environ, "LYNXDB_QUERY_RESULT_CACHE_BYTES": "0"},
     )
     try:
         wait_until_up()

@@ -2,6 +2,7 @@
 
 import http.client
 import json
+import os
 import socket
 import subprocess
 import tempfile
@@ -10,6 +11,10 @@ from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
+
+# Repeated queries must measure the engine. A flag can turn the cache on again; unlike a flag, this variable does not
+# stop releases that have no cache.
+WITHOUT_CACHE = {**os.environ, "LYNXDB_QUERY_RESULT_CACHE_BYTES": "0"}
 
 
 def free_port() -> int:
@@ -31,7 +36,8 @@ class Server:
 
     def __enter__(self) -> "Server":
         self._log = tempfile.TemporaryFile("w+")
-        self.process = subprocess.Popen(self._command, stdin=subprocess.DEVNULL, stdout=self._log, stderr=self._log)
+        self.process = subprocess.Popen(self._command, stdin=subprocess.DEVNULL, stdout=self._log, stderr=self._log,
+                                        env=WITHOUT_CACHE)
         while not self._is_up():
             if self.process.poll() is not None:
                 self._log.seek(0)
