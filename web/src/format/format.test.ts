@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { csvLine } from "./csv";
 import { percent, rounded } from "./number";
-import { nanosecondAfter, parseTime } from "./time";
+import { nanosecondAfter, parseTime, zoneName } from "./time";
 
 test("a spreadsheet computes nothing from text, and still reads numbers", () => {
   assert.equal(
@@ -36,6 +36,15 @@ test("times are read as they are typed", () => {
   ]);
   assert.deepEqual(["-1d@d", "-90m@h"].map(read), [Date.UTC(2026, 0, 14), now - 7_200_000]);
   assert.deepEqual(["", "-1x", "2026-02-31", "25:30"].map(read), [null, null, null, null]);
+});
+
+test("a zone's offset is that of the time beside it", () => {
+  process.env.TZ = "America/New_York";
+  assert.deepEqual(
+    [0, 6].map((month) => zoneName(false, Date.UTC(2026, month))),
+    ["UTC−5", "UTC−4"],
+  );
+  delete process.env.TZ;
 });
 
 test("the instant after an event keeps its nanoseconds", () => {

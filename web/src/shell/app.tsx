@@ -4,6 +4,7 @@ import { refusal } from "../api/http";
 
 import { showFirstEvents } from "../search/first_view";
 import { text } from "../search/question";
+import { Rejections } from "../search/rejections/rejections";
 import { SearchPage } from "../search/search_page";
 import { isAddingPanel } from "../search/share/watch_buttons";
 import { part } from "../state/place";
@@ -36,6 +37,7 @@ function SignedIn() {
       {!(page.value === "dashboards" && opened.value && kiosk.value) && <Header />}
       <Page />
       {isAddingPanel.value && <AddToDashboard />}
+      <Rejections />
       <Help />
       <Toast />
     </>

@@ -1,7 +1,7 @@
 import { apiKey, now } from "../api/http";
 import { isUp, type Mood } from "../cluster/overview";
 import { iso, zoneName } from "../format/time";
-import { Rejections } from "../search/rejections/rejections";
+import { RejectionsButton } from "../search/rejections/rejections";
 import { formatAddress, NOTHING_OPEN } from "../state/address";
 import { go, part, place } from "../state/place";
 import { server, signOut, visitor } from "../state/session";
@@ -85,7 +85,7 @@ export function Header() {
         </PageLink>
         {server.error.value?.status !== 403 && <PageLink to="cluster">Cluster</PageLink>}
       </nav>
-      <Rejections />
+      <RejectionsButton />
       {mood && (
         <PageLink to="cluster" class="health">
           <i class={`dot ${mood}`} />

@@ -114,6 +114,16 @@ test("a point leads to its bucket and its series", () => {
   assert.equal(two.drill?.point(BUCKET, "max(n): a").q, "h=a n=*");
 });
 
+test("a single bucket is as long as its span", () => {
+  const { drill } = answer(
+    "| bin _time span=5m | stats count by _time",
+    ["_time", "count"],
+    [T0, 1],
+  );
+  assert.deepEqual(drill?.cell({ _time: T0 }, "count"), { q: "*", range: BUCKET });
+  assert.equal(answer("| timechart values(h)", ["_time", "values(h)"], [T0, "a"]).drill, null);
+});
+
 test("a result that no longer names its events leads nowhere", () => {
   for (const query of [
     "| stats count by h | stats count by count",

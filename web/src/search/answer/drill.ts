@@ -122,7 +122,9 @@ export function drillOf(query: string, table: Table, shape: Shape): Drill | null
   const grouping = groupingOf(query);
   if (grouping) {
     const lacksKey = grouping.keys.some(({ name }) => !table.columns.includes(name));
-    return lacksKey ? null : groupDrill(grouping, table, shape);
+    // Only a chart over time knows where its buckets end.
+    const lacksSpan = shape.kind !== "time" && grouping.keys.some(({ field }) => field === "_time");
+    return lacksKey || lacksSpan ? null : groupDrill(grouping, table, shape);
   }
   const events = eventsQuery(query);
   const rest = stagesOf(query.slice(events === "*" && query[0] !== "*" ? 0 : events.length));

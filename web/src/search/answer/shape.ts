@@ -103,7 +103,8 @@ export function shapeOf(result: Result, table: Table, query = ""): Shape {
   const isLong = keys.length === 2 && values.length === 1 && keys[1] === table.columns[1];
   if (first === "_time" && values.length > 0 && values.length <= SERIES_MAX) {
     const wide = isLong ? pivoted(table, isWhole && !result.has_more ? 0 : null) : table;
-    const interval = result.type === "timechart" ? result.interval : undefined;
+    const interval =
+      result.type === "timechart" ? result.interval : /\bspan=(\w+)/.exec(query)?.[1];
     const data =
       (isLong || keys.length === 1) && wide.rows.length > 0 && timeDataOf(wide, interval);
     if (data) return { kind: "time", data: { ...data, overlaid: !isWhole } };

@@ -54,7 +54,16 @@ export const RejectionsNote = () =>
     </p>
   ) : null;
 
-/** In the header. It keeps the list up to date. */
+/** For the header. */
+export const RejectionsButton = () =>
+  summary() ? (
+    <button type="button" class="quiet rejected" title={summary()} onClick={open}>
+      <i class="dot wary" />
+      <span>{summary()}</span>
+    </button>
+  ) : null;
+
+/** Keeps the list up to date, and shows it on request. */
 export function Rejections() {
   const pauseMs = isEmpty.value ? 2000 : 30_000;
   useEffect(() => poll(shippers, loadRejectedShippers, () => pauseMs), [pauseMs]);
@@ -62,17 +71,6 @@ export function Rejections() {
     dismissedMs.value = rejections.value[0]?.ms ?? 0;
     close();
   };
-  return (
-    <>
-      {summary() && (
-        <button type="button" class="quiet rejected" title={summary()} onClick={open}>
-          <i class="dot wary" />
-          <span>{summary()}</span>
-        </button>
-      )}
-      {isOpen.value && (
-        <RejectionsDialog rejections={rejections.value} onClose={close} onDismiss={dismiss} />
-      )}
-    </>
-  );
+  if (!isOpen.value) return null;
+  return <RejectionsDialog rejections={rejections.value} onClose={close} onDismiss={dismiss} />;
 }
