@@ -153,6 +153,19 @@ TEST_F(FollowerTest, ACopyIsNotSentAgainWhileOrAfterItsOriginalIsTruncated) {
   EXPECT_THAT(lines(), ElementsAre("one", "after the copy", "two"));
 }
 
+TEST_F(FollowerTest, AFileThatIsCompressedUnderAnotherNameIsNotSentAgain) {
+  append("a.log", "one\n");
+  start();
+  step();
+  rename("a.log", "a.log.1");
+  copy("a.log.1", "a.log.2");
+  gzip("a.log.2");
+  run_for(2s);
+  fs::remove(path("a.log.1"));
+  run_for(20s);
+  EXPECT_THAT(lines(), ElementsAre("one"));
+}
+
 TEST_F(FollowerTest, ADeletedFileIsReadToItsEnd) {
   append("a.log", "one\n");
   start();

@@ -138,11 +138,13 @@ Result<bool> Tracker::may_be_copy(const Found& found, LogFile& file, TrackedFile
   const std::optional<FileInfo> info = regular_file_at(original.path);
   if (!info || info->id != position.id)
     return file.is_compressed() ? Result<bool>(true) : file.continues(position);
-  if (original.is_rotated || original.is_compressed) return false;
-  const bool is_rotation = is_same_family && without_rotation_suffix(found.path) != found.path &&
+  if (original.is_compressed) return false;
+  const bool is_rotation = is_same_family && !original.is_rotated &&
+                           without_rotation_suffix(found.path) != found.path &&
                            without_rotation_suffix(original.path) == original.path;
   const std::chrono::nanoseconds age(clock_.wall_ns() - found.info.modified_ns);
   if (!is_rotation && std::chrono::abs(age) >= kSettleTime) return false;
+  if (!is_rotation && file.is_compressed()) return true;  // It may be incomplete.
   LogFile& source = *TRY(acquire(original));
   const std::uint64_t length = TRY(file.length());
   if (TRY(file.tail(length)) == TRY(source.tail(length))) return true;
