@@ -4,6 +4,8 @@
 #include <string>
 
 #include "base/ascii.h"
+#include "patterns/characters.h"
+#include "patterns/exceptions.h"
 #include "patterns/template.h"
 #include "patterns/words.h"
 
@@ -40,7 +42,30 @@ std::string_view head_of_message(std::string_view text) {
 
 bool has_pattern(std::string_view message, std::string_view pattern) {
   const std::string own = template_of(head_of_message(message));
-  return std::ranges::equal(words_of(own), words_of(pattern), word_fits);
+  const Words words = words_of(own);
+  if (std::ranges::equal(words, words_of(pattern), word_fits)) return true;
+  const auto [head, exception] = split_exception(pattern);
+  return !exception.empty() && std::ranges::equal(words, words_of(head), word_fits) &&
+         hidden_root_exception(message) == exception;
+}
+
+std::vector<std::string> required_words(std::string_view pattern) {
+  constexpr std::size_t kWordsMax = 8;
+  constexpr std::size_t kBytesMin = 3;
+  constexpr std::string_view kPlaceholders = "time host uuid email url path size duration";
+  std::vector<std::string> words;
+  for (std::size_t at = 0; at < pattern.size(); ++at) {
+    std::size_t end = at;
+    while (end < pattern.size() && (has_any(class_of(pattern[end]), kWord | kMinus))) ++end;
+    const std::string_view word = pattern.substr(at, end - at);
+    if (word.size() >= kBytesMin && kPlaceholders.find(word) == kNowhere) words.emplace_back(word);
+    at = end;
+  }
+  std::ranges::sort(words, [](const std::string& a, const std::string& b) {
+    return a.size() != b.size() ? a.size() > b.size() : a < b;
+  });
+  words.resize(std::min(words.size(), kWordsMax));
+  return words;
 }
 
 }  // namespace lynxdb::patterns

@@ -1,7 +1,9 @@
 // The part of a message that has a pattern, and whether it has a given one.
 #pragma once
 
+#include <string>
 #include <string_view>
+#include <vector>
 
 namespace lynxdb::patterns {
 
@@ -9,7 +11,11 @@ namespace lynxdb::patterns {
 std::string_view head_of_message(std::string_view text);
 
 // Whether the message's template is `pattern`, in which <*> stands for any part of one word. So a
-// message can also fit a pattern that is more general than its own.
+// message can also fit a pattern that is more general than its own. If the pattern ends with a root
+// exception (exceptions.h), the message must have that one.
 bool has_pattern(std::string_view message, std::string_view pattern);
+
+// Words that every message with the pattern contains as they are, the longest first.
+std::vector<std::string> required_words(std::string_view pattern);
 
 }  // namespace lynxdb::patterns

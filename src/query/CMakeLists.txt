@@ -30,6 +30,8 @@ lynxdb_module(query
           operators/xyseries.cc operators/xyseries_on_disk.cc
           operators/compare.cc operators/context.cc operators/facet_rows.cc operators/neighbourhoods.cc
           operators/pattern_rows.cc stages/facets.cc stages/messages.cc stages/patterns.cc
+          operators/event_sample.cc operators/field_contrast.cc operators/ranked_rows.cc
+          stages/spotlight_ranking.cc run/onset_messages.cc run/onset_window.cc
           stages/stats.cc stages/time_key.cc stages/timechart.cc stages/timechart_buckets.cc
           stages/timechart_long_rows.cc
           stages/timechart_rows.cc stages/timechart_series.cc stages/timechart_span.cc stages/top.cc
@@ -66,4 +68,6 @@ lynxdb_test(query_stage_test
 lynxdb_compile_apart(operators/eventstats.cc operators/eventstats_on_disk.cc
   operators/xyseries.cc operators/xyseries_on_disk.cc
   run/shard_text.cc stages/timechart_series.cc stages/timechart_span.cc)
+lynxdb_compile_apart(operators/event_sample.cc operators/field_contrast.cc operators/ranked_rows.cc
+  stages/spotlight_ranking.cc run/onset_messages.cc run/onset_window.cc)
 lynxdb_compile_apart(operators/commands_guide_test.cc operators/dedup_test.cc)

@@ -5,6 +5,7 @@
 #include "spl2/duration.h"
 #include "spl2/name_printer.h"
 #include "spl2/printer.h"
+#include "spl2/spotlight_options.h"
 
 namespace lynxdb::spl2 {
 namespace {
@@ -184,9 +185,15 @@ std::string text(const PatternsCommand& c) {
 }
 
 std::string text(const FacetsCommand& c) {
-  return fmt::format("{} limit={} max_values={}{}{}",
-                     c.condition ? "spotlight (" + to_text(*c.condition) + ")" : "facets", c.limit,
-                     c.max_values, c.fields.empty() ? "" : " ", join_names(c.fields));
+  const SpotlightOptions options = spotlight_options(c);
+  std::string mode;
+  if (options.mode != SpotlightMode::kPlain)
+    mode = options.mode == SpotlightMode::kRanked ? " rank=true" : " onset=true";
+  if (!options.since.empty()) mode += " since=" + to_text(Expr{.literal = options.since});
+  return fmt::format("{} limit={} max_values={}{}{}{}",
+                     c.condition ? "spotlight (" + to_text(*options.condition) + ")" : "facets",
+                     c.limit, c.max_values, mode, c.fields.empty() ? "" : " ",
+                     join_names(c.fields));
 }
 
 std::string text(const CompareCommand& c) {

@@ -10,6 +10,7 @@
 #include "spl2/expression_parser.h"
 #include "spl2/field_list_parser.h"
 #include "spl2/option_parser.h"
+#include "spl2/spotlight_options.h"
 
 namespace lynxdb::spl2 {
 namespace {
@@ -73,7 +74,39 @@ std::string zone_of_days(const Context& context, const std::vector<Command>& bef
   return zone;
 }
 
+// No function can have these names.
+constexpr std::string_view kRankedCall = "spotlight rank";
+constexpr std::string_view kOnsetCall = "spotlight onset";
+
+bool set_spotlight_mode(Context& context, Span span, bool is_ranked, bool is_onset,
+                        const std::string& since, FacetsCommand& command) {
+  if (is_ranked && is_onset) return context.fail(span, "use either rank or onset");
+  if (!is_onset && !since.empty()) return context.fail(span, "since needs onset=true");
+  if (is_onset && command.fields.size() > 1)
+    return context.fail(span, "onset takes at most one field, which holds the message");
+  if (!is_ranked && !is_onset) return true;
+  if (is_onset && !allows_rereading(context)) return false;
+  context.needs = std::max(context.needs, base::FeatureLevel::kShipperEvents);
+  command.condition = std::make_shared<const Expr>(
+      Expr{.kind = ExprKind::kCall,
+           .name = std::string(is_onset ? kOnsetCall : kRankedCall),
+           .args = {command.condition, std::make_shared<const Expr>(Expr{.literal = since}),
+                    std::make_shared<const Expr>(Expr{.literal = context.options.zone})}});
+  return true;
+}
+
 }  // namespace
+
+SpotlightOptions spotlight_options(const FacetsCommand& command) {
+  const Expr* call = command.condition.get();
+  if (call == nullptr || call->kind != ExprKind::kCall ||
+      (call->name != kRankedCall && call->name != kOnsetCall))
+    return {.condition = command.condition};
+  return {.condition = call->args[0],
+          .mode = call->name == kOnsetCall ? SpotlightMode::kOnset : SpotlightMode::kRanked,
+          .since = std::get<std::string>(call->args[1]->literal),
+          .zone = std::get<std::string>(call->args[2]->literal)};
+}
 
 std::vector<std::string> PatternsCommand::text_fields() const {
   if (!field.empty()) return {field};
@@ -90,6 +123,12 @@ std::vector<std::string> PatternsCommand::columns() const {
 }
 
 std::vector<std::string> FacetsCommand::columns() const {
+  const SpotlightMode mode = spotlight_options(*this).mode;
+  if (mode == SpotlightMode::kOnset)
+    return {"phase", "time",     "state", "sample",  "details", "host",
+            "count", "previous", "hosts", "pattern", "field",   "onset"};
+  if (mode == SpotlightMode::kRanked)
+    return {"field", "value", "selected", "others", "diff", "count", "group"};
   if (condition) return {"field", "value", "selected", "others", "diff"};
   return {"field", "value", "count", "percent"};
 }
@@ -125,12 +164,23 @@ bool parse_facets_command(Context& context, std::string_view word, std::vector<C
              !read_number_into(context, command.limit, kValuesMax)) {
     return false;
   }
+  const Span span = context.token_span();
+  bool is_ranked = false;
+  bool is_onset = false;
+  std::string since;
   const auto read_option = [&](const std::string& name) {
+    if (name == "rank" || name == "onset")
+      return read_bool(context, name == "rank" ? is_ranked : is_onset);
+    if (name == "since") return read_text(context, since);
     return read_number_into(context, name == "limit" ? command.limit : command.max_values,
                             kValuesMax);
   };
-  if (!read_options_and_names(context, word, {"limit", "max_values"}, read_option, "",
-                              command.fields))
+  const auto read_rest = [&](std::initializer_list<std::string_view> options) {
+    return read_options_and_names(context, word, options, read_option, "", command.fields);
+  };
+  if (!(command.condition ? read_rest({"limit", "max_values", "rank", "onset", "since"})
+                          : read_rest({"limit", "max_values"})) ||
+      !set_spotlight_mode(context, span, is_ranked, is_onset, since, command))
     return false;
   command.has_templates = command.condition && command.fields.empty() &&
                           context.options.level >= base::FeatureLevel::kSavedSearches;

@@ -289,6 +289,26 @@ Result<ExpressionPtr> build_like(FunctionArguments arguments, const FunctionCont
   return make_like(std::move(arguments[0]), std::move(arguments[1]), IgnoreCase, false);
 }
 
+// Making a template takes far longer than looking for a few words.
+Result<ExpressionPtr> build_haspattern(FunctionArguments arguments, const FunctionContext&) {
+  RowFunction function = test_function<patterns::has_pattern>();
+  if (const std::optional<Value> constant = constant_argument(arguments, 1)) {
+    const std::string pattern = event::text(*constant);
+    std::vector<base::SubstringFinder> words;
+    for (const std::string& word : patterns::required_words(pattern)) words.emplace_back(word);
+    const auto test = [pattern, words](std::string_view text) {
+      return std::ranges::all_of(words, [&](const auto& word) { return word.contains(text); }) &&
+             patterns::has_pattern(text, pattern);
+    };
+    function.row = [test](Arguments values, ColumnBuilder& out) {
+      std::string scratch;
+      out.append_bool(test(text_of(values[0], scratch)));
+    };
+    function.whole = [test](const Column& column) { return test_column(column, test); };
+  }
+  return make_call(std::move(arguments), std::move(function));
+}
+
 Result<ExpressionPtr> build_template(FunctionArguments arguments, const FunctionContext&) {
   const auto row = [](Arguments values, ColumnBuilder& out) {
     std::string scratch;
@@ -312,7 +332,7 @@ constexpr std::array kTextFunctions = {
     Function{"contains", 2, 2, build_contains},
     Function{"split", 2, 2, build_split},
     Function{"template", 1, 1, build_template},
-    Function{"haspattern", 2, 2, build_test<patterns::has_pattern>},
+    Function{"haspattern", 2, 2, build_haspattern},
 };
 
 }  // namespace

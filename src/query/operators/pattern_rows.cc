@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "execution/budget_error.h"
+#include "patterns/exceptions.h"
 #include "patterns/merge.h"
 #include "query/rows/row_spool.h"
 
@@ -43,18 +44,20 @@ struct PatternTally {
 struct PatternGroup {
   std::string key;
   std::vector<event::Value> values;
-  std::map<std::string_view, PatternTally> tallies;
+  // By pattern and root exception.
+  std::map<std::pair<std::string_view, std::string>, PatternTally> tallies;
 
   Result<> write(RowSpool& out) const {
-    std::vector<std::pair<std::int64_t, std::string_view>> order;
+    std::vector<std::tuple<std::int64_t, std::string, const PatternTally*>> order;
     double total = 0;
     for (const auto& [pattern, tally] : tallies) {
-      order.emplace_back(-tally.count, pattern);
+      order.emplace_back(-tally.count, patterns::with_exception(pattern.first, pattern.second),
+                         &tally);
       total += static_cast<double>(tally.count);
     }
     std::ranges::sort(order);
-    for (const auto& [rank, pattern] : order) {
-      const PatternTally& tally = tallies.at(pattern);
+    for (const auto& [rank, pattern, found] : order) {
+      const PatternTally& tally = *found;
       std::vector<ValueView> row(values.begin(), values.end());
       row.insert(row.end(), {ValueView::string(pattern), ValueView::integer(tally.count),
                              ValueView::floating(100 * static_cast<double>(tally.count) / total),
@@ -83,7 +86,9 @@ Result<OperatorPtr> rows_by_pattern(BatchSpool& rows, const patterns::Templates&
         group = {key, {}, {}};
         for (const event::ColumnPtr& column : keys) group.values.push_back(column->value(row));
       }
-      group.tallies[templates.find(text.as_string())->second.pattern].add(*batch, row);
+      const auto [head, exception] = patterns::split_exception(text.as_string());
+      group.tallies[{templates.find(head)->second.pattern, std::string(exception)}].add(*batch,
+                                                                                        row);
     }
   }
   TRY(group.write(*out));
@@ -96,7 +101,9 @@ std::size_t count_templates(const EventBatch& batch, patterns::Templates& templa
   for (std::size_t row = 0; row < batch.rows(); ++row) {
     const ValueView text = cell_of(batch, "pattern", row);
     if (text.is_null()) continue;
-    const auto [found, is_new] = templates.try_emplace(std::string(text.as_string()));
+    // Exceptions take no part in merging, so different ones are never taken for a value.
+    const auto [found, is_new] =
+        templates.try_emplace(std::string(patterns::split_exception(text.as_string()).first));
     found->second.count += static_cast<std::uint64_t>(cell_of(batch, "count", row).as_int());
     if (is_new) bytes += patterns::merge_bytes(found->first);
   }

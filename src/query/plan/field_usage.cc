@@ -6,6 +6,8 @@
 #include "event/event_batch.h"
 #include "expression/nodes/field.h"
 #include "groups/aggregates/aggregate.h"
+#include "query/operators/ranked_rows.h"
+#include "spl2/spotlight_options.h"
 
 namespace lynxdb::query {
 
@@ -147,9 +149,15 @@ struct Before {
     return before;
   }
   FieldSet operator()(const spl2::FacetsCommand& command) {
-    if (command.fields.empty()) return FieldSet::everything();
+    const spl2::SpotlightMode mode = spotlight_options(command).mode;
+    if (command.fields.empty() || mode == spl2::SpotlightMode::kOnset)
+      return FieldSet::everything();
     FieldSet before = command.condition ? fields_of(*command.condition) : FieldSet();
     for (const std::string& field : command.fields) before.add(field);
+    if (mode == spl2::SpotlightMode::kPlain) return before;
+    before.add(event::kTime);
+    before.add(event::kSourcetype);
+    for (const std::string_view field : kServiceFields) before.add(field);
     return before;
   }
   FieldSet operator()(const spl2::CompareCommand&) { return FieldSet::everything(); }

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "query/plan/like_case.h"
+#include "spl2/spotlight_options.h"
 #include "spl2/traits.h"
 
 namespace lynxdb::query {
@@ -12,6 +13,8 @@ namespace lynxdb::query {
 bool is_aggregating(const spl2::Command& command) { return spl2::traits_of(command).aggregates(); }
 
 bool rereads(const spl2::Command& command) {
+  if (const auto* facets = std::get_if<spl2::FacetsCommand>(&command.node))
+    return spotlight_options(*facets).mode == spl2::SpotlightMode::kOnset;
   const auto* patterns = std::get_if<spl2::PatternsCommand>(&command.node);
   return (patterns != nullptr && patterns->previous_ns != 0) ||
          std::holds_alternative<spl2::CompareCommand>(command.node) ||

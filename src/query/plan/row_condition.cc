@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "expression/compile.h"
+#include "patterns/message.h"
 #include "query/plan/matched_fields.h"
 #include "query/plan/scan_filters.h"
 #include "query/transforms/mask_kernels.h"
@@ -125,6 +126,19 @@ void describe_values(const spl2::Expr& expr, RowCondition& condition) {
   condition.ints = literals_of<std::int64_t>(std::span(args).subspan(1));
 }
 
+// Lets the text index skip what lacks the words of haspattern(_raw, "...").
+void describe_pattern_words(const spl2::Expr& expr, RowCondition& condition) {
+  if (expr.kind != spl2::ExprKind::kCall || expr.name != "haspattern" || expr.args.size() != 2 ||
+      expr.args[0]->kind != spl2::ExprKind::kField || expr.args[0]->name != event::kRaw)
+    return;
+  const auto pattern = literals_of<std::string>(std::span(expr.args).subspan(1));
+  std::vector<std::string> words;
+  if (pattern) words = patterns::required_words(pattern->front());
+  if (words.empty()) return;
+  condition.subject = event::kRaw;
+  condition.literals.push_back(std::move(words));
+}
+
 }  // namespace
 
 // Nesting is bounded by the parser.
@@ -164,6 +178,7 @@ std::optional<RowCondition> row_condition(const spl2::Expr& expr, std::int64_t n
   condition.test = std::make_shared<ExpressionMatcher>(std::move(*compiled));
   condition.fields = stored_list(fields_of(expr));
   describe_values(expr, condition);
+  describe_pattern_words(expr, condition);
   for (std::string& text : raw_landmarks(expr)) {
     condition.subject = event::kRaw;
     condition.literals.push_back({std::move(text)});

@@ -16,6 +16,7 @@
 #include "query/run/usual_names.h"
 #include "spl2/ascii_case.h"
 #include "spl2/name_printer.h"
+#include "spl2/spotlight_options.h"
 
 namespace lynxdb::query {
 
@@ -67,6 +68,12 @@ std::set<std::string> names_in(const spl2::Command& command) {
     read.erase(std::string(event::kTime));
     if (patterns->field.empty())
       for (const std::string& usual : patterns->text_fields()) read.erase(usual);
+  }
+  if (const auto* facets = std::get_if<spl2::FacetsCommand>(&command.node)) {
+    // Ranking also reads service names, which events need not have.
+    spl2::FacetsCommand plain = *facets;
+    plain.condition = spotlight_options(plain).condition;
+    read = fields_before({plain, command.name}, FieldSet());
   }
   return read.names();
 }

@@ -12,10 +12,12 @@
 #include "query/plan/store_shortcuts.h"
 #include "query/run/command_compiler.h"
 #include "query/run/misread_values.h"
+#include "query/run/onset_window.h"
 #include "query/run/parallel.h"
 #include "query/run/rows_behind.h"
 #include "query/run/series_first.h"
 #include "query/run/shard_text.h"
+#include "query/stages/messages.h"
 #include "query/transforms/transforms.h"
 #include "spl2/printer.h"
 #include "spl2/traits.h"
@@ -48,6 +50,15 @@ class TimeRangeSource final : public Source {
   SourcePtr source_;
   TransformPtr range_;
 };
+
+// All nodes must make the same templates, and those below level 8 ignore exceptions.
+Result<StagePtr> stage_at_level(base::FeatureLevel level, const spl2::Command& command,
+                                const CompileContext& context) {
+  const auto* patterns = std::get_if<spl2::PatternsCommand>(&command.node);
+  if (patterns == nullptr || level < base::FeatureLevel::kShipperEvents)
+    return compile_stage(command, context);
+  return make_patterns_stage(*patterns, context, true);
+}
 
 }  // namespace
 
@@ -222,8 +233,8 @@ Result<OpenShard> PipelineBuilder::open_shard(const Plan& plan) {
   if (TransformPtr drop = searches_other_scans_ ? nullptr : drop_attached_values(plan))
     shard.transforms.push_back(std::move(drop));
   if (!plan.partial_aggregation) return shard;
-  shard.stage =
-      TRY(compile_stage(plan.commands[plan.transforms].command, context(plan, plan.transforms)));
+  shard.stage = TRY(stage_at_level(query_->level, plan.commands[plan.transforms].command,
+                                   context(plan, plan.transforms)));
   return shard;
 }
 
@@ -316,7 +327,8 @@ Result<PipelineBuilder::Opened> PipelineBuilder::open_parallel_eventstats(
         profiled(unquoted_.watch(command, std::move(transform)), step(command, "coordinator")));
   }
   if (next < plan.commands.size() && is_aggregating(plan.commands[next].command))
-    behind.stage = TRY(compile_stage(plan.commands[next].command, context(plan, next)));
+    behind.stage =
+        TRY(stage_at_level(query_->level, plan.commands[next].command, context(plan, next)));
   Opened opened = TRY(open_parallel(plan, next, std::move(behind), filter));
   opened.rows = make_after(std::move(keeping), std::move(opened.rows));
   return opened;
@@ -358,6 +370,8 @@ Result<OperatorPtr> PipelineBuilder::add_rereading(const Plan& plan, std::size_t
   const auto open = [command, parts = rereading(plan, i, needed)] {
     if (const auto* context = std::get_if<spl2::ContextCommand>(&command.node))
       return open_rereading(*context, parts);
+    if (const auto* spotlight = std::get_if<spl2::FacetsCommand>(&command.node))
+      return placed(open_onset(*spotlight, parts), command.span);
     const auto* compare = std::get_if<spl2::CompareCommand>(&command.node);
     return placed(compare != nullptr
                       ? open_rereading(*compare, parts)
@@ -443,8 +457,8 @@ Result<OperatorPtr> PipelineBuilder::add_operator(const Plan& plan, std::size_t 
     made = make_transform_operator(std::move(input),
                                    {unquoted_.watch(command, std::move(transform))}, execution_);
   } else if (is_aggregating(command)) {
-    made = make_aggregation(std::move(input), TRY(compile_stage(command, compile_context)),
-                            execution_);
+    made = make_aggregation(
+        std::move(input), TRY(stage_at_level(query_->level, command, compile_context)), execution_);
   } else if (const auto* head = std::get_if<spl2::HeadCommand>(&command.node)) {
     made = make_head(std::move(input), head->count);
   } else if (const auto* tail = std::get_if<spl2::TailCommand>(&command.node)) {

@@ -1,19 +1,18 @@
 // facets and spotlight: workers count the values of each field, as rows that facet_rows.h
 // describes.
 #include <algorithm>
-#include <map>
-#include <unordered_set>
 #include <utility>
 
 #include "base/hash.h"
-#include "base/mutex.h"
 #include "expression/compile.h"
 #include "expression/nodes/field.h"
 #include "groups/aggregation_groups.h"
 #include "groups/compile_spec.h"
 #include "query/operators/facet_rows.h"
+#include "query/stages/facet_counting.h"
 #include "query/stages/messages.h"
 #include "query/stages/stage.h"
+#include "spl2/spotlight_options.h"
 
 namespace lynxdb::query {
 namespace {
@@ -23,62 +22,12 @@ using event::ColumnPtr;
 using event::EventBatch;
 using event::Value;
 
-// Finds the fields of which this node alone has counted more values than are listed, so that ids
-// cost no more. Thread-safe.
-class CrowdedFields {
- public:
-  explicit CrowdedFields(std::uint64_t values_max) : values_max_(values_max) {}
-
-  bool contains(const std::string& field) EXCLUDES(mutex_) {
-    const base::MutexLock lock(mutex_);
-    const auto found = seen_.find(field);
-    return found != seen_.end() && found->second.size() > values_max_;
-  }
-
-  void add(const std::string& field, const Column& values) EXCLUDES(mutex_) {
-    constexpr std::size_t kHashesMax = 500'000;  // Beyond it, values are counted on, and spill.
-    std::vector<std::uint64_t> hashes;
-    for (std::size_t row = 0; row < values.size(); ++row)
-      hashes.push_back(base::xxh3(event::text(values.view(row))));
-    const base::MutexLock lock(mutex_);
-    if (hashes_ > kHashesMax) return;
-    auto& seen = seen_[field];
-    for (const std::uint64_t hash : hashes)
-      hashes_ += seen.size() <= values_max_ && seen.insert(hash).second ? 1 : 0;
-  }
-
- private:
-  const std::uint64_t values_max_;
-  base::Mutex mutex_;
-  std::map<std::string, std::unordered_set<std::uint64_t>> seen_ GUARDED_BY(mutex_);
-  std::size_t hashes_ GUARDED_BY(mutex_) = 0;
-};
-
 EventBatch facet_total(const Value& field, std::size_t rows, std::size_t selected) {
   EventBatch total(1);
   total.set("field", Column::constant(field, 1));
   total.set("count", Column::ints({static_cast<std::int64_t>(rows)}));
   total.set("selected", Column::ints({static_cast<std::int64_t>(selected)}));
   return total;
-}
-
-// The templates of the messages that events have in `field`. `has_message`: in an earlier field.
-ColumnPtr templates_in(const EventBatch& batch, const std::string& field,
-                       std::vector<bool>& has_message) {
-  ColumnPtr values = resolve_field(batch, field);
-  if (values->null_count() == batch.rows()) return values;
-  event::ColumnBuilder own;
-  own.add_owner(values);
-  for (std::size_t row = 0; row < batch.rows(); ++row) {
-    const event::ValueView value = has_message[row] ? event::ValueView() : values->view(row);
-    if (!value.is_null()) has_message[row] = true;
-    // A line of JSON says nothing that its fields do not.
-    if (value.type() == event::Type::kString && !value.as_string().starts_with('{'))
-      own.append_borrowed_string(value.as_string());
-    else
-      own.append_null();
-  }
-  return templates_of(messages_of(std::vector{own.finish()}));
 }
 
 struct FacetCounter {
@@ -102,7 +51,7 @@ struct FacetCounter {
       if (present == 0 || left_out.contains(name)) return;
       out.push_back(facet_total(Value::string(name), present, 0));
       rows.set("value", values);
-      if (!crowded->contains(name)) out.push_back(count_values(name, rows));
+      if (!crowded->contains(name)) out.push_back(count_values(name, rows, by_value, *crowded));
     };
     for (const std::string& name : fields) add(name, resolve_field(batch, name));
     for (const event::Field& field : batch.fields())
@@ -112,25 +61,65 @@ struct FacetCounter {
       add(template_facet(name), templates_in(batch, name, has_message));
     return out;
   }
-
-  EventBatch count_values(const std::string& name, const EventBatch& rows) const {
-    GroupSet groups(by_value);
-    groups.add(rows);
-    std::vector<std::uint32_t> with_value;
-    for (std::uint32_t group = 0; group < groups.size(); ++group)
-      if (!groups.table().interner(0).is_null(groups.table().code(0, group)))
-        with_value.push_back(group);
-    Hints unused;
-    EventBatch counts = groups.rows(with_value, unused);
-    crowded->add(name, **counts.find("value"));
-    counts.set("field", Column::constant(Value::string(name), counts.rows()));
-    return counts;
-  }
 };
 
 }  // namespace
 
+bool CrowdedFields::contains(const std::string& field) {
+  const base::MutexLock lock(mutex_);
+  const auto found = seen_.find(field);
+  return found != seen_.end() && found->second.size() > values_max_;
+}
+
+void CrowdedFields::add(const std::string& field, const Column& values) {
+  constexpr std::size_t kHashesMax = 500'000;  // Beyond it, values are counted on, and spill.
+  std::vector<std::uint64_t> hashes;
+  for (std::size_t row = 0; row < values.size(); ++row)
+    hashes.push_back(base::xxh3(event::text(values.view(row))));
+  const base::MutexLock lock(mutex_);
+  if (hashes_ > kHashesMax) return;
+  auto& seen = seen_[field];
+  for (const std::uint64_t hash : hashes)
+    hashes_ += seen.size() <= values_max_ && seen.insert(hash).second ? 1 : 0;
+}
+
+ColumnPtr templates_in(const EventBatch& batch, const std::string& field,
+                       std::vector<bool>& has_message) {
+  ColumnPtr values = resolve_field(batch, field);
+  if (values->null_count() == batch.rows()) return values;
+  event::ColumnBuilder own;
+  own.add_owner(values);
+  for (std::size_t row = 0; row < batch.rows(); ++row) {
+    const event::ValueView value = has_message[row] ? event::ValueView() : values->view(row);
+    if (!value.is_null()) has_message[row] = true;
+    // A line of JSON says nothing that its fields do not.
+    if (value.type() == event::Type::kString && !value.as_string().starts_with('{'))
+      own.append_borrowed_string(value.as_string());
+    else
+      own.append_null();
+  }
+  return templates_of(messages_of(std::vector{own.finish()}));
+}
+
+EventBatch count_values(const std::string& name, const EventBatch& rows,
+                        const std::shared_ptr<const AggregationSpec>& by_value,
+                        CrowdedFields& crowded) {
+  GroupSet groups(by_value);
+  groups.add(rows);
+  std::vector<std::uint32_t> with_value;
+  for (std::uint32_t group = 0; group < groups.size(); ++group)
+    if (!groups.table().interner(0).is_null(groups.table().code(0, group)))
+      with_value.push_back(group);
+  Hints unused;
+  EventBatch counts = groups.rows(with_value, unused);
+  crowded.add(name, **counts.find("value"));
+  counts.set("field", Column::constant(Value::string(name), counts.rows()));
+  return counts;
+}
+
 Result<StagePtr> make_stage(const spl2::FacetsCommand& command, const CompileContext& context) {
+  if (spotlight_options(command).mode != spl2::SpotlightMode::kPlain)
+    return make_ranking_stage(command, context);
   AggregationSpec spec;
   spec.command = command.condition ? "spotlight" : "facets";
   spec.keys = {TRY(field_key("value", {}))};

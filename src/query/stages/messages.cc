@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/hash.h"
+#include "patterns/exceptions.h"
 #include "patterns/message.h"
 #include "patterns/template.h"
 
@@ -53,6 +54,33 @@ event::ColumnPtr templates_of(const event::ColumnPtr& messages) {
     codes[row] = found->second;
   }
   return event::Column::dictionary(std::move(codes), templates.finish(), messages->null_bitmap());
+}
+
+event::ColumnPtr with_root_exceptions(const event::ColumnPtr& templates,
+                                      std::span<const event::ColumnPtr> columns) {
+  std::vector<std::pair<std::size_t, std::string_view>> roots;
+  for (std::size_t row = 0; row < templates->size(); ++row) {
+    event::ValueView value;
+    for (std::size_t i = 0; i < columns.size() && value.is_null(); ++i)
+      value = columns[i]->view(row);
+    if (value.type() != event::Type::kString) continue;
+    if (const std::string_view root = patterns::hidden_root_exception(value.as_string());
+        !root.empty())
+      roots.emplace_back(row, root);
+  }
+  if (roots.empty()) return templates;
+  event::ColumnBuilder out;
+  out.add_owner(templates);
+  auto next = roots.begin();
+  for (std::size_t row = 0; row < templates->size(); ++row) {
+    if (templates->is_null(row))
+      out.append_null();
+    else if (next != roots.end() && next->first == row)
+      out.append_string(patterns::with_exception(templates->view(row).as_string(), next++->second));
+    else
+      out.append_borrowed_string(templates->view(row).as_string());
+  }
+  return out.finish();
 }
 
 }  // namespace lynxdb::query

@@ -4,6 +4,7 @@
 #include <span>
 
 #include "event/event_batch.h"
+#include "query/stages/stage.h"
 
 namespace lynxdb::query {
 
@@ -11,5 +12,12 @@ namespace lynxdb::query {
 event::ColumnPtr messages_of(std::span<const event::ColumnPtr> columns);
 // Of what messages_of() gave.
 event::ColumnPtr templates_of(const event::ColumnPtr& messages);
+// `templates`, each with the root exception of the message in `columns`, if it has one.
+event::ColumnPtr with_root_exceptions(const event::ColumnPtr& templates,
+                                      std::span<const event::ColumnPtr> columns);
+
+// The stage of patterns. `splits`: by root exception too, which make_stage() does not.
+Result<StagePtr> make_patterns_stage(const spl2::PatternsCommand& command,
+                                     const CompileContext& context, bool splits);
 
 }  // namespace lynxdb::query

@@ -20,6 +20,11 @@ const std::string kTemplateField = "template" + kMessageField;
 }  // namespace
 
 Result<StagePtr> make_stage(const spl2::PatternsCommand& command, const CompileContext& context) {
+  return make_patterns_stage(command, context, false);
+}
+
+Result<StagePtr> make_patterns_stage(const spl2::PatternsCommand& command,
+                                     const CompileContext& context, bool splits) {
   AggregationSpec spec;
   spec.command = "patterns";
   const std::vector<std::string> columns = command.columns();
@@ -36,10 +41,12 @@ Result<StagePtr> make_stage(const spl2::PatternsCommand& command, const CompileC
                 TRY(field_call("min", "_time", "first_seen")),
                 TRY(field_call("max", "_time", "last_seen")),
                 TRY(field_call("newest", kMessageField, "sample"))};
-  spec.prepare = [fields = command.text_fields()](EventBatch batch) {
-    const event::ColumnPtr messages = messages_of(resolve_fields(batch, fields));
+  spec.prepare = [fields = command.text_fields(), splits](EventBatch batch) {
+    const std::vector<event::ColumnPtr> texts = resolve_fields(batch, fields);
+    const event::ColumnPtr messages = messages_of(texts);
+    const event::ColumnPtr templates = templates_of(messages);
     batch.set(kMessageField, messages);
-    batch.set(kTemplateField, templates_of(messages));
+    batch.set(kTemplateField, splits ? with_root_exceptions(templates, texts) : templates);
     return std::vector{std::move(batch)};
   };
   return make_finishing_stage(
