@@ -29,6 +29,8 @@ tags:
     description: Named queries. In paths, `id` is the id or the name of a search.
   - name: Dashboards
     description: Saved and built-in dashboards. Requires the `query` scope.
+  - name: Alerts
+    description: Reading requires the `query` scope, and changing silences the `alerts` scope. Rules are definitions of the kind `alerts`.
   - name: Definitions
     description: Stored YAML or JSON documents. Requires the `query` scope, and whatever the kind requires.
   - name: Fields
@@ -648,6 +650,162 @@ paths:
         "200": {$ref: "#/components/responses/DefinitionPlan"}
         "409": {$ref: "#/components/responses/Conflict"}
         "412": {$ref: "#/components/responses/Error"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /api/v1/alerts:
+    get:
+      tags: [Alerts]
+      operationId: listAlertRules
+      summary: List alert rules and their states
+      responses:
+        "200":
+          description: The rules that the key may see.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [data]
+                properties:
+                  data: {$ref: "#/components/schemas/AlertRules"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /api/v1/alerts/groups/{name}:
+    get:
+      tags: [Alerts]
+      operationId: getAlertGroup
+      summary: Get a group of rules as text and as JSON
+      parameters:
+        - $ref: "#/components/parameters/path_name"
+        - $ref: "#/components/parameters/audience"
+      responses:
+        "200":
+          description: The group.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [data]
+                properties:
+                  data: {$ref: "#/components/schemas/AlertGroup"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /api/v1/alerts/history:
+    get:
+      tags: [Alerts]
+      operationId: listAlertHistory
+      summary: List state changes and deliveries
+      parameters:
+        - $ref: "#/components/parameters/audience"
+        - $ref: "#/components/parameters/from"
+        - $ref: "#/components/parameters/to"
+        - $ref: "#/components/parameters/limit"
+        - {name: rule, in: query, schema: {type: string}}
+        - {name: group, in: query, schema: {type: string}}
+      responses:
+        "200":
+          description: The newest entries, by default 100 from the last seven days.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [data]
+                properties:
+                  data: {$ref: "#/components/schemas/AlertHistory"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /api/v1/alerts/test:
+    post:
+      tags: [Alerts]
+      operationId: testAlertRules
+      summary: Test rules against past events
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/AlertTestRequest"}
+      responses:
+        "200":
+          description: What would have been sent, up to the newest 1,000 messages per rule.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [data]
+                properties:
+                  data: {$ref: "#/components/schemas/AlertTest"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /api/v1/silences:
+    get:
+      tags: [Alerts]
+      operationId: listSilences
+      summary: List current silences
+      responses:
+        "200":
+          description: The silences, by their end.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [data]
+                properties:
+                  data: {$ref: "#/components/schemas/Silences"}
+        default: {$ref: "#/components/responses/Error"}
+    post:
+      tags: [Alerts]
+      operationId: createSilence
+      summary: Silence alerts
+      parameters:
+        - $ref: "#/components/parameters/dry_run"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/SilenceRequest"}
+      responses:
+        "200":
+          description: What a dry run would create.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [data]
+                properties:
+                  data: {$ref: "#/components/schemas/Silence"}
+        "201":
+          description: The silence.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [data]
+                properties:
+                  data: {$ref: "#/components/schemas/Silence"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /api/v1/silences/{id}:
+    delete:
+      tags: [Alerts]
+      operationId: deleteSilence
+      summary: End a silence
+      parameters:
+        - $ref: "#/components/parameters/path_id"
+      responses:
+        "200":
+          description: The silence that was ended.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [data]
+                properties:
+                  data: {$ref: "#/components/schemas/Silence"}
+        "404": {$ref: "#/components/responses/NotFound"}
         default: {$ref: "#/components/responses/Error"}
 
   /api/v1/definitions:
@@ -3474,6 +3632,158 @@ components:
         from_apply: {type: boolean}
         audience: {type: string}
         text: {type: string}
+    AlertLabels:
+      type: object
+      additionalProperties: {type: string}
+    AlertRules:
+      type: object
+      properties:
+        can_edit: {type: boolean}
+        evaluator: {type: string}
+        problems: {type: array, items: {type: string}}
+        receivers:
+          type: array
+          items: {type: object, properties: {name: {type: string}, type: {type: string}}}
+        rules: {type: array, items: {$ref: "#/components/schemas/AlertRule"}}
+    AlertRule:
+      type: object
+      properties:
+        group: {type: string}
+        name: {type: string}
+        audience: {type: string}
+        from_apply: {type: boolean}
+        type: {type: string, enum: [event, window]}
+        expr: {type: string}
+        interval: {type: string}
+        window: {type: [string, "null"]}
+        for: {type: string}
+        repeat: {type: string}
+        by: {type: array, items: {type: string}}
+        notify: {type: array, items: {type: string}}
+        labels: {$ref: "#/components/schemas/AlertLabels"}
+        annotations: {$ref: "#/components/schemas/AlertLabels"}
+        state: {type: string, enum: [ok, pending, firing, error]}
+        error: {type: string}
+        delivery_error: {type: string}
+        last_evaluation: {type: [string, "null"], format: date-time}
+        last_fired: {type: [string, "null"], format: date-time}
+        late_events: {type: integer, description: Events that arrived too late to be replayed.}
+        queued_messages: {type: integer}
+        alerts:
+          type: array
+          items:
+            type: object
+            properties:
+              labels: {$ref: "#/components/schemas/AlertLabels"}
+              annotations: {$ref: "#/components/schemas/AlertLabels"}
+              value: {type: string}
+              state: {type: string, enum: [pending, firing]}
+              since: {type: string, format: date-time}
+              silenced: {type: boolean}
+              search: {type: object, properties: {query: {type: string}, from: {type: string}, to: {type: string}}}
+    AlertGroup:
+      type: object
+      properties:
+        name: {type: string}
+        revision: {type: integer}
+        from_apply: {type: boolean}
+        text: {type: string}
+        group: {type: object, description: The document with its name under `alerts`. All scalars are strings.}
+    AlertHistory:
+      type: object
+      properties:
+        history:
+          type: array
+          items:
+            type: object
+            properties:
+              time: {type: string, format: date-time}
+              group: {type: string}
+              rule: {type: string}
+              audience: {type: string}
+              event:
+                type: string
+                enum: [pending, firing, resolved, matched, late, silenced, error, recovered, gap, delivered, delivery_failed]
+              labels: {$ref: "#/components/schemas/AlertLabels"}
+              value: {type: string}
+              receiver: {type: string}
+              message_id: {type: string}
+              detail: {type: string}
+    AlertTestRequest:
+      type: object
+      required: [rules]
+      properties:
+        rules: {type: string, description: The YAML or JSON text of one or more groups.}
+        from: {type: string, default: -7d}
+        to: {type: string, default: now}
+        timeout: {type: string, default: 20s}
+    AlertTest:
+      type: object
+      properties:
+        rules:
+          type: array
+          items:
+            type: object
+            properties:
+              group: {type: string}
+              name: {type: string}
+              type: {type: string, enum: [event, window]}
+              interval: {type: string}
+              from: {type: [string, "null"], format: date-time}
+              to: {type: [string, "null"], format: date-time}
+              truncated: {type: boolean, description: Only the part since `from` was tested.}
+              message_count: {type: integer}
+              periods:
+                type: array
+                items:
+                  type: object
+                  properties:
+                    labels: {$ref: "#/components/schemas/AlertLabels"}
+                    from: {type: string, format: date-time}
+                    to: {type: [string, "null"], format: date-time}
+                    value: {type: string}
+              messages:
+                type: array
+                items:
+                  type: object
+                  properties:
+                    time: {type: string, format: date-time}
+                    alerts:
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          status: {type: string, enum: [firing, resolved]}
+                          labels: {$ref: "#/components/schemas/AlertLabels"}
+                          value: {type: string}
+                          summary: {type: string}
+    SilenceRequest:
+      type: object
+      required: [rule, for]
+      properties:
+        rule: {type: string, description: "A rule's name, in which `*` stands for any text."}
+        group: {type: string}
+        labels: {$ref: "#/components/schemas/AlertLabels"}
+        for: {type: string, description: A duration of up to 365d.}
+        comment: {type: string}
+        audience: {type: string}
+    Silence:
+      type: object
+      properties:
+        id: {type: string}
+        rule: {type: string}
+        group: {type: string}
+        audience: {type: string}
+        labels: {$ref: "#/components/schemas/AlertLabels"}
+        starts_at: {type: string, format: date-time}
+        ends_at: {type: string, format: date-time}
+        comment: {type: string}
+        created_by: {type: string}
+        matches: {type: integer, description: The current alerts that it mutes.}
+    Silences:
+      type: object
+      properties:
+        silences: {type: array, items: {$ref: "#/components/schemas/Silence"}}
     DefinitionChange:
       type: object
       properties:
@@ -3623,6 +3933,15 @@ components:
         feature_level: {type: integer}
         feature_level_newest: {type: integer}
         feature_level_held_by: {type: array, items: {type: string}}
+        alerts:
+          type: object
+          properties:
+            rules: {type: integer}
+            firing: {type: integer}
+            pending: {type: integer}
+            queued_messages: {type: integer}
+            evaluator: {type: string}
+            problems: {type: array, items: {type: string}}
         uploads: {$ref: "#/components/schemas/Uploads"}
         cluster: {$ref: "#/components/schemas/ClusterStatus"}
         auth:
@@ -3818,7 +4137,7 @@ components:
       properties:
         name: {type: string}
         description: {type: string}
-        scope: {type: string, enum: [ingest, query, admin, full]}
+        scope: {type: string, enum: [ingest, query, alerts, admin, full]}
         root: {type: boolean}
         indexes:
           description: Restrict the key to these indexes. `*` is a wildcard.
@@ -3845,7 +4164,7 @@ components:
         name: {type: string}
         description: {type: string}
         prefix: {type: string}
-        scope: {type: string, enum: [ingest, query, admin, full]}
+        scope: {type: string, enum: [ingest, query, alerts, admin, full]}
         root: {type: boolean}
         state: {type: string, enum: [active, expired, revoked]}
         indexes: {type: array, items: {type: string}}

@@ -28,6 +28,7 @@ if(NOT LYNXDB_FUZZ)
   target_link_libraries(fuzz_replay PRIVATE lynxdb_options)
 endif()
 
+lynxdb_fuzz(alerts MODULES catalog)
 lynxdb_fuzz(auth MODULES server)
 lynxdb_fuzz(batch MODULES event)
 lynxdb_fuzz(chunk MODULES segment)

@@ -24,10 +24,11 @@ std::string line_of(const AuditRecord& record, std::int64_t time_ns, std::uint64
 }  // namespace
 
 AuditLog::AuditLog(ingest::EventSink& sink, const base::Clock& clock, std::string node_name,
-                   base::Log log)
+                   base::Log log, std::string_view index)
     : clock_(clock),
       node_name_(std::move(node_name)),
       log_(std::move(log)),
+      index_(index),
       ingester_(sink, clock, {.line_bytes_max = kWaitingBytesMax}, 1) {}
 
 void AuditLog::add(const AuditRecord& record) {
@@ -90,8 +91,8 @@ void AuditLog::flush() {
   ingest::store_lines(ingester_,
                       {.body = ingest::make_body(std::move(batch.lines)),
                        .hints = {.type = ingest::BodyType::kJsonLines},
-                       .origin = {.source = "audit",
-                                  .index = std::string(kAuditIndex),
+                       .origin = {.source = index_.substr(1),
+                                  .index = index_,
                                   .host = node_name_,
                                   .batch_id = std::move(batch.id)}},
                       [this](const ingest::LinesOutcome& outcome) {

@@ -20,6 +20,8 @@
 namespace lynxdb::auth {
 
 inline constexpr std::string_view kAuditIndex = "_audit";
+// The history of alerts is written and protected in the same way.
+inline constexpr std::string_view kAlertsIndex = "_alerts";
 
 struct AuditRecord {
   // Fields and their texts; empty ones are left out.
@@ -39,7 +41,8 @@ class AuditLog {
   static constexpr std::chrono::seconds kTallyTime{10};
 
   // `sink` and `clock` must outlive it, and the sink must have answered every append by then.
-  AuditLog(ingest::EventSink& sink, const base::Clock& clock, std::string node_name, base::Log log);
+  AuditLog(ingest::EventSink& sink, const base::Clock& clock, std::string node_name, base::Log log,
+           std::string_view index = kAuditIndex);
 
   void add(const AuditRecord& record) EXCLUDES(mutex_);
   // Also to the server's log, at once: no crash loses it.
@@ -71,6 +74,7 @@ class AuditLog {
   const base::Clock& clock_;
   const std::string node_name_;
   const base::Log log_;
+  const std::string index_;
   std::atomic<bool> is_refused_{false};
   base::Mutex mutex_;
   base::CondVar answered_;

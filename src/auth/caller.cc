@@ -76,10 +76,11 @@ Result<> Caller::check_bound(std::string_view what, std::string_view name,
 }
 
 Result<> Caller::check_write(std::string_view index, std::string_view source) const {
-  if (index == kAuditIndex)
-    return refuse({ErrorCode::kForbidden, "only the server writes to the index '_audit'",
-                   "use another index"},
-                  true);
+  if (index == kAuditIndex || index == kAlertsIndex)
+    return refuse(
+        {ErrorCode::kForbidden, fmt::format("only the server writes to the index '{}'", index),
+         "use another index"},
+        true);
   if (key() == nullptr) return {};
   TRY(check_bound("write to the index", index, key()->indexes,
                   "name the index with --index or the header X-Index"));
@@ -97,12 +98,17 @@ Result<> Caller::check_read(std::string_view index) const {
     return allowed ? allowed : refuse(allowed.error(), true);
   }
   if (key() == nullptr) return {};
+  if (index == kAlertsIndex && is_bound())
+    return refuse({ErrorCode::kForbidden, "a restricted key cannot read the index '_alerts'",
+                   "use `lynxdb alerts history`"},
+                  true);
   return check_bound("read the index", index, key()->indexes,
                      "begin the query with FROM * to read these");
 }
 
 bool Caller::sees(std::string_view index) const {
-  return index != kAuditIndex && (!is_bound() || covers(key()->indexes, index));
+  return index != kAuditIndex && index != kAlertsIndex &&
+         (!is_bound() || covers(key()->indexes, index));
 }
 
 std::span<const std::string> Caller::sources() const {
@@ -111,7 +117,8 @@ std::span<const std::string> Caller::sources() const {
 
 bool Caller::is_audited() const {
   return is_let_in_ &&
-         (request_.needs == Permission::kQuery || request_.needs >= Permission::kCluster);
+         (request_.needs == Permission::kQuery || request_.needs == Permission::kAlerts ||
+          request_.needs >= Permission::kCluster);
 }
 
 void Caller::audit(AuditRecord details, bool is_change) const {

@@ -126,6 +126,10 @@ Result<> Keyring::propose(const metadata::Command& command) {
 }
 
 Result<> Keyring::store(const metadata::CreateKey& command) {
+  if (command.key.scope == metadata::KeyScope::kAlerts &&
+      metadata_.state()->feature_level < base::FeatureLevel::kShipperEvents)
+    return Error{ErrorCode::kUnavailable, "the scope alerts needs feature level 8",
+                 "upgrade all nodes; `lynxdb cluster status` shows what is blocking that level"};
   if (is_full(*metadata_.state()))
     if (const std::vector<ApiKeyPtr> open = sessions(); !open.empty()) TRY(end(*open.front()));
   return propose(command);

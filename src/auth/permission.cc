@@ -12,7 +12,8 @@ namespace {
 
 using metadata::KeyScope;
 
-constexpr std::array<std::string_view, 4> kScopeNames = {"ingest", "query", "admin", "full"};
+constexpr std::array<std::string_view, 5> kScopeNames = {"ingest", "query", "admin", "full",
+                                                         "alerts"};
 
 struct Rule {
   std::string_view name;
@@ -29,6 +30,8 @@ Rule rule_of(Permission permission) {
       return {"ingest", "send events", KeyScope::kIngest};
     case Permission::kQuery:
       return {"query", "read events", KeyScope::kQuery};
+    case Permission::kAlerts:
+      return {"alerts", "change alert rules or silences", KeyScope::kAlerts};
     case Permission::kMonitor:
     case Permission::kMetrics:
       return {"monitor", "see the state of the server", KeyScope::kQuery};
@@ -62,7 +65,10 @@ Result<> check_permission(const metadata::ApiKey& key, Permission permission) {
             : std::move(remedy)};
   };
   if (permission == Permission::kKeys) return refusal("it is not a root key", "use a root key");
-  if (key.scope < KeyScope::kAdmin && key.scope != rule.scope)
+  const bool is_granted = key.scope == KeyScope::kAdmin || key.scope == KeyScope::kFull ||
+                          key.scope == rule.scope ||
+                          (key.scope == KeyScope::kAlerts && rule.scope == KeyScope::kQuery);
+  if (!is_granted)
     return refusal(fmt::format("its scope is {}", to_string(key.scope)),
                    fmt::format("use a key with the scope {}", to_string(rule.scope)));
   if (permission >= Permission::kMonitor && key.is_bound())
@@ -78,7 +84,7 @@ Result<KeyScope> scope_named(std::string_view name) {
   const auto* found = std::ranges::find(kScopeNames, name);
   if (found != kScopeNames.end()) return static_cast<KeyScope>(found - kScopeNames.begin() + 1);
   return Error{ErrorCode::kInvalidArgument, fmt::format("unknown scope '{}'", name),
-               "use ingest, query, admin or full"};
+               "use ingest, query, alerts, admin or full"};
 }
 
 bool matches_pattern(std::string_view pattern, std::string_view name) {

@@ -16,6 +16,7 @@ enum class Permission : std::uint8_t {
   kAnyKey,  // What clients ask before they begin.
   kIngest,
   kQuery,
+  kAlerts,  // Change rules and silences.
   // The rest is about the whole server, so no key has it that is bound to indexes or sources.
   kMonitor,
   kMetrics,  // As kMonitor, unless the configuration makes them public.

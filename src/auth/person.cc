@@ -41,6 +41,12 @@ bool fits(const config::GroupRule& rule, std::string_view name,
          });
 }
 
+// The alerts scope lies between query and admin.
+int rank_of(metadata::KeyScope scope) {
+  return scope == metadata::KeyScope::kAlerts ? rank_of(metadata::KeyScope::kQuery) + 1
+                                              : 2 * static_cast<int>(scope);
+}
+
 Error too_many_groups(std::string_view name) {
   return {ErrorCode::kForbidden,
           fmt::format(
@@ -77,7 +83,7 @@ Result<metadata::ApiKey> rights_of(std::string_view name, std::span<const std::s
   bool has_all = false;
   for (const config::GroupRule& rule : rules) {
     const metadata::KeyScope scope = TRY(scope_named(rule.scope));
-    if (scope < best || !fits(rule, name, groups)) continue;
+    if ((best && rank_of(scope) < rank_of(*best)) || !fits(rule, name, groups)) continue;
     if (scope != best) {
       indexes.clear();
       has_all = false;

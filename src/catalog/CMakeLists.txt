@@ -4,6 +4,7 @@ lynxdb_module(catalog NO_TSAN
   SOURCES definition.cc document.cc edit.cc
           kinds/dashboard.cc
           kinds.cc kinds/index.cc
-  TESTS   definition_test.cc
-  DEPS    auth base config dashboards event metadata query retention spl2
+          list_items.cc kinds/alerts.cc kinds/alert_rules.cc
+  TESTS   definition_test.cc kinds/alerts_test.cc
+  DEPS    alerts auth base config dashboards event metadata query retention spl2
   LIBS    yaml-cpp)

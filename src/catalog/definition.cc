@@ -9,6 +9,7 @@
 
 #include "base/suggest.h"
 #include "base/utf8.h"
+#include "catalog/list_items.h"
 
 namespace lynxdb::catalog {
 namespace {
@@ -41,6 +42,36 @@ std::string located(std::string_view path, std::size_t line, std::string_view me
   return fmt::format("{}:{}: {}", path, line, message);
 }
 
+Result<Definition> read_list_item(const Kind& kind, const Node& root, std::string text) {
+  const Node& list = *root.find(kind.list_key);
+  if (list.type != Node::Type::kList || list.children.size() != 1)
+    return list.error(fmt::format("'{}' must be a list with one item", kind.list_key),
+                      "start each item with `- name:`; `lynxdb apply` takes files with several");
+  const Node* const name = list.children.front().find("name");
+  if (name == nullptr) return list.children.front().error("'name' is missing", "add `name: NAME`");
+  Definition definition{&kind, TRY(read_name(*name)), std::move(text)};
+  TRY(kind.check(root, definition.warnings));
+  return definition;
+}
+
+struct FoundDefinition {
+  std::size_t line;
+  Result<Definition> definition;
+};
+
+// One definition, or one for each item of a kind's list.
+std::vector<FoundDefinition> read_definitions(Kinds kinds, const DocumentText& document) {
+  std::vector<FoundDefinition> found;
+  for (const Kind& kind : kinds) {
+    if (kind.list_key.empty()) continue;
+    for (ListItem& item : split_list_items(document, kind.list_key))
+      found.push_back({item.line, item.root ? read_list_item(kind, *item.root, std::move(item.text))
+                                            : item.root.error()});
+  }
+  if (found.empty()) found.push_back({document.first_line, read_definition(kinds, document)});
+  return found;
+}
+
 }  // namespace
 
 Result<const Kind*> find_kind(Kinds kinds, std::string_view name) {
@@ -59,6 +90,9 @@ Result<Definition> read_definition(Kinds kinds, const DocumentText& document) {
     TRY(kind->check(root, definition.warnings));
     return definition;
   }
+  for (const Kind& kind : kinds)
+    if (!kind.list_key.empty() && root.find(kind.list_key) != nullptr)
+      return read_list_item(kind, root, std::string(document.text));
   return root.error("a definition needs a `KIND: NAME` line",
                     suggest_kind(kinds, root.children.empty() ? "" : root.children.front().key));
 }
@@ -66,27 +100,28 @@ Result<Definition> read_definition(Kinds kinds, const DocumentText& document) {
 CheckedFiles check_files(Kinds kinds, std::span<const SourceFile> files) {
   CheckedFiles checked;
   std::map<std::string, std::string> places;
-  const auto add = [&](const std::string& path, const DocumentText& document) -> Result<> {
-    Definition definition = TRY(read_definition(kinds, document));
+  const auto add = [&](const std::string& path, FoundDefinition& found) -> Result<> {
+    Definition definition = TRY(std::move(found.definition));
     const auto [first, is_new] =
         places.try_emplace(fmt::format("{} '{}'", definition.kind->name, definition.name),
-                           fmt::format("{}:{}", path, document.first_line));
+                           fmt::format("{}:{}", path, found.line));
     if (!is_new)
       return Error{ErrorCode::kInvalidArgument,
                    first->first + " is already defined at " + first->second, "remove one of them"};
-    for (std::string& warning : definition.warnings)
-      warning = located(path, document.first_line, warning);
+    for (std::string& warning : definition.warnings) warning = located(path, found.line, warning);
     checked.definitions.push_back(std::move(definition));
     return {};
   };
   for (const SourceFile& file : files) {
     for (const DocumentText& document : split_documents(file.text)) {
-      const Result<> added = add(file.path, document);
-      if (added) continue;
-      checked.errors.emplace_back(ErrorCode::kInvalidArgument,
-                                  located(file.path, document.first_line, added.error().message),
-                                  added.error().suggestion);
-      if (checked.errors.size() == kErrorsMax) return checked;
+      for (FoundDefinition& found : read_definitions(kinds, document)) {
+        const Result<> added = add(file.path, found);
+        if (added) continue;
+        checked.errors.emplace_back(ErrorCode::kInvalidArgument,
+                                    located(file.path, found.line, added.error().message),
+                                    added.error().suggestion);
+        if (checked.errors.size() == kErrorsMax) return checked;
+      }
     }
   }
   return checked;

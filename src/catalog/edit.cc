@@ -76,7 +76,7 @@ Result<std::vector<RecordChange>> prepare(const metadata::State& state, const Ed
   const metadata::Records after = TRY(state.records.with(records));
   for (const Kind* kind : kinds) {
     if (kind->preview == nullptr) continue;
-    const Effects effects = TRY(kind->preview({state, after, config, now_ns}));
+    const Effects effects = TRY(kind->preview({state, after, config, now_ns, request.log_end}));
     plan.notes.insert(plan.notes.end(), effects.notes.begin(), effects.notes.end());
     records.insert(records.end(), effects.records.begin(), effects.records.end());
     if (effects.is_destructive) plan.is_destructive = true;

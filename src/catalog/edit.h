@@ -47,6 +47,7 @@ struct Edit {
   bool dry_run = false;
   // The command commits only if the revisions that this saw are still current.
   std::function<bool(const Plan&)> precondition{};
+  ReadLogEnd log_end{};  // For Proposal.
 };
 
 // Blocks, and plans again after a concurrent change. `catch_up` brings the store's state up to

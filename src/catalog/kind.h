@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -19,12 +20,16 @@ struct ServerConfig;
 
 namespace lynxdb::catalog {
 
+// The next offset of each partition: what is acknowledged later lies beyond it.
+using ReadLogEnd = std::function<Result<std::vector<std::uint64_t>>()>;
+
 // A proposed change, with all definitions of the request applied together.
 struct Proposal {
   const metadata::State& state;  // Before the change.
   const metadata::Records& after;
   const config::ServerConfig& config;  // As last reloaded.
   std::int64_t now_ns = 0;
+  ReadLogEnd log_end{};  // Empty in a dry run.
 };
 
 struct Effects {
@@ -45,6 +50,9 @@ struct Kind {
   // Optional. Runs on the server whenever definitions of this kind would change, dry runs included,
   // and must have no side effects. An error refuses the whole request.
   Result<Effects> (*preview)(const Proposal& proposal) = nullptr;
+  // Optional: a top-level key that lists definitions, each with a `name`, as Prometheus' `groups`
+  // does. Each item is checked and stored as a document whose list has only that item.
+  std::string_view list_key{};
 };
 
 using Kinds = std::span<const Kind>;

@@ -26,13 +26,14 @@ lynxdb_module(cli
           commands/keys.cc commands/login.cc keys/profiles.cc keys/root_key_output.cc keys/saved_logins.cc user_files.cc
           commands/apply.cc commands/definitions.cc definitions/definition_files.cc
           commands/alerts.cc alerts/alert_output.cc alerts/receiver_actions.cc alerts/rule_states.cc alerts/silence_actions.cc
+          alerts/offline_events.cc alerts/test_rules.cc demo/demo_alerts.cc
           commands/jobs.cc commands/saved.cc commands/tail.cc log_line_writer.cc screen.cc
           "${LYNXDB_BUILD_INFO}"
           shell/command_syntax.cc
           follow/delivery.cc follow/follow_files.cc status/attention.cc status/readable.cc status/node_table.cc status/overview.cc
   TESTS   demo/picture_test.cc diff/compared_rows_test.cc flags_test.cc json_rows_test.cc line_batches_test.cc
           shell/command_syntax_test.cc shell/completion_test.cc shell/query_reader_test.cc
-  DEPS    base config client io event shape s3 metadata backup auth spl2 execution expression files follow query output dashboards mcp catalog server instance
+  DEPS    base config client io event shape s3 metadata backup auth spl2 execution expression files follow query output dashboards mcp alerts catalog server instance
   LIBS    PkgConfig::EDIT)
 add_dependencies(lynxdb_cli lynxdb_build_info)
 

@@ -38,12 +38,14 @@ Result<GroupRule> parse_group_rule(std::string_view text) {
     rule.indexes.push_back(without_spaces_around({word.begin(), word.end()}));
   rule.scope = rule.indexes.front();
   rule.indexes.erase(rule.indexes.begin());
-  const bool may_be_bound = rule.scope == "ingest" || rule.scope == "query";
+  const bool may_be_bound =
+      rule.scope == "ingest" || rule.scope == "query" || rule.scope == "alerts";
   if (!may_be_bound && rule.scope != "admin" && rule.scope != "full")
     return wrong("has the unknown scope '" + rule.scope + "'",
-                 "use ingest, query or admin, and * for a comma in the name of a group");
+                 "use ingest, query, alerts or admin, and * for a comma in the name of a group");
   if (!may_be_bound && !rule.indexes.empty())
-    return wrong("binds " + rule.scope + " to indexes", "only query and ingest can be bound");
+    return wrong("binds " + rule.scope + " to indexes",
+                 "only query, alerts and ingest can be bound");
   for (const std::string& index : rule.indexes)
     if (!is_index_pattern(index))
       return wrong("names the index '" + index + "'", "use letters, digits, '_', '.', '-' and '*'");

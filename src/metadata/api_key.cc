@@ -33,7 +33,7 @@ ApiKey read_api_key(base::ByteReader& in) {
     *text = in.string();
   key.scope = static_cast<KeyScope>(in.fixed<std::uint8_t>());
   const auto root = in.fixed<std::uint8_t>();
-  if (key.scope < KeyScope::kIngest || key.scope > KeyScope::kFull || root > 1) in.fail();
+  if (key.scope < KeyScope::kIngest || key.scope > KeyScope::kAlerts || root > 1) in.fail();
   key.is_root = root == 1;
   key.indexes = read_strings(in);
   key.sources = read_strings(in);

@@ -11,8 +11,8 @@
 
 namespace lynxdb::metadata {
 
-// The numbers are stored.
-enum class KeyScope : std::uint8_t { kIngest = 1, kQuery = 2, kAdmin = 3, kFull = 4 };
+// The numbers are stored. kAlerts needs feature level 8.
+enum class KeyScope : std::uint8_t { kIngest = 1, kQuery = 2, kAdmin = 3, kFull = 4, kAlerts = 5 };
 
 // Revoked keys count, but the one that was revoked first makes room for a new key.
 inline constexpr std::size_t kApiKeysMax = 4096;

@@ -54,8 +54,9 @@ std::vector<std::string> select_indexes(const std::set<std::string>& known,
       continue;
     }
     const query::WildcardPattern glob = query::field_glob(source.name);
+    // Otherwise a rule over `FROM *` would match its own history.
     for (const std::string& name : known)
-      if (glob.matches(name)) selected.insert(name);
+      if (glob.matches(name) && name != "_alerts") selected.insert(name);
   }
   return {selected.begin(), selected.end()};
 }

@@ -5,6 +5,7 @@
 
 #include "base/machine_limits.h"
 #include "indexes/retention_manager.h"
+#include "server/alerts/alert_routes.h"
 #include "server/auth/gate.h"
 #include "server/backup/backup_api.h"
 #include "server/cluster/flush_route.h"
@@ -34,6 +35,8 @@ constexpr std::size_t kInquiriesWaitingMax = 256;
 constexpr std::size_t kIndexChangesWaitingMax = 16;
 constexpr std::size_t kSearchThreads = 2;
 constexpr std::size_t kSearchRequestsWaitingMax = 64;
+constexpr std::size_t kAlertRouteThreads = 2;
+constexpr std::size_t kAlertRequestsWaitingMax = 64;
 constexpr std::size_t kFlushRequestsWaitingMax = 16;
 
 // Its name was checked when the configuration was read.
@@ -77,6 +80,11 @@ QueryLimits query_limits(const config::ServerConfig& config) {
           .result_cache_bytes = config.query.result_cache_bytes};
 }
 
+Result<query::LogPosition> read_log_end(EventReader& reader) {
+  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(3);
+  return TRY(reader.view_with({.deadline = deadline}))->log_end();
+}
+
 class RunningServer final : public Server {
  public:
   RunningServer(const config::ServerConfig& config, ServerParts parts, ServerInfo info,
@@ -109,9 +117,14 @@ class RunningServer final : public Server {
                }),
         receivers_(config, parts.clock, info_.log, info_.node_name, parts.ask_nodes),
         searches_(parts.metadata, parts.clock, parts.catch_up),
-        definitions_(
-            {catalog::builtin_kinds(), parts.metadata, parts.clock, parts.catch_up, info_.log},
-            config),
+        definitions_({catalog::builtin_kinds(), parts.metadata, parts.clock, parts.catch_up,
+                      info_.log, std::bind_front(read_log_end, std::ref(parts.reader))},
+                     config),
+        evaluator_({parts.metadata, query_, receivers_.dispatcher(), parts.sink,
+                    gate_.authority().audit(), parts.clock, info_.node_name, parts.catch_up,
+                    info_.log}),
+        alert_routes_({evaluator_, query_, receivers_.dispatcher(), parts.metadata, parts.clock,
+                       parts.catch_up, parts.ask_nodes}),
         api_{.front = listener_->front(),
              .gate = gate_,
              .ingest = ingest_,
@@ -131,6 +144,8 @@ class RunningServer final : public Server {
              .certificate_days_left = [this] { return listener_->certificate_days_left(); }} {
     api_.write_door_metrics = [this](MetricsText& out) { socket_doors_.write_metrics(out); };
     api_.flush = parts.flush;
+    api_.alerts = &evaluator_;
+    alert_routes_.add_to(listener_->front().router(), *alert_work_);
     api_.receivers = &receivers_;
     receivers_.add_routes(listener_->front().router());
     add_flush_route(listener_->front().router(), parts.flush_and_mirror, *flush_work_);
@@ -179,6 +194,7 @@ class RunningServer final : public Server {
 
   Result<std::string> inquire(std::string_view question) override {
     const Inquiry inquiry = TRY(decode_inquiry(question));
+    if (inquiry.verb == Inquiry::Verb::kAlerts) return alert_routes_.answer(inquiry);
     if (inquiry.verb == Inquiry::Verb::kReceivers)
       return encode_receiver_report(receivers_.report());
     if (inquiry.verb == Inquiry::Verb::kShippers) return encode_report(shippers_->report(inquiry));
@@ -211,6 +227,8 @@ class RunningServer final : public Server {
     listener_->stop(grace);
     tails_.join();
     job_streams_.join();
+    evaluator_.stop();
+    alert_work_.reset();
     receivers_.stop();
     backups_->stop();
     flush_work_.reset();
@@ -243,6 +261,10 @@ class RunningServer final : public Server {
   std::optional<ingest::WorkQueue> flush_work_{std::in_place, 1, kFlushRequestsWaitingMax};
   std::optional<ingest::WorkQueue> search_work_{std::in_place, kSearchThreads,
                                                 kSearchRequestsWaitingMax};
+  Evaluator evaluator_;
+  AlertRoutes alert_routes_;
+  std::optional<ingest::WorkQueue> alert_work_{std::in_place, kAlertRouteThreads,
+                                               kAlertRequestsWaitingMax};
   Api api_;
   std::optional<BackupApi> backups_;
 };

@@ -20,6 +20,7 @@ int show_alert_history(const Session& session, AlertOperands operands);
 int list_silences(const Session& session, AlertOperands operands);
 int add_silence(const Session& session, AlertOperands operands);
 int remove_silence(const Session& session, AlertOperands operands);
+int test_alert_rules(const Session& session, AlertOperands operands);
 int list_receivers(const Session& session, AlertOperands operands);
 int test_receiver(const Session& session, AlertOperands operands);
 

@@ -29,6 +29,8 @@ constexpr auto kAlertActions = std::to_array<AlertAction>({
     {"silences", "", 0, 0, "", list_silences},
     {"unsilence", "ID", 1, 1, "", remove_silence},
     {"receivers", "", 0, 0, "", list_receivers},
+    {"test", "RULES [LOG_FILE...]", 1, kAnyOperands,
+     "--since --from --to --expect --sourcetype --tz ", test_alert_rules},
     {"test-receiver", "NAME", 1, 1, "", test_receiver},
 });
 

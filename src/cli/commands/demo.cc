@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "cli/command.h"
+#include "cli/demo/demo_alerts.h"
 #include "cli/demo/live_view.h"
 #include "cli/demo/local_cluster.h"
 #include "cli/demo/question.h"
@@ -59,6 +60,7 @@ struct Plan {
   std::uint64_t events = kNever;
   std::uint64_t nodes = 0;  // 0 = no cluster of its own.
   std::uint16_t port = 3100;
+  bool owns_servers = false;  // Only then does it define alert rules.
 };
 
 Result<Plan> plan_of(const Arguments& arguments) {
@@ -69,6 +71,7 @@ Result<Plan> plan_of(const Arguments& arguments) {
   constexpr std::uint64_t kPortMax = 65'535;
   plan.port =
       static_cast<std::uint16_t>(TRY(number(arguments.port, "--port", plan.port, 1, kPortMax)));
+  plan.owns_servers = plan.nodes > 0;
   if (plan.nodes == 0 && (arguments.port || arguments.directory))
     return Error{ErrorCode::kInvalidArgument, "--port and --dir are for a demo with --nodes"};
   return plan;
@@ -171,6 +174,7 @@ void Demo::explain() const {
             client_options_.servers.front() + "; ";
   text += "Press Ctrl-C to stop. Try:\n  lynxdb query --server " + server +
           " 'source=nginx | stats count by status'";
+  if (plan_.owns_servers && plan_.rate > 0) text += "\n  lynxdb alerts --server " + server;
   if (!server::page_files().empty())
     text += "\nOr open in a browser:\n  " + server::page_url(client_options_.servers.front());
   if (cluster_ != nullptr)
@@ -230,6 +234,9 @@ int Demo::run() {
       events_before_ = *before;
     else
       session_.console.note("events are not counted: " + before.error().message);
+    if (plan_.owns_servers && plan_.rate > 0)
+      if (const Result<> defined = define_demo_alerts(asking_); !defined)
+        session_.console.note("the demo has no alert rules: " + defined.error().message);
     explain();
     sent = send_events();
   }
@@ -280,7 +287,7 @@ Result<int> run_with_cluster(const Session& session, const Plan& plan,
 }
 
 Result<int> start(const Session& session) {
-  const Plan plan = TRY(plan_of(session.arguments));
+  Plan plan = TRY(plan_of(session.arguments));
   client::HttpClient::Options options = TRY(client_options(session));
   const bool is_named = !TRY(server_target(session)).is_default();
   if (plan.nodes > 0) {
@@ -294,6 +301,7 @@ Result<int> start(const Session& session) {
   if (!is_named && !answers(options)) {
     own = TRY(start_memory_server(session));
     options.servers = own->urls();
+    plan.owns_servers = true;
   }
   return Demo(session, std::move(options), plan, nullptr).run();
 }

@@ -19,7 +19,7 @@ namespace {
 
 void declare_keys_flags(FlagSet& flags, Arguments& arguments) {
   flags.value("--scope", "SCOPE", arguments.scope,
-              "create: ingest, query, admin or full (default full)");
+              "create: ingest, query, alerts, admin or full (default full)");
   flags.list("--index", "NAME", arguments.indexes,
              "create: restrict the key to these indexes; * is a wildcard");
   flags.list("--source", "NAME", arguments.sources, "create: restrict the key to these sources");

@@ -67,7 +67,9 @@ void print_restore_steps(const Session& session, const metadata::State& state, b
                       : "warning: API keys were not restored (see --with-keys); create new ones");
   console.note(is_cluster ? "next: start all nodes, with empty data directories"
                           : "next: start the server with this configuration");
-  console.note("nothing expires until you run `lynxdb restore --finish --server URL`");
+  console.note(
+      "no alerts are sent and nothing expires until you run `lynxdb restore --finish --server "
+      "URL`");
 }
 
 Result<int> restore_backup(const Session& session, const std::string& path) {

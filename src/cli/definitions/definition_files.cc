@@ -105,7 +105,8 @@ bool names_definitions(const std::string& word) {
   const catalog::Kinds kinds = catalog::builtin_kinds();
   const Result<catalog::Node> root = catalog::parse_document(*text);
   return root && !root->children.empty() &&
-         (find_kind(kinds, root->children.front().key) || read_definition(kinds, {*text}));
+         (find_kind(kinds, root->children.front().key) ||
+          check_files(kinds, std::vector{catalog::SourceFile{word, *text}}).errors.empty());
 }
 
 }  // namespace lynxdb::cli

@@ -158,6 +158,7 @@ Result<Response> DefinitionRoutes::apply(const Request& request) {
 Result<Response> DefinitionRoutes::commit(const Request& request, catalog::Edit edit) {
   edit.audience = TRY(addressed_audience(request));
   edit.dry_run = TRY(flag_parameter(request, "dry_run"));
+  if (!edit.dry_run) edit.log_end = parts_.log_end;
   std::shared_ptr<const config::ServerConfig> config;
   {
     const base::MutexLock lock(mutex_);

@@ -23,6 +23,7 @@ class DefinitionRoutes {
     const base::Clock& clock;
     std::function<bool()> catch_up;  // Empty on a single server.
     base::Log log;
+    catalog::ReadLogEnd log_end{};
   };
 
   DefinitionRoutes(Parts parts, const config::ServerConfig& config);

@@ -61,7 +61,7 @@ void Receivers::add_routes(Router& router) {
   };
   router.add({.method = Method::kPost,
               .pattern = "/api/v1/receivers/{name}/test",
-              .needs = auth::Permission::kCluster,
+              .needs = auth::Permission::kAlerts,
               .handler = submit_test,
               .parameters = std::vector<std::string_view>()});
 }

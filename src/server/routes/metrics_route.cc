@@ -1,4 +1,5 @@
 // GET /metrics: everything that is counted, for Prometheus.
+#include "server/alerts/alert_report.h"
 #include "server/auth/gate.h"
 #include "server/backup/backup_api.h"
 #include "server/live/event_streams.h"
@@ -85,6 +86,7 @@ Response metrics_response(Api& api) {
   write_ingest(out, api.ingest.counters());
   api.write_door_metrics(out);
   api.backups->write_metrics(out);
+  api.alerts->inspect(false, [&](const EvaluatorStatus& now) { write_alert_metrics(now, out); });
   api.receivers->write_metrics(out);
   write_queries(out, api.query);
   write_cache_metrics(out, api);

@@ -23,6 +23,7 @@ namespace lynxdb::server {
 
 class BackupApi;      // server/backup/backup_api.h
 class ClusterAdmin;   // server/cluster/cluster_admin.h
+class Evaluator;      // server/alerts/evaluator.h
 class EventStreams;   // server/live/event_streams.h
 class Gate;           // server/auth/gate.h
 class MetricsText;    // server/metrics/metrics_text.h
@@ -52,6 +53,7 @@ struct Api {
   std::function<std::optional<double>()> certificate_days_left;
   const BackupApi* backups = nullptr;
   Receivers* receivers = nullptr;
+  Evaluator* alerts = nullptr;
   std::function<void(MetricsText&)> write_door_metrics{};  // Of the ports beside HTTP.
   FlushAll flush{};
   indexes::RetentionManager* retention = nullptr;

@@ -3,6 +3,7 @@
 #include <memory>
 
 #include "event/json_writer.h"
+#include "server/alerts/alert_report.h"
 #include "server/auth/gate.h"
 #include "server/backup/backup_api.h"
 #include "server/live/event_streams.h"
@@ -174,6 +175,7 @@ void status(Api& api, const ExchangePtr& exchange) {
   if (health.state != HealthState::kHealthy) out.member("health_reason", health.reason);
   if (const auto days = api.certificate_days_left()) out.member("certificate_days_left", *days);
   api.backups->write_status(out);
+  api.alerts->inspect(false, [&](const EvaluatorStatus& now) { write_alert_status(now, out); });
   api.receivers->write_status(out);
   write_auth(out, api.gate);
   out.name("storage").begin_object().member("used_bytes", store.storage_bytes + store.wal_bytes);
@@ -200,6 +202,11 @@ void status(Api& api, const ExchangePtr& exchange) {
 
 StoreStatus store_status(const Api& api) {
   StoreStatus store = api.store.status();
+  const auto history = std::ranges::find(store.indexes, auth::kAlertsIndex, &IndexStatus::name);
+  if (history != store.indexes.end()) {
+    store.events -= history->events;
+    store.indexes.erase(history);
+  }
   const auto audit = std::ranges::find(store.indexes, auth::kAuditIndex, &IndexStatus::name);
   if (audit == store.indexes.end() || api.gate.authority().mode() == auth::Mode::kOff) return store;
   store.events -= audit->events;

@@ -19,9 +19,10 @@ namespace {
 constexpr std::size_t kDatagramQueueBytes = 128U << 20U;
 
 Result<> check_door_index(const std::string& index) {
-  if (base::is_index_name(index) && index != auth::kAuditIndex) return {};
+  if (base::is_index_name(index) && index != auth::kAuditIndex && index != auth::kAlertsIndex)
+    return {};
   return Error{ErrorCode::kInvalidArgument, "events cannot be stored in the index '" + index + "'",
-               "use letters, digits, '_', '.' and '-'; _audit is reserved"};
+               "use letters, digits, '_', '.' and '-'; _audit and _alerts are reserved"};
 }
 
 Result<std::shared_ptr<SSL_CTX>> door_tls(const config::ServerConfig& config,

@@ -1,0 +1,18 @@
+// Turns a rule's notices and firing alerts into messages for receivers.
+#pragma once
+
+#include <string>
+
+#include "notify/message.h"
+#include "server/alerts/rule_table.h"
+
+namespace lynxdb::server {
+
+// Without samples. `base_url` may be empty, and then there are no links.
+notify::Message message_of(const RuleSlot& slot, const alerts::Notice& notice,
+                           const std::string& base_url);
+
+// The alerts that receivers know to be firing, for those that need reminders.
+notify::Message firing_set_of(const RuleSlot& slot, const std::string& base_url);
+
+}  // namespace lynxdb::server

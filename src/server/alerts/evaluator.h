@@ -1,0 +1,135 @@
+// Evaluates the alert rules, commits their states and hands their messages over for delivery.
+// Every node has one. Only that of the unfenced query node with the lowest id is active; the others
+// follow the committed states.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "auth/audit_log.h"
+#include "base/periodic_thread.h"
+#include "metadata/metadata_store.h"
+#include "notify/dispatcher.h"
+#include "server/alerts/rule_reader.h"
+#include "server/alerts/rule_table.h"
+
+namespace lynxdb::server {
+
+// Since the process started.
+struct EvaluatorCounters {
+  std::uint64_t evaluations = 0;
+  std::uint64_t failures = 0;
+  std::uint64_t missed_ticks = 0;
+  std::uint64_t replays = 0;
+  std::uint64_t commits = 0;
+  std::chrono::nanoseconds evaluation_time{0};
+};
+
+struct EvaluatorStatus {
+  const RuleTable& table;
+  const notify::Dispatcher& dispatcher;
+  EvaluatorCounters counters{};
+  std::string evaluator{};  // The node's name, or empty if none qualifies.
+  bool is_active = false;
+  std::string problem{};  // What keeps all rules from running or sending.
+  std::int64_t now_ns = 0;
+  bool needs_receivers = true;  // False on a node that can never evaluate.
+};
+
+// Thread-safe.
+class Evaluator {
+ public:
+  struct Parts {
+    metadata::MetadataStore& metadata;
+    QueryService& queries;
+    notify::Dispatcher& dispatcher;
+    ingest::EventSink& sink;
+    std::shared_ptr<auth::AuditLog> audit;
+    const base::Clock& clock;
+    std::string node_name;
+    std::function<bool()> catch_up;  // Empty on a single server.
+    base::Log log;
+  };
+
+  explicit Evaluator(Parts parts);
+  ~Evaluator();
+
+  // Calls `read` with the lock held. With `refreshes`, it first takes over the newest metadata,
+  // which may mean parsing rules.
+  void inspect(bool refreshes, const std::function<void(const EvaluatorStatus&)>& read)
+      EXCLUDES(mutex_);
+  RuleReader& reader() { return reader_; }
+
+  // Also stops the dispatcher, whose callbacks come here. Idempotent.
+  void stop() EXCLUDES(mutex_);
+
+ private:
+  using Steady = std::chrono::steady_clock;
+  struct Workers;
+  // A slot as it was when its work was queued.
+  struct Job {
+    RuleSlotPtr slot;
+    RulePtr rule;
+    std::uint64_t generation = 0;
+    Steady::time_point queued = Steady::now();
+  };
+
+  // evaluator.cc: the coordinating thread.
+  std::chrono::milliseconds coordinate() EXCLUDES(mutex_);
+  bool update_role() EXCLUDES(mutex_);
+  bool commit() EXCLUDES(mutex_);
+  void write_history(const RuleSlot& slot, const alerts::HistoryEntry& entry) REQUIRES(mutex_);
+  void send_heartbeat() REQUIRES(mutex_);
+  void submit(ingest::WorkQueue& queue, const RuleSlotPtr& slot,
+              std::function<void(const Job&)> work) REQUIRES(mutex_);
+  EvaluatorStatus status() const REQUIRES(mutex_);
+
+  // evaluator_ticks.cc
+  void schedule(const RuleSlotPtr& slot) REQUIRES(mutex_);
+  void evaluate(const Job& job, bool is_slow) EXCLUDES(mutex_);
+  Result<> try_evaluate(const Job& job, bool is_slow) EXCLUDES(mutex_);
+  void apply(RuleSlot& slot, std::int64_t tick_ns, TickResult result) REQUIRES(mutex_);
+  void fail(RuleSlot& slot, const Error& error) REQUIRES(mutex_);
+  void replay(const Job& job, const std::vector<alerts::TimeRange>& ranges) EXCLUDES(mutex_);
+
+  // evaluator_delivery.cc
+  void offer_notices(const RuleSlotPtr& slot) REQUIRES(mutex_);
+  void deliver(const Job& job, const alerts::Notice& notice, notify::Message message)
+      EXCLUDES(mutex_);
+  void finish_delivery(RuleSlot& slot, const std::string& id, const notify::Outcome& outcome)
+      REQUIRES(mutex_);
+
+  const Parts parts_;
+  RuleReader reader_;
+  mutable base::Mutex mutex_;
+  RuleTable table_ GUARDED_BY(mutex_);
+  EvaluatorCounters counters_ GUARDED_BY(mutex_);
+  std::string evaluator_ GUARDED_BY(mutex_);
+  std::string commit_error_ GUARDED_BY(mutex_);
+  bool is_active_ GUARDED_BY(mutex_) = false;
+  bool is_paused_ GUARDED_BY(mutex_) = false;  // After a restore.
+  bool is_query_node_ GUARDED_BY(mutex_) = true;
+  bool is_stopped_ GUARDED_BY(mutex_) = false;
+  std::size_t jobs_ GUARDED_BY(mutex_) = 0;
+  std::uint64_t evaluations_at_heartbeat_ GUARDED_BY(mutex_) = 0;
+  // These belong to the coordinating thread. The workers start when there is first a rule to run.
+  Steady::time_point quorum_seen_{};
+  std::unique_ptr<auth::AuditLog> history_;  // Outlives stop(): the sink may still call it.
+  std::unique_ptr<Workers> workers_;
+  base::PeriodicThread thread_;
+};
+
+// Separate queues, so that slow rules, replays and samples delay no quick rule.
+struct Evaluator::Workers {
+  static constexpr std::size_t kWaitingMax = SIZE_MAX;  // The slots limit their own jobs.
+
+  ingest::WorkQueue quick{2, kWaitingMax};
+  ingest::WorkQueue slow{2, kWaitingMax};
+  ingest::WorkQueue replays{1, kWaitingMax};
+  ingest::WorkQueue deliveries{1, kWaitingMax};
+};
+
+}  // namespace lynxdb::server

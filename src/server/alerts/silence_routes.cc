@@ -1,0 +1,180 @@
+// /api/v1/silences.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+
+#include "alerts/test_report.h"
+#include "auth/caller.h"
+#include "base/random_id.h"
+#include "base/suggest.h"
+#include "base/units.h"
+#include "event/json_object.h"
+#include "server/alerts/alert_routes.h"
+#include "server/query/internal_query.h"
+#include "server/routes/routes.h"
+#include "server/searches/search_shelf.h"
+
+namespace lynxdb::server {
+namespace {
+
+using alerts::Silence;
+
+constexpr std::int64_t kSilenceMaxNs = alerts::kHourNs * 24 * 365;
+constexpr std::size_t kSilenceBytesMax = 4096;
+
+Result<std::string> silence_text(const event::JsonMember& member) {
+  if (member.value.is_null())
+    return Error{ErrorCode::kInvalidArgument, member.name + " must be a string"};
+  return event::text(member.value);
+}
+
+Result<Silence> read_silence(std::string_view body, std::int64_t now_ns) {
+  constexpr auto kMembers =
+      std::to_array<std::string_view>({"rule", "group", "labels", "for", "comment", "audience"});
+  const auto members = TRY(event::read_json_object(body, event::RepeatedMember::kRefused));
+  TRY(event::check_known(members, kMembers));
+  Silence silence{.id = "sil_" + base::random_id().substr(0, 12), .starts_ns = now_ns};
+  alerts::Labels texts;
+  for (const event::JsonMember& member : members) {
+    if (member.name != "labels") {
+      texts[member.name] = TRY(silence_text(member));
+      continue;
+    }
+    const auto labels = TRY(event::read_json_object(member.json, event::RepeatedMember::kRefused));
+    for (const event::JsonMember& label : labels)
+      silence.labels[label.name] = TRY(silence_text(label));
+  }
+  const std::int64_t duration_ns = base::parse_duration_ns(texts["for"]).value_or(0);
+  if (texts["rule"].empty() || duration_ns <= 0 || duration_ns > kSilenceMaxNs)
+    return Error{ErrorCode::kInvalidArgument, "a silence needs a rule and a duration of up to 365d",
+                 R"(send {"rule": "NAME", "for": "2h"})"};
+  silence.rule = texts["rule"];
+  silence.group = texts["group"];
+  silence.comment = texts["comment"];
+  silence.audience = texts["audience"];
+  silence.ends_ns = now_ns + duration_ns;
+  if (encode_silence(silence).size() > kSilenceBytesMax)
+    return Error{ErrorCode::kInvalidArgument, "the silence exceeds 4 KB", "shorten its comment"};
+  return silence;
+}
+
+// A mistyped name would mute nothing, and the user would find out at night.
+Result<> check_silenced_rule(const RuleTable& table, const Silence& silence) {
+  std::vector<std::string_view> names;
+  for (const auto& [key, slot] : table.slots()) {
+    if (slot->is_deleted) continue;
+    if (silence.covers(slot->audience, *slot->rule)) return {};
+    if (silence.audience.empty() || silence.audience == slot->audience)
+      names.push_back(slot->rule->name);
+  }
+  const auto nearest = base::suggest(silence.rule, names);
+  return Error{ErrorCode::kNotFound,
+               fmt::format("no rule is named '{}'{}", silence.rule,
+                           silence.group.empty() ? "" : " in group '" + silence.group + "'"),
+               nearest && *nearest != silence.rule ? "did you mean " + *nearest + "?"
+                                                   : "`lynxdb alerts` lists the rules"};
+}
+
+std::string silence_json(const RuleTable& table, const Silence& silence) {
+  std::size_t matches = 0;
+  for (const auto& [key, slot] : table.slots())
+    if (slot->state && silence.covers(slot->audience, *slot->rule))
+      for (const alerts::Alert& alert : slot->state->alerts)
+        if (silence.matches(alert.labels)) ++matches;
+  std::string text;
+  event::JsonWriter out(text);
+  out.begin_object().member("id", silence.id).member("rule", silence.rule);
+  if (!silence.group.empty()) out.member("group", silence.group);
+  if (!silence.audience.empty()) out.member("audience", silence.audience);
+  alerts::write_labels(out.name("labels"), silence.labels);
+  alerts::write_time(out, "starts_at", silence.starts_ns);
+  alerts::write_time(out, "ends_at", silence.ends_ns);
+  out.member("comment", silence.comment).member("created_by", silence.created_by);
+  out.member("matches", matches).end_object();
+  return text;
+}
+
+metadata::RecordChange silence_change(metadata::RecordChange::Action action,
+                                      const Silence& silence) {
+  const bool puts = action == metadata::RecordChange::Action::kPut;
+  return {.action = action,
+          .record = {.kind = std::string(alerts::kSilenceKind),
+                     .name = silence.id,
+                     .audience = silence.audience,
+                     .body = puts ? encode_silence(silence) : ""}};
+}
+
+void audit_silence(const Request& request, const char* change, const std::string& json) {
+  if (request.caller != nullptr)
+    request.caller->audit_change("silence", {.fields = {{"change", change}, {"silence", json}}});
+}
+
+}  // namespace
+
+Result<Response> AlertRoutes::list_silences(const Request& request) {
+  const std::string audience = audience_of(request.caller.get());
+  catch_up();
+  std::string text;
+  event::JsonWriter out(text);
+  out.begin_object().name("silences").begin_array();
+  parts_.evaluator.inspect(true, [&](const EvaluatorStatus& now) {
+    std::vector<Silence> silences = now.table.silences();
+    std::ranges::sort(silences, {}, &Silence::ends_ns);
+    for (const Silence& silence : silences)
+      if (now.now_ns < silence.ends_ns && (audience.empty() || audience == silence.audience))
+        out.raw(silence_json(now.table, silence));
+  });
+  out.end_array().end_object();
+  return data_response(text);
+}
+
+Result<Response> AlertRoutes::add_silence(const Request& request) {
+  constexpr std::int64_t kMillisecondNs = 1'000'000;
+  using Action = metadata::RecordChange::Action;
+  Silence silence = TRY(
+      read_silence(request.body_view(), parts_.clock.wall_ns() / kMillisecondNs * kMillisecondNs));
+  silence.audience = TRY(alert_audience(request, silence.audience));
+  const metadata::ApiKey* key = request.caller == nullptr ? nullptr : request.caller->key();
+  silence.created_by = key == nullptr ? request.client : key->name;
+  catch_up();
+  Result<> is_known;
+  std::string json;
+  std::vector<metadata::RecordChange> changes{silence_change(Action::kPut, silence)};
+  parts_.evaluator.inspect(true, [&](const EvaluatorStatus& now) {
+    is_known = check_silenced_rule(now.table, silence);
+    json = silence_json(now.table, silence);
+    for (const Silence& old : now.table.silences())
+      if (old.ends_ns <= now.now_ns) changes.push_back(silence_change(Action::kDelete, old));
+  });
+  TRY(is_known);
+  Response response = data_response(json);
+  if (TRY(flag_parameter(request, "dry_run"))) return response;
+  TRY(metadata::change_records(parts_.metadata, std::move(changes)));
+  audit_silence(request, "create", json);
+  response.status = 201;
+  return response;
+}
+
+Result<Response> AlertRoutes::remove_silence(const Request& request) {
+  const std::string audience = audience_of(request.caller.get());
+  const std::string_view id = request.path_parameters.get("id");
+  catch_up();
+  std::string json;
+  std::vector<metadata::RecordChange> changes;
+  parts_.evaluator.inspect(true, [&](const EvaluatorStatus& now) {
+    for (const Silence& silence : now.table.silences()) {
+      if (silence.id != id || (!audience.empty() && audience != silence.audience)) continue;
+      json = silence_json(now.table, silence);
+      changes.push_back(silence_change(metadata::RecordChange::Action::kDelete, silence));
+    }
+  });
+  if (changes.empty())
+    return Error{ErrorCode::kNotFound, fmt::format("no silence has the id '{}'", id),
+                 "`lynxdb alerts` lists the silences"};
+  TRY(metadata::change_records(parts_.metadata, std::move(changes)));
+  audit_silence(request, "delete", json);
+  return data_response(json);
+}
+
+}  // namespace lynxdb::server
