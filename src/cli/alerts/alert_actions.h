@@ -35,8 +35,8 @@ int print_alert_items(const Session& session, const std::vector<std::string>& it
 std::vector<std::string> alert_items(std::string_view object, std::string_view name);
 // The strings in the array `name`.
 std::vector<std::string> alert_strings(std::string_view object, std::string_view name);
-// The member `labels` as "host=a service=api".
-std::string alert_labels_text(std::string_view object);
+// The member `labels` as "host=a service=api", without the label `omitted`.
+std::string alert_labels_text(std::string_view object, std::string_view omitted = "");
 // The time `name`, to the second; "" if there is none.
 std::string alert_time_text(std::string_view object, std::string_view name);
 // One line that a terminal cannot take for commands.

@@ -38,14 +38,14 @@ std::vector<std::string> alert_strings(std::string_view object, std::string_view
   return strings;
 }
 
-std::string alert_labels_text(std::string_view object) {
+std::string alert_labels_text(std::string_view object, std::string_view omitted) {
   simdjson::dom::parser parser;
   simdjson::dom::object labels;
   if (parser.parse(object.data(), object.size())["labels"].get(labels) != simdjson::SUCCESS)
     return "";
   std::string text;
   for (const auto [name, element] : labels)
-    if (std::string_view value; element.get(value) == simdjson::SUCCESS)
+    if (std::string_view value; name != omitted && element.get(value) == simdjson::SUCCESS)
       text.append(text.empty() ? "" : " ").append(name).append("=").append(value);
   return text;
 }

@@ -31,7 +31,8 @@ std::string active_alert_text(const std::string& alert) {
   std::string text =
       json_string_member(alert, "state") + " since " + alert_time_text(alert, "since");
   if (json_member(alert, "silenced") == "true") text += ", silenced";
-  if (const std::string labels = alert_labels_text(alert); !labels.empty()) text += "  " + labels;
+  if (const std::string labels = alert_labels_text(alert, "alertname"); !labels.empty())
+    text += "  " + labels;
   if (const std::string value = json_string_member(alert, "value"); !value.empty())
     text += "  value " + value;
   const std::string summary =
@@ -66,7 +67,7 @@ std::string history_table_row(const std::string& entry) {
   event::JsonWriter out(row);
   out.begin_object().member("time", alert_time_text(entry, "time"));
   for (const char* name : {"rule", "event"}) out.member(name, json_string_member(entry, name));
-  out.member("labels", alert_labels_text(entry))
+  out.member("labels", alert_labels_text(entry, "alertname"))
       .member("value", json_string_member(entry, "value"));
   out.member("detail", detail).end_object();
   return row;
