@@ -44,6 +44,7 @@ add_subdirectory(alerts)
 add_subdirectory(cluster)
 add_subdirectory(shippers)
 add_subdirectory(operations)
+add_subdirectory(receivers)
 add_subdirectory(upgrade)
 add_test(NAME docs_examples COMMAND "${CMAKE_SOURCE_DIR}/scripts/check-docs" $<TARGET_FILE:lynxdb>)
 add_test(NAME docs_alerts COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/docs/prometheus_rules.sh"

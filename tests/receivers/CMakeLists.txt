@@ -1,0 +1,9 @@
+# Alerts on their way to real receivers, and to stand-ins for the hosted ones.
+if(NOT LYNXDB_SANITIZE)
+  foreach(size single cluster)
+    # Debian's Python, which has aiosmtpd.
+    add_test(NAME receivers_${size}
+      COMMAND /usr/bin/python3 "${CMAKE_CURRENT_SOURCE_DIR}/receivers_test.py" $<TARGET_FILE:lynxdb> ${size})
+    set_tests_properties(receivers_${size} PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT 600)
+  endforeach()
+endif()
