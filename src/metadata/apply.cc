@@ -5,6 +5,7 @@
 #include "metadata/apply_cluster.h"
 #include "metadata/command.h"
 #include "metadata/index_drops.h"
+#include "metadata/replication_policy.h"
 #include "metadata/segment_rules.h"
 #include "metadata/summaries.h"
 
@@ -12,7 +13,6 @@ namespace lynxdb::metadata {
 namespace {
 
 constexpr std::uint32_t kPartitionsMax = 65'536;
-constexpr std::uint32_t kReplicationFactorMax = 7;
 
 std::uint64_t total_rows(const std::vector<SegmentEntry>& segments) {
   std::uint64_t rows = 0;
@@ -54,10 +54,8 @@ template <typename Founding>
 Result<> begin_cluster(State& state, const Founding& command) {
   if (!state.cluster_id.empty()) return conflict("the cluster already exists");
   if (command.cluster_id.empty()) return conflict("a cluster needs an id");
-  if (command.min_isr == 0 || command.min_isr > command.replication_factor ||
-      command.replication_factor > kReplicationFactorMax) {
+  if (!is_valid(ReplicationPolicy{command.replication_factor, command.min_isr}))
     return conflict("a cluster needs 1 to 7 replicas, and a min_isr of no more than these");
-  }
   state.cluster_id = command.cluster_id;
   state.replication_factor = command.replication_factor;
   state.min_isr = command.min_isr;
@@ -176,6 +174,7 @@ Result<> change(State& state, const DropSegments& command) {
 Result<State> apply_command(const State& state, const Command& command) {
   State next = state;
   TRY(std::visit([&](const auto& one) { return change(next, one); }, command));
+  enforce_replication_policy(next);
   summarize_old_segments(next);
   ++next.version;
 #ifdef LYNXDB_DEBUG

@@ -24,6 +24,8 @@ Result<> change(State& state, const NoteKeyUse& command);
 Result<> change(State& state, const SaveSearch& command);
 Result<> change(State& state, const DeleteSearch& command);
 Result<> change(State& state, const ChangeRecords& command);
+Result<> change(State& state, const SetZone& command);
+Result<> change(State& state, const SetReplication& command);
 
 inline Error conflict(std::string what) { return Error{ErrorCode::kConflict, std::move(what)}; }
 inline std::string name_of(PartitionId partition) {

@@ -125,6 +125,15 @@ Result<> change(State& state, const DrainNode& command) {
   return {};
 }
 
+Result<> change(State& state, const SetZone& command) {
+  if (state.feature_level < base::FeatureLevel::kShipperEvents)
+    return conflict("zones need feature level 8");
+  if (command.zone.size() > kZoneBytesMax) return conflict("the zone name is too long");
+  NodeEntry* node = TRY(node_in_epoch(state, command.node, command.epoch));
+  node->zone = command.zone;
+  return {};
+}
+
 Result<> change(State& state, const WantRebalance& command) {
   if (state.nodes.empty()) return conflict("there are no nodes to balance");
   if (state.rebalance_wanted == command.wanted)

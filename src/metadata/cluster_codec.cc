@@ -7,6 +7,7 @@ namespace {
 
 constexpr std::uint8_t kFenced = 1;
 constexpr std::uint8_t kDraining = 2;
+constexpr std::uint8_t kHasZone = 4;  // From feature level 8 on.
 
 void put_node(const NodeEntry& node, std::string& out) {
   base::put_varint(node.id.value(), out);
@@ -14,12 +15,14 @@ void put_node(const NodeEntry& node, std::string& out) {
   base::put_fixed(node.incarnation, out);
   base::put_varint(node.epoch, out);
   base::put_fixed(
-      static_cast<std::uint8_t>((node.fenced ? kFenced : 0) | (node.draining ? kDraining : 0)),
+      static_cast<std::uint8_t>((node.fenced ? kFenced : 0) | (node.draining ? kDraining : 0) |
+                                (node.zone.empty() ? 0 : kHasZone)),
       out);
   base::put_fixed(node.roles, out);
   base::put_varint(node.raft_id, out);
   base::put_string(node.cluster_address, out);
   base::put_string(node.http_address, out);
+  if (!node.zone.empty()) base::put_string(node.zone, out);
 }
 
 NodeEntry read_node(base::ByteReader& in) {
@@ -29,13 +32,17 @@ NodeEntry read_node(base::ByteReader& in) {
   node.incarnation = in.fixed<std::uint64_t>();
   node.epoch = read_u32(in);
   const auto flags = in.fixed<std::uint8_t>();
-  if (flags > (kFenced | kDraining)) in.fail();
+  if (flags > (kFenced | kDraining | kHasZone)) in.fail();
   node.fenced = (flags & kFenced) != 0;
   node.draining = (flags & kDraining) != 0;
   node.roles = in.fixed<std::uint8_t>();
   node.raft_id = in.varint();
   node.cluster_address = std::string(in.string());
   node.http_address = std::string(in.string());
+  if ((flags & kHasZone) != 0) {
+    node.zone = std::string(in.string());
+    if (node.zone.empty() || node.zone.size() > kZoneBytesMax) in.fail();
+  }
   return node;
 }
 

@@ -181,11 +181,25 @@ struct ChangeRecords {
   std::vector<RecordChange> changes;
 };
 
+// From feature level 8 on. A node keeps its zone across registrations.
+struct SetZone {
+  NodeId node;
+  NodeEpoch epoch = 0;
+  std::string zone;
+};
+
+// From feature level 8 on. A higher min_isr waits until every partition has that many replicas in
+// sync (replication_policy.h).
+struct SetReplication {
+  std::uint32_t replication_factor = 1;
+  std::uint32_t min_isr = 1;
+};
+
 using Command =
     std::variant<CreateCluster, CommitFlush, ReplaceSegments, DropSegments, RegisterNode, FenceNode,
                  UnfenceNode, RemoveNode, ChangeIsr, AssignReplicas, MoveLeader, AcceptLoss,
                  DrainNode, WantRebalance, RestoreCluster, RaiseFeatureLevel, CreateKey, RevokeKey,
-                 NoteKeyUse, SaveSearch, DeleteSearch, ChangeRecords>;
+                 NoteKeyUse, SaveSearch, DeleteSearch, ChangeRecords, SetZone, SetReplication>;
 
 // Of what founds a cluster; "" of other commands.
 std::string cluster_id_of(const Command& command);

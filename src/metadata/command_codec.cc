@@ -38,6 +38,8 @@ enum class Tag : std::uint8_t {
   kRestoreWithSearches = 23,
   // From feature level 8 on.
   kChangeRecords = 24,
+  kSetZone = 25,
+  kSetReplication = 26,
 };
 
 void put_tag(Tag tag, std::string& out) { base::put_fixed(static_cast<std::uint8_t>(tag), out); }
@@ -155,6 +157,17 @@ void put(const FenceNode& command, std::string& out) {
 
 void put(const UnfenceNode& command, std::string& out) {
   put_node_epoch(Tag::kUnfenceNode, command.node, command.epoch, out);
+}
+
+void put(const SetZone& command, std::string& out) {
+  put_node_epoch(Tag::kSetZone, command.node, command.epoch, out);
+  base::put_string(command.zone, out);
+}
+
+void put(const SetReplication& command, std::string& out) {
+  put_tag(Tag::kSetReplication, out);
+  base::put_varint(command.replication_factor, out);
+  base::put_varint(command.min_isr, out);
 }
 
 void put(const RemoveNode& command, std::string& out) {
@@ -437,6 +450,12 @@ Result<Command> decode_command(std::string_view bytes) {
       break;
     case Tag::kChangeRecords:
       command = ChangeRecords{read_record_changes(in)};
+      break;
+    case Tag::kSetZone:
+      command = SetZone{NodeId(read_u32(in)), read_u32(in), std::string(in.string())};
+      break;
+    case Tag::kSetReplication:
+      command = SetReplication{read_u32(in), read_u32(in)};
       break;
     case Tag::kDeleteSearch:
       command = DeleteSearch{std::string(in.string())};

@@ -1,6 +1,7 @@
 // A node of the cluster, as all nodes know it.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <string>
 
@@ -25,11 +26,13 @@ struct NodeEntry {
   std::uint64_t raft_id = 0;  // Its member of the Raft group; with another engine, its incarnation.
   std::string cluster_address;
   std::string http_address;
+  std::string zone{};  // cluster.zone, from feature level 8 on. Empty: a failure domain of its own.
 
   bool has(Role role) const { return (roles & static_cast<std::uint8_t>(role)) != 0; }
   friend bool operator==(const NodeEntry&, const NodeEntry&) = default;
 };
 
 inline constexpr std::uint8_t kAllRoles = 7;
+inline constexpr std::size_t kZoneBytesMax = 64;
 
 }  // namespace lynxdb::metadata

@@ -64,7 +64,7 @@ void World::fault() {
   } else if (what < 88) {
     move_leader();
   } else if (what < 93) {
-    if (profile_.reassign) reassign();
+    profile_.reassign&& random_.chance(70) ? reassign() : change_min_isr();
   } else if (what < 96) {
     if (profile_.wipe && may_wipe(node)) wipe(node);
   } else if (what < 97) {
@@ -138,6 +138,15 @@ void World::move_leader() {
   if (!apply(metadata::MoveLeader{row->first, row->second.leader_epoch, to})) return;
   trace("partition {} shall be led by {}", row->first.value(), to.value());
   ++counts_.moves;
+}
+
+void World::change_min_isr() {
+  // The lost disk may be that of the only in-sync replica, which min_isr 1 does not survive.
+  for (const Node& node : nodes_)
+    if (meta_->nodes.at(node.id).incarnation != node.incarnation) return;
+  const auto min_isr = static_cast<std::uint32_t>(1 + random_.below(profile_.copies));
+  trace("min_isr is set to {}", min_isr);
+  LYNXDB_CHECK(apply(metadata::SetReplication{profile_.copies, min_isr}));
 }
 
 // One copy more, or one less: of a node that knows that it does not lead.

@@ -33,6 +33,7 @@ void World::create_cluster() {
   meta_ = std::make_shared<const State>();
   LYNXDB_CHECK(apply(
       metadata::CreateCluster{"sim", profile_.partitions, profile_.copies, profile_.min_isr}));
+  LYNXDB_CHECK(apply(metadata::RaiseFeatureLevel{base::kNewestFeatureLevel}));
   for (Node& node : nodes_) {
     LYNXDB_CHECK(apply(registration(node)));
     node.id = NodeId(static_cast<std::uint32_t>(node.place + 1));
@@ -52,6 +53,7 @@ bool World::apply(const Command& command) {
   if (!next) return false;
   if (const auto* flush = std::get_if<metadata::CommitFlush>(&command)) check_flush(*flush);
   if (std::holds_alternative<metadata::ChangeIsr>(command)) ++counts_.isr_changes;
+  if (meta_->version > 0 && next->min_isr != meta_->min_isr) ++counts_.min_isr_changes;
   const StatePtr before = std::exchange(meta_, std::make_shared<const State>(std::move(*next)));
   if (options_.trace || options_.tail) trace_copies(*before);
   if (const std::string fault = metadata::find_fault(*meta_); !fault.empty())

@@ -111,6 +111,7 @@ void print(const Counts& counts) {
   line("  stale views", counts.stale_views);
   line("leaders moved", counts.moves);
   line("copies moved", counts.assignments);
+  line("changes of min_isr", counts.min_isr_changes);
   line("registered anew", counts.registered_anew);
   line("longest heal in ms", static_cast<std::uint64_t>(counts.heal_ms_max));
 }
@@ -133,6 +134,7 @@ TEST(ReplicationSimulation, KeepsEveryPromiseInEveryWorld) {
   EXPECT_GT(counts.resets, 0U);
   EXPECT_GT(counts.stale_views, 0U);
   EXPECT_GT(counts.assignments, 0U);
+  EXPECT_GT(counts.min_isr_changes, 0U);
 }
 
 TEST(ReplicationSimulation, GivesTheSameRunForTheSameSeed) {

@@ -27,6 +27,7 @@ void Counts::add(const Counts& other) {
   refused_reads += other.refused_reads;
   moves += other.moves;
   assignments += other.assignments;
+  min_isr_changes += other.min_isr_changes;
   registered_anew += other.registered_anew;
   heal_ms_max = std::max(heal_ms_max, other.heal_ms_max);
 }

@@ -48,6 +48,7 @@ struct Counts {
   std::uint64_t refused_reads = 0;
   std::uint64_t moves = 0;
   std::uint64_t assignments = 0;
+  std::uint64_t min_isr_changes = 0;
   std::uint64_t registered_anew = 0;
   TimeMs heal_ms_max = 0;
 
@@ -229,6 +230,7 @@ class World {
   bool may_wipe(const Node& node) const;
   void wipe(Node& node);
   void move_leader();
+  void change_min_isr();
   void reassign();
   void rolling_restart(std::size_t place);
   void wake_all();
