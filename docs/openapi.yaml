@@ -1750,6 +1750,29 @@ paths:
         "409": {$ref: "#/components/responses/Conflict"}
         default: {$ref: "#/components/responses/Error"}
 
+  /api/v1/cluster/replication:
+    post:
+      tags: [Cluster]
+      operationId: changeReplication
+      summary: Change the replication factor or min_isr
+      description: Requires the `admin` scope on an unrestricted key, and at least one of the two values.
+      parameters:
+        - $ref: "#/components/parameters/dry_run"
+        - name: replication_factor
+          in: query
+          description: Replicas of each partition.
+          schema: {type: integer, minimum: 1, maximum: 7}
+        - name: min_isr
+          in: query
+          description: In-sync replicas that a partition needs to accept writes.
+          schema: {type: integer, minimum: 1, maximum: 7}
+      responses:
+        "200": {$ref: "#/components/responses/ClusterPlan"}
+        "202": {$ref: "#/components/responses/ClusterPlan"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        default: {$ref: "#/components/responses/Error"}
+
   /api/v1/cluster/nodes/{node}/drain:
     parameters:
       - $ref: "#/components/parameters/path_node"
@@ -4043,6 +4066,7 @@ components:
         metadata_version: {type: integer}
         replication_factor: {type: integer}
         min_isr: {type: integer}
+        pending_min_isr: {type: integer, description: Takes effect once enough replicas are in sync.}
         node_count: {type: integer}
         index_count: {type: integer}
         segment_count: {type: integer}
@@ -4083,6 +4107,8 @@ components:
         http_address: {type: string}
         version: {type: string}
         roles: {type: array, items: {type: string}}
+        zone: {type: string}
+        voter: {type: boolean, description: Whether it votes in the Raft group.}
         state: {type: string, enum: [alive, draining, fenced, silent]}
         last_heard: {type: string, format: date-time}
         node_epoch: {type: integer}

@@ -114,6 +114,8 @@ struct Arguments {
   bool accept_loss = false;
   bool with_keys = false;
   std::optional<std::string> node;
+  std::optional<std::string> replication_factor;
+  std::optional<std::string> min_isr;
   std::optional<std::string> retention;
   std::optional<std::string> max_size;
   bool now = false;

@@ -227,6 +227,7 @@ void read_doors(Reader& in, ServerConfig& config) {
 void read_cluster(Reader& in, ClusterConfig& cluster) {
   in.read("cluster.enabled", cluster.enabled);
   in.read("cluster.node_id", cluster.node_id);
+  in.read("cluster.zone", cluster.zone);
   in.read("cluster.roles", cluster.roles);
   in.read("cluster.listen", cluster.listen);
   in.read("cluster.advertise", cluster.advertise);

@@ -187,6 +187,7 @@ struct OtlpConfig {
 struct ClusterConfig {
   bool enabled = false;
   std::string node_id;
+  std::string zone;
   std::vector<std::string> roles;
   std::vector<Address> seeds;
   Address listen;

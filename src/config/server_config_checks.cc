@@ -131,6 +131,10 @@ Result<> check_cluster(const ServerConfig& config, const Settings& settings) {
     return contradiction(settings, {"cluster.node_id", "cluster.enabled", "cluster.seeds"},
                          "cluster.node_id must be 1 to 64 letters, digits, '_', '.' or '-'",
                          "give every node a unique name, such as node-1");
+  if (!cluster.zone.empty() && !is_node_id(cluster.zone))
+    return contradiction(settings, {"cluster.zone"},
+                         "cluster.zone must be at most 64 letters, digits, '_', '.' or '-'",
+                         "use a name such as eu-west-1a or rack-3");
   if (cluster.seeds.empty() && cluster.metadata == MetadataEngine::kRaft)
     return contradiction(settings, {"cluster.enabled", "cluster.node_id"},
                          "cluster.seeds is required in a cluster",

@@ -14,7 +14,7 @@
 
 namespace lynxdb::raft {
 
-inline constexpr std::size_t kMembersMax = 31;
+inline constexpr std::size_t kMembersMax = 255;
 
 struct Configuration {
   // Ascending, no node in both.

@@ -36,6 +36,10 @@ void declare_cluster_flags(FlagSet& flags, Arguments& arguments) {
   flags.toggle("--with-keys", arguments.with_keys, "rebuild: also restore API keys");
   flags.value("--node", "NODE", arguments.node,
               "recover-partition: the new leader, if several nodes have a replica");
+  flags.value("--factor", "N", arguments.replication_factor,
+              "replication: how many replicas each partition has");
+  flags.value("--min-isr", "N", arguments.min_isr,
+              "replication: how many replicas must have an event before it is acknowledged");
   flags.value("--timeout", "DURATION", arguments.timeout, "request timeout (default 30s)");
 }
 
@@ -84,6 +88,27 @@ int change(const Session& session, std::string_view method, std::string path,
 
 int rebalance(const Session& session, const std::string& /*operand*/) {
   return change(session, "POST", "/api/v1/cluster/rebalance");
+}
+
+int show_replication(const Session& session) {
+  const CallOutcome outcome = get_from_server(session, "/api/v1/cluster/status");
+  if (!outcome.data) return outcome.exit_code;
+  std::string members;
+  for (const std::string name : {"replication_factor", "min_isr", "pending_min_isr"})
+    if (const auto value = json_member(*outcome.data, name))
+      members += (members.empty() ? "\"" : ",\"") + name + "\":" + *value;
+  return print_object(session, "{" + members + "}");
+}
+
+int change_replication(const Session& session, const std::string& /*operand*/) {
+  std::string query;
+  const auto add = [&](const std::string& name, const std::optional<std::string>& value) {
+    if (value) query += (query.empty() ? "?" : "&") + name + "=" + client::percent_encoded(*value);
+  };
+  add("replication_factor", session.arguments.replication_factor);
+  add("min_isr", session.arguments.min_isr);
+  if (query.empty()) return show_replication(session);
+  return change(session, "POST", "/api/v1/cluster/replication" + query);
 }
 
 // The server enforces --timeout, because it can say what is still missing.
@@ -158,11 +183,12 @@ struct Action {
   bool is_optional = false;  // The operand.
 };
 
-constexpr std::array<Action, 12> kActions = {
+constexpr std::array<Action, 13> kActions = {
     {{"status", "", show_status},
      {"nodes", "", show_nodes},
      {"partitions", "", show_partitions},
      {"rebalance", "", rebalance},
+     {"replication", "", change_replication},
      {"flush", "", flush_cluster},
      {"drain", "a node's name", drain},
      {"leave", "", leave},
@@ -176,7 +202,8 @@ constexpr std::array<Action, 12> kActions = {
 std::string_view misplaced_flag(const Arguments& arguments, std::string_view action) {
   const bool takes_over = action == "rebuild" || action == "reclaim";
   const bool changes = action == "rebalance" || action == "drain" || action == "leave" ||
-                       action == "remove" || action == "recover-partition" || takes_over;
+                       action == "remove" || action == "recover-partition" ||
+                       action == "replication" || takes_over;
   if (arguments.all && action != "nodes") return "--all applies only to nodes";
   if (arguments.under_replicated && action != "partitions")
     return "--under-replicated applies only to partitions";
@@ -192,6 +219,8 @@ std::string_view misplaced_flag(const Arguments& arguments, std::string_view act
     return "--force applies only to remove, rebuild and reclaim";
   if (arguments.accept_loss && action != "recover-partition" && !takes_over)
     return "--accept-loss applies only to recover-partition, rebuild and reclaim";
+  if ((arguments.replication_factor || arguments.min_isr) && action != "replication")
+    return "--factor and --min-isr apply only to replication";
   if (arguments.with_keys && action != "rebuild") return "--with-keys applies only to rebuild";
   if (arguments.node && action != "recover-partition")
     return "--node applies only to recover-partition";
@@ -233,7 +262,7 @@ const Command kClusterCommand = {
     "cluster",
     "",
     "[status|nodes|partitions|rebalance|drain NODE|leave|remove NODE|recover-partition P|\n"
-    "                       flush|rebuild [CLUSTER]|reclaim CLUSTER]",
+    "                       replication|flush|rebuild [CLUSTER]|reclaim CLUSTER]",
     "inspect and manage nodes, partitions and replicas",
     declare_cluster_flags,
     run_cluster_command,

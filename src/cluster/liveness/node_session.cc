@@ -64,6 +64,7 @@ milliseconds NodeSession::step() {
   const auto life = this->life();
   auto done = life ? beat(*life) : register_node();
   if (!done && done.error().code == ErrorCode::kConflict && life) done = come_back();
+  if (done && life) done = announce_zone(*life);
   if (done) {
     noted_.clear();
     return life ? options_.heartbeat_interval : milliseconds(0);
@@ -97,6 +98,8 @@ Result<> NodeSession::register_node() {
   const metadata::NodeEntry* entry = metadata::find_node(*state, options_.registration.name);
   if (entry == nullptr || entry->incarnation != options_.registration.incarnation)
     return Error{ErrorCode::kUnavailable, "another node has taken this one's name"};
+  // While it is fenced, so that it gets no replicas in the wrong zone.
+  TRY(announce_zone({entry->id, entry->epoch}));
   TRY(metadata_.propose(metadata::UnfenceNode{entry->id, entry->epoch}));
   has_registered_ = true;
   told_ = registration;
@@ -104,6 +107,16 @@ Result<> NodeSession::register_node() {
   options_.registered(entry->id, entry->epoch);
   const base::MutexLock lock(mutex_);
   life_ = Life{entry->id, entry->epoch};
+  return {};
+}
+
+Result<> NodeSession::announce_zone(const Life& life) {
+  const metadata::StatePtr state = metadata_.state();
+  const auto entry = state->nodes.find(life.node);
+  if (state->feature_level < base::FeatureLevel::kShipperEvents || entry == state->nodes.end() ||
+      entry->second.zone == options_.zone)
+    return {};
+  TRY(metadata_.propose(metadata::SetZone{life.node, life.epoch, options_.zone}));
   return {};
 }
 

@@ -20,6 +20,8 @@ namespace lynxdb::cluster {
 struct NodeSessionOptions {
   // What it registers; `expected_epoch` is filled in.
   metadata::RegisterNode registration;
+  // Announced as soon as the feature level allows it.
+  std::string zone;
   // In which epoch `log_is_whole` was so. When the cluster has seen a later one, the log is an
   // older copy of what the node had.
   metadata::NodeEpoch log_epoch = 0;
@@ -73,6 +75,7 @@ class NodeSession {
   std::chrono::milliseconds step();
   Result<> register_node();
   bool is_told() const;
+  Result<> announce_zone(const Life& life);
   Result<> beat(const Life& life);
   Result<> come_back();
   void note(const Error& error);

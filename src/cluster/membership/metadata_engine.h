@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -55,6 +56,8 @@ class MetadataEngine : public ClusterMetadata {
   virtual Result<> raise_feature_level(metadata::RaiseFeatureLevel raise) = 0;
   // Where members live that have not.
   virtual std::vector<std::string> unregistered_members() const { return {}; }
+  // The NodeEntry::raft_id of each voter. Empty if the quorum is external.
+  virtual std::optional<std::set<std::uint64_t>> voters() const { return std::nullopt; }
 
   // To another node, when this one leads. Errors: kUnavailable, kTimeout.
   virtual Result<> hand_over(Deadline deadline) = 0;

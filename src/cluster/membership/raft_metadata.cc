@@ -203,6 +203,13 @@ std::optional<RaftView> RaftMetadata::view() const {
   return group->view();
 }
 
+std::optional<std::set<std::uint64_t>> RaftMetadata::voters() const {
+  std::set<std::uint64_t> voters;
+  if (const auto view = this->view())
+    for (const raft::NodeId voter : view->members.voters) voters.insert(voter.value());
+  return voters;
+}
+
 raft::NodeId RaftMetadata::raft_id() const {
   const base::MutexLock lock(mutex_);
   return raft_id_;

@@ -12,6 +12,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <thread>
 #include <vector>
@@ -90,6 +91,7 @@ class RaftMetadata final : public MetadataEngine, private ClusterHandlers {
   PeerLinks& links() override { return links_; }
   Result<> raise_feature_level(metadata::RaiseFeatureLevel raise) override EXCLUDES(joining_mutex_);
   std::vector<std::string> unregistered_members() const override;
+  std::optional<std::set<std::uint64_t>> voters() const override;
   Result<> hand_over(Deadline deadline) override;
   void stop() override EXCLUDES(mutex_);
 
@@ -147,7 +149,7 @@ class RaftMetadata final : public MetadataEngine, private ClusterHandlers {
   void ask_again(const RaftView& view);
   Result<> begin_anew() EXCLUDES(mutex_);
   void remove_members(RaftGroup& group, const RaftView& view, const metadata::State& state);
-  void promote_learners(RaftGroup& group, const RaftView& view, const metadata::State& state);
+  void adjust_voters(RaftGroup& group, const RaftView& view, const metadata::State& state);
   void note(const std::string& why) EXCLUDES(mutex_);
   void give_up(const Error& error) EXCLUDES(mutex_);
   bool pause(std::chrono::milliseconds time) EXCLUDES(mutex_);

@@ -14,6 +14,17 @@ namespace {
 // How long a heartbeat waits for a majority, when that has not answered lately.
 constexpr std::chrono::milliseconds kLeaseTimeout{1000};
 
+Result<> check_room_for_member(const metadata::State& state, const raft::Configuration& members) {
+  // Releases before level 8 take a larger group for corruption.
+  constexpr std::size_t kMembersMaxBeforeLevel8 = 31;
+  const bool is_level_8 = state.feature_level >= base::FeatureLevel::kShipperEvents;
+  const std::size_t limit = is_level_8 ? raft::kMembersMax : kMembersMaxBeforeLevel8;
+  if (members.voters.size() + members.learners.size() < limit) return {};
+  return Error{ErrorCode::kConflict, fmt::format("the cluster already has {} nodes", limit),
+               is_level_8 ? "remove unused nodes with `lynxdb cluster remove`"
+                          : "more nodes need feature level 8"};
+}
+
 }  // namespace
 
 Introduction RaftMetadata::introduce(const Introduction& /*from*/) { return introduction(); }
@@ -121,6 +132,7 @@ Result<JoinReply> RaftMetadata::take_in(RaftGroup& group, const JoinRequest& req
   if (state->cluster_id.empty()) return not_leader();
   TRY(check_may_join(*state, request));
   const std::vector<raft::NodeId> replaced = TRY(find_replaced(group, *state, request));
+  if (!is_member) TRY(check_room_for_member(*state, group.view().members));
   addresses_.meet(request.raft_id, request.address);
   if (!is_member) {
     TRY(group.change_membership({Kind::kAddLearner, request.raft_id}, deadline));

@@ -7,6 +7,7 @@
 
 #include "base/random_id.h"
 #include "cluster/membership/raft_metadata.h"
+#include "cluster/membership/voters.h"
 #include "cluster/membership/waiting.h"
 
 namespace lynxdb::cluster {
@@ -198,7 +199,8 @@ void RaftMetadata::keep_in_order(RaftGroup& group) {
   if (view.role != raft::Role::kLeader) return;
   create_cluster(group, *state);
   remove_members(group, view, *state);
-  promote_learners(group, view, *state);
+  // Removals change the members.
+  if (group.view().changes == view.changes) adjust_voters(group, view, *state);
 }
 
 Result<> RaftMetadata::remember_cluster(const std::string& cluster_id) {
@@ -302,23 +304,18 @@ void RaftMetadata::remove_members(RaftGroup& group, const RaftView& view,
   }
 }
 
-// An odd number of voters, five at most: a sixth would make commits slower and survive no more.
-void RaftMetadata::promote_learners(RaftGroup& group, const RaftView& view,
-                                    const metadata::State& state) {
-  constexpr std::size_t kVotersMax = 5;
-  std::size_t candidates = 0;
-  raft::NodeId next;
-  for (const auto& [id, node] : state.nodes) {
-    const raft::NodeId member(node.raft_id);
-    if (!node.has(metadata::Role::kMeta) || !view.members.is_member(member)) continue;
-    ++candidates;
-    if (view.members.is_learner(member) && next == raft::kNobody && !node.fenced) next = member;
-  }
-  candidates = std::max(candidates, view.members.voters.size());
-  const std::size_t wanted = std::min(kVotersMax, candidates - (candidates % 2 == 0 ? 1 : 0));
-  // Two voters survive nothing: the third is taken in wherever it comes from.
-  if (next == raft::kNobody || view.members.voters.size() >= wanted) return;
-  (void)group.change_membership({raft::MembershipChange::Kind::kPromote, next}, in(kChangeTimeout));
+void RaftMetadata::adjust_voters(RaftGroup& group, const RaftView& view,
+                                 const metadata::State& state) {
+  const auto change = plan_voters(state, view.members, raft_id());
+  if (!change) return;
+  // The next leader demotes this member.
+  if (change->node == raft_id()) return (void)hand_over(in(kChangeTimeout));
+  if (!group.change_membership(*change, in(kChangeTimeout))) return;
+  const bool votes = change->kind == raft::MembershipChange::Kind::kPromote;
+  for (const auto& [id, node] : state.nodes)
+    if (node.raft_id == change->node.value())
+      options_.log(Severity::kInfo, fmt::format("metadata: node '{}' is {} a voter", node.name,
+                                                votes ? "now" : "no longer"));
 }
 
 void RaftMetadata::note(const std::string& why) {

@@ -10,6 +10,10 @@
 //                    the new copy joins the ISR, then the old one goes
 //   a node drains    its copies are made anew elsewhere first, as many at a time as for balance;
 //                    once it has none and has stopped it is forgotten
+//   zones            a partition's replicas are spread across zones as evenly as the live nodes
+//                    allow, even if balancing is off; balancing never makes that spread worse
+//   a node loses     its replicas move away as if it were draining
+//   the ingest role
 //   leaders          move within the ISR until nobody leads two more than another
 //   a node takes     others lead what it led, at once; it keeps its copies, and gets new ones only
 //   no events        when nobody else is left

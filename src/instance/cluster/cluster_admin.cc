@@ -7,6 +7,8 @@
 #include <optional>
 #include <utility>
 
+#include "instance/cluster/replication_change.h"
+
 namespace lynxdb::instance {
 namespace {
 
@@ -97,6 +99,8 @@ Result<ClusterPlan> ClusterAdmin::carry_out(const ClusterWish& wish) {
       return remove(*state, wish);
     case ClusterWish::Kind::kRecover:
       return recover(*state, wish);
+    case ClusterWish::Kind::kReplication:
+      return replicate(*state, wish);
   }
   return ClusterPlan{};
 }
@@ -121,10 +125,11 @@ Result<ClusterPlan> ClusterAdmin::drain(const State& state, const ClusterWish& w
     const auto takers = std::count_if(wanted.nodes.begin(), wanted.nodes.end(), [](const auto& n) {
       return n.second.has(metadata::Role::kIngest) && !n.second.draining && !n.second.fenced;
     });
-    if (static_cast<std::size_t>(takers) < std::max<std::size_t>(1, state.min_isr))
+    const std::uint32_t min_isr = metadata::target_replication_policy(state).min_isr;
+    if (static_cast<std::size_t>(takers) < std::max<std::size_t>(1, min_isr))
       return Error{ErrorCode::kConflict,
                    fmt::format("without node '{}' there are {} nodes, and events need {} replicas",
-                               wish.node, takers, state.min_isr),
+                               wish.node, takers, min_isr),
                    "add another node first"};
   }
   ClusterPlan plan = plan_between(state, cluster::placed(wanted, {}));
@@ -178,6 +183,17 @@ Result<ClusterPlan> ClusterAdmin::remove(const State& state, const ClusterWish& 
                           wish.node, missing_copies(after));
   if (wish.dry_run) return plan;
   for (const metadata::Command& command : commands) TRY(metadata_.propose(command));
+  return plan;
+}
+
+Result<ClusterPlan> ClusterAdmin::replicate(const State& state, const ClusterWish& wish) {
+  const metadata::ReplicationPolicy policy = TRY(requested_policy(state, wish));
+  const metadata::Command command =
+      metadata::SetReplication{policy.replication_factor, policy.min_isr};
+  const State after = TRY(metadata::apply_command(state, command));
+  ClusterPlan plan = plan_between(state, cluster::placed(after, {}));
+  plan.note = describe_replication_change(state, after, wish.dry_run);
+  if (!wish.dry_run) TRY(metadata_.propose(command));
   return plan;
 }
 

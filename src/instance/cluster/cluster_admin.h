@@ -25,6 +25,8 @@ class ClusterAdmin final : public server::ClusterAdmin {
   Result<server::ClusterPlan> rebalance(const metadata::State& state, bool dry_run);
   Result<server::ClusterPlan> drain(const metadata::State& state, const server::ClusterWish& wish);
   Result<server::ClusterPlan> remove(const metadata::State& state, const server::ClusterWish& wish);
+  Result<server::ClusterPlan> replicate(const metadata::State& state,
+                                        const server::ClusterWish& wish);
   Result<server::ClusterPlan> recover(const metadata::State& state,
                                       const server::ClusterWish& wish);
 

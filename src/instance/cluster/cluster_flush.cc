@@ -194,12 +194,13 @@ Result<metadata::StatePtr> ClusterFlush::flush(bool mirrors, std::chrono::millis
 }
 
 bool ClusterFlush::has_quorum(const Nodes& nodes) const {
-  if (config_.cluster.metadata == config::MetadataEngine::kEtcd) return true;
+  const auto voters = metadata_.voters();
+  if (!voters) return true;
   const metadata::StatePtr state = metadata_.state();
-  int margin = 0;
+  std::size_t present = 0;
   for (const auto& [id, node] : state->nodes)
-    if (node.has(metadata::Role::kMeta)) margin += nodes.contains(id) ? 1 : -1;
-  return margin > 0;
+    if (nodes.contains(id) && voters->contains(node.raft_id)) ++present;
+  return 2 * present > voters->size();
 }
 
 Result<> ClusterFlush::check_quorum() {

@@ -9,6 +9,7 @@
 #include "base/clock.h"
 #include "cluster/boot_time.h"
 #include "instance/feature_levels.h"
+#include "metadata/replication_policy.h"
 
 namespace lynxdb::instance {
 namespace {
@@ -46,6 +47,8 @@ server::ClusterNodeStatus node_status(const ClusterView& view, const metadata::N
                                    .is_alive = !node.fenced,
                                    .is_draining = node.draining,
                                    .epoch = node.epoch};
+  status.zone = node.zone;
+  if (view.voters) status.is_voter = view.voters->contains(node.raft_id);
   status.heard_ns = view.heard_ns(node.id);
   if (const Contact* const contact = view.contact(node.id); contact != nullptr) {
     status.is_silent = contact->is_silent;
@@ -125,6 +128,7 @@ std::optional<server::ClusterStatus> ClusterMonitor::cluster() const {
   const ClusterView view = view_of(*state);
   const PartitionCounts counts = count_partitions(view);
   take_counts(counts, status);
+  status.target_min_isr = metadata::target_replication_policy(*state).min_isr;
   status.problems = find_problems(view);
   status.effect = effect_of(view, counts);
   status.is_ready_for_restart = is_ready_for_restart(status.problems, counts);
@@ -226,6 +230,7 @@ ClusterView ClusterMonitor::view_of(const metadata::State& state) const {
           .certificate_faults = certificates_.faults(state),
           .objects_trouble = store_.objects_trouble(),
           .retention_disagreement = store_.retention_disagreement(),
+          .voters = metadata_.voters(),
           .now_ms = cluster::boot_time_ms(),
           .wall_ns = base::real_clock().wall_ns()};
 }

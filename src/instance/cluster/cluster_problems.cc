@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "event/value.h"
+#include "instance/cluster/zone_problem.h"
 
 namespace lynxdb::instance {
 namespace {
@@ -206,6 +207,7 @@ std::vector<ClusterProblem> find_problems(const ClusterView& view) {
   for (const auto& [id, node] : view.state.nodes) add(trouble_of(view, node));
   add(lack_of_nodes(view));
   if (!is_outside && !view.is_shut_out()) add(lost_touch(view));
+  add(zone_problem(view));
   if (!view.retention_disagreement.empty())
     problems.push_back({.cause = "retention",
                         .node = {},
@@ -253,7 +255,8 @@ bool is_ready_for_restart(const std::vector<ClusterProblem>& problems,
                           const PartitionCounts& counts) {
   // Copies need no object store, and to restart the nodes one by one may be what mends it.
   const auto is_no_obstacle = [](const ClusterProblem& each) {
-    return each.cause == kTooFewNodes || each.cause == kObjectStore || each.cause == "retention";
+    return each.cause == kTooFewNodes || each.cause == kObjectStore || each.cause == "retention" ||
+           each.cause == kZonesCause;
   };
   return counts.total > 0 && counts.stopped + counts.incomplete == 0 &&
          std::ranges::all_of(problems, is_no_obstacle);

@@ -32,6 +32,7 @@ struct ClusterView {
   CertificateFaults certificate_faults{};
   std::optional<StoreMonitor::ObjectsTrouble> objects_trouble{};  // As this node finds it.
   std::string retention_disagreement{};
+  std::optional<std::set<std::uint64_t>> voters{};  // MetadataEngine::voters()
   // boot_time_ms(), and what people's clocks say at that moment.
   std::int64_t now_ms = 0;
   std::int64_t wall_ns = 0;

@@ -93,6 +93,7 @@ void Membership::join(cluster::NodeSessionOptions session) {
   session.registration.name = config_.cluster.node_id;
   session.registration.incarnation = metadata_->incarnation();
   session.registration.roles = node_roles(config_);
+  session.zone = config_.cluster.zone;
   session.refresh = [this](metadata::RegisterNode& registration) {
     registration.raft_id = metadata_->member_id();
     registration.cluster_address = metadata_->address();

@@ -8,6 +8,7 @@
 #include "cluster/membership/waiting.h"
 #include "instance/feature_levels.h"
 #include "instance/object_place.h"
+#include "metadata/replication_policy.h"
 #include "storage/manifest/manifest.h"
 #include "storage/replicated_log.h"
 
@@ -56,9 +57,15 @@ void warn_of_fixed(const config::ServerConfig& config, const metadata::State& st
   };
   if (config.cluster.partition_count_is_set)
     compare("cluster.partition_count", config.cluster.partition_count, state.partitions.size());
-  compare("cluster.replication_factor", config.cluster.replication_factor,
-          state.replication_factor);
-  compare("cluster.min_isr", config.cluster.min_isr, state.min_isr);
+  const metadata::ReplicationPolicy actual = metadata::target_replication_policy(state);
+  const bool differs = actual.replication_factor != config.cluster.replication_factor ||
+                       actual.min_isr != config.cluster.min_isr;
+  if (differs && !metadata::stored_replication_policy(state))
+    log.warn(fmt::format(
+        "the cluster has replication factor {} and min_isr {}: cluster.replication_factor and "
+        "cluster.min_isr apply only to a new cluster; change them with `lynxdb cluster "
+        "replication`",
+        actual.replication_factor, actual.min_isr));
   if (const std::string late = late_hold(state, config.cluster.feature_level_max); !late.empty())
     log.warn(late);
 }

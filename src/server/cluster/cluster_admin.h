@@ -12,17 +12,21 @@ namespace lynxdb::server {
 
 struct ClusterWish {
   enum class Kind : std::uint8_t {
-    kRebalance,  // Spread copies and leaders evenly, once.
-    kDrain,      // `node` gives its copies away, and is forgotten when it stops.
-    kKeep,       // `node` shall not drain any more.
-    kRemove,     // Forget `node`, which does not run.
-    kRecover,    // `node` leads `partition` though it may lack events ("": the one that runs).
+    kRebalance,    // Spread copies and leaders evenly, once.
+    kDrain,        // `node` gives its copies away, and is forgotten when it stops.
+    kKeep,         // `node` shall not drain any more.
+    kRemove,       // Forget `node`, which does not run.
+    kRecover,      // `node` leads `partition` though it may lack events ("": the one that runs).
+    kReplication,  // Change `replication_factor`, `min_isr` or both.
   };
   Kind kind = Kind::kRebalance;
   std::string node;
   std::uint32_t partition = 0;
   bool force = false;    // kRemove: give up the copies that it has.
   bool dry_run = false;  // Only say what would be done.
+  // kReplication: 0 keeps the current value.
+  std::uint32_t replication_factor = 0;
+  std::uint32_t min_isr = 0;
 };
 
 // How a partition shall be kept: its nodes, and who leads.

@@ -35,6 +35,8 @@ void write_node(event::JsonWriter& out, const ClusterNodeStatus& node) {
   out.begin_object().member("node_id", node.name).member("address", node.cluster_address);
   out.member("http_address", node.http_address);
   write_names(out, "roles", node.roles);
+  if (!node.zone.empty()) out.member("zone", node.zone);
+  if (node.is_voter) out.member("voter", *node.is_voter);
   out.member("state", state_of(node)).member("node_epoch", node.epoch);
   if (node.heard_ns) out.member("last_heard", event::ValueView::timestamp(*node.heard_ns));
   if (!node.version.empty()) out.member("version", node.version);
@@ -93,6 +95,7 @@ void write_members(event::JsonWriter& out, const ClusterStatus& status) {
   out.member("metadata_hash", fmt::format("{:016x}", status.metadata_hash));
   out.member("lease_seconds", status.lease_seconds);
   out.member("replication_factor", status.replication_factor).member("min_isr", status.min_isr);
+  if (status.target_min_isr > status.min_isr) out.member("pending_min_isr", status.target_min_isr);
   write_members(out, status.feature_level);
   out.name("nodes").begin_array();
   for (const ClusterNodeStatus& node : status.nodes) write_node(out, node);

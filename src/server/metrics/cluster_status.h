@@ -43,6 +43,8 @@ struct ClusterNodeStatus {
   std::string version{};                  // Of their program; "" when it was not said.
   // Of its certificate on the cluster port, which is encrypted; negative: it ran out.
   std::optional<double> certificate_days_left{};
+  std::string zone{};
+  std::optional<bool> is_voter{};  // Only with Raft.
 };
 
 // What keeps a cluster from being whole.
@@ -77,6 +79,7 @@ struct ClusterStatus {
   double lease_seconds = 0;         // What is left; 0: this node may not answer for what it leads.
   std::uint32_t replication_factor = 0;
   std::uint32_t min_isr = 0;
+  std::uint32_t target_min_isr = 0;    // Above min_isr while a raise waits for replicas.
   std::uint64_t leaderless = 0;        // Partitions that take no events, and cannot be read.
   std::uint64_t under_min_isr = 0;     // Partitions that take no events.
   std::uint64_t under_replicated = 0;  // Fewer copies in sync than there should be.

@@ -5,6 +5,7 @@
 
 #include "event/json_object.h"
 #include "event/json_writer.h"
+#include "metadata/replication_policy.h"
 #include "server/cluster/cluster_admin.h"
 #include "server/query/internal_query.h"
 #include "server/routes/routes.h"
@@ -65,6 +66,27 @@ Result<> read_recovery(const Request& request, ClusterWish& wish) {
   return {};
 }
 
+// 0 if the parameter is absent.
+Result<std::uint32_t> replica_count_parameter(const Request& request, const std::string& name) {
+  const std::string* text = request.query.find(name);
+  if (text == nullptr) return 0U;
+  std::uint32_t count = 0;
+  const auto [end, error] = std::from_chars(text->data(), text->data() + text->size(), count);
+  if (error == std::errc() && end == text->data() + text->size() && count >= 1 &&
+      count <= metadata::kReplicationFactorMax)
+    return count;
+  return Error{ErrorCode::kInvalidArgument,
+               name + " must be a number from 1 to 7, not '" + *text + "'"};
+}
+
+Result<> read_replication(const Request& request, ClusterWish& wish) {
+  wish.replication_factor = TRY(replica_count_parameter(request, "replication_factor"));
+  wish.min_isr = TRY(replica_count_parameter(request, "min_isr"));
+  if (wish.replication_factor != 0 || wish.min_isr != 0) return {};
+  return Error{ErrorCode::kInvalidArgument, "replication_factor or min_isr is required",
+               "pass them as query parameters, such as ?replication_factor=3&min_isr=2"};
+}
+
 Result<ClusterWish> read_wish(ClusterWish::Kind kind, const Request& request) {
   ClusterWish wish{.kind = kind, .node = std::string(request.path_parameters.get("node"))};
   wish.dry_run = TRY(flag_parameter(request, "dry_run"));
@@ -72,6 +94,7 @@ Result<ClusterWish> read_wish(ClusterWish::Kind kind, const Request& request) {
   if (kind == ClusterWish::Kind::kDrain && TRY(flag_parameter(request, "cancel")))
     wish.kind = ClusterWish::Kind::kKeep;
   if (kind == ClusterWish::Kind::kRecover) TRY(read_recovery(request, wish));
+  if (kind == ClusterWish::Kind::kReplication) TRY(read_replication(request, wish));
   return wish;
 }
 
@@ -101,6 +124,8 @@ void add_cluster_admin_routes(Router& router, Api& api) {
                 .parameters = std::move(parameters)});
   };
   add(Method::kPost, "/api/v1/cluster/rebalance", Kind::kRebalance, {"dry_run"});
+  add(Method::kPost, "/api/v1/cluster/replication", Kind::kReplication,
+      {"dry_run", "replication_factor", "min_isr"});
   add(Method::kPost, "/api/v1/cluster/nodes/{node}/drain", Kind::kDrain, {"dry_run", "cancel"});
   add(Method::kDelete, "/api/v1/cluster/nodes/{node}", Kind::kRemove, {"dry_run", "force"});
   add(Method::kPost, "/api/v1/cluster/partitions/{partition}/recover", Kind::kRecover, {"dry_run"});

@@ -1,0 +1,135 @@
+// Voters end up on meta nodes, and survive the loss of a zone whenever some choice of them would.
+#include "cluster/membership/voters.h"
+
+#include <gtest/gtest.h>
+
+#include <bit>
+#include <random>
+
+namespace lynxdb::cluster {
+namespace {
+
+class Voters : public ::testing::Test {
+ protected:
+  // One meta node for each letter, which is its zone; '-' has none. The first `voters` vote.
+  void create(std::string_view zones, std::size_t voters) {
+    state_ = {};
+    state_.feature_level = base::kNewestFeatureLevel;
+    members_ = {};
+    for (std::uint32_t i = 1; i <= zones.size(); ++i) {
+      node(i).fenced = false;
+      node(i).roles = metadata::kAllRoles;
+      node(i).raft_id = i;
+      if (zones[i - 1] != '-') node(i).zone = zones.substr(i - 1, 1);
+      (i <= voters ? members_.voters : members_.learners).emplace_back(i);
+    }
+  }
+
+  metadata::NodeEntry& node(std::uint64_t id) {
+    return state_.nodes[metadata::NodeId(static_cast<std::uint32_t>(id))];
+  }
+  void drop_meta_role(std::uint64_t id) {
+    node(id).roles = static_cast<std::uint8_t>(metadata::Role::kIngest);
+  }
+
+  // The numbers of the voters.
+  std::string settle() {
+    for (int step = 0; const auto change = plan_voters(state_, members_, members_.voters.front());
+         ++step) {
+      members_ = raft::changed(members_, *change).value();
+      if (change->kind == raft::MembershipChange::Kind::kDemote) {
+        EXPECT_GE(members_.voters.size(), 3U);
+      }
+      if (step > 20) return "never at rest";
+    }
+    std::string numbers;
+    for (const raft::NodeId voter : members_.voters) numbers += std::to_string(voter.value());
+    return numbers;
+  }
+
+  bool survive_any_zone(const std::vector<raft::NodeId>& voters) {
+    return std::ranges::all_of(voters, [&](raft::NodeId lost) {
+      const auto left = std::ranges::count_if(voters, [&](raft::NodeId other) {
+        return node(other.value()).zone != node(lost.value()).zone;
+      });
+      return static_cast<std::size_t>(left) > voters.size() / 2;
+    });
+  }
+
+  // The size of the largest set of three or five meta nodes that survives, by trying all; or 0.
+  std::size_t largest_surviving_set() {
+    std::size_t largest = 0;
+    for (unsigned set = 0; set < 1U << state_.nodes.size(); ++set) {
+      if (std::popcount(set) != 3 && std::popcount(set) != 5) continue;
+      std::vector<raft::NodeId> voters;
+      for (unsigned i = 0; i < state_.nodes.size(); ++i)
+        if ((set >> i & 1U) != 0 && node(i + 1).has(metadata::Role::kMeta))
+          voters.emplace_back(i + 1);
+      if (std::cmp_equal(voters.size(), std::popcount(set)) && survive_any_zone(voters))
+        largest = std::max(largest, voters.size());
+    }
+    return largest;
+  }
+
+  metadata::State state_;
+  raft::Configuration members_;
+};
+
+TEST_F(Voters, WithoutZonesLearnersFillUpToAnOddNumber) {
+  create("----", 3);
+  EXPECT_EQ(settle(), "123");
+  create("------", 3);
+  EXPECT_EQ(settle(), "12345");
+  create("-------", 7);
+  EXPECT_EQ(settle(), "1234567");
+}
+
+TEST_F(Voters, VotersWithoutTheMetaRoleAreReplacedFromLevel8On) {
+  create("------", 3);
+  for (const unsigned id : {1U, 2U, 3U}) drop_meta_role(id);
+  state_.feature_level = base::FeatureLevel::kSavedSearches;
+  EXPECT_EQ(settle(), "123");
+  state_.feature_level = base::kNewestFeatureLevel;
+  EXPECT_EQ(settle(), "456");
+}
+
+TEST_F(Voters, ThreeVotersStayEvenIfFewerHaveTheMetaRole) {
+  create("---", 3);
+  drop_meta_role(2);
+  drop_meta_role(3);
+  EXPECT_EQ(settle(), "123");
+}
+
+TEST_F(Voters, NobodyIsDemotedWhileANeededVoterIsDown) {
+  create("aaabc", 5);
+  node(5).fenced = true;
+  EXPECT_EQ(settle(), "12345");
+  node(5).fenced = false;
+  EXPECT_EQ(settle(), "145");
+}
+
+TEST_F(Voters, TheLossOfAZoneChangesNothing) {
+  create("aabbcc", 3);
+  const std::string before = settle();
+  node(1).fenced = node(2).fenced = true;
+  EXPECT_EQ(settle(), before);
+}
+
+TEST_F(Voters, RandomGroupsSurviveAZoneWheneverThatIsPossible) {
+  for (unsigned seed = 0; seed < 500; ++seed) {
+    std::mt19937 random(seed);
+    std::string zones;
+    for (auto nodes = 3 + random() % 7; nodes > 0; --nodes) zones += "aaabbccd"[random() % 8];
+    create(zones, 1 + random() % zones.size());
+    for (std::size_t id = 4; id <= zones.size(); ++id)
+      if (random() % 4 == 0) drop_meta_role(id);
+    ASSERT_NE(settle(), "never at rest") << "seed " << seed;
+    for (const raft::NodeId voter : members_.voters)
+      ASSERT_TRUE(node(voter.value()).has(metadata::Role::kMeta)) << "seed " << seed;
+    const std::size_t surviving = survive_any_zone(members_.voters) ? members_.voters.size() : 0;
+    ASSERT_EQ(surviving, largest_surviving_set()) << "seed " << seed;
+  }
+}
+
+}  // namespace
+}  // namespace lynxdb::cluster
