@@ -102,6 +102,7 @@ class Node:
         self.cluster_port = cluster_port
         self.directory = os.path.join(cluster.directory, self.name)
         self.process = None
+        self.roles = "meta, ingest, query"
         self.settings = []  # Below `cluster:`, of its own.
         self.storage_settings = []  # Its own, beside those of all.
         os.makedirs(self.directory, exist_ok=True)
@@ -121,7 +122,7 @@ class Node:
                 f'data_dir: "{self.directory}/data"\n'
                 f"cluster:\n"
                 f'  node_id: "{self.name}"\n'
-                f"  roles: [meta, ingest, query]\n"
+                f"  roles: [{self.roles}]\n"
                 f'  listen: "{self.host}:{self.cluster_port}"\n'
                 f"{advertise}"
                 f"{seeds}{settings}"
