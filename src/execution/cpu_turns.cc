@@ -19,7 +19,7 @@ constexpr std::chrono::milliseconds kHeavyLease{200};
 // A place rests for this many times as long as its worker had to wait for a core. With cores to
 // spare nothing rests: writes are then late for another reason, such as a slow disk.
 constexpr int kRestFactor = 16;
-constexpr std::chrono::nanoseconds kRestMax = std::chrono::milliseconds(500);
+constexpr std::chrono::nanoseconds kRestMax = std::chrono::milliseconds(2000);
 
 thread_local TurnScope* current_turn_scope = nullptr;
 thread_local CpuLane::Time quantum_end{};

@@ -5,6 +5,7 @@
 #include "base/hash.h"
 #include "execution/expression_memory.h"
 #include "groups/aggregation_impl.h"
+#include "groups/merge_turn.h"
 #include "groups/shared_groups.h"
 
 namespace lynxdb::query {
@@ -122,6 +123,7 @@ Result<> PartialAggregation::consume(const event::EventBatch& batch) {
 }
 
 Result<> PartialAggregation::merge_encoded(std::string_view groups) {
+  const MergeTurn turn(impl_->execution);
   TRY(impl_->execution.cancellation.check());
   TRY(impl_->groups->merge_encoded(groups));
   return impl_->settle();

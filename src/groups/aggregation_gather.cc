@@ -10,6 +10,7 @@
 #include "execution/spill.h"
 #include "groups/aggregation_partitions.h"
 #include "groups/first_groups.h"
+#include "groups/merge_turn.h"
 #include "groups/shared_groups.h"
 
 namespace lynxdb::query {
@@ -25,8 +26,10 @@ Result<> MergedGroups::for_each(std::span<GroupPartition* const> partitions,
   std::atomic<std::size_t> next{0};
   const auto run = [&]() -> Result<> {
     const ExpressionMemory scope(execution_);  // For interrupted().
-    for (std::size_t p = next++; p < partitions.size(); p = next++)
+    for (std::size_t p = next++; p < partitions.size(); p = next++) {
+      const MergeTurn turn(execution_);
       if (!TRY(work(*partitions[p]))) next = partitions.size();
+    }
     return {};
   };
   std::vector<Result<>> results(
@@ -167,6 +170,7 @@ Result<> MergedGroups::unite() {
   const ExpressionMemory scope(execution_);  // For interrupted().
   groups_ = std::make_unique<GroupSet>(spec_);
   for (GroupPartition& partition : partitions_) {
+    const MergeTurn turn(execution_);
     if (partition.groups) groups_->merge(*partition.groups);
     TRY(execution_.cancellation.check());
     partition = {};

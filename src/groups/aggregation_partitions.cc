@@ -6,6 +6,7 @@
 
 #include "execution/budget_error.h"
 #include "execution/expression_memory.h"
+#include "groups/merge_turn.h"
 #include "groups/shared_groups.h"
 
 namespace lynxdb::query {
@@ -48,6 +49,7 @@ Result<> MergedGroups::merge_in(SharedGroups& shared) {
     std::ranges::move(taken[p].files, std::back_inserter(partitions_[p].files));
   };
   for (const auto& part : parts_) {
+    const MergeTurn turn(execution_);
     TRY(part->impl().share(shared));
     SharedGroups* const other = part->impl().shared.get();
     if (other == nullptr || other == &shared || !other->is_used()) continue;
@@ -92,6 +94,7 @@ Result<> MergedGroups::make_room_to_read(GroupPartition& partition) {
 // Adds up the shares in the first one; gives up (partitioned_) when they do not fit together.
 Result<> MergedGroups::merge_in_memory() {
   while (parts_.size() > 1) {
+    const MergeTurn turn(execution_);
     TRY(execution_.cancellation.check());
     PartialAggregation::Impl& first = parts_.front()->impl();
     ExpressionMemory scope(execution_);  // For interrupted().
@@ -199,8 +202,11 @@ Result<> encode_groups(std::shared_ptr<const AggregationSpec> spec,
   std::string block;
   for (std::size_t p = 0; p < merged.partitions(); ++p) {
     const GroupSet& groups = *TRY(merged.load_once(p));
-    for (std::uint32_t group = 0; group < groups.size(); ++group) {
-      groups.encode(group, block);
+    for (std::uint32_t group = 0; group < groups.size();) {
+      {
+        const MergeTurn turn(execution);
+        while (group < groups.size() && block.size() < kEncodedBytes) groups.encode(group++, block);
+      }
       if (block.size() < kEncodedBytes) continue;
       TRY(execution.cancellation.check());
       if (!take(std::exchange(block, {}))) return {};
