@@ -13,7 +13,7 @@ struct Options {
 
   // A follower that hears no leader for one to two times this stands for election: 0.5 to 1 s.
   std::uint32_t election_ticks = 50;
-  std::uint32_t heartbeat_ticks = 10;  // 100 ms.
+  std::uint32_t heartbeat_ticks = 15;  // 150 ms.
   // How far two clocks may run apart while a lease lasts. Leases end earlier by that much.
   std::uint32_t clock_drift_percent_max = 10;
 

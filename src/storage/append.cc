@@ -219,6 +219,7 @@ std::optional<Error> StoreImpl::staging_overload() const {
 
 void StoreImpl::written(std::span<const LogEntry> entries) {
   last_append_ = now_ns();
+  wake_workers();
   last_log_failure_ = kNever;
   const auto [ends, then] = tail_.written(entries);
   std::uint64_t recent = 0;

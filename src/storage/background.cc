@@ -11,6 +11,8 @@ namespace lynxdb::storage {
 namespace {
 
 constexpr std::chrono::milliseconds kFlushCheck{100};
+constexpr std::chrono::milliseconds kIdleCheck{500};
+constexpr std::chrono::seconds kIdleAfter{2};
 constexpr std::chrono::milliseconds kRetryMin{1'000};
 constexpr std::chrono::milliseconds kRetryMax{30'000};
 // One small request of each node now and then is no load for an object store that comes back, and
@@ -34,15 +36,15 @@ constexpr std::chrono::seconds kHeldUp{5};
 
 void StoreImpl::run_flushes() {
   std::chrono::milliseconds retry = kRetryMin;
-  for (auto wait = kFlushCheck; pause(wait);) {
-    wait = kFlushCheck;
+  for (bool is_behind = false; std::exchange(is_behind, false) ? pause({}) : await_check();) {
     if (!should_flush()) continue;
     pace_.begin();
     const bool is_staged = stage_now().has_value();
     pace_.end();
     if (is_staged) {
       retry = kRetryMin;
-      if (!is_replicated() && tail_.size().bytes >= options_.flush.begin_bytes()) wait = {};
+      wake_workers();
+      is_behind = !is_replicated() && tail_.size().bytes >= options_.flush.begin_bytes();
       continue;
     }
     if (!pause(retry)) return;
@@ -53,7 +55,7 @@ void StoreImpl::run_flushes() {
 void StoreImpl::run_uploads() {
   std::minstd_rand random{std::random_device{}()};
   std::chrono::milliseconds retry = kRetryMin;
-  while (pause(kFlushCheck)) {
+  while (await_check()) {
     if (options_.may_upload && !options_.may_upload()) continue;
     if (uploader_.upload_staged()) {
       retry = kRetryMin;
@@ -102,7 +104,7 @@ bool StoreImpl::should_park() const {
 }
 
 void StoreImpl::run_parking() {
-  while (pause(kFlushCheck)) {
+  while (await_check()) {
     if (!should_park()) continue;
     Result<bool> parked = true;
     while (parked && *parked && !stopping_ &&
@@ -218,6 +220,30 @@ bool StoreImpl::pause(std::chrono::milliseconds time) {
   while (!stopped_ && wake_.wait_until(mutex_, until)) {
   }
   return !stopped_;
+}
+
+bool StoreImpl::await_check() {
+  const bool has_staged = tail_.staged_size().flushes > 0;
+  {
+    const base::MutexLock lock(mutex_);
+    // Before the time of the last append is read: a later append sees the flag.
+    const bool was_idle = is_idle_.exchange(true);
+    if (!has_staged && std::chrono::nanoseconds(now_ns() - last_append_) >= kIdleAfter) {
+      const auto until = std::chrono::steady_clock::now() + kIdleCheck;
+      while (!stopped_ && is_idle_ && wake_.wait_until(mutex_, until)) {
+      }
+      return !stopped_;
+    }
+    is_idle_ = was_idle;
+  }
+  return pause(kFlushCheck);
+}
+
+void StoreImpl::wake_workers() {
+  if (!is_idle_) return;
+  const base::MutexLock lock(mutex_);
+  is_idle_ = false;
+  wake_.notify_all();
 }
 
 }  // namespace lynxdb::storage

@@ -18,6 +18,9 @@ constexpr std::size_t kCallerBytesMax = std::size_t{512} << 10U;
 // A group that cannot be written now (the disk is full) is tried again after this.
 constexpr std::chrono::milliseconds kWriteRetry{100};
 
+// A write ends this wait.
+constexpr std::chrono::seconds kIdleSyncCheck{2};
+
 metadata::OffsetRange offsets_of(const LogStep& step) {
   if (const auto* batch = std::get_if<PlacedBatch>(&step)) {
     return {batch->base_offset, batch->base_offset + batch->entry.count};
@@ -167,9 +170,13 @@ Result<> GroupCommit::try_commit(std::span<const LogEntry> group) {
   return written;
 }
 
+bool GroupCommit::has_enough_to_sync() const {
+  return options_.sync_bytes != 0 && wal_.unsynced_bytes() >= options_.sync_bytes;
+}
+
 void GroupCommit::committed(std::size_t bytes) {
   queued_bytes_ -= bytes;
-  if (options_.sync_bytes != 0 && wal_.unsynced_bytes() >= options_.sync_bytes) {
+  if (sync_is_idle_ || has_enough_to_sync()) {
     const base::MutexLock lock(mutex_);
     sync_due_.notify_one();
   }
@@ -201,7 +208,13 @@ void GroupCommit::run_interval_sync() {
     {
       const base::MutexLock lock(mutex_);
       if (stopping_) return;
-      sync_due_.wait_until(mutex_, std::chrono::steady_clock::now() + options_.sync_interval);
+      // Set before the log is read: a later write sees the flag.
+      sync_is_idle_ = true;
+      const bool was_idle = wal_.unsynced_bytes() == 0;
+      if (was_idle) sync_due_.wait_until(mutex_, std::chrono::steady_clock::now() + kIdleSyncCheck);
+      sync_is_idle_ = false;
+      if (!stopping_ && !(was_idle && has_enough_to_sync()))
+        sync_due_.wait_until(mutex_, std::chrono::steady_clock::now() + options_.sync_interval);
       if (stopping_) return;
     }
     if (wal_.unsynced_bytes() == 0 || wal_.broken()) continue;

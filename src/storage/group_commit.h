@@ -62,6 +62,7 @@ class GroupCommit {
   void flush() EXCLUDES(mutex_);
   std::vector<LogEntry> claim_group() EXCLUDES(mutex_);
   Result<> try_commit(std::span<const LogEntry> group);
+  bool has_enough_to_sync() const;
   void committed(std::size_t bytes) EXCLUDES(mutex_);
   bool commit(std::vector<LogEntry> group);
   Result<> write(std::span<const LogEntry> group);
@@ -82,6 +83,7 @@ class GroupCommit {
   bool thread_is_idle_ GUARDED_BY(mutex_) = false;
   bool caller_writes_ GUARDED_BY(mutex_) = false;
   bool stopping_ GUARDED_BY(mutex_) = false;
+  std::atomic<bool> sync_is_idle_{false};  // The sync thread waits for a write.
   std::atomic<std::size_t> queued_bytes_{0};
   std::atomic<base::Clock::Monotonic> writing_since_{base::Clock::Monotonic::max()};
 

@@ -138,6 +138,9 @@ class StoreImpl final : public Store, public ReplicatedLog {
   bool should_flush() EXCLUDES(mutex_);
   // False when the store stops before `time` has passed.
   bool pause(std::chrono::milliseconds time) EXCLUDES(mutex_);
+  // The same between two checks for work. An idle store checks less often, until wake_workers().
+  bool await_check() EXCLUDES(mutex_);
+  void wake_workers() EXCLUDES(mutex_);
   Result<> maintain(bool merges, Compactor::Retry retry) EXCLUDES(maintenance_mutex_);
 
   // --- expiry.cc
@@ -176,6 +179,7 @@ class StoreImpl final : public Store, public ReplicatedLog {
   std::atomic<std::int64_t> last_flush_;        // The same.
   std::atomic<std::int64_t> last_log_failure_;  // The same; kNever once the log was written again.
   std::atomic<bool> stopping_{false};
+  std::atomic<bool> is_idle_{false};         // Set under mutex_.
   std::atomic<std::size_t> retry_bytes_{0};  // Of all retries that wait.
   std::atomic<bool> log_has_failed_{false};  // The Replicator knows.
 

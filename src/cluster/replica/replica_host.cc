@@ -14,6 +14,9 @@ using replication::Admission;
 using std::chrono::milliseconds;
 
 constexpr milliseconds kClockInterval{100};
+// Only refused fetches need the shorter interval, and they follow changes of the metadata.
+constexpr milliseconds kSettledClockInterval{250};
+constexpr std::int64_t kSettledMs = 5000;
 // A thread that comes after so long tells the core the time before anything else: perhaps the
 // process was stopped.
 constexpr std::int64_t kLateMs = 100;
@@ -307,14 +310,20 @@ void ReplicaHost::queue(replication::Proposal proposal) {
 
 void ReplicaHost::run_clock() {
   metadata::Version version = 0;
+  std::int64_t changed_ms = boot_time_ms();
   while (true) {
-    const metadata::StatePtr state = metadata_.wait_beyond(version, kClockInterval);
+    const bool is_settled = boot_time_ms() - changed_ms > kSettledMs;
+    const metadata::StatePtr state =
+        metadata_.wait_beyond(version, is_settled ? kSettledClockInterval : kClockInterval);
     {
       const base::MutexLock lock(mutex_);
       if (stopping_) return;
     }
     const bool is_newer = state->version > version;
-    if (is_newer) calls_.update(*state);
+    if (is_newer) {
+      changed_ms = boot_time_ms();
+      calls_.update(*state);
+    }
     step([&](replication::Replication& core) REQUIRES(mutex_) {
       ticked_ms_ = boot_time_ms();
       core.tick(ticked_ms_);

@@ -266,7 +266,8 @@ Result<std::unique_ptr<ClusterServer>> ClusterServer::start(const std::string& a
   builder.AddChannelArgument(GRPC_ARG_ALLOW_REUSEPORT, 0);
   builder.AddChannelArgument(GRPC_ARG_HTTP2_MIN_RECV_PING_INTERVAL_WITHOUT_DATA_MS, 1000);
   builder.AddChannelArgument(GRPC_ARG_HTTP2_MAX_PING_STRIKES, 0);
-  builder.AddChannelArgument(GRPC_ARG_KEEPALIVE_TIME_MS, 2000);
+  // Longer than the clients' interval: their pings reset this timer, so only one side sends any.
+  builder.AddChannelArgument(GRPC_ARG_KEEPALIVE_TIME_MS, 2500);
   builder.AddChannelArgument(GRPC_ARG_KEEPALIVE_TIMEOUT_MS, 2000);
   builder.AddChannelArgument(GRPC_ARG_KEEPALIVE_PERMIT_WITHOUT_CALLS, 1);
   builder.AddListeningPort(address, started->running_->credentials, &started->port_);

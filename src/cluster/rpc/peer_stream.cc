@@ -73,7 +73,7 @@ PeerStream::~PeerStream() {
 }
 
 void PeerStream::send(std::string message) {
-  if (enqueue(std::move(message))) changed_.notify_one();
+  if (enqueue(std::move(message))) flush();
 }
 
 bool PeerStream::enqueue(std::string message) {

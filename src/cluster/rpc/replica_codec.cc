@@ -1,5 +1,8 @@
 #include "cluster/rpc/replica_codec.h"
 
+#include <google/protobuf/arena.h>
+
+#include <cstddef>
 #include <utility>
 
 #include "cluster.pb.h"
@@ -7,6 +10,18 @@
 
 namespace lynxdb::cluster {
 namespace {
+
+// A collector's request causes several messages per partition. Most fit on the stack.
+class ScratchMessage {
+ public:
+  v1::ReplicaMessage& create() {
+    return *google::protobuf::Arena::CreateMessage<v1::ReplicaMessage>(&arena_);
+  }
+
+ private:
+  alignas(std::max_align_t) char block_[1024];
+  google::protobuf::Arena arena_{block_, sizeof(block_)};
+};
 
 void put(const replication::Fetch& from, v1::Fetch& to) {
   to.set_partition(from.partition.value());
@@ -107,7 +122,8 @@ ForwardReply read_forward_reply(const v1::ForwardReply& from) {
 }  // namespace
 
 std::string encode(const ReplicaMessage& message) {
-  v1::ReplicaMessage bytes;
+  ScratchMessage scratch;
+  v1::ReplicaMessage& bytes = scratch.create();
   bytes.set_from(message.from.value());
   bytes.set_to(message.to.value());
   if (const auto* fetch = std::get_if<replication::Fetch>(&message.what)) {
@@ -126,7 +142,8 @@ std::string encode(const ReplicaMessage& message) {
 }
 
 Result<ReplicaMessage> decode_replica_message(std::string_view bytes) {
-  v1::ReplicaMessage message;
+  ScratchMessage scratch;
+  v1::ReplicaMessage& message = scratch.create();
   if (!message.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
     return Error{ErrorCode::kCorruption, "a message between replicas cannot be read"};
   ReplicaMessage read_back{
