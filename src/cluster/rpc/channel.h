@@ -25,7 +25,8 @@ inline grpc::ChannelArguments channel_arguments() {
   arguments.SetInt(GRPC_ARG_HTTP2_BDP_PROBE, 0);
   // Whoever comes back is found at once.
   arguments.SetInt(GRPC_ARG_INITIAL_RECONNECT_BACKOFF_MS, 50);
-  arguments.SetInt(GRPC_ARG_MIN_RECONNECT_BACKOFF_MS, 50);
+  // Despite its name, this limits each attempt. A busy node must be able to finish the handshake.
+  arguments.SetInt(GRPC_ARG_MIN_RECONNECT_BACKOFF_MS, 2000);
   arguments.SetInt(GRPC_ARG_MAX_RECONNECT_BACKOFF_MS, 500);
   // A restarted pod keeps its name and changes its address. gRPC's default is 30 s.
   arguments.SetInt(GRPC_ARG_DNS_MIN_TIME_BETWEEN_RESOLUTIONS_MS, 500);
