@@ -47,7 +47,7 @@ panels:
     query: FROM * | search _level>=error | stats count by host | sort -count | head 10
     width: 4
   - title: Latest errors
-    query: FROM * | search _level>=error | head 50
+    query: FROM * | search _level>=error | sort -_time | head 50
     height: 3
 )";
 
@@ -99,7 +99,7 @@ panels:
     query: FROM * | search {events} | stats count by {client} | sort -count | head 10
     width: 4
   - title: Latest server errors
-    query: FROM * | search {events} {status}>=500 | head 50
+    query: FROM * | search {events} {status}>=500 | sort -_time | head 50
     height: 3
 )";
 
@@ -142,7 +142,7 @@ panels:
     query: FROM * | search {events} _level>=error | stats count by {pod} | sort -count | head 10
     width: 6
   - title: Latest errors
-    query: FROM * | search {events} _level>=error | head 50
+    query: FROM * | search {events} _level>=error | sort -_time | head 50
     height: 3
 )";
 
@@ -183,11 +183,13 @@ panels:
     unit: bytes
     width: 4
   - title: Busiest hosts
-    query: FROM * | stats count by host | sort -count | head 10
+    query: FROM * | search host=* | stats count by host | sort -count | head 10
     width: 4
   - title: Longest silence
     description: Hosts by the time of their latest event
-    query: FROM * | stats max(_time) AS last_event by host | sort last_event | head 10
+    query: |-
+      FROM * | search host=* | stats max(_time) AS last_event by host
+      | sort last_event | head 10
     width: 4
 )";
 

@@ -156,7 +156,7 @@ def check_filters_and_variables(db):
         assert db.count(results[0]["drill"]["query"]) == expected
     values = batch(db, [{"q": call(db, "GET", "/shop")["filter_queries"]["service"], "filters": {}}],
                    filters={"service": "api"})[0]["data"]["rows"]
-    assert dict(values) == {service: count for service, count in counts.items() if service is not None}
+    assert dict(values) == counts, values
 
     def count(query, **variables):
         return figure(db.post("/api/v1/query", {"q": query + " | stats count", "variables": variables}))
