@@ -22,7 +22,8 @@ QUERY_COUNT = int(REST[1]) if REST[1:] else 30
 EVENT_COUNT = 600
 # From 65,536 events on, a cluster spreads a scan over its nodes.
 FILLER_COUNT = 72_000
-SETTINGS = {"retention": "0", "storage.compaction_interval": "1s", "storage.deletion_grace": "0s"}
+SETTINGS = {"retention": "0", "storage.compaction_interval": "1s", "storage.deletion_grace": "0s",
+            "storage.partition_by": "hourly"}
 
 
 def oracle(mode, count, stdin=""):
@@ -61,8 +62,8 @@ class History:
     def cache_stats(self):
         return [json.loads(node.request("GET", "/api/v1/cache/stats")[1])["data"] for node in self.db.nodes]
 
-    def segments(self):
-        return self.stats("| stats count")["segments_total"]
+    def compactions(self):
+        return sum(node.log_text().count("segments of main into one") for node in self.db.nodes)
 
     def stats(self, query, **members):
         status, body = self.db.nodes[0].request("POST", "/api/v1/query", json.dumps({"q": query, **members}))
@@ -107,10 +108,10 @@ def check_changes(history):
     history.check("late events in memory")
     history.flush()
     history.check("late events in a segment")
-    before = history.segments()
-    for left in range(8, 0, -1):
+    before = history.compactions()
+    for left in range(4, 0, -1):
         history.send(history.unsent[::left])
-    await_true("a compaction", lambda: history.segments() < before + 8)
+    await_true("a compaction", lambda: history.compactions() > before)
     history.check("compaction")
 
 
@@ -119,7 +120,7 @@ def check_restricted_key(history):
     db = history.db
     for day in range(12):
         start = int(max(TIMES)) - 7200 + day * 86400
-        lines = (json.dumps({"_time": start + n // 10, "n": n, "level": "error", "ms": 1})
+        lines = (json.dumps({"_time": start + n // 100, "n": n, "level": "error", "ms": 1})
                  for n in range(FILLER_COUNT // 12))
         db.post("/api/v1/ingest?source=other", "\n".join(lines))
     history.flush()
