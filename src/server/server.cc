@@ -145,6 +145,7 @@ class RunningServer final : public Server {
     api_.write_door_metrics = [this](MetricsText& out) { socket_doors_.write_metrics(out); };
     api_.flush = parts.flush;
     api_.alerts = &evaluator_;
+    receivers_.set_may_send([this] { return evaluator_.may_send(); });
     alert_routes_.add_to(listener_->front().router(), *alert_work_);
     api_.receivers = &receivers_;
     receivers_.add_routes(listener_->front().router());

@@ -12,7 +12,8 @@ namespace {
 
 constexpr std::chrono::milliseconds kEvaluatorStep{100};
 constexpr std::chrono::milliseconds kEvaluatorIdleStep{500};
-constexpr std::chrono::seconds kQuorumCheckInterval{2};
+constexpr std::chrono::seconds kQuorumCheckInterval{1};
+constexpr std::chrono::seconds kSendingLease{3};
 constexpr std::chrono::seconds kQuorumPatience{10};
 
 std::string evaluating_node(const metadata::State& state) {
@@ -40,7 +41,7 @@ void Evaluator::stop() {
   parts_.dispatcher.stop();
   if (workers_ == nullptr) return;
   // Records the last deliveries, so that a clean restart repeats no message.
-  if (!parts_.catch_up || Steady::now() - quorum_seen_ < 2 * kQuorumCheckInterval) commit();
+  if (!parts_.catch_up || Steady::now() - quorum_seen_ < kSendingLease) commit();
   history_->stop(std::chrono::seconds(1));
   workers_.reset();
   reader_.release_view();
@@ -119,6 +120,8 @@ bool Evaluator::update_role() {
   if (!is_active) commit_error_ = is_chosen ? "the cluster's metadata is unreachable" : "";
   is_active_ = is_active;
   table_.sync(parts_.metadata.state()->records);
+  if (table_.withdraw_superseded_offers()) parts_.dispatcher.drop_all();
+  if (is_active) send_until_ = quorum_seen_ + kSendingLease;
   return is_active;
 }
 

@@ -3,6 +3,7 @@
 // follow the committed states.
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <cstdint>
 #include <functional>
@@ -62,6 +63,8 @@ class Evaluator {
   void inspect(bool refreshes, const std::function<void(const EvaluatorStatus&)>& read)
       EXCLUDES(mutex_);
   RuleReader& reader() { return reader_; }
+  // False for a node that was paused or cut off, until it has checked what others did meanwhile.
+  bool may_send() const { return !parts_.catch_up || Steady::now() < send_until_.load(); }
 
   // Also stops the dispatcher, whose callbacks come here. Idempotent.
   void stop() EXCLUDES(mutex_);
@@ -104,6 +107,7 @@ class Evaluator {
 
   const Parts parts_;
   RuleReader reader_;
+  std::atomic<Steady::time_point> send_until_{};
   mutable base::Mutex mutex_;
   RuleTable table_ GUARDED_BY(mutex_);
   EvaluatorCounters counters_ GUARDED_BY(mutex_);

@@ -10,6 +10,7 @@ namespace lynxdb::server {
 namespace {
 
 constexpr std::size_t kAlertsWithSamplesMax = 10;  // Per message.
+constexpr std::chrono::seconds kFullQueueDelay{10};
 constexpr std::chrono::seconds kSampleTime{5};
 constexpr std::chrono::seconds kSampleWaitMax{30};  // In a storm, being prompt matters more.
 
@@ -37,6 +38,7 @@ void Evaluator::offer_notices(const RuleSlotPtr& slot) {
     slot->has_new_firing_set = false;
     dispatcher.set_firing(slot->state->receivers, firing_set_of(*slot, dispatcher.external_url()));
   }
+  if (parts_.clock.monotonic() < slot->offer_at) return;
   for (const alerts::Notice* notice : alerts::sendable(*slot->state)) {
     if (!slot->sendable.contains(notice->id) || slot->offered.contains(notice->id)) continue;
     if (dispatcher.has_receiver(notice->receiver)) {
@@ -80,8 +82,9 @@ void Evaluator::deliver(const Job& job, const alerts::Notice& notice, notify::Me
     const base::MutexLock done_lock(mutex_);
     finish_delivery(*owner, id, outcome);
   };
-  if (!parts_.dispatcher.send(notice.receiver, std::move(message), done))
-    slot.offered.erase(notice.id);
+  if (parts_.dispatcher.send(notice.receiver, std::move(message), done)) return;
+  slot.offered.erase(notice.id);
+  slot.offer_at = parts_.clock.monotonic() + kFullQueueDelay;
 }
 
 void Evaluator::finish_delivery(RuleSlot& slot, const std::string& id,

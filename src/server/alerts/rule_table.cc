@@ -102,6 +102,15 @@ void RuleTable::reset() {
   must_reload_ = true;
 }
 
+bool RuleTable::withdraw_superseded_offers() {
+  if (!std::exchange(has_superseded_offers_, false)) return false;
+  for (const auto& [key, slot] : slots_) {
+    slot->offered.clear();
+    slot->has_new_firing_set = true;
+  }
+  return true;
+}
+
 RuleSlot& RuleTable::slot_for(const Key& key) {
   RuleSlotPtr& slot = slots_[key];
   if (slot != nullptr) return *slot;
@@ -154,8 +163,9 @@ void RuleTable::sync_states() {
     slot_for({record->name, record->audience});
   for (const auto& [key, slot] : slots_) {
     const metadata::RecordPtr record = records_.find(alerts::kStateKind, key.first, key.second);
-    if (!slot->is_committing && slot->revision != (record ? record->revision : 0))
-      load_state(record.get(), *slot);
+    if (slot->is_committing || slot->revision == (record ? record->revision : 0)) continue;
+    if (!slot->offered.empty()) has_superseded_offers_ = true;
+    load_state(record.get(), *slot);
   }
   std::erase_if(slots_, [&](const auto& entry) {
     const RuleSlot& slot = *entry.second;

@@ -50,6 +50,7 @@ struct RuleSlot {
   std::int64_t failed_tick_ns = 0;
   base::Clock::Monotonic retry_at{};
   base::Clock::Monotonic replay_at{};
+  base::Clock::Monotonic offer_at{};  // After a receiver's queue was full.
 
   // A state without changes is still committed this often, to bound the work after a failover.
   std::int64_t checkpoint_ns() const;
@@ -77,6 +78,9 @@ class RuleTable {
   void sync(const metadata::Records& records);
   // Forgets all uncommitted work. The next sync() reloads the states.
   void reset();
+  // True if another node has replaced a state whose notices were on offer here. They may be
+  // outdated, so all offers are withdrawn, and the caller must empty the dispatcher.
+  bool withdraw_superseded_offers();
 
   // What is due, up to about `bytes_max`. A state that exceeds the quota gets a `commit_error`.
   Commit begin_commit(std::size_t bytes_max);
@@ -101,6 +105,7 @@ class RuleTable {
 
   metadata::Records records_;
   bool must_reload_ = false;
+  bool has_superseded_offers_ = false;
   std::map<Key, std::uint64_t> group_revisions_;
   std::map<Key, std::string> unreadable_groups_;
   std::map<Key, RuleSlotPtr> slots_;

@@ -171,7 +171,7 @@ Result<Response> AlertRoutes::remove_silence(const Request& request) {
   });
   if (changes.empty())
     return Error{ErrorCode::kNotFound, fmt::format("no silence has the id '{}'", id),
-                 "`lynxdb alerts` lists the silences"};
+                 "`lynxdb alerts silences` lists them"};
   TRY(metadata::change_records(parts_.metadata, std::move(changes)));
   audit_silence(request, "delete", json);
   return data_response(json);
