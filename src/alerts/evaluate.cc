@@ -33,9 +33,9 @@ void describe(const Rule& rule, const Row& row, Alert& alert) {
     alert.labels["alertname"] = rule.name;
   }
   if (row.keys.contains("_overflow")) {
-    alert.annotations["summary"] =
-        fmt::format("{} more {} beyond the rule's limit of {} alerts", alert.value,
-                    rule.is_event_rule() ? "events" : "rows", rule.limit);
+    alert.annotations["summary"] = fmt::format("{} more {}{} beyond the rule's limit of {}",
+                                               alert.value, rule.is_event_rule() ? "event" : "row",
+                                               alert.value == "1" ? "" : "s", rule.limit);
     return;
   }
   alert.annotations = {{"summary", default_summary(rule, alert)}};

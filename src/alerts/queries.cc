@@ -147,9 +147,10 @@ Result<Rows> read_matches(const Runner& runner, const Rule& rule, std::int64_t t
                           query::LogWindow log, const std::set<Labels>& known) {
   RowCollector rows(rule, known);
   if (log.from == log.to) return rows.take();
-  TRY(runner.run(
-      {.text = rule.query.text + match_totals(rule, {}), .now_ns = tick_ns, .log = std::move(log)},
-      [&](const EventBatch& batch, std::size_t row) { rows.add(batch, row, tick_ns); }));
+  TRY(runner.run({.text = rule.query.inputs + match_totals(rule, {}),
+                  .now_ns = tick_ns,
+                  .log = std::move(log)},
+                 [&](const EventBatch& batch, std::size_t row) { rows.add(batch, row, tick_ns); }));
   return rows.take();
 }
 
@@ -169,7 +170,7 @@ Result<std::map<std::int64_t, Rows>> read_past_matches(const Runner& runner, con
     }
   };
   // The groups come sorted by their first key.
-  TRY(runner.run({rule.query.text + bin_by_tick(rule) + match_totals(rule, {"_tick"}),
+  TRY(runner.run({rule.query.inputs + bin_by_tick(rule) + match_totals(rule, {"_tick"}),
                   times.last_ns, times.first_ns, times.last_ns + 1},
                  [&](const EventBatch& batch, std::size_t row) {
                    const std::int64_t tick_ns =

@@ -131,6 +131,24 @@ std::size_t input_commands(std::span<const Command> leading) {
   return count;
 }
 
+// An event rule needs the time of its matches, whichever fields it shows.
+std::string text_keeping_time(const spl2::Query& tree, const std::string& written) {
+  spl2::Pipeline pipeline = *tree.main;
+  bool is_changed = false;
+  for (Command& command : pipeline.commands) {
+    auto* fields = std::get_if<spl2::FieldsCommand>(&command.node);
+    if (fields == nullptr) continue;
+    std::erase_if(fields->fields, [](const auto& field) { return field.name == "_time"; });
+    if (!fields->remove) fields->fields.push_back({.name = "_time", .span = {}});
+    is_changed = true;
+  }
+  std::erase_if(pipeline.commands, [](const Command& command) {
+    const auto* fields = std::get_if<spl2::FieldsCommand>(&command.node);
+    return fields != nullptr && fields->fields.empty();
+  });
+  return is_changed ? leading_text(pipeline, pipeline.commands.size()) : written;
+}
+
 bool reads_beyond_window(const Command& command) {
   const auto* patterns = std::get_if<spl2::PatternsCommand>(&command.node);
   return (patterns != nullptr && patterns->previous_ns != 0) ||
@@ -147,6 +165,7 @@ void find_searches(const spl2::Query& tree, RuleQuery& query) {
                              });
   const std::string canonical = spl2::to_text(tree);
   query.inputs = has_one_input ? leading_text(*tree.main, input_commands(leading)) : "FROM *";
+  if (query.is_row_wise) query.inputs = text_keeping_time(tree, query.text);
   query.is_self_contained = has_one_input && canonical.find("now(") == std::string::npos &&
                             canonical.find("time(") == std::string::npos &&
                             std::ranges::none_of(commands, reads_beyond_window);

@@ -20,7 +20,7 @@ RULES = """groups:
         window: 3m
         for: 2m
       - alert: Each
-        expr: status>=500
+        expr: status>=500 | table service, status
         by: service
         repeat: 10m
       - alert: Quiet
