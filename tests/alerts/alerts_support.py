@@ -87,8 +87,12 @@ def put_rule(db, name, expr, headers=None, **keys):
 
 
 def define(db, name, expr, headers=None, **keys):
-    status, body = put_rule(db, name, expr, headers, **keys)
-    assert status == 200, body
+    def is_stored():
+        status, body = put_rule(db, name, expr, headers, **keys)
+        assert status in (200, 503), body
+        return status == 200
+
+    eventually(f"the rule {name}", is_stored)
 
 
 def remove(db, name):

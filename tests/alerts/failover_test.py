@@ -48,7 +48,7 @@ class Writer(threading.Thread):
 
 def evaluator(db):
     def active():
-        nodes = [node for node in db.nodes if b"lynxdb_alert_evaluator 1" in node.request("GET", "/metrics")[1]]
+        nodes = [node for node in db.nodes if b"alert_evaluator 1\n" in node.request("GET", "/metrics")[1]]
         return nodes[0] if len(nodes) == 1 and get(db, "/alerts")["evaluator"] == nodes[0].name else None
     return eventually("one evaluator", active)
 

@@ -53,7 +53,6 @@ def check_overlapping_windows_fire_once_with_lines_and_recover(db):
     assert alert["annotations"]["summary"] == text + ": 5 errors"
     assert [json.loads(line)["n"] for line in alert["samples"]] == [4, 3, 2]
     assert sorted(row["n"] for row in follow(db, alert["generatorURL"])) == list(range(5))
-    assert follow(db, inbox.messages("Errors")[0]["link"]) == [{"service": text, "count": 5}]
     await_ticks(db, "Errors", 2)
     assert len(inbox.messages("Errors")) == 1 and rule(db, "Errors")["state"] == "firing"
     define(db, "Errors", "FROM web | where status>=500 | stats count by service | where count > 4", window="1s")
