@@ -104,7 +104,8 @@ def finds_the_cause(db):
 
 
 def finds_stored_text_by_its_pattern(db):
-    lines = [f"{stamp(START + i)} {'sent' if i % 7 else 'Sent'} {i} KB to 10.0.0.{i % 200} job_{i}" for i in range(3000)]
+    lines = [f"{stamp(START + i)} {'sent' if i % 7 else 'Sent'} {i} KB to 10.0.0.{i % 200} job_{i}"
+             for i in range(3000)]
     db.post("/api/v1/ingest/raw?index=text", "\n".join(lines))
     for _ in ("in memory", "in segments"):
         for word in ("sent", "Sent"):

@@ -113,7 +113,7 @@ suite(
     );
 
     visit("a drag over the spike names the release that came with it", async (me) => {
-      const release = me.page.getByRole("region", { name: "release" });
+      const release = me.page.getByRole("region", { name: "release" }).first();
       await me.finds(LOGS.length);
       await me.drag(0.502, 0.748);
       await me.click("What changed?");
@@ -126,8 +126,9 @@ suite(
         () => release.innerText(),
         new RegExp(`only here\\s+5\\.2\\.0\\s+${share}%\\s+0%`),
       );
-      const ranked = await me.page.locator(".difference:has(.shares) h2").allInnerTexts();
-      assert.ok(ranked.slice(0, 3).includes("release"), ranked.join());
+      // The failing release, its host and its symptoms are one card, which leads with the release.
+      const first = me.page.locator(".difference:has(.shares)").first();
+      await comesToMatch(() => first.innerText(), /^Same events: release, .*message/);
       const newMessages = () => me.page.getByRole("region", { name: "new messages" }).innerText();
       await comesToMatch(
         newMessages,
@@ -180,10 +181,10 @@ suite(
           /booking-3/,
         );
         await me.click(/^What do events above [\d.]+ have in common/);
-        await comesToMatch(
-          () => me.page.getByRole("region", { name: "level" }).innerText(),
-          /only here\s+error\s+9\d%\s+0%/,
-        );
+        const slow = me.page.getByRole("region", { name: "level" });
+        await comesToMatch(() => slow.innerText(), /booking-3\s+9\d%/);
+        await slow.getByRole("button", { name: /^Show \d+ more/ }).click();
+        await comesToMatch(() => slow.innerText(), /only here\s+error\s+9\d%\s+0%/);
         await me.click("Compare time ranges instead");
         await me.click("Include host booking-3");
         await me.finds(countOf(({ host }) => host === "booking-3"));
@@ -242,6 +243,21 @@ suite(
       await other.run("trace_id=*");
       await other.finds(later);
       await other.leave();
+    });
+
+    visit("the rare message just before the errors comes first, with its fields", async (me) => {
+      const rollouts = [
+        { time: minute(4), message: "rollout finished", build: "5.1.4" },
+        { time: minute(29), message: "rollout finished", build: "5.2.0" },
+      ];
+      await self.server.ingest([...LOGS, ...rollouts], { "X-Index": "rollouts" });
+      await me.run("FROM rollouts");
+      await me.click("What changed?");
+      const first = me.page.locator(".newcomer").first();
+      await comesToMatch(() => first.innerText(), /rollout finished build=5\.2\.0\s+1 earlier$/);
+      await me.checkAccessibility("rare messages", ".results");
+      await first.click();
+      await me.finds(rollouts.length);
     });
 
     visit("a search is saved with a name for everybody, replaced and deleted", async (me) => {

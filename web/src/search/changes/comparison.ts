@@ -14,6 +14,8 @@ const LEAD_IN_SHARE = 1 / 12;
 /** With fewer on one side, shares say nothing. */
 const EVENTS_MIN = 20;
 
+export const ERRORS = '_level IN ("error", "fatal")';
+
 const selection = part("selection");
 const against = part("against");
 const above = part("above");
@@ -33,14 +35,14 @@ export interface Comparison {
   range: Range | null;
   /** What `range` is compared with, unless a threshold divides the events. */
   baseline?: "before" | "rest";
-  /** Where new messages are looked for. A cause is seldom an error itself, so in all levels. */
-  news?: { events: string; base: string; range: Range };
+  /** Where rare messages are looked for. A cause is seldom an error itself, so in all levels. */
+  news?: { events: string; base: string; since?: number };
   threshold?: Threshold;
   /** The search finds too little on one side, so its filters are left out. */
   isWidened?: boolean;
 }
 
-export const within = ({ from, to }: Range) => `_time >= "${iso(from)}" AND _time < "${iso(to)}"`;
+const within = ({ from, to }: Range) => `_time >= "${iso(from)}" AND _time < "${iso(to)}"`;
 
 export const compareAbove = ({ field, value }: Threshold) => go({ above: `${field}>${value}` });
 
@@ -82,15 +84,14 @@ function ofTime(range: Range): Comparison {
   const unfiltered = withoutFilters(text.value);
   const isWidened = unfiltered !== null && (isBare(range) || isBare(...others));
   const both = isWidened ? unfiltered : listedText.value;
-  const compared = (q: string) =>
-    baseline === "before" ? piped(q, `where _time < "${iso(range.to)}"`) : q;
+  const untilEnd = (q: string) => piped(q, `where _time < "${iso(range.to)}"`);
   return {
-    events: compared(both),
+    events: baseline === "before" ? untilEnd(both) : both,
     condition: within(range),
     base: isWidened ? unfiltered : text.value,
     range,
     baseline,
-    news: { events: compared(withoutLevel(both)), base: withoutLevel(both), range: early },
+    news: { events: untilEnd(withoutLevel(both)), base: withoutLevel(both), since: early.from },
     isWidened,
   };
 }
@@ -101,9 +102,10 @@ export const comparison = computed((): Comparison => {
     ? ofTime(range)
     : {
         events: withoutLevel(listedText.value),
-        condition: '_level IN ("error", "fatal")',
+        condition: ERRORS,
         base: text.value,
         range,
+        news: { events: withoutLevel(listedText.value), base: withoutLevel(text.value) },
       };
   const threshold = thresholdOf(above.value);
   if (!threshold) return whole;

@@ -1,27 +1,26 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { rankDifferences } from "./ranking";
+import { groupsOf } from "./ranking";
 
-const host = (value: string, selected: number, others: number) => ({
-  field: "host",
-  value,
-  selected,
-  others,
+const ROWS = [
+  { group: 1, field: "status", value: 504, selected: 40, others: 1 },
+  { group: 1, field: "ms", value: 3000, selected: 40, others: 1 },
+  { group: 1, field: "level", value: "error", selected: 40, others: 1 },
+  { group: 2, field: "host", value: "b", selected: 0, others: 25 },
+  { group: 2, field: "host", value: "c", selected: 0, others: 2 },
+];
+
+test("rows become groups in the engine's order, without the fields that have a median", () => {
+  const fields = groupsOf(ROWS, true, ["ms"]).map((group) => group.fields);
+  assert.deepEqual(fields, [["status", "level"], ["host"]]);
 });
 
-function ranked(rows: ReturnType<typeof host>[], selected: number, others: number) {
-  const values = rankDifferences(rows, true, { selected, others })[0]?.values ?? [];
-  return values.map(({ value, isGone }) => `${value}${isGone ? " gone" : ""}`);
-}
-
-test("a share counts only if enough events are behind it", () => {
-  const rows = [host("a", 40, 20), host("b", 10, 0)];
-  assert.deepEqual(ranked(rows, 10, 50), []);
-  assert.deepEqual(ranked(rows, 1000, 5000), ["b", "a"]);
-});
-
-test("a common value that is missing comes first, and one that only made room is left out", () => {
-  const rows = [host("a", 40, 25), host("b", 0, 25), host("c", 22, 25)];
-  assert.deepEqual(ranked(rows, 1000, 5000), ["b gone", "a"]);
-  assert.deepEqual(ranked([host("b", 0, 18)], 500, 50), ["b"]);
+test("only a common value is gone, and only from a time range", () => {
+  const gone = (isOfTime: boolean) =>
+    groupsOf(ROWS, isOfTime, [])
+      .flatMap(({ values }) => values)
+      .filter(({ isGone }) => isGone)
+      .map(({ value }) => value);
+  assert.deepEqual(gone(true), ["b"]);
+  assert.deepEqual(gone(false), []);
 });

@@ -9,13 +9,18 @@ import { isMeasure, rankedFields } from "../fields/field_data";
 import { askedAt, queryOf } from "../question";
 import { CardHeading } from "./card_heading";
 import { compareAbove } from "./comparison";
-import type { Sizes } from "./ranking";
 
 const FIELDS_COMPARED = 20;
 const EVENTS_MIN = 10;
 /** The factor from which each has moved. The few events behind a p99 vary more by chance. */
 const FACTOR_MIN: Record<string, number> = { median: 1.5, p95: 1.5, p99: 3 };
 const MEASURES = Object.keys(FACTOR_MIN);
+
+/** Numbers of events. */
+export interface Sizes {
+  selected: number;
+  others: number;
+}
 
 interface Shift {
   field: string;

@@ -5,7 +5,7 @@ import { rangeName } from "../../format/time";
 import { go } from "../../state/place";
 import { utc } from "../../state/settings";
 import type { Comparison } from "./comparison";
-import type { Sizes } from "./ranking";
+import type { Sizes } from "./shifts";
 
 export function Sides({
   range,

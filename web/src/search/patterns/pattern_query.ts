@@ -31,17 +31,6 @@ const MESSAGE_FIELD = `case(${MESSAGE_FIELDS.map((name) =>
   name === "_raw" ? '"_raw"' : `isnotnull(${name}), "${name}"`,
 ).join(", ")})`;
 
-/** The patterns that only events with a condition have, in the order in which they began. */
-export const newPatternCommands = (condition: string) =>
-  [
-    `eval _side=if(${condition}, 1, 0), _field=${MESSAGE_FIELD}, _host=if(_side=1, host, null())`,
-    "patterns by _side, _field, _host",
-    "stats sum(count) AS count, min(_side) AS side, dc(_host) AS hosts, min(_host) AS host, values(_field) AS fields, min(first_seen) AS first_seen, max(sample) AS sample by pattern",
-    "eventstats min(side) AS lowest",
-    "where side=1 AND lowest=0",
-    "sort first_seen",
-  ].join(" | ");
-
 /** One query, so that counts, trend and comparison are of the same patterns. */
 export function patternCommands({ from, to }: Range, previous: string): string {
   const seconds = (ms: number) => (ms / 1000).toFixed(3);
