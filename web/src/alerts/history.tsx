@@ -39,7 +39,8 @@ export function History({ rule }: { rule?: Rule }) {
   const [limit, setLimit] = useState(FIRST_ENTRIES);
   const load = useMemo(() => new Load<{ history: HistoryEntry[] }>(), []);
   useEffect(() => {
-    const wanted = { rule: rule?.name, group: rule?.group, from: `-${DAYS}d`, limit };
+    const { name, group, audience } = rule ?? {};
+    const wanted = { rule: name, group, audience, from: `-${DAYS}d`, limit };
     return poll(
       load,
       (signal) => loadHistory(wanted, signal),

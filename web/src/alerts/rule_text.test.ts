@@ -63,6 +63,7 @@ test("an edit keeps comments, other rules and what the form does not show", () =
   assert.equal(writeRule(GROUP, 0, form), GROUP);
   assert.equal(writeRule(GROUP, 1, readRule(GROUP, 1)), GROUP);
   assert.equal(writeRule(GROUP, 0, { ...form, threshold: "80" }), GROUP.replace("> 50", "> 80"));
+  assert.equal(writeRule(GROUP, 0, { ...form, window: "9m" }), GROUP.replace("5m #", "9m #"));
   assert.deepEqual(outlineOf(withRules(GROUP, (i) => i === 1)).rules, ["OutOfMemory"]);
 });
 

@@ -80,7 +80,7 @@ export function writeRule(text: string, index: number, form: RuleForm, groupName
   const setText = (map: YAMLMap, path: [string, ...string[]], value: string, old: string) => {
     if (value === old) return;
     if (path.length > 1 && !isMap(map.get(path[0]))) map.set(path[0], new YAMLMap());
-    if (value.trim()) return map.setIn(path, document.createNode(value.trim()));
+    if (value.trim()) return map.setIn(path, value.trim());
     if (map.hasIn(path)) map.deleteIn(path);
     const parent = map.get(path[0]);
     if (isMap(parent) && parent.items.length === 0) map.delete(path[0]);

@@ -1,5 +1,5 @@
 // Alert rules, their state and history, and silences.
-import { ifUnchanged, request } from "./http";
+import { ApiError, ifUnchanged, request } from "./http";
 
 export type Labels = Record<string, string>;
 
@@ -93,7 +93,7 @@ export interface HistoryEntry {
 }
 
 export const loadHistory = (
-  parameters: { rule?: string; group?: string; from: string; limit: number },
+  parameters: { rule?: string; group?: string; audience?: string; from: string; limit: number },
   signal: AbortSignal,
 ) => request<{ history: HistoryEntry[] }>("alerts/history", { parameters, signal });
 
@@ -119,8 +119,17 @@ export interface Replay {
   }[];
 }
 
-export const testRules = (rules: string, from: string, signal: AbortSignal) =>
-  request<{ rules: Replay[] }>("alerts/test", { body: { rules, from, timeout: "10s" }, signal });
+export async function testRules(rules: string, from: string, signal: AbortSignal) {
+  try {
+    const body = { rules, from, timeout: "10s" };
+    return await request<{ rules: Replay[] }>("alerts/test", { body, signal });
+  } catch (error) {
+    if (!(error instanceof ApiError)) throw error;
+    // This route names its input like a file, and the one that saves does not.
+    const message = error.message.replace(/^rules:(\d+):/, "line $1:");
+    throw new ApiError(error.status, { ...error.failure, message });
+  }
+}
 
 export interface NewSilence {
   rule: string;
