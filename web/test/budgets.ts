@@ -1,11 +1,13 @@
 // Measures the page against its budgets, and prints a table. Needs a release build and a quiet machine.
 //
-//   node test/run.mjs budgets BINARY [--events N] [--live-minutes N] [--only loading|lists|live]
+//   node test/run.mjs budgets BINARY [--events N] [--live-minutes N] [--refreshes N]
+//     [--only loading|lists|live|dashboard]
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import type { Browser } from "playwright-core";
 import { launchBrowser, Visitor } from "./support/browser";
+import { FERRIES, putDashboard, refreshRepeatedly, retainedBy } from "./support/dashboards";
 import { eventually } from "./support/eventually";
 import { ferryLogs } from "./support/ferries";
 import { type Server, startServer } from "./support/server";
@@ -14,6 +16,7 @@ const { values: flags } = parseArgs({
   options: {
     events: { type: "string", default: "2400000" },
     "live-minutes": { type: "string", default: "60" },
+    refreshes: { type: "string", default: "720" },
     only: { type: "string" },
   },
 });
@@ -240,6 +243,34 @@ async function measureLive(browser: Browser, server: Server, minutes: number) {
   await me.leave();
 }
 
+/** 720 refreshes are an hour at the shortest interval that a dashboard can have. */
+async function measureDashboard(browser: Browser, refreshes: number) {
+  const server = await startServer();
+  const events = ferryLogs(2000 + 6 * 100, Date.now());
+  const ingest = (length: number) =>
+    server.ingest(Array.from({ length }, () => events.next().value as object));
+  await ingest(2000);
+  await putDashboard(server, "ferries", FERRIES);
+  const me = await Visitor.arrive(browser, `${server.url}/ui/#page=dashboards&name=ferries`, DESK);
+  await me.page.locator(".u-over").first().waitFor();
+  const samples: Awaited<ReturnType<typeof retainedBy>>[] = [];
+  while (samples.length < 6) {
+    await ingest(100);
+    await refreshRepeatedly(me, refreshes / 6);
+    samples.push(await retainedBy(me));
+  }
+  const course = (of: "bytes" | "nodes" | "listeners") =>
+    samples.map((each) => each[of]).join(", ");
+  report(
+    `growth of a dashboard's heap over the last five sixths of ${refreshes} refreshes`,
+    ((samples.at(-1)?.bytes ?? Infinity) - (samples[0]?.bytes ?? 0)) / 1000,
+    1000,
+    "KB",
+    `bytes: ${course("bytes")}; nodes: ${course("nodes")}; listeners: ${course("listeners")}`,
+  );
+  await Promise.all([me.leave(), server.kill()]);
+}
+
 const [browser, server] = await Promise.all([
   launchBrowser(),
   startServer({ storage: { flush_idle_timeout: "2s" } }),
@@ -251,4 +282,5 @@ if (runs("loading")) await measureLoading(browser, server);
 if (runs("lists")) await measureLists(browser, server);
 if (runs("live") && Number(flags["live-minutes"]) > 0)
   await measureLive(browser, server, Number(flags["live-minutes"]));
+if (runs("dashboard")) await measureDashboard(browser, Number(flags.refreshes));
 await Promise.all([browser.close(), server.kill()]);
