@@ -67,7 +67,8 @@ def split_roles(binary, role_of_founders):
                     node.roles = role_of_founders
                     restart(cluster, node)
                     writers.await_progress()
-                await_layout(first, "replicas on ingest nodes", lambda replicas: set(replicas) == names(groups["ingest"]))
+                await_layout(first, "replicas on ingest nodes",
+                             lambda replicas: set(replicas) == names(groups["ingest"]))
                 status = await_status(first, "metadata on meta nodes", lambda status: (
                     status["status"] == "healthy" and status["meta_leader"] in names(groups["meta"])
                     and (cluster.etcd or voters(status) == names(groups["meta"]))))

@@ -51,7 +51,8 @@ def changes_replication_under_writers(binary):
             raise_both = ("cluster", "replication", "--factor", "3", "--min-isr", "2")
             said = lynxdb(cluster, first, *raise_both, "--dry-run")
             assert "would change from 1 to 2 once every partition" in said, said
-            assert json.loads(lynxdb(cluster, first, "cluster", "replication")) == {"replication_factor": 1, "min_isr": 1}
+            shown = json.loads(lynxdb(cluster, first, "cluster", "replication"))
+            assert shown == {"replication_factor": 1, "min_isr": 1}
             lynxdb(cluster, first, *raise_both)
             await_replication(first, 3, 2)
             status = await_status(first, "a safe layout", lambda status: status["status"] == "healthy")
@@ -128,7 +129,7 @@ def six_nodes_survive_the_loss_of_a_zone(binary):
                 node.settings = [f"zone: {zone_of[node.name]}"]
                 restart(cluster, node)
                 if node is first:
-                    await_status(first, "a report of unset zones", lambda status: "is not set on" in zone_report(status))
+                    await_status(first, "unset zones", lambda status: "is not set on" in zone_report(status))
             await_zone_safety(cluster, zone_of)
             writers.await_progress()
 
