@@ -201,6 +201,38 @@ def check_awkward_lines(db):
     assert len(samples[1].encode()) <= 4096 and lines[1].decode().startswith(samples[1][:100])
 
 
+def check_paused_evaluator(db):
+    """Its queued retry must not reopen an alert that its successor has already resolved."""
+    def evaluator(node):
+        return json.loads(node.request("GET", "/api/v1/alerts")[1])["data"]["evaluator"]
+
+    def change(node, pod, amount):
+        body = json.dumps({"k8s": {"pod": pod}, "change": amount}).encode()
+        await_true("a write", lambda: node.request(
+            "POST", "/api/v1/ingest?index=paused", body, {"X-LynxDB-Batch-Id": f"{pod}{amount}"})[0] == 200)
+
+    def told(pod):
+        return [alert["status"] for body in peers["webhook"].about(rule) for alert in body["alerts"]
+                if alert["labels"]["k8s.pod"] == pod]
+
+    rule = add_open_rule(db, "paused", ["webhook"])
+    (first,) = [node for node in db.nodes if node.name == evaluator(db.nodes[0])]
+    other = next(node for node in db.nodes if node is not first)
+    peers["webhook"].faults.append("throttle")
+    change(other, "a", 1)
+    await_true("the first attempt", lambda: not peers["webhook"].faults)
+    first.signal(signal.SIGSTOP)
+    await_true("the successor's message", lambda: told("a"), 120)
+    change(other, "a", -1)
+    await_true("the recovery", lambda: "resolved" in told("a"), 120)
+    first.signal(signal.SIGCONT)
+    db.await_whole()
+    await_true("its return", lambda: evaluator(first) == first.name)
+    change(other, "b", 1)
+    await_true("a later message", lambda: told("b"), 120)
+    assert told("a")[-1] == "resolved", told("a")
+
+
 def check_command_line(db):
     rule = add_open_rule(db, "jobs", ["webhook"])
     silence = lynxdb(db, "alerts", "silence", rule, "k8s.pod=a=b", "--for", "2h", "--comment", "deploy").stdout.strip()
@@ -228,7 +260,8 @@ def check_command_line(db):
 
 with contextlib.ExitStack() as resources:
     start_receivers(resources)
-    run([check_test_messages, check_mail_servers, check_broken_receivers, check_firing_and_resolved,
-         check_awkward_lines, check_command_line], keys=True,
+    checks = [check_test_messages, check_mail_servers, check_broken_receivers, check_firing_and_resolved,
+              check_awkward_lines, check_command_line]
+    run([check_paused_evaluator] if "check_paused_evaluator" in sys.argv else checks, keys=True,
         settings={"alerts.receivers": receivers, "http.external_url": "https://logs.example.com/",
                   "alerts.heartbeat_url": f"{peers['monitor'].url}/{SECRET}"})
