@@ -1,4 +1,4 @@
-"""Several servers on this machine as one cluster, with a directory as their object store."""
+"""Several servers on this machine as one cluster, with a directory as their object store unless flags name a bucket."""
 
 import json
 import subprocess
@@ -47,10 +47,11 @@ def running_nodes(binary: str, directory: Path, count: int, flags: Sequence[str]
             yield [server]
         return
     (directory / "objects").mkdir(parents=True)
+    objects = [] if "--s3-bucket" in flags else ["--storage.object_store", f"file://{directory}/objects"]
     addresses = [f"127.0.0.1:{free_port()}" for _ in range(count)]
     nodes = [Server(binary, directory / f"node-{number}",
                     ["--cluster.node_id", f"node-{number}", "--cluster.listen", address, "--cluster.seeds",
-                     ",".join(addresses[:3]), "--storage.object_store", f"file://{directory}/objects", *flags])
+                     ",".join(addresses[:3]), *objects, *flags])
              for number, address in enumerate(addresses)]
     with ExitStack() as stack:
         with ThreadPoolExecutor(count) as pool:  # None is up before most are.
