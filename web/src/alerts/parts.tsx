@@ -33,9 +33,13 @@ export function State({ state }: { state: string }) {
   );
 }
 
+/** Without the rule's name, which every alert carries. */
+export const ownLabels = (labels: Labels) =>
+  Object.entries(labels).filter(([name]) => name !== "alertname");
+
 export const LabelList = ({ labels = {} }: { labels?: Labels }) => (
   <span class="labels">
-    {Object.entries(labels).map(([name, value]) => (
+    {ownLabels(labels).map(([name, value]) => (
       <span key={name} class="clip" title={`${name}=${value}`}>
         <span class="faint">{name}=</span>
         {value}

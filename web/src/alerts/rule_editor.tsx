@@ -49,7 +49,7 @@ function previewTextOf({ text, index, form, isYaml }: Draft): string {
   if (isYaml) return text;
   const lacksColumn = form.test !== "any" && !isRowWise(form.query) && !form.column;
   if (!form.query.trim() || lacksColumn) return "";
-  const unnamed = { ...form, name: "Preview", notify: [] };
+  const unnamed = { ...form, name: "Alert", notify: [] };
   return withRules(writeRule(text, index, unnamed, "preview"), (i) => i === index);
 }
 

@@ -139,7 +139,7 @@ export function RuleFields({ form, change, groupSize }: FieldsProps & { groupSiz
       <hr />
       <Field
         label="Summary"
-        hint="The message's first line. It can use {{ $value }} and {{ $labels.host }}."
+        hint="It can use {{ $value }} and {{ $labels.host }}."
         {...bind("summary")}
       />
       <div class="form-row">

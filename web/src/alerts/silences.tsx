@@ -7,7 +7,7 @@ import { spanName } from "../format/time";
 import { useLoad } from "../state/load";
 import { Dialog } from "../ui/dialog";
 import { describe, say, sayFailure } from "../ui/toast";
-import { LabelList, Rows, When } from "./parts";
+import { LabelList, ownLabels, Rows, When } from "./parts";
 import { canEdit, reload } from "./state";
 
 const DURATIONS = ["30m", "2h", "8h", "1d", "7d", "30d"].map(
@@ -20,9 +20,7 @@ export function SilenceDialog(props: { rule: Rule; labels: Labels; onClose: () =
   const [duration, setDuration] = useState("2h");
   const [comment, setComment] = useState("");
   // The rule's own labels are the same for all of its alerts.
-  const offered = Object.entries(props.labels).filter(
-    ([name, value]) => rule.labels[name] !== value,
-  );
+  const offered = ownLabels(props.labels).filter(([name, value]) => rule.labels[name] !== value);
   const labels = Object.fromEntries(offered.filter(([name]) => !dropped.includes(name)));
   const { name, group, audience } = rule;
   const silence = { rule: name, group, audience, labels, for: duration, comment };

@@ -40,7 +40,10 @@ export function DataTable({ table, onPick, onSort }: DataTableProps) {
     () =>
       table.columns.slice(0, COLUMNS_MAX).map((name) => {
         const isNumber = isNumeric(table, name);
-        const lengths = table.rows.slice(0, 200).map((row) => textOf(cell(row, name)).length);
+        const lengths = table.rows.slice(0, 200).map((row) => {
+          const value = cell(row, name);
+          return (typeof value === "number" && value % 1 ? rounded(value) : textOf(value)).length;
+        });
         const width = Math.max(
           Math.min(name.length + 2, 40),
           Math.min(isNumber ? 20 : 90, Math.max(...lengths) + 3),
