@@ -203,6 +203,16 @@ TEST_F(EvaluateTest, LateEventsReportOnlyPeriodsThatOverlapNoReportedOne) {
   EXPECT_THAT(sent(), ElementsAre("-b"));
 }
 
+TEST_F(EvaluateTest, CatchingUpDoesNotFireAnAlertThatIsStillPending) {
+  use("| stats count by host");
+  rule_.for_ns = 30 * kMinuteNs;
+  tick(1, "a");
+  tick(5, "a");
+  begin_replay(step(5));
+  finish_replay(step(5), {period("a", -29, 6)});
+  EXPECT_THAT(sent(), IsEmpty());
+}
+
 TEST_F(EvaluateTest, DamagedStatesAreRefused) {
   use("error");
   tick(1, "ab");

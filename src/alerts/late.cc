@@ -34,6 +34,17 @@ bool was_reported(const State& state, const Alert& period) {
          });
 }
 
+// The part of a period that the live evaluation has not seen. A replay also looks at the time
+// before a rule was saved, which must not cut short the `for` of an alert that has been pending
+// since.
+TimeRange unseen_ticks(const State& state, const Alert& period) {
+  TimeRange ticks = ticks_of(period);
+  for (const Alert& alert : state.alerts)
+    if (alert.fired_ns == 0 && alert.keys == period.keys)
+      ticks.last_ns = std::min(ticks.last_ns, alert.active_ns - 1);
+  return ticks;
+}
+
 std::string time_text(std::int64_t ns) { return event::text(event::ValueView::timestamp(ns)); }
 
 // Drops the stale ticks before `oldest_ns` and records them as a gap.
@@ -122,8 +133,9 @@ void finish_replay(const Step& step, std::vector<Alert> periods) {
   const std::vector<TimeRange> stale = std::exchange(state.replaying, {});
   std::vector<Alert> message;
   for (Alert& period : periods) {
-    const auto touches = [&](const TimeRange& ticks) { return ticks.overlaps(ticks_of(period)); };
-    if (std::ranges::none_of(stale, touches)) continue;
+    const TimeRange unseen = unseen_ticks(state, period);
+    const auto touches = [&](const TimeRange& ticks) { return ticks.overlaps(unseen); };
+    if (unseen.first_ns > unseen.last_ns || std::ranges::none_of(stale, touches)) continue;
     // Remembered either way: a period that grows tick by tick stays one period.
     const bool is_known = was_reported(state, period);
     remember_period(period, state);
