@@ -27,6 +27,13 @@ Error invalid_query(std::string message, std::string remedy) {
   return {ErrorCode::kInvalidArgument, std::move(message), std::move(remedy)};
 }
 
+// A single word is the parser's guess at a mistyped name.
+std::string remedy_for(const spl2::ParseError& error) {
+  if (error.suggestion.empty()) return "try it with `lynxdb explain`";
+  if (error.suggestion.find(' ') != std::string::npos) return error.suggestion;
+  return "did you mean " + error.suggestion + "?";
+}
+
 bool sets_time_range(const spl2::SearchExpr& search, std::string_view text) {
   const std::string_view written =
       text.substr(std::min<std::size_t>(search.span.offset, text.size()));
@@ -51,9 +58,7 @@ bool streams(const Command& command) {
 Result<std::shared_ptr<const spl2::Query>> parse_rule_query(std::string_view text) {
   auto parsed = query::parse_query(text);
   if (const auto* errors = std::get_if<std::vector<spl2::ParseError>>(&parsed))
-    return invalid_query("invalid query: " + errors->front().message,
-                         errors->front().suggestion.empty() ? "try it with `lynxdb explain`"
-                                                            : errors->front().suggestion);
+    return invalid_query("invalid query: " + errors->front().message, remedy_for(errors->front()));
   auto tree = std::make_shared<const spl2::Query>(std::get<spl2::Query>(std::move(parsed)));
   if (const Command* write = spl2::first_write(*tree))
     return invalid_query("a rule cannot run " + write->name, "rules only read; remove the command");

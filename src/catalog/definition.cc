@@ -43,7 +43,10 @@ std::string located(std::string_view path, std::size_t line, std::string_view me
 }
 
 Result<Definition> read_list_item(const Kind& kind, const Node& root, std::string text) {
-  const Node& list = *root.find(kind.list_key);
+  const Node* const found = root.find(kind.list_key);
+  if (found == nullptr)
+    return root.error(fmt::format("expected a `{}:` line", kind.list_key), "check the indentation");
+  const Node& list = *found;
   if (list.type != Node::Type::kList || list.children.size() != 1)
     return list.error(fmt::format("'{}' must be a list with one item", kind.list_key),
                       "start each item with `- name:`; `lynxdb apply` takes files with several");

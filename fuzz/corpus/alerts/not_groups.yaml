@@ -1,0 +1,3 @@
+groups:x:
+- a
+- b
