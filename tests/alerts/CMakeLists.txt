@@ -10,6 +10,5 @@ if(NOT LYNXDB_SANITIZE)
   lynxdb_alerts_test(failover failover_test.py kill_during_send)
   lynxdb_alerts_test(failover_all failover_test.py)
   set_tests_properties(alerts_cluster alerts_failover_all PROPERTIES LABELS long)
+  lynxdb_alerts_test(offline offline_test.py)
 endif()
-add_test(NAME alerts_offline
-  COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/offline_test.py" $<TARGET_FILE:lynxdb>)
