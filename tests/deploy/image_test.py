@@ -107,7 +107,7 @@ def deployment_files_match_the_program(image):
     assert set(re.findall(r"lynxdb:(\d+\.\d+\.\d+)", text)) == {version}
     settings = re.findall(r"^\| `([a-z0-9_.]+)`", (ROOT / "docs/guide/configuration.md").read_text(), re.MULTILINE)
     known = {key.upper().replace(".", "_") for key in settings} | {"CONFIG", "SERVER", "TOKEN", "TLS_SKIP_VERIFY"}
-    unknown = set(re.findall(r"\bLYNXDB_([A-Z0-9_]+)", text)) - known
+    unknown = set(re.findall(r"\bLYNXDB_([A-Z0-9_]*[A-Z0-9])\b", text)) - known
     assert not unknown, unknown
 
 

@@ -77,7 +77,7 @@ def run_inside(test):
 def daemon(name, *words, **options):
     with open(WORK / "logs" / name, "ab") as log:
         return subprocess.Popen([str(word) for word in words], stdin=subprocess.DEVNULL, stdout=log, stderr=log,
-                                **options)
+                                start_new_session=True, **options)
 
 
 def conda_tools(*programs):
