@@ -62,17 +62,17 @@ Result<query::SourcePtr> open_cached_source(const storage::ReadView& view, Segme
 
   const std::vector<metadata::SegmentPtr> wanted = wanted_segments(view, indexes, request);
   const auto rest = std::make_shared<metadata::State>();
-  std::vector<metadata::SegmentPtr> whole;
+  std::vector<SegmentCut> cuts;
   for (const metadata::SegmentPtr& segment : wanted) {
     const std::int64_t from_ns = std::max(shard->from_ns, view.visible_from_ns(segment->index));
-    if (segment->time_min_ns >= from_ns && segment->time_max_ns < shard->to_ns)
-      whole.push_back(segment);
+    if (std::optional<SegmentCut> cut = cut_for_cache({segment, from_ns, shard->to_ns}))
+      cuts.push_back(*std::move(cut));
     else
       rest->segments.put(segment);
   }
   auto groups = std::make_unique<SegmentGroups>(
       SegmentGroups::Parts{opener, execution, counters, shard->text, request.level});
-  for (const metadata::SegmentPtr& segment : groups->take(whole, use)) rest->segments.put(segment);
+  for (const metadata::SegmentPtr& segment : groups->take(cuts, use)) rest->segments.put(segment);
   if (rest->segments.size() == wanted.size()) return open_rows(view);
 
   count_unwanted_segments(view.state().segments, indexes, wanted.size(), counters);

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 #include <thread>
 #include <utility>
 
@@ -18,10 +19,6 @@ namespace {
 constexpr std::size_t kRemoteFillers = 8;
 constexpr std::chrono::seconds kRemoteFillTime{2};
 constexpr std::size_t kFieldSampleSegments = 8;
-
-std::string segment_cache_key(const metadata::SegmentEntry& segment) {
-  return fmt::format("{:08x}{}", segment.crc32c, segment.object_key);
-}
 
 // The stored fields that the request names and `segment` has.
 std::vector<std::string> fields_in_segment(SegmentOpener& opener,
@@ -49,27 +46,28 @@ SegmentGroups::SegmentGroups(Parts parts)
     : parts_(std::move(parts)),
       query_key_(fmt::format("{} {}", number_of(parts_.level), parts_.shard_text)) {}
 
-std::vector<metadata::SegmentPtr> SegmentGroups::take(
-    const std::vector<metadata::SegmentPtr>& segments, query::CacheUse use) {
+std::vector<metadata::SegmentPtr> SegmentGroups::take(const std::vector<SegmentCut>& cuts,
+                                                      query::CacheUse use) {
   std::vector<std::string> keys;
-  keys.reserve(segments.size());
-  for (const metadata::SegmentPtr& segment : segments) keys.push_back(segment_cache_key(*segment));
+  keys.reserve(cuts.size());
+  for (const SegmentCut& cut : cuts) keys.push_back(cut.inner.cache_key());
   const query::ResultCache::Lookup found = parts_.opener.results().find(query_key_, keys);
   const bool fills = found.is_repeated || use == query::CacheUse::kAtOnce;
   std::vector<metadata::SegmentPtr> others;
-  for (std::size_t i = 0; i < segments.size(); ++i) {
+  for (std::size_t i = 0; i < cuts.size(); ++i) {
     const query::SegmentResultPtr& result = found.results[i];
     if (result != nullptr ? result->is_too_large : !fills) {
-      others.push_back(segments[i]);
+      others.push_back(cuts[i].inner.segment);
       continue;
     }
     if (result != nullptr)
       hits_.push_back(result);
     else
-      misses_.push_back(segments[i]);
-    if (sample_.size() < kFieldSampleSegments) sample_.push_back(segments[i]);
+      misses_.push_back(cuts[i].inner);
+    std::ranges::copy(cuts[i].edges, std::back_inserter(edges_));
+    if (sample_.size() < kFieldSampleSegments) sample_.push_back(cuts[i].inner.segment);
   }
-  std::ranges::sort(misses_, {}, [](const auto& segment) { return segment->rows; });
+  std::ranges::sort(misses_, {}, [](const SegmentPiece& piece) { return piece.segment->rows; });
   return others;
 }
 
@@ -83,7 +81,7 @@ Result<query::AggregationParts> SegmentGroups::collect(
     ++parts_.counters.segments_total;
     ++parts_.counters.segments_cached;
   }
-  if (!misses_.empty()) TRY(fill(*merged));
+  TRY(fill(*merged));
   query::AggregationParts parts;
   parts.push_back(std::move(merged));
   return parts;
@@ -96,7 +94,7 @@ Result<> SegmentGroups::fill(query::PartialAggregation& merged) {
   Filling filling{merged, is_remote ? Clock::now() + kRemoteFillTime : Clock::time_point::max()};
   std::vector<Result<>> results(
       std::min(misses_.size(), is_remote ? std::max(threads, kRemoteFillers) : threads));
-  {
+  if (!results.empty()) {
     const std::size_t threads_each = std::max<std::size_t>(1, threads / results.size());
     std::vector<std::jthread> workers;
     for (std::size_t i = 1; i < results.size(); ++i)
@@ -104,16 +102,29 @@ Result<> SegmentGroups::fill(query::PartialAggregation& merged) {
     results.front() = fill_next(filling, threads_each);
   }
   for (Result<>& result : results) TRY(std::move(result));
+  TRY(scan_unfilled(filling));
+  for (const SegmentPiece& edge : edges_) {
+    TRY(compute({&edge, 1}, threads, filling));
+    --parts_.counters.segments_total;  // Its inner piece has counted.
+  }
+  return {};
+}
 
-  const Segments left = Segments(misses_).subspan(std::min(filling.next.load(), misses_.size()));
-  if (left.empty()) return {};
-  TRY(compute(left, threads, filling));
-  if (!filling.found_too_large) return {};
-  // These have more events than one whose groups were too large.
+Result<> SegmentGroups::scan_unfilled(Filling& filling) {
   const auto too_large =
       std::make_shared<const query::SegmentResult>(query::SegmentResult{.is_too_large = true});
-  for (const metadata::SegmentPtr& segment : left)
-    parts_.opener.results().store(query_key_, segment_cache_key(*segment), too_large);
+  std::vector<SegmentPiece> whole;
+  for (std::size_t i = filling.next; i < misses_.size(); ++i) {
+    const SegmentPiece& piece = misses_[i];
+    // Its segment has more events than one whose groups were too large.
+    if (filling.found_too_large)
+      parts_.opener.results().store(query_key_, piece.cache_key(), too_large);
+    if (piece.is_whole())
+      whole.push_back(piece);
+    else
+      TRY(compute({&piece, 1}, parts_.execution.threads, filling));
+  }
+  if (!whole.empty()) TRY(compute(whole, parts_.execution.threads, filling));
   return {};
 }
 
@@ -128,25 +139,27 @@ Result<> SegmentGroups::fill_next(Filling& filling, std::size_t threads) {
       return std::move(result).error();
     }
     if (result->is_too_large) filling.found_too_large = true;
-    parts_.opener.results().store(query_key_, segment_cache_key(*misses_[i]),
+    parts_.opener.results().store(query_key_, misses_[i].cache_key(),
                                   std::make_shared<const query::SegmentResult>(*std::move(result)));
   }
   return {};
 }
 
-// Uses only what is in the cache key: no time range, no retention and no clock.
-Result<query::SegmentResult> SegmentGroups::compute(Segments segments, std::size_t threads,
+// Uses only what is in the cache key: not the query's time range, the retention or the clock.
+Result<query::SegmentResult> SegmentGroups::compute(Pieces pieces, std::size_t threads,
                                                     Filling& filling) {
   const auto state = std::make_shared<metadata::State>();
   std::set<std::string> indexes;
-  for (const metadata::SegmentPtr& segment : segments) {
-    state->segments.put(segment);
-    indexes.insert(segment->index);
+  for (const SegmentPiece& piece : pieces) {
+    state->segments.put(piece.segment);
+    indexes.insert(piece.segment->index);
   }
   query::SegmentResult result;
-  const auto open = [&](const auto& /*names*/, const query::ScanRequest& request,
+  const auto open = [&](const auto& /*names*/, query::ScanRequest request,
                         query::Execution& execution) {
     result.fields = request.fields;
+    request.from_ns = std::max(request.from_ns, pieces.front().from_ns);
+    request.to_ns = std::min(request.to_ns, pieces.front().to_ns);
     return open_store_source({state, {}, {}, {INT64_MIN, {}}, nullptr}, parts_.opener,
                              {indexes.begin(), indexes.end()}, request, execution, parts_.counters,
                              KeepOrder::kNo);
@@ -166,8 +179,9 @@ Result<query::SegmentResult> SegmentGroups::compute(Segments segments, std::size
   result.hints = TRY(
       query::run_subshard(parts_.shard_text, parts_.level, parts_.execution, threads, open, keep));
   TRY(std::move(merging));
-  if (segments.size() == 1)
-    result.fields = fields_in_segment(parts_.opener, *segments.front(), std::move(result.fields));
+  if (pieces.size() == 1)
+    result.fields =
+        fields_in_segment(parts_.opener, *pieces.front().segment, std::move(result.fields));
   note(result);
   if (bytes > query::SegmentResult::kBytesMax) return query::SegmentResult{.is_too_large = true};
   return result;

@@ -1,4 +1,4 @@
-// The groups of whole segments for one scan: read from the result cache, or computed and stored.
+// The groups of segments for one scan: read from the result cache, or computed and stored.
 #pragma once
 
 #include <atomic>
@@ -14,6 +14,7 @@
 #include "groups/remote_groups.h"
 #include "query/cache/result_cache.h"
 #include "scan/segment_opener.h"
+#include "scan/segment_piece.h"
 
 namespace lynxdb::scan {
 
@@ -31,8 +32,7 @@ class SegmentGroups final : public query::RemoteGroups {
   explicit SegmentGroups(Parts parts);
 
   // Takes on the segments that are cached or worth caching, and returns the others.
-  std::vector<metadata::SegmentPtr> take(const std::vector<metadata::SegmentPtr>& segments,
-                                         query::CacheUse use);
+  std::vector<metadata::SegmentPtr> take(const std::vector<SegmentCut>& cuts, query::CacheUse use);
 
   Result<query::AggregationParts> collect(std::shared_ptr<const query::AggregationSpec> spec,
                                           const Aggregate& aggregate) override;
@@ -42,19 +42,21 @@ class SegmentGroups final : public query::RemoteGroups {
   std::vector<std::string> known_fields() const;
 
  private:
-  using Segments = std::span<const metadata::SegmentPtr>;
+  using Pieces = std::span<const SegmentPiece>;
   struct Filling;
 
   Result<> fill(query::PartialAggregation& merged);
   Result<> fill_next(Filling& filling, std::size_t threads);
-  // Computes the groups of all `segments` together, and merges them.
-  Result<query::SegmentResult> compute(Segments segments, std::size_t threads, Filling& filling);
+  Result<> scan_unfilled(Filling& filling);
+  // Computes the groups of one piece, or of several whole segments together, and merges them.
+  Result<query::SegmentResult> compute(Pieces pieces, std::size_t threads, Filling& filling);
   void note(const query::SegmentResult& result) EXCLUDES(mutex_);
 
   const Parts parts_;
   const std::string query_key_;
   std::vector<query::SegmentResultPtr> hits_;
-  std::vector<metadata::SegmentPtr> misses_;  // The smallest first.
+  std::vector<SegmentPiece> misses_;  // Of the smallest segments first.
+  std::vector<SegmentPiece> edges_;
   std::vector<metadata::SegmentPtr> sample_;  // For known_fields().
   mutable base::Mutex mutex_;
   std::set<std::string> fields_ GUARDED_BY(mutex_);

@@ -113,6 +113,8 @@ def check_changes(history):
         history.send(history.unsent[::left])
     await_true("a compaction", lambda: history.compactions() > before)
     history.check("compaction")
+    for step in range(3):  # Both ends move, within a cached piece of a segment and beyond it.
+        history.check(f"moving range {step}", bounds=(BORDER + 2500 + 30 * step**3, max(TIMES) - 2000 + 7 * step))
 
 
 def check_restricted_key(history):
@@ -153,6 +155,12 @@ def check_what_is_cached(history):
                   '| where _time > "-9d" OR n > 1 | stats count', "| where _time > user | stats count"):
         assert cached(query) == 0, query
     assert cached("| stats count by level", cache=False) == 0
+
+    # Commands that the oracle does not know, with groups that are cut after the merge.
+    for query in ("| patterns", "| facets max_values=5", "| spotlight status>=500", "| top 2 user by level",
+                  "| timechart limit=2 span=1d dc(n) by mix"):
+        assert len({tuple(history.rows(query, None, cache=run > 0)) for run in range(4)}) == 1, query
+        assert cached(query) > 0, query
 
     # The advice about a misspelt field survives, and a correct one gets none.
     for _ in range(4):
