@@ -83,8 +83,9 @@ ScreenLines facts_of(const Json& status, std::int64_t now_ns, std::size_t width)
              ", "),
       width, lines);
   add_wrapped("Events      ",
-              fmt::format("{} stored, {} today, {}/s", count("events", "total"),
-                          count("events", "today"), count("events", "ingest_rate")),
+              fmt::format("{} stored; {}{} today, {}/s", count("events", "total"),
+                          has_peers ? "this node received " : "", count("events", "today"),
+                          count("events", "ingest_rate")),
               width, lines);
   const std::optional<std::int64_t> backup_ns = status["last_backup"].time_ns();
   const std::string backup =
