@@ -199,7 +199,7 @@ def check_batches(db):
             assert sum(row[1] for row in chart["data"]["rows"]) == figure(stats[0])
             totals.add(figure(stats[0]))
             if len(totals) == 3:
-                db.post("/api/v1/cluster/flush", {})
+                db.post("/api/v1/cluster/flush?timeout=2m", {})
     finally:
         stop.set()
         writer.join()

@@ -57,7 +57,7 @@ class History:
             self.flush()
 
     def flush(self):
-        self.db.post("/api/v1/cluster/flush", {})
+        self.db.post("/api/v1/cluster/flush?timeout=2m", {})
 
     def cache_stats(self):
         return [json.loads(node.request("GET", "/api/v1/cache/stats")[1])["data"] for node in self.db.nodes]
@@ -157,8 +157,9 @@ def check_what_is_cached(history):
     assert cached("| stats count by level", cache=False) == 0
 
     # Commands that the oracle does not know, with groups that are cut after the merge.
-    for query in ("| patterns", "| facets max_values=5", "| spotlight status>=500", "| top 2 user by level",
-                  "| timechart limit=2 span=1d dc(n) by mix"):
+    for command in ("patterns", "facets max_values=5", "spotlight status>=500", "top 2 user by level",
+                    "timechart limit=2 span=1d dc(n) by mix"):
+        query = "source=test.log | " + command
         assert len({tuple(history.rows(query, None, cache=run > 0)) for run in range(4)}) == 1, query
         assert cached(query) > 0, query
 
