@@ -212,8 +212,9 @@ Result<Node> parse_document(std::string_view text, std::size_t first_line) {
     }
   } catch (const YAML::Exception& failure) {
     place.line = builder.line_at(failure.mark);
-    return place.error("invalid YAML: " + failure.msg,
-                       "check the indentation, and quote values that begin with * or contain ': '");
+    return place.error(
+        "invalid YAML: " + failure.msg,
+        "check the indentation, and quote values that begin with |, { or *, or contain ': '");
   }
   return builder.take_root();
 }

@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "alerts/rule_hints.h"
 #include "base/units.h"
 #include "catalog/kinds/alerts.h"
 
@@ -121,6 +122,7 @@ void warn_about_rule(const Node& node, const Rule& rule, std::vector<std::string
   const auto warn = [&](const std::string& text) {
     warnings.push_back(node.error(fmt::format("rule {}: {}", rule.name, text)).message);
   };
+  for (const std::string& hint : alerts::column_hints(rule.query.text)) warn(hint);
   if (rule.notify.empty()) warn("no `notify`, so it will send no messages");
   if (!rule.is_event_rule() && rule.window_ns < rule.interval_ns)
     warn("`window` is shorter than `interval`, so some events are never examined");

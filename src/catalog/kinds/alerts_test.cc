@@ -23,6 +23,14 @@ TEST(AlertRules, EachGroupOfAPrometheusFileKeepsItsText) {
   EXPECT_THAT(checked.definitions[1].warnings.at(0), StartsWith("f.yaml:10: rule B: no `notify`"));
 }
 
+TEST(AlertRules, AMisspeltColumnGetsAWarning) {
+  const CheckedFiles checked = check_rule_file(
+      "alerts: a\nnotify: [ops]\nrules:\n- {alert: A, expr: 'x | stats count | where cuont > "
+      "1'}\n");
+  ASSERT_EQ(checked.definitions.size(), 1U);
+  EXPECT_THAT(checked.definitions[0].warnings.at(0), HasSubstr("no column 'cuont'"));
+}
+
 TEST(AlertRules, GroupsMayShareAnchorsOrUseFlowStyle) {
   for (
       const char* text :

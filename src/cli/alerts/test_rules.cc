@@ -5,6 +5,7 @@
 #include <sstream>
 #include <utility>
 
+#include "alerts/rule_hints.h"
 #include "alerts/test_report.h"
 #include "base/units.h"
 #include "base/utf8.h"
@@ -23,6 +24,14 @@ namespace lynxdb::cli {
 namespace {
 
 using TestRows = std::vector<std::string>;
+
+void warn_of_missing_columns(const Session& session, const DefinitionFiles& loaded) {
+  const Result<std::vector<alerts::Rule>> rules = catalog::read_rule_files(loaded.files);
+  if (!rules) return;
+  for (const alerts::Rule& rule : *rules)
+    for (const std::string& hint : alerts::column_hints(rule.query.text))
+      session.console.print(fmt::format("warning: rule {}: {}", rule.name, hint));
+}
 
 Result<std::string> test_offline(const Session& session, const DefinitionFiles& loaded,
                                  const query::QueryOptions& options) {
@@ -169,6 +178,7 @@ int test_alert_rules(const Session& given, AlertOperands operands) {
   const std::optional<DefinitionFiles> loaded =
       load_definitions(session.console, operands.first(1));
   if (!loaded) return kExitUsage;
+  warn_of_missing_columns(session, *loaded);
   const Result<query::QueryOptions> options = query_options(session);
   if (!options) return usage_error(session, options.error());
   const Result<TestRows> expected =
