@@ -22,19 +22,19 @@ TEST(ReceiverReports, AFailureCountsUntilAnyNodeSucceeds) {
        .receivers = {
            {.name = "ops", .delivered = 1, .error = "timed out", .last_failure_ns = 20}}}};
   EXPECT_THAT(summarize_receivers(reports).problems,
-              testing::ElementsAre("receiver ops is failing on n2: timed out"));
+              ::testing::ElementsAre("receiver ops is failing on n2: timed out"));
   EXPECT_EQ(summarize_receivers(reports).receivers.at(0).delivered, 3U);
   reports[0].receivers[0].last_success_ns = 30;
-  EXPECT_THAT(summarize_receivers(reports).problems, testing::IsEmpty());
+  EXPECT_THAT(summarize_receivers(reports).problems, ::testing::IsEmpty());
   reports[1].receivers[0] = {.name = "ops", .error = "url_file: cannot read"};
   EXPECT_EQ(summarize_receivers(reports).problems.size(), 1U);
 }
 
 TEST(ReceiverReports, OnlyNodesThatMayEvaluateMustAgree) {
   EXPECT_THAT(summarize_receivers({{"n1", "a"}, {"n2", "a"}, {"meta", ""}}).problems,
-              testing::IsEmpty());
+              ::testing::IsEmpty());
   EXPECT_THAT(summarize_receivers({{"n1", "a"}, {"n2", "b"}, {"n3", "a"}}).problems,
-              testing::ElementsAre(testing::HasSubstr("[n1, n3] and [n2]")));
+              ::testing::ElementsAre(::testing::HasSubstr("[n1, n3] and [n2]")));
 }
 
 }  // namespace
