@@ -98,6 +98,10 @@ def keeps_changed_replication_after_restart_and_rebuild(binary):
         await_replication(first, 2, 1)
         lynxdb(cluster, first, "cluster", "flush", "--token", token)
         lose_all_disks(cluster)
+        if cluster.etcd:
+            cluster.etcd.kill()
+            cluster.etcd.wipe()
+            cluster.etcd.start()
         code, _, messages = rebuild(cluster, "--force", "--with-keys")
         assert code == 0, messages
         start(cluster, cluster.nodes)
