@@ -89,7 +89,7 @@ def check_zero_matches_is_a_number_and_no_rows_is_fine(db):
 
 def check_silent_host_fires_and_is_forgotten(db):
     expr = 'FROM hosts | stats max(_time) AS seen by host | where seen < relative_time(now(), "-10m")'
-    send(db, "hosts", {"host": "alive"})
+    send(db, "hosts", {"host": "alive"}, age=5)  # Before the first tick, which can precede the rule.
     send(db, "hosts", {"host": "silent"}, {"host": "alive"}, age=1200)
     send(db, "hosts", {"host": "retired"}, age=2 * 86400)
     define(db, "Silent", expr, window="24h", annotations={"summary": "last seen {{ $row.seen }}"})
