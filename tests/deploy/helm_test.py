@@ -112,6 +112,10 @@ def one_server(image):
     control_plane.install_service_monitor_kind()
     release.refuses("set s3.bucket", "mode=cluster")
     release.refuses("at least 3", "mode=cluster", "replicas=2", *S3)
+    release.refuses("mode=cluster", "replicas=3")
+    release.refuses("without s3://", "s3.bucket=s3://logs")
+    release.refuses("such as 50Gi", "persistence.size=50GB")
+    release.refuses("min_isr", "config.cluster.min_isr=4")
     release.refuses("replicaCount", "replicaCount=2")
     release.upgrade("serviceMonitor.enabled=true", "ingress.enabled=true", "ingress.host=logs.example.com",
                     "config.otlp.grpc_listen=:4317", "service.extraPorts[0].name=otlp",

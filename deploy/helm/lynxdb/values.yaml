@@ -4,8 +4,8 @@
 # cluster: `replicas` nodes with all roles. Needs s3.bucket.
 # split:   `replicas` metadata nodes, plus the ingest and query nodes under `split`. Needs s3.bucket.
 mode: single
-# At least 3; ignored in single mode. Change it with helm upgrade, which drains surplus nodes first.
-replicas: 3
+# In cluster and split mode: at least 3, which is the default. Change it with helm upgrade, which drains surplus nodes first.
+replicas: null
 
 image:
   repository: lynxdb
@@ -65,7 +65,7 @@ persistence:
 nodeSelector: {}
 tolerations: []
 
-# In split mode. Each pool can also set its own nodeSelector and tolerations.
+# In split mode. Each pool can also set its own nodeSelector and tolerations, and a config that adds to the one above.
 split:
   # For the first step from cluster mode: the original nodes keep ingesting and querying.
   keepAllRoles: false

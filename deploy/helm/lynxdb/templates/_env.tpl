@@ -1,8 +1,8 @@
-{{/* A node's environment. Takes (dict "root" $ "roles" ROLES). */}}
+{{/* A node's environment. Takes (dict "root" $ "pool" POOL). */}}
 {{- define "lynxdb.env" -}}
-{{- $roles := .roles -}}
+{{- $pool := .pool -}}
 {{- with .root -}}
-- {name: LYNXDB_CONFIG, value: /etc/lynxdb/config.yaml}
+- {name: LYNXDB_CONFIG, value: "/etc/lynxdb/{{ $pool.pool }}.yaml"}
 {{- if ne .Values.mode "single" }}
 {{- $name := include "lynxdb.fullname" . }}
 {{- $domain := include "lynxdb.podDomain" . }}
@@ -13,7 +13,7 @@
 {{- /* Always the first three pods, so that scaling restarts nothing. */}}
 - name: LYNXDB_CLUSTER_SEEDS
   value: "{{ range $i := until 3 }}{{ if $i }},{{ end }}{{ $name }}-{{ $i }}.{{ $domain }}:9400{{ end }}"
-- {name: LYNXDB_CLUSTER_ROLES, value: {{ join "," $roles | quote }}}
+- {name: LYNXDB_CLUSTER_ROLES, value: {{ join "," $pool.roles | quote }}}
 {{- if .Values.zones.enabled }}
 - name: LYNXDB_CLUSTER_ZONE
   valueFrom:

@@ -50,14 +50,15 @@ cluster become the metadata nodes when its roles are split.
 {{- define "lynxdb.pools" -}}
 {{- $name := include "lynxdb.fullname" . -}}
 {{- $isSplit := eq .Values.mode "split" -}}
-{{- $main := pick .Values "resources" "persistence" "nodeSelector" "tolerations" -}}
+{{- $main := pick .Values "resources" "persistence" "nodeSelector" "tolerations" "config" -}}
 {{- $roles := ternary (list "meta") (list "meta" "ingest" "query") (and $isSplit (not .Values.split.keepAllRoles)) -}}
-{{- $replicas := ternary 1 (int .Values.replicas) (eq .Values.mode "single") -}}
+{{- $replicas := ternary 1 (int (.Values.replicas | default 3)) (eq .Values.mode "single") -}}
 {{- $pools := list (merge (dict "pool" "main" "name" $name "roles" $roles "replicas" $replicas) $main) -}}
 {{- range $role := ternary (list "ingest" "query") (list) $isSplit -}}
   {{- $own := deepCopy (get $.Values.split $role) -}}
   {{- $_ := merge $own.persistence $.Values.persistence -}}
   {{- $own = merge $own (dict "pool" $role "name" (printf "%s-%s" $name $role) "roles" (list $role)) -}}
+  {{- $_ = set $own "config" (mergeOverwrite (deepCopy $.Values.config) ($own.config | default dict)) -}}
   {{- range $key := list "nodeSelector" "tolerations" -}}
     {{- if not (hasKey $own $key) }}{{ $_ := set $own $key (get $.Values $key) }}{{ end -}}
   {{- end -}}

@@ -5,4 +5,6 @@ metadata:
   namespace: {{ .Release.Namespace | quote }}
   labels: {{- include "lynxdb.labels" . | nindent 4 }}
 data:
-  config.yaml: | {{- toYaml .Values.config | nindent 4 }}
+  {{- range include "lynxdb.pools" . | fromJsonArray }}
+  {{ .pool }}.yaml: | {{- toYaml .config | nindent 4 }}
+  {{- end }}

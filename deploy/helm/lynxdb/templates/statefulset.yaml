@@ -28,7 +28,7 @@ spec:
         {{- end }}
         {{- with $.Values.podLabels }}{{ toYaml . | nindent 8 }}{{ end }}
       annotations:
-        checksum/config: {{ toYaml $.Values.config | sha256sum | quote }}
+        checksum/config: {{ toYaml $pool.config | sha256sum | quote }}
         {{- with $.Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
     spec:
       serviceAccountName: {{ $name }}
@@ -70,7 +70,7 @@ spec:
           image: {{ include "lynxdb.image" $ | quote }}
           imagePullPolicy: {{ $.Values.image.pullPolicy }}
           args: [server]
-          env: {{- include "lynxdb.env" (dict "root" $ "roles" $pool.roles) | nindent 12 }}
+          env: {{- include "lynxdb.env" (dict "root" $ "pool" $pool) | nindent 12 }}
           {{- if or $.Values.s3.existingSecret $.Values.extraEnvFrom }}
           envFrom:
             {{- with $.Values.s3.existingSecret }}
