@@ -104,7 +104,9 @@ def check_permissions(db):
     assert call(db, "GET", "?all=true", None, bound)["definitions"] == []
     for key in (reader, bound):
         call(db, "DELETE", "/index/web-*", None, key, 403)
-        call(db, "PUT", "?prune=true", {"files": {}}, key, 403)
+        call(db, "PUT", "", {"files": {"web.yaml": WEB}}, key, 403)
+        # These keys may edit dashboards, so pruning is allowed, but leaves the indexes alone.
+        assert call(db, "PUT", "?prune=true", {"files": {}}, key)["changes"] == []
     query = "FROM _audit | search action=definition target=*billing* | sort change | table change"
     await_true("audit records", lambda: [row["change"] for row in db.query(query)] == ["create", "delete"])
 
