@@ -12,7 +12,7 @@ constexpr std::uint64_t kSilenceVersion = 1;
 
 }  // namespace
 
-void fields(auto& io, RecordOf<Silence> auto& silence) {
+static void fields(auto& io, RecordOf<Silence> auto& silence) {
   io(silence.id, silence.audience, silence.rule, silence.group, silence.labels, silence.starts_ns,
      silence.ends_ns, silence.comment, silence.created_by);
 }

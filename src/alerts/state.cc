@@ -16,21 +16,23 @@ constexpr std::size_t kStateBytesMax = std::size_t{64} << 20U;
 
 }  // namespace
 
-void fields(auto& io, RecordOf<Alert> auto& alert) {
+static void fields(auto& io, RecordOf<Alert> auto& alert) {
   io(alert.keys, alert.labels, alert.annotations, alert.value, alert.count, alert.active_ns,
      alert.fired_ns, alert.seen_ns, alert.absent_ns, alert.notified_ns, alert.ended_ns,
      alert.from_ns, alert.to_ns);
 }
 
-void fields(auto& io, RecordOf<Notice> auto& notice) {
+static void fields(auto& io, RecordOf<Notice> auto& notice) {
   io(notice.id, notice.receiver, notice.kind, notice.created_ns, notice.alerts);
 }
 
-void fields(auto& io, RecordOf<TimeRange> auto& range) { io(range.first_ns, range.last_ns); }
+static void fields(auto& io, RecordOf<TimeRange> auto& range) { io(range.first_ns, range.last_ns); }
 
-void fields(auto& io, RecordOf<ReportedPeriod> auto& period) { io(period.keys_hash, period.ticks); }
+static void fields(auto& io, RecordOf<ReportedPeriod> auto& period) {
+  io(period.keys_hash, period.ticks);
+}
 
-void fields(auto& io, RecordOf<State> auto& state) {
+static void fields(auto& io, RecordOf<State> auto& state) {
   io(state.id_prefix, state.notices_made, state.is_event_rule, state.was_evaluated, state.tick_ns,
      state.cursor, state.alerts, state.outbox, state.receivers, state.stale_ticks, state.replaying,
      state.reported, state.last_fired_ns, state.late_events, state.failures, state.broken_ns,

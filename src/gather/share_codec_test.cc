@@ -103,7 +103,8 @@ TEST(ShareCodec, AReportComesBackAsItWas) {
   report.hints = {"careful"};
   report.fetch_requests = 7;
   report.fetch_wait_us = 20'000;
-  const std::string bytes = encode(report, base::FeatureLevel::kExactCounts);
+  report.segments_cached = 3;
+  const std::string bytes = encode(report, base::FeatureLevel::kShipperEvents);
   const auto got = decode_share_report(bytes);
   ASSERT_TRUE(got.has_value());
   EXPECT_EQ(got->rows_read, 5U);
@@ -111,6 +112,7 @@ TEST(ShareCodec, AReportComesBackAsItWas) {
   EXPECT_EQ(got->hints, report.hints);
   EXPECT_EQ(got->fetch_requests, 7U);
   EXPECT_EQ(got->fetch_wait_us, 20'000U);
+  EXPECT_EQ(got->segments_cached, 3U);
   EXPECT_FALSE(decode_share_report(bytes + "x").has_value());
 }
 

@@ -32,7 +32,7 @@ constexpr std::array<NodeColumn, 14> kNodeColumns = {{{"NODE", 0},
 using NodeCells = std::array<std::string, kNodeColumns.size()>;
 
 std::string state_cell(const Json& node, std::int64_t now_ns) {
-  const std::string state = node["state"].string();
+  std::string state = node["state"].string();
   const std::optional<std::int64_t> heard_ns = node["last_heard"].time_ns();
   if (state != "silent" || !heard_ns) return state;
   return state + " " + readable_seconds(static_cast<double>(now_ns - *heard_ns) / 1e9);
