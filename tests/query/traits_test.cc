@@ -47,7 +47,9 @@ TEST(Traits, HoldForEveryCommand) {
     SCOPED_TRACE(entry.word);
     const spl2::Traits traits = spl2::traits_of_word(entry.word);
     if (!traits.keeps_order() && !traits.keeps_events()) continue;  // It promises nothing.
-    const std::string query = fmt::format("| {} {} | table n, a, c", entry.word, entry.example);
+    const std::string query =
+        fmt::format("{}| {} {} | table n, a, c", traits.keeps_events() ? "" : "| table n, a, b ",
+                    entry.word, entry.example);
     const std::vector<std::string> rows = trait_rows(query, 0, kTraitRows);
     const std::vector<int> numbers = row_numbers(rows);
     EXPECT_FALSE(rows.empty());

@@ -52,12 +52,14 @@ class GateTest : public testing::KeysTest {
       return {"admin", "full", "bound"};
     if (has(route, "^/api/v1/(alerts|silences)")) return {"query", "admin", "full", "bound"};
     if (is_door(route)) return {"ingest", "admin", "full", "bound"};
-    if (has(route, "/definitions$") && route.method == Method::kPut) return {"admin", "full"};
+    if (has(route, "^/api/v1/dashboards")) return {"query", "admin", "full", "bound"};
+    if (has(route, "^/api/v1/cache$")) return {"admin", "full"};
     if (has(route, "/definitions")) return {"query", "admin", "full", "bound"};  // Then by kind.
     if (has(route, "^/api/v1/(indexes|retention)/")) return {"admin", "full"};
     if (stores(route)) return {"ingest", "admin", "full"};
     if (reads(route) || is_window(route)) return {"query", "admin", "full", "bound"};
-    if (has(route, "^/metrics|^/api/v1/(stats|status|cluster/(status|partitions|rates))$"))
+    if (has(route,
+            "^/metrics|^/api/v1/(stats|status|cache/stats|cluster/(status|partitions|rates))$"))
       return {"query", "admin", "full"};
     if (has(route, "^/api/v1/(cluster|auth/refused|auth/sessions)")) return {"admin", "full"};
     EXPECT_TRUE(route.vague || has(route, "/(auth/status|auth/session|language|shippers)$"))
@@ -75,6 +77,7 @@ class GateTest : public testing::KeysTest {
     if (stores(route))
       body = has(route, "bulk$") ? "{\"index\":{\"_index\":\"a\"}}\n{\"a\":1}\n" : "{\"a\":1}";
     if (reads(route) && route.method == Method::kPost) body = R"({"q":"FROM *"})";
+    if (has(route, "/query/batch$")) body = R"({"queries":[{"q":"FROM *"}]})";
     if (has(route, "/queries$")) body = R"({"q":"a","name":")" + make_request_id() + "\"}";
     if (has(route, "/definitions$")) body = R"({"files":{}})";
     if (route.method == Method::kGet && has(route, "/(query|explain|histogram)$"))
@@ -128,7 +131,7 @@ TEST_F(GateTest, EveryRouteWantsAKeyThatFits) {
         continue;
       }
       // Their own tests have the rules and bodies that they want.
-      if (may.contains(who) && has(*route, "^/api/v1/(alerts|silences|receivers)")) {
+      if (may.contains(who) && has(*route, "^/api/v1/(alerts|silences|receivers|dashboards)")) {
         EXPECT_THAT(response.status, ::testing::AnyOf(200, 400, 404));
         continue;
       }
