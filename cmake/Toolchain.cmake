@@ -22,7 +22,9 @@ target_include_directories(lynxdb_options INTERFACE "${CMAKE_SOURCE_DIR}/src" "$
 
 if(LYNXDB_SANITIZE)
   target_compile_options(lynxdb_options INTERFACE
-    -fsanitize=${LYNXDB_SANITIZE} -fno-sanitize-recover=all)
+    -fsanitize=${LYNXDB_SANITIZE} -fno-sanitize-recover=all
+    # These checks of every member access make GoogleTest's macros very slow to compile.
+    $<$<BOOL:$<TARGET_PROPERTY:LYNXDB_IS_TEST>>:-fno-sanitize=alignment,null,vptr>)
   target_link_options(lynxdb_options INTERFACE -fsanitize=${LYNXDB_SANITIZE})
 endif()
 
