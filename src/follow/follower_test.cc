@@ -26,7 +26,7 @@ using ::testing::IsEmpty;
 using ::testing::UnorderedElementsAre;
 
 class FollowerTest : public ::testing::Test {
- protected:
+ public:
   void SetUp() override {
     fs::create_directories(root);
     ASSERT_TRUE(disk.create_directories("state").has_value());
