@@ -138,7 +138,7 @@ def one_server(image):
     selector = ",".join(f"{key}={value}" for key, value in monitor["selector"]["matchLabels"].items())
     [service], [endpoint] = api(core(f"services?labelSelector={selector}"))["items"], monitor["endpoints"]
     [port] = (port["targetPort"] for port in service["spec"]["ports"] if port["name"] == endpoint["port"])
-    [address] = release.kubelet.endpoints(service["metadata"]["name"])
+    [address] = eventually("the endpoint", lambda: release.kubelet.endpoints(service["metadata"]["name"]))
     assert b"lynxdb_health" in fetch(address, endpoint["path"], port=port)[1]
 
     release.kubelet.pods["lynxdb-0"].container.signal(signal.SIGSTOP)
