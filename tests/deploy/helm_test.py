@@ -138,8 +138,9 @@ def one_server(image):
     selector = ",".join(f"{key}={value}" for key, value in monitor["selector"]["matchLabels"].items())
     [service], [endpoint] = api(core(f"services?labelSelector={selector}"))["items"], monitor["endpoints"]
     [port] = (port["targetPort"] for port in service["spec"]["ports"] if port["name"] == endpoint["port"])
-    [address] = eventually("the endpoint", lambda: release.kubelet.endpoints(service["metadata"]["name"]))
-    assert b"lynxdb_health" in fetch(address, endpoint["path"], port=port)[1]
+    # The name may still lead to the previous pod, or to none.
+    eventually("the metrics", lambda: any(b"lynxdb_health" in fetch(address, endpoint["path"], port=port)[1]
+                                          for address in release.kubelet.endpoints(service["metadata"]["name"])), 40)
 
     release.kubelet.pods["lynxdb-0"].container.signal(signal.SIGSTOP)
     eventually("the liveness probe to restart a hung server", lambda: release.kubelet.restarts)
