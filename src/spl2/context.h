@@ -57,6 +57,7 @@ struct Context {
   // Fails at the next token: `message` gets "before 'token'" or "at the end".
   Failure fail_here(std::string message, std::string suggestion = {});
   void hint(Span span, std::string message);
+  bool splunk() const { return options.dialect == Dialect::kSplunk; }
   bool full() const { return errors.size() >= kErrorsMax; }
 
   // False, with an error recorded, when a command has more than that many names of a kind.

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "spl2/ast.h"
+#include "spl2/dialect.h"
 
 namespace lynxdb::spl2 {
 
@@ -23,6 +24,7 @@ struct ParseOptions {
   // Time zone of whatever in the query could name one and does not; empty: UTC.
   std::string zone{};
   Variables variables{};
+  Dialect dialect = Dialect::kLynx;
   // The text is a part of a query that a node printed. What its parser spells out (`_level>=warn`
   // as a list) is spelled out already, or else meant as older versions read it.
   bool is_from_node = false;
