@@ -8,6 +8,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -260,6 +261,20 @@ struct RexCommand {
   Span regex_span;
   bool ascii_words = false;  // As Expr::ascii_words.
 };
+// unpack_FORMAT and parse FORMAT(f).
+struct UnpackCommand {
+  std::string format;  // A name of formats/formats.h: "json", "kv", "haproxy" ...
+  std::string field = "_raw";
+  std::vector<std::string> fields{};  // Only these and those nested in them; empty: all.
+  std::string prefix{};
+  bool keep_original = false;
+  std::vector<std::pair<std::string, std::string>> options{};  // The format's own, such as delim.
+  std::string zone{};  // Of timestamps without one; empty: UTC.
+};
+struct PackCommand {
+  std::vector<FieldName> fields;  // Empty: all that do not begin with `_`.
+  std::string target;
+};
 struct FillnullCommand {
   Literal value = std::int64_t{0};
   std::vector<std::string> fields;
@@ -345,6 +360,7 @@ struct CommandNode
     : std::variant<SearchCommand, WhereCommand, EvalCommand, FieldsCommand, RenameCommand,
                    HeadCommand, TailCommand, SortCommand, DedupCommand, StatsCommand,
                    EventstatsCommand, StreamstatsCommand, TimechartCommand, BinCommand, TopCommand,
+                   UnpackCommand, PackCommand,
                    RexCommand, FillnullCommand, JoinCommand, AppendCommand, MultisearchCommand,
                    TransactionCommand, XyseriesCommand, RegexCommand, ReverseCommand, UnrollCommand,
                    PatternsCommand, FacetsCommand, CompareCommand, ContextCommand> {

@@ -137,6 +137,21 @@ std::string text(const RexCommand& c) {
   return c.max_match == 1 ? result : result + fmt::format(" max_match={}", c.max_match);
 }
 
+std::string text(const UnpackCommand& c) {
+  std::string result = "unpack_" + c.format;
+  if (c.field != "_raw") result += " field=" + list_name(c.field);
+  if (!c.fields.empty()) result += " fields=" + join_names(c.fields);
+  if (!c.prefix.empty()) result += " prefix=" + in_quotes(c.prefix);
+  if (c.keep_original) result += " keep_original=true";
+  for (const auto& [name, value] : c.options) result += fmt::format(" {}={}", name, in_quotes(value));
+  return c.zone.empty() ? result : result + " tz=" + in_quotes(c.zone);
+}
+
+std::string text(const PackCommand& c) {
+  return fmt::format("pack_json {}{}into {}", join_items(c.fields, field_text),
+                     c.fields.empty() ? "" : " ", list_name(c.target));
+}
+
 std::string text(const RegexCommand& c) {
   return fmt::format("regex {}{}{}", list_name(c.field), c.negated ? "!=" : "=",
                      in_quotes(c.regex));

@@ -36,6 +36,7 @@ struct ColumnsAfter {
   void operator()(const RexCommand& command) {
     for (const std::string& name : command.groups) add(name);
   }
+  void operator()(const PackCommand& command) { add(command.target); }
   void operator()(const FillnullCommand& command) {
     for (const std::string& name : command.fields) add(name);
   }

@@ -34,6 +34,8 @@ struct DeclaredTraits {
   Traits operator()(const EvalCommand& /*unused*/) const { return kSetsFields; }
   Traits operator()(const RenameCommand& /*unused*/) const { return kSetsFields; }
   Traits operator()(const RexCommand& /*unused*/) const { return kSetsFields; }
+  Traits operator()(const UnpackCommand& /*unused*/) const { return kSetsFields; }
+  Traits operator()(const PackCommand& /*unused*/) const { return kSetsFields; }
   Traits operator()(const BinCommand& /*unused*/) const { return kSetsFields; }
   Traits operator()(const FieldsCommand& fields) const {
     return {kOneRow, kSame, kKept, fields.remove ? kEvents : kTable, kNone};

@@ -172,6 +172,18 @@ struct Before {
     needed.add(command.field);
     return needed;
   }
+  FieldSet operator()(const spl2::UnpackCommand& command) {
+    needed.add(command.field);
+    needed.add(event::kTime);  // Completes timestamps without a year.
+    return needed;
+  }
+  FieldSet operator()(const spl2::PackCommand& command) {
+    if (command.fields.empty() || std::ranges::any_of(command.fields, &spl2::FieldName::glob))
+      return FieldSet::everything();
+    needed.erase(command.target);
+    for (const spl2::FieldName& field : command.fields) needed.add(field.name);
+    return needed;
+  }
   FieldSet operator()(const spl2::RegexCommand& command) {
     needed.add(command.field);
     return needed;

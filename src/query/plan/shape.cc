@@ -128,6 +128,8 @@ struct After {
   void operator()(const spl2::RexCommand& command) {
     for (const std::string& group : command.groups) add_column(shape, group);
   }
+  void operator()(const spl2::UnpackCommand&) { shape.columns.reset(); }
+  void operator()(const spl2::PackCommand& command) { add_column(shape, command.target); }
   void operator()(const spl2::FillnullCommand& command) {
     for (const std::string& field : command.fields) add_column(shape, field);
   }
