@@ -9,7 +9,6 @@
 #include "base/byte_block.h"
 #include "base/text_hash.h"
 #include "segment/encoding/prefetch.h"
-#include "segment/encoding/template_tokens.h"
 
 namespace lynxdb::segment {
 namespace {
@@ -69,10 +68,10 @@ class Numbering {
 };
 
 // Whether so many strings in the first `rows` mean that no dictionary would be made.
-bool are_too_many(std::size_t entries, std::size_t rows, std::size_t entries_max) {
+bool are_too_many(std::size_t entries, std::size_t rows, std::size_t all_rows) {
   if (rows == kRowsBeforeFirstJudgement) return entries + kRepeatedMin > rows;
   if (rows == kRowsBeforeJudgement) return entries > rows / 20 * 19;
-  return rows > kRowsBeforeJudgement && entries > entries_max;
+  return rows > kRowsBeforeJudgement && entries > all_rows / 4 * 3;
 }
 
 // The first 16 bytes of a string as numbers that compare like it: most strings differ there, and
@@ -115,19 +114,7 @@ DistinctTexts sorted(std::vector<std::string_view> entries, std::vector<std::uin
 
 }  // namespace
 
-// Up to a half, the codes save more than they add. Ids, addresses and URLs may repeat less: they
-// are what people group by, and unlike sentences and times they seldom hold what other columns do.
-std::size_t dictionary_entries_max(std::size_t count, std::string_view one) {
-  constexpr std::size_t kLongWordBytes = 8;
-  const bool is_long_word =
-      one.size() >= kLongWordBytes && one.find_first_of(" \"") == std::string_view::npos;
-  const bool is_time = exact_minute(one.substr(0, kMinuteBytes)).has_value();
-  return is_long_word && !is_time ? (3 * count + 1) / 4 : (count + 1) / 2;
-}
-
 std::optional<DistinctTexts> distinct_texts(std::span<const std::string_view> values) {
-  const std::size_t entries_max =
-      values.empty() ? 0 : dictionary_entries_max(values.size(), values[0]);
   Numbering numbering;
   std::vector<std::uint32_t> codes(values.size());
   for (std::size_t row = 0; row < values.size();) {
@@ -143,7 +130,7 @@ std::optional<DistinctTexts> distinct_texts(std::span<const std::string_view> va
       }
       codes[row] = code;
     }
-    if (are_too_many(numbering.entries().size(), row, entries_max)) return std::nullopt;
+    if (are_too_many(numbering.entries().size(), row, values.size())) return std::nullopt;
   }
   return sorted(std::move(numbering.entries()), std::move(codes));
 }

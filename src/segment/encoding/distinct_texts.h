@@ -16,9 +16,6 @@ struct DistinctTexts {
   std::vector<std::uint32_t> codes;       // Of each string: its entry.
 };
 
-// With more distinct strings among `count`, of which `one` is any, a dictionary does not pay.
-std::size_t dictionary_entries_max(std::size_t count, std::string_view one);
-
 // Nullopt when nearly every string is different, or most of many. Views are those of `values`.
 std::optional<DistinctTexts> distinct_texts(std::span<const std::string_view> values);
 

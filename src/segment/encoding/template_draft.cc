@@ -1,6 +1,8 @@
 #include "segment/encoding/template_draft.h"
 
 #include <algorithm>
+#include <memory>
+#include <optional>
 #include <utility>
 
 #include "base/bytes.h"
@@ -110,6 +112,35 @@ void drop_rare_templates(TemplateDraft& draft, std::span<const std::string_view>
       redraft.keep(code, parts);
   }
   if (dropped >= kRareTemplatesMin) draft = std::move(redraft).with_rows(templates, texts);
+}
+
+void store_repeated_ids_as_text(TemplateDraft::Slot& slot, Compression compression) {
+  // Codes take up to two bytes themselves.
+  constexpr std::size_t kIdBytesMin = 4;
+  const std::size_t size = slot.spec.size;
+  if (!is_hex(slot.spec.kind) || size < kIdBytesMin) return;
+  std::vector<std::string_view> ids(slot.data.count(slot.spec));
+  for (std::size_t i = 0; i < ids.size(); ++i) ids[i] = {&slot.data.bytes[i * size], size};
+  const std::optional<DistinctTexts> distinct = distinct_texts(ids);
+  if (!distinct || 2 * distinct->entries.size() >= ids.size())
+    return;  // Digits take twice the room.
+
+  const char* const digits =
+      slot.spec.kind == SlotKind::kHex ? "0123456789abcdef" : "0123456789ABCDEF";
+  const auto text = std::make_shared<std::string>();
+  for (const std::string_view entry : distinct->entries)
+    for (const char byte : entry)
+      text->append({digits[static_cast<unsigned char>(byte) >> 4U], digits[byte & 15]});
+  for (std::size_t i = 0; i < ids.size(); ++i)
+    ids[i] = std::string_view(*text).substr(2 * size * distinct->codes[i], 2 * size);
+  TemplateDraft::Slot as_text{{.kind = SlotKind::kText}, {}};
+  as_text.data.texts = {std::move(ids), text};
+  const auto bytes_of = [&](const TemplateDraft::Slot& form) {
+    std::string out;
+    put_slot(form.spec, form.data, true, compression, out);
+    return out.size();
+  };
+  if (bytes_of(as_text) < bytes_of(slot)) slot = std::move(as_text);
 }
 
 }  // namespace lynxdb::segment

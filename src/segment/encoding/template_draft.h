@@ -32,4 +32,8 @@ std::string whole_row_template(std::size_t slot);
 // stay. `texts` are those of the draft's rows, and are borrowed.
 void drop_rare_templates(TemplateDraft& draft, std::span<const std::string_view> texts);
 
+// Only slots of text can have a dictionary. Makes a hexadecimal slot one of text if its values
+// repeat enough for that to be smaller.
+void store_repeated_ids_as_text(TemplateDraft::Slot& slot, Compression compression);
+
 }  // namespace lynxdb::segment

@@ -129,8 +129,6 @@ TokenRule rule_for(const Sightings& seen) {
   rule.padded = most_frequent(seen.padded, std::max<std::size_t>(2, seen.tokens / 100)).value_or(0);
   if (const auto hex = most_frequent(seen.hex, std::max<std::size_t>(2, seen.tokens / 4)))
     std::tie(rule.hex, rule.hex_kind) = *hex;
-  rule.saw_upper_hex = std::ranges::any_of(
-      seen.hex, [](const auto& entry) { return entry.first.second == SlotKind::kUpperHex; });
   return rule;
 }
 
@@ -189,25 +187,6 @@ std::size_t kinds_of_arrays(std::span<const std::string_view> values,
     kinds.insert(hash);
   }
   return kinds.size();
-}
-
-// Slots of text can have a dictionary, and hexadecimal ones cannot. If a fiftieth of a sample's ids
-// come twice, there are few enough for one.
-bool upper_ids_repeat(std::span<const std::string_view> values, std::span<const std::size_t> sample,
-                      const Siblings& siblings, const TemplateRules& rules) {
-  constexpr std::size_t kIdsPerRepeated = 50;
-  constexpr std::uint8_t kIdBytesMin = 4;  // Shorter groups of a UUID repeat by chance.
-  std::unordered_map<std::string_view, std::size_t> counts;
-  std::size_t repeated = 0;
-  TemplateParser parser(rules, siblings);
-  for (const std::size_t row : sample) {
-    const auto* pieces = parser.parse(values[row], row);
-    if (pieces == nullptr) continue;
-    for (const auto& [spec, token, context] : *pieces)
-      if (spec.kind == SlotKind::kUpperHex && spec.size >= kIdBytesMin)
-        repeated += ++counts[values[row].substr(token.begin, token.end - token.begin)] == 2 ? 1 : 0;
-  }
-  return repeated * kIdsPerRepeated > counts.size();
 }
 
 }  // namespace
@@ -317,11 +296,6 @@ TemplateRules learn_rules(std::span<const std::string_view> values, const Siblin
   constexpr std::size_t kRowsPerUsualTemplate = 16;
   const std::size_t usual = sample.size() / kRowsPerUsualTemplate;
   std::size_t templates = learn_numbers(values, sample, siblings, rules);
-  const auto is_upper = [](const auto& entry) { return entry.second.saw_upper_hex; };
-  if (std::ranges::any_of(rules.of_context, is_upper) &&
-      upper_ids_repeat(values, sample, siblings, rules)) {
-    return learn_rules(values, siblings, false);
-  }
   if (templates > usual && kinds_of_arrays(values, sample) > usual / 2 + 1) {
     rules.takes_arrays = true;
     templates = learn_numbers(values, sample, siblings, rules);

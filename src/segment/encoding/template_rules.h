@@ -33,7 +33,6 @@ struct TokenRule {
   std::uint8_t padded = 0;               // Numbers of this many digits are kPadded.
   std::uint8_t hex = 0;                  // Words of this many bytes are hexadecimal,
   SlotKind hex_kind = SlotKind::kHex;    // in this case.
-  bool saw_upper_hex = false;            // Some tokens of the sample were.
   bool text = false;                     // Words are kText, with digits or without.
   bool uuid = false;                     // Of kUuidContext.
 };

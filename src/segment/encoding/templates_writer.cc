@@ -185,6 +185,8 @@ bool Builder::add(std::string_view text, std::size_t row) {
 EncodedTemplates Builder::encode(Strings texts, bool inner_dictionary, Compression compression) {
   draft_.template_count = template_by_encoding_.size();
   drop_rare_templates(draft_, texts);
+  if (inner_dictionary)
+    for (TemplateDraft::Slot& slot : draft_.slots) store_repeated_ids_as_text(slot, compression);
   EncodedTemplates result;
   std::string& out = result.bytes;
   base::put_varint(text_bytes_, out);

@@ -8,7 +8,6 @@
 #include "segment/encoding/limits.h"
 #include "segment/encoding/row_places.h"
 #include "segment/encoding/template_memory.h"
-#include "segment/encoding/template_rules.h"
 
 namespace lynxdb::segment {
 namespace {
@@ -76,26 +75,48 @@ std::vector<std::uint32_t> renumber(std::span<std::uint32_t> codes, std::size_t 
   return used;
 }
 
-bool is_repetitive(const DistinctTexts& distinct) {
-  return distinct.codes.empty() ||
-         distinct.entries.size() <=
-             dictionary_entries_max(distinct.codes.size(), distinct.entries[distinct.codes[0]]);
+// Encodes a few stretches of the strings to tell the size of all.
+std::size_t estimated_bytes(Strings values, const TextOptions& outer, const Siblings& siblings,
+                            TextForms forms) {
+  constexpr std::size_t kStretches = 4;
+  constexpr std::size_t kStretchRows = 256;
+  std::vector<std::string_view> sample;
+  std::vector<std::uint32_t> rows;
+  for (std::size_t i = 0; i < kStretches; ++i) {
+    const std::size_t begin = values.size() * i / kStretches;
+    const std::size_t end = std::min(begin + kStretchRows, values.size() * (i + 1) / kStretches);
+    for (std::size_t row = begin; row < end; ++row) {
+      sample.push_back(values[row]);
+      rows.push_back(static_cast<std::uint32_t>(siblings.row(row)));
+    }
+  }
+  VersionRange version = outer.version == nullptr ? VersionRange() : *outer.version;
+  const TextOptions options{
+      .compression = outer.compression, .siblings = {siblings.columns, rows}, .version = &version};
+  std::string bytes;
+  put_blocks_or_templates(sample, options, forms, bytes);
+  return bytes.size() * values.size() / sample.size();
 }
 
-// Entries cannot refer to other columns, as a URL that holds the ids of its row would.
-bool gains_more_by_references(Strings values, const DistinctTexts& distinct,
-                              const Siblings& siblings) {
-  constexpr double kReferredMin = 0.25;
-  return distinct.entries.size() > (values.size() + 1) / 2 &&
-         look_of_texts(values, siblings).referred >= kReferredMin;
+// Filters and groups work on a dictionary's codes, so it is always taken where it halves the
+// strings. Otherwise sizes decide.
+bool takes_dictionary(Strings values, const DistinctTexts& distinct, const TextOptions& options,
+                      TextForms forms) {
+  const std::size_t entries = distinct.entries.size();
+  if (entries <= (values.size() + 1) / 2) return true;
+  if (entries > values.size() / 4 * 3) return false;
+  const std::size_t plain = estimated_bytes(values, options, options.siblings, forms);
+  forms.dictionary = false;
+  const std::size_t codes = values.size() * std::bit_width(entries - 1) / 8;
+  const std::size_t coded = estimated_bytes(distinct.entries, options, {}, forms) + codes;
+  return coded <= plain + plain / 10;
 }
 
 }  // namespace
 
 void put_texts(Strings values, const std::optional<DistinctTexts>& distinct,
                const TextOptions& options, std::string& out) {
-  if (distinct && is_repetitive(*distinct) &&
-      !gains_more_by_references(values, *distinct, options.siblings)) {
+  if (distinct && takes_dictionary(values, *distinct, options, {})) {
     put_dictionary(*distinct, {}, options, out);
   } else {
     put_blocks_or_templates(values, options, {}, out);
@@ -106,7 +127,8 @@ void put_inner_texts(Strings values, TextForms forms, Compression compression, s
   TextOptions options;
   options.compression = compression;
   if (forms.dictionary) {
-    if (const auto distinct = distinct_texts(values); distinct && is_repetitive(*distinct)) {
+    if (const auto distinct = distinct_texts(values);
+        distinct && takes_dictionary(values, *distinct, options, forms)) {
       return put_dictionary(*distinct, forms, options, out);
     }
   }
