@@ -1182,6 +1182,10 @@ paths:
               properties:
                 retention: {type: [string, "null"]}
                 max_size: {type: [string, integer, "null"]}
+                group_by:
+                  description: '`auto`, `none`, or the fields by which events are stored together.'
+                  type: [string, array, "null"]
+                  items: {type: string}
       responses:
         "200": {$ref: "#/components/responses/IndexChange"}
         default: {$ref: "#/components/responses/Error"}

@@ -118,6 +118,7 @@ struct Arguments {
   std::optional<std::string> min_isr;
   std::optional<std::string> retention;
   std::optional<std::string> max_size;
+  std::optional<std::string> index_group_by;
   bool now = false;
   bool refused = false;
   bool man = false;

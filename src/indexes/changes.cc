@@ -60,6 +60,18 @@ std::string yaml_line(const std::string& key, std::string_view value) {
   return line + "\n";
 }
 
+// Empty for the default.
+Result<std::string> group_by_line(const catalog::Node& value) {
+  if (value.type == catalog::Node::Type::kNull || value.text == "default") return std::string();
+  if (value.type != catalog::Node::Type::kList) return yaml_line("group_by", TRY(value.scalar()));
+  std::string fields;
+  for (const catalog::Node& field : value.children) {
+    if (!fields.empty()) fields += ", ";
+    event::append_json_string(TRY(field.scalar()), fields);
+  }
+  return "group_by: [" + fields + "]\n";
+}
+
 Result<metadata::RecordChange> edit_definition(const metadata::Records& records,
                                                const std::string& name,
                                                const catalog::Node& settings,
@@ -73,6 +85,8 @@ Result<metadata::RecordChange> edit_definition(const metadata::Records& records,
     if (value != nullptr && value->type != catalog::Node::Type::kNull && value->text != "default")
       lines += yaml_line(key, TRY(value->scalar()));
   }
+  const catalog::Node* group_by = (settings.find("group_by") ? settings : before).find("group_by");
+  if (group_by != nullptr) lines += TRY(group_by_line(*group_by));
   metadata::RecordChange change{
       .record = {.kind = std::string(catalog::kIndexKind.name), .name = name},
       .expected = stored == nullptr ? 0 : stored->revision};
@@ -160,8 +174,8 @@ Result<Outcome> set_limits(RetentionManager& manager, const ChangeRequest& reque
                            std::string_view settings) {
   TRY(retention::check_index_pattern(request.pattern));
   const catalog::Node given = TRY(catalog::parse_document(settings));
-  TRY(given.allow_keys({"retention", "max_size"}));
-  if (given.children.empty()) return given.error("give `retention`, `max_size` or both");
+  TRY(given.allow_keys({"retention", "max_size", "group_by"}));
+  if (given.children.empty()) return given.error("give `retention`, `max_size` or `group_by`");
   return run_edit(manager, request, [&](Snapshot& snapshot) -> Result<Outcome> {
     const metadata::Records& records = snapshot.state->records;
     const retention::Policy before = snapshot.policy();

@@ -3,6 +3,7 @@
 #include <chrono>
 
 #include "base/clock.h"
+#include "catalog/kinds/index.h"
 #include "instance/cluster/rebuild.h"
 #include "instance/node_context.h"
 #include "instance/object_place.h"
@@ -64,6 +65,10 @@ storage::StoreOptions storage_options(const config::ServerConfig& config) {
   options.flush.compression = from.compression == config::Compression::kZstd
                                   ? segment::Compression::kZstd
                                   : segment::Compression::kLz4;
+  options.grouping = [](const metadata::Records& records, std::string_view index) {
+    auto fields = catalog::index_group_by(records, index);
+    return fields ? storage::Grouping{!fields->empty(), *std::move(fields)} : storage::Grouping();
+  };
   options.dedup = {.window = duration_cast<std::chrono::hours>(config.ingest.dedup_window),
                    .batches_max = config.ingest.dedup_max_batches};
   options.compaction.interval = in_ms(from.compaction_interval);

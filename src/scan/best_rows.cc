@@ -83,7 +83,7 @@ BestRows::BestRows(query::ScanLimit limit, query::Execution& execution)
   // As newest_first.h.
   for (const std::string_view name : {event::kTime, kOffsetColumn})
     whole_order_.push_back({std::string(name), !limit_.reverses_ties, {}});
-  for (const std::string_view name : {kPartitionColumn, kOriginColumn})
+  for (const std::string_view name : {kPartitionColumn, kRankColumn, kOriginColumn})
     whole_order_.push_back({std::string(name), limit_.reverses_ties, {}});
 }
 
@@ -94,6 +94,8 @@ std::shared_ptr<const event::EventBatch> BestRows::worst() const {
 
 bool BestRows::may_gain_from(const Unit& unit) const {
   const auto last = worst();
+  if (keys_.empty())
+    return last == nullptr || unit.time.high_ns >= (*last->find(event::kTime))->view(0).as_int();
   const event::Value best = last == nullptr ? event::Value() : best_value(unit, limit_);
   if (best.is_null()) return true;
   event::EventBatch bound(1);
@@ -189,7 +191,8 @@ Result<> BestRows::add(std::uint32_t unit, UnitReader& reader, const query::RowM
   }
   if (rows.empty()) return {};
   const std::vector<std::string> of_order = {std::string(event::kTime), std::string(kOffsetColumn),
-                                             std::string(kPartitionColumn)};
+                                             std::string(kPartitionColumn),
+                                             std::string(kRankColumn)};
   event::EventBatch batch = TRY(reader.read(of_order, rows));
   for (const event::Field& key : keys.fields()) batch.set(key.name, key.column);
   std::vector<std::int64_t> origins;

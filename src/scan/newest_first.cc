@@ -1,6 +1,7 @@
 #include "scan/newest_first.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace lynxdb::scan {
 namespace {
@@ -28,8 +29,15 @@ std::vector<TimedRow> timed_rows(const event::EventBatch& batch) {
 // A natural merge sort.
 std::vector<std::uint32_t> rows_newest_first(const event::EventBatch& batch) {
   const NewestFirst order(batch);
+  const event::ColumnPtr* ranks = batch.find(kRankColumn);
+  const auto rank_of = [&](std::uint32_t row) -> std::pair<std::int64_t, std::uint32_t> {
+    const bool has_rank = ranks != nullptr && !(*ranks)->is_null(row);
+    return {has_rank ? (*ranks)->view(row).as_int() : -1, row};
+  };
   const auto is_before = [&](const TimedRow& a, const TimedRow& b) {
-    return a.time != b.time ? a.time > b.time : order(a.row, b.row);
+    if (a.time != b.time) return a.time > b.time;
+    const int sign = NewestFirst::compare(order, a.row, order, b.row);
+    return sign != 0 ? sign < 0 : rank_of(a.row) < rank_of(b.row);
   };
   std::vector<TimedRow> rows = timed_rows(batch);
   std::vector<std::ptrdiff_t> borders{0};

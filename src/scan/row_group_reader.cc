@@ -8,6 +8,7 @@
 #include "scan/unit_reader.h"
 #include "segment/encoding/row_places.h"
 #include "segment/log_positions.h"
+#include "segment/stripes.h"
 
 namespace lynxdb::scan {
 namespace {
@@ -155,8 +156,25 @@ class RowGroupReader final : public UnitReader {
         TRY(rows == nullptr ? unit_.reader->read(unit_.row_group, fields, &parsed_)
                             : unit_.reader->read_rows(unit_.row_group, fields, *rows, &parsed_));
     add_constants(fields, batch);
+    if (unit_.stripe && std::ranges::count(fields, kRankColumn) > 0)
+      batch.set(kRankColumn, TRY(read_ranks(rows)));
     count_bytes(fields);
     return batch;
+  }
+
+  // The stripe, then the tie-break within it.
+  Result<ColumnPtr> read_ranks(const RowIds* rows) const {
+    static const std::vector<std::string> kFields{std::string(segment::kTieBreak)};
+    const EventBatch stored =
+        TRY(rows == nullptr ? unit_.reader->read(unit_.row_group, kFields)
+                            : unit_.reader->read_rows(unit_.row_group, kFields, *rows));
+    std::vector<std::int64_t> ranks(stored.rows(), std::int64_t{*unit_.stripe} << 32U);
+    if (const ColumnPtr* column = stored.find(segment::kTieBreak)) {
+      if ((*column)->kind() != event::Kind::kInt)
+        return Error{ErrorCode::kCorruption, "a row group with invalid tie-breaks"};
+      for (std::size_t i = 0; i < ranks.size(); ++i) ranks[i] |= (*column)->int_values()[i];
+    }
+    return Column::ints(std::move(ranks));
   }
 
   void count_bytes(std::span<const std::string> fields) const {

@@ -49,7 +49,8 @@ Result<> SliceRows::add_sparse(const Unit& unit, UnitReader& reader, const query
   }
   std::vector<std::string> fields = {std::string(event::kTime)};
   if (order_ == OrderColumns::kYes)
-    for (const std::string_view name : {kOffsetColumn, kPartitionColumn}) fields.emplace_back(name);
+    for (const std::string_view name : {kOffsetColumn, kPartitionColumn, kRankColumn})
+      fields.emplace_back(name);
   event::EventBatch first = TRY(reader.read_in_order(fields, rows));
   if (names_attached_values(scan_.fields) && reader.has_attached()) {
     const segment::RowIds in_order = reader.in_order(rows);
@@ -94,7 +95,9 @@ event::EventBatch SliceRows::take_merged() {
 
 event::EventBatch SliceRows::take() {
   event::EventBatch batch = take_merged();
-  if (order_ == OrderColumns::kNo || keeps_order_) return batch;
+  if (order_ == OrderColumns::kNo) return batch;
+  batch.remove(kRankColumn);
+  if (keeps_order_) return batch;
   batch.remove(kOffsetColumn);
   batch.remove(kPartitionColumn);
   if (!scan_.request.all_fields && std::ranges::count(scan_.fields, event::kTime) == 0)

@@ -48,7 +48,7 @@ std::uint32_t SparseRows::field_id(const std::string& name) {
 
 void SparseRows::add_rows(const event::EventBatch& batch) {
   event::EventBatch& keys = sort_keys_.emplace_back(batch.rows());
-  for (const std::string_view name : {event::kTime, kOffsetColumn, kPartitionColumn})
+  for (const std::string_view name : {event::kTime, kOffsetColumn, kPartitionColumn, kRankColumn})
     if (const event::ColumnPtr* column = batch.find(name)) keys.set(name, *column);
   rows_.resize(rows_.size() + batch.rows());
   bytes_ += keys.memory_bytes() + batch.rows() * sizeof(Row);

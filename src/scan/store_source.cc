@@ -23,6 +23,7 @@
 #include "scan/unit_scan.h"
 #include "scan/waves.h"
 #include "segment/attached_index.h"
+#include "segment/stripes.h"
 
 namespace lynxdb::scan {
 namespace {
@@ -194,8 +195,11 @@ Result<> StoreSource::add_segment(SegmentOpener& opener, const storage::SegmentE
   const segment::Footer& footer = reader->footer();
   if (sample_.size() < kSampleSegments) sample_.push_back(reader);
   if (!segment::records_attached_fields(footer)) hint_at_older_events(scan_);
+  std::optional<std::uint32_t> stripe;
+  if (segment::has_grouped_stripes(footer)) stripe = 0;
   for (std::size_t i = 0; i < footer.row_groups.size(); ++i) {
     const segment::RowGroup& group = footer.row_groups[i];
+    if (stripe && !group.continues_stripe) ++*stripe;
     const TimeRange in_wave = overlap(wave_, {group.time_min_ns, group.time_max_ns});
     if (in_wave.is_empty()) continue;
     ++scan_.counters.row_groups_total;
@@ -209,6 +213,7 @@ Result<> StoreSource::add_segment(SegmentOpener& opener, const storage::SegmentE
                         .rows = group.rows,
                         .reader = reader,
                         .row_group = i,
+                        .stripe = stripe,
                         .object_key = entry.object_key,
                         .is_staged = is_staged});
     }
@@ -385,6 +390,10 @@ Result<> StoreSource::scan_slice(std::size_t number, std::uint64_t rows_max, Sli
     best.emplace(query::ScanLimit{.rows = rows_max}, scan_.execution);
   out.begin(order, /*copies_text=*/false);
   for (const std::uint32_t i : slice.units) {
+    if (best && !best->may_gain_from(units_[i])) {
+      if (ahead_) ahead_->passed(i);
+      continue;
+    }
     bool has_rows = false;
     TRY(with_reader(i, [&](UnitReader& reader) -> Result<> {
       query::RowMask rows = TRY(passing_rows(reader, units_[i], overlap(slice.time, units_[i].time),

@@ -12,6 +12,11 @@ double length(const TimeRange& time) {
   return static_cast<double>(time.high_ns) - static_cast<double>(time.low_ns) + 1.0;
 }
 
+// Their rows of one time may alternate.
+bool share_stripe(const Unit& a, const Unit& b) {
+  return a.stripe && a.stripe == b.stripe && a.reader == b.reader;
+}
+
 class Slicer {
  public:
   Slicer(std::span<const Unit> units, std::uint64_t rows_aim, std::uint64_t rows_aim_max)
@@ -152,7 +157,8 @@ class Slicer {
     for (std::size_t i = 0; i < units.size(); ++i) {
       const Unit& unit = units_[units[i]];
       const bool is_full = (rows + unit.rows) * (fields + unit.fields) > kCellsMax;
-      if (i > 0 && is_full && units_[units[i - 1]].first_offset >= highest[i]) {
+      if (i > 0 && is_full && units_[units[i - 1]].first_offset >= highest[i] &&
+          !share_stripe(units_[units[i - 1]], unit)) {
         slices_.push_back(std::exchange(slice, TimeSlice{.time = moment}));
         rows = fields = 0;
       }

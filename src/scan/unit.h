@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string_view>
 #include <vector>
@@ -42,8 +43,9 @@ struct Unit {
 
   std::shared_ptr<const segment::SegmentReader> reader{};  // Null: `tail` is set.
   std::size_t row_group = 0;
-  std::string_view object_key{};  // Of the segment, for errors; the read view keeps it.
-  bool is_staged = false;         // The segment is not in the object store yet.
+  std::optional<std::uint32_t> stripe{};  // Its number, if the segment has grouped stripes.
+  std::string_view object_key{};          // Of the segment, for errors; the read view keeps it.
+  bool is_staged = false;                 // The segment is not in the object store yet.
   storage::TailBatchPtr tail{};
 };
 

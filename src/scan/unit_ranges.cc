@@ -7,6 +7,7 @@
 #include "scan/row_group_lookup.h"
 #include "scan/unit_scan.h"
 #include "segment/log_positions.h"
+#include "segment/stripes.h"
 
 namespace lynxdb::scan {
 namespace {
@@ -84,6 +85,7 @@ std::vector<io::ByteRange> column_ranges(const Unit& unit, const query::ScanRequ
   const bool is_ordered = request.limit || (with_rest && !request.any_order);
   if (is_ordered || !unit.time.covers({group.time_min_ns, group.time_max_ns}))
     fields.emplace_back(event::kTime);
+  if (is_ordered) fields.emplace_back(segment::kTieBreak);
   if (request.window) {
     fields.emplace_back(segment::kLogPartition);
     fields.emplace_back(segment::kLogOffset);

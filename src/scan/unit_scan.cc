@@ -48,7 +48,7 @@ std::vector<std::string> fields_to_fetch(const UnitReader& reader, const UnitSca
   std::vector<std::string> fields =
       scan.request.all_fields ? all_fields_of(reader, scan) : scan.fields;
   if (order == OrderColumns::kNo) return fields;
-  for (const std::string_view name : {event::kTime, kOffsetColumn, kPartitionColumn})
+  for (const std::string_view name : {event::kTime, kOffsetColumn, kPartitionColumn, kRankColumn})
     if (std::ranges::count(fields, name) == 0) fields.emplace_back(name);
   return fields;
 }

@@ -20,6 +20,9 @@ namespace lynxdb::scan {
 // names: they begin with a control byte.
 inline constexpr std::string_view kOffsetColumn = "\x01offset";
 inline constexpr std::string_view kPartitionColumn = "\x01partition";
+// Orders what these leave equal in a segment with grouped stripes; null elsewhere. It never leaves
+// a slice, whose merge needs it.
+inline constexpr std::string_view kRankColumn = "\x01rank";
 
 inline bool is_hidden(std::string_view name) { return name.starts_with('\x01'); }
 
@@ -44,7 +47,7 @@ std::vector<const query::ScanFilter*> filters_by_cost(const query::ScanRequest& 
 // Columns besides those asked for.
 enum class OrderColumns : std::uint8_t {
   kNo,
-  kYes,  // `_time` and the two above, as far as they are stored.
+  kYes,  // `_time` and the three above, as far as they are stored.
 };
 
 class UnitReader;  // unit_reader.h

@@ -6,6 +6,7 @@
 #include "base/hash.h"
 #include "event/value_codec.h"
 #include "segment/footer_format.h"
+#include "segment/stripes.h"
 
 namespace lynxdb::segment {
 
@@ -80,11 +81,17 @@ std::string encode_footer(const Footer& footer) {
   base::put_varint(footer.columns.size(), out);
   for (const std::string& name : footer.columns) base::put_string(name, out);
   base::put_varint(footer.row_groups.size(), out);
-  for (const RowGroup& group : footer.row_groups) put_row_group(group, out);
+  const bool is_grouped = has_grouped_stripes(footer);
+  for (const RowGroup& group : footer.row_groups) {
+    if (is_grouped)
+      base::put_fixed(group.continues_stripe ? kContinuesStripeFlag : std::uint8_t{0}, out);
+    put_row_group(group, out);
+  }
 
   const std::uint32_t crc = base::crc32c(out);
   base::put_fixed(static_cast<std::uint32_t>(out.size()), out);
   base::put_fixed(crc, out);
+  if (is_grouped) return out += kGroupedSegmentMagic;
   const bool has_indexes = std::ranges::any_of(footer.row_groups, [](const RowGroup& group) {
     return std::ranges::any_of(group.columns, is_indexed);
   });

@@ -61,6 +61,7 @@ struct RowGroup {
   std::int64_t time_max_ns = 0;
   ByteRange text_index;              // Of `_raw` (text_index.h); size 0: none.
   std::vector<ColumnChunk> columns;  // Ascending by `column`; one that is missing is all null.
+  bool continues_stripe = false;     // It may overlap the row groups before it (stripes.h).
 
   const ColumnChunk* find(std::uint32_t column) const;
 };
@@ -75,7 +76,7 @@ struct Footer {
   std::uint64_t raw_bytes = 0;  // Bytes of `_raw` in all: what users sent.
   std::vector<OffsetRange> sources;
   std::vector<std::string> columns;  // Names, as they came first.
-  std::vector<RowGroup> row_groups;  // Newest first.
+  std::vector<RowGroup> row_groups;  // Newest stripe first.
 
   std::optional<std::uint32_t> column_named(std::string_view name) const;
 };

@@ -9,6 +9,7 @@
 #include "event/value_codec.h"
 #include "segment/footer.h"
 #include "segment/footer_format.h"
+#include "segment/stripes.h"
 
 namespace lynxdb::segment {
 
@@ -23,8 +24,8 @@ Error damaged(std::string what) { return {ErrorCode::kCorruption, "footer: " + s
 class FooterDecoder {
  public:
   // Parts lie between the file's magic and the footer.
-  FooterDecoder(std::string_view body, std::uint64_t parts_end)
-      : in_(body), parts_end_(parts_end) {}
+  FooterDecoder(std::string_view body, std::uint64_t parts_end, bool is_grouped)
+      : in_(body), parts_end_(parts_end), is_grouped_(is_grouped) {}
 
   Result<Footer> decode();
 
@@ -52,9 +53,11 @@ class FooterDecoder {
   Result<RowGroup> read_group();
   Result<> check_needs(const RowGroup& group) const;
   Result<> check_totals() const;
+  Result<> check_stripes() const;
 
   base::ByteReader in_;
   const std::uint64_t parts_end_;
+  const bool is_grouped_;
   Footer footer_;
 };
 
@@ -136,6 +139,10 @@ Result<> FooterDecoder::check_needs(const RowGroup& group) const {
 
 Result<RowGroup> FooterDecoder::read_group() {
   RowGroup group;
+  const std::uint8_t flags = is_grouped_ ? in_.fixed<std::uint8_t>() : std::uint8_t{0};
+  group.continues_stripe = flags == kContinuesStripeFlag;
+  if (flags != 0 && (!group.continues_stripe || footer_.row_groups.empty()))
+    return damaged("invalid row group flags");
   group.rows = in_.varint();
   group.time_min_ns = in_.fixed<std::int64_t>();
   group.time_max_ns = in_.fixed<std::int64_t>();
@@ -166,6 +173,13 @@ Result<> FooterDecoder::check_totals() const {
   return {};
 }
 
+Result<> FooterDecoder::check_stripes() const {
+  const std::vector<Stripe> stripes = stripes_of(footer_);
+  for (std::size_t i = 1; i < stripes.size(); ++i)
+    if (stripes[i].time_max_ns > stripes[i - 1].time_min_ns) return damaged("stripes overlap");
+  return {};
+}
+
 Result<Footer> FooterDecoder::decode() {
   TRY(read_labels());
   TRY(read_sources());
@@ -175,6 +189,7 @@ Result<Footer> FooterDecoder::decode() {
   for (std::size_t i = 0; i < groups; ++i) footer_.row_groups.push_back(TRY(read_group()));
   if (in_.failed() || in_.remaining() > 0) return damaged("wrong length");
   TRY(check_totals());
+  if (is_grouped_) TRY(check_stripes());
   return std::move(footer_);
 }
 
@@ -187,7 +202,7 @@ Result<std::uint64_t> footer_bytes(std::string_view trailer, std::uint64_t file_
   const std::string_view magic = in.take(kSegmentMagic.size());
   if (magic.substr(0, kMagicNameBytes) != kSegmentMagic.substr(0, kMagicNameBytes))
     return Error{ErrorCode::kCorruption, "not a segment"};
-  if (magic != kSegmentMagic && magic != kIndexedSegmentMagic)
+  if (magic != kSegmentMagic && magic != kIndexedSegmentMagic && magic != kGroupedSegmentMagic)
     return Error{ErrorCode::kCorruption,
                  fmt::format("segment of unknown version {}", int{magic.back()} - '0')};
   const std::uint64_t bytes = std::uint64_t{body_bytes} + kTrailerBytes;
@@ -205,7 +220,8 @@ Result<Footer> decode_footer(std::string_view bytes, std::uint64_t file_bytes) {
   const auto crc = in.fixed<std::uint32_t>();
   const std::string_view body = bytes.substr(0, bytes.size() - kTrailerBytes);
   if (crc != base::crc32c(body)) return damaged("bad checksum");
-  return FooterDecoder(body, file_bytes - bytes.size()).decode();
+  return FooterDecoder(body, file_bytes - bytes.size(), trailer.ends_with(kGroupedSegmentMagic))
+      .decode();
 }
 
 }  // namespace lynxdb::segment

@@ -15,5 +15,8 @@ inline constexpr unsigned kMixedFlag = 0x80;    // Values of several types.
 
 // In the trailer of a segment that has value indexes, in place of kSegmentMagic.
 inline constexpr std::string_view kIndexedSegmentMagic = "LYNXSEG2";
+// The same for one with grouped stripes. Each of its row groups begins with a byte of flags.
+inline constexpr std::string_view kGroupedSegmentMagic = "LYNXSEG3";
+inline constexpr std::uint8_t kContinuesStripeFlag = 1;
 
 }  // namespace lynxdb::segment

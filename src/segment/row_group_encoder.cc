@@ -9,6 +9,7 @@
 
 #include "segment/log_positions.h"
 #include "segment/row_group_codec.h"
+#include "segment/stripes.h"
 #include "segment/value_index.h"
 
 namespace lynxdb::segment {
@@ -104,7 +105,7 @@ class FieldEncoder {
     }
     for (; seen_ < place; ++seen_) {
       const Field& field = batch_.fields()[order_[seen_]];
-      if (is_worth_a_look(*field.column, batch_.field_count()))
+      if (field.name != kTieBreak && is_worth_a_look(*field.column, batch_.field_count()))
         siblings_.set(field.name, field.column);
     }
     return siblings_;
@@ -137,7 +138,8 @@ std::vector<EncodedField> encode_fields(const EventBatch& batch, const FieldOpti
       const Field& from = batch.fields()[order[place]];
       EncodedField& field = fields[order[place]];
       field.chunk = encoder.encode(place, memories[order[place]]);
-      if (options.indexes_values && from.name != event::kRaw && from.name != kLogOffset)
+      if (options.indexes_values && from.name != event::kRaw && from.name != kLogOffset &&
+          from.name != kTieBreak)
         field.value_index = build_value_index(*from.column, field.chunk.bytes.size());
     }
   };

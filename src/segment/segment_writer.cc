@@ -56,9 +56,16 @@ struct SegmentWriter::Impl {
   FieldNames pending_names;
   std::size_t pending_rows = 0;
   std::size_t pending_bytes = 0;
-  std::int64_t last_time_ns = 0;  // Of the last row given.
-  std::uint64_t rows = 0;         // Given.
-  std::uint64_t size_bytes = 0;   // Written.
+  // The next row must not be later than this; nor the first row behind a cut in an open stripe
+  // later than the stripe's bound.
+  std::int64_t last_time_ns = std::numeric_limits<std::int64_t>::max();
+  struct OpenStripe {
+    std::size_t first_group = 0;
+    std::int64_t time_max_ns = 0;
+  };
+  std::optional<OpenStripe> stripe;
+  std::uint64_t rows = 0;        // Given.
+  std::uint64_t size_bytes = 0;  // Written.
   std::uint32_t crc = 0;
 };
 
@@ -90,7 +97,7 @@ Result<> SegmentWriter::Impl::check_order(const EventBatch& batch) {
   const Column* times = times_of(batch);
   if (times == nullptr)
     return Error{ErrorCode::kInvalidArgument, "a batch has rows without a time"};
-  std::int64_t before = rows == 0 ? times->int_values()[0] : last_time_ns;
+  std::int64_t before = last_time_ns;
   for (const std::int64_t time : times->int_values()) {
     if (time > before)
       return Error{ErrorCode::kInvalidArgument, "rows are not in descending order of time"};
@@ -193,8 +200,10 @@ Result<> SegmentWriter::Impl::write_row_group() {
 }
 
 void SegmentWriter::Impl::add_group(RowGroup group) {
-  if (footer.row_groups.empty()) footer.time_max_ns = group.time_max_ns;
-  footer.time_min_ns = group.time_min_ns;
+  if (footer.row_groups.empty()) footer.time_min_ns = footer.time_max_ns = group.time_max_ns;
+  footer.time_min_ns = std::min(footer.time_min_ns, group.time_min_ns);
+  footer.time_max_ns = std::max(footer.time_max_ns, group.time_max_ns);
+  group.continues_stripe = stripe && footer.row_groups.size() > stripe->first_group;
   footer.rows += group.rows;
   footer.row_groups.push_back(std::move(group));
 }
@@ -273,7 +282,7 @@ std::size_t SegmentWriter::Impl::rows_max_with(const EventBatch& batch, std::siz
   const std::size_t most =
       std::min(options.row_group_rows, pending_names.rows_max(options.row_group_cells));
   const std::size_t fit = std::clamp<std::size_t>(options.row_group_bytes / bytes_each, 1, most);
-  if (options.rows_expected <= footer.rows + fit) return most;
+  if (stripe || options.rows_expected <= footer.rows + fit) return most;
   // Only the last two share their rows: full row groups are read fastest.
   const std::uint64_t left = options.rows_expected - footer.rows;
   return left < fit + fit / 2 ? static_cast<std::size_t>(left + 1) / 2 : most;
@@ -307,15 +316,31 @@ Result<> SegmentWriter::add(const EventBatch& batch) {
   return {};
 }
 
-Result<> SegmentWriter::cut() { return impl_->write_row_group(); }
+Result<> SegmentWriter::cut() {
+  if (impl_->stripe) impl_->last_time_ns = impl_->stripe->time_max_ns;
+  return impl_->write_row_group();
+}
+
+Result<> SegmentWriter::begin_stripe() {
+  TRY(end_stripe());
+  impl_->stripe = {impl_->footer.row_groups.size(), impl_->last_time_ns};
+  return {};
+}
+
+Result<> SegmentWriter::end_stripe() {
+  TRY(cut());
+  impl_->stripe.reset();
+  if (!impl_->footer.row_groups.empty()) impl_->last_time_ns = impl_->footer.time_min_ns;
+  return {};
+}
 
 Result<> SegmentWriter::copy_row_group(ByteSource& source, const Footer& from,
                                        std::size_t row_group) {
   Impl& writer = *impl_;
   RowGroup group = from.row_groups[row_group];
-  if (writer.rows > 0 && group.time_max_ns > writer.last_time_ns)
-    return Error{ErrorCode::kInvalidArgument, "rows are not in descending order of time"};
   TRY(cut());
+  if (group.time_max_ns > writer.last_time_ns)
+    return Error{ErrorCode::kInvalidArgument, "rows are not in descending order of time"};
   const ByteRange range = range_of(group);
   for (ColumnChunk& chunk : group.columns) {
     chunk.bytes.offset -= range.offset;
@@ -328,7 +353,7 @@ Result<> SegmentWriter::copy_row_group(ByteSource& source, const Footer& from,
   writer.rows += group.rows;
   writer.last_time_ns = group.time_min_ns;
   writer.add_group(std::move(group));
-  return {};
+  return cut();
 }
 
 Result<SegmentInfo> SegmentWriter::finish(std::vector<OffsetRange> sources) {

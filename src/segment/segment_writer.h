@@ -102,6 +102,10 @@ class SegmentWriter {
 
   // Ends the row group at hand: the rows given so far do not share one with those that follow.
   Result<> cut();
+  // Row groups between these two calls form one stripe (stripes.h): each has its rows in order, but
+  // they may overlap in time. Both calls cut(). From feature level 8 on.
+  Result<> begin_stripe();
+  Result<> end_stripe();
   // Takes a row group of another segment as it is, all checksums compared: as add() of its rows,
   // between two cut()s. `from`: the footer of `source`. Errors: as add(), kCorruption, those of the
   // source.

@@ -3,6 +3,7 @@ lynxdb_module(storage
           compaction/compactor.cc compaction/garbage.cc compaction/rate_limit.cc
           compaction/segment_merge.cc data_directory.cc dedup_snapshot.cc dedup_window.cc disk_guard.cc expiry.cc
           flush.cc flush_pace.cc flush_split.cc staged_segment.cc staging.cc unflushed_age.cc uploader.cc group_commit.cc memtable.cc partition_log.cc
+          grouping/row_keys.cc grouping/stream_choice.cc grouping/stream_map.cc grouping/streams.cc compaction/merge_piece.cc
           local_replicator.cc log_replay.cc recent_batches.cc recovery.cc replicated.cc
           manifest/bucket_lease.cc manifest/manifest.cc manifest/manifest_chain.cc manifest/manifest_mirror.cc manifest/ownership.cc parking.cc
           object_source.cc gather_column.cc row_order.cc segment_builder.cc store.cc tail.cc tail_reading.cc time_bucket.cc
@@ -18,5 +19,7 @@ lynxdb_module(storage
 
 lynxdb_compile_apart(disk_guard.cc group_commit.cc manifest/manifest.cc segment_builder.cc wal/log_reader.cc
   wal/wal_record.cc)
+lynxdb_compile_apart(grouping/row_keys.cc grouping/stream_choice.cc grouping/stream_map.cc grouping/streams.cc
+  compaction/merge_piece.cc compaction/segment_merge.cc)
 lynxdb_compile_apart(compaction/compaction_test.cc recent_batches_test.cc wal/wal_test.cc)
 lynxdb_compile_apart(compaction/compaction_plan_test.cc)

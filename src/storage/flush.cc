@@ -8,6 +8,7 @@
 #include "base/machine_limits.h"
 #include "event/attached_fields.h"
 #include "segment/log_positions.h"
+#include "storage/grouping/streams.h"
 
 namespace lynxdb::storage {
 namespace {
@@ -44,6 +45,30 @@ void add_log_positions(std::span<const TailBatchPtr> batches, std::span<const Ro
   }
   events.set(segment::kLogPartition, event::Column::ints(std::move(partitions)));
   events.set(segment::kLogOffset, event::Column::ints(std::move(offsets)));
+}
+
+// Cuts the rows into stripes of equal size, and groups those where it pays.
+Result<> write_stripes(std::span<const event::EventBatch* const> events,
+                       std::span<const RowRef> rows, const Grouping& grouping,
+                       std::size_t row_group_rows, segment::SegmentWriter& writer,
+                       const std::function<Result<>(const StreamRows&)>& add) {
+  const std::size_t rows_max = kStripeRowGroups * row_group_rows;
+  for (std::size_t left = (rows.size() + rows_max - 1) / rows_max; left > 0; --left) {
+    const std::span<const RowRef> stripe = rows.first(rows.size() / left);
+    rows = rows.subspan(stripe.size());
+    const auto streams = split_into_streams(events, stripe, grouping, row_group_rows);
+    if (streams.empty()) {
+      TRY(add({{stripe.begin(), stripe.end()}, {}}));
+      continue;
+    }
+    TRY(writer.begin_stripe());
+    for (const StreamRows& stream : streams) {
+      TRY(add(stream));
+      TRY(writer.cut());
+    }
+    TRY(writer.end_stripe());
+  }
+  return {};
 }
 
 }  // namespace
@@ -162,7 +187,8 @@ Result<StagedSegmentPtr> Flusher::build(std::span<const TailBatchPtr> batches,
                                         const std::function<void(std::size_t)>& on_rows) {
   std::vector<const event::EventBatch*> events;
   for (const TailBatchPtr& batch : batches) events.push_back(batch->events.get());
-  const base::FeatureLevel level = metadata_.state()->feature_level;
+  const metadata::StatePtr state = metadata_.state();
+  const base::FeatureLevel level = state->feature_level;
   const bool records_attached = std::ranges::all_of(events, [](const event::EventBatch* batch) {
     return batch->find(event::kAttachedNames) != nullptr;
   });
@@ -174,15 +200,22 @@ Result<StagedSegmentPtr> Flusher::build(std::span<const TailBatchPtr> batches,
                                             .rows_expected = part.rows.size(),
                                             .threads = [this] { return threads(); },
                                             .records_attached = records_attached}));
-  const bool has_positions = level >= base::FeatureLevel::kKeys;
-  for (std::span<const RowRef> rest = part.rows; !rest.empty();) {
-    event::EventBatch rows = gather(events, rest);
-    if (has_positions) add_log_positions(batches, rest, rows);
-    TRY(builder->add(rows));
-    rest = rest.subspan(rows.rows());
-    if (rest.empty()) TRY(builder->cut());
-    on_rows(part.rows.size() - rest.size());
-  }
+  std::size_t done = 0;
+  const auto add = [&](const StreamRows& stream) -> Result<> {
+    for (std::size_t begin = 0; begin < stream.rows.size();) {
+      event::EventBatch rows = gather_stream(events, stream, begin);
+      if (level >= base::FeatureLevel::kKeys)
+        add_log_positions(batches, std::span(stream.rows).subspan(begin), rows);
+      TRY(builder->add(rows));
+      begin += rows.rows();
+      done += rows.rows();
+      if (done == part.rows.size()) TRY(builder->cut());
+      on_rows(done);
+    }
+    return {};
+  };
+  TRY(write_stripes(events, part.rows, grouping_of(context_.options, *state, part.index),
+                    context_.options.flush.row_group_rows, builder->writer(), add));
   return builder->stage();
 }
 

@@ -8,6 +8,7 @@
 #include <map>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/clock.h"
 #include "base/log.h"
@@ -16,6 +17,10 @@
 #include "metadata/ids.h"
 #include "retention/rules.h"
 #include "segment/chunk_codec.h"
+
+namespace lynxdb::metadata {
+class Records;
+}  // namespace lynxdb::metadata
 
 namespace lynxdb::storage {
 
@@ -62,6 +67,12 @@ struct FlushOptions {
   segment::Compression compression = segment::Compression::kLz4;
 
   std::size_t begin_bytes() const { return threshold_bytes / (1 + immutable_max); }
+};
+
+// How an index stores similar events together (grouping/streams.h).
+struct Grouping {
+  bool is_on = true;
+  std::vector<std::string> fields{};  // Empty: chosen from the data.
 };
 
 struct DedupOptions {
@@ -134,6 +145,8 @@ struct StoreOptions {
   std::size_t retry_bytes_max = std::size_t{64} << 20U;
   WalOptions wal;
   FlushOptions flush;
+  // The setting of an index, among these definitions. Empty: the default.
+  std::function<Grouping(const metadata::Records&, std::string_view index)> grouping;
   DedupOptions dedup;
   CompactionOptions compaction;
   RetentionOptions retention{.all = std::chrono::days(7)};

@@ -1,5 +1,6 @@
 #include "catalog/kinds/index.h"
 
+#include <span>
 #include <utility>
 
 #include "base/units.h"
@@ -18,13 +19,34 @@ Result<T> at_line_of(const Node& node, Result<T> result) {
   return node.error(result.error().message, result.error().suggestion);
 }
 
+using GroupBy = std::optional<std::vector<std::string>>;
+
+Result<GroupBy> read_group_by(const Node& node) {
+  constexpr std::size_t kFieldsMax = 4;
+  const Error invalid = node.error("group_by must be `auto`, `none`, a field or a list of 1 to 4",
+                                   "for example, group_by: [service, host]");
+  if (node.type == Node::Type::kScalar && node.text == "auto") return GroupBy();
+  if (node.type == Node::Type::kScalar && node.text == "none") return GroupBy(std::in_place);
+  if (node.type == Node::Type::kMap || node.children.size() > kFieldsMax) return invalid;
+  std::vector<std::string> fields;
+  for (const Node& field : node.children.empty() ? std::span(&node, 1) : node.children) {
+    if (field.type != Node::Type::kScalar || field.text.empty()) return invalid;
+    if (field.text.find(',') != std::string::npos) return invalid;
+    fields.push_back(field.text);
+  }
+  return GroupBy(std::move(fields));
+}
+
 Result<> read_index(const Node& document, retention::Rules& rules) {
-  TRY(document.allow_keys({"index", "retention", "max_size"}));
+  TRY(document.allow_keys({"index", "retention", "max_size", "group_by"}));
   const Node* const index = document.find("index");
   const Node* const period = document.find("retention");
   const Node* const size = document.find("max_size");
-  if (index == nullptr || (period == nullptr && size == nullptr))
-    return document.error("an index definition needs a name, and `retention` or `max_size`");
+  const Node* const group_by = document.find("group_by");
+  if (index == nullptr || (period == nullptr && size == nullptr && group_by == nullptr))
+    return document.error(
+        "an index definition needs a name, and `retention`, `max_size` or `group_by`");
+  if (group_by != nullptr) TRY(read_group_by(*group_by));
   const std::string name = TRY(index->scalar());
   TRY(at_line_of(*index, retention::check_index_pattern(name)));
   if (retention::matches(name, "_audit"))
@@ -79,6 +101,18 @@ retention::Rules index_rules(const metadata::Records& records) {
     rules.bytes_by_index[record->name] = 0;
   }
   return rules;
+}
+
+GroupBy index_group_by(const metadata::Records& records, std::string_view index) {
+  retention::ByIndex<GroupBy> settings;
+  for (const metadata::RecordPtr& record : records.list(kIndexKind.name)) {
+    if (!retention::matches(record->name, index)) continue;
+    const auto document = parse_document(record->body);
+    const Node* const node = document ? document->find("group_by") : nullptr;
+    if (node == nullptr) continue;
+    if (auto fields = read_group_by(*node)) settings.emplace(record->name, *std::move(fields));
+  }
+  return retention::best_match(settings, index, GroupBy());
 }
 
 }  // namespace lynxdb::catalog

@@ -2,6 +2,7 @@
 #include <unistd.h>
 
 #include <iostream>
+#include <sstream>
 
 #include "cli/command.h"
 #include "cli/exit_code.h"
@@ -17,6 +18,8 @@ void declare_indexes_flags(FlagSet& flags, Arguments& arguments) {
               "set: how long to keep events (30d, 6mon, 1y), 0 for forever, or default");
   flags.value("--max-size", "SIZE", arguments.max_size,
               "set: delete the oldest events beyond this size, 0 for unlimited, or default");
+  flags.value("--group-by", "FIELDS", arguments.index_group_by,
+              "set: store events together by these fields (a,b), or auto, none or default");
   flags.toggle("--now", arguments.now, "set, unset, drop: skip the grace period");
   flags.toggle("--dry-run", arguments.dry_run, "show what would be deleted, and change nothing");
   flags.toggle("--yes", arguments.yes, "do not ask for confirmation");
@@ -130,12 +133,21 @@ int change_indexes(const Session& session, const IndexCall& call) {
 }
 
 std::string index_settings_json(const std::optional<std::string>& period,
-                                const std::optional<std::string>& size) {
+                                const std::optional<std::string>& size,
+                                const std::optional<std::string>& group_by) {
   std::string text;
   event::JsonWriter out(text);
   out.begin_object();
   if (period) out.member("retention", *period);
   if (size) out.member("max_size", *size);
+  if (group_by && group_by->find(',') == std::string::npos) {
+    out.member("group_by", *group_by);
+  } else if (group_by) {
+    out.name("group_by").begin_array();
+    std::istringstream fields(*group_by);
+    for (std::string field; std::getline(fields >> std::ws, field, ',');) out.string(field);
+    out.end_array();
+  }
   out.end_object();
   return text;
 }
@@ -147,9 +159,9 @@ int run_indexes_command(const Session& session) {
     return wrong_arguments(session, kIndexesCommand, message);
   };
   const std::string verb = words.empty() ? "list" : words[0];
-  if ((verb == "set") != (arguments.retention || arguments.max_size))
-    return wrong(verb == "set" ? "set needs --retention or --max-size"
-                               : "--retention and --max-size only work with set");
+  if ((verb == "set") != (arguments.retention || arguments.max_size || arguments.index_group_by))
+    return wrong(verb == "set" ? "set needs --retention, --max-size or --group-by"
+                               : "--retention, --max-size and --group-by only work with set");
   if (verb == "list" || verb == "pending") {
     if (words.size() > 1) return wrong(verb + " takes no arguments");
     return verb == "list" ? list_indexes(session) : list_pending_deletions(session);
@@ -160,8 +172,9 @@ int run_indexes_command(const Session& session) {
   const std::string name = words.size() == 2 ? words[1] : "";
   IndexCall call{.method = "PUT", .path = "/api/v1/indexes/" + client::percent_encoded(name)};
   if (verb == "set" || verb == "unset") {
-    call.body = verb == "set" ? index_settings_json(arguments.retention, arguments.max_size)
-                              : index_settings_json("default", "default");
+    call.body = verb == "set" ? index_settings_json(arguments.retention, arguments.max_size,
+                                                    arguments.index_group_by)
+                              : index_settings_json("default", "default", "default");
     call.undo = "restore the previous setting.";
   } else if (verb == "drop") {
     call.method = "DELETE";

@@ -80,6 +80,8 @@ class MergedSegment final : public MergeSink {
     return builder_.add(batch);
   }
   Result<> cut() override { return builder_.writer().cut(); }
+  Result<> begin_stripe() override { return builder_.writer().begin_stripe(); }
+  Result<> end_stripe() override { return builder_.writer().end_stripe(); }
   Result<> copy(std::size_t input, std::size_t row_group) override {
     const segment::Footer& footer = readers_[input]->footer();
     if (!wait_(footer.row_groups[row_group].rows)) return stopped();
@@ -219,7 +221,9 @@ Result<UploadedSegment> Compactor::merge(const CompactionJob& job) {
                                             .records_attached = records_attached}));
   MergedSegment sink(job, *builder, sources, readers,
                      [&](std::uint64_t some) { return rate_.wait(bytes * some / rows); });
-  TRY(merge_segments(readers, context_.options.flush.row_group_rows, sink));
+  TRY(merge_segments(
+      readers, context_.options.flush.row_group_rows, sink,
+      merge_grouping(context_.options, *metadata_.state(), job.inputs.front()->index)));
   UploadedSegment merged = TRY(builder->upload());
   if (merged.entry.rows != rows) {
     return Error{ErrorCode::kCorruption,

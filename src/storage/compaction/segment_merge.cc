@@ -1,10 +1,15 @@
 #include "storage/compaction/segment_merge.h"
 
+#include <algorithm>
+#include <map>
+#include <numeric>
 #include <optional>
-#include <queue>
+#include <tuple>
 #include <utility>
 
-#include "segment/log_positions.h"
+#include "segment/stripes.h"
+#include "storage/compaction/merge_piece.h"
+#include "storage/grouping/streams.h"
 #include "storage/row_order.h"
 
 namespace lynxdb::storage {
@@ -13,85 +18,216 @@ namespace {
 // Row groups of very many columns end long before they have all their rows.
 constexpr std::size_t kLargeCells = std::size_t{2} << 20U;
 
-// Where the merge stands in one input. A row group is read when its first row may be next.
+// Where the merge stands in one row group, or before a stripe. Rows are read when one may be next.
 struct Cursor {
-  std::size_t input = 0;
-  std::size_t row_group = 0;
-  std::optional<std::uint32_t> batch;  // Of Merge::batches_, once read.
-  std::span<const std::int64_t> times;
-  std::uint32_t row = 0;
-  std::int64_t time_ns = 0;  // Of the next row; not above it while the row group is not read.
+  // Of the next row. While that is not read, it does not come before these.
+  std::int64_t time_ns = 0;
+  std::int64_t tie_break = 0;
+  std::uint32_t input = 0;
+  std::uint32_t stripe = 0;
+  std::optional<std::uint32_t> row_group{};  // Empty: the stripe is not opened yet.
+  std::optional<std::uint32_t> piece{};      // Of Merge::pieces_, once read.
+  std::uint32_t row = 0;                     // In the piece.
+  std::uint32_t rows = 0;                    // That the row group keeps.
+  std::uint32_t read_rows = 0;               // Of these.
+  std::uint32_t piece_rows = 0;              // To read at a time.
 };
 
-// The top of a std::priority_queue is its greatest: the newest, then the one of the last input.
+// The front of a heap is its greatest: the newest, then the one of the last input.
 struct ComesLater {
   bool operator()(const Cursor& a, const Cursor& b) const {
-    return a.time_ns != b.time_ns ? a.time_ns < b.time_ns : a.input < b.input;
+    if (a.time_ns != b.time_ns) return a.time_ns < b.time_ns;
+    if (a.input != b.input) return a.input < b.input;
+    return std::tie(a.stripe, a.tie_break, a.row_group) >
+           std::tie(b.stripe, b.tie_break, b.row_group);
   }
 };
+
+// An estimate of a stripe's size in memory: its lines, the same text in fields, and the cells.
+std::uint64_t decoded_bytes(const segment::Footer& footer, const segment::Stripe& stripe) {
+  constexpr std::uint64_t kCellBytes = 12;
+  std::uint64_t bytes = 2 * (footer.raw_bytes / footer.rows) * stripe.rows;
+  for (std::size_t i = stripe.begin; i < stripe.end; ++i)
+    bytes += kCellBytes * footer.row_groups[i].rows * footer.row_groups[i].columns.size();
+  return bytes;
+}
 
 class Merge {
  public:
   Merge(std::span<const std::shared_ptr<const segment::SegmentReader>> inputs,
-        std::size_t row_group_rows, MergeSink& sink)
-      : inputs_(inputs), row_group_rows_(row_group_rows), sink_(sink) {}
+        std::size_t row_group_rows, MergeSink& sink, const MergeGrouping& grouping)
+      : inputs_(inputs), row_group_rows_(row_group_rows), sink_(sink), grouping_(grouping) {
+    for (const auto& input : inputs_) {
+      stripes_.push_back(segment::stripes_of(input->footer()));
+      rows_left_ += input->footer().rows;
+    }
+  }
 
   Result<> run() {
-    for (std::size_t input = 0; input < inputs_.size(); ++input) {
-      push_row_group(input, 0);
-    }
+    for (std::uint32_t input = 0; input < inputs_.size(); ++input) push_stripe(input, 0);
     while (!cursors_.empty()) {
-      Cursor cursor = cursors_.top();
-      cursors_.pop();
-      if (!cursor.batch) {
-        if (TRY(copied(cursor))) continue;
+      std::ranges::pop_heap(cursors_, ComesLater());
+      const Cursor cursor = cursors_.back();
+      cursors_.pop_back();
+      if (cursor.piece) {
+        TRY(take_row(cursor));
+      } else if (cursor.row_group) {
         TRY(read(cursor));
       } else {
-        rows_.push_back({cursor.time_ns, *cursor.batch, cursor.row});
-        ++cursor.row;
-        ++uncut_rows_;
+        const bool is_whole = TRY(ask_for_kept_rows(cursor));
+        if (!is_whole || !TRY(copied(cursor))) open(cursor);
+        push_stripe(cursor.input, cursor.stripe + 1);
       }
-      if (cursor.row < cursor.times.size()) {
-        cursor.time_ns = cursor.times[cursor.row];
-        cursors_.push(cursor);
-      } else {
-        push_row_group(cursor.input, cursor.row_group + 1);
-      }
-      if (rows_.size() == kGatherRowsMax) TRY(give_out());
-      if (cut_at_ != 0 && uncut_rows_ == cut_at_) TRY(cut());
     }
     return give_out();
   }
 
  private:
-  const segment::RowGroup& group_of(const Cursor& cursor) const {
-    return inputs_[cursor.input]->footer().row_groups[cursor.row_group];
+  const segment::Footer& footer_of(const Cursor& at) const { return inputs_[at.input]->footer(); }
+  const segment::Stripe& stripe_of(const Cursor& at) const { return stripes_[at.input][at.stripe]; }
+  bool is_large(std::size_t rows) const { return 2 * rows >= row_group_rows_; }
+  std::size_t stripe_rows_max() const { return kStripeRowGroups * row_group_rows_; }
+
+  void push(const Cursor& cursor) {
+    cursors_.push_back(cursor);
+    std::ranges::push_heap(cursors_, ComesLater());
   }
 
-  // Whether the row group, of which no row was given out, could be copied and was.
-  Result<bool> copied(const Cursor& cursor) {
-    const segment::RowGroup& group = group_of(cursor);
-    Cursor last = cursor;
-    last.time_ns = group.time_min_ns;
-    const bool is_alone = cursors_.empty() || ComesLater()(cursors_.top(), last);
-    const bool is_wide = group.rows * group.columns.size() >= kLargeCells;
-    if (!is_alone || !(is_large(group.rows) || is_wide) || group.rows > row_group_rows_)
-      return false;
-    const std::size_t before = uncut_rows_ % row_group_rows_;
-    if (before > 0 && !is_large(before) && !is_wide) {
-      // Rows of a small row group, and this one: one of both, or two of half their size each.
-      const bool is_one = before + group.rows <= row_group_rows_;
-      cut_at_ =
-          is_one ? uncut_rows_ + group.rows : uncut_rows_ - before + (before + group.rows) / 2;
-      return false;
+  void push_stripe(std::uint32_t input, std::uint32_t stripe) {
+    if (stripe < stripes_[input].size())
+      push({.time_ns = stripes_[input][stripe].time_max_ns, .input = input, .stripe = stripe});
+  }
+
+  // True if the stripe keeps all its rows.
+  Result<bool> ask_for_kept_rows(const Cursor& cursor) {
+    const std::size_t before = kept_.size();
+    for (std::size_t i = stripe_of(cursor).begin; i < stripe_of(cursor).end; ++i) {
+      std::optional<segment::RowIds> rows = TRY(sink_.kept_rows(cursor.input, i));
+      if (!rows) continue;
+      rows_left_ -= footer_of(cursor).row_groups[i].rows - rows->size();
+      kept_[{cursor.input, i}] = *std::move(rows);
     }
+    return kept_.size() == before;
+  }
+
+  // Whether the stripe, of which no row was given out, could be copied and was.
+  Result<bool> copied(const Cursor& cursor) {
+    const segment::Stripe& stripe = stripe_of(cursor);
+    Cursor last = cursor;
+    last.time_ns = stripe.time_min_ns;
+    if (!cursors_.empty() && !ComesLater()(cursors_.front(), last)) return false;
+    if (!(stripe.is_grouped() ? keeps_grouped(cursor) : keeps_row_group(cursor))) return false;
     TRY(cut());
-    TRY(sink_.copy(cursor.input, cursor.row_group));
-    push_row_group(cursor.input, cursor.row_group + 1);
+    if (stripe.is_grouped()) TRY(sink_.begin_stripe());
+    for (std::size_t i = stripe.begin; i < stripe.end; ++i) TRY(sink_.copy(cursor.input, i));
+    if (stripe.is_grouped()) TRY(sink_.end_stripe());
+    rows_left_ -= stripe.rows;
     return true;
   }
 
-  bool is_large(std::size_t rows) const { return 2 * rows >= row_group_rows_; }
+  // Small stripes have small streams, and gain from being grouped again with their neighbours.
+  bool keeps_grouped(const Cursor& cursor) const {
+    const segment::Stripe& stripe = stripe_of(cursor);
+    return is_large(stripe.rows / (stripe.end - stripe.begin)) ||
+           2 * stripe.rows >= stripe_rows_max() ||
+           2 * decoded_bytes(footer_of(cursor), stripe) >= grouping_.stripe_bytes;
+  }
+
+  bool keeps_row_group(const Cursor& cursor) {
+    const segment::RowGroup& group = footer_of(cursor).row_groups[stripe_of(cursor).begin];
+    const bool is_wide = group.rows * group.columns.size() >= kLargeCells;
+    if (!(is_large(group.rows) || is_wide) || group.rows > row_group_rows_) return false;
+    const std::size_t before = uncut_rows_ % row_group_rows_;
+    if (before == 0 || is_large(before) || is_wide) return true;
+    // Rows of a small row group, and this one: one of both, or two of half their size each.
+    const bool is_one = before + group.rows <= row_group_rows_;
+    cut_at_ = is_one ? uncut_rows_ + group.rows : uncut_rows_ - before + (before + group.rows) / 2;
+    return false;
+  }
+
+  // All row groups of a stripe are needed at once. They are read in pieces if the inputs that
+  // overlap it would otherwise take more memory than one new stripe.
+  void open(Cursor cursor) {
+    const segment::Stripe& stripe = stripe_of(cursor);
+    const auto overlapping = std::ranges::count_if(inputs_, [&](const auto& input) {
+      return input->footer().time_min_ns <= stripe.time_max_ns &&
+             input->footer().time_max_ns >= stripe.time_min_ns;
+    });
+    const std::uint64_t bytes =
+        decoded_bytes(footer_of(cursor), stripe) * static_cast<std::uint64_t>(overlapping);
+    const std::uint64_t pieces =
+        stripe.is_grouped() ? std::min(bytes / (grouping_.stripe_bytes + 1) + 1, kStripeRowGroups)
+                            : 1;
+    for (std::size_t i = stripe.begin; i < stripe.end; ++i) {
+      const segment::RowGroup& group = footer_of(cursor).row_groups[i];
+      cursor.row_group = static_cast<std::uint32_t>(i);
+      cursor.time_ns = group.time_max_ns;
+      const auto kept = kept_.find({cursor.input, i});
+      cursor.rows =
+          static_cast<std::uint32_t>(kept == kept_.end() ? group.rows : kept->second.size());
+      cursor.piece_rows = static_cast<std::uint32_t>((cursor.rows + pieces - 1) / pieces);
+      if (cursor.rows > 0) push(cursor);
+    }
+  }
+
+  Result<> read(Cursor cursor) {
+    const std::uint32_t end = std::min(cursor.read_rows + cursor.piece_rows, cursor.rows);
+    segment::RowIds rows(end - cursor.read_rows);
+    std::iota(rows.begin(), rows.end(), cursor.read_rows);
+    if (const auto kept = kept_.find({cursor.input, *cursor.row_group}); kept != kept_.end()) {
+      for (std::uint32_t& row : rows) row = kept->second[row];
+      if (end == cursor.rows) kept_.erase(kept);
+    }
+    auto piece = read_merge_piece(*inputs_[cursor.input], *cursor.row_group, rows);
+    if (!piece) return sink_.in_input(cursor.input, std::move(piece).error());
+    cursor.piece = static_cast<std::uint32_t>(pieces_.size());
+    cursor.row = 0;
+    cursor.read_rows = end;
+    pieces_.push_back(*std::move(piece));
+    push_next_row(cursor);
+    return {};
+  }
+
+  void push_next_row(Cursor cursor) {
+    const MergePiece& piece = *pieces_[*cursor.piece];
+    if (cursor.row < piece.times.size()) {
+      cursor.time_ns = piece.times[cursor.row];
+      cursor.tie_break = piece.tie_break(cursor.row);
+    } else {
+      if (cursor.read_rows == cursor.rows) return;
+      cursor.piece.reset();
+    }
+    push(cursor);
+  }
+
+  Result<> take_row(Cursor cursor) {
+    rows_.push_back({cursor.time_ns, *cursor.piece, cursor.row++});
+    bytes_ += pieces_[*cursor.piece]->bytes_per_row;
+    --rows_left_;
+    ++uncut_rows_;
+    push_next_row(cursor);
+    if (uncut_rows_ == cut_at_) return cut();
+    if (!grouping_.by.is_on) return rows_.size() == kGatherRowsMax ? give_out() : Result<>();
+    // The last stripe may be a quarter larger, which spares a small one behind it.
+    const bool is_full = bytes_ >= grouping_.stripe_bytes || rows_.size() >= stripe_rows_max();
+    if (is_full && (4 * rows_left_ > rows_.size() || 2 * bytes_ > 3 * grouping_.stripe_bytes))
+      return give_out();
+    // Uniform rows need not wait for a whole stripe.
+    if (rows_.size() == probe_rows() && streams().empty()) return give_out({});
+    return {};
+  }
+
+  std::size_t probe_rows() const { return std::max(row_group_rows_, kGatherRowsMax); }
+
+  std::vector<const event::EventBatch*> batches() const {
+    std::vector<const event::EventBatch*> list;
+    for (const auto& piece : pieces_) list.push_back(piece == nullptr ? nullptr : &piece->events);
+    return list;
+  }
+
+  std::vector<StreamRows> streams() const {
+    return split_into_streams(batches(), rows_, grouping_.by, row_group_rows_);
+  }
 
   Result<> cut() {
     TRY(give_out());
@@ -100,74 +236,73 @@ class Merge {
     return sink_.cut();
   }
 
-  void push_row_group(std::size_t input, std::size_t row_group) {
-    const auto& groups = inputs_[input]->footer().row_groups;
-    if (row_group == groups.size()) return;
-    Cursor cursor;
-    cursor.input = input;
-    cursor.row_group = row_group;
-    cursor.time_ns = groups[row_group].time_max_ns;
-    cursors_.push(cursor);
-  }
+  Result<> give_out() { return give_out(streams()); }
 
-  Result<> read(Cursor& cursor) {
-    const segment::SegmentReader& reader = *inputs_[cursor.input];
-    auto read = reader.read(cursor.row_group, reader.field_names(cursor.row_group));
-    if (!read) return sink_.in_input(cursor.input, std::move(read).error());
-    event::EventBatch batch = *std::move(read);
-    segment::unpack_log_offsets(batch);
-    const event::ColumnPtr* time = batch.find(event::kTime);
-    if (time == nullptr || (*time)->kind() != event::Kind::kTimestamp || (*time)->has_nulls()) {
-      return sink_.in_input(cursor.input,
-                            Error{ErrorCode::kCorruption, "a row group without _time"});
-    }
-    cursor.times = (*time)->int_values();
-    cursor.batch = static_cast<std::uint32_t>(batches_.size());
-    batches_.push_back(std::make_unique<event::EventBatch>(std::move(batch)));
-    return {};
-  }
-
-  Result<> give_out() {
-    if (rows_.empty()) return {};
-    std::vector<const event::EventBatch*> batches;
-    for (const auto& batch : batches_) batches.push_back(batch.get());
-    for (std::span<const RowRef> rest = rows_; !rest.empty();) {
-      const event::EventBatch rows = gather(batches, rest);
-      TRY(sink_.add(rows));
-      rest = rest.subspan(rows.rows());
+  Result<> give_out(const std::vector<StreamRows>& streams) {
+    if (streams.empty()) {
+      TRY(add({std::exchange(rows_, {}), {}}));
+    } else {
+      TRY(sink_.begin_stripe());
+      for (const StreamRows& stream : streams) {
+        TRY(add(stream));
+        TRY(sink_.cut());
+      }
+      TRY(sink_.end_stripe());
+      uncut_rows_ = 0;
+      cut_at_ = 0;
     }
     rows_.clear();
+    bytes_ = 0;
     drop_finished();
     return {};
   }
 
-  // Frees the row groups that no cursor stands in any more; their places stay.
+  Result<> add(const StreamRows& stream) {
+    const std::vector<const event::EventBatch*> from = batches();
+    for (std::size_t done = 0; done < stream.rows.size();) {
+      const event::EventBatch rows = gather_stream(from, stream, done);
+      TRY(sink_.add(rows));
+      done += rows.rows();
+    }
+    return {};
+  }
+
+  // Frees the pieces that no cursor stands in any more; their places stay.
   void drop_finished() {
-    std::vector<bool> in_use(batches_.size(), false);
-    auto cursors = cursors_;
-    for (; !cursors.empty(); cursors.pop()) {
-      if (cursors.top().batch) in_use[*cursors.top().batch] = true;
-    }
-    for (std::size_t i = 0; i < batches_.size(); ++i) {
-      if (!in_use[i]) batches_[i].reset();
-    }
+    std::vector<bool> in_use(pieces_.size(), false);
+    for (const Cursor& cursor : cursors_)
+      if (cursor.piece) in_use[*cursor.piece] = true;
+    for (std::size_t i = 0; i < pieces_.size(); ++i)
+      if (!in_use[i]) pieces_[i].reset();
   }
 
   const std::span<const std::shared_ptr<const segment::SegmentReader>> inputs_;
   const std::size_t row_group_rows_;
   MergeSink& sink_;
-  std::priority_queue<Cursor, std::vector<Cursor>, ComesLater> cursors_;
-  std::vector<std::unique_ptr<event::EventBatch>> batches_;
-  std::vector<RowRef> rows_;
-  std::size_t uncut_rows_ = 0;  // Merged since the last cut.
-  std::size_t cut_at_ = 0;      // Cut when there are as many; 0: no cut is planned.
+  const MergeGrouping& grouping_;
+  std::vector<std::vector<segment::Stripe>> stripes_;  // Of each input.
+  std::vector<Cursor> cursors_;                        // A heap.
+  // By input and row group, until that is read.
+  std::map<std::pair<std::size_t, std::size_t>, segment::RowIds> kept_;
+  std::vector<std::unique_ptr<MergePiece>> pieces_;
+  std::vector<RowRef> rows_;     // Merged, and not yet given out.
+  std::size_t bytes_ = 0;        // Of these.
+  std::uint64_t rows_left_ = 0;  // Neither merged nor copied yet.
+  std::size_t uncut_rows_ = 0;   // Merged since the last cut.
+  std::size_t cut_at_ = 0;       // Cut when there are as many; 0: no cut is planned.
 };
 
 }  // namespace
 
+MergeGrouping merge_grouping(const StoreOptions& options, const metadata::State& state,
+                             std::string_view index) {
+  return {grouping_of(options, state, index), options.flush.threshold_bytes / 2};
+}
+
 Result<> merge_segments(std::span<const std::shared_ptr<const segment::SegmentReader>> inputs,
-                        std::size_t row_group_rows, MergeSink& sink) {
-  return Merge(inputs, row_group_rows, sink).run();
+                        std::size_t row_group_rows, MergeSink& sink,
+                        const MergeGrouping& grouping) {
+  return Merge(inputs, row_group_rows, sink, grouping).run();
 }
 
 }  // namespace lynxdb::storage

@@ -1,0 +1,16 @@
+// Chooses from a sample what to group a stripe by, and whether grouping pays at all.
+#pragma once
+
+#include <cstddef>
+#include <span>
+
+#include "storage/grouping/row_keys.h"
+#include "storage/grouping/stream_map.h"
+
+namespace lynxdb::storage {
+
+// The stream of each row, or nothing if the rows are best left together. Streams have about
+// `rows_min` rows or more. The same rows always give the same result.
+StreamNumbers choose_streams(RowKeys& keys, std::span<const RowRef> rows, std::size_t rows_min);
+
+}  // namespace lynxdb::storage
