@@ -12,15 +12,12 @@ std::vector<std::string> column_hints(std::string_view text) {
   const auto* tree = std::get_if<spl2::Query>(&parsed);
   if (tree == nullptr) return {};
   const query::CteShapes ctes(*tree);
-  spl2::Pipeline source = *tree->main;
-  source.commands.clear();
-  query::Shape shape = query::shape_of(source, ctes.lookup());
+  const spl2::Pipeline& main = *tree->main;
+  const std::vector<query::Shape> shapes = query::shapes_along(main, main.sources, ctes.lookup());
   std::vector<std::string> hints;
-  for (const spl2::Command& command : tree->main->commands) {
-    for (std::string& hint : query::missing_column_hints(command, shape))
+  for (std::size_t i = 0; i < main.commands.size(); ++i)
+    for (std::string& hint : query::missing_column_hints(main.commands[i], shapes[i]))
       hints.push_back(std::move(hint));
-    shape = query::shape_after(command, std::move(shape), ctes.lookup());
-  }
   return hints;
 }
 

@@ -9,10 +9,12 @@
 
 #include "base/clock.h"
 #include "base/machine_limits.h"
+#include "base/shortcuts.h"
 #include "base/units.h"
 #include "cli/exit_code.h"
 #include "cli/result_output.h"
 #include "cli/time_range.h"
+#include "config/values.h"
 #include "query/parse_query.h"
 
 namespace lynxdb::cli {
@@ -51,6 +53,8 @@ bool asks_for_table(const spl2::Query& query) {
 }
 
 Result<query::QueryOptions> query_options(const Session& session) {
+  base::disable_shortcuts(
+      config::split_list(session.settings.text("query.disabled_shortcuts", "")));
   query::QueryOptions options;
   options.now_ns = base::real_clock().wall_ns();
   options.memory_limit_bytes = TRY(memory_limit(session));

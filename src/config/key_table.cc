@@ -1,5 +1,6 @@
 // The table of keys; a page of docs/guide/configuration.md says the same
 // (configuration_guide_test).
+#include "base/shortcuts.h"
 #include "config/setting_keys.h"
 
 namespace lynxdb::config {
@@ -372,6 +373,12 @@ constexpr SettingKey kKeys[] = {
      .otherwise = "128mb",
      .about = "memory for cached results of segments; 0 = off",
      .reloads = true},
+    {.name = "query.disabled_shortcuts",
+     .type = kList,
+     .otherwise = "",
+     .about = "query optimisations to turn off, or all",
+     .reloads = true,
+     .choices = base::kShortcutChoices},
     {.name = "query.spill_dir",
      .otherwise = "",
      .about = "directory for spill files; empty = tmp in the data directory"},

@@ -121,6 +121,7 @@ struct QueryConfig {
   std::uint64_t max_temp_dir_bytes = 0;
   std::uint64_t max_query_length_bytes = 0;
   std::uint64_t result_cache_bytes = 0;  // 0 = off.
+  std::vector<std::string> disabled_shortcuts;
   bool es_match_words = false;
   Duration job_ttl{};
   Duration job_gc_interval{};

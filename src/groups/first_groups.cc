@@ -4,6 +4,7 @@
 #include <numeric>
 #include <optional>
 
+#include "base/shortcuts.h"
 #include "execution/interrupted.h"
 #include "expression/nodes/field.h"
 #include "groups/keys/sortable.h"
@@ -174,7 +175,8 @@ std::vector<std::uint32_t> first_groups(const GroupSet& groups, Execution& execu
   if (first->count == 0) return {};
   std::optional<PassingGroups> passing;
   if (!first->steps.empty()) {
-    if (groups.size() >= kSteppedGroupsMin) passing = passing_groups(groups, *first, execution);
+    if (groups.size() >= base::threshold_of(base::Shortcut::kFirstGroups, kSteppedGroupsMin))
+      passing = passing_groups(groups, *first, execution);
     if (!passing) return all_groups(groups);
   }
   FirstChoice choice(passing ? passing->groups : all_groups(groups), first->count);
@@ -183,7 +185,9 @@ std::vector<std::uint32_t> first_groups(const GroupSet& groups, Execution& execu
     is_known = passing ? decide_by_steps(*passing, i, first->order[i], choice)
                        : decide_by_column(groups, first->order[i], choice);
   if (is_known && groups.spec().keys_by_text == 0) decide_by_order_of_rows(groups.table(), choice);
-  return std::move(choice).groups();
+  std::vector<std::uint32_t> chosen = std::move(choice).groups();
+  if (chosen.size() < groups.size()) base::note_taken(base::Shortcut::kFirstGroups);
+  return chosen;
 }
 
 }  // namespace lynxdb::query

@@ -4,6 +4,7 @@
 #include <map>
 #include <string>
 
+#include "base/shortcuts.h"
 #include "expression/nodes/field.h"
 #include "scan/row_group_lookup.h"
 
@@ -95,10 +96,12 @@ std::size_t drop_units_without(std::span<const query::ScanExtreme> extremes,
                                std::vector<Unit>& units) {
   std::vector<KnownBest> known;
   for (const query::ScanExtreme& extreme : extremes) known.emplace_back(extreme, units);
-  return std::erase_if(units, [&](const Unit& unit) {
+  const std::size_t dropped = std::erase_if(units, [&](const Unit& unit) {
     return !known.empty() &&
            std::ranges::all_of(known, [&](const KnownBest& best) { return best.beats(unit); });
   });
+  if (dropped > 0) base::note_taken(base::Shortcut::kExtremes);
+  return dropped;
 }
 
 }  // namespace lynxdb::scan

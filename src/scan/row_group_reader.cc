@@ -3,6 +3,7 @@
 #include <unordered_set>
 #include <utility>
 
+#include "base/shortcuts.h"
 #include "scan/attached_scan.h"
 #include "scan/row_group_lookup.h"
 #include "scan/unit_reader.h"
@@ -117,16 +118,19 @@ class RowGroupReader final : public UnitReader {
 
   // Windows are made of all rows; of few rows the whole texts cost less.
   Result<bool> use_windows(const query::MatchedField& matched, std::size_t rows_wanted) override {
-    if (whole_.find(matched.field) != nullptr) return false;
+    if (whole_.find(matched.field) != nullptr || !base::is_enabled(base::Shortcut::kTextWindows))
+      return false;
     // A word search reads attached fields whole, without naming them.
     if (matched.field != event::kRaw && names_attached_values(scan_.request.fields) &&
         has_attached())
       return false;
     if (matched.only_presence) return use_stand_ins(matched.field);
-    if (rows_wanted < rows() / kRowsPerWindowed) return false;
+    if (rows_wanted < rows() / kRowsPerWindowed && !base::is_forced(base::Shortcut::kTextWindows))
+      return false;
     ColumnPtr column = TRY(unit_.reader->read_windows(unit_.row_group, matched.field,
                                                       matched.automaton.get(), &parsed_));
     if (column == nullptr) return false;
+    base::note_taken(base::Shortcut::kTextWindows);
     whole_.set(matched.field, std::move(column));
     count_bytes({&matched.field, 1});
     return true;

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "base/mutex.h"
+#include "base/shortcuts.h"
 #include "base/stop_scope.h"
 #include "execution/cpu_turns.h"
 #include "scan/attached_scan.h"
@@ -92,6 +93,8 @@ class StoreSource final : public query::Source {
     if (marks_batches_)
       for (const std::string& field : request_.only_filtered_by) std::erase(scan_.fields, field);
     if (request_.limit && !request_.window) limit_ = &*request_.limit;
+    if (!request_.filters.empty()) base::note_taken(base::Shortcut::kScanFilters);
+    if (marks_batches_) base::note_taken(base::Shortcut::kWholeFilters);
   }
 
   Result<> plan(SegmentOpener& opener, std::vector<std::string> indexes);
@@ -334,6 +337,7 @@ Result<> StoreSource::plan(SegmentOpener& opener, std::vector<std::string> index
 
 // A slice for each unit; first those that may have the best rows, which then rule out the others.
 void StoreSource::plan_top() {
+  base::note_taken(base::Shortcut::kBestRows);
   top_.emplace(*limit_, scan_.execution);
   for (const std::uint32_t i : most_promising_first(units_, *limit_))
     slices_.push_back({.time = units_[i].time, .units = {i}});
@@ -400,7 +404,10 @@ Result<> StoreSource::scan_slice(std::size_t number, std::uint64_t rows_max, Sli
                                              scan_, findings_[i], number == 0 ? rows_max : 0));
       has_rows = rows.any();
       if (!has_rows) return {};
-      if (rows_max > 0) reader.keep_first(rows_max, rows);
+      if (rows_max > 0) {
+        reader.keep_first(rows_max, rows);
+        base::note_taken(base::Shortcut::kScanLimit);
+      }
       if (request_.thinning && !request_.window) TRY(thin_rows(reader, scan_, rows));
       if (best) return best->add(i, reader, rows);
       return out.add(units_[i], reader, rows);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/shortcuts.h"
 #include "scan/attached_scan.h"
 #include "scan/unit_filter.h"
 #include "scan/unit_reader.h"
@@ -67,7 +68,10 @@ Result<event::EventBatch> fetch_stored(UnitReader& reader, const RowMask& rows,
     const event::ColumnPtr* column = batch.find(field);
     return column != nullptr && !(*column)->has_nulls();
   };
-  if (std::ranges::any_of(scan.request.instead_of_raw, all_have)) return batch;
+  if (std::ranges::any_of(scan.request.instead_of_raw, all_have)) {
+    base::note_taken(base::Shortcut::kSkipRaw);
+    return batch;
+  }
   fields.emplace_back(event::kRaw);
   return reader.read_in_order(fields, rows);
 }

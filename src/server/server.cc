@@ -77,7 +77,8 @@ QueryLimits query_limits(const config::ServerConfig& config) {
           .slow_threshold = std::chrono::milliseconds(config.query.slow_query_threshold_ms),
           .partial_results = config.cluster.partial_results,
           .es_matches_words = config.query.es_match_words,
-          .result_cache_bytes = config.query.result_cache_bytes};
+          .result_cache_bytes = config.query.result_cache_bytes,
+          .disabled_shortcuts = config.query.disabled_shortcuts};
 }
 
 Result<query::LogPosition> read_log_end(EventReader& reader) {

@@ -335,12 +335,16 @@ struct PatternsCommand {
   std::vector<std::string> text_fields() const;
   std::vector<std::string> columns() const;  // Without those of `previous`.
 };
+enum class SpotlightMode : std::uint8_t { kPlain, kRanked, kOnset };
 struct FacetsCommand {
   ExprPtr condition;         // With one, it is spotlight.
   std::uint64_t limit = 10;  // 0 = all.
   std::uint64_t max_values = 10'000;
   std::vector<std::string> fields;  // Empty: all.
   bool has_templates = false;       // Those of messages count as fields, too.
+  SpotlightMode mode = SpotlightMode::kPlain;
+  std::string since{};  // The earliest onset, as written...
+  std::string zone{};   // ...and the zone to read it in.
 
   std::vector<std::string> columns() const;
 };

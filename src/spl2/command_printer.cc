@@ -5,7 +5,6 @@
 #include "spl2/duration.h"
 #include "spl2/name_printer.h"
 #include "spl2/printer.h"
-#include "spl2/spotlight_options.h"
 
 namespace lynxdb::spl2 {
 namespace {
@@ -143,7 +142,8 @@ std::string text(const UnpackCommand& c) {
   if (!c.fields.empty()) result += " fields=" + join_names(c.fields);
   if (!c.prefix.empty()) result += " prefix=" + in_quotes(c.prefix);
   if (c.keep_original) result += " keep_original=true";
-  for (const auto& [name, value] : c.options) result += fmt::format(" {}={}", name, in_quotes(value));
+  for (const auto& [name, value] : c.options)
+    result += fmt::format(" {}={}", name, in_quotes(value));
   return c.zone.empty() ? result : result + " tz=" + in_quotes(c.zone);
 }
 
@@ -200,15 +200,13 @@ std::string text(const PatternsCommand& c) {
 }
 
 std::string text(const FacetsCommand& c) {
-  const SpotlightOptions options = spotlight_options(c);
   std::string mode;
-  if (options.mode != SpotlightMode::kPlain)
-    mode = options.mode == SpotlightMode::kRanked ? " rank=true" : " onset=true";
-  if (!options.since.empty()) mode += " since=" + to_text(Expr{.literal = options.since});
+  if (c.mode != SpotlightMode::kPlain)
+    mode = c.mode == SpotlightMode::kRanked ? " rank=true" : " onset=true";
+  if (!c.since.empty()) mode += " since=" + to_text(Expr{.literal = c.since});
   return fmt::format("{} limit={} max_values={}{}{}{}",
-                     c.condition ? "spotlight (" + to_text(*options.condition) + ")" : "facets",
-                     c.limit, c.max_values, mode, c.fields.empty() ? "" : " ",
-                     join_names(c.fields));
+                     c.condition ? "spotlight (" + to_text(*c.condition) + ")" : "facets", c.limit,
+                     c.max_values, mode, c.fields.empty() ? "" : " ", join_names(c.fields));
 }
 
 std::string text(const CompareCommand& c) {

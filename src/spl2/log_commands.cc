@@ -10,7 +10,6 @@
 #include "spl2/expression_parser.h"
 #include "spl2/field_list_parser.h"
 #include "spl2/option_parser.h"
-#include "spl2/spotlight_options.h"
 
 namespace lynxdb::spl2 {
 namespace {
@@ -74,10 +73,6 @@ std::string zone_of_days(const Context& context, const std::vector<Command>& bef
   return zone;
 }
 
-// No function can have these names.
-constexpr std::string_view kRankedCall = "spotlight rank";
-constexpr std::string_view kOnsetCall = "spotlight onset";
-
 bool set_spotlight_mode(Context& context, Span span, bool is_ranked, bool is_onset,
                         const std::string& since, FacetsCommand& command) {
   if (is_ranked && is_onset) return context.fail(span, "use either rank or onset");
@@ -87,26 +82,13 @@ bool set_spotlight_mode(Context& context, Span span, bool is_ranked, bool is_ons
   if (!is_ranked && !is_onset) return true;
   if (is_onset && !allows_rereading(context)) return false;
   context.needs = std::max(context.needs, base::FeatureLevel::kShipperEvents);
-  command.condition = std::make_shared<const Expr>(
-      Expr{.kind = ExprKind::kCall,
-           .name = std::string(is_onset ? kOnsetCall : kRankedCall),
-           .args = {command.condition, std::make_shared<const Expr>(Expr{.literal = since}),
-                    std::make_shared<const Expr>(Expr{.literal = context.options.zone})}});
+  command.mode = is_onset ? SpotlightMode::kOnset : SpotlightMode::kRanked;
+  command.since = since;
+  command.zone = context.options.zone;
   return true;
 }
 
 }  // namespace
-
-SpotlightOptions spotlight_options(const FacetsCommand& command) {
-  const Expr* call = command.condition.get();
-  if (call == nullptr || call->kind != ExprKind::kCall ||
-      (call->name != kRankedCall && call->name != kOnsetCall))
-    return {.condition = command.condition};
-  return {.condition = call->args[0],
-          .mode = call->name == kOnsetCall ? SpotlightMode::kOnset : SpotlightMode::kRanked,
-          .since = std::get<std::string>(call->args[1]->literal),
-          .zone = std::get<std::string>(call->args[2]->literal)};
-}
 
 std::vector<std::string> PatternsCommand::text_fields() const {
   if (!field.empty()) return {field};
@@ -123,7 +105,6 @@ std::vector<std::string> PatternsCommand::columns() const {
 }
 
 std::vector<std::string> FacetsCommand::columns() const {
-  const SpotlightMode mode = spotlight_options(*this).mode;
   if (mode == SpotlightMode::kOnset)
     return {"phase", "time",     "state", "sample",  "details", "host",
             "count", "previous", "hosts", "pattern", "field",   "onset"};

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/shortcuts.h"
 #include "query/operators/join_probe.h"
 #include "query/rows/lists.h"
 #include "query/rows/ordinal.h"
@@ -24,6 +25,7 @@ void JoinAhead::start(std::shared_ptr<const JoinBuild> build, const spl2::JoinCo
 
 Result<event::EventBatch> JoinAhead::apply(event::EventBatch batch) const {
   if (!has_started_) return batch;
+  base::note_taken(base::Shortcut::kJoinAhead);
   std::vector<std::uint32_t> partners = JoinProbe(*build_, command_).first_partners(batch);
   static_assert(JoinBuild::kNone == event::kNoRow);
   if (command_.type == spl2::JoinCommand::Type::kInner &&

@@ -5,6 +5,7 @@
 #include <deque>
 #include <utility>
 
+#include "base/shortcuts.h"
 #include "execution/spill.h"
 #include "query/operators/key_filter.h"
 
@@ -56,6 +57,7 @@ class PartnerFilter final : public Transform {
     if (!has_keys_ || batch.rows() == 0) return batch;
     std::vector<std::uint32_t> rows = keys_->passing_rows(batch);
     if (rows.size() == batch.rows()) return batch;
+    base::note_taken(base::Shortcut::kJoinFilter);
     // The columns of the result are those of all batches.
     if (rows.empty()) rows.push_back(0);
     return batch.take(rows);
@@ -113,11 +115,14 @@ class RightWithPartners final : public Operator {
 Result<JoinSides> without_lone_right_rows(OperatorPtr left, const OpenRightSide& open_right,
                                           std::vector<std::string> fields, bool is_read_whole,
                                           Execution& execution) {
+  if (!base::is_enabled(base::Shortcut::kJoinFilter))
+    return JoinSides{std::move(left), TRY(open_right(nullptr))};
   auto ahead = std::make_unique<LeftAhead>(std::move(left), execution);
   const auto filter = std::make_shared<PartnerFilter>(execution);
   OperatorPtr input = TRY(open_right(filter));
   auto right = std::make_unique<RightWithPartners>(
-      std::move(input), filter, *ahead, std::move(fields), is_read_whole ? 16U << 10U : 64U << 10U);
+      std::move(input), filter, *ahead, std::move(fields),
+      base::threshold_of(base::Shortcut::kJoinFilter, is_read_whole ? 16U << 10U : 64U << 10U));
   return JoinSides{std::move(ahead), std::move(right)};
 }
 

@@ -7,7 +7,9 @@
 
 namespace lynxdb::query {
 
-std::optional<ScanFilter> dedup_ahead(const Plan& plan, std::size_t place, bool newest_first) {
+std::optional<ScanFilter> dedup_ahead(const Plan& plan, std::size_t place, bool newest_first,
+                                      base::Shortcut shortcut) {
+  if (!base::is_enabled(shortcut)) return std::nullopt;
   const PlannedCommands& commands = plan.commands;
   std::optional<std::size_t> sort;
   std::size_t end = place;
@@ -35,9 +37,10 @@ std::optional<ScanFilter> dedup_ahead(const Plan& plan, std::size_t place, bool 
       return std::nullopt;
   }
   const std::set<std::string> stored = stored_fields(keys);
-  return ScanFilter{.fields = {stored.begin(), stored.end()},
-                    .keep = make_first_of_keys(*dedup, std::move(order),
-                                               sort && reverses_ties(plan, *sort, newest_first))};
+  return ScanFilter{
+      .fields = {stored.begin(), stored.end()},
+      .keep = make_first_of_keys(*dedup, std::move(order),
+                                 sort && reverses_ties(plan, *sort, newest_first), shortcut)};
 }
 
 }  // namespace lynxdb::query

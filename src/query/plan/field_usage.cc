@@ -7,7 +7,6 @@
 #include "expression/nodes/field.h"
 #include "groups/aggregates/aggregate.h"
 #include "query/operators/ranked_rows.h"
-#include "spl2/spotlight_options.h"
 
 namespace lynxdb::query {
 
@@ -149,7 +148,7 @@ struct Before {
     return before;
   }
   FieldSet operator()(const spl2::FacetsCommand& command) {
-    const spl2::SpotlightMode mode = spotlight_options(command).mode;
+    const spl2::SpotlightMode mode = command.mode;
     if (command.fields.empty() || mode == spl2::SpotlightMode::kOnset)
       return FieldSet::everything();
     FieldSet before = command.condition ? fields_of(*command.condition) : FieldSet();

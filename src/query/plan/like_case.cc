@@ -6,6 +6,8 @@
 #include <string_view>
 #include <utility>
 
+#include "base/shortcuts.h"
+
 namespace lynxdb::query {
 namespace {
 
@@ -65,6 +67,7 @@ spl2::ExprPtr ignoring_case(const spl2::ExprPtr& condition) {
   const bool is_like = changed.kind == ExprKind::kLike ||
                        (changed.kind == ExprKind::kCall && changed.name == "like");
   if (!is_like || !keeps_pattern(*changed.args[0], *changed.args[1])) return condition;
+  base::note_taken(base::Shortcut::kLikeCase);
   changed.kind = ExprKind::kILike;
   changed.name.clear();
   changed.call_text.clear();

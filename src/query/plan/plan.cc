@@ -4,8 +4,8 @@
 #include <array>
 #include <string_view>
 
+#include "base/shortcuts.h"
 #include "query/plan/like_case.h"
-#include "spl2/spotlight_options.h"
 #include "spl2/traits.h"
 
 namespace lynxdb::query {
@@ -14,7 +14,7 @@ bool is_aggregating(const spl2::Command& command) { return spl2::traits_of(comma
 
 bool rereads(const spl2::Command& command) {
   if (const auto* facets = std::get_if<spl2::FacetsCommand>(&command.node))
-    return spotlight_options(*facets).mode == spl2::SpotlightMode::kOnset;
+    return facets->mode == spl2::SpotlightMode::kOnset;
   const auto* patterns = std::get_if<spl2::PatternsCommand>(&command.node);
   return (patterns != nullptr && patterns->previous_ns != 0) ||
          std::holds_alternative<spl2::CompareCommand>(command.node) ||
@@ -112,13 +112,16 @@ Plan make_plan(const spl2::Pipeline& pipeline, const FieldSet& needed,
     plan.commands.push_back({.command = command});
   plan.sources = sources_of(pipeline, default_sources);
 
-  fold_conditions(plan.commands, now_ns);
-  push_down_filters(plan.commands);
-  if (std::ranges::none_of(plan.sources, &spl2::SourceName::cte))
+  if (base::is_enabled(base::Shortcut::kFoldConditions)) fold_conditions(plan.commands, now_ns);
+  if (base::is_enabled(base::Shortcut::kFilterPushdown)) push_down_filters(plan.commands);
+  if (base::is_enabled(base::Shortcut::kLikeCase) &&
+      std::ranges::none_of(plan.sources, &spl2::SourceName::cte))
     ignore_case_instead_of_changing_it(plan.commands);
-  limit_sorts(plan.commands);
-  drop_dead_evals(plan.commands, needed);
-  any_order = allow_any_order(plan.commands, any_order);
+  if (base::is_enabled(base::Shortcut::kSortLimit)) limit_sorts(plan.commands);
+  if (base::is_enabled(base::Shortcut::kDeadEvals)) drop_dead_evals(plan.commands, needed);
+  any_order =
+      base::is_enabled(base::Shortcut::kAnyOrder) && allow_any_order(plan.commands, any_order);
+  if (any_order) base::note_taken(base::Shortcut::kAnyOrder);
   plan.scan = scan_request(plan.commands, needed, now_ns);
 
   spl2::Pipeline start = pipeline;

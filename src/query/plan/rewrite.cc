@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "base/shortcuts.h"
 #include "event/event_batch.h"
 #include "event/time/timestamp.h"
 #include "expression/compile.h"
@@ -76,6 +77,7 @@ void fold_conditions(PlannedCommands& commands, std::int64_t now_ns) {
     const Result<ExpressionPtr> condition = compile(*where->expr, now_ns);
     const std::optional<event::Value> value =
         condition ? constant_value(**condition) : std::nullopt;
+    if (value) base::note_taken(base::Shortcut::kFoldConditions);
     if (!value) {
       ++i;  // A mistake: reported when the command is compiled.
     } else if (truth(*value).value_or(false)) {
@@ -91,8 +93,10 @@ void push_down_filters(PlannedCommands& commands) {
   for (std::size_t i = 1; i < commands.size(); ++i) {
     if (!is_filter(commands[i].command)) continue;
     const FieldSet read = fields_read_by_filter(commands[i].command);
-    for (std::size_t at = i; at > 0 && commutes(read, commands[at - 1].command); --at)
+    for (std::size_t at = i; at > 0 && commutes(read, commands[at - 1].command); --at) {
       std::swap(commands[at], commands[at - 1]);
+      base::note_taken(base::Shortcut::kFilterPushdown);
+    }
   }
 }
 
@@ -107,6 +111,7 @@ void limit_sorts(PlannedCommands& commands) {
     const auto* head = as<spl2::HeadCommand>(commands[next].command);
     if (head == nullptr) continue;
     commands[i].row_limit = head->count;
+    base::note_taken(base::Shortcut::kSortLimit);
   }
 }
 
@@ -120,6 +125,7 @@ void drop_dead_evals(PlannedCommands& commands, const FieldSet& needed) {
         const auto& assignment = eval->assignments[a];
         if (!read.may_read(assignment.field)) {
           eval->assignments.erase(eval->assignments.begin() + static_cast<std::ptrdiff_t>(a));
+          base::note_taken(base::Shortcut::kDeadEvals);
           continue;
         }
         read.add(fields_of(*assignment.expr));
@@ -248,7 +254,8 @@ ScanRequest scan_request(const PlannedCommands& commands, const FieldSet& needed
   const std::set<std::string> stored = stored_fields(read);
   request.fields.assign(stored.begin(), stored.end());
   request.matched = matched_fields(commands, needed);
-  request.instead_of_raw = fields_instead_of_raw(commands);
+  if (base::is_enabled(base::Shortcut::kSkipRaw))
+    request.instead_of_raw = fields_instead_of_raw(commands);
 
   for (const PlannedCommand& planned : commands) {
     const spl2::Command& command = planned.command;
@@ -265,6 +272,9 @@ ScanRequest scan_request(const PlannedCommands& commands, const FieldSet& needed
     if (const auto* regex = as<spl2::RegexCommand>(command); regex != nullptr && !regex->negated)
       require_landmark(as_condition(*regex), request);
   }
+
+  if (!base::is_enabled(base::Shortcut::kTextPrefilter)) request.raw_contains.clear();
+  if (!request.raw_contains.empty()) base::note_taken(base::Shortcut::kTextPrefilter);
 
   request.filters = scan_filters(commands, now_ns);
 

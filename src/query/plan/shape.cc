@@ -177,6 +177,17 @@ Shape shape_of(const spl2::Pipeline& pipeline, const ShapeOfCte& cte) {
   return shape;
 }
 
+std::vector<Shape> shapes_along(const spl2::Pipeline& pipeline,
+                                const std::vector<spl2::SourceName>& sources,
+                                const ShapeOfCte& cte) {
+  spl2::Pipeline start;
+  start.sources = sources;
+  std::vector<Shape> shapes{shape_of(start, cte)};
+  for (const spl2::Command& command : pipeline.commands)
+    shapes.push_back(shape_after(command, shapes.back(), cte));
+  return shapes;
+}
+
 CteShapes::CteShapes(const spl2::Query& query) {
   // Each reads only those before it.
   for (const spl2::Cte& cte : query.ctes)

@@ -29,6 +29,11 @@ Shape shape_of(const spl2::Pipeline& pipeline, const ShapeOfCte& cte);
 // The shape behind `command`, given the one before it.
 Shape shape_after(const spl2::Command& command, Shape before, const ShapeOfCte& cte);
 
+// The shape before each of the pipeline's commands, as written, then the one after the last.
+std::vector<Shape> shapes_along(const spl2::Pipeline& pipeline,
+                                const std::vector<spl2::SourceName>& sources,
+                                const ShapeOfCte& cte);
+
 // Those of a query's CTEs, each worked out once: one may stand in the next one several times.
 // Immutable.
 class CteShapes {

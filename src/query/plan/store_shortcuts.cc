@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/shortcuts.h"
 #include "execution/execution.h"
 #include "expression/compile.h"
 #include "expression/nodes/field.h"
@@ -166,6 +167,12 @@ std::optional<ScanLimit> limit_of(const Plan& plan, std::int64_t now_ns) {
                         now_ns);
 }
 
+bool is_worth_taking(const ScanLimit& limit) {
+  return limit.rows > 0 && limit.rows <= kLimitRowsMax &&
+         base::is_enabled(limit.order.empty() ? base::Shortcut::kScanLimit
+                                              : base::Shortcut::kBestRows);
+}
+
 std::vector<ScanExtreme> extremes_of(const Plan& plan) {
   if (plan.commands.empty()) return {};
   const auto* stats = std::get_if<spl2::StatsCommand>(&plan.commands.front().command.node);
@@ -187,14 +194,17 @@ std::vector<ScanExtreme> extremes_of(const Plan& plan) {
 
 void plan_store_shortcuts(Plan& plan, const FieldSet& needed, std::int64_t now_ns) {
   ScanRequest& scan = plan.scan;
-  while (scan.whole_filters < plan.transforms &&
+  const bool scans_filter = base::is_enabled(base::Shortcut::kScanFilters);
+  if (!scans_filter) scan.filters.clear();
+  const bool trusts_scan = scans_filter && base::is_enabled(base::Shortcut::kWholeFilters);
+  while (trusts_scan && scan.whole_filters < plan.transforms &&
          is_whole_filter(plan.commands[scan.whole_filters].command, now_ns))
     ++scan.whole_filters;
   if (scan.whole_filters > 0) scan.only_filtered_by = only_filtered_by(plan, needed);
-  scan.extremes = extremes_of(plan);
+  if (base::is_enabled(base::Shortcut::kExtremes)) scan.extremes = extremes_of(plan);
   scan.limit = limit_of(plan, now_ns);
-  if (scan.limit && (scan.limit->rows == 0 || scan.limit->rows > kLimitRowsMax)) scan.limit.reset();
-  scan.thinning = dedup_ahead(plan, scan.whole_filters, true);
+  if (scan.limit && !is_worth_taking(*scan.limit)) scan.limit.reset();
+  scan.thinning = dedup_ahead(plan, scan.whole_filters, true, base::Shortcut::kScanDedup);
 }
 
 TransformPtr unless_filtered(TransformPtr filter, bool is_last) {

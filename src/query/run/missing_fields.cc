@@ -16,7 +16,6 @@
 #include "query/run/usual_names.h"
 #include "spl2/ascii_case.h"
 #include "spl2/name_printer.h"
-#include "spl2/spotlight_options.h"
 
 namespace lynxdb::query {
 
@@ -72,7 +71,7 @@ std::set<std::string> names_in(const spl2::Command& command) {
   if (const auto* facets = std::get_if<spl2::FacetsCommand>(&command.node)) {
     // Ranking also reads service names, which events need not have.
     spl2::FacetsCommand plain = *facets;
-    plain.condition = spotlight_options(plain).condition;
+    plain.mode = spl2::SpotlightMode::kPlain;
     read = fields_before({plain, command.name}, FieldSet());
   }
   return read.names();

@@ -218,8 +218,7 @@ Result<OperatorPtr> open_onset(const spl2::FacetsCommand& spotlight, const Rerea
   spl2::PatternsCommand command;
   if (!spotlight.fields.empty()) command.field = spotlight.fields.front();
   auto out = std::make_unique<RowSpool>(spotlight.columns(), parts.execution, "spotlight");
-  const std::optional<OnsetWindow> window =
-      TRY(find_onset_window(spotlight_options(spotlight), parts));
+  const std::optional<OnsetWindow> window = TRY(find_onset_window(spotlight, parts));
   if (!window) return OperatorPtr(std::move(out));
   base::MemoryReservation memory(parts.execution.memory);
   std::vector<Suspect> suspects =

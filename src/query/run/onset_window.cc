@@ -21,7 +21,7 @@ std::optional<std::int64_t> time_in(event::ValueView value) {
 }
 
 // Sets the onset, if the condition's events have one.
-Result<> find_rise(const spl2::SpotlightOptions& options, const Rereading& parts,
+Result<> find_rise(const spl2::FacetsCommand& command, const Rereading& parts,
                    OnsetWindow& window) {
   const std::int64_t start_s = window.first_ns / kOnsetSecondNs;
   const std::int64_t span_s = window.last_ns / kOnsetSecondNs - start_s;
@@ -29,7 +29,7 @@ Result<> find_rise(const spl2::SpotlightOptions& options, const Rereading& parts
   std::vector<double> counts(static_cast<std::size_t>(span_s / width_s + 1));
   std::vector<std::int64_t> firsts(counts.size(), INT64_MAX);
   Reading matching{parts.before.commands, parts.before.range};
-  matching.commands.push_back({spl2::WhereCommand{options.condition}, "where"});
+  matching.commands.push_back({spl2::WhereCommand{command.condition}, "where"});
   const std::string text = fmt::format(
       "| eval _slot = floor((_time - {}) / {}) | stats count, min(_time) AS first by _slot",
       start_s, width_s);
@@ -86,15 +86,15 @@ std::string time_literal(std::int64_t ns) {
   return text + '"';
 }
 
-Result<std::optional<OnsetWindow>> find_onset_window(const spl2::SpotlightOptions& options,
+Result<std::optional<OnsetWindow>> find_onset_window(const spl2::FacetsCommand& command,
                                                      const Rereading& parts) {
   const auto give_up = [&](const char* hint) {
     parts.execution.hints.add(hint);
     return std::optional<OnsetWindow>();
   };
   OnsetWindow window;
-  if (!options.since.empty())
-    window.onset_ns = TRY(event::parse_since(options.since, parts.options.now_ns, options.zone));
+  if (!command.since.empty())
+    window.onset_ns = TRY(event::parse_since(command.since, parts.options.now_ns, command.zone));
   const Reading extent = TRY(with_commands({parts.before.commands, parts.before.range},
                                            "| stats min(_time) AS first, max(_time) AS last"));
   TRY(for_each_read_row(parts, extent, [&](const event::EventBatch& batch, std::size_t row) {
@@ -107,7 +107,7 @@ Result<std::optional<OnsetWindow>> find_onset_window(const spl2::SpotlightOption
   }));
   if (window.first_ns >= window.last_ns)
     return give_up("spotlight: onset needs events from different times");
-  TRY(find_rise(options, parts, window));
+  TRY(find_rise(command, parts, window));
   if (!window.has_rise && (window.onset_ns <= window.first_ns || window.onset_ns > window.last_ns))
     return give_up(
         "spotlight: the events of the condition do not become more frequent; use a time range "

@@ -7,7 +7,7 @@
 #include <string>
 
 #include "query/run/rereading.h"
-#include "spl2/spotlight_options.h"
+#include "spl2/ast.h"
 
 namespace lynxdb::query {
 
@@ -23,7 +23,7 @@ struct OnsetWindow {
 };
 
 // Nullopt, with a hint, if there is nothing to compare.
-Result<std::optional<OnsetWindow>> find_onset_window(const spl2::SpotlightOptions& options,
+Result<std::optional<OnsetWindow>> find_onset_window(const spl2::FacetsCommand& command,
                                                      const Rereading& parts);
 
 // Appends the commands of an SPL2 text.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/shortcuts.h"
 #include "execution/error_place.h"
 #include "groups/remote_groups.h"
 #include "query/operators/eventstats.h"
@@ -126,12 +127,11 @@ Result<> PipelineBuilder::check() {
 
 Result<> PipelineBuilder::check_pipeline(const spl2::Pipeline& pipeline,
                                          const Sources& default_sources) {
-  const ShapeOfCte cte = ctes_.lookup();
-  spl2::Pipeline start = pipeline;
-  start.commands.clear();
-  start.sources = sources_of(pipeline, default_sources);
-  Shape shape = shape_of(start, cte);
-  for (const spl2::Command& command : pipeline.commands) {
+  const Sources sources = sources_of(pipeline, default_sources);
+  const std::vector<Shape> shapes = shapes_along(pipeline, sources, ctes_.lookup());
+  for (std::size_t i = 0; i < pipeline.commands.size(); ++i) {
+    const spl2::Command& command = pipeline.commands[i];
+    const Shape& shape = shapes[i];
     TRY(check_command(command, context(command, shape), execution_));
     for (std::string& hint : missing_column_hints(command, shape))
       execution_.hints.add(std::move(hint));
@@ -141,8 +141,7 @@ Result<> PipelineBuilder::check_pipeline(const spl2::Pipeline& pipeline,
       execution_.hints.add(
           "context returns the newest event first: add | reverse to read in file order");
     for (const spl2::PipelinePtr& sub : spl2::subsearches_of(command))
-      TRY(check_pipeline(*sub, start.sources));
-    shape = shape_after(command, std::move(shape), cte);
+      TRY(check_pipeline(*sub, sources));
   }
   return {};
 }
@@ -292,9 +291,11 @@ Result<PipelineBuilder::Opened> PipelineBuilder::open_parallel(const Plan& plan,
     return open_parallel_eventstats(plan, next, std::move(shard), filter);
   if (is_all && filter != nullptr) shard.transforms.push_back(filter);
   std::shared_ptr<JoinAhead> join;
-  if (!is_all && std::holds_alternative<spl2::JoinCommand>(plan.commands[next].command.node))
+  if (!is_all && std::holds_alternative<spl2::JoinCommand>(plan.commands[next].command.node) &&
+      base::is_enabled(base::Shortcut::kJoinAhead))
     shard.transforms.push_back(join = std::make_shared<JoinAhead>());
-  if (const auto thinning = dedup_ahead(plan, next, options_.newest_first))
+  if (const auto thinning =
+          dedup_ahead(plan, next, options_.newest_first, base::Shortcut::kDedupAhead))
     shard.transforms.push_back(thinning->keep);
   // The filter of a join learns its keys behind the first rows, and workers should not run ahead.
   const bool wants_few =

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/shortcuts.h"
+
 namespace lynxdb::query {
 namespace {
 
@@ -39,7 +41,7 @@ std::optional<FirstRows> first_rows_behind(
     const Plan& plan, std::size_t place,
     const std::function<Result<TransformPtr>(std::size_t)>& compile) {
   const auto* stats = std::get_if<spl2::StatsCommand>(&plan.commands[place].command.node);
-  if (stats == nullptr) return std::nullopt;
+  if (stats == nullptr || !base::is_enabled(base::Shortcut::kFirstGroups)) return std::nullopt;
   const auto behind = std::span(plan.commands).subspan(place + 1);
   const auto end = std::ranges::find_if_not(behind, can_run_early, &PlannedCommand::command);
   FirstRows first{{}, FirstRows::kAll};

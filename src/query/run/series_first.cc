@@ -4,6 +4,7 @@
 #include <atomic>
 #include <utility>
 
+#include "base/shortcuts.h"
 #include "expression/compile.h"
 #include "groups/keys/group_table_interner.h"
 #include "query/rows/lists.h"
@@ -26,7 +27,7 @@ class ManySeriesWatch final : public SeriesWatch {
   explicit ManySeriesWatch(ExpressionPtr series) : series_(std::move(series)) {}
 
   Result<event::EventBatch> apply(event::EventBatch batch) const override {
-    if (batch.rows() < kManySeries || batches_++ >= kWatchedBatches ||
+    if (batch.rows() < many_ || batches_++ >= kWatchedBatches ||
         !has_many(series_->evaluate(batch)))
       return batch;
     gave_up_ = true;
@@ -36,18 +37,19 @@ class ManySeriesWatch final : public SeriesWatch {
   bool gave_up() const override { return gave_up_; }
 
  private:
-  static bool has_many(const event::ColumnPtr& column) {
+  bool has_many(const event::ColumnPtr& column) const {
     if (may_have_lists(column)) return false;
     const event::Column& values = *column;
-    if (values.kind() == event::Kind::kDictionary && values.dictionary()->size() < kManySeries)
+    if (values.kind() == event::Kind::kDictionary && values.dictionary()->size() < many_)
       return false;
     KeyInterner seen;
-    std::vector<std::uint32_t> codes(std::min(values.size(), 4 * kManySeries));
+    std::vector<std::uint32_t> codes(std::min(values.size(), 4 * many_));
     seen.encode(values, 0, codes.size(), codes.data());
-    return seen.size() >= kManySeries;
+    return seen.size() >= many_;
   }
 
   const ExpressionPtr series_;
+  const std::size_t many_ = base::threshold_of(base::Shortcut::kSeriesFirst, kManySeries);
   mutable std::atomic<std::size_t> batches_{0};
   mutable std::atomic<bool> gave_up_{false};
 };
@@ -122,6 +124,7 @@ Result<OperatorPtr> open_twice(spl2::Command command, const Rereading& parts) {
     return value.type() == event::Type::kString || value.type() == event::Type::kInt;
   };
   if (!kept.empty() && std::ranges::all_of(kept, is_plain)) {
+    base::note_taken(base::Shortcut::kSeriesFirst);
     for (const event::Value& value : kept) reading.series->push_back(event::text(value));
     reading.commands.push_back(
         eval_command(kSeriesColumn, rest_as_one(timechart.by->expr, kept, *reading.series)));
@@ -175,6 +178,7 @@ class SeriesFirst final : public Operator {
 }  // namespace
 
 std::shared_ptr<const SeriesWatch> watch_series(const Plan& plan, std::int64_t now_ns) {
+  if (!base::is_enabled(base::Shortcut::kSeriesFirst)) return nullptr;
   if (!plan.partial_aggregation || std::ranges::any_of(plan.sources, &spl2::SourceName::cte))
     return nullptr;
   const auto* timechart =

@@ -4,6 +4,7 @@
 #include <utility>
 #include <variant>
 
+#include "base/shortcuts.h"
 #include "expression/nodes/level.h"
 #include "query/plan/rewrite.h"
 #include "query/plan/scan_filters.h"
@@ -86,7 +87,8 @@ Result<> read_filters(ScanRequest& scan, std::int64_t now_ns) {
   for (const spl2::Command& command : query.main->commands)
     commands.push_back({.command = command});
   if (std::ranges::all_of(query.main->commands, is_filter)) {
-    scan.filters = scan_filters(commands, now_ns);
+    if (base::is_enabled(base::Shortcut::kScanFilters))
+      scan.filters = scan_filters(commands, now_ns);
     if (scan.passing_wanted == 0 || scan.window) return {};
     // With a limit, the scan stops by itself instead of reading ahead.
     ScanRequest limited = scan;

@@ -12,7 +12,6 @@
 #include "query/stages/facet_counting.h"
 #include "query/stages/messages.h"
 #include "query/stages/stage.h"
-#include "spl2/spotlight_options.h"
 
 namespace lynxdb::query {
 namespace {
@@ -118,8 +117,7 @@ EventBatch count_values(const std::string& name, const EventBatch& rows,
 }
 
 Result<StagePtr> make_stage(const spl2::FacetsCommand& command, const CompileContext& context) {
-  if (spotlight_options(command).mode != spl2::SpotlightMode::kPlain)
-    return make_ranking_stage(command, context);
+  if (command.mode != spl2::SpotlightMode::kPlain) return make_ranking_stage(command, context);
   AggregationSpec spec;
   spec.command = command.condition ? "spotlight" : "facets";
   spec.keys = {TRY(field_key("value", {}))};

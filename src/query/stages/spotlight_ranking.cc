@@ -16,7 +16,6 @@
 #include "query/operators/facet_rows.h"
 #include "query/operators/ranked_rows.h"
 #include "query/stages/facet_counting.h"
-#include "spl2/spotlight_options.h"
 
 namespace lynxdb::query {
 namespace {
@@ -160,11 +159,11 @@ Result<StagePtr> make_ranking_stage(const spl2::FacetsCommand& command,
   spec.calls = {TRY(field_call("count", "", "count")),
                 TRY(field_call("count", "selected", "selected"))};
   spec.calls.back().aggregate.counts_condition = true;
-  StratifiedCounter counter{.fields = command.fields,
-                            .by_value = std::make_shared<const AggregationSpec>(spec),
-                            .crowded = std::make_shared<CrowdedFields>(command.max_values),
-                            .condition = TRY(compile(*spotlight_options(command).condition,
-                                                     context.now_ns, context.upstream_columns))};
+  StratifiedCounter counter{
+      .fields = command.fields,
+      .by_value = std::make_shared<const AggregationSpec>(spec),
+      .crowded = std::make_shared<CrowdedFields>(command.max_values),
+      .condition = TRY(compile(*command.condition, context.now_ns, context.upstream_columns))};
   counter.condition->collect_fields(counter.left_out);
   if (counter.left_out.contains(std::string(kLevelField)))
     counter.left_out.insert(level_fields().begin(), level_fields().end());

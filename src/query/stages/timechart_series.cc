@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/shortcuts.h"
 #include "expression/nodes/nodes.h"
 
 namespace lynxdb::query {
@@ -19,7 +20,8 @@ std::shared_ptr<const AggregationSpec> totals_spec(std::uint64_t limit) {
   auto spec = std::make_shared<AggregationSpec>();
   spec->command = "timechart";
   // One more tells that there are others.
-  if (limit != 0 && limit != FirstRows::kAll) spec->first_rows = {{{kTotal, true}}, limit + 1};
+  if (limit != 0 && limit != FirstRows::kAll && base::is_enabled(base::Shortcut::kFirstGroups))
+    spec->first_rows = {{{kTotal, true}}, limit + 1};
   spec->keys.push_back({make_field(kSeries), kSeries});
   spl2::Aggregate sum;
   sum.function = "sum";

@@ -6,6 +6,7 @@
 #include <limits>
 #include <optional>
 
+#include "base/shortcuts.h"
 #include "execution/expression_memory.h"
 #include "groups/aggregation_partitions.h"
 #include "groups/compile_spec.h"
@@ -74,7 +75,9 @@ class TopOperator final : public Operator {
       TRY(groups_->keep_first_groups([&](const GroupSet& counts) { total += total_of(counts); }));
       total_of_all_ = total;
     }
-    if (!command_.by.empty() && command_.limit != 0) TRY(keep_candidates());
+    if (!command_.by.empty() && command_.limit != 0 &&
+        base::is_enabled(base::Shortcut::kTopCandidates))
+      TRY(keep_candidates());
     counts_ = sorted_rows(std::move(groups_));
     return {};
   }
@@ -88,7 +91,8 @@ class TopOperator final : public Operator {
       std::optional<std::string> entries;
       {
         const ExpressionMemory scope(execution_);  // For interrupted().
-        entries = top_candidates(counts, command_.limit, command_.rare, p == 0);
+        entries = top_candidates(counts, command_.limit, command_.rare,
+                                 p == 0 && !base::is_forced(base::Shortcut::kTopCandidates));
       }
       TRY(execution_.cancellation.check());
       if (!entries) return {};
@@ -96,6 +100,7 @@ class TopOperator final : public Operator {
       groups_->drop(p);
       TRY(kept.front()->merge_encoded(*entries));
     }
+    base::note_taken(base::Shortcut::kTopCandidates);
     groups_ = std::make_unique<MergedGroups>(spec_, std::move(kept), execution_);
     return {};
   }
@@ -273,7 +278,7 @@ Result<StagePtr> make_stage(const spl2::TopCommand& command, const CompileContex
                    "rename percent AS share"};
   spec.keys_by_text = command.by.size();
   // One more for events without the field, which do not count.
-  if (command.by.empty() && command.limit != 0 &&
+  if (command.by.empty() && command.limit != 0 && base::is_enabled(base::Shortcut::kFirstGroups) &&
       command.limit < std::numeric_limits<std::uint64_t>::max())
     spec.first_rows = FirstRows{{{std::string(kCount), !command.rare}}, command.limit + 1};
   // Of the events, not of the elements of their lists, is what percent is a share.

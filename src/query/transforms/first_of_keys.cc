@@ -15,8 +15,12 @@ namespace {
 
 class FirstOfKeys final : public Transform {
  public:
-  FirstOfKeys(spl2::DedupCommand dedup, std::vector<spl2::SortKey> order, bool reverses_ties)
-      : dedup_(std::move(dedup)), order_(std::move(order)), reverses_ties_(reverses_ties) {}
+  FirstOfKeys(spl2::DedupCommand dedup, std::vector<spl2::SortKey> order, bool reverses_ties,
+              base::Shortcut shortcut)
+      : dedup_(std::move(dedup)),
+        order_(std::move(order)),
+        reverses_ties_(reverses_ties),
+        shortcut_(shortcut) {}
 
   Result<event::EventBatch> apply(event::EventBatch batch) const override {
     if (batch.rows() < 2 || batches_to_wait_.fetch_sub(1, std::memory_order_relaxed) > 0)
@@ -27,7 +31,7 @@ class FirstOfKeys final : public Transform {
     GroupTable table(keys.size());
     std::vector<std::uint32_t> groups(batch.rows());
     table.assign(keys, 0, groups);
-    if (table.size() > batch.rows() / 2 / dedup_.count) {
+    if (table.size() > batch.rows() / 2 / dedup_.count && !base::is_forced(shortcut_)) {
       if (batch.rows() >= kJudgedRowsMin) batches_to_wait_ = kBatchesBetweenTries;
       return batch;
     }
@@ -36,6 +40,7 @@ class FirstOfKeys final : public Transform {
             ? first_of_each(TRY(in_order(batch)), groups, table.size())
             : best_of_each(batch, groups, table.size());
     std::ranges::sort(kept);
+    if (kept.size() < batch.rows()) base::note_taken(shortcut_);
     return batch.take(kept);
   }
   std::string_view command() const override { return "dedup"; }
@@ -94,14 +99,15 @@ class FirstOfKeys final : public Transform {
   const spl2::DedupCommand dedup_;
   const std::vector<spl2::SortKey> order_;
   const bool reverses_ties_;
+  const base::Shortcut shortcut_;
   mutable std::atomic<std::int64_t> batches_to_wait_{0};
 };
 
 }  // namespace
 
 TransformPtr make_first_of_keys(spl2::DedupCommand dedup, std::vector<spl2::SortKey> order,
-                                bool reverses_ties) {
-  return std::make_shared<FirstOfKeys>(std::move(dedup), std::move(order), reverses_ties);
+                                bool reverses_ties, base::Shortcut shortcut) {
+  return std::make_shared<FirstOfKeys>(std::move(dedup), std::move(order), reverses_ties, shortcut);
 }
 
 }  // namespace lynxdb::query

@@ -4,6 +4,7 @@
 
 #include <vector>
 
+#include "base/shortcuts.h"
 #include "execution/operator.h"
 #include "spl2/ast.h"
 
@@ -12,6 +13,6 @@ namespace lynxdb::query {
 // Keeps at least the first `dedup.count` rows of each key, in their order. `order`: of that sort,
 // else empty; it takes equal rows as they come, or the other way round.
 TransformPtr make_first_of_keys(spl2::DedupCommand dedup, std::vector<spl2::SortKey> order,
-                                bool reverses_ties);
+                                bool reverses_ties, base::Shortcut shortcut);
 
 }  // namespace lynxdb::query

@@ -4,6 +4,7 @@
 #include <map>
 #include <utility>
 
+#include "base/shortcuts.h"
 #include "event/json_writer.h"
 #include "event/time/time_expression.h"
 #include "query/cache/result_cache.h"
@@ -249,6 +250,7 @@ QueryService::QueryService(EventReader& reader, Activities& activities, const ba
 
 void QueryService::set_limits(QueryLimits limits) {
   pool_.set_limits(limits.running_max, limits.waiting_max);
+  base::disable_shortcuts(limits.disabled_shortcuts);
   if (query::ResultCache* cache = reader_.result_cache())
     cache->set_capacity(limits.result_cache_bytes);
   const base::MutexLock lock(mutex_);

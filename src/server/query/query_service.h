@@ -44,6 +44,7 @@ struct QueryLimits {
   bool partial_results = false;  // Where a request does not say whether it takes them.
   bool es_matches_words = false;
   std::size_t result_cache_bytes = 0;
+  std::vector<std::string> disabled_shortcuts{};
 };
 
 struct QueryCounters {

@@ -1,4 +1,5 @@
 // GET /metrics: everything that is counted, for Prometheus.
+#include "base/shortcuts.h"
 #include "server/alerts/alert_report.h"
 #include "server/auth/gate.h"
 #include "server/backup/backup_api.h"
@@ -90,6 +91,9 @@ Response metrics_response(Api& api) {
   api.receivers->write_metrics(out);
   write_queries(out, api.query);
   write_cache_metrics(out, api);
+  out.family("query_shortcuts_total", "counter", "Times that a query optimisation was applied.");
+  for (const base::Shortcut shortcut : base::all_shortcuts())
+    out.sample(base::times_taken(shortcut), {{"shortcut", base::name_of(shortcut)}});
   out.gauge("tail_sessions", "Live tails.", api.tails.active());
   write_store(out, store_status(api));
   api.store.write_metrics(out);
