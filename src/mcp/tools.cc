@@ -147,8 +147,14 @@ Result<std::string> changes_tool(const Arguments& arguments, Backend& backend) {
        piped(selected, fmt::format(R"(patterns previous={}s | where state IN ("new", "gone") | )"
                                    "table state, count, previous, pattern, first_seen, sample",
                                    seconds))},
-      {"Values whose share changed most, in percent of events (others is the baseline)",
-       piped(both, fmt::format(R"(spotlight _time >= "{}" limit={})", start, both.rows_max + 1))}};
+      {"Values whose share changed most, in percent of the events with the field (others is the "
+       "baseline; rows of one group are one symptom)",
+       piped(both, fmt::format(R"(spotlight _time >= "{}" rank=true limit={})", start,
+                               both.rows_max + 1))},
+      {"Rare and new messages around the onset of errors (those before it may be the cause)",
+       piped(both,
+             fmt::format(R"(spotlight _level IN ("error", "fatal") onset=true since="{}" limit=0)",
+                         start))}};
   std::string text = fmt::format("selected: {0} to {1}\nbaseline: {2} to {0}\n", start,
                                  time_text(*selected.to_ns), time_text(*both.from_ns));
   for (const auto& [title, search] : sections) {
@@ -223,7 +229,8 @@ constexpr Tool kTools[] = {
      kPatternsParameters, patterns_tool},
     {"what_changed", "What changed?",
      "Compare a time range with the equally long one before it: counts by level, new and vanished "
-     "message patterns, and the field values whose share changed most. Start the range shortly "
+     "message patterns, the field values whose share changed most, and rare messages around the "
+     "onset of errors. Start the range shortly "
      "before an incident, and do not filter by level, since a cause is often not an error.",
      kChangesParameters, changes_tool},
     {"context", "Show surrounding events",

@@ -7,6 +7,7 @@ lynxdb_module(spl2 NO_TSAN
           search_printer.cc time_bound.cc variables.cc log_commands.cc
           habit_hints.cc level_conditions.cc level_scale.cc made_fields.cc
           chart_command.cc eval_commands.cc rewriter.cc table_commands.cc top_command.cc traits.cc
+          flow_analysis.cc flow_clauses.cc flow_commands.cc flow_rankings.cc flow_summaries.cc flow_syntax.cc
   TESTS   command_parser_test.cc duration_test.cc expression_parser_test.cc parse_errors_test.cc pipeline_parser_test.cc
           printer_test.cc robustness_test.cc search_parser_test.cc habit_hints_test.cc level_conditions_test.cc
   DEPS    base event)

@@ -168,6 +168,10 @@ bool fail_without_aggregate(Context& context, std::string_view command,
 
 }  // namespace
 
+bool parse_one_aggregate(Context& context, Aggregate& aggregate) {
+  return parse_aggregate(context, aggregate, nullptr);
+}
+
 bool parse_aggregate_clause(Context& context, std::string_view command, AggregateClause& clause,
                             const std::function<bool()>& read_option) {
   Cursor& cursor = context.cursor;

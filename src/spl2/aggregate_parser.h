@@ -22,4 +22,7 @@ struct AggregateClause {
 bool parse_aggregate_clause(Context& context, std::string_view command, AggregateClause& clause,
                             const std::function<bool()>& read_option);
 
+// One aggregate with its alias.
+bool parse_one_aggregate(Context& context, Aggregate& aggregate);
+
 }  // namespace lynxdb::spl2

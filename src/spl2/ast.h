@@ -323,6 +323,30 @@ struct ReverseCommand {};
 struct UnrollCommand {
   std::string field;
 };
+// Unrolls two or more lists side by side.
+struct ExplodeCommand {
+  std::vector<std::string> fields;
+};
+struct DescribeCommand {
+  std::vector<std::string> fields;  // Empty: all.
+
+  static std::vector<std::string> columns();
+};
+struct TraceCommand {
+  std::string trace_id = "trace_id";
+  std::string span_id = "span_id";
+  std::string parent_id;  // Empty: the usual ones.
+
+  // An event's parent is the first of these that it has.
+  std::vector<std::string> parent_fields() const;
+};
+struct SessionizeCommand {
+  std::int64_t maxpause_ns = 1'800'000'000'000;
+  std::optional<std::int64_t> maxspan_ns;
+  std::vector<std::string> by;
+
+  static std::vector<std::string> outputs();
+};
 struct PatternsCommand {
   std::string field;  // Empty: the usual ones.
   std::uint64_t similar = 5;
@@ -367,6 +391,7 @@ struct CommandNode
                    UnpackCommand, PackCommand,
                    RexCommand, FillnullCommand, JoinCommand, AppendCommand, MultisearchCommand,
                    TransactionCommand, XyseriesCommand, RegexCommand, ReverseCommand, UnrollCommand,
+                   ExplodeCommand, DescribeCommand, TraceCommand, SessionizeCommand,
                    PatternsCommand, FacetsCommand, CompareCommand, ContextCommand> {
   using variant::variant;
 
@@ -420,6 +445,7 @@ struct Query {
   std::vector<Cte> ctes;  // Each may use earlier ones.
   PipelinePtr main;
   std::vector<Hint> hints;
+  std::vector<std::string> hints_if_empty;  // Advice for when the query gives no rows.
   base::FeatureLevel level = base::kNewestFeatureLevel;   // Whose rules the tree follows.
   base::FeatureLevel needs = base::FeatureLevel::kFirst;  // Nodes below it cannot read the text.
 };

@@ -191,6 +191,23 @@ std::string by_text(const std::vector<std::string>& by) {
   return by.empty() ? "" : " by " + join_names(by);
 }
 
+std::string text(const ExplodeCommand& c) { return "explode " + join_names(c.fields); }
+
+std::string text(const DescribeCommand& c) {
+  return c.fields.empty() ? "describe" : "describe " + join_names(c.fields);
+}
+
+std::string text(const TraceCommand& c) {
+  return fmt::format("trace trace_id={} span_id={}{}", list_name(c.trace_id), list_name(c.span_id),
+                     c.parent_id.empty() ? "" : " parent_id=" + list_name(c.parent_id));
+}
+
+std::string text(const SessionizeCommand& c) {
+  return fmt::format("sessionize maxpause={}{}{}", base::duration_text(c.maxpause_ns),
+                     c.maxspan_ns ? " maxspan=" + base::duration_text(*c.maxspan_ns) : "",
+                     by_text(c.by));
+}
+
 std::string text(const PatternsCommand& c) {
   std::string result = "patterns";
   if (!c.field.empty()) result += " field=" + list_name(c.field);

@@ -41,6 +41,7 @@ struct Context {
   const ParseOptions& options;
   std::vector<ParseError> errors;
   std::vector<Hint> hints;
+  std::vector<std::string> hints_if_empty;  // Query::hints_if_empty
   std::vector<std::string> cte_names;
   std::size_t nesting = 0;
   std::size_t subsearches = 0;

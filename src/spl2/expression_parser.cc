@@ -7,6 +7,7 @@
 #include "spl2/ascii_case.h"
 #include "spl2/comparison_parser.h"
 #include "spl2/expression_nodes.h"
+#include "spl2/flow_syntax.h"
 #include "spl2/variables.h"
 
 namespace lynxdb::spl2 {
@@ -133,7 +134,7 @@ ExprPtr parse_number_literal(Context& context, std::size_t start) {
 
 ExprPtr parse_unary(Context& context) {
   Cursor& cursor = context.cursor;
-  if (cursor.peek() != '-') return parse_primary(context);
+  if (cursor.peek() != '-') return parse_field_suffix(context, parse_primary(context));
   const NestingGuard guard(context);
   if (!guard.allowed()) return nullptr;
   const std::size_t start = cursor.position();
@@ -211,7 +212,9 @@ ExprPtr parse_name(Context& context) {
 
 }  // namespace
 
-ExprPtr parse_expression(Context& context) { return parse_or(context); }
+ExprPtr parse_expression(Context& context) {
+  return parse_xor_chain(context, parse_or(context), parse_or);
+}
 
 ExprPtr parse_adjacent_conditions(Context& context) {
   std::vector<ExprPtr> conditions;
@@ -243,6 +246,7 @@ ExprPtr parse_primary(Context& context) {
   Cursor& cursor = context.cursor;
   const char c = cursor.peek();
   if (c == '(') return parse_parentheses(context);
+  if (c == 'f' && cursor.at(cursor.position() + 1) == '"') return parse_format_string(context);
   if (at_quote(cursor)) return parse_string_literal(context);
   if (c == '`') return parse_quoted_field(context);
   if (is_digit(c)) return parse_number_literal(context, cursor.position());

@@ -1,5 +1,5 @@
-// Expressions of where, eval and arguments, by recursive descent. Loosest to tightest: OR, AND,
-// NOT, comparisons (which do not chain), ??, + - ., * / %, unary minus, primary.
+// Expressions of where, eval and arguments, by recursive descent. Loosest to tightest: XOR, OR,
+// AND, NOT, comparisons (which do not chain), ??, + - ., * / %, unary minus, primary.
 #pragma once
 
 #include "spl2/ast.h"

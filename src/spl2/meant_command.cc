@@ -11,6 +11,7 @@
 #include "base/suggest.h"
 #include "spl2/ascii_case.h"
 #include "spl2/command_table.h"
+#include "spl2/flow_clauses.h"
 #include "spl2/functions.h"
 #include "spl2/search_parser.h"
 
@@ -114,7 +115,43 @@ void hint_at_aggregation(Context& context, const SearchExpr& search) {
                                    word_of(*first)));
 }
 
+// `| TEXT`, if the search at `start` would be a command after a pipe; otherwise "".
+std::string as_piped_command(const Context& context, std::size_t start) {
+  constexpr std::size_t kShownBytesMax = 80;
+  const std::string_view text = context.cursor.text();
+  const std::size_t end = search_run_end(context, start, false);
+  const std::string word = to_lower(text.substr(start, end - start));
+  const CommandParser parse = find_command(word);
+  if (parse == nullptr || is_leading_command(word) || context.options.is_from_node) return "";
+  Context trial = lookahead_context(context, end);
+  std::vector<Command> commands;
+  if (!parse(trial, word, commands) || !trial.at_command_end()) return "";
+  const std::size_t length = trial.cursor.span_from(start).length;
+  return length <= kShownBytesMax ? fmt::format("| {}", text.substr(start, length))
+                                  : fmt::format("| {} ...", word);
+}
+
+// `keep calm` and `errors` are good searches, so the hint waits until nothing is found. Nobody
+// sees what a subsearch finds.
+void hint_at_command_word(Context& context, Span word) {
+  const std::string command = as_piped_command(context, word.offset);
+  if (command.empty()) return;
+  std::string hint = fmt::format("'{}' is searched for as a word; to use the command, write {}",
+                                 context.cursor.text().substr(word.offset, word.length), command);
+  if (context.brackets > 0)
+    context.hint(word, std::move(hint));
+  else
+    context.hints_if_empty.push_back(std::move(hint));
+}
+
 }  // namespace
+
+Failure suggest_leading_pipe(Context& context, std::size_t start) {
+  std::string command = as_piped_command(context, start);
+  if (!command.empty() && !context.errors.empty())
+    context.errors.back().suggestion = std::move(command);
+  return {};
+}
 
 void hint_at_meant_command(Context& context, std::size_t start, const SearchExpr& search) {
   const std::size_t end = search_run_end(context, start, false);
@@ -125,6 +162,7 @@ void hint_at_meant_command(Context& context, std::size_t start, const SearchExpr
   const bool is_meant = word == "regex" ? has_more
                                         : !command.empty() && (has_more || command == word) &&
                                               takes_rest(context, command, end);
+  if (!is_meant) hint_at_command_word(context, context.cursor.span(start, end));
   if (is_meant)
     hint_at_command(context, context.cursor.span(start, end), word, command);
   else if (!hint_at_missing_pipe(context, search))

@@ -12,4 +12,7 @@ namespace lynxdb::spl2 {
 // and the others are what that command takes, or when it ends in a command without a pipe.
 void hint_at_meant_command(Context& context, std::size_t start, const SearchExpr& search);
 
+// For such a search that failed: if its text is a command, the error suggests a pipe before it.
+Failure suggest_leading_pipe(Context& context, std::size_t start);
+
 }  // namespace lynxdb::spl2

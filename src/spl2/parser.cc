@@ -73,6 +73,7 @@ std::variant<Query, std::vector<ParseError>> parse(std::string_view text,
     query.main = parse_pipeline(context, PipelineKind::kMain);
   if (!context.errors.empty()) return in_text_order(std::move(context.errors));
   query.hints = std::move(context.hints);
+  query.hints_if_empty = std::move(context.hints_if_empty);
   query.needs = context.needs;
   return query;
 }

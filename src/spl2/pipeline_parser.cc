@@ -10,6 +10,7 @@
 #include "spl2/ascii_case.h"
 #include "spl2/command_table.h"
 #include "spl2/expression_parser.h"
+#include "spl2/flow_syntax.h"
 #include "spl2/index_source.h"
 #include "spl2/meant_command.h"
 #include "spl2/search_parser.h"
@@ -153,7 +154,7 @@ bool PipelineParser::parse_leading_search() {
   command_ = "the search";
   const std::size_t start = cursor_.position();
   std::vector<Command>& commands = pipeline_.commands;
-  if (!parse_search_with_joins(context_, commands)) return false;
+  if (!parse_search_with_joins(context_, commands)) return suggest_leading_pipe(context_, start);
   hint_at_meant_command(context_, start, *std::get<SearchCommand>(commands.front().node).expr);
   ++command_count_;
   for (Command& command : commands) command.span = cursor_.span_from(start);
@@ -174,6 +175,7 @@ bool PipelineParser::parse_from() {
   do {
     if (!parse_source()) return false;
   } while (cursor_.accept(','));
+  if (cursor_.peek() == '[' && !parse_source_range(context_, pipeline_.commands)) return false;
   if (context_.at_command_end() || !cursor_.next_is("where")) return true;
   return parse_from_where();
 }
@@ -253,6 +255,7 @@ bool PipelineParser::parse_piped_command() {
     cursor_.seek(cursor_.position() + 4);
     return parse_from();
   }
+  if (at_bare_condition(cursor_)) return parse_command("");
   const std::string_view word = cursor_.peek_word();
   if (word.empty()) return context_.fail_here("expected a command");
   const bool after_from = pipeline_.explicit_from && command_count_ == 0;
@@ -260,9 +263,10 @@ bool PipelineParser::parse_piped_command() {
   return parse_command(word);
 }
 
+// `written` is empty before a bare condition.
 bool PipelineParser::parse_command(std::string_view written) {
   const std::size_t start = cursor_.position();
-  command_ = to_lower(written);
+  command_ = written.empty() ? "where" : to_lower(written);
   cursor_.seek(start + written.size());
   const Span span = cursor_.span_from(start);
   const bool first = command_count_++ == 0;

@@ -32,6 +32,7 @@ struct ColumnsAfter {
   }
   void operator()(const EventstatsCommand& command) { add(command.aggregates); }
   void operator()(const StreamstatsCommand& command) { add(command.aggregates); }
+  void operator()(const DescribeCommand& /*command*/) { columns = DescribeCommand::columns(); }
   void operator()(const BinCommand& command) { add(command.output); }
   void operator()(const RexCommand& command) {
     for (const std::string& name : command.groups) add(name);

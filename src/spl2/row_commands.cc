@@ -4,7 +4,9 @@
 
 #include "spl2/ascii_case.h"
 #include "spl2/command_parsers.h"
+#include "spl2/expression_parser.h"
 #include "spl2/field_list_parser.h"
+#include "spl2/flow_clauses.h"
 #include "spl2/option_parser.h"
 #include "spl2/rewriter.h"
 
@@ -49,13 +51,23 @@ struct SortHelpers {
   Names made{};
 };
 
-// A field, or Splunk's num(f), auto(f), str(f) and ip(f).
+bool compute_sorted_call(Context& context, SortHelpers& helpers, std::string& name) {
+  const ExprPtr call =
+      parse_call(context, call_name_end(context.cursor, context.cursor.position()));
+  if (!call) return false;
+  name = helpers.made.emplace_back(fmt::format("_sort_key{}", helpers.made.size()));
+  helpers.out.eval(name, call);
+  return true;
+}
+
+// A field, a call, or Splunk's num(f), auto(f), str(f) and ip(f).
 bool parse_sorted_field(Context& context, SortHelpers& helpers, std::string& name) {
   Cursor& cursor = context.cursor;
   const std::string kind = to_lower(cursor.peek_word());
   const std::size_t end = cursor.position() + kind.size();
   if (cursor.at(end) != '(' || (kind != "num" && kind != "auto" && kind != "str" && kind != "ip"))
-    return read_field(context, name);
+    return at_scalar_call(context) ? compute_sorted_call(context, helpers, name)
+                                   : read_field(context, name);
   cursor.seek(end + 1);
   if (!read_field(context, name)) return false;
   if (!cursor.accept(')')) return context.fail_here("expected ')'");

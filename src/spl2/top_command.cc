@@ -6,6 +6,7 @@
 
 #include "spl2/command_parsers.h"
 #include "spl2/field_list_parser.h"
+#include "spl2/flow_parsers.h"
 #include "spl2/option_parser.h"
 #include "spl2/rewriter.h"
 
@@ -147,6 +148,7 @@ class Top {
 }  // namespace
 
 bool parse_top_command(Context& context, std::string_view word, std::vector<Command>& commands) {
+  if (word == "top" && at_ranking(context)) return parse_topby_command(context, word, commands);
   return Top(context, word, commands).parse();
 }
 

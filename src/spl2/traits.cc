@@ -47,6 +47,12 @@ struct DeclaredTraits {
   Traits operator()(const UnrollCommand& /*unused*/) const {
     return {kOneRow, kAny, kKept, kEvents, kNone};
   }
+  Traits operator()(const ExplodeCommand& /*unused*/) const {
+    return {kOneRow, kAny, kKept, kEvents, kNone};
+  }
+  Traits operator()(const SessionizeCommand& /*unused*/) const { return kAnnotates; }
+  Traits operator()(const TraceCommand& /*unused*/) const { return kReorders; }
+  Traits operator()(const DescribeCommand& /*unused*/) const { return kAggregates; }
   Traits operator()(const EventstatsCommand& /*unused*/) const { return kAnnotates; }
   Traits operator()(const StreamstatsCommand& /*unused*/) const { return kAnnotates; }
   Traits operator()(const HeadCommand& /*unused*/) const { return kPicksRows; }

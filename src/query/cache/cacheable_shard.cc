@@ -28,6 +28,8 @@ struct IsRepeatable {
   bool operator()(const spl2::BinCommand& /*command*/) const { return true; }
   bool operator()(const spl2::FillnullCommand& /*command*/) const { return true; }
   bool operator()(const spl2::UnrollCommand& /*command*/) const { return true; }
+  bool operator()(const spl2::ExplodeCommand& /*command*/) const { return true; }
+  bool operator()(const spl2::DescribeCommand& /*command*/) const { return true; }
   bool operator()(const spl2::TopCommand& /*command*/) const { return true; }
   bool operator()(const spl2::PatternsCommand& /*command*/) const { return true; }
   bool operator()(const spl2::FacetsCommand& command) const { return holds(command.condition); }

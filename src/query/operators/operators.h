@@ -57,6 +57,10 @@ OperatorPtr make_context(OperatorPtr input, std::vector<TransformPtr> filters,
                          const spl2::ContextCommand& command, Execution& execution);
 Result<OperatorPtr> make_transaction(OperatorPtr input, const spl2::TransactionCommand& command,
                                      const CompileContext& context, Execution& execution);
+Result<OperatorPtr> make_sessionize(OperatorPtr input, const spl2::SessionizeCommand& command,
+                                    Execution& execution);
+OperatorPtr make_trace(OperatorPtr input, const spl2::TraceCommand& command,
+                       const CompileContext& context, Execution& execution);
 OperatorPtr make_xyseries(OperatorPtr input, const spl2::XyseriesCommand& command,
                           Execution& execution);
 Result<OperatorPtr> make_eventstats(OperatorPtr input, const spl2::EventstatsCommand& command,

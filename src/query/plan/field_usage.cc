@@ -159,6 +159,29 @@ struct Before {
     for (const std::string_view field : kServiceFields) before.add(field);
     return before;
   }
+  FieldSet operator()(const spl2::DescribeCommand& command) {
+    FieldSet before = command.fields.empty() ? FieldSet::everything() : FieldSet();
+    for (const std::string& field : command.fields) before.add(field);
+    return before;
+  }
+  FieldSet operator()(const spl2::SessionizeCommand& command) {
+    for (const std::string& made : spl2::SessionizeCommand::outputs()) needed.erase(made);
+    needed.add(event::kTime);
+    for (const std::string& field : command.by) needed.add(field);
+    return needed;
+  }
+  FieldSet operator()(const spl2::TraceCommand& command) {
+    needed.erase("depth");
+    needed.add(event::kTime);
+    needed.add(command.trace_id);
+    needed.add(command.span_id);
+    for (const std::string& field : command.parent_fields()) needed.add(field);
+    return needed;
+  }
+  FieldSet operator()(const spl2::ExplodeCommand& command) {
+    for (const std::string& field : command.fields) needed.add(field);
+    return needed;
+  }
   FieldSet operator()(const spl2::CompareCommand&) { return FieldSet::everything(); }
   FieldSet operator()(const spl2::ContextCommand& command) {
     needed.add(event::kTime);

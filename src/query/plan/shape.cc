@@ -111,6 +111,15 @@ struct After {
     fixed(ResultType::kAggregate);
     for (const std::string& name : command.columns()) add_column(shape, name);
   }
+  void operator()(const spl2::DescribeCommand&) {
+    fixed(ResultType::kAggregate);
+    for (const std::string& name : spl2::DescribeCommand::columns()) add_column(shape, name);
+  }
+  void operator()(const spl2::SessionizeCommand&) {
+    for (const std::string& name : spl2::SessionizeCommand::outputs()) add_column(shape, name);
+  }
+  void operator()(const spl2::TraceCommand&) { add_column(shape, "depth"); }
+  void operator()(const spl2::ExplodeCommand&) { shape.columns.reset(); }
   void operator()(const spl2::CompareCommand&) {
     shape.columns.reset();
     if (shape.type == ResultType::kEvents) shape.type = ResultType::kAggregate;

@@ -52,6 +52,9 @@ struct ToTransform {
   Result<TransformPtr> operator()(const spl2::FillnullCommand& command) const {
     return make_fillnull(command);
   }
+  Result<TransformPtr> operator()(const spl2::ExplodeCommand& command) const {
+    return make_explode(command);
+  }
   Result<TransformPtr> operator()(const spl2::UnrollCommand& command) const {
     return make_unroll(command);
   }
@@ -74,6 +77,9 @@ struct ToStage {
     return make_stage(command, context);
   }
   Result<StagePtr> operator()(const spl2::FacetsCommand& command) const {
+    return make_stage(command, context);
+  }
+  Result<StagePtr> operator()(const spl2::DescribeCommand& command) const {
     return make_stage(command, context);
   }
   Result<StagePtr> operator()(const spl2::TopCommand& command) const {

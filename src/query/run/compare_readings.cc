@@ -88,6 +88,7 @@ struct PairingAfter {
     (*this)(spl2::TopCommand{.field = "pattern", .by = command.by});
   }
   void operator()(const spl2::FacetsCommand&) const { pairing = {{"field", "value"}, {"count"}}; }
+  void operator()(const spl2::DescribeCommand&) const { pairing = {{"field"}, {"count"}}; }
   void operator()(const spl2::XyseriesCommand& command) const { pairing = {{command.x}}; }
   void operator()(const spl2::RenameCommand& command) const {
     for (const auto& pair : command.pairs) {

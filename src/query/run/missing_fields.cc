@@ -68,6 +68,9 @@ std::set<std::string> names_in(const spl2::Command& command) {
     if (patterns->field.empty())
       for (const std::string& usual : patterns->text_fields()) read.erase(usual);
   }
+  if (const auto* trace = std::get_if<spl2::TraceCommand>(&command.node);
+      trace != nullptr && trace->parent_id.empty())
+    for (const std::string& usual : trace->parent_fields()) read.erase(usual);
   if (const auto* facets = std::get_if<spl2::FacetsCommand>(&command.node)) {
     // Ranking also reads service names, which events need not have.
     spl2::FacetsCommand plain = *facets;
@@ -89,6 +92,7 @@ std::set<std::string> fields_read(const spl2::Pipeline& pipeline, Shape shape,
       if (is_plain_name(name) && !shape.made.contains(name)) names.insert(name);
     // They bring fields that nobody knows here.
     if (std::holds_alternative<spl2::UnrollCommand>(command.node) ||
+        std::holds_alternative<spl2::ExplodeCommand>(command.node) ||
         std::holds_alternative<spl2::JoinCommand>(command.node) ||
         std::holds_alternative<spl2::AppendCommand>(command.node) ||
         std::holds_alternative<spl2::MultisearchCommand>(command.node) ||

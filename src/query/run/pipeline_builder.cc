@@ -493,6 +493,10 @@ Result<OperatorPtr> PipelineBuilder::add_operator(const Plan& plan, std::size_t 
     made = make_multisearch(std::move(subs), execution_);
   } else if (const auto* transaction = std::get_if<spl2::TransactionCommand>(&command.node)) {
     made = TRY(make_transaction(std::move(input), *transaction, compile_context, execution_));
+  } else if (const auto* sessions = std::get_if<spl2::SessionizeCommand>(&command.node)) {
+    made = TRY(make_sessionize(std::move(input), *sessions, execution_));
+  } else if (const auto* trace = std::get_if<spl2::TraceCommand>(&command.node)) {
+    made = make_trace(std::move(input), *trace, compile_context, execution_);
   } else if (const auto* xyseries = std::get_if<spl2::XyseriesCommand>(&command.node)) {
     made = make_xyseries(std::move(input), *xyseries, execution_);
   }
@@ -520,6 +524,9 @@ Source::Progress PipelineBuilder::progress() const {
 void PipelineBuilder::see_result(const std::optional<EventBatch>& batch) {
   if (found_ && batch) found_->see_result(*batch);
   if (found_ && !batch) found_->end_result();
+  has_rows_ = has_rows_ || batch.has_value();
+  if (!has_rows_)
+    for (const std::string& hint : query_->hints_if_empty) execution_.hints.add(hint);
 }
 
 std::vector<std::string> PipelineBuilder::hints() const {

@@ -106,6 +106,7 @@ class PipelineBuilder {
   bool is_reading_ = false;                         // One of another builder's readings_.
   std::optional<std::vector<std::string>> series_;  // Reading::series
   UnquotedValues unquoted_;
+  bool has_rows_ = false;  // In the result so far.
   std::optional<FoundEvents> found_;
   std::vector<MissingFields> missing_;     // Of each pipeline that reads events.
   RemoteGroups* remote_groups_ = nullptr;  // Of the source opened last.

@@ -163,15 +163,16 @@ TEST(ManyGroups, AreTheSameWhenTheirRowsWaitInMemoryOrOnDisk) {
   for (const char* command : {"stats count, sum(x), list(x) by k", "stats first(x), last(x) by k",
                               "stats earliest(x), latest(x) by k", "top limit=3 k"}) {
     const auto expected = Harness({.rows_per_batch = 200}).stage(command, lines);
+    // The groups of top are only counts. Its 1,600 keys need more than this, however they are
+    // shared.
+    const std::size_t too_little = std::string_view(command).starts_with("top") ? 50'000 : 150'000;
     for (const auto [resident, memory] :
-         {std::pair{kNever, kNever}, {20'000, kNever}, {kNever, 150'000}}) {
+         {std::pair{kNever, kNever}, {20'000, kNever}, {kNever, too_little}}) {
       Harness harness({.parts = 2,
                        .rows_per_batch = 200,
                        .memory_bytes = memory,
                        .sharing = {{1, kNever, kNever, resident}}});
       EXPECT_EQ(harness.stage(command, lines), expected) << command;
-      // Counts alone are so small that they may fit, depending on how the workers interleave.
-      if (memory != kNever && std::string_view(command).starts_with("top")) continue;
       EXPECT_EQ(harness.spilled_bytes() > 0, std::min(resident, memory) != kNever) << command;
     }
   }

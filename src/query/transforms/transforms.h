@@ -30,6 +30,7 @@ Result<TransformPtr> make_regex(const spl2::RegexCommand& command);
 Result<TransformPtr> make_bin(const spl2::BinCommand& command);
 TransformPtr make_fillnull(const spl2::FillnullCommand& command);  // With named fields.
 TransformPtr make_unroll(const spl2::UnrollCommand& command);
+TransformPtr make_explode(const spl2::ExplodeCommand& command);
 // Keeps from_ns <= _time < to_ns; events without `_time` are dropped.
 TransformPtr make_time_range(std::int64_t from_ns, std::int64_t to_ns);
 
