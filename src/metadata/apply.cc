@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <set>
 #include <utility>
 
@@ -159,6 +160,38 @@ Result<> change(State& state, const ReplaceSegments& command) {
     }
   }
   return add_segments(state, command.added, /*may_be_summarized=*/true);
+}
+
+Result<> check_remainder(const State& state, const SegmentEntry& before, const SegmentEntry& rest) {
+  const bool may_be_summarized = !state.segments.summaries().empty();
+  if (const std::string fault = find_fault(rest, may_be_summarized); !fault.empty())
+    return conflict("segment " + rest.object_key + " " + fault);
+  const auto was_there = [&](const SegmentPart& part) {
+    return std::ranges::any_of(before.parts, [&](const SegmentPart& old) {
+      return old.partition == part.partition && old.offsets == part.offsets &&
+             old.rows >= part.rows;
+    });
+  };
+  if (rest.index != before.index || rest.rows >= before.rows ||
+      rest.object_key == before.object_key || !std::ranges::all_of(rest.parts, was_there))
+    return conflict("segment " + rest.object_key + " is not a part of the one that it replaces");
+  return {};
+}
+
+Result<> change(State& state, const EraseRows& command) {
+  TRY(change(state, ChangeRecords{command.changes}));
+  const SegmentEntry before = TRY(remove_segments(state, {command.segment})).front();
+  if (before.object_key != command.object_key) return conflict("the segment has been rewritten");
+  for (const SegmentPart& part : before.parts)
+    state.partitions[part.partition].retired_rows += part.rows;
+  if (!command.rest) return {};
+  TRY(check_remainder(state, before, *command.rest));
+  for (const SegmentPart& part : command.rest->parts)
+    state.partitions[part.partition].retired_rows -= part.rows;
+  auto rest = std::make_shared<SegmentEntry>(*command.rest);
+  rest->id = command.segment;
+  state.segments.put(std::move(rest));
+  return {};
 }
 
 Result<> change(State& state, const DropSegments& command) {

@@ -2,6 +2,7 @@
 // nothing when that is no longer so. Applying one is a pure function: no clock, no randomness.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <variant>
@@ -49,6 +50,15 @@ struct CommitFlush {
 struct ReplaceSegments {
   std::vector<SegmentId> removed;
   std::vector<SegmentEntry> added;
+};
+
+// From feature level 8 on: a segment loses rows, which count as retired. It keeps its id, so that a
+// dropped index still hides it.
+struct EraseRows {
+  SegmentId segment;
+  std::string object_key;               // The one that it has now.
+  std::optional<SegmentEntry> rest{};   // Empty: no row is left.
+  std::vector<RecordChange> changes{};  // The delete's progress, committed with it.
 };
 
 // Retention: the events of these segments are gone on purpose.
@@ -199,7 +209,8 @@ using Command =
     std::variant<CreateCluster, CommitFlush, ReplaceSegments, DropSegments, RegisterNode, FenceNode,
                  UnfenceNode, RemoveNode, ChangeIsr, AssignReplicas, MoveLeader, AcceptLoss,
                  DrainNode, WantRebalance, RestoreCluster, RaiseFeatureLevel, CreateKey, RevokeKey,
-                 NoteKeyUse, SaveSearch, DeleteSearch, ChangeRecords, SetZone, SetReplication>;
+                 NoteKeyUse, SaveSearch, DeleteSearch, ChangeRecords, SetZone, SetReplication,
+                 EraseRows>;
 
 // Of what founds a cluster; "" of other commands.
 std::string cluster_id_of(const Command& command);

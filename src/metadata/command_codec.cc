@@ -40,6 +40,7 @@ enum class Tag : std::uint8_t {
   kChangeRecords = 24,
   kSetZone = 25,
   kSetReplication = 26,
+  kEraseRows = 27,
 };
 
 void put_tag(Tag tag, std::string& out) { base::put_fixed(static_cast<std::uint8_t>(tag), out); }
@@ -126,6 +127,15 @@ void put(const ReplaceSegments& command, std::string& out) {
   put_tag(Tag::kReplaceSegments, out);
   put_ids(command.removed, out);
   put_segments(command.added, out);
+}
+
+void put(const EraseRows& command, std::string& out) {
+  put_tag(Tag::kEraseRows, out);
+  base::put_varint(command.segment.value(), out);
+  base::put_string(command.object_key, out);
+  put_flag(command.rest.has_value(), out);
+  if (command.rest) put_segment(*command.rest, out);
+  put_record_changes(command.changes, out);
 }
 
 void put(const DropSegments& command, std::string& out) {
@@ -294,6 +304,13 @@ bool read_flag(base::ByteReader& in) {
   return flag == 1;
 }
 
+EraseRows read_erase(base::ByteReader& in) {
+  EraseRows command{.segment = SegmentId(in.varint()), .object_key = std::string(in.string())};
+  if (read_flag(in)) command.rest = read_segment(in);
+  command.changes = read_record_changes(in);
+  return command;
+}
+
 RegisterNode read_register(base::ByteReader& in) {
   RegisterNode command;
   command.name = std::string(in.string());
@@ -388,6 +405,9 @@ Result<Command> decode_command(std::string_view bytes) {
       break;
     case Tag::kReplaceSegments:
       command = read_replace(in);
+      break;
+    case Tag::kEraseRows:
+      command = read_erase(in);
       break;
     case Tag::kDropSegments:
       command = DropSegments{read_ids(in)};

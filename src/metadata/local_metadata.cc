@@ -4,6 +4,7 @@
 #include <random>
 #include <utility>
 
+#include "io/record_log_format.h"
 #include "metadata/local_files.h"
 
 namespace lynxdb::metadata {
@@ -68,6 +69,17 @@ Result<> LocalMetadata::snapshot(const State& state) {
                                          io::LogKind::kMetadata, first, random_salt()));
   snapshot_at_bytes_ = options_.log_bytes_max;
   return remove_before(files_, options_.directory, state.version);
+}
+
+Result<> LocalMetadata::forget_history(History which) {
+  if (which != History::kOwn) return {};
+  TRY(health());
+  const base::MutexLock lock(log_mutex_);
+  const StatePtr current = state();
+  // An empty log follows a snapshot of this version, and a new one would have its name.
+  if (log_.size_bytes() <= io::kLogHeaderBytes)
+    return remove_before(files_, options_.directory, current->version);
+  return snapshot(*current);
 }
 
 void LocalMetadata::publish(StatePtr state) {

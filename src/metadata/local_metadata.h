@@ -32,6 +32,7 @@ class LocalMetadata final : public MetadataStore {
   Result<StatePtr> propose(const Command& command) override EXCLUDES(log_mutex_, state_mutex_);
   std::size_t command_bytes_max() const override { return options_.command_bytes_max; }
   Result<> health() const override;
+  Result<> forget_history(History which) override EXCLUDES(log_mutex_, state_mutex_);
   StatePtr state() const override EXCLUDES(state_mutex_);
   StatePtr wait_beyond(Version version, std::chrono::milliseconds timeout) const override
       EXCLUDES(state_mutex_);

@@ -4,12 +4,16 @@
 
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 
 #include "base/result.h"
 #include "metadata/command.h"
 #include "metadata/state.h"
 
 namespace lynxdb::metadata {
+
+// Where earlier commands and states are kept: on this node's disk, or outside the nodes.
+enum class History : std::uint8_t { kOwn, kShared };
 
 // Thread-safe.
 class MetadataStore {
@@ -26,6 +30,10 @@ class MetadataStore {
 
   // Why no command can be taken any more, until a person acts; or nothing.
   virtual Result<> health() const = 0;
+
+  // Replaces that history with a snapshot of the current state, so that deleted records are really
+  // gone. Only the leader can do it for kShared. Errors: kUnavailable, kTimeout, kIo; try again.
+  virtual Result<> forget_history(History /*which*/) { return {}; }
 
   // The newest applied state. Never null; never goes back.
   virtual StatePtr state() const = 0;

@@ -114,6 +114,17 @@ void MirroredMetadata::copy_again(const State& state) {
   has_stale_copy_ = !is_made && !remove_all(files_, copy_directory_);
 }
 
+Result<> MirroredMetadata::forget_history(History which) {
+  const base::MutexLock lock(mutex_);
+  TRY(main_->forget_history(which));
+  if (copy_ != nullptr) TRY(copy_->forget_history(which));
+  // A crash between the two writes of a command is enough to set files aside.
+  for (const std::string& directory : {options_.directory, copy_directory_})
+    for (const std::string& name : TRY(files_.list(directory)))
+      if (name.ends_with(kAside)) TRY(files_.remove(directory + "/" + name));
+  return {};
+}
+
 Result<> MirroredMetadata::health() const {
   TRY(main_->health());
   if (!has_stale_copy_) return {};

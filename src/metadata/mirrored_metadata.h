@@ -24,6 +24,7 @@ class MirroredMetadata final : public MetadataStore {
 
   Result<StatePtr> propose(const Command& command) override EXCLUDES(mutex_);
   Result<> health() const override;
+  Result<> forget_history(History which) override EXCLUDES(mutex_);
   StatePtr state() const override { return main_->state(); }
   StatePtr wait_beyond(Version version, std::chrono::milliseconds timeout) const override {
     return main_->wait_beyond(version, timeout);

@@ -53,7 +53,7 @@ struct PartitionState {
   LeaderEpoch leader_epoch = 1;
   std::uint32_t partition_epoch = 1;  // Grows at every change of `copies`.
   Offset flushed_offset = 0;          // Everything below it is in committed segments, or retired.
-  std::uint64_t retired_rows = 0;     // Dropped by retention, or summarized (summaries.h).
+  std::uint64_t retired_rows = 0;     // Expired, erased, or summarized (summaries.h).
   Replication copies;
 
   friend bool operator==(const PartitionState&, const PartitionState&) = default;

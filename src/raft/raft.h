@@ -93,6 +93,8 @@ class Raft {
   // It is durable: entries below it may go. False: one that reaches further came in meanwhile, and
   // this one is of no use.
   bool snapshot_taken(const SnapshotMeta& meta);
+  // Drops the entries that are kept below the snapshot, so that they are never sent again.
+  void drop_trailing_entries() { log_.compact(snapshot_.last.index); }
   // Ready::install was done, or its bytes were bad.
   void snapshot_installed(EntryId last, bool good);
   // A SnapshotSend's bytes are gone.

@@ -120,6 +120,11 @@ Result<metadata::StatePtr> RaftGroup::read_state(raft::ReadMode mode, Deadline d
   return call(mode, deadline);
 }
 
+Result<> RaftGroup::forget_history(Deadline deadline) {
+  TRY(call(ForgetHistory{}, deadline));
+  return {};
+}
+
 metadata::StatePtr RaftGroup::state() const {
   const base::MutexLock lock(mutex_);
   return state_;
@@ -237,6 +242,7 @@ void RaftGroup::await_entry(const Result<raft::EntryId>& entry, Answer done) {
 
 Result<> RaftGroup::pump() {
   while (auto ready = raft_.take_ready()) TRY(carry_out(std::move(*ready)));
+  TRY(forget_when_asked());
   return snapshot_when_due();
 }
 
@@ -356,6 +362,19 @@ Result<> RaftGroup::snapshot_when_due() {
                         raft_.status().log_bytes >= options_.snapshot_log_bytes;
   if (!is_long && !is_large) return {};
   if (applied_bytes_ < metadata::log_bytes_per_snapshot(*state())) return {};
+  return take_snapshot();
+}
+
+Result<> RaftGroup::forget_when_asked() {
+  if (forgetting_.empty() || raft_.log().last_index() != applied_) return {};
+  if (applied_ > raft_.snapshot().last.index) TRY(take_snapshot());
+  raft_.drop_trailing_entries();
+  TRY(disk_->drop_log());
+  for (Answer& done : std::exchange(forgetting_, {})) done.set_value(state());
+  return {};
+}
+
+Result<> RaftGroup::take_snapshot() {
   applied_bytes_ = 0;
   std::string bytes;
   metadata::encode(*state(), bytes);
@@ -370,6 +389,7 @@ void RaftGroup::fail_waiting(const Error& error) {
   for (auto& [index, waiting] : entries_waiting_) waiting.done.set_value(error);
   for (auto& [id, done] : reads_waiting_) done.set_value(error);
   for (auto& [index, done] : reads_ready_) done.set_value(error);
+  for (Answer& done : std::exchange(forgetting_, {})) done.set_value(error);
   entries_waiting_.clear();
   reads_waiting_.clear();
   reads_ready_.clear();

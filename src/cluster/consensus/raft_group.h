@@ -78,6 +78,8 @@ class RaftGroup {
   Result<> transfer_leadership(raft::NodeId target, Deadline deadline);
   // A state that holds all that was committed anywhere when this was called.
   Result<metadata::StatePtr> read_state(raft::ReadMode mode, Deadline deadline);
+  // Takes a snapshot and drops the whole log, as soon as all of its entries are applied.
+  Result<> forget_history(Deadline deadline);
 
   metadata::StatePtr state() const;
   metadata::StatePtr wait_beyond(metadata::Version version, Deadline deadline) const;
@@ -103,8 +105,9 @@ class RaftGroup {
   struct TransferTo {
     raft::NodeId target;
   };
+  struct ForgetHistory {};
   using Input = std::variant<Call<std::string>, Call<raft::MembershipChange>, Call<TransferTo>,
-                             Call<raft::ReadMode>>;
+                             Call<raft::ReadMode>, Call<ForgetHistory>>;
   struct Waiting {
     raft::Term term;
     Answer done;
@@ -124,6 +127,7 @@ class RaftGroup {
   void take(Call<raft::MembershipChange>& call);
   void take(Call<TransferTo>& call);
   void take(Call<raft::ReadMode>& call);
+  void take(Call<ForgetHistory>& call) { forgetting_.push_back(std::move(call.done)); }
   void await_entry(const Result<raft::EntryId>& entry, Answer done);
   Result<> pump();
   Result<> carry_out(raft::Ready ready);
@@ -133,6 +137,8 @@ class RaftGroup {
   Result<> apply_command(const raft::Entry& entry);
   void take_reads(const raft::Ready& ready);
   Result<> snapshot_when_due();
+  Result<> take_snapshot();
+  Result<> forget_when_asked();
   void answer_entry(raft::EntryId id, const Result<metadata::StatePtr>& answer);
   void fail_waiting(const Error& error);
   void publish_view();
@@ -148,6 +154,7 @@ class RaftGroup {
   std::map<raft::ReadId, Answer> reads_waiting_;    // For the leader's word.
   std::multimap<raft::Index, Answer> reads_ready_;  // For this index to be applied.
   raft::ReadId next_read_;
+  std::vector<Answer> forgetting_;
   std::int64_t next_tick_ns_ = 0;
   std::int64_t ticked_ns_ = 0;  // All ticks up to then were taken.
 

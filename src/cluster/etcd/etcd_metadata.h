@@ -73,6 +73,7 @@ class EtcdMetadata final : public MetadataEngine, private ClusterHandlers {
   Result<metadata::StatePtr> propose(const metadata::Command& command) override;
   std::size_t command_bytes_max() const override { return kEntryBytesMax - kEntryHeadBytes; }
   Result<> health() const override EXCLUDES(mutex_);
+  Result<> forget_history(metadata::History which) override EXCLUDES(mutex_);
   metadata::StatePtr state() const override { return replica_.state(); }
   metadata::StatePtr wait_beyond(metadata::Version version,
                                  std::chrono::milliseconds timeout) const override;
@@ -147,7 +148,8 @@ class EtcdMetadata final : public MetadataEngine, private ClusterHandlers {
   Result<> elect(Member& member) EXCLUDES(mutex_);
   Result<> look(Member& member);
   Result<> snapshot_when_due(Member& member);
-  Result<> write_snapshot(Member& member, std::int64_t term);
+  Result<> forget_when_asked(Member& member) EXCLUDES(mutex_);
+  Result<> write_snapshot(Member& member, std::int64_t term, bool keeps_history = true);
   // `between`: after each piece.
   Result<Checkpoint> put_state(EtcdLog& log, LogIndex index, const metadata::State& state,
                                const std::function<Result<>()>& between);
@@ -189,6 +191,9 @@ class EtcdMetadata final : public MetadataEngine, private ClusterHandlers {
   std::optional<Error> given_up_ GUARDED_BY(mutex_);
   bool proposing_ GUARDED_BY(mutex_) = false;
   bool resigning_ GUARDED_BY(mutex_) = false;
+  // Calls of forget_history(): all so far, and those that the tending thread has served.
+  std::uint64_t forgets_asked_ GUARDED_BY(mutex_) = 0;
+  std::uint64_t forgets_done_ GUARDED_BY(mutex_) = 0;
   bool woken_ GUARDED_BY(mutex_) = false;
   bool stopping_ GUARDED_BY(mutex_) = false;
   base::Random random_ GUARDED_BY(mutex_);

@@ -175,6 +175,7 @@ Result<> EtcdMetadata::check_no_twin_at(const std::string& address) {
 Result<> EtcdMetadata::tend_member(Member& member) {
   TRY(take_name());
   TRY(elect(member));
+  TRY(forget_when_asked(member));
   if (std::chrono::steady_clock::now() - looked_at_ < kLookInterval) return {};
   TRY(look(member));
   return snapshot_when_due(member);
@@ -227,15 +228,47 @@ Result<> EtcdMetadata::snapshot_when_due(Member& member) {
   return is_due && applied > before ? write_snapshot(member, term) : Result<>();
 }
 
+Result<> EtcdMetadata::forget_history(metadata::History which) {
+  constexpr milliseconds kForgetTimeout{10'000};
+  if (which != metadata::History::kShared) return {};
+  const Deadline deadline = in(kForgetTimeout);
+  const base::MutexLock lock(mutex_);
+  const std::uint64_t asked = ++forgets_asked_;
+  woken_ = true;
+  changed_.notify_all();
+  while (forgets_done_ < asked && !stopping_ && changed_.wait_until(mutex_, deadline)) {
+  }
+  if (forgets_done_ >= asked) return {};
+  return Error{ErrorCode::kTimeout, "the log in etcd was not replaced by a snapshot in time"};
+}
+
+Result<> EtcdMetadata::forget_when_asked(Member& member) {
+  std::uint64_t asked = 0;
+  {
+    const base::MutexLock lock(mutex_);
+    if (forgets_done_ == forgets_asked_) return {};
+    asked = forgets_asked_;
+  }
+  const std::int64_t term = member.election.term();
+  if (term == 0) return {};
+  TRY(look(member));
+  TRY(write_snapshot(member, term, /*keeps_history=*/false));
+  const base::MutexLock lock(mutex_);
+  forgets_done_ = asked;
+  changed_.notify_all();
+  return {};
+}
+
 // Whoever is behind what is deleted here loads the snapshot; the one before stays until the next,
 // for those who are loading it.
-Result<> EtcdMetadata::write_snapshot(Member& member, std::int64_t term) {
+Result<> EtcdMetadata::write_snapshot(Member& member, std::int64_t term, bool keeps_history) {
   const auto [index, state] = replica_.newest();
   // It may take longer than the lease lives.
   const Checkpoint next =
       TRY(put_state(member.log, index, *state, [&] { return member.election.step(); }));
-  const LogIndex trim_to = index - std::min(index, options_.entries_kept);
-  TRY(member.log.publish(next, checkpoint_ ? checkpoint_->index : 0, trim_to, term,
+  const LogIndex trim_to = keeps_history ? index - std::min(index, options_.entries_kept) : index;
+  const LogIndex previous = checkpoint_ ? checkpoint_->index : 0;
+  TRY(member.log.publish(next, keeps_history ? previous : index, trim_to, term,
                          in(options_.call_timeout)));
   checkpoint_ = next;
   (void)replica_.bytes_applied(true);

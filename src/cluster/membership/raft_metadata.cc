@@ -110,6 +110,14 @@ Result<metadata::StatePtr> RaftMetadata::propose(const metadata::Command& comman
   }
 }
 
+Result<> RaftMetadata::forget_history(metadata::History which) {
+  constexpr std::chrono::seconds kForgetTimeout{5};
+  if (which != metadata::History::kOwn) return {};
+  const auto group = this->group();
+  if (group == nullptr) return Error{ErrorCode::kUnavailable, "this node has no metadata yet"};
+  return group->forget_history(std::chrono::steady_clock::now() + kForgetTimeout);
+}
+
 Result<> RaftMetadata::health() const {
   const base::MutexLock lock(mutex_);
   if (given_up_) return *given_up_;

@@ -69,6 +69,7 @@ class RaftMetadata final : public MetadataEngine, private ClusterHandlers {
   // --- MetadataStore -----------------------------------------------------------------------------
   Result<metadata::StatePtr> propose(const metadata::Command& command) override;
   Result<> health() const override EXCLUDES(mutex_);
+  Result<> forget_history(metadata::History which) override;
   metadata::StatePtr state() const override EXCLUDES(mutex_);
   metadata::StatePtr wait_beyond(metadata::Version version,
                                  std::chrono::milliseconds timeout) const override;

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <limits>
 #include <random>
 #include <utility>
 #include <vector>
@@ -293,6 +294,16 @@ Result<> RaftDisk::put_snapshot(const raft::SnapshotMeta& meta, std::string_view
   snapshot_path_ = std::move(path);
   snapshot_ = meta;
   return remove_files_below(first_kept);
+}
+
+Result<> RaftDisk::drop_log() {
+  if (broken_) return broken_disk();
+  Result<> started = start_file();
+  broken_ = !started;
+  TRY(std::move(started));
+  // What an earlier process had received of a snapshot.
+  if (incoming_ == nullptr) (void)files_.remove(incoming_path(options_.directory));
+  return remove_files_below(std::numeric_limits<raft::Index>::max());
 }
 
 Result<> RaftDisk::remove_files_below(raft::Index first_kept) {

@@ -48,6 +48,8 @@ class RaftDisk {
   // Log files whose entries are all below `first_kept` go.
   Result<> put_snapshot(const raft::SnapshotMeta& meta, std::string_view state,
                         raft::Index first_kept);
+  // Removes all entries. The snapshot must cover the whole log.
+  Result<> drop_log();
   // A piece of the newest snapshot's state. kNotFound when `last` is not its last entry any more.
   Result<std::string> snapshot_bytes(raft::EntryId last, std::uint64_t offset, std::uint64_t size);
 

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/mutex.h"
+#include "metadata/deletes.h"
 #include "storage/memtable.h"
 #include "storage/write_scope.h"
 
@@ -114,6 +115,10 @@ Result<TailHold> LeaderService::hold_tail(metadata::Version version,
                                           const std::vector<TailQuestion>& questions,
                                           Deadline deadline) {
   TRY(replicas_.wait_applied(version, deadline));
+  // A new query must not start from metadata that lacks a delete. One that is under way goes on.
+  const bool is_new = !questions.empty() && !questions.front().end;
+  if (const metadata::Version needed = version_with_deletes(); is_new && version < needed)
+    return newer(needed);
   TailHold hold;
   std::vector<metadata::LeaderEpoch> epochs;
   for (const TailQuestion& question : questions)
@@ -129,6 +134,18 @@ Result<TailHold> LeaderService::hold_tail(metadata::Version version,
   hold.indexes = indexes_of(hold.batches);
   if (!hold.batches.empty()) hold.id = held_.hold(hold.batches);
   return hold;
+}
+
+metadata::Version LeaderService::version_with_deletes() {
+  const metadata::StatePtr state = metadata_.state();
+  const std::uint64_t revision = state->records.revision(metadata::kDeletesKind);
+  if (revision == 0) return 0;
+  const base::MutexLock lock(deletes_mutex_);
+  if (revision > deletes_revision_) {
+    deletes_revision_ = revision;
+    deletes_version_ = state->version;
+  }
+  return deletes_version_;
 }
 
 Result<> LeaderService::read_part(const TailQuestion& question, TailHold& hold) {

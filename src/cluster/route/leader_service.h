@@ -75,6 +75,8 @@ class LeaderService final : public DataHandlers {
  private:
   void append_forwarded(metadata::NodeId self, metadata::NodeId sender, Forward forward);
   Result<> read_part(const TailQuestion& question, TailHold& hold);
+  // A version that has all changes to deletes that this node knows; 0 if there never was one.
+  metadata::Version version_with_deletes() EXCLUDES(deletes_mutex_);
 
   ClusterMetadata& metadata_;
   ReplicaHost& replicas_;
@@ -82,6 +84,9 @@ class LeaderService final : public DataHandlers {
   DataCalls& calls_;
   const TakeReply take_reply_;
   HeldTails held_;
+  base::Mutex deletes_mutex_;
+  std::uint64_t deletes_revision_ GUARDED_BY(deletes_mutex_) = 0;
+  metadata::Version deletes_version_ GUARDED_BY(deletes_mutex_) = 0;
   RunShare run_share_;
   std::shared_mutex inquire_mutex_;
   Inquire inquire_;
