@@ -164,6 +164,13 @@ void BlockFiles::write(const BlockId& id, std::string_view bytes) {
   add(id, number, file.size());
 }
 
+std::set<std::string> BlockFiles::keys() const {
+  std::set<std::string> keys;
+  const base::MutexLock lock(mutex_);
+  for (const auto& [id, entry] : entries_) keys.insert(keys.end(), id.key);
+  return keys;
+}
+
 void BlockFiles::forget(std::string_view key) {
   const base::MutexLock lock(mutex_);
   auto entry = entries_.lower_bound(BlockId{std::string(key), 0});

@@ -10,6 +10,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -38,6 +39,7 @@ class BlockFiles {
   bool has(const BlockId& id) const EXCLUDES(mutex_);
   // Best effort: a full or failing disk only means that the block is not kept.
   void write(const BlockId& id, std::string_view bytes) EXCLUDES(mutex_);
+  std::set<std::string> keys() const EXCLUDES(mutex_);
   void forget(std::string_view key) EXCLUDES(mutex_);
 
   std::uint64_t bytes() const EXCLUDES(mutex_);

@@ -115,6 +115,13 @@ void RangeCache::forget(std::string_view key) {
   while (cached != blocks_.end() && cached->first.key == key) drop(cached++);
 }
 
+std::set<std::string> RangeCache::keys() const {
+  std::set<std::string> keys = files_->keys();
+  const base::MutexLock lock(mutex_);
+  for (const auto& [id, cached] : blocks_) keys.insert(id.key);
+  return keys;
+}
+
 RangeCacheStats RangeCache::stats() const {
   const base::MutexLock lock(mutex_);
   RangeCacheStats stats = stats_;

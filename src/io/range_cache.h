@@ -82,6 +82,8 @@ class RangeCache {
   void add(std::string_view key, std::string_view bytes);
   // An object that was removed.
   void forget(std::string_view key) EXCLUDES(mutex_);
+  // The objects of which it holds any block.
+  std::set<std::string> keys() const EXCLUDES(mutex_);
 
   RangeCacheStats stats() const EXCLUDES(mutex_);
   const Limits& limits() const { return limits_; }

@@ -194,9 +194,13 @@ Result<> StoreImpl::maintain(bool merges, Compactor::Retry retry) {
     return ready;
   }
   // Each is worth doing when the one before fails.
-  auto compacted =
-      merges ? compactor_.run(retry, visible_.of(metadata_.state()), retention_policy()->configured)
-             : Result<>();
+  Result<> compacted;
+  if (merges) {
+    const metadata::StatePtr state = metadata_.state();
+    // An erasure waits for it: a merge may still upload the erased events.
+    const auto pin = pins_.pin(state->version);
+    compacted = compactor_.run(retry, visible_.of(state), retention_policy()->configured);
+  }
   auto dropped = drop_expired();
   // What is deleted must not be named by the manifest that a rebuild would find, nor by a change
   // whose outcome is unknown because the metadata's log broke: it may be there after a restart.

@@ -28,6 +28,7 @@ RetentionBorder StoreImpl::retention_border() const {
 ReadView StoreImpl::without_dropped(ReadView view) {
   if (metadata::StatePtr visible = visible_.filter(view.state()))
     view.restrict_to(std::move(visible));
+  view.hide(metadata::hiding_filters(view.state()));
   return view;
 }
 

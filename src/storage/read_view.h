@@ -5,7 +5,8 @@
 //   in a segment of staged()            when it is in [F, S), S what is staged (uploads that wait)
 //   in a batch of tail()                when it is in [S, H), H the high watermark at the read
 //
-// except for what retention has expired (visible_from_ns) and the segments of dropped indexes.
+// except for what retention has expired (visible_from_ns), the segments of dropped indexes, and the
+// rows of pending deletes, which readers leave out (scan/deleted_rows.h).
 #pragma once
 
 #include <chrono>
@@ -19,6 +20,7 @@
 #include <vector>
 
 #include "event/event_batch.h"
+#include "metadata/deletes.h"
 #include "metadata/state.h"
 #include "retention/index_pattern.h"
 #include "storage/parking.h"
@@ -64,6 +66,8 @@ void add_indexes(const TailBatch& batch, std::set<std::string>& names);
 struct RetentionBorder {
   std::int64_t all_ns;
   retention::ByIndex<std::int64_t> by_index;
+  // Of pending deletes. They are here because the border goes wherever a part of a view does.
+  std::vector<metadata::DeleteFilter> deletes{};
 
   std::int64_t visible_from_ns(std::string_view index) const {
     return retention::best_match(by_index, index, all_ns);
@@ -93,6 +97,7 @@ class ReadView {
   const RetentionBorder& border() const { return border_; }
   // `visible`: the same version of the state, with fewer segments.
   void restrict_to(metadata::StatePtr visible) { state_ = std::move(visible); }
+  void hide(std::vector<metadata::DeleteFilter> deletes) { border_.deletes = std::move(deletes); }
 
  private:
   metadata::StatePtr state_;

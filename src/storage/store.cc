@@ -66,6 +66,8 @@ StoreImpl::StoreImpl(StoreOptions options, io::FileSystem& files, io::ObjectStor
       lease_(options_, objects, metadata.state()->cluster_id),
       garbage_(segments_, metadata, pins_, lease_),
       compactor_(segments_, metadata, garbage_, rate_),
+      erasure_({segments_, metadata, pins_, garbage_, manifest_, lease_, rate_, uploader_, tail_,
+                *wal_, *parking_, replicator_}),
       disk_(options_.disk),
       last_append_(now_ns()),
       last_flush_(last_append_.load()),

@@ -28,6 +28,7 @@
 
 namespace lynxdb::storage {
 
+class Erasure;
 class ReplicatedLog;
 
 struct AppendRequest {
@@ -189,6 +190,8 @@ class Store {
   // Of these the one that is asked for again and again.
   virtual std::uint64_t wal_queue_bytes() const = 0;
   virtual std::vector<PartitionStatus> partitions() const = 0;
+
+  virtual const Erasure& erasure() const = 0;
 
   // For the Replicator of a store that has one.
   virtual ReplicatedLog& replicated() = 0;

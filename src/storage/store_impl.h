@@ -14,6 +14,7 @@
 #include "storage/compaction/garbage.h"
 #include "storage/compaction/rate_limit.h"
 #include "storage/disk_guard.h"
+#include "storage/erasure/erasure.h"
 #include "storage/flush.h"
 #include "storage/group_commit.h"
 #include "storage/local_replicator.h"
@@ -59,6 +60,7 @@ class StoreImpl final : public Store, public ReplicatedLog {
   StoreStats stats() const override;
   std::uint64_t wal_queue_bytes() const override { return commits_->queued_bytes(); }
   std::vector<PartitionStatus> partitions() const override { return tail_.status(); }
+  const Erasure& erasure() const override { return erasure_; }
   ReplicatedLog& replicated() override { return *this; }
   void stop() override EXCLUDES(mutex_);
 
@@ -172,6 +174,7 @@ class StoreImpl final : public Store, public ReplicatedLog {
   BucketLease lease_;
   Garbage garbage_;
   Compactor compactor_;
+  const Erasure erasure_;
   mutable DiskGuard disk_;
   mutable UnflushedAge unflushed_age_;
   Counters counters_;

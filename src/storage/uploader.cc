@@ -140,13 +140,19 @@ void Uploader::trim_log() {
     context_.options.log(Severity::kWarning, "trim of the log: " + trimmed.error().message);
 }
 
-Result<> Uploader::try_trim_log() {
+Result<> Uploader::trim_log_now() {
+  const base::MutexLock lock(mutex_);
+  return try_trim_log(/*is_forced=*/true);
+}
+
+Result<> Uploader::try_trim_log(bool is_forced) {
   // Without room for a new file the old ones can go all the same.
   Result<> rotated;
   if (wal_.current_file_bytes() >= kRotateBytes) rotated = wal_.rotate();
   const std::vector<WalFile> files = wal_.flushed_files(replicator_.trimmable());
   if (files.empty()) return rotated;
-  if (!is_worth_trimming(files, snapshot_bytes_) && !is_filling_up(context_.options.disk))
+  if (!is_forced && !is_worth_trimming(files, snapshot_bytes_) &&
+      !is_filling_up(context_.options.disk))
     return rotated;
   const OffsetEnds starts = wal_.starts_without(files);
   const DedupSnapshots snapshots = tail_.snapshots(starts);

@@ -35,6 +35,8 @@ class Uploader {
   // partitions are led elsewhere now, is dropped: its events are in memory and in the log. The log
   // is trimmed. Errors: those of the object store, kCancelled after stop(), kConflict, kIo.
   Result<> upload_staged() EXCLUDES(mutex_);
+  // Removes all closed log files whose events are flushed, however little that frees. Errors: kIo.
+  Result<> trim_log_now() EXCLUDES(mutex_);
   // The next segment is not begun any more.
   void stop() { stopped_ = true; }
 
@@ -51,7 +53,7 @@ class Uploader {
   Result<> upload(const StagedFlush& flush) REQUIRES(mutex_);
   void report(const Result<>& done) EXCLUDES(problem_mutex_);
   void trim_log() REQUIRES(mutex_);
-  Result<> try_trim_log() REQUIRES(mutex_);
+  Result<> try_trim_log(bool is_forced = false) REQUIRES(mutex_);
 
   const SegmentContext& context_;
   metadata::MetadataStore& metadata_;

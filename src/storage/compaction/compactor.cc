@@ -182,7 +182,12 @@ Result<> Compactor::compact(const CompactionJob& job) {
     command.removed.push_back(input->id);
     keys.push_back(input->object_key);
   }
-  merged.entry.parts = parts_in_state(job, *metadata_.state());
+  const metadata::StatePtr before = metadata_.state();
+  for (const auto& input : job.inputs)
+    if (const auto now = before->segments.find(input->id);
+        now != before->segments.end() && now->second->object_key != input->object_key)
+      return Error{ErrorCode::kCancelled, "a delete has rewritten an input"};
+  merged.entry.parts = parts_in_state(job, *before);
   command.added.push_back(std::move(merged.entry));
   const metadata::StatePtr state = TRY(metadata_.propose(command));
   context_.options.log(Severity::kInfo,

@@ -41,6 +41,8 @@ class Garbage {
   Result<> collect_orphans() EXCLUDES(mutex_);
 
   std::uint64_t deleted() const { return deleted_.load(); }
+  // The oldest version that a backup snapshot holds.
+  std::optional<metadata::Version> oldest_snapshot() const;
 
  private:
   struct Removed {
@@ -56,8 +58,6 @@ class Garbage {
       EXCLUDES(mutex_);
   std::vector<std::string> orphans_in(const io::ObjectPage& page, KnownKeys& known)
       EXCLUDES(mutex_);
-  // The oldest version that a backup snapshot holds.
-  std::optional<metadata::Version> oldest_snapshot() const;
   std::vector<std::string> old_enough(std::vector<std::string> orphans, Orphans& found)
       EXCLUDES(mutex_);
   std::set<std::string> waiting_keys() EXCLUDES(mutex_);

@@ -38,6 +38,9 @@ std::string latest_key(std::string_view cluster_id);
 Result<std::vector<ManifestInfo>> list_manifests(io::ObjectStore& objects);
 // Errors: kCorruption, and the store's.
 Result<metadata::State> read_manifest(io::ObjectStore& objects, const ManifestInfo& manifest);
+// The keys of all of a cluster's snapshots and deltas. Errors: the store's.
+Result<std::vector<std::string>> manifest_objects(io::ObjectStore& objects,
+                                                  std::string_view cluster_id);
 // Keeps two snapshots, and whatever was needed within `history`. `current` was just written.
 Result<> prune_manifests(io::ObjectStore& objects, std::string_view cluster_id,
                          metadata::Version current, std::chrono::seconds history);

@@ -140,6 +140,16 @@ Result<metadata::State> read_manifest(io::ObjectStore& objects, const ManifestIn
   return state;
 }
 
+Result<std::vector<std::string>> manifest_objects(io::ObjectStore& objects,
+                                                  std::string_view cluster_id) {
+  const std::string stem = fmt::format("{}{}", kManifestsFolder, cluster_id);
+  std::vector<std::string> keys;
+  for (io::ObjectInfo& object : TRY(io::list_all(objects, stem, kManifestObjectsMax)))
+    if (object.key.starts_with(stem + "/") || object.key.starts_with(stem + "."))
+      keys.push_back(std::move(object.key));
+  return keys;
+}
+
 Result<> prune_manifests(io::ObjectStore& objects, std::string_view cluster_id,
                          metadata::Version current, std::chrono::seconds history) {
   const std::string prefix = fmt::format("{}{}/", kManifestsFolder, cluster_id);

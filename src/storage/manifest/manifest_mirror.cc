@@ -37,6 +37,23 @@ Result<> ManifestMirror::update() {
   return {};
 }
 
+Result<> ManifestMirror::forget_history() {
+  TRY(update());
+  const base::MutexLock lock(mutex_);
+  const metadata::StatePtr state = metadata_.state();
+  TRY(put_snapshot(*state));
+  written_ = state;
+  std::vector<std::string> keys = TRY(manifest_objects(objects_, state->cluster_id));
+  const std::string kept = snapshot_key_;
+  const std::string folder = kept.substr(0, kept.rfind('/') + 1);
+  // Later keys are a successor's, if this node has just lost its leadership.
+  std::erase_if(keys, [&](const std::string& key) {
+    if (key == latest_key(state->cluster_id)) return history_.count() > 0;
+    return key.starts_with(folder) && key >= kept;
+  });
+  return objects_.remove(keys);
+}
+
 Result<bool> ManifestMirror::put_delta(const metadata::State& state) {
   if (written_ == nullptr || !allows_deltas(*written_)) return false;
   const std::string bytes = metadata::encode_delta(*written_, state);

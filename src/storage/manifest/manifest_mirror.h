@@ -30,6 +30,8 @@ class ManifestMirror {
   // old ones. On success whoever rebuilds from the object store finds every segment of the state
   // that the caller knew. Errors: the store's.
   Result<> update() EXCLUDES(mutex_);
+  // Puts a snapshot and deletes everything before it. Errors: the store's.
+  Result<> forget_history() EXCLUDES(mutex_);
   // Somebody else keeps it from now on: the next update() looks at what is there first.
   void leave_to_others() EXCLUDES(mutex_);
 

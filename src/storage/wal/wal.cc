@@ -273,6 +273,16 @@ std::uint64_t Wal::size_bytes() const {
   return bytes;
 }
 
+std::uint64_t Wal::oldest_file_number() const {
+  const base::MutexLock lock(mutex_);
+  return closed_.empty() ? current_.number : closed_.front().number;
+}
+
+std::uint64_t Wal::newest_file_number() const {
+  const base::MutexLock lock(mutex_);
+  return current_.number;
+}
+
 std::size_t Wal::file_count() const {
   const base::MutexLock lock(mutex_);
   return closed_.size() + 1;

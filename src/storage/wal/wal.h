@@ -101,6 +101,9 @@ class Wal {
   std::uint64_t current_file_bytes() const EXCLUDES(mutex_);
   std::uint64_t size_bytes() const EXCLUDES(mutex_);
   std::size_t file_count() const EXCLUDES(mutex_);
+  // As WalFile::number.
+  std::uint64_t oldest_file_number() const EXCLUDES(mutex_);
+  std::uint64_t newest_file_number() const EXCLUDES(mutex_);
 
  private:
   Wal(io::FileSystem& files, std::string directory, const WalOptions& options,
