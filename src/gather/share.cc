@@ -82,6 +82,10 @@ ShareRequest request_of(const ScanTask& task, const Share& share) {
   for (const std::string& index : task.indexes)
     if (const std::int64_t from_ns = view.visible_from_ns(index); from_ns != border.all_ns)
       border.by_index[index] = from_ns;
+  for (const metadata::DeleteFilter& filter : view.border().deletes)
+    if (std::ranges::any_of(share.segments,
+                            [&](const auto& one) { return filter.may_cover(*one); }))
+      border.deletes.push_back(filter);
   return {.now_ns = task.execution.now_ns,
           .scan = task.request,
           .indexes = task.indexes,

@@ -151,6 +151,8 @@ std::string encode(const ShareRequest& request) {
   base::put_varint(request.memory_bytes, out);
   if (window) put_window(*window, out);
   if (uses_cache) out.push_back(static_cast<char>(request.cache));
+  if (!request.border.deletes.empty()) base::put_varint(request.border.deletes.size(), out);
+  for (const auto& filter : request.border.deletes) metadata::put_delete_filter(filter, out);
   return sealed(std::move(out));
 }
 
@@ -178,6 +180,11 @@ Result<ShareRequest> decode_share_request(std::string_view bytes) {
     if (request.cache == query::CacheUse::kOff || request.cache > query::CacheUse::kAtOnce ||
         level < base::FeatureLevel::kShipperEvents)
       in.fail();
+  }
+  if (in.remaining() > 0) {
+    for (std::size_t left = metadata::read_count(in); left > 0 && !in.failed(); --left)
+      request.border.deletes.push_back(metadata::read_delete_filter(in));
+    if (request.border.deletes.empty()) in.fail();
   }
   if (in.failed() || in.remaining() > 0) return malformed(kWhat);
   return request;

@@ -38,6 +38,7 @@ lynxdb_module(query
           stages/top_candidates.cc
           transforms/explode.cc operators/sessionize.cc operators/sorted_walk.cc operators/trace.cc stages/describe.cc
           plan/like_case.cc plan/field_usage.cc plan/plan.cc plan/rewrite.cc plan/scan_filters.cc plan/shape.cc
+          plan/delete_filter.cc
           plan/attached_values.cc plan/dedup_ahead.cc plan/row_condition.cc plan/store_shortcuts.cc transforms/mask_kernels.cc
           run/command_compiler.cc run/parallel.cc run/pipeline_builder.cc run/profile.cc run/shard_text.cc
           run/compare_readings.cc run/context_readings.cc run/misread_values.cc

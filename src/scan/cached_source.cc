@@ -65,7 +65,10 @@ Result<query::SourcePtr> open_cached_source(const storage::ReadView& view, Segme
   std::vector<SegmentCut> cuts;
   for (const metadata::SegmentPtr& segment : wanted) {
     const std::int64_t from_ns = std::max(shard->from_ns, view.visible_from_ns(segment->index));
-    if (std::optional<SegmentCut> cut = cut_for_cache({segment, from_ns, shard->to_ns}))
+    // Cached groups include the rows that a pending delete hides.
+    const bool has_deletes = std::ranges::any_of(
+        view.border().deletes, [&](const auto& filter) { return filter.may_cover(*segment); });
+    if (auto cut = has_deletes ? std::nullopt : cut_for_cache({segment, from_ns, shard->to_ns}))
       cuts.push_back(*std::move(cut));
     else
       rest->segments.put(segment);

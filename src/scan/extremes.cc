@@ -40,7 +40,7 @@ Value certain_value(const segment::ColumnChunk& chunk, bool is_max) {
 
 bool is_wholly_read(const Unit& unit) {
   const segment::RowGroup& group = unit.reader->footer().row_groups[unit.row_group];
-  return unit.time.covers({group.time_min_ns, group.time_max_ns});
+  return unit.deletes == nullptr && unit.time.covers({group.time_min_ns, group.time_max_ns});
 }
 
 // Values are compared within one type only: how min and max rank types is theirs to know.

@@ -72,6 +72,11 @@ bool SegmentOpener::is_open(const metadata::SegmentEntry& entry) const {
   return by_id_.contains(entry.id);
 }
 
+void SegmentOpener::close_all() {
+  const base::MutexLock lock(mutex_);
+  while (!recent_.empty()) drop(recent_.begin());
+}
+
 bool SegmentOpener::is_overfull() const {
   return recent_.size() > kReadersMax &&
          (remote_ == nullptr || recent_.size() > kRemoteReadersMax || chunks_ > kRemoteChunksMax);

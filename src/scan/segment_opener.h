@@ -52,6 +52,8 @@ class SegmentOpener {
       EXCLUDES(mutex_);
 
   bool is_open(const metadata::SegmentEntry& entry) const EXCLUDES(mutex_);
+  // A removed file stays on disk for as long as its reader maps it.
+  void close_all() EXCLUDES(mutex_);
   RemoteSegments* remote() const { return remote_; }
   // What queries have computed from these segments.
   query::ResultCache& results() { return results_; }

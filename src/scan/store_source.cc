@@ -14,6 +14,7 @@
 #include "execution/cpu_turns.h"
 #include "scan/attached_scan.h"
 #include "scan/best_rows.h"
+#include "scan/deleted_rows.h"
 #include "scan/extremes.h"
 #include "scan/read_ahead.h"
 #include "scan/slice_rows.h"
@@ -143,6 +144,7 @@ class StoreSource final : public query::Source {
   }
 
   const storage::ReadView view_;
+  PendingDeletes deletes_{view_.border().deletes};
   SegmentOpener* opener_ = nullptr;  // Once planned.
   const query::ScanRequest request_;
   const bool keeps_order_;
@@ -200,6 +202,7 @@ Result<> StoreSource::add_segment(SegmentOpener& opener, const storage::SegmentE
   if (!segment::records_attached_fields(footer)) hint_at_older_events(scan_);
   std::optional<std::uint32_t> stripe;
   if (segment::has_grouped_stripes(footer)) stripe = 0;
+  const bool has_deletes = TRY(deletes_.prepare(entry));
   for (std::size_t i = 0; i < footer.row_groups.size(); ++i) {
     const segment::RowGroup& group = footer.row_groups[i];
     if (stripe && !group.continues_stripe) ++*stripe;
@@ -218,7 +221,8 @@ Result<> StoreSource::add_segment(SegmentOpener& opener, const storage::SegmentE
                         .row_group = i,
                         .stripe = stripe,
                         .object_key = entry.object_key,
-                        .is_staged = is_staged});
+                        .is_staged = is_staged,
+                        .deletes = has_deletes ? &deletes_ : nullptr});
     }
   }
   return {};

@@ -28,6 +28,8 @@ inline TimeRange overlap(const TimeRange& a, const TimeRange& b) {
   return {a.low_ns > b.low_ns ? a.low_ns : b.low_ns, a.high_ns < b.high_ns ? a.high_ns : b.high_ns};
 }
 
+class PendingDeletes;  // deleted_rows.h
+
 // Immutable once built.
 struct Unit {
   // Of the events that are to be read: what it holds, cut by the query's range and by retention.
@@ -47,6 +49,8 @@ struct Unit {
   std::string_view object_key{};          // Of the segment, for errors; the read view keeps it.
   bool is_staged = false;                 // The segment is not in the object store yet.
   storage::TailBatchPtr tail{};
+  // Set if some of its rows may be deleted: its statistics then prove nothing about the others.
+  const PendingDeletes* deletes = nullptr;
 };
 
 // A stretch of time and the units that have events in it.

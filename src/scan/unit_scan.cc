@@ -5,6 +5,7 @@
 
 #include "base/shortcuts.h"
 #include "scan/attached_scan.h"
+#include "scan/deleted_rows.h"
 #include "scan/unit_filter.h"
 #include "scan/unit_reader.h"
 
@@ -17,20 +18,22 @@ using query::RowMask;
 constexpr std::size_t kFirstLookRows = 2048;
 constexpr std::size_t kFirstLookRowsEach = 16;
 
-// The rows within `time` that the indexes leave.
-Result<RowMask> candidate_rows(UnitReader& reader, const TimeRange& time, const UnitScan& scan) {
+// The rows within `time` that the indexes leave, and that are not deleted.
+Result<RowMask> candidate_rows(UnitReader& reader, const Unit& unit, const TimeRange& time,
+                               const UnitScan& scan) {
   RowMask rows(reader.rows(), true);
   TRY(rule_out_rows(reader, scan, rows));
   if (rows.any())
     TRY(reader.keep_within(time, rows));
   else
     ++scan.counters.row_groups_skipped[static_cast<std::size_t>(event::Skip::kText)];
+  if (unit.deletes != nullptr) TRY(unit.deletes->hide(unit, scan.execution, rows));
   return rows;
 }
 
-Result<RowMask> first_passing_rows(UnitReader& reader, const TimeRange& time, const UnitScan& scan,
-                                   std::uint64_t enough) {
-  RowMask rest = TRY(candidate_rows(reader, time, scan));
+Result<RowMask> first_passing_rows(UnitReader& reader, const Unit& unit, const TimeRange& time,
+                                   const UnitScan& scan, std::uint64_t enough) {
+  RowMask rest = TRY(candidate_rows(reader, unit, time, scan));
   RowMask first = rest;
   reader.keep_first(scan.request.filters.empty()
                         ? enough
@@ -84,9 +87,9 @@ bool UnitScan::wants_index(std::string_view name) const {
 
 Result<RowMask> passing_rows(UnitReader& reader, const Unit& unit, const TimeRange& time,
                              const UnitScan& scan, UnitFindings& findings, std::uint64_t enough) {
-  if (enough > 0) return first_passing_rows(reader, time, scan, enough);
+  if (enough > 0) return first_passing_rows(reader, unit, time, scan, enough);
   const auto find = [&](const TimeRange& within) -> Result<RowMask> {
-    RowMask rows = TRY(candidate_rows(reader, within, scan));
+    RowMask rows = TRY(candidate_rows(reader, unit, within, scan));
     TRY(filter_rows(reader, scan, rows));
     return rows;
   };
