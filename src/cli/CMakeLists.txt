@@ -20,6 +20,7 @@ lynxdb_module(cli
           commands/ingest.cc commands/last.cc commands/query.cc commands/sample.cc
           commands/server.cc commands/status.cc commands/version.cc commands/formats.cc local_times.cc
           commands/mcp.cc commands/diff.cc commands/shell.cc commands/watch.cc diff/compared_rows.cc diff/written_range.cc
+          commands/delete.cc deletes/delete_output.cc deletes/find_text.cc
           commands/cache.cc commands/dashboards.cc dashboards/panel_runs.cc dashboards/panel_text.cc
           commands/backup.cc commands/restore.cc commands/verify.cc backup/location.cc backup/reporting.cc backup/retrying_client.cc
           shell/completion.cc shell/history_file.cc shell/known_fields.cc shell/line_editor.cc shell/query_reader.cc
@@ -34,6 +35,7 @@ lynxdb_module(cli
   TESTS   demo/picture_test.cc diff/compared_rows_test.cc flags_test.cc json_rows_test.cc line_batches_test.cc
           shell/command_syntax_test.cc shell/completion_test.cc shell/query_reader_test.cc
   DEPS    base config client io event shape s3 metadata backup auth spl2 execution expression files follow query output dashboards mcp alerts catalog server instance
+          erasure
   LIBS    PkgConfig::EDIT)
 add_dependencies(lynxdb_cli lynxdb_build_info)
 

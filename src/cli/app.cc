@@ -147,6 +147,24 @@ bool searches_instead_of_action(const StandardStreams& streams,
   return has_input(streams, arguments) || has_file_behind(arguments, position);
 }
 
+bool is_delete_word(std::string_view word) {
+  return word == kDeleteCommand.name || word == kDeletesCommand.name;
+}
+
+// `lynxdb delete app.log` and `... | lynxdb delete` are searches. The command needs --index.
+bool searches_for_delete_word(const StandardStreams& streams,
+                              std::span<const std::string> arguments, std::size_t position) {
+  if (!is_delete_word(arguments[position]) || has_flag(arguments, "--help", "-h") ||
+      misspelt_flag(arguments))  // A flag that queries do not take.
+    return false;
+  if (arguments[position] == kDeleteCommand.name)
+    return has_input(streams, arguments) || has_file_behind(arguments, position);
+  const auto is_id = [](const std::string& word) { return word.starts_with("del_"); };
+  if (has_server_flag(arguments) || has_flag(arguments, "--profile", "-p")) return false;
+  return has_file_behind(arguments, position) ||
+         (has_input(streams, arguments) && std::ranges::none_of(arguments, is_id));
+}
+
 bool is_backup_word(std::string_view word) {
   return word == "backup" || word == "restore" || word == "verify";
 }
@@ -222,6 +240,7 @@ Result<Request> understand(const StandardStreams& streams, std::vector<std::stri
   if (searches_for_catalog_word(streams, arguments, *position)) request.command = nullptr;
   if (searches_for_alerts(streams, arguments, *position)) request.command = nullptr;
   if (searches_for_backup_word(streams, arguments, *position)) request.command = nullptr;
+  if (searches_for_delete_word(streams, arguments, *position)) request.command = nullptr;
   if (searches_instead_of_action(streams, arguments, *position)) request.command = nullptr;
   // Without --stdio, `lynxdb mcp app.log` and `... | lynxdb mcp` search for the word.
   if (word == "mcp" && std::ranges::count(arguments, "--stdio") == 0 &&
@@ -246,6 +265,7 @@ Result<Request> understand(const StandardStreams& streams, std::vector<std::stri
   std::erase_if(names, [&](std::string_view name) {
     if (name == kApplyCommand.name || name == kDefinitionsCommand.name) return true;
     if (is_backup_word(name) || name == kAlertsCommand.name) return true;
+    if (is_delete_word(name)) return true;
     if (name == kCacheCommand.name || name == kDashboardsCommand.name) return true;
     // Logs are full of words like these.
     constexpr std::string_view kPlainWords[] = {"keys", "login", "logout", "tail", "top",

@@ -82,6 +82,11 @@ struct Arguments {
   std::optional<std::string> repair;
   bool finish = false;
   bool quick = false;
+  std::optional<std::string> find_text;
+
+  // Deletes.
+  bool undo = false;
+  bool wait_for_erasure = false;
 
   // Of single commands.
   std::optional<std::string> ago;

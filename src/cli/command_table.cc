@@ -25,6 +25,7 @@ constexpr std::array kOperateGroup = {&kServerCommand, &kStatusCommand,  &kHealt
                                       &kTopCommand,    &kClusterCommand, &kConfigCommand,
                                       &kDoctorCommand, &kCacheCommand};
 constexpr std::array kBackupGroup = {&kBackupCommand, &kRestoreCommand, &kVerifyCommand};
+constexpr std::array kDeleteGroup = {&kDeleteCommand, &kDeletesCommand};
 constexpr std::array kAccessGroup = {&kKeysCommand, &kLoginCommand, &kLogoutCommand};
 constexpr std::array kOtherGroup = {&kDemoCommand, &kBenchCommand, &kCompletionCommand,
                                     &kVersionCommand, &kHelpCommand};
@@ -38,6 +39,7 @@ constexpr CommandGroup kCommandGroups[] = {
     {"Send logs", kSendGroup},
     {"Run a server", kOperateGroup},
     {"Backup and repair", kBackupGroup},
+    {"Delete events", kDeleteGroup},
     {"Authentication", kAccessGroup},
     {"Other", kOtherGroup},
 };

@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "instance/feature_levels.h"
+#include "metadata/deletes.h"
 #include "retention/period.h"
 
 namespace lynxdb::instance {
@@ -88,6 +89,15 @@ server::StoreStatus StoreMonitor::status(const storage::ReadView& view,
     widen(index, segments.time_min_ns(), segments.time_max_ns());
     status.events += segments.rows;
     status.storage_bytes += segments.size_bytes;
+  }
+  for (const metadata::Delete& entry : pending_deletes(view.state())) {
+    if (!entry.hides_events() || !view.state().segments.indexes().contains(entry.filter.index))
+      continue;
+    IndexStatus& index = of(indexes, entry.filter.index);
+    const std::uint64_t hidden = std::min(
+        index.events, entry.matched_events - std::min(entry.matched_events, entry.erased_events));
+    index.events -= hidden;
+    status.events -= hidden;
   }
   for (const storage::StagedSegmentPtr& staged : view.staged()) {
     of(indexes, staged->entry().index).storage_bytes += staged->entry().size_bytes;

@@ -14,6 +14,7 @@ lynxdb_module(server
           metrics/cluster_status.cc metrics/metrics_text.cc metrics/store_status.cc
           query/internal_query.cc query/query_pool.cc query/query_request.cc query/query_result.cc
           query/query_service.cc query/batch_request.cc query/batch_route.cc query/cache_routes.cc query/json_values.cc
+          deletes/delete_api.cc deletes/delete_json.cc deletes/delete_request.cc
           dashboards/dashboard_routes.cc
           routes/cluster_admin_routes.cc routes/cluster_routes.cc routes/es_routes.cc routes/explain_route.cc routes/field_routes.cc routes/histogram_route.cc
           routes/index_routes.cc routes/ingest_routes.cc routes/list_response.cc routes/metrics_route.cc routes/query_routes.cc routes/source_routes.cc
@@ -26,6 +27,7 @@ lynxdb_module(server
   TESTS   http/http_server_test.cc http/chunked_decoder_test.cc http/client_address_test.cc http/compression_test.cc http/known_parameters_test.cc http/router_test.cc
           query/query_pool_test.cc
   DEPS    base retention indexes config io event ingest doors metadata backup auth signin spl2 execution expression query output notify mcp dashboards alerts catalog elastic
+          erasure
   LIBS    lynxdb_openapi lynxdb_page Boost::headers gRPC::grpc++ OpenSSL::SSL OpenSSL::Crypto ZLIB::ZLIB PkgConfig::DEFLATE PkgConfig::ZSTD simdjson::simdjson)
 
 lynxdb_test(server_api_test

@@ -11,6 +11,7 @@
 #include "server/cluster/flush_route.h"
 #include "server/dashboards/dashboard_routes.h"
 #include "server/definitions/definition_routes.h"
+#include "server/deletes/delete_api.h"
 #include "server/http/front.h"
 #include "server/live/event_streams.h"
 #include "server/metrics/rate_history.h"
@@ -161,6 +162,7 @@ class RunningServer final : public Server {
     add_openapi_route(listener_->front().router());
     shippers::add_shippers_route(listener_->front().router(), api_, *shippers_, parts.ask_nodes);
     backups_.emplace(api_, parts, info_.log);
+    deletes_.emplace(api_, parts, info_.log);
     listener_->front().set_tracker(shippers::track_deliveries(shippers_));
     listener_->front().set_files(config.no_ui ? Front::Files(disabled_page_response)
                                               : std::bind_front(page_response, page_files()));
@@ -186,6 +188,7 @@ class RunningServer final : public Server {
   ~RunningServer() override { stop(std::chrono::nanoseconds(0)); }
 
   SocketDoors& socket_doors() { return socket_doors_; }
+  DeleteApi& deletes() { return *deletes_; }
 
   std::uint16_t port() const override { return listener_->port(); }
   const Router& router() const override { return listener_->front().router(); }
@@ -197,6 +200,10 @@ class RunningServer final : public Server {
   Result<std::string> inquire(std::string_view question) override {
     const Inquiry inquiry = TRY(decode_inquiry(question));
     if (inquiry.verb == Inquiry::Verb::kAlerts) return alert_routes_.answer(inquiry);
+    if (inquiry.verb == Inquiry::Verb::kDeletes) {
+      TRY(deletes_->catch_up());
+      return std::string();
+    }
     if (inquiry.verb == Inquiry::Verb::kReceivers)
       return encode_receiver_report(receivers_.report());
     if (inquiry.verb == Inquiry::Verb::kShippers) return encode_report(shippers_->report(inquiry));
@@ -233,6 +240,7 @@ class RunningServer final : public Server {
     alert_work_.reset();
     receivers_.stop();
     backups_->stop();
+    deletes_->stop();
     flush_work_.reset();
     inquiries_.reset();
     search_work_.reset();
@@ -269,6 +277,7 @@ class RunningServer final : public Server {
                                                kAlertRequestsWaitingMax};
   Api api_;
   std::optional<BackupApi> backups_;
+  std::optional<DeleteApi> deletes_;
 };
 
 }  // namespace
@@ -281,6 +290,7 @@ Result<std::unique_ptr<Server>> Server::start(const config::ServerConfig& config
   auto server =
       std::make_unique<RunningServer>(config, parts, std::move(info), std::move(listener));
   TRY(server->socket_doors().open(config));
+  server->deletes().start();
   door.open();
   return std::unique_ptr<Server>(std::move(server));
 }

@@ -24,6 +24,9 @@
 #include "server/metrics/store_status.h"
 #include "server/query/event_reader.h"
 
+namespace lynxdb::erasure {
+class Eraser;
+}  // namespace lynxdb::erasure
 namespace lynxdb::indexes {
 class RetentionManager;
 }  // namespace lynxdb::indexes
@@ -45,6 +48,7 @@ struct ServerParts {
   FlushAll flush{};
   FlushAll flush_and_mirror{};  // Also waits until the object store's manifest lists the segments.
   indexes::RetentionManager* retention = nullptr;  // Null: the configuration applies at once.
+  erasure::Eraser* eraser = nullptr;  // The server starts it. Stop it before the server goes.
 };
 
 struct ServerInfo {

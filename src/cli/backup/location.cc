@@ -21,21 +21,6 @@ Error invalid_backup_location() {
                "use s3://BUCKET/PREFIX or a directory"};
 }
 
-Result<std::unique_ptr<io::ObjectStore>> open_backup_bucket(const Session& session,
-                                                            const std::string& path) {
-  const auto config = TRY(config::make_server_config(session.settings, config::this_machine()));
-  s3::S3Options options = instance::s3_options(config.storage);
-  options.bucket = path.substr(0, path.find('/'));
-  options.prefix = path.substr(options.bucket.size());
-  if (options.bucket.empty()) return invalid_backup_location();
-  options.region = session.arguments.region.value_or(options.region);
-  if (session.arguments.endpoint) {
-    options.endpoint = *session.arguments.endpoint;
-    options.force_path_style = true;
-  }
-  return std::unique_ptr<io::ObjectStore>(TRY(s3::S3ObjectStore::open(options)));
-}
-
 Result<std::unique_ptr<io::ObjectStore>> open_backup_directory(const std::string& name,
                                                                bool create) {
   std::error_code failed;
@@ -58,12 +43,26 @@ Result<std::unique_ptr<io::ObjectStore>> open_backup_directory(const std::string
 
 }  // namespace
 
+Result<std::unique_ptr<io::ObjectStore>> open_bucket(const Session& session,
+                                                     const std::string& path) {
+  const auto config = TRY(config::make_server_config(session.settings, config::this_machine()));
+  s3::S3Options options = instance::s3_options(config.storage);
+  options.bucket = path.substr(0, path.find('/'));
+  options.prefix = path.substr(options.bucket.size());
+  if (options.bucket.empty()) return invalid_backup_location();
+  options.region = session.arguments.region.value_or(options.region);
+  if (session.arguments.endpoint) {
+    options.endpoint = *session.arguments.endpoint;
+    options.force_path_style = true;
+  }
+  return std::unique_ptr<io::ObjectStore>(TRY(s3::S3ObjectStore::open(options)));
+}
+
 Result<BackupLocation> open_backup_location(const Session& session, const std::string& text,
                                             bool create) {
   const std::string path = text.substr(text.starts_with(kFileScheme) ? kFileScheme.size() : 0);
-  auto store = text.starts_with(kS3Scheme)
-                   ? open_backup_bucket(session, text.substr(kS3Scheme.size()))
-                   : open_backup_directory(path, create);
+  auto store = text.starts_with(kS3Scheme) ? open_bucket(session, text.substr(kS3Scheme.size()))
+                                           : open_backup_directory(path, create);
   if (!store) return std::move(store).error().in(text);
   auto repository = create ? backup::Repository::open_or_create(**store, base::real_clock())
                            : backup::Repository::open(**store, base::real_clock());

@@ -18,6 +18,10 @@ struct BackupLocation {
 Result<BackupLocation> open_backup_location(const Session& session, const std::string& text,
                                             bool create = false);
 
+// `path` is BUCKET/PREFIX.
+Result<std::unique_ptr<io::ObjectStore>> open_bucket(const Session& session,
+                                                     const std::string& path);
+
 // Whether `word` is a URL or an existing backup directory, rather than a log to search.
 bool is_backup_location(const std::string& word);
 

@@ -10,6 +10,7 @@
 #include "cli/backup/reporting.h"
 #include "cli/backup/retrying_client.h"
 #include "cli/command.h"
+#include "cli/deletes/find_text.h"
 #include "cli/exit_code.h"
 #include "cli/server_call.h"
 #include "cli/server_target.h"
@@ -181,6 +182,7 @@ Result<int> verify_store(const Session& session) {
 }
 
 int run_verify(const Session& session) {
+  if (session.arguments.find_text) return find_stored_text(session);
   if (!session.arguments.positionals.empty())
     return wrong_arguments(session, kVerifyCommand,
                            "verify takes no arguments; check backups with `lynxdb backup verify`");
@@ -195,6 +197,8 @@ void declare_verify_flags(FlagSet& flags, Arguments& arguments) {
                "drop bad segments that were not repaired; a preview without --yes");
   flags.toggle("--yes,-y", arguments.yes, "confirm --accept-loss");
   flags.toggle("--dry-run", arguments.dry_run, "show what would be repaired or dropped");
+  flags.value("--find", "TEXT", arguments.find_text,
+              "instead, search the given directories or s3:// locations for this text");
   declare_location_flags(flags, arguments);
 }
 

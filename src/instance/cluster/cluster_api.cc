@@ -61,7 +61,13 @@ ClusterApi::ClusterApi(const Node& node)
       monitor_(node.config.cluster.node_id, node.monitor, node.membership.metadata(),
                node.copies.replicas(), node.peers.reports(), node.certificates,
                seeds_of(node.config)),
-      admin_(node.membership.metadata(), in_ms(node.config.cluster.request_timeout)) {}
+      admin_(node.membership.metadata(), in_ms(node.config.cluster.request_timeout)),
+      eraser_({.store = node.copies.store(),
+               .metadata = node.membership.metadata(),
+               .segments = node.queries.segments(),
+               .clock = node.peers.clock(),
+               .node_name = node.config.cluster.node_id,
+               .log = node.log.all()}) {}
 
 Result<std::unique_ptr<ClusterApi>> ClusterApi::start(const Node& node, std::string version,
                                                       auth::RootKeyOptions root_key,
@@ -90,7 +96,8 @@ Result<std::unique_ptr<ClusterApi>> ClusterApi::start(const Node& node, std::str
                                             .ask_nodes = std::bind_front(ask_nodes, node),
                                             .flush = std::bind_front(flush, false),
                                             .flush_and_mirror = std::bind_front(flush, true),
-                                            .retention = &node.peers.retention()},
+                                            .retention = &node.peers.retention(),
+                                            .eraser = &api->eraser_},
                                            std::move(info), std::move(listener)));
   node.copies.leaders().set_inquiries(
       [self = api.get()](std::string_view question) -> Result<std::string> {

@@ -5,6 +5,7 @@
 #include <memory>
 
 #include "config/server_config.h"
+#include "erasure/eraser.h"
 #include "instance/cluster/certificate_watch.h"
 #include "instance/cluster/cluster_admin.h"
 #include "instance/cluster/cluster_flush.h"
@@ -43,6 +44,7 @@ class ClusterApi {
 
   server::Server& server() { return *server_; }
   ClusterFlush& flush() { return flush_; }
+  erasure::Eraser& eraser() { return eraser_; }
 
  private:
   explicit ClusterApi(const Node& node);
@@ -51,6 +53,7 @@ class ClusterApi {
   StoreSink sink_;
   ClusterMonitor monitor_;
   ClusterAdmin admin_;
+  erasure::Eraser eraser_;
   std::unique_ptr<server::Server> server_;
 };
 

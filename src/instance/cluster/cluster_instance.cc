@@ -217,6 +217,7 @@ Result<> Clustered::stop() {
   Result<> flushed;
   if (api_ != nullptr) {
     api_->flush().begin_stop();
+    api_->eraser().begin_stop();
     api_->server().stop(config_.http.shutdown_timeout);
     flushed = api_->flush().flush_before_leaving(in_ms(config_.http.shutdown_timeout));
   }
@@ -228,6 +229,7 @@ Result<> Clustered::stop() {
   if (monitor_ != nullptr) release_lease(copies_->store(), *objects_, log_.all());
   objects_->cancel();
   objects_check_->stop();
+  if (api_ != nullptr) api_->eraser().stop();
   if (api_ != nullptr) api_->flush().stop();
   if (copies_ != nullptr) copies_->stop();
   membership_->stop();

@@ -22,7 +22,7 @@ class Queries {
 
   server::EventReader& reader() { return reader_; }
   cluster::ClusterReader& cluster_reader() { return pictures_; }
-  const scan::SegmentOpener& segments() const { return segments_; }
+  scan::SegmentOpener& segments() { return segments_; }
 
  private:
   scan::SegmentOpener segments_;

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "cluster/rpc/rpc_log.h"
+#include "erasure/eraser.h"
 #include "instance/feature_levels.h"
 #include "instance/flush_worker.h"
 #include "instance/node_context.h"
@@ -50,6 +51,7 @@ class Standalone final : public Instance {
   std::unique_ptr<FlushWorker> flush_;
   std::unique_ptr<StoreReader> reader_;
   std::unique_ptr<StoreMonitor> monitor_;
+  std::unique_ptr<erasure::Eraser> eraser_;
   std::unique_ptr<server::Server> server_;
   bool stopped_ = false;
 };
@@ -110,6 +112,11 @@ Result<> Standalone::open(config::ServerConfig config, StartOptions start) {
     sources.disk = [directory = config.data_dir] { return io::disk_space(directory); };
   monitor_ = std::make_unique<StoreMonitor>(*store_, std::move(sources));
 
+  eraser_ = std::make_unique<erasure::Eraser>(erasure::EraserParts{.store = *store_,
+                                                                   .metadata = data_->metadata(),
+                                                                   .segments = *segments_,
+                                                                   .clock = *start.clock,
+                                                                   .log = log_});
   server::ServerInfo info{.version = std::move(start.version),
                           .cluster_id = data_->metadata().state()->cluster_id,
                           .node_name = host_name(),
@@ -124,7 +131,8 @@ Result<> Standalone::open(config::ServerConfig config, StartOptions start) {
                                        .clock = *start.clock,
                                        .flush = std::bind_front(flush, false),
                                        .flush_and_mirror = std::bind_front(flush, true),
-                                       .retention = &*retention_},
+                                       .retention = &*retention_,
+                                       .eraser = eraser_.get()},
                                       std::move(info), std::move(listener)));
   return {};
 }
@@ -154,6 +162,7 @@ Result<> Standalone::stop() {
   if (stopped_ || store_ == nullptr) return {};
   stopped_ = true;
   retention_->stop();
+  if (eraser_ != nullptr) eraser_->begin_stop();
   if (flush_ != nullptr) flush_->begin_stop();
   if (server_ != nullptr) server_->stop(shutdown_timeout_);
   const Result<> flushed = !data_->in_memory()
@@ -161,6 +170,7 @@ Result<> Standalone::stop() {
                                : Result<>();
   release_lease(*store_, data_->objects(), log_);
   data_->objects().cancel();
+  if (eraser_ != nullptr) eraser_->stop();
   if (flush_ != nullptr) flush_->stop();
   if (objects_check_ != nullptr) objects_check_->stop();
   store_->stop();

@@ -26,7 +26,26 @@ ActivityPtr Activities::add(Activity::About about, const Request& request) {
   return activity;
 }
 
+void Activities::withdraw_results(const std::string& index) {
+  {
+    const base::MutexLock lock(mutex_);
+    for (const ActivityPtr& job : jobs_) job->note_delete(index);
+  }
+  drop_expired();
+}
+
+void Activities::cancel_withdrawn() {
+  std::vector<ActivityPtr> withdrawn;
+  {
+    const base::MutexLock lock(mutex_);
+    for (const ActivityPtr& job : jobs_)
+      if (job->may_show_deleted()) withdrawn.push_back(job);
+  }
+  for (const ActivityPtr& job : withdrawn) job->cancel();
+}
+
 void Activities::drop_expired() {
+  cancel_withdrawn();
   const std::int64_t now_ns = clock_.wall_ns();
   const base::MutexLock lock(mutex_);
   std::size_t jobs = 0;
@@ -35,7 +54,7 @@ void Activities::drop_expired() {
     const std::optional<std::int64_t> ended_ns = (*job)->ended_ns();
     if (!ended_ns) continue;
     bytes += (*job)->kept_bytes();
-    if (++jobs <= kJobsMax && bytes <= kKeptBytesMax &&
+    if (++jobs <= kJobsMax && bytes <= kKeptBytesMax && !(*job)->may_show_deleted() &&
         now_ns - *ended_ns < options_.job_ttl.count())
       continue;
     expired_.push_back((*job)->id());

@@ -35,6 +35,8 @@ class Activities {
   // A job is known until it expires, anything else as long as the caller keeps it.
   ActivityPtr add(Activity::About about, const Request& request) EXCLUDES(mutex_);
   void drop_expired() EXCLUDES(mutex_);
+  // The jobs that exist now and read this index are cancelled, and expire.
+  void withdraw_results(const std::string& index) EXCLUDES(mutex_);
   // Of one that has ended. The last kSlowMax are kept, without their results.
   void note_slow(const Activity& activity) EXCLUDES(mutex_);
 
@@ -54,6 +56,7 @@ class Activities {
     std::string json;
   };
 
+  void cancel_withdrawn() EXCLUDES(mutex_);
   std::string slow_lines(const Inquiry& inquiry) EXCLUDES(mutex_);
 
   const base::Clock& clock_;

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "auth/caller.h"
+#include "auth/permission.h"
 #include "auth/token.h"
 #include "base/hash.h"
 #include "event/json_writer.h"
@@ -81,6 +82,24 @@ void Activity::count_slices_from_now() {
 void Activity::add_bytes(std::uint64_t bytes) {
   const base::MutexLock lock(mutex_);
   figures_.bytes += bytes;
+}
+
+void Activity::note_read(const std::string& index_pattern) {
+  const base::MutexLock lock(mutex_);
+  read_patterns_.insert(index_pattern);
+}
+
+void Activity::note_delete(const std::string& index) {
+  const base::MutexLock lock(mutex_);
+  deleted_from_.insert(index);
+}
+
+bool Activity::may_show_deleted() const {
+  const base::MutexLock lock(mutex_);
+  for (const std::string& index : deleted_from_)
+    for (const std::string& pattern : read_patterns_)
+      if (auth::matches_pattern(pattern, index)) return true;
+  return false;
 }
 
 void Activity::show(KeptResult partial) {

@@ -5,6 +5,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -57,12 +58,17 @@ class Activity {
   void set_rows_done(std::uint64_t rows) EXCLUDES(mutex_);
   void count_slices_from_now() EXCLUDES(mutex_);  // In the place of rows.
   void add_bytes(std::uint64_t bytes) EXCLUDES(mutex_);
+  void note_read(const std::string& index_pattern) EXCLUDES(mutex_);
   void show(KeptResult partial) EXCLUDES(mutex_);
   void complete(KeptResult result, std::string meta) EXCLUDES(mutex_);
   void fail(ApiError error) EXCLUDES(mutex_);
 
   // --- Others
   void cancel() EXCLUDES(mutex_);
+  // Events of this index were deleted since it began. If it reads the index, now or later, its
+  // result must not be shown.
+  void note_delete(const std::string& index) EXCLUDES(mutex_);
+  bool may_show_deleted() const EXCLUDES(mutex_);
   std::optional<std::int64_t> ended_ns() const EXCLUDES(mutex_);
   std::size_t kept_bytes() const EXCLUDES(mutex_);
   // With these rows of its result, unless `limit` is 0. Errors: kOutOfBudget, they are too large.
@@ -103,6 +109,8 @@ class Activity {
   std::uint64_t slices_done_before_ GUARDED_BY(mutex_) = 0;
   std::uint64_t slices_total_before_ GUARDED_BY(mutex_) = 0;
   KeptResult result_ GUARDED_BY(mutex_);
+  std::set<std::string> read_patterns_ GUARDED_BY(mutex_);
+  std::set<std::string> deleted_from_ GUARDED_BY(mutex_);
   std::string meta_ GUARDED_BY(mutex_);
   ApiError error_ GUARDED_BY(mutex_);
 };

@@ -22,7 +22,7 @@ Result<Inquiry> decode_inquiry(std::string_view bytes) {
                   in.varint(),
                   in.varint()};
   if (in.failed() || in.remaining() > 0 || inquiry.verb < Inquiry::Verb::kListRunning ||
-      (inquiry.verb > Inquiry::Verb::kShippers && inquiry.verb != Inquiry::Verb::kAlerts &&
+      (inquiry.verb > Inquiry::Verb::kDeletes && inquiry.verb != Inquiry::Verb::kAlerts &&
        inquiry.verb != Inquiry::Verb::kReceivers))
     return Error{ErrorCode::kCorruption, "malformed request from another node"};
   return inquiry;

@@ -22,6 +22,7 @@ struct Inquiry {
     kListSlow = 5,
     kRates = 6,
     kShippers = 7,    // Answered with shippers::encode_report().
+    kDeletes = 8,     // Apply the newest deletes. The answer is empty.
     kAlerts = 12,     // `owner` is an audience. Answered by AlertRoutes::answer().
     kReceivers = 13,  // Answered with encode_receiver_report().
   };

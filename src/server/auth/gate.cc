@@ -60,7 +60,11 @@ bool is_elasticsearch_search(std::string_view target) {
 void add_question(const Request& request, auth::AuditRecord& record) {
   std::string query;
   std::string parameters;
+  // A delete's filter may hold the very secret, under whatever name it was sent by mistake.
+  const bool is_delete = percent_decoded(request.path, false).starts_with("/api/v1/deletes");
   const auto add = [&](const std::string& name, std::string_view value) {
+    constexpr std::string_view kOfDeletes[] = {"id", "index", "from", "to", "now", "dry_run"};
+    if (is_delete && std::ranges::count(kOfDeletes, name) == 0) return;
     if (name == "q" || name == "query")
       query = value;
     else

@@ -173,6 +173,12 @@ Result<std::unique_ptr<query::RunningQuery>> QueryContext::start(
     options.timeout = std::max(
         std::chrono::duration_cast<milliseconds>(job_.deadline - Steady::now()), milliseconds(0));
   if (!open) open = std::bind_front(&QueryView::open, view);
+  if (activity_.is_job())
+    open = [&job = activity_, inner = std::move(open)](const auto& names, const auto& request,
+                                                       query::Execution& execution) {
+      for (const spl2::SourceName& name : names) job.note_read(name.name);
+      return inner(names, request, execution);
+    };
   return query::start(std::move(query), std::move(options), std::move(open));
 }
 

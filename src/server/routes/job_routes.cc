@@ -112,7 +112,9 @@ std::variant<std::string, ApiError> find_activity(Api& api, Verb verb, const Req
     return ApiError{.status = 410,
                     .code = "JOB_EXPIRED",
                     .message = "the result of this job is no longer kept",
-                    .suggestion = "start it again; query.job_ttl says how long results are kept"};
+                    .suggestion =
+                        "start it again; query.job_ttl says how long results are kept, "
+                        "and a delete in their index discards them"};
   return std::move(found->items.front());
 }
 

@@ -1,0 +1,137 @@
+// lynxdb delete and lynxdb deletes: erase the events that match a filter, and follow or undo that.
+#include <iostream>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "cli/command.h"
+#include "cli/deletes/delete_output.h"
+#include "cli/exit_code.h"
+#include "cli/result_output.h"
+#include "cli/server_call.h"
+#include "cli/status/readable.h"
+#include "client/address.h"
+#include "event/json_writer.h"
+
+namespace lynxdb::cli {
+namespace {
+
+constexpr const char* kDeletesRoute = "/api/v1/deletes";
+
+void declare_delete_flags(FlagSet& flags, Arguments& arguments) {
+  flags.value("--index", "NAME", arguments.index, "the index to delete from (required)");
+  flags.value("--from", "TIME", arguments.from, "only events at or after this time");
+  flags.value("--to", "TIME", arguments.to, "only events before this time");
+  flags.value("--tz", "ZONE", arguments.zone, "time zone of the filter and the times");
+  flags.toggle("--dry-run", arguments.dry_run, "show what would be deleted, and change nothing");
+  flags.toggle("--yes", arguments.yes, "do not ask for confirmation");
+  flags.toggle("--now", arguments.now, "erase at once, without the hour to undo");
+  flags.toggle("--wait", arguments.wait_for_erasure, "show progress until the events are erased");
+  flags.value("--timeout", "DURATION", arguments.timeout, "request timeout (default 10m)");
+}
+
+void declare_deletes_flags(FlagSet& flags, Arguments& arguments) {
+  flags.toggle("--undo", arguments.undo, "make the events visible again");
+  flags.toggle("--now", arguments.now, "erase at once, without the rest of the hour to undo");
+  flags.toggle("--yes", arguments.yes, "do not ask for confirmation");
+  flags.toggle("--wait", arguments.wait_for_erasure, "show progress until the events are erased");
+  flags.value("--timeout", "DURATION", arguments.timeout, "request timeout (default 30s)");
+}
+
+CallOutcome post_delete(const Session& session, bool is_dry_run) {
+  const Arguments& arguments = session.arguments;
+  const std::string& filter = arguments.positionals.front();
+  std::string body;
+  event::JsonWriter out(body);
+  out.begin_object().member("index", *arguments.index).member("filter", filter);
+  if (arguments.from) out.member("from", *arguments.from);
+  if (arguments.to) out.member("to", *arguments.to);
+  if (arguments.zone) out.member("tz", *arguments.zone);
+  out.member("now", arguments.now).member("dry_run", is_dry_run).end_object();
+  return ask_server(session, "POST", kDeletesRoute, body, filter);
+}
+
+int run_delete(const Session& given) {
+  if (given.arguments.positionals.size() != 1)
+    return wrong_arguments(given, kDeleteCommand, "give one quoted filter, such as 'user_id=42'");
+  if (!given.arguments.index) return wrong_arguments(given, kDeleteCommand, "--index is required");
+  Session session = given;
+  Arguments& arguments = session.arguments;
+  if (!arguments.timeout) arguments.timeout = "10m";  // The server counts the matches first.
+  if (arguments.dry_run || !arguments.yes) {
+    const CallOutcome preview = post_delete(session, /*is_dry_run=*/true);
+    if (!preview.data) return preview.exit_code;
+    for (const status::Json& hint : status::Json(*preview.data)["hints"].items())
+      session.console.hint(hint.string());
+    const std::string text = delete_preview_text(*preview.data);
+    if (arguments.dry_run && arguments.format) return print_object(session, *preview.data);
+    if (arguments.dry_run)
+      return print_data(session.console, "Dry run. " + text) ? kExitOk : kExitFailure;
+    std::cerr << text;
+    if (!confirm_delete(session, arguments.now ? "Erase these events now, without undo?"
+                                               : "Delete these events?"))
+      return kExitFailure;
+    // A relative range has moved while the question was open.
+    if (arguments.from) arguments.from = json_string_member(*preview.data, "from");
+    if (arguments.to) arguments.to = json_string_member(*preview.data, "to");
+  }
+  return show_delete(session, post_delete(session, /*is_dry_run=*/false));
+}
+
+int list_deletes(const Session& session) {
+  const CallOutcome outcome = get_from_server(session, kDeletesRoute);
+  if (!outcome.data) return outcome.exit_code;
+  std::vector<std::string> rows =
+      json_elements(json_member(*outcome.data, "deletes").value_or("[]"));
+  if (rows.empty()) session.console.hint("no events have been deleted");
+  if (session.arguments.format) return print_rows(session, rows);
+  for (std::string& row : rows) {
+    std::string brief;
+    event::JsonWriter out(brief);
+    out.begin_object();
+    for (const char* name : {"id", "index", "status", "requested_at", "requested_by",
+                             "matched_events", "erased_events", "waiting_for"})
+      if (const auto value = json_member(row, name); value && *value != "[]")
+        out.name(name).raw(*value);
+    out.end_object();
+    row = std::move(brief);
+  }
+  return print_rows(session, rows);
+}
+
+int run_deletes(const Session& session) {
+  const Arguments& arguments = session.arguments;
+  const bool needs_id = arguments.undo || arguments.now || arguments.wait_for_erasure;
+  if (arguments.positionals.empty() && !needs_id) return list_deletes(session);
+  if (arguments.positionals.size() != 1 || arguments.positionals.front().empty())
+    return wrong_arguments(session, kDeletesCommand, "give the id of one delete");
+  if (arguments.undo && arguments.now)
+    return wrong_arguments(session, kDeletesCommand, "--undo and --now cannot be combined");
+  const std::string path =
+      std::string(kDeletesRoute) + "/" + client::percent_encoded(arguments.positionals.front());
+  if (arguments.undo) return show_delete(session, ask_server(session, "POST", path + "/undo"));
+  if (!arguments.now) return show_delete(session, get_from_server(session, path));
+  if (!arguments.yes) {
+    const CallOutcome entry = get_from_server(session, path);
+    if (!entry.data) return entry.exit_code;
+    std::cerr << delete_status_text(*entry.data);
+    if (!confirm_delete(session, "Erase these events now, without undo?")) return kExitFailure;
+  }
+  return show_delete(session, ask_server(session, "POST", path + "/erase"));
+}
+
+}  // namespace
+
+const Command kDeleteCommand = {"delete",
+                                "",
+                                "FILTER --index NAME",
+                                "hide the events that match a filter, then erase them",
+                                declare_delete_flags,
+                                run_delete,
+                                true};
+
+const Command kDeletesCommand = {
+    "deletes",   "",  "[ID]", "list, follow or undo deletes", declare_deletes_flags,
+    run_deletes, true};
+
+}  // namespace lynxdb::cli

@@ -1,0 +1,123 @@
+#include "cli/deletes/delete_output.h"
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <chrono>
+#include <iostream>
+#include <thread>
+#include <utility>
+
+#include "cli/exit_code.h"
+#include "cli/result_output.h"
+#include "cli/status/readable.h"
+#include "event/json_object.h"
+
+namespace lynxdb::cli {
+namespace {
+
+std::string delete_count_text(const status::Json& count, std::string_view noun) {
+  return fmt::format("{:.0f} {}{}", count.number(), noun, count.number() == 1 ? "" : "s");
+}
+
+std::string delete_scope_text(const status::Json& entry) {
+  std::string text = "  index:   " + entry["index"].string() + "\n";
+  for (const std::string name : {"filter", "from", "to"})
+    if (entry[name].exists()) text += fmt::format("  {:<8} {}\n", name + ":", entry[name].string());
+  return text;
+}
+
+std::string delete_progress_text(const status::Json& entry) {
+  std::string text = entry["status"].string() + ": " +
+                     delete_count_text(entry["erased_events"], "event") + " erased";
+  if (entry["segments_to_check"].exists())
+    text += ", " + delete_count_text(entry["segments_to_check"], "segment") + " to check";
+  for (const status::Json& reason : entry["waiting_for"].items()) text += "\n  " + reason.string();
+  return text;
+}
+
+std::string delete_receipt_text(const std::string& json) {
+  const status::Json entry(json);
+  std::string text = fmt::format(
+      "Delete {} erased {} at {}, rewriting {} ({}).\n{}  by:      {} at {}\n"
+      "Copies may remain in:\n",
+      entry["id"].string(), delete_count_text(entry["erased_events"], "event"),
+      entry["finished_at"].string(), delete_count_text(entry["rewritten_segments"], "segment"),
+      status::readable_bytes(entry["rewritten_bytes"].number()), delete_scope_text(entry),
+      entry["requested_by"].string(), entry["requested_at"].string());
+  const auto places = event::read_json_object(json_member(json, "may_remain_in").value_or("{}"),
+                                              event::RepeatedMember::kLastWins);
+  if (places)
+    for (const event::JsonMember& place : *places)
+      text += "  - " + status::Json(place.json).string() + "\n";
+  return text;
+}
+
+}  // namespace
+
+std::string delete_preview_text(const std::string& preview) {
+  constexpr std::size_t kSampleColumns = 200;
+  const status::Json answer(preview);
+  std::string text = fmt::format("The filter matches {}. Erasing rewrites {} ({}).\n{}",
+                                 delete_count_text(answer["matched_events"], "event"),
+                                 delete_count_text(answer["segments_to_rewrite"], "stored segment"),
+                                 status::readable_bytes(answer["bytes_to_rewrite"].number()),
+                                 delete_scope_text(answer));
+  const std::vector<status::Json> samples = answer["samples"].items();
+  if (!samples.empty()) text += "Newest matches:\n";
+  for (const status::Json& sample : samples)
+    text += "  " + sample["_time"].string() + "  " +
+            status::clipped(sample["_raw"].string(), kSampleColumns) + "\n";
+  return text;
+}
+
+std::string delete_status_text(const std::string& entry) {
+  const status::Json json(entry);
+  const std::string id = json["id"].string();
+  const std::string state = json["status"].string();
+  if (state == "erased") return delete_receipt_text(entry);
+  if (state == "undone") return "Delete " + id + " was undone. Its events are visible again.\n";
+  std::string text =
+      fmt::format("Delete {} hides {}.\n{}", id, delete_count_text(json["matched_events"], "event"),
+                  delete_scope_text(json));
+  const bool is_due = json["erase_at"].time_ns() <= base::real_clock().wall_ns();
+  if (state == "hidden" && !is_due)
+    return text + fmt::format(
+                      "They will be erased at {}. To undo this before then, run: lynxdb deletes {} "
+                      "--undo\n",
+                      json["erase_at"].string(), id);
+  return text + fmt::format("{}\nTo follow the erasure, run: lynxdb deletes {} --wait\n",
+                            delete_progress_text(json), id);
+}
+
+int show_delete(const Session& session, CallOutcome outcome) {
+  if (!outcome.data) return outcome.exit_code;
+  for (const status::Json& node : status::Json(outcome.meta)["silent_nodes"].items())
+    session.console.hint("node " + node.string() +
+                         " did not answer; it applies this on its return");
+  const std::string path = "/api/v1/deletes/" + json_string_member(*outcome.data, "id");
+  std::string shown;
+  while (session.arguments.wait_for_erasure && !json_member(*outcome.data, "finished_at")) {
+    const std::string progress = delete_progress_text(status::Json(*outcome.data));
+    if (std::exchange(shown, progress) != progress) session.console.note(progress);
+    std::this_thread::sleep_for(std::chrono::seconds(1));
+    outcome = get_from_server(session, path);
+    if (!outcome.data) return outcome.exit_code;
+  }
+  if (session.arguments.format) return print_object(session, *outcome.data);
+  return print_data(session.console, delete_status_text(*outcome.data)) ? kExitOk : kExitFailure;
+}
+
+bool confirm_delete(const Session& session, const std::string& question) {
+  if (::isatty(STDIN_FILENO) != 1) {
+    session.console.error("nothing was changed, because this needs confirmation",
+                          "pass --yes to confirm");
+    return false;
+  }
+  std::cerr << question << " [y/N] ";
+  std::string answer;
+  std::getline(std::cin, answer);
+  return answer == "y" || answer == "yes";
+}
+
+}  // namespace lynxdb::cli

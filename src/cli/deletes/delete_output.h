@@ -1,0 +1,21 @@
+// What `lynxdb delete` and `lynxdb deletes` print. Arguments are the server's JSON.
+#pragma once
+
+#include <string>
+
+#include "cli/server_call.h"
+#include "cli/session.h"
+
+namespace lynxdb::cli {
+
+// Lines for people.
+std::string delete_preview_text(const std::string& preview);
+std::string delete_status_text(const std::string& entry);
+
+// Prints a delete, with --wait only once it has finished. Gives the exit code.
+int show_delete(const Session& session, CallOutcome outcome);
+
+// Asks on the terminal. False, with an error, if there is none.
+bool confirm_delete(const Session& session, const std::string& question);
+
+}  // namespace lynxdb::cli

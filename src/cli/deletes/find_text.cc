@@ -1,0 +1,62 @@
+#include "cli/deletes/find_text.h"
+
+#include <fmt/format.h>
+
+#include <string>
+#include <vector>
+
+#include "cli/backup/location.h"
+#include "cli/command.h"
+#include "cli/exit_code.h"
+#include "cli/server_call.h"
+#include "erasure/text_finder.h"
+#include "event/json_writer.h"
+
+namespace lynxdb::cli {
+namespace {
+
+Result<> find_text_at(const Session& session, const std::string& location,
+                      const erasure::OnFile& report) {
+  constexpr std::string_view kBucket = "s3://";
+  const std::string& text = *session.arguments.find_text;
+  if (!location.starts_with(kBucket))
+    return erasure::find_text_in_path(io::posix(), location, text, report);
+  const auto objects = TRY(open_bucket(session, location.substr(kBucket.size())));
+  return erasure::find_text_in_objects(*objects, text, report);
+}
+
+}  // namespace
+
+int find_stored_text(const Session& session) {
+  if (session.arguments.positionals.empty() || session.arguments.find_text->empty())
+    return wrong_arguments(session, kVerifyCommand,
+                           "--find needs a text, and directories or s3://BUCKET/PREFIX to search");
+  std::vector<std::string> rows;
+  std::uint64_t searched = 0;
+  std::uint64_t undecoded = 0;
+  const auto report = [&](const erasure::FileFinding& file) {
+    ++searched;
+    if (!file.undecoded.empty()) {
+      ++undecoded;
+      session.console.detail(file.name + " was not decoded: " + file.undecoded);
+    }
+    if (!file.has_text) return;
+    event::JsonWriter out(rows.emplace_back());
+    out.begin_object().member("file", file.name).member("format", file.format).end_object();
+  };
+  for (const std::string& location : session.arguments.positionals) {
+    if (const Result<> done = find_text_at(session, location, report); !done) {
+      session.console.error(done.error());
+      return kExitUsage;
+    }
+  }
+  session.console.note(fmt::format("found the text in {} of {} files", rows.size(), searched));
+  if (undecoded > 0)
+    session.console.hint(
+        fmt::format("{} of them could only be searched as raw bytes; see --verbose", undecoded));
+  if (rows.empty()) return kExitOk;
+  const int code = print_rows(session, rows);
+  return code == kExitOk ? kExitFailure : code;
+}
+
+}  // namespace lynxdb::cli

@@ -1,0 +1,11 @@
+// lynxdb verify --find: searches data directories, buckets and backups for a text.
+#pragma once
+
+#include "cli/session.h"
+
+namespace lynxdb::cli {
+
+// The locations are the positional arguments. Gives the exit code: 1 if the text was found.
+int find_stored_text(const Session& session);
+
+}  // namespace lynxdb::cli

@@ -1,0 +1,161 @@
+#include "server/deletes/delete_request.h"
+
+#include <algorithm>
+#include <array>
+#include <limits>
+#include <memory>
+#include <utility>
+
+#include "auth/audit_log.h"
+#include "base/index_name.h"
+#include "erasure/eraser.h"
+#include "event/json_object.h"
+#include "event/json_writer.h"
+#include "event/time/time_zone.h"
+#include "query/parse_query.h"
+#include "query/plan/delete_filter.h"
+#include "query/run/shard_text.h"
+#include "server/deletes/delete_json.h"
+#include "server/query/cut_values.h"
+#include "server/query/query_result.h"
+
+namespace lynxdb::server {
+namespace {
+
+constexpr std::size_t kDeleteSampleValueBytes = 1000;
+
+Result<> set_delete_member(const event::JsonMember& member, DeleteRequest& out) {
+  if (member.json == "null") return {};
+  if (member.name == "dry_run" || member.name == "now") {
+    if (member.json != "true" && member.json != "false")
+      return Error{ErrorCode::kInvalidArgument, member.name + " must be true or false"};
+    (member.name == "now" ? out.is_immediate : out.is_dry_run) = member.json == "true";
+    return {};
+  }
+  if (member.value.type() != event::Type::kString)
+    return Error{ErrorCode::kInvalidArgument, member.name + " must be a string"};
+  // An unset variable in a script must not widen the range to all time.
+  if (member.value.as_string().empty() && (member.name == "from" || member.name == "to"))
+    return Error{ErrorCode::kInvalidArgument, member.name + " is empty", "give a time or omit it"};
+  for (const auto& [name, target] :
+       {std::pair("index", &out.index), std::pair("filter", &out.filter),
+        std::pair("from", &out.from), std::pair("to", &out.to), std::pair("tz", &out.zone)})
+    if (member.name == name) *target = member.value.as_string();
+  return {};
+}
+
+Result<> check_delete_index(QueryContext& context, const std::string& index,
+                            const metadata::State& state) {
+  const std::vector<std::string> visible = TRY(context.view())->indexes();
+  // A dropped index is not visible, but its segments are still there.
+  if (state.segments.indexes().contains(index) || std::ranges::count(visible, index) > 0) return {};
+  return Error{ErrorCode::kNotFound, "there is no index '" + index + "'",
+               "list them with `lynxdb indexes`"};
+}
+
+// Runs the stored text, so that the preview shows what reads will hide.
+Result<std::unique_ptr<query::RunningQuery>> start_over_matches(
+    QueryContext& context, const metadata::DeleteFilter& filter, std::string_view command) {
+  spl2::Query query =
+      TRY(query::read_shard_text(filter.text + " | " + std::string(command), filter.level));
+  auto pipeline = std::make_shared<spl2::Pipeline>(*query.main);
+  pipeline->sources = {{.name = filter.index, .span = {}}};
+  query.main = std::move(pipeline);
+  TimeBounds bounds;
+  if (filter.from_ns != std::numeric_limits<std::int64_t>::min()) bounds.from_ns = filter.from_ns;
+  if (filter.to_ns != std::numeric_limits<std::int64_t>::max()) bounds.to_ns = filter.to_ns;
+  auto running = context.start(std::make_shared<const spl2::Query>(std::move(query)), bounds);
+  if (!running) running.error().span.reset();  // It is not the client's text.
+  return running;
+}
+
+}  // namespace
+
+Result<DeleteRequest> read_delete_request(std::string_view body) {
+  constexpr auto kMembers =
+      std::to_array<std::string_view>({"index", "filter", "from", "to", "tz", "dry_run", "now"});
+  const auto members = TRY(event::read_json_object(body, event::RepeatedMember::kRefused));
+  TRY(event::check_known(members, kMembers));
+  DeleteRequest request;
+  for (const event::JsonMember& member : members) TRY(set_delete_member(member, request));
+  if (!base::is_index_name(request.index))
+    return Error{ErrorCode::kInvalidArgument, "a delete needs the name of one index",
+                 "patterns are not allowed; list the names with `lynxdb indexes`"};
+  if (request.index == auth::kAuditIndex)
+    return Error{ErrorCode::kInvalidArgument, "events of the audit log cannot be deleted",
+                 "set indexes._audit.retention in the configuration file"};
+  if (request.filter.find_first_not_of(" \t\r\n") == std::string::npos)
+    return Error{ErrorCode::kInvalidArgument, "the filter is missing",
+                 "use a filter such as 'user_id=42', or '*' for all events"};
+  if (!request.zone.empty()) TRY(event::TimeZone::named(request.zone));
+  return request;
+}
+
+std::variant<metadata::DeleteFilter, ApiError> fix_delete_filter(QueryContext& context,
+                                                                 const DeleteRequest& request,
+                                                                 const metadata::State& state) {
+  context.set_partial_results(false);
+  context.set_cache_use(query::CacheUse::kOff);  // Its key would hold the filter.
+  const spl2::ParseOptions options = context.parse_options(request.zone);
+  const auto parsed = query::parse_query(request.filter, options);
+  if (const auto* errors = std::get_if<std::vector<spl2::ParseError>>(&parsed))
+    return parse_failure(request.filter, *errors);
+  const spl2::Query& query = std::get<spl2::Query>(parsed);
+  // What is left of a filter that is only a comment, or a macro that expands to nothing.
+  if (query.main->commands.empty())
+    return query_error({ErrorCode::kInvalidArgument, "the filter has no condition",
+                        "use '*' to delete all events"});
+  const Result<std::string> text =
+      query::print_delete_filter(query, request.index, options.level, context.now_ns());
+  if (!text) return query_error(text.error());
+  if (text->size() > metadata::kDeleteFilterBytesMax)
+    return query_error({ErrorCode::kInvalidArgument, "the filter is longer than 32 KB",
+                        "split it into several deletes"});
+  const Result<TimeBounds> bounds = context.time_bounds(request.from, request.to, request.zone);
+  if (!bounds) return api_error(bounds.error());
+  if (const Result<> found = check_delete_index(context, request.index, state); !found)
+    return api_error(found.error());
+  metadata::DeleteFilter filter{
+      .index = request.index, .text = *text, .level = options.level, .now_ns = context.now_ns()};
+  filter.from_ns = bounds->from_ns.value_or(filter.from_ns);
+  filter.to_ns = bounds->to_ns.value_or(filter.to_ns);
+  return filter;
+}
+
+Result<std::uint64_t> count_delete_matches(QueryContext& context,
+                                           const metadata::DeleteFilter& filter) {
+  const auto running = TRY(start_over_matches(context, filter, "stats count"));
+  std::uint64_t count = 0;
+  while (const std::optional<event::EventBatch> batch = TRY(running->next()))
+    count = static_cast<std::uint64_t>(batch->fields().front().column->view(0).as_int());
+  context.finished(*running);
+  return count;
+}
+
+Result<std::string> preview_delete(QueryContext& context, const metadata::DeleteFilter& filter,
+                                   const erasure::Eraser& eraser) {
+  std::string json;
+  event::JsonWriter out(json);
+  out.begin_object().member("dry_run", true).member("index", filter.index);
+  write_delete_filter(out, filter);
+  out.member("matched_events", TRY(count_delete_matches(context, filter)));
+  const erasure::RewriteEstimate estimate =
+      TRY(eraser.estimate(filter, [&] { return context.cancelled() || context.is_overdue(); }));
+  out.member("segments_to_rewrite", estimate.segments).member("bytes_to_rewrite", estimate.bytes);
+
+  const auto samples = TRY(start_over_matches(context, filter, "head 5"));
+  out.name("samples").begin_array();
+  while (const std::optional<event::EventBatch> batch = TRY(samples->next())) {
+    for (std::size_t row = 0; row < batch->rows(); ++row) {
+      const event::EventBatch sample = cut_values(batch->slice(row, 1), kDeleteSampleValueBytes);
+      const std::string line = TRY(rows_json({&sample, 1}));
+      out.raw(std::string_view(line).substr(0, line.size() - 1));
+    }
+  }
+  out.end_array().name("hints").begin_array();
+  for (const std::string& hint : samples->hints()) out.string(hint);
+  out.end_array().end_object();
+  return json;
+}
+
+}  // namespace lynxdb::server

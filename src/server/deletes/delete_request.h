@@ -1,0 +1,43 @@
+// The body of POST /deletes, the filter that it becomes, and its preview.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <variant>
+
+#include "metadata/deletes.h"
+#include "server/query/query_service.h"
+
+namespace lynxdb::erasure {
+class Eraser;
+}  // namespace lynxdb::erasure
+
+namespace lynxdb::server {
+
+struct DeleteRequest {
+  std::string index;
+  std::string filter;
+  std::string from;
+  std::string to;
+  std::string zone;
+  bool is_dry_run = false;
+  bool is_immediate = false;
+};
+
+// Errors: kParse, kInvalidArgument.
+Result<DeleteRequest> read_delete_request(std::string_view body);
+
+// All of the filter but its offsets, or the refusal.
+std::variant<metadata::DeleteFilter, ApiError> fix_delete_filter(QueryContext& context,
+                                                                 const DeleteRequest& request,
+                                                                 const metadata::State& state);
+
+// Of the events that are visible now. Errors of both: those of queries.
+Result<std::uint64_t> count_delete_matches(QueryContext& context,
+                                           const metadata::DeleteFilter& filter);
+// A JSON object with that count, samples, and what would be rewritten.
+Result<std::string> preview_delete(QueryContext& context, const metadata::DeleteFilter& filter,
+                                   const erasure::Eraser& eraser);
+
+}  // namespace lynxdb::server
