@@ -73,6 +73,8 @@ std::shared_ptr<const spl2::Query> parse_or_report(const Session& session,
                                                    const std::string& text) {
   spl2::ParseOptions options;
   options.zone = session.arguments.zone.value_or("");
+  const config::Settings::Value* log_zone = session.settings.find("ingest.default_timezone");
+  options.log_zone = options.zone.empty() && log_zone != nullptr ? log_zone->text : options.zone;
   options.query_bytes_max = static_cast<std::size_t>(
       session.settings.bytes("query.max_query_length", options.query_bytes_max));
   auto parsed = query::parse_query(text, options);

@@ -66,6 +66,8 @@ class Source {
   // Names of fields that events have, of some events at least, for advice about names that none
   // has.
   virtual std::vector<std::string> known_fields() const { return {}; }
+  // Likewise, of a source that cannot be opened again: its first events, with all their fields.
+  virtual event::EventBatch first_events() const { return {}; }
 
   // Who was told ScanRequest::shard_text may have others make groups of some rows, which then do
   // not come from next(). Null: all rows do. Lives as long as the source.

@@ -89,7 +89,7 @@ class Compiler {
 
     std::vector<ExpressionPtr> args;
     args.reserve(expr.args.size());
-    bool constant = true;
+    bool constant = expr.name != "random";
     for (const spl2::ExprPtr& arg : expr.args) {
       args.push_back(TRY(compile(*arg, depth + 1)));
       constant = constant && dynamic_cast<const Literal*>(args.back().get()) != nullptr;
@@ -152,7 +152,9 @@ class Compiler {
 
   Result<ExpressionPtr> call(const Expr& expr, std::vector<ExpressionPtr> args) const {
     const Function* function = find_function(expr.name);
-    if (function == nullptr) return unknown_function(expr);
+    // Where one argument does not mean the aggregate, the parser has added a second.
+    const bool is_aggregate = (expr.name == "sum" || expr.name == "avg") && args.size() == 1;
+    if (function == nullptr || is_aggregate) return unknown_function(expr);
     if (args.size() < function->arguments_min || args.size() > function->arguments_max)
       return wrong_count(*function, args.size());
     return function->build(std::move(args), {.now_ns = now_ns_,

@@ -22,17 +22,20 @@ void FieldSample::take(std::uint64_t sequence, std::string_view lines,
 }
 
 std::vector<std::string> FieldSample::names(event::ParserOptions options) const {
+  const event::EventBatch batch = events(std::move(options));
   std::vector<std::string> names;
+  for (const event::Field& field : batch.fields()) names.push_back(field.name);
+  return names;
+}
+
+event::EventBatch FieldSample::events(event::ParserOptions options) const {
   const base::MutexLock lock(mutex_);
-  if (lines_ == nullptr) return names;
+  if (lines_ == nullptr) return {};
   options.projection = {};
   options.raw_contains.clear();
   options.attached = event::AttachedColumn::kNone;
   event::EventParser parser(std::move(options));
-  const event::ParsedChunk parsed =
-      parser.parse(*lines_, lines_, {.is_rest = true, .traits = traits_.get()});
-  for (const event::Field& field : parsed.batch.fields()) names.push_back(field.name);
-  return names;
+  return parser.parse(*lines_, lines_, {.is_rest = true, .traits = traits_.get()}).batch;
 }
 
 }  // namespace lynxdb::query

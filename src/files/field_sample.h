@@ -22,6 +22,7 @@ class FieldSample {
             const std::shared_ptr<const event::InputTraits>& traits) EXCLUDES(mutex_);
   // The names of their fields, whatever the projection of `options`.
   std::vector<std::string> names(event::ParserOptions options) const EXCLUDES(mutex_);
+  event::EventBatch events(event::ParserOptions options) const EXCLUDES(mutex_);
 
  private:
   std::atomic<std::uint64_t> sequence_{UINT64_MAX};  // Of the lines kept.

@@ -71,6 +71,7 @@ class LineSource : public Source {
   void stop() override { cancellation_.cancel(); }
   Progress progress() const override;
   std::vector<std::string> known_fields() const override { return sample_.names(parser_options_); }
+  event::EventBatch first_events() const override { return sample_.events(parser_options_); }
 
  private:
   // Lines for one worker: read already, or a range that the worker reads itself.

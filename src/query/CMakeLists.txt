@@ -18,6 +18,7 @@ lynxdb_module(query
           transforms/rex.cc transforms/scalar_condition.cc transforms/search.cc
           transforms/search_conditions.cc transforms/search_matcher.cc transforms/text_pattern.cc
           transforms/time_range.cc transforms/unroll.cc transforms/where.cc
+          transforms/pack.cc transforms/unpack.cc plan/unpacked_fields.cc run/format_hints.cc
           operators/append.cc operators/dedup.cc operators/distinct_values.cc operators/eventstats.cc
           operators/eventstats_on_disk.cc operators/eventstats_rows.cc operators/fillnull_all.cc
           operators/head.cc operators/join.cc operators/join_ahead.cc
@@ -44,7 +45,7 @@ lynxdb_module(query
           run/compare_readings.cc run/context_readings.cc run/misread_values.cc
           run/missing_fields.cc run/unquoted_values.cc transforms/written_forms.cc run/usual_names.cc
           run/found_events.cc run/rows_behind.cc run/series_first.cc plan/matched_fields.cc
-  DEPS    base event patterns spl2 execution expression sort groups)
+  DEPS    base event patterns formats spl2 execution expression sort groups)
 
 lynxdb_test(query_operator_test
   SOURCES operators/append_test.cc operators/commands_guide_test.cc operators/dedup_test.cc operators/fillnull_test.cc

@@ -48,6 +48,7 @@ Source::Progress RunningQuery::progress() const { return impl_->builder.progress
 std::vector<std::string> RunningQuery::hints() const {
   std::vector<std::string> hints = impl_->execution.hints.list();
   for (std::string& hint : impl_->builder.hints()) hints.push_back(std::move(hint));
+  impl_->builder.add_format_hints(hints);
   return hints;
 }
 

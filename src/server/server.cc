@@ -71,6 +71,7 @@ QueryLimits query_limits(const config::ServerConfig& config) {
           .rows_default = config.query.default_result_limit,
           .rows_max = config.query.max_result_limit,
           .memory_bytes_max = config.query.max_query_memory_bytes,
+          .log_zone = default_zone(config).is_utc() ? "" : config.ingest.default_timezone,
           .text_bytes_max = config.query.max_query_length_bytes,
           .threads = base::usable_cores(),
           .spill_directory = config.query.spill_dir.empty() ? "/tmp" : config.query.spill_dir,

@@ -8,8 +8,9 @@ lynxdb_module(spl2 NO_TSAN
           habit_hints.cc level_conditions.cc level_scale.cc made_fields.cc
           chart_command.cc eval_commands.cc rewriter.cc table_commands.cc top_command.cc traits.cc
           flow_analysis.cc flow_clauses.cc flow_commands.cc flow_rankings.cc flow_summaries.cc flow_syntax.cc
+          call_rewrites.cc searchmatch.cc unpack_commands.cc
   TESTS   command_parser_test.cc duration_test.cc expression_parser_test.cc parse_errors_test.cc pipeline_parser_test.cc
           printer_test.cc robustness_test.cc search_parser_test.cc habit_hints_test.cc level_conditions_test.cc
-  DEPS    base event)
+  DEPS    base event formats)
 
 lynxdb_compile_apart(call_parser.cc command_table.cc expression_parser.cc search_printer.cc)

@@ -6,19 +6,16 @@
 
 #include "base/suggest.h"
 #include "spl2/ascii_case.h"
+#include "spl2/call_rewrites.h"
 #include "spl2/call_text.h"
 #include "spl2/comparison_parser.h"
 #include "spl2/duration.h"
-#include "spl2/expression_nodes.h"
 #include "spl2/expression_parser.h"
 #include "spl2/functions.h"
 #include "spl2/regex_scan.h"
 
 namespace lynxdb::spl2 {
 namespace {
-
-// Of functions that nodes of the newest level may lack: they run where the query was asked.
-constexpr base::FeatureLevel kNoLevelYet{base::number_of(base::kNewestFeatureLevel) + 1};
 
 std::string count_text(std::size_t count) {
   return count == 1 ? "1 argument" : fmt::format("{} arguments", count);
@@ -138,7 +135,7 @@ std::size_t call_name_end(const Cursor& cursor, std::size_t position) {
   }
   if (cursor.at(cursor.after_space(end)) != '(') return position;
   const bool function = !is_operator_word(name) || find_function(to_lower(name)) != nullptr;
-  return function || equal_ignoring_case(name, "in") ? end : position;
+  return function ? end : position;
 }
 
 ExprPtr parse_aggregate_argument(Context& context, bool* was_eval) {
@@ -175,17 +172,11 @@ ExprPtr parse_call(Context& context, std::size_t name_end) {
   if (!check_call(context, call)) return nullptr;
   add_zone(context, call);
   call.text_is_largest = context.options.level < base::FeatureLevel::kSavedSearches;
-  // Older nodes know one network, not a list.
-  if (call.name == "cidrmatch" && call.args[0]->kind != ExprKind::kLiteral)
-    context.needs = std::max(context.needs, base::FeatureLevel::kReadableLogs);
   if (call.name == "template") context.needs = std::max(context.needs, base::FeatureLevel::kKeys);
   if (call.name == "haspattern")
     context.needs = std::max(context.needs, base::FeatureLevel::kSavedSearches);
-  if (call.name == "printf" || call.name == "urldecode" ||
-      (call.name == "tostring" && call.args.size() > 1))
-    context.needs = kNoLevelYet;
   call.call_text = call_text(cursor.text().substr(start, cursor.position() - start));
-  return finish(context, std::move(call), start);
+  return finish_call(context, std::move(call), start);
 }
 
 bool check_regex(Context& context, std::string_view regex, Span span) {

@@ -10,9 +10,12 @@
 #include "spl2/command_parsers.h"
 #include "spl2/flow_parsers.h"
 #include "spl2/parser.h"
+#include "spl2/unpack_commands.h"
 
 namespace lynxdb::spl2 {
 namespace {
+
+constexpr std::string_view kUnpackArguments = "[field=f] [fields=a,b] [prefix=p] [keep_original]";
 
 constexpr CommandEntry kCommands[] = {
     {"search", parse_search_command, true, "word \"a phrase\" f=v f>5 NOT a OR b", "a=1",
@@ -30,6 +33,52 @@ constexpr CommandEntry kCommands[] = {
      "returns one row per time bucket"},
     {"rex", parse_rex_command, true, "[field=f] \"id=(?<id>[0-9]+)\"", "\"(?<c>a)\"",
      "extracts named groups as fields; mode=sed \"s/a/b/g\" edits text"},
+    {"parse", parse_parse_command, false, "FORMAT(f) [as prefix] [extract (a, ...)] [if_missing]",
+     "json(a)", "extracts the fields of a log format, a regex or a pattern"},
+    {"json", parse_json_command, false, "[field=f] [PATH [AS g], ...]", "field=a",
+     "extracts all members of JSON text, or those at the paths"},
+    {"pack_json", parse_pack_command, true, "[f, ...] into g", "a into c",
+     "writes fields as a JSON object"},
+    {"pack", parse_pack_command, false, "[f, ...] into g", "a into c", "alias of pack_json"},
+    {"unpack_json", parse_unpack_command, true, kUnpackArguments, "", "parses JSON objects"},
+    {"unpack_logfmt", parse_unpack_command, true, kUnpackArguments, "", "parses logfmt lines"},
+    {"unpack_kv", parse_unpack_command, true, "[field=f] [delim=\" \"] [assign=\"=\"]", "",
+     "parses key=value pairs"},
+    {"unpack_pattern", parse_unpack_command, true, "[field=f] pattern=\"%{ip} %{ms:int}ms\"",
+     "pattern=\"%{c}\"", "parses text that fits a pattern"},
+    {"unpack_syslog", parse_unpack_command, true, kUnpackArguments, "", "parses syslog messages"},
+    {"unpack_clf", parse_unpack_command, true, kUnpackArguments, "",
+     "parses Common Log Format lines"},
+    {"unpack_combined", parse_unpack_command, true, kUnpackArguments, "",
+     "parses combined access logs"},
+    {"unpack_ingress_nginx", parse_unpack_command, true, kUnpackArguments, "",
+     "parses ingress-nginx access logs"},
+    {"unpack_traefik", parse_unpack_command, true, kUnpackArguments, "",
+     "parses Traefik access logs"},
+    {"unpack_envoy", parse_unpack_command, true, kUnpackArguments, "",
+     "parses Envoy and Istio access logs"},
+    {"unpack_haproxy", parse_unpack_command, true, kUnpackArguments, "", "parses HAProxy logs"},
+    {"unpack_aws_alb", parse_unpack_command, true, kUnpackArguments, "",
+     "parses AWS load balancer logs"},
+    {"unpack_aws_s3", parse_unpack_command, true, kUnpackArguments, "", "parses S3 access logs"},
+    {"unpack_w3c", parse_unpack_command, true, "[field=f] [header=\"date time c-ip\"]", "",
+     "parses IIS and other W3C logs"},
+    {"unpack_nginx_error", parse_unpack_command, true, kUnpackArguments, "",
+     "parses nginx error logs"},
+    {"unpack_apache_error", parse_unpack_command, true, kUnpackArguments, "",
+     "parses Apache error logs"},
+    {"unpack_postgres", parse_unpack_command, true, kUnpackArguments, "", "parses PostgreSQL logs"},
+    {"unpack_mysql_slow", parse_unpack_command, true, kUnpackArguments, "",
+     "parses MySQL slow query logs"},
+    {"unpack_redis", parse_unpack_command, true, kUnpackArguments, "", "parses Redis logs"},
+    {"unpack_docker", parse_unpack_command, true, kUnpackArguments, "",
+     "parses Docker's JSON lines"},
+    {"unpack_cri", parse_unpack_command, true, kUnpackArguments, "",
+     "parses Kubernetes container logs"},
+    {"unpack_cef", parse_unpack_command, true, kUnpackArguments, "", "parses CEF events"},
+    {"unpack_leef", parse_unpack_command, true, kUnpackArguments, "", "parses LEEF events"},
+    {"unpack_cloudtrail", parse_unpack_command, true, kUnpackArguments, "",
+     "parses CloudTrail records"},
     {"fields", parse_fields_command, true, "[-] f, ...", "a",
      "keeps these fields, or removes them; * is a wildcard"},
     {"table", parse_fields_command, true, "f, ...", "a", "keeps these columns, in this order"},
@@ -165,8 +214,6 @@ struct Missing {
 
 // Commands of the language that this release does not have.
 constexpr std::array kLater{
-    Missing{"json", "eval x = json_extract(_raw, \"path\")"},
-    Missing{"pack_json", "eval x = json_object(\"key\", field)"},
     Missing{"makeresults", ""},
     Missing{"untable", ""},
     Missing{"appendcols", "join"},
@@ -243,18 +290,14 @@ bool is_leading_command(std::string_view word) {
   const std::string lower = to_lower(word);
   const CommandEntry* entry = find_entry(lower);
   if (entry != nullptr) return entry->leading;
-  return is_unpack(lower) || lower == "pack_json";
+  return is_unpack(lower);
 }
 
 Failure fail_unknown_command(Context& context, std::string_view word, Span span) {
   const Missing* later = find_missing(kLater, word);
-  if (later != nullptr || is_unpack(word)) {
-    const std::string_view suggestion =
-        later != nullptr ? later->suggestion
-                         : std::string_view{"rex \"(?P<name>...)\" or json_extract()"};
+  if (later != nullptr)
     return context.fail(span, fmt::format("command '{}' is not supported yet", word),
-                        std::string(suggestion));
-  }
+                        std::string(later->suggestion));
   if (const Missing* elsewhere = find_missing(kElsewhere, word))
     return context.fail(span, fmt::format("command '{}' is not supported", word),
                         std::string(elsewhere->suggestion));

@@ -47,6 +47,7 @@ struct Context {
   std::size_t subsearches = 0;
   std::size_t rereads = 0;                                // compare and context.
   std::size_t brackets = 0;                               // Open `[`.
+  std::string command;                                    // The word that is parsed.
   std::vector<std::string> seen_options;                  // Of the command that is parsed.
   base::FeatureLevel needs = base::FeatureLevel::kFirst;  // Query::needs
   bool in_cte = false;                // `;` and a new statement's line end the pipeline.

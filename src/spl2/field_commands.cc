@@ -27,7 +27,7 @@ bool fail_call_as_target(Context& context) {
   const std::size_t end = call_name_end(cursor, cursor.position());
   const Span span = cursor.span(cursor.position(), end);
   const std::string name = to_lower(cursor.text().substr(span.offset, span.length));
-  if (find_aggregate(name) && find_function(name) == nullptr)
+  if (find_aggregate(name) && name != "min" && name != "max")
     return context.fail(span, fmt::format("{} is an aggregate, and eval works on one row", name),
                         fmt::format("stats {}(...)", name));
   return context.fail(span, "eval sets a field", fmt::format("eval result = {}(...)", name));

@@ -7,6 +7,7 @@
 #include <cstdlib>
 #include <span>
 
+#include "spl2/ascii_case.h"
 #include "spl2/parser.h"
 
 namespace lynxdb::spl2 {
@@ -21,13 +22,14 @@ constexpr std::array kFunctions{
     Signature{"case", 2, kAny},
     Signature{"coalesce", 1, kAny},
     Signature{"nullif", 2, 2},
+    Signature{"in", 2, kAny},
+    Signature{"validate", 2, kAny},
+    Signature{"searchmatch", 1, 1},
     Signature{"null", 0, 0},
     Signature{"isnull", 1, 1},
     Signature{"isnotnull", 1, 1},
     Signature{"tonumber", 1, 2, kBase, 1},
     Signature{"tostring", 1, 2},
-    Signature{"printf", 1, kAny},
-    Signature{"urldecode", 1, 1},
     Signature{"tobool", 1, 1},
     Signature{"isnum", 1, 1},
     Signature{"isint", 1, 1},
@@ -66,6 +68,9 @@ constexpr std::array kFunctions{
     Signature{"round", 1, 2},
     Signature{"max", 1, kAny},
     Signature{"min", 1, kAny},
+    Signature{"sum", 1, kAny},
+    Signature{"avg", 1, kAny},
+    Signature{"exact", 1, 1},
     // Time and addresses.
     Signature{"now", 0, 0},
     Signature{"time", 0, 0},
@@ -81,18 +86,73 @@ constexpr std::array kFunctions{
     Signature{"mvappend", 1, kAny},
     Signature{"mvindex", 2, 3},
     Signature{"mvsort", 1, 1},
+    Signature{"mvfilter", 1, 1},
     Signature{"mvfind", 2, 2, kRegex, 1},
     // JSON text.
-    Signature{"json_extract", 2, 2},
+    Signature{"json_extract", 1, kAny},
     Signature{"json_valid", 1, 1},
     Signature{"json_keys", 1, 2},
     Signature{"json_array_length", 1, 2},
     Signature{"json_type", 1, 2},
     Signature{"json_object", 0, kAny},
     Signature{"json_array", 0, kAny},
-    Signature{"json_set", 3, 3},
+    Signature{"json_set", 3, kAny},
+    Signature{"json_delete", 2, kAny},
     Signature{"json_remove", 2, 2},
     Signature{"json_merge", 2, 2},
+};
+
+constexpr std::array kFunctionsOfLevel8{
+    Signature{"printf", 1, kAny},
+    Signature{"urldecode", 1, 1},
+    Signature{"urlencode", 1, 1},
+    Signature{"md5", 1, 1},
+    Signature{"sha1", 1, 1},
+    Signature{"sha256", 1, 1},
+    Signature{"sha512", 1, 1},
+    Signature{"mvmap", 2, 2},
+    Signature{"mvzip", 2, 3},
+    Signature{"mvrange", 2, 3},
+    Signature{"mvreverse", 1, 1},
+    Signature{"ipmask", 2, 2},
+    Signature{"random", 0, 0},
+    Signature{"pi", 0, 0},
+    Signature{"sin", 1, 1},
+    Signature{"cos", 1, 1},
+    Signature{"tan", 1, 1},
+    Signature{"asin", 1, 1},
+    Signature{"acos", 1, 1},
+    Signature{"atan", 1, 1},
+    Signature{"sinh", 1, 1},
+    Signature{"cosh", 1, 1},
+    Signature{"tanh", 1, 1},
+    Signature{"asinh", 1, 1},
+    Signature{"acosh", 1, 1},
+    Signature{"atanh", 1, 1},
+    Signature{"atan2", 2, 2},
+    Signature{"hypot", 2, 2},
+    Signature{"bit_and", 2, kAny},
+    Signature{"bit_or", 2, kAny},
+    Signature{"bit_xor", 2, kAny},
+    Signature{"bit_not", 1, 2},
+    Signature{"bit_shift_left", 2, 2},
+    Signature{"bit_shift_right", 2, 2},
+    Signature{"toint", 1, 2, kBase, 1},
+    Signature{"todouble", 1, 2, kBase, 1},
+    Signature{"isnumeric", 1, 1},
+    Signature{"isdouble", 1, 1},
+    Signature{"isarray", 1, 1},
+    Signature{"isobject", 1, 1},
+    Signature{"json", 1, 1},
+    Signature{"json_entries", 1, 1},
+    Signature{"spath", 2, 2},
+    Signature{"json_array_to_mv", 1, 2},
+    Signature{"mv_to_json_array", 1, 2},
+    Signature{"json_extract_exact", 1, kAny},
+    Signature{"json_has_key_exact", 2, 2},
+    Signature{"json_set_exact", 3, kAny},
+    Signature{"json_append", 3, kAny},
+    Signature{"json_extend", 3, kAny},
 };
 
 constexpr std::array<std::string_view, 19> kAggregates{
@@ -108,15 +168,11 @@ struct Missing {
 };
 
 constexpr std::array kMissingFunctions{
-    Missing{"md5", {}},
-    Missing{"sha1", {}},
-    Missing{"sha256", {}},
-    Missing{"spath", "json_extract(text, path)"},
-    Missing{"random", {}},
-    Missing{"pi", {}},
-    Missing{"mvfilter", {}},
-    Missing{"mvzip", {}},
-    Missing{"mvrange", {}},
+    Missing{"sigfig", "round(x, digits)"},
+    Missing{"lookup", "the lookup command"},
+    Missing{"tomv", "json_array_to_mv(text) or split(text, delimiter)"},
+    Missing{"toarray", "mv_to_json_array(list)"},
+    Missing{"toobject", "json(text)"},
     Missing{"concat", "a . b"},
     Missing{"length", "len(text)"},
     Missing{"strlen", "len(text)"},
@@ -124,8 +180,6 @@ constexpr std::array kMissingFunctions{
     Missing{"ifnull", "coalesce(a, b)"},
     Missing{"nvl", "coalesce(a, b)"},
     Missing{"regexp_match", "match(text, regex)"},
-    Missing{"searchmatch", "ilike(_raw, \"%word%\"), or | search ..."},
-    Missing{"in", "field IN (a, b)"},
     Missing{"eval", "write the expression itself"},
     Missing{"date_trunc", "time_bucket(_time, \"1h\")"},
     Missing{"date_format", "strftime(_time, \"%F\")"},
@@ -181,7 +235,22 @@ std::optional<double> percentile_of(std::string_view name) {
 const Signature* find_function(std::string_view name) {
   const auto* const found = std::find_if(kFunctions.begin(), kFunctions.end(),
                                          [&](const Signature& s) { return s.name == name; });
-  return found == kFunctions.end() ? nullptr : found;
+  if (found != kFunctions.end()) return found;
+  const auto* const newer = std::ranges::find(kFunctionsOfLevel8, name, &Signature::name);
+  return newer == kFunctionsOfLevel8.end() ? nullptr : newer;
+}
+
+bool is_function_of_level_8(std::string_view name) {
+  return std::ranges::count(kFunctionsOfLevel8, name, &Signature::name) > 0;
+}
+
+std::optional<NumberStyle> number_style(std::string_view name) {
+  const std::string style = to_lower(name);
+  if (style == "commas" || style == "comma") return NumberStyle::kCommas;
+  if (style == "hex") return NumberStyle::kHex;
+  if (style == "binary") return NumberStyle::kBinary;
+  if (style == "duration") return NumberStyle::kDuration;
+  return std::nullopt;
 }
 
 std::optional<Replacement> find_missing_function(std::string_view name) {
@@ -214,6 +283,7 @@ std::optional<AggregateName> find_aggregate(std::string_view name) {
 std::vector<std::string_view> function_names() {
   std::vector<std::string_view> names;
   for (const Signature& signature : kFunctions) names.push_back(signature.name);
+  for (const Signature& signature : kFunctionsOfLevel8) names.push_back(signature.name);
   return names;
 }
 

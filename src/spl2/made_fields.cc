@@ -23,6 +23,7 @@ struct MadeFields {
   void operator()(const RexCommand& command) {
     for (const std::string& group : command.groups) made.emplace_back(group, false);
   }
+  void operator()(const PackCommand& command) { made.emplace_back(command.target, false); }
   template <typename T>
   void operator()(const T& command) {
     if constexpr (requires { command.aggregates; }) {

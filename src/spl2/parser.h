@@ -23,6 +23,8 @@ struct ParseOptions {
   base::FeatureLevel level = base::kNewestFeatureLevel;
   // Time zone of whatever in the query could name one and does not; empty: UTC.
   std::string zone{};
+  // Of timestamps without a zone that unpack_* finds (ingest.default_timezone); empty: UTC.
+  std::string log_zone{};
   Variables variables{};
   Dialect dialect = Dialect::kLynx;
   // The text is a part of a query that a node printed. What its parser spells out (`_level>=warn`

@@ -14,6 +14,7 @@
 #include "spl2/index_source.h"
 #include "spl2/meant_command.h"
 #include "spl2/search_parser.h"
+#include "spl2/unpack_commands.h"
 #include "spl2/variables.h"
 
 namespace lynxdb::spl2 {
@@ -277,10 +278,12 @@ bool PipelineParser::parse_command(std::string_view written) {
     return context_.fail(span, "from must be the first command", "append [FROM name]");
   if (command_ == "multisearch" && (!first || pipeline_.explicit_from))
     return context_.fail(span, "multisearch must be the first command", "append [ ... ]");
-  const CommandParser parse = find_command(command_);
+  const CommandParser parse =
+      at_format_call(context_, command_) ? parse_format_call : find_command(command_);
   if (parse == nullptr) return fail_unknown_command(context_, command_, span);
   std::vector<Command>& commands = pipeline_.commands;
   const std::size_t before = commands.size();
+  context_.command = command_;
   context_.seen_options.clear();
   if (!parse(context_, command_, commands)) return false;
   if (commands.size() > 2 * context_.options.commands_max)

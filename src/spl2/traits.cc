@@ -5,6 +5,7 @@
 #include <variant>
 
 #include "base/check.h"
+#include "spl2/call_rewrites.h"
 #include "spl2/command_table.h"
 #include "spl2/parser.h"
 
@@ -29,7 +30,10 @@ struct DeclaredTraits {
   static constexpr Traits kAggregates{kGroups, kAny, kChanged, kTable, kNone};
 
   Traits operator()(const SearchCommand& /*unused*/) const { return kFilter; }
-  Traits operator()(const WhereCommand& /*unused*/) const { return kFilter; }
+  // The planner moves filters and may apply them twice, which would change a random sample.
+  Traits operator()(const WhereCommand& where) const {
+    return is_random(*where.expr) ? Traits{kOneRow, kAny, kKept, kEvents, kNone} : kFilter;
+  }
   Traits operator()(const RegexCommand& /*unused*/) const { return kFilter; }
   Traits operator()(const EvalCommand& /*unused*/) const { return kSetsFields; }
   Traits operator()(const RenameCommand& /*unused*/) const { return kSetsFields; }

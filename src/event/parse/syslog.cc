@@ -10,17 +10,6 @@
 
 namespace lynxdb::event {
 
-struct SyslogReader::Header {
-  std::optional<std::int64_t> priority;
-  std::optional<std::int64_t> time_ns;  // Absent: `-`.
-  std::string_view host;
-  std::string_view app_name;
-  std::string_view procid;
-  std::string_view msgid;
-  std::string_view structured_data;
-  std::string_view message;
-};
-
 namespace {
 
 void set_text(BatchAssembler& assembler, Slot slot, std::string_view text) {
@@ -52,6 +41,15 @@ std::optional<std::int64_t> SyslogReader::time_of(std::string_view line,
                                                   const TimestampDefaults& defaults) {
   Header header;
   return scan_with_pri(line, defaults, header) ? header.time_ns : std::nullopt;
+}
+
+std::optional<SyslogReader::Header> SyslogReader::header_of(std::string_view line,
+                                                            const TimestampDefaults& defaults) {
+  Header header;
+  const bool fits = line.starts_with('<') ? scan_with_pri(line, defaults, header)
+                                          : scan_rfc5424(line, defaults, header) ||
+                                                scan_rfc3164(line, false, defaults, header);
+  return fits ? std::optional(header) : std::nullopt;
 }
 
 bool SyslogReader::scan_with_pri(std::string_view text, const TimestampDefaults& defaults,

@@ -32,9 +32,21 @@ class SyslogReader {
   static std::optional<std::int64_t> time_of(std::string_view line,
                                              const TimestampDefaults& defaults);
 
- private:
-  struct Header;
+  // Borrowed from the line.
+  struct Header {
+    std::optional<std::int64_t> priority;
+    std::optional<std::int64_t> time_ns;  // Absent: `-`.
+    std::string_view host;
+    std::string_view app_name;
+    std::string_view procid;
+    std::string_view msgid;
+    std::string_view structured_data;
+    std::string_view message;
+  };
+  // With a PRI or without.
+  static std::optional<Header> header_of(std::string_view line, const TimestampDefaults& defaults);
 
+ private:
   static bool scan_with_pri(std::string_view text, const TimestampDefaults& defaults,
                             Header& header);
   static bool scan_rfc5424(std::string_view text, const TimestampDefaults& defaults,

@@ -1,5 +1,6 @@
 #include "event/time/time_format.h"
 
+#include <algorithm>
 #include <array>
 #include <cstdlib>
 
@@ -30,6 +31,42 @@ void append_number(std::int64_t value, int width, std::string& out) {
 
 std::int32_t hour_of_12(std::int32_t hour) { return hour % 12 == 0 ? 12 : hour % 12; }
 
+// Empty for other codes than these shorthands.
+std::string_view format_of_shorthand(char code) {
+  switch (code) {
+    case 'h':
+      return "%b";
+    case 'x':
+      return "%m/%d/%Y";
+    case 'X':
+      return "%H:%M:%S";
+    case 'r':
+      return "%I:%M:%S %p";
+    case '+':
+      return "%a %b %e %H:%M:%S %Z %Y";
+    case 'Q':
+      return "%L";
+    case 'n':
+      return "\n";
+    case 't':
+      return "\t";
+    default:
+      return {};
+  }
+}
+
+// Of `3N` or `6Q` at the start of `code`, or 0.
+int fraction_width(std::string_view code) {
+  const bool is_fraction =
+      code.size() > 1 && code[0] >= '1' && code[0] <= '9' && (code[1] == 'N' || code[1] == 'Q');
+  return is_fraction ? code[0] - '0' : 0;
+}
+
+bool is_unpadded_number(std::string_view code) {
+  return code.size() > 1 && code[0] == '-' &&
+         std::string_view("demHIMSjykl").find(code[1]) != std::string_view::npos;
+}
+
 // What clocks in the zone show, as if it were UTC.
 std::int64_t local_ns(std::int64_t ns, const TimeZone& zone) {
   std::int64_t local = 0;
@@ -53,6 +90,9 @@ class Writer {
   bool date_code(char code);
   bool clock_code(char code);
   bool name_code(char code);
+  // Returns how many characters of `code` it has used, or 0.
+  std::size_t extended_code(std::string_view code);
+  bool week_code(char code);
   void write_offset();
 
   std::int64_t ns_;
@@ -179,6 +219,51 @@ bool Writer::name_code(char code) {
   }
 }
 
+bool Writer::week_code(char code) {
+  const std::int32_t weekday = day_of_week(days_);
+  const std::int32_t since_monday = (weekday + 6) % 7;
+  // A week belongs to the year of its Thursday.
+  const std::int32_t week_year = date_of_days(days_ - since_monday + 3).year;
+  if (code == 'U' || code == 'W')
+    append_number((day_of_year(civil_) + 6 - (code == 'U' ? weekday : since_monday)) / 7, 2, out_);
+  else if (code == 'G')
+    append_number(week_year, 4, out_);
+  else if (code == 'g')
+    append_number(week_year % 100, 2, out_);
+  else
+    return false;
+  return true;
+}
+
+std::size_t Writer::extended_code(std::string_view code) {
+  if (const int width = fraction_width(code)) {
+    append_number(civil_.nanosecond, 9, out_);
+    out_.resize(out_.size() - static_cast<std::size_t>(9 - width));
+    return 2;
+  }
+  if (is_unpadded_number(code)) {
+    const std::size_t begin = out_.size();
+    write(std::string{'%', code[1]});
+    out_.erase(begin, std::min(out_.find_first_not_of("0 ", begin), out_.size() - 1) - begin);
+    return 2;
+  }
+  if (code.starts_with(":z") || code.starts_with("::z")) {
+    write_offset();
+    out_.insert(out_.size() - 2, ":");
+    if (code[1] == ':') out_ += ":00";
+    return code.find('z') + 1;
+  }
+  if (const std::string_view format = format_of_shorthand(code[0]); !format.empty())
+    write(format);
+  else if (code[0] == 'k' || code[0] == 'l')
+    append_padded(code[0] == 'k' ? civil_.hour : hour_of_12(civil_.hour), 2, ' ', out_);
+  else if (code[0] == 'C')
+    append_number(civil_.year / 100, 2, out_);
+  else if (!week_code(code[0]))
+    return 0;
+  return 1;
+}
+
 void Writer::write(std::string_view format) {
   for (std::size_t i = 0; i < format.size(); ++i) {
     if (format[i] != '%' || i + 1 == format.size()) {
@@ -186,14 +271,10 @@ void Writer::write(std::string_view format) {
       continue;
     }
     const char code = format[i + 1];
-    const bool sub_second = (code == '3' || code == '6' || code == '9') && i + 2 < format.size() &&
-                            format[i + 2] == 'N';
-    if (sub_second) {
-      const std::int32_t divisor = code == '3' ? 1'000'000 : code == '6' ? 1'000 : 1;
-      append_number(civil_.nanosecond / divisor, code - '0', out_);
-      i += 2;
-    } else if (date_code(code) || clock_code(code) || name_code(code)) {
+    if (date_code(code) || clock_code(code) || name_code(code)) {
       ++i;
+    } else if (const std::size_t size = extended_code(format.substr(i + 1))) {
+      i += size;
     } else {
       out_.push_back('%');  // Unknown codes stay as they are.
     }
@@ -219,7 +300,7 @@ class Reader {
   }
   bool number(int digits_max, std::int32_t min, std::int32_t max, std::int32_t& out);
   bool fraction(int digits_max);
-  bool epoch();
+  bool epoch(int digits_max = 11);
   bool word(bool is_month);
   bool meridiem();
   bool zone_offset();
@@ -265,11 +346,11 @@ bool Reader::fraction(int digits_max) {
   return true;
 }
 
-bool Reader::epoch() {
+bool Reader::epoch(int digits_max) {
   skip_spaces();
   std::int64_t value = 0;
   int digits = 0;
-  while (at_ != end_ && is_digit(*at_) && digits < 11) {
+  while (at_ != end_ && is_digit(*at_) && digits < digits_max) {
     value = value * 10 + (*at_++ - '0');
     ++digits;
   }
@@ -337,6 +418,9 @@ bool Reader::date_code(char c, int depth, bool& known) {
       return number(1, 0, 6, ignored_);
     case 'V':
       return number(2, 1, 53, ignored_);
+    case 'U':
+    case 'W':
+      return number(2, 0, 53, ignored_);
     case 'a':
     case 'A':
       return word(false);
@@ -356,8 +440,10 @@ bool Reader::date_code(char c, int depth, bool& known) {
 bool Reader::clock_code(char c, int depth, bool& known) {
   switch (c) {
     case 'H':
+    case 'k':
       return number(2, 0, 23, civil_.hour);
     case 'I':
+    case 'l':
       return number(2, 1, 12, civil_.hour);
     case 'M':
       return number(2, 0, 59, civil_.minute);
@@ -368,7 +454,11 @@ bool Reader::clock_code(char c, int depth, bool& known) {
     case 'L':
       return fraction(3);
     case 'N':
+    case 'Q':
       return fraction(9);
+    case '*':
+      at_ = end_;
+      return true;
     case 'p':
       return meridiem();
     case 's':
@@ -396,6 +486,8 @@ bool Reader::code(char c, int depth) {
   known = true;
   const bool clock_fits = clock_code(c, depth, known);
   if (known) return clock_fits;
+  if (const std::string_view format = format_of_shorthand(c); !format.empty())
+    return read(format, depth + 1);
   // %% and unknown codes stand for themselves.
   if (at_ == end_ || *at_ != '%') return false;
   ++at_;
@@ -418,15 +510,19 @@ bool Reader::read(std::string_view format, int depth) {
       ++at_;
       continue;
     }
-    const char next = format[++i];
-    const bool sub_second = (next == '3' || next == '6' || next == '9') && i + 1 < format.size() &&
-                            format[i + 1] == 'N';
-    if (sub_second) {
-      if (!fraction(next - '0')) return false;
+    const std::string_view rest = format.substr(++i);
+    bool fits = true;
+    if (const int width = fraction_width(rest)) {
+      fits = fraction(width);
       ++i;
-    } else if (!code(next, depth)) {
-      return false;
+    } else if (is_unpadded_number(rest) || rest.starts_with(":z")) {
+      fits = code(format[++i], depth);
+    } else if (rest.starts_with("s%") && !rest.starts_with("s%*")) {
+      fits = epoch(10);  // The digits after these are the fraction: %s%3N.
+    } else {
+      fits = code(rest[0], depth);
     }
+    if (!fits) return false;
   }
   return true;
 }
@@ -468,6 +564,18 @@ std::optional<std::int64_t> parse_time(std::string_view text, std::string_view f
   Reader reader(text, zone);
   if (!reader.read(format) || !reader.ends()) return std::nullopt;
   return reader.result();
+}
+
+bool has_extended_codes(std::string_view format) {
+  constexpr std::string_view kBasicCodes = "YymdejHIMSpfLNaAbBuwVZzsFTDRc%";
+  for (std::size_t at = format.find('%'); at != std::string_view::npos && at + 1 < format.size();
+       at = format.find('%', at + 2)) {
+    const std::string_view code = format.substr(at + 1, 2);
+    const bool is_basic = kBasicCodes.find(code[0]) != std::string_view::npos || code == "3N" ||
+                          code == "6N" || code == "9N";
+    if (!is_basic || code == "s%") return true;
+  }
+  return false;
 }
 
 }  // namespace lynxdb::event

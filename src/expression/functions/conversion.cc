@@ -11,6 +11,7 @@
 #include "expression/nodes/columns.h"
 #include "expression/nodes/nodes.h"
 #include "expression/nodes/values.h"
+#include "spl2/functions.h"
 
 namespace lynxdb::query {
 
@@ -89,9 +90,9 @@ Result<ExpressionPtr> build_tostring(FunctionArguments arguments, const Function
     return make_call(std::move(arguments),
                      {.row = tostring, .whole = texts_of_close_ints, .lists = ListMode::kWhole});
   if (const auto style = constant_argument(arguments, 1);
-      style && !is_number_style(event::text(*style)))
+      style && !spl2::number_style(event::text(*style)))
     return context.at_argument(1, Error{ErrorCode::kInvalidArgument, "tostring() has no such style",
-                                        R"("commas", "duration" or "hex")"});
+                                        R"("commas", "duration", "hex" or "binary")"});
   const auto row = [](Arguments values, ColumnBuilder& out) {
     append_text_or_null(styled_number(values[0], event::text(values[1])), out);
   };
@@ -108,6 +109,13 @@ Result<ExpressionPtr> build_printf(FunctionArguments arguments, const FunctionCo
 Result<ExpressionPtr> build_urldecode(FunctionArguments arguments, const FunctionContext&) {
   const auto row = [](Arguments values, ColumnBuilder& out) {
     append_made(url_decoded(event::text(values[0])), out);
+  };
+  return make_call(std::move(arguments), {.row = row});
+}
+
+Result<ExpressionPtr> build_urlencode(FunctionArguments arguments, const FunctionContext&) {
+  const auto row = [](Arguments values, ColumnBuilder& out) {
+    append_made(url_encoded(event::text(values[0])), out);
   };
   return make_call(std::move(arguments), {.row = row});
 }
@@ -151,6 +159,7 @@ constexpr std::array kConversionFunctions = {
     Function{"tostring", 1, 2, build_tostring},
     Function{"printf", 1, kManyArguments, build_printf},
     Function{"urldecode", 1, 1, build_urldecode},
+    Function{"urlencode", 1, 1, build_urlencode},
     Function{"tobool", 1, 1, build_tobool},
     Function{"typeof", 1, 1, build_typeof},
     Function{"isnum", 1, 1, build_type_test<Type::kInt, Type::kFloat>},

@@ -2,13 +2,19 @@
 
 #include <fmt/format.h>
 #include <fmt/printf.h>
+#include <utf8proc.h>
 
 #include <algorithm>
+#include <array>
 #include <charconv>
 #include <cmath>
+#include <utility>
 
+#include "base/ascii.h"
+#include "base/utf8.h"
 #include "execution/expression_memory.h"
 #include "expression/nodes/values.h"
+#include "spl2/functions.h"
 
 namespace lynxdb::query {
 namespace {
@@ -47,15 +53,36 @@ std::string duration_of(double seconds) {
                      whole % 60, ms % 1000 > 0 ? fmt::format(".{:03}", ms % 1000) : "");
 }
 
+// The character with that code point, or the first one of a text.
+std::optional<std::string> character_of(event::ValueView value) {
+  if (value.type() == event::Type::kString) {
+    const std::string_view text = value.as_string();
+    std::size_t size = 1;
+    while (size < text.size() && base::is_continuation(text[size])) ++size;
+    return std::string(text.substr(0, size));
+  }
+  const std::optional<std::int64_t> code = whole_of(value);
+  if (!code || !std::in_range<utf8proc_int32_t>(*code)) return std::nullopt;
+  const auto point = static_cast<utf8proc_int32_t>(*code);
+  if (!utf8proc_codepoint_valid(point)) return std::nullopt;
+  std::array<utf8proc_uint8_t, 4> bytes{};
+  return std::string(bytes.begin(), bytes.begin() + utf8proc_encode_char(point, bytes.data()));
+}
+
 // `spec` is all of one conversion, such as %05.1f.
 std::optional<std::string> printed_value(const std::string& spec, event::ValueView value) {
   const auto is_one_of = [&](std::string_view kinds) {
     return kinds.find(spec.back()) != std::string_view::npos;
   };
   if (is_one_of("s")) return fmt::sprintf(spec, event::text(value));
+  if (is_one_of("c")) {
+    const std::optional<std::string> character = character_of(value);
+    if (!character) return std::nullopt;
+    return fmt::sprintf(spec.substr(0, spec.size() - 1) + "s", *character);
+  }
   if (const auto whole = whole_of(value); whole && is_one_of("diuxXo"))
     return fmt::sprintf(spec.substr(0, spec.size() - 1) + "ll" + spec.back(), *whole);
-  if (const auto real = real_of(value); real && is_one_of("feEgG"))
+  if (const auto real = real_of(value); real && is_one_of("fFeEgG"))
     return fmt::sprintf(spec, *real);
   return std::nullopt;
 }
@@ -76,19 +103,18 @@ std::size_t conversion_at(std::string_view format, std::size_t at) {
 
 }  // namespace
 
-bool is_number_style(std::string_view style) {
-  return style == "commas" || style == "hex" || style == "duration";
-}
-
-std::optional<std::string> styled_number(event::ValueView value, std::string_view style) {
+std::optional<std::string> styled_number(event::ValueView value, std::string_view name) {
+  using enum spl2::NumberStyle;
+  const std::optional<spl2::NumberStyle> style = spl2::number_style(name);
   const std::optional<double> real = real_of(value);
   const std::optional<std::int64_t> whole = whole_of(value);
   if (!real || !std::isfinite(*real)) return std::nullopt;
   const bool is_whole = whole && static_cast<double>(*whole) == *real;
-  if (style == "commas")
+  if (style == kCommas)
     return with_commas(is_whole ? std::to_string(*whole) : fmt::format("{:.2f}", *real));
-  if (style == "hex" && is_whole) return fmt::format("0x{:X}", static_cast<std::uint64_t>(*whole));
-  if (style == "duration" && std::abs(*real) < kWholeMax / 1000) return duration_of(*real);
+  if (style == kBinary && is_whole && *whole >= 0) return fmt::format("{:b}", *whole);
+  if (style == kHex && is_whole) return fmt::format("0x{:X}", static_cast<std::uint64_t>(*whole));
+  if (style == kDuration && std::abs(*real) < kWholeMax / 1000) return duration_of(*real);
   return std::nullopt;
 }
 
@@ -123,6 +149,17 @@ std::string url_decoded(std::string_view text) {
     if (is_escape) at += 2;
   }
   return decoded;
+}
+
+std::string url_encoded(std::string_view text) {
+  std::string encoded;
+  for (const char c : text) {
+    if (base::is_alphanumeric(c) || c == '-' || c == '.' || c == '_' || c == '~')
+      encoded += c;
+    else
+      encoded += fmt::format("%{:02X}", static_cast<unsigned char>(c));
+  }
+  return encoded;
 }
 
 }  // namespace lynxdb::query

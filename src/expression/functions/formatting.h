@@ -10,8 +10,6 @@
 
 namespace lynxdb::query {
 
-// "commas", "hex" or "duration".
-bool is_number_style(std::string_view style);
 // nullopt: no number, no such style, or a number that the style cannot show.
 std::optional<std::string> styled_number(event::ValueView value, std::string_view style);
 
@@ -21,5 +19,7 @@ std::optional<std::string> printed(std::string_view format,
 
 // A `%` without two hex digits stays, and so does `+`.
 std::string url_decoded(std::string_view text);
+// All but the unreserved characters of RFC 3986.
+std::string url_encoded(std::string_view text);
 
 }  // namespace lynxdb::query

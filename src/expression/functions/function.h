@@ -59,5 +59,12 @@ std::span<const Function> time_functions();
 std::span<const Function> multivalue_functions();
 std::span<const Function> json_functions();
 std::span<const Function> network_functions();
+std::span<const Function> hash_functions();
+std::span<const Function> list_building_functions();
+std::span<const Function> numeric_functions();
+std::span<const Function> splunk_json_functions();
+
+// json_extract() with no path or several.
+ExpressionPtr make_json_extract_of_paths(FunctionArguments arguments);
 
 }  // namespace lynxdb::query

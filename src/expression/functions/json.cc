@@ -70,6 +70,7 @@ Result<ExpressionPtr> make_path_call(FunctionArguments arguments, std::size_t pa
 }
 
 Result<ExpressionPtr> build_extract(FunctionArguments arguments, const FunctionContext& context) {
+  if (arguments.size() != 2) return make_json_extract_of_paths(std::move(arguments));
   return make_path_call(std::move(arguments), 1, context,
                         [](Arguments values, const JsonPath& path, ColumnBuilder& out) {
                           const Value found = path.extract(values[0].as_string());
@@ -196,7 +197,7 @@ Result<ExpressionPtr> build_array(FunctionArguments arguments, const FunctionCon
 }
 
 constexpr std::array kJsonFunctions = {
-    Function{"json_extract", 2, 2, build_extract},
+    Function{"json_extract", 1, kManyArguments, build_extract},
     Function{"json_valid", 1, 1, build_valid},
     Function{"json_keys", 1, 2, build_at_path<keys_at>},
     Function{"json_array_length", 1, 2, build_at_path<length_at>},

@@ -7,6 +7,7 @@
 
 #include "execution/expression_memory.h"
 #include "expression/functions/call.h"
+#include "expression/functions/elements.h"
 #include "expression/functions/function.h"
 #include "expression/functions/split.h"
 #include "expression/nodes/values.h"
@@ -21,15 +22,6 @@ using event::ValueView;
 namespace {
 
 using Arguments = std::span<const ValueView>;
-
-std::size_t element_count(ValueView value) {
-  if (value.is_null()) return 0;
-  return value.type() == Type::kList ? value.list_size() : 1;
-}
-
-ValueView element_at(ValueView value, std::size_t i) {
-  return value.type() == Type::kList ? value.list_at(i) : value;
-}
 
 ExpressionPtr make_list_call(FunctionArguments arguments, RowFunction::Row row,
                              bool sees_nulls = false) {

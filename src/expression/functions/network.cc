@@ -1,5 +1,6 @@
-// cidrmatch.
+// cidrmatch, ipmask.
 #include <arpa/inet.h>
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
@@ -104,11 +105,22 @@ void for_each_text(ValueView value, F&& f) {
   for (std::size_t i = 0; i < value.list_size(); ++i) f(text_of(value.list_at(i), scratch));
 }
 
+std::vector<std::string_view> parts_between_commas(std::string_view text) {
+  std::vector<std::string_view> parts;
+  for (std::size_t at = 0; at <= text.size();) {
+    parts.push_back(text.substr(at, text.find(',', at) - at));
+    at += parts.back().size() + 1;
+    while (at < text.size() && text[at] == ' ') ++at;
+  }
+  return parts;
+}
+
 // The first argument: one network, or a list of them, in which text that is none does not count.
 std::vector<Network> parse_networks(ValueView value) {
   std::vector<Network> networks;
   for_each_text(value, [&](std::string_view text) {
-    if (const auto network = parse_network(text)) networks.push_back(*network);
+    for (const std::string_view part : parts_between_commas(text))
+      if (const auto network = parse_network(part)) networks.push_back(*network);
   });
   return networks;
 }
@@ -142,7 +154,9 @@ ExpressionPtr match_networks(const std::vector<Network>& networks, ExpressionPtr
 Result<ExpressionPtr> build_cidrmatch(FunctionArguments arguments, const FunctionContext& context) {
   if (const auto value = constant_argument(arguments, 0); value && !value->is_null()) {
     const std::vector<Network> literal = parse_networks(*value);
-    if (literal.empty())
+    const bool lacks_one = value->type() == event::Type::kString &&
+                           parts_between_commas(value->as_string()).size() > literal.size();
+    if (literal.empty() || lacks_one)
       return context.at_argument(0, {ErrorCode::kInvalidArgument,
                                      "cidrmatch(): '" + event::text(*value) + "' is not a network",
                                      "cidrmatch(\"10.0.0.0/8\", client_ip)"});
@@ -157,7 +171,23 @@ Result<ExpressionPtr> build_cidrmatch(FunctionArguments arguments, const Functio
   return make_call(std::move(arguments), {.row = row, .lists = ListMode::kAny, .list_argument = 1});
 }
 
-constexpr std::array kNetworkFunctions = {Function{"cidrmatch", 2, 2, build_cidrmatch}};
+Result<ExpressionPtr> build_ipmask(FunctionArguments arguments, const FunctionContext& context) {
+  if (const auto mask = constant_argument(arguments, 0); mask && !parse_ipv4(event::text(*mask)))
+    return context.at_argument(0, {ErrorCode::kInvalidArgument, "ipmask(): invalid IPv4 mask",
+                                   "ipmask(\"255.255.255.0\", client_ip)"});
+  const auto row = [](Arguments values, ColumnBuilder& out) {
+    const std::optional<std::uint32_t> mask = parse_ipv4(event::text(values[0]));
+    const std::optional<std::uint32_t> address = parse_ipv4(event::text(values[1]));
+    if (!mask || !address) return out.append_null();
+    const std::uint32_t bits = *mask & *address;
+    out.append_string(fmt::format("{}.{}.{}.{}", bits >> 24U, bits >> 16U & 255U, bits >> 8U & 255U,
+                                  bits & 255U));
+  };
+  return make_call(std::move(arguments), {.row = row, .list_argument = 1});
+}
+
+constexpr std::array kNetworkFunctions = {Function{"cidrmatch", 2, 2, build_cidrmatch},
+                                          Function{"ipmask", 2, 2, build_ipmask}};
 
 }  // namespace
 

@@ -24,6 +24,8 @@ struct IsRepeatable {
   bool operator()(const spl2::FieldsCommand& /*command*/) const { return true; }
   bool operator()(const spl2::RenameCommand& /*command*/) const { return true; }
   bool operator()(const spl2::RexCommand& /*command*/) const { return true; }
+  bool operator()(const spl2::UnpackCommand& /*command*/) const { return has_stored_time; }
+  bool operator()(const spl2::PackCommand& /*command*/) const { return true; }
   bool operator()(const spl2::RegexCommand& /*command*/) const { return true; }
   bool operator()(const spl2::BinCommand& /*command*/) const { return true; }
   bool operator()(const spl2::FillnullCommand& /*command*/) const { return true; }

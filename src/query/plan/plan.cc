@@ -6,6 +6,7 @@
 
 #include "base/shortcuts.h"
 #include "query/plan/like_case.h"
+#include "query/plan/unpacked_fields.h"
 #include "spl2/traits.h"
 
 namespace lynxdb::query {
@@ -119,6 +120,7 @@ Plan make_plan(const spl2::Pipeline& pipeline, const FieldSet& needed,
     ignore_case_instead_of_changing_it(plan.commands);
   if (base::is_enabled(base::Shortcut::kSortLimit)) limit_sorts(plan.commands);
   if (base::is_enabled(base::Shortcut::kDeadEvals)) drop_dead_evals(plan.commands, needed);
+  narrow_unpacks(plan.commands, needed);
   any_order =
       base::is_enabled(base::Shortcut::kAnyOrder) && allow_any_order(plan.commands, any_order);
   if (any_order) base::note_taken(base::Shortcut::kAnyOrder);

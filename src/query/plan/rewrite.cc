@@ -10,6 +10,7 @@
 #include "expression/nodes/field.h"
 #include "query/plan/matched_fields.h"
 #include "query/plan/scan_filters.h"
+#include "query/plan/unpacked_fields.h"
 #include "query/transforms/scalar_condition.h"
 #include "query/transforms/search.h"
 #include "spl2/traits.h"
@@ -47,6 +48,8 @@ bool commutes(const FieldSet& read, const spl2::Command& command) {
     return reads_none_of(read, made);
   }
   if (const auto* rex = as<spl2::RexCommand>(command)) return reads_none_of(read, rex->groups);
+  if (const auto* unpack = as<spl2::UnpackCommand>(command)) return !may_unpack(*unpack, read);
+  if (const auto* pack = as<spl2::PackCommand>(command)) return !read.may_read(pack->target);
   if (const auto* bin = as<spl2::BinCommand>(command))
     return reads_none_of(read, {bin->output.empty() ? bin->field : bin->output});
   if (const auto* fillnull = as<spl2::FillnullCommand>(command))

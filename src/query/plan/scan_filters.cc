@@ -128,6 +128,7 @@ bool has_all_parts_as_filters(const spl2::Expr& condition, std::int64_t now_ns) 
 std::vector<ScanFilter> scan_filters(const PlannedCommands& commands, std::int64_t now_ns) {
   std::vector<ScanFilter> filters;
   for (const PlannedCommand& planned : commands) {
+    if (!is_filter(planned.command)) break;
     if (const auto* search = std::get_if<spl2::SearchCommand>(&planned.command.node)) {
       add(*search->expr, now_ns, filters);
     } else if (const auto* where = std::get_if<spl2::WhereCommand>(&planned.command.node)) {

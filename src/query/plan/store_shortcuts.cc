@@ -50,7 +50,7 @@ bool is_whole_filter(const spl2::Command& command, std::int64_t now_ns) {
       std::holds_alternative<spl2::RegexCommand>(command.node))
     return true;
   const auto* where = std::get_if<spl2::WhereCommand>(&command.node);
-  return where != nullptr && !compares_two_fields(*where->expr) &&
+  return where != nullptr && is_filter(command) && !compares_two_fields(*where->expr) &&
          has_all_parts_as_filters(*where->expr, now_ns);
 }
 

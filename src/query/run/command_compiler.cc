@@ -43,6 +43,12 @@ struct ToTransform {
   Result<TransformPtr> operator()(const spl2::RexCommand& command) const {
     return make_rex(command);
   }
+  Result<TransformPtr> operator()(const spl2::UnpackCommand& command) const {
+    return make_unpack(command, context.now_ns);
+  }
+  Result<TransformPtr> operator()(const spl2::PackCommand& command) const {
+    return make_pack(command);
+  }
   Result<TransformPtr> operator()(const spl2::RegexCommand& command) const {
     return make_regex(command);
   }

@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "base/suggest.h"
+#include "event/attached_fields.h"
 #include "expression/nodes/field.h"
 #include "query/plan/field_usage.h"
 #include "query/run/usual_names.h"
@@ -63,6 +64,8 @@ std::set<std::string> names_in(const spl2::Command& command) {
   // It names what it makes, and what is missing does no harm.
   if (std::holds_alternative<spl2::FillnullCommand>(command.node)) return {};
   FieldSet read = fields_before(command, FieldSet());
+  read.erase(std::string(event::kAttachedValues));
+  if (const auto* unpack = std::get_if<spl2::UnpackCommand>(&command.node)) return {unpack->field};
   if (const auto* patterns = std::get_if<spl2::PatternsCommand>(&command.node)) {
     read.erase(std::string(event::kTime));
     if (patterns->field.empty())
@@ -93,6 +96,7 @@ std::set<std::string> fields_read(const spl2::Pipeline& pipeline, Shape shape,
     // They bring fields that nobody knows here.
     if (std::holds_alternative<spl2::UnrollCommand>(command.node) ||
         std::holds_alternative<spl2::ExplodeCommand>(command.node) ||
+        std::holds_alternative<spl2::UnpackCommand>(command.node) ||
         std::holds_alternative<spl2::JoinCommand>(command.node) ||
         std::holds_alternative<spl2::AppendCommand>(command.node) ||
         std::holds_alternative<spl2::MultisearchCommand>(command.node) ||
@@ -166,8 +170,8 @@ std::string other_name_hint(const std::string& name, const std::vector<std::stri
 
 std::string rex_hint(const std::string& name) {
   return fmt::format(
-      R"re(if the text has '{0} = 42' or '{0}: 42', this makes a field of it: | rex "{0}\s*[=:]\s*(?<{0}>[^\s,;]+)")re",
-      name);
+      R"re({1} '{0} = 42' or '{0}: 42', this makes a field of it: | rex "{0}\s*[=:]\s*(?<{0}>[^\s,;]+)")re",
+      name, kRexAdviceStart);
 }
 
 }  // namespace

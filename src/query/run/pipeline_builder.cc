@@ -12,6 +12,7 @@
 #include "query/plan/dedup_ahead.h"
 #include "query/plan/store_shortcuts.h"
 #include "query/run/command_compiler.h"
+#include "query/run/format_hints.h"
 #include "query/run/misread_values.h"
 #include "query/run/onset_window.h"
 #include "query/run/parallel.h"
@@ -556,6 +557,14 @@ std::vector<std::string> PipelineBuilder::hints() const {
   }
   if (found_) found_->add_hints(told, hints);
   return hints;
+}
+
+void PipelineBuilder::add_format_hints(std::vector<std::string>& hints) const {
+  const FormatHints formats(*query_, hints);
+  if (!formats.wants_sample()) return;
+  if (options_.newest_first) return formats.add(formats.read_sample(options_, open_), hints);
+  const base::MutexLock lock(mutex_);
+  if (!opened_.empty()) formats.add(opened_.front()->first_events(), hints);
 }
 
 std::vector<StepProfile> PipelineBuilder::profile() const {

@@ -50,6 +50,8 @@ class PipelineBuilder {
   void see_result(const std::optional<event::EventBatch>& batch);
   // What only shows when rows have been read; Execution has the others.
   std::vector<std::string> hints() const EXCLUDES(mutex_);
+  // See format_hints.h. Where a field is missing, it reads a few stored events again.
+  void add_format_hints(std::vector<std::string>& hints) const EXCLUDES(mutex_);
 
  private:
   using Sources = std::vector<spl2::SourceName>;

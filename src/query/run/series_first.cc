@@ -147,6 +147,7 @@ bool is_cheap(const spl2::Command& command) {
     return std::ranges::all_of(eval->assignments,
                                [](const auto& each) { return is_cheap(*each.expr); });
   return !std::holds_alternative<spl2::RexCommand>(command.node) &&
+         !std::holds_alternative<spl2::UnpackCommand>(command.node) &&
          !std::holds_alternative<spl2::RegexCommand>(command.node);
 }
 

@@ -22,14 +22,17 @@ constexpr Meaning kMeanings[] = {
     {" time timestamp @timestamp ts date datetime ", "_time"},
     {" file filename logfile ", "_source"},
     {" host hostname host_name machine "},
-    {" client_ip clientip ip src src_ip source_ip remote_addr remote_ip remote_host rhost client "},
+    {" client_ip clientip ip src src_ip source_ip remote_addr remote_ip remote_host rhost client "
+     "c_ip "},
     {" user username user_name remote_user "},
-    {" status status_code statuscode http_status response_code "},
-    {" method http_method request_method verb "},
-    {" uri url path uri_path request_uri "},
-    {" bytes size body_bytes_sent bytes_sent bytes_out "},
-    {" user_agent useragent http_user_agent agent "},
+    {" status status_code statuscode http_status response_code elb_status_code sc_status "},
+    {" method http_method request_method verb cs_method "},
+    {" uri url path uri_path request_uri cs_uri_stem "},
+    {" bytes size body_bytes_sent bytes_sent bytes_out sent_bytes "},
+    {" user_agent useragent http_user_agent agent cs_user_agent "},
     {" referer referrer http_referer "},
+    {" duration duration_ms latency response_time request_time time_taken total_time query_time tt "
+     "target_processing_time "},
 };
 
 bool has_word(const Meaning& meaning, std::string_view name) {

@@ -12,6 +12,8 @@ inline constexpr std::string_view kRawTextAdvice =
     "_raw is the whole line, with its time; to count messages, use | patterns in place of top or "
     "stats";
 
+inline constexpr std::string_view kRexAdviceStart = "if the text has";
+
 // The one of `known`, or else the built-in field, that means what `name` usually does; or "".
 std::string usual_name_for(std::string_view name, std::span<const std::string_view> known);
 

@@ -26,6 +26,11 @@ TransformPtr make_eval(std::vector<EvalAssignment> assignments);
 TransformPtr make_fields(const spl2::FieldsCommand& command);  // fields, table
 TransformPtr make_rename(const spl2::RenameCommand& command);
 Result<TransformPtr> make_rex(const spl2::RexCommand& command);
+// `now_ns` completes timestamps without a year in rows without `_time`.
+Result<TransformPtr> make_unpack(const spl2::UnpackCommand& command, std::int64_t now_ns);
+// False for the fields that unpack_* never changes, such as `_time`.
+bool can_be_unpacked(std::string_view name);
+TransformPtr make_pack(const spl2::PackCommand& command);
 Result<TransformPtr> make_regex(const spl2::RegexCommand& command);
 Result<TransformPtr> make_bin(const spl2::BinCommand& command);
 TransformPtr make_fillnull(const spl2::FillnullCommand& command);  // With named fields.

@@ -271,6 +271,7 @@ QueryLimits QueryService::limits() const {
 spl2::ParseOptions QueryService::parse_options(const std::string& zone) const {
   spl2::ParseOptions options;
   options.zone = zone;
+  options.log_zone = limits().log_zone;
   options.level = reader_.feature_level();
   options.query_bytes_max = limits().text_bytes_max;
   return options;

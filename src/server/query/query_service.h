@@ -36,6 +36,7 @@ struct QueryLimits {
   std::uint64_t rows_default = 1000;
   std::uint64_t rows_max = 50'000;
   std::size_t memory_bytes_max = std::size_t{1} << 30U;  // Of one query.
+  std::string log_zone{};                                // spl2::ParseOptions::log_zone
   std::size_t text_bytes_max = 256U << 10U;
   std::size_t threads = 1;  // Of one query.
   std::string spill_directory = "/tmp";
