@@ -26,6 +26,19 @@ const oneSharedChunk = {
   },
 };
 
+/** The page needs the commands' traits at once. Completion gets their help from the server. */
+const commandTraitsOnly = {
+  name: "command-traits-only",
+  setup(plugin) {
+    plugin.onLoad({ filter: /spl[\\/]commands\.json$/ }, ({ path }) => ({
+      contents: JSON.stringify(JSON.parse(readFileSync(path, "utf8")), (_, value) =>
+        value.traits ? { traits: value.traits } : value,
+      ),
+      loader: "json",
+    }));
+  },
+};
+
 /** The search page needs these at once, and only starts them late (state/deferred.ts). */
 const PRELOADED = /\/(editor|plot)$/;
 
@@ -47,7 +60,7 @@ export async function buildPage({ minify }) {
     chunkNames: "[name]-[hash]",
     splitting: true,
     metafile: true,
-    plugins: [oneSharedChunk],
+    plugins: [commandTraitsOnly, oneSharedChunk],
     loader: { ".svg": "copy" },
     outdir: "out",
     write: false,

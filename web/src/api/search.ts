@@ -137,6 +137,7 @@ export const loadIndexes = (signal: AbortSignal) =>
 
 export interface Language {
   commands: string[];
+  command_details: Record<string, { arguments: string; summary: string }>;
   functions: string[];
   aggregates: string[];
 }

@@ -27,7 +27,9 @@ export interface Token {
 const TOKEN =
   /(?<=^|\s)--(?=\s|$)[^\n]*|(?<=(?:^|\n)[ \t]*)#(?=\s|$)[^\n]*|"(?:[^"\\]|\\.)*"?|`(?:[^`\\]|\\.)*`?|'(?:[^'\\]|\\.)*'?|[!=<>]=|[=<>]|[|()[\],;]|(?:[^\s|()[\],;"`=<>!]|!(?!=))+/gs;
 const SEARCH_KEYWORDS = /^(AND|OR|NOT|IN|LIKE)$/;
-const KEYWORDS = /^(and|or|not|in|like|by|as|between|where)$/i;
+const KEYWORDS = /^(and|or|not|in|like|by|as|between|where|xor|compute|using)$/i;
+/** Keywords that are also common field names, after the commands that have them. */
+const CLAUSES = /^(order (a|de)sc|rank (top|bottom)|(latency|proportion) every|rate per)$/i;
 
 function kindOf(
   text: string,
@@ -43,6 +45,8 @@ function kindOf(
   if (/^-?\d+(\.\d+)?[a-z]{0,2}$/.test(text)) return "number";
   const isSearch = command === "search";
   if ((isSearch ? SEARCH_KEYWORDS : KEYWORDS).test(text)) return "keyword";
+  if (CLAUSES.test(`${command} ${text}`)) return "keyword";
+  if (!isSearch && text === "f" && after[0] === '"') return "string";
   if (after[0] === "(") return "function";
   if (!isSearch || /^\s*(?:[=<>]|!=|(?:NOT )?(?:IN|LIKE)\b)/.test(after)) return "field";
   return before?.kind === "operator" ? "string" : "word";
@@ -57,6 +61,15 @@ export function tokenize(query: string): Token[] {
     const to = from + text.length;
     const after = query.slice(to, to + 12);
     if (text === ")" || text === "]") depth = Math.max(0, depth - 1);
+    // `| status >= 500` is a where.
+    if (
+      expects === "command" &&
+      /^\s*(?:[=<>]|![=~])/.test(after) &&
+      !/^(search|replace)$/i.test(text)
+    ) {
+      command = "where";
+      expects = null;
+    }
     let kind = kindOf(text, command, tokens.at(-1), after);
     const isFirst =
       expects === "either" && hasTraits(text.toLowerCase(), "leading") && kind === "word";

@@ -48,12 +48,28 @@ export const keepsTimeOrder = (query: string) =>
         !tokens.some((token) => token.text.includes("_time"))),
   );
 
+/** The time range of `from a[-7d..-1d]`, with its brackets. */
+function sourceRange(query: string): Token[] {
+  const [first] = stagesOf(query);
+  const tokens = first?.command === "from" ? first.tokens : [];
+  const open = tokens.findIndex(({ text }) => text === "[");
+  const close = tokens.findIndex(({ text }) => text === "]");
+  const hasWhere = tokens.slice(0, open).some(({ kind }) => kind === "keyword");
+  return open < 0 || hasWhere ? [] : tokens.slice(open, close + 1);
+}
+
 /** What `name=` is set to in the searches at the start: for earliest, latest and index. */
 export function optionOf(query: string, name: string): string | undefined {
   const searches = leadingStages(query).filter((stage) => stage.command === "search");
   const tokens = searches.flatMap((stage) => stage.tokens);
   const at = tokens.findIndex((token, i) => token.text === name && tokens[i + 1]?.text === "=");
-  return at < 0 ? undefined : unquote(tokens[at + 2]?.text ?? "");
+  if (at >= 0) return unquote(tokens[at + 2]?.text ?? "");
+  const bounds = sourceRange(query)
+    .slice(1, -1)
+    .map(({ text }) => unquote(text))
+    .join("")
+    .split("..");
+  return bounds[["earliest", "latest"].indexOf(name)] || undefined;
 }
 
 /** Without the terms `name=value` of its searches that `isUnwanted` picks by their place. */
@@ -72,9 +88,12 @@ function withoutTerms(query: string, isUnwanted: (tokens: Token[], at: number) =
   return rest === query ? query : rest.trim();
 }
 
-/** Without `earliest=` and `latest=`. */
-export const withoutTimeOptions = (query: string) =>
-  withoutTerms(query, (tokens, at) => /^(earliest|latest)$/.test(tokens[at]?.text ?? ""));
+/** Without `earliest=`, `latest=` and a range after `from`. */
+export function withoutTimeOptions(query: string): string {
+  const range = sourceRange(query);
+  const rest = query.slice(0, range[0]?.from ?? 0) + query.slice(range.at(-1)?.to ?? 0);
+  return withoutTerms(rest, (tokens, at) => /^(earliest|latest)$/.test(tokens[at]?.text ?? ""));
+}
 
 export const LEVEL_FIELD = /level|severity|^lvl$|^priority$/i;
 
@@ -117,7 +136,8 @@ export const namesIndex = (query: string) =>
 export function withIndex(query: string, index: string): string {
   const from = `FROM ${/^(\w+|\*)$/.test(index) ? index : quoteString(index)}`;
   const [first] = stagesOf(query);
-  if (first?.command === "from") return from + query.slice(endOf([first]));
+  if (first?.command === "from")
+    return from + query.slice(sourceRange(query)[0]?.from ?? endOf([first]));
   const rest = query.replace(/\bindex=\S+\s*/, "").trim();
   // So that words can be typed behind it.
   if (rest === "" || rest === "*") return `${from} | search *`;
@@ -252,7 +272,7 @@ export function madeFields(query: string): string[] {
       return ["count", "percent"];
     if (token.command === "search" || token.depth > 0) return [];
     const isNamed = tokens[i - 1]?.text.toLowerCase() === "as";
-    const isAssigned = token.command === "eval" && tokens[i + 1]?.text === "=";
+    const isAssigned = /^(eval|let)$/.test(token.command) && tokens[i + 1]?.text === "=";
     const isCount = token.text === "count" && tokens[i + 1]?.text !== "(";
     return isNamed || isAssigned || isCount ? [unquote(token.text)] : [];
   });

@@ -2,13 +2,14 @@ import type { Completion, CompletionContext, CompletionResult } from "@codemirro
 import { type Language, loadLanguage } from "../../api/search";
 import { textOf } from "../../api/values";
 import { compact } from "../../format/number";
-import { COMMANDS, hasTraits } from "../../spl/commands";
+import { hasTraits } from "../../spl/commands";
 import { type Expected, expectedAt } from "../../spl/cursor";
 import { eventsQuery, madeFields } from "../../spl/pipeline";
 import { quoteField, quoteString, quoteValue, unquote } from "../../spl/quote";
 import { knownFields, topValues } from "../fields/field_data";
 
 const NAME = /^[\p{L}\p{N}_.]*$/u;
+const FROM = { arguments: "INDEX, ...", summary: "selects the indexes to read" };
 
 let language: Language | undefined;
 
@@ -57,13 +58,23 @@ function nameOptions(
       detail,
       boost,
     }));
-  if (hasTraits(command, "takes_aggregates") && !/\bby\b[^|]*$/i.test(before))
+  const stage = before.slice(before.lastIndexOf("|") + 1);
+  const isFlow = /^(group|every|errors|topby|bottomby)$/.test(command);
+  if (isFlow && !/\b(compute|using)\b/i.test(stage))
+    return [
+      ...fields,
+      ...(command.endsWith("by") ? ["using"] : ["by", "compute"]).map((label) => ({
+        label,
+        apply: `${label} `,
+      })),
+    ];
+  if (isFlow || (hasTraits(command, "takes_aggregates") && !/\bby\b/i.test(stage)))
     return [
       ...fields,
       ...calls(aggregates, "aggregate", /\([^)]*$/.test(before) ? 0 : 3),
       { label: "by", apply: "by " },
     ];
-  return ["eval", "where"].includes(command)
+  return ["eval", "let", "where", "order", "proportion"].includes(command)
     ? [...fields, ...calls(functions, "function", 0)]
     : fields;
 }
@@ -86,7 +97,7 @@ export async function complete(context: CompletionContext): Promise<CompletionRe
   }
   const options =
     expected.kind === "command"
-      ? [...COMMANDS].map(([label, details]) => ({
+      ? Object.entries({ ...language.command_details, from: FROM }).map(([label, details]) => ({
           label,
           apply: `${before[from - 1] === "|" ? " " : ""}${label} `,
           detail: details.arguments,
