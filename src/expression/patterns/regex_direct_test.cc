@@ -9,6 +9,7 @@
 
 #include "base/sanitized_testing.h"
 #include "expression/patterns/regex.h"
+#include "expression/patterns/regex_testing.h"
 
 namespace lynxdb::query {
 namespace {
@@ -155,6 +156,27 @@ TEST(DirectMatcher, AgreesWithTheEngineOnAnyPatternAndText) {
   }
   EXPECT_GT(matches, 3 * kPatterns);
   EXPECT_GT(misses, 3 * kPatterns);
+}
+
+// Stray characters give the odd syntax on which two parsers may disagree.
+TEST(DirectMatcher, GivesAllMatchesAndGroupsOfTheEngineAlsoForMutatedPatterns) {
+  constexpr std::size_t kPatterns = base::testing::kIsSanitized ? 200 : 1000;
+  constexpr std::string_view kStray = "\\[]^-{},()?:|*+$.012abiQEdw";
+  RandomPatterns random(19);
+  std::size_t matches = 0;
+  for (std::size_t round = 0; round < kPatterns; ++round) {
+    std::string pattern = random.pattern();
+    for (std::size_t edits = random.below(3); edits > 0; --edits)
+      pattern.replace(random.below(pattern.size() + 1), random.below(2), 1,
+                      kStray[random.below(kStray.size())]);
+    RegexComparison comparison(pattern);
+    for (int i = 0; i < 8 && comparison.is_valid(); ++i) {
+      const std::string text = random.text();
+      ASSERT_EQ(comparison.difference(text), "") << pattern << " in '" << text << "'";
+    }
+    matches += comparison.matches_compared();
+  }
+  EXPECT_GT(matches, 5 * kPatterns);
 }
 
 TEST(DirectMatcher, FindsMatchesOfClassesAtAnyPlaceOfALongText) {
