@@ -8,7 +8,7 @@ target_link_libraries(oracle PUBLIC lynxdb_options lynxdb_spl2)
 # Its rows are copied a lot.
 lynxdb_compile_as(oracle simulated)
 
-lynxdb_test(oracle_test END_TO_END NO_TSAN SOURCES oracle_test.cc LIBS oracle test_support)
+lynxdb_test(oracle_test END_TO_END NO_TSAN SOURCES oracle_test.cc stored_events.cc LIBS oracle test_support)
 
 lynxdb_compile_apart(aggregates.cc timechart.cc)
 

@@ -163,8 +163,9 @@ Value sum_of_squares(const std::vector<Value>& numbers) {
   return Value::of_float(static_cast<double>(total));
 }
 
-// Equal times: the earlier row for earliest, the later for latest.
-Value by_time(const std::vector<Input>& inputs, bool latest) {
+// Equal times: the earlier event for earliest, the later for latest.
+Value by_time(std::vector<Input> inputs, bool latest, const Context& context) {
+  if (context.newest_first) std::ranges::reverse(inputs);
   const Input* best = nullptr;
   for (const Input& input : inputs) {
     if (input.time.kind != Kind::kTime) continue;
@@ -224,7 +225,7 @@ Value aggregate(const spl2::Aggregate& spec, const Rows& rows, const Context& co
   if (f == "stdev" || f == "var") return variance(numbers, true, f == "stdev");
   if (f == "stdevp" || f == "varp") return variance(numbers, false, f == "stdevp");
   if (f == "perc") return percentile(numbers, spec.percentile);
-  if (f == "earliest" || f == "latest") return by_time(inputs, f == "latest");
+  if (f == "earliest" || f == "latest") return by_time(inputs, f == "latest", context);
   if (f == "first") return values.empty() ? Value() : values.front();
   if (f == "last") return values.empty() ? Value() : values.back();
   if (f == "mode") return mode(values);

@@ -13,6 +13,7 @@ namespace lynxdb::oracle {
 // What an expression can see besides its row.
 struct Context {
   std::int64_t now_ns = 0;
+  bool newest_first = false;  // Of two events of one moment, the first row is the later event.
 };
 
 Value evaluate(const spl2::Expr& expr, const Row& row, const Context& context);

@@ -39,10 +39,10 @@ class Evaluator {
     if (pipeline.sources.empty()) source = around;
     rows = source;
     for (const spl2::Command& command : pipeline.commands) {
-      // Of two events of one moment, the one that was read later is the newer one.
+      // Of two events of one moment, the one that arrived later is the newer one.
       const auto* sort = std::get_if<spl2::SortCommand>(&command.node);
       if (is_in_input_order && sort != nullptr && sort->keys.back().field == "_time" &&
-          sort->keys.back().descending)
+          sort->keys.back().descending != context_.newest_first)
         std::ranges::reverse(rows);
       is_in_input_order = is_in_input_order && keeps_input_order(command);
       rows = std::visit([&](const auto& node) { return step(node, std::move(rows), source); },

@@ -9,7 +9,8 @@
 
 namespace lynxdb::oracle {
 
-// The rows of the query over `events`, the content of index `main` in pipe mode.
+// The rows of the query over `events`, the content of index `main`, in the order in which they are
+// read.
 Rows answer(const spl2::Query& query, const Rows& events, const Context& context);
 
 }  // namespace lynxdb::oracle

@@ -1,6 +1,7 @@
 // The engine gives the rows that the specification asks for: random queries over random events,
 // each answered by the oracle (oracle.h) and by the engine with one worker, with several over
-// several files, and for some with so little memory that it spills.
+// several files, and for some with so little memory that it spills. A third of the cases
+// read a store instead of files. Each case has its own setting of the planner's shortcuts.
 //
 // Deterministic. LYNXDB_ORACLE_SEED=n replays case n alone, or with LYNXDB_ORACLE_CASES=m the m
 // cases from n on.
@@ -12,11 +13,13 @@
 #include <gtest/gtest.h>
 
 #include "base/sanitized_testing.h"
+#include "base/shortcuts.h"
 #include "spl2/parser.h"
 #include "tests/oracle/event_generator.h"
 #include "tests/oracle/oracle.h"
 #include "tests/oracle/printed_row.h"
 #include "tests/oracle/query_generator.h"
+#include "tests/oracle/stored_events.h"
 #include "tests/support/pipe_query.h"
 
 namespace lynxdb::oracle {
@@ -48,7 +51,27 @@ struct Case {
   std::uint64_t seed = 0;
   Events events;
   std::string query;
+  query::OpenSource store{};  // Null: the events are read from files.
+  std::array<base::ShortcutMode, base::kShortcutCount> modes{};
 };
+
+// All as usual, all off, all forced, or a mix, since one shortcut can keep another from its work.
+void choose_modes(Random& random, Case& test) {
+  using enum base::ShortcutMode;
+  const std::size_t kind = random.below(10);
+  for (base::ShortcutMode& mode : test.modes)
+    mode = kind < 2 ? kAuto : kind < 4 ? kOff : kind < 7 || random.chance(60) ? kForced : kOff;
+}
+
+std::string setting_text(const Case& test) {
+  std::string text = test.store ? "stored;" : "files;";
+  for (const base::Shortcut shortcut : base::all_shortcuts()) {
+    const base::ShortcutMode mode = test.modes[static_cast<std::size_t>(shortcut)];
+    if (mode != base::ShortcutMode::kAuto)
+      text += (mode == base::ShortcutMode::kOff ? " -" : " +") + std::string(name_of(shortcut));
+  }
+  return text;
+}
 
 Case make_case(std::uint64_t seed) {
   Random random(seed);
@@ -56,7 +79,9 @@ Case make_case(std::uint64_t seed) {
   made.seed = seed;
   const std::size_t count = random.chance(5) ? 0 : random.chance(12) ? 400 : 3 + random.below(40);
   made.events = generate_events(random, count);
-  made.query = generate_query(random);
+  made.query = random.chance(25) ? generate_shortcut_query(random) : generate_query(random);
+  if (random.chance(33)) made.store = store_events(made.events, random);
+  choose_modes(random, made);
   return made;
 }
 
@@ -110,12 +135,16 @@ std::string check(const Case& test) {
   auto parsed = spl2::parse(test.query);
   if (const auto* errors = std::get_if<std::vector<spl2::ParseError>>(&parsed))
     return spl2::render_error(test.query, errors->front());
-  const Context context{tests::PipeOptions().now_ns};
+  const bool is_stored = test.store != nullptr;
+  const Context context{tests::PipeOptions().now_ns, is_stored};
+  const Rows events = is_stored ? in_stored_order(test.events.rows) : test.events.rows;
   std::vector<std::string> expected;
-  for (const Row& row : answer(std::get<spl2::Query>(parsed), test.events.rows, context))
+  for (const Row& row : answer(std::get<spl2::Query>(parsed), events, context))
     expected.push_back(print(row));
 
   tests::PipeOptions options;
+  options.open = test.store;
+  options.newest_first = is_stored;
   std::string report = difference(test, expected, options, "one worker");
   options.threads = 3;
   options.files = 4;
@@ -129,7 +158,39 @@ std::string check(const Case& test) {
   return report + (replays_one() ? "oracle:\n" + joined(expected) : "");
 }
 
+using ShortcutCounts = std::array<std::uint64_t, base::kShortcutCount>;
+
+// `cases_taking` counts the case for each shortcut that it took.
+std::string check_in_its_modes(const Case& test, ShortcutCounts& cases_taking) {
+  const std::span<const base::Shortcut> shortcuts = base::all_shortcuts();
+  ShortcutCounts before{};
+  for (std::size_t i = 0; i < shortcuts.size(); ++i) {
+    set_mode(shortcuts[i], test.modes[i]);
+    before[i] = times_taken(shortcuts[i]);
+  }
+  std::string report = check(test);
+  for (std::size_t i = 0; i < shortcuts.size(); ++i) {
+    if (times_taken(shortcuts[i]) == before[i]) continue;
+    ++cases_taking[i];
+    if (test.modes[i] == base::ShortcutMode::kOff)
+      report += std::string(name_of(shortcuts[i])) + " is off, but was taken\n";
+  }
+  base::disable_shortcuts({});
+  return report;
+}
+
+void expect_every_shortcut(const ShortcutCounts& cases_taking, bool has_all_cases) {
+  for (const base::Shortcut shortcut : base::all_shortcuts()) {
+    const std::uint64_t cases = cases_taking[static_cast<std::size_t>(shortcut)];
+    std::cout << name_of(shortcut) << ": taken in " << cases << " cases\n";
+    // The oracle lacks the commands of skip_raw, which has the next test.
+    if (has_all_cases && shortcut != base::Shortcut::kSkipRaw)
+      EXPECT_GE(cases, 5U) << name_of(shortcut);
+  }
+}
+
 TEST(Oracle, AgreesWithTheEngine) {
+  ShortcutCounts cases_taking{};
   const std::uint64_t first = from_environment("LYNXDB_ORACLE_SEED", kFirstSeed);
   const std::uint64_t cases =
       from_environment("LYNXDB_ORACLE_CASES", replays_one()                 ? 1
@@ -138,10 +199,11 @@ TEST(Oracle, AgreesWithTheEngine) {
   int failures = 0;
   for (std::uint64_t seed = first; seed < first + cases; ++seed) {
     const Case test = make_case(seed);
-    const std::string report = check(test);
+    const std::string report = check_in_its_modes(test, cases_taking);
     if (report.empty()) continue;
     if (++failures > kFailuresShown) continue;
     ADD_FAILURE() << "seed " << seed << "\nquery: " << test.query << "\n"
+                  << setting_text(test) << "\n"
                   << report << (replays_one() ? "events:\n" + test.events.ndjson : "");
   }
   std::cout << spilled_cases << " of " << cases << " cases spilled, " << out_of_budget
@@ -157,7 +219,29 @@ TEST(Oracle, AgreesWithTheEngine) {
     EXPECT_GT(spilled_cases, cases / 50) << "the memory limit no longer bites";
     EXPECT_LT(out_of_budget, cases / 100) << "too many cases say nothing of spilling";
   }
+  expect_every_shortcut(cases_taking, cases >= kCases);
   EXPECT_EQ(failures, 0) << "cases that differ, of " << cases;
+}
+
+TEST(Oracle, MessageCommandsGiveTheSameRowsWhenTheStoreSkipsRawText) {
+  Random random(kFirstSeed);
+  tests::PipeOptions options;
+  options.open = store_events(generate_events(random, 200), random);
+  options.newest_first = true;
+  for (const char* query : {"| patterns", "msg=* | patterns by level", "| facets 2",
+                            "msg=* | spotlight status >= 500"}) {
+    const std::uint64_t before = times_taken(base::Shortcut::kSkipRaw);
+    set_mode(base::Shortcut::kSkipRaw, base::ShortcutMode::kOff);
+    const std::vector<std::string> expected =
+        tests::run_pipe_query("", query, options).value().rows;
+    EXPECT_FALSE(expected.empty()) << query;
+    EXPECT_EQ(times_taken(base::Shortcut::kSkipRaw), before) << query;
+    set_mode(base::Shortcut::kSkipRaw, base::ShortcutMode::kAuto);
+    EXPECT_EQ(tests::run_pipe_query("", query, options).value().rows, expected) << query;
+    // Events without a message need their raw text.
+    if (std::string_view(query) != "| patterns")
+      EXPECT_GT(times_taken(base::Shortcut::kSkipRaw), before) << query;
+  }
 }
 
 }  // namespace

@@ -44,6 +44,23 @@ class QueryGenerator {
     return prefix + start + commands(scope, 1 + random_.below(5), true);
   }
 
+  std::string shortcut_query() {
+    static const std::vector<Command> kForms = {
+        &QueryGenerator::case_blind_like, &QueryGenerator::sorted_dedup,
+        &QueryGenerator::first_groups,    &QueryGenerator::first_groups,
+        &QueryGenerator::top_by,          &QueryGenerator::extremes,
+        &QueryGenerator::few_series,      &QueryGenerator::best_rows,
+        &QueryGenerator::best_rows,       &QueryGenerator::matched_text,
+        &QueryGenerator::head_or_tail,    &QueryGenerator::join};
+    Scope scope{kEventFields, true};
+    const Command form = random_.pick(kForms);
+    std::string text = "FROM main";
+    if (form != &QueryGenerator::extremes && random_.chance(40))
+      text += " | " + (random_.chance(50) ? search(scope) : where(scope));
+    text += " | " + (this->*form)(scope);
+    return text + commands(scope, random_.below(2), false);
+  }
+
  private:
   using Command = std::string (QueryGenerator::*)(Scope&);
 
@@ -281,6 +298,73 @@ class QueryGenerator {
     return text;
   }
 
+  // --- Forms with shortcuts
+
+  std::string case_blind_like(Scope& /*scope*/) {
+    std::string text = "where " + random_.pick({"lower(", "lower(", "upper("});
+    text += random_.pick({"level", "user", "msg", "mix", "tags"});
+    text += random_.pick({") LIKE ", ") LIKE ", ") NOT LIKE "});
+    return text + random_.pick({"\"%o%\"", "\"err%\"", "\"%I%\"", "\"b_b\"", "\"%disk%\"", "\"b%\"",
+                                "\"%E\"", "\"zo_\"", "\"1%\""});
+  }
+  std::string sorted_dedup(Scope& scope) {
+    const std::string order = random_.pick({"", "sort ms | ", "sort -_time | ", "sort _time | ",
+                                            "sort -status, mix | ", "sort user, -_time | "});
+    return order + dedup(scope);
+  }
+  std::string first_groups(Scope& scope) {
+    std::string text = stats(scope);
+    text += random_.chance(30) ? " | " + where(scope) : "";
+    text += random_.chance(30) ? " | " + eval(scope) : "";
+    text += random_.chance(80) ? " | " + sort(scope) : "";
+    return text + " | head " + std::to_string(1 + random_.below(4));
+  }
+  std::string top_by(Scope& scope) {
+    const std::string field = random_.pick({"status", "user", "mix", "n", "tags"});
+    const std::string by = random_.pick({"level", "host", "obj.k", "level, host"});
+    scope = {{field, "count"}, false};
+    return random_.pick({"top 1 ", "top 2 ", "rare 1 ", "rare 2 "}) + field + " by " + by;
+  }
+  std::string extremes(Scope& scope) {
+    std::string text = "stats ";
+    scope = {{}, false};
+    for (const std::string& field :
+         some({"n", "n", "_time", "ms", "status", "user", "host", "obj.v", "level", "mix"}, 2)) {
+      text += scope.fields.empty() ? "" : ", ";
+      add(scope, "x" + std::to_string(++names_));
+      text += random_.pick({"min(", "max(", "min(", "max(", "range("}) + field + ") AS " +
+              scope.fields.back();
+    }
+    return text;
+  }
+  std::string few_series(Scope& scope) {
+    std::string text = "timechart span=30m " + random_.pick({"limit=1 ", "limit=2 ", "limit=3 "});
+    text += random_.pick({"", "", "useother=false ", "usenull=false "});
+    text += random_.pick({"count", "sum(obj.v)", "sum(ms)", "count(user), max(n)"});
+    scope = {{"_time"}, false};
+    return text + " by " + random_.pick({"level", "status", "user", "n", "host", "ip", "tags"});
+  }
+  std::string best_rows(Scope& scope) {
+    std::string text = random_.chance(25)   ? eval(scope) + " | "
+                       : random_.chance(15) ? rex(scope) + " | "
+                                            : "";
+    text += random_.chance(25) ? random_.pick({"sort _time", "sort -_time", "sort level, _time"})
+                               : sort(scope);
+    text += random_.chance(15) ? " | reverse | " : " | ";
+    return text + head_or_tail(scope);
+  }
+  std::string matched_text(Scope& scope) {
+    const std::string text =
+        random_.pick({"where msg LIKE \"%took%\" | stats count by level",
+                      "regex msg=\"step \\d d\" | stats count by level",
+                      "where match(_raw, \"user=(amy|bob)\") | stats count by level",
+                      "rex field=msg \"took (?<level>\\d+)ms\" | stats count by level",
+                      "stats sum(len(msg)) AS count by level",
+                      "where 1 = 1 | stats count(msg) AS count by level"});
+    scope = {{"level", "count"}, false};
+    return text;
+  }
+
   // --- Names
   // -----------------------------------------------------------------------------------------
 
@@ -327,5 +411,9 @@ class QueryGenerator {
 }  // namespace
 
 std::string generate_query(Random& random) { return QueryGenerator(random).query(); }
+
+std::string generate_shortcut_query(Random& random) {
+  return QueryGenerator(random).shortcut_query();
+}
 
 }  // namespace lynxdb::oracle

@@ -8,5 +8,7 @@
 namespace lynxdb::oracle {
 
 std::string generate_query(Random& random);
+// One that begins in a form for which the planner has a shortcut.
+std::string generate_shortcut_query(Random& random);
 
 }  // namespace lynxdb::oracle

@@ -102,7 +102,8 @@ Rows run(const spl2::TransactionCommand& command, const Rows& rows, const Contex
   std::set<std::string> fields;
   std::map<std::vector<std::string>, EventRows> groups;
   std::size_t number = 0;
-  for (const Row& row : sorted(rows, earlier)) {
+  const Rows arrived = context.newest_first ? Rows(rows.rbegin(), rows.rend()) : rows;
+  for (const Row& row : sorted(arrived, earlier)) {
     std::vector<std::string> key;
     bool has_key = false;
     for (const std::string& field : command.fields) {

@@ -108,7 +108,8 @@ Result<PipeResult> run_pipe_query(std::string_view lines, std::string_view text,
   input.parser.source = label(options.default_source);
   input.parser.sourcetype = label(options.sourcetype);
   input.parser.host = label(options.host);
-  const query::OpenSource open = cli::open_pipe_input(std::move(input));
+  const query::OpenSource open =
+      options.open ? options.open : cli::open_pipe_input(std::move(input));
   PipeResult result;
   const auto started = query::start(query, query_options, open);
   if (!started.has_value()) return rendered(started.error(), text);

@@ -26,6 +26,7 @@ struct PipeOptions {
   // The lines are in the order in which a store gives events: that says which of two events of one
   // time is the later one.
   bool newest_first = false;
+  query::OpenSource open{};  // If set, it is read instead of the lines.
 };
 
 struct PipeResult {
