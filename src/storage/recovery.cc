@@ -129,8 +129,7 @@ Result<Recovered> recover(const StoreOptions& options, io::FileSystem& files,
     for (auto& [id, log] : recovered.partitions)
       log.recover_windows().expire(options.clock->wall_ns());
   options.log(Severity::kInfo,
-              fmt::format("log read: {} events were not flushed yet; {} staged flushes wait for "
-                          "their upload",
+              fmt::format("replayed the log: {} unflushed events, {} staged flushes to upload",
                           events, recovered.staging.flushes.size()));
   return recovered;
 }
