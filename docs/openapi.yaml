@@ -39,6 +39,8 @@ tags:
     description: Health, status and metrics.
   - name: Cluster
     description: Inspect and change a cluster. A single server reports itself as a cluster of one.
+  - name: Deletes
+    description: Hide and erase the events that match a filter.
   - name: Backups
     description: Snapshots, verification and repair. All require the `admin` scope on an unrestricted key.
   - name: Authentication
@@ -1239,6 +1241,94 @@ paths:
         - $ref: "#/components/parameters/dry_run"
       responses:
         "200": {$ref: "#/components/responses/IndexChange"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /api/v1/deletes:
+    get:
+      tags: [Deletes]
+      operationId: listDeletes
+      summary: List pending deletes and receipts
+      description: Requires the `admin` scope on an unrestricted key.
+      parameters:
+        - $ref: "#/components/parameters/limit"
+        - $ref: "#/components/parameters/offset"
+      responses:
+        "200":
+          description: Pending deletes, then finished ones, each newest first.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [data]
+                properties:
+                  data:
+                    type: object
+                    properties:
+                      deletes: {type: array, items: {$ref: "#/components/schemas/EventDelete"}}
+        default: {$ref: "#/components/responses/Error"}
+    post:
+      tags: [Deletes]
+      operationId: createDelete
+      summary: Preview a delete, or hide the matching events and erase them later
+      description: Requires the `admin` scope on an unrestricted key.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [index, filter]
+              additionalProperties: false
+              properties:
+                index: {type: string}
+                filter: {type: string, description: "A search, optionally followed by where and regex."}
+                from: {type: string}
+                to: {type: string}
+                tz: {type: string}
+                now: {type: boolean, description: Erase without the hour to undo.}
+                dry_run: {type: boolean}
+      responses:
+        "200": {$ref: "#/components/responses/EventDelete"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /api/v1/deletes/{id}:
+    parameters:
+      - $ref: "#/components/parameters/path_id"
+    get:
+      tags: [Deletes]
+      operationId: getDelete
+      summary: Get a delete's progress or receipt
+      description: Requires the `admin` scope on an unrestricted key.
+      responses:
+        "200": {$ref: "#/components/responses/EventDelete"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /api/v1/deletes/{id}/undo:
+    parameters:
+      - $ref: "#/components/parameters/path_id"
+    post:
+      tags: [Deletes]
+      operationId: undoDelete
+      summary: Make a delete's events visible again
+      description: Requires the `admin` scope on an unrestricted key.
+      responses:
+        "200": {$ref: "#/components/responses/EventDelete"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /api/v1/deletes/{id}/erase:
+    parameters:
+      - $ref: "#/components/parameters/path_id"
+    post:
+      tags: [Deletes]
+      operationId: eraseNow
+      summary: End a delete's hour to undo
+      description: Requires the `admin` scope on an unrestricted key.
+      responses:
+        "200": {$ref: "#/components/responses/EventDelete"}
+        "404": {$ref: "#/components/responses/NotFound"}
         default: {$ref: "#/components/responses/Error"}
 
   /api/v1/language:
@@ -3123,6 +3213,19 @@ components:
             required: [data]
             properties:
               data: {$ref: "#/components/schemas/SavedSearch"}
+    EventDelete:
+      description: The delete, or its preview.
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [data]
+            properties:
+              data: {$ref: "#/components/schemas/EventDelete"}
+              meta:
+                type: object
+                properties:
+                  silent_nodes: {$ref: "#/components/schemas/SilentNodes"}
     IndexChange:
       description: What the change deletes or restores.
       content:
@@ -3904,6 +4007,32 @@ components:
         first_event: {type: [string, "null"], format: date-time}
         last_event: {type: [string, "null"], format: date-time}
 
+    EventDelete:
+      type: object
+      required: [index, matched_events]
+      properties:
+        id: {type: string}
+        index: {type: string}
+        status: {type: string, enum: [hidden, rewriting, purging, scrubbing, erased, undone]}
+        filter: {type: string, description: Absent once it is scrubbed.}
+        from: {type: string, format: date-time}
+        to: {type: string, format: date-time}
+        requested_by: {type: string}
+        requested_at: {type: string, format: date-time}
+        erase_at: {type: string, format: date-time}
+        finished_at: {type: string, format: date-time}
+        matched_events: {type: integer, description: Visible when it was requested.}
+        erased_events: {type: integer}
+        rewritten_segments: {type: integer}
+        rewritten_bytes: {type: integer}
+        segments_to_check: {type: integer}
+        waiting_for: {type: array, items: {type: string}}
+        may_remain_in: {type: object, additionalProperties: {type: string}}
+        dry_run: {type: boolean, description: Only a preview has this and the following members.}
+        segments_to_rewrite: {type: integer}
+        bytes_to_rewrite: {type: integer}
+        samples: {type: array, items: {$ref: "#/components/schemas/Event"}}
+        hints: {type: array, items: {type: string}}
     Deletion:
       type: object
       properties:
