@@ -13,6 +13,7 @@
 #include "io/fault_file.h"
 #include "io/record_log.h"
 #include "metadata/command.h"
+#include "metadata/deletes.h"
 #include "metadata/local_metadata.h"
 #include "metadata/state_delta.h"
 #include "storage/dedup_window.h"
@@ -107,6 +108,8 @@ void read_delta(std::string_view bytes) {
 void read_metadata(std::string_view bytes) {
   (void)metadata::decode_state(bytes).has_value();
   read_delta(bytes);
+  if (const auto entry = metadata::decode_delete({.body = std::string(bytes)}))
+    LYNXDB_CHECK(metadata::decode_delete({.body = encode_delete(*entry)}) == entry);
   const auto command = metadata::decode_command(bytes);
   if (!command) return;
   std::string again;

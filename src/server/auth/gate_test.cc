@@ -56,6 +56,7 @@ class GateTest : public testing::KeysTest {
     if (has(route, "^/api/v1/cache$")) return {"admin", "full"};
     if (has(route, "/definitions")) return {"query", "admin", "full", "bound"};  // Then by kind.
     if (has(route, "^/api/v1/(indexes|retention)/")) return {"admin", "full"};
+    if (has(route, "^/api/v1/deletes")) return {"admin", "full"};
     if (stores(route)) return {"ingest", "admin", "full"};
     if (reads(route) || is_window(route)) return {"query", "admin", "full", "bound"};
     if (has(route,
@@ -128,6 +129,10 @@ TEST_F(GateTest, EveryRouteWantsAKeyThatFits) {
       if (who == "bound") EXPECT_EQ(events_of_clients(), before);
       if (may.contains(who) && has(*route, "/(definitions|indexes|retention)/")) {
         EXPECT_EQ(response.status, 404);
+        continue;
+      }
+      if (may.contains(who) && has(*route, "^/api/v1/deletes")) {
+        EXPECT_THAT(response.status, ::testing::AnyOf(200, 400, 404));
         continue;
       }
       // Their own tests have the rules and bodies that they want.

@@ -1,0 +1,14 @@
+# `lynxdb delete` on real servers. Like tests/cluster, these do not run under sanitizers.
+if(NOT LYNXDB_SANITIZE)
+  function(lynxdb_delete_test name script)
+    add_test(NAME deletes_${name}
+      COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/${script}" $<TARGET_FILE:lynxdb> ${ARGN})
+    set_tests_properties(deletes_${name} PROPERTIES TIMEOUT 1200 SKIP_RETURN_CODE 77)
+  endfunction()
+  lynxdb_delete_test(single delete_test.py single)
+  lynxdb_delete_test(s3 s3_test.py)
+  lynxdb_delete_test(cluster delete_test.py cluster)
+  lynxdb_delete_test(kills faults_test.py kills_on_one_server kills_with_raft kills_with_etcd)
+  lynxdb_delete_test(recovery faults_test.py merges_race an_hour_passes backup_and_restore rebuild)
+  set_tests_properties(deletes_cluster deletes_kills deletes_recovery PROPERTIES LABELS long)
+endif()

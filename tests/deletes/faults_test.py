@@ -1,0 +1,177 @@
+"""Kills, merges, restores and rebuilds never bring a deleted event back or lose another.
+Run: faults_test.py LYNXDB [TEST...]"""
+
+import base64
+import json
+import re
+import struct
+import subprocess
+import urllib.request
+from pathlib import Path
+
+from delete_support import (PHASES, Deployment, assert_queries, assert_rows, await_blocker, await_progress,
+                            await_receipt, await_true, call, delete, flush, leftovers, lynxdb, make_events, progress,
+                            secret_of, send, without_secret)
+from backup_support import Writers, config_of, finish_cli, free_ports, held_backup, unstarted
+from cluster import check_exact, run_tests
+from etcd import Etcd
+
+LONG_RETENTION = {"retention": "100d"}
+
+
+def kill_in_each_phase(db):
+    with Writers(db, threads=1, batch=5) as writers:
+        for round_number, phase in enumerate(PHASES[:-1] * (2 if db.is_cluster else 1)):
+            index = f"web{round_number}"
+            events = send(db, index, make_events(index, 600, days=30))
+            victims = [db.metadata_leader()] if db.is_cluster and round_number < 4 else db.nodes
+            entry = delete(db, index, now=phase != "hidden")
+            seen = await_progress(db, entry, phase, lambda now: PHASES.index(now["status"]) >= PHASES.index(phase)
+                                  and (phase != "rewriting" or now["erased_events"] > 0))
+            for node in victims:
+                node.kill()
+            for node in db.running():
+                assert_rows(node, index, without_secret(events))
+            for node in victims:
+                node.start()
+            for node in db.nodes:
+                assert_rows(node, index, without_secret(events))
+            if db.is_cluster:
+                db.await_whole()
+            call(db.nodes[0], "POST", f"deletes/{entry['id']}/erase")
+            receipt = await_receipt(db, entry)
+            assert receipt["erased_events"] == len(events) - len(without_secret(events)), receipt
+            assert leftovers(db, secret_of(index)) == []
+            assert_queries(db.nodes[-1], index, without_secret(events))
+            print(f"killed {len(victims)} while {seen['status']}", flush=True)
+    if db.is_cluster:
+        check_exact(writers, db.nodes)
+    else:
+        assert sorted(row["id"] for row in db.query("FROM main | table id")) == sorted(writers.acknowledged)
+
+
+def kills_on_one_server(binary):
+    with Deployment(binary, 1, LONG_RETENTION) as db:
+        kill_in_each_phase(db)
+
+
+def kills_with_raft(binary):
+    with Deployment(binary, 3, {**LONG_RETENTION, "cluster.partition_count": 12}) as db:
+        kill_in_each_phase(db)
+
+
+def values_in(etcd):
+    request = urllib.request.Request(etcd.url + "/v3/kv/range", b'{"key": "AA==", "range_end": "AA=="}')
+    with urllib.request.urlopen(request, timeout=30) as answer:
+        return b"".join(base64.b64decode(pair.get("value", "")) for pair in json.load(answer)["kvs"])
+
+
+def kills_with_etcd(binary):
+    with unstarted(binary, 3, {**LONG_RETENTION, "cluster.partition_count": 12}) as db:
+        db.etcd = Etcd(str(Path(db.directory, "etcd")), *free_ports(2))
+        db.etcd.start()
+        db.settings.update({"cluster.metadata": "etcd", "cluster.etcd.endpoints": [db.etcd.url]})
+        db.start()
+        kill_in_each_phase(db)
+        send(db, "last", make_events("last", 100))
+        entry = delete(db, "last")
+        assert secret_of("last").encode() in values_in(db.etcd)
+        call(db.nodes[0], "POST", f"deletes/{entry['id']}/erase")
+        await_receipt(db, entry)
+        assert secret_of("last").encode() not in values_in(db.etcd)
+
+
+def merges_race(binary):
+    """Merges mix deleted events with later ones that match, before and during the erasure."""
+    settings = {"storage.compaction_interval": "100ms", "storage.l0_threshold": 2, "storage.l1_threshold": 2,
+                "storage.row_group_size": 1024}
+    for count in (1, 3):
+        with Deployment(binary, count, settings) as db:
+            visible = send(db, "web", make_events("web", 9000))
+            for first in range(10_000, 50_000, 10_000):
+                entry = delete(db, "web")
+                erased, visible = len(visible) - len(without_secret(visible)), without_secret(visible)
+                for step in range(8):
+                    visible += send(db, "web", make_events("web", 100, first + 100 * step))
+                    flush(db)
+                    if step == 3:
+                        call(db.nodes[0], "POST", f"deletes/{entry['id']}/erase")
+                    assert_rows(db.nodes[step % count], "web", visible)
+                assert await_receipt(db, entry)["erased_events"] == erased
+                assert_queries(db.nodes[0], "web", visible)
+            assert any("segments of web into" in node.log_text() for node in db.nodes)
+            await_receipt(db, delete(db, "web", now=True))
+            assert leftovers(db, secret_of("web")) == []
+
+
+def an_hour_passes(binary):
+    with unstarted(binary, 1) as db:
+        library, shift = Path(db.directory, "clock_shift.so"), Path(db.directory, "shift")
+        subprocess.run(["clang-19", "-shared", "-fPIC", "-o", library,
+                        Path(__file__).resolve().parent.parent / "cluster/clock_shift.c"], check=True)
+        shift.write_bytes(struct.pack("l", 0))
+        db.nodes[0].launcher = ["env", f"LD_PRELOAD={library}", f"CLOCK_SHIFT={shift}"]
+        db.start()
+        events = send(db, "web", make_events("web", 300))
+        newest = max(event["_time"] for event in events)
+        age = int(call(db.nodes[0], "POST", "query", {"q": "FROM web | head 1 | eval t=now() | table t"})["rows"][0][0]
+                  - newest)
+        entry = delete(db, "web", f"earliest=-{age + 1800}s")
+        events = [event for event in events if event["_time"] < newest - 1800]
+        for seconds in (3300, 3601):
+            assert progress(db, entry)["status"] == "hidden"
+            with open(shift, "r+b") as file:
+                file.write(struct.pack("l", seconds))
+            assert_rows(db.nodes[0], "web", events)
+        assert await_receipt(db, entry)["erased_events"] == 300 - len(events) > 0
+        assert_rows(db.nodes[0], "web", events)
+
+
+def backup_and_restore(binary):
+    with Deployment(binary, 1) as db:
+        events = send(db, "web", make_events("web", 300))
+        entry = delete(db, "web")
+        backups = Path(db.directory, "backups")
+        with held_backup(db, backups) as (process, release):
+            call(db.nodes[0], "POST", f"deletes/{entry['id']}/erase")
+            await_blocker(db, entry, "a backup")
+            release()
+            finish_cli(process)
+        await_receipt(db, entry)
+        assert leftovers(db, secret_of("web")) == []
+
+        with unstarted(binary, 3) as new:
+            lynxdb(new, "restore", backups, "--config", config_of(new))
+            new.start()
+            later = send(new, "web", without_secret(make_events("web", 50, first=300)))
+            assert_queries(new.nodes[0], "web", without_secret(events) + later)
+            call(new.nodes[0], "POST", f"deletes/{entry['id']}/erase")
+            await_blocker(new, entry, "restore --finish")
+            lynxdb(new, "restore", "--finish")
+            await_receipt(new, entry)
+            assert leftovers(new, secret_of("web")) == []
+            assert_queries(new.nodes[0], "web", without_secret(events) + later)
+
+
+def rebuild(binary):
+    with Deployment(binary, 3) as db:
+        events = send(db, "web", make_events("web", 300))
+        entry = delete(db, "web")
+        await_true("the mirrored delete", lambda: any(
+            re.search("/manifests/", name) for name in leftovers(db, secret_of("web"))))
+        for node in db.nodes:
+            node.kill()
+            node.wipe()
+        lynxdb(db, "cluster", "rebuild", "--force", "--config", config_of(db))
+        db.start()
+        assert_queries(db.nodes[0], "web", without_secret(events))
+        call(db.nodes[0], "POST", f"deletes/{entry['id']}/erase")
+        await_blocker(db, entry, "storage.deletion_grace")
+        db.reload({"storage.deletion_grace": "1s"})
+        await_receipt(db, entry)
+        assert leftovers(db, secret_of("web")) == []
+        assert_queries(db.nodes[0], "web", without_secret(events))
+
+
+run_tests({test.__name__: test for test in (kills_on_one_server, kills_with_raft, kills_with_etcd, merges_race,
+                                            an_hour_passes, backup_and_restore, rebuild)})
