@@ -177,8 +177,7 @@ void find_searches(const spl2::Query& tree, RuleQuery& query) {
   const bool finds_patterns =
       rest != commands.end() && std::holds_alternative<spl2::PatternsCommand>(rest->node);
   const bool starts_elsewhere =
-      !tree.ctes.empty() ||
-      (rest != commands.end() && std::holds_alternative<spl2::MultisearchCommand>(rest->node));
+      !tree.ctes.empty() || (rest != commands.end() && spl2::makes_rows(*rest));
   const bool shows_result = query.is_row_wise || finds_patterns || starts_elsewhere;
   query.evidence = shows_result ? query.text : leading_text(*tree.main, leading.size());
   if (finds_patterns) query.evidence_column = "sample";

@@ -2,6 +2,7 @@
 
 #include "base/bytes.h"
 #include "base/hash.h"
+#include "metadata/lookup_tables.h"
 
 namespace lynxdb::backup {
 namespace {
@@ -38,6 +39,8 @@ std::vector<Object> objects_of(const metadata::State& state) {
   std::vector<Object> objects;
   objects.reserve(state.segments.size());
   for (const auto& [id, segment] : state.segments) objects.push_back(object_of(*segment));
+  for (const metadata::LookupTable& table : metadata::lookup_tables(state.records))
+    objects.push_back({table.object_key, table.size_bytes, table.crc32c});
   return objects;
 }
 

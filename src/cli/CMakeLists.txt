@@ -12,6 +12,7 @@ lynxdb_module(cli
           exit_code.cc explain_query.cc field_name_match.cc field_rows.cc file_words.cc flags.cc import/converted_stream.cc import/document_lines.cc import/transformed_lines.cc ingest_journal.cc json_rows.cc json_text.cc last_query.cc
           line_batches.cc pipe_input.cc progress_line.cc query_setup.cc query_watch.cc remote_explain.cc
           other_indexes.cc man_page.cc commands/shippers.cc
+          commands/lookups.cc
           remote_fields.cc remote_query.cc remote_range.cc result_output.cc run_query.cc
           send_files.cc server_call.cc server_failure.cc server_log.cc server_target.cc terminal.cc time_range.cc
           commands/bench.cc commands/cluster.cc commands/completion.cc commands/config.cc commands/count.cc
@@ -34,7 +35,7 @@ lynxdb_module(cli
           follow/delivery.cc follow/follow_files.cc status/attention.cc status/readable.cc status/node_table.cc status/overview.cc
   TESTS   demo/picture_test.cc diff/compared_rows_test.cc flags_test.cc json_rows_test.cc line_batches_test.cc
           shell/command_syntax_test.cc shell/completion_test.cc shell/query_reader_test.cc
-  DEPS    base config client io event shape s3 metadata backup auth spl2 execution expression files follow query output dashboards mcp alerts catalog server instance
+  DEPS    base config client io event shape s3 metadata backup auth spl2 execution expression files follow lookups query output dashboards mcp alerts catalog server instance
           erasure
   LIBS    PkgConfig::EDIT)
 add_dependencies(lynxdb_cli lynxdb_build_info)

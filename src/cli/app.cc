@@ -100,7 +100,10 @@ bool searches_for_shippers(const StandardStreams& streams, std::span<const std::
 // server.
 bool reads_as_query(std::span<const std::string> arguments, std::size_t position) {
   if (arguments[position].find_first_of(" =<>|\"") == std::string::npos) return false;
-  return has_server_flag(arguments) ||
+  const auto names_tables = [](const std::string& flag) {
+    return flag.starts_with("--lookup-dir");
+  };
+  return has_server_flag(arguments) || std::ranges::any_of(arguments, names_tables) ||
          command_position(arguments.subspan(position + 1)).has_value();
 }
 
@@ -139,10 +142,12 @@ bool searches_for_alerts(const StandardStreams& streams, std::span<const std::st
 bool searches_instead_of_action(const StandardStreams& streams,
                                 std::span<const std::string> arguments, std::size_t position) {
   const Command* const command = find_command(arguments[position]);
-  if ((command != &kCacheCommand && command != &kDashboardsCommand) || has_server_flag(arguments) ||
-      has_flag(arguments, "--profile", "-p") || has_flag(arguments, "--help", "-h"))
+  if ((command != &kCacheCommand && command != &kDashboardsCommand &&
+       command != &kLookupsCommand) ||
+      has_server_flag(arguments) || has_flag(arguments, "--profile", "-p") ||
+      has_flag(arguments, "--help", "-h"))
     return false;
-  for (const char* action : {"list", "show", "stats", "clear"})
+  for (const char* action : {"list", "show", "stats", "clear", "get", "put", "delete"})
     if (std::ranges::count(arguments.subspan(position + 1), action) > 0) return false;
   return has_input(streams, arguments) || has_file_behind(arguments, position);
 }
@@ -267,6 +272,7 @@ Result<Request> understand(const StandardStreams& streams, std::vector<std::stri
     if (is_backup_word(name) || name == kAlertsCommand.name) return true;
     if (is_delete_word(name)) return true;
     if (name == kCacheCommand.name || name == kDashboardsCommand.name) return true;
+    if (name == kLookupsCommand.name) return true;
     // Logs are full of words like these.
     constexpr std::string_view kPlainWords[] = {"keys", "login", "logout", "tail", "top",
                                                 "jobs", "saved", "save",   "run",  "shippers"};

@@ -28,6 +28,9 @@ void declare_input_flags(FlagSet& flags, Arguments& arguments) {
   flags.toggle("--lines", arguments.lines,
                "treat each line as one event; do not join stack traces");
   declare_time_field_flag(flags, arguments);
+  flags.value("--lookup-dir", "DIR", arguments.lookup_directory,
+              "directory of the CSV files for lookups (default: the current one)");
+  flags.value("--geoip", "FILE", arguments.geoip_file, "MaxMind City database for iplocation");
   flags.value("--since,-s", "TIME", arguments.since,
               "start of the time range (15m, -1d or a date)");
   flags.value("--from", "TIME", arguments.from, "only events at or after this time");

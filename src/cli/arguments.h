@@ -31,6 +31,8 @@ struct Arguments {
   std::optional<std::string> sourcetype;
   bool lines = false;
   std::vector<std::string> time_fields;
+  std::optional<std::string> lookup_directory;
+  std::optional<std::string> geoip_file;
   std::optional<std::string> since;
   std::optional<std::string> from;
   std::optional<std::string> to;
@@ -113,6 +115,8 @@ struct Arguments {
   bool dry_run = false;
   bool force = false;
   bool prune = false;
+  bool shared = false;
+  std::optional<std::string> table_audience;
   bool cancel = false;
   bool wait_for_drain = false;
   bool ignore_missing = false;

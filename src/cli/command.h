@@ -51,6 +51,7 @@ extern const Command kStatusCommand;
 extern const Command kHealthCommand;
 extern const Command kCacheCommand;
 extern const Command kIndexesCommand;
+extern const Command kLookupsCommand;
 extern const Command kDeleteCommand;
 extern const Command kDeletesCommand;
 extern const Command kShippersCommand;

@@ -18,7 +18,7 @@ constexpr std::array kSearchGroup = {&kQueryCommand,  &kShellCommand, &kTailComm
 constexpr std::array kExploreGroup = {&kFieldsCommand,  &kFormatsCommand,  &kIndexesCommand,
                                       &kExplainCommand, &kExamplesCommand, &kDashboardsCommand};
 constexpr std::array kSavedGroup = {&kSaveCommand, &kSavedCommand, &kRunCommand, &kJobsCommand};
-constexpr std::array kDefinitionsGroup = {&kApplyCommand, &kDefinitionsCommand};
+constexpr std::array kDefinitionsGroup = {&kApplyCommand, &kDefinitionsCommand, &kLookupsCommand};
 constexpr std::array kAlertsGroup = {&kAlertsCommand};
 constexpr std::array kSendGroup = {&kIngestCommand, &kImportCommand, &kShippersCommand};
 constexpr std::array kOperateGroup = {&kServerCommand, &kStatusCommand,  &kHealthCommand,

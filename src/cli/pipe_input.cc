@@ -158,6 +158,7 @@ Mode choose_mode(const Session& session) {
   const Arguments& arguments = session.arguments;
   if (!arguments.files.empty()) return Mode::kFiles;
   if (arguments.server || arguments.profile) return Mode::kServer;
+  if (arguments.lookup_directory) return Mode::kStandardInput;  // inputlookup needs no input.
   return session.streams.input == InputKind::kData ? Mode::kStandardInput : Mode::kServer;
 }
 

@@ -15,8 +15,8 @@ namespace lynxdb::cli {
 
 enum class Mode : std::uint8_t { kFiles, kStandardInput, kServer };
 
-// --file wins; else an explicit --server or --profile; else data on standard input; else the
-// server.
+// --file wins; else an explicit --server or --profile; else --lookup-dir or data on standard
+// input; else the server.
 Mode choose_mode(const Session& session);
 
 // Of times without a zone: --tz, else `ingest.default_timezone`, else UTC.

@@ -15,6 +15,7 @@
 #include "cli/result_output.h"
 #include "cli/time_range.h"
 #include "config/values.h"
+#include "lookups/directory.h"
 #include "query/parse_query.h"
 
 namespace lynxdb::cli {
@@ -63,6 +64,10 @@ Result<query::QueryOptions> query_options(const Session& session) {
   options.spill_directory = temporary_directory(session);
   options.spill_bytes_max =
       session.settings.bytes("query.max_temp_dir_size_bytes", options.spill_bytes_max);
+  const config::Settings::Value* geoip = session.settings.find("geoip.city_file");
+  options.tables = lookups::directory_tables(
+      session.arguments.lookup_directory.value_or("."),
+      session.arguments.geoip_file.value_or(geoip != nullptr ? geoip->text : ""));
   const TimeRange range = TRY(time_range(session, options.now_ns));
   options.from_ns = range.from_ns;
   options.to_ns = range.to_ns;

@@ -102,7 +102,7 @@ class RemoteQuery {
         spill_(options_.spill_directory, options_.spill_bytes_max),
         client_(std::move(client)) {}
 
-  int run(const std::string& body);
+  int run(const std::string& body, bool allows_writes);
 
  private:
   Result<client::StreamEnd> receive(const std::string& body);
@@ -133,11 +133,13 @@ class RemoteQuery {
   std::unique_ptr<JsonRows> rows_;
   Shape shape_;
   bool has_found_ = false;
+  bool allows_writes_ = false;
   std::optional<client::ServerError> refusal_;
   std::atomic<std::uint64_t> received_{0};
 };
 
-int RemoteQuery::run(const std::string& body) {
+int RemoteQuery::run(const std::string& body, bool allows_writes) {
+  allows_writes_ = allows_writes;
   Result<std::unique_ptr<output::ByteSink>> sink = open_output(session_);
   if (!sink.has_value()) {
     console_.error(sink.error());
@@ -195,6 +197,7 @@ Result<client::StreamEnd> RemoteQuery::receive(const std::string& body) {
   request.method = "POST";
   request.path = "/api/v1/query/stream";
   request.headers = {{"Content-Type", "application/json"}, {"Accept", "application/x-ndjson"}};
+  if (!allows_writes_) request.headers.emplace_back("X-Allow-Writes", "false");
   request.body = body;
   request.compressed_answer = false;
   const client::Response response =
@@ -292,7 +295,7 @@ void RemoteQuery::report_statistics(const client::StreamEnd& end) const {
 
 }  // namespace
 
-int run_remote_query(const Session& session, const std::string& text) {
+int run_remote_query(const Session& session, const std::string& text, bool allows_writes) {
   const Result<> flags = refuse_input_flags(session);
   if (!flags.has_value()) return usage_error(session, flags.error());
   const auto range = remote_range(session);
@@ -303,9 +306,11 @@ int run_remote_query(const Session& session, const std::string& text) {
   if (!writer.has_value()) return usage_error(session, writer.error());
   Result<client::HttpClient::Options> client = client_options(session);
   if (!client.has_value()) return usage_error(session, client.error());
+  // --analyze runs the query a second time.
   const int code =
       RemoteQuery(session, text, *std::move(client), *std::move(options), *std::move(writer))
-          .run(request_body(text, *range, session.arguments));
+          .run(request_body(text, *range, session.arguments),
+               allows_writes && !session.arguments.analyze);
   if (code != kExitOk || !session.arguments.analyze) return code;
   return explain_remote_query(session, text, ExplainTo::kMessages);
 }

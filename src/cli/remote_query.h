@@ -11,7 +11,7 @@ namespace lynxdb::cli {
 // Rows go where those of run_query go, as they come. The query stops on the server, too, when it
 // is interrupted, its time is up, or nobody reads its rows. Returns the exit code; errors were
 // reported.
-int run_remote_query(const Session& session, const std::string& text);
+int run_remote_query(const Session& session, const std::string& text, bool allows_writes);
 
 enum class ExplainTo : std::uint8_t {
   kOutput,          // The plan, on standard output.

@@ -37,6 +37,9 @@ Result<> refuse_input_flags(const Session& session) {
   };
   if (arguments.source)
     return refused("--source", "to filter, write it into the query: source=" + *arguments.source);
+  if (arguments.lookup_directory)
+    return refused("--lookup-dir", "upload the tables with lynxdb lookups put FILE");
+  if (arguments.geoip_file) return refused("--geoip", "set geoip.city_file on the server");
   if (arguments.sourcetype)
     return refused("--sourcetype",
                    "to filter, write it into the query: sourcetype=" + *arguments.sourcetype);

@@ -16,6 +16,7 @@
 #include "cli/query_watch.h"
 #include "cli/remote_query.h"
 #include "cli/result_output.h"
+#include "lookups/directory.h"
 #include "output/number_text.h"
 #include "query/engine.h"
 #include "query/explain.h"
@@ -246,10 +247,12 @@ void QueryRun::report_analysis(const spl2::Query& query) const {
 int run_query(const Session& session, const std::string& text, const RunOptions& run) {
   if (choose_mode(session) == Mode::kServer)
     return session.arguments.explain ? explain_remote_query(session, text, ExplainTo::kOutput)
-                                     : run_remote_query(session, text);
+                                     : run_remote_query(session, text, run.allows_writes);
   if (session.arguments.explain) return explain_query(session, text);
   Result<query::QueryOptions> options = query_options(session);
   if (!options.has_value()) return usage_error(session, options.error());
+  if (run.allows_writes)
+    options->writer = lookups::directory_writer(session.arguments.lookup_directory.value_or("."));
   Result<output::WriterOptions> writer = writer_options(session);
   if (!writer.has_value()) return usage_error(session, writer.error());
   std::shared_ptr<const spl2::Query> query = parse_or_report(session, text);

@@ -14,6 +14,8 @@ struct RunOptions {
   bool analysis_is_data = false;  // --analyze goes to standard output, not standard error.
   // The writer says itself why there are no rows.
   bool explains_no_rows = false;
+  // Only for commands that run the user's query once, as it was written.
+  bool allows_writes = false;
 };
 
 // Over files or standard input, or on a server (remote_query.h; `run` is for the former only). Rows

@@ -274,6 +274,10 @@ void read_rest(Reader& in, ServerConfig& config) {
   in.read("auth.root_key_file", config.auth.root_key_file);
   std::string initial_root_key;  // A secret that only the server command needs.
   in.read("auth.initial_root_key", initial_root_key);
+  in.read("lookups.max_table_size", config.lookups.table_bytes_max);
+  in.read("lookups.max_total_size", config.lookups.total_bytes_max);
+  in.read("lookups.cache_size", config.lookups.cache_bytes);
+  in.read("geoip.city_file", config.lookups.geoip_city_file);
   in.read("tail.max_concurrent_sessions", config.tail.max_concurrent_sessions);
   in.read("tail.max_session_duration", config.tail.max_session_duration);
   read_sign_in(in, config.auth.sign_in);

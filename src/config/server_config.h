@@ -128,6 +128,13 @@ struct QueryConfig {
   std::uint64_t slow_query_threshold_ms = 0;  // 0 = none.
 };
 
+struct LookupsConfig {
+  std::uint64_t table_bytes_max = 0;
+  std::uint64_t total_bytes_max = 0;  // Of one audience.
+  std::uint64_t cache_bytes = 0;
+  std::string geoip_city_file;  // Empty: none.
+};
+
 struct IngestConfig {
   std::uint64_t max_body_bytes = 0;
   std::uint64_t max_batch_events = 0;
@@ -229,6 +236,7 @@ struct ServerConfig {
   AuthConfig auth;
   StorageConfig storage;
   QueryConfig query;
+  LookupsConfig lookups;
   IngestConfig ingest;
   HttpConfig http;
   TailConfig tail;

@@ -14,8 +14,9 @@
 
 namespace lynxdb::query {
 
-class CpuShare;    // execution/cpu_turns.h
-class SpillSpace;  // execution/spill.h
+class CpuShare;       // execution/cpu_turns.h
+class SpillSpace;     // execution/spill.h
+class LookupSession;  // query/run/lookup_session.h
 
 // Advice and warnings for the user, collected from all threads; each text once, at most 100.
 class Hints {
@@ -69,8 +70,9 @@ struct Execution {
   std::int64_t now_ns = 0;  // Start of the query: now(), the same everywhere.
   // Of the timechart that ran last, where its events decided how long the buckets are.
   std::atomic<std::int64_t> fitted_span_ns{0};
-  std::size_t threads = 1;  // Workers for the parallel part.
-  CpuShare* cpu = nullptr;  // Null: they take no turns with those of other queries.
+  std::size_t threads = 1;           // Workers for the parallel part.
+  CpuShare* cpu = nullptr;           // Null: they take no turns with those of other queries.
+  LookupSession* lookups = nullptr;  // Null while a query is only checked.
 };
 
 inline constexpr std::size_t kBatchRows =

@@ -162,6 +162,7 @@ Result<> ShareRunner::send_groups(Running& running, const cluster::ShareOutput& 
   options.threads = options_.threads;
   options.spill_directory = options_.spill_directory;
   options.spill_bytes_max = options_.spill_bytes_max;
+  options.tables = options_.tables;
   options.now_ns = share.now_ns;
   options.from_ns = share.scan.query_from_ns;
   options.to_ns = share.scan.query_to_ns;

@@ -4,6 +4,7 @@
 
 #include <atomic>
 #include <chrono>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -12,6 +13,7 @@
 #include "base/result.h"
 #include "cluster/rpc/data_handlers.h"
 #include "gather/share_codec.h"
+#include "query/run/query_options.h"
 #include "scan/segment_opener.h"
 #include "scan/store_source.h"
 
@@ -25,6 +27,7 @@ struct ShareRunnerOptions {
   std::uint64_t memory_bytes = 0;
   std::string spill_directory;
   std::uint64_t spill_bytes_max = 0;
+  std::shared_ptr<lookups::Tables> tables{};  // Opens the versions that fragments name.
 };
 
 // Thread-safe. `segments` must outlive it.

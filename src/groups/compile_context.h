@@ -11,6 +11,8 @@
 
 namespace lynxdb::query {
 
+class LookupSession;  // query/run/lookup_session.h
+
 // What a command needs to know when it is compiled.
 struct CompileContext {
   std::int64_t now_ns = 0;
@@ -28,6 +30,7 @@ struct CompileContext {
   std::optional<std::vector<std::string>> series{};
   // The command in the query's text, for mistakes that only its rows show.
   base::TextSpan command_span{};
+  LookupSession* lookups = nullptr;  // Null: lookup and iplocation do not compile.
 };
 
 }  // namespace lynxdb::query

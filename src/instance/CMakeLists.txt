@@ -10,9 +10,8 @@ lynxdb_module(instance
           cluster/shutdown_mark.cc cluster/start_checks.cc cluster/write_prospects.cc cluster/replication_change.cc cluster/zone_problem.cc
   TESTS   feature_levels_test.cc index_limit_test.cc object_access_test.cc object_place_test.cc retry_probe_test.cc store_monitor_test.cc store_sink_test.cc
           cluster/cluster_clock_test.cc cluster/cluster_settings_test.cc cluster/cluster_view_test.cc cluster/contacts_test.cc cluster/power_loss_test.cc cluster/shared_store_test.cc cluster/shutdown_mark_test.cc cluster/zone_problem_test.cc
-  DEPS    base retention catalog indexes config io s3 event ingest segment metadata backup auth storage replication cluster spl2 query scan gather server)
-  DEPS    erasure
-          base retention indexes config io s3 event ingest segment metadata backup auth storage replication cluster spl2 query scan gather server)
+  DEPS    erasure lookups
+          base retention catalog indexes config io s3 event ingest segment metadata backup auth storage replication cluster spl2 query scan gather server)
 
 lynxdb_compile_apart(cluster/certificate_watch.cc object_store_check.cc)
 lynxdb_compile_apart(cluster/shared_store.cc feature_levels.cc)

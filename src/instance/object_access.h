@@ -37,6 +37,8 @@ class ObjectAccess {
   io::RangeCache* cache() { return cache_.get(); }
   scan::RemoteSegments* remote() { return remote_.get(); }
 
+  io::ObjectStore& store() { return objects_; }
+
  private:
   ObjectAccess(const config::ServerConfig& config, io::ObjectStore& objects);
 

@@ -4,6 +4,7 @@ lynxdb_module(metadata NO_TSAN
           records.cc replication_policy.cc saved_search.cc segment_rules.cc segments.cc state.cc state_delta.cc summaries.cc
           expiry_plan.cc index_drops.cc
           deletes.cc
+          lookup_tables.cc
   TESTS   api_key_test.cc cluster_state_test.cc feature_level_test.cc local_metadata_test.cc mirrored_metadata_test.cc persistent_map_test.cc records_test.cc replication_policy_test.cc saved_search_test.cc segments_test.cc state_machine_test.cc
           deletes_test.cc
   DEPS    base retention io)

@@ -1,6 +1,7 @@
 #include "query/engine.h"
 
 #include "event/attached_fields.h"
+#include "query/run/lookup_session.h"
 #include "query/run/pipeline_builder.h"
 #include "query/stages/timechart_span.h"
 #include "spl2/traits.h"
@@ -12,6 +13,8 @@ struct RunningQuery::Impl {
       : options(std::move(query_options)),
         spill(options.spill_directory, options.spill_bytes_max),
         execution(options.memory_limit_bytes, spill, options.cancellation, options.memory_pool),
+        writes(spl2::first_write(*query) != nullptr),
+        lookups(options.tables, writes ? options.writer : nullptr, execution),
         builder(std::move(query), options, std::move(open), execution) {
     execution.now_ns = options.now_ns;
     execution.threads = options.threads;
@@ -23,6 +26,8 @@ struct RunningQuery::Impl {
   const QueryOptions options;
   SpillSpace spill;
   Execution execution;
+  const bool writes;
+  LookupSession lookups;
   PipelineBuilder builder;
   OperatorPtr rows;  // Last: its workers use everything above.
   bool finished = false;
@@ -79,6 +84,7 @@ Result<std::unique_ptr<RunningQuery>> start(std::shared_ptr<const spl2::Query> q
       std::make_unique<RunningQuery::Impl>(std::move(query), std::move(options), std::move(open));
   TRY(impl->builder.check());
   impl->rows = TRY(impl->builder.open_main());
+  if (impl->writes) impl->rows = impl->lookups.commit_before(std::move(impl->rows));
   return std::make_unique<RunningQuery>(std::move(impl));
 }
 
@@ -86,9 +92,7 @@ namespace {
 
 std::size_t stored_scans(const spl2::Pipeline& pipeline, std::size_t default_scans) {
   std::size_t scans = 0;
-  const bool makes_rows =
-      !pipeline.commands.empty() &&
-      std::holds_alternative<spl2::MultisearchCommand>(pipeline.commands.front().node);
+  const bool makes_rows = !pipeline.commands.empty() && spl2::makes_rows(pipeline.commands.front());
   if (!makes_rows) {
     if (pipeline.sources.empty()) scans = default_scans;
     for (const spl2::SourceName& source : pipeline.sources) scans += source.cte ? 0 : 1;

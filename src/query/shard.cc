@@ -8,6 +8,7 @@
 #include "execution/spill.h"
 #include "groups/remote_groups.h"
 #include "query/plan/rewrite.h"
+#include "query/run/lookup_session.h"
 #include "query/run/misread_values.h"
 #include "query/run/parallel.h"
 #include "query/run/pipeline_builder.h"
@@ -23,6 +24,7 @@ struct ShardRun {
       : options(query_options),
         spill(options.spill_directory, options.spill_bytes_max),
         execution(options.memory_limit_bytes, spill, options.cancellation, options.memory_pool),
+        lookups(options.tables, nullptr, execution),
         builder(std::move(query), options, std::move(open), execution) {
     execution.now_ns = options.now_ns;
     execution.threads = options.threads;
@@ -34,6 +36,7 @@ struct ShardRun {
   const QueryOptions options;
   SpillSpace spill;
   Execution execution;
+  LookupSession lookups;
   PipelineBuilder builder;
 };
 

@@ -26,7 +26,7 @@ lynxdb_module(server
           metrics/rate_history.cc routes/language_route.cc routes/openapi_route.cc routes/search_routes.cc searches/search_json.cc searches/search_shelf.cc ui/page.cc
   TESTS   http/http_server_test.cc http/chunked_decoder_test.cc http/client_address_test.cc http/compression_test.cc http/known_parameters_test.cc http/router_test.cc
           query/query_pool_test.cc
-  DEPS    base retention indexes config io event ingest doors metadata backup auth signin spl2 execution expression query output notify mcp dashboards alerts catalog elastic
+  DEPS    base retention indexes config io event ingest doors metadata backup auth signin spl2 execution expression lookups query output notify mcp dashboards alerts catalog elastic
           erasure
   LIBS    lynxdb_openapi lynxdb_page Boost::headers gRPC::grpc++ OpenSSL::SSL OpenSSL::Crypto ZLIB::ZLIB PkgConfig::DEFLATE PkgConfig::ZSTD simdjson::simdjson)
 
@@ -51,6 +51,7 @@ if(LYNXDB_SANITIZE MATCHES thread)
     "TSAN_OPTIONS=ignore_noninstrumented_modules=1:suppressions=${CMAKE_SOURCE_DIR}/scripts/tsan.supp")
 endif()
 add_subdirectory(alerts)
+add_subdirectory(lookups)
 add_subdirectory(receivers)
 add_subdirectory(shippers)
 add_subdirectory(sockets)

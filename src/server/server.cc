@@ -14,6 +14,8 @@
 #include "server/deletes/delete_api.h"
 #include "server/http/front.h"
 #include "server/live/event_streams.h"
+#include "server/lookups/lookup_routes.h"
+#include "server/lookups/lookup_store.h"
 #include "server/metrics/rate_history.h"
 #include "server/query/batch_route.h"
 #include "server/query/cache_routes.h"
@@ -39,6 +41,8 @@ constexpr std::size_t kSearchRequestsWaitingMax = 64;
 constexpr std::size_t kAlertRouteThreads = 2;
 constexpr std::size_t kAlertRequestsWaitingMax = 64;
 constexpr std::size_t kFlushRequestsWaitingMax = 16;
+constexpr std::size_t kLookupThreads = 2;
+constexpr std::size_t kLookupRequestsWaitingMax = 32;
 
 // Its name was checked when the configuration was read.
 event::TimeZone default_zone(const config::ServerConfig& config) {
@@ -95,6 +99,7 @@ class RunningServer final : public Server {
       : info_(std::move(info)),
         shippers_(std::make_shared<shippers::Registry>(parts.clock, info_.node_name, info_.log)),
         listener_(std::move(listener)),
+        lookups_({parts.metadata, parts.objects, parts.clock, parts.catch_up, info_.log}, config),
         gate_({.metadata = parts.metadata,
                .sink = parts.sink,
                .clock = parts.clock,
@@ -110,7 +115,7 @@ class RunningServer final : public Server {
                     {info_.node_name, config.query.job_ttl, config.query.job_gc_interval,
                      parts.ask_nodes, [this] { return rates_.line(); }}),
         query_(parts.reader, activities_, parts.clock, query_limits(config),
-               config.query.global_query_pool_bytes),
+               config.query.global_query_pool_bytes, &lookups_),
         tails_(parts.clock, config.tail.max_concurrent_sessions, config.tail.max_session_duration),
         job_streams_(parts.clock, config.tail.max_concurrent_sessions,
                      config.tail.max_session_duration),
@@ -147,6 +152,7 @@ class RunningServer final : public Server {
              .certificate_days_left = [this] { return listener_->certificate_days_left(); }} {
     api_.write_door_metrics = [this](MetricsText& out) { socket_doors_.write_metrics(out); };
     api_.flush = parts.flush;
+    api_.lookups = &lookups_;
     api_.alerts = &evaluator_;
     receivers_.set_may_send([this] { return evaluator_.may_send(); });
     alert_routes_.add_to(listener_->front().router(), *alert_work_);
@@ -156,6 +162,7 @@ class RunningServer final : public Server {
     definitions_.add_to(listener_->front().router(), *search_work_);
     add_all_routes(listener_->front().router(), api_);
     add_batch_route(listener_->front().router(), api_);
+    add_lookup_routes(listener_->front().router(), api_, *lookup_work_);
     add_cache_routes(listener_->front().router(), api_);
     add_dashboard_routes(listener_->front().router(), api_,
                          {definitions_, parts.metadata, parts.catch_up});
@@ -219,6 +226,7 @@ class RunningServer final : public Server {
     query_.set_limits(query_limits(config));
     receivers_.reload(config);
     definitions_.reload(config);
+    lookups_.reload(config);
     return {};
   }
 
@@ -243,6 +251,7 @@ class RunningServer final : public Server {
     backups_->stop();
     deletes_->stop();
     flush_work_.reset();
+    lookup_work_.reset();
     inquiries_.reset();
     search_work_.reset();
     query_.stop();
@@ -256,6 +265,7 @@ class RunningServer final : public Server {
   const std::shared_ptr<shippers::Registry> shippers_;
   // Stopped first, destroyed behind the services: their tasks may still hold its requests.
   const std::unique_ptr<Listener> listener_;
+  LookupStore lookups_;
   Gate gate_;
   ingest::Ingester ingest_;
   SocketDoors socket_doors_;
@@ -269,6 +279,8 @@ class RunningServer final : public Server {
   Receivers receivers_;
   SearchShelf searches_;
   DefinitionRoutes definitions_;
+  std::optional<ingest::WorkQueue> lookup_work_{std::in_place, kLookupThreads,
+                                                kLookupRequestsWaitingMax};
   std::optional<ingest::WorkQueue> flush_work_{std::in_place, 1, kFlushRequestsWaitingMax};
   std::optional<ingest::WorkQueue> search_work_{std::in_place, kSearchThreads,
                                                 kSearchRequestsWaitingMax};

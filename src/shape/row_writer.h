@@ -31,13 +31,14 @@ class RowWriter {
   void set_names(std::vector<std::string> names);
   bool has_names() const { return !names_.empty(); }
   void append(const std::vector<TableCell>& cells, std::string& out);
+  // Appends `text` as JSON if it is a number with a decimal comma or grouped digits.
+  bool append_local_number(std::string_view text, std::string& out) const;
 
  private:
   void find_time(const std::vector<TableCell>& cells);
   std::string time_of(const std::vector<TableCell>& cells) const;
   void append_value(const TableCell& cell, std::string& out) const;
   bool append_with_minus_sign(std::string_view text, std::string& out) const;
-  bool append_local_number(std::string_view text, std::string& out) const;
 
   Options options_;
   std::vector<std::string> names_;

@@ -6,6 +6,7 @@ lynxdb_module(spl2 NO_TSAN
           pipeline_parser.cc pipeline_printer.cc regex_scan.cc row_commands.cc search_parser.cc search_pattern.cc
           search_printer.cc time_bound.cc variables.cc log_commands.cc
           habit_hints.cc level_conditions.cc level_scale.cc made_fields.cc
+          iplocation_command.cc lookup_commands.cc lookup_syntax.cc write_commands.cc
           chart_command.cc eval_commands.cc rewriter.cc table_commands.cc top_command.cc traits.cc
           flow_analysis.cc flow_clauses.cc flow_commands.cc flow_rankings.cc flow_summaries.cc flow_syntax.cc
           call_rewrites.cc searchmatch.cc unpack_commands.cc

@@ -285,6 +285,59 @@ struct JoinCommand {
   std::vector<std::string> fields;
   PipelinePtr sub;
 };
+struct LookupCommand {
+  enum class Mode : std::uint8_t { kExact, kNoCase, kWildcard, kCidr };
+  struct Key {
+    std::string column{};
+    std::string field{};
+    Mode mode = Mode::kExact;
+  };
+  struct Output {
+    std::string column{};
+    std::string field{};
+    bool only_new = false;
+    bool glob = false;  // It stands for the columns that match, which are known at run time.
+  };
+  std::string table;  // As written; `$name` for a CTE.
+  bool is_cte = false;
+  std::uint64_t max = 100;
+  std::vector<Key> keys;
+  std::vector<Output> outputs;  // At least one of each.
+  std::string version;          // Of a stored table, once the query has opened it.
+
+  bool has_globs() const;
+  std::vector<std::string> fields() const;  // That it sets, apart from the globs.
+};
+struct InputLookupCommand {  // First command only.
+  std::string table{};
+  bool is_cte = false;
+  std::uint64_t start = 0;
+  bool strict = true;  // Else a missing table has no rows.
+};
+struct OutputLookupCommand {
+  std::string table;
+  bool append = false;
+  std::string key_field;
+  std::uint64_t max = 0;  // 0 = all.
+  bool create_empty = true;
+  bool override_if_empty = true;
+};
+struct CollectCommand {
+  using Marker = std::vector<std::pair<std::string, std::string>>;
+  std::string index = "summary";
+  std::string source;  // Empty labels: those of the rows.
+  std::string sourcetype;
+  std::string host;
+  Marker marker;  // Fields added to each event.
+};
+struct IplocationCommand {
+  std::string field;
+  std::string prefix;
+  bool all_fields = false;
+  std::vector<std::string> languages{"en"};  // In order of preference.
+
+  std::vector<std::string> fields() const;
+};
 struct AppendCommand {
   PipelinePtr sub;
 };
@@ -388,11 +441,12 @@ struct CommandNode
     : std::variant<SearchCommand, WhereCommand, EvalCommand, FieldsCommand, RenameCommand,
                    HeadCommand, TailCommand, SortCommand, DedupCommand, StatsCommand,
                    EventstatsCommand, StreamstatsCommand, TimechartCommand, BinCommand, TopCommand,
-                   UnpackCommand, PackCommand,
-                   RexCommand, FillnullCommand, JoinCommand, AppendCommand, MultisearchCommand,
-                   TransactionCommand, XyseriesCommand, RegexCommand, ReverseCommand, UnrollCommand,
-                   ExplodeCommand, DescribeCommand, TraceCommand, SessionizeCommand,
-                   PatternsCommand, FacetsCommand, CompareCommand, ContextCommand> {
+                   UnpackCommand, PackCommand, RexCommand, FillnullCommand, JoinCommand,
+                   AppendCommand, MultisearchCommand, LookupCommand, InputLookupCommand,
+                   OutputLookupCommand, CollectCommand, IplocationCommand, TransactionCommand,
+                   XyseriesCommand, RegexCommand, ReverseCommand, UnrollCommand, ExplodeCommand,
+                   DescribeCommand, TraceCommand, SessionizeCommand, PatternsCommand, FacetsCommand,
+                   CompareCommand, ContextCommand> {
   using variant::variant;
 
   // Out of line: each expands to code for every alternative.
@@ -445,8 +499,8 @@ struct Query {
   std::vector<Cte> ctes;  // Each may use earlier ones.
   PipelinePtr main;
   std::vector<Hint> hints;
-  std::vector<std::string> hints_if_empty;  // Advice for when the query gives no rows.
-  base::FeatureLevel level = base::kNewestFeatureLevel;   // Whose rules the tree follows.
+  std::vector<std::string> hints_if_empty;               // Advice for when the query gives no rows.
+  base::FeatureLevel level = base::kNewestFeatureLevel;  // Whose rules the tree follows.
   base::FeatureLevel needs = base::FeatureLevel::kFirst;  // Nodes below it cannot read the text.
 };
 

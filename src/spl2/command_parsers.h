@@ -73,6 +73,16 @@ bool parse_facets_command(Context& context, std::string_view word, std::vector<C
 bool parse_compare_command(Context& context, std::string_view word, std::vector<Command>& commands);
 bool parse_context_command(Context& context, std::string_view word, std::vector<Command>& commands);
 
+// lookup_commands.cc, write_commands.cc, iplocation_command.cc
+bool parse_lookup_command(Context& context, std::string_view word, std::vector<Command>& commands);
+bool parse_inputlookup_command(Context& context, std::string_view word,
+                               std::vector<Command>& commands);
+bool parse_outputlookup_command(Context& context, std::string_view word,
+                                std::vector<Command>& commands);
+bool parse_collect_command(Context& context, std::string_view word, std::vector<Command>& commands);
+bool parse_iplocation_command(Context& context, std::string_view word,
+                              std::vector<Command>& commands);
+
 // combine_commands.cc
 bool parse_join_command(Context& context, std::string_view word, std::vector<Command>& commands);
 bool parse_append_command(Context& context, std::string_view word, std::vector<Command>& commands);

@@ -3,6 +3,7 @@
 #include "base/units.h"
 #include "spl2/call_text.h"
 #include "spl2/duration.h"
+#include "spl2/lookup_syntax.h"
 #include "spl2/name_printer.h"
 #include "spl2/printer.h"
 
@@ -166,6 +167,12 @@ std::string text(const JoinCommand& c) {
   return fmt::format("join{} {} {}", join_type(c.type), join_names(c.fields),
                      subsearch_text(c.sub));
 }
+
+std::string text(const LookupCommand& c) { return command_text(c); }
+std::string text(const InputLookupCommand& c) { return command_text(c); }
+std::string text(const OutputLookupCommand& c) { return command_text(c); }
+std::string text(const CollectCommand& c) { return command_text(c); }
+std::string text(const IplocationCommand& c) { return command_text(c); }
 
 std::string text(const MultisearchCommand& c) {
   std::string result = "multisearch";

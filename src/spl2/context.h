@@ -51,6 +51,7 @@ struct Context {
   std::vector<std::string> seen_options;                  // Of the command that is parsed.
   base::FeatureLevel needs = base::FeatureLevel::kFirst;  // Query::needs
   bool in_cte = false;                // `;` and a new statement's line end the pipeline.
+  bool starts_pipeline = false;       // Nothing comes before the command that is parsed.
   std::set<std::string> made_fields;  // By any command so far.
   // Those that hold levels at this point of the pipeline, such as x of `stats max(_level) AS x`.
   std::set<std::string> level_fields{std::string(kLevelField)};

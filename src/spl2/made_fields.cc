@@ -20,6 +20,12 @@ struct MadeFields {
     for (const auto& pair : command.pairs)
       made.emplace_back(pair.to, context.level_fields.contains(pair.from));
   }
+  void operator()(const LookupCommand& command) {
+    for (const std::string& field : command.fields()) made.emplace_back(field, false);
+  }
+  void operator()(const IplocationCommand& command) {
+    for (const std::string& field : command.fields()) made.emplace_back(field, false);
+  }
   void operator()(const RexCommand& command) {
     for (const std::string& group : command.groups) made.emplace_back(group, false);
   }

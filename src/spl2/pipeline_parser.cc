@@ -65,6 +65,8 @@ class PipelineParser {
   bool parse_from();
   bool parse_source();
   bool parse_cte_source();
+  bool at_table_dataset();
+  bool parse_table_dataset();
   bool parse_from_where();
   bool parse_piped_command();
   bool parse_command(std::string_view word);
@@ -148,6 +150,9 @@ bool PipelineParser::parse_start() {
   const std::string_view run = cursor_.text().substr(position, run_end - position);
   const bool condition = cursor_.comparison_at(cursor_.after_space(run_end)).length > 0;
   if (is_leading_command(run) && !condition) return parse_command(run);
+  // `[inputlookup t]`, as in Splunk. At the start of a whole query the word remains a search.
+  const bool reads_table = to_lower(run) == "inputlookup" || to_lower(run) == "inputcsv";
+  if (reads_table && !condition && kind_ != PipelineKind::kMain) return parse_command(run);
   return parse_leading_search();
 }
 
@@ -171,6 +176,7 @@ void PipelineParser::take_index() {
 }
 
 bool PipelineParser::parse_from() {
+  if (at_table_dataset()) return parse_table_dataset();
   command_ = "from";
   pipeline_.explicit_from = true;
   do {
@@ -179,6 +185,22 @@ bool PipelineParser::parse_from() {
   if (cursor_.peek() == '[' && !parse_source_range(context_, pipeline_.commands)) return false;
   if (context_.at_command_end() || !cursor_.next_is("where")) return true;
   return parse_from_where();
+}
+
+// Splunk's `from inputlookup:TABLE`. No index has a colon in its name.
+bool PipelineParser::at_table_dataset() {
+  const std::string word = to_lower(cursor_.peek_word());
+  return (word == "inputlookup" || word == "lookup") &&
+         cursor_.at(cursor_.position() + word.size()) == ':';
+}
+
+bool PipelineParser::parse_table_dataset() {
+  command_ = "inputlookup";
+  ++command_count_;
+  cursor_.seek(cursor_.position() + cursor_.peek_word().size() + 1);
+  context_.seen_options.clear();
+  context_.starts_pipeline = true;
+  return find_command(command_)(context_, command_, pipeline_.commands);
 }
 
 bool PipelineParser::parse_cte_source() {
@@ -285,6 +307,7 @@ bool PipelineParser::parse_command(std::string_view written) {
   const std::size_t before = commands.size();
   context_.command = command_;
   context_.seen_options.clear();
+  context_.starts_pipeline = first && !pipeline_.explicit_from;
   if (!parse(context_, command_, commands)) return false;
   if (commands.size() > 2 * context_.options.commands_max)
     return context_.fail(span,

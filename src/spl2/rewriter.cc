@@ -38,6 +38,15 @@ struct ColumnsAfter {
     for (const std::string& name : command.groups) add(name);
   }
   void operator()(const PackCommand& command) { add(command.target); }
+  void operator()(const LookupCommand& command) {
+    if (command.has_globs()) columns.reset();
+    for (const std::string& name : command.fields()) add(name);
+  }
+  void operator()(const IplocationCommand& command) {
+    for (const std::string& name : command.fields()) add(name);
+  }
+  void operator()(const OutputLookupCommand& /*command*/) {}
+  void operator()(const CollectCommand& /*command*/) {}
   void operator()(const FillnullCommand& command) {
     for (const std::string& name : command.fields) add(name);
   }

@@ -28,6 +28,7 @@ struct DeclaredTraits {
   static constexpr Traits kAddsEvents{kManyRows, kAny, kChanged, kEvents, kNone};
   static constexpr Traits kReshapes{kManyRows, kAny, kChanged, kTable, kNone};
   static constexpr Traits kAggregates{kGroups, kAny, kChanged, kTable, kNone};
+  static constexpr Traits kStoresRows{kManyRows, kSame, kKept, kEvents, kWrites};
 
   Traits operator()(const SearchCommand& /*unused*/) const { return kFilter; }
   // The planner moves filters and may apply them twice, which would change a random sample.
@@ -65,6 +66,11 @@ struct DeclaredTraits {
   Traits operator()(const SortCommand& /*unused*/) const { return kReorders; }
   Traits operator()(const ReverseCommand& /*unused*/) const { return kReorders; }
   Traits operator()(const JoinCommand& /*unused*/) const { return kAddsEvents; }
+  Traits operator()(const LookupCommand& /*unused*/) const { return kSetsFields; }
+  Traits operator()(const IplocationCommand& /*unused*/) const { return kSetsFields; }
+  Traits operator()(const InputLookupCommand& /*unused*/) const { return kReshapes; }
+  Traits operator()(const OutputLookupCommand& /*unused*/) const { return kStoresRows; }
+  Traits operator()(const CollectCommand& /*unused*/) const { return kStoresRows; }
   Traits operator()(const ContextCommand& /*unused*/) const { return kAddsEvents; }
   Traits operator()(const AppendCommand& /*unused*/) const { return kReshapes; }
   Traits operator()(const MultisearchCommand& /*unused*/) const { return kReshapes; }
@@ -91,6 +97,11 @@ const Command* first_write_in(const Pipeline& pipeline) {
 
 Traits traits_of(const Command& command) {
   return std::visit(DeclaredTraits(), static_cast<const CommandNode::variant&>(command.node));
+}
+
+bool makes_rows(const Command& command) {
+  return std::holds_alternative<MultisearchCommand>(command.node) ||
+         std::holds_alternative<InputLookupCommand>(command.node);
 }
 
 // Many words expand to several commands, so the word promises what all of them do.

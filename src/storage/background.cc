@@ -202,6 +202,7 @@ Result<> StoreImpl::maintain(bool merges, Compactor::Retry retry) {
     compacted = compactor_.run(retry, visible_.of(state), retention_policy()->configured);
   }
   auto dropped = drop_expired();
+  garbage_.add_replaced_tables();
   // What is deleted must not be named by the manifest that a rebuild would find, nor by a change
   // whose outcome is unknown because the metadata's log broke: it may be there after a restart.
   auto mirrored = metadata_.health();

@@ -46,7 +46,7 @@ int run_query_command(const Session& session) {
                            *flag + " does nothing with --explain, which does not run the query");
   if (choose_mode(session) != Mode::kStandardInput)
     remember_query(words.front(), session.arguments);
-  return run_query(session, words.front());
+  return run_query(session, words.front(), {.allows_writes = true});
 }
 
 }  // namespace

@@ -111,7 +111,7 @@ int run_saved(const Session& given, const Command& command, Operands words) {
   }
   const std::string text = json_string_member(*found.data, "q");
   session.console.detail("query: " + text);
-  return run_query(session, text);
+  return run_query(session, text, {.allows_writes = true});
 }
 
 int saved(const Session& session) {

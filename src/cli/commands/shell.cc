@@ -115,7 +115,7 @@ void Shell::remember(const std::string& query) {
 int Shell::run_one(const std::string& query) {
   session_.started = std::chrono::steady_clock::now();
   remember_query(query, session_.arguments);
-  return run_query(session_, query);
+  return run_query(session_, query, {.allows_writes = true});
 }
 
 int run_shell_command(const Session& given) {

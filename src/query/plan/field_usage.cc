@@ -219,6 +219,17 @@ struct Before {
     for (const std::string& field : command.fields) needed.add(field);
     return needed;
   }
+  FieldSet operator()(const spl2::LookupCommand& command) {
+    for (const auto& key : command.keys) needed.add(key.field);
+    return needed;
+  }
+  FieldSet operator()(const spl2::IplocationCommand& command) {
+    needed.add(command.field);
+    return needed;
+  }
+  FieldSet operator()(const spl2::InputLookupCommand&) { return needed; }
+  FieldSet operator()(const spl2::OutputLookupCommand&) { return FieldSet::everything(); }
+  FieldSet operator()(const spl2::CollectCommand&) { return FieldSet::everything(); }
   FieldSet operator()(const spl2::AppendCommand&) { return needed; }
   FieldSet operator()(const spl2::MultisearchCommand&) { return needed; }
   FieldSet operator()(const spl2::TransactionCommand& command) {

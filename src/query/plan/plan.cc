@@ -96,10 +96,7 @@ FieldSet fields_of_sub(const spl2::Command& command, const FieldSet& needed) {
 
 std::vector<spl2::SourceName> sources_of(const spl2::Pipeline& pipeline,
                                          const std::vector<spl2::SourceName>& default_sources) {
-  const bool makes_rows =
-      !pipeline.commands.empty() &&
-      std::holds_alternative<spl2::MultisearchCommand>(pipeline.commands.front().node);
-  if (makes_rows) return {};
+  if (!pipeline.commands.empty() && spl2::makes_rows(pipeline.commands.front())) return {};
   if (!pipeline.sources.empty()) return pipeline.sources;
   if (!default_sources.empty()) return default_sources;
   return {{"main", false, false, {}}};

@@ -50,6 +50,10 @@ bool commutes(const FieldSet& read, const spl2::Command& command) {
   if (const auto* rex = as<spl2::RexCommand>(command)) return reads_none_of(read, rex->groups);
   if (const auto* unpack = as<spl2::UnpackCommand>(command)) return !may_unpack(*unpack, read);
   if (const auto* pack = as<spl2::PackCommand>(command)) return !read.may_read(pack->target);
+  if (const auto* lookup = as<spl2::LookupCommand>(command))
+    return !lookup->has_globs() && reads_none_of(read, lookup->fields());
+  if (const auto* location = as<spl2::IplocationCommand>(command))
+    return reads_none_of(read, location->fields());
   if (const auto* bin = as<spl2::BinCommand>(command))
     return reads_none_of(read, {bin->output.empty() ? bin->field : bin->output});
   if (const auto* fillnull = as<spl2::FillnullCommand>(command))

@@ -155,6 +155,14 @@ struct After {
     if (shape.columns)
       for (const std::string& name : *right.columns) add_column(shape, name);
   }
+  void operator()(const spl2::LookupCommand& command) {
+    if (command.has_globs()) shape.columns.reset();
+    for (const std::string& field : command.fields()) add_column(shape, field);
+  }
+  void operator()(const spl2::IplocationCommand& command) {
+    for (const std::string& field : command.fields()) add_column(shape, field);
+  }
+  void operator()(const spl2::InputLookupCommand&) { open(ResultType::kAggregate); }
   void operator()(const spl2::AppendCommand& command) {
     shape = either(std::move(shape), shape_of(*command.sub, cte));
   }

@@ -11,7 +11,8 @@ Result<> BatchStore::fill(Operator& rows) {
     TRY(execution_.cancellation.check());
     EventBatch kept = event::compact(*batch);
     const std::size_t bytes = kept.memory_bytes();
-    if (spilled_ == 0 && memory_.resize(memory_bytes_ + bytes)) {
+    if (spilled_ == 0 && memory_bytes_ + bytes <= memory_bytes_max_ &&
+        memory_.resize(memory_bytes_ + bytes)) {
       memory_bytes_ += bytes;
       batches_.push_back(std::move(kept));
       continue;

@@ -15,7 +15,8 @@ namespace lynxdb::query {
 // Filled by one thread; then read by any number of sources at once.
 class BatchStore {
  public:
-  explicit BatchStore(Execution& execution) : execution_(execution), memory_(execution.memory) {}
+  explicit BatchStore(Execution& execution, std::size_t memory_bytes_max = SIZE_MAX)
+      : execution_(execution), memory_(execution.memory), memory_bytes_max_(memory_bytes_max) {}
 
   // Takes all rows of the operator.
   Result<> fill(Operator& rows);
@@ -29,6 +30,7 @@ class BatchStore {
 
   Execution& execution_;
   base::MemoryReservation memory_;
+  const std::size_t memory_bytes_max_;
   std::size_t memory_bytes_ = 0;
   std::vector<event::EventBatch> batches_;  // The first ones; the others are in the file.
   std::size_t spilled_ = 0;

@@ -5,7 +5,9 @@
 #include "expression/compile.h"
 #include "query/operators/operators.h"
 #include "query/rows/batch_store.h"
+#include "query/run/lookup_session.h"
 #include "query/transforms/transforms.h"
+#include "spl2/traits.h"
 
 namespace lynxdb::query {
 namespace {
@@ -48,6 +50,12 @@ struct ToTransform {
   }
   Result<TransformPtr> operator()(const spl2::PackCommand& command) const {
     return make_pack(command);
+  }
+  Result<TransformPtr> operator()(const spl2::LookupCommand& command) const {
+    return make_lookup(command, context.lookups, context.command_span);
+  }
+  Result<TransformPtr> operator()(const spl2::IplocationCommand& command) const {
+    return make_iplocation(command, context.lookups);
   }
   Result<TransformPtr> operator()(const spl2::RegexCommand& command) const {
     return make_regex(command);
@@ -139,6 +147,12 @@ Result<StagePtr> compile_stage(const spl2::Command& command, const CompileContex
 
 Result<> check_command(const spl2::Command& command, const CompileContext& context,
                        Execution& execution) {
+  // A query is valid whether or not its tables and its GeoIP database exist.
+  if (std::holds_alternative<spl2::LookupCommand>(command.node) ||
+      std::holds_alternative<spl2::IplocationCommand>(command.node))
+    return {};
+  if (execution.lookups != nullptr && spl2::traits_of(command).writes())
+    return execution.lookups->check_write(command);
   if (is_transform(command)) TRY(placed(compile_transform(command, context), command.span));
   if (is_aggregating(command)) TRY(placed(compile_stage(command, context), command.span));
   return placed(std::visit(Check{context, execution}, command.node), command.span);

@@ -17,6 +17,7 @@
 #include "query/run/usual_names.h"
 #include "spl2/ascii_case.h"
 #include "spl2/name_printer.h"
+#include "spl2/traits.h"
 
 namespace lynxdb::query {
 
@@ -93,13 +94,14 @@ std::set<std::string> fields_read(const spl2::Pipeline& pipeline, Shape shape,
     made.insert(shape.made.begin(), shape.made.end());
     for (const std::string& name : names_in(command))
       if (is_plain_name(name) && !shape.made.contains(name)) names.insert(name);
+    const auto* lookup = std::get_if<spl2::LookupCommand>(&command.node);
+    if (lookup != nullptr && lookup->has_globs()) break;
     // They bring fields that nobody knows here.
     if (std::holds_alternative<spl2::UnrollCommand>(command.node) ||
         std::holds_alternative<spl2::ExplodeCommand>(command.node) ||
         std::holds_alternative<spl2::UnpackCommand>(command.node) ||
         std::holds_alternative<spl2::JoinCommand>(command.node) ||
-        std::holds_alternative<spl2::AppendCommand>(command.node) ||
-        std::holds_alternative<spl2::MultisearchCommand>(command.node) ||
+        std::holds_alternative<spl2::AppendCommand>(command.node) || spl2::makes_rows(command) ||
         std::holds_alternative<spl2::TimechartCommand>(command.node) ||
         std::holds_alternative<spl2::XyseriesCommand>(command.node))
       break;

@@ -13,6 +13,7 @@
 #include "query/plan/store_shortcuts.h"
 #include "query/run/command_compiler.h"
 #include "query/run/format_hints.h"
+#include "query/run/lookup_session.h"
 #include "query/run/misread_values.h"
 #include "query/run/onset_window.h"
 #include "query/run/parallel.h"
@@ -84,7 +85,8 @@ CompileContext PipelineBuilder::context(const spl2::Command& command, const Shap
           .from_ns = fits_events ? std::nullopt : options_.from_ns,
           .to_ns = options_.to_ns,
           .newest_first = options_.newest_first,
-          .command_span = command.span};
+          .command_span = command.span,
+          .lookups = execution_.lookups};
 }
 
 CompileContext PipelineBuilder::context(const Plan& plan, std::size_t place) const {
@@ -128,6 +130,7 @@ Result<> PipelineBuilder::check() {
 
 Result<> PipelineBuilder::check_pipeline(const spl2::Pipeline& pipeline,
                                          const Sources& default_sources) {
+  TRY(check_single_writes(pipeline));
   const Sources sources = sources_of(pipeline, default_sources);
   const std::vector<Shape> shapes = shapes_along(pipeline, sources, ctes_.lookup());
   for (std::size_t i = 0; i < pipeline.commands.size(); ++i) {
@@ -252,6 +255,7 @@ Result<OperatorPtr> PipelineBuilder::open_pipeline(const spl2::Pipeline& pipelin
   Plan plan = make_plan(pipeline, needed, default_sources, options_.now_ns, ctes_.lookup(),
                         reader.any_order);
   plan.scan.level = query_->level;
+  TRY(bind_tables(plan, needed));
   if (options_.newest_first) plan_store_shortcuts(plan, needed, options_.now_ns);
   request_attached_values(plan, searches_other_scans_);
   if (options_.describes_shards) describe_shard(plan, options_);
@@ -492,6 +496,10 @@ Result<OperatorPtr> PipelineBuilder::add_operator(const Plan& plan, std::size_t 
     std::vector<OpenPipeline> subs;
     for (const spl2::PipelinePtr& sub : multi->subs) subs.push_back(open_sub(sub));
     made = make_multisearch(std::move(subs), execution_);
+  } else if (const auto* table = std::get_if<spl2::InputLookupCommand>(&command.node)) {
+    made = TRY(execution_.lookups->read(*table, needed_behind, command.span));
+  } else if (spl2::traits_of(command).writes()) {
+    made = TRY(execution_.lookups->write(command, std::move(input), plan.shapes[i].columns));
   } else if (const auto* transaction = std::get_if<spl2::TransactionCommand>(&command.node)) {
     made = TRY(make_transaction(std::move(input), *transaction, compile_context, execution_));
   } else if (const auto* sessions = std::get_if<spl2::SessionizeCommand>(&command.node)) {

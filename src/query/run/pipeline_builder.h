@@ -79,6 +79,9 @@ class PipelineBuilder {
   OperatorPtr aggregate(const Plan& plan, std::size_t place, OpenShard shard);
   Rereading rereading(const Plan& plan, std::size_t place, const FieldSet& needed);
   Result<> check_pipeline(const spl2::Pipeline& pipeline, const Sources& default_sources);
+  // These two are in lookup_binding.cc.
+  static Result<> check_single_writes(const spl2::Pipeline& pipeline);
+  Result<> bind_tables(Plan& plan, FieldSet needed);
   Result<OpenShard> open_shard(const Plan& plan);
   Result<OperatorPtr> add_rereading(const Plan& plan, std::size_t i, const FieldSet& needed);
   Result<OperatorPtr> open_reading(const Sources& sources, const Reading& reading);

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -13,6 +14,11 @@
 #include "execution/operator.h"
 #include "execution/scan_request.h"
 #include "spl2/ast.h"
+
+namespace lynxdb::lookups {
+class Tables;  // lookups/table.h
+class Writer;  // lookups/table_write.h
+}  // namespace lynxdb::lookups
 
 namespace lynxdb::query {
 
@@ -33,7 +39,9 @@ struct QueryOptions {
   // share, beside their own limits. Both may be null, and must outlive the query.
   const Cancellation* cancellation = nullptr;
   base::MemoryBudget* memory_pool = nullptr;
-  CpuShare* cpu = nullptr;  // Execution::cpu; outlives the query.
+  CpuShare* cpu = nullptr;                    // Execution::cpu; outlives the query.
+  std::shared_ptr<lookups::Tables> tables{};  // Null: there are none.
+  std::shared_ptr<lookups::Writer> writer{};  // Null: commands that write are refused.
 };
 
 // Opens what a pipeline reads (never CTEs: the engine runs those itself). Called once per pipeline

@@ -97,6 +97,7 @@ class RestrictedView final : public QueryView {
     return allowed ? view_->segments(*allowed, request) : std::vector<query::SegmentSize>();
   }
   bool spreads() const override { return view_->spreads(); }
+  const auth::Caller* caller() const override { return &caller_; }
   std::vector<event::MissingEvents> missing() const override { return view_->missing(); }
 
  private:

@@ -126,6 +126,7 @@ class TailSession : TailParts {
     if (const auto& caller = stream.request().caller)
       view = restricted_view(std::move(view), *caller);
     query::QueryOptions options = service.tail_options(*view);
+    options.tables = service.stored_tables(*view);  // The view may lack older events.
     options.cancellation = &stream.cancellation();
     options.now_ns = cursor_.now_ms * kMsNs;
     if (cursor_.is_catching_up)

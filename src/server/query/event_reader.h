@@ -13,6 +13,10 @@
 #include "execution/cache_use.h"
 #include "query/engine.h"
 
+namespace lynxdb::auth {
+class Caller;
+}  // namespace lynxdb::auth
+
 namespace lynxdb::query {
 class ResultCache;  // query/cache/result_cache.h
 }  // namespace lynxdb::query
@@ -48,6 +52,8 @@ class QueryView {
                                                    const query::ScanRequest& request) const = 0;
   // Whether other nodes do a part of the work (QueryOptions::describes_shards).
   virtual bool spreads() const { return false; }
+  // Whose restrictions it applies; null if none. It decides which lookup tables a query sees.
+  virtual const auth::Caller* caller() const { return nullptr; }
   // What the answers lack so far, by partition.
   virtual std::vector<event::MissingEvents> missing() const { return {}; }
 };

@@ -11,6 +11,7 @@
 #include "query/plan/rewrite.h"
 #include "server/query/internal_query.h"
 #include "spl2/parser.h"
+#include "spl2/traits.h"
 
 namespace lynxdb::server {
 namespace {
@@ -113,8 +114,7 @@ Result<std::shared_ptr<const spl2::Query>> histogram_query(spl2::Query query,
                                                            const HistogramShape& shape) {
   std::vector<spl2::Command> commands = query.main->commands;
   // It stands for the source.
-  const auto rest = commands.begin() +
-                    (!commands.empty() && is_one_of<spl2::MultisearchCommand>(commands[0]) ? 1 : 0);
+  const auto rest = commands.begin() + (!commands.empty() && spl2::makes_rows(commands[0]) ? 1 : 0);
   CountingPipeline counting(shape, query.level);
   for (spl2::Command& command : counted_commands({rest, commands.end()}, shape.by))
     TRY(counting.add(std::move(command)));

@@ -13,6 +13,7 @@
 #include "query/explain.h"
 #include "query/stages/timechart_span.h"
 #include "server/query/cut_values.h"
+#include "spl2/traits.h"
 
 namespace lynxdb::server {
 namespace {
@@ -135,7 +136,8 @@ std::shared_ptr<const spl2::Query> limited(const QueryContext& context,
   options.now_ns = context.now_ns();
   const bool is_events =
       query::describe(*query, options).back().result_type == query::ResultType::kEvents;
-  if (!is_events || offset >= UINT64_MAX - limit) return query;
+  if (!is_events || spl2::first_write(*query) != nullptr || offset >= UINT64_MAX - limit)
+    return query;
   auto pipeline = std::make_shared<spl2::Pipeline>(*query->main);
   pipeline->commands.push_back({.node = spl2::HeadCommand{offset + limit + 1}, .name = "head"});
   auto copy = std::make_shared<spl2::Query>(*query);

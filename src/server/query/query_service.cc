@@ -10,7 +10,11 @@
 #include "query/cache/result_cache.h"
 #include "server/auth/restricted_view.h"
 #include "server/http/front.h"
+#include "server/lookups/lookup_store.h"
+#include "server/lookups/query_writer.h"
+#include "server/searches/search_shelf.h"
 #include "spl2/parser.h"
+#include "spl2/traits.h"
 
 namespace lynxdb::server {
 namespace {
@@ -149,9 +153,14 @@ Result<TimeBounds> QueryContext::time_bounds(std::string_view from, std::string_
   return bounds;
 }
 
+void QueryContext::allow_writes(const spl2::Query& query, std::shared_ptr<lookups::Writer> writer) {
+  if (spl2::first_write(query) != nullptr) writer_ = std::move(writer);
+}
+
 Result<QueryView*> QueryContext::view() {
   if (view_ != nullptr) return view_.get();
   if (limits_.result_cache_bytes == 0) cache_use_ = query::CacheUse::kOff;
+  if (writer_ != nullptr) partial_results_ = false;
   view_ = TRY(service_.reader_.view_with(
       {.partial_results = partial_results_, .deadline = job_.deadline, .cache = cache_use_}));
   activity_.watch(view_.get());
@@ -166,6 +175,7 @@ Result<std::unique_ptr<query::RunningQuery>> QueryContext::start(
   if (cache_use_ != query::CacheUse::kOff) options.describes_shards = true;  // The cache key.
   options.cancellation = &job_.cancellation;
   options.cpu = &job_.cpu;
+  if (writer_ != nullptr) options.writer = std::exchange(writer_, nullptr);
   options.now_ns = now_ns_;
   options.from_ns = bounds.from_ns;
   options.to_ns = bounds.to_ns;
@@ -242,10 +252,11 @@ std::string QueryContext::meta_json(const std::vector<std::string>& hints) const
 // -----------------------------------------------------------------------------------
 
 QueryService::QueryService(EventReader& reader, Activities& activities, const base::Clock& clock,
-                           const QueryLimits& limits, std::size_t pool_bytes)
+                           const QueryLimits& limits, std::size_t pool_bytes, LookupStore* lookups)
     : reader_(reader),
       activities_(activities),
       clock_(clock),
+      lookups_(lookups),
       memory_(pool_bytes),
       tail_memory_(pool_bytes / 4),
       limits_(limits),
@@ -277,7 +288,7 @@ spl2::ParseOptions QueryService::parse_options(const std::string& zone) const {
   return options;
 }
 
-query::QueryOptions QueryService::query_options(const QueryView& view) {
+query::QueryOptions QueryService::query_options(QueryView& view) {
   const QueryLimits limits = this->limits();
   query::QueryOptions options;
   options.memory_limit_bytes = limits.memory_bytes_max;
@@ -287,10 +298,15 @@ query::QueryOptions QueryService::query_options(const QueryView& view) {
   options.spill_bytes_max = limits.spill_bytes_max;
   options.newest_first = true;
   options.describes_shards = view.spreads();
+  if (lookups_ != nullptr) options.tables = lookups_->tables(audience_of(view.caller()), &view);
   return options;
 }
 
-query::QueryOptions QueryService::tail_options(const QueryView& view) {
+std::shared_ptr<lookups::Tables> QueryService::stored_tables(const QueryView& view) {
+  return lookups_ == nullptr ? nullptr : lookups_->tables(audience_of(view.caller()));
+}
+
+query::QueryOptions QueryService::tail_options(QueryView& view) {
   query::QueryOptions options = query_options(view);
   options.memory_pool = &tail_memory_;
   return options;
@@ -419,6 +435,7 @@ ApiError query_error(const Error& error) {
     api.code = "SHUTTING_DOWN";
   }
   if (error.code == ErrorCode::kInvalidArgument) api.code = "INVALID_QUERY";
+  if (is_unconfirmed_write(error)) api.code = "CONFIRM_WRITE";
   if (error.span) api.more = places({{*error.span, error.message, error.suggestion}}, {});
   return api;
 }

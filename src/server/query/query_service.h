@@ -73,6 +73,7 @@ ApiError query_error(const Error& error);
 std::vector<std::string> all_hints(const spl2::Query& query, const query::RunningQuery& running,
                                    std::vector<std::string> hints = {});
 
+class LookupStore;  // server/lookups/lookup_store.h
 class QueryService;
 
 // What a request has while it runs on the pool. Belongs to the pool's thread.
@@ -110,6 +111,9 @@ class QueryContext {
   void set_partial_results(bool allowed) { partial_results_ = allowed; }
   // Likewise.
   void set_cache_use(query::CacheUse use) { cache_use_ = use; }
+  // Likewise. The next start() may write, and only that one: a job also starts its query for
+  // previews. A query that writes never takes partial results.
+  void allow_writes(const spl2::Query& query, std::shared_ptr<lookups::Writer> writer);
 
   // For meta: what the query did so far. Call when it is done.
   void finished(const query::RunningQuery& running);
@@ -134,6 +138,7 @@ class QueryContext {
   const std::shared_ptr<const auth::Caller> caller_;  // Null: it sees everything.
   const std::chrono::steady_clock::time_point started_ = std::chrono::steady_clock::now();
   std::shared_ptr<QueryView> view_;
+  std::shared_ptr<lookups::Writer> writer_;
   bool partial_results_ = false;
   query::CacheUse cache_use_ = query::CacheUse::kWhenRepeated;
   std::uint64_t scanned_ = 0;
@@ -149,7 +154,7 @@ class QueryService {
   // `reader`, `activities` and `clock` must outlive it. `pool_bytes`: memory of all queries
   // together.
   QueryService(EventReader& reader, Activities& activities, const base::Clock& clock,
-               const QueryLimits& limits, std::size_t pool_bytes);
+               const QueryLimits& limits, std::size_t pool_bytes, LookupStore* lookups = nullptr);
 
   void set_limits(QueryLimits limits) EXCLUDES(mutex_);
   QueryLimits limits() const EXCLUDES(mutex_);
@@ -179,7 +184,9 @@ class QueryService {
   // quarter of what queries have.
   EventReader& reader() { return reader_; }
   spl2::ParseOptions parse_options(const std::string& zone) const;
-  query::QueryOptions tail_options(const QueryView& view);
+  query::QueryOptions tail_options(QueryView& view);
+  // Without the indexes that can stand in for tables.
+  std::shared_ptr<lookups::Tables> stored_tables(const QueryView& view);
 
   // The answer to an error that a query met, which is counted.
   Response failure(const Error& error);
@@ -196,7 +203,7 @@ class QueryService {
 
  private:
   friend class QueryContext;
-  query::QueryOptions query_options(const QueryView& view);
+  query::QueryOptions query_options(QueryView& view);
   ApiError refusal(QueryJob::Refusal why);
   // `refuse` is called in the place of `work`, and when the activity is cancelled.
   QueryJobPtr make_job(const ActivityPtr& activity, const Request& request,
@@ -207,6 +214,7 @@ class QueryService {
   EventReader& reader_;
   Activities& activities_;
   const base::Clock& clock_;
+  LookupStore* const lookups_;
   QueryCounters counters_;
   SlowQuery slow_query_;
   std::function<void(const Error&)> store_failure_;

@@ -12,6 +12,7 @@
 #include "server/query/internal_query.h"
 #include "server/routes/list_response.h"
 #include "server/routes/routes.h"
+#include "spl2/traits.h"
 
 namespace lynxdb::server {
 namespace {
@@ -79,8 +80,7 @@ Result<std::unique_ptr<query::RunningQuery>> start_on_events(QueryContext& conte
   if (question.names_index) pipeline->sources = own->main->sources;
   std::vector<spl2::Command>& commands = pipeline->commands;
   // It stands for the source.
-  const bool has_several =
-      !commands.empty() && std::holds_alternative<spl2::MultisearchCommand>(commands[0].node);
+  const bool has_several = !commands.empty() && spl2::makes_rows(commands[0]);
   const auto rest = commands.begin() + (has_several ? 1 : 0);
   const std::vector<spl2::Command> leading = leading_row_commands({rest, commands.end()});
   commands.erase(rest, commands.end());

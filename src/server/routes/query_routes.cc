@@ -9,6 +9,7 @@
 #include "server/exact/exact_export.h"
 #include "server/http/body_stream.h"
 #include "server/http/compression.h"
+#include "server/lookups/query_writer.h"
 #include "server/query/cut_values.h"
 #include "server/query/query_request.h"
 #include "server/query/query_result.h"
@@ -102,9 +103,12 @@ void start_job(Api& api, const ExchangePtr& exchange, const QueryRequest& reques
   Response failure;
   const QueryPtr query = parse(request, api.query, failure);
   if (query == nullptr) return exchange->respond(std::move(failure));
-  api.query.submit_job(
-      exchange, {"job", request.text, request.from, request.to},
-      [request, query](QueryContext& context) { return run_query_job(context, request, query); });
+  api.query.submit_job(exchange, {"job", request.text, request.from, request.to},
+                       [request, query, writer = make_query_writer(api, exchange->request())](
+                           QueryContext& context) {
+                         context.allow_writes(*query, writer);
+                         return run_query_job(context, request, query);
+                       });
 }
 
 void query(Api& api, const ExchangePtr& exchange) {
@@ -216,6 +220,7 @@ void stream(Api& api, const ExchangePtr& exchange) {
         const auto bounds = context.time_bounds(request.from, request.to, request.zone);
         if (!bounds.has_value()) return exchange->respond(api.query.failure(bounds.error()));
         prepare_context(context, request);
+        context.allow_writes(*query, make_query_writer(api, exchange->request()));
         const auto running =
             context.start(query, *bounds, request.exact ? with_attached_names(context) : nullptr);
         if (!running.has_value()) return exchange->respond(api.query.failure(running.error()));
@@ -231,11 +236,12 @@ void answer_query(Api& api, const ExchangePtr& exchange, const QueryRequest& req
   const auto timeout = request.wait.value_or(api.query.limits().sync_timeout);
   api.query.submit(
       exchange, timeout,
-      [&api, request](QueryContext& context) {
+      [&api, request, writer = make_query_writer(api, exchange->request())](QueryContext& context) {
         Response failure;
         const QueryPtr query = parse(request, api.query, failure);
         if (query == nullptr) return failure;
         prepare_context(context, request);
+        context.allow_writes(*query, writer);
         Result<Response> response = run_query(context, request, query);
         return response.has_value() ? std::move(*response) : api.query.failure(response.error());
       },

@@ -52,6 +52,7 @@ struct Api {
   // Of the certificate that HTTPS shows; negative: it ran out. Nothing without HTTPS.
   std::function<std::optional<double>()> certificate_days_left;
   const BackupApi* backups = nullptr;
+  LookupStore* lookups = nullptr;
   Receivers* receivers = nullptr;
   Evaluator* alerts = nullptr;
   std::function<void(MetricsText&)> write_door_metrics{};  // Of the ports beside HTTP.

@@ -2,10 +2,12 @@
 
 #include <algorithm>
 #include <charconv>
+#include <iterator>
 #include <unordered_set>
 #include <utility>
 
 #include "base/check.h"
+#include "metadata/lookup_tables.h"
 
 namespace lynxdb::storage {
 namespace {
@@ -37,6 +39,20 @@ class Garbage::KnownKeys {
 void Garbage::add(metadata::Version removed_in, std::vector<std::string> keys) {
   const base::MutexLock lock(mutex_);
   removed_.push_back({removed_in, std::move(keys), context_.options.clock->monotonic()});
+}
+
+void Garbage::add_replaced_tables() {
+  const metadata::StatePtr state = metadata_.state();
+  std::set<std::string> current;
+  for (const metadata::LookupTable& table : metadata::lookup_tables(state->records))
+    current.insert(table.object_key);
+  std::vector<std::string> replaced;
+  {
+    const base::MutexLock lock(mutex_);
+    std::ranges::set_difference(table_keys_, current, std::back_inserter(replaced));
+    table_keys_ = std::move(current);
+  }
+  if (!replaced.empty()) add(state->version, std::move(replaced));
 }
 
 std::optional<metadata::Version> Garbage::oldest_snapshot() const {
@@ -150,7 +166,10 @@ std::vector<std::string> Garbage::orphans_in(const io::ObjectPage& page, KnownKe
 
 std::set<std::string> Garbage::waiting_keys() {
   std::set<std::string> keys;
+  for (const metadata::LookupTable& table : metadata::lookup_tables(metadata_.state()->records))
+    keys.insert(table.object_key);
   const base::MutexLock lock(mutex_);
+  keys.insert(table_keys_.begin(), table_keys_.end());
   for (const Removed& removed : removed_) keys.insert(removed.keys.begin(), removed.keys.end());
   return keys;
 }

@@ -25,10 +25,16 @@ class Garbage {
  public:
   Garbage(const SegmentContext& context, metadata::MetadataStore& metadata, const Pins& pins,
           BucketLease& lease)
-      : context_(context), metadata_(metadata), pins_(pins), lease_(lease) {}
+      : context_(context), metadata_(metadata), pins_(pins), lease_(lease) {
+    add_replaced_tables();
+  }
 
   // The segments of these objects are not in the manifest from `removed_in` on.
   void add(metadata::Version removed_in, std::vector<std::string> keys) EXCLUDES(mutex_);
+
+  // The same for the versions of lookup tables that were current at the last call and no longer
+  // are. Those that came and went in between are collected as orphans.
+  void add_replaced_tables() EXCLUDES(mutex_);
 
   // Deletes what no view needs, `garbage_delay` after it was added. What cannot be deleted now is
   // tried again. Errors: the store's.
@@ -69,7 +75,8 @@ class Garbage {
   BucketLease& lease_;
   std::atomic<std::uint64_t> deleted_{0};
   base::Mutex mutex_;
-  std::deque<Removed> removed_ GUARDED_BY(mutex_);  // By version.
+  std::deque<Removed> removed_ GUARDED_BY(mutex_);       // By version.
+  std::set<std::string> table_keys_ GUARDED_BY(mutex_);  // At the last add_replaced_tables().
   std::optional<base::Clock::Monotonic> listed_ GUARDED_BY(mutex_);
   bool listed_in_grace_ GUARDED_BY(mutex_) = false;
   Orphans orphans_ GUARDED_BY(mutex_);  // Of the last listing, left for later.

@@ -1,0 +1,155 @@
+// lynxdb lookups: list, download, upload and delete a server's lookup tables.
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <filesystem>
+#include <iostream>
+
+#include "cli/command.h"
+#include "cli/exit_code.h"
+#include "cli/server_call.h"
+#include "cli/server_failure.h"
+#include "cli/server_target.h"
+#include "client/address.h"
+#include "lookups/directory.h"
+
+namespace lynxdb::cli {
+namespace {
+
+void declare_lookups_flags(FlagSet& flags, Arguments& arguments) {
+  flags.toggle("--all", arguments.all, "list: also show the tables of restricted keys");
+  flags.value("--audience", "JSON", arguments.table_audience,
+              "get, delete: a table of restricted keys, with the audience that list --all shows");
+  flags.toggle("--shared", arguments.shared, "put: let restricted keys read the table, too");
+  flags.value("--output,-o", "FILE", arguments.output, "get: write the CSV to a file");
+  flags.toggle("--dry-run", arguments.dry_run, "put, delete: show the change without making it");
+  flags.toggle("--yes", arguments.yes, "delete: do not ask for confirmation");
+}
+
+std::string lookup_path(const Session& session, const std::string& name,
+                        std::string parameters = "") {
+  if (const auto& audience = session.arguments.table_audience)
+    parameters +=
+        (parameters.empty() ? "audience=" : "&audience=") + client::percent_encoded(*audience);
+  return "/api/v1/lookups/" + client::percent_encoded(name) + (parameters.empty() ? "" : "?") +
+         parameters;
+}
+
+std::string lookup_rows_text(const std::string& table) {
+  const std::string rows = json_member(table, "rows").value_or("0");
+  return rows + (rows == "1" ? " row" : " rows");
+}
+
+int list_lookups(const Session& session) {
+  const CallOutcome outcome =
+      get_from_server(session, fmt::format("/api/v1/lookups?all={}", session.arguments.all));
+  if (!outcome.data) return outcome.exit_code;
+  const auto rows = json_elements(json_member(*outcome.data, "lookups").value_or("[]"));
+  if (rows.empty())
+    session.console.hint("no lookup tables yet; add one with lynxdb lookups put FILE");
+  return print_rows(session, rows);
+}
+
+// Gives the exit code of a refusal, which it has reported.
+Result<int> get_lookup(const Session& session, const std::string& name) {
+  const std::unique_ptr<output::ByteSink> sink = TRY(open_output(session));
+  client::Request request;
+  request.method = "GET";
+  request.path = lookup_path(session, name);
+  request.compressed_answer = false;
+  client::HttpClient client(TRY(client_options(session)));
+  const auto response =
+      client.send(request, [&](std::string_view bytes) { return sink->write(bytes); });
+  if (!response) return sink->reader_gone() ? Result<int>(kExitOk) : response.error();
+  if (!response->ok())
+    return report_refusal(session.console, client::read_server_error(*response), "");
+  TRY(sink->commit());
+  return kExitOk;
+}
+
+Result<int> put_lookup(const Session& session, const std::string& name, const std::string& file) {
+  constexpr std::uint64_t kUploadBytesMax = std::uint64_t{2} << 30U;
+  const Arguments& arguments = session.arguments;
+  const std::string csv =
+      TRY(lookups::read_table_file(file, kUploadBytesMax, query::Cancellation()));
+  client::Request request;
+  request.method = "PUT";
+  request.path = lookup_path(
+      session, name, fmt::format("shared={}&dry_run={}", arguments.shared, arguments.dry_run));
+  request.headers = {{"Content-Type", "text/csv"}};
+  request.body = csv;
+  const client::Response response =
+      TRY(client::HttpClient(TRY(client_options(session))).send(request));
+  if (!response.ok())
+    return report_refusal(session.console, client::read_server_error(response), "");
+  const std::string change = json_member(response.body, "data").value_or("{}");
+  if (arguments.format) return print_object(session, change);
+  const std::string before = json_member(change, "before").value_or("null");
+  const std::string after = json_member(change, "after").value_or("{}");
+  if (json_member(before, "shared") == "true" && !arguments.shared)
+    session.console.hint("the previous version was shared; add --shared to keep it that way");
+  const std::string text =
+      fmt::format("{} {} in '{}'{}.\n", arguments.dry_run ? "Would store" : "Stored",
+                  lookup_rows_text(after), json_string_member(after, "name"),
+                  before == "null" ? "" : ", replacing " + lookup_rows_text(before));
+  return print_data(session.console, text) ? kExitOk : kExitFailure;
+}
+
+bool confirm_lookup_deletion(const Session& session, const std::string& what) {
+  if (::isatty(STDIN_FILENO) != 1) {
+    session.console.error("deleting " + what + " needs confirmation", "pass --yes to confirm");
+    return false;
+  }
+  std::cerr << "Delete " << what << "? [y/N] ";
+  std::string answer;
+  std::getline(std::cin, answer);
+  return answer == "y" || answer == "yes";
+}
+
+int delete_lookup(const Session& session, const std::string& name) {
+  const Arguments& arguments = session.arguments;
+  CallOutcome outcome = ask_server(session, "DELETE", lookup_path(session, name, "dry_run=true"));
+  if (!outcome.data) return outcome.exit_code;
+  const std::string what = fmt::format(
+      "'{}' ({})", name, lookup_rows_text(json_member(*outcome.data, "before").value_or("{}")));
+  if (!arguments.dry_run) {
+    if (!arguments.yes && !confirm_lookup_deletion(session, what)) return kExitFailure;
+    outcome = ask_server(session, "DELETE", lookup_path(session, name));
+    if (!outcome.data) return outcome.exit_code;
+  }
+  if (arguments.format) return print_object(session, *outcome.data);
+  const std::string text = (arguments.dry_run ? "Would delete " : "Deleted ") + what + ".\n";
+  return print_data(session.console, text) ? kExitOk : kExitFailure;
+}
+
+int run_lookups_command(const Session& session) {
+  const std::vector<std::string>& words = session.arguments.positionals;
+  const std::string action = words.empty() ? "list" : words[0];
+  const auto reported = [&](const Result<int>& code) {
+    return code ? *code : report_failure(session.console, code.error());
+  };
+  if (action == "list" && words.size() <= 1) return list_lookups(session);
+  if (action == "get" && words.size() == 2) return reported(get_lookup(session, words[1]));
+  if (action == "delete" && words.size() == 2) return delete_lookup(session, words[1]);
+  if (action == "put" && words.size() == 3)
+    return reported(put_lookup(session, words[1], words[2]));
+  if (action == "put" && words.size() == 2 && words[1] != "-")
+    return reported(put_lookup(session, std::filesystem::path(words[1]).filename(), words[1]));
+  const bool is_known =
+      action == "list" || action == "get" || action == "put" || action == "delete";
+  return wrong_arguments(
+      session, kLookupsCommand,
+      is_known ? "wrong arguments for " + action : "unknown subcommand '" + action + "'");
+}
+
+}  // namespace
+
+const Command kLookupsCommand = {"lookups",
+                                 "",
+                                 "[list | get NAME | put [NAME] FILE | delete NAME]",
+                                 "list, download, upload or delete a server's lookup tables",
+                                 declare_lookups_flags,
+                                 run_lookups_command,
+                                 true};
+
+}  // namespace lynxdb::cli
