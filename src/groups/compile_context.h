@@ -31,6 +31,9 @@ struct CompileContext {
   // The command in the query's text, for mistakes that only its rows show.
   base::TextSpan command_span{};
   LookupSession* lookups = nullptr;  // Null: lookup and iplocation do not compile.
+  // Of a timechart: the query's time range, narrowed by earliest= and latest=.
+  std::optional<std::int64_t> searched_from_ns{};
+  std::optional<std::int64_t> searched_to_ns{};
 };
 
 }  // namespace lynxdb::query

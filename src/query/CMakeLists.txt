@@ -21,6 +21,7 @@ lynxdb_module(query
           transforms/pack.cc transforms/unpack.cc plan/unpacked_fields.cc run/format_hints.cc
           operators/append.cc operators/dedup.cc operators/distinct_values.cc operators/eventstats.cc
           operators/eventstats_on_disk.cc operators/eventstats_rows.cc operators/fillnull_all.cc
+          operators/format.cc operators/natural_join.cc run/subsearch_results.cc
           operators/head.cc operators/join.cc operators/join_ahead.cc
           operators/join_build.cc operators/join_probe.cc operators/join_rows.cc operators/join_sides.cc
           operators/key_filter.cc operators/reverse.cc

@@ -4,13 +4,27 @@
 #include "query/run/lookup_session.h"
 #include "query/run/pipeline_builder.h"
 #include "query/stages/timechart_span.h"
+#include "spl2/expansion.h"
 #include "spl2/traits.h"
 
 namespace lynxdb::query {
 
+namespace {
+
+// The place of an error in what was written, before macros were expanded.
+template <typename T>
+Result<T> at_written_place(Result<T> result, const spl2::Expansion* expansion) {
+  if (result.has_value() || expansion == nullptr) return result;
+  if (auto& span = result.error().span) span = expansion->written_span(*span);
+  return result;
+}
+
+}  // namespace
+
 struct RunningQuery::Impl {
   Impl(std::shared_ptr<const spl2::Query> query, QueryOptions query_options, OpenSource open)
-      : options(std::move(query_options)),
+      : expansion(query->expansion),
+        options(std::move(query_options)),
         spill(options.spill_directory, options.spill_bytes_max),
         execution(options.memory_limit_bytes, spill, options.cancellation, options.memory_pool),
         writes(spl2::first_write(*query) != nullptr),
@@ -23,6 +37,7 @@ struct RunningQuery::Impl {
       execution.cancellation.set_deadline(std::chrono::steady_clock::now() + *options.timeout);
   }
 
+  const std::shared_ptr<const spl2::Expansion> expansion;
   const QueryOptions options;
   SpillSpace spill;
   Execution execution;
@@ -43,7 +58,7 @@ Result<std::optional<event::EventBatch>> RunningQuery::next() {
   if (batch && *batch) (*batch)->remove(event::kAttachedValues);
   if (batch) impl_->builder.see_result(*batch);
   if (!batch || !*batch) impl_->finished = true;
-  return batch;
+  return at_written_place(std::move(batch), impl_->expansion.get());
 }
 
 void RunningQuery::cancel() { impl_->execution.cancellation.cancel(); }
@@ -75,15 +90,17 @@ Result<> check(std::shared_ptr<const spl2::Query> query, const QueryOptions& opt
   // Nothing is opened, so nothing of this is used.
   SpillSpace spill("", 0);
   Execution execution(1, spill);
-  return PipelineBuilder(std::move(query), options, nullptr, execution).check();
+  const auto expansion = query->expansion;
+  return at_written_place(PipelineBuilder(std::move(query), options, nullptr, execution).check(),
+                          expansion.get());
 }
 
 Result<std::unique_ptr<RunningQuery>> start(std::shared_ptr<const spl2::Query> query,
                                             QueryOptions options, OpenSource open) {
   auto impl =
       std::make_unique<RunningQuery::Impl>(std::move(query), std::move(options), std::move(open));
-  TRY(impl->builder.check());
-  impl->rows = TRY(impl->builder.open_main());
+  TRY(at_written_place(impl->builder.check(), impl->expansion.get()));
+  impl->rows = TRY(at_written_place(impl->builder.open_main(), impl->expansion.get()));
   if (impl->writes) impl->rows = impl->lookups.commit_before(std::move(impl->rows));
   return std::make_unique<RunningQuery>(std::move(impl));
 }

@@ -64,6 +64,8 @@ class Describer {
     const FieldSet needed = fields_of_sub(command, behind);
     if (const auto* join = std::get_if<spl2::JoinCommand>(&command.node))
       subs.push_back(describe("join", *join->sub, needed, sources));
+    for (const spl2::PipelinePtr& sub : command.inner)
+      subs.push_back(describe("subsearch", *sub, FieldSet::everything(), sources));
     if (const auto* append = std::get_if<spl2::AppendCommand>(&command.node))
       subs.push_back(describe("append", *append->sub, needed, sources));
     if (const auto* multi = std::get_if<spl2::MultisearchCommand>(&command.node))

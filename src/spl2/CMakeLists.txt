@@ -5,6 +5,9 @@ lynxdb_module(spl2 NO_TSAN
           group_commands.cc index_source.cc lexer.cc meant_command.cc name_printer.cc option_parser.cc parser.cc
           pipeline_parser.cc pipeline_printer.cc regex_scan.cc row_commands.cc search_parser.cc search_pattern.cc
           search_printer.cc time_bound.cc variables.cc log_commands.cc
+          bin_command.cc dedup_options.cc event_types.cc expansion.cc format_commands.cc join_command.cc
+          loose_names.cc macro_call.cc search_terms.cc search_text.cc splunk_expressions.cc splunk_meaning.cc
+          subsearch_binding.cc subsearch_text.cc subsearches.cc
           habit_hints.cc level_conditions.cc level_scale.cc made_fields.cc
           iplocation_command.cc lookup_commands.cc lookup_syntax.cc write_commands.cc
           chart_command.cc eval_commands.cc rewriter.cc table_commands.cc top_command.cc traits.cc

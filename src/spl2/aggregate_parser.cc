@@ -13,6 +13,7 @@
 #include "spl2/expression_parser.h"
 #include "spl2/field_list_parser.h"
 #include "spl2/functions.h"
+#include "spl2/loose_names.h"
 #include "spl2/option_parser.h"
 
 namespace lynxdb::spl2 {
@@ -75,7 +76,8 @@ bool parse_arguments(Context& context, const AggregateName& name, Aggregate& agg
   }
   if (cursor.peek() != ')') {
     do {
-      ExprPtr argument = parse_aggregate_argument(context, &was_eval);
+      ExprPtr argument = parse_name_argument(context);
+      if (!argument) argument = parse_aggregate_argument(context, &was_eval);
       if (!argument) return false;
       arguments.push_back(std::move(argument));
     } while (cursor.accept(','));

@@ -4,6 +4,7 @@
 // required child: the parser reports an error instead.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -22,6 +23,10 @@ using Span = base::TextSpan;
 
 // null, bool, int, float, string.
 using Literal = std::variant<std::monostate, bool, std::int64_t, double, std::string>;
+
+struct Pipeline;
+using PipelinePtr = std::shared_ptr<const Pipeline>;
+struct Expansion;  // expansion.h
 
 // --- Expressions (where, eval, arguments) --------------------------------------------------------
 
@@ -79,6 +84,7 @@ struct Expr {
   // call whose text equals a column made upstream is that column (query/plan decides).
   std::string call_text{};
   std::uint32_t height = 1;  // Levels of the tree from here down; the parser allows 1000.
+  PipelinePtr sub{};         // Of a null literal that stands for the value of this subsearch.
 };
 
 // --- Search expressions (start of a query, `search`)
@@ -87,14 +93,15 @@ struct Expr {
 enum class SearchKind : std::uint8_t {
   kAll,  // `*` alone: every event.
   kAnd,
-  kOr,       // args: two or more
-  kNot,      // args[0]
-  kText,     // _raw contains `pattern` (case-insensitive)
-  kTerm,     // TERM(x)
-  kCase,     // CASE(x): with case
-  kCompare,  // field op value
-  kIn,       // field [NOT] IN (values)
-  kLike,     // field [NOT] LIKE value
+  kOr,         // args: two or more
+  kNot,        // args[0]
+  kText,       // _raw contains `pattern` (case-insensitive)
+  kTerm,       // TERM(x)
+  kCase,       // CASE(x): with case
+  kCompare,    // field op value
+  kIn,         // field [NOT] IN (values)
+  kLike,       // field [NOT] LIKE value
+  kCondition,  // field=~"regex" and field<<="network"
 };
 
 // A word, phrase or value with wildcards: the literal pieces between the stars, unescaped. "err*or"
@@ -122,6 +129,11 @@ struct SearchExpr {
   bool orders_numbers = false;
   // Of text terms: they are also found as JSON writes them. Not so at the first two levels.
   bool finds_escaped = false;
+  // Of kTerm: any character but a letter or digit ends it, and it may have wildcards.
+  bool is_word = false;
+  ExprPtr condition{};  // Of kCondition.
+  // Of a kAll that stands for `[subsearch]`, or with a field for `field op [subsearch]`.
+  PipelinePtr sub{};
 };
 
 // --- Parts of commands
@@ -167,9 +179,6 @@ struct TimeSpan {
   std::int32_t months = 0;
   std::string text;  // Canonical short text, "5m".
 };
-
-struct Pipeline;
-using PipelinePtr = std::shared_ptr<const Pipeline>;
 
 // --- Commands
 // ----------------------------------------------------------------------------------------
@@ -238,6 +247,10 @@ struct TimechartCommand {
   bool use_null = true;
   bool fill = true;          // cont=
   bool long_format = false;  // format=long
+  std::uint64_t bins = 0;    // Without a span: at most that many of Splunk's spans. 0: not given.
+  std::int64_t span_min_ns = 0;
+  bool fills_range = false;  // fixedrange=
+  bool keeps_partial = true;
 };
 struct BinCommand {
   std::string field;
@@ -282,8 +295,24 @@ struct FillnullCommand {
 struct JoinCommand {
   enum class Type : std::uint8_t { kInner, kLeft, kFull };
   Type type = Type::kInner;
-  std::vector<std::string> fields;
+  std::vector<std::string> fields;  // Empty: those that both sides turn out to have.
   PipelinePtr sub;
+  bool overwrite = false;         // The subsearch's values win.
+  std::uint64_t matches_max = 0;  // Only without fields; 0 = all.
+  bool hints_at_matches = false;
+};
+// format and return: all rows as one search text, in the column `search`.
+struct FormatCommand {
+  struct Returned {
+    std::string field{};
+    std::string name{};  // Empty: only the value is written.
+  };
+  std::uint64_t rows_max = 0;        // 0 = all.
+  std::vector<Returned> returned{};  // Empty for format.
+  // Before all rows, before a row, between cells, after a row, between rows, after all rows.
+  std::array<std::string, 6> marks{"(", "(", "AND", ")", "OR", ")"};
+  std::string list_separator = "OR";
+  std::string if_empty = "NOT ()";
 };
 struct LookupCommand {
   enum class Mode : std::uint8_t { kExact, kNoCase, kWildcard, kCidr };
@@ -444,9 +473,9 @@ struct CommandNode
                    UnpackCommand, PackCommand, RexCommand, FillnullCommand, JoinCommand,
                    AppendCommand, MultisearchCommand, LookupCommand, InputLookupCommand,
                    OutputLookupCommand, CollectCommand, IplocationCommand, TransactionCommand,
-                   XyseriesCommand, RegexCommand, ReverseCommand, UnrollCommand, ExplodeCommand,
-                   DescribeCommand, TraceCommand, SessionizeCommand, PatternsCommand, FacetsCommand,
-                   CompareCommand, ContextCommand> {
+                   FormatCommand, XyseriesCommand, RegexCommand, ReverseCommand, UnrollCommand,
+                   ExplodeCommand, DescribeCommand, TraceCommand, SessionizeCommand,
+                   PatternsCommand, FacetsCommand, CompareCommand, ContextCommand> {
   using variant::variant;
 
   // Out of line: each expands to code for every alternative.
@@ -462,6 +491,7 @@ struct Command {
   CommandNode node;
   std::string name;  // As canonical command word: "stats", "table", "head" (for limit too) ...
   Span span{};
+  std::vector<PipelinePtr> inner{};  // The subsearches in its expressions (subsearches.h).
 };
 
 // --- Pipelines and queries
@@ -502,6 +532,8 @@ struct Query {
   std::vector<std::string> hints_if_empty;               // Advice for when the query gives no rows.
   base::FeatureLevel level = base::kNewestFeatureLevel;  // Whose rules the tree follows.
   base::FeatureLevel needs = base::FeatureLevel::kFirst;  // Nodes below it cannot read the text.
+  // Unless null, the spans in the tree refer to its text, not to what was written.
+  std::shared_ptr<const Expansion> expansion{};
 };
 
 // A mistake in the text; see 3.6 of the user guide's language page.

@@ -24,6 +24,13 @@ bool parse_fillnull_command(Context& context, std::string_view word,
 bool parse_unroll_command(Context& context, std::string_view word, std::vector<Command>& commands);
 bool parse_bin_command(Context& context, std::string_view word, std::vector<Command>& commands);
 
+// format_commands.cc
+bool parse_format_command(Context& context, std::string_view word, std::vector<Command>& commands);
+bool parse_return_command(Context& context, std::string_view word, std::vector<Command>& commands);
+bool parse_use_command(Context& context, std::string_view word, std::vector<Command>& commands);
+bool parse_savedsearch_command(Context& context, std::string_view word,
+                               std::vector<Command>& commands);
+
 // row_commands.cc
 bool parse_head_command(Context& context, std::string_view word, std::vector<Command>& commands);
 bool parse_sort_command(Context& context, std::string_view word, std::vector<Command>& commands);

@@ -33,7 +33,7 @@ std::string with_alias(std::string text, const std::string& output) {
 std::string subsearch_text(const PipelinePtr& sub) { return "[" + to_text(*sub) + "]"; }
 
 std::string field_text(const FieldName& field) {
-  return field.glob ? field.name : list_name(field.name);
+  return field.glob ? glob_text(field.name) : list_name(field.name);
 }
 
 std::string condition_text(const TransactionCommand::Condition& condition) {
@@ -109,6 +109,10 @@ std::string text(const TimechartCommand& c) {
   if (!c.use_null) options += "usenull=false ";
   if (!c.fill) options += "cont=false ";
   if (c.long_format) options += "format=long ";
+  if (c.bins != 0) options += fmt::format("bins={} ", c.bins);
+  if (c.span_min_ns != 0) options += "minspan=" + base::duration_text(c.span_min_ns) + " ";
+  if (c.fills_range) options += "fixedrange=true ";
+  if (!c.keeps_partial) options += "partial=false ";
   return "timechart " + options +
          clause_text(c.aggregates, c.by ? std::vector<ByKey>{*c.by} : std::vector<ByKey>{});
 }
@@ -164,8 +168,28 @@ std::string text(const FillnullCommand& c) {
 }
 
 std::string text(const JoinCommand& c) {
-  return fmt::format("join{} {} {}", join_type(c.type), join_names(c.fields),
-                     subsearch_text(c.sub));
+  std::string result = fmt::format("join{}", join_type(c.type));
+  if (c.matches_max != 0) result += fmt::format(" max={}", c.matches_max);
+  if (c.overwrite) result += " overwrite=true";
+  if (!c.fields.empty()) result += " " + join_names(c.fields);
+  return result + " " + subsearch_text(c.sub);
+}
+
+std::string text(const FormatCommand& c) {
+  if (!c.returned.empty())
+    return fmt::format("return {} {}", c.rows_max, join_items(c.returned, [](const auto& each) {
+                         if (each.name.empty()) return "$" + list_name(each.field);
+                         if (each.name == each.field) return list_name(each.field);
+                         return list_name(each.name) + "=" + list_name(each.field);
+                       }));
+  const FormatCommand plain;
+  std::string result = "format";
+  if (c.rows_max != 0) result += fmt::format(" maxresults={}", c.rows_max);
+  if (c.list_separator != plain.list_separator) result += " mvsep=" + in_quotes(c.list_separator);
+  if (c.if_empty != plain.if_empty) result += " emptystr=" + in_quotes(c.if_empty);
+  for (const std::string& mark : c.marks)
+    if (c.marks != plain.marks) result += " " + in_quotes(mark);
+  return result;
 }
 
 std::string text(const LookupCommand& c) { return command_text(c); }

@@ -41,8 +41,14 @@ ExprPtr with_all_digits(const Context& context, ExprPtr operand) {
 
 ExprPtr parse_in(Context& context, ExprPtr left, bool negated, std::size_t start) {
   Cursor& cursor = context.cursor;
-  if (cursor.peek() == '[')
-    return context.fail_here("IN expects a list of values, not a subsearch", "join or a CTE");
+  if (cursor.peek() == '[') {
+    ExprPtr sub = parse_primary(context);
+    if (!sub) return nullptr;
+    return finish(
+        context,
+        {.kind = ExprKind::kIn, .negated = negated, .args = {std::move(left), std::move(sub)}},
+        start);
+  }
   if (!cursor.accept('(')) return context.fail_here("expected '(' after IN");
   const NestingGuard guard(context);
   if (!guard.allowed()) return nullptr;
@@ -202,9 +208,6 @@ Failure fail_operand(Context& context) {
   Cursor& cursor = context.cursor;
   const char c = cursor.peek();
   if (at_wildcard(cursor, cursor.position())) return fail_wildcard(context);
-  if (c == '[')
-    return context.fail_here("a subsearch cannot be used in an expression: expected a value",
-                             "join or a CTE");
   if (c == '.' && is_name_start(cursor.at(cursor.position() + 1))) return fail_leading_dot(context);
   if (c == '!') return context.fail_here("expected a value", "NOT");
   if (c == '|' && cursor.at(cursor.position() + 1) == '|')

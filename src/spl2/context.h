@@ -32,13 +32,24 @@ struct Failure {
   }
 };
 
+// Shared with the contexts in which event types are parsed.
+struct EventTypeCalls {
+  std::vector<std::string> open;
+  std::size_t bytes = 0;
+};
+
 // One query, one thread.
 struct Context {
   Context(std::string_view text, const ParseOptions& parse_options)
-      : cursor(text), options(parse_options) {}
+      : cursor(text), options(parse_options), dialect(parse_options.dialect) {}
 
   Cursor cursor;
   const ParseOptions& options;
+  Dialect dialect;  // At this point of the text.
+  const Expansion* expansion = nullptr;
+  std::shared_ptr<EventTypeCalls> event_type_calls = std::make_shared<EventTypeCalls>();
+  std::vector<PipelinePtr> loose_subsearches;  // Not yet in any Command::inner.
+  bool starts_with_command = false;            // The next subsearch may, without a pipe.
   std::vector<ParseError> errors;
   std::vector<Hint> hints;
   std::vector<std::string> hints_if_empty;  // Query::hints_if_empty
@@ -60,7 +71,7 @@ struct Context {
   // Fails at the next token: `message` gets "before 'token'" or "at the end".
   Failure fail_here(std::string message, std::string suggestion = {});
   void hint(Span span, std::string message);
-  bool splunk() const { return options.dialect == Dialect::kSplunk; }
+  bool splunk() const { return dialect == Dialect::kSplunk; }
   bool full() const { return errors.size() >= kErrorsMax; }
 
   // False, with an error recorded, when a command has more than that many names of a kind.

@@ -8,6 +8,8 @@
 #include "spl2/comparison_parser.h"
 #include "spl2/expression_nodes.h"
 #include "spl2/flow_syntax.h"
+#include "spl2/splunk_expressions.h"
+#include "spl2/subsearches.h"
 #include "spl2/variables.h"
 
 namespace lynxdb::spl2 {
@@ -41,12 +43,15 @@ ExprPtr parse_and(Context& context) {
 
 ExprPtr parse_not(Context& context) {
   Cursor& cursor = context.cursor;
-  if (!cursor.next_is("not") || names_a_field(cursor)) return parse_comparison(context);
+  const bool is_sign = cursor.peek() == '!' && cursor.comparison_at(cursor.position()).length == 0;
+  if (!is_sign && (!cursor.next_is("not") || names_a_field(cursor)))
+    return parse_comparison(context);
   const NestingGuard guard(context);
   if (!guard.allowed()) return nullptr;
   const std::size_t start = cursor.position();
-  cursor.accept_keyword("not");
+  cursor.seek(start + (is_sign ? 1 : 3));
   ExprPtr operand = parse_not(context);
+  if (operand && context.splunk()) operand = false_if_null(context, std::move(operand));
   if (!operand) return nullptr;
   Expr node{.kind = ExprKind::kNot};
   node.args = {std::move(operand)};
@@ -162,7 +167,8 @@ ExprPtr parse_string_literal(Context& context) {
   std::optional<std::string> value = parse_string(context);
   if (!value) return nullptr;
   // In Splunk, single quotes name a field.
-  if (context.cursor.at(start) == '\'' && context.made_fields.contains(*value))
+  if (context.cursor.at(start) == '\'' &&
+      (context.made_fields.contains(*value) || may_be_meant_as_field(context, start, *value)))
     context.hint(context.cursor.span_from(start),
                  fmt::format("\"{0}\" is a string here; the field is `{0}`, in backticks", *value));
   Expr node{.kind = ExprKind::kLiteral};
@@ -247,6 +253,12 @@ ExprPtr parse_primary(Context& context) {
   const char c = cursor.peek();
   if (c == '(') return parse_parentheses(context);
   if (c == 'f' && cursor.at(cursor.position() + 1) == '"') return parse_format_string(context);
+  if (ExprPtr operand = parse_splunk_operand(context)) return operand;
+  if (at_inner_subsearch(context, cursor.position())) {
+    const std::size_t start = cursor.position();
+    PipelinePtr sub = parse_inner_subsearch(context, true);
+    return sub ? finish(context, {.sub = std::move(sub)}, start) : nullptr;
+  }
   if (at_quote(cursor)) return parse_string_literal(context);
   if (c == '`') return parse_quoted_field(context);
   if (is_digit(c)) return parse_number_literal(context, cursor.position());

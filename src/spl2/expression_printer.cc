@@ -111,7 +111,7 @@ std::string to_text(const Expr& expr) {
   const Level level = level_of(expr);
   switch (expr.kind) {
     case ExprKind::kLiteral:
-      return literal_text(expr.literal);
+      return expr.sub ? "[" + to_text(*expr.sub) + "]" : literal_text(expr.literal);
     case ExprKind::kField:
       return expression_name(expr.name);
     case ExprKind::kCall:

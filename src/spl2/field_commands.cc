@@ -221,29 +221,4 @@ bool parse_unroll_command(Context& context, std::string_view word, std::vector<C
   return true;
 }
 
-bool parse_bin_command(Context& context, std::string_view, std::vector<Command>& commands) {
-  BinCommand command;
-  while (!context.at_command_end()) {
-    if (at_option(context)) {
-      const std::optional<std::string> name = read_option_name(context, "bin", {"span", "tz"});
-      if (!name) return false;
-      if (!(*name == "tz" ? read_zone(context, command.zone) : read_bin_span(context, command)))
-        return false;
-    } else if (command.field.empty()) {
-      std::optional<FieldName> field = parse_field_name(context, false);
-      if (!field) return false;
-      command.field = std::move(field->name);
-    } else if (command.output.empty() && context.cursor.next_is("as")) {
-      if (!parse_alias(context, command.output)) return false;
-    } else {
-      return context.fail_here("unexpected text in bin", "bin field span=5m AS name");
-    }
-  }
-  if (command.field.empty()) return context.fail_here("bin needs a field", "bin _time span=5m");
-  if (command.output.empty()) command.output = command.field;
-  if (!command.number_span) complete_zone(context, command.zone);
-  commands.push_back({.node = std::move(command), .name = "bin"});
-  return true;
-}
-
 }  // namespace lynxdb::spl2

@@ -8,7 +8,9 @@
 #include "spl2/call_text.h"
 #include "spl2/expression_nodes.h"
 #include "spl2/expression_parser.h"
+#include "spl2/functions.h"
 #include "spl2/habit_hints.h"
+#include "spl2/loose_names.h"
 #include "spl2/option_parser.h"
 
 namespace lynxdb::spl2 {
@@ -17,9 +19,18 @@ namespace {
 constexpr std::string_view kCommaHint =
     "spaces between fields work; commas are the usual way to write a list";
 
+bool starts_field_name(char c) {
+  return is_name_start(c) || is_digit(c) || c == '"' || c == '\'' || c == '`' || c == '%';
+}
+
+// Not `Size(MB)`, which is a name.
 bool at_call(const Cursor& cursor) {
-  const std::size_t end = call_name_end(cursor, cursor.position());
-  return end > cursor.position() && cursor.at(end) == '(';
+  const std::size_t start = cursor.position();
+  const std::size_t end = call_name_end(cursor, start);
+  if (end == start || cursor.at(end) != '(') return false;
+  const std::string name = to_lower(cursor.text().substr(start, end - start));
+  return find_function(name) != nullptr || find_aggregate(name) ||
+         loose_name_end(cursor, start, false) <= end;
 }
 
 std::optional<FieldName> parse_call_name(Context& context) {
@@ -31,22 +42,20 @@ std::optional<FieldName> parse_call_name(Context& context) {
                    .span = cursor.span_from(start)};
 }
 
-std::optional<FieldName> parse_quoted_name(Context& context) {
+std::optional<FieldName> parse_quoted_name(Context& context, bool globs) {
   const std::size_t start = context.cursor.position();
   std::optional<std::string> name = parse_string(context);
   if (!name) return std::nullopt;
   const Span span = context.cursor.span_from(start);
   if (name->empty()) return context.fail(span, "a field name cannot be empty");
-  return FieldName{.name = *std::move(name), .glob = false, .span = span};
+  const bool is_glob = globs && context.splunk() && context.cursor.at(start) != '`' &&
+                       name->find('*') != std::string::npos;
+  return FieldName{.name = *std::move(name), .glob = is_glob, .span = span};
 }
 
 Failure fail_name(Context& context) {
   Cursor& cursor = context.cursor;
   const char c = cursor.peek();
-  if (is_digit(c)) {
-    const std::string_view word = cursor.word_at(cursor.position());
-    return context.fail_here("expected a field name", fmt::format("\"{}\"", word));
-  }
   if (c == '.' && is_name_start(cursor.at(cursor.position() + 1))) return fail_leading_dot(context);
   if (c == '*')
     return context.fail_here("expected a field name: '*' works in fields and table only");
@@ -59,10 +68,11 @@ std::optional<FieldName> parse_field_name(Context& context, bool globs) {
   Cursor& cursor = context.cursor;
   if (context.at_command_end()) return fail_name(context);
   const char c = cursor.peek();
-  if (c == '"' || c == '\'' || c == '`') return parse_quoted_name(context);
+  if (std::optional<FieldName> glob = globs ? read_quoted_glob(context) : std::nullopt) return glob;
+  if (c == '"' || c == '\'' || c == '`') return parse_quoted_name(context, globs);
   if (at_call(cursor)) return parse_call_name(context);
   const std::size_t start = cursor.position();
-  const std::size_t end = cursor.list_name_end(start, globs);
+  const std::size_t end = loose_name_end(cursor, start, globs);
   if (end == start) return fail_name(context);
   cursor.seek(end);
   const std::string_view name = cursor.text().substr(start, end - start);
@@ -84,11 +94,10 @@ bool parse_field_list(Context& context, bool globs, std::string_view stop,
   for (;;) {
     const bool stopped = context.at_command_end() || cursor.peek() == '[' || at_option(context) ||
                          (!stop.empty() && !fields.empty() && cursor.next_is(stop));
-    if (stopped && !after_comma) return true;
+    if (stopped) return true;
     const bool spaced = !fields.empty() && !after_comma;
     const char c = cursor.peek();
-    if (spaced && !is_name_start(c) && c != '"' && c != '\'' && c != '`' && !(globs && c == '*'))
-      return true;
+    if (spaced && !starts_field_name(c) && !(globs && c == '*')) return true;
     std::optional<FieldName> field = parse_field_name(context, globs);
     if (!field) return false;
     if (spaced) context.hint(field->span, std::string(kCommaHint));
@@ -150,10 +159,10 @@ bool parse_by_keys(Context& context, std::vector<ByKey>& keys) {
   bool after_comma = false;
   for (;;) {
     const bool stopped = context.at_command_end() || at_option(context);
-    if (stopped && !after_comma && !keys.empty()) return true;
+    if (stopped && !keys.empty()) return true;
     const char c = cursor.peek();
     const bool spaced = !keys.empty() && !after_comma;
-    if (spaced && !is_name_start(c) && c != '"' && c != '\'' && c != '`') return true;
+    if (spaced && !starts_field_name(c)) return true;
     if (spaced && cursor.next_is("by")) return fail_second_by(context, keys.back().output);
     ByKey key;
     if (!parse_by_key(context, key)) return false;

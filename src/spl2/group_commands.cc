@@ -1,5 +1,6 @@
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "spl2/aggregate_parser.h"
@@ -21,15 +22,29 @@ bool parse_plain_clause(Context& context, std::string_view word, AggregateClause
                                 [&] { return read_option_name(context, word, {}).has_value(); });
 }
 
+bool read_bucket_option(Context& context, const std::string& name, TimechartCommand& command) {
+  constexpr std::int64_t kMonthNs = 30 * 86'400'000'000'000;
+  constexpr std::uint64_t kBinsMax = 50'000;
+  context.needs = std::max(context.needs, base::FeatureLevel::kShipperEvents);
+  if (name == "fixedrange") return read_bool(context, command.fills_range);
+  if (name == "partial") return read_bool(context, command.keeps_partial);
+  if (name == "bins") {
+    command.bins = std::min(read_count(context, 1, "bins").value_or(0), kBinsMax);
+    return command.bins != 0;
+  }
+  const std::optional<TimeSpan> span = read_time_span(context);
+  if (span) command.span_min_ns = span->months > 0 ? kMonthNs : span->ns;
+  return span.has_value();
+}
+
 bool read_timechart_option(Context& context, TimechartCommand& command) {
-  if (context.cursor.next_is("bins") || context.cursor.next_is("minspan"))
-    return context.fail(
-        context.token_span(),
-        "timechart accepts a bucket length, or chooses one that gives up to 100 buckets",
-        "span=5m");
-  const std::optional<std::string> name = read_option_name(
-      context, "timechart", {"span", "limit", "useother", "usenull", "cont", "format", "tz"});
+  const std::optional<std::string> name =
+      read_option_name(context, "timechart",
+                       {"span", "limit", "useother", "usenull", "cont", "format", "tz", "bins",
+                        "minspan", "fixedrange", "partial"});
   if (!name) return false;
+  if (*name == "bins" || *name == "minspan" || *name == "fixedrange" || *name == "partial")
+    return read_bucket_option(context, *name, command);
   if (*name == "useother") return read_bool(context, command.use_other);
   if (*name == "usenull") return read_bool(context, command.use_null);
   if (*name == "cont") return read_bool(context, command.fill);
@@ -141,6 +156,7 @@ bool parse_streamstats_command(Context& context, std::string_view word,
 bool parse_timechart_command(Context& context, std::string_view word,
                              std::vector<Command>& commands) {
   TimechartCommand command;
+  command.fills_range = context.splunk();
   AggregateClause clause;
   const auto read_option = [&] { return read_timechart_option(context, command); };
   if (!parse_aggregate_clause(context, word, clause, read_option)) return false;
@@ -149,6 +165,7 @@ bool parse_timechart_command(Context& context, std::string_view word,
                         "bin _time span=5m | stats ... by _time, a, b");
   command.aggregates = std::move(clause.aggregates);
   if (!clause.by.empty()) command.by = std::move(clause.by.front());
+  if (context.splunk() && !command.span && command.bins == 0) command.bins = 100;
   complete_zone(context, command.zone);
   commands.push_back({.node = std::move(command), .name = "timechart"});
   return true;

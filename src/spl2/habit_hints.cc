@@ -19,17 +19,6 @@ bool is_letter_at(std::string_view text, std::size_t i) {
   return i < text.size() && (text[i] | 0x20) >= 'a' && (text[i] | 0x20) <= 'z';
 }
 
-bool looks_like_network(const std::string& text) {
-  const std::size_t slash = text.find('/');
-  if (slash == std::string::npos || slash + 1 == text.size() ||
-      text.find_first_not_of("0123456789", slash + 1) != std::string::npos)
-    return false;
-  const std::string address = text.substr(0, slash);
-  std::array<unsigned char, 16> bytes{};
-  return ::inet_pton(AF_INET, address.c_str(), bytes.data()) == 1 ||
-         ::inet_pton(AF_INET6, address.c_str(), bytes.data()) == 1;
-}
-
 // Not `10.0.*`, `com.example.*` and `C:\data`.
 bool looks_like_regex(std::string_view text) {
   for (const std::string_view sign : {"\\d+", "\\d{", "\\w+", "\\s+", "\\S+", "[0-9]", "[a-z]"})
@@ -119,6 +108,17 @@ void hint_at_value(Context& context, const SearchExpr& term, const SearchPattern
 
 }  // namespace
 
+bool looks_like_network(const std::string& text) {
+  const std::size_t slash = text.find('/');
+  if (slash == std::string::npos || slash + 1 == text.size() ||
+      text.find_first_not_of("0123456789", slash + 1) != std::string::npos)
+    return false;
+  const std::string address = text.substr(0, slash);
+  std::array<unsigned char, 16> bytes{};
+  return ::inet_pton(AF_INET, address.c_str(), bytes.data()) == 1 ||
+         ::inet_pton(AF_INET6, address.c_str(), bytes.data()) == 1;
+}
+
 bool looks_like_date(std::string_view text) {
   return text.size() == 10 && text[4] == '-' && text[7] == '-' &&
          std::ranges::count_if(text, is_digit) == 8;
@@ -162,7 +162,7 @@ void hint_at_habits(Context& context, const Expr& left, Op op, const Expr& right
             *time));
   if (const auto* text = std::get_if<std::string>(&right.literal))
     hint_at_units(context, left.name, op, *text, right.span);
-  if ((op != Op::kEq && op != Op::kNe) || right.kind != ExprKind::kLiteral) return;
+  if ((op != Op::kEq && op != Op::kNe) || right.kind != ExprKind::kLiteral || right.sub) return;
   if (const auto* text = std::get_if<std::string>(&right.literal))
     hint_at_network(context, left.name, *text, right.span);
   if (std::holds_alternative<std::monostate>(right.literal))

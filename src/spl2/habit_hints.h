@@ -13,6 +13,7 @@ void hint_at_habits(Context& context, const Expr& left, Op op, const Expr& right
 
 // `2026-01-15`
 bool looks_like_date(std::string_view text);
+bool looks_like_network(const std::string& text);
 
 // At `.level`, as jq has it.
 Failure fail_leading_dot(Context& context);

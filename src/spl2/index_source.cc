@@ -25,15 +25,17 @@ void add_sources(const SearchExpr& expr, std::vector<SourceName>& sources) {
         {.name = value.text, .glob = value.has_wildcard(), .cte = false, .span = expr.span});
 }
 
-SearchPtr without_first(const SearchExpr& list) {
-  if (list.args.size() == 2) return list.args[1];
+SearchPtr without_term(const SearchExpr& list, std::ptrdiff_t place) {
+  if (list.args.size() == 2) return list.args[place == 0 ? 1 : 0];
   auto rest = std::make_shared<SearchExpr>(list);
-  rest->args.erase(rest->args.begin());
+  rest->args.erase(rest->args.begin() + place);
   return rest;
 }
 
 bool mentions_index(const SearchExpr& expr) {
-  if (expr.field == "index" && expr.op == Op::kEq) return true;
+  if (expr.field == "index" &&
+      (expr.op == Op::kEq || (expr.kind == SearchKind::kIn && !expr.negated)))
+    return true;
   return std::any_of(expr.args.begin(), expr.args.end(),
                      [](const SearchPtr& arg) { return mentions_index(*arg); });
 }
@@ -42,8 +44,17 @@ bool mentions_index(const SearchExpr& expr) {
 
 bool take_index_sources(Context& context, SearchPtr& expr, std::vector<SourceName>& sources) {
   const bool list = expr->kind == SearchKind::kAnd;
-  const SearchPtr first = list ? expr->args.front() : expr;
+  // In Splunk, the condition may stand anywhere.
+  std::ptrdiff_t place = 0;
+  while (list && context.splunk() && place + 1 < std::ssize(expr->args) &&
+         !chooses_index(**(expr->args.begin() + place)))
+    ++place;
+  const SearchPtr first = list ? *(expr->args.begin() + place) : expr;
   if (!chooses_index(*first)) {
+    if (mentions_index(*expr) && context.splunk()) {
+      sources.push_back({.name = "*", .glob = true, .cte = false, .span = expr->span});
+      return true;
+    }
     if (mentions_index(*expr))
       context.hint(expr->span,
                    "index= is a filter here and does not choose the index: start with FROM name");
@@ -53,7 +64,7 @@ bool take_index_sources(Context& context, SearchPtr& expr, std::vector<SourceNam
   std::string names;
   for (const SourceName& source : sources) names += (names.empty() ? "" : ", ") + source.name;
   context.hint(first->span, fmt::format("index= is read as FROM {}", names));
-  expr = list ? without_first(*expr) : nullptr;
+  expr = list ? without_term(*expr, place) : nullptr;
   return true;
 }
 

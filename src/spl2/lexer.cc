@@ -84,11 +84,22 @@ bool Cursor::accept_keyword(std::string_view keyword) {
   return true;
 }
 
+std::size_t Cursor::braces_end(std::size_t position) const {
+  while (at(position) == '{') {
+    std::size_t close = position + 1;
+    while (is_digit(at(close))) ++close;
+    if (at(close) != '}') break;
+    position = close + 1;
+  }
+  return position;
+}
+
 std::size_t Cursor::expression_name_end(std::size_t position) const {
   if (!is_name_start(at(position))) return position;
   std::size_t end = position + 1;
   for (;;) {
     while (end < text_.size() && is_name_char(text_[end])) ++end;
+    end = braces_end(end);
     if (at(end) != '.' || !is_name_start(at(end + 1))) return end;
     end += 2;
   }
@@ -101,6 +112,7 @@ std::size_t Cursor::list_name_end(std::size_t position, bool globs) const {
   std::size_t end = position + 1;
   for (;;) {
     while (end < text_.size() && belongs(text_[end])) ++end;
+    end = braces_end(end);
     const char c = at(end);
     const bool joins = c == '-' || c == ':' || c == '/' || c == '.';
     if (!joins || !belongs(at(end + 1))) return end;

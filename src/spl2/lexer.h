@@ -63,6 +63,9 @@ class Cursor {
   std::size_t expression_name_end(std::size_t position) const;
   std::size_t list_name_end(std::size_t position, bool globs) const;
 
+  // End of the `{}` or `{N}` at `position`, as in `items{}.sku`; `position` if there is none.
+  std::size_t braces_end(std::size_t position) const;
+
   // A comparison operator at `position` (no space skipped): = == != < <= > >=. Length 0: none.
   struct Operator {
     Op op = Op::kNone;

@@ -53,6 +53,17 @@ std::string list_name(std::string_view name) {
   return plain ? std::string(name) : escaped(name, '`');
 }
 
+std::string glob_text(std::string_view pattern) {
+  if (Cursor(pattern).list_name_end(0, true) == pattern.size()) return std::string(pattern);
+  std::string text;
+  while (!pattern.empty()) {
+    const std::string_view piece = pattern.substr(0, pattern.find('*'));
+    text += piece.empty() ? "*" : escaped(piece, '`');
+    pattern.remove_prefix(piece.empty() ? 1 : piece.size());
+  }
+  return text;
+}
+
 std::string number_text(double number) {
   std::string text = fmt::format("{}", number);
   if (text.find_first_of(".e") == std::string::npos) text += ".0";

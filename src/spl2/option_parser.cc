@@ -89,7 +89,7 @@ std::optional<std::uint64_t> read_count(Context& context, std::uint64_t min,
 bool read_bin_span(Context& context, BinCommand& command) {
   const std::optional<OptionValue> value = read_value(context);
   if (!value) return false;
-  command.time_span = parse_time_span(value->text);
+  command.time_span = parse_written_span(value->text);
   if (command.time_span) return true;
   const std::optional<Literal> number = parse_number(value->text);
   const auto* whole = number ? std::get_if<std::int64_t>(&*number) : nullptr;
@@ -147,7 +147,8 @@ void complete_zone(Context& context, std::string& zone) {
 std::optional<TimeSpan> read_time_span(Context& context) {
   const std::optional<OptionValue> value = read_value(context);
   if (!value) return std::nullopt;
-  std::optional<TimeSpan> span = parse_time_span(value->text);
+  std::optional<TimeSpan> span =
+      parse_written_span(parse_number(value->text) ? value->text + "s" : value->text);
   if (!span)
     return context.fail(value->span, fmt::format("invalid time span '{}'", value->text),
                         "5m, 1h or 1d");

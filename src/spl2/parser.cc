@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "spl2/context.h"
+#include "spl2/expansion.h"
 #include "spl2/pipeline_parser.h"
 
 namespace lynxdb::spl2 {
@@ -53,15 +54,17 @@ std::vector<ParseError> in_text_order(std::vector<ParseError> errors) {
   return errors;
 }
 
-}  // namespace
+// Older nodes take `items{}.sku` for a plain name.
+bool may_name_array(std::string_view text) {
+  return text.find("{}") != std::string_view::npos || text.find("}.") != std::string_view::npos;
+}
 
-std::variant<Query, std::vector<ParseError>> parse(std::string_view text,
-                                                   const ParseOptions& options) {
+std::variant<Query, std::vector<ParseError>> parse_expanded(std::string_view text,
+                                                            const ParseOptions& options,
+                                                            const Expansion* expansion) {
   Context context(text, options);
-  if (text.size() > options.query_bytes_max) {
-    context.fail({}, fmt::format("the query is longer than {} bytes", options.query_bytes_max));
-    return std::move(context.errors);
-  }
+  context.expansion = expansion;
+  if (may_name_array(text)) context.needs = base::FeatureLevel::kShipperEvents;
   Query query;
   query.level = options.level;
   while (at_cte(context.cursor) && !context.full()) parse_cte(context, query);
@@ -71,11 +74,42 @@ std::variant<Query, std::vector<ParseError>> parse(std::string_view text,
                  fmt::format("FROM ${}", query.ctes.back().name));
   else if (!context.full() && !(nothing_left && !context.errors.empty()))
     query.main = parse_pipeline(context, PipelineKind::kMain);
+  if (context.errors.empty() && !context.loose_subsearches.empty())
+    context.fail(context.loose_subsearches.front()->span, "a subsearch cannot be used here",
+                 "eval x = [ ... ] first");
   if (!context.errors.empty()) return in_text_order(std::move(context.errors));
   query.hints = std::move(context.hints);
   query.hints_if_empty = std::move(context.hints_if_empty);
   query.needs = context.needs;
   return query;
+}
+
+}  // namespace
+
+std::variant<Query, std::vector<ParseError>> parse(std::string_view text,
+                                                   const ParseOptions& options) {
+  if (text.size() > options.query_bytes_max)
+    return std::vector<ParseError>{
+        {{}, fmt::format("the query is longer than {} bytes", options.query_bytes_max), ""}};
+  if (options.definitions == nullptr && !options.saved_search)
+    return parse_expanded(text, options, nullptr);
+  auto expanded = expand_macros(text, options);
+  if (auto* error = std::get_if<ParseError>(&expanded)) return std::vector{std::move(*error)};
+  if (std::get<Expansion>(expanded).calls.empty()) return parse_expanded(text, options, nullptr);
+  const auto expansion =
+      std::make_shared<const Expansion>(std::get<Expansion>(std::move(expanded)));
+  auto parsed = parse_expanded(expansion->text, options, expansion.get());
+  if (auto* query = std::get_if<Query>(&parsed)) {
+    query->expansion = expansion;
+    for (Hint& hint : query->hints) hint.span = expansion->written_span(hint.span);
+    return parsed;
+  }
+  for (ParseError& error : std::get<std::vector<ParseError>>(parsed)) {
+    if (const Expansion::Call* call = expansion->call_at(error.span.offset))
+      error.message = fmt::format("in {}: {}", call->label, error.message);
+    error.span = expansion->written_span(error.span);
+  }
+  return parsed;
 }
 
 }  // namespace lynxdb::spl2

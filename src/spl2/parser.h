@@ -3,6 +3,7 @@
 
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -10,6 +11,7 @@
 #include <vector>
 
 #include "spl2/ast.h"
+#include "spl2/definitions.h"
 #include "spl2/dialect.h"
 
 namespace lynxdb::spl2 {
@@ -27,6 +29,10 @@ struct ParseOptions {
   std::string log_zone{};
   Variables variables{};
   Dialect dialect = Dialect::kLynx;
+  std::shared_ptr<const Definitions> definitions{};  // May be null.
+  std::function<std::optional<SavedText>(std::string_view name)> saved_search{};
+  // For plans that are only shown: `savedsearch` and `use` may name what is not defined.
+  bool allows_undefined = false;
   // The text is a part of a query that a node printed. What its parser spells out (`_level>=warn`
   // as a list) is spelled out already, or else meant as older versions read it.
   bool is_from_node = false;

@@ -9,11 +9,15 @@
 #include "base/suggest.h"
 #include "spl2/ascii_case.h"
 #include "spl2/command_table.h"
+#include "spl2/expansion.h"
 #include "spl2/expression_parser.h"
 #include "spl2/flow_syntax.h"
 #include "spl2/index_source.h"
+#include "spl2/macro_call.h"
 #include "spl2/meant_command.h"
 #include "spl2/search_parser.h"
+#include "spl2/splunk_meaning.h"
+#include "spl2/subsearches.h"
 #include "spl2/unpack_commands.h"
 #include "spl2/variables.h"
 
@@ -106,12 +110,15 @@ PipelinePtr PipelineParser::parse() {
     run([&] { return parse_piped_command(); });
   }
   if (context_.errors.size() > errors_before || context_.full()) return nullptr;
+  collect_subsearches(context_, pipeline_.commands);
   pipeline_.span = cursor_.span_from(start);
   return std::make_shared<const Pipeline>(std::move(pipeline_));
 }
 
 template <typename Step>
 void PipelineParser::run(Step step) {
+  if (context_.expansion != nullptr)
+    context_.dialect = context_.expansion->dialect_at(cursor_.after_space(cursor_.position()));
   if (step() && check_after_command()) return;
   if (context_.full())
     cursor_.seek(cursor_.text().size());
@@ -140,6 +147,8 @@ bool PipelineParser::at_from() const {
 bool PipelineParser::parse_start() {
   cursor_.skip_space();
   const std::size_t position = cursor_.position();
+  const bool takes_any_command = std::exchange(context_.starts_with_command, false) ||
+                                 (kind_ == PipelineKind::kSubsearch && context_.splunk());
   if (cursor_.at(position) == '|') return true;
   if (at_from()) {
     cursor_.seek(position + 4);
@@ -153,6 +162,7 @@ bool PipelineParser::parse_start() {
   // `[inputlookup t]`, as in Splunk. At the start of a whole query the word remains a search.
   const bool reads_table = to_lower(run) == "inputlookup" || to_lower(run) == "inputcsv";
   if (reads_table && !condition && kind_ != PipelineKind::kMain) return parse_command(run);
+  if (takes_any_command && !condition && is_command(to_lower(run))) return parse_command(run);
   return parse_leading_search();
 }
 
@@ -270,9 +280,11 @@ bool PipelineParser::parse_piped_command() {
     const bool doubled = cursor_.peek() == '|';
     return context_.fail_here("expected a command", doubled ? "a single | (or OR)" : "");
   }
-  if (cursor_.peek() == '`')
-    return context_.fail(context_.token_span(), "macros are not supported",
-                         "write the macro's text");
+  if (cursor_.peek() == '`') {
+    const Span span = context_.token_span();
+    return fail_undefined_macro(
+        context_, cursor_.text().substr(span.offset + 1, std::max(span.length, 2U) - 2), span);
+  }
   const bool first = command_count_ == 0 && !pipeline_.explicit_from;
   if (at_from() && first) {
     cursor_.seek(cursor_.position() + 4);
@@ -309,6 +321,7 @@ bool PipelineParser::parse_command(std::string_view written) {
   context_.seen_options.clear();
   context_.starts_pipeline = first && !pipeline_.explicit_from;
   if (!parse(context_, command_, commands)) return false;
+  apply_dialect(context_, command_, commands, before);
   if (commands.size() > 2 * context_.options.commands_max)
     return context_.fail(span,
                          fmt::format("the commands of a pipeline can expand to at most {} steps",

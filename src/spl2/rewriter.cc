@@ -33,6 +33,7 @@ struct ColumnsAfter {
   void operator()(const EventstatsCommand& command) { add(command.aggregates); }
   void operator()(const StreamstatsCommand& command) { add(command.aggregates); }
   void operator()(const DescribeCommand& /*command*/) { columns = DescribeCommand::columns(); }
+  void operator()(const FormatCommand&) { columns = Names{"search"}; }
   void operator()(const BinCommand& command) { add(command.output); }
   void operator()(const RexCommand& command) {
     for (const std::string& name : command.groups) add(name);
@@ -113,6 +114,16 @@ bool own_columns(Context& context, std::string_view word, const std::vector<Comm
   names = *std::move(columns);
   std::erase_if(names, [](const std::string& name) { return name.starts_with('_'); });
   return !names.empty() || context.fail_here(fmt::format("{} needs a field", word));
+}
+
+bool add_as_text(Context& context, Span place, const std::string& text,
+                 std::vector<Command>& commands) {
+  const auto parsed = parse("| " + text, {.level = context.options.level});
+  if (const auto* errors = std::get_if<std::vector<ParseError>>(&parsed))
+    return context.fail(place, errors->front().message, errors->front().suggestion);
+  const std::vector<Command>& more = std::get<Query>(parsed).main->commands;
+  commands.insert(commands.end(), more.begin(), more.end());
+  return true;
 }
 
 std::string regex_of_text(std::string_view text) {

@@ -27,6 +27,10 @@ bool own_columns(Context& context, std::string_view word, const std::vector<Comm
 std::string regex_of_text(std::string_view text);
 std::string replacement_of_text(std::string_view text);
 
+// Appends the commands of `text`, which is in the default dialect. Errors are reported at `place`.
+bool add_as_text(Context& context, Span place, const std::string& text,
+                 std::vector<Command>& commands);
+
 // Appends to `commands`. What it makes has the place of the token at which it was constructed.
 class Rewriter {
  public:

@@ -4,6 +4,7 @@
 
 #include "spl2/ascii_case.h"
 #include "spl2/command_parsers.h"
+#include "spl2/dedup_options.h"
 #include "spl2/expression_parser.h"
 #include "spl2/field_list_parser.h"
 #include "spl2/flow_clauses.h"
@@ -161,14 +162,19 @@ bool parse_dedup_command(Context& context, std::string_view word, std::vector<Co
     if (!count) return false;
     command.count = *count;
   }
-  if (!parse_names(context, word, "sortby", command.fields)) return false;
+  DedupOptions options;
+  if (!read_dedup_options(context, options) ||
+      !parse_names(context, word, "sortby", command.fields) ||
+      !read_dedup_options(context, options))
+    return false;
   if (context.cursor.accept_keyword("sortby")) {
     if (context.at_command_end())
       command.fields.emplace_back("sortby");
     else if (!parse_sort_keys(context, commands))
       return false;
   }
-  commands.push_back({.node = std::move(command), .name = "dedup"});
+  if (!read_dedup_options(context, options)) return false;
+  add_dedup(context, std::move(command), options, commands);
   return true;
 }
 

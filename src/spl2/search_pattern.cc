@@ -89,6 +89,27 @@ SearchPattern like_pattern(std::string_view text, bool quoted) {
   return pattern;
 }
 
+SearchPattern wildcard_pattern(std::string_view text) {
+  Builder builder(true);
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    if (text[i] == '*')
+      builder.star();
+    else
+      builder.literal(text.substr(i, 1));
+  }
+  return builder.take();
+}
+
+std::string splunk_unescape(std::string_view raw) {
+  std::string text;
+  for (std::size_t i = 0; i < raw.size(); ++i) {
+    const char next = i + 1 < raw.size() ? raw[i + 1] : '\0';
+    if (raw[i] == '\\' && (next == '\\' || next == '"' || next == '|')) ++i;
+    text += raw[i];
+  }
+  return text;
+}
+
 bool is_all(const SearchPattern& pattern) {
   return pattern.pieces.size() == 2 && pattern.pieces[0].empty() && pattern.pieces[1].empty();
 }

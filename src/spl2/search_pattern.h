@@ -17,6 +17,12 @@ SearchPattern quoted_pattern(std::string_view raw);
 // The value of LIKE, in which stars are plain characters.
 SearchPattern like_pattern(std::string_view text, bool quoted);
 
+// Text in which each star is a wildcard and nothing is an escape.
+SearchPattern wildcard_pattern(std::string_view text);
+
+// Splunk's escapes are `\\`, `\"` and `\|`. Any other backslash stays, as in "C:\temp".
+std::string splunk_unescape(std::string_view raw);
+
 // Does the pattern match everything?
 bool is_all(const SearchPattern& pattern);
 

@@ -104,7 +104,12 @@ std::string in_text(const SearchExpr& expr) {
 std::string to_text(const SearchExpr& expr) {
   switch (expr.kind) {
     case SearchKind::kAll:
-      return "*";
+      if (expr.sub == nullptr) return "*";
+      return fmt::format("{}{}[{}]", expr.field.empty() ? "" : list_name(expr.field),
+                         expr.field.empty() ? "" : op_text(expr.op), to_text(*expr.sub));
+    case SearchKind::kCondition:
+      return list_name(expr.field) + (expr.condition->kind == ExprKind::kRegex ? "=~" : "<<=") +
+             in_quotes(expr.values[0].text);
     case SearchKind::kAnd:
       return joined(expr, " AND ");
     case SearchKind::kOr:
@@ -114,6 +119,7 @@ std::string to_text(const SearchExpr& expr) {
     case SearchKind::kText:
       return word_text(expr.values[0]);
     case SearchKind::kTerm:
+      if (expr.is_word) return fmt::format("TERM({}, word)", pattern_text(expr.values[0]));
       return fmt::format("TERM({})", plain_text(expr.values[0]));
     case SearchKind::kCase:
       return fmt::format("CASE({})", plain_text(expr.values[0]));

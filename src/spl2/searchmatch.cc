@@ -36,6 +36,7 @@ class SearchCondition {
   ExprPtr of(const SearchExpr& search) const {
     using enum SearchKind;
     const SearchKind kind = search.kind;
+    if (kind == kCondition) return or_false(search.condition);
     if (kind == kAll) return out_.value(true);
     if (kind == kAnd || kind == kOr || kind == kNot) {
       std::vector<ExprPtr> args;
@@ -61,7 +62,14 @@ class SearchCondition {
     constexpr std::string_view kBreaker = R"([\x00-\x20,;\[\]{}()<>|!?"'])";
     if (is_all(search.values.front())) return out_.value(true);
     std::string regex = regex_of_wildcards(search.values.front(), search.finds_escaped);
-    if (search.kind == SearchKind::kTerm) regex = fmt::format("(^|{0}){1}({0}|$)", kBreaker, regex);
+    if (search.is_word) {
+      const auto is_letter = [](char c) { return base::is_alpha(c) || is_digit(c); };
+      const std::string& text = search.values.front().text;
+      if (!text.empty() && is_letter(text.front())) regex.insert(0, R"((^|[^a-z0-9]|\\[nrt]))");
+      if (!text.empty() && is_letter(text.back())) regex += "([^a-z0-9]|$)";
+    } else if (search.kind == SearchKind::kTerm) {
+      regex = fmt::format("(^|{0}){1}({0}|$)", kBreaker, regex);
+    }
     regex.insert(0, search.kind == SearchKind::kCase ? "(?s)" : "(?is)");
     if (context_.options.level < base::FeatureLevel::kShipperEvents)
       return matches(event::kRaw, regex);
@@ -120,9 +128,11 @@ ExprPtr search_as_condition(Context& context, const Expr& text, std::size_t star
                         R"(searchmatch("error status=5*"))");
   Context inner(*written, context.options);
   inner.nesting = context.nesting;
+  inner.dialect = context.dialect;
   inner.subsearches = context.subsearches;
   const SearchPtr search = parse_search(inner, false);
   if (search != nullptr && !inner.cursor.at_text_end()) inner.fail_here("expected the end");
+  if (!inner.loose_subsearches.empty()) inner.fail({}, "a subsearch cannot be used here");
   if (!inner.errors.empty())
     return context.fail(text.span, "searchmatch(): " + inner.errors.front().message,
                         inner.errors.front().suggestion);

@@ -5,6 +5,7 @@
 #include <array>
 #include <charconv>
 
+#include "base/ascii.h"
 #include "event/time/time_expression.h"
 
 namespace lynxdb::spl2 {
@@ -38,6 +39,12 @@ std::string in_plain_form(std::string_view written, std::string_view offset) {
   if (const auto n = read_numbers(written, "//:::"))
     return fmt::format("{:04}-{:02}-{:02}T{:02}:{:02}:{:02}{}", (*n)[2], (*n)[0], (*n)[1], (*n)[3],
                        (*n)[4], (*n)[5], offset);
+  if (const auto n = read_numbers(written, "// ::"))
+    return in_plain_form(
+        fmt::format("{}/{}/{}:{}:{}:{}", (*n)[0], (*n)[1], (*n)[2], (*n)[3], (*n)[4], (*n)[5]),
+        offset);
+  if (const auto n = read_numbers(written, "//"); n && (*n)[2] >= 1970)
+    return in_plain_form(fmt::format("{}:0:0:0", written), offset);
   if (const auto n = read_numbers(written, "::"))
     if (auto time = time_of_day((*n)[0], (*n)[1], (*n)[2])) return *std::move(time);
   if (const auto n = read_numbers(written, ":"))
@@ -46,6 +53,15 @@ std::string in_plain_form(std::string_view written, std::string_view offset) {
 }
 
 }  // namespace
+
+std::string with_splunk_time_forms(std::string_view written) {
+  if (written == "rt" || written == "rtnow") return "now";
+  if (written.starts_with("rt-") || written.starts_with("rt+")) written.remove_prefix(2);
+  std::string text(written);
+  if (text.size() > 1 && (text[0] == '-' || text[0] == '+') && base::is_alpha(text[1]))
+    text.insert(1, "1");
+  return text;
+}
 
 std::optional<std::string> time_bound(std::string_view written, const std::string& zone) {
   std::string text = in_plain_form(written, zone.empty() ? "Z" : "");

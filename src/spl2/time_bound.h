@@ -17,4 +17,7 @@ inline bool names_zone(std::string_view time) {
   return time.find(" in ") != std::string_view::npos;
 }
 
+// Rewrites what only earliest= and latest= accept: `-d` for `-1d`, and real-time windows (`rt-5m`).
+std::string with_splunk_time_forms(std::string_view written);
+
 }  // namespace lynxdb::spl2

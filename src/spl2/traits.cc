@@ -72,6 +72,7 @@ struct DeclaredTraits {
   Traits operator()(const OutputLookupCommand& /*unused*/) const { return kStoresRows; }
   Traits operator()(const CollectCommand& /*unused*/) const { return kStoresRows; }
   Traits operator()(const ContextCommand& /*unused*/) const { return kAddsEvents; }
+  Traits operator()(const FormatCommand& /*unused*/) const { return kReshapes; }
   Traits operator()(const AppendCommand& /*unused*/) const { return kReshapes; }
   Traits operator()(const MultisearchCommand& /*unused*/) const { return kReshapes; }
   Traits operator()(const TransactionCommand& /*unused*/) const { return kReshapes; }
@@ -110,7 +111,7 @@ Traits traits_of_word(std::string_view word) {
   const auto entry = std::ranges::find(entries, word, &CommandEntry::word);
   LYNXDB_CHECK(entry != entries.end());
   const std::string text = "| " + std::string(word) + " " + std::string(entry->example);
-  auto parsed = parse(text);
+  auto parsed = parse(text, {.allows_undefined = true});
   // Some commands need known columns.
   if (!std::holds_alternative<Query>(parsed)) parsed = parse("| table a, b " + text);
   Traits all = DeclaredTraits::kSetsFields;
@@ -127,6 +128,7 @@ std::span<const PipelinePtr> subsearches_of(const Command& command) {
   if (const auto* join = std::get_if<JoinCommand>(&command.node)) return {&join->sub, 1};
   if (const auto* append = std::get_if<AppendCommand>(&command.node)) return {&append->sub, 1};
   if (const auto* multi = std::get_if<MultisearchCommand>(&command.node)) return multi->subs;
+  if (!command.inner.empty()) return command.inner;
   return {};
 }
 

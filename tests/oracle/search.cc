@@ -112,6 +112,7 @@ bool compare_field(const spl2::SearchExpr& search, const Value& v) {
 
 bool matches(const spl2::SearchExpr& search, const Row& row) {
   switch (search.kind) {
+    case SearchKind::kCondition:  // Not generated.
     case SearchKind::kAll:
       return true;
     case SearchKind::kAnd:

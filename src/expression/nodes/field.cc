@@ -1,5 +1,6 @@
 #include "expression/nodes/field.h"
 
+#include <charconv>
 #include <optional>
 #include <utility>
 
@@ -116,6 +117,41 @@ void add_paths(const EventBatch& batch, std::string_view name, Candidates& candi
   }
 }
 
+// Splunk's `items{}.sku` is the path `items.sku`, and `items{0}.sku` is `items[0].sku`. Empty for
+// a name without such braces.
+std::string array_path_of(std::string_view name) {
+  if (name.find('{') == std::string_view::npos) return {};
+  std::string path;
+  for (std::size_t at = 0; at < name.size(); ++at) {
+    const std::size_t close = name[at] == '{' ? name.find_first_not_of("0123456789", at + 1) : at;
+    if (name[at] != '{') {
+      path += name[at];
+      continue;
+    }
+    if (close == std::string_view::npos || name[close] != '}') return {};
+    if (close > at + 1) path.append("[").append(name.substr(at + 1, close - at - 1)).append("]");
+    at = close;
+  }
+  return path;
+}
+
+// `tags{1}` of a field that is a list, not JSON text.
+ColumnPtr list_elements(const EventBatch& batch, std::string_view path) {
+  const std::size_t open = path.rfind('[');
+  const ColumnPtr* lists = path.ends_with(']') ? batch.find(path.substr(0, open)) : nullptr;
+  std::size_t index = 0;
+  if (lists == nullptr ||
+      std::from_chars(path.data() + open + 1, path.data() + path.size(), index).ec != std::errc())
+    return Column::nulls(batch.rows());
+  event::ColumnBuilder builder;
+  for (std::size_t row = 0; row < batch.rows(); ++row) {
+    const ValueView list = (*lists)->view(row);
+    builder.append(list.type() == Type::kList && index < list.list_size() ? list.list_at(index)
+                                                                          : ValueView());
+  }
+  return builder.finish();
+}
+
 // A column that a command made has its nulls; of events, those without the field get theirs.
 ColumnPtr resolve_level(const EventBatch& batch, const ColumnPtr* own) {
   if (own == nullptr) return derive_level(batch);
@@ -132,6 +168,13 @@ ColumnPtr resolve_field(const EventBatch& batch, std::string_view name) {
   const ColumnPtr* exact = batch.find(name);
   if (exact != nullptr && !(*exact)->has_nulls()) return *exact;
   if (name == kLevelField) return resolve_level(batch, exact);
+  if (const std::string path = array_path_of(name); !path.empty()) {
+    Candidates candidates(batch.rows());
+    if (exact != nullptr) candidates.add(*exact);
+    candidates.add(resolve_field(batch, path));
+    if (path.ends_with(']') && name.ends_with('}')) candidates.add(list_elements(batch, path));
+    return candidates.result();
+  }
   const std::optional<std::string_view> target = event::alias_target(name);
   const ColumnPtr* aliased = target ? batch.find(*target) : nullptr;
   const bool may_be_path = name.find_first_of(".[") != std::string_view::npos;
@@ -147,6 +190,10 @@ ColumnPtr resolve_field(const EventBatch& batch, std::string_view name) {
 
 std::vector<std::string> stored_fields_of(std::string_view name) {
   std::vector<std::string> fields{std::string(name)};
+  if (const std::string path = array_path_of(name); !path.empty()) {
+    for (std::string& field : stored_fields_of(path)) fields.push_back(std::move(field));
+    return fields;
+  }
   if (const auto target = event::alias_target(name)) fields.emplace_back(*target);
   if (name == kLevelField)
     fields.insert(fields.end(), level_fields().begin(), level_fields().end());

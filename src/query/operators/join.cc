@@ -80,6 +80,10 @@ class JoinOperator final : public Operator {
         return join_on_disk(std::move(build), *std::move(batch), *right, rows);
     }
     build->finish();
+    if (command_.hints_at_matches && build->repeats_keys())
+      execution_.hints.add(
+          "join returns a row for each match; Splunk keeps only the first (max=1), and max=0 "
+          "silences this hint");
     build_ = std::move(build);
     probe_ = std::make_unique<JoinProbe>(*build_, command_);
     if (ahead_ != nullptr) ahead_->start(build_, command_);

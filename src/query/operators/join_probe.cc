@@ -80,7 +80,7 @@ std::optional<event::EventBatch> JoinProbe::next_rows() {
     }
   }
   if (left_rows.empty()) return std::nullopt;
-  return combine(left_.take(left_rows), build_.rows(), right_rows);
+  return combine(left_.take(left_rows), build_.rows(), right_rows, command_.overwrite);
 }
 
 std::optional<event::EventBatch> JoinProbe::next_unmatched_right() {

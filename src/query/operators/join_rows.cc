@@ -67,7 +67,7 @@ void NamedColumns::name_where_alone(event::EventBatch& batch, const event::Colum
   merge_fields(batch, fields);
 }
 
-void merge_fields(event::EventBatch& batch, std::span<const event::Field> others) {
+void merge_fields(event::EventBatch& batch, std::span<const event::Field> others, bool others_win) {
   std::vector<event::Field> fields(batch.fields().begin(), batch.fields().end());
   for (const event::Field& other : others) {
     const std::optional<std::size_t> own = batch.index_of(other.name);
@@ -75,14 +75,15 @@ void merge_fields(event::EventBatch& batch, std::span<const event::Field> others
       fields.push_back(other);
       continue;
     }
-    fields[*own].column = own_or_other(fields[*own].column, other.column);
+    fields[*own].column = others_win ? own_or_other(other.column, fields[*own].column)
+                                     : own_or_other(fields[*own].column, other.column);
     name_as(fields[*own], other);
   }
   batch.replace_fields(std::move(fields));
 }
 
 event::EventBatch combine(event::EventBatch left, const event::EventBatch& right,
-                          std::span<const std::uint32_t> right_rows) {
+                          std::span<const std::uint32_t> right_rows, bool overwrite) {
   std::vector<event::Field> partners;
   partners.reserve(right.field_count());
   for (const event::Field& field : right.fields()) {
@@ -91,7 +92,7 @@ event::EventBatch combine(event::EventBatch left, const event::EventBatch& right
                         .named = field.named,
                         .unnamed_rows = unnamed_rows(field, right_rows)});
   }
-  merge_fields(left, partners);
+  merge_fields(left, partners, overwrite);
   return left;
 }
 

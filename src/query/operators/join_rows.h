@@ -26,11 +26,12 @@ class NamedColumns {
 
 // Adds fields of the same rows. Where the batch has one of that name its values stay, its nulls are
 // filled, and a row prints it as null if either of them says so.
-void merge_fields(event::EventBatch& batch, std::span<const event::Field> others);
+void merge_fields(event::EventBatch& batch, std::span<const event::Field> others,
+                  bool others_win = false);
 
-// Row i of `left` gets those fields of right row right_rows[i] that are null in it. event::kNoRow
-// gives null.
+// Row i of `left` gets those fields of right row right_rows[i] that are null in it, or with
+// `overwrite` all that have a value. event::kNoRow gives null.
 event::EventBatch combine(event::EventBatch left, const event::EventBatch& right,
-                          std::span<const std::uint32_t> right_rows);
+                          std::span<const std::uint32_t> right_rows, bool overwrite);
 
 }  // namespace lynxdb::query

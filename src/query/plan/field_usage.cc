@@ -42,6 +42,7 @@ void collect(const spl2::SearchExpr& expr, FieldSet& fields) {
     case spl2::SearchKind::kCompare:
     case spl2::SearchKind::kIn:
     case spl2::SearchKind::kLike:
+    case spl2::SearchKind::kCondition:
       fields.add(expr.field);
       break;
     default:
@@ -215,7 +216,13 @@ struct Before {
     for (const std::string& field : command.fields) needed.add(field);
     return needed;
   }
+  FieldSet operator()(const spl2::FormatCommand& command) {
+    FieldSet before = command.returned.empty() ? FieldSet::everything() : FieldSet();
+    for (const auto& each : command.returned) before.add(each.field);
+    return before;
+  }
   FieldSet operator()(const spl2::JoinCommand& command) {
+    if (command.fields.empty()) return FieldSet::everything();
     for (const std::string& field : command.fields) needed.add(field);
     return needed;
   }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <string_view>
+#include <utility>
 
 #include "base/shortcuts.h"
 #include "query/plan/like_case.h"
@@ -89,8 +90,8 @@ bool allow_any_order(PlannedCommands& commands, bool any_order) {
 
 FieldSet fields_of_sub(const spl2::Command& command, const FieldSet& needed) {
   FieldSet fields = needed;
-  if (const auto* join = std::get_if<spl2::JoinCommand>(&command.node))
-    for (const std::string& field : join->fields) fields.add(field);
+  if (std::holds_alternative<spl2::JoinCommand>(command.node))
+    return fields_before(command, std::move(fields));
   return fields;
 }
 

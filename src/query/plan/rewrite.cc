@@ -76,7 +76,8 @@ bool is_transform(const spl2::Command& command) { return spl2::traits_of(command
 void fold_conditions(PlannedCommands& commands, std::int64_t now_ns) {
   for (std::size_t i = 0; i < commands.size();) {
     const auto* where = as<spl2::WhereCommand>(commands[i].command);
-    const bool reads_fields = where == nullptr || !fields_of(*where->expr).names().empty();
+    const bool reads_fields = where == nullptr || !commands[i].command.inner.empty() ||
+                              !fields_of(*where->expr).names().empty();
     if (reads_fields) {
       ++i;
       continue;

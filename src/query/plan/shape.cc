@@ -148,6 +148,10 @@ struct After {
   void operator()(const spl2::UnrollCommand&) { shape.columns.reset(); }
   void operator()(const spl2::XyseriesCommand&) { open(ResultType::kAggregate); }
   void operator()(const spl2::TransactionCommand&) { open(ResultType::kAggregate); }
+  void operator()(const spl2::FormatCommand&) {
+    fixed(ResultType::kAggregate);
+    add_column(shape, "search");
+  }
   void operator()(const spl2::JoinCommand& command) {
     const Shape right = shape_of(*command.sub, cte);
     shape.made.insert(right.made.begin(), right.made.end());

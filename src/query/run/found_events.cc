@@ -10,6 +10,7 @@
 #include "expression/nodes/field.h"
 #include "query/run/missing_fields.h"
 #include "query/run/usual_names.h"
+#include "spl2/traits.h"
 
 namespace lynxdb::query {
 namespace {
@@ -58,6 +59,16 @@ FoundEvents::FoundEvents(const Plan& plan, const std::set<std::string>& fields, 
     return plan.scan.all_fields || (std::ranges::count(plan.scan.fields, name) > 0 &&
                                     std::ranges::count(plan.scan.only_filtered_by, name) == 0);
   };
+  for (const PlannedCommand& planned : plan.commands) {
+    const auto* stats = std::get_if<spl2::StatsCommand>(&planned.command.node);
+    const auto* dedup = std::get_if<spl2::DedupCommand>(&planned.command.node);
+    if (stats != nullptr) lone_key_ = stats->by.size() == 1 ? stats->by.front().output : "";
+    if (dedup != nullptr) lone_key_ = dedup->fields.size() == 1 ? dedup->fields.front() : "";
+    if (stats != nullptr || dedup != nullptr)
+      grouping_ = planned.command.name;
+    else if (spl2::traits_of(planned.command).count == spl2::Traits::Count::kAny)
+      lone_key_.clear();
+  }
   // A field that the result does not depend on is not read, and would seem to be missing.
   for (const std::string& name : fields)
     if (is_scanned(name)) watch_->fields[name].stored = stored_fields_of(name);
@@ -77,6 +88,10 @@ void FoundEvents::expect_columns(const std::vector<std::string>& columns) {
 
 void FoundEvents::see_result(const event::EventBatch& batch) {
   has_rows_ = true;
+  if (const event::ColumnPtr* key = lone_key_.empty() ? nullptr : batch.find(lone_key_)) {
+    has_null_key_ = has_null_key_ || (*key)->null_count() > 0;
+    has_other_key_ = has_other_key_ || (*key)->null_count() < batch.rows();
+  }
   std::erase_if(null_columns_,
                 [&](const std::string& name) { return has_value_in(batch, {&name, 1}); });
 }
@@ -94,6 +109,10 @@ std::string FoundEvents::no_rows_hint(const std::vector<std::string>& lacking) c
 
 void FoundEvents::add_hints(const std::set<std::string>& told,
                             std::vector<std::string>& hints) const {
+  if (has_null_key_ && has_other_key_)
+    hints.push_back(fmt::format(
+        "{0} keeps the rows without {1} as one group; search {1}=* drops them, as Splunk does",
+        grouping_, lone_key_));
   if (!has_ended_ || (!watch_->has_events && !is_partial_)) return;
   std::vector<std::string> lacking;
   for (const auto& [name, field] : watch_->fields)

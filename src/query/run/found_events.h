@@ -41,6 +41,11 @@ class FoundEvents {
 
   std::shared_ptr<Watch> watch_;
   std::set<std::string> null_columns_;
+  // The only key of the last stats or dedup, and that command: Splunk drops rows without it.
+  std::string lone_key_;
+  std::string grouping_;
+  bool has_null_key_ = false;
+  bool has_other_key_ = false;
   bool is_partial_;
   bool has_rows_ = false;
   bool has_ended_ = false;

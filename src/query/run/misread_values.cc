@@ -11,6 +11,7 @@
 #include "base/ascii.h"
 #include "event/time/time_expression.h"
 #include "expression/nodes/field.h"
+#include "expression/nodes/json_path.h"
 #include "patterns/template.h"
 #include "query/plan/rewrite.h"
 #include "spl2/ascii_case.h"
@@ -36,13 +37,17 @@ class ValueWatch final : public Transform {
   explicit ValueWatch(Hints& hints) : hints_(hints) {}
 
   bool is_idle() const {
-    return numbers_.empty() && texts_.empty() && program_.empty() && source_.empty();
+    return numbers_.empty() && texts_.empty() && program_.empty() && source_.empty() &&
+           dotted_.empty();
   }
 
   void operator()(const auto&) {}
   void operator()(const spl2::SearchCommand& command) { collect(*command.expr); }
   void operator()(const spl2::WhereCommand& command) { collect(*command.expr); }
-  void operator()(const spl2::EvalCommand& command) { collect(*command.assignments.front().expr); }
+  void operator()(const spl2::EvalCommand& command) {
+    collect(*command.assignments.front().expr);
+    for (const auto& each : command.assignments) collect_dotted(*each.expr);
+  }
   void operator()(const spl2::StatsCommand& command) { collect(command.aggregates); }
   void operator()(const spl2::TimechartCommand& command) { collect(command.aggregates); }
 
@@ -58,6 +63,7 @@ class ValueWatch final : public Transform {
     }
     for (const auto& [field, text] : texts_)
       look_for_case(field, text, *resolve_field(batch, field));
+    for (const std::string& name : dotted_) look_for_concatenation(name, batch);
     if (!program_.empty()) look_for_part_of_program(*resolve_field(batch, "app_name"));
     return batch;
   }
@@ -93,6 +99,23 @@ class ValueWatch final : public Transform {
         if (each.function == function && each.argument->kind == spl2::ExprKind::kField)
           numbers_.insert(each.argument->name);
     }
+  }
+
+  void collect_dotted(const spl2::Expr& expr) {
+    for (const spl2::ExprPtr& arg : expr.args) collect_dotted(*arg);
+    if (expr.kind == spl2::ExprKind::kField && std::ranges::count(expr.name, '.') == 1)
+      dotted_.insert(expr.name);
+  }
+
+  // `a.b` where `a` is a plain value, which has no parts.
+  void look_for_concatenation(const std::string& name, const event::EventBatch& batch) const {
+    const std::string left = name.substr(0, name.find('.'));
+    const event::ColumnPtr* values = batch.find(left);
+    if (values == nullptr || (*values)->is_null(0) || batch.find(name) != nullptr) return;
+    if (!looks_like_json(event::text((*values)->view(0))))
+      hints_.add(
+          fmt::format("{} is read as one field; to concatenate as Splunk does, write {} . {}", name,
+                      left, name.substr(left.size() + 1)));
   }
 
   void look_for_units(const std::string& field, const event::Column& values) const {
@@ -155,6 +178,7 @@ class ValueWatch final : public Transform {
 
   Hints& hints_;
   std::string source_;
+  std::set<std::string> dotted_;
   std::string program_;
   std::set<std::string> numbers_;
   std::map<std::string, std::string> texts_;

@@ -6,7 +6,9 @@
 #include "execution/error_place.h"
 #include "groups/remote_groups.h"
 #include "query/operators/eventstats.h"
+#include "query/operators/format.h"
 #include "query/operators/join_ahead.h"
+#include "query/operators/natural_join.h"
 #include "query/operators/operators.h"
 #include "query/plan/attached_values.h"
 #include "query/plan/dedup_ahead.h"
@@ -92,6 +94,15 @@ CompileContext PipelineBuilder::context(const spl2::Command& command, const Shap
 CompileContext PipelineBuilder::context(const Plan& plan, std::size_t place) const {
   CompileContext result = context(plan.commands[place].command, plan.shapes[place]);
   result.any_order = plan.commands[place].any_order;
+  if (std::holds_alternative<spl2::TimechartCommand>(plan.commands[place].command.node)) {
+    const ScanRequest all;
+    result.searched_from_ns = options_.from_ns;
+    result.searched_to_ns = options_.to_ns;
+    if (plan.scan.from_ns > std::max(all.from_ns, options_.from_ns.value_or(all.from_ns)))
+      result.searched_from_ns = plan.scan.from_ns;
+    if (plan.scan.to_ns < std::min(all.to_ns, options_.to_ns.value_or(all.to_ns)))
+      result.searched_to_ns = plan.scan.to_ns;
+  }
   if (series_ && !series_->empty()) result.series = series_;
   result.first_rows = first_rows_behind(plan, place, [&](std::size_t i) {
     const spl2::Command& command = plan.commands[i].command;
@@ -248,9 +259,10 @@ Result<OpenShard> PipelineBuilder::open_main_shard() {
   return open_shard(plan);
 }
 
-Result<OperatorPtr> PipelineBuilder::open_pipeline(const spl2::Pipeline& pipeline,
+Result<OperatorPtr> PipelineBuilder::open_pipeline(const spl2::Pipeline& written,
                                                    const Reader& reader,
                                                    const Sources& default_sources) {
+  const spl2::Pipeline& pipeline = *TRY(with_subsearch_results(written, default_sources));
   const FieldSet& needed = reader.needed;
   Plan plan = make_plan(pipeline, needed, default_sources, options_.now_ns, ctes_.lookup(),
                         reader.any_order);
@@ -274,7 +286,7 @@ Result<OperatorPtr> PipelineBuilder::open_pipeline(const spl2::Pipeline& pipelin
     rows = TRY(add_rereading(plan, next - 1, needed_behind[next - 1]));
   } else if (!plan.sources.empty()) {
     OpenShard shard = TRY(open_shard(plan));
-    if (&pipeline == query_->main.get()) watch_found_events(plan, shard);
+    if (&written == query_->main.get()) watch_found_events(plan, shard);
     watch_fields(pipeline, plan, shard);
     Opened opened = TRY(open_parallel(plan, plan.transforms, std::move(shard), reader.filter));
     rows = std::move(opened.rows);
@@ -297,6 +309,7 @@ Result<PipelineBuilder::Opened> PipelineBuilder::open_parallel(const Plan& plan,
   if (is_all && filter != nullptr) shard.transforms.push_back(filter);
   std::shared_ptr<JoinAhead> join;
   if (!is_all && std::holds_alternative<spl2::JoinCommand>(plan.commands[next].command.node) &&
+      !std::get<spl2::JoinCommand>(plan.commands[next].command.node).fields.empty() &&
       base::is_enabled(base::Shortcut::kJoinAhead))
     shard.transforms.push_back(join = std::make_shared<JoinAhead>());
   if (const auto thinning =
@@ -488,8 +501,13 @@ Result<OperatorPtr> PipelineBuilder::add_operator(const Plan& plan, std::size_t 
     const auto open_right = [&](TransformPtr filter) {
       return open_pipeline(*join->sub, {needed, planned.any_order, std::move(filter)}, sources);
     };
-    made = TRY(make_join(std::move(input), open_right, *join, execution_,
-                         {std::move(ahead), planned.any_order}));
+    if (join->fields.empty())
+      made = make_natural_join(std::move(input), open_sub(join->sub), *join, execution_);
+    else
+      made = TRY(make_join(std::move(input), open_right, *join, execution_,
+                           {std::move(ahead), planned.any_order}));
+  } else if (const auto* format = std::get_if<spl2::FormatCommand>(&command.node)) {
+    made = make_format(std::move(input), *format, execution_);
   } else if (const auto* append = std::get_if<spl2::AppendCommand>(&command.node)) {
     made = make_append(std::move(input), open_sub(append->sub), execution_);
   } else if (const auto* multi = std::get_if<spl2::MultisearchCommand>(&command.node)) {

@@ -2,6 +2,7 @@
 // together.
 #pragma once
 
+#include <deque>
 #include <map>
 #include <memory>
 #include <optional>
@@ -71,6 +72,9 @@ class PipelineBuilder {
 
   Result<OperatorPtr> open_pipeline(const spl2::Pipeline& pipeline, const Reader& reader,
                                     const Sources& default_sources);
+  // The pipeline itself if it has no subsearches in its expressions. Lives as long as the builder.
+  Result<const spl2::Pipeline*> with_subsearch_results(const spl2::Pipeline& pipeline,
+                                                       const Sources& default_sources);
   // As far as workers can run the plan; `shard` runs its commands before `next`.
   Result<Opened> open_parallel(const Plan& plan, std::size_t next, OpenShard shard,
                                const TransformPtr& filter);
@@ -106,6 +110,7 @@ class PipelineBuilder {
   const OpenSource open_;
   Execution& execution_;
   std::map<std::string, std::shared_ptr<BatchStore>> stores_;
+  std::deque<spl2::Pipeline> bound_;  // Made by with_subsearch_results().
   std::vector<StepCountersPtr> steps_;
   std::vector<std::unique_ptr<PipelineBuilder>> readings_;
   bool is_reading_ = false;                         // One of another builder's readings_.

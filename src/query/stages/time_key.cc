@@ -38,7 +38,8 @@ class TimeKey final : public Expression {
 
 class FittingTimeKey final : public Expression {
  public:
-  explicit FittingTimeKey(const event::TimeZone& zone) : zone_(zone) {}
+  FittingTimeKey(const event::TimeZone& zone, std::uint64_t bins)
+      : zone_(zone), buckets_max_(std::max<std::uint64_t>(kBucketsMax, 10 * bins)) {}
 
   ColumnPtr evaluate(const event::EventBatch& batch) const override {
     const ColumnPtr times = timestamps_of(resolve_field(batch, event::kTime));
@@ -73,7 +74,7 @@ class FittingTimeKey final : public Expression {
     const base::MutexLock lock(mutex_);
     for (const std::int64_t start : buckets)
       starts_.insert(floor_time(start, timechart_spans()[step_], zone_));
-    while (starts_.size() > kBucketsMax && step_ + 1 < timechart_spans().size()) {
+    while (starts_.size() > buckets_max_ && step_ + 1 < timechart_spans().size()) {
       ++step_;
       std::set<std::int64_t> larger;
       for (const std::int64_t start : starts_)
@@ -84,6 +85,7 @@ class FittingTimeKey final : public Expression {
   }
 
   const event::TimeZone zone_;
+  const std::uint64_t buckets_max_;
   mutable base::Mutex mutex_;
   mutable std::size_t step_ GUARDED_BY(mutex_) = 0;
   mutable std::set<std::int64_t> starts_ GUARDED_BY(mutex_);
@@ -95,8 +97,8 @@ ExpressionPtr time_key(const spl2::TimeSpan& span, const event::TimeZone& zone) 
   return std::make_shared<TimeKey>(span, zone);
 }
 
-ExpressionPtr fitting_time_key(const event::TimeZone& zone) {
-  return std::make_shared<FittingTimeKey>(zone);
+ExpressionPtr fitting_time_key(const event::TimeZone& zone, std::uint64_t bins) {
+  return std::make_shared<FittingTimeKey>(zone, bins);
 }
 
 }  // namespace lynxdb::query

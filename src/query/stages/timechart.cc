@@ -46,6 +46,16 @@ Result<StagePtr> make_stage(const spl2::TimechartCommand& command, const Compile
   options.use_null = command.use_null;
   options.fill = command.fill;
   options.long_format = command.long_format;
+  options.bins = command.bins;
+  options.span_min_ns = command.span_min_ns;
+  options.fills_range = command.fills_range;
+  options.keeps_partial = command.keeps_partial;
+  options.from_ns = context.searched_from_ns;
+  options.to_ns = context.searched_to_ns;
+  // Files end where their events end.
+  if (options.from_ns && !options.to_ns && context.newest_first) options.to_ns = context.now_ns;
+  // The page and dashboards pass a range with every query, and draw its ends themselves.
+  options.hints_at_ends = !context.newest_first || options.from_ns != context.from_ns;
 
   std::vector<spl2::ByKey> by;
   options.command_span = context.command_span;
@@ -53,7 +63,7 @@ Result<StagePtr> make_stage(const spl2::TimechartCommand& command, const Compile
   if (command.by) options.by_span = command.by->span;
   AggregationSpec spec = TRY(compile_spec(command.aggregates, by, "timechart", context));
   spec.keys.insert(spec.keys.begin(), {options.span ? time_key(*options.span, options.zone)
-                                                    : fitting_time_key(options.zone),
+                                                    : fitting_time_key(options.zone, options.bins),
                                        std::string(event::kTime),
                                        {}});
   TRY(check_outputs(spec));

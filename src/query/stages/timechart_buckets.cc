@@ -56,7 +56,25 @@ Result<> BucketChoice::add(std::int64_t start) {
   return {};
 }
 
+void BucketChoice::add_ends(Hints& hints) {
+  if (options_.from_ns && options_.to_ns && *options_.from_ns >= *options_.to_ns) return;
+  const auto last =
+      options_.to_ns && *options_.to_ns > 0 ? std::optional(*options_.to_ns - 1) : std::nullopt;
+  for (const std::optional<std::int64_t>& end : {options_.from_ns, last}) {
+    if (!end || *end <= 0) continue;
+    const std::int64_t start = row_of(floor_time(*end, *options_.span, options_.zone));
+    if (options_.fills_range)
+      starts_.insert(start);
+    else if (options_.hints_at_ends && options_.from_ns && last && !starts_.empty() &&
+             (start < *starts_.begin() || start > *starts_.rbegin()))
+      hints.add(
+          "timechart covers the time of the events; fixedrange=true fills the whole time "
+          "range, as Splunk does");
+  }
+}
+
 std::vector<std::int64_t> BucketChoice::choose(Hints& hints) {
+  if (options_.fill) add_ends(hints);
   if (options_.fill)
     fill();
   else
@@ -78,6 +96,11 @@ std::vector<std::int64_t> BucketChoice::choose(Hints& hints) {
   } else if (options_.fill) {
     hint_at_stray(hints);
   }
+  if (!options_.keeps_partial)
+    std::erase_if(rows_, [&](std::int64_t start) {
+      return start < options_.from_ns.value_or(INT64_MIN) ||
+             next_bucket(start, span(), options_.zone) > options_.to_ns.value_or(INT64_MAX);
+    });
   starts_.clear();
   return std::move(rows_);
 }

@@ -32,6 +32,8 @@ class BucketChoice {
   };
 
   const spl2::TimeSpan& span() const { return wider_.empty() ? *options_.span : wider_.back(); }
+  // Adds the first and last bucket of the searched range, or hints that they have no rows.
+  void add_ends(Hints& hints);
   // False when there is no larger span to take.
   bool widen();
   void fill();

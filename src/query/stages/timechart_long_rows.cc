@@ -63,7 +63,10 @@ class FittedRows final : public Operator {
           starts.insert(start.as_int());
       TRY(execution.cancellation.check());
     }
-    const spl2::TimeSpan span = fitting_span(starts, options_.zone);
+    if (options_.fills_range && options_.from_ns && options_.to_ns)
+      starts.insert({*options_.from_ns, *options_.to_ns - 1});
+    const spl2::TimeSpan span =
+        fitting_span(starts, options_.zone, options_.bins, options_.span_min_ns);
     execution.fitted_span_ns = span.ns;
 
     const auto spec = std::make_shared<const AggregationSpec>(groups_->spec());

@@ -149,7 +149,9 @@ class TimechartRows final : public Operator {
         row = choice_.row_of(table.value(0, group, scratch).as_int());
       std::optional<std::uint32_t>& known = column_of_code[wide_ ? table.code(1, group) : 0];
       if (!known) known = column_of(table, group);
-      const std::uint32_t column = row ? *known : SeriesChoice::kDropped;
+      const bool has_row =
+          row && (options_.keeps_partial || std::ranges::binary_search(buckets_, *row));
+      const std::uint32_t column = has_row ? *known : SeriesChoice::kDropped;
       if (column == SeriesChoice::kDropped) {
         buckets.append_null();
         columns.append_null();

@@ -22,6 +22,13 @@ struct TimechartOptions {
   bool use_null = true;
   bool fill = true;
   bool long_format = false;
+  std::uint64_t bins = 0;  // These four as in TimechartCommand.
+  std::int64_t span_min_ns = 0;
+  bool fills_range = false;
+  bool keeps_partial = true;
+  std::optional<std::int64_t> from_ns;  // The range that was searched.
+  std::optional<std::int64_t> to_ns;
+  bool hints_at_ends = false;
   // Of the query's text, for errors.
   base::TextSpan command_span{};
   base::TextSpan by_span{};

@@ -26,9 +26,22 @@ std::vector<spl2::TimeSpan> all_spans() {
   return spans;
 }
 
-spl2::TimeSpan span_for(double range_ns) {
+double buckets_max(std::uint64_t bins) {
+  return bins == 0 ? kBucketsMax : static_cast<double>(bins);
+}
+
+// With bins=, only the spans that Splunk chooses.
+bool may_choose(const spl2::TimeSpan& span, std::uint64_t bins, std::int64_t span_min_ns) {
+  const bool is_ours =
+      span.text == "15m" || span.text == "3h" || span.text == "6h" || span.text == "12h";
+  return span.ns >= span_min_ns && (bins == 0 || !is_ours);
+}
+
+spl2::TimeSpan span_for(double range_ns, const spl2::TimechartCommand& command) {
   for (const spl2::TimeSpan& span : timechart_spans())
-    if (range_ns <= kBucketsMax * static_cast<double>(span.ns)) return span;
+    if (may_choose(span, command.bins, command.span_min_ns) &&
+        range_ns <= buckets_max(command.bins) * static_cast<double>(span.ns))
+      return span;
   return timechart_spans().back();
 }
 
@@ -59,16 +72,18 @@ std::optional<spl2::TimeSpan> timechart_span(const spl2::TimechartCommand& comma
                                              const std::optional<std::int64_t>& from_ns,
                                              std::int64_t to_ns) {
   if (command.span) return command.span;
-  if (from_ns) return span_for(static_cast<double>(to_ns) - static_cast<double>(*from_ns));
+  if (from_ns) return span_for(static_cast<double>(to_ns) - static_cast<double>(*from_ns), command);
   // Nodes of older versions count hours.
   if (command.aggregates.front().level < base::FeatureLevel::kReadableLogs)
     return spl2::TimeSpan{.ns = 3600 * event::kNsPerSecond, .months = 0, .text = "1h"};
   return std::nullopt;
 }
 
-spl2::TimeSpan fitting_span(const std::set<std::int64_t>& starts, const event::TimeZone& zone) {
+spl2::TimeSpan fitting_span(const std::set<std::int64_t>& starts, const event::TimeZone& zone,
+                            std::uint64_t bins, std::int64_t span_min_ns) {
   for (const spl2::TimeSpan& span : timechart_spans())
-    if (buckets_of(starts, span, zone) <= kBucketsMax) return span;
+    if (may_choose(span, bins, span_min_ns) && buckets_of(starts, span, zone) <= buckets_max(bins))
+      return span;
   return timechart_spans().back();
 }
 

@@ -25,7 +25,9 @@ std::optional<spl2::TimeSpan> timechart_span(const spl2::TimechartCommand& comma
 inline constexpr std::int64_t kAstrayNs = 366 * event::kNsPerDay;
 
 // The smallest one that gives at most 100 buckets from the first event to the last, without
-// what is astray. `starts`: of buckets with events, in spans from time_key().
-spl2::TimeSpan fitting_span(const std::set<std::int64_t>& starts, const event::TimeZone& zone);
+// what is astray. `starts`: of buckets with events, in spans from time_key(). `bins` and
+// `span_min_ns` as in TimechartCommand.
+spl2::TimeSpan fitting_span(const std::set<std::int64_t>& starts, const event::TimeZone& zone,
+                            std::uint64_t bins = 0, std::int64_t span_min_ns = 0);
 
 }  // namespace lynxdb::query

@@ -105,12 +105,13 @@ class RawTextMatcher final : public SearchMatcher, private ScalarCondition {
     if (together) {
       keep_present(column, mask);
       keep_containing(column.string_values(), *required, mask);
-      if (term_ != TextTerm::kTerm && pattern_.is_plain()) return;
+      if (term_ != TextTerm::kTerm && term_ != TextTerm::kWord && pattern_.is_plain()) return;
     }
     keep_passing(column, *this, mask);
   }
 
   bool text(std::string_view text) const override {
+    if (term_ == TextTerm::kWord) return pattern_.contained_as_word(text);
     return term_ == TextTerm::kTerm ? pattern_.contained_as_term(text)
                                     : pattern_.contained_in(text);
   }

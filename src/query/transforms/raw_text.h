@@ -8,6 +8,7 @@ namespace lynxdb::query {
 enum class TextTerm : std::uint8_t {
   kSubstring,  // Anywhere, ASCII case ignored.
   kTerm,       // TERM(x): between breakers, ASCII case ignored.
+  kWord,       // TERM("x", word): not inside a longer word, ASCII case ignored.
   kExactCase,  // CASE(x): anywhere, with case.
 };
 

@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "expression/compile.h"
 #include "expression/nodes/field.h"
 #include "query/transforms/raw_text.h"
 #include "query/transforms/scalar_condition.h"
@@ -98,6 +99,27 @@ class PresenceMatcher final : public SearchMatcher {
   std::string field_;
 };
 
+class ConditionMatcher final : public SearchMatcher {
+ public:
+  explicit ConditionMatcher(ExpressionPtr condition) : condition_(std::move(condition)) {}
+
+  void filter(const event::EventBatch& batch, RowMask& mask) const override {
+    RowMask failing(mask.rows(), true);
+    for (const std::uint32_t row : matching_rows(*condition_, batch)) failing.clear(row);
+    mask.subtract(failing);
+  }
+
+ private:
+  ExpressionPtr condition_;
+};
+
+// The parser has checked the pattern, unless the text comes from a node or a subsearch.
+SearchMatcherPtr condition_matcher(const spl2::Expr& condition, std::int64_t now_ns) {
+  Result<ExpressionPtr> compiled = compile(condition, now_ns);
+  if (!compiled) return std::make_shared<NotMatcher>(std::make_shared<AllMatcher>());
+  return std::make_shared<ConditionMatcher>(*std::move(compiled));
+}
+
 bool matches_anything(const spl2::SearchPattern& pattern) {
   return pattern.has_wildcard() && std::all_of(pattern.pieces.begin(), pattern.pieces.end(),
                                                [](const auto& piece) { return piece.empty(); });
@@ -151,7 +173,9 @@ SearchMatcherPtr make_matcher(const spl2::SearchExpr& expr, std::int64_t now_ns)
       if (matches_anything(expr.values.front())) return std::make_shared<AllMatcher>();
       return term_matcher(expr, TextTerm::kSubstring);
     case spl2::SearchKind::kTerm:
-      return term_matcher(expr, TextTerm::kTerm);
+      return term_matcher(expr, expr.is_word ? TextTerm::kWord : TextTerm::kTerm);
+    case spl2::SearchKind::kCondition:
+      return condition_matcher(*expr.condition, now_ns);
     case spl2::SearchKind::kCase:
       return term_matcher(expr, TextTerm::kExactCase);
     case spl2::SearchKind::kCompare:

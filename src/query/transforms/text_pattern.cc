@@ -1,4 +1,5 @@
 #include "query/transforms/text_pattern.h"
+#include "base/ascii.h"
 
 #include <algorithm>
 
@@ -19,6 +20,15 @@ bool breaks_before(std::string_view text, std::size_t place) {
 
 bool breaks_after(std::string_view text, std::size_t place) {
   return place == text.size() || is_breaker(text[place]);
+}
+
+// Scripts that put no spaces between words could not be searched if their bytes counted.
+bool is_letter_of_word(char c) { return base::is_alpha(c) || base::is_digit(c); }
+
+// A line break or tab as JSON writes it.
+bool follows_escape(std::string_view text, std::size_t place) {
+  return place >= 2 && text[place - 2] == '\\' &&
+         (text[place - 1] == 'n' || text[place - 1] == 't' || text[place - 1] == 'r');
 }
 
 }  // namespace
@@ -88,18 +98,19 @@ std::size_t WildcardPattern::find_pieces(std::string_view text, std::size_t firs
   return from;
 }
 
-bool WildcardPattern::contained_as_term(std::string_view text) const {
+template <typename Starts, typename Ends>
+bool WildcardPattern::contained_between(std::string_view text, Starts starts, Ends ends) const {
   if (middle_.empty()) return true;
   const base::SubstringFinder& last = middle_.back();
   std::size_t place = middle_.front().find(text);
-  while (place != base::SubstringFinder::npos && !breaks_before(text, place)) {
+  while (place != base::SubstringFinder::npos && !starts(text, place)) {
     place = middle_.front().find(text, place + 1);
   }
   if (place == base::SubstringFinder::npos) return false;
   if (middle_.size() == 1) {
     const std::size_t size = last.needle().size();
     for (; place != base::SubstringFinder::npos; place = last.find(text, place + 1)) {
-      if (breaks_before(text, place) && breaks_after(text, place + size)) return true;
+      if (starts(text, place) && ends(text, place + size)) return true;
     }
     return false;
   }
@@ -112,9 +123,27 @@ bool WildcardPattern::contained_as_term(std::string_view text) const {
   }
   for (place = last.find(text, from); place != base::SubstringFinder::npos;
        place = last.find(text, place + 1)) {
-    if (breaks_after(text, place + last.needle().size())) return true;
+    if (ends(text, place + last.needle().size())) return true;
   }
   return false;
+}
+
+bool WildcardPattern::contained_as_term(std::string_view text) const {
+  return contained_between(text, breaks_before, breaks_after);
+}
+
+bool WildcardPattern::contained_as_word(std::string_view text) const {
+  const bool checks_start = !head_.empty() && is_letter_of_word(head_.front());
+  const bool checks_end = !tail_.empty() && is_letter_of_word(tail_.back());
+  return contained_between(
+      text,
+      [&](std::string_view all, std::size_t place) {
+        return !checks_start || place == 0 || !is_letter_of_word(all[place - 1]) ||
+               follows_escape(all, place);
+      },
+      [&](std::string_view all, std::size_t place) {
+        return !checks_end || place == all.size() || !is_letter_of_word(all[place]);
+      });
 }
 
 }  // namespace lynxdb::query

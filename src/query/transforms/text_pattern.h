@@ -24,6 +24,8 @@ class WildcardPattern {
   bool contained_in(std::string_view text) const;
   // The same, but where the match begins and ends must be a breaker or an end of the text.
   bool contained_as_term(std::string_view text) const;
+  // The same, but a letter or digit at an end of the pattern must not have another one beside it.
+  bool contained_as_word(std::string_view text) const;
 
   // The longest piece: in every text that matches. Null when all pieces are empty.
   const base::SubstringFinder* required() const;
@@ -32,6 +34,8 @@ class WildcardPattern {
 
  private:
   bool equal(std::string_view text, std::string_view piece) const;
+  template <typename Starts, typename Ends>
+  bool contained_between(std::string_view text, Starts starts, Ends ends) const;
   // Where the pieces from `first` on end, the first of them found at or after `from`; npos if not.
   std::size_t find_pieces(std::string_view text, std::size_t first, std::size_t from) const;
 

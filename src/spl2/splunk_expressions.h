@@ -1,0 +1,23 @@
+// The parts of expressions that Splunk reads in another way.
+#pragma once
+
+#include <cstddef>
+#include <string_view>
+
+#include "spl2/ast.h"
+#include "spl2/context.h"
+
+namespace lynxdb::spl2 {
+
+// In both dialects `.5` and `$a field$`. In Splunk's also 'a field', a string with its escapes, and
+// the `a` of `a.b`, in which the dot concatenates. Otherwise null, and nothing is read.
+ExprPtr parse_splunk_operand(Context& context);
+
+// The operand of NOT: in Splunk, NOT of an unknown condition is true.
+ExprPtr false_if_null(Context& context, ExprPtr condition);
+
+// Of a string in single quotes that was just read from `start`: whether it looks like a name, in a
+// place where a constant makes little sense.
+bool may_be_meant_as_field(const Context& context, std::size_t start, std::string_view text);
+
+}  // namespace lynxdb::spl2
