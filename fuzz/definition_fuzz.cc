@@ -5,6 +5,8 @@
 
 #include "base/check.h"
 #include "catalog/definition.h"
+#include "catalog/kinds/macros.h"
+#include "catalog/splunk_conf.h"
 #include "instance/cluster/flush_protocol.h"
 #include "metadata/index_drops.h"
 #include "retention/history.h"
@@ -16,6 +18,10 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const auto checked = check_files(kinds, std::array{catalog::SourceFile{"f", text}});
   for (const catalog::Definition& definition : checked.definitions)
     LYNXDB_CHECK(read_definition(kinds, {definition.text}).value().name == definition.name);
+  catalog::query_definitions(checked.definitions, nullptr);
+  std::vector<std::string> skipped;
+  for (const char* path : {"macros.conf", "eventtypes.conf", "tags.conf"})
+    catalog::splunk_conf_documents(path, text, skipped);
   std::string joined;
   for (const catalog::DocumentText& part : catalog::split_documents(text)) joined += part.text;
   LYNXDB_CHECK(joined.empty() || joined == text);

@@ -11,6 +11,7 @@
 #include "base/utf8.h"
 #include "query/engine.h"
 #include "query/parse_query.h"
+#include "spl2/expansion.h"
 #include "spl2/printer.h"
 #include "spl2/traits.h"
 
@@ -55,11 +56,13 @@ bool streams(const Command& command) {
   return spl2::traits_of(command).is_row_wise() && spl2::subsearches_of(command).empty();
 }
 
-Result<std::shared_ptr<const spl2::Query>> parse_rule_query(std::string_view text) {
-  auto parsed = query::parse_query(text);
+Result<std::shared_ptr<const spl2::Query>> parse_rule_query(std::string_view text,
+                                                            const spl2::ParseOptions& parsing) {
+  auto parsed = query::parse_query(text, parsing);
   if (const auto* errors = std::get_if<std::vector<spl2::ParseError>>(&parsed))
     return invalid_query("invalid query: " + errors->front().message, remedy_for(errors->front()));
   auto tree = std::make_shared<const spl2::Query>(std::get<spl2::Query>(std::move(parsed)));
+  if (tree->expansion != nullptr) text = tree->expansion->text;
   if (const Command* write = spl2::first_write(*tree))
     return invalid_query("a rule cannot run " + write->name, "rules only read; remove the command");
   if (sets_time_range(*tree->main, text) || std::ranges::any_of(tree->ctes, [&](auto& cte) {
@@ -191,11 +194,14 @@ std::string string_text(std::string_view text) {
 
 }  // namespace
 
-Result<RuleQuery> analyze_query(std::string_view text, std::vector<std::string> by) {
-  const std::shared_ptr<const spl2::Query> tree = TRY(parse_rule_query(text));
+Result<RuleQuery> analyze_query(std::string_view text, std::vector<std::string> by,
+                                const spl2::ParseOptions& options) {
+  const std::shared_ptr<const spl2::Query> tree = TRY(parse_rule_query(text, options));
   const std::vector<Command>& commands = tree->main->commands;
   RuleQuery query{.text = std::string(text.substr(0, text.find_last_not_of(" \t\r\n;") + 1)),
                   .is_row_wise = tree->ctes.empty() && std::ranges::all_of(commands, streams)};
+  if (tree->expansion != nullptr || options.dialect != spl2::Dialect::kLynx)
+    query.text = spl2::to_text(*tree);
   const auto streams_or_cuts = [](const Command& command) {
     return streams(command) || std::holds_alternative<spl2::HeadCommand>(command.node);
   };

@@ -7,6 +7,7 @@
 
 #include "alerts/message_template.h"
 #include "base/result.h"
+#include "spl2/parser.h"
 
 namespace lynxdb::alerts {
 
@@ -24,8 +25,10 @@ struct RuleQuery {
   std::string evidence_column = "_raw";
 };
 
-// `by` replaces the keys of the last grouping. Errors: kInvalidArgument, with a suggestion.
-Result<RuleQuery> analyze_query(std::string_view text, std::vector<std::string> by);
+// `by` replaces the keys of the last grouping. The result's texts need neither the dialect nor the
+// definitions of `options`. Errors: kInvalidArgument, with a suggestion.
+Result<RuleQuery> analyze_query(std::string_view text, std::vector<std::string> by,
+                                const spl2::ParseOptions& options = {});
 
 // `evidence`, narrowed to one alert.
 std::string evidence_search(const RuleQuery& query, const Labels& keys);

@@ -3,6 +3,7 @@ lynxdb_module(catalog NO_TSAN
   COMPILE cold
   SOURCES definition.cc document.cc edit.cc
           kinds/dashboard.cc
+          kinds/macros.cc splunk_conf.cc
           kinds.cc kinds/index.cc
           list_items.cc kinds/alerts.cc kinds/alert_rules.cc
   TESTS   definition_test.cc kinds/alerts_test.cc

@@ -3,11 +3,13 @@
 #include "catalog/kinds/alerts.h"
 #include "catalog/kinds/dashboard.h"
 #include "catalog/kinds/index.h"
+#include "catalog/kinds/macros.h"
 
 namespace lynxdb::catalog {
 
 Kinds builtin_kinds() {
-  static const std::vector<Kind> kinds = {kAlertsKind, kDashboardKind, kIndexKind};
+  static const std::vector<Kind> kinds = {kAlertsKind, kDashboardKind, kEventTypeKind,
+                                          kIndexKind,  kMacroKind,     kTagKind};
   return kinds;
 }
 

@@ -47,6 +47,16 @@ void declare_zone_flag(FlagSet& flags, Arguments& arguments) {
               "time zone for the query and for zoneless timestamps (Europe/Berlin, +02:00)");
 }
 
+void declare_dialect_flag(FlagSet& flags, Arguments& arguments) {
+  flags.value("--dialect", "NAME", arguments.dialect, "splunk: read the query as Splunk does");
+}
+
+void declare_language_flags(FlagSet& flags, Arguments& arguments) {
+  declare_dialect_flag(flags, arguments);
+  flags.list("--definitions", "PATH", arguments.definitions,
+             "macros and event types for queries on files; repeatable");
+}
+
 void declare_repeated_query_flags(FlagSet& flags, Arguments& arguments) {
   declare_input_flags(flags, arguments);
   flags.value("--source", "LABEL", arguments.source, "set _source on every event");
@@ -54,6 +64,7 @@ void declare_repeated_query_flags(FlagSet& flags, Arguments& arguments) {
   flags.value("--max-memory", "SIZE", arguments.max_memory,
               "memory limit per query before spilling to disk (default 1gb)");
   declare_zone_flag(flags, arguments);
+  declare_language_flags(flags, arguments);
 }
 
 void declare_run_flags(FlagSet& flags, Arguments& arguments) {
@@ -66,6 +77,7 @@ void declare_run_flags(FlagSet& flags, Arguments& arguments) {
   flags.toggle("--fail-on-empty", arguments.fail_on_empty,
                "exit with code 6 if there are no results");
   declare_zone_flag(flags, arguments);
+  declare_language_flags(flags, arguments);
 }
 
 void declare_query_flags(FlagSet& flags, Arguments& arguments) {

@@ -37,6 +37,8 @@ struct Arguments {
   std::optional<std::string> from;
   std::optional<std::string> to;
   std::optional<std::string> zone;
+  std::optional<std::string> dialect;
+  std::vector<std::string> definitions;
 
   // How to run, where to write.
   std::optional<std::string> output;
@@ -149,5 +151,8 @@ void declare_run_flags(FlagSet& flags, Arguments& arguments);
 // All that `query` and `run` take.
 void declare_query_flags(FlagSet& flags, Arguments& arguments);
 void declare_zone_flag(FlagSet& flags, Arguments& arguments);
+void declare_dialect_flag(FlagSet& flags, Arguments& arguments);
+// --dialect and --definitions.
+void declare_language_flags(FlagSet& flags, Arguments& arguments);
 
 }  // namespace lynxdb::cli

@@ -16,7 +16,7 @@ int explain_query(const Session& session, const std::string& text) {
                                  "--format does nothing here: the plan for files is plain text"});
   const Result<query::QueryOptions> options = query_options(session);
   if (!options.has_value()) return usage_error(session, options.error());
-  const std::shared_ptr<const spl2::Query> query = parse_or_report(session, text);
+  const std::shared_ptr<const spl2::Query> query = parse_or_report(session, text, true);
   if (query == nullptr) return kExitQuery;
   if (const Result<> planned = query::check(query, *options); !planned.has_value())
     return report_query_error(session.console, planned.error(), text);

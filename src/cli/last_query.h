@@ -19,6 +19,7 @@ struct LastQuery {
   std::optional<std::string> server{};
   std::optional<std::string> profile{};
   std::optional<std::string> zone{};
+  std::optional<std::string> dialect{};
   // How the files were read.
   std::optional<std::string> source{};
   std::optional<std::string> sourcetype{};

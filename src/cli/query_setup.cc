@@ -11,6 +11,8 @@
 #include "base/machine_limits.h"
 #include "base/shortcuts.h"
 #include "base/units.h"
+#include "catalog/kinds/macros.h"
+#include "cli/definitions/definition_files.h"
 #include "cli/exit_code.h"
 #include "cli/result_output.h"
 #include "cli/time_range.h"
@@ -57,6 +59,7 @@ Result<query::QueryOptions> query_options(const Session& session) {
   base::disable_shortcuts(
       config::split_list(session.settings.text("query.disabled_shortcuts", "")));
   query::QueryOptions options;
+  TRY(chosen_dialect(session));
   options.now_ns = base::real_clock().wall_ns();
   options.memory_limit_bytes = TRY(memory_limit(session));
   options.timeout = TRY(timeout(session));
@@ -74,15 +77,40 @@ Result<query::QueryOptions> query_options(const Session& session) {
   return options;
 }
 
-std::shared_ptr<const spl2::Query> parse_or_report(const Session& session,
-                                                   const std::string& text) {
-  spl2::ParseOptions options;
-  options.zone = session.arguments.zone.value_or("");
-  const config::Settings::Value* log_zone = session.settings.find("ingest.default_timezone");
-  options.log_zone = options.zone.empty() && log_zone != nullptr ? log_zone->text : options.zone;
+Result<spl2::Dialect> chosen_dialect(const Session& session) {
+  if (const auto dialect = spl2::dialect_named(session.arguments.dialect.value_or("")))
+    return *dialect;
+  return Error{ErrorCode::kInvalidArgument, "--dialect must be splunk or lynxdb"};
+}
+
+spl2::ParseOptions remote_parse_options(const Session& session) {
+  return {.zone = session.arguments.zone.value_or(""),
+          .dialect = spl2::dialect_named(session.arguments.dialect.value_or(""))
+                         .value_or(spl2::Dialect::kLynx)};
+}
+
+Result<spl2::ParseOptions> parse_options(const Session& session) {
+  spl2::ParseOptions options = remote_parse_options(session);
   options.query_bytes_max = static_cast<std::size_t>(
       session.settings.bytes("query.max_query_length", options.query_bytes_max));
-  auto parsed = query::parse_query(text, options);
+  std::vector<std::string> paths = session.arguments.definitions;
+  if (paths.empty()) paths = config::split_list(session.settings.text("query.definitions", ""));
+  if (paths.empty()) return options;
+  const std::optional<DefinitionFiles> loaded = load_definitions(session.console, paths);
+  if (!loaded) return Error{ErrorCode::kInvalidArgument, "the definitions could not be loaded"};
+  options.definitions = catalog::query_definitions(loaded->definitions, nullptr);
+  return options;
+}
+
+std::shared_ptr<const spl2::Query> parse_or_report(const Session& session, const std::string& text,
+                                                   bool only_shown) {
+  Result<spl2::ParseOptions> options = parse_options(session);
+  if (!options) {
+    session.console.error(options.error());
+    return nullptr;
+  }
+  options->allows_undefined = only_shown;
+  auto parsed = query::parse_query(text, *options);
   if (auto* query = std::get_if<spl2::Query>(&parsed))
     return std::make_shared<const spl2::Query>(std::move(*query));
   for (const spl2::ParseError& error : std::get<std::vector<spl2::ParseError>>(parsed))

@@ -7,7 +7,7 @@
 #include "base/result.h"
 #include "cli/session.h"
 #include "query/run/query_options.h"
-#include "spl2/ast.h"
+#include "spl2/parser.h"
 
 namespace lynxdb::cli {
 
@@ -15,11 +15,20 @@ namespace lynxdb::cli {
 // Errors: kInvalidArgument.
 Result<query::QueryOptions> query_options(const Session& session);
 
+// The value of --dialect. Errors: kInvalidArgument.
+Result<spl2::Dialect> chosen_dialect(const Session& session);
+// For queries that run here: zone, dialect, and the files of --definitions or query.definitions.
+// Errors: kInvalidArgument; mistakes in those files have been printed.
+Result<spl2::ParseOptions> parse_options(const Session& session);
+// For a look at a query that the server will run: zone and dialect.
+spl2::ParseOptions remote_parse_options(const Session& session);
+
 // `table` asks for one, whatever its rows are.
 bool asks_for_table(const spl2::Query& query);
 
-// Parses, or reports the errors and gives null.
-std::shared_ptr<const spl2::Query> parse_or_report(const Session& session, const std::string& text);
+// Parses, or reports the errors and gives null. `only_shown`: as ParseOptions::allows_undefined.
+std::shared_ptr<const spl2::Query> parse_or_report(const Session& session, const std::string& text,
+                                                   bool only_shown = false);
 
 // Reports what is wrong with the flags. Gives the exit code.
 int usage_error(const Session& session, const Error& error);

@@ -58,8 +58,10 @@ int explain_remote_query(const Session& session, const std::string& text, Explai
   const bool analyze = to != ExplainTo::kOutput;
   auto range = remote_range(session);
   if (!range.has_value()) return report_failure(session.console, range.error());
+  if (!analyze && !session.arguments.definitions.empty()) return explain_query(session, text);
   if (!analyze && !finds_default_server(session)) return explain_here(session, text);
   if (session.arguments.zone) range->emplace_back("tz", *session.arguments.zone);
+  if (session.arguments.dialect) range->emplace_back("dialect", *session.arguments.dialect);
   const std::string path = explain_path(text, analyze, *range);
   if (path.size() > kQueryBytesMax)
     return report_failure(session.console,

@@ -26,6 +26,7 @@
 #include "query/explain.h"
 #include "query/parse_query.h"
 #include "query/run/found_events.h"
+#include "spl2/expansion.h"
 
 namespace lynxdb::cli {
 namespace {
@@ -44,6 +45,10 @@ std::string request_body(const std::string& query,
   if (arguments.partial_results) body += R"(,"partial_results":true)";
   if (arguments.no_cache) body += R"(,"cache":false)";
   if (arguments.exact) body += R"(,"exact":true)";
+  if (arguments.dialect) {
+    body += R"(,"dialect":)";
+    event::append_json_string(*arguments.dialect, body);
+  }
   if (arguments.zone) {
     body += R"(,"tz":)";
     event::append_json_string(*arguments.zone, body);
@@ -61,12 +66,16 @@ struct Shape {
   bool groups_by_origin = false;
 };
 
-Shape shape_of(const std::string& text, const query::QueryOptions& options) {
+Shape shape_of(const std::string& text, const spl2::ParseOptions& parsing,
+               const query::QueryOptions& options) {
   Shape shape;
-  auto parsed = query::parse_query(text);
+  auto parsed = query::parse_query(text, {.dialect = parsing.dialect});
   const auto* query = std::get_if<spl2::Query>(&parsed);
-  if (query == nullptr) return shape;
-  for (const spl2::Hint& hint : query->hints) shape.hints.push_back(hint.message);
+  const bool is_splunk = parsing.dialect == spl2::Dialect::kSplunk;
+  // Only the server knows its macros and event types.
+  if (query == nullptr || (is_splunk && spl2::calls_undefined(text, parsing))) return shape;
+  for (const spl2::Hint& hint : query->hints)
+    if (!is_splunk) shape.hints.push_back(hint.message);
   shape.names_no_index = names_no_index(*query);
   shape.groups_by_origin = groups_by_origin(*query);
   const std::vector<query::PipelineDescription> plan = query::describe(*query, options);
@@ -183,7 +192,7 @@ QueryWatch::Options RemoteQuery::watch_options() {
 }
 
 Result<client::StreamEnd> RemoteQuery::receive(const std::string& body) {
-  shape_ = shape_of(text_, options_);
+  shape_ = shape_of(text_, remote_parse_options(session_), options_);
   writer_options_.aggregate_result = shape_.aggregate;
   writer_options_.columns = shape_.columns;
   buffer_ = std::make_unique<output::OutputBuffer>(*sink_);
@@ -298,6 +307,10 @@ void RemoteQuery::report_statistics(const client::StreamEnd& end) const {
 int run_remote_query(const Session& session, const std::string& text, bool allows_writes) {
   const Result<> flags = refuse_input_flags(session);
   if (!flags.has_value()) return usage_error(session, flags.error());
+  if (!session.arguments.definitions.empty())
+    return usage_error(session,
+                       {ErrorCode::kInvalidArgument, "--definitions is for queries on files",
+                        "store them on the server with lynxdb apply"});
   const auto range = remote_range(session);
   if (!range.has_value()) return usage_error(session, range.error());
   Result<query::QueryOptions> options = query_options(session);

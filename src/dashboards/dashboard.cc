@@ -57,6 +57,8 @@ std::string to_json(const Dashboard& dashboard) {
   out.begin_object().member("dashboard", dashboard.name).member("title", dashboard.title);
   out.member("description", dashboard.description).member("since", dashboard.since);
   out.member("refresh", dashboard.refresh).member("comment", dashboard.comment);
+  if (dashboard.dialect != spl2::Dialect::kLynx)
+    out.member("dialect", spl2::dialect_name(dashboard.dialect));
   out.name("filters").begin_array();
   for (const std::string& field : dashboard.filters) out.string(field);
   out.end_array().name("variables").begin_object();

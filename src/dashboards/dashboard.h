@@ -47,6 +47,7 @@ struct Dashboard {
   std::string description{};
   std::string since{kDefaultSince};  // A duration, or "all".
   std::string refresh = "off";       // Or a duration.
+  spl2::Dialect dialect = spl2::Dialect::kLynx;
   std::vector<std::string> filters{};
   std::vector<Variable> variables{};
   std::vector<Panel> panels{};

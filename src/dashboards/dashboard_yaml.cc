@@ -106,6 +106,8 @@ std::string to_yaml(const Dashboard& dashboard) {
   yaml += optional_member("", "description", dashboard.description);
   yaml += optional_member("", "since", dashboard.since, kDefaultSince);
   yaml += optional_member("", "refresh", dashboard.refresh, "off");
+  if (dashboard.dialect != spl2::Dialect::kLynx)
+    yaml.append("dialect: ").append(spl2::dialect_name(dashboard.dialect)).append("\n");
   std::vector<std::string> filters;
   filters.reserve(dashboard.filters.size());
   for (const std::string& field : dashboard.filters) filters.push_back(yaml_scalar(field, true));

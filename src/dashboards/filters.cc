@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "query/plan/plan.h"
+#include "spl2/expansion.h"
 #include "spl2/name_printer.h"
 #include "spl2/printer.h"
 
@@ -120,11 +121,17 @@ spl2::Query with_filters(spl2::Query query, const Filters& filters) {
 }
 
 std::string filter_values_query(const Dashboard& dashboard, const std::string& field) {
-  const spl2::ParseOptions options{.variables = dashboard.default_variables()};
+  const spl2::ParseOptions options{.variables = dashboard.default_variables(),
+                                   .dialect = dashboard.dialect};
   spl2::Pipeline from{{}, true, {}, {}};
   for (const Panel& panel : dashboard.panels) {
     const auto parsed = spl2::parse(panel.query, options);
     const auto* query = std::get_if<spl2::Query>(&parsed);
+    // A macro may name any index.
+    if (query == nullptr && spl2::calls_undefined(panel.query, options)) {
+      from.sources = {{"*", true, false, {}}};
+      break;
+    }
     if (query == nullptr || panel.is_text()) continue;
     for (const spl2::Cte& cte : query->ctes) add_indexes(*cte.pipeline, from.sources);
     add_indexes(*query->main, from.sources);

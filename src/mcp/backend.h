@@ -16,6 +16,7 @@ struct Search {
   std::optional<std::int64_t> from_ns;
   std::optional<std::int64_t> to_ns;
   std::string zone;
+  std::string dialect;
   std::size_t rows_max = 0;
   std::size_t value_bytes_max = 0;  // Longer values are truncated and listed in `_cut`.
 };

@@ -27,11 +27,12 @@ constexpr Parameter kFilter{
 constexpr Parameter kFrom{"from", "Start of the time range: -15m, -1d@d or 2026-01-15T10:00:00Z"};
 constexpr Parameter kTo{"to", "End of the time range, exclusive"};
 constexpr Parameter kZone{"tz", "Time zone of the query, such as Europe/Berlin; UTC by default"};
+constexpr Parameter kDialect{"dialect", "splunk reads the query as Splunk does"};
 constexpr Parameter kLimit{"limit", "Maximum number of rows", "20", 1, 1000};
 constexpr Parameter kValueBytes{"max_value_bytes", "Longer values are truncated", "500", 20, 16000};
 
 constexpr std::array kQueryParameters = {
-    required({"query", "An SPL2 query"}), kFrom, kTo, kZone, kLimit, kValueBytes};
+    required({"query", "An SPL2 query"}), kFrom, kTo, kZone, kDialect, kLimit, kValueBytes};
 constexpr std::array kFieldsParameters = {
     kFilter,
     kFrom,
@@ -76,6 +77,7 @@ Result<Search> search_of(const Arguments& arguments, const Backend& backend) {
   Search search;
   search.text = arguments.text("query");
   search.zone = arguments.text("tz");
+  search.dialect = arguments.text("dialect");
   if (!search.zone.empty()) TRY(event::TimeZone::named(search.zone));
   search.from_ns = TRY(time_argument(arguments, "from", backend));
   search.to_ns = TRY(time_argument(arguments, "to", backend));

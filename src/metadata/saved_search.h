@@ -25,6 +25,7 @@ struct SavedSearch {
   std::string view{};  // Means something to the client only.
   std::int64_t created_ns = 0;
   std::int64_t updated_ns = 0;
+  std::string dialect{};  // "" for the default. Set only from feature level 8 on.
 
   friend bool operator==(const SavedSearch&, const SavedSearch&) = default;
 };

@@ -20,6 +20,7 @@ lynxdb_module(server
           routes/index_routes.cc routes/ingest_routes.cc routes/list_response.cc routes/metrics_route.cc routes/query_routes.cc routes/source_routes.cc
           routes/readiness.cc routes/status_routes.cc routes/auth_routes.cc routes/sign_in_routes.cc routes/event_route.cc routes/job_routes.cc routes/tail_route.cc
           query/cut_values.cc query/histogram_query.cc
+          definitions/query_definitions.cc
           cluster/flush_route.cc definitions/definition_json.cc definitions/definition_routes.cc
           activity/activities.cc activity/activity.cc activity/inquiry.cc activity/job.cc
           live/event_streams.cc live/shared_views.cc live/tail_cursor.cc live/tail_query.cc live/tail_session.cc

@@ -11,6 +11,7 @@
 #include "server/cluster/flush_route.h"
 #include "server/dashboards/dashboard_routes.h"
 #include "server/definitions/definition_routes.h"
+#include "server/definitions/query_definitions.h"
 #include "server/deletes/delete_api.h"
 #include "server/http/front.h"
 #include "server/live/event_streams.h"
@@ -183,6 +184,8 @@ class RunningServer final : public Server {
       });
     listener_->front().set_guard(
         {.admit = std::bind_front(&Gate::admit, &gate_), .audit = Gate::audit});
+    query_.set_definitions(std::bind_front(&QueryDefinitions::add_to,
+                                           std::make_shared<QueryDefinitions>(parts.metadata)));
     query_.on_slow_query([this](std::string_view id, std::chrono::milliseconds took) {
       info_.log(base::Severity::kInfo,
                 "slow query " + std::string(id) + ": " + std::to_string(took.count()) + " ms");

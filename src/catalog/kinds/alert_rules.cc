@@ -9,6 +9,7 @@
 #include "alerts/rule_hints.h"
 #include "base/units.h"
 #include "catalog/kinds/alerts.h"
+#include "spl2/expansion.h"
 
 namespace lynxdb::catalog {
 namespace {
@@ -126,6 +127,7 @@ void warn_about_rule(const Node& node, const Rule& rule, std::vector<std::string
   if (rule.notify.empty()) warn("no `notify`, so it will send no messages");
   if (!rule.is_event_rule() && rule.window_ns < rule.interval_ns)
     warn("`window` is shorter than `interval`, so some events are never examined");
+  if (rule.query.text.empty()) return;  // Its macros are not known here.
   for (const auto& [name, text] : rule.annotations)
     for (const alerts::Template::Part& part : text.parts)
       if (part.source == alerts::Template::Part::Source::kLabel && part.text != "alertname" &&
@@ -133,16 +135,23 @@ void warn_about_rule(const Node& node, const Rule& rule, std::vector<std::string
         warn(fmt::format("there is no label '{0}'; add it to `by`, or use $row.{0}", part.text));
 }
 
-Result<Rule> read_rule(const Node& node, const Node& group) {
+Result<Rule> read_rule(const Node& node, const Node& group,
+                       const QueryDefinitionsPtr& definitions) {
   if (const Node* const record = node.find("record"))
     return record->error("recording rules are not supported", "keep only rules with `alert`");
   TRY(node.allow_keys({"alert", "expr", "window", "for", "keep_firing_for", "late", "by", "repeat",
-                       "samples", "notify", "limit", "labels", "annotations"}));
+                       "samples", "notify", "limit", "labels", "annotations", "dialect"}));
   const RuleKeys keys{node, group};
   Rule rule{.group = TRY(group.find("alerts")->scalar()), .name = TRY(read_rule_name(node))};
   const Node& expr = *node.find("expr");
   const std::string text = TRY(expr.scalar());
-  Result<alerts::RuleQuery> query = alerts::analyze_query(text, TRY(read_rule_names(keys["by"])));
+  const spl2::ParseOptions options{.dialect = TRY(read_dialect_key(keys["dialect"])),
+                                   .definitions = definitions};
+  Result<alerts::RuleQuery> query =
+      alerts::analyze_query(text, TRY(read_rule_names(keys["by"])), options);
+  // The server checks it when the rule is stored.
+  if (!query && definitions == nullptr && spl2::calls_undefined(text, options))
+    query = alerts::RuleQuery{};
   if (!query) return expr.error(query.error().message, query.error().suggestion);
   rule.query = *std::move(query);
   TRY(read_rule_timing(keys, rule));
@@ -170,17 +179,18 @@ Result<Node> group_of(const Node& document) {
   return group;
 }
 
-Result<std::vector<Rule>> read_rules(const Node& document, std::vector<std::string>& warnings) {
+Result<std::vector<Rule>> read_rules(const Node& document, std::vector<std::string>& warnings,
+                                     const QueryDefinitionsPtr& definitions) {
   const Node group = TRY(group_of(document));
   TRY(group.allow_keys({"alerts", "rules", "interval", "query_offset", "window", "late", "by",
-                        "repeat", "samples", "notify", "limit", "labels"}));
+                        "repeat", "samples", "notify", "limit", "labels", "dialect"}));
   const Node* const list = group.find("rules");
   if (list == nullptr || list->type != Node::Type::kList)
     return group.error("a group needs a list of `rules`", "start each rule with `- alert: NAME`");
   std::vector<Rule> rules;
   std::set<std::string> names;
   for (const Node& node : list->children) {
-    const Rule& rule = rules.emplace_back(TRY(read_rule(node, group)));
+    const Rule& rule = rules.emplace_back(TRY(read_rule(node, group, definitions)));
     if (!names.insert(rule.name).second)
       return node.error(fmt::format("this group already has a rule named {}", rule.name),
                         "rename it, or move it to another group");
@@ -189,9 +199,10 @@ Result<std::vector<Rule>> read_rules(const Node& document, std::vector<std::stri
   return rules;
 }
 
-Result<std::vector<Rule>> read_rules(std::string_view text) {
+Result<std::vector<Rule>> read_rules(std::string_view text,
+                                     const QueryDefinitionsPtr& definitions) {
   std::vector<std::string> warnings;
-  return read_rules(TRY(parse_document(text)), warnings);
+  return read_rules(TRY(parse_document(text)), warnings, definitions);
 }
 
 }  // namespace lynxdb::catalog

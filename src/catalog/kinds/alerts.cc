@@ -41,7 +41,8 @@ Result<Effects> preview_alerts(const Proposal& proposal) {
   std::set<std::string> receivers;
   for (const metadata::RecordPtr& record : proposal.after.list(kAlertsKind.name)) {
     if (record->revision <= proposal.state.records.revision()) continue;
-    for (const alerts::Rule& rule : TRY(read_rules(record->body))) {
+    const QueryDefinitionsPtr definitions = query_definitions(proposal.after, record->audience);
+    for (const alerts::Rule& rule : TRY(read_rules(record->body, definitions))) {
       receivers.insert(rule.notify.begin(), rule.notify.end());
       const std::string name = state_name(rule);
       if (!proposal.log_end || proposal.after.find(alerts::kStateKind, name, record->audience))
@@ -73,13 +74,16 @@ const Kind kAlertsKind = {.name = "alerts",
                           .preview = preview_alerts,
                           .list_key = "groups"};
 
-Result<std::vector<alerts::Rule>> read_rule_files(std::span<const SourceFile> files) {
+Result<std::vector<alerts::Rule>> read_rule_files(std::span<const SourceFile> files,
+                                                  const QueryDefinitionsPtr& definitions) {
   const CheckedFiles checked = check_files(builtin_kinds(), files);
   if (!checked.errors.empty()) return checked.errors.front();
+  const QueryDefinitionsPtr all = query_definitions(checked.definitions, definitions);
   std::vector<alerts::Rule> rules;
   for (const Definition& definition : checked.definitions)
     if (definition.kind->name == kAlertsKind.name)
-      for (alerts::Rule& rule : TRY(read_rules(definition.text))) rules.push_back(std::move(rule));
+      for (alerts::Rule& rule : TRY(read_rules(definition.text, all)))
+        rules.push_back(std::move(rule));
   if (rules.empty())
     return Error{ErrorCode::kInvalidArgument, "no alert rules were found",
                  "start a file with `groups:` or `alerts: NAME`"};

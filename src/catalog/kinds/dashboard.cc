@@ -10,10 +10,12 @@
 #include "base/suggest.h"
 #include "base/units.h"
 #include "base/utf8.h"
+#include "catalog/kinds/macros.h"
 #include "dashboards/filters.h"
 #include "event/time/time_expression.h"
 #include "query/engine.h"
 #include "query/parse_query.h"
+#include "spl2/expansion.h"
 #include "spl2/traits.h"
 
 namespace lynxdb::catalog {
@@ -158,7 +160,7 @@ Result<> read_dashboard_times(const Node& root, Dashboard& dashboard) {
 
 Result<Dashboard> read_dashboard_tree(const Node& root) {
   TRY(root.allow_keys({"dashboard", "title", "description", "since", "refresh", "filters",
-                       "variables", "panels", "comment"}));
+                       "variables", "panels", "comment", "dialect"}));
   Dashboard dashboard;
   TRY(read_text_member(root, "dashboard", dashboard.name));
   if (dashboard.name.empty()) return root.error("the name is missing", "add `dashboard: NAME`");
@@ -167,6 +169,7 @@ Result<Dashboard> read_dashboard_tree(const Node& root) {
   TRY(read_text_member(root, "description", dashboard.description));
   TRY(read_comment_member(root, dashboard.comment));
   TRY(read_dashboard_times(root, dashboard));
+  dashboard.dialect = TRY(read_dialect_key(root.find("dialect")));
   for (const Node& node : TRY(read_entries(root, "filters", Node::Type::kList,
                                            dashboards::kFiltersMax, "[service, host]"))) {
     std::string field = TRY(dashboard_text(node));
@@ -192,6 +195,9 @@ Error panel_query_error(const Node& node, const std::string& message, const std:
 Result<> check_panel_query(const Node& node, const spl2::ParseOptions& options,
                            std::vector<std::string>& warnings) {
   auto parsed = query::parse_query(node.text, options);
+  // With macros, it is checked each time that it runs.
+  if (!std::holds_alternative<spl2::Query>(parsed) && spl2::calls_undefined(node.text, options))
+    return {};
   if (const auto* errors = std::get_if<std::vector<spl2::ParseError>>(&parsed))
     return panel_query_error(node, errors->front().message, errors->front().suggestion);
   const auto query = std::make_shared<const spl2::Query>(std::get<spl2::Query>(std::move(parsed)));
@@ -206,7 +212,8 @@ Result<> check_panel_query(const Node& node, const spl2::ParseOptions& options,
 
 Result<> check_dashboard(const Node& document, std::vector<std::string>& warnings) {
   const Dashboard dashboard = TRY(read_dashboard_tree(document));
-  const spl2::ParseOptions options{.variables = dashboard.default_variables()};
+  const spl2::ParseOptions options{.variables = dashboard.default_variables(),
+                                   .dialect = dashboard.dialect};
   for (std::size_t i = 0; i < dashboard.panels.size(); ++i)
     if (const Node* query = document.find("panels")->children[i].find("query"))
       TRY(check_panel_query(*query, options, warnings));

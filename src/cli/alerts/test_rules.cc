@@ -35,7 +35,8 @@ void warn_of_missing_columns(const Session& session, const DefinitionFiles& load
 
 Result<std::string> test_offline(const Session& session, const DefinitionFiles& loaded,
                                  const query::QueryOptions& options) {
-  const std::vector<alerts::Rule> rules = TRY(catalog::read_rule_files(loaded.files));
+  const std::vector<alerts::Rule> rules =
+      TRY(catalog::read_rule_files(loaded.files, TRY(parse_options(session)).definitions));
   const OfflineEvents events = TRY(load_offline_events(session, options));
   if (!events.times && !(options.from_ns && options.to_ns))
     return Error{ErrorCode::kInvalidArgument, "there are no events to take a time range from",
@@ -56,7 +57,8 @@ CallOutcome test_on_server(Session session, const DefinitionFiles& loaded,
   for (const catalog::Definition& definition : loaded.definitions) {
     std::string_view text = definition.text;
     if (text.starts_with(base::kByteOrderMark)) text.remove_prefix(base::kByteOrderMark.size());
-    if (definition.kind->name == catalog::kAlertsKind.name) rules += fmt::format("---\n{}\n", text);
+    if (definition.kind->name == catalog::kAlertsKind.name || is_query_definition(*definition.kind))
+      rules += fmt::format("---\n{}\n", text);
   }
   std::string body;
   event::JsonWriter out(body);

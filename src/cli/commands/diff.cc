@@ -78,7 +78,9 @@ struct Question {
 // Events cannot be compared, but their number can.
 Question question_of(const Session& session, const std::string& text, std::int64_t now_ns) {
   Question question{text, {}, {}};
-  auto parsed = query::parse_query(text, {.zone = session.arguments.zone.value_or("")});
+  const Result<spl2::ParseOptions> options = parse_options(session);
+  if (!options) return question;
+  auto parsed = query::parse_query(text, *options);
   const auto* query = std::get_if<spl2::Query>(&parsed);
   if (query == nullptr) return question;  // Whoever runs it says what is wrong.
   const WrittenRange written = written_range(*query, text, now_ns);

@@ -18,6 +18,7 @@ void declare_explain_flags(FlagSet& flags, Arguments& arguments) {
   flags.value("--max-memory", "SIZE", arguments.max_memory,
               "memory limit before spilling to disk (default 1gb)");
   declare_zone_flag(flags, arguments);
+  declare_language_flags(flags, arguments);
   flags.choice("--analyze", {"basic", "full", "trace"}, arguments.analyze,
                "also run the query and show statistics for each step");
 }

@@ -39,6 +39,7 @@ int run_last_command(const Session& given) {
     arguments.lines = last->lines;
   }
   if (!arguments.zone) arguments.zone = last->zone;
+  if (!arguments.dialect) arguments.dialect = last->dialect;
   if (!arguments.since && !arguments.from && !arguments.to) {
     arguments.since = last->since;
     arguments.from = last->from;

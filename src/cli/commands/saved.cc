@@ -23,6 +23,7 @@ void declare_save_flags(FlagSet& flags, Arguments& arguments) {
               "time range of the search (15m, -1d or a date)");
   flags.value("--from", "TIME", arguments.from, "only events at or after this time");
   flags.value("--to", "TIME", arguments.to, "only events before this time");
+  declare_dialect_flag(flags, arguments);
   flags.value("--timeout", "DURATION", arguments.timeout, "request timeout (default 30s)");
 }
 
@@ -69,6 +70,7 @@ int create(const Session& session, const Command& command, Operands words) {
   std::string body;
   event::JsonWriter out(body);
   out.begin_object().member("name", words[0]).member("q", words[1]);
+  if (arguments.dialect) out.member("dialect", *arguments.dialect);
   out.member("from", from).member("to", arguments.to.value_or("")).end_object();
   const CallOutcome made = ask_server(session, "POST", "/api/v1/queries", body, words[1]);
   if (!made.data) return made.exit_code;
@@ -109,6 +111,9 @@ int run_saved(const Session& given, const Command& command, Operands words) {
       if (std::string text = json_string_member(*found.data, name); !text.empty())
         *time = std::move(text);
   }
+  if (std::string dialect = json_string_member(*found.data, "dialect");
+      !dialect.empty() && !arguments.dialect)
+    arguments.dialect = std::move(dialect);
   const std::string text = json_string_member(*found.data, "q");
   session.console.detail("query: " + text);
   return run_query(session, text, {.allows_writes = true});

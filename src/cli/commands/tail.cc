@@ -8,6 +8,7 @@
 #include "cli/file_words.h"
 #include "cli/json_rows.h"
 #include "cli/log_line_writer.h"
+#include "cli/query_setup.h"
 #include "cli/remote_range.h"
 #include "cli/server_call.h"
 #include "cli/server_failure.h"
@@ -31,6 +32,7 @@ void declare_tail_flags(FlagSet& flags, Arguments& arguments) {
   flags.value("--from", "TIME", arguments.from, "look for recent events from this time on");
   flags.value("--tz", "ZONE", arguments.zone,
               "time zone for the query and the output (default UTC)");
+  declare_dialect_flag(flags, arguments);
   flags.toggle("--follow,-f", arguments.follow, "ignored: tail always follows");
 }
 
@@ -43,7 +45,7 @@ Result<std::unique_ptr<output::Writer>> tail_writer(const Session& session, cons
       (options.format == OutputFormat::kAuto && options.terminal))
     return make_log_line_writer(TRY(event::TimeZone::named(session.arguments.zone.value_or("UTC"))),
                                 options.color, out);
-  const auto parsed = query::parse_query(text);
+  const auto parsed = query::parse_query(text, remote_parse_options(session));
   const auto* query = std::get_if<spl2::Query>(&parsed);
   if (query != nullptr) options.columns = query::describe(*query, {}).back().columns;
   if (query != nullptr && !options.columns &&
@@ -153,6 +155,7 @@ Result<int> follow(const Session& session, const std::string& text) {
   auto parameters = TRY(remote_range(session));
   parameters.emplace_back("q", text);
   if (session.arguments.events) parameters.emplace_back("count", *session.arguments.events);
+  if (session.arguments.dialect) parameters.emplace_back("dialect", *session.arguments.dialect);
   if (session.arguments.zone) parameters.emplace_back("tz", *session.arguments.zone);
   const std::unique_ptr<output::ByteSink> sink = TRY(open_output(session));
   output::OutputBuffer out(*sink);

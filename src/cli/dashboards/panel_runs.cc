@@ -59,6 +59,8 @@ Result<std::string> panel_batch_body(const Session& session, const dashboards::D
     out.member("from", "-" + dashboard.since).member("to", "now");
   }
   if (arguments.zone) out.member("tz", *arguments.zone);
+  if (parameters.dialect != spl2::Dialect::kLynx)
+    out.member("dialect", spl2::dialect_name(parameters.dialect));
   if (arguments.no_cache) out.member("cache", false);
   out.end_object();
   return body;
@@ -106,8 +108,10 @@ void read_batch_lines(const Session& session, std::string_view body, PanelResult
 Result<std::shared_ptr<const spl2::Query>> parse_panel_query(const Session& session,
                                                              const std::string& text,
                                                              const PanelParameters& parameters) {
-  auto parsed = query::parse_query(
-      text, {.zone = session.arguments.zone.value_or(""), .variables = parameters.variables});
+  spl2::ParseOptions options = TRY(parse_options(session));
+  options.variables = parameters.variables;
+  options.dialect = parameters.dialect;
+  auto parsed = query::parse_query(text, options);
   if (const auto* errors = std::get_if<std::vector<spl2::ParseError>>(&parsed))
     return Error{ErrorCode::kInvalidArgument, errors->front().message, errors->front().suggestion};
   if (const spl2::Command* write = spl2::first_write(std::get<spl2::Query>(parsed)))
@@ -142,6 +146,8 @@ Result<std::string> run_panel_on_files(const Session& session, const PipeInput& 
 Result<PanelParameters> panel_parameters(const Arguments& arguments,
                                          const dashboards::Dashboard& dashboard) {
   PanelParameters parameters{.filters = {}, .variables = dashboard.default_variables()};
+  parameters.dialect =
+      spl2::dialect_named(arguments.dialect.value_or("?")).value_or(dashboard.dialect);
   for (const std::string& text : arguments.filters) {
     auto filter = TRY(read_named_value("--filter", text));
     parameters.filters[filter.first].push_back(std::move(filter.second));

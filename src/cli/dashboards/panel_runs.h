@@ -14,6 +14,7 @@ namespace lynxdb::cli {
 struct PanelParameters {
   dashboards::Filters filters;
   spl2::Variables variables;
+  spl2::Dialect dialect = spl2::Dialect::kLynx;
 };
 
 // From --filter and --var, over the dashboard's defaults. Errors: kInvalidArgument.

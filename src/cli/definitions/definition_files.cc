@@ -9,6 +9,7 @@
 #include <system_error>
 #include <utility>
 
+#include "catalog/splunk_conf.h"
 #include "cli/file_words.h"
 
 namespace lynxdb::cli {
@@ -40,7 +41,8 @@ struct DefinitionFinder {
     const std::filesystem::file_status status = std::filesystem::status(path, failure);
     if (failure) return unreadable_definitions(path, failure);
     const bool is_wanted =
-        is_regular_file(status) && (has_yaml_extension(path) || path.ends_with(".json"));
+        is_regular_file(status) &&
+        (has_yaml_extension(path) || path.ends_with(".json") || catalog::is_splunk_conf(path));
     if (!is_named && !is_wanted && !is_directory(status)) return {};
     const std::filesystem::path target = std::filesystem::canonical(path, failure);
     if (!failure && !visited.insert(target).second) return {};
@@ -88,6 +90,15 @@ std::optional<DefinitionFiles> load_definitions(const Console& console,
     console.error(added.error());
     return std::nullopt;
   }
+  for (catalog::SourceFile& file : finder.files) {
+    if (!catalog::is_splunk_conf(file.path)) continue;
+    std::vector<std::string> skipped;
+    file.text = catalog::splunk_conf_documents(file.path, file.text, skipped);
+    for (const std::string& why : skipped) console.print("warning: " + file.path + ": " + why);
+  }
+  std::erase_if(finder.files, [](const catalog::SourceFile& file) {
+    return file.text.empty() && catalog::is_splunk_conf(file.path);
+  });
   catalog::CheckedFiles checked = check_files(catalog::builtin_kinds(), finder.files);
   for (const Error& error : checked.errors) console.error(error);
   if (!checked.errors.empty()) return std::nullopt;
@@ -96,7 +107,9 @@ std::optional<DefinitionFiles> load_definitions(const Console& console,
 
 bool names_definitions(const std::string& word) {
   std::error_code ignored;
-  if (has_yaml_extension(word) || std::filesystem::is_directory(word, ignored)) return true;
+  if (has_yaml_extension(word) || catalog::is_splunk_conf(word) ||
+      std::filesystem::is_directory(word, ignored))
+    return true;
   if (!names_file(word)) return !std::filesystem::path(word).has_extension();
   if (!word.ends_with(".json") || !std::filesystem::is_regular_file(word, ignored)) return false;
   // Logs are JSON too. A definition is one object that is valid, or begins with its kind.

@@ -7,6 +7,7 @@
 #include "event/event_batch.h"
 #include "event/time/time_expression.h"
 #include "query/plan/rewrite.h"
+#include "spl2/expansion.h"
 
 namespace lynxdb::cli {
 namespace {
@@ -38,7 +39,7 @@ void take_written_bounds(const spl2::SearchExpr& search, std::int64_t now_ns, Wr
 }  // namespace
 
 WrittenRange written_range(const spl2::Query& query, const std::string& text, std::int64_t now_ns) {
-  WrittenRange found{.range = {}, .rest = text};
+  WrittenRange found{.range = {}, .rest = query.expansion ? query.expansion->text : text};
   bool is_leading = true;
   for (const spl2::Command& command : query.main->commands) {
     is_leading = is_leading && query::is_filter(command);

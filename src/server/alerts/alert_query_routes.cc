@@ -79,7 +79,8 @@ Result<Response> AlertRoutes::history(const Request& request, QueryContext& cont
 Result<Response> AlertRoutes::test(const Request& request, QueryContext& context) {
   alerts::Labels wanted = TRY(read_test_request(request.body_view()));
   const catalog::SourceFile file{"rules", wanted["rules"]};
-  const std::vector<alerts::Rule> rules = TRY(catalog::read_rule_files({&file, 1}));
+  const std::vector<alerts::Rule> rules =
+      TRY(catalog::read_rule_files({&file, 1}, context.parse_options().definitions));
   const TimeBounds bounds = TRY(context.time_bounds(wanted["from"], wanted["to"]));
   alerts::TestLimits limits{kRuleTestTime, kRuleTestListedMax, [&] { return context.cancelled(); }};
   if (wanted.contains("timeout"))

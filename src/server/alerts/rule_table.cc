@@ -86,8 +86,11 @@ void RuleTable::sync(const metadata::Records& records) {
   const auto has_changed = [&](std::string_view kind) {
     return records.revision(kind) != before.revision(kind);
   };
-  if (has_changed(catalog::kAlertsKind.name)) sync_rules();
-  if (std::exchange(must_reload_, false) || has_changed(alerts::kStateKind) ||
+  const bool has_new_macros =
+      catalog::query_definitions_revision(records) != catalog::query_definitions_revision(before);
+  if (has_new_macros) forget_groups_with_other_queries();
+  if (has_new_macros || has_changed(catalog::kAlertsKind.name)) sync_rules();
+  if (std::exchange(must_reload_, false) || has_new_macros || has_changed(alerts::kStateKind) ||
       has_changed(catalog::kAlertsKind.name))
     sync_states();
   if (!has_changed(alerts::kSilenceKind)) return;
@@ -123,6 +126,27 @@ RuleSlot& RuleTable::slot_for(const Key& key) {
   return *slot;
 }
 
+// So that sync_rules() reads them again.
+void RuleTable::forget_groups_with_other_queries() {
+  definitions_.clear();
+  for (const metadata::RecordPtr& group : records_.list(catalog::kAlertsKind.name)) {
+    const auto rules = catalog::read_rules(group->body, definitions_of(group->audience));
+    const auto is_same = [&](const alerts::Rule& rule) {
+      const auto slot = slots_.find({state_name(rule), group->audience});
+      return slot != slots_.end() && slot->second->rule->query.text == rule.query.text;
+    };
+    if (!rules || !std::ranges::all_of(*rules, is_same))
+      group_revisions_.erase({group->name, group->audience});
+  }
+}
+
+const std::shared_ptr<const spl2::Definitions>& RuleTable::definitions_of(
+    const std::string& audience) {
+  auto& definitions = definitions_[audience];
+  if (definitions == nullptr) definitions = catalog::query_definitions(records_, audience);
+  return definitions;
+}
+
 void RuleTable::sync_rules() {
   std::map<Key, std::uint64_t> revisions;
   for (const metadata::RecordPtr& group : records_.list(catalog::kAlertsKind.name))
@@ -144,7 +168,8 @@ void RuleTable::sync_rules() {
 }
 
 void RuleTable::sync_group(const metadata::Record& group) {
-  Result<std::vector<alerts::Rule>> rules = catalog::read_rules(group.body);
+  Result<std::vector<alerts::Rule>> rules =
+      catalog::read_rules(group.body, definitions_of(group.audience));
   if (!rules) {
     unreadable_groups_[{group.name, group.audience}] = rules.error().message;
     return;

@@ -98,6 +98,8 @@ class RuleTable {
   const std::map<Key, std::string>& unreadable_groups() const { return unreadable_groups_; }
 
  private:
+  void forget_groups_with_other_queries();
+  const std::shared_ptr<const spl2::Definitions>& definitions_of(const std::string& audience);
   void sync_rules();
   void sync_group(const metadata::Record& group);
   void sync_states();
@@ -106,6 +108,7 @@ class RuleTable {
   metadata::Records records_;
   bool must_reload_ = false;
   bool has_superseded_offers_ = false;
+  std::map<std::string, std::shared_ptr<const spl2::Definitions>> definitions_;  // By audience.
   std::map<Key, std::uint64_t> group_revisions_;
   std::map<Key, std::string> unreadable_groups_;
   std::map<Key, RuleSlotPtr> slots_;

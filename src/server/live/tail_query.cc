@@ -9,6 +9,7 @@
 #include "query/parse_query.h"
 #include "query/plan/rewrite.h"
 #include "server/query/internal_query.h"
+#include "server/query/query_request.h"
 #include "spl2/traits.h"
 
 namespace lynxdb::server {
@@ -48,6 +49,8 @@ std::vector<std::string> take_heads(std::vector<spl2::Command>& commands, std::u
       rows_max = std::min(rows_max, head->count);
     else if (!traits.is_row_wise() || traits.writes())
       unsupported.push_back(command.name);
+    else if (!command.inner.empty())
+      unsupported.emplace_back("a subsearch");
     else if (rows_max != UINT64_MAX && !traits.keeps_row_count())
       unsupported.push_back(command.name + " after head");
     return head != nullptr;
@@ -86,7 +89,11 @@ std::variant<TailQuery, ApiError> read_tail_query(const Request& request,
   std::uint64_t count = 0;
   if (const Result<> read = read_tail_parameters(request, tail, count); !read)
     return api_error(read.error());
-  const auto parsed = query::parse_query(tail.text, service.parse_options(tail.zone));
+  const Result<spl2::Dialect> dialect = read_dialect(request.query.get("dialect"));
+  if (!dialect) return api_error(dialect.error());
+  spl2::ParseOptions options = service.parse_options(tail.zone, request.caller.get());
+  options.dialect = *dialect;
+  const auto parsed = query::parse_query(tail.text, options);
   const auto* query = std::get_if<spl2::Query>(&parsed);
   if (query == nullptr)
     return parse_failure(tail.text, std::get<std::vector<spl2::ParseError>>(parsed));

@@ -51,8 +51,9 @@ Result<std::vector<BatchRequest::Query>> read_batch_queries(std::string_view jso
 }  // namespace
 
 Result<BatchRequest> read_batch_request(std::string_view body) {
-  constexpr auto kMembers = std::to_array<std::string_view>(
-      {"queries", "from", "to", "tz", "filters", "variables", "cache", "partial_results"});
+  constexpr auto kMembers =
+      std::to_array<std::string_view>({"queries", "from", "to", "tz", "filters", "variables",
+                                       "cache", "partial_results", "dialect"});
   auto members = TRY(event::read_json_object(body, event::RepeatedMember::kRefused));
   TRY(event::check_known(members, kMembers));
   BatchRequest batch;

@@ -14,7 +14,7 @@
 namespace lynxdb::server {
 namespace {
 
-constexpr std::array<std::string_view, 17> kKnown = {"q",
+constexpr std::array<std::string_view, 18> kKnown = {"q",
                                                      "query",
                                                      "from",
                                                      "earliest",
@@ -29,6 +29,7 @@ constexpr std::array<std::string_view, 17> kKnown = {"q",
                                                      "partial_results",
                                                      "tz",
                                                      "exact",
+                                                     "dialect",
                                                      "max_value_bytes",
                                                      "cache"};
 
@@ -128,6 +129,8 @@ Result<> set_field(const Field& field, QueryRoute route, QueryRequest& out) {
     out.has_format = true;
   } else if (name == "variables") {
     out.variables = TRY(read_variables(field.json));
+  } else if (name == "dialect") {
+    out.dialect = TRY(read_dialect(TRY(read_text(field))));
   } else if (name == "cache") {
     out.uses_cache = TRY(read_flag(field));
   } else if (name == "profile") {
@@ -188,8 +191,8 @@ Result<std::vector<Field>> fields_of(const Request& request) {
 
 std::vector<std::string_view> query_parameters(std::string_view more) {
   std::vector<std::string_view> names = {
-      "q|query", "from|earliest", "to|latest",       "limit", "offset",          "wait",
-      "format",  "profile",       "partial_results", "tz",    "max_value_bytes", "cache"};
+      "q|query", "from|earliest",   "to|latest", "limit",           "offset", "wait",   "format",
+      "profile", "partial_results", "tz",        "max_value_bytes", "cache",  "dialect"};
   if (!more.empty()) names.push_back(more);
   return names;
 }
@@ -208,9 +211,15 @@ Result<QueryRequest> read_query_request(const Request& request, QueryRoute route
   return out;
 }
 
+Result<spl2::Dialect> read_dialect(std::string_view name) {
+  if (const std::optional<spl2::Dialect> dialect = spl2::dialect_named(name)) return *dialect;
+  return Error{ErrorCode::kInvalidArgument, "dialect must be splunk or lynxdb"};
+}
+
 spl2::ParseOptions with_request(spl2::ParseOptions options, const QueryRequest& request) {
   options.zone = request.zone;
   options.variables = request.variables;
+  options.dialect = request.dialect.value_or(spl2::Dialect::kLynx);
   return options;
 }
 

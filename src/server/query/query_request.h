@@ -32,6 +32,7 @@ struct QueryRequest {
   std::optional<bool> partial_results;
   bool uses_cache = true;
   spl2::Variables variables;
+  std::optional<spl2::Dialect> dialect;
 };
 
 // kSaved: the text is that of a saved search, and the body may be empty.
@@ -43,7 +44,10 @@ std::vector<std::string_view> query_parameters(std::string_view more = "");
 // Errors: kParse (the body is no JSON object: INVALID_JSON), kInvalidArgument (VALIDATION_ERROR).
 Result<QueryRequest> read_query_request(const Request& request, QueryRoute route);
 
-// Applies the request's zone and variables.
+// The value of `dialect`. Errors: kInvalidArgument.
+Result<spl2::Dialect> read_dialect(std::string_view name);
+
+// Applies the request's zone, variables and dialect.
 spl2::ParseOptions with_request(spl2::ParseOptions options, const QueryRequest& request);
 // Applies its choices about partial results and the cache.
 void prepare_context(QueryContext& context, const QueryRequest& request);

@@ -132,7 +132,7 @@ QueryContext::~QueryContext() {
 }
 
 spl2::ParseOptions QueryContext::parse_options(const std::string& zone) const {
-  return service_.parse_options(zone);
+  return service_.parse_options(zone, caller_.get());
 }
 
 Result<TimeBounds> QueryContext::time_bounds(std::string_view from, std::string_view to,
@@ -285,6 +285,13 @@ spl2::ParseOptions QueryService::parse_options(const std::string& zone) const {
   options.log_zone = limits().log_zone;
   options.level = reader_.feature_level();
   options.query_bytes_max = limits().text_bytes_max;
+  return options;
+}
+
+spl2::ParseOptions QueryService::parse_options(const std::string& zone,
+                                               const auth::Caller* caller) const {
+  spl2::ParseOptions options = parse_options(zone);
+  if (add_definitions_) add_definitions_(caller, options);
   return options;
 }
 

@@ -166,6 +166,10 @@ class QueryService {
     store_failure_ = std::move(report);
   }
 
+  // Adds what a caller's queries can call by name. To be set before the first request.
+  using AddDefinitions = std::function<void(const auth::Caller*, spl2::ParseOptions&)>;
+  void set_definitions(AddDefinitions add) { add_definitions_ = std::move(add); }
+
   // Runs `work` on the pool within `timeout` (0 = no limit) and answers with what it returns, or
   // with the refusal. A client who leaves cancels the context's queries. `text`: for the list of
   // running queries; "" is the request's path. `words`: for refusals; null: the API's own.
@@ -184,6 +188,8 @@ class QueryService {
   // quarter of what queries have.
   EventReader& reader() { return reader_; }
   spl2::ParseOptions parse_options(const std::string& zone) const;
+  // The same with the macros and saved searches of the caller. Null: an unrestricted one.
+  spl2::ParseOptions parse_options(const std::string& zone, const auth::Caller* caller) const;
   query::QueryOptions tail_options(QueryView& view);
   // Without the indexes that can stand in for tables.
   std::shared_ptr<lookups::Tables> stored_tables(const QueryView& view);
@@ -217,6 +223,7 @@ class QueryService {
   LookupStore* const lookups_;
   QueryCounters counters_;
   SlowQuery slow_query_;
+  AddDefinitions add_definitions_;
   std::function<void(const Error&)> store_failure_;
   base::MemoryBudget memory_;
   base::MemoryBudget tail_memory_;

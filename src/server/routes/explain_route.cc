@@ -8,6 +8,7 @@
 #include "query/run/pipeline_builder.h"
 #include "server/query/query_request.h"
 #include "server/routes/routes.h"
+#include "spl2/expansion.h"
 #include "spl2/parser.h"
 
 namespace lynxdb::server {
@@ -40,6 +41,7 @@ bool scans_everything(const query::PipelineDescription& pipeline) {
 
 void write_parsed(event::JsonWriter& out, std::string_view text, const spl2::Query& query,
                   const std::vector<query::PipelineDescription>& plan) {
+  if (query.expansion != nullptr) text = query.expansion->text;
   const query::PipelineDescription& main = plan.back();
   out.name("parsed").begin_object().name("pipeline").begin_array();
   for (const spl2::Command& command : query.main->commands) {

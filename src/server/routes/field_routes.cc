@@ -10,6 +10,7 @@
 #include "query/parse_query.h"
 #include "server/query/histogram_query.h"
 #include "server/query/internal_query.h"
+#include "server/query/query_request.h"
 #include "server/routes/list_response.h"
 #include "server/routes/routes.h"
 #include "spl2/traits.h"
@@ -34,6 +35,7 @@ struct Question {
   ListPage page;
   std::string text;  // Of a query; "" = all events.
   std::string zone;
+  spl2::Dialect dialect = spl2::Dialect::kLynx;
   bool names_index = false;
   bool takes_partial = false;
   std::uint64_t sample = 0;  // 0 = not given.
@@ -51,6 +53,7 @@ Result<Question> read_question(const Request& request) {
   if (question.text.find_first_not_of(" \t\r\n") == std::string::npos) question.text.clear();
   question.zone = request.query.get("tz");
   if (!question.zone.empty()) TRY(event::TimeZone::named(question.zone));
+  question.dialect = TRY(read_dialect(request.query.get("dialect")));
   question.names_index = !request.query.get("index").empty();
   question.takes_partial = TRY(flag_parameter(request, "partial_results"));
   question.sample = TRY(count_parameter(request, "sample", 0, kSampledEvents));
@@ -196,7 +199,9 @@ Result<Response> summarise_fields(QueryContext& context, const Question& questio
 
 Result<Response> list_fields(QueryContext& context, const Question& question) {
   if (question.text.empty()) return summarise_fields(context, question, nullptr);
-  const auto parsed = query::parse_query(question.text, context.parse_options(question.zone));
+  spl2::ParseOptions options = context.parse_options(question.zone);
+  options.dialect = question.dialect;
+  const auto parsed = query::parse_query(question.text, options);
   if (const auto* errors = std::get_if<std::vector<spl2::ParseError>>(&parsed))
     return error_response(parse_failure(question.text, *errors));
   return summarise_fields(context, question, &std::get<spl2::Query>(parsed));
@@ -322,8 +327,8 @@ void add_field_routes(Router& router, Api& api) {
          .parameters = std::move(parameters)});
   };
   add("/api/v1/fields", list_fields,
-      {"q", "tz", "sample", "top", "from", "to", "source", "index", "prefix", "limit", "offset",
-       "partial_results"});
+      {"q", "tz", "dialect", "sample", "top", "from", "to", "source", "index", "prefix", "limit",
+       "offset", "partial_results"});
   add("/api/v1/fields/{name}/values", list_values, {"from", "to", "source", "index", "limit"});
 }
 

@@ -11,6 +11,7 @@
 #include "server/activity/job.h"
 #include "server/query/histogram_query.h"
 #include "server/query/internal_query.h"
+#include "server/query/query_request.h"
 #include "server/routes/routes.h"
 
 namespace lynxdb::server {
@@ -26,6 +27,7 @@ struct Question {
   std::string to;
   std::uint64_t buckets = kBucketsDefault;
   std::string zone;
+  spl2::Dialect dialect = spl2::Dialect::kLynx;
   std::string by;  // "" = none.
   std::uint64_t series = 0;
   bool is_job = false;
@@ -43,6 +45,7 @@ Result<Question> read_question(const Request& request) {
   question.buckets = TRY(count_parameter(request, "buckets", kBucketsDefault, kBucketsMax));
   question.zone = request.query.get("tz");
   TRY(query::zone_named(question.zone));
+  question.dialect = TRY(read_dialect(request.query.get("dialect")));
   question.by = request.query.get("by");
   if (!question.by.empty()) TRY(spl2_field(question.by));
   question.series = TRY(count_parameter(request, "limit", 10, 100));
@@ -154,8 +157,10 @@ void histogram(Api& api, const ExchangePtr& exchange) {
   const auto question = read_question(exchange->request());
   if (!question.has_value()) return exchange->respond(error_response(question.error()));
   const bool is_all = question->text.find_first_not_of(" \t\r\n") == std::string::npos;
-  const auto parsed =
-      query::parse_query(is_all ? "*" : question->text, api.query.parse_options(question->zone));
+  spl2::ParseOptions options =
+      api.query.parse_options(question->zone, exchange->request().caller.get());
+  options.dialect = question->dialect;
+  const auto parsed = query::parse_query(is_all ? "*" : question->text, options);
   const auto* query = std::get_if<spl2::Query>(&parsed);
   if (query == nullptr)
     return exchange->respond(error_response(
@@ -182,8 +187,8 @@ void add_histogram_route(Router& router, Api& api) {
               .needs = auth::Permission::kQuery,
               .handler = [&api](const ExchangePtr& exchange) { histogram(api, exchange); },
               .cancellable = true,
-              .parameters = {{"q", "index", "from", "to", "tz", "buckets", "by", "limit", "wait",
-                              "partial_results"}}});
+              .parameters = {{"q", "index", "from", "to", "tz", "dialect", "buckets", "by", "limit",
+                              "wait", "partial_results"}}});
 }
 
 }  // namespace lynxdb::server

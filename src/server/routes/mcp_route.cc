@@ -12,6 +12,7 @@
 #include "query/parse_query.h"
 #include "server/es/es_response.h"
 #include "server/query/cut_values.h"
+#include "server/query/query_request.h"
 #include "server/query/query_result.h"
 
 namespace lynxdb::server {
@@ -62,7 +63,9 @@ class McpBackend final : public mcp::Backend {
   Result<std::shared_ptr<const spl2::Query>> parse_search(const mcp::Search& search) const {
     if (search.text.size() > context_.limits().text_bytes_max)
       return Error{ErrorCode::kInvalidArgument, "the query is longer than query.max_query_length"};
-    auto parsed = query::parse_query(search.text, context_.parse_options(search.zone));
+    spl2::ParseOptions options = context_.parse_options(search.zone);
+    options.dialect = TRY(read_dialect(search.dialect));
+    auto parsed = query::parse_query(search.text, options);
     if (auto* valid = std::get_if<spl2::Query>(&parsed))
       return std::make_shared<const spl2::Query>(std::move(*valid));
     const auto& errors = std::get<std::vector<spl2::ParseError>>(parsed);

@@ -26,7 +26,9 @@ Result<Response> store_search(Api& api, const Request& request, metadata::SavedS
                               int status) {
   metadata::SavedSearch search =
       TRY(read_search_request(request.body_view(), std::move(before), api.clock.wall_ns()));
-  const auto parsed = query::parse_query(search.query, api.query.parse_options(""));
+  spl2::ParseOptions options = api.query.parse_options("", request.caller.get());
+  options.dialect = TRY(read_dialect(search.dialect));
+  const auto parsed = query::parse_query(search.query, options);
   if (const auto* errors = std::get_if<std::vector<spl2::ParseError>>(&parsed)) {
     ApiError refusal = parse_failure(search.query, *errors);
     refusal.status = 422;
@@ -75,6 +77,7 @@ Result<> run_search(Api& api, const ExchangePtr& exchange) {
   const metadata::SavedSearchPtr search = TRY(addressed_search(api, exchange->request()));
   QueryRequest request = TRY(read_query_request(exchange->request(), QueryRoute::kSaved));
   request.text = search->query;
+  if (!request.dialect) request.dialect = TRY(read_dialect(search->dialect));
   if (request.from.empty() && request.to.empty()) {
     request.from = search->from;
     request.to = search->to;

@@ -32,13 +32,13 @@ void add_tail_route(Router& router, Api& api) {
     api.tails.start(exchange, api.gate.watch(exchange->request()),
                     [&api, views](const EventStreamPtr& stream) { follow(api, *views, stream); });
   };
-  router.add(
-      {.method = Method::kGet,
-       .pattern = "/api/v1/tail",
-       .needs = auth::Permission::kQuery,
-       .handler = handle,
-       .cancellable = true,
-       .parameters = {{"q", "count", "from", "tz", "max_value_bytes", "batch", "last_event_id"}}});
+  router.add({.method = Method::kGet,
+              .pattern = "/api/v1/tail",
+              .needs = auth::Permission::kQuery,
+              .handler = handle,
+              .cancellable = true,
+              .parameters = {{"q", "count", "from", "tz", "dialect", "max_value_bytes", "batch",
+                              "last_event_id"}}});
 }
 
 }  // namespace lynxdb::server

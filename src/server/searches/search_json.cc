@@ -8,6 +8,7 @@
 #include "event/json_object.h"
 #include "event/json_writer.h"
 #include "event/time/time_expression.h"
+#include "server/query/query_request.h"
 
 namespace lynxdb::server {
 namespace {
@@ -55,7 +56,7 @@ Result<SavedSearch> read_search_request(std::string_view body, SavedSearch searc
                                         std::int64_t now_ns) {
   // The last four are ignored, so that a search can be sent back as it came.
   constexpr auto kTaken = std::to_array<std::string_view>(
-      {"name", "q", "from", "to", "view", "id", "created_at", "updated_at", "bound_to"});
+      {"name", "q", "from", "to", "view", "dialect", "id", "created_at", "updated_at", "bound_to"});
   const auto members = TRY(event::read_json_object(body, event::RepeatedMember::kRefused));
   TRY(event::check_known(members, kTaken));
   for (const SearchMember& wanted : kSearchMembers) {
@@ -64,6 +65,13 @@ Result<SavedSearch> read_search_request(std::string_view body, SavedSearch searc
       search.*wanted.text = TRY(search_text(*sent, wanted.bytes_max));
     else if (wanted.name != "name")
       search.*wanted.text = "";
+  }
+  search.dialect.clear();
+  if (const auto sent = std::ranges::find(members, "dialect", &event::JsonMember::name);
+      sent != members.end()) {
+    const spl2::Dialect dialect =
+        TRY(read_dialect(TRY(search_text(*sent, kSearchMembers[0].bytes_max))));
+    if (dialect != spl2::Dialect::kLynx) search.dialect = spl2::dialect_name(dialect);
   }
   TRY(check_search_name(search.name));
   if (search.query.find_first_not_of(" \t\r\n") == std::string::npos)
@@ -81,6 +89,7 @@ std::string search_json(const SavedSearch& search) {
   event::JsonWriter out(text);
   out.begin_object().member("id", search.id);
   for (const SearchMember& member : kSearchMembers) out.member(member.name, search.*member.text);
+  if (!search.dialect.empty()) out.member("dialect", search.dialect);
   out.member("created_at", event::ValueView::timestamp(search.created_ns));
   out.member("updated_at", event::ValueView::timestamp(search.updated_ns));
   if (!search.audience.empty()) out.name("bound_to").raw(search.audience);

@@ -61,6 +61,10 @@ Result<SavedSearchPtr> SearchShelf::find(std::string_view audience,
 Result<metadata::SavedSearch> SearchShelf::save(metadata::SavedSearch search) {
   constexpr std::int64_t kMillisecondNs = 1'000'000;
   constexpr std::size_t kIdDigits = 16;
+  if (!search.dialect.empty() &&
+      metadata_.state()->feature_level < base::FeatureLevel::kShipperEvents)
+    return Error{ErrorCode::kUnavailable, "a saved search with a dialect needs feature level 8",
+                 "upgrade all nodes; lynxdb cluster status shows what is blocking that level"};
   const bool replaces = !search.id.empty();
   search.updated_ns = clock_.wall_ns() / kMillisecondNs * kMillisecondNs;
   if (!replaces) {
