@@ -22,8 +22,8 @@ using QueryPtr = std::shared_ptr<const spl2::Query>;
 using RunningPtr = std::unique_ptr<query::RunningQuery>;
 
 // The parsed query, or null and `failure` is set.
-QueryPtr parse(const QueryRequest& request, const QueryService& service,
-               const ExchangePtr& exchange, Response& failure) {
+QueryPtr parse(const QueryRequest& request, const QueryService& service, const auth::Caller* caller,
+               Response& failure) {
   const std::string& text = request.text;
   const std::size_t bytes_max = service.limits().text_bytes_max;
   if (text.size() > bytes_max) {
@@ -34,8 +34,7 @@ QueryPtr parse(const QueryRequest& request, const QueryService& service,
                                            " bytes (query.max_query_length)"});
     return nullptr;
   }
-  auto parsed = query::parse_query(
-      text, with_request(service.parse_options("", exchange->request().caller.get()), request));
+  auto parsed = query::parse_query(text, with_request(service.parse_options("", caller), request));
   if (auto* query = std::get_if<spl2::Query>(&parsed))
     return std::make_shared<const spl2::Query>(std::move(*query));
   failure = error_response(parse_failure(text, std::get<std::vector<spl2::ParseError>>(parsed)));
@@ -103,7 +102,7 @@ void start_job(Api& api, const ExchangePtr& exchange, const QueryRequest& reques
     return exchange->respond(
         validation_error("the result of a job is always JSON", "leave format out"));
   Response failure;
-  const QueryPtr query = parse(request, api.query, exchange, failure);
+  const QueryPtr query = parse(request, api.query, exchange->request().caller.get(), failure);
   if (query == nullptr) return exchange->respond(std::move(failure));
   api.query.submit_job(exchange, {"job", request.text, request.from, request.to},
                        [request, query, writer = make_query_writer(api, exchange->request())](
@@ -217,7 +216,7 @@ void stream(Api& api, const ExchangePtr& exchange) {
       exchange, std::chrono::nanoseconds(0),
       [&api, exchange, request = *request](QueryContext& context) {
         Response failure;
-        const QueryPtr query = parse(request, api.query, exchange, failure);
+        const QueryPtr query = parse(request, api.query, exchange->request().caller.get(), failure);
         if (query == nullptr) return exchange->respond(std::move(failure));
         const auto bounds = context.time_bounds(request.from, request.to, request.zone);
         if (!bounds.has_value()) return exchange->respond(api.query.failure(bounds.error()));
@@ -238,9 +237,10 @@ void answer_query(Api& api, const ExchangePtr& exchange, const QueryRequest& req
   const auto timeout = request.wait.value_or(api.query.limits().sync_timeout);
   api.query.submit(
       exchange, timeout,
-      [&api, request, writer = make_query_writer(api, exchange->request())](QueryContext& context) {
+      [&api, request, caller = exchange->request().caller,
+       writer = make_query_writer(api, exchange->request())](QueryContext& context) {
         Response failure;
-        const QueryPtr query = parse(request, api.query, exchange, failure);
+        const QueryPtr query = parse(request, api.query, caller.get(), failure);
         if (query == nullptr) return failure;
         prepare_context(context, request);
         context.allow_writes(*query, writer);
