@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "ingest/control.h"
 #include "ingest/document_parts.h"
 #include "ingest/event_ids.h"
 #include "ingest/expiry.h"
@@ -92,6 +93,9 @@ IngestBatch batch_of(const Documents& request, ParsedDocuments& parsed, std::int
   if (has_ids)
     for (const std::size_t document : parsed.rows)
       batch.event_ids.emplace_back(documents[document].id);
+  if (std::ranges::any_of(documents, [](const Document& one) { return !one.key.empty(); }))
+    for (const std::size_t document : parsed.rows)
+      batch.row_keys.push_back(documents[document].key);
   give_repeatable_ids(batch, wall_ns);
   for (std::size_t row = 0; row < batch.event_ids.size(); ++row)
     batch.event_ids[row] = id_in_store(request.origin.index, documents[parsed.rows[row]]);
@@ -126,9 +130,15 @@ void store_documents(Ingester& ingester, const Documents& request, DocumentsDone
   pending->outcome.ids = *batch.batch.find(event::kId);
   pending->times = *batch.batch.find(event::kTime);
   pending->rows = std::move(parsed.rows);
-  pending->expired = mark_expired(ingester, batch, receipt_ns);
-  pending->fresh = fresh_rows(batch);
   pending->has_batch_id = !batch.batch_id.empty();
+  Prepared prepared = prepare_batch(ingester, batch, request.origin, receipt_ns);
+  pending->expired = std::move(prepared.expired);
+  if (prepared.refusal) {
+    fail(*pending, ingester.limits());
+    pending->outcome.refusal = std::move(prepared.refusal);
+    return done(pending->outcome);
+  }
+  pending->fresh = fresh_rows(batch);
   pending->done = std::move(done);
   ingester.append(std::move(batch), [&ingester, pending](const Result<Ingested>& stored) {
     if (!stored.has_value()) {

@@ -4,7 +4,9 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/result.h"
@@ -12,6 +14,8 @@
 #include "ingest/rules.h"
 
 namespace lynxdb::ingest {
+
+struct Ingested;
 
 // The events of one request. Stored as a whole or not at all, but for events that never can be.
 struct IngestBatch {
@@ -33,6 +37,18 @@ struct IngestBatch {
   // Others of the same request are stored already: this one is not refused for want of room.
   bool continues = false;
   Rules rules{};  // That it was read by.
+  // The same rows as they were parsed, if a pipeline has changed `batch`. They decide partitions
+  // and parts, so that a retry finds its first attempt although the pipeline was edited.
+  std::optional<event::EventBatch> received{};
+
+  // The rest is between Control and Ingester; a sink finds `dropped` added to `expired`.
+  std::vector<std::uint32_t> dropped{};  // Acknowledged, but not stored; ascending.
+  // An earlier attempt may have dropped other rows than this one.
+  bool may_drop = false;
+  // Empty, or the name of the API key that sent each row. Valid during prepare_batch().
+  std::vector<std::string_view> row_keys{};
+  // Called with the sink's answer, or with null if it failed. Must be quick.
+  std::vector<std::function<void(const Ingested*)>> on_outcome{};
 };
 
 // Events that cannot be stored, for one reason.

@@ -1,6 +1,7 @@
 #include "ingest/ingester.h"
 
 #include <algorithm>
+#include <iterator>
 #include <string>
 #include <utility>
 
@@ -10,6 +11,21 @@ namespace lynxdb::ingest {
 namespace {
 
 constexpr std::size_t kWaitingMax = 256;
+
+void leave_out_dropped(IngestBatch& batch) {
+  if (batch.dropped.empty()) return;
+  std::vector<std::uint32_t> left_out;
+  std::ranges::set_union(batch.expired, batch.dropped, std::back_inserter(left_out));
+  batch.expired = std::move(left_out);
+}
+
+// The sender hears that dropped rows are stored, or it would send them again. So does a retry
+// whose first attempt dropped more.
+void acknowledge_dropped(std::uint64_t fresh_rows, Ingested& stored) {
+  std::uint64_t left_out = stored.duplicate_rows.size();
+  for (const RefusedRows& refused : stored.refused) left_out += refused.rows.size();
+  stored.stored = std::max(stored.stored, fresh_rows - std::min(left_out, fresh_rows));
+}
 
 }  // namespace
 
@@ -77,13 +93,20 @@ void Ingester::run_soon(const std::function<void()>& task) {
 void Ingester::append(IngestBatch batch, IngestDone done) {
   if (batch.rules.is_probe()) return sink_.append(std::move(batch), std::move(done));
   const std::int64_t now_ns = clock_.wall_ns();
+  const std::size_t fresh = batch.batch.rows() - batch.expired.size();
+  const bool may_drop = batch.may_drop || !batch.dropped.empty();
+  leave_out_dropped(batch);
   const std::size_t rows = batch.batch.rows() - batch.expired.size();
+  auto listeners = std::move(batch.on_outcome);
   sink_.append(std::move(batch),
-               [this, rows, now_ns, done = std::move(done),
+               [this, fresh, may_drop, rows, now_ns, listeners = std::move(listeners),
+                done = std::move(done),
                 ticket = base::PendingWrites::of_process().begin()](Result<Ingested> stored) {
+                 for (const auto& listener : listeners) listener(stored ? &*stored : nullptr);
                  if (!stored.has_value())
                    return run_soon([done, stored = std::move(stored)] { done(stored); });
                  count(*stored, rows, now_ns);
+                 if (may_drop) acknowledge_dropped(fresh, *stored);
                  done(std::move(stored));
                });
 }

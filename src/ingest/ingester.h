@@ -23,6 +23,8 @@
 
 namespace lynxdb::ingest {
 
+class Control;  // control.h
+
 // Counted for /metrics. Thread-safe.
 struct IngestCounters {
   std::atomic<std::uint64_t> requests{0};
@@ -48,6 +50,9 @@ class Ingester {
   IngestCounters& counters(const Rules& rules) { return rules.is_probe() ? ignored_ : counters_; }
   RulesInForce rules() const EXCLUDES(mutex_);
   const base::Clock& clock() const { return clock_; }
+  // Set before the first request; it must outlive the workers. Null: no pipelines or quotas.
+  void set_control(Control* control) { control_ = control; }
+  Control* control() const { return control_; }
 
   // Runs `task` on a worker. Or says why not, when this client (an address) sends too many
   // requests, or all clients do.
@@ -71,6 +76,7 @@ class Ingester {
 
   EventSink& sink_;
   const base::Clock& clock_;
+  Control* control_ = nullptr;
   IngestCounters counters_;
   IngestCounters ignored_;
   RateLimiter rates_;

@@ -7,6 +7,7 @@
 
 #include "event/parse/event_parser.h"
 #include "ingest/body_lines.h"
+#include "ingest/control.h"
 #include "ingest/event_ids.h"
 #include "ingest/expiry.h"
 #include "ingest/line_report.h"
@@ -24,8 +25,7 @@ struct Reading {
   bool declared_json = false;
   std::optional<std::int64_t> written_ns{};
   std::vector<std::string> hints{};
-  WriteCheck check_write{};
-  std::shared_ptr<Observer> observer{};
+  Origin origin{};
   Rules rules{};
 };
 
@@ -60,13 +60,17 @@ class LineStore : public std::enable_shared_from_this<LineStore> {
       if (rest_.empty()) return done_(outcome());
       batch = next_batch();
     }
-    if (reading_.observer != nullptr) reading_.observer->on_parsed(batch.batch);
-    if (Result<> allowed = check_labels(reading_.check_write, batch.batch); !allowed) {
+    if (reading_.origin.observer != nullptr) reading_.origin.observer->on_parsed(batch.batch);
+    if (Result<> allowed = check_labels(reading_.origin.check_write, batch.batch); !allowed) {
       if (has_stored_)
         allowed.error().message += " (earlier parts of this large request are stored)";
       return done_({.refusal = ingester_.refusal(allowed.error())});
     }
     give_ids(batch, ingester_.clock().wall_ns());
+    Prepared prepared =
+        prepare_batch(ingester_, batch, reading_.origin, reading_.options.receipt_ns);
+    if (prepared.refusal) return done_({.refusal = std::move(prepared.refusal)});
+    expired_ = std::move(prepared.expired);
     fresh_rows_ = batch.batch.rows() - expired_.size();
     // Told on a thread of the store: made before.
     LinesOutcome outcome;
@@ -93,7 +97,6 @@ class LineStore : public std::enable_shared_from_this<LineStore> {
                       .event_ids = {},
                       .continues = has_stored_,
                       .rules = reading_.rules};
-    expired_ = mark_expired(ingester_, batch, reading_.options.receipt_ns);
     return batch;
   }
 
@@ -164,8 +167,7 @@ Result<Reading> read_origin(const Ingester& ingester, Lines& lines) {
   reading.options.cells_max = kBatchCellsMax;
   reading.batch_id = lines.origin.batch_id;
   reading.rules = lines.origin.rules;
-  reading.observer = lines.origin.observer;
-  reading.check_write = lines.origin.check_write;
+  reading.origin = lines.origin;
   reading.declared_json = plan.declared_json;
   reading.written_ns = TRY(written_time(lines.origin, reading.options));
   if (plan.is_one_document) lines.body = make_body(compact_document(lines.body.view()));

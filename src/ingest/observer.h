@@ -22,6 +22,8 @@ class Observer {
 
   // A batch of at least one event is about to be checked and stored.
   virtual void on_parsed(const event::EventBatch& batch) = 0;
+  // The same batch, if a pipeline has changed it. Keep nothing of what it was before.
+  virtual void on_processed(const event::EventBatch& /*batch*/) {}
   // Includes events that an earlier attempt had stored.
   virtual void on_accepted(std::uint64_t events) = 0;
   // `example` is the message for one of the events.

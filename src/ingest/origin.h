@@ -42,6 +42,10 @@ struct Origin {
   Rules rules{};  // See store_once.h.
   event::ShippedLine shipped_line = event::ShippedLine::kNone;
   std::shared_ptr<Observer> observer{};  // May be null.
+  std::string key{};                     // The name of the sender's API key, for usage and quotas.
+  // Events from an exact export or a query have been through the pipelines, and are only masked or
+  // dropped.
+  bool is_exact = false;
 };
 
 // How its events are parsed. Errors: kInvalidArgument for an index or a batch id that cannot be.

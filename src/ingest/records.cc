@@ -291,6 +291,11 @@ void Records::refuse(std::string why) {
   text_ += why;
 }
 
+void Records::credit_to(std::string_view key) {
+  if (keys_.empty() || keys_.back().first != key) keys_.emplace_back(key, 0);
+  keys_.back().second = entries_.size();
+}
+
 std::vector<Document> Records::documents() const {
   std::vector<Document> documents;
   documents.reserve(entries_.size());
@@ -308,6 +313,9 @@ std::vector<Document> Records::documents() const {
     document.id = take(entry.id_bytes);
     document.fallback_host = take(entry.host_bytes);
   }
+  std::size_t next = 0;
+  for (const auto& [key, end] : keys_)
+    for (; next < end; ++next) documents[next].key = key;
   return documents;
 }
 

@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "ingest/document_parser.h"
@@ -61,6 +62,8 @@ class Records {
   bool add(const Record& record);
   // Counts one that the protocol cannot make sense of. The others are stored.
   void refuse(std::string why);
+  // The records that were added since the last call came from this API key ("": none).
+  void credit_to(std::string_view key);
 
   std::size_t size() const { return entries_.size(); }  // With those that were refused.
   std::size_t bytes() const { return text_.size(); }
@@ -93,6 +96,7 @@ class Records {
   std::size_t bytes_max_;
   std::string text_;
   std::vector<Entry> entries_;
+  std::vector<std::pair<std::string, std::size_t>> keys_;  // Each with the end of its records.
   std::size_t cut_bytes_ = 0;  // Of fields. They count, or reading shared ones would have no end.
   bool is_too_large_ = false;
   Reserve reserve_;

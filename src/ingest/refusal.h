@@ -23,6 +23,7 @@ enum class Reason : std::uint8_t {
   kForbidden,      // The sender may not write to that index or source.
   // For now: the same again may be stored later.
   kRateLimited,  // This client sends more requests than it may.
+  kOverQuota,    // Its key or its index has reached a limit on bytes.
   kBusy,         // Too much is waiting, or the disk is filling.
   kUnavailable,  // The store takes nothing. What had begun may be stored yet.
   kFailed,       // Something broke. It may be stored or not.

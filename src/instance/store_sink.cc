@@ -1,5 +1,7 @@
 #include "instance/store_sink.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <iterator>
 #include <map>
@@ -13,6 +15,7 @@
 #include "ingest/expiry.h"
 #include "instance/retry_probe.h"
 #include "storage/append_check.h"
+#include "storage/dedup_window.h"
 
 namespace lynxdb::instance {
 namespace {
@@ -31,6 +34,19 @@ struct Part {
 // In memory a row takes more than it does encoded: half of the store's limit is safe.
 constexpr std::size_t kPartBytesMax = storage::kAppendBytesMax / 2;
 
+const EventBatch& as_received(const ingest::IngestBatch& request) {
+  return request.received ? *request.received : request.batch;
+}
+
+// The log holds a hash of the client's id, which may contain what a pipeline masks. That must not
+// depend on the pipelines, or a retry could miss its first attempt.
+std::string logged_batch_id(const ingest::IngestBatch& batch) {
+  if (batch.batch_id.empty() || batch.rules.is_legacy() || base::parse_generated_id(batch.batch_id))
+    return batch.batch_id;
+  const storage::DedupKey hash = storage::batch_key(batch.batch_id, 0);
+  return fmt::format("{:016x}{:016x}", hash.high, hash.low);
+}
+
 // Events go to the partition of their host. Those without one are spread by the id that the client
 // gave them: it is known in that partition alone, whatever other request brings the event again.
 // What has neither is spread by its request's id: the same again on a retry.
@@ -46,7 +62,7 @@ storage::PartitionId partition_of(const ingest::IngestBatch& request, const even
 // The same of all rows, asked once for each host where these are codes.
 std::vector<storage::PartitionId> partitions_of(const ingest::IngestBatch& request,
                                                 const storage::Store& store) {
-  const event::ColumnPtr* hosts = request.batch.find(event::kHost);
+  const event::ColumnPtr* hosts = as_received(request).find(event::kHost);
   const bool has_codes = hosts != nullptr && (*hosts)->kind() == event::Kind::kDictionary;
   std::vector<std::optional<storage::PartitionId>> of_code(
       has_codes ? (*hosts)->dictionary()->size() : 0);
@@ -84,7 +100,7 @@ std::size_t stable_bytes(const EventBatch& batch) {
 
 // Those that have expired are cut, too: a retry must have the same parts, whenever it comes.
 std::vector<Part> split(const ingest::IngestBatch& request, const storage::Store& store) {
-  const EventBatch& batch = request.batch;
+  const EventBatch& batch = as_received(request);
   const std::size_t row_bytes =
       std::max<std::size_t>(stable_bytes(batch) / std::max<std::size_t>(batch.rows(), 1), 1);
   const std::size_t rows_max =
@@ -122,18 +138,30 @@ std::vector<Part> leave_out(const std::vector<std::uint32_t>& expired, bool may_
   return parts;
 }
 
-EventBatch rows_of(const ingest::IngestBatch& request, const Part& part) {
+// A few fresh events must not keep the text of many others in memory.
+bool is_mostly_left_out(const ingest::IngestBatch& request) {
+  if (request.expired.empty()) return false;
+  const event::ColumnPtr* raw = request.batch.find(event::kRaw);
+  if (raw == nullptr || (*raw)->kind() != event::Kind::kString) return true;
+  const std::span<const std::string_view> texts = (*raw)->string_values();
+  std::size_t bytes = 0;
+  std::size_t left_out = 0;
+  for (const std::string_view text : texts) bytes += text.size();
+  for (const std::uint32_t row : request.expired) left_out += texts[row].size();
+  return 2 * left_out >= bytes;
+}
+
+EventBatch rows_of(const ingest::IngestBatch& request, const Part& part, bool copies_text) {
   if (part.rows.size() == request.batch.rows()) return request.batch;
   EventBatch rows = request.batch.take(part.rows);
-  // A few fresh events must not keep the text of many old ones in memory.
-  return request.expired.empty() ? rows : event::compact(rows);
+  return copies_text ? event::compact(rows) : rows;
 }
 
 // Without its rows.
 storage::AppendRequest request_for(const ingest::IngestBatch& batch, const Part& part) {
   storage::AppendRequest request;
   request.partition = part.partition;
-  request.batch_id = batch.batch_id;
+  request.batch_id = logged_batch_id(batch);
   request.part = part.number;
   // The checksum tells a probe under which rules a batch id was stored.
   request.content_crc = batch.rules.is_legacy() ? batch.content_crc : ~batch.content_crc;
@@ -147,8 +175,11 @@ storage::AppendRequest request_for(const ingest::IngestBatch& batch, const Part&
 // Collects the outcomes of all parts, and answers once.
 class Pending {
  public:
-  Pending(std::vector<Part> parts, ingest::IngestDone done)
-      : parts_(std::move(parts)), left_(parts_.size()), done_(std::move(done)) {}
+  Pending(std::vector<Part> parts, std::string batch_id, ingest::IngestDone done)
+      : parts_(std::move(parts)),
+        batch_id_(std::move(batch_id)),
+        left_(parts_.size()),
+        done_(std::move(done)) {}
 
   const std::vector<Part>& parts() const { return parts_; }
 
@@ -184,6 +215,10 @@ class Pending {
   // Nobody else is left to change anything.
   void answer() EXCLUDES(mutex_) {
     base::MutexLock lock(mutex_);
+    // The store knows only the hash of the id.
+    if (error_ && error_->code == ErrorCode::kConflict &&
+        error_->message.find("batch id '") != std::string::npos)
+      error_->message = "batch id '" + batch_id_ + "' was used for other content";
     if (error_) return done_(*error_);
     std::sort(duplicate_rows_.begin(), duplicate_rows_.end());
     done_(ingest::Ingested{.is_retry = has_stored_ && all_retries_,
@@ -193,6 +228,7 @@ class Pending {
   }
 
   const std::vector<Part> parts_;
+  const std::string batch_id_;
   base::Mutex mutex_;
   std::size_t left_ GUARDED_BY(mutex_);
   bool has_stored_ GUARDED_BY(mutex_) = false;
@@ -278,14 +314,19 @@ void StoreSink::append(ingest::IngestBatch batch, ingest::IngestDone done) {
   if (!has_fresh && batch.batch_id.empty()) return done(ingest::Ingested{});
   if (store_.feature_level() < base::FeatureLevel::kReadableLogs) drop_fraction_digits(batch.batch);
   record_attached_fields(store_.feature_level(), batch.batch);
+  if (batch.received) record_attached_fields(store_.feature_level(), *batch.received);
   const IndexLimit::Names refused = has_fresh ? admit(batch) : IndexLimit::Names();
   if (refused.empty()) return store(std::move(batch), std::move(done));
   store_others(batch, refused, std::move(done));
 }
 
 IndexLimit::Names StoreSink::admit(const ingest::IngestBatch& batch) {
-  if (batch.expired.empty()) return indexes_.admit(batch.batch);
-  return indexes_.admit(event::compact(batch.batch.take(ingest::fresh_rows(batch))));
+  const event::ColumnPtr* names = batch.batch.find(event::kIndex);
+  if (batch.expired.empty() || names == nullptr) return indexes_.admit(batch.batch);
+  const std::vector<std::uint32_t> rows = ingest::fresh_rows(batch);
+  EventBatch fresh(rows.size());
+  fresh.set(event::kIndex, event::flatten(event::take(*names, rows)));
+  return indexes_.admit(fresh);
 }
 
 void StoreSink::store_others(const ingest::IngestBatch& batch, const IndexLimit::Names& refused,
@@ -298,6 +339,7 @@ void StoreSink::store_others(const ingest::IngestBatch& batch, const IndexLimit:
   }
   ingest::IngestBatch others = batch;
   others.batch = batch.batch.take(sorted.kept);
+  if (batch.received) others.received = batch.received->take(sorted.kept);
   others.expired = sorted.expired;
   others.event_ids.clear();
   if (!batch.event_ids.empty())
@@ -322,13 +364,15 @@ void StoreSink::store(ingest::IngestBatch batch, ingest::IngestDone done) {
       answer(std::move(stored));
     };
   }
-  auto pending = std::make_shared<Pending>(
-      leave_out(batch.expired, may_be_known, split(batch, store_)), std::move(done));
+  auto pending =
+      std::make_shared<Pending>(leave_out(batch.expired, may_be_known, split(batch, store_)),
+                                batch.batch_id, std::move(done));
+  const bool copies_text = is_mostly_left_out(batch);
   std::vector<storage::AppendRequest> requests;
   requests.reserve(pending->parts().size());
   for (const Part& part : pending->parts()) {
     storage::AppendRequest& request = requests.emplace_back(request_for(batch, part));
-    if (!part.is_question) request.batch = rows_of(batch, part);
+    if (!part.is_question) request.batch = rows_of(batch, part, copies_text);
     request.is_legacy = batch.rules.kind == ingest::Rules::Kind::kLegacy &&
                         (may_be_known || !batch.event_ids.empty());
   }

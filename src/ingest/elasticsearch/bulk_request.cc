@@ -52,6 +52,9 @@ Result<BulkItem> read_action(std::string_view text, std::size_t line,
       return malformed(line, "expected a simple value for field [" + member.name + "]");
     if (member.name == "_index" && !member.value.is_null()) item.index = event::text(member.value);
     if (member.name == "_id" && !member.value.is_null()) item.id = event::text(member.value);
+    if (member.name == "pipeline")
+      item.names_pipeline =
+          member.json != "null" && member.json != R"("")" && member.json != R"("_none")";
   }
   return item;
 }

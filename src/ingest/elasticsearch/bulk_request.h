@@ -14,9 +14,10 @@ std::string_view to_string(BulkAction action);
 
 struct BulkItem {
   BulkAction action = BulkAction::kIndex;
-  std::string index;          // `_index`; empty when neither line nor path names one.
-  std::string id;             // `_id`; empty when the client leaves it to us.
-  std::string_view document;  // One line of the body; empty for kDelete.
+  std::string index;            // `_index`; empty when neither line nor path names one.
+  std::string id;               // `_id`; empty when the client leaves it to us.
+  std::string_view document;    // One line of the body; empty for kDelete.
+  bool names_pipeline = false;  // An Elasticsearch ingest pipeline, which is not run.
 };
 
 // Some clients begin with one.
