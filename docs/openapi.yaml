@@ -1184,6 +1184,9 @@ paths:
               properties:
                 retention: {type: [string, "null"]}
                 max_size: {type: [string, integer, "null"]}
+                ingest_rate: {type: [string, integer, "null"], description: Bytes per second.}
+                daily_bytes: {type: [string, integer, "null"]}
+                over_limit: {type: [string, "null"], description: '`refuse` or `drop`.'}
                 group_by:
                   description: '`auto`, `none`, or the fields by which events are stored together.'
                   type: [string, array, "null"]
@@ -1557,6 +1560,117 @@ paths:
                       scope: {type: string, enum: [all, own]}
                       silent_nodes: {$ref: "#/components/schemas/SilentNodes"}
             application/x-ndjson: {schema: {type: string}}
+        default: {$ref: "#/components/responses/Error"}
+
+  /api/v1/usage:
+    get:
+      tags: [Monitoring]
+      operationId: getUsage
+      summary: Get stored bytes by index, source, key or pattern, and the state of quotas
+      parameters:
+        - name: by
+          in: query
+          description: One or more of `index`, `source` and `key`, separated by commas; or `pattern`.
+          schema: {type: string, default: index}
+        - {name: from, in: query, schema: {type: string, default: -24h}}
+        - {name: to, in: query, schema: {type: string}}
+        - {name: index, in: query, schema: {type: string}}
+        - {name: source, in: query, schema: {type: string}}
+        - {name: key, in: query, schema: {type: string}}
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 10000, default: 100}}
+      responses:
+        "200":
+          description: The largest groups first. With `by=pattern` there is no `total` or `quotas`.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [data]
+                properties:
+                  data:
+                    type: object
+                    required: [usage]
+                    properties:
+                      usage: {type: array, items: {$ref: "#/components/schemas/Usage"}}
+                      total: {$ref: "#/components/schemas/Usage"}
+                      quotas: {type: array, items: {$ref: "#/components/schemas/Quota"}}
+                  meta:
+                    type: object
+                    properties:
+                      total: {type: integer}
+                      silent_nodes: {$ref: "#/components/schemas/SilentNodes"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /api/v1/pipelines:
+    get:
+      tags: [Definitions]
+      operationId: listPipelineSteps
+      summary: Count what each step of the ingest pipelines has done
+      responses:
+        "200":
+          description: The counts of all nodes, since they started or the pipeline was last changed.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [data]
+                properties:
+                  data:
+                    type: object
+                    required: [steps, problems]
+                    properties:
+                      steps: {type: array, items: {$ref: "#/components/schemas/PipelineStep"}}
+                      problems: {type: array, items: {type: string}}
+                  meta:
+                    type: object
+                    properties:
+                      silent_nodes: {$ref: "#/components/schemas/SilentNodes"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /api/v1/pipelines/test:
+    post:
+      tags: [Definitions]
+      operationId: testPipelines
+      summary: Show events before and after pipelines, without storing anything
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [definitions]
+              properties:
+                definitions: {type: string, description: YAML with one or more pipelines.}
+                events: {type: string, description: 'Log lines. Without them, the newest stored events are used.'}
+                index: {type: string, description: 'Like the next three, it labels `events`, or selects stored events.'}
+                source: {type: string}
+                sourcetype: {type: string}
+                host: {type: string}
+                limit: {type: integer, minimum: 1, maximum: 1000, default: 20}
+      responses:
+        "200":
+          description: The events and the counts of each step.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [data]
+                properties:
+                  data:
+                    type: object
+                    required: [events, steps]
+                    properties:
+                      events:
+                        type: array
+                        items:
+                          type: object
+                          required: [outcome, before, after]
+                          properties:
+                            outcome: {type: string, enum: [unchanged, changed, dropped, failed]}
+                            before: {type: object}
+                            after: {type: [object, "null"]}
+                      steps: {type: array, items: {$ref: "#/components/schemas/PipelineStep"}}
         default: {$ref: "#/components/responses/Error"}
 
   /api/v1/openapi.yaml:
@@ -3293,7 +3407,7 @@ components:
       content:
         application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}
     TooManyRequests:
-      description: "`BACKPRESSURE`, `RATE_LIMITED`, `TOO_MANY_QUERIES` or `TOO_MANY_SESSIONS`."
+      description: "`BACKPRESSURE`, `RATE_LIMITED`, `QUOTA_EXCEEDED`, `TOO_MANY_QUERIES` or `TOO_MANY_SESSIONS`."
       content:
         application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}
       headers:
@@ -4154,6 +4268,45 @@ components:
         oldest_seconds: {type: number}
         problem: {type: string}
 
+    PipelineStep:
+      type: object
+      required: [pipeline, step, kind, events, matched, errors]
+      properties:
+        pipeline: {type: string}
+        step: {type: integer, description: Counted from 1.}
+        kind: {type: string, enum: [parse, run, mask, drop, route]}
+        events: {type: integer, description: Events that reached the step.}
+        matched: {type: integer, description: 'Events that it parsed, ran on, masked, dropped or routed.'}
+        errors: {type: integer}
+
+    Usage:
+      type: object
+      required: [events, bytes]
+      properties:
+        index: {type: string}
+        source: {type: [string, "null"]}
+        key: {type: [string, "null"]}
+        pattern: {type: [string, "null"]}
+        events: {type: integer}
+        bytes: {type: integer}
+        percent: {type: number, description: Of the total bytes.}
+        dropped_events: {type: integer}
+        refused_requests: {type: integer}
+
+    Quota:
+      type: object
+      required: [kind, name, state, today_bytes, over_limit]
+      properties:
+        kind: {type: string, enum: [index, key]}
+        name: {type: string}
+        state: {type: string, enum: [ok, warning, throttled, exceeded]}
+        today_bytes: {type: integer}
+        daily_bytes: {type: integer}
+        percent: {type: number, description: Of `daily_bytes`.}
+        ingest_rate: {type: integer}
+        max_queries: {type: integer}
+        over_limit: {type: string, enum: [refuse, drop]}
+
     Shipper:
       type: object
       required: [protocol]
@@ -4173,6 +4326,7 @@ components:
         indexes: {type: array, items: {type: string}}
         sources: {type: array, items: {type: string}}
         nodes: {type: array, items: {type: string}}
+        warning: {type: string, description: 'About something that was accepted, such as an Elasticsearch pipeline.'}
         refusals:
           type: array
           items:

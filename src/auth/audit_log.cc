@@ -49,6 +49,8 @@ void AuditLog::add_change(const AuditRecord& record) {
 }
 
 void AuditLog::add_refusal(AuditRecord record) {
+  for (auto& [name, text] : record.fields)
+    if (mask_ && name == "reason") text = mask_(text);
   const std::int64_t now_ns = clock_.wall_ns();
   const base::MutexLock lock(mutex_);
   if (tallies_.size() >= kTalliesMax && !tallies_.contains(record))

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -22,6 +23,8 @@ namespace lynxdb::auth {
 inline constexpr std::string_view kAuditIndex = "_audit";
 // The history of alerts is written and protected in the same way.
 inline constexpr std::string_view kAlertsIndex = "_alerts";
+// Not stored: queries read it from the nodes' usage counts.
+inline constexpr std::string_view kUsageIndex = "_usage";
 
 struct AuditRecord {
   // Fields and their texts; empty ones are left out.
@@ -49,6 +52,8 @@ class AuditLog {
   void add_change(const AuditRecord& record) EXCLUDES(mutex_);
   // Anybody can cause these, so equal ones become one record with a `count` every kTallyTime.
   void add_refusal(AuditRecord record) EXCLUDES(mutex_);
+  // Applied to the reasons of refusals, which may quote an event. Set before the first request.
+  void set_masker(std::function<std::string(std::string_view)> mask) { mask_ = std::move(mask); }
 
   // Hands what waits to the store, unless a batch is on its way. One that failed goes again.
   void flush() EXCLUDES(mutex_);
@@ -75,6 +80,7 @@ class AuditLog {
   const std::string node_name_;
   const base::Log log_;
   const std::string index_;
+  std::function<std::string(std::string_view)> mask_;
   std::atomic<bool> is_refused_{false};
   base::Mutex mutex_;
   base::CondVar answered_;

@@ -76,7 +76,7 @@ Result<> Caller::check_bound(std::string_view what, std::string_view name,
 }
 
 Result<> Caller::check_write(std::string_view index, std::string_view source) const {
-  if (index == kAuditIndex || index == kAlertsIndex)
+  if (index == kAuditIndex || index == kAlertsIndex || index == kUsageIndex)
     return refuse(
         {ErrorCode::kForbidden, fmt::format("only the server writes to the index '{}'", index),
          "use another index"},
@@ -101,6 +101,10 @@ Result<> Caller::check_read(std::string_view index) const {
   if (index == kAlertsIndex && is_bound())
     return refuse({ErrorCode::kForbidden, "a restricted key cannot read the index '_alerts'",
                    "use `lynxdb alerts history`"},
+                  true);
+  if (index == kUsageIndex && is_bound())
+    return refuse({ErrorCode::kForbidden, "a restricted key cannot read the index '_usage'",
+                   "use a key that is not bound to indexes or sources"},
                   true);
   return check_bound("read the index", index, key()->indexes,
                      "begin the query with FROM * to read these");

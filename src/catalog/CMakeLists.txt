@@ -6,6 +6,8 @@ lynxdb_module(catalog NO_TSAN
           kinds/macros.cc splunk_conf.cc
           kinds.cc kinds/index.cc
           list_items.cc kinds/alerts.cc kinds/alert_rules.cc
+          kinds/pipeline.cc kinds/quota.cc
   TESTS   definition_test.cc kinds/alerts_test.cc
   DEPS    alerts auth base config dashboards event metadata query retention spl2
+          pipelines usage
   LIBS    yaml-cpp)

@@ -96,6 +96,25 @@ bool searches_for_shippers(const StandardStreams& streams, std::span<const std::
   return has_input(streams, arguments) || has_file_behind(arguments, position);
 }
 
+// So were `lynxdb usage app.log`, `lynxdb pipelines app.log` and `... | lynxdb usage`.
+bool searches_for_ingest_word(const StandardStreams& streams,
+                              std::span<const std::string> arguments, std::size_t position) {
+  const bool is_pipelines = arguments[position] == kPipelinesCommand.name;
+  if ((!is_pipelines && arguments[position] != kUsageCommand.name) || has_server_flag(arguments) ||
+      has_flag(arguments, "--profile", "-p") || has_flag(arguments, "--help", "-h") ||
+      misspelt_flag(arguments))  // A flag that queries do not take.
+    return false;
+  const auto rest = arguments.subspan(position + 1);
+  const std::optional<std::size_t> next = command_position(rest);
+  if (is_pipelines && next && rest[*next] == "test") {
+    // A directory named `test` may be what is searched.
+    const auto operands = rest.subspan(*next + 1);
+    const std::optional<std::size_t> first = command_position(operands);
+    return names_file("test") && !(first && names_definitions(operands[*first]));
+  }
+  return has_input(streams, arguments) || has_file_behind(arguments, position);
+}
+
 // What is no command's name, and has something to search: a file, even one that is missing, or a
 // server.
 bool reads_as_query(std::span<const std::string> arguments, std::size_t position) {
@@ -259,6 +278,7 @@ Result<Request> understand(const StandardStreams& streams, std::vector<std::stri
     if (next ? names_file(rest[*next]) : has_input(streams, arguments)) request.command = nullptr;
   }
   if (searches_for_shippers(streams, arguments, *position)) request.command = nullptr;
+  if (searches_for_ingest_word(streams, arguments, *position)) request.command = nullptr;
   if (request.command != nullptr) {
     arguments.erase(arguments.begin() + static_cast<std::ptrdiff_t>(*position));
     request.arguments = std::move(arguments);
@@ -273,6 +293,7 @@ Result<Request> understand(const StandardStreams& streams, std::vector<std::stri
     if (is_delete_word(name)) return true;
     if (name == kCacheCommand.name || name == kDashboardsCommand.name) return true;
     if (name == kLookupsCommand.name) return true;
+    if (name == kPipelinesCommand.name || name == kUsageCommand.name) return true;
     // Logs are full of words like these.
     constexpr std::string_view kPlainWords[] = {"keys", "login", "logout", "tail", "top",
                                                 "jobs", "saved", "save",   "run",  "shippers"};

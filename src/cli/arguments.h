@@ -129,9 +129,16 @@ struct Arguments {
   std::optional<std::string> min_isr;
   std::optional<std::string> retention;
   std::optional<std::string> max_size;
+  std::optional<std::string> ingest_rate;
+  std::optional<std::string> daily_bytes;
+  std::optional<std::string> over_limit;
   std::optional<std::string> index_group_by;
   bool now = false;
   bool refused = false;
+  std::optional<std::string> usage_by;
+  std::optional<std::string> usage_key;
+  std::optional<std::string> shown_rows;
+  bool quotas = false;
   bool man = false;
   bool short_version = false;
   bool json_version = false;

@@ -55,6 +55,8 @@ extern const Command kLookupsCommand;
 extern const Command kDeleteCommand;
 extern const Command kDeletesCommand;
 extern const Command kShippersCommand;
+extern const Command kPipelinesCommand;
+extern const Command kUsageCommand;
 extern const Command kClusterCommand;
 extern const Command kKeysCommand;
 extern const Command kLoginCommand;

@@ -20,7 +20,8 @@ constexpr std::array kExploreGroup = {&kFieldsCommand,  &kFormatsCommand,  &kInd
 constexpr std::array kSavedGroup = {&kSaveCommand, &kSavedCommand, &kRunCommand, &kJobsCommand};
 constexpr std::array kDefinitionsGroup = {&kApplyCommand, &kDefinitionsCommand, &kLookupsCommand};
 constexpr std::array kAlertsGroup = {&kAlertsCommand};
-constexpr std::array kSendGroup = {&kIngestCommand, &kImportCommand, &kShippersCommand};
+constexpr std::array kSendGroup = {&kIngestCommand, &kImportCommand, &kShippersCommand,
+                                   &kPipelinesCommand, &kUsageCommand};
 constexpr std::array kOperateGroup = {&kServerCommand, &kStatusCommand,  &kHealthCommand,
                                       &kTopCommand,    &kClusterCommand, &kConfigCommand,
                                       &kDoctorCommand, &kCacheCommand};

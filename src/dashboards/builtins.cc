@@ -146,6 +146,56 @@ panels:
     height: 3
 )";
 
+constexpr std::string_view kUsageYaml = R"(dashboard: usage
+title: Usage
+description: What each index, source and API key has sent, by time of arrival
+since: 24h
+refresh: 1m
+panels:
+  - title: Stored
+    description: The size of the log lines before compression
+    query: FROM _usage | stats sum(bytes) AS size
+    unit: bytes
+    width: 3
+    height: 1
+  - title: Events
+    query: FROM _usage | stats sum(events) AS events
+    width: 3
+    height: 1
+  - title: Requests refused by quotas
+    query: FROM _usage | stats sum(refused_requests) AS requests
+    width: 3
+    height: 1
+  - title: Events dropped by quotas
+    query: FROM _usage | stats sum(dropped_events) AS events
+    width: 3
+    height: 1
+  - title: Size over time
+    query: FROM _usage | timechart sum(bytes) by index
+    type: bar
+    unit: bytes
+    width: 12
+  - title: By index
+    query: FROM _usage | stats sum(bytes) AS size by index | sort -size | head 10
+    unit: bytes
+    width: 4
+  - title: By source
+    query: FROM _usage | fillnull value="none" source | stats sum(bytes) AS size by source | sort -size | head 10
+    unit: bytes
+    width: 4
+  - title: By key
+    query: FROM _usage | fillnull value="none" key | stats sum(bytes) AS size by key | sort -size | head 10
+    unit: bytes
+    width: 4
+  - title: Patterns that cost the most
+    description: Of the stored events, by event time
+    query: |-
+      FROM * {patterns} | head 20
+    type: table
+    width: 12
+    height: 3
+)";
+
 constexpr std::string_view kIngestVolumeYaml = R"(dashboard: ingest-volume
 title: Ingest volume
 description: How much each index, source and host logs, by event time
@@ -224,8 +274,7 @@ std::string filled_in(std::string_view pattern, const Builtin::Variant& variant)
 
 std::optional<std::string> Builtin::fitting_text(const HasRows& has_rows) const {
   for (const Variant& variant : variants)
-    if (has_rows(filled_in("FROM * | search {events} | head 1 | table _time", variant)))
-      return filled_in(yaml, variant);
+    if (has_rows(filled_in(probe, variant))) return filled_in(yaml, variant);
   return std::nullopt;
 }
 
@@ -255,7 +304,11 @@ std::span<const Builtin> builtins() {
                           "kubernetes.container.name"),
         kubernetes_fields("namespace", "pod", "container")},
        kKubernetesYaml},
-      {"ingest-volume", {{{"{events}", "*"}}}, kIngestVolumeYaml}};
+      {"ingest-volume", {{{"{events}", "*"}}}, kIngestVolumeYaml},
+      {"usage",
+       {{{"{patterns}", kPatternBytesQuery}}},
+       kUsageYaml,
+       "FROM _usage | head 1 | table _time"}};
   return all;
 }
 

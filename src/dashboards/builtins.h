@@ -11,6 +11,12 @@
 
 namespace lynxdb::dashboards {
 
+// The message templates of the events before it, by the size of their text.
+inline constexpr std::string_view kPatternBytesQuery =
+    "| eval pattern = template(coalesce(message, msg, log, MESSAGE, Message, body, Body, _raw)) "
+    "| stats count AS events, sum(len(_raw)) AS bytes by _index, pattern "
+    "| rename _index AS index | sort -bytes, index, pattern";
+
 struct Builtin {
   // Log formats and shippers name the same fields differently. A variant fills in the
   // {placeholders} of the YAML; {events} is the search for events that have the fields.
@@ -19,6 +25,7 @@ struct Builtin {
   std::string_view name;
   std::vector<Variant> variants;
   std::string_view yaml;
+  std::string_view probe = "FROM * | search {events} | head 1 | table _time";
 
   // Whether a query gives a row.
   using HasRows = std::function<bool(const std::string& query)>;

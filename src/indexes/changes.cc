@@ -80,7 +80,7 @@ Result<metadata::RecordChange> edit_definition(const metadata::Records& records,
   catalog::Node before;
   if (stored != nullptr) before = TRY(catalog::parse_document(stored->body));
   std::string lines;
-  for (const char* key : {"retention", "max_size"}) {
+  for (const char* key : {"retention", "max_size", "ingest_rate", "daily_bytes", "over_limit"}) {
     const catalog::Node* value = settings.find(key) ? settings.find(key) : before.find(key);
     if (value != nullptr && value->type != catalog::Node::Type::kNull && value->text != "default")
       lines += yaml_line(key, TRY(value->scalar()));
@@ -174,7 +174,8 @@ Result<Outcome> set_limits(RetentionManager& manager, const ChangeRequest& reque
                            std::string_view settings) {
   TRY(retention::check_index_pattern(request.pattern));
   const catalog::Node given = TRY(catalog::parse_document(settings));
-  TRY(given.allow_keys({"retention", "max_size", "group_by"}));
+  TRY(given.allow_keys(
+      {"retention", "max_size", "group_by", "ingest_rate", "daily_bytes", "over_limit"}));
   if (given.children.empty()) return given.error("give `retention`, `max_size` or `group_by`");
   return run_edit(manager, request, [&](Snapshot& snapshot) -> Result<Outcome> {
     const metadata::Records& records = snapshot.state->records;

@@ -25,10 +25,13 @@ lynxdb_module(server
           activity/activities.cc activity/activity.cc activity/inquiry.cc activity/job.cc
           live/event_streams.cc live/shared_views.cc live/tail_cursor.cc live/tail_query.cc live/tail_session.cc
           metrics/rate_history.cc routes/language_route.cc routes/openapi_route.cc routes/search_routes.cc searches/search_json.cc searches/search_shelf.cc ui/page.cc
+          ingest/data_control.cc pipelines/pipeline_routes.cc pipelines/pipeline_service.cc query/key_slots.cc
+          usage/usage_reader.cc usage/usage_route.cc usage/usage_service.cc
   TESTS   http/http_server_test.cc http/chunked_decoder_test.cc http/client_address_test.cc http/compression_test.cc http/known_parameters_test.cc http/router_test.cc
           query/query_pool_test.cc
   DEPS    base retention indexes config io event ingest doors metadata backup auth signin spl2 execution expression lookups query output notify mcp dashboards alerts catalog elastic
           erasure
+          pipelines usage
   LIBS    lynxdb_openapi lynxdb_page Boost::headers gRPC::grpc++ OpenSSL::SSL OpenSSL::Crypto ZLIB::ZLIB PkgConfig::DEFLATE PkgConfig::ZSTD simdjson::simdjson)
 
 lynxdb_test(server_api_test

@@ -14,6 +14,7 @@
 #include "server/definitions/query_definitions.h"
 #include "server/deletes/delete_api.h"
 #include "server/http/front.h"
+#include "server/ingest/data_control.h"
 #include "server/live/event_streams.h"
 #include "server/lookups/lookup_routes.h"
 #include "server/lookups/lookup_store.h"
@@ -109,6 +110,7 @@ class RunningServer final : public Server {
                .root_key = info_.root_key,
                .catch_up = parts.catch_up},
               config.http.cors_origins),
+        control_(config, parts, info_),
         ingest_(parts.sink, parts.clock, ingest_limits(config, parts.retention),
                 base::usable_cores()),
         socket_doors_(ingest_, gate_, *shippers_, info_.log),
@@ -161,6 +163,9 @@ class RunningServer final : public Server {
     receivers_.add_routes(listener_->front().router());
     add_flush_route(listener_->front().router(), parts.flush_and_mirror, *flush_work_);
     definitions_.add_to(listener_->front().router(), *search_work_);
+    control_.attach(api_);
+    shippers_->set_masker(control_.pipelines().message_masker());
+    definitions_.after_changing("pipeline", [this] { return control_.pipelines().await_nodes(); });
     add_all_routes(listener_->front().router(), api_);
     add_batch_route(listener_->front().router(), api_);
     add_lookup_routes(listener_->front().router(), api_, *lookup_work_);
@@ -210,6 +215,7 @@ class RunningServer final : public Server {
 
   Result<std::string> inquire(std::string_view question) override {
     const Inquiry inquiry = TRY(decode_inquiry(question));
+    if (auto answer = control_.answer(inquiry)) return *std::move(answer);
     if (inquiry.verb == Inquiry::Verb::kAlerts) return alert_routes_.answer(inquiry);
     if (inquiry.verb == Inquiry::Verb::kDeletes) {
       TRY(deletes_->catch_up());
@@ -230,6 +236,7 @@ class RunningServer final : public Server {
     receivers_.reload(config);
     definitions_.reload(config);
     lookups_.reload(config);
+    control_.reload(config);
     return {};
   }
 
@@ -258,6 +265,7 @@ class RunningServer final : public Server {
     inquiries_.reset();
     search_work_.reset();
     query_.stop();
+    control_.stop();
     index_work_.reset();
     if (api_.retention != nullptr) api_.retention->set_audit({});
     gate_.stop(std::min<std::chrono::nanoseconds>(grace, std::chrono::seconds(2)));
@@ -270,6 +278,7 @@ class RunningServer final : public Server {
   const std::unique_ptr<Listener> listener_;
   LookupStore lookups_;
   Gate gate_;
+  DataControl control_;
   ingest::Ingester ingest_;
   SocketDoors socket_doors_;
   Activities activities_;

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/units.h"
+#include "catalog/kinds/quota.h"
 #include "config/server_config.h"
 #include "metadata/expiry_plan.h"
 #include "metadata/index_drops.h"
@@ -38,14 +39,17 @@ Result<GroupBy> read_group_by(const Node& node) {
 }
 
 Result<> read_index(const Node& document, retention::Rules& rules) {
-  TRY(document.allow_keys({"index", "retention", "max_size", "group_by"}));
+  TRY(document.allow_keys(
+      {"index", "retention", "max_size", "group_by", "ingest_rate", "daily_bytes", "over_limit"}));
   const Node* const index = document.find("index");
   const Node* const period = document.find("retention");
   const Node* const size = document.find("max_size");
   const Node* const group_by = document.find("group_by");
-  if (index == nullptr || (period == nullptr && size == nullptr && group_by == nullptr))
+  const bool has_quota = !TRY(read_limit_settings(document)).is_empty();
+  if (index == nullptr ||
+      (period == nullptr && size == nullptr && group_by == nullptr && !has_quota))
     return document.error(
-        "an index definition needs a name, and `retention`, `max_size` or `group_by`");
+        "an index definition needs a name, and `retention`, `max_size`, `group_by` or a quota");
   if (group_by != nullptr) TRY(read_group_by(*group_by));
   const std::string name = TRY(index->scalar());
   TRY(at_line_of(*index, retention::check_index_pattern(name)));

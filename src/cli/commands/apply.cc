@@ -111,6 +111,11 @@ int preview_and_apply(const Session& session, const std::string& body) {
     if (!confirms_apply(session, plan)) return kExitFailure;
     outcome = ask_server(session, "PUT", path + "&plan=" + json_string_member(plan, "plan"), body);
     if (!outcome.data) return outcome.exit_code;
+    const std::vector<std::string> shown = apply_plan_items(plan, "warnings");
+    for (const std::string& quoted : apply_plan_items(*outcome.data, "warnings"))
+      if (std::ranges::count(shown, quoted) == 0)
+        session.console.print("warning: " +
+                              json_string_member(R"({"text":)" + quoted + "}", "text"));
   }
   session.console.note(arguments.dry_run ? "dry run: nothing was changed" : "applied");
   return arguments.format ? print_object(session, *outcome.data) : kExitOk;

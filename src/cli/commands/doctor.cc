@@ -194,6 +194,37 @@ void check_server_retention(client::HttpClient& client, std::vector<Check>& chec
         {"retention", Verdict::kWarning, json_string_member("{\"text\":" + warning + "}", "text")});
 }
 
+// The elements of a list in the answer's data; none if the server does not give it to this key.
+std::vector<std::string> doctor_list(client::HttpClient& client, const std::string& path,
+                                     std::string_view name) {
+  const auto answer = client.send({.path = path, .total_max = std::chrono::seconds(5)});
+  const auto data = answer ? json_member(answer->body, "data") : std::nullopt;
+  return json_elements(json_member(data.value_or("{}"), name).value_or("[]"));
+}
+
+void check_ingest_warnings(client::HttpClient& client, std::vector<Check>& checks) {
+  for (const std::string& shipper : doctor_list(client, "/api/v1/shippers", "shippers")) {
+    const std::string warning = json_string_member(shipper, "warning");
+    if (warning.empty()) continue;
+    checks.push_back({"shippers", Verdict::kWarning, warning + "; see lynxdb shippers"});
+    break;
+  }
+  for (const std::string& step : doctor_list(client, "/api/v1/pipelines", "steps"))
+    if (const std::string errors = json_member(step, "errors").value_or("0"); errors != "0")
+      checks.push_back({"pipelines", Verdict::kWarning,
+                        "step " + json_member(step, "step").value_or("") + " of '" +
+                            json_string_member(step, "pipeline") + "' has failed on " + errors +
+                            " of its events; search for _pipeline_error=*"});
+  for (const std::string& quota : doctor_list(client, "/api/v1/usage?from=now", "quotas"))
+    if (const std::string state = json_string_member(quota, "state"); state != "ok")
+      checks.push_back(
+          {"quotas", Verdict::kWarning,
+           "the " + json_string_member(quota, "kind") + " '" + json_string_member(quota, "name") +
+               (state == "throttled" ? "' is over its ingest_rate"
+                                     : "' has used " + json_member(quota, "percent").value_or("") +
+                                           "% of its daily_bytes")});
+}
+
 Check check_segments(client::HttpClient& client) {
   const auto answer = client.send({.method = "POST",
                                    .path = "/api/v1/segments/verify?quick=true",
@@ -239,6 +270,7 @@ void check_server(const Session& session, std::vector<Check>& checks) {
   }
   checks.push_back(check_clock(health->header("date")));
   check_server_retention(client, checks);
+  check_ingest_warnings(client, checks);
   check_cluster(client, checks);
   checks.push_back(segments);
   checks.push_back(check_keys(client));

@@ -20,6 +20,12 @@ void declare_indexes_flags(FlagSet& flags, Arguments& arguments) {
               "set: delete the oldest events beyond this size, 0 for unlimited, or default");
   flags.value("--group-by", "FIELDS", arguments.index_group_by,
               "set: store events together by these fields (a,b), or auto, none or default");
+  flags.value("--ingest-rate", "SIZE", arguments.ingest_rate,
+              "set: bytes accepted per second, 0 for unlimited, or default");
+  flags.value("--daily-bytes", "SIZE", arguments.daily_bytes,
+              "set: bytes accepted per day, 0 for unlimited, or default");
+  flags.value("--over-limit", "ACTION", arguments.over_limit,
+              "set: refuse or drop the events beyond these two, or default");
   flags.toggle("--now", arguments.now, "set, unset, drop: skip the grace period");
   flags.toggle("--dry-run", arguments.dry_run, "show what would be deleted, and change nothing");
   flags.toggle("--yes", arguments.yes, "do not ask for confirmation");
@@ -132,14 +138,20 @@ int change_indexes(const Session& session, const IndexCall& call) {
   return print_data(session.console, text) ? kExitOk : kExitFailure;
 }
 
-std::string index_settings_json(const std::optional<std::string>& period,
-                                const std::optional<std::string>& size,
-                                const std::optional<std::string>& group_by) {
+constexpr std::string_view kDefaultIndexSettings =
+    R"({"retention":"default","max_size":"default","group_by":"default",)"
+    R"("ingest_rate":"default","daily_bytes":"default","over_limit":"default"})";
+
+std::string index_settings_json(const Arguments& arguments) {
+  const std::optional<std::string>& group_by = arguments.index_group_by;
   std::string text;
   event::JsonWriter out(text);
   out.begin_object();
-  if (period) out.member("retention", *period);
-  if (size) out.member("max_size", *size);
+  if (arguments.retention) out.member("retention", *arguments.retention);
+  if (arguments.max_size) out.member("max_size", *arguments.max_size);
+  if (arguments.ingest_rate) out.member("ingest_rate", *arguments.ingest_rate);
+  if (arguments.daily_bytes) out.member("daily_bytes", *arguments.daily_bytes);
+  if (arguments.over_limit) out.member("over_limit", *arguments.over_limit);
   if (group_by && group_by->find(',') == std::string::npos) {
     out.member("group_by", *group_by);
   } else if (group_by) {
@@ -159,9 +171,10 @@ int run_indexes_command(const Session& session) {
     return wrong_arguments(session, kIndexesCommand, message);
   };
   const std::string verb = words.empty() ? "list" : words[0];
-  if ((verb == "set") != (arguments.retention || arguments.max_size || arguments.index_group_by))
-    return wrong(verb == "set" ? "set needs --retention, --max-size or --group-by"
-                               : "--retention, --max-size and --group-by only work with set");
+  if ((verb == "set") != (index_settings_json(arguments) != "{}"))
+    return wrong(verb == "set"
+                     ? "set needs --retention, --max-size, --group-by or a quota"
+                     : "--retention, --max-size, --group-by and quotas only work with set");
   if (verb == "list" || verb == "pending") {
     if (words.size() > 1) return wrong(verb + " takes no arguments");
     return verb == "list" ? list_indexes(session) : list_pending_deletions(session);
@@ -172,9 +185,7 @@ int run_indexes_command(const Session& session) {
   const std::string name = words.size() == 2 ? words[1] : "";
   IndexCall call{.method = "PUT", .path = "/api/v1/indexes/" + client::percent_encoded(name)};
   if (verb == "set" || verb == "unset") {
-    call.body = verb == "set" ? index_settings_json(arguments.retention, arguments.max_size,
-                                                    arguments.index_group_by)
-                              : index_settings_json("default", "default", "default");
+    call.body = verb == "set" ? index_settings_json(arguments) : std::string(kDefaultIndexSettings);
     call.undo = "restore the previous setting.";
   } else if (verb == "drop") {
     call.method = "DELETE";

@@ -61,6 +61,8 @@ std::string explain_refusals(std::string_view shipper) {
         events.empty() ? counted_member(refusal, "count", "time") : events, last_seen_text(refusal),
         json_string_member(refusal, "message"), json_string_member(refusal, "remedy"));
   }
+  if (const std::string warning = json_string_member(shipper, "warning"); !warning.empty())
+    lines += "  warning: " + warning + "\n";
   if (lines.empty()) return lines;
   std::string title = "\n" + json_string_member(shipper, "protocol");
   for (const auto& [label, name] :

@@ -21,6 +21,9 @@ Result<Inquiry> decode_inquiry(std::string_view bytes) {
                   std::string(in.string()),
                   in.varint(),
                   in.varint()};
+  const bool is_data_control =
+      inquiry.verb >= Inquiry::Verb::kPipelines && inquiry.verb <= Inquiry::Verb::kKeyQueries;
+  if (is_data_control && !in.failed() && in.remaining() == 0) return inquiry;
   if (in.failed() || in.remaining() > 0 || inquiry.verb < Inquiry::Verb::kListRunning ||
       (inquiry.verb > Inquiry::Verb::kDeletes && inquiry.verb != Inquiry::Verb::kAlerts &&
        inquiry.verb != Inquiry::Verb::kReceivers))

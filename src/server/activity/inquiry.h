@@ -25,6 +25,11 @@ struct Inquiry {
     kDeletes = 8,     // Apply the newest deletes. The answer is empty.
     kAlerts = 12,     // `owner` is an audience. Answered by AlertRoutes::answer().
     kReceivers = 13,  // Answered with encode_receiver_report().
+    // Answered by DataControl (docs/formats/usage.md).
+    kPipelines = 20,
+    kUsage = 21,
+    kQuotas = 22,
+    kKeyQueries = 23,
   };
   Verb verb = Verb::kListRunning;
   bool sees_all = false;

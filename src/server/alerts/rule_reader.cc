@@ -38,7 +38,7 @@ Result<RuleReader::ViewPtr> RuleReader::view(Steady::time_point not_before) {
   const auto open = [&]() -> Result<ViewPtr> {
     const auto view = std::make_shared<View>();
     view->taken_ns = clock_.wall_ns();
-    view->events = TRY(queries_.reader().view_with({.deadline = began + kRuleViewTimeout}));
+    view->events = TRY(queries_.open_view({.deadline = began + kRuleViewTimeout}));
     view->log_end = view->events->log_end();
     return view;
   };

@@ -54,6 +54,8 @@ class GateTest : public testing::KeysTest {
     if (is_door(route)) return {"ingest", "admin", "full", "bound"};
     if (has(route, "^/api/v1/dashboards")) return {"query", "admin", "full", "bound"};
     if (has(route, "^/api/v1/cache$")) return {"admin", "full"};
+    if (has(route, "^/api/v1/(usage|pipelines)$")) return {"query", "admin", "full"};
+    if (has(route, "^/api/v1/pipelines/test$")) return {"admin", "full"};
     if (has(route, "/definitions")) return {"query", "admin", "full", "bound"};  // Then by kind.
     if (has(route, "^/api/v1/(indexes|retention)/")) return {"admin", "full"};
     if (has(route, "^/api/v1/deletes")) return {"admin", "full"};

@@ -165,7 +165,7 @@ Result<Response> DefinitionRoutes::commit(const Request& request, catalog::Edit 
     config = config_;
   }
   const auto refresh = [this] { return catch_up(); };
-  const catalog::Plan plan =
+  catalog::Plan plan =
       TRY(catalog::edit(parts_.metadata, refresh, edit, *config, parts_.clock.wall_ns()));
   if (plan.is_stale)
     return error_response(ApiError{.status = 412,
@@ -173,6 +173,13 @@ Result<Response> DefinitionRoutes::commit(const Request& request, catalog::Edit 
                                    .message = "the stored definitions changed since you read them",
                                    .suggestion = "review the current version, then try again"});
   if (!edit.dry_run) audit(request, edit, plan);
+  for (const auto& [kind, settle] : settlers_) {
+    const auto is_of_kind = [kind](const catalog::Change& change) {
+      return change.kind->name == kind;
+    };
+    if (!edit.dry_run && std::ranges::any_of(plan.changes, is_of_kind))
+      std::ranges::move(settle(), std::back_inserter(plan.warnings));
+  }
   Response response = data_response(definition_plan_json(plan, edit.dry_run));
   if (!edit.from_apply) add_revision_tag(plan.changes.front().revision, response);
   return response;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 
@@ -31,6 +32,10 @@ class DefinitionRoutes {
   // The handlers run on `work`, which must stop before this is destroyed.
   void add_to(Router& router, ingest::WorkQueue& work);
   void reload(const config::ServerConfig& config) EXCLUDES(mutex_);
+  // `settle` runs before a change of that kind is answered, and returns warnings. It may block. Set
+  // before the first request.
+  using Settle = std::function<std::vector<std::string>()>;
+  void after_changing(std::string_view kind, Settle settle) { settlers_[kind] = std::move(settle); }
 
   Result<Response> list(const Request& request);
   Result<Response> get(const Request& request);
@@ -45,6 +50,7 @@ class DefinitionRoutes {
   void audit(const Request& request, const catalog::Edit& edit, const catalog::Plan& plan) const;
 
   const Parts parts_;
+  std::map<std::string_view, Settle> settlers_;
   base::Mutex mutex_;
   std::shared_ptr<const config::ServerConfig> config_ GUARDED_BY(mutex_);
 };

@@ -148,6 +148,11 @@ void store(Ingester& ingester, const EsRoute& route, const ExchangePtr& exchange
     return exchange->respond(es_error_response(request, api_error(items.error())));
   const auto pending = std::make_shared<EsRequest>(route, exchange);
   pending->items = std::move(*items);
+  const std::string_view pipeline = request.query.get("pipeline");
+  if (request.delivery != nullptr &&
+      ((!pipeline.empty() && pipeline != "_none") ||
+       std::ranges::any_of(pending->items, &BulkItem::names_pipeline)))
+    request.delivery->warn_of_ignored_pipeline();
   std::vector<ingest::Document> documents = ingest::documents_of(pending->items);
   const std::size_t unstorable = pending->items.size() - documents.size();
   ingester.counters().failed_events += unstorable;

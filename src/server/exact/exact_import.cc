@@ -12,6 +12,7 @@
 #include <variant>
 
 #include "event/time/timestamp.h"
+#include "ingest/control.h"
 #include "ingest/exact_format.h"
 #include "ingest/expiry.h"
 #include "ingest/line_report.h"
@@ -90,6 +91,7 @@ class ExactImport : public std::enable_shared_from_this<ExactImport> {
         exchange_(std::move(exchange)),
         origin_(origin_of(exchange_->request())),
         done_(std::move(done)) {
+    origin_.is_exact = true;
     ingest::observe(origin_.observer, done_);
   }
 
@@ -156,7 +158,8 @@ class ExactImport : public std::enable_shared_from_this<ExactImport> {
     for (std::string& id : batch.event_ids) id += origin_.batch_id;
     batch.batch = std::move(events);
     batch.rules = ingester_.rules().current;
-    std::vector<ingest::ExpiredRow> expired = ingest::mark_expired(ingester_, batch, now_ns);
+    auto [refusal, expired] = ingest::prepare_batch(ingester_, batch, origin_, now_ns);
+    if (refusal) return done_({.refusal = std::move(refusal)});
     for (ingest::ExpiredRow& one : expired) one.row = rows_[one.row];
     report_.refuse_expired(expired, limits_);
     ingester_.append(std::move(batch),
@@ -180,7 +183,7 @@ class ExactImport : public std::enable_shared_from_this<ExactImport> {
   ingest::Ingester& ingester_;
   const ingest::IngestLimits limits_;
   const ExchangePtr exchange_;
-  const ingest::Origin origin_;
+  ingest::Origin origin_;
   ingest::LinesDone done_;
   ingest::LineReport report_;
   std::vector<std::uint32_t> rows_;  // Of the request's events, those that are appended.

@@ -66,6 +66,7 @@ ingest::Origin origin_of(const Request& request) {
   ingest::WriteCheck check_write;
   if (request.caller != nullptr)
     check_write = std::bind_front(&auth::Caller::check_write, request.caller);
+  const metadata::ApiKey* const key = request.caller == nullptr ? nullptr : request.caller->key();
   return {.source = text("X-Source", "source"),
           .sourcetype = text("X-Source-Type", "sourcetype"),
           .index = text("X-Index", "index"),
@@ -76,7 +77,8 @@ ingest::Origin origin_of(const Request& request) {
           .batch_id = std::string(batch_id),
           .reading = std::move(reading),
           .check_write = std::move(check_write),
-          .observer = request.delivery};
+          .observer = request.delivery,
+          .key = key == nullptr ? "" : key->name};
 }
 
 std::string_view format_of(const Request& request) { return label(request, "X-Format", "format"); }
@@ -98,6 +100,9 @@ ApiError api_error(const ingest::Refusal& refusal) {
       break;
     case ingest::Reason::kRateLimited:
       api.code = "RATE_LIMITED";
+      break;
+    case ingest::Reason::kOverQuota:
+      api.code = "QUOTA_EXCEEDED";
       break;
     case ingest::Reason::kTooLarge:
     case ingest::Reason::kExpired:

@@ -11,6 +11,7 @@
 #include "base/hash.h"
 #include "event/json_writer.h"
 #include "expression/nodes/time_value.h"
+#include "ingest/control.h"
 #include "ingest/event_ids.h"
 #include "ingest/expiry.h"
 #include "ingest/origin.h"
@@ -158,6 +159,21 @@ Result<ingest::Ingested> append_with_retries(const CollectTarget& target,
   }
 }
 
+// Masks, drops and quotas apply as they do to an exact import.
+Result<ingest::Ingested> store_collected(const CollectTarget& target, ingest::IngestBatch batch,
+                                         std::uint64_t& expired) {
+  const metadata::ApiKey* const key = target.caller == nullptr ? nullptr : target.caller->key();
+  const ingest::Prepared prepared = ingest::prepare_batch(
+      target.ingester, batch, {.key = key == nullptr ? "" : key->name, .is_exact = true},
+      target.execution.now_ns);
+  if (prepared.refusal) return Error(prepared.refusal->error).in("collect");
+  expired += prepared.expired.size();
+  const auto listeners = std::exchange(batch.on_outcome, {});  // Once for all attempts.
+  Result<ingest::Ingested> result = append_with_retries(target, batch);
+  for (const auto& listener : listeners) listener(result ? &*result : nullptr);
+  return result;
+}
+
 }  // namespace
 
 Result<> collect_rows(const CollectTarget& target, const spl2::CollectCommand& command,
@@ -181,9 +197,8 @@ Result<> collect_rows(const CollectTarget& target, const spl2::CollectCommand& c
     batch.batch = std::move(events);
     batch.continues = stored > 0;
     batch.rules = target.ingester.rules().current;
-    expired += ingest::mark_expired(target.ingester, batch, target.execution.now_ns).size();
     ingest::give_ids(batch, target.ingester.clock().wall_ns());
-    const ingest::Ingested result = TRY(append_with_retries(target, batch));
+    const ingest::Ingested result = TRY(store_collected(target, std::move(batch), expired));
     if (result.is_retry)
       target.execution.hints.add(
           "collect: an earlier request with this key has stored these events");

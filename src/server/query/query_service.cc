@@ -12,6 +12,7 @@
 #include "server/http/front.h"
 #include "server/lookups/lookup_store.h"
 #include "server/lookups/query_writer.h"
+#include "server/query/key_slots.h"
 #include "server/searches/search_shelf.h"
 #include "spl2/parser.h"
 #include "spl2/traits.h"
@@ -161,7 +162,7 @@ Result<QueryView*> QueryContext::view() {
   if (view_ != nullptr) return view_.get();
   if (limits_.result_cache_bytes == 0) cache_use_ = query::CacheUse::kOff;
   if (writer_ != nullptr) partial_results_ = false;
-  view_ = TRY(service_.reader_.view_with(
+  view_ = TRY(service_.open_view(
       {.partial_results = partial_results_, .deadline = job_.deadline, .cache = cache_use_}));
   activity_.watch(view_.get());
   if (caller_ != nullptr) view_ = restricted_view(view_, *caller_);
@@ -295,6 +296,11 @@ spl2::ParseOptions QueryService::parse_options(const std::string& zone,
   return options;
 }
 
+Result<std::shared_ptr<QueryView>> QueryService::open_view(const ViewOptions& options) {
+  std::shared_ptr<QueryView> view = TRY(reader_.view_with(options));
+  return wrap_view_ ? wrap_view_(std::move(view)) : view;
+}
+
 query::QueryOptions QueryService::query_options(QueryView& view) {
   const QueryLimits limits = this->limits();
   query::QueryOptions options;
@@ -346,6 +352,7 @@ void QueryService::submit_streaming(const ExchangePtr& exchange, std::chrono::na
         exchange->respond(refusal_response(words, exchange->request(), error));
       },
       std::move(work));
+  if (job == nullptr) return;
   // The job is dropped with its last run; the exchange must not keep it.
   exchange->set_on_cancel([weak = std::weak_ptr(job)] {
     if (const auto running = weak.lock()) running->cancellation.cancel();
@@ -376,7 +383,7 @@ void QueryService::submit_job(const ExchangePtr& exchange, Activity::About about
     }
     activities_.drop_expired();
   };
-  pool_.submit(make_job(activity, exchange->request(), std::chrono::nanoseconds(0), refuse, run));
+  if (const auto job = make_job(activity, exchange->request(), {}, refuse, run)) pool_.submit(job);
   exchange->respond(std::move(accepted));
 }
 
@@ -384,13 +391,24 @@ QueryJobPtr QueryService::make_job(const ActivityPtr& activity, const Request& r
                                    std::chrono::nanoseconds timeout,
                                    const std::function<void(const ApiError&)>& refuse,
                                    std::function<void(QueryContext&)> work) {
+  auto slot = key_slots_ == nullptr ? nullptr : key_slots_->slot_for(request);
+  if (slot != nullptr && !slot->may_wait()) {
+    ++counters_.refused;
+    refuse(slot->refusal());
+    return nullptr;
+  }
   const std::chrono::nanoseconds longest = limits().runtime_max;
   if (timeout.count() == 0 || (longest.count() > 0 && longest < timeout)) timeout = longest;
   const auto job = std::make_shared<QueryJob>();
   job->deadline = timeout.count() == 0 ? kNever : Steady::now() + timeout;
   job->refused = [this, refuse](QueryJob::Refusal why) { refuse(refusal(why)); };
-  job->run = [this, activity, refuse, caller = request.caller, &job = *job,
-              work = std::move(work)] {
+  job->run = [this, activity, refuse, caller = request.caller, &job = *job, slot = std::move(slot),
+              work = std::move(work)]() mutable {
+    const auto held = std::move(slot);
+    if (held != nullptr && !held->claim()) {
+      ++counters_.refused;
+      return refuse(held->refusal());
+    }
     constexpr std::size_t kNearlyAll = 95;
     if (memory_.used_bytes() / 100 * 100 > memory_.limit_bytes() / 100 * kNearlyAll) {
       ++counters_.refused;

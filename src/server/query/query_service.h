@@ -74,6 +74,7 @@ std::vector<std::string> all_hints(const spl2::Query& query, const query::Runnin
                                    std::vector<std::string> hints = {});
 
 class LookupStore;  // server/lookups/lookup_store.h
+class KeySlots;     // server/query/key_slots.h
 class QueryService;
 
 // What a request has while it runs on the pool. Belongs to the pool's thread.
@@ -169,6 +170,12 @@ class QueryService {
   // Adds what a caller's queries can call by name. To be set before the first request.
   using AddDefinitions = std::function<void(const auth::Caller*, spl2::ParseOptions&)>;
   void set_definitions(AddDefinitions add) { add_definitions_ = std::move(add); }
+  // Both are set before the first request. `slots` must outlive the service.
+  void set_key_slots(KeySlots* slots) { key_slots_ = slots; }
+  using ViewWrapper = std::function<std::shared_ptr<QueryView>(std::shared_ptr<QueryView>)>;
+  void set_view_wrapper(ViewWrapper wrap) { wrap_view_ = std::move(wrap); }
+  // The reader's view, with the indexes that are not stored.
+  Result<std::shared_ptr<QueryView>> open_view(const ViewOptions& options);
 
   // Runs `work` on the pool within `timeout` (0 = no limit) and answers with what it returns, or
   // with the refusal. A client who leaves cancels the context's queries. `text`: for the list of
@@ -211,7 +218,8 @@ class QueryService {
   friend class QueryContext;
   query::QueryOptions query_options(QueryView& view);
   ApiError refusal(QueryJob::Refusal why);
-  // `refuse` is called in the place of `work`, and when the activity is cancelled.
+  // `refuse` is called in the place of `work`, and when the activity is cancelled. Null if it
+  // has been called already.
   QueryJobPtr make_job(const ActivityPtr& activity, const Request& request,
                        std::chrono::nanoseconds timeout,
                        const std::function<void(const ApiError&)>& refuse,
@@ -224,6 +232,8 @@ class QueryService {
   QueryCounters counters_;
   SlowQuery slow_query_;
   AddDefinitions add_definitions_;
+  KeySlots* key_slots_ = nullptr;
+  ViewWrapper wrap_view_;
   std::function<void(const Error&)> store_failure_;
   base::MemoryBudget memory_;
   base::MemoryBudget tail_memory_;

@@ -9,6 +9,7 @@
 #include "server/es/es_search.h"
 #include "server/es/probes.h"
 #include "server/routes/routes.h"
+#include "server/shippers/delivery.h"
 
 namespace lynxdb::server {
 namespace {
@@ -219,7 +220,11 @@ class EsRoutes {
     add(
         probe.method, base + std::string(probe.pattern),
         [&probe](const ExchangePtr& exchange) {
-          exchange->respond(probe_response(exchange->request(), probe));
+          const Request& request = exchange->request();
+          if (probe.method == Method::kPut && probe.pattern.starts_with("/_ingest/pipeline") &&
+              request.delivery != nullptr)
+            request.delivery->warn_of_ignored_pipeline();
+          exchange->respond(probe_response(request, probe));
         },
         kSmallBodyBytes);
   }

@@ -3,6 +3,7 @@
 #include "server/alerts/alert_report.h"
 #include "server/auth/gate.h"
 #include "server/backup/backup_api.h"
+#include "server/ingest/data_control.h"
 #include "server/live/event_streams.h"
 #include "server/metrics/metrics_text.h"
 #include "server/query/cache_routes.h"
@@ -86,6 +87,7 @@ Response metrics_response(Api& api) {
               api.gate.refused());
   write_ingest(out, api.ingest.counters());
   api.write_door_metrics(out);
+  api.control->write_metrics(out);
   api.backups->write_metrics(out);
   api.alerts->inspect(false, [&](const EvaluatorStatus& now) { write_alert_metrics(now, out); });
   api.receivers->write_metrics(out);

@@ -23,6 +23,7 @@ namespace lynxdb::server {
 
 class BackupApi;      // server/backup/backup_api.h
 class ClusterAdmin;   // server/cluster/cluster_admin.h
+class DataControl;    // server/ingest/data_control.h
 class Evaluator;      // server/alerts/evaluator.h
 class EventStreams;   // server/live/event_streams.h
 class Gate;           // server/auth/gate.h
@@ -55,6 +56,7 @@ struct Api {
   LookupStore* lookups = nullptr;
   Receivers* receivers = nullptr;
   Evaluator* alerts = nullptr;
+  DataControl* control = nullptr;
   std::function<void(MetricsText&)> write_door_metrics{};  // Of the ports beside HTTP.
   FlushAll flush{};
   indexes::RetentionManager* retention = nullptr;

@@ -41,6 +41,8 @@ CauseInfo describe(Cause cause) {
               true};
     case Cause::kRateLimited:
       return {"rate_limited", "send larger batches, or raise http.rate_limit", true};
+    case Cause::kQuota:
+      return {"quota", "send less, or raise the limit; see lynxdb usage", true};
     case Cause::kOverloaded:
       return {"overloaded", "let the shipper retry; if it persists, run lynxdb status", true};
     case Cause::kUnavailable:
@@ -68,6 +70,8 @@ Cause cause_of(ingest::Reason reason) {
       return Cause::kForbidden;
     case Reason::kRateLimited:
       return Cause::kRateLimited;
+    case Reason::kOverQuota:
+      return Cause::kQuota;
     case Reason::kBusy:
       return Cause::kOverloaded;
     case Reason::kUnavailable:

@@ -25,6 +25,7 @@ enum class Cause : std::uint8_t {
   kLost,
   kInterrupted,
   kRateLimited,
+  kQuota,
   kOverloaded,
   kUnavailable,
 };

@@ -86,8 +86,13 @@ Delivery::~Delivery() {
 
 // Only the first event's labels are sampled: looking at every row would slow down ingest.
 void Delivery::on_parsed(const event::EventBatch& batch) {
+  on_processed(batch);
   const base::MutexLock lock(mutex_);
   pending_events_ += batch.rows();
+}
+
+void Delivery::on_processed(const event::EventBatch& batch) {
+  const base::MutexLock lock(mutex_);
   index_ = first_label(batch, event::kIndex);
   if (index_.empty()) index_ = "main";
   source_ = first_label(batch, event::kSource);
@@ -131,6 +136,12 @@ void Delivery::on_response(const Request& request, const Response& response) {
   const ApiError error = response.error != nullptr ? *response.error : error_in_body(response);
   is_refused_ = true;
   registry_->add_failure(shipper_, whole_request(request, error));
+}
+
+void Delivery::warn_of_ignored_pipeline() {
+  registry_->add_warning(shipper_,
+                         "Elasticsearch ingest pipelines are accepted but not run, so they parse "
+                         "and remove nothing; define a LynxDB pipeline with lynxdb apply");
 }
 
 std::string_view protocol_of(const Route& route) {

@@ -23,6 +23,7 @@ class Delivery final : public ingest::Observer {
   Delivery& operator=(const Delivery&) = delete;
 
   void on_parsed(const event::EventBatch& batch) override EXCLUDES(mutex_);
+  void on_processed(const event::EventBatch& batch) override EXCLUDES(mutex_);
   void on_accepted(std::uint64_t events) override EXCLUDES(mutex_);
   void on_events_refused(ingest::Reason reason, std::uint64_t events,
                          std::string_view example) override EXCLUDES(mutex_);
@@ -31,6 +32,8 @@ class Delivery final : public ingest::Observer {
   void on_response(const Request& request, const Response& response) EXCLUDES(mutex_);
 
   void warn(std::string_view message) { registry_->warn(shipper_, message); }
+  // The request defines or names an Elasticsearch ingest pipeline.
+  void warn_of_ignored_pipeline();
 
  private:
   const std::shared_ptr<Registry> registry_;

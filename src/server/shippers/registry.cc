@@ -42,8 +42,8 @@ Registry::Registry(const base::Clock& clock, std::string node, base::Log log)
 void Registry::add_accepted(const Identity& shipper, std::uint64_t events, std::string_view index,
                             std::string_view source) {
   const std::int64_t now_ns = clock_.wall_ns();
-  const std::string shown_index = displayable(index, kNameBytesMax);
-  const std::string shown_source = displayable(source, kNameBytesMax);
+  const std::string shown_index = displayable(masked(index), kNameBytesMax);
+  const std::string shown_source = displayable(masked(source), kNameBytesMax);
   const base::MutexLock lock(mutex_);
   Entry& entry = touch(shipper, events, now_ns);
   if (events == 0) return;
@@ -56,7 +56,7 @@ void Registry::add_accepted(const Identity& shipper, std::uint64_t events, std::
 void Registry::add_failure(const Identity& shipper, const Failure& failure) {
   const CauseInfo cause = describe(failure.cause);
   Refusals refusals{.cause = std::string(cause.name),
-                    .message = displayable(failure.message, kMessageBytesMax),
+                    .message = displayable(masked(failure.message), kMessageBytesMax),
                     .remedy = displayable(failure.remedy.empty() ? cause.remedy : failure.remedy,
                                           kMessageBytesMax),
                     .is_retryable = cause.is_retryable,
@@ -77,8 +77,18 @@ void Registry::warn(const Identity& shipper, std::string_view message) {
     next_warning_ = clock_.monotonic() + std::chrono::minutes(1);
   }
   log_(base::Severity::kWarning, shipper.agent + " at " + shipper.client + ": " +
-                                     displayable(message, kMessageBytesMax) +
+                                     displayable(masked(message), kMessageBytesMax) +
                                      "; see lynxdb shippers");
+}
+
+void Registry::add_warning(const Identity& shipper, std::string_view message) {
+  {
+    const base::MutexLock lock(mutex_);
+    std::string& warning = touch(shipper, 0, clock_.wall_ns()).summary.warning;
+    if (warning == message) return;
+    warning = message;
+  }
+  warn(shipper, message);
 }
 
 // `events` is added here because the total decides which list holds the entry.

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <list>
 #include <map>
 #include <string>
@@ -50,6 +51,14 @@ class Registry {
   void add_failure(const Identity& shipper, const Failure& failure) EXCLUDES(mutex_);
   // For refusals that the shipper is not told about. At most one line a minute.
   void warn(const Identity& shipper, std::string_view message) EXCLUDES(mutex_);
+  // Listed with the shipper from now on, and logged when it is new.
+  void add_warning(const Identity& shipper, std::string_view message) EXCLUDES(mutex_);
+
+  // Applies the pipelines' masks to every text that may quote a sender. Set before the first use.
+  void set_masker(std::function<std::string(std::string_view)> mask) { mask_ = std::move(mask); }
+  std::string masked(std::string_view text) const {
+    return mask_ ? mask_(text) : std::string(text);
+  }
 
   // The shippers that the asking key may see.
   NodeReport report(const Inquiry& inquiry) const EXCLUDES(mutex_);
@@ -67,6 +76,7 @@ class Registry {
   const base::Clock& clock_;
   const std::string node_;
   const base::Log log_;
+  std::function<std::string(std::string_view)> mask_;
   mutable base::Mutex mutex_;
   Entries delivering_ GUARDED_BY(mutex_);
   Entries others_ GUARDED_BY(mutex_);

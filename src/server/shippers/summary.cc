@@ -50,6 +50,7 @@ void put_summary(const Summary& summary, std::string& out) {
   metadata::put_strings(summary.sources, out);
   base::put_varint(summary.refusals.size(), out);
   for (const Refusals& refusals : summary.refusals) put_refusals(refusals, out);
+  base::put_string(summary.warning, out);
 }
 
 Summary read_summary(base::ByteReader& in) {
@@ -66,6 +67,7 @@ Summary read_summary(base::ByteReader& in) {
                   .sources = metadata::read_strings(in)};
   for (std::uint64_t left = in.varint(); left > 0 && !in.failed(); --left)
     summary.refusals.push_back(read_refusals(in));
+  summary.warning = text();
   return summary;
 }
 
@@ -80,6 +82,7 @@ void add_summary(Summary& total, const Summary& part) {
   for (const std::string& name : part.indexes) add_name(total.indexes, name);
   for (const std::string& name : part.sources) add_name(total.sources, name);
   for (const Refusals& refusals : part.refusals) add_refusals(total, refusals);
+  if (total.warning.empty()) total.warning = part.warning;
 }
 
 event::ValueView text_or_null(std::string_view text) {
@@ -186,6 +189,7 @@ std::string summary_json(const Summary& summary) {
   write_sorted(out.name("indexes"), summary.indexes);
   write_sorted(out.name("sources"), summary.sources);
   write_sorted(out.name("nodes"), summary.nodes);
+  if (!summary.warning.empty()) out.member("warning", summary.warning);
   out.name("refusals").begin_array();
   for (const Refusals& refusals : summary.refusals) write_refusals(out, refusals);
   out.end_array().end_object();

@@ -51,6 +51,7 @@ struct Summary {
   std::vector<std::string> sources{};
   std::vector<Refusals> refusals{};  // Latest first.
   std::vector<std::string> nodes{};  // Set by merge().
+  std::string warning{};             // About something that was accepted.
 };
 
 void add_name(std::vector<std::string>& names, std::string_view name);

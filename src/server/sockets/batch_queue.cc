@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "ingest/control.h"
 #include "ingest/store_once.h"
 
 namespace lynxdb::server::sockets {
@@ -13,6 +14,12 @@ constexpr std::size_t kBytesBesideText = 200;  // What an event takes while it i
 // Half of the queue of the workers, which HTTP uses too.
 constexpr std::size_t kAwaitedMax = 128;
 constexpr std::size_t kClosingBytes = 256U << 20U;
+// However long a quota says to wait, it may be raised at any time.
+constexpr std::chrono::seconds kRetryPauseMax{1};
+
+void credit_sender(const shippers::Sender& sender, ingest::Records& records) {
+  records.credit_to(sender.key == nullptr ? std::string_view() : sender.key->name);
+}
 
 std::size_t weight_of(const ingest::Records& records) {
   return records.bytes() + records.size() * kBytesBesideText;
@@ -45,6 +52,7 @@ void BatchQueue::added() {
   if (!open_) return;
   if (open_->size() == 0) return open_.reset();
   open_senders_.extend(sender_, open_->size());
+  credit_sender(sender_, *open_);
   if (open_counted_ == 0) open_until_ = std::chrono::steady_clock::now() + options_.linger;
   report_.counters().received += open_->size() - std::exchange(open_counted_, open_->size());
   report_.counters().waiting_bytes = bytes();
@@ -73,6 +81,7 @@ void BatchQueue::flush() {
 
 void BatchQueue::push(ingest::Records records) {
   flush();
+  credit_sender(sender_, records);
   report_.counters().received += records.size();
   enqueue(std::move(records));
 }
@@ -80,6 +89,8 @@ void BatchQueue::push(ingest::Records records) {
 void BatchQueue::push_awaited(ingest::Records records, std::string id, std::weak_ptr<Waiter> waiter,
                               std::optional<LegacyBatch> legacy) {
   report_.counters().received += records.size();
+  credit_sender(sender_, records);
+  if (legacy) credit_sender(sender_, legacy->records);
   const BatchPtr batch = make_batch(std::move(records), std::move(id));
   batch->waiter = std::move(waiter);
   batch->legacy = std::move(legacy);
@@ -143,7 +154,7 @@ void BatchQueue::settle(const BatchPtr& batch, const ingest::RecordsOutcome& out
     report_.warn(PortReport::Topic::kStore,
                  Error(refusal->error).in("events are waiting to be stored"));
     loop_->after(batch->pause, [this, batch] { send(batch); });
-    batch->pause = std::min<std::chrono::nanoseconds>(2 * batch->pause, refusal->retry_after);
+    batch->pause = std::min<std::chrono::nanoseconds>(2 * batch->pause, kRetryPauseMax);
     return;
   }
   count(*batch, outcome);
@@ -187,6 +198,10 @@ std::size_t BatchQueue::bytes() const { return batch_bytes_ + (open_ ? weight_of
 
 bool BatchQueue::is_full() const {
   return bytes() >= options_.full_bytes || awaited_ >= kAwaitedMax;
+}
+
+bool BatchQueue::must_pause(const metadata::ApiKey& key) const {
+  return ingester_.control() != nullptr && ingester_.control()->must_pause(key.name);
 }
 
 void BatchQueue::widen() { options_.full_bytes = std::max(options_.full_bytes, kClosingBytes); }

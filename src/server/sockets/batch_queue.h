@@ -68,6 +68,8 @@ class BatchQueue {
 
   // Nothing more should be read.
   bool is_full() const;
+  // Nothing more should be read from a sender with this key, which has reached a quota.
+  bool must_pause(const metadata::ApiKey& key) const;
   // For the last read before the port closes, when senders cannot wait any more.
   void widen();
   void flush();

@@ -19,6 +19,8 @@ Connection::Next Connection::pump(std::span<char> buffer) {
   }
   waits_for_room_ = link_.queue.is_full();
   if (waits_for_room_) return Next::kRoom;
+  waits_for_room_ = session_->is_paused();
+  if (waits_for_room_) return Next::kWait;
   if (is_ended_by_sender_) return session_->owes_answers() ? Next::kWait : Next::kEnd;
   return read_once(buffer);
 }

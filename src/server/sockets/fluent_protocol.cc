@@ -35,6 +35,7 @@ class FluentSession final : public Session {
       return Error{ErrorCode::kForbidden, "its API key, or auth.mode, has changed"};
     values_.feed(bytes);
     if (handshake_) TRY(shake_hands());
+    is_paused_ = takes_chunks_ && link_.key != nullptr && link_.queue.must_pause(*link_.key);
     while (!handshake_ && !link_.queue.is_full()) {
       const auto value = values_.next(link_.queue.limits().body_bytes_max);
       if (!value) return with_remedy(value.error());
@@ -50,8 +51,10 @@ class FluentSession final : public Session {
   }
   bool is_shaking_hands() const override { return handshake_.has_value(); }
   bool owes_answers() const override { return !acks_.empty(); }
+  bool is_paused() const override { return is_paused_; }
   void wind_down() override { takes_chunks_ = false; }
   void tick(Instant now) override {
+    if (is_paused_) link_.wake();
     if (now - last_piece_ > kPiecePatience && !link_.queue.is_full()) flush_pieces();
   }
 
@@ -172,6 +175,7 @@ class FluentSession final : public Session {
   std::list<std::shared_ptr<Ack>> acks_;
   std::optional<Error> failure_;
   bool takes_chunks_ = true;
+  bool is_paused_ = false;  // Its key is over a quota.
 };
 
 }  // namespace

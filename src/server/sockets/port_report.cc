@@ -22,7 +22,8 @@ void PortReport::warn(Topic topic, const Error& error) {
   Instant& quiet_until = quiet_until_[topic];
   if (now < quiet_until) return;
   quiet_until = now + std::chrono::minutes(1);
-  std::string line = name_ + ": " + error.message;
+  std::string line =
+      name_ + ": " + (registry_ == nullptr ? error.message : registry_->masked(error.message));
   if (!error.suggestion.empty()) line += "; " + error.suggestion;
   // It may quote a sender.
   std::ranges::replace_if(line, [](unsigned char c) { return c < ' '; }, ' ');

@@ -34,6 +34,8 @@ class Session {
 
   virtual bool is_shaking_hands() const { return false; }
   virtual bool owes_answers() const { return false; }
+  // Nothing is read meanwhile. The session calls Link::wake to try again.
+  virtual bool is_paused() const { return false; }
   // The server stops: takes nothing more that would need an answer.
   virtual void wind_down() {}
   // About once a second.

@@ -1,0 +1,135 @@
+// lynxdb usage: who sends how much, and how close that is to the quotas.
+#include <fmt/format.h>
+
+#include <cstdlib>
+
+#include "cli/command.h"
+#include "cli/exit_code.h"
+#include "cli/query_setup.h"
+#include "cli/server_call.h"
+#include "cli/status/readable.h"
+#include "client/address.h"
+#include "event/json_object.h"
+#include "event/json_writer.h"
+
+namespace lynxdb::cli {
+namespace {
+
+// Sizes with their units, and without the columns that are zero everywhere.
+std::vector<std::string> usage_rows_for_people(const std::vector<std::string>& objects,
+                                               const std::string& total) {
+  std::vector<std::string> rows;
+  for (const std::string& object : objects) {
+    const auto members = event::read_json_object(object, event::RepeatedMember::kLastWins);
+    if (!members) continue;
+    event::JsonWriter out(rows.emplace_back());
+    out.begin_object();
+    for (const event::JsonMember& member : *members) {
+      const bool is_loss = member.name == "dropped_events" || member.name == "refused_requests";
+      if (is_loss && json_member(total, member.name) == "0") continue;
+      const bool is_rate = member.name == "ingest_rate";
+      if (is_rate || member.name.ends_with("bytes"))
+        out.member(member.name, status::readable_bytes(std::strtod(member.json.c_str(), nullptr)) +
+                                    (is_rate ? "/s" : ""));
+      else
+        out.name(member.name).raw(member.json);
+    }
+    out.end_object();
+  }
+  return rows;
+}
+
+void warn_of_quotas(const Session& session, const std::vector<std::string>& quotas) {
+  for (const std::string& quota : quotas) {
+    const std::string state = json_string_member(quota, "state");
+    if (state == "ok") continue;
+    session.console.note(fmt::format(
+        "warning: the {} '{}' {}; see lynxdb usage --quotas", json_string_member(quota, "kind"),
+        json_string_member(quota, "name"),
+        state == "throttled"
+            ? "is over its ingest_rate"
+            : "has used " + json_member(quota, "percent").value_or("") + "% of its daily_bytes"));
+  }
+}
+
+Result<std::string> usage_path(const Session& session) {
+  const Arguments& arguments = session.arguments;
+  if (arguments.since && arguments.from)
+    return Error{ErrorCode::kInvalidArgument, "--since and --from cannot be combined"};
+  std::string path = "/api/v1/usage";
+  const auto add = [&path](std::string_view name, const std::optional<std::string>& value) {
+    if (value)
+      path += fmt::format("{}{}={}", path.ends_with("/usage") ? '?' : '&', name,
+                          client::percent_encoded(*value));
+  };
+  add("by", arguments.usage_by);
+  add("from", arguments.since ? "-" + *arguments.since : arguments.from);
+  add("to", arguments.to);
+  add("index", arguments.index);
+  add("source", arguments.source);
+  add("key", arguments.usage_key);
+  add("limit", arguments.shown_rows.value_or("20"));
+  return path;
+}
+
+int run_usage(const Session& session) {
+  const Arguments& arguments = session.arguments;
+  if (!arguments.positionals.empty())
+    return wrong_arguments(session, kUsageCommand, "usage takes no arguments");
+  if (arguments.quotas && arguments.usage_by)
+    return wrong_arguments(session, kUsageCommand, "--quotas and --by cannot be combined");
+  const Result<std::string> path = usage_path(session);
+  if (!path) return usage_error(session, path.error());
+  const CallOutcome answer = get_from_server(session, *path);
+  if (!answer.data) return answer.exit_code;
+  const auto list = [&](std::string_view name) {
+    return json_elements(json_member(*answer.data, name).value_or("[]"));
+  };
+  const std::vector<std::string> rows = list(arguments.quotas ? "quotas" : "usage");
+  const std::string format = arguments.format.value_or("auto");
+  const bool is_table =
+      format == "table" || (format == "auto" && session.streams.output_is_terminal);
+  const int code = print_rows(
+      session, is_table
+                   ? usage_rows_for_people(rows, json_member(*answer.data, "total").value_or("{}"))
+                   : rows);
+  if (const auto nodes = json_member(answer.meta, "silent_nodes").value_or("[]"); nodes != "[]")
+    session.console.print("warning: the usage is incomplete; no report from the nodes " + nodes);
+  if (rows.empty())
+    session.console.hint(arguments.quotas
+                             ? "no quotas are set; see lynxdb indexes set --help"
+                             : "nothing was stored in this time range; try --since 7d");
+  if (arguments.quotas) return code;
+  if (const std::string total = json_member(answer.meta, "total").value_or("0");
+      std::strtoull(total.c_str(), nullptr, 10) > rows.size())
+    session.console.hint(
+        fmt::format("these are the largest {} of {}; --limit shows more", rows.size(), total));
+  warn_of_quotas(session, list("quotas"));
+  return code;
+}
+
+void declare_usage_flags(FlagSet& flags, Arguments& arguments) {
+  flags.value("--by", "FIELDS", arguments.usage_by,
+              "index (default), source or key, separated by commas; or pattern");
+  flags.value("-s, --since", "DURATION", arguments.since, "how far back to look (default 24h)");
+  flags.value("--from", "TIME", arguments.from, "start of the time range");
+  flags.value("--to", "TIME", arguments.to, "end of the time range");
+  flags.value("--index", "NAME", arguments.index, "only this index");
+  flags.value("--source", "NAME", arguments.source, "only this source");
+  flags.value("--key", "NAME", arguments.usage_key, "only this API key");
+  flags.value("--limit", "N", arguments.shown_rows, "rows to show (default 20)");
+  flags.toggle("--quotas", arguments.quotas, "show the quotas and today's use of them");
+  flags.value("--timeout", "DURATION", arguments.timeout, "request timeout (default 30s)");
+}
+
+}  // namespace
+
+const Command kUsageCommand = {"usage",
+                               "",
+                               "",
+                               "show stored bytes by index, source, key or pattern, and quotas",
+                               declare_usage_flags,
+                               run_usage,
+                               true};
+
+}  // namespace lynxdb::cli

@@ -1,0 +1,115 @@
+// Finds a field's value in text that the parser has not split into fields.
+#include <algorithm>
+
+#include "base/ascii.h"
+#include "base/text_search.h"
+#include "event/value.h"
+#include "pipelines/masks/finders.h"
+
+namespace lynxdb::pipelines {
+namespace {
+
+char byte_at(std::string_view text, std::size_t at) { return at < text.size() ? text[at] : '\0'; }
+
+std::size_t past_blanks(std::string_view text, std::size_t at) {
+  return std::min(text.find_first_not_of(" \t", at), text.size());
+}
+
+// The position of the closing quote, or the end of the text.
+std::size_t closing_quote(std::string_view text, std::size_t opening) {
+  std::size_t at = opening + 1;
+  while (at < text.size() && text[at] != text[opening]) at += text[at] == '\\' ? 2 : 1;
+  return std::min(at, text.size());
+}
+
+std::size_t past_brackets(std::string_view text, std::size_t at) {
+  for (std::size_t depth = 0; at < text.size(); ++at) {
+    if (text[at] == '"') at = closing_quote(text, at);
+    const char c = byte_at(text, at);
+    if (c == '{' || c == '[') ++depth;
+    if ((c == '}' || c == ']') && --depth == 0) return at + 1;
+  }
+  return text.size();
+}
+
+// Passwords may contain any punctuation, so a value without quotes usually ends at a space.
+std::size_t past_bare_value(std::string_view text, std::size_t begin, std::string_view stops) {
+  std::size_t at = begin;
+  for (; at < text.size() && !base::is_space(text[at]); ++at) {
+    const char next = byte_at(text, at + 1);
+    const bool closes_string = text[at] == '"' && (next <= ' ' || next == ',' || next == '}');
+    if (closes_string || stops.find(text[at]) != std::string_view::npos) break;
+  }
+  const std::string_view word = text.substr(begin, at - begin);
+  const bool is_scheme = word == "Bearer" || word == "Basic" || word == "Token" || word == "ApiKey";
+  if (!is_scheme || byte_at(text, at) != ' ') return at;
+  return std::min(text.find_first_of(" \t\r\n\"", at + 1), text.size());
+}
+
+// The value after the name at [start, at); empty if the name is only a word.
+Match value_after_name(std::string_view text, std::size_t start, std::size_t at) {
+  const char before = start == 0 ? ' ' : text[start - 1];
+  if (base::is_alphanumeric(before) || before == '_' || before == '-') return {};
+  if (before == '<' && byte_at(text, at) == '>')
+    return {start, at + 1, std::min(text.find('<', at), text.size())};
+  const bool is_quoted = (before == '"' || before == '\'') && byte_at(text, at) == before;
+  const std::size_t sign = past_blanks(text, at + (is_quoted ? 1 : 0));
+  if (byte_at(text, sign) != ':' && byte_at(text, sign) != '=') return {};
+  std::size_t begin = sign + (byte_at(text, sign + 1) == '>' ? 2 : 1);
+  // In `password= user=bob`, the value is empty.
+  if (sign != at || text[sign] == ':' || begin > sign + 1) begin = past_blanks(text, begin);
+  if (is_quoted) begin = std::min(text.find_first_not_of(" \t\r\n", begin), text.size());
+  const char first = byte_at(text, begin);
+  if (first == '"' || first == '\'') return {start, begin + 1, closing_quote(text, begin)};
+  if (first == '\\' && byte_at(text, begin + 1) == '"') return {};  // Found once it is unescaped.
+  const std::string_view stops = is_quoted ? ",}]" : before == '?' || before == '&' ? "&" : "";
+  if (first == '{' || first == '[') {
+    const std::size_t end = past_brackets(text, begin);
+    return {start, begin, is_quoted ? end : past_bare_value(text, end, stops)};
+  }
+  return {start, begin, past_bare_value(text, begin, stops)};
+}
+
+bool is_same_value(std::string_view a, std::string_view b) {
+  if (a == b) return true;
+  const auto first = event::parse_number(a);
+  const auto second = event::parse_number(b);
+  return first && second && event::sort_compare(*first, *second) == 0;
+}
+
+class FieldFinder final : public Finder {
+ public:
+  FieldFinder(std::string_view name, std::string_view only_value)
+      : Finder({.uses_context = true,
+                .uses_structure = true,
+                .may_span_tokens = true,
+                .skips_names = true}),
+        name_(name, base::LetterCase::kIgnoreAscii),
+        only_value_(only_value) {}
+
+  std::optional<Match> find(std::string_view text, std::size_t from) const override {
+    for (std::size_t at = from; (at = name_.find(text, at)) != std::string_view::npos; ++at) {
+      const Match match = value_after_name(text, at, at + name_.needle().size());
+      if (match.begin >= match.end) continue;
+      if (only_value_.empty() ||
+          is_same_value(only_value_, text.substr(match.begin, match.end - match.begin)))
+        return match;
+      at = match.end - 1;
+    }
+    return std::nullopt;
+  }
+
+  bool may_match(std::string_view text) const override { return name_.contains(text); }
+
+ private:
+  const base::SubstringFinder name_;
+  const std::string only_value_;
+};
+
+}  // namespace
+
+FinderPtr make_field_finder(std::string_view name, std::string_view only_value) {
+  return std::make_shared<FieldFinder>(name, only_value);
+}
+
+}  // namespace lynxdb::pipelines

@@ -1,0 +1,86 @@
+// Connects this node's usage counts and quotas with the other nodes, the metadata and the disk.
+// Nothing is sent or written while no events arrive.
+#pragma once
+
+#include <atomic>
+#include <chrono>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/periodic_thread.h"
+#include "metadata/metadata_store.h"
+#include "server/activity/inquiry.h"
+#include "server/metrics/metrics_text.h"
+#include "usage/meter.h"
+
+namespace lynxdb::server {
+
+struct ClusterUsage {
+  struct Node {
+    std::string name;
+    std::vector<usage::Row> rows;
+  };
+
+  std::vector<Node> nodes;
+  std::vector<std::string> silent_nodes;
+};
+
+// Thread-safe.
+class UsageService {
+ public:
+  // What it refers to must outlive the service.
+  struct Parts {
+    metadata::MetadataStore& metadata;
+    const base::Clock& clock;
+    std::string node;
+    std::string data_dir;  // "": the history is not kept over a restart.
+    base::Log log;
+    AskNodes ask_nodes;  // Empty on a single server.
+  };
+
+  explicit UsageService(Parts parts);
+  // Saves what has changed. Idempotent.
+  void stop();
+
+  // See ingest::Control.
+  std::optional<ingest::Refusal> admit(ingest::IngestBatch& batch, std::string_view key);
+  // With the limits that are stored now.
+  usage::Quotas& quotas() EXCLUDES(loading_);
+
+  // Of all nodes, for the intervals that begin in [from_s, to_s). Blocks.
+  ClusterUsage collect(std::int64_t from_s, std::int64_t to_s) const;
+  // Inquiry::Verb::kUsage and kQuotas.
+  Result<std::string> answer(const Inquiry& inquiry);
+  void write_metrics(MetricsText& out);
+
+ private:
+  using Steady = std::chrono::steady_clock;
+
+  std::string history_path() const { return parts_.data_dir + "/usage"; }
+  void restore();
+  void share_news();
+  void save_daily_totals();
+  void save_history();
+
+  const Parts parts_;
+  const std::shared_ptr<usage::Meter> meter_;
+  base::Mutex loading_;
+  std::atomic<std::uint64_t> seen_revision_{0};  // Of all records.
+  std::uint64_t limits_revision_ GUARDED_BY(loading_) = 0;
+  std::uint64_t totals_revision_ GUARDED_BY(loading_) = 0;
+  std::atomic<bool> has_had_drops_{false};
+  std::atomic<bool> has_unsaved_totals_{false};
+  std::atomic<bool> is_stopped_{false};
+  // Of `saver_`, and of stop() after it.
+  std::uint64_t saved_version_ = 0;
+  Steady::time_point next_history_save_;
+  bool has_save_failed_ = false;
+  // Two, as either may wait for seconds on a node that is gone.
+  base::PeriodicThread sharer_;
+  base::PeriodicThread saver_;
+};
+
+}  // namespace lynxdb::server
