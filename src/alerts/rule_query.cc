@@ -79,6 +79,11 @@ Result<std::shared_ptr<const spl2::Query>> parse_rule_query(std::string_view tex
 
 // The columns by which a command groups, or nothing if it does not.
 std::optional<Names> grouping_keys(const Command& command) {
+  if (const auto* deferred = std::get_if<spl2::DeferredCommand>(&command.node))
+    for (const Command& each : deferred->sample->commands)
+      if (std::optional<Names> keys =
+              deferred->needs.times || command.name == "stats" ? grouping_keys(each) : std::nullopt)
+        return keys;
   Names keys;
   if (const auto* stats = std::get_if<spl2::StatsCommand>(&command.node)) {
     for (const spl2::ByKey& key : stats->by) keys.push_back(key.output);

@@ -74,6 +74,11 @@ class FilterInserter {
       join->sub = filtered(*join->sub, inherited);
     if (auto* append = std::get_if<spl2::AppendCommand>(&command.node))
       append->sub = filtered(*append->sub, inherited);
+    if (auto* pipe = std::get_if<spl2::AppendpipeCommand>(&command.node)) {
+      spl2::Pipeline sub = *pipe->sub;
+      for (spl2::Command& each : sub.commands) filter_subsearches(each, inherited);
+      pipe->sub = std::make_shared<const spl2::Pipeline>(std::move(sub));
+    }
     if (auto* multi = std::get_if<spl2::MultisearchCommand>(&command.node))
       for (spl2::PipelinePtr& sub : multi->subs) sub = filtered(*sub, inherited);
   }

@@ -29,6 +29,8 @@ lynxdb_module(query
           operators/streamstats_on_disk.cc operators/streamstats_window.cc operators/tail.cc
           operators/transaction.cc operators/transaction_keys.cc operators/transaction_rows.cc
           operators/transform_operator.cc
+          operators/makeresults.cc operators/map.cc operators/spooled_commands.cc operators/trendline.cc
+          operators/streamstats_shared_window.cc run/nested_commands.cc transforms/computed_names.cc
           operators/xyseries.cc operators/xyseries_on_disk.cc
           operators/compare.cc operators/context.cc operators/facet_rows.cc operators/neighbourhoods.cc
           operators/pattern_rows.cc stages/facets.cc stages/messages.cc stages/patterns.cc

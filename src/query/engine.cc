@@ -110,13 +110,16 @@ namespace {
 std::size_t stored_scans(const spl2::Pipeline& pipeline, std::size_t default_scans) {
   std::size_t scans = 0;
   const bool makes_rows = !pipeline.commands.empty() && spl2::makes_rows(pipeline.commands.front());
-  if (!makes_rows) {
+  if (!makes_rows && !pipeline.continues) {
     if (pipeline.sources.empty()) scans = default_scans;
     for (const spl2::SourceName& source : pipeline.sources) scans += source.cte ? 0 : 1;
   }
   const std::size_t inherited = pipeline.sources.empty() ? default_scans : scans;
   for (const spl2::Command& command : pipeline.commands) {
     if (rereads(command)) scans += 2;
+    // Its search runs once for each row.
+    if (const auto* map = std::get_if<spl2::MapCommand>(&command.node))
+      scans += stored_scans(*map->sample, inherited);
     for (const spl2::PipelinePtr& sub : spl2::subsearches_of(command))
       scans += stored_scans(*sub, inherited);
   }

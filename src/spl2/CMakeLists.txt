@@ -10,6 +10,10 @@ lynxdb_module(spl2 NO_TSAN
           subsearch_binding.cc subsearch_text.cc subsearches.cc
           habit_hints.cc level_conditions.cc level_scale.cc made_fields.cc
           iplocation_command.cc lookup_commands.cc lookup_syntax.cc write_commands.cc
+          aggregate_argument.cc aggregate_results.cc aggregate_terms.cc annotate_commands.cc append_commands.cc
+          convert_command.cc deferred.cc foreach_command.cc generated.cc globs.cc inline_rows.cc map_search.cc
+          name_patterns.cc regex_rewrites.cc rename_command.cc reshape_commands.cc sed_script.cc source_commands.cc
+          stats_commands.cc substitution.cc text_commands.cc transaction_command.cc
           chart_command.cc eval_commands.cc rewriter.cc table_commands.cc top_command.cc traits.cc
           flow_analysis.cc flow_clauses.cc flow_commands.cc flow_rankings.cc flow_summaries.cc flow_syntax.cc
           call_rewrites.cc searchmatch.cc unpack_commands.cc

@@ -7,6 +7,8 @@
 #include <utility>
 
 #include "base/suggest.h"
+#include "spl2/aggregate_argument.h"
+#include "spl2/aggregate_terms.h"
 #include "spl2/ascii_case.h"
 #include "spl2/call_text.h"
 #include "spl2/command_table.h"
@@ -14,6 +16,7 @@
 #include "spl2/field_list_parser.h"
 #include "spl2/functions.h"
 #include "spl2/loose_names.h"
+#include "spl2/name_patterns.h"
 #include "spl2/option_parser.h"
 
 namespace lynxdb::spl2 {
@@ -50,19 +53,6 @@ Failure fail_unknown(Context& context, std::string_view name, Span span, bool is
   if (is_call) return context.fail(span, fmt::format("unknown aggregate '{}'", name));
   return context.fail(span, fmt::format("expected an aggregate, not '{}'", name),
                       place_for(name, before));
-}
-
-bool set_percentile(Context& context, Aggregate& aggregate, const Expr& argument) {
-  const auto* whole = std::get_if<std::int64_t>(&argument.literal);
-  const auto* number = std::get_if<double>(&argument.literal);
-  const double percentile = whole != nullptr    ? static_cast<double>(*whole)
-                            : number != nullptr ? *number
-                                                : -1;
-  if (percentile < 0 || percentile > 100)
-    return context.fail(argument.span, "the percentile must be a number from 0 to 100",
-                        "perc(field, 95)");
-  aggregate.percentile = percentile;
-  return true;
 }
 
 bool parse_arguments(Context& context, const AggregateName& name, Aggregate& aggregate,
@@ -109,16 +99,18 @@ bool parse_arguments(Context& context, const AggregateName& name, Aggregate& agg
   return true;
 }
 
-// `before`: the aggregate in front of it, or null.
-bool parse_aggregate(Context& context, Aggregate& aggregate, const Aggregate* before) {
+// The name and arguments of an aggregate. `before`: the aggregate in front of it, or null.
+bool parse_aggregate_call(Context& context, AggregateTerm& term, const Aggregate* before) {
   Cursor& cursor = context.cursor;
+  Aggregate& aggregate = term.aggregate;
   cursor.skip_space();
   const std::size_t start = cursor.position();
   const std::size_t call_end = call_name_end(cursor, start);
-  const std::size_t end = call_end > start ? call_end : cursor.expression_name_end(start);
-  if (end == start) return context.fail_here("expected an aggregate");
+  const std::size_t end = call_end > start ? call_end : start + cursor.word_at(start).size();
+  if (end == start || is_digit(cursor.at(start))) return context.fail_here("expected an aggregate");
   const std::string name = to_lower(cursor.text().substr(start, end - start));
-  const std::optional<AggregateName> known = find_aggregate(name);
+  const bool is_short_count = name == "c" && (call_end > start || context.splunk());
+  const std::optional<AggregateName> known = find_aggregate(is_short_count ? "count" : name);
   if (!known) return fail_unknown(context, name, cursor.span(start, end), call_end > start, before);
   cursor.seek(end);
   aggregate.function = known->canonical;
@@ -131,32 +123,99 @@ bool parse_aggregate(Context& context, Aggregate& aggregate, const Aggregate* be
     else
       context.needs = std::max(context.needs, base::FeatureLevel::kExactCounts);
   }
-  if (call_end == start) {
-    if (name != "count")
-      return context.fail(cursor.span_from(start),
-                          fmt::format("{} needs its field in parentheses", name),
-                          fmt::format("{}(field)", name));
-    aggregate.output = "count";
-  } else {
-    cursor.accept('(');
-    if (!parse_arguments(context, *known, aggregate, start)) return false;
+  if (call_end == start && known->canonical == "count") {
+    aggregate.output = name;
+    return true;
   }
-  if (!parse_alias(context, aggregate.output)) return false;
-  aggregate.span = cursor.span_from(start);
+  if (call_end == start && !context.splunk())
+    return context.fail(cursor.span_from(start),
+                        fmt::format("{} needs its field in parentheses", name),
+                        fmt::format("{}(field)", name));
+  // In Splunk, `stats avg` is `stats avg(*)`.
+  std::optional<FieldName> field = FieldName{"*", true, cursor.span_from(start)};
+  if (cursor.accept('('))
+    field = known->arguments_max == 1 ? accept_field_argument(context, *known) : std::nullopt;
+  if (!field) return parse_arguments(context, *known, aggregate, start);
+  aggregate.argument = std::make_shared<const Expr>(
+      Expr{.kind = ExprKind::kField, .name = field->name, .span = field->span});
+  aggregate.of_levels = holds_levels(context, *aggregate.argument) &&
+                        context.options.level >= base::FeatureLevel::kSavedSearches;
+  aggregate.output = fmt::format("{}({})", name, field->name);
+  if (field->glob) term.kind = AggregateTerm::Kind::kWildcard;
   return true;
 }
 
-bool check_outputs(Context& context, const AggregateClause& clause) {
+// `sparkline`, or `sparkline(AGGREGATE [, SPAN])`.
+bool parse_sparkline(Context& context, AggregateTerm& term) {
+  Cursor& cursor = context.cursor;
+  term.aggregate.function = "count";
+  if (cursor.accept('(') && !cursor.accept(')')) {
+    if (!parse_aggregate_call(context, term, nullptr)) return false;
+    if (term.kind == AggregateTerm::Kind::kWildcard)
+      return context.fail_here("sparkline does not accept wildcards");
+    cursor.accept(',');
+    if (cursor.peek() != ')' && !(term.sparkline_span = read_time_span(context))) return false;
+    if (!cursor.accept(')')) return context.fail_here("expected ')'");
+  }
+  term.kind = AggregateTerm::Kind::kSparkline;
+  return true;
+}
+
+bool parse_term_alias(Context& context, AggregateTerm& term) {
+  Aggregate& aggregate = term.aggregate;
+  if (term.kind != AggregateTerm::Kind::kWildcard) return parse_alias(context, aggregate.output);
+  if (context.at_command_end() || !context.cursor.accept_keyword("as")) return true;
+  const std::optional<FieldName> alias = read_name_pattern(context);
+  if (!alias) return false;
+  aggregate.output = alias->name;
+  if (std::ranges::count(alias->name, '*') == std::ranges::count(aggregate.argument->name, '*'))
+    return true;
+  return context.fail(alias->span, "the name needs as many wildcards as the field",
+                      fmt::format("AS {}", aggregate.argument->name));
+}
+
+bool parse_aggregate_term(Context& context, AggregateTerm& term, const Aggregate* before) {
+  Cursor& cursor = context.cursor;
+  const std::size_t start = (cursor.skip_space(), cursor.position());
+  bool is_read = false;
+  if (cursor.next_is("eval") && call_name_end(cursor, start) > start) {
+    term.kind = AggregateTerm::Kind::kComputed;
+    is_read = (term.aggregate.argument = parse_aggregate_argument(context, &is_read)) != nullptr;
+  } else {
+    is_read = cursor.accept_keyword("sparkline") ? parse_sparkline(context, term)
+                                                 : parse_aggregate_call(context, term, before);
+  }
+  if (!is_read) return false;
+  if (term.kind == AggregateTerm::Kind::kComputed || term.kind == AggregateTerm::Kind::kSparkline)
+    term.aggregate.output = call_text(cursor.text().substr(start, cursor.position() - start));
+  if (!parse_term_alias(context, term)) return false;
+  term.aggregate.span = cursor.span_from(start);
+  return true;
+}
+
+// Splunk accepts an aggregate or a key that is written twice.
+void drop_repeated_outputs(std::vector<AggregateTerm>& terms, std::vector<ByKey>& keys) {
+  std::unordered_set<std::string> seen;
+  std::erase_if(keys, [&](const ByKey& key) { return !seen.insert(key.output).second; });
+  std::erase_if(terms, [&](const AggregateTerm& term) {
+    return term.kind != AggregateTerm::Kind::kWildcard &&
+           !seen.insert(term.aggregate.output).second;
+  });
+}
+
+bool check_outputs(Context& context, const std::vector<AggregateTerm>& terms,
+                   const std::vector<ByKey>& keys) {
   std::unordered_set<std::string_view> seen;
   const auto fresh = [&](const std::string& name, Span span) {
     if (seen.insert(name).second) return true;
     return static_cast<bool>(
         context.fail(span, fmt::format("two columns are named '{}'", name), "AS another_name"));
   };
-  for (const ByKey& key : clause.by)
+  for (const ByKey& key : keys)
     if (!fresh(key.output, key.span)) return false;
-  for (const Aggregate& aggregate : clause.aggregates)
-    if (!fresh(aggregate.output, aggregate.span)) return false;
+  for (const auto& [kind, aggregate, span] : terms)
+    if (kind != AggregateTerm::Kind::kWildcard && !fresh(aggregate.output, aggregate.span))
+      return false;
   return true;
 }
 
@@ -170,22 +229,50 @@ bool fail_without_aggregate(Context& context, std::string_view command,
 
 }  // namespace
 
+bool set_percentile(Context& context, Aggregate& aggregate, const Expr& argument) {
+  const auto* whole = std::get_if<std::int64_t>(&argument.literal);
+  const auto* number = std::get_if<double>(&argument.literal);
+  const double percentile = whole != nullptr    ? static_cast<double>(*whole)
+                            : number != nullptr ? *number
+                                                : -1;
+  if (percentile < 0 || percentile > 100)
+    return context.fail(argument.span, "the percentile must be a number from 0 to 100",
+                        "perc(field, 95)");
+  aggregate.percentile = percentile;
+  return true;
+}
+
 bool parse_one_aggregate(Context& context, Aggregate& aggregate) {
-  return parse_aggregate(context, aggregate, nullptr);
+  AggregateTerm term;
+  AggregateClause clause;
+  if (!parse_aggregate_term(context, term, nullptr) ||
+      !lower_aggregate_terms(context, "this command", {term}, clause))
+    return false;
+  aggregate = std::move(clause.aggregates.front());
+  return true;
 }
 
 bool parse_aggregate_clause(Context& context, std::string_view command, AggregateClause& clause,
                             const std::function<bool()>& read_option) {
   Cursor& cursor = context.cursor;
   const Span first = context.token_span();
+  std::vector<AggregateTerm> terms;
   bool after_comma = false;
+  bool after_span = false;
   bool has_by = false;
   while (!context.at_command_end()) {
+    const std::string word = to_lower(cursor.peek_word());
+    const bool continues_keys = std::exchange(after_span, false) && has_by;
     if (at_option(context)) {
       if (!read_option()) return false;
+      after_span = word == "span";
+    } else if (clause.read_keyword && (word == "from" || word == "where")) {
+      if (!cursor.accept_keyword(word) || !clause.read_keyword(word)) return false;
     } else if (command == "chart" && clause.by.empty() && cursor.accept_keyword("over")) {
       if (!parse_by_key(context, clause.by.emplace_back())) return false;
-    } else if (!has_by && !after_comma && cursor.accept_keyword("by")) {
+    } else if (continues_keys ||
+               (!has_by && (!after_comma || context.splunk()) &&
+                (cursor.accept_keyword("by") || cursor.accept_keyword("groupby")))) {
       has_by = true;
       std::vector<ByKey> keys;
       if (!parse_by_keys(context, keys)) return false;
@@ -193,17 +280,22 @@ bool parse_aggregate_clause(Context& context, std::string_view command, Aggregat
     } else if (!clause.by.empty()) {
       return context.fail_here(fmt::format("unexpected text in {}", command));
     } else {
-      Aggregate aggregate;
-      const Aggregate* before = clause.aggregates.empty() ? nullptr : &clause.aggregates.back();
-      if (!parse_aggregate(context, aggregate, before)) return false;
-      clause.aggregates.push_back(std::move(aggregate));
-      if (!context.allows_names(clause.aggregates.size())) return false;
+      AggregateTerm term;
+      if (!parse_aggregate_term(context, term, terms.empty() ? nullptr : &terms.back().aggregate))
+        return false;
+      terms.push_back(std::move(term));
+      if (!context.allows_names(terms.size())) return false;
     }
     after_comma = cursor.accept(',');
+    while (context.splunk() && cursor.accept(',')) {
+    }
   }
-  if (after_comma) return context.fail_here("expected an aggregate after ','");
-  if (clause.aggregates.empty()) return fail_without_aggregate(context, command, clause, first);
-  return check_outputs(context, clause);
+  if (after_comma && !context.splunk()) return context.fail_here("expected an aggregate after ','");
+  const bool lists_keys = context.splunk() && command == "stats" && !clause.by.empty();
+  if (terms.empty() && !lists_keys) return fail_without_aggregate(context, command, clause, first);
+  if (context.splunk()) drop_repeated_outputs(terms, clause.by);
+  return check_outputs(context, terms, clause.by) &&
+         lower_aggregate_terms(context, command, terms, clause);
 }
 
 }  // namespace lynxdb::spl2

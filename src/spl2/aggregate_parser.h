@@ -11,9 +11,23 @@
 namespace lynxdb::spl2 {
 
 struct AggregateClause {
+  // Set before parsing. `input`: the commands so far, if the caller handles hidden aggregates
+  // (aggregate_results.h). `read_keyword` is called after the `from` or `where` of tstats.
+  const std::vector<Command>* input = nullptr;
+  std::function<bool(std::string_view)> read_keyword{};
+
   std::vector<Aggregate> aggregates;
   std::vector<ByKey> by;
+  std::vector<std::string> outputs{};  // The visible results, in written order.
+  std::vector<std::string> hidden{};   // Aggregates that only `computed` reads.
+  std::vector<EvalCommand::Assignment> computed{};
+  std::vector<Command> before{};  // They must run before the aggregation.
+
+  bool has_hidden() const { return !hidden.empty(); }
 };
+
+// Takes the percentile from the second argument of perc().
+bool set_percentile(Context& context, Aggregate& aggregate, const Expr& argument);
 
 // Reads to the end of the command: aggregates, `by` keys and options in any order but that keys end
 // what follows `by`; for chart, `over` names the first key. `read_option` is called with the cursor

@@ -180,6 +180,8 @@ struct TimeSpan {
   std::string text;  // Canonical short text, "5m".
 };
 
+struct ParseOptions;
+
 // --- Commands
 // ----------------------------------------------------------------------------------------
 
@@ -210,6 +212,49 @@ struct RenameCommand {
   };
   std::vector<Pair> pairs;
 };
+// `rename a_* AS b_*`: both names have the same number of stars.
+struct GlobRenameCommand {
+  std::string from;
+  std::string to;
+};
+// `eval {field}_total = value`: each row names the field that it sets.
+struct SetFieldCommand {
+  std::string name;  // With the fields in braces.
+  ExprPtr name_expr;
+  ExprPtr value;
+};
+struct MakeresultsCommand {
+  std::uint64_t count = 1;
+};  // First command only.
+struct TrendlineCommand {
+  std::string kind;  // sma, wma or ema.
+  std::uint64_t period = 0;
+  std::string field;
+  std::string output;
+};
+struct AppendpipeCommand {
+  PipelinePtr sub;
+};
+struct MapCommand {
+  std::string search;               // A template with `$field$`.
+  std::vector<std::string> fields;  // Those that it names.
+  std::uint64_t max_searches = 10;  // 0 = all rows.
+  std::shared_ptr<const ParseOptions> options;
+  PipelinePtr sample;  // The search with placeholder values.
+};
+// Which members of InputFacts (deferred.h) a command reads.
+struct InputNeeds {
+  bool columns = false;
+  bool times = false;
+  bool searched = false;
+};
+// A command that is parsed again at run time: see deferred.h.
+struct DeferredCommand {
+  std::string text;
+  std::shared_ptr<const ParseOptions> options;
+  InputNeeds needs;
+  PipelinePtr sample;  // Its expansion for placeholder facts.
+};
 struct HeadCommand {
   std::uint64_t count = 10;
 };
@@ -236,6 +281,16 @@ struct StreamstatsCommand {
   bool current = true;
   std::vector<Aggregate> aggregates;
   std::vector<ByKey> by;
+  bool is_global = false;  // `window` counts the rows of all groups together.
+  std::int64_t time_window_ns = 0;
+  bool reset_on_change = false;
+  ExprPtr reset_before{};
+  ExprPtr reset_after{};
+
+  // Whether a row can change the aggregates of other groups.
+  bool shares_window() const {
+    return is_global || time_window_ns > 0 || reset_on_change || reset_before || reset_after;
+  }
 };
 struct TimechartCommand {
   std::vector<Aggregate> aggregates;
@@ -251,6 +306,8 @@ struct TimechartCommand {
   std::int64_t span_min_ns = 0;
   bool fills_range = false;  // fixedrange=
   bool keeps_partial = true;
+  std::string null_name = "NULL";
+  std::string other_name = "OTHER";
 };
 struct BinCommand {
   std::string field;
@@ -386,6 +443,11 @@ struct TransactionCommand {
   std::uint64_t maxevents = 1000;
   std::optional<Condition> startswith;
   std::optional<Condition> endswith;
+  bool keeps_unstarted = false;  // Events before a start form a transaction that is not closed.
+  // mvlist: these fields list one value for each event, with `null_text` where it has none.
+  bool lists_all = false;
+  std::vector<std::string> listed{};
+  std::string null_text = "NULL";
 };
 struct XyseriesCommand {
   std::string x;
@@ -474,8 +536,10 @@ struct CommandNode
                    AppendCommand, MultisearchCommand, LookupCommand, InputLookupCommand,
                    OutputLookupCommand, CollectCommand, IplocationCommand, TransactionCommand,
                    FormatCommand, XyseriesCommand, RegexCommand, ReverseCommand, UnrollCommand,
-                   ExplodeCommand, DescribeCommand, TraceCommand, SessionizeCommand,
-                   PatternsCommand, FacetsCommand, CompareCommand, ContextCommand> {
+                   GlobRenameCommand, SetFieldCommand, MakeresultsCommand, TrendlineCommand,
+                   AppendpipeCommand, MapCommand, DeferredCommand, ExplodeCommand, DescribeCommand,
+                   TraceCommand, SessionizeCommand, PatternsCommand, FacetsCommand, CompareCommand,
+                   ContextCommand> {
   using variant::variant;
 
   // Out of line: each expands to code for every alternative.
@@ -511,6 +575,7 @@ struct Pipeline {
   bool explicit_from = false;
   std::vector<Command> commands;  // FROM ... WHERE and the leading search are commands, too.
   Span span;
+  bool continues = false;  // It reads the rows of the pipeline around it, as in appendpipe.
 };
 
 struct Cte {

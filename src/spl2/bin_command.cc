@@ -10,6 +10,7 @@
 #include "spl2/command_parsers.h"
 #include "spl2/duration.h"
 #include "spl2/field_list_parser.h"
+#include "spl2/generated.h"
 #include "spl2/name_printer.h"
 #include "spl2/option_parser.h"
 #include "spl2/rewriter.h"
@@ -46,7 +47,7 @@ class BinParser {
                              ? Literal(static_cast<std::int64_t>(*command_.number_span))
                              : Literal(*command_.number_span);
     const std::string low = expression_name(command_.output);
-    return add_as_text(
+    return add_generated(
         context_, start_,
         fmt::format("eval {} = {}", list_name(command_.output), label(low, literal_text(span))),
         commands_);
@@ -134,7 +135,7 @@ class BinParser {
       value = fmt::format("if(_bin_low < {}, {}, _bin_time)", kEarliestEpoch,
                           label("_bin", "_bin_span"));
     }
-    return add_as_text(
+    return add_generated(
         context_, start_,
         fmt::format("{} | eval {} = {} | fields - _bin_low, _bin_high, _bin_time, _bin_span, _bin",
                     text, list_name(command_.output), value),

@@ -10,15 +10,6 @@
 
 namespace lynxdb::spl2 {
 
-bool parse_append_command(Context& context, std::string_view, std::vector<Command>& commands) {
-  if (context.cursor.peek() != '[')
-    return context.fail_here("append needs a subsearch in brackets", "append [ ... ]");
-  PipelinePtr sub = parse_subsearch(context);
-  if (!sub) return false;
-  commands.push_back({.node = AppendCommand{std::move(sub)}, .name = "append"});
-  return true;
-}
-
 bool parse_multisearch_command(Context& context, std::string_view, std::vector<Command>& commands) {
   MultisearchCommand command;
   if (!commands.empty())

@@ -14,7 +14,7 @@ bool parse_search_command(Context& context, std::string_view word, std::vector<C
 bool parse_where_command(Context& context, std::string_view word, std::vector<Command>& commands);
 bool parse_regex_command(Context& context, std::string_view word, std::vector<Command>& commands);
 
-// field_commands.cc
+// field_commands.cc, rename_command.cc
 bool parse_eval_command(Context& context, std::string_view word, std::vector<Command>& commands);
 bool parse_fields_command(Context& context, std::string_view word, std::vector<Command>& commands);
 bool parse_rename_command(Context& context, std::string_view word, std::vector<Command>& commands);
@@ -37,7 +37,7 @@ bool parse_sort_command(Context& context, std::string_view word, std::vector<Com
 bool parse_dedup_command(Context& context, std::string_view word, std::vector<Command>& commands);
 bool parse_reverse_command(Context& context, std::string_view word, std::vector<Command>& commands);
 
-// group_commands.cc
+// group_commands.cc, stats_commands.cc, transaction_command.cc
 bool parse_stats_command(Context& context, std::string_view word, std::vector<Command>& commands);
 bool parse_eventstats_command(Context& context, std::string_view word,
                               std::vector<Command>& commands);
@@ -63,7 +63,8 @@ bool parse_delta_command(Context& context, std::string_view word, std::vector<Co
 bool parse_filldown_command(Context& context, std::string_view word,
                             std::vector<Command>& commands);
 
-// eval_commands.cc
+// convert_command.cc, eval_commands.cc, text_commands.cc
+bool parse_extract_command(Context& context, std::string_view word, std::vector<Command>& commands);
 bool parse_convert_command(Context& context, std::string_view word, std::vector<Command>& commands);
 bool parse_makemv_command(Context& context, std::string_view word, std::vector<Command>& commands);
 bool parse_nomv_command(Context& context, std::string_view word, std::vector<Command>& commands);
@@ -72,6 +73,43 @@ bool parse_spath_command(Context& context, std::string_view word, std::vector<Co
 bool parse_strcat_command(Context& context, std::string_view word, std::vector<Command>& commands);
 // `rex` holds the script of mode=sed in place of a regex.
 bool add_sed_command(Context& context, const RexCommand& rex, std::vector<Command>& commands);
+
+// foreach_command.cc, map_search.cc, source_commands.cc
+bool parse_foreach_command(Context& context, std::string_view word, std::vector<Command>& commands);
+bool parse_map_command(Context& context, std::string_view word, std::vector<Command>& commands);
+bool parse_makeresults_command(Context& context, std::string_view word,
+                               std::vector<Command>& commands);
+bool parse_tstats_command(Context& context, std::string_view word, std::vector<Command>& commands);
+bool parse_metadata_command(Context& context, std::string_view word,
+                            std::vector<Command>& commands);
+
+// append_commands.cc
+bool parse_append_command(Context& context, std::string_view word, std::vector<Command>& commands);
+bool parse_appendcols_command(Context& context, std::string_view word,
+                              std::vector<Command>& commands);
+bool parse_appendpipe_command(Context& context, std::string_view word,
+                              std::vector<Command>& commands);
+bool parse_union_command(Context& context, std::string_view word, std::vector<Command>& commands);
+
+// reshape_commands.cc
+bool parse_untable_command(Context& context, std::string_view word, std::vector<Command>& commands);
+bool parse_mvcombine_command(Context& context, std::string_view word,
+                             std::vector<Command>& commands);
+bool parse_tojson_command(Context& context, std::string_view word, std::vector<Command>& commands);
+
+// annotate_commands.cc
+bool parse_addinfo_command(Context& context, std::string_view word, std::vector<Command>& commands);
+bool parse_autoregress_command(Context& context, std::string_view word,
+                               std::vector<Command>& commands);
+bool parse_trendline_command(Context& context, std::string_view word,
+                             std::vector<Command>& commands);
+bool parse_rangemap_command(Context& context, std::string_view word,
+                            std::vector<Command>& commands);
+bool parse_gauge_command(Context& context, std::string_view word, std::vector<Command>& commands);
+// It only notes its format, which apply_field_formats() appends at the end of the pipeline.
+bool parse_fieldformat_command(Context& context, std::string_view word,
+                               std::vector<Command>& commands);
+void apply_field_formats(Context& context, std::vector<Command>& commands);
 
 // log_commands.cc
 bool parse_patterns_command(Context& context, std::string_view word,
@@ -92,7 +130,6 @@ bool parse_iplocation_command(Context& context, std::string_view word,
 
 // combine_commands.cc
 bool parse_join_command(Context& context, std::string_view word, std::vector<Command>& commands);
-bool parse_append_command(Context& context, std::string_view word, std::vector<Command>& commands);
 bool parse_multisearch_command(Context& context, std::string_view word,
                                std::vector<Command>& commands);
 

@@ -5,6 +5,7 @@
 #include "spl2/duration.h"
 #include "spl2/lookup_syntax.h"
 #include "spl2/name_printer.h"
+#include "spl2/parser.h"
 #include "spl2/printer.h"
 
 namespace lynxdb::spl2 {
@@ -82,6 +83,41 @@ std::string text(const RenameCommand& c) {
          });
 }
 
+std::string text(const GlobRenameCommand& c) {
+  return fmt::format("rename {} AS {}", in_quotes(c.from), in_quotes(c.to));
+}
+
+std::string text(const SetFieldCommand& c) {
+  return fmt::format("eval {} = {}", c.name, to_text(*c.value));
+}
+
+std::string text(const MakeresultsCommand& c) {
+  return fmt::format("makeresults count={}", c.count);
+}
+
+std::string text(const TrendlineCommand& c) {
+  return fmt::format("trendline {}{}({}) AS {}", c.kind, c.period, list_name(c.field),
+                     list_name(c.output));
+}
+
+std::string text(const AppendpipeCommand& c) { return "appendpipe " + subsearch_text(c.sub); }
+
+// Text that is parsed only at run time has to keep its dialect.
+std::string dialect_prefix(const ParseOptions& options) {
+  return options.dialect == Dialect::kSplunk ? "splunk " : "";
+}
+
+std::string text(const MapCommand& c) {
+  return fmt::format("{}map maxsearches={} search={}", dialect_prefix(*c.options), c.max_searches,
+                     in_quotes(c.search));
+}
+
+std::string text(const DeferredCommand& c) {
+  const bool may_end_in_comment =
+      c.text.find("--") != std::string::npos || c.text.find('#') != std::string::npos;
+  return dialect_prefix(*c.options) + c.text + (may_end_in_comment ? "\n" : "");
+}
+
 std::string text(const SortCommand& c) {
   return "sort " + join_items(c.keys, [](const SortKey& key) {
            return (key.descending ? "-" : "") + list_name(key.field);
@@ -97,6 +133,11 @@ std::string text(const StreamstatsCommand& c) {
   std::string options;
   if (c.window != 0) options += fmt::format("window={} ", c.window);
   if (!c.current) options += "current=false ";
+  if (c.is_global) options += "global=true ";
+  if (c.time_window_ns > 0) options += "time_window=" + base::duration_text(c.time_window_ns) + " ";
+  if (c.reset_on_change) options += "reset_on_change=true ";
+  if (c.reset_before) options += "reset_before=" + in_quotes(to_text(*c.reset_before)) + " ";
+  if (c.reset_after) options += "reset_after=" + in_quotes(to_text(*c.reset_after)) + " ";
   return "streamstats " + options + clause_text(c.aggregates, c.by);
 }
 
@@ -105,6 +146,8 @@ std::string text(const TimechartCommand& c) {
   if (c.span) options += fmt::format("span={} ", c.span->text);
   if (!c.zone.empty()) options += fmt::format("tz={} ", in_quotes(c.zone));
   if (c.limit != 10) options += fmt::format("limit={} ", c.limit);
+  if (c.null_name != "NULL") options += fmt::format("nullstr={} ", in_quotes(c.null_name));
+  if (c.other_name != "OTHER") options += fmt::format("otherstr={} ", in_quotes(c.other_name));
   if (!c.use_other) options += "useother=false ";
   if (!c.use_null) options += "usenull=false ";
   if (!c.fill) options += "cont=false ";
@@ -209,6 +252,10 @@ std::string text(const TransactionCommand& c) {
   if (c.maxspan_ns) result += " maxspan=" + base::duration_text(*c.maxspan_ns);
   if (c.maxpause_ns) result += " maxpause=" + base::duration_text(*c.maxpause_ns);
   if (c.maxevents != 1000) result += fmt::format(" maxevents={}", c.maxevents);
+  if (c.keeps_unstarted) result += " keepevicted=true";
+  if (c.lists_all) result += " mvlist=true";
+  if (!c.listed.empty()) result += " mvlist=" + join_items(c.listed, in_quotes);
+  if (c.null_text != "NULL") result += " nullstr=" + in_quotes(c.null_text);
   if (c.startswith) result += " startswith=" + condition_text(*c.startswith);
   if (c.endswith) result += " endswith=" + condition_text(*c.endswith);
   return result;

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstddef>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -19,6 +20,8 @@
 #include "spl2/parser.h"
 
 namespace lynxdb::spl2 {
+
+struct InputFacts;
 
 struct Failure {
   operator bool() const { return false; }  // NOLINT(google-explicit-constructor)
@@ -61,9 +64,15 @@ struct Context {
   std::string command;                                    // The word that is parsed.
   std::vector<std::string> seen_options;                  // Of the command that is parsed.
   base::FeatureLevel needs = base::FeatureLevel::kFirst;  // Query::needs
-  bool in_cte = false;                // `;` and a new statement's line end the pipeline.
-  bool starts_pipeline = false;       // Nothing comes before the command that is parsed.
-  std::set<std::string> made_fields;  // By any command so far.
+  bool in_cte = false;           // `;` and a new statement's line end the pipeline.
+  bool starts_pipeline = false;  // Nothing comes before the command that is parsed.
+  // See deferred.h. `input` is set only at run time, and `input_needs` only before.
+  const InputFacts* input = nullptr;
+  InputNeeds input_needs;
+  std::size_t generated_bytes = 0;                     // See generated.h.
+  std::vector<EvalCommand::Assignment> field_formats;  // Of the current pipeline.
+  std::map<std::string, std::string> list_delimiters;  // delim= of a field, for nomv.
+  std::set<std::string> made_fields;                   // By any command so far.
   // Those that hold levels at this point of the pipeline, such as x of `stats max(_level) AS x`.
   std::set<std::string> level_fields{std::string(kLevelField)};
 

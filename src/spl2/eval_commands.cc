@@ -1,38 +1,18 @@
-// Commands that stand for an eval: convert, makemv, nomv, replace, spath, strcat, rex mode=sed.
+// Commands that stand for an eval: replace and strcat.
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>
 
-#include "spl2/ascii_case.h"
 #include "spl2/command_parsers.h"
-#include "spl2/expression_parser.h"
+#include "spl2/deferred.h"
 #include "spl2/field_list_parser.h"
+#include "spl2/name_patterns.h"
 #include "spl2/option_parser.h"
 #include "spl2/rewriter.h"
 
 namespace lynxdb::spl2 {
 namespace {
-
-ExprPtr replaced(const Rewriter& out, ExprPtr text, std::string regex, std::string replacement) {
-  return out.call(
-      "replace", {std::move(text), out.value(std::move(regex)), out.value(std::move(replacement))});
-}
-
-// Null if convert has no such function.
-ExprPtr converted(const Context& context, const Rewriter& out, std::string_view function,
-                  const ExprPtr& field, const std::string& format) {
-  const auto number = [&](ExprPtr text) { return out.call("tonumber", {std::move(text)}); };
-  std::vector<ExprPtr> time = {field, out.value(format)};
-  if (!context.options.zone.empty()) time.push_back(out.value(context.options.zone));
-  if (function == "ctime") return out.call("strftime", std::move(time));
-  if (function == "mktime") return number(out.call("strptime", std::move(time)));
-  if (function == "num") return number(field);
-  if (function == "auto") return out.call("coalesce", {number(field), field});
-  if (function == "rmcomma") return number(replaced(out, field, ",", ""));
-  if (function == "rmunit") return number(replaced(out, field, R"(^\s*([-+]?[\d.]+).*)", "$1"));
-  return nullptr;
-}
 
 // `a*` WITH `b*`, as a regular expression and its replacement.
 struct ValuePair {
@@ -58,107 +38,9 @@ std::optional<ValuePair> read_value_pair(Context& context) {
   return pair;
 }
 
-// Of s/regex/new/flags, the three parts behind the s.
-std::vector<std::string> sed_parts(std::string_view script) {
-  if (script.size() < 2 || script[0] != 's') return {};
-  const char& delimiter = script[1];
-  std::vector<std::string> parts(1);
-  for (std::size_t i = 2; i < script.size(); ++i) {
-    if (script[i] == delimiter) {
-      parts.emplace_back();
-    } else if (script[i] != '\\' || i + 1 == script.size()) {
-      parts.back() += script[i];
-    } else if (script[++i] != delimiter) {
-      parts.back() += script.substr(i - 1, 2);
-    } else {
-      parts.back() += (parts.size() == 1 ? regex_of_text : replacement_of_text)({&delimiter, 1});
-    }
-  }
-  return parts;
-}
-
-// items{}.sku is items[*].sku.
-std::string json_path_of(std::string_view path) {
-  std::string result;
-  for (const char c : path) {
-    if (c == '}' && result.ends_with('[')) result += '*';
-    result += c == '{' ? '[' : c == '}' ? ']' : c;
-  }
-  return result;
-}
-
 }  // namespace
 
-bool parse_convert_command(Context& context, std::string_view word,
-                           std::vector<Command>& commands) {
-  Cursor& cursor = context.cursor;
-  Rewriter out(context, commands);
-  std::string format = "%m/%d/%Y %H:%M:%S";
-  std::vector<std::tuple<Span, std::string, std::string>> conversions;  // Function, field, alias.
-  while (!context.at_command_end() || conversions.empty()) {
-    if (at_option(context)) {
-      if (!read_option_name(context, word, {"timeformat"}) || !read_text(context, format))
-        return false;
-      continue;
-    }
-    const std::size_t length = cursor.peek_word().size();
-    auto& [function, name, alias] = conversions.emplace_back();
-    function = cursor.span(cursor.position(), cursor.position() + length);
-    cursor.seek(cursor.position() + length);
-    if (!cursor.accept('(')) return context.fail_here("expected '('", "convert ctime(field)");
-    if (!read_field(context, name)) return false;
-    if (!cursor.accept(')')) return context.fail_here("expected ')'");
-    if (!parse_alias(context, alias) || !context.allows_names(conversions.size())) return false;
-    cursor.accept(',');
-  }
-  for (const auto& [span, name, alias] : conversions) {
-    const std::string function = to_lower(cursor.text().substr(span.offset, span.length));
-    ExprPtr value = converted(context, out, function, out.field(name), format);
-    if (!value)
-      return context.fail(span, fmt::format("convert has no function '{}'", function),
-                          "ctime, mktime, num, auto, rmcomma or rmunit");
-    if (function == "ctime" && name == "_time" && alias.empty())
-      return context.fail(span, "_time cannot hold text", "convert ctime(_time) AS time");
-    out.eval(alias.empty() ? name : alias, std::move(value));
-  }
-  return true;
-}
-
-bool parse_makemv_command(Context& context, std::string_view word, std::vector<Command>& commands) {
-  Rewriter out(context, commands);
-  std::string name;
-  std::string delimiter = " ";
-  bool keeps_empty = false;
-  while (name.empty() || at_option(context)) {
-    if (!at_option(context)) {
-      if (!read_field(context, name)) return false;
-      continue;
-    }
-    const auto option = read_option_name(context, word, {"delim", "allowempty"});
-    if (!option ||
-        !(*option == "delim" ? read_text(context, delimiter) : read_bool(context, keeps_empty)))
-      return false;
-  }
-  ExprPtr text = out.field(name);
-  if (!keeps_empty && !delimiter.empty()) {
-    const std::string run = fmt::format("(?:{})+", regex_of_text(delimiter));
-    text = replaced(out, replaced(out, text, fmt::format("^{0}|{0}$", run), ""), run,
-                    replacement_of_text(delimiter));
-  }
-  out.eval(name, out.call("split", {text, out.value(delimiter)}));
-  return true;
-}
-
-bool parse_nomv_command(Context& context, std::string_view, std::vector<Command>& commands) {
-  Rewriter out(context, commands);
-  std::string name;
-  if (!read_field(context, name)) return false;
-  out.eval(name, out.call("mvjoin", {out.field(name), out.value("\n")}));
-  return true;
-}
-
-bool parse_replace_command(Context& context, std::string_view word,
-                           std::vector<Command>& commands) {
+bool parse_replace_command(Context& context, std::string_view, std::vector<Command>& commands) {
   Rewriter out(context, commands);
   std::vector<ValuePair> pairs;
   do {
@@ -167,42 +49,24 @@ bool parse_replace_command(Context& context, std::string_view word,
     pairs.push_back(*std::move(pair));
     context.cursor.accept(',');
   } while (!context.at_command_end() && !context.cursor.next_is("in"));
-  Names names;
-  if (!(context.cursor.accept_keyword("in") ? parse_names(context, word, "", names)
-                                            : own_columns(context, word, commands, names)) ||
-      !context.allows_names(names.size() * pairs.size()))
+  std::vector<FieldName> patterns;
+  if (!context.cursor.accept_keyword("in"))
+    patterns = all_visible_columns();
+  else if (!read_name_patterns(context, "", patterns))
     return false;
+  const Names names = matching_columns(context, commands, patterns);
+  if (!context.allows_names(names.size()) || !context.allows_names(pairs.size())) return false;
+  if (names.size() * pairs.size() > 10 * context.options.names_max)
+    return context.fail(out.span(), "replace has too many fields and values", "IN field");
   for (const std::string& name : names) {
     const ExprPtr field = out.field(name);
     std::vector<ExprPtr> cases;
     for (const auto& [regex, replacement] : pairs)
       cases.insert(cases.end(), {out.call("match", {field, out.value(regex)}),
-                                 replaced(out, field, regex, replacement)});
+                                 out.replaced(field, regex, replacement)});
     cases.push_back(field);
     out.eval(name, out.call("case", std::move(cases)));
   }
-  return true;
-}
-
-bool parse_spath_command(Context& context, std::string_view word, std::vector<Command>& commands) {
-  Rewriter out(context, commands);
-  std::string input = "_raw";
-  std::string output;
-  std::string path;
-  while (!context.at_command_end() && (path.empty() || at_option(context))) {
-    std::optional<std::string> name = "path";
-    if (at_option(context)) name = read_option_name(context, word, {"input", "output", "path"});
-    if (!name || !(*name == "path" ? read_text(context, path)
-                                   : read_field(context, *name == "input" ? input : output)))
-      return false;
-  }
-  if (!path.empty())
-    out.eval(output.empty() ? path : output,
-             out.call("json_extract", {out.field(input), out.value(json_path_of(path))}));
-  else if (input == "_raw")
-    context.hint(out.span(), "spath is not needed: the members of JSON events are fields already");
-  else
-    return context.fail_here("spath needs a path", fmt::format("spath input={} path=a.b", input));
   return true;
 }
 
@@ -228,24 +92,6 @@ bool parse_strcat_command(Context& context, std::string_view word, std::vector<C
     joined = joined ? out.binary(joined, Op::kConcat, part) : part;
   }
   return false;
-}
-
-bool add_sed_command(Context& context, const RexCommand& rex, std::vector<Command>& commands) {
-  const std::vector<std::string> parts = sed_parts(rex.regex);
-  if (parts.size() != 3 || parts[2].find_first_not_of("gi") != std::string::npos)
-    return context.fail(rex.regex_span, "mode=sed expects s/regex/new/, with the flags g and i");
-  if (!check_regex(context, parts[0], rex.regex_span)) return false;
-  const bool ignores_case = parts[2].find('i') != std::string::npos;
-  std::string regex = fmt::format("(?{}:{})", ignores_case ? "i" : "", parts[0]);
-  std::string replacement = parts[1];
-  if (parts[2].find('g') == std::string::npos) {  // The first match takes all behind it along.
-    regex += "(?P<_behind>(?s:.*))";
-    if ((replacement.size() - (replacement.find_last_not_of('$') + 1)) % 2 == 1) replacement += '$';
-    replacement += "${_behind}";
-  }
-  Rewriter out(context, commands);
-  out.eval(rex.field, replaced(out, out.field(rex.field), regex, replacement));
-  return true;
 }
 
 }  // namespace lynxdb::spl2

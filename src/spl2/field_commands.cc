@@ -1,7 +1,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <set>
 #include <utility>
 
 #include "spl2/ascii_case.h"
@@ -10,8 +9,11 @@
 #include "spl2/expression_parser.h"
 #include "spl2/field_list_parser.h"
 #include "spl2/functions.h"
+#include "spl2/name_patterns.h"
 #include "spl2/option_parser.h"
+#include "spl2/regex_rewrites.h"
 #include "spl2/regex_scan.h"
+#include "spl2/rewriter.h"
 
 namespace lynxdb::spl2 {
 namespace {
@@ -33,12 +35,57 @@ bool fail_call_as_target(Context& context) {
   return context.fail(span, "eval sets a field", fmt::format("eval result = {}(...)", name));
 }
 
+// `{a}_total`, which is not Splunk's `items{}.id` or `items{0}`. Empty if none is at the cursor.
+std::string_view computed_name_at(Cursor& cursor) {
+  cursor.skip_space();
+  std::string_view text = cursor.text().substr(cursor.position());
+  text = text.substr(0, text.find_first_of("= \t\r\n|,\"'`()[]"));
+  const std::size_t open = text.find('{');
+  const bool names_field = open != std::string_view::npos &&
+                           text.find('}', open) != std::string::npos &&
+                           is_name_start(text[open + 1]);
+  return names_field ? text : std::string_view();
+}
+
+bool parse_computed_assignment(Context& context, std::string_view name, Rewriter& out) {
+  ExprPtr joined = out.value("");
+  std::size_t parts = 0;
+  for (std::string_view rest = name; !rest.empty();) {
+    const bool is_field = rest.front() == '{';
+    const std::string_view part = rest.substr(0, rest.find(is_field ? '}' : '{'));
+    rest.remove_prefix(std::min(part.size() + (is_field ? 1 : 0), rest.size()));
+    joined = out.binary(joined, Op::kConcat,
+                        is_field && part.size() > 1 ? out.field(std::string(part.substr(1)))
+                                                    : out.value(std::string(part)));
+    if (!context.allows_names(++parts)) return false;
+  }
+  context.cursor.seek(context.cursor.position() + name.size());
+  if (!context.cursor.accept('=')) return context.fail_here("expected '='");
+  ExprPtr value = parse_expression(context);
+  if (!value) return false;
+  context.needs = std::max(context.needs, base::FeatureLevel::kShipperEvents);
+  out.add("eval", SetFieldCommand{std::string(name), std::move(joined), std::move(value)});
+  return true;
+}
+
+// Splunk reads everything before the `=` as the name: `eval Total Count = ...`.
+std::optional<FieldName> parse_assigned_name(Context& context) {
+  Cursor& cursor = context.cursor;
+  const std::size_t start = cursor.position();
+  const std::size_t end = cursor.text().find_first_of("=,|\"'`[]<>!\n", start);
+  if (!context.splunk() || cursor.at(end) != '=' || end == start)
+    return parse_field_name(context, false);
+  cursor.seek(end);
+  const Span span = cursor.span_from(start);
+  return FieldName{std::string(cursor.text().substr(span.offset, span.length)), false, span};
+}
+
 bool parse_assignment(Context& context, EvalCommand::Assignment& assignment) {
   Cursor& cursor = context.cursor;
   const std::size_t start = (cursor.skip_space(), cursor.position());
-  if (!context.at_command_end() && call_name_end(cursor, start) > start)
+  if (!context.splunk() && !context.at_command_end() && call_name_end(cursor, start) > start)
     return fail_call_as_target(context);
-  std::optional<FieldName> field = parse_field_name(context, false);
+  std::optional<FieldName> field = parse_assigned_name(context);
   if (!field) return false;
   if (cursor.peek() != '=' || cursor.at(cursor.position() + 1) == '=')
     return context.fail_here("expected '='", fmt::format("eval {} = ...", field->name));
@@ -48,35 +95,6 @@ bool parse_assignment(Context& context, EvalCommand::Assignment& assignment) {
   if (!assignment.expr) return false;
   assignment.span = cursor.span_from(start);
   return true;
-}
-
-// Of two fields in one place, one would be lost.
-bool fail_same_target(Context& context, const RenameCommand& command,
-                      const RenameCommand::Pair& pair, Span target) {
-  const auto other = std::find_if(command.pairs.begin(), command.pairs.end(),
-                                  [&](const auto& before) { return before.to == pair.to; });
-  return context.fail(target, fmt::format("two fields are renamed to '{}'", pair.to),
-                      fmt::format("eval {} = coalesce({}, {})", pair.to, other->from, pair.from));
-}
-
-// Reads one pair and adds it to the command's.
-bool parse_rename_pair(Context& context, RenameCommand& command, std::set<std::string>& targets) {
-  Cursor& cursor = context.cursor;
-  const std::size_t start = (cursor.skip_space(), cursor.position());
-  const std::optional<FieldName> from = parse_field_name(context, true);
-  if (!from) return false;
-  if (context.at_command_end() || !cursor.accept_keyword("as"))
-    return context.fail_here("expected AS", fmt::format("rename {} AS new_name", from->name));
-  const std::size_t target = (cursor.skip_space(), cursor.position());
-  const std::optional<FieldName> to = parse_field_name(context, true);
-  if (!to) return false;
-  const Span target_span = cursor.span_from(target);
-  RenameCommand::Pair pair = {.from = from->name, .to = to->name, .span = cursor.span_from(start)};
-  if (from->glob || to->glob)
-    return context.fail(pair.span, "rename with '*' is not supported yet", "name each field");
-  if (!targets.insert(pair.to).second) return fail_same_target(context, command, pair, target_span);
-  command.pairs.push_back(std::move(pair));
-  return context.allows_names(command.pairs.size());
 }
 
 bool set_regex(Context& context, RexCommand& command) {
@@ -89,9 +107,27 @@ bool set_regex(Context& context, RexCommand& command) {
   return true;
 }
 
+// Splunk needs no quotes around a regex without spaces or pipes.
+void set_bare_regex(Context& context, RexCommand& command) {
+  Cursor& cursor = context.cursor;
+  const std::size_t start = cursor.position();
+  std::size_t end = start;
+  for (std::size_t depth = 0; end < cursor.text().size(); ++end) {
+    const char c = cursor.at(end);
+    if (is_space(c) || c == '|' || (c == ']' && depth == 0 && context.brackets > 0)) break;
+    if (c == '[') ++depth;
+    if (c == ']' && depth > 0) --depth;
+  }
+  cursor.seek(end);
+  command.regex = cursor.text().substr(start, end - start);
+  command.regex_span = cursor.span_from(start);
+}
+
 // rex writes the named groups of its regex.
 bool find_groups(Context& context, RexCommand& command) {
   command.ascii_words = has_ascii_words(context);
+  if (context.splunk() && command.max_match == 1)
+    command.regex = without_outer_lookaround(command.regex);
   RegexScan scan = scan_regex(command.regex);
   if (!check_regex(context, command.regex, command.regex_span)) return false;
   if (scan.groups.empty())
@@ -106,7 +142,9 @@ bool parse_rex_option(Context& context, RexCommand& command) {
       read_option_name(context, "rex", {"field", "max_match", "mode"});
   if (!name) return false;
   if (*name == "mode")
-    return context.cursor.accept_keyword("sed") || context.fail_here("expected sed");
+    return context.cursor.accept_keyword("sed") ||
+           (context.cursor.peek() == '"' && parse_string(context) == "sed") ||
+           context.fail_here("expected sed");
   if (*name == "max_match") {
     const std::optional<std::uint64_t> count = read_count(context);
     if (count) command.max_match = *count;
@@ -115,6 +153,20 @@ bool parse_rex_option(Context& context, RexCommand& command) {
   std::optional<FieldName> field = parse_field_name(context, false);
   if (field) command.field = std::move(field->name);
   return field.has_value();
+}
+
+// Splunk ignores stray commas and repeated signs, as in `fields - a, - b,`.
+bool read_splunk_fields(Context& context, FieldsCommand& command) {
+  Cursor& cursor = context.cursor;
+  while (!context.at_command_end()) {
+    if (cursor.accept(',') || (!command.table && cursor.accept(command.remove ? '-' : '+')))
+      continue;
+    std::optional<FieldName> field = read_name_pattern(context);
+    if (!field) return false;
+    command.fields.push_back(*std::move(field));
+    if (!context.allows_names(command.fields.size())) return false;
+  }
+  return true;
 }
 
 // The bare value of fillnull: a number, true, false, or text.
@@ -131,48 +183,41 @@ Literal fill_value(const OptionValue& value) {
 
 bool parse_eval_command(Context& context, std::string_view, std::vector<Command>& commands) {
   EvalCommand command;
+  Rewriter out(context, commands);
+  const auto flush = [&] {
+    if (!command.assignments.empty()) out.add("eval", std::exchange(command, {}));
+  };
   do {
+    if (const std::string_view name = computed_name_at(context.cursor); !name.empty()) {
+      flush();
+      if (!parse_computed_assignment(context, name, out)) return false;
+      continue;
+    }
     EvalCommand::Assignment assignment;
     if (!parse_assignment(context, assignment)) return false;
     command.assignments.push_back(std::move(assignment));
     if (!context.allows_names(command.assignments.size())) return false;
-  } while (context.cursor.accept(','));
+  } while (context.cursor.accept(',') && !(context.splunk() && context.at_command_end()));
   if (!context.at_command_end() && at_option(context))
     return context.fail_here("expected ','", "eval a = 1, b = 2");
-  commands.push_back({.node = std::move(command), .name = "eval"});
+  flush();
   return true;
 }
 
 bool parse_fields_command(Context& context, std::string_view word, std::vector<Command>& commands) {
   Cursor& cursor = context.cursor;
-  if (word == "extract" && (context.at_command_end() || at_option(context)))
-    return context.fail(context.token_span(),
-                        "key=value pairs are fields already; other forms need a regex",
-                        R"re(rex "total = (?<total>\d+)")re");
   FieldsCommand command;
   command.table = word == "table";
   if (!command.table && cursor.accept('-'))
     command.remove = true;
   else if (!command.table)
     cursor.accept('+');
-  if (!parse_field_list(context, true, "", command.fields)) return false;
+  if (!(context.splunk() ? read_splunk_fields(context, command)
+                         : parse_field_list(context, true, "", command.fields)))
+    return false;
   if (command.fields.empty()) return context.fail_here(fmt::format("{} needs a field", word));
   std::string name = command.table ? "table" : "fields";
   commands.push_back({.node = std::move(command), .name = std::move(name)});
-  return true;
-}
-
-bool parse_rename_command(Context& context, std::string_view, std::vector<Command>& commands) {
-  RenameCommand command;
-  std::set<std::string> targets;
-  bool after_comma = false;
-  do {
-    if (!parse_rename_pair(context, command, targets)) return false;
-    if (command.pairs.size() > 1 && !after_comma)
-      context.hint(command.pairs.back().span, "separate renames with commas");
-    after_comma = context.cursor.accept(',');
-  } while (after_comma || !context.at_command_end());
-  commands.push_back({.node = std::move(command), .name = "rename"});
   return true;
 }
 
@@ -183,10 +228,13 @@ bool parse_rex_command(Context& context, std::string_view, std::vector<Command>&
       if (!parse_rex_option(context, command)) return false;
     } else if (command.regex_span.length == 0 && at_quote(context.cursor)) {
       if (!set_regex(context, command)) return false;
+    } else if (command.regex_span.length == 0 && context.splunk()) {
+      set_bare_regex(context, command);
     } else {
       return context.fail_here("expected a regex in quotes",
                                "rex field=message \"id=(?P<id>\\d+)\"");
     }
+    if (context.splunk()) context.cursor.accept(',');
   }
   if (command.regex_span.length == 0) return context.fail_here("rex needs a regex in quotes");
   if (std::ranges::count(context.seen_options, "mode") > 0)
@@ -214,10 +262,23 @@ bool parse_fillnull_command(Context& context, std::string_view, std::vector<Comm
 }
 
 bool parse_unroll_command(Context& context, std::string_view word, std::vector<Command>& commands) {
-  if (at_option(context) && !read_option_name(context, word, {"field"})) return false;
-  std::optional<FieldName> field = parse_field_name(context, false);
-  if (!field) return false;
-  commands.push_back({.node = UnrollCommand{std::move(field->name)}, .name = "unroll"});
+  Rewriter out(context, commands);
+  std::string name;
+  std::optional<std::uint64_t> limit = 0;
+  while (name.empty() || at_option(context)) {
+    std::optional<std::string> option = "field";
+    if (at_option(context)) option = read_option_name(context, word, {"field", "limit"});
+    if (!option || !(*option == "field" ? read_field(context, name)
+                                        : (limit = read_count(context)).has_value()))
+      return false;
+  }
+  if (const auto count = static_cast<std::int64_t>(*limit); count > 0) {
+    const ExprPtr list = out.field(name);
+    const ExprPtr is_long = out.binary(out.call("mvcount", {list}), Op::kGt, out.value(count));
+    const ExprPtr front = out.call("mvindex", {list, out.value(0), out.value(count - 1)});
+    out.eval(name, out.call("if", {is_long, front, list}));
+  }
+  commands.push_back({.node = UnrollCommand{std::move(name)}, .name = "unroll"});
   return true;
 }
 

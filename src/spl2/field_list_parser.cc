@@ -57,8 +57,7 @@ Failure fail_name(Context& context) {
   Cursor& cursor = context.cursor;
   const char c = cursor.peek();
   if (c == '.' && is_name_start(cursor.at(cursor.position() + 1))) return fail_leading_dot(context);
-  if (c == '*')
-    return context.fail_here("expected a field name: '*' works in fields and table only");
+  if (c == '*') return context.fail_here("expected a field name: this command does not accept '*'");
   return context.fail_here("expected a field name");
 }
 

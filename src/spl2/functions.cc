@@ -106,6 +106,7 @@ constexpr std::array kFunctionsOfLevel8{
     Signature{"printf", 1, kAny},
     Signature{"urldecode", 1, 1},
     Signature{"urlencode", 1, 1},
+    Signature{"sed", 2, 2},
     Signature{"md5", 1, 1},
     Signature{"sha1", 1, 1},
     Signature{"sha256", 1, 1},
@@ -159,8 +160,9 @@ constexpr std::array<std::string_view, 19> kAggregates{
     "count",          "sum",        "avg",    "mean",     "min",    "max", "dc",
     "distinct_count", "values",     "list",   "stdev",    "stdevp", "var", "varp",
     "perc",           "percentile", "median", "earliest", "latest"};
-constexpr std::array<std::string_view, 6> kMoreAggregates{"first", "last",  "mode",
-                                                          "range", "sumsq", "estdc"};
+constexpr std::array<std::string_view, 13> kMoreAggregates{
+    "first",       "last", "mode",       "range",      "sumsq",    "estdc",  "earliest_time",
+    "latest_time", "rate", "per_second", "per_minute", "per_hour", "per_day"};
 
 struct Missing {
   std::string_view name;
@@ -186,15 +188,9 @@ constexpr std::array kMissingFunctions{
 };
 
 constexpr std::array kMissingAggregates{
-    Missing{"earliest_time", "min(_time)"},
-    Missing{"latest_time", "max(_time)"},
-    Missing{"rate", {}},
-    Missing{"per_second", "timechart span=1m count | eval rate = count / 60"},
-    Missing{"per_minute", "timechart span=1m count"},
-    Missing{"per_hour", "timechart span=1h count"},
-    Missing{"per_day", "timechart span=1d count"},
-    Missing{"sparkline", "timechart count by field"},
-    Missing{"c", "count(field)"},
+    Missing{"estdc_error", "dc(field), which is exact up to a million values"},
+    Missing{"rate_avg", "stats rate(field) AS r by series | stats avg(r)"},
+    Missing{"rate_sum", "stats rate(field) AS r by series | stats sum(r)"},
     Missing{"variance", "var(field)"},
     Missing{"stddev", "stdev(field)"},
     Missing{"average", "avg(field)"},
@@ -213,7 +209,9 @@ std::optional<Replacement> find_missing(std::span<const Missing> table, std::str
 // The N of pN and percN.
 std::optional<double> percentile_of(std::string_view name) {
   std::string_view digits;
-  if (name.starts_with("perc"))
+  if (name.starts_with("exactperc") || name.starts_with("upperperc"))
+    digits = name.substr(9);
+  else if (name.starts_with("perc"))
     digits = name.substr(4);
   else if (name.starts_with('p'))
     digits = name.substr(1);
@@ -290,6 +288,7 @@ std::vector<std::string_view> function_names() {
 std::vector<std::string_view> aggregate_names() {
   std::vector<std::string_view> names(kAggregates.begin(), kAggregates.end());
   names.insert(names.end(), kMoreAggregates.begin(), kMoreAggregates.end());
+  names.emplace_back("sparkline");
   return names;
 }
 

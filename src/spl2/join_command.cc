@@ -10,6 +10,7 @@
 #include "spl2/ascii_case.h"
 #include "spl2/command_parsers.h"
 #include "spl2/field_list_parser.h"
+#include "spl2/generated.h"
 #include "spl2/name_printer.h"
 #include "spl2/option_parser.h"
 #include "spl2/pipeline_parser.h"
@@ -118,7 +119,7 @@ class JoinParser {
       if (!std::ranges::all_of(alias, is_name_char))
         return context_.fail(start_, fmt::format("invalid alias '{}'", alias), "left=L right=R");
       std::vector<Command>& commands = side == 0 ? commands_ : sub_.commands;
-      if (!add_as_text(context_, start_, fmt::format("rename * AS {}.*", alias), commands))
+      if (!add_generated(context_, start_, fmt::format("rename * AS {}.*", alias), commands))
         return false;
       Rewriter out(context_, commands);
       for (std::size_t i = 0; i < pairs_.size(); ++i)

@@ -8,13 +8,16 @@
 
 #include "base/suggest.h"
 #include "spl2/ascii_case.h"
+#include "spl2/command_parsers.h"
 #include "spl2/command_table.h"
+#include "spl2/deferred.h"
 #include "spl2/expansion.h"
 #include "spl2/expression_parser.h"
 #include "spl2/flow_syntax.h"
 #include "spl2/index_source.h"
 #include "spl2/macro_call.h"
 #include "spl2/meant_command.h"
+#include "spl2/rewriter.h"
 #include "spl2/search_parser.h"
 #include "spl2/splunk_meaning.h"
 #include "spl2/subsearches.h"
@@ -23,6 +26,9 @@
 
 namespace lynxdb::spl2 {
 namespace {
+
+// `| splunk COMMAND` reads one command in Splunk's dialect.
+constexpr std::string_view kSplunkPrefix = "splunk";
 
 // Names of indexes and views: `web-*`, `view.errors`.
 bool is_source_char(char c) {
@@ -60,6 +66,7 @@ class PipelineParser {
       : context_(context), cursor_(context.cursor), kind_(kind) {}
 
   PipelinePtr parse();
+  PipelinePtr parse_continuation(const std::vector<std::string>* columns);
 
  private:
   template <typename Step>
@@ -110,7 +117,28 @@ PipelinePtr PipelineParser::parse() {
     run([&] { return parse_piped_command(); });
   }
   if (context_.errors.size() > errors_before || context_.full()) return nullptr;
+  if (kind_ == PipelineKind::kMain) apply_field_formats(context_, pipeline_.commands);
   collect_subsearches(context_, pipeline_.commands);
+  pipeline_.span = cursor_.span_from(start);
+  return std::make_shared<const Pipeline>(std::move(pipeline_));
+}
+
+// While it is parsed, a `table` in front tells its commands the columns.
+PipelinePtr PipelineParser::parse_continuation(const std::vector<std::string>* columns) {
+  const std::size_t errors_before = context_.errors.size();
+  const std::size_t start = (cursor_.skip_space(), cursor_.position());
+  std::vector<Command>& commands = pipeline_.commands;
+  if (columns != nullptr) Rewriter(context_, commands).table(*columns);
+  command_count_ = 1;
+  cursor_.accept('|');
+  for (bool has_more = !context_.at_command_end(); has_more;
+       has_more = !context_.full() && cursor_.accept('|'))
+    run([&] { return parse_piped_command(); });
+  if (context_.errors.size() > errors_before || context_.full()) return nullptr;
+  apply_field_formats(context_, commands);
+  if (columns != nullptr) commands.erase(commands.begin());
+  collect_subsearches(context_, pipeline_.commands);
+  pipeline_.continues = true;
   pipeline_.span = cursor_.span_from(start);
   return std::make_shared<const Pipeline>(std::move(pipeline_));
 }
@@ -290,6 +318,14 @@ bool PipelineParser::parse_piped_command() {
     cursor_.seek(cursor_.position() + 4);
     return parse_from();
   }
+  if (const std::size_t next = cursor_.after_space(cursor_.position() + kSplunkPrefix.size());
+      cursor_.next_is(kSplunkPrefix) && is_command(to_lower(cursor_.word_at(next)))) {
+    cursor_.seek(next);
+    const Dialect around = std::exchange(context_.dialect, Dialect::kSplunk);
+    const bool is_parsed = parse_command(cursor_.word_at(next));
+    context_.dialect = around;
+    return is_parsed;
+  }
   if (at_bare_condition(cursor_)) return parse_command("");
   const std::string_view word = cursor_.peek_word();
   if (word.empty()) return context_.fail_here("expected a command");
@@ -320,7 +356,10 @@ bool PipelineParser::parse_command(std::string_view written) {
   context_.command = command_;
   context_.seen_options.clear();
   context_.starts_pipeline = first && !pipeline_.explicit_from;
-  if (!parse(context_, command_, commands)) return false;
+  const InputNeeds outer_needs = std::exchange(context_.input_needs, {});
+  const bool is_parsed = parse(context_, command_, commands);
+  const InputNeeds needs = std::exchange(context_.input_needs, outer_needs);
+  if (!is_parsed) return false;
   apply_dialect(context_, command_, commands, before);
   if (commands.size() > 2 * context_.options.commands_max)
     return context_.fail(span,
@@ -330,20 +369,15 @@ bool PipelineParser::parse_command(std::string_view written) {
     commands[i].span = cursor_.span_from(start);
     note_made_fields(context_, commands[i]);
   }
+  if (needs.columns || needs.times || needs.searched)
+    defer_command(context_, needs, {.node = {}, .name = command_, .span = cursor_.span_from(start)},
+                  before, commands);
   if (first && !commands.empty()) take_index();
   return true;
 }
 
-}  // namespace
-
-PipelinePtr parse_pipeline(Context& context, PipelineKind kind) {
-  auto around = std::exchange(context.level_fields, {std::string(kLevelField)});
-  PipelinePtr pipeline = PipelineParser(context, kind).parse();
-  context.level_fields = std::move(around);
-  return pipeline;
-}
-
-PipelinePtr parse_subsearch(Context& context) {
+template <typename Parse>
+PipelinePtr parse_in_brackets(Context& context, Parse parse) {
   Cursor& cursor = context.cursor;
   const NestingGuard guard(context);
   if (!guard.allowed()) return nullptr;
@@ -353,11 +387,40 @@ PipelinePtr parse_subsearch(Context& context) {
   const Span open = context.token_span();
   cursor.accept('[');
   ++context.brackets;
-  PipelinePtr sub = parse_pipeline(context, PipelineKind::kSubsearch);
+  PipelinePtr sub = parse();
   --context.brackets;
   const bool closed = cursor.accept(']');
   if (sub && !closed) return context.fail(open, "the [ is never closed");
   return sub;
+}
+
+}  // namespace
+
+PipelinePtr parse_pipeline(Context& context, PipelineKind kind) {
+  auto around = std::exchange(context.level_fields, {std::string(kLevelField)});
+  auto formats = std::exchange(context.field_formats, {});
+  PipelinePtr pipeline = PipelineParser(context, kind).parse();
+  context.field_formats = std::move(formats);
+  context.level_fields = std::move(around);
+  return pipeline;
+}
+
+PipelinePtr parse_continuation(Context& context, const std::vector<std::string>* columns) {
+  auto formats = std::exchange(context.field_formats, {});
+  PipelinePtr pipeline =
+      PipelineParser(context, PipelineKind::kSubsearch).parse_continuation(columns);
+  context.field_formats = std::move(formats);
+  return pipeline;
+}
+
+PipelinePtr parse_subsearch(Context& context) {
+  return parse_in_brackets(context,
+                           [&] { return parse_pipeline(context, PipelineKind::kSubsearch); });
+}
+
+PipelinePtr parse_bracketed_continuation(Context& context,
+                                         const std::vector<std::string>* columns) {
+  return parse_in_brackets(context, [&] { return parse_continuation(context, columns); });
 }
 
 }  // namespace lynxdb::spl2

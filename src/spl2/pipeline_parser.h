@@ -12,6 +12,11 @@ enum class PipelineKind { kMain, kCte, kSubsearch };
 // part of it is wrong; it goes on behind the next `|`, so there may be several.
 PipelinePtr parse_pipeline(Context& context, PipelineKind kind);
 
+// Commands that work on the rows of another pipeline, whose columns are given if they are known.
+// The `|` before the first command is optional.
+PipelinePtr parse_continuation(Context& context, const std::vector<std::string>* columns);
+PipelinePtr parse_bracketed_continuation(Context& context, const std::vector<std::string>* columns);
+
 // `[ pipeline ]` at the cursor. Null, with errors recorded, if it is wrong.
 PipelinePtr parse_subsearch(Context& context);
 

@@ -38,7 +38,8 @@ std::string to_text(const Pipeline& pipeline) {
     const std::string text = to_text(command);
     if (!result.empty())
       result += " | ";
-    else if (!is_leading_command(command.name) || reads_as_condition(text))
+    else if (std::holds_alternative<DeferredCommand>(command.node) ||
+             !is_leading_command(command.name) || reads_as_condition(text))
       result += "| ";
     result += text;
   }

@@ -1,7 +1,5 @@
 #include "spl2/rewriter.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <type_traits>
 #include <utility>
@@ -34,6 +32,8 @@ struct ColumnsAfter {
   void operator()(const StreamstatsCommand& command) { add(command.aggregates); }
   void operator()(const DescribeCommand& /*command*/) { columns = DescribeCommand::columns(); }
   void operator()(const FormatCommand&) { columns = Names{"search"}; }
+  void operator()(const TrendlineCommand& command) { add(command.output); }
+  void operator()(const MakeresultsCommand&) { columns = Names{"_time"}; }
   void operator()(const BinCommand& command) { add(command.output); }
   void operator()(const RexCommand& command) {
     for (const std::string& name : command.groups) add(name);
@@ -82,8 +82,12 @@ struct ColumnsAfter {
     const auto& pairs = command.pairs;
     for (const std::string& name : std::exchange(*columns, {})) {
       const auto pair = std::ranges::find(pairs, name, &RenameCommand::Pair::from);
-      add(pair == pairs.end() ? name : pair->to);
+      if (pair != pairs.end())
+        add(pair->to);
+      else if (std::ranges::count(pairs, name, &RenameCommand::Pair::to) == 0)
+        add(name);
     }
+    for (const RenameCommand::Pair& pair : pairs) add(pair.to);
   }
 };
 
@@ -93,37 +97,6 @@ std::optional<Names> known_columns(const std::vector<Command>& commands) {
   ColumnsAfter after;
   for (const Command& command : commands) std::visit(after, command.node);
   return std::move(after.columns);
-}
-
-std::optional<Names> needed_columns(Context& context, std::string_view word,
-                                    const std::vector<Command>& commands) {
-  std::optional<Names> columns = known_columns(commands);
-  if (!columns)
-    return context.fail(
-        context.token_span(),
-        fmt::format("{} needs the names of the columns, and here they depend on the data", word),
-        fmt::format("table a, b, c | {}", word));
-  if (!context.allows_names(columns->size())) return std::nullopt;
-  return columns;
-}
-
-bool own_columns(Context& context, std::string_view word, const std::vector<Command>& commands,
-                 Names& names) {
-  std::optional<Names> columns = needed_columns(context, word, commands);
-  if (!columns) return false;
-  names = *std::move(columns);
-  std::erase_if(names, [](const std::string& name) { return name.starts_with('_'); });
-  return !names.empty() || context.fail_here(fmt::format("{} needs a field", word));
-}
-
-bool add_as_text(Context& context, Span place, const std::string& text,
-                 std::vector<Command>& commands) {
-  const auto parsed = parse("| " + text, {.level = context.options.level});
-  if (const auto* errors = std::get_if<std::vector<ParseError>>(&parsed))
-    return context.fail(place, errors->front().message, errors->front().suggestion);
-  const std::vector<Command>& more = std::get<Query>(parsed).main->commands;
-  commands.insert(commands.end(), more.begin(), more.end());
-  return true;
 }
 
 std::string regex_of_text(std::string_view text) {
@@ -166,6 +139,14 @@ ExprPtr Rewriter::binary(ExprPtr left, Op op, ExprPtr right) const {
                .args = {std::move(left), std::move(right)}});
 }
 
+ExprPtr Rewriter::all(std::vector<ExprPtr> conditions) const {
+  return node({.kind = ExprKind::kAnd, .args = std::move(conditions)});
+}
+
+ExprPtr Rewriter::replaced(ExprPtr text, std::string regex, std::string replacement) const {
+  return call("replace", {std::move(text), value(std::move(regex)), value(std::move(replacement))});
+}
+
 Aggregate Rewriter::aggregate(std::string function, ExprPtr argument, std::string output) const {
   return {.function = std::move(function),
           .argument = std::move(argument),
@@ -192,6 +173,14 @@ void Rewriter::eval(std::string name, ExprPtr expr) {
     add("eval", EvalCommand{});
   std::get<EvalCommand>(commands_.back().node)
       .assignments.push_back({std::move(name), std::move(expr), span_});
+}
+
+void Rewriter::set_text(const std::string& name, ExprPtr expr) {
+  if (name != "_time") return eval(name, std::move(expr));
+  const std::optional<Names> columns = known_columns(commands_);
+  eval("_time_text", std::move(expr));
+  add("rename", RenameCommand{{{"_time_text", name, span_}}});
+  if (columns && std::ranges::count(*columns, name) > 0) table(*columns);
 }
 
 void Rewriter::where(ExprPtr condition) { add("where", WhereCommand{std::move(condition)}); }

@@ -16,20 +16,10 @@ using Names = std::vector<std::string>;
 
 // The columns that rows have behind `commands`; nullopt where they depend on the data.
 std::optional<Names> known_columns(const std::vector<Command>& commands);
-// The same for the command `word`, which cannot do without: it records an error.
-std::optional<Names> needed_columns(Context& context, std::string_view word,
-                                    const std::vector<Command>& commands);
-// Those of them that do not begin with `_`, at least one.
-bool own_columns(Context& context, std::string_view word, const std::vector<Command>& commands,
-                 Names& names);
 
 // A regular expression that matches exactly this text, and a replacement that gives it.
 std::string regex_of_text(std::string_view text);
 std::string replacement_of_text(std::string_view text);
-
-// Appends the commands of `text`, which is in the default dialect. Errors are reported at `place`.
-bool add_as_text(Context& context, Span place, const std::string& text,
-                 std::vector<Command>& commands);
 
 // Appends to `commands`. What it makes has the place of the token at which it was constructed.
 class Rewriter {
@@ -43,6 +33,8 @@ class Rewriter {
   ExprPtr value(Literal literal) const;
   ExprPtr call(std::string name, std::vector<ExprPtr> args) const;
   ExprPtr binary(ExprPtr left, Op op, ExprPtr right) const;
+  ExprPtr all(std::vector<ExprPtr> conditions) const;  // Two or more.
+  ExprPtr replaced(ExprPtr text, std::string regex, std::string replacement) const;
   Aggregate aggregate(std::string function, ExprPtr argument, std::string output) const;
   std::vector<ByKey> keys(const Names& names) const;
 
@@ -51,6 +43,8 @@ class Rewriter {
     commands_.push_back({.node = std::move(node), .name = std::move(name)});
   }
   void eval(std::string name, ExprPtr expr);
+  // Like eval, but `_time` is not converted back to a timestamp.
+  void set_text(const std::string& name, ExprPtr expr);
   void where(ExprPtr condition);
   void sort(const Names& names);
   void table(const Names& names);

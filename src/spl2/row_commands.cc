@@ -1,5 +1,7 @@
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <span>
 #include <utility>
 
 #include "spl2/ascii_case.h"
@@ -90,13 +92,60 @@ bool parse_sort_key(Context& context, SortHelpers& helpers, SortKey& key) {
   const bool sign = accept_sign(cursor, key.descending);
   if (!parse_sorted_field(context, helpers, key.field)) return false;
   key.of_levels = context.level_fields.contains(key.field);
-  if (!sign && !context.at_command_end()) {
+  if (!sign && !context.at_command_end() && !context.splunk()) {
     if (cursor.accept_keyword("desc"))
       key.descending = true;
     else
       cursor.accept_keyword("asc");
   }
   key.span = cursor.span_from(start);
+  return true;
+}
+
+// In Splunk, a final `desc` or `d` reverses all keys. Elsewhere it belongs to its key.
+void accept_reversal(Context& context, std::vector<SortKey>& keys) {
+  Cursor& cursor = context.cursor;
+  const std::size_t start = cursor.position();
+  const std::string word = to_lower(cursor.peek_word());
+  if (word != "desc" && word != "d" && word != "asc") return;
+  cursor.accept_keyword(word);
+  const bool is_final = context.at_command_end() || at_option(context);
+  if (!is_final &&
+      (word == "d" || (cursor.peek() != ',' && !is_space(cursor.at(cursor.position() - 1)))))
+    return cursor.seek(start);
+  if (word == "asc") return;
+  for (SortKey& key : std::span(keys).last(is_final ? keys.size() : 1))
+    key.descending = !key.descending;
+}
+
+// Splunk's `head (CONDITION)`: the rows before the first one for which it does not hold.
+bool parse_head_while(Context& context, std::vector<Command>& commands) {
+  Rewriter out(context, commands);
+  ExprPtr condition;
+  std::optional<std::uint64_t> limit;
+  bool keeps_last = false;
+  bool null_holds = false;
+  while (!context.at_command_end()) {
+    if (context.cursor.peek() == '(' && !condition) {
+      if (condition = parse_expression(context); !condition) return false;
+      continue;
+    }
+    std::optional<std::string> name = "limit";
+    if (at_option(context)) name = read_option_name(context, "head", {"limit", "keeplast", "null"});
+    if (!name ||
+        !(*name == "limit" ? (limit = read_count(context)).has_value()
+                           : read_bool(context, *name == "null" ? null_holds : keeps_last)))
+      return false;
+  }
+  if (limit || !condition) out.add("head", HeadCommand{limit.value_or(HeadCommand().count)});
+  if (!condition) return true;
+  const ExprPtr holds = out.call("coalesce", {condition, out.value(null_holds)});
+  const ExprPtr fails = out.call("if", {holds, out.value({}), out.value(1)});
+  out.add("streamstats", StreamstatsCommand{.current = !keeps_last,
+                                            .aggregates = {out.aggregate("sum", fails, "_failed")},
+                                            .by = {}});
+  out.where(out.call("isnull", {out.field("_failed")}));
+  out.remove({"_failed"});
   return true;
 }
 
@@ -111,8 +160,9 @@ bool parse_sort_keys(Context& context, std::vector<Command>& commands) {
     if (!keys.empty() && !after_comma) context.hint(key.span, "separate sort keys with commas");
     keys.push_back(std::move(key));
     if (!context.allows_names(keys.size())) return false;
+    if (context.splunk()) accept_reversal(context, keys);
     after_comma = cursor.accept(',');
-  } while (after_comma || !(context.at_command_end() || at_option(context)));
+  } while ((after_comma && !context.splunk()) || !(context.at_command_end() || at_option(context)));
   helpers.out.add("sort", SortCommand{std::move(keys)});
   if (!helpers.made.empty()) helpers.out.remove(helpers.made);
   return true;
@@ -122,7 +172,17 @@ bool parse_sort_keys(Context& context, std::vector<Command>& commands) {
 
 bool parse_head_command(Context& context, std::string_view word, std::vector<Command>& commands) {
   std::uint64_t count = 10;
-  if (!parse_row_count(context, word, count)) return false;
+  const std::size_t start = context.cursor.position();
+  const auto at_condition = [&] {
+    return word == "head" && (context.cursor.peek() == '(' ||
+                              (at_option(context) && !context.cursor.next_is("limit")));
+  };
+  if (!at_condition() && !parse_row_count(context, word, count)) return false;
+  if (at_condition()) {
+    context.cursor.seek(start);
+    context.seen_options.clear();
+    return parse_head_while(context, commands);
+  }
   if (word == "tail")
     commands.push_back({.node = TailCommand{count}, .name = "tail"});
   else
@@ -134,17 +194,21 @@ bool parse_head_command(Context& context, std::string_view word, std::vector<Com
 bool parse_sort_command(Context& context, std::string_view, std::vector<Command>& commands) {
   Cursor& cursor = context.cursor;
   std::optional<std::uint64_t> limit;
-  if (is_digit(cursor.peek())) {
+  if (is_digit(cursor.peek()) && std::ranges::all_of(cursor.peek_word(), is_digit)) {
     const Span span = context.token_span();
     limit = read_count(context);
     if (!limit) return false;
+    cursor.accept(',');
     context.hint(span, *limit == 0
                            ? "sort 0 is not needed: sort keeps all rows"
                            : fmt::format("sort {0} is read as sort ... | head {0}", *limit));
   }
   if (context.at_command_end()) return context.fail_here("sort needs a field", "sort -field");
-  if (cursor.next_is("by") && is_space(cursor.at(cursor.position() + 2)))
-    return context.fail(context.token_span(), "sort takes its fields without 'by'", "sort field");
+  if (cursor.next_is("by") && is_space(cursor.at(cursor.position() + 2))) {
+    if (!context.splunk())
+      return context.fail(context.token_span(), "sort takes its fields without 'by'", "sort field");
+    cursor.accept_keyword("by");
+  }
   const auto read_limit = [&] {
     return !at_option(context) ||
            (read_option_name(context, "sort", {"limit"}) && (limit = read_count(context)));

@@ -5,7 +5,9 @@
 #include <utility>
 
 #include "spl2/command_parsers.h"
+#include "spl2/deferred.h"
 #include "spl2/field_list_parser.h"
+#include "spl2/name_patterns.h"
 #include "spl2/option_parser.h"
 #include "spl2/rewriter.h"
 
@@ -22,13 +24,14 @@ struct Totals {
   std::string name = "Total";
   std::string label = "Total";
   std::string label_field{};
+  std::vector<FieldName> patterns{};
   Names fields{};
 };
 
 bool read_totals(Context& context, std::string_view word, Totals& totals) {
   while (!context.at_command_end()) {
     if (!at_option(context)) {
-      if (!parse_names(context, word, "", totals.fields)) return false;
+      if (!read_name_patterns(context, "", totals.patterns)) return false;
       continue;
     }
     const std::optional<std::string> name =
@@ -41,10 +44,11 @@ bool read_totals(Context& context, std::string_view word, Totals& totals) {
                                                 : read_field(context, totals.label_field);
     if (!is_read) return false;
   }
-  return context.allows_names(totals.fields.size());
+  return true;
 }
 
 void add_row_totals(Rewriter& out, const Totals& totals) {
+  if (totals.fields.empty()) return out.eval(totals.name, out.value({}));
   std::vector<ExprPtr> numbers;
   ExprPtr sum;
   for (const std::string& name : totals.fields) {
@@ -136,44 +140,59 @@ bool parse_totals_command(Context& context, std::string_view word, std::vector<C
   Rewriter out(context, commands);
   Totals totals{.of_rows = word == "addtotals", .of_columns = word != "addtotals"};
   if (!read_totals(context, word, totals)) return false;
-  if (totals.fields.empty() && totals.of_rows && !totals.of_columns) {
+  if (totals.patterns.empty() && totals.of_rows && !totals.of_columns) {
     if (const std::optional<std::size_t> chart = find_chart(commands)) {
       add_chart_totals(out, totals, commands, *chart);
       return true;
     }
   }
-  if (totals.fields.empty() && !own_columns(context, word, commands, totals.fields)) return false;
+  if (totals.patterns.empty()) totals.patterns = all_visible_columns();
+  totals.fields = matching_columns(context, commands, totals.patterns);
+  Names columns = totals.of_columns ? input_columns(context, commands) : Names();
+  if (!context.allows_names(std::max(totals.fields.size(), columns.size()))) return false;
   if (totals.of_rows) {
     add_row_totals(out, totals);
     totals.fields.push_back(totals.name);
+    if (!has_name(columns, totals.name)) columns.push_back(totals.name);
   }
-  if (!totals.of_columns) return true;
-  const std::optional<Names> columns = needed_columns(context, word, commands);
-  if (columns) add_column_totals(out, totals, *columns);
-  return columns.has_value();
+  if (totals.of_columns && !columns.empty()) add_column_totals(out, totals, std::move(columns));
+  return true;
 }
 
 bool parse_transpose_command(Context& context, std::string_view word,
                              std::vector<Command>& commands) {
   Rewriter out(context, commands);
-  std::optional<std::uint64_t> rows = 0;
-  if (is_digit(context.cursor.peek()) && !(rows = read_count(context))) return false;
+  constexpr std::uint64_t kSplunkRows = 5;
+  std::optional<std::uint64_t> rows = context.splunk() ? kSplunkRows : 0;
   std::string first_column = "column";
   std::string header;
-  while (at_option(context)) {
-    const auto name = read_option_name(context, word, {"column_name", "header_field"});
-    if (!name || !read_field(context, *name == "column_name" ? first_column : header)) return false;
+  bool includes_empty = true;
+  while (at_option(context) || is_digit(context.cursor.peek())) {
+    if (!at_option(context)) {
+      if (rows = read_count(context); !rows) return false;
+      continue;
+    }
+    const auto name =
+        read_option_name(context, word, {"column_name", "header_field", "include_empty"});
+    if (!name || !(*name == "include_empty"
+                       ? read_bool(context, includes_empty)
+                       : read_field(context, *name == "column_name" ? first_column : header)))
+      return false;
   }
-  std::optional<Names> columns = needed_columns(context, word, commands);
-  if (!columns) return false;
-  std::erase(*columns, header);
-  if (columns->empty()) return context.fail(out.span(), "transpose needs another column");
+  Names columns = input_columns(context, commands);
+  if (!context.input_needs.columns) std::erase(columns, header);
+  if (!context.allows_names(columns.size())) return false;
+  if (columns.empty()) {
+    out.add("head", HeadCommand{0});
+    return true;
+  }
   if (*rows > 0) out.add("head", HeadCommand{*rows});
   out.add("streamstats",
           StreamstatsCommand{.aggregates = {out.aggregate("count", nullptr, "_row")}, .by = {}});
   out.eval("_row", header.empty() ? out.binary(out.value("row "), Op::kConcat, out.field("_row"))
                                   : out.field(header));
-  out.unpivot(*columns);
+  out.unpivot(columns);
+  if (!includes_empty) out.where(out.call("isnotnull", {out.field(Rewriter::kValue)}));
   out.eval(first_column, out.field(Rewriter::kName));
   out.add("xyseries", XyseriesCommand{first_column, "_row", Rewriter::kValue, out.span()});
   return true;
@@ -219,18 +238,26 @@ bool parse_delta_command(Context& context, std::string_view word, std::vector<Co
   return true;
 }
 
-bool parse_filldown_command(Context& context, std::string_view word,
-                            std::vector<Command>& commands) {
+bool parse_filldown_command(Context& context, std::string_view, std::vector<Command>& commands) {
   Rewriter out(context, commands);
-  Names names;
-  if (!(context.at_command_end() ? own_columns(context, word, commands, names)
-                                 : parse_names(context, word, "", names)))
+  std::vector<FieldName> patterns;
+  if (context.at_command_end())
+    patterns = all_visible_columns();
+  else if (!read_name_patterns(context, "", patterns))
     return false;
+  const Names names = matching_columns(context, commands, patterns);
+  if (!context.allows_names(names.size())) return false;
+  if (names.empty()) return true;
   StreamstatsCommand command;
   for (const std::string& name : names)
-    if (std::ranges::count(command.aggregates, name, &Aggregate::output) == 0)
-      command.aggregates.push_back(out.aggregate("last", out.field(name), name));
+    command.aggregates.push_back(out.aggregate("last", out.field(name), "_last_" + name));
   out.add("streamstats", std::move(command));
+  // last() keeps one element of a list, so rows that have a value keep their own.
+  Names helpers;
+  for (const std::string& name : names)
+    out.eval(name, out.call("coalesce",
+                            {out.field(name), out.field(helpers.emplace_back("_last_" + name))}));
+  out.remove(helpers);
   return true;
 }
 

@@ -23,10 +23,14 @@ class Top {
       if (!read_argument()) return false;
     if (fields_.empty()) return context_.fail_here(fmt::format("{} needs a field", word_));
     if (count_.name == percent_.name) return fail_same_name(out_.span(), count_.name);
+    const std::uint64_t limit = has_other_ ? std::exchange(limit_, kAll) : kAll;
     if (fields_.size() == 1)
       out_.add(word_, TopCommand{word_ == "rare", limit_, fields_.front(), by_});
     else
       count_combinations();
+    if (limit < kAll) add_other_row(limit);
+    if (context_.splunk() && percent_.is_shown)
+      out_.eval("percent", out_.call("round", {out_.field("percent"), out_.value(6)}));
     return finish_column("count", count_) && finish_column("percent", percent_);
   }
 
@@ -45,8 +49,10 @@ class Top {
     if (has_limit_ && (is_number || (at_option(context_) && cursor.next_is("limit"))))
       return context_.fail(context_.token_span(), "the limit is given twice");
     if (is_number) return read_limit();
+    if (context_.splunk() && cursor.accept(',')) return true;
     if (at_option(context_)) return read_option();
     if (fields_.empty()) return read_names(fields_);
+    if (context_.splunk() && !cursor.next_is("by")) return read_names(by_.empty() ? fields_ : by_);
     if (!cursor.next_is("by"))
       return context_.fail_here(fmt::format("unexpected text in {}", word_));
     if (!by_.empty()) return fail_second_by(context_, by_.back());
@@ -64,13 +70,11 @@ class Top {
   bool read_option() {
     const std::optional<std::string> name = read_option_name(
         context_, word_,
-        {"limit", "showcount", "showperc", "countfield", "percentfield", "useother"});
+        {"limit", "showcount", "showperc", "countfield", "percentfield", "useother", "otherstr"});
     if (!name) return false;
     if (*name == "limit") return read_limit();
-    if (bool has_other = false; *name == "useother")
-      return read_bool(context_, has_other) &&
-             (!has_other || context_.fail(out_.span(), fmt::format("{} has no OTHER row", word_),
-                                          "limit=0, for all values"));
+    if (*name == "useother") return read_bool(context_, has_other_);
+    if (*name == "otherstr") return read_text(context_, other_);
     Column& column = name->find("count") != std::string::npos ? count_ : percent_;
     return name->starts_with("show") ? read_bool(context_, column.is_shown)
                                      : read_field(context_, column.name);
@@ -125,6 +129,26 @@ class Top {
       out_.add("dedup", DedupCommand{limit_, by_});
   }
 
+  void add_other_row(std::uint64_t limit) {
+    out_.add("streamstats",
+             StreamstatsCommand{.aggregates = {out_.aggregate("count", nullptr, "_rank")},
+                                .by = out_.keys(by_)});
+    const ExprPtr rank = out_.field("_rank");
+    const ExprPtr last = out_.value(static_cast<std::int64_t>(limit));
+    const ExprPtr is_rest = out_.binary(rank, Op::kGt, last);
+    for (const std::string& name : fields_)
+      out_.eval(name, out_.call("if", {is_rest, out_.value(other_), out_.field(name)}));
+    out_.eval("_rank",
+              out_.call("if", {is_rest, out_.binary(last, Op::kAdd, out_.value(1)), rank}));
+    Names keys = by_;
+    keys.emplace_back("_rank");
+    keys.insert(keys.end(), fields_.begin(), fields_.end());
+    out_.add("stats", StatsCommand{{out_.aggregate("sum", out_.field("count"), "count"),
+                                    out_.aggregate("sum", out_.field("percent"), "percent")},
+                                   out_.keys(keys)});
+    out_.remove({"_rank"});
+  }
+
   bool finish_column(const std::string& name, const Column& column) {
     const bool is_renamed = column.is_shown && column.name != name;
     if (is_renamed && (is_key(column.name) || column.name == "percent"))
@@ -141,6 +165,8 @@ class Top {
   Names by_;
   std::uint64_t limit_ = TopCommand().limit;
   bool has_limit_ = false;
+  bool has_other_ = false;
+  std::string other_ = "OTHER";
   Column count_{"count"};
   Column percent_{"percent"};
 };
@@ -149,7 +175,7 @@ class Top {
 
 bool parse_top_command(Context& context, std::string_view word, std::vector<Command>& commands) {
   if (word == "top" && at_ranking(context)) return parse_topby_command(context, word, commands);
-  return Top(context, word, commands).parse();
+  return Top(context, word.ends_with("rare") ? "rare" : "top", commands).parse();
 }
 
 }  // namespace lynxdb::spl2

@@ -38,6 +38,22 @@ struct DeclaredTraits {
   Traits operator()(const RegexCommand& /*unused*/) const { return kFilter; }
   Traits operator()(const EvalCommand& /*unused*/) const { return kSetsFields; }
   Traits operator()(const RenameCommand& /*unused*/) const { return kSetsFields; }
+  Traits operator()(const GlobRenameCommand& /*unused*/) const { return kSetsFields; }
+  Traits operator()(const SetFieldCommand& /*unused*/) const { return kSetsFields; }
+  Traits operator()(const TrendlineCommand& /*unused*/) const { return kAnnotates; }
+  Traits operator()(const MakeresultsCommand& /*unused*/) const { return kReshapes; }
+  Traits operator()(const AppendpipeCommand& /*unused*/) const { return kReshapes; }
+  Traits operator()(const MapCommand& /*unused*/) const { return kReshapes; }
+  // It waits for facts about its input, so it neither streams nor aggregates beside the source.
+  Traits operator()(const DeferredCommand& deferred) const {
+    Traits all = kAnnotates;
+    for (const Command& command : deferred.sample->commands) {
+      const Traits each = traits_of(command);
+      all = {kManyRows, std::max(all.count, each.count), std::max(all.order, each.order),
+             std::max(all.output, each.output), std::max(all.effect, each.effect)};
+    }
+    return all;
+  }
   Traits operator()(const RexCommand& /*unused*/) const { return kSetsFields; }
   Traits operator()(const UnpackCommand& /*unused*/) const { return kSetsFields; }
   Traits operator()(const PackCommand& /*unused*/) const { return kSetsFields; }
@@ -102,6 +118,7 @@ Traits traits_of(const Command& command) {
 
 bool makes_rows(const Command& command) {
   return std::holds_alternative<MultisearchCommand>(command.node) ||
+         std::holds_alternative<MakeresultsCommand>(command.node) ||
          std::holds_alternative<InputLookupCommand>(command.node);
 }
 
@@ -127,6 +144,9 @@ Traits traits_of_word(std::string_view word) {
 std::span<const PipelinePtr> subsearches_of(const Command& command) {
   if (const auto* join = std::get_if<JoinCommand>(&command.node)) return {&join->sub, 1};
   if (const auto* append = std::get_if<AppendCommand>(&command.node)) return {&append->sub, 1};
+  if (const auto* pipe = std::get_if<AppendpipeCommand>(&command.node)) return {&pipe->sub, 1};
+  if (const auto* map = std::get_if<MapCommand>(&command.node)) return {&map->sample, 1};
+  if (const auto* later = std::get_if<DeferredCommand>(&command.node)) return {&later->sample, 1};
   if (const auto* multi = std::get_if<MultisearchCommand>(&command.node)) return multi->subs;
   if (!command.inner.empty()) return command.inner;
   return {};

@@ -13,9 +13,9 @@ Table make_table() {
   Table table;
   for (const std::span<const Function> family :
        {conditional_functions(), conversion_functions(), text_functions(), regex_functions(),
-        math_functions(), time_functions(), multivalue_functions(), json_functions(),
-        network_functions(), hash_functions(), list_building_functions(), numeric_functions(),
-        splunk_json_functions()})
+        sed_functions(), math_functions(), time_functions(), multivalue_functions(),
+        json_functions(), network_functions(), hash_functions(), list_building_functions(),
+        numeric_functions(), splunk_json_functions()})
     for (const Function& function : family) table.emplace(function.name, &function);
   return table;
 }

@@ -318,6 +318,11 @@ void RegexReplacement::add_group(std::string_view reference) {
 }
 
 bool RegexReplacement::apply(std::string_view text, std::string& out, std::size_t bytes_max) const {
+  return apply_to_matches(text, 1, std::numeric_limits<std::size_t>::max(), out, bytes_max);
+}
+
+bool RegexReplacement::apply_to_matches(std::string_view text, std::size_t first, std::size_t last,
+                                        std::string& out, std::size_t bytes_max) const {
   // The engine is faster the fewer groups it is asked for.
   boost::container::small_vector<std::string_view, 4> room(groups_used_);
   const std::span<std::string_view> groups(room.data(), room.size());
@@ -325,7 +330,11 @@ bool RegexReplacement::apply(std::string_view text, std::string& out, std::size_
   std::size_t copied = 0;
   bool any = false;
   Regex::TextNotes notes;
-  while (start <= text.size() && regex_->find(text, groups, start, notes)) {
+  for (std::size_t number = 1;
+       number <= last && start <= text.size() && regex_->find(text, groups, start, notes);
+       ++number) {
+    start = Regex::after(text, groups[0]);
+    if (number < first) continue;
     any = true;
     const auto begin = static_cast<std::size_t>(groups[0].data() - text.data());
     out += text.substr(copied, begin - copied);
@@ -334,7 +343,6 @@ bool RegexReplacement::apply(std::string_view text, std::string& out, std::size_
       if (out.size() > bytes_max) return true;
     }
     copied = begin + groups[0].size();
-    start = Regex::after(text, groups[0]);
   }
   if (any) out += text.substr(copied);
   return any;

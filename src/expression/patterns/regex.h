@@ -111,6 +111,9 @@ class RegexReplacement {
   // no match. Stops in the middle when `out` has more than `bytes_max` bytes.
   bool apply(std::string_view text, std::string& out,
              std::size_t bytes_max = std::numeric_limits<std::size_t>::max()) const;
+  // The same for the matches numbered `first` to `last`, counted from 1.
+  bool apply_to_matches(std::string_view text, std::size_t first, std::size_t last,
+                        std::string& out, std::size_t bytes_max) const;
 
  private:
   struct Piece {

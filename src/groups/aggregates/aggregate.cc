@@ -50,6 +50,11 @@ StatesPtr variance(const spl2::Aggregate& aggregate) {
 constexpr std::array kFamilies = {
     Family{"count", make_count, true},
     Family{"sum", plain<make_sum_states>},
+    // Sums, which timechart divides by the length of their bucket.
+    Family{"per_second", plain<make_sum_states>},
+    Family{"per_minute", plain<make_sum_states>},
+    Family{"per_hour", plain<make_sum_states>},
+    Family{"per_day", plain<make_sum_states>},
     Family{"avg", plain<make_avg_states>},
     Family{"min", [](const spl2::Aggregate& a) { return make_min_states(a.of_levels); }},
     Family{"max",

@@ -161,6 +161,8 @@ class Streamstats final : public Operator {
 
 Result<OperatorPtr> make_streamstats(OperatorPtr input, const spl2::StreamstatsCommand& command,
                                      const CompileContext& context, Execution& execution) {
+  if (command.shares_window())
+    return make_shared_window_streamstats(std::move(input), command, context, execution);
   AggregationSpec spec =
       TRY(compile_spec(command.aggregates, command.by, kStreamstatsCommand, context));
   return OperatorPtr(

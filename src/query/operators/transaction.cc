@@ -71,7 +71,7 @@ class TransactionOperator final : public Operator {
         execution_(execution),
         events_(event_order(newest_first), execution, std::string(kTransactionCommand),
                 kEventShare),
-        rows_(command.fields),
+        rows_(command_),
         results_({{std::string(event::kTime), false, {}}, {kOrdinalField, false, {}}}, execution,
                  std::string(kTransactionCommand), kRowShare),
         open_memory_(execution.memory) {}
@@ -158,14 +158,18 @@ class TransactionOperator final : public Operator {
       const std::pair key(highs[row], lows[row]);
       const std::optional<std::int64_t> ns = time_of(*times, row);
       const bool begins = starts && starts->test(row);
+      const bool is_left_out = starts && !begins && !command_.keeps_unstarted;
       if (!open_.empty() && (key != open_key_ || begins || is_full(ns))) {
         const bool goes_on = key == open_key_;
         TRY(close(!ends_));
-        if (!goes_on && starts && !begins) continue;
-      } else if (open_.empty() && starts && !begins) {
+        if (!goes_on && is_left_out) continue;
+      } else if (open_.empty() && is_left_out) {
         continue;
       }
-      if (open_.empty()) open_key_ = key;
+      if (open_.empty()) {
+        open_key_ = key;
+        lacks_start_ = command_.keeps_unstarted && !begins;
+      }
       add_event(batch, row, ns);
       if (ends && ends->test(row)) TRY(close(true));
     }
@@ -205,7 +209,7 @@ class TransactionOperator final : public Operator {
   }
 
   Result<> close(bool closed) {
-    summary_.closed = closed;
+    summary_.closed = closed && !lacks_start_;
     rows_.add(open_, summary_);
     open_.clear();
     summary_ = {};
@@ -244,6 +248,7 @@ class TransactionOperator final : public Operator {
   // The open transaction; none when there are no events.
   std::vector<EventRange> open_;
   std::pair<std::int64_t, std::int64_t> open_key_;
+  bool lacks_start_ = false;
   TransactionSummary summary_;
   base::MemoryReservation open_memory_;
 };

@@ -38,11 +38,11 @@ std::set<std::string> key_fields_of(const std::vector<EventRange>& events) {
 }  // namespace
 
 // A key that has the name of a computed column groups events, but that column is the computed one.
-TransactionRows::TransactionRows(const std::vector<std::string>& key_fields) {
+TransactionRows::TransactionRows(const spl2::TransactionCommand& command) : command_(command) {
   for (const std::string_view name :
        {event::kTime, kDuration, kEventCount, kEarliest, kLatest, kClosed})
     leading_.emplace_back(name);
-  for (const std::string& key : key_fields) {
+  for (const std::string& key : command.fields) {
     if (key == event::kRaw || is_computed(key)) continue;
     key_fields_.push_back(key);
     leading_.push_back(key);
@@ -93,7 +93,7 @@ void TransactionRows::add(const std::vector<EventRange>& events,
   for (Source::Field& field : source_.of_first)
     column(field).append(field.values->view(first.begin));
   add_raw(events);
-  if (events.size() == 1) {
+  if (events.size() == 1 && !command_.lists_all && command_.listed.empty()) {
     for (Source::Field& field : source_.others) {
       for (std::uint32_t row = first.begin; row < first.end; ++row)
         distinct_.add(field.values->view(row));
@@ -101,8 +101,11 @@ void TransactionRows::add(const std::vector<EventRange>& events,
         column(field).append(value);
     }
   } else {
-    for (const std::string& name : key_fields_of(events))
-      if (!is_computed(name)) add_field(name, events);
+    for (const std::string& name : key_fields_of(events)) {
+      const bool is_listed = (command_.lists_all && !name.starts_with('_')) ||
+                             std::ranges::count(command_.listed, name) > 0;
+      if (!is_computed(name)) is_listed ? add_listed(name, events) : add_field(name, events);
+    }
   }
   ++rows_;
 }
@@ -130,6 +133,20 @@ void TransactionRows::add_field(const std::string& name, const std::vector<Event
   }
   const event::Value value = distinct_.take();
   if (!value.is_null()) column(name).append(value);
+}
+
+void TransactionRows::add_listed(const std::string& name, const std::vector<EventRange>& events) {
+  std::vector<event::Value> values;
+  bool has_value = false;
+  for (const EventRange& range : events) {
+    const event::ColumnPtr* source = range.batch->find(name);
+    for (std::uint32_t row = range.begin; row < range.end; ++row) {
+      const bool is_null = source == nullptr || (*source)->is_null(row);
+      has_value = has_value || !is_null;
+      values.push_back(is_null ? event::Value::string(command_.null_text) : (*source)->value(row));
+    }
+  }
+  if (has_value) column(name).append(event::Value::list(std::move(values)));
 }
 
 std::size_t TransactionRows::memory_bytes() const {

@@ -9,6 +9,7 @@
 
 #include "event/event_batch.h"
 #include "query/operators/distinct_values.h"
+#include "spl2/ast.h"
 
 namespace lynxdb::query {
 
@@ -29,7 +30,8 @@ struct TransactionSummary {
 // Belongs to one thread.
 class TransactionRows {
  public:
-  explicit TransactionRows(const std::vector<std::string>& key_fields);
+  // Keeps `command`, which must outlive it.
+  explicit TransactionRows(const spl2::TransactionCommand& command);
 
   void add(const std::vector<EventRange>& events, const TransactionSummary& summary);
   std::size_t rows() const { return rows_; }
@@ -58,9 +60,11 @@ class TransactionRows {
   event::ColumnBuilder& column(const std::string& name);
   event::ColumnBuilder& column(Source::Field& field);
   void add_field(const std::string& name, const std::vector<EventRange>& events);
+  void add_listed(const std::string& name, const std::vector<EventRange>& events);
   void add_raw(const std::vector<EventRange>& events);
   bool is_computed(const std::string& name) const;
 
+  const spl2::TransactionCommand& command_;
   std::vector<std::string> key_fields_;
   std::vector<std::string> leading_;  // Columns in front, in order.
   std::map<std::string, event::ColumnBuilder> columns_;

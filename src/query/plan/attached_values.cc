@@ -47,7 +47,7 @@ std::size_t attached_readers_end(const Plan& plan) {
 // A subsearch without a source inherits `reads_cte`.
 bool searches_foreign_rows(const spl2::Pipeline& pipeline, bool reads_cte) {
   reads_cte = reads_cte || std::ranges::any_of(pipeline.sources, &spl2::SourceName::cte);
-  bool has_foreign_rows = reads_cte;
+  bool has_foreign_rows = reads_cte || pipeline.continues;
   bool has_searched = false;
   for (const spl2::Command& command : pipeline.commands) {
     const bool searches = reads_attached(command);

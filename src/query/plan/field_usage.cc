@@ -7,6 +7,7 @@
 #include "expression/nodes/field.h"
 #include "groups/aggregates/aggregate.h"
 #include "query/operators/ranked_rows.h"
+#include "spl2/globs.h"
 
 namespace lynxdb::query {
 
@@ -95,6 +96,50 @@ struct Before {
     for (const auto& pair : command.pairs) needed.add(pair.from);
     return needed;
   }
+  // With several stars, the old name cannot be derived from the new one.
+  FieldSet operator()(const spl2::GlobRenameCommand& command) {
+    if (std::ranges::count(command.to, '*') > 1) return FieldSet::everything();
+    const std::string prefix = command.to.substr(0, command.to.find('*'));
+    const std::string suffix = command.to.substr(prefix.size() + 1);
+    FieldSet before = needed;
+    for (const std::string& name : needed.names())
+      for (const std::string& stored : stored_fields_of(name))
+        if (stored.size() >= prefix.size() + suffix.size() && stored.starts_with(prefix) &&
+            stored.ends_with(suffix))
+          before.add(spl2::fill_glob(
+              command.from,
+              {stored.substr(prefix.size(), stored.size() - prefix.size() - suffix.size())}));
+    return before;
+  }
+  FieldSet operator()(const spl2::SetFieldCommand& command) {
+    needed.add(fields_of(*command.name_expr));
+    needed.add(fields_of(*command.value));
+    return needed;
+  }
+  FieldSet operator()(const spl2::TrendlineCommand& command) {
+    needed.erase(command.output);
+    needed.add(command.field);
+    return needed;
+  }
+  FieldSet operator()(const spl2::MakeresultsCommand&) { return {}; }
+  FieldSet operator()(const spl2::MapCommand& command) {
+    FieldSet before;
+    for (const std::string& field : command.fields) before.add(field);
+    return before;
+  }
+  FieldSet operator()(const spl2::AppendpipeCommand& command) {
+    needed.add(read_by(*command.sub));
+    return needed;
+  }
+  FieldSet operator()(const spl2::DeferredCommand& command) {
+    return command.needs.columns ? FieldSet::everything() : read_by(*command.sample);
+  }
+  FieldSet read_by(const spl2::Pipeline& pipeline) const {
+    FieldSet before = needed;
+    for (const spl2::Command& command : std::views::reverse(pipeline.commands))
+      before = fields_before(command, std::move(before));
+    return before;
+  }
   FieldSet operator()(const spl2::HeadCommand&) { return needed; }
   FieldSet operator()(const spl2::TailCommand&) { return needed; }
   FieldSet operator()(const spl2::ReverseCommand&) { return needed; }
@@ -119,7 +164,10 @@ struct Before {
     return needed;
   }
   FieldSet operator()(const spl2::StreamstatsCommand& command) {
+    if (command.reset_after) needed.add(fields_of(*command.reset_after));
     for (const spl2::Aggregate& aggregate : command.aggregates) needed.erase(aggregate.output);
+    if (command.reset_before) needed.add(fields_of(*command.reset_before));
+    if (command.time_window_ns > 0) needed.add(event::kTime);
     add_aggregates(command.aggregates, needed);
     add_keys(command.by, needed);
     return needed;

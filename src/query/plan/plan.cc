@@ -47,6 +47,7 @@ bool ignores_order(const spl2::Aggregate& aggregate) {
   static constexpr std::array<std::string_view, 13> kNames{
       "avg",   "count", "dc",     "estdc", "max", "min", "perc",
       "range", "stdev", "stdevp", "sum",   "var", "varp"};
+  if (aggregate.function.starts_with("per_")) return true;
   // Older nodes have never sent the states of these.
   static constexpr std::array<std::string_view, 3> kFromLevel6{"mode", "sumsq", "values"};
   return std::ranges::count(kNames, aggregate.function) > 0 ||

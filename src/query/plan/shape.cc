@@ -84,6 +84,28 @@ struct After {
     for (const auto& pair : command.pairs) shape.made.erase(pair.from);
     for (const auto& pair : command.pairs) add_column(shape, pair.to);
   }
+  void operator()(const spl2::GlobRenameCommand&) { shape.columns.reset(); }
+  void operator()(const spl2::SetFieldCommand&) { shape.columns.reset(); }
+  void operator()(const spl2::TrendlineCommand& command) { add_column(shape, command.output); }
+  void operator()(const spl2::MakeresultsCommand&) {
+    fixed(ResultType::kAggregate);
+    add_column(shape, "_time");
+  }
+  void operator()(const spl2::MapCommand& command) { open(shape_of(*command.sample, cte).type); }
+  void operator()(const spl2::AppendpipeCommand& command) {
+    const Shape added = continued(*command.sub);
+    shape = either(std::move(shape), added);
+  }
+  void operator()(const spl2::DeferredCommand& command) {
+    shape = continued(*command.sample);
+    if (command.needs.columns) shape.columns.reset();
+  }
+  Shape continued(const spl2::Pipeline& pipeline) const {
+    Shape result = shape;
+    for (const spl2::Command& command : pipeline.commands)
+      result = shape_after(command, std::move(result), cte);
+    return result;
+  }
   void operator()(const spl2::StatsCommand& command) {
     fixed(ResultType::kAggregate);
     for (const spl2::ByKey& key : command.by) add_column(shape, key.output);

@@ -42,6 +42,14 @@ struct ToTransform {
   Result<TransformPtr> operator()(const spl2::RenameCommand& command) const {
     return make_rename(command);
   }
+  Result<TransformPtr> operator()(const spl2::GlobRenameCommand& command) const {
+    return make_glob_rename(command);
+  }
+  Result<TransformPtr> operator()(const spl2::SetFieldCommand& command) const {
+    ExpressionPtr name = TRY(compile(*command.name_expr, context.now_ns));
+    return make_set_field(std::move(name),
+                          TRY(compile(*command.value, context.now_ns, context.upstream_columns)));
+  }
   Result<TransformPtr> operator()(const spl2::RexCommand& command) const {
     return make_rex(command);
   }

@@ -100,6 +100,11 @@ std::set<std::string> fields_read(const spl2::Pipeline& pipeline, Shape shape,
     if (std::holds_alternative<spl2::UnrollCommand>(command.node) ||
         std::holds_alternative<spl2::ExplodeCommand>(command.node) ||
         std::holds_alternative<spl2::UnpackCommand>(command.node) ||
+        std::holds_alternative<spl2::GlobRenameCommand>(command.node) ||
+        std::holds_alternative<spl2::SetFieldCommand>(command.node) ||
+        std::holds_alternative<spl2::DeferredCommand>(command.node) ||
+        std::holds_alternative<spl2::AppendpipeCommand>(command.node) ||
+        std::holds_alternative<spl2::MapCommand>(command.node) ||
         std::holds_alternative<spl2::JoinCommand>(command.node) ||
         std::holds_alternative<spl2::AppendCommand>(command.node) || spl2::makes_rows(command) ||
         std::holds_alternative<spl2::TimechartCommand>(command.node) ||

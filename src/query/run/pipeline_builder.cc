@@ -140,10 +140,13 @@ Result<> PipelineBuilder::check() {
 }
 
 Result<> PipelineBuilder::check_pipeline(const spl2::Pipeline& pipeline,
-                                         const Sources& default_sources) {
+                                         const Sources& default_sources, const Shape& input) {
   TRY(check_single_writes(pipeline));
   const Sources sources = sources_of(pipeline, default_sources);
-  const std::vector<Shape> shapes = shapes_along(pipeline, sources, ctes_.lookup());
+  std::vector<Shape> shapes = shapes_along(pipeline, sources, ctes_.lookup());
+  for (std::size_t i = 0; pipeline.continues && i < shapes.size(); ++i)
+    shapes[i] =
+        i == 0 ? input : shape_after(pipeline.commands[i - 1], shapes[i - 1], ctes_.lookup());
   for (std::size_t i = 0; i < pipeline.commands.size(); ++i) {
     const spl2::Command& command = pipeline.commands[i];
     const Shape& shape = shapes[i];
@@ -155,8 +158,11 @@ Result<> PipelineBuilder::check_pipeline(const spl2::Pipeline& pipeline,
         std::holds_alternative<spl2::ContextCommand>(command.node))
       execution_.hints.add(
           "context returns the newest event first: add | reverse to read in file order");
+    // The placeholder columns of a deferred command must not cause hints.
+    Shape passed = shape;
+    if (std::holds_alternative<spl2::DeferredCommand>(command.node)) passed.columns.reset();
     for (const spl2::PipelinePtr& sub : spl2::subsearches_of(command))
-      TRY(check_pipeline(*sub, sources));
+      TRY(check_pipeline(*sub, sources, passed));
   }
   return {};
 }
@@ -514,6 +520,12 @@ Result<OperatorPtr> PipelineBuilder::add_operator(const Plan& plan, std::size_t 
     std::vector<OpenPipeline> subs;
     for (const spl2::PipelinePtr& sub : multi->subs) subs.push_back(open_sub(sub));
     made = make_multisearch(std::move(subs), execution_);
+  } else if (runs_nested_commands(command)) {
+    made = add_nested(plan, i, std::move(input), needed_behind);
+  } else if (const auto* results = std::get_if<spl2::MakeresultsCommand>(&command.node)) {
+    made = make_makeresults(results->count, execution_);
+  } else if (const auto* trendline = std::get_if<spl2::TrendlineCommand>(&command.node)) {
+    made = make_trendline(std::move(input), *trendline, execution_);
   } else if (const auto* table = std::get_if<spl2::InputLookupCommand>(&command.node)) {
     made = TRY(execution_.lookups->read(*table, needed_behind, command.span));
   } else if (spl2::traits_of(command).writes()) {

@@ -31,6 +31,9 @@ struct OpenShard {
   StagePtr stage;
 };
 
+// A deferred command, appendpipe or map.
+bool runs_nested_commands(const spl2::Command& command);
+
 // One per running query; outlives its operators (subsearches are opened late). Belongs to the
 // query's thread, but for `progress`.
 class PipelineBuilder {
@@ -82,7 +85,9 @@ class PipelineBuilder {
                                           const TransformPtr& filter);
   OperatorPtr aggregate(const Plan& plan, std::size_t place, OpenShard shard);
   Rereading rereading(const Plan& plan, std::size_t place, const FieldSet& needed);
-  Result<> check_pipeline(const spl2::Pipeline& pipeline, const Sources& default_sources);
+  // `input`: the shape that a pipeline which `continues` starts with.
+  Result<> check_pipeline(const spl2::Pipeline& pipeline, const Sources& default_sources,
+                          const Shape& input = {});
   // These two are in lookup_binding.cc.
   static Result<> check_single_writes(const spl2::Pipeline& pipeline);
   Result<> bind_tables(Plan& plan, FieldSet needed);
@@ -94,6 +99,12 @@ class PipelineBuilder {
   Result<SourcePtr> open_source(const Plan& plan);
   Result<SourcePtr> open_stored(const Sources& names, const ScanRequest& request);
   Result<SourcePtr> open_cte(const std::string& name);
+  OperatorPtr add_nested(const Plan& plan, std::size_t place, OperatorPtr input,
+                         const FieldSet& needed);
+  // Runs `commands` on `rows` as if they stood at `place` of the plan.
+  Result<OperatorPtr> continue_pipeline(Plan plan, std::size_t place, OperatorPtr rows,
+                                        const std::vector<spl2::Command>& commands,
+                                        const FieldSet& needed);
   Result<OperatorPtr> add_operator(const Plan& plan, std::size_t i, OperatorPtr input,
                                    const FieldSet& needed_behind, std::shared_ptr<JoinAhead> ahead);
 

@@ -67,6 +67,7 @@ spl2::Command eval_command(std::string field, ExprPtr value) {
 Reading totals_reading(const spl2::TimechartCommand& timechart, Reading reading) {
   spl2::Aggregate total = timechart.aggregates.front();
   total.output = kTotalColumn;
+  if (total.function.starts_with("per_")) total.function = "sum";
   const spl2::ByKey series{timechart.by->expr, kSeriesColumn, timechart.by->span};
   reading.commands.push_back({spl2::StatsCommand{{total}, {series}}, "stats"});
   if (total.function == "sum")

@@ -44,6 +44,8 @@ Result<StagePtr> make_stage(const spl2::TimechartCommand& command, const Compile
   options.series = context.series;
   options.use_other = command.use_other;
   options.use_null = command.use_null;
+  options.null_name = command.null_name;
+  options.other_name = command.other_name;
   options.fill = command.fill;
   options.long_format = command.long_format;
   options.bins = command.bins;

@@ -23,6 +23,7 @@ class BucketChoice {
   std::vector<std::int64_t> choose(Hints& hints);
   // After choose(): the row of a bucket that was added.
   std::int64_t row_of(std::int64_t start) const;
+  const spl2::TimeSpan& span() const { return wider_.empty() ? *options_.span : wider_.back(); }
 
  private:
   struct Gap {
@@ -31,7 +32,6 @@ class BucketChoice {
     std::int64_t to = 0;
   };
 
-  const spl2::TimeSpan& span() const { return wider_.empty() ? *options_.span : wider_.back(); }
   // Adds the first and last bucket of the searched range, or hints that they have no rows.
   void add_ends(Hints& hints);
   // False when there is no larger span to take.

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "execution/expression_memory.h"
+#include "expression/buckets/time_bucket.h"
 #include "expression/nodes/nodes.h"
 #include "groups/aggregation_impl.h"
 #include "query/operators/xyseries_on_disk.h"
@@ -106,8 +107,16 @@ class TimechartRows final : public Operator {
                    options_.by_span};
     for (const auto& call : calls_)
       for (const std::string& series : series_.names())
-        names_.push_back(column_name(call.aggregate.output, series, calls_.size()));
+        names_.push_back(column_name(call.aggregate.output, shown_name(series), calls_.size()));
     return {};
+  }
+
+  // A name that a real series has would hide that series.
+  std::string shown_name(const std::string& series) const {
+    const std::string& name = series == "NULL"    ? options_.null_name
+                              : series == "OTHER" ? options_.other_name
+                                                  : series;
+    return name.empty() || std::ranges::count(series_.names(), name) > 0 ? series : name;
   }
 
   static std::string column_name(const std::string& aggregate, const std::string& series,
@@ -242,12 +251,36 @@ class TimechartRows final : public Operator {
   ColumnPtr cell_column(std::size_t call, const EventBatch& cells,
                         std::span<const std::uint32_t> picks) const {
     const ColumnPtr column = cells.rows() == 0 ? Column::nulls(0) : cells.fields()[call + 2].column;
+    if (const std::string& function = calls_[call].aggregate.function; function.starts_with("per_"))
+      return rates_of(*event::take(column, picks), function);
     if (!counts(calls_[call].aggregate)) return event::take(column, picks);
     // Nothing to count is 0, not null.
     std::vector<std::int64_t> values(picks.size());
     for (std::size_t row = 0; row < picks.size(); ++row)
       if (picks[row] != event::kNoRow) values[row] = column->int_values()[picks[row]];
     return Column::ints(std::move(values));
+  }
+
+  // Buckets differ in length: months, and days on which clocks change.
+  ColumnPtr rates_of(const Column& sums, std::string_view function) const {
+    const double unit_s = function == "per_day"      ? 86'400
+                          : function == "per_hour"   ? 3'600
+                          : function == "per_minute" ? 60
+                                                     : 1;
+    event::ColumnBuilder rates;
+    for (std::size_t row = 0; row < sums.size(); ++row) {
+      const std::int64_t start_ns = buckets_[begin_ + row];
+      const auto end_ns = next_bucket(start_ns, choice_.span(), options_.zone);
+      const event::ValueView sum = sums.view(row);
+      if (sum.is_null() || !end_ns) {
+        rates.append_null();
+        continue;
+      }
+      const double total =
+          sum.type() == event::Type::kInt ? static_cast<double>(sum.as_int()) : sum.as_float();
+      rates.append_float(total * unit_s / event::epoch_seconds(*end_ns - start_ns));
+    }
+    return rates.finish();
   }
 
   std::unique_ptr<MergedGroups> groups_;  // Until there are cells.

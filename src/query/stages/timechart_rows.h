@@ -20,6 +20,8 @@ struct TimechartOptions {
   std::optional<std::vector<std::string>> series;  // As in CompileContext.
   bool use_other = true;
   bool use_null = true;
+  std::string null_name = "NULL";
+  std::string other_name = "OTHER";
   bool fill = true;
   bool long_format = false;
   std::uint64_t bins = 0;  // These four as in TimechartCommand.

@@ -25,6 +25,8 @@ struct EvalAssignment {
 TransformPtr make_eval(std::vector<EvalAssignment> assignments);
 TransformPtr make_fields(const spl2::FieldsCommand& command);  // fields, table
 TransformPtr make_rename(const spl2::RenameCommand& command);
+TransformPtr make_glob_rename(const spl2::GlobRenameCommand& command);
+TransformPtr make_set_field(ExpressionPtr name, ExpressionPtr value);
 Result<TransformPtr> make_rex(const spl2::RexCommand& command);
 // `now_ns` completes timestamps without a year in rows without `_time`.
 Result<TransformPtr> make_unpack(const spl2::UnpackCommand& command, std::int64_t now_ns);
