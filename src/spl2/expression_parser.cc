@@ -139,6 +139,7 @@ ExprPtr parse_number_literal(Context& context, std::size_t start) {
 
 ExprPtr parse_unary(Context& context) {
   Cursor& cursor = context.cursor;
+  if (cursor.peek() == '+' && is_digit(cursor.at(cursor.position() + 1))) cursor.accept('+');
   if (cursor.peek() != '-') return parse_field_suffix(context, parse_primary(context));
   const NestingGuard guard(context);
   if (!guard.allowed()) return nullptr;

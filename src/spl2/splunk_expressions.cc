@@ -5,6 +5,8 @@
 
 #include "spl2/ascii_case.h"
 #include "spl2/expression_nodes.h"
+#include "spl2/expression_parser.h"
+#include "spl2/functions.h"
 
 namespace lynxdb::spl2 {
 namespace {
@@ -57,6 +59,13 @@ ExprPtr parse_splunk_operand(Context& context) {
     const bool is_field = cursor.at(end) == '$' && !name.empty() && is_name_char(name.back()) &&
                           !is_name_char(cursor.at(end + 1));
     return is_field ? field_up_to(context, name, end + 1) : nullptr;
+  }
+  // `host.lower(x)`: no function has a dot in its name.
+  if (const std::size_t call = call_name_end(cursor, start); call > start && !context.splunk()) {
+    const std::string_view name = cursor.text().substr(start, call - start);
+    const std::size_t dot = name.rfind('.');
+    if (dot != std::string_view::npos && find_function(to_lower(name.substr(dot + 1))) != nullptr)
+      return field_up_to(context, std::string(name.substr(0, dot)), start + dot);
   }
   if (!context.splunk()) return nullptr;
   if (c == '"' || c == '\'') return parse_splunk_quotes(context);

@@ -9,8 +9,9 @@
 
 namespace lynxdb::spl2 {
 
-// In both dialects `.5` and `$a field$`. In Splunk's also 'a field', a string with its escapes, and
-// the `a` of `a.b`, in which the dot concatenates. Otherwise null, and nothing is read.
+// In both dialects `.5`, `$a field$` and the `a` of `a.lower(b)`. In Splunk's also 'a field', a
+// string with its escapes, and the `a` of `a.b`, in which the dot concatenates. Otherwise null, and
+// nothing is read.
 ExprPtr parse_splunk_operand(Context& context);
 
 // The operand of NOT: in Splunk, NOT of an unknown condition is true.
