@@ -48,12 +48,13 @@ std::vector<ScriptCase> read_script(const std::filesystem::path& path) {
         options = read_options(head.substr(6));
         events.clear();
         ++event_section;
-      } else if (head.starts_with("query: ")) {
+      } else if (head.starts_with("query: ") || head.starts_with("splunk query: ")) {
         section = "query";
         cases.emplace_back();
-        cases.back().name = head.substr(7);
+        cases.back().name = head.substr(head.find(": ") + 2);
         cases.back().line = number;
         cases.back().options = options;
+        if (head.starts_with("splunk")) cases.back().options.dialect = spl2::Dialect::kSplunk;
         cases.back().events = events;
         cases.back().event_section = event_section;
       } else if (!cases.empty() && (head == "rows" || head == "rows unordered")) {

@@ -4,6 +4,7 @@
 //                           lines until the next section; hold for the queries after it. Labels:
 //                           source (test.log if not given, none if empty), sourcetype, host
 //   == query: what it shows
+//   == splunk query: the same with dialect=splunk
 //   == rows                 NDJSON, compared field by field in this order
 //   == rows unordered       the same, in any order
 //   == error                text that the error must contain

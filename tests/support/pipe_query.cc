@@ -89,7 +89,7 @@ Error rendered(Error error, std::string_view text) {
 
 Result<PipeResult> run_pipe_query(std::string_view lines, std::string_view text,
                                   const PipeOptions& options) {
-  auto parsed = query::parse_query(text);
+  auto parsed = query::parse_query(text, {.dialect = options.dialect});
   if (const auto* errors = std::get_if<std::vector<spl2::ParseError>>(&parsed))
     return Error{ErrorCode::kParse, spl2::render_error(text, errors->front())};
   const auto query = std::make_shared<const spl2::Query>(std::move(std::get<spl2::Query>(parsed)));

@@ -7,6 +7,7 @@
 
 #include "base/result.h"
 #include "query/engine.h"
+#include "spl2/dialect.h"
 
 namespace lynxdb::tests {
 
@@ -27,6 +28,7 @@ struct PipeOptions {
   // time is the later one.
   bool newest_first = false;
   query::OpenSource open{};  // If set, it is read instead of the lines.
+  spl2::Dialect dialect = spl2::Dialect::kLynx;
 };
 
 struct PipeResult {
