@@ -71,6 +71,10 @@ std::vector<Stored> read_all(bool on_their_own) {
   std::vector<Stored> all;
   for (const std::filesystem::path& path : script_files()) {
     const std::string script = path.stem().string();
+    // run_scripts.py runs these on servers.
+    if (script.starts_with("flow_") || script.starts_with("splunk_") ||
+        script.starts_with("unpack_"))
+      continue;
     const bool is_own =
         std::find(std::begin(kOnTheirOwn), std::end(kOnTheirOwn), script) != std::end(kOnTheirOwn);
     if (is_own != on_their_own) continue;
