@@ -37,7 +37,7 @@ Result<event::EventBatch> JoinAhead::apply(event::EventBatch batch) const {
     batch = batch.take(rows);
   }
   if (!joins_) return batch;
-  return combine(std::move(batch), right_rows_, partners);
+  return combine(std::move(batch), right_rows_, partners, command_.overwrite);
 }
 
 }  // namespace lynxdb::query
