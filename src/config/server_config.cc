@@ -146,6 +146,8 @@ void read_query(Reader& in, QueryConfig& query) {
   in.read("query.max_query_length", query.max_query_length_bytes);
   in.read("query.result_cache_bytes", query.result_cache_bytes);
   in.read("query.disabled_shortcuts", query.disabled_shortcuts);
+  std::vector<std::string> definitions;  // Only pipe mode reads these files.
+  in.read("query.definitions", definitions);
   in.read("query.es_match_words", query.es_match_words);
   in.read("query.job_ttl", query.job_ttl);
   in.read("query.job_gc_interval", query.job_gc_interval);
