@@ -1288,6 +1288,7 @@ paths:
                 from: {type: string}
                 to: {type: string}
                 tz: {type: string}
+                dialect: {type: string, enum: [lynxdb, splunk]}
                 now: {type: boolean, description: Erase without the hour to undo.}
                 dry_run: {type: boolean}
       responses:

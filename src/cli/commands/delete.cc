@@ -23,6 +23,7 @@ void declare_delete_flags(FlagSet& flags, Arguments& arguments) {
   flags.value("--from", "TIME", arguments.from, "only events at or after this time");
   flags.value("--to", "TIME", arguments.to, "only events before this time");
   flags.value("--tz", "ZONE", arguments.zone, "time zone of the filter and the times");
+  declare_dialect_flag(flags, arguments);
   flags.toggle("--dry-run", arguments.dry_run, "show what would be deleted, and change nothing");
   flags.toggle("--yes", arguments.yes, "do not ask for confirmation");
   flags.toggle("--now", arguments.now, "erase at once, without the hour to undo");
@@ -47,6 +48,7 @@ CallOutcome post_delete(const Session& session, bool is_dry_run) {
   if (arguments.from) out.member("from", *arguments.from);
   if (arguments.to) out.member("to", *arguments.to);
   if (arguments.zone) out.member("tz", *arguments.zone);
+  if (arguments.dialect) out.member("dialect", *arguments.dialect);
   out.member("now", arguments.now).member("dry_run", is_dry_run).end_object();
   return ask_server(session, "POST", kDeletesRoute, body, filter);
 }

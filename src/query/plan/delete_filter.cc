@@ -1,6 +1,5 @@
 #include "query/plan/delete_filter.h"
 
-#include <algorithm>
 #include <utility>
 #include <variant>
 
@@ -25,13 +24,6 @@ Error delete_filter_not_fixed() {
                                "list the values instead, as in user_id IN (42, 43)");
 }
 
-// Nesting is bounded by the parser.
-bool varies_between_reads(const spl2::Expr& expr) {
-  if (expr.kind == spl2::ExprKind::kCall && (expr.name == "random" || expr.name == "lookup"))
-    return true;
-  return std::ranges::any_of(expr.args, [](const auto& arg) { return varies_between_reads(*arg); });
-}
-
 // scan_filters() skips what it cannot compile, which here would delete too much.
 Result<> check_delete_command(const spl2::Command& command, std::int64_t now_ns) {
   if (!spl2::subsearches_of(command).empty()) return delete_filter_not_fixed();
@@ -44,7 +36,7 @@ Result<> check_delete_command(const spl2::Command& command, std::int64_t now_ns)
   if (where == nullptr)
     return invalid_delete_filter("a delete takes only search, where and regex",
                                  "use a filter such as 'user_id=42'");
-  if (varies_between_reads(*where->expr)) return delete_filter_not_fixed();
+  if (!is_filter(command)) return delete_filter_not_fixed();
   if (has_all_parts_as_filters(*where->expr, now_ns)) return {};
   return invalid_delete_filter("each condition of a delete must be valid and name a field",
                                "try the filter as a query; '*' matches all events");

@@ -22,6 +22,7 @@ constexpr std::pair<std::string_view, std::string_view> kPlacesBeyondErasure[] =
     {"alerts", "alert labels, the index _alerts, and messages that were already sent"},
     {"queries",
      "query texts in _audit, the list of slow queries, saved searches and shell histories"},
+    {"usage", "the names of sources, which the usage counters keep for 35 days"},
     {"disks", "removed nodes, files set aside as *.damaged, and freed disk blocks"},
     {"senders", "the original logs, which count as new events if they are sent again"},
 };

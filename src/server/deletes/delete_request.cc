@@ -17,6 +17,7 @@
 #include "query/run/shard_text.h"
 #include "server/deletes/delete_json.h"
 #include "server/query/cut_values.h"
+#include "server/query/query_request.h"
 #include "server/query/query_result.h"
 
 namespace lynxdb::server {
@@ -34,6 +35,7 @@ Result<> set_delete_member(const event::JsonMember& member, DeleteRequest& out) 
   }
   if (member.value.type() != event::Type::kString)
     return Error{ErrorCode::kInvalidArgument, member.name + " must be a string"};
+  if (member.name == "dialect") out.dialect = TRY(read_dialect(member.value.as_string()));
   // An unset variable in a script must not widen the range to all time.
   if (member.value.as_string().empty() && (member.name == "from" || member.name == "to"))
     return Error{ErrorCode::kInvalidArgument, member.name + " is empty", "give a time or omit it"};
@@ -72,8 +74,8 @@ Result<std::unique_ptr<query::RunningQuery>> start_over_matches(
 }  // namespace
 
 Result<DeleteRequest> read_delete_request(std::string_view body) {
-  constexpr auto kMembers =
-      std::to_array<std::string_view>({"index", "filter", "from", "to", "tz", "dry_run", "now"});
+  constexpr auto kMembers = std::to_array<std::string_view>(
+      {"index", "filter", "from", "to", "tz", "dialect", "dry_run", "now"});
   const auto members = TRY(event::read_json_object(body, event::RepeatedMember::kRefused));
   TRY(event::check_known(members, kMembers));
   DeleteRequest request;
@@ -84,6 +86,8 @@ Result<DeleteRequest> read_delete_request(std::string_view body) {
   if (request.index == auth::kAuditIndex)
     return Error{ErrorCode::kInvalidArgument, "events of the audit log cannot be deleted",
                  "set indexes._audit.retention in the configuration file"};
+  if (request.index == auth::kUsageIndex)
+    return Error{ErrorCode::kInvalidArgument, "_usage shows counters, which cannot be deleted"};
   if (request.filter.find_first_not_of(" \t\r\n") == std::string::npos)
     return Error{ErrorCode::kInvalidArgument, "the filter is missing",
                  "use a filter such as 'user_id=42', or '*' for all events"};
@@ -96,7 +100,8 @@ std::variant<metadata::DeleteFilter, ApiError> fix_delete_filter(QueryContext& c
                                                                  const metadata::State& state) {
   context.set_partial_results(false);
   context.set_cache_use(query::CacheUse::kOff);  // Its key would hold the filter.
-  const spl2::ParseOptions options = context.parse_options(request.zone);
+  spl2::ParseOptions options = context.parse_options(request.zone);
+  options.dialect = request.dialect;
   const auto parsed = query::parse_query(request.filter, options);
   if (const auto* errors = std::get_if<std::vector<spl2::ParseError>>(&parsed))
     return parse_failure(request.filter, *errors);

@@ -21,6 +21,7 @@ struct DeleteRequest {
   std::string from;
   std::string to;
   std::string zone;
+  spl2::Dialect dialect = spl2::Dialect::kLynx;
   bool is_dry_run = false;
   bool is_immediate = false;
 };
