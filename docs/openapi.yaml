@@ -33,6 +33,8 @@ tags:
     description: Reading requires the `query` scope, and changing silences the `alerts` scope. Rules are definitions of the kind `alerts`.
   - name: Definitions
     description: Stored YAML or JSON documents. Requires the `query` scope, and whatever the kind requires.
+  - name: Lookups
+    description: Stored lookup tables. Reading requires the `query` scope, and changing the `full` or `admin` scope.
   - name: Fields
     description: Discover fields, sources, indexes and the query language.
   - name: Monitoring
@@ -142,6 +144,8 @@ paths:
       operationId: query
       summary: Run a query
       description: With `wait` set to 0, starts a job and returns 202. Requires the `query` scope.
+      parameters:
+        - $ref: "#/components/parameters/X-Allow-Writes"
       requestBody:
         required: true
         content:
@@ -905,6 +909,71 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/DefinitionPlan"}
         "412": {$ref: "#/components/responses/Error"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /api/v1/lookups:
+    get:
+      tags: [Lookups]
+      operationId: listLookups
+      summary: List lookup tables
+      parameters:
+        - {name: all, in: query, description: "For unrestricted keys, include the tables of all audiences.", schema: {type: boolean}}
+        - $ref: "#/components/parameters/limit"
+        - $ref: "#/components/parameters/offset"
+      responses:
+        "200":
+          description: The tables that the key can read.
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  data:
+                    type: object
+                    properties:
+                      lookups: {type: array, items: {$ref: "#/components/schemas/LookupTable"}}
+        default: {$ref: "#/components/responses/Error"}
+
+  /api/v1/lookups/{name}:
+    parameters:
+      - $ref: "#/components/parameters/path_name"
+    get:
+      tags: [Lookups]
+      operationId: getLookup
+      summary: Download a lookup table
+      parameters:
+        - $ref: "#/components/parameters/audience"
+      responses:
+        "200":
+          description: The table, with a header row.
+          content:
+            text/csv: {schema: {type: string}}
+        default: {$ref: "#/components/responses/Error"}
+    put:
+      tags: [Lookups]
+      operationId: putLookup
+      summary: Create or replace a lookup table
+      parameters:
+        - {name: shared, in: query, description: "Let restricted keys read it, too.", schema: {type: boolean}}
+        - $ref: "#/components/parameters/dry_run"
+      requestBody:
+        required: true
+        content:
+          text/csv: {schema: {type: string}}
+      responses:
+        "200": {$ref: "#/components/responses/LookupChange"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "413": {$ref: "#/components/responses/Error"}
+        default: {$ref: "#/components/responses/Error"}
+    delete:
+      tags: [Lookups]
+      operationId: deleteLookup
+      summary: Delete a lookup table
+      parameters:
+        - $ref: "#/components/parameters/audience"
+        - $ref: "#/components/parameters/dry_run"
+      responses:
+        "200": {$ref: "#/components/responses/LookupChange"}
         default: {$ref: "#/components/responses/Error"}
 
   /api/v1/queries:
@@ -3058,6 +3127,11 @@ components:
       in: header
       description: Proceed only if the definition has this quoted revision.
       schema: {type: string}
+    X-Allow-Writes:
+      name: X-Allow-Writes
+      in: header
+      description: Whether `outputlookup` and `collect` may run. Browsers must send it; for other clients the default is true.
+      schema: {type: boolean}
     If-None-Match:
       name: If-None-Match
       in: header
@@ -3303,6 +3377,19 @@ components:
                 type: object
                 properties:
                   definitions: {type: array, items: {$ref: "#/components/schemas/Definition"}}
+    LookupChange:
+      description: The table before and after the change, or null where there is none.
+      content:
+        application/json:
+          schema:
+            type: object
+            properties:
+              data:
+                type: object
+                properties:
+                  dry_run: {type: boolean}
+                  before: {oneOf: [{$ref: "#/components/schemas/LookupTable"}, {type: "null"}]}
+                  after: {oneOf: [{$ref: "#/components/schemas/LookupTable"}, {type: "null"}]}
     DefinitionPlan:
       description: What changed, or would change.
       content:
@@ -3469,6 +3556,18 @@ components:
               code: {type: string}
               message: {type: string}
 
+    LookupTable:
+      type: object
+      properties:
+        name: {type: string}
+        rows: {type: integer}
+        size_bytes: {type: integer}
+        columns: {type: array, items: {type: string}, description: "The first ones, if there are many."}
+        column_count: {type: integer}
+        shared: {type: boolean}
+        updated_at: {type: string, format: date-time}
+        updated_by: {type: string}
+        audience: {type: string}
     QueryRequest:
       type: object
       properties:

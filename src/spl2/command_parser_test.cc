@@ -257,7 +257,7 @@ TEST(Commands, UnknownOnesGetASuggestion) {
   EXPECT_THAT(error_of("a | makeresults"), HasSubstr("not supported yet"));
   EXPECT_THAT(error_of("a | union x"), HasSubstr("not supported yet; multisearch"));
   EXPECT_EQ(error_of("a | tstats count"), "command 'tstats' is not supported; stats");
-  EXPECT_EQ(error_of("a | lookup x"), "command 'lookup' is not supported; join field [ ... ]");
+  EXPECT_EQ(error_of("a | summarize x"), "command 'summarize' is not supported; stats");
   EXPECT_EQ(error_of("a | `macro(1)`"), "macros are not supported; write the macro's text");
 }
 

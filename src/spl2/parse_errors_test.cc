@@ -21,8 +21,8 @@ TEST(ParseErrors, ContinueBehindTheNextPipe) {
   EXPECT_THAT(marked_by_errors("a | staats | head 5 | where len(x, y) > 1 | sort"),
               ElementsAre("staats", "len(x, y)", ""));
   EXPECT_THAT(marked_by_errors("(a | head x | fieds b"), ElementsAre("|", "x", "fieds"));
-  EXPECT_THAT(marked_by_errors("a | lookup \"x | y\" [z | w] | heead"),
-              ElementsAre("lookup", "heead"));
+  EXPECT_THAT(marked_by_errors("a | mstats \"x | y\" [z | w] | heead"),
+              ElementsAre("mstats", "heead"));
 }
 
 TEST(ParseErrors, ContinueInsideSubsearchesAndBehindDefinitions) {

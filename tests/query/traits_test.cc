@@ -47,6 +47,8 @@ TEST(Traits, HoldForEveryCommand) {
     SCOPED_TRACE(entry.word);
     const spl2::Traits traits = spl2::traits_of_word(entry.word);
     if (!traits.keeps_order() && !traits.keeps_events()) continue;  // It promises nothing.
+    // They need tables, a database or a server: see tests/lookups.
+    if (traits.writes() || entry.word == "lookup" || entry.word == "iplocation") continue;
     const std::string query =
         fmt::format("{}| {} {} | table n, a, c", traits.keeps_events() ? "" : "| table n, a, b ",
                     entry.word, entry.example);

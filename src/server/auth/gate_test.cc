@@ -53,6 +53,9 @@ class GateTest : public testing::KeysTest {
     if (has(route, "^/api/v1/(alerts|silences)")) return {"query", "admin", "full", "bound"};
     if (is_door(route)) return {"ingest", "admin", "full", "bound"};
     if (has(route, "^/api/v1/dashboards")) return {"query", "admin", "full", "bound"};
+    if (has(route, "^/api/v1/lookups"))
+      return route.method == Method::kGet ? Who{"query", "admin", "full", "bound"}
+                                          : Who{"admin", "full", "bound"};
     if (has(route, "^/api/v1/cache$")) return {"admin", "full"};
     if (has(route, "^/api/v1/(usage|pipelines)$")) return {"query", "admin", "full"};
     if (has(route, "^/api/v1/pipelines/test$")) return {"admin", "full"};
@@ -134,6 +137,10 @@ TEST_F(GateTest, EveryRouteWantsAKeyThatFits) {
         continue;
       }
       if (may.contains(who) && has(*route, "^/api/v1/deletes")) {
+        EXPECT_THAT(response.status, ::testing::AnyOf(200, 400, 404));
+        continue;
+      }
+      if (may.contains(who) && has(*route, "^/api/v1/lookups")) {
         EXPECT_THAT(response.status, ::testing::AnyOf(200, 400, 404));
         continue;
       }

@@ -46,6 +46,7 @@ export interface Call {
   body?: unknown;
   /** Sent instead of a JSON body. */
   yaml?: string;
+  file?: Blob;
   headers?: Record<string, string>;
   signal?: AbortSignal;
   /** The answer holds values of fields. */
@@ -103,7 +104,7 @@ export async function send(path: string, call: Call = {}): Promise<Response> {
       ...(key && { "X-LynxDB-Token": key }),
       ...call.headers,
     },
-    body: call.yaml ?? (call.body === undefined ? null : JSON.stringify(call.body)),
+    body: call.file ?? call.yaml ?? (call.body === undefined ? null : JSON.stringify(call.body)),
     signal: call.signal ?? null,
     keepalive: call.keepalive ?? false,
     cache: "no-store",

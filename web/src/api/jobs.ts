@@ -62,7 +62,7 @@ async function follow<T>(id: string, limit: number | undefined, watcher: Watcher
   }
 }
 
-async function askAsJob<T>(question: Question, watcher: Watcher<T>): Promise<Reply<T>> {
+export async function askAsJob<T>(question: Question, watcher: Watcher<T>): Promise<Reply<T>> {
   // Not aborted: only its answer says which job there is to cancel.
   const id = ((await question.ask({ wait: 0 })).data as Job<T>).job_id;
   running.add(id);

@@ -48,6 +48,8 @@ export const allLoads = computed(() => [
   histogram,
   fields,
 ]);
+/** The server wants the user's consent before the query writes. */
+export const asksToWrite = computed(() => main.value.error.value?.failure.code === "CONFIRM_WRITE");
 export const failure = computed(
   () => liveError.value ?? allLoads.value.map((load) => load.error.value).find(Boolean) ?? null,
 );

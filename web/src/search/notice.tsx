@@ -11,7 +11,7 @@ import { describe, sentence } from "../ui/toast";
 import { firstPage } from "./events/pages";
 import { fields, knownFields } from "./fields/field_data";
 import { isConnected, leftOut } from "./live/live";
-import { ANSWER_ROWS, allLoads, answer, failure, fault, histogram, main, retry } from "./loads";
+import { ANSWER_ROWS, allLoads, answer, asksToWrite, failure, fault, histogram, main, retry } from "./loads";
 import { ask, asksForEvents, draft, isLive, text } from "./question";
 
 const SLOW_MS = 3000;
@@ -156,7 +156,7 @@ function AnswerNotes({ rewrite }: { rewrite: Rewrite | null }) {
 }
 
 export function Notice() {
-  const error = failure.value;
+  const error = asksToWrite.value ? null : failure.value;
   const rewrite = likelyRewrite();
   const at = fault.value;
   const isAtFault = at && rewrite?.typed.includes(text.value.slice(at.from, at.to));

@@ -10,14 +10,15 @@ import { fields } from "./fields/field_data";
 import { FieldList } from "./fields/field_list";
 import { FilterChips } from "./filter_chips";
 import { Histogram } from "./histogram/histogram";
-import { allLoads, answer, startSearching } from "./loads";
+import { allLoads, answer, asksToWrite, startSearching } from "./loads";
 import { Notice } from "./notice";
-import { asksForEvents, tab } from "./question";
+import { asksForEvents, tab, text } from "./question";
 import "./search.css";
 
 const Answer = onDemand(async () => (await import("./answer/answer")).Answer);
 const Patterns = onDemand(async () => (await import("./patterns/patterns")).Patterns);
 const Changes = onDemand(async () => (await import("./changes/changes")).Changes);
+const ConfirmWrite = onDemand(async () => (await import("./answer/confirm_write")).ConfirmWrite);
 
 const VIEWS = { events: EventList, answer: Answer, patterns: Patterns, changes: Changes };
 const opened = part("event");
@@ -52,11 +53,11 @@ function Results() {
     <section
       ref={section}
       tabIndex={-1}
-      class={`results ${isWaiting ? "stale" : ""}`}
+      class={`results ${isWaiting && !asksToWrite.value ? "stale" : ""}`}
       aria-label="Results"
       aria-busy={load?.busy.value}
     >
-      {load?.isEmptyHanded ? <Stopped /> : <View />}
+      {asksToWrite.value ? <ConfirmWrite key={text.value} /> : load?.isEmptyHanded ? <Stopped /> : <View />}
     </section>
   );
 }

@@ -21,6 +21,7 @@ const PAGES = new Map([
   ["cluster", onDemand(async () => (await import("../cluster/cluster_page")).ClusterPage)],
   ["alerts", onDemand(async () => (await import("../alerts/alerts_page")).AlertsPage)],
   ["dashboards", onDemand(async () => (await import("../dashboards/dashboards")).DashboardsPage)],
+  ["lookups", onDemand(async () => (await import("../lookups/lookups_page")).LookupsPage)],
 ]);
 const AddToDashboard = onDemand(
   async () => (await import("../dashboards/dashboards")).AddToDashboard,

@@ -83,6 +83,7 @@ export function Header() {
             </span>
           )}
         </PageLink>
+        <PageLink to="lookups">Lookups</PageLink>
         {server.error.value?.status !== 403 && <PageLink to="cluster">Cluster</PageLink>}
       </nav>
       <RejectionsButton />

@@ -1,0 +1,12 @@
+# Lookup tables, collect and iplocation. Like tests/cluster, the servers do not run under sanitizers.
+function(lynxdb_lookup_test name script)
+  add_test(NAME lookups_${name} COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/${script}" $<TARGET_FILE:lynxdb> ${ARGN})
+  set_tests_properties(lookups_${name} PROPERTIES TIMEOUT 900)
+endfunction()
+lynxdb_lookup_test(pipe pipe_test.py)
+if(NOT LYNXDB_SANITIZE)
+  lynxdb_lookup_test(single server_test.py single)
+  lynxdb_lookup_test(cluster server_test.py cluster)
+  lynxdb_lookup_test(recovery recovery_test.py)
+  set_tests_properties(lookups_recovery PROPERTIES LABELS long)
+endif()
