@@ -42,7 +42,8 @@ const tableColumns = (onDelete: (table: LookupTable) => void): Column<LookupTabl
   {
     name: "Updated",
     cell: ({ updated_at, updated_by }) =>
-      stamp(Date.parse(updated_at), utc.value).slice(0, 16) + (updated_by ? ` by ${updated_by}` : ""),
+      stamp(Date.parse(updated_at), utc.value).slice(0, 16) +
+      (updated_by ? ` by ${updated_by}` : ""),
   },
   {
     name: "Actions",

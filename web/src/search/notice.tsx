@@ -11,7 +11,17 @@ import { describe, sentence } from "../ui/toast";
 import { firstPage } from "./events/pages";
 import { fields, knownFields } from "./fields/field_data";
 import { isConnected, leftOut } from "./live/live";
-import { ANSWER_ROWS, allLoads, answer, asksToWrite, failure, fault, histogram, main, retry } from "./loads";
+import {
+  ANSWER_ROWS,
+  allLoads,
+  answer,
+  asksToWrite,
+  failure,
+  fault,
+  histogram,
+  main,
+  retry,
+} from "./loads";
 import { ask, asksForEvents, draft, isLive, text } from "./question";
 
 const SLOW_MS = 3000;

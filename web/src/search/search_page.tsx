@@ -57,7 +57,13 @@ function Results() {
       aria-label="Results"
       aria-busy={load?.busy.value}
     >
-      {asksToWrite.value ? <ConfirmWrite key={text.value} /> : load?.isEmptyHanded ? <Stopped /> : <View />}
+      {asksToWrite.value ? (
+        <ConfirmWrite key={text.value} />
+      ) : load?.isEmptyHanded ? (
+        <Stopped />
+      ) : (
+        <View />
+      )}
     </section>
   );
 }
