@@ -2,6 +2,7 @@
 
 import collections
 import fnmatch
+import functools
 import ipaddress
 import itertools
 import random
@@ -57,11 +58,17 @@ def reads_tables(place):
     assert place.values("| inputlookup cells2") == expected
 
 
+@functools.cache
+def network(text):
+    return ipaddress.ip_network(text, strict=False)
+
+
+@functools.cache
 def cell_matches(mode, cell, value):
     if cell == "" or value is None:
         return False
     if mode == "CIDR":
-        return ipaddress.ip_address(value) in ipaddress.ip_network(cell, strict=False)
+        return network(value).network_address in network(cell)
     if mode == "WILDCARD":
         return fnmatch.fnmatchcase(value, cell)
     return cell.lower() == value.lower() if mode == "NOCASE" else cell == str(value)
@@ -97,7 +104,7 @@ def agrees_with_a_nested_loop(place):
         found = [each for each in table
                  if all(any(cell_matches(mode, each[mode], value) for value in listed[mode]) for mode in modes)]
         if modes[0] == "CIDR":
-            found.sort(key=lambda each: -ipaddress.ip_network(each["CIDR"], strict=False).prefixlen)
+            found.sort(key=lambda each: -network(each["CIDR"]).prefixlen)
         ids = [each["id"] for each in found[:most]]
         assert row[output] == (ids if len(ids) > 1 else ids[0] if ids else None), (text, event, row[output], ids)
 

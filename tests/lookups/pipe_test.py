@@ -37,7 +37,7 @@ def explains_without_the_tables(files):
     for written, printed in SPELLINGS.items():
         done = files.lynxdb("explain", "| " + written, "events.ndjson")
         assert done.returncode == 0 and printed in done.stdout, (written, done.stdout, done.stderr)
-    for query, message in {"| lookup t OUTPUT a": "needs a column", "| lookup maks=1 t a": "did you mean: max",
+    for query, message in {"| lookup t OUTPUT a": "needs a column", "| lookup locl=1 t a": "did you mean: local",
                            "| lookup version=x t a": "no option 'version'", "a | inputlookup t": "append=true",
                            "index=a | inputlookup t": "first command", "| collect x": "index=NAME"}.items():
         files.refuses(query, message)

@@ -18,6 +18,8 @@ from backup_support import cli, environment  # lookup_support has put these on t
 from deployment import run
 from follower import server_events
 
+BROWSER = {"Origin": "https://logs.example.com", "Sec-Fetch-Site": "same-origin"}
+
 
 def on_servers(check):
     @functools.wraps(check)
@@ -48,7 +50,8 @@ def other_nodes_join_and_caches_stay_fresh(place):
 def an_index_stands_in_for_a_table(place):
     index = place.load([{"user": "amy", "desk": 1}, {"user": "amy", "desk": 2}]).split()[1]
     body = {"q": f'| makeresults | eval user="amy" | lookup {index} user | table desk', "from": "-1m"}
-    assert json.loads(place.request("POST", "/query", body)[1])["data"]["events"] == [{"desk": [2, 1]}]
+    answer = json.loads(place.request("POST", "/query", body)[1])
+    assert answer["data"]["rows"] == [[[2, 1]]], answer
 
 
 def only_a_posted_query_writes(place):
@@ -66,7 +69,7 @@ def only_a_posted_query_writes(place):
         refused("GET", f"/query/explain?analyze=true&q={quote(query)}")
         refused("POST", "/query/batch", {"queries": [{"q": query}]})
         refused("POST", "/query", {"q": query}, {"X-Allow-Writes": "false"}, "runs only with")
-        refused("POST", "/query", {"q": query}, {"Origin": "null"}, "CONFIRM_WRITE")
+        refused("POST", "/query", {"q": query}, BROWSER, "CONFIRM_WRITE")
         call = {"jsonrpc": "2.0", "id": 1, "method": "tools/call", "params": {"name": "query", "arguments": {"query": query}}}
         assert b"writes data" in place.db.request("POST", "/mcp", call)[1], query
         assert place.request("GET", f"/tail?q={quote(query)}")[0] == 422
@@ -78,7 +81,7 @@ def only_a_posted_query_writes(place):
     place.refuses("| inputlookup forbidden", "no lookup table")
     assert place.values("FROM forbidden | stats count") == [[0]]
     # Neither a page limit nor a job's previews change what is written.
-    assert place.request("POST", "/query", {"q": f"{events} | `keep`", "limit": 1}, {"Origin": "null", "X-Allow-Writes": "true"})[0] == 200
+    assert place.request("POST", "/query", {"q": f"{events} | `keep`", "limit": 1}, {**BROWSER, "X-Allow-Writes": "true"})[0] == 200
     assert place.values("| inputlookup forbidden | stats count") == [[4]]
     job = json.loads(place.request("POST", "/queries/keeper/run", {"wait": 0})[1])["data"]["job_id"]
     await_true("the job", lambda: '"complete"' in place.request("GET", f"/query/jobs/{job}")[1])
@@ -123,7 +126,7 @@ def collect_stores_rows_once(place):
     query = f'{events} | stats count by user | collect index=summary source=daily marker="report=visits"'
     for _ in range(3):
         assert len(place.rows(query, headers={"Idempotency-Key": "day-1"})) == 3
-    assert place.values("FROM summary | search visits | sort -count, user | head 2 | table user, count, report, source") == [
+    assert place.values("FROM summary | search visits user=* | sort user | table user, count, report, source") == [
         ["amy", 2, "visits", "daily"], ["bob", 1, "visits", "daily"]]
     assert place.values("FROM summary | stats count, dc(_id)") == [[3, 3]]
     originals = place.rows(f"{events} | eval extra=1 | collect index=copies | table _time, _raw, _source, host, extra")

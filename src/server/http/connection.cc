@@ -303,10 +303,11 @@ class Connection final : public ConnectionBase,
 
   // --- Bodies
 
-  // Ingest routes unpack their large bodies themselves, on a worker.
+  // Routes with large bodies unpack them themselves, on a worker.
   static std::optional<ApiError> unpack_for(const Route& route, Request& request,
                                             BodyMemory& memory) {
     if (route.needs == auth::Permission::kIngest || route.body_bytes_max == 0) return std::nullopt;
+    if (!route.body_setting.empty()) return std::nullopt;
     return unpack_body(request, route.body_bytes_max, [&](std::size_t bytes) {
       return memory.grow(request.body_bytes + bytes, 0);
     });
