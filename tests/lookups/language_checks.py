@@ -26,7 +26,8 @@ def matches_and_outputs(place):
                           "max=1 users user OUTPUT t*": ["red", "red", "red", "kept"],
                           "users nocase(user) output team": [["red", "blue"], both, ["red", "blue"], "kept"]}.items():
         assert place.values(f"{events} | lookup {lookup} | table team") == [[team] for team in teams], lookup
-    assert place.values(f"{events} | lookup users user OUTPUT floor AS storey | table storey") == [[1], [[3]], [1], [None]]
+    assert place.values(f"{events} | lookup users user OUTPUT floor AS storey | table storey") == [
+        [1], [[3]], [1], [None]]
     assert "may not line up" in place.hints(f"{events} | lookup users user | table team, floor")
     # Columns that only the table knows reach later commands, and the result.
     assert place.rows(f"{events} | stats count by user | lookup max=1 users user | where floor=1") == [
@@ -51,7 +52,8 @@ def reads_tables(place):
     place.refuses("| inputlookup absent", "no lookup table 'absent'")
     assert "no lookup table 'absent'" in place.hints("| inputlookup strict=false absent")
     assert place.rows("| inputlookup absent", dialect="splunk") == []
-    texts = ["007", "1e5", "-0", "1.", "+1", "12345678901234567890", "a,b", 'say "x"', 'back\\"slash', "two\nlines", " x"]
+    texts = ["007", "1e5", "-0", "1.", "+1", "12345678901234567890", "a,b", 'say "x"', 'back\\"slash',
+             "two\nlines", " x"]
     place.put("cells", csv_text([["v", "n"], *([text, 1] for text in texts + ["-12", "1.50", "true", ""])]))
     expected = [[value] for value in texts + [-12, 1.5, True, None]]
     assert place.values("| inputlookup cells | table v | outputlookup cells2") == expected
@@ -87,12 +89,14 @@ def agrees_with_a_nested_loop(place):
              "CIDR": lambda: rng.choice([address(), f"{address()}/{rng.choice([0, 15, 16, 19, 32])}"])}
     values = {"": lambda: rng.choice([int, str])(rng.randrange(14)), "NOCASE": cells["NOCASE"],
               "WILDCARD": lambda: word("ab"), "CIDR": address}
-    table = [{"id": n, **{mode: "" if rng.random() < 0.05 else cell() for mode, cell in cells.items()}} for n in range(90)]
+    table = [{"id": n, **{mode: "" if rng.random() < 0.05 else cell() for mode, cell in cells.items()}}
+             for n in range(90)]
     place.put("mixed", csv_text([["id", *(f"c{mode}" for mode in cells)], *(row.values() for row in table)]))
     events = [{f"f{mode}": rng.choice([None, [make(), make()]] + [make()] * 6) for mode, make in values.items()}
               for _ in range(70)]
     start = place.load(events)
-    combinations = [(mode,) for mode in cells] + [("", "NOCASE"), ("WILDCARD", ""), ("CIDR", "WILDCARD"), ("WILDCARD", "CIDR")]
+    combinations = [(mode,) for mode in cells] + [("", "NOCASE"), ("WILDCARD", ""),
+                                                  ("CIDR", "WILDCARD"), ("WILDCARD", "CIDR")]
     lookups = []
     for number, (modes, most) in enumerate(itertools.product(combinations, (1, 7))):
         keys = ", ".join((f"{mode}(c{mode})" if mode else "c") + f" AS f{mode}" for mode in modes)
@@ -100,7 +104,8 @@ def agrees_with_a_nested_loop(place):
     rows = place.rows(f"{start} {' '.join(text for *_, text in lookups)} | table o*")
     assert len(rows) == len(events)
     for (event, row), (output, modes, most, text) in itertools.product(zip(events, rows), lookups):
-        listed = {mode: event[f"f{mode}"] if isinstance(event[f"f{mode}"], list) else [event[f"f{mode}"]] for mode in modes}
+        listed = {mode: event[f"f{mode}"] if isinstance(event[f"f{mode}"], list) else [event[f"f{mode}"]]
+                  for mode in modes}
         found = [each for each in table
                  if all(any(cell_matches(mode, each[mode], value) for value in listed[mode]) for mode in modes)]
         if modes[0] == "CIDR":
@@ -112,8 +117,8 @@ def agrees_with_a_nested_loop(place):
 def joins_a_table_of_many_blocks(place):
     rng = random.Random(32)
     owners = {f"key-{n}": f"team {rng.randrange(9)}" for n in range(40_000)}
-    place.put("large", csv_text([["key", "note", "owner"], *([key, "a\n" * (len(key) == 7), owner]
-                                                              for key, owner in owners.items())]))
+    rows = [[key, "a\n" * (len(key) == 7), owner] for key, owner in owners.items()]
+    place.put("large", csv_text([["key", "note", "owner"], *rows]))
     events = [{"host": f"web-{n % 16}", "key": f"key-{rng.randrange(44_000)}"} for n in range(3000)]
     source = place.load(events).removesuffix(" | sort _time")
     counts = place.values(f"{source} | lookup large key | stats count by owner")
@@ -128,11 +133,13 @@ def writes_tables(place):
         place.rows(f'| makeresults format=csv data="{rows}" | outputlookup {command}')
         return place.values("| inputlookup state")
 
-    assert place.rows(f"{events} | stats count by user | where count>1 | outputlookup busy") == [{"user": "amy", "count": 2}]
+    assert place.rows(f"{events} | stats count by user | where count>1 | outputlookup busy") == [
+        {"user": "amy", "count": 2}]
     assert place.rows("| inputlookup busy.csv") == [{"user": "amy", "count": 2}]
     assert after("state append=t", r"k,v\na,1\nb,2") == [["a", 1], ["b", 2]]
     assert after("append=true state max=1", r"w,k\nx,c\ny,d") == [["a", 1, None], ["b", 2, None], ["c", None, "x"]]
-    assert after("key_field=k state", r"k,v\nb,3\ne,4\nb,5") == [["a", 1, None], ["b", 5, None], ["c", None, "x"], ["e", 4, None]]
+    assert after("key_field=k state", r"k,v\nb,3\ne,4\nb,5") == [
+        ["a", 1, None], ["b", 5, None], ["c", None, "x"], ["e", 4, None]]
     assert after("state", r"k\nz") == [["z"]]
     nothing = f"{events} | where user=\"nobody\" | table k | outputlookup"
     assert "unchanged" in place.hints(f"{nothing} override_if_empty=false state")
@@ -152,7 +159,8 @@ def writes_tables(place):
 
 def concurrent_appends_lose_nothing(place):
     with ThreadPoolExecutor(6) as pool:
-        list(pool.map(lambda n: place.rows(f"| makeresults | eval n={n} | table n | outputlookup append=t log"), range(12)))
+        list(pool.map(lambda n: place.rows(f"| makeresults | eval n={n} | table n | outputlookup append=t log"),
+                      range(12)))
     assert sorted(place.values("| inputlookup log")) == [[n] for n in range(12)]
 
 

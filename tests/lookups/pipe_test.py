@@ -13,17 +13,20 @@ from lookup_support import Files, csv_text
 
 # Spellings of Splunk's reference, and the canonical form that explain prints.
 SPELLINGS = {
-    'lookup local=true update=f "my users.csv" a as b c output d as "e f", g': 'lookup "my users.csv" a AS b, c OUTPUT d AS "e f", g',
+    'lookup local=true update=f "my users.csv" a as b c output d as "e f", g':
+        'lookup "my users.csv" a AS b, c OUTPUT d AS "e f", g',
     "lookup t local=t a, b event_time_field=when OUTPUT c, OUTPUTNEW d e": "lookup t a, b OUTPUT c OUTPUTNEW d, e",
     "LOOKUP t.csv.gz 2fa AS cs(User-Agent) OUTPUTNEW": 'lookup t.csv.gz "2fa" AS "cs(User-Agent)" OUTPUTNEW *',
     "lookup t on a, b": "lookup t a, b OUTPUTNEW *",
     "lookup t on AS b OUTPUT output.size": 'lookup t "on" AS b OUTPUT output.size',
-    "lookup t cidr(net) AS ip wildcard(\"a b\") | addtotals | transpose": 'lookup t CIDR(net) AS ip, WILDCARD("a b") OUTPUT *',
+    "lookup t cidr(net) AS ip wildcard(\"a b\") | addtotals | transpose":
+        'lookup t CIDR(net) AS ip, WILDCARD("a b") OUTPUT *',
     "inputlookup append=T strict=no start=2 max=5 t WHERE (a=1 OR b!=x*) NOT c=2": "inputlookup strict=false start=2 t",
     "stats count | inputlookup t append=1": "append [| inputlookup t]",
     "inputcsv dispatch=f events=t t.csv | filldown": "inputlookup t.csv",
     "join a [inputlookup t]": "inputlookup t",
-    "outputlookup t.csv createinapp=true create_context=app output_format=splunk_mv_csv append=False": "outputlookup t.csv",
+    "outputlookup t.csv createinapp=true create_context=app output_format=splunk_mv_csv append=False":
+        "outputlookup t.csv",
     "outputlookup key_field=_key max=10 create_empty=0 override_if_empty=f t":
         'outputlookup append=true key_field="_key" max=10 create_empty=false override_if_empty=false t',
     "outputcsv singlefile=t t": "outputlookup t",
@@ -48,17 +51,21 @@ def reads_files_from_spreadsheets(files):
     rows = [["name", "price"], ["Müller; Söhne", "1.5"], ["b", "1200.25"]]
     local = [[name, price.replace(".", ",")] for name, price in rows]
     plain = csv_text(rows)
-    for content in (plain.encode("utf-8-sig"), plain.encode("utf-16"), plain.encode("cp1252"), gzip.compress(plain.encode()),
-                    csv_text(rows, lineterminator="\r"), csv_text(rows, quoting=1), csv_text(rows, delimiter="\t").encode("utf-16"),
+    for content in (plain.encode("utf-8-sig"), plain.encode("utf-16"), plain.encode("cp1252"),
+                    gzip.compress(plain.encode()),
+                    csv_text(rows, lineterminator="\r"), csv_text(rows, quoting=1),
+                    csv_text(rows, delimiter="\t").encode("utf-16"),
                     csv_text(local, delimiter=";"), "sep=;\r\n" + csv_text(local, delimiter=";"),
                     "Prices;;\n\n" + csv_text([row + [""] for row in local], delimiter=";") + ";;\n",
                     plain.replace(",", ", ").rstrip()):
         files.put("prices", content)
-        assert files.rows("| inputlookup prices") == [{"name": "Müller; Söhne", "price": 1.5}, {"name": "b", "price": 1200.25}], content
+        assert files.rows("| inputlookup prices") == [
+            {"name": "Müller; Söhne", "price": 1.5}, {"name": "b", "price": 1200.25}], content
     files.put("agents", "agent\nMozilla (a; b)\nMozilla (c; d)\ncurl (e; f)\n")
     assert files.values("| inputlookup agents | stats count(agent)") == [[3]]
     filler = "a,b\n" + "1,2\n" * 70_000
-    for content, message in ((filler + "1,2,3\n", "bad.csv: line 70002 has 3 cells"), ('a\n1\n"2\n3\n', "line 3 has an unclosed quote"),
+    for content, message in ((filler + "1,2,3\n", "bad.csv: line 70002 has 3 cells"),
+                             ('a\n1\n"2\n3\n', "line 3 has an unclosed quote"),
                              (b"PK\x03\x04" + bytes(60), "not CSV")):
         files.put("bad", content)
         files.refuses("| inputlookup bad | stats count", message)
@@ -85,7 +92,8 @@ def follows_the_command_line(files):
     # Only .csv files are ever replaced.
     before = (files.directory / "events.ndjson").read_text()
     files.rows("| outputlookup events.ndjson")
-    assert (files.directory / "events.ndjson").read_text() == before and len(files.rows("| inputlookup events.ndjson.csv")) == 4
+    assert (files.directory / "events.ndjson").read_text() == before
+    assert len(files.rows("| inputlookup events.ndjson.csv")) == 4
     for words in (["explain", "--analyze"], ["count"], ["sample"]):
         done = files.lynxdb(*words, "* | outputlookup unwanted", "events.ndjson")
         assert done.returncode != 0 and "writes data" in done.stderr, done
@@ -94,7 +102,8 @@ def follows_the_command_line(files):
     assert len(files.rows("| collect index=a testmode=true")) == 4
     files.refuses("| iplocation ip", "--geoip FILE", flags=())
     files.refuses("| iplocation ip", "cannot read the GeoIP database", flags=("--geoip", "events.ndjson"))
-    assert "upload the tables" in files.lynxdb("query", "a", "--lookup-dir", ".", "--server", "http://127.0.0.1:1").stderr
+    assert "upload the tables" in files.lynxdb(
+        "query", "a", "--lookup-dir", ".", "--server", "http://127.0.0.1:1").stderr
     for word in ("lookups", "inputlookup"):
         assert f"3 {word}" in files.lynxdb(word, stdin=f"3 {word} failed\n").stdout
 

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from lookup_support import Servers, await_tables, await_true
 
-from backup_support import Deployment, cli, config_of, finish_cli, held_backup, unstarted  # lookup_support sets the path.
+from backup_support import Deployment, cli, config_of, finish_cli, held_backup, unstarted  # After lookup_support.
 
 SETTINGS = {"storage.compaction_interval": "1s"}
 

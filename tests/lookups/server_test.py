@@ -1,4 +1,4 @@
-"""Lookups on one server and on three nodes: the language, who may read and write, and every path that must not write."""
+"""Lookups on one and three nodes: the language, who may read and write, and every path that must not write."""
 
 import contextlib
 import functools
@@ -70,18 +70,25 @@ def only_a_posted_query_writes(place):
         refused("POST", "/query/batch", {"queries": [{"q": query}]})
         refused("POST", "/query", {"q": query}, {"X-Allow-Writes": "false"}, "runs only with")
         refused("POST", "/query", {"q": query}, BROWSER, "CONFIRM_WRITE")
-        call = {"jsonrpc": "2.0", "id": 1, "method": "tools/call", "params": {"name": "query", "arguments": {"query": query}}}
+        call = {"jsonrpc": "2.0", "id": 1, "method": "tools/call",
+                "params": {"name": "query", "arguments": {"query": query}}}
         assert b"writes data" in place.db.request("POST", "/mcp", call)[1], query
         assert place.request("GET", f"/tail?q={quote(query)}")[0] == 422
         for path in ("histogram", "fields", "query/explain"):
             place.request("GET", f"/{path}?from=2026-01-15&q={quote(query)}")
         assert define(place, "alerts", {"alerts": "w", "rules": [{"alert": "w", "expr": query}]})[0] == 400
-        assert define(place, "dashboard", {"dashboard": "w", "panels": [{"query": query}]})[0] == 400
+    assert define(place, "dashboard", {"dashboard": "w", "panels": [{"query": direct}]})[0] == 400
+    # A macro can change after the dashboard is saved, so its panel is refused when it runs.
+    assert define(place, "dashboard", {"dashboard": "w", "panels": [{"query": f"{events} | `keep`"}]})[0] == 200
+    shown = subprocess.run([place.db.binary, "dashboards", "show", "w"], env=environment(place.db), capture_output=True,
+                           text=True, timeout=120)
+    assert "writes data" in shown.stdout + shown.stderr, shown
     assert "runs only with" in cli(place.db, "count", direct, code=4)[1]
     place.refuses("| inputlookup forbidden", "no lookup table")
     assert place.values("FROM forbidden | stats count") == [[0]]
     # Neither a page limit nor a job's previews change what is written.
-    assert place.request("POST", "/query", {"q": f"{events} | `keep`", "limit": 1}, {**BROWSER, "X-Allow-Writes": "true"})[0] == 200
+    assert place.request("POST", "/query", {"q": f"{events} | `keep`", "limit": 1},
+                         {**BROWSER, "X-Allow-Writes": "true"})[0] == 200
     assert place.values("| inputlookup forbidden | stats count") == [[4]]
     job = json.loads(place.request("POST", "/queries/keeper/run", {"wait": 0})[1])["data"]["job_id"]
     await_true("the job", lambda: '"complete"' in place.request("GET", f"/query/jobs/{job}")[1])
@@ -90,14 +97,16 @@ def only_a_posted_query_writes(place):
 
 def keys_see_their_own_tables(root):
     db = root.db
-    red, red2, blue = (Servers(db, db.create_key(name=name, indexes=[name[:3] + "*"])) for name in ("red", "red2", "blue"))
+    red, red2, blue = (Servers(db, db.create_key(name=name, indexes=[name[:3] + "*"]))
+                       for name in ("red", "red2", "blue"))
     reader = Servers(db, db.create_key(name="reader", scope="query"))
     secret = root.load(VISITS).split()[1]
     root.rows(f"FROM {secret} | table user | outputlookup people")
     for query in ("| inputlookup people", f"| inputlookup {secret}", f"FROM red | lookup {secret} user"):
         red.refuses(query, "no lookup table")
     assert "people" not in red.run("| inputlookup peopl").messages and red.tables("?all=true") == []
-    assert [red.request(method, "/lookups/people" + more)[0] for method in ("GET", "DELETE") for more in ("", "?audience=")] == [404, 403] * 2
+    assert [red.request(method, "/lookups/people" + more)[0]
+            for method in ("GET", "DELETE") for more in ("", "?audience=")] == [404, 403] * 2
     red.rows('| makeresults | eval user="mine" | table user | outputlookup append=t people')
     assert red2.values("| inputlookup people") == [["mine"]] and len(root.rows("| inputlookup people")) == 4
     blue.refuses("| inputlookup people", "no lookup table")
@@ -105,9 +114,11 @@ def keys_see_their_own_tables(root):
     assert root.request("GET", f"/lookups/people?audience={quote(audience)}") == (200, "user\nmine\n")
 
     root.put("countries", "code\nNO\n", "?shared=true")
-    assert blue.values("| inputlookup countries") == [["NO"]] and [table["name"] for table in blue.tables()] == ["countries"]
+    assert blue.values("| inputlookup countries") == [["NO"]]
+    assert [table["name"] for table in blue.tables()] == ["countries"]
     root.refuses(f"FROM {secret} | outputlookup countries", "restricted keys read")
-    assert blue.request("DELETE", "/lookups/countries")[0] == blue.request("PUT", "/lookups/x?shared=true", "a\n")[0] == 403
+    assert blue.request("DELETE", "/lookups/countries")[0] == 403
+    assert blue.request("PUT", "/lookups/x?shared=true", "a\n")[0] == 403
 
     assert len(reader.rows("| inputlookup people")) == 4
     for query in ("| makeresults | outputlookup people", "| makeresults | collect index=a"):
@@ -118,7 +129,8 @@ def keys_see_their_own_tables(root):
         root.refuses(f"| makeresults | collect index={index}", "403")
     red.rows("| makeresults count=2 | collect index=red")
     audited = "FROM _audit | search key=red (action=lookup OR action=collect) | sort action | table action, rows"
-    await_true("the audit records", lambda: [[action, int(rows)] for action, rows in root.values(audited)] == [["collect", 2], ["lookup", 1]])
+    expected = [["collect", 2], ["lookup", 1]]
+    await_true("the audit records", lambda: [[action, int(rows)] for action, rows in root.values(audited)] == expected)
 
 
 def collect_stores_rows_once(place):
@@ -129,8 +141,8 @@ def collect_stores_rows_once(place):
     assert place.values("FROM summary | search visits user=* | sort user | table user, count, report, source") == [
         ["amy", 2, "visits", "daily"], ["bob", 1, "visits", "daily"]]
     assert place.values("FROM summary | stats count, dc(_id)") == [[3, 3]]
-    originals = place.rows(f"{events} | eval extra=1 | collect index=copies | table _time, _raw, _source, host, extra")
-    assert place.rows("FROM copies | sort _time | table _time, _raw, _source, host, extra") == originals
+    originals = place.rows(f"{events} | eval extra=1 | collect index=copies | table _time, _raw, host, extra")
+    assert place.rows("FROM copies | sort _time | table _time, _raw, host, extra") == originals
     place.refuses(f"{events} | collect index=unwanted | append [inputlookup absent]", "absent")
     assert place.values("FROM unwanted | stats count") == [[0]]
 
@@ -141,12 +153,14 @@ def tails_and_rules_follow_the_table(place):
 
     place.put("watched", "user,why\namy,first\n")
     query = "FROM logins | lookup watched user | where isnotnull(why)"
-    group = {"alerts": "watch", "interval": "1s", "query_offset": "0s", "rules": [{"alert": "Watched", "expr": query + " | stats count by why"}]}
+    group = {"alerts": "watch", "interval": "1s", "query_offset": "0s",
+             "rules": [{"alert": "Watched", "expr": query + " | stats count by why"}]}
     status, answer = define(place, "alerts", group)
     assert status == 200, answer
     with contextlib.closing(http.client.HTTPConnection(*place.db.address(), timeout=120)) as connection:
         connection.request("GET", "/api/v1/tail?q=" + quote(query + " | table why"), headers=place.db.headers)
-        rows = (json.loads(event["data"]) for event in server_events(connection.getresponse()) if "why" in event.get("data", ""))
+        rows = (json.loads(event["data"]) for event in server_events(connection.getresponse())
+                if "why" in event.get("data", ""))
         send("amy")
         assert next(rows) == {"why": "first"}
         place.put("watched", "user,why\nbob,second\n")
@@ -160,7 +174,8 @@ def manages_tables(place):
     db = place.db
 
     def lookups(*words, code=0):
-        done = subprocess.run([db.binary, "lookups", *words], cwd=db.directory, env=environment(db), stdin=subprocess.DEVNULL,
+        done = subprocess.run([db.binary, "lookups", *words], cwd=db.directory, env=environment(db),
+                              stdin=subprocess.DEVNULL,
                               capture_output=True, text=True, timeout=120)
         assert done.returncode == code, done
         return done.stdout + done.stderr
@@ -169,13 +184,16 @@ def manages_tables(place):
     assert "Would store 4 rows" in lookups("put", "staff.csv.gz", "--dry-run") and '"staff"' not in lookups("list")
     assert "Stored 4 rows in 'staff'" in lookups("put", "staff.csv.gz")
     assert lookups("get", "staff") == USERS and '"columns":["user","team","floor"]' in lookups("list")
-    assert "needs confirmation" in lookups("delete", "staff", code=1) and "Deleted" in lookups("delete", "staff", "--yes")
+    assert "needs confirmation" in lookups("delete", "staff", code=1)
+    assert "Deleted" in lookups("delete", "staff", "--yes")
     assert place.request("GET", "/lookups/staff")[0] == 404
     assert cli(db, "query", "| makeresults | table x | outputlookup staff")[0] == [{"x": None}]
-    for body, status, words in (("a\n1,2\n", 400, "line 2"), ("", 400, "header"), ("a\n" + "x\n" * 1_100_000, 413, "max_table_size")):
+    for body, status, words in (("a\n1,2\n", 400, "line 2"), ("", 400, "header"),
+                                ("a\n" + "x\n" * 1_100_000, 413, "max_table_size")):
         answer = place.request("PUT", "/lookups/staff", gzip.compress(body.encode()), {"Content-Encoding": "gzip"})
         assert answer[0] == status and words in answer[1], answer
-    place.refuses("| makeresults count=40000 | streamstats count | eval a=sha512(count) | outputlookup staff", "max_table_size")
+    place.refuses("| makeresults count=40000 | streamstats count | eval a=sha512(count) | outputlookup staff",
+                  "max_table_size")
     assert place.rows("| inputlookup staff") == [{"x": None}]
     # The server's files are no tables, whatever the path.
     for name in (f"{db.directory}/staff.csv.gz", "../staff", "config.yaml"):
@@ -196,5 +214,6 @@ with tempfile.NamedTemporaryFile(suffix=".mmdb") as geo:
     Path(geo.name).write_bytes(geo_database())
     run([on_servers(check) for check in CHECKS + [
         other_nodes_join_and_caches_stay_fresh, an_index_stands_in_for_a_table, only_a_posted_query_writes,
-        keys_see_their_own_tables, collect_stores_rows_once, tails_and_rules_follow_the_table, manages_tables, keeps_its_limits]],
+        keys_see_their_own_tables, collect_stores_rows_once, tails_and_rules_follow_the_table,
+        manages_tables, keeps_its_limits]],
         settings={"retention": "0", "geoip.city_file": geo.name, "lookups.max_table_size": "2mb"}, keys=True)

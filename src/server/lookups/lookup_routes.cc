@@ -91,8 +91,11 @@ Result<Response> put_lookup_table(Api& api, Exchange& exchange) {
     return Error{ErrorCode::kForbidden, "a restricted key cannot share a table"};
   const std::uint64_t bytes_max = api.lookups->config().table_bytes_max;
   ingest::IngestCounters uncounted;
-  const auto body = unpacked(exchange, bytes_max, uncounted);
-  if (const auto* refusal = std::get_if<ApiError>(&body)) return error_response(*refusal);
+  auto body = unpacked(exchange, bytes_max, uncounted);
+  if (auto* refusal = std::get_if<ApiError>(&body)) {
+    if (refusal->status == 413) refusal->suggestion = "raise lookups.max_table_size";
+    return error_response(*refusal);
+  }
   const lookups::TablePtr csv =
       TRY(lookups::open_csv_text(table.name, std::get<ingest::Body>(body).view()));
   if (csv->columns().empty())
