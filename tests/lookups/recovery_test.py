@@ -60,7 +60,7 @@ def tables_survive_a_restart_and_a_rebuild(binary):
         place.put("users", "user\namy\n")
         db.restart()
         place.rows('| makeresults | eval user="bob" | table user | outputlookup append=t users')
-        db.post("/api/v1/cluster/flush", {})
+        cli(db, "cluster", "flush")  # Waits for the manifest.
         for node in db.nodes:
             node.kill()
             node.wipe()
