@@ -3,6 +3,7 @@
 import http.client
 import json
 import os
+import select
 import socket
 import subprocess
 import tempfile
@@ -60,6 +61,9 @@ class Server:
         return True
 
     def request(self, method: str, path: str, body: bytes | None = None, accept: str = "application/json") -> bytes:
+        # The server closes idle connections, which then read as ended.
+        if self._connection.sock and select.select([self._connection.sock], [], [], 0)[0]:
+            self._connection.close()
         self._connection.request(method, path, body, {"Accept": accept})
         response = self._connection.getresponse()
         answer = response.read()
