@@ -251,9 +251,7 @@ TEST(Commands, SmallOnesReadTheirFields) {
 TEST(Commands, UnknownOnesGetASuggestion) {
   EXPECT_EQ(error_of("level=error | staats count"), "unknown command 'staats'; stats");
   EXPECT_EQ(error_of("a | qwertz"), "unknown command 'qwertz'");
-  EXPECT_THAT(error_of("a | unpack_json"), HasSubstr("not supported yet"));
-  EXPECT_THAT(error_of("unpack_json"), HasSubstr("not supported yet"));
-  EXPECT_THAT(error_of("pack_json into x"), HasSubstr("not supported yet"));
+  EXPECT_THAT(error_of("a | unpack_yaml"), HasSubstr("unknown command"));
   EXPECT_THAT(error_of("a | makeresults"), HasSubstr("not supported yet"));
   EXPECT_THAT(error_of("a | union x"), HasSubstr("not supported yet; multisearch"));
   EXPECT_EQ(error_of("a | tstats count"), "command 'tstats' is not supported; stats");

@@ -122,7 +122,8 @@ TEST(Expression, SuggestsFunctions) {
   EXPECT_EQ(error_of("where tonumbr(x) > 5"), "unknown function 'tonumbr'; tonumber");
   EXPECT_EQ(error_of("where strlen(x) > 5"), "function 'strlen' is not supported; len(text)");
   EXPECT_EQ(error_of("where a.lower(x) = 5"), "unknown function 'a.lower'; a . lower(...)");
-  EXPECT_EQ(error_of("where md5(x) = 5"), "function 'md5' is not supported");
+  EXPECT_EQ(error_of("where sigfig(x) = 5"),
+            "function 'sigfig' is not supported; round(x, digits)");
 }
 
 TEST(Expression, ReportsMistakesInTheirOwnWords) {

@@ -15,12 +15,12 @@ run query -f app.json 'FROM $nowhere | stats count'
 expect_code 4
 
 # Queries that parse and cannot be planned: the same display.
-run query -f app.json 'level=error | eval a=sum(ms)'
+run query -f app.json 'level=error | eval a=var(ms)'
 expect_code 4; expect_out ''
-expect_err "parse error: sum() is an aggregate and cannot be computed row by row
-  level=error | eval a=sum(ms)
+expect_err "parse error: var() is an aggregate and cannot be computed row by row
+  level=error | eval a=var(ms)
                        ^^^^^^^
-did you mean: stats sum(ms) AS x, or eventstats sum(ms) AS x to keep the rows, then x"
+did you mean: stats var(ms) AS x, or eventstats var(ms) AS x to keep the rows, then x"
 run explain -f app.json '| eval a=relative_time(0, "bad") | stats count'
 expect_code 4; expect_out ''
 expect_err "parse error: cannot read 'bad' as a time

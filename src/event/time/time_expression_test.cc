@@ -91,7 +91,7 @@ TEST(TimeFormat, PrintsEveryCode) {
             "Thu Thursday Jan January 4 4 03 UTC +0000 1768473045");
   EXPECT_EQ(format_time(ns, "%F %T %D %R|%c|%%"),
             "2026-01-15 10:30:45 01/15/26 10:30|Thu Jan 15 10:30:45 2026|%");
-  EXPECT_EQ(format_time(ns, "%Q 5%"), "%Q 5%");
+  EXPECT_EQ(format_time(ns, "%J 5%"), "%J 5%");
   EXPECT_EQ(format_time(0, "%I %p %e %V"), "12 AM  1 01");
 }
 

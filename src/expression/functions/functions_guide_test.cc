@@ -43,8 +43,10 @@ std::vector<Example> examples() {
 TEST(FunctionsGuide, ExamplesGiveTheResultsBesideThem) {
   const std::vector<Example> all = examples();
   ASSERT_GT(all.size(), 60U);
+  using event::Value;
+  const Value ports = Value::list({Value::integer(22), Value::integer(80), Value::integer(443)});
   for (const Example& one : all)
-    EXPECT_EQ(evaluate_alone(one.example.expression, {}), one.example.result)
+    EXPECT_EQ(evaluate_alone(one.example.expression, {{"ports", ports}}), one.example.result)
         << one.example.expression;
 }
 

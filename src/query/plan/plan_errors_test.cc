@@ -21,8 +21,8 @@ constexpr std::string_view kRowByRow = "is an aggregate and cannot be computed r
 
 constexpr Mistake kMistakes[] = {
     // Aggregates where rows are computed.
-    {"| eval a=«sum(b)»", kRowByRow},
-    {"| eval b=1, a = round( «avg( x )» , 2)", kRowByRow},
+    {"| eval a=«dc(b)»", kRowByRow},
+    {"| eval b=1, a = round( «var( x )» , 2)", kRowByRow},
     {"| where «avg(a)» > 5", kRowByRow},
     {"FROM main WHERE a = 1 AND «dc(b)» > 1 | head 3", kRowByRow},
     {"| stats sum(«sum(a)») AS x", kRowByRow},
@@ -35,7 +35,7 @@ constexpr Mistake kMistakes[] = {
     {"| streamstats window=3 sum(a), max(«first(b)»)", kRowByRow},
     {"| transaction k startswith=eval(«count(a)» > 1)", kRowByRow},
     {"| transaction k maxspan=5m endswith=eval(1 = 1 AND «median(a)» > 1)", kRowByRow},
-    {"| eval n\xC3\xA4me=1 -- m\xC3\xA9\n| eval a=«sum(b)»", kRowByRow},
+    {"| eval n\xC3\xA4me=1 -- m\xC3\xA9\n| eval a=«dc(b)»", kRowByRow},
     // Constants that are not what a function takes.
     {"| eval a=relative_time(0, «\"bad\"»)", "cannot read 'bad' as a time"},
     {"| eval a=relative_time(_time, «\"-1\" . \"x\"»)", "cannot read '-1x' as a time"},
@@ -60,19 +60,19 @@ constexpr Mistake kMistakes[] = {
     {"| top «count»", "two columns are named 'count'"},
     {"| top a by «percent»", "two columns are named 'percent'"},
     // In other pipelines of the same text.
-    {"level=error | append [| eval a=«sum(b)»] | head 3", kRowByRow},
+    {"level=error | append [| eval a=«dc(b)»] | head 3", kRowByRow},
     {"| join a [FROM x | where cidrmatch(«\"bad\"», ip)]", "is not a network"},
     {"| multisearch [FROM a] [FROM b | eval c=«dc(d)»]", kRowByRow},
     {"| append [| append [| eval a=relative_time(0, «\"bad\"»)]]", "as a time"},
-    {"$x = FROM main | eval a=«sum(b)»; FROM main", kRowByRow},
-    {"$x = FROM main | head 3\nFROM $x | eval a=«sum(b)»", kRowByRow},
+    {"$x = FROM main | eval a=«dc(b)»; FROM main", kRowByRow},
+    {"$x = FROM main | head 3\nFROM $x | eval a=«dc(b)»", kRowByRow},
     // Where no row would ever come by, and what nobody reads.
-    {"| where 1 = 2 | eval a=«sum(b)»", kRowByRow},
-    {"| eval a=«sum(b)» | fields c", kRowByRow},
-    {"| eval a=if(true, 1, «sum(b)»)", kRowByRow},
+    {"| where 1 = 2 | eval a=«dc(b)»", kRowByRow},
+    {"| eval a=«dc(b)» | fields c", kRowByRow},
+    {"| eval a=if(true, 1, «dc(b)»)", kRowByRow},
     {"| where false AND «sum(b)» > 1", kRowByRow},
     // The first in text order.
-    {"| eval a=«sum(b)» | where dc(c) > 1", kRowByRow},
+    {"| eval a=«dc(b)» | where dc(c) > 1", kRowByRow},
 };
 
 struct Unmarked {
