@@ -28,6 +28,7 @@ constexpr std::string_view kTraefik =
     " %{request_count:int} %{router:quoted} %{server_url:quoted} %{duration_ms:float}ms";
 
 constexpr std::string_view kEnvoy =
+    "<ACCESS >?"  // Emissary's prefix.
     "[%{timestamp:timestamp}] %{request:request} %{status:int} %{response_flags} "
     "<<&%{:int} %{:int} %{:int} >"  // Envoy's default; the others are Istio's, newest first.
     "|%{response_code_details} %{connection_termination_details} "

@@ -80,8 +80,25 @@ FormatOffer offer_of(const formats::Format& format, const event::EventBatch& sam
 
 }  // namespace
 
-FormatHints::FormatHints(const spl2::Query& query, const std::vector<std::string>& hints)
-    : query_(query) {
+void BlankResult::see(const event::EventBatch& batch) {
+  for (const event::Field& field : batch.fields()) {
+    bool& has_value = has_value_[field.name];
+    if (field.name == "NULL") continue;  // The series of a timechart whose key is missing.
+    for (std::size_t row = 0; row < batch.rows() && !has_value; ++row) {
+      const event::ValueView value = field.column->view(row);
+      has_value = !value.is_null() && (value.type() != event::Type::kInt || value.as_int() != 0);
+    }
+  }
+}
+
+bool BlankResult::is_blank() const {
+  return has_value_.empty() ||
+         std::ranges::any_of(has_value_, [](const auto& column) { return !column.second; });
+}
+
+FormatHints::FormatHints(const spl2::Query& query, const std::vector<std::string>& hints,
+                         std::set<std::string> suspects)
+    : query_(query), missing_(std::move(suspects)) {
   const std::vector<spl2::SourceName> sources = sources_of(*query.main, {});
   if (hints.empty() || sources.empty() || std::ranges::any_of(sources, &spl2::SourceName::cte))
     return;

@@ -1,6 +1,7 @@
 // Advice about fields that no event has, but that an unpack_* command would extract.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <set>
 #include <string>
@@ -13,10 +14,22 @@
 
 namespace lynxdb::query {
 
+// Where other nodes aggregate, nobody sees which fields the events have. A missing one shows only
+// in the result: it has no rows, or a column of nothing but nulls and zeros.
+class BlankResult {
+ public:
+  void see(const event::EventBatch& batch);
+  bool is_blank() const;
+
+ private:
+  std::map<std::string, bool> has_value_;
+};
+
 class FormatHints {
  public:
-  // `hints`: those of the finished query, which tell what is missing on any node.
-  FormatHints(const spl2::Query& query, const std::vector<std::string>& hints);
+  // The fields that `hints` of the finished query call missing count, and so do `suspects`.
+  FormatHints(const spl2::Query& query, const std::vector<std::string>& hints,
+              std::set<std::string> suspects);
 
   // False for nearly all queries, which then need no sample.
   bool wants_sample() const { return !missing_.empty(); }

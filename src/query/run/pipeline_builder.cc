@@ -14,7 +14,6 @@
 #include "query/plan/dedup_ahead.h"
 #include "query/plan/store_shortcuts.h"
 #include "query/run/command_compiler.h"
-#include "query/run/format_hints.h"
 #include "query/run/lookup_session.h"
 #include "query/run/misread_values.h"
 #include "query/run/onset_window.h"
@@ -433,10 +432,13 @@ void PipelineBuilder::watch_fields(const spl2::Pipeline& pipeline, const Plan& p
   if (std::ranges::any_of(plan.sources, &spl2::SourceName::cte)) return;
   if (TransformPtr values = watch_misread_values(pipeline, execution_.hints))
     shard.transforms.insert(shard.transforms.begin(), std::move(values));
-  // Other nodes may have what this one lacks.
-  if (shard.remote != nullptr && !shard.remote->is_on_this_node()) return;
   const ShapeOfCte cte = ctes_.lookup();
   MissingFields missing(pipeline, Shape(), cte);
+  // Other nodes may have what this one lacks.
+  if (shard.remote != nullptr && !shard.remote->is_on_this_node()) {
+    if (&pipeline == query_->main.get()) unwatched_ = std::move(missing);
+    return;
+  }
   TransformPtr watch = missing.watch();
   if (watch == nullptr) return;
   shard.transforms.insert(shard.transforms.begin(), std::move(watch));
@@ -561,11 +563,20 @@ Source::Progress PipelineBuilder::progress() const {
 }
 
 void PipelineBuilder::see_result(const std::optional<EventBatch>& batch) {
+  if (unwatched_ && batch) result_.see(*batch);
   if (found_ && batch) found_->see_result(*batch);
   if (found_ && !batch) found_->end_result();
   has_rows_ = has_rows_ || batch.has_value();
   if (!has_rows_)
     for (const std::string& hint : query_->hints_if_empty) execution_.hints.add(hint);
+}
+
+std::set<std::string> PipelineBuilder::known_fields() const {
+  std::set<std::string> known;
+  const base::MutexLock lock(mutex_);
+  for (const SourcePtr& source : opened_)
+    for (std::string& name : source->known_fields()) known.insert(std::move(name));
+  return known;
 }
 
 std::vector<std::string> PipelineBuilder::hints() const {
@@ -578,11 +589,7 @@ std::vector<std::string> PipelineBuilder::hints() const {
       if (std::ranges::find(hints, hint) == hints.end()) hints.push_back(std::move(hint));
   std::set<std::string> known;
   const auto has_unseen = [](const MissingFields& fields) { return !fields.missing({}).empty(); };
-  if (std::ranges::any_of(missing_, has_unseen)) {
-    const base::MutexLock lock(mutex_);
-    for (const SourcePtr& source : opened_)
-      for (std::string& name : source->known_fields()) known.insert(std::move(name));
-  }
+  if (std::ranges::any_of(missing_, has_unseen)) known = known_fields();
   std::set<std::string> told;
   // Behind `head 0`, or in an empty file, nothing shows which fields there are.
   const bool has_read = options_.newest_first || progress().events > 0;
@@ -598,7 +605,10 @@ std::vector<std::string> PipelineBuilder::hints() const {
 }
 
 void PipelineBuilder::add_format_hints(std::vector<std::string>& hints) const {
-  const FormatHints formats(*query_, hints);
+  std::set<std::string> suspects;
+  if (unwatched_ && result_.is_blank() && !unwatched_->names().empty())
+    suspects = unwatched_->missing(known_fields());
+  const FormatHints formats(*query_, hints, std::move(suspects));
   if (!formats.wants_sample()) return;
   if (options_.newest_first) return formats.add(formats.read_sample(options_, open_), hints);
   const base::MutexLock lock(mutex_);

@@ -13,6 +13,7 @@
 #include "groups/remote_groups.h"
 #include "query/plan/plan.h"
 #include "query/rows/batch_store.h"
+#include "query/run/format_hints.h"
 #include "query/run/found_events.h"
 #include "query/run/missing_fields.h"
 #include "query/run/profile.h"
@@ -95,6 +96,7 @@ class PipelineBuilder {
   Result<OperatorPtr> add_rereading(const Plan& plan, std::size_t i, const FieldSet& needed);
   Result<OperatorPtr> open_reading(const Sources& sources, const Reading& reading);
   void watch_fields(const spl2::Pipeline& pipeline, const Plan& plan, OpenShard& shard);
+  std::set<std::string> known_fields() const EXCLUDES(mutex_);
   void watch_found_events(const Plan& plan, OpenShard& shard);
   Result<SourcePtr> open_source(const Plan& plan);
   Result<SourcePtr> open_stored(const Sources& names, const ScanRequest& request);
@@ -129,6 +131,8 @@ class PipelineBuilder {
   UnquotedValues unquoted_;
   bool has_rows_ = false;  // In the result so far.
   std::optional<FoundEvents> found_;
+  std::optional<MissingFields> unwatched_;  // Of the main pipeline, if other nodes aggregate.
+  BlankResult result_;
   std::vector<MissingFields> missing_;     // Of each pipeline that reads events.
   RemoteGroups* remote_groups_ = nullptr;  // Of the source opened last.
 
