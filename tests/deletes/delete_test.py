@@ -39,7 +39,7 @@ def other_reads(db, node, index, event_id):
         "fields": node.request("GET", f"/api/v1/fields?index={index}&from=-7d")[1],
         "values": node.request("GET", f"/api/v1/fields/user/values?index={index}&from=-7d")[1],
         "event": node.request("GET", f"/api/v1/events/{event_id}?index={index}")[1],
-        "context": post("/api/v1/query", {"q": f"FROM {index} | search served | head 20 | context 10"}),
+        "context": post("/api/v1/query", {"q": f"FROM {index} | search ann | context before=3 after=3"}),
         "export": post("/api/v1/query/stream", {"q": f"FROM {index}", "exact": True}),
         "batch": post("/api/v1/query/batch", {"queries": [{"q": f"FROM {index} | stats count by user"}]}),
         "elasticsearch": post(f"/{index}/_search", {"size": 100}),

@@ -6,6 +6,7 @@ import json
 import re
 import struct
 import subprocess
+import time
 import urllib.request
 from pathlib import Path
 
@@ -114,8 +115,7 @@ def an_hour_passes(binary):
         db.start()
         events = send(db, "web", make_events("web", 300))
         newest = max(event["_time"] for event in events)
-        age = int(call(db.nodes[0], "POST", "query", {"q": "FROM web | head 1 | eval t=now() | table t"})["rows"][0][0]
-                  - newest)
+        age = int(time.time()) - newest
         entry = delete(db, "web", f"earliest=-{age + 1800}s")
         events = [event for event in events if event["_time"] < newest - 1800]
         for seconds in (3300, 3601):

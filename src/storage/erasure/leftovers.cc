@@ -57,6 +57,12 @@ Result<> find_unlisted_matches(const SegmentContext& context, const std::string&
   }
 }
 
+Result<bool> has_predecessor_manifests(io::ObjectStore& objects, const DeletionPermit& permit) {
+  for (const std::string& id : permit.predecessors)
+    if (!TRY(manifest_objects(objects, id)).empty()) return true;
+  return false;
+}
+
 std::unordered_set<std::string_view> listed_object_keys(const metadata::State& state,
                                                         const std::string& index) {
   std::unordered_set<std::string_view> keys;
@@ -97,7 +103,10 @@ Result<> Erasure::remove_unlisted(const std::string& index, const MatchRows& mat
   const metadata::StatePtr now = parts_.metadata.state();
   const auto listed_now = listed_object_keys(*now, index);
   std::erase_if(keys, [&](const std::string& key) { return listed_now.contains(key); });
-  const DeletionPermit permit = TRY(parts_.lease.permit_deletion());
+  DeletionPermit permit = TRY(parts_.lease.permit_deletion());
+  // After a restore into a new bucket there is no previous owner that could come back.
+  if (permit.is_in_grace && !TRY(has_predecessor_manifests(parts_.context.objects, permit)))
+    permit.is_in_grace = false;
   const std::size_t kept =
       std::erase_if(keys, [&](const std::string& key) { return !permit.allows(key); });
   TRY(parts_.context.objects.remove(keys));
