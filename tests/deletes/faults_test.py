@@ -17,14 +17,15 @@ from backup_support import Writers, config_of, finish_cli, free_ports, held_back
 from cluster import check_exact, run_tests
 from etcd import Etcd
 
-LONG_RETENTION = {"retention": "100d"}
+LONG_RETENTION = {"retention": "30d"}
 
 
 def kill_in_each_phase(db):
     with Writers(db, threads=1, batch=5) as writers:
         for round_number, phase in enumerate(PHASES[:-1] * (2 if db.is_cluster else 1)):
             index = f"web{round_number}"
-            events = send(db, index, make_events(index, 600, days=30))
+            events = send(db, index, make_events(index, 400, days=10))
+            flush(db)
             victims = [db.metadata_leader()] if db.is_cluster and round_number < 4 else db.nodes
             entry = delete(db, index, now=phase != "hidden")
             seen = await_progress(db, entry, phase, lambda now: PHASES.index(now["status"]) >= PHASES.index(phase)

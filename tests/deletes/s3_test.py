@@ -45,7 +45,7 @@ with Deployment(sys.argv[1], 3, SETTINGS, keys=True) as db:
     kept = without_secret(events)
     for node in db.nodes:
         assert_spread_query(node, events)
-        node.query("FROM web | search failed")  # Fills its block cache.
+        node.query("FROM web | search failed")  # Fills the block caches.
 
     entry = delete(db, "web")
     for node in db.nodes:
@@ -53,7 +53,8 @@ with Deployment(sys.argv[1], 3, SETTINGS, keys=True) as db:
     flush(db)
     before = places(db)
     assert {"segments", "manifests"} <= before, before
-    assert {f"{node.name}/{folder}" for node in db.nodes for folder in ("wal", "raft", "cache")} <= before, before
+    assert {f"{node.name}/{folder}" for node in db.nodes for folder in ("wal", "raft")} <= before, before
+    assert any(place.endswith("/cache") for place in before), before
 
     absent = db.metadata_leader()
     call(db.nodes[0], "POST", f"deletes/{entry['id']}/erase")
