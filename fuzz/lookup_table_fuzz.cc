@@ -4,6 +4,7 @@
 #include <string>
 
 #include "base/check.h"
+#include "base/clock.h"
 #include "execution/spill.h"
 #include "io/local_object_store.h"
 #include "io/memory_file.h"
@@ -25,8 +26,8 @@ Result<std::string> rows_as_csv(const Table& table) {
 }
 
 Result<std::string> object_as_csv(std::string_view object) {
-  io::MemoryFileSystem files;
-  const auto objects = TRY(io::LocalObjectStore::open(files, "/objects"));
+  io::MemoryFileSystem files(base::real_clock());
+  const auto objects = TRY(io::LocalObjectStore::open(files, "/objects", base::real_clock()));
   TRY(objects->put("table", object));
   return rows_as_csv(*TRY(open_table_object(*objects, table_version("table", object.size()))));
 }
