@@ -24,9 +24,10 @@ std::optional<std::string> read_bare_argument(Cursor& cursor) {
 }
 
 // After the `)`. nullopt if there is no alias.
-std::optional<bool> alias_has_wildcard(Cursor cursor) {
+std::optional<bool> alias_has_wildcard(Cursor cursor, bool may_be_quoted) {
   if (!cursor.accept_keyword("as")) return std::nullopt;
   const char first = cursor.peek();
+  if (first == '`' || (!may_be_quoted && (first == '"' || first == '\''))) return false;
   std::string_view alias = cursor.text().substr(cursor.position());
   alias = first == '"' || first == '\'' ? cursor.read_quoted_raw().value_or("")
                                         : alias.substr(0, alias.find_first_of(" \t\r\n,|]"));
@@ -52,7 +53,8 @@ std::optional<FieldName> accept_field_argument(Context& context, const Aggregate
   const Span span = cursor.span_from(start);
   if (!name || name->empty() || !cursor.accept(')')) return std::nullopt;
   if (!is_quoted && starts_with_function(*name)) return std::nullopt;
-  const std::optional<bool> alias = alias_has_wildcard(cursor);
+  // `sum(a*b) AS "a*b"` is a product.
+  const std::optional<bool> alias = alias_has_wildcard(cursor, is_quoted || context.splunk());
   const bool has_star = name->find('*') != std::string::npos;
   // `a*b` is a product and `count(*)` counts rows, unless the dialect or the alias says otherwise.
   const bool counts_rows = aggregate.canonical == "count" && *name == "*";

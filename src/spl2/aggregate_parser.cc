@@ -219,6 +219,30 @@ bool check_outputs(Context& context, const std::vector<AggregateTerm>& terms,
   return true;
 }
 
+// Keys end before a keyword that has more text after it: `by a where ...`, `by a over b`.
+bool parse_keys_until(Context& context, std::string_view keyword, std::vector<ByKey>& keys) {
+  Cursor& cursor = context.cursor;
+  const Cursor whole = cursor;
+  for (bool follows_key = false; !keyword.empty() && !context.at_command_end();) {
+    const std::size_t position = cursor.position();
+    if (follows_key && cursor.accept_keyword(keyword) && is_space(cursor.at(cursor.position())) &&
+        !context.at_command_end() && cursor.peek() != ',') {
+      cursor = Cursor(whole.text().substr(0, position));
+      break;
+    }
+    cursor.seek(position);
+    const Span token = context.token_span();
+    follows_key = cursor.at(position) != ',';
+    cursor.seek(position + token.length);
+  }
+  cursor.seek(whole.position());
+  const bool is_read = parse_by_keys(context, keys);
+  const std::size_t end = cursor.position();
+  cursor = whole;
+  cursor.seek(end);
+  return is_read;
+}
+
 bool fail_without_aggregate(Context& context, std::string_view command,
                             const AggregateClause& clause, Span span) {
   const std::string suggestion = clause.by.empty()
@@ -260,6 +284,7 @@ bool parse_aggregate_clause(Context& context, std::string_view command, Aggregat
   bool after_comma = false;
   bool after_span = false;
   bool has_by = false;
+  bool has_over = false;
   while (!context.at_command_end()) {
     const std::string word = to_lower(cursor.peek_word());
     const bool continues_keys = std::exchange(after_span, false) && has_by;
@@ -268,14 +293,21 @@ bool parse_aggregate_clause(Context& context, std::string_view command, Aggregat
       after_span = word == "span";
     } else if (clause.read_keyword && (word == "from" || word == "where")) {
       if (!cursor.accept_keyword(word) || !clause.read_keyword(word)) return false;
-    } else if (command == "chart" && clause.by.empty() && cursor.accept_keyword("over")) {
-      if (!parse_by_key(context, clause.by.emplace_back())) return false;
+    } else if (command == "chart" && !has_over && cursor.accept_keyword("over")) {
+      has_over = true;
+      if (!parse_by_key(context, *clause.by.emplace(clause.by.begin()))) return false;
+    } else if (command == "timechart" && has_by && word == "where") {
+      return context.fail(context.token_span(), "timechart does not choose its series with where",
+                          "limit=N, which keeps the largest series");
     } else if (continues_keys ||
                (!has_by && (!after_comma || context.splunk()) &&
                 (cursor.accept_keyword("by") || cursor.accept_keyword("groupby")))) {
       has_by = true;
       std::vector<ByKey> keys;
-      if (!parse_by_keys(context, keys)) return false;
+      const std::string_view keyword = command == "chart" && !has_over                 ? "over"
+                                       : command == "tstats" || command == "timechart" ? "where"
+                                                                                       : "";
+      if (!parse_keys_until(context, keyword, keys)) return false;
       clause.by.insert(clause.by.end(), keys.begin(), keys.end());
     } else if (!clause.by.empty()) {
       return context.fail_here(fmt::format("unexpected text in {}", command));

@@ -74,8 +74,9 @@ class TermLowering {
     if (term.kind == AggregateTerm::Kind::kSparkline) return add_sparkline(term);
     if (term.kind == AggregateTerm::Kind::kPlain) return add(aggregate);
     ExprPtr expr = with_hidden_aggregates(aggregate.argument);
-    if (expr) add_computed(aggregate, std::move(expr));
-    return expr != nullptr;
+    if (!expr) return false;
+    add_computed(aggregate, std::move(expr));
+    return true;
   }
 
   void add_computed(const Aggregate& aggregate, ExprPtr expr) {

@@ -1,6 +1,7 @@
 // Commands that add the rows or columns of another pipeline: append, appendcols, appendpipe, union.
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "spl2/ascii_case.h"
@@ -75,6 +76,24 @@ PipelinePtr read_dataset(Context& context) {
       fmt::format("| {} {}", kind == "index" ? "from" : kind, in_quotes(name)), Dialect::kLynx);
 }
 
+// The rows that appendpipe adds print their columns in the same order as the rows before them.
+PipelinePtr in_column_order(Context& context, const Names& columns, PipelinePtr sub) {
+  std::vector<Command> all;
+  Rewriter(context, all).table(columns);
+  all.insert(all.end(), sub->commands.begin(), sub->commands.end());
+  const std::optional<Names> added = known_columns(all);
+  if (!added) return sub;
+  Names ordered;
+  for (const std::string& name : columns)
+    if (std::ranges::count(*added, name) > 0) ordered.push_back(name);
+  for (const std::string& name : *added)
+    if (std::ranges::count(columns, name) == 0) ordered.push_back(name);
+  if (ordered == *added) return sub;
+  Pipeline reordered = *sub;
+  Rewriter(context, reordered.commands).table(ordered);
+  return std::make_shared<const Pipeline>(std::move(reordered));
+}
+
 constexpr const char* kAppendcolsRow = "_appendcols_row";
 
 void number_appendcols_rows(Rewriter& out) {
@@ -123,6 +142,7 @@ bool parse_appendpipe_command(Context& context, std::string_view word,
   const std::optional<Names> columns = known_columns(commands);
   PipelinePtr sub = parse_bracketed_continuation(context, columns ? &*columns : nullptr);
   if (!sub) return false;
+  if (columns) sub = in_column_order(context, *columns, std::move(sub));
   commands.push_back({.node = AppendpipeCommand{std::move(sub)}, .name = "appendpipe"});
   return true;
 }

@@ -45,7 +45,7 @@ TEST(Commands, FieldsKeepsRemovesAndGlobs) {
 TEST(Commands, RenameTakesPairs) {
   EXPECT_EQ(canonical("rename a AS b, b as \"a b\""), "rename a AS b, b AS `a b`");
   EXPECT_EQ(error_of("rename a b"), "expected AS before 'b'; rename a AS new_name");
-  EXPECT_THAT(error_of("rename a* AS b*"), HasSubstr("not supported yet"));
+  EXPECT_EQ(canonical("rename a* AS b*"), R"(rename "a*" AS "b*")");
 }
 
 TEST(Commands, HeadAndTailCountRows) {
@@ -125,11 +125,11 @@ TEST(Commands, StatsSaysWhatIsWrong) {
   EXPECT_EQ(error_of("stats perc(x, 101)"),
             "the percentile must be a number from 0 to 100; perc(field, 95)");
   EXPECT_EQ(error_of("stats p101(x)"), "unknown aggregate 'p101'");
-  EXPECT_EQ(error_of("stats count span=5m"), "stats has no option 'span'");
+  EXPECT_THAT(error_of("stats count span=5m"), HasSubstr("span= needs the key _time"));
   EXPECT_EQ(error_of("stats count,"), "expected an aggregate after ',' at the end");
   EXPECT_EQ(error_of("stats count by"), "expected a field name at the end");
   EXPECT_EQ(error_of("stats count AS"), "expected a field name at the end");
-  EXPECT_EQ(error_of("stats rate(x)"), "aggregate 'rate' is not supported");
+  EXPECT_THAT(error_of("stats rate_sum(x)"), HasSubstr("aggregate 'rate_sum' is not supported"));
 }
 
 TEST(Commands, TimechartTakesItsOptionsAnywhere) {
@@ -191,7 +191,7 @@ TEST(Commands, RexFindsItsGroups) {
   EXPECT_EQ(rex.max_match, 0U);
   EXPECT_THAT(error_of("rex \"a(b)\""), HasSubstr("rex needs a named group; (?P<name>"));
   EXPECT_THAT(error_of("rex \"(?P<a>x)(?!y)\""), HasSubstr("look-around"));
-  EXPECT_THAT(error_of("rex mode=sed \"y/a/b/\""), HasSubstr("expects s/regex/new/"));
+  EXPECT_THAT(error_of("rex mode=sed \"d/a/\""), HasSubstr("invalid sed script"));
   EXPECT_EQ(marked_by_error("rex field=x \"a(b)\""), "\"a(b)\"");
 }
 
@@ -233,7 +233,7 @@ TEST(Commands, TransactionReadsConditions) {
       only_command<TransactionCommand>("transaction a startswith=(b c=1)").startswith->search);
   EXPECT_THAT(error_of("transaction a startswith=b"), HasSubstr("expected a condition"));
   EXPECT_THAT(error_of("transaction a startswith=\"b"), HasSubstr("never closed"));
-  EXPECT_THAT(error_of("transaction maxspan=1h"), HasSubstr("needs a field"));
+  EXPECT_THAT(error_of("transaction maxevents=5"), HasSubstr("needs a field"));
   EXPECT_THAT(error_of("transaction a maxspan=soon"), HasSubstr("invalid duration"));
 }
 
@@ -252,9 +252,9 @@ TEST(Commands, UnknownOnesGetASuggestion) {
   EXPECT_EQ(error_of("level=error | staats count"), "unknown command 'staats'; stats");
   EXPECT_EQ(error_of("a | qwertz"), "unknown command 'qwertz'");
   EXPECT_THAT(error_of("a | unpack_yaml"), HasSubstr("unknown command"));
-  EXPECT_THAT(error_of("a | makeresults"), HasSubstr("not supported yet"));
-  EXPECT_THAT(error_of("a | union x"), HasSubstr("not supported yet; multisearch"));
-  EXPECT_EQ(error_of("a | tstats count"), "command 'tstats' is not supported; stats");
+  EXPECT_THAT(error_of("a | makeresults"), HasSubstr("must be the first command"));
+  EXPECT_THAT(error_of("a | materialize x"), HasSubstr("not supported yet"));
+  EXPECT_EQ(error_of("a | mstats count"), "command 'mstats' is not supported; stats");
   EXPECT_EQ(error_of("a | summarize x"), "command 'summarize' is not supported; stats");
   EXPECT_EQ(error_of("a | `macro(1)`"), "macros are not supported; write the macro's text");
 }

@@ -9,6 +9,7 @@
 #include "spl2/ascii_case.h"
 #include "spl2/command_parsers.h"
 #include "spl2/flow_parsers.h"
+#include "spl2/option_parser.h"
 #include "spl2/parser.h"
 #include "spl2/unpack_commands.h"
 
@@ -16,6 +17,17 @@ namespace lynxdb::spl2 {
 namespace {
 
 constexpr std::string_view kUnpackArguments = "[field=f] [fields=a,b] [prefix=p] [keep_original]";
+
+// Splunk's commands that only control where a search runs.
+bool parse_noop_command(Context& context, std::string_view, std::vector<Command>&) {
+  while (at_option(context)) {
+    if (context.cursor.next_is("sample_ratio"))
+      return context.fail(context.token_span(), "noop does not sample", "where random() % 10 = 0");
+    context.cursor.seek(context.cursor.position() + context.cursor.peek_word().size());
+    if (!context.cursor.accept('=') || !read_value(context)) return false;
+  }
+  return true;
+}
 
 constexpr CommandEntry kCommands[] = {
     {"search", parse_search_command, true, "word \"a phrase\" f=v f>5 NOT a OR b", "a=1",
@@ -232,6 +244,8 @@ constexpr CommandEntry kCommands[] = {
      "adds the values of f from earlier rows"},
     {"trendline", parse_trendline_command, false, "sma5(f) [AS g] ...", "sma2(a)",
      "adds a moving average: sma, wma or ema"},
+    {"noop", parse_noop_command, false, "", "", "does nothing"},
+    {"localop", parse_noop_command, false, "", "", "does nothing"},
     {"sistats", parse_stats_command, false, "AGGREGATES [by k, ...]", "count by a",
      "alias of stats"},
     {"sichart", parse_chart_command, false, "AGGREGATES [over x] [by y]", "count over a by b",
@@ -305,6 +319,7 @@ constexpr std::array kElsewhere{
     Missing{"contingency", "chart count over a by b | addtotals col=true"},
     Missing{"gentimes", "makeresults count=7 | streamstats count AS day"},
     Missing{"reltime", "eval age = tostring(now() - _time, \"duration\")"},
+    Missing{"highlight", "search, whose words the page highlights"},
     Missing{"selfjoin", "stats values(*) AS * by field"},
     Missing{"set", "join, or append with stats"},
     Missing{"rest", "the HTTP API under /api/v1"},

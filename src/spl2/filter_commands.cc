@@ -5,6 +5,7 @@
 #include "spl2/command_parsers.h"
 #include "spl2/expression_parser.h"
 #include "spl2/field_list_parser.h"
+#include "spl2/option_parser.h"
 #include "spl2/search_parser.h"
 
 namespace lynxdb::spl2 {
@@ -37,12 +38,10 @@ bool parse_regex_command(Context& context, std::string_view, std::vector<Command
       return context.fail_here("expected = or !=", "regex field=\"...\"");
     command.negated = op.op == Op::kNe;
     cursor.seek(cursor.position() + op.length);
-    if (!at_quote()) return context.fail_here("expected a regex in quotes");
+    if (!at_quote() && !context.splunk()) return context.fail_here("expected a regex in quotes");
   }
   const std::size_t start = cursor.position();
-  std::optional<std::string> regex = parse_string(context);
-  if (!regex) return false;
-  command.regex = *std::move(regex);
+  if (!read_text(context, command.regex)) return false;
   command.regex_span = cursor.span_from(start);
   command.ascii_words = has_ascii_words(context);
   if (!check_regex(context, command.regex, command.regex_span)) return false;

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 #include "spl2/command_parsers.h"
@@ -44,25 +45,33 @@ std::string map_text(const MapCommand& command, const std::vector<std::string>& 
   return substitute(command.search, substitutions, SubstituteAs::kValues);
 }
 
-// A value may be needed as a number, a name or a span, so each is tried in all three forms.
+// A value may have to be a number or time, a name or a span. The candidates use one form for all
+// fields, or for all but one.
+std::vector<std::vector<std::string>> map_sample_values(std::size_t fields) {
+  constexpr std::size_t kCandidatesMax = 100;
+  constexpr std::array kForms = {"1000000000", "x", "1m"};
+  std::vector<std::vector<std::string>> candidates;
+  for (const char* usual : kForms) candidates.emplace_back(fields, usual);
+  for (std::size_t i = 0; i < fields && candidates.size() < kCandidatesMax; ++i)
+    for (std::size_t usual = 0; usual < 2; ++usual)
+      for (std::size_t other = 0; other < kForms.size(); ++other)
+        if (other != usual) candidates.emplace_back(fields, kForms[usual])[i] = kForms[other];
+  if (fields == 0) candidates.resize(1);
+  return candidates;
+}
+
+// If no candidate parses, the error is that of the first.
 PipelinePtr parse_map_sample(Context& context, Span place, const MapCommand& command) {
-  constexpr std::size_t kAttemptsMax = 27;
-  constexpr const char* kForms[] = {"1", "x", "1m"};
   const std::size_t errors = context.errors.size();
-  for (std::size_t attempt = 0; attempt < kAttemptsMax; ++attempt) {
-    std::vector<std::string> values;
-    for (std::size_t i = 0, digits = attempt; i < command.fields.size(); ++i) {
-      values.emplace_back(kForms[digits % 3]);
-      if (i < 2) digits /= 3;
-    }
-    const Dialect dialect = command.options->dialect;
+  const std::size_t subsearches = context.subsearches;
+  for (const std::vector<std::string>& values : map_sample_values(command.fields.size())) {
+    context.subsearches = subsearches;
     if (PipelinePtr sample =
-            parse_generated_search(context, place, map_text(command, values), dialect)) {
+            parse_generated_search(context, place, map_text(command, values), context.dialect)) {
       context.errors.resize(errors);
       return sample;
     }
     context.errors.resize(std::min(context.errors.size(), errors + 1));
-    if (values.empty()) break;
   }
   return nullptr;
 }

@@ -117,6 +117,10 @@ PipelinePtr PipelineParser::parse() {
     run([&] { return parse_piped_command(); });
   }
   if (context_.errors.size() > errors_before || context_.full()) return nullptr;
+  // Commands that do nothing, such as noop, would leave a pipeline that cannot be printed.
+  if (pipeline_.commands.empty() && !pipeline_.explicit_from)
+    pipeline_.commands.push_back(
+        {SearchCommand{std::make_shared<const SearchExpr>()}, "search", cursor_.span_from(start)});
   if (kind_ == PipelineKind::kMain) apply_field_formats(context_, pipeline_.commands);
   collect_subsearches(context_, pipeline_.commands);
   pipeline_.span = cursor_.span_from(start);
