@@ -16,7 +16,8 @@ inline Query query_of(std::string_view text) {
   auto result = parse(text);
   if (auto* query = std::get_if<Query>(&result)) return *query;
   ADD_FAILURE() << render_error(text, std::get<1>(result).front());
-  return Query{.ctes = {}, .main = std::make_shared<const Pipeline>(), .hints = {}};
+  return Query{
+      .ctes = {}, .main = std::make_shared<const Pipeline>(), .hints = {}, .hints_if_empty = {}};
 }
 
 inline std::vector<ParseError> errors_of(std::string_view text, const ParseOptions& options = {}) {
