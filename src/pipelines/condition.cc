@@ -38,6 +38,8 @@ Result<Condition> Condition::compile(const std::string& search, std::int64_t now
   if (only == nullptr || commands.size() > 1)
     return Error{ErrorCode::kInvalidArgument, "a condition is one search, without commands",
                  "compute a field in a `run` step, then search that field"};
+  if (!commands.front().inner.empty())
+    return Error{ErrorCode::kInvalidArgument, "a condition cannot have a subsearch"};
   condition.matcher_ = query::make_matcher(*only->expr, now_ns);
   condition.has_words_ = searches_words(*only->expr);
   return condition;

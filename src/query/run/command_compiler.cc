@@ -142,6 +142,9 @@ struct Check {
 
 Result<TransformPtr> compile_transform(const spl2::Command& command,
                                        const CompileContext& context) {
+  // Only a running query replaces the placeholders; as they are, they would match everything.
+  if (!command.inner.empty())
+    return Error{ErrorCode::kInvalidArgument, "a subsearch cannot be used here"};
   TransformPtr transform = TRY(std::visit(ToTransform{context}, command.node));
   LYNXDB_CHECK(transform != nullptr);
   return transform;
@@ -161,7 +164,8 @@ Result<> check_command(const spl2::Command& command, const CompileContext& conte
     return {};
   if (execution.lookups != nullptr && spl2::traits_of(command).writes())
     return execution.lookups->check_write(command);
-  if (is_transform(command)) TRY(placed(compile_transform(command, context), command.span));
+  if (is_transform(command))
+    TRY(placed(std::visit(ToTransform{context}, command.node), command.span));
   if (is_aggregating(command)) TRY(placed(compile_stage(command, context), command.span));
   return placed(std::visit(Check{context, execution}, command.node), command.span);
 }
