@@ -281,7 +281,6 @@ bool parse_aggregate_clause(Context& context, std::string_view command, Aggregat
   Cursor& cursor = context.cursor;
   const Span first = context.token_span();
   std::vector<AggregateTerm> terms;
-  bool after_comma = false;
   bool after_span = false;
   bool has_by = false;
   bool has_over = false;
@@ -300,8 +299,7 @@ bool parse_aggregate_clause(Context& context, std::string_view command, Aggregat
       return context.fail(context.token_span(), "timechart does not choose its series with where",
                           "limit=N, which keeps the largest series");
     } else if (continues_keys ||
-               (!has_by && (!after_comma || context.splunk()) &&
-                (cursor.accept_keyword("by") || cursor.accept_keyword("groupby")))) {
+               (!has_by && (cursor.accept_keyword("by") || cursor.accept_keyword("groupby")))) {
       has_by = true;
       std::vector<ByKey> keys;
       const std::string_view keyword = command == "chart" && !has_over                 ? "over"
@@ -318,11 +316,10 @@ bool parse_aggregate_clause(Context& context, std::string_view command, Aggregat
       terms.push_back(std::move(term));
       if (!context.allows_names(terms.size())) return false;
     }
-    after_comma = cursor.accept(',');
+    cursor.accept(',');
     while (context.splunk() && cursor.accept(',')) {
     }
   }
-  if (after_comma && !context.splunk()) return context.fail_here("expected an aggregate after ','");
   const bool lists_keys = context.splunk() && command == "stats" && !clause.by.empty();
   if (terms.empty() && !lists_keys) return fail_without_aggregate(context, command, clause, first);
   if (context.splunk()) drop_repeated_outputs(terms, clause.by);

@@ -38,8 +38,8 @@ TEST(Commands, FieldsKeepsRemovesAndGlobs) {
   EXPECT_EQ(canonical("table Avg( x ), web-01:a/b"), "table `avg(x)`, web-01:a/b");
   EXPECT_THAT(hints_of("table a b"), ElementsAre(HasSubstr("commas")));
   EXPECT_EQ(error_of("fields"), "fields needs a field at the end");
-  EXPECT_EQ(error_of("table a,"), "expected a field name at the end");
-  EXPECT_EQ(error_of("table 200"), "expected a field name before '200'; \"200\"");
+  EXPECT_EQ(canonical("table a,"), "table a");
+  EXPECT_EQ(canonical("table 200"), "table `200`");
 }
 
 TEST(Commands, RenameTakesPairs) {
@@ -67,7 +67,7 @@ TEST(Commands, SortReadsSignsAndWords) {
   EXPECT_EQ(canonical("sort 10 -f"), "sort -f | head 10");
   EXPECT_EQ(canonical("sort 0 f"), "sort f");
   EXPECT_EQ(error_of("sort"), "sort needs a field at the end; sort -field");
-  EXPECT_EQ(error_of("sort by x"), "sort takes its fields without 'by'; sort field");
+  EXPECT_EQ(canonical("sort by -x"), "sort -x");
 }
 
 TEST(Commands, DedupCountsPerCombination) {
@@ -126,7 +126,7 @@ TEST(Commands, StatsSaysWhatIsWrong) {
             "the percentile must be a number from 0 to 100; perc(field, 95)");
   EXPECT_EQ(error_of("stats p101(x)"), "unknown aggregate 'p101'");
   EXPECT_THAT(error_of("stats count span=5m"), HasSubstr("span= needs the key _time"));
-  EXPECT_EQ(error_of("stats count,"), "expected an aggregate after ',' at the end");
+  EXPECT_EQ(canonical("stats count,"), "stats count");
   EXPECT_EQ(error_of("stats count by"), "expected a field name at the end");
   EXPECT_EQ(error_of("stats count AS"), "expected a field name at the end");
   EXPECT_THAT(error_of("stats rate_sum(x)"), HasSubstr("aggregate 'rate_sum' is not supported"));
@@ -164,7 +164,7 @@ TEST(Commands, BinTakesTimesAndNumbers) {
   EXPECT_TRUE(only_command<BinCommand>("bin x span=100").number_span_is_int);
   EXPECT_DOUBLE_EQ(*only_command<BinCommand>("bin x span=0.5").number_span, 0.5);
   EXPECT_EQ(only_command<BinCommand>("bin x span=1mon").time_span->months, 1);
-  EXPECT_FALSE(only_command<BinCommand>("bin x").time_span);
+  EXPECT_FALSE(only_command<BinCommand>("bin _time").time_span);
   EXPECT_EQ(error_of("bin x span=0"), "invalid span '0'; 5m, 1h or 100");
   EXPECT_EQ(error_of("bin span=5m"), "bin needs a field at the end; bin _time span=5m");
 }
@@ -210,7 +210,7 @@ TEST(Commands, JoinAppendAndMultisearchTakeSubsearches) {
   EXPECT_THAT(join.fields, ElementsAre("a", "b"));
   EXPECT_EQ(only_command<JoinCommand>("join a type=full [b]").type, JoinCommand::Type::kFull);
   EXPECT_EQ(error_of("join type=innr a [b]"), "unknown join type 'innr'; inner");
-  EXPECT_EQ(error_of("join [b]"), "join needs a field at the end; join field [ ... ]");
+  EXPECT_EQ(canonical("join [b]"), "join [search b]");
   EXPECT_THAT(error_of("join a"), HasSubstr("needs a subsearch"));
   EXPECT_THAT(error_of("append b"), HasSubstr("needs a subsearch"));
   EXPECT_EQ(only_command<MultisearchCommand>("multisearch [a] [b] [c]").subs.size(), 3U);
@@ -256,7 +256,7 @@ TEST(Commands, UnknownOnesGetASuggestion) {
   EXPECT_THAT(error_of("a | materialize x"), HasSubstr("not supported yet"));
   EXPECT_EQ(error_of("a | mstats count"), "command 'mstats' is not supported; stats");
   EXPECT_EQ(error_of("a | summarize x"), "command 'summarize' is not supported; stats");
-  EXPECT_EQ(error_of("a | `macro(1)`"), "macros are not supported; write the macro's text");
+  EXPECT_THAT(error_of("a | `macro(1)`"), HasSubstr("macro 'macro' is not defined"));
 }
 
 TEST(Commands, NamesAreKnownForCompletion) {

@@ -121,7 +121,7 @@ TEST(Expression, ChecksLiteralArguments) {
 TEST(Expression, SuggestsFunctions) {
   EXPECT_EQ(error_of("where tonumbr(x) > 5"), "unknown function 'tonumbr'; tonumber");
   EXPECT_EQ(error_of("where strlen(x) > 5"), "function 'strlen' is not supported; len(text)");
-  EXPECT_EQ(error_of("where a.lower(x) = 5"), "unknown function 'a.lower'; a . lower(...)");
+  EXPECT_EQ(canonical("where a.lower(x) = 5"), "where a . lower(x) = 5");
   EXPECT_EQ(error_of("where sigfig(x) = 5"),
             "function 'sigfig' is not supported; round(x, digits)");
 }
@@ -136,8 +136,7 @@ TEST(Expression, ReportsMistakesInTheirOwnWords) {
   EXPECT_THAT(error_of("where host=web* AND x=1"), HasSubstr("wildcards work in search"));
   EXPECT_THAT(error_of("where a < b < c"), HasSubstr("comparisons do not chain"));
   EXPECT_EQ(error_of("where a <> 5"), "unknown operator '<>'; !=");
-  EXPECT_THAT(error_of("where x IN [search y]"), HasSubstr("not a subsearch"));
-  EXPECT_THAT(error_of("where x = [search y]"), HasSubstr("subsearch cannot be used"));
+  EXPECT_THAT(error_of("stats sum(eval([search y]))"), HasSubstr("subsearch cannot be used"));
   EXPECT_EQ(error_of("where a = 5m"), "invalid number '5m'; \"5m\"");
   EXPECT_EQ(error_of("where 1x = 2"), "invalid number '1x'; `1x`");
   EXPECT_EQ(error_of("where"), "expected a value at the end");

@@ -9,6 +9,7 @@
 #include "spl2/expression_parser.h"
 #include "spl2/field_list_parser.h"
 #include "spl2/functions.h"
+#include "spl2/loose_names.h"
 #include "spl2/name_patterns.h"
 #include "spl2/option_parser.h"
 #include "spl2/regex_rewrites.h"
@@ -68,13 +69,28 @@ bool parse_computed_assignment(Context& context, std::string_view name, Rewriter
   return true;
 }
 
+// The `=` behind an unquoted name, or the cursor's position. Without the dialect, only behind words
+// and names such as avg(x), so that mistakes are still reported.
+std::size_t assigned_name_end(const Context& context) {
+  const Cursor& cursor = context.cursor;
+  const std::size_t start = cursor.position();
+  std::size_t end = cursor.text().find_first_of("=,|\"'`[]<>!\n", start);
+  if (!context.splunk()) {
+    end = start;
+    while (loose_name_end(cursor, end, false) > end) {
+      end = loose_name_end(cursor, end, false);
+      while (cursor.at(end) == ' ') ++end;
+    }
+  }
+  return cursor.at(end) == '=' ? end : start;
+}
+
 // Splunk reads everything before the `=` as the name: `eval Total Count = ...`.
 std::optional<FieldName> parse_assigned_name(Context& context) {
   Cursor& cursor = context.cursor;
   const std::size_t start = cursor.position();
-  const std::size_t end = cursor.text().find_first_of("=,|\"'`[]<>!\n", start);
-  if (!context.splunk() || cursor.at(end) != '=' || end == start)
-    return parse_field_name(context, false);
+  const std::size_t end = assigned_name_end(context);
+  if (end == start) return parse_field_name(context, false);
   cursor.seek(end);
   const Span span = cursor.span_from(start);
   return FieldName{std::string(cursor.text().substr(span.offset, span.length)), false, span};
@@ -83,7 +99,8 @@ std::optional<FieldName> parse_assigned_name(Context& context) {
 bool parse_assignment(Context& context, EvalCommand::Assignment& assignment) {
   Cursor& cursor = context.cursor;
   const std::size_t start = (cursor.skip_space(), cursor.position());
-  if (!context.splunk() && !context.at_command_end() && call_name_end(cursor, start) > start)
+  if (!context.splunk() && !context.at_command_end() && call_name_end(cursor, start) > start &&
+      assigned_name_end(context) == start)
     return fail_call_as_target(context);
   std::optional<FieldName> field = parse_assigned_name(context);
   if (!field) return false;
@@ -197,7 +214,7 @@ bool parse_eval_command(Context& context, std::string_view, std::vector<Command>
     if (!parse_assignment(context, assignment)) return false;
     command.assignments.push_back(std::move(assignment));
     if (!context.allows_names(command.assignments.size())) return false;
-  } while (context.cursor.accept(',') && !(context.splunk() && context.at_command_end()));
+  } while (context.cursor.accept(',') && !context.at_command_end());
   if (!context.at_command_end() && at_option(context))
     return context.fail_here("expected ','", "eval a = 1, b = 2");
   flush();

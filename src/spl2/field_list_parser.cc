@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "spl2/ascii_case.h"
@@ -137,7 +138,13 @@ bool parse_by_key(Context& context, ByKey& key) {
   cursor.skip_space();
   const std::size_t start = cursor.position();
   const std::size_t call_end = call_name_end(cursor, start);
-  if (call_end > start) {
+  // `cs(User-Agent)` is a name, but `lowr(host)` is more likely a mistake.
+  const std::string_view text =
+      cursor.text().substr(start, loose_name_end(cursor, start, false) - start);
+  const bool is_name =
+      !at_call(cursor) && cursor.at(call_end) == '(' &&
+      (context.splunk() || std::ranges::any_of(text, [](char c) { return c >= 'A' && c <= 'Z'; }));
+  if (call_end > start && !is_name) {
     key.expr = parse_call(context, call_end);
     if (!key.expr) return false;
     key.output = key.expr->call_text;

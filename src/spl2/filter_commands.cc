@@ -3,19 +3,41 @@
 #include <utility>
 
 #include "spl2/command_parsers.h"
+#include "spl2/expression_nodes.h"
 #include "spl2/expression_parser.h"
 #include "spl2/field_list_parser.h"
 #include "spl2/option_parser.h"
 #include "spl2/search_parser.h"
 
 namespace lynxdb::spl2 {
+namespace {
+
+// `where a=1 b=2` and `where a=1 NOT b=2`, as in a search.
+bool at_next_condition(Context& context) {
+  Cursor& cursor = context.cursor;
+  if (context.at_command_end()) return false;
+  const std::size_t end = cursor.expression_name_end(cursor.position());
+  if (end == cursor.position()) return false;
+  if (cursor.peek_word() != "NOT" && cursor.comparison_at(cursor.after_space(end)).length == 0)
+    return false;
+  context.hint(context.token_span(), "join the conditions of where with AND");
+  return true;
+}
+
+}  // namespace
 
 bool parse_search_command(Context& context, std::string_view, std::vector<Command>& commands) {
   return parse_search_with_joins(context, commands);
 }
 
 bool parse_where_command(Context& context, std::string_view, std::vector<Command>& commands) {
-  ExprPtr expr = parse_expression(context);
+  std::vector<ExprPtr> conditions;
+  do {
+    ExprPtr condition = parse_expression(context);
+    if (!condition) return false;
+    append_flat(conditions, ExprKind::kAnd, std::move(condition));
+  } while (at_next_condition(context));
+  ExprPtr expr = make_list(context, ExprKind::kAnd, std::move(conditions));
   if (!expr) return false;
   commands.push_back({.node = WhereCommand{std::move(expr)}, .name = "where"});
   return true;

@@ -98,7 +98,6 @@ TEST(HabitHints, ATimeOfDayBelongsToItsDate) {
 
 TEST(HabitHints, ErrorsLeadToWhatWorks) {
   EXPECT_EQ(error_of("| regex err.r"), R"(a regex needs quotes; regex "err.r")");
-  EXPECT_THAT(error_of("| timechart bins=10 count"), HasSubstr("span=5m"));
 }
 
 TEST(HabitHints, ThreeBackticksEncloseAComment) {

@@ -63,7 +63,7 @@ TEST(Pipeline, AndsAdjacentConditionsBehindFromWhere) {
   const std::string expected = "FROM a | where b = 1 AND (c = 2 OR d = 3) AND e IS NULL";
   EXPECT_EQ(canonical("FROM a WHERE b=1 (c=2 OR d=3) e IS NULL"), expected);
   EXPECT_EQ(canonical("FROM a | WHERE b=1 (c=2 OR d=3) e IS NULL"), expected);
-  EXPECT_EQ(error_of("FROM a | head | where b=1 c=2"), "unexpected 'c' after where");
+  EXPECT_EQ(error_of("FROM a | head | where b=1 c"), "unexpected 'c' after where");
 }
 
 TEST(Pipeline, ReadsAnIndexConditionAsSourceWithAHint) {

@@ -205,8 +205,7 @@ bool parse_sort_command(Context& context, std::string_view, std::vector<Command>
   }
   if (context.at_command_end()) return context.fail_here("sort needs a field", "sort -field");
   if (cursor.next_is("by") && is_space(cursor.at(cursor.position() + 2))) {
-    if (!context.splunk())
-      return context.fail(context.token_span(), "sort takes its fields without 'by'", "sort field");
+    if (!context.splunk()) context.hint(context.token_span(), "sort takes its fields without 'by'");
     cursor.accept_keyword("by");
   }
   const auto read_limit = [&] {

@@ -534,8 +534,9 @@ std::optional<SearchPattern> SearchParser::parse_value(bool in_list, bool like) 
   if (c == '(') return context_.fail_here("expected a value", "field IN (a, b)");
   if (c == '[') return context_.fail_here("expected a value", "quotes around text in brackets");
   const std::size_t end = search_run_end(context_, start, in_list);
-  if (end == start || c == '=' || c == '<' || c == '>' ||
-      (c == '~' && cursor_.at(start - 1) == '='))
+  const bool is_sign =
+      c == '=' || c == '<' || c == '>' || (c == '~' && cursor_.at(start - 1) == '=');
+  if (end == start || (is_sign && !is_splunk))
     return context_.fail_here("expected a value",
                               c == '~' ? "where field =~ \"regex\"" : "quotes around the value");
   cursor_.seek(end);

@@ -146,11 +146,9 @@ TEST(Search, ReportsWhatIsNoSearch) {
   EXPECT_EQ(error_of("f IN ()"), "expected a value before ')'");
   EXPECT_EQ(error_of("f IN (a, b"), "expected ',' or ')' at the end");
   EXPECT_EQ(error_of("\"open"), "the \" is never closed");
-  EXPECT_EQ(error_of("\"a b\"=5"), "a quoted string is not a field name; `a b`");
-  EXPECT_THAT(error_of("host=a [search x]"), HasSubstr("must name the fields to match"));
-  EXPECT_THAT(error_of("(a [search x | fields b])"), HasSubstr("cannot be used here"));
-  EXPECT_EQ(error_of("host IN ([search x])"),
-            "a subsearch cannot be used in a search; join or a CTE");
+  EXPECT_EQ(canonical("\"a b\"=5"), "search `a b`=5");
+  EXPECT_EQ(canonical("host=a [search x]"), "search host=a AND [search x | format]");
+  EXPECT_EQ(canonical("host IN ([search x])"), "search host=[search x]");
 }
 
 TEST(Search, HintsAtSourcetypeAsALabel) {

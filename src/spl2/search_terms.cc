@@ -174,7 +174,8 @@ std::optional<SearchPattern> read_splunk_value(Context& context, bool in_list) {
     text += splunk_unescape(run);
     goes_on = run.ends_with('*') && cursor.at(cursor.position()) == '"';
   }
-  if (!is_quoted && text.find_first_of("\\'\"|[`~") == std::string::npos) return bare_pattern(text);
+  if (!is_quoted && text.find_first_of("\\'\"|[`~<>=") == std::string::npos)
+    return bare_pattern(text);
   return wildcard_pattern(text);
 }
 

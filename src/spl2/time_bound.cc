@@ -60,6 +60,9 @@ std::string with_splunk_time_forms(std::string_view written) {
   std::string text(written);
   if (text.size() > 1 && (text[0] == '-' || text[0] == '+') && base::is_alpha(text[1]))
     text.insert(1, "1");
+  if (text.size() > 1 && text[0] == '-' &&
+      text.find_first_not_of("0123456789", 1) == std::string::npos)
+    text += 's';
   return text;
 }
 

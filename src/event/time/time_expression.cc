@@ -11,7 +11,7 @@
 namespace lynxdb::event {
 namespace {
 
-enum class UnitKind : std::uint8_t { kFixed, kMonth, kYear };
+enum class UnitKind : std::uint8_t { kFixed, kMonth, kQuarter, kYear };
 
 struct Unit {
   std::string_view names;  // Each between spaces.
@@ -20,9 +20,10 @@ struct Unit {
 };
 
 // Largest first. Calendar units have no fixed length; `ns` is there to order them.
-constexpr std::array<Unit, 10> kUnits = {{
-    {" y year years ", 366 * kNsPerDay, UnitKind::kYear},
-    {" mon month months ", 31 * kNsPerDay, UnitKind::kMonth},
+constexpr std::array<Unit, 11> kUnits = {{
+    {" y yr yrs year years ", 366 * kNsPerDay, UnitKind::kYear},
+    {" q qtr qtrs quarter quarters ", 92 * kNsPerDay, UnitKind::kQuarter},
+    {" mon mons month months ", 31 * kNsPerDay, UnitKind::kMonth},
     {" w week weeks ", 7 * kNsPerDay},
     {" d day days ", kNsPerDay},
     {" h hr hrs hour hours ", 3'600 * kNsPerSecond},
@@ -115,6 +116,8 @@ std::int64_t moved(std::int64_t ns, std::int64_t count, const Unit& unit) {
       return cut(Wide{ns} + Wide{count} * unit.ns);
     case UnitKind::kMonth:
       return cut(add_months(ns, count));
+    case UnitKind::kQuarter:
+      return cut(add_months(ns, cut(Wide{count < 0 ? -count : count} * 3) * (count < 0 ? -1 : 1)));
     case UnitKind::kYear:
       return cut(
           add_months(ns, count > kTimeMax / 12 || count < -kTimeMax / 12 ? kTimeMax : count * 12));
@@ -122,9 +125,10 @@ std::int64_t moved(std::int64_t ns, std::int64_t count, const Unit& unit) {
   return ns;
 }
 
-std::int64_t start_of_month(std::int64_t ns, bool of_year) {
+std::int64_t start_of_month(std::int64_t ns, UnitKind kind) {
   const CivilTime civil = civil_of(ns);
-  return days_from_civil(civil.year, of_year ? 1 : civil.month, 1) * kNsPerDay;
+  const std::int32_t months = kind == UnitKind::kYear ? 12 : kind == UnitKind::kQuarter ? 3 : 1;
+  return days_from_civil(civil.year, civil.month - ((civil.month - 1) % months), 1) * kNsPerDay;
 }
 
 std::int64_t start_of_week(std::int64_t ns, std::int32_t first_weekday) {
@@ -137,7 +141,7 @@ std::int64_t start_of_week(std::int64_t ns, std::int32_t first_weekday) {
 std::optional<std::int64_t> snapped(Scanner& in, std::int64_t ns) {
   const Unit* unit = unit_named(in.word());
   if (unit == nullptr) return std::nullopt;
-  if (unit->kind != UnitKind::kFixed) return start_of_month(ns, unit->kind == UnitKind::kYear);
+  if (unit->kind != UnitKind::kFixed) return start_of_month(ns, unit->kind);
   if (unit->ns != 7 * kNsPerDay) return floor_to(ns, unit->ns);
   std::int32_t weekday = 0;
   if (is_digit(in.peek())) {
