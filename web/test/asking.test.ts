@@ -44,6 +44,22 @@ suite(
     });
 
     visit(
+      "the Splunk switch changes what a query means, and is kept in the address",
+      async (me) => {
+        // Only in Splunk's dialect is 'level' a field.
+        await me.run(`| where 'level'="error"`);
+        await becomes(() => me.events.count(), 0);
+        await me.click("Splunk");
+        const errors = countOf(({ level }) => level === "error");
+        await me.finds(errors);
+        assert.match(me.page.url(), /dialect=splunk/);
+        await me.page.reload();
+        await me.finds(errors);
+        assert.equal(await me.button("Splunk").getAttribute("aria-pressed"), "true");
+      },
+    );
+
+    visit(
       "the query can be read and typed before the editor has set itself up",
       async (first) => {
         const me = await Visitor.arrive(self.browser, "about:blank");

@@ -88,8 +88,9 @@ function Lists({ rules, problems, can_edit }: Overview) {
 
 function Content({ data }: { data: Overview }) {
   if (view.value === "new-from-search") {
-    const { q } = place.peek();
-    return <NewRule id={`search ${q}`} form={{ ...BLANK_RULE, ...conditionForSearch(q) }} />;
+    const { q, dialect } = place.peek();
+    const form = { ...BLANK_RULE, ...conditionForSearch(q), dialect };
+    return <NewRule id={`search ${dialect} ${q}`} form={form} />;
   }
   if (view.value.startsWith("new")) {
     const template = TEMPLATES.find((each) => each.view === view.value);

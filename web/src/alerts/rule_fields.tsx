@@ -37,7 +37,8 @@ function ColumnField({ form, change }: FieldsProps) {
   const load = useLoad<Result>(
     async (watcher) => {
       await sleep(form.column ? TYPING_PAUSE_MS : 0, watcher.signal);
-      return runQuery("columns", { q: form.query, from: "-5m", tz: "UTC", limit: 1 }, watcher);
+      const { query: q, dialect } = form;
+      return runQuery("columns", { q, dialect, from: "-5m", tz: "UTC", limit: 1 }, watcher);
     },
     [form.query],
   );
@@ -85,7 +86,7 @@ function Receivers({ form: { notify }, change }: FieldsProps) {
 }
 
 export function RuleFields({ form, change, groupSize }: FieldsProps & { groupSize: number }) {
-  const bind = (key: Exclude<keyof RuleForm, "notify" | "test">) => ({
+  const bind = (key: Exclude<keyof RuleForm, "notify" | "test" | "dialect">) => ({
     value: form[key],
     onChange: (value: string) => change({ [key]: value }),
   });

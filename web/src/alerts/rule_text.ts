@@ -12,6 +12,7 @@ export interface RuleForm extends Condition {
   severity: string;
   summary: string;
   notify: string[];
+  dialect?: string;
 }
 
 const WINDOW_KEYS = ["window", "for", "keep_firing_for", "late"];
@@ -64,6 +65,7 @@ export function readRule(text: string, index: number): RuleForm {
     severity: textOf(node("labels", "severity")),
     summary: textOf(node("annotations", "summary")),
     notify: listOf(node("notify")),
+    ...(textOf(node("dialect")) && { dialect: textOf(node("dialect")) }),
   };
 }
 
@@ -94,6 +96,7 @@ export function writeRule(text: string, index: number, form: RuleForm, groupName
   setText(group, ["interval"], form.interval, before.interval);
   setText(rule, ["alert"], form.name, before.name);
   setText(rule, ["expr"], exprOf(form), textOf(rule.get("expr", true)));
+  setText(rule, ["dialect"], form.dialect ?? "", before.dialect ?? "");
   if (isEventRule(form)) for (const key of WINDOW_KEYS) rule.delete(key);
   else for (const key of ["window", "for"] as const) setText(rule, [key], form[key], before[key]);
   if (isEventRule(form))

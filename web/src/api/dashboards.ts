@@ -31,6 +31,7 @@ export interface Spec {
   description: string;
   since: string;
   refresh: string;
+  dialect?: string;
   filters: string[];
   variables: Record<string, Variable>;
   panels: PanelSpec[];
@@ -102,6 +103,7 @@ export interface Scope {
   from?: string;
   to: string;
   tz: string;
+  dialect?: string;
   filters: Filters;
   variables: Record<string, Scalar>;
 }

@@ -6,6 +6,7 @@ export interface SearchToSave {
   from?: string;
   to?: string;
   view?: string;
+  dialect?: string;
 }
 export interface SavedSearch extends SearchToSave {
   id: string;

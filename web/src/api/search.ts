@@ -12,6 +12,7 @@ export interface Query {
   from?: string;
   to?: string;
   tz: string;
+  dialect?: string;
 }
 
 export type Result =

@@ -31,7 +31,7 @@ function deliver({ event, data }: ServerEvent, listener: TailListener): boolean 
 }
 
 export async function tail(
-  query: { q: string; tz: string },
+  query: { q: string; tz: string; dialect?: string },
   position: TailPosition,
   listener: TailListener,
   signal: AbortSignal,

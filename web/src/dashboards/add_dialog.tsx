@@ -1,6 +1,7 @@
 // Makes a panel of the current search.
 import { useMemo, useState } from "preact/hooks";
 import { loadDashboard, type PanelSpec, type PanelType, saveDashboard } from "../api/dashboards";
+import { ApiError } from "../api/http";
 import { Button, describeWithoutLine, Fault, Field, useAction } from "../editing/controls";
 import { pageAt } from "../editing/link";
 import { drawing } from "../search/answer/drawing";
@@ -41,10 +42,22 @@ function panelOfSearch(): PanelSpec {
   return { title: "", query, type, width: 6, height: 2 };
 }
 
+function checkDialect({ dialect = "" }: { dialect?: string }) {
+  if (dialect === place.peek().dialect) return;
+  const message = `this dashboard ${dialect ? "uses" : "does not use"} Splunk's dialect`;
+  throw new ApiError(400, {
+    code: "VALIDATION_ERROR",
+    message,
+    suggestion: "switch the search, or make a new dashboard",
+  });
+}
+
 async function addPanel(name: string, panel: PanelSpec) {
   const draft = drafts.peek().get(name);
+  if (draft) checkDialect(draft.spec);
   if (draft) return editChecked(draft, { panels: [...draft.spec.panels, withNewKey(panel)] });
   const { spec, revision } = (await loadDashboard(name)).data;
+  checkDialect(spec);
   const { data } = await saveDashboard(
     name,
     { ...spec, panels: [...spec.panels, panel] },
@@ -60,8 +73,8 @@ function close() {
 export function AddToDashboard() {
   const [panel, setPanel] = useState(panelOfSearch);
   const scope = useMemo(() => {
-    const { from, to = "now", tz } = queryOf("");
-    return { from, to, tz, filters: {}, variables: {} };
+    const { from, to = "now", tz, dialect } = queryOf("");
+    return { from, to, tz, dialect, filters: {}, variables: {} };
   }, []);
   const list = useDashboards(false);
   const editable = list.data.value?.dashboards.filter(({ from_apply }) => !from_apply) ?? [];
@@ -77,7 +90,13 @@ export function AddToDashboard() {
     const isRelative = to === "now" && /^(-\d+[smhdw]|all)$/.test(from);
     const since = isRelative ? from.replace("-", "") : undefined;
     if (target) await addPanel(name, tidy(panel));
-    else await createDashboard(name, { ...NEW_SPEC, since, panels: [tidy(panel)] });
+    else
+      await createDashboard(name, {
+        ...NEW_SPEC,
+        since,
+        dialect: scope.dialect,
+        panels: [tidy(panel)],
+      });
     lastUsed.value = name;
     close();
     go(

@@ -26,14 +26,19 @@ const CHART_KINDS = { line: "lines", area: "areas", bar: "bars" } as const;
 const STATS_MAX = 8;
 
 /** The search for a part of an answer, within the time that the answer covers. */
-export function searchWithin({ from, to }: Answer, { q, range }: Target) {
+export function searchWithin({ from, to, dialect = "" }: Answer, { q, range }: Target) {
   const start = range ? Math.max(range.from, from ?? 0) : from;
   const end = range && range.from < to ? Math.min(range.to, to) : (range?.to ?? to);
-  return searchFor({ q, from: start === null ? "all" : iso(start), to: iso(end) });
+  return searchFor({ q, dialect, from: start === null ? "all" : iso(start), to: iso(end) });
 }
 
 export function drawingOf({ query = "", unit }: PanelSpec, answer: Answer) {
-  const search = searchQueryOf(query, answer.drill?.query, answer.variables);
+  // The server writes `drill` in the default dialect, which cannot be mixed with another.
+  const search = searchQueryOf(
+    query,
+    answer.dialect ? undefined : answer.drill?.query,
+    answer.variables,
+  );
   const table = tableOf(answer.data);
   const shape = shapeOf(answer.data, table, search);
   const drill = answer.drill ? drillOf(search, table, shape) : null;

@@ -75,7 +75,10 @@ function PanelWith({ panel, results, onZoom, tools, grip, slot }: PanelProps & {
     ? [["Open in search", () => go(searchWithin(drawing.answer, { q: drawing.search }))]]
     : [["Open in search", () => go(searchFor({ q: query }))]];
   if (answer && events)
-    actions.push(["View events", () => go(searchWithin(answer, { q: events }))]);
+    actions.push([
+      "View events",
+      () => go(searchWithin({ ...answer, dialect: "" }, { q: events })),
+    ]);
   if (answer)
     actions.push([asTable ? "Show as before" : "Show as table", () => setAsTable(!asTable)]);
   const hasFailed = results.error.value !== null && !results.busy.value;

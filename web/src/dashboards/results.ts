@@ -20,6 +20,7 @@ export interface Answer extends Omit<BatchResult, "error" | "id"> {
   from: number | null;
   to: number;
   variables: Scope["variables"];
+  dialect?: string;
 }
 
 export interface Slot {
@@ -128,13 +129,13 @@ export class Results {
     query: string,
     { data, error, drill: found, ...rest }: BatchResult,
     snapshot: Pick<Answer, "at" | "from" | "to">,
-    { variables }: Scope,
+    { variables, dialect }: Scope,
   ) {
     const slot = this.slot(query);
     const { answer, isBehind } = slot.peek();
     const drill = found && { query: found.query.replace(LAST_LEVEL, "") };
     slot.value = data
-      ? { answer: { ...rest, ...snapshot, data, drill, variables } }
+      ? { answer: { ...rest, ...snapshot, data, drill, variables, dialect } }
       : { answer: isBehind ? undefined : answer, error };
     this.shownAt.value = snapshot.at;
   }

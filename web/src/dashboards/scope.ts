@@ -61,7 +61,8 @@ export function scopeOf(spec: Spec, choices: Choices, tz: string): Scope {
       chosenValues(choices.variables, name)[0] ?? variable.default,
     ]),
   );
-  return { from: from === "all" ? undefined : from, to, tz, filters, variables };
+  const dialect = spec.dialect && { dialect: spec.dialect };
+  return { from: from === "all" ? undefined : from, to, tz, filters, variables, ...dialect };
 }
 
 export const refreshOf = (spec: Spec, choices: Choices) => choices.refresh || spec.refresh;

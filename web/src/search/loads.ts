@@ -16,6 +16,7 @@ import { isHeld, LiveSession, liveError } from "./live/live";
 import {
   askedAt,
   asksForEvents,
+  dialect,
   eventsText,
   isAllTime,
   isLive,
@@ -86,7 +87,8 @@ function followLive() {
   const end = effect(() => {
     const q = eventsText.value;
     askedAgain.value;
-    untracked(() => session.follow(q, zone.value));
+    const name = dialect.value || undefined;
+    untracked(() => session.follow(q, zone.value, name));
   });
   return () => {
     end();
@@ -133,11 +135,11 @@ export function startSearching() {
     }),
     whenAsked(() => {
       if (answerText.value === null) return answer.rest();
-      const { q, tz, ...times } = queryOf(answerText.value);
+      const { q, tz, dialect, ...times } = queryOf(answerText.value);
       // Without a range, `timechart` fits its buckets to the events.
       const has = (word: string) => stagesOf(q).some(({ command }) => command === word);
       const isFitted = isAllTime.value && has("timechart") && !has("compare");
-      const query = { q, tz, ...(!isFitted && times), limit: ANSWER_ROWS };
+      const query = { q, tz, dialect, ...(!isFitted && times), limit: ANSWER_ROWS };
       answer.start((watcher) => runQuery("answer", query, watcher));
     }),
     whenAsked(() => {

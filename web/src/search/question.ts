@@ -13,6 +13,7 @@ import {
   withFilter,
   withoutTimeOptions,
 } from "../spl/pipeline";
+import { quoting } from "../spl/quote";
 import type { Place } from "../state/address";
 import { go, part, place } from "../state/place";
 import { storedRange } from "../state/session";
@@ -23,6 +24,10 @@ const HISTORY_LENGTH = 50;
 
 export const text = part("q");
 export const tab = part("tab");
+export const dialect = part("dialect");
+dialect.subscribe((name) => {
+  quoting.dots = name === "splunk";
+});
 export const isLive = part("live");
 const chosenColumns = part("columns");
 /** Those that suit the events, until somebody chooses. */
@@ -83,6 +88,7 @@ export const queryOf = (q: string): Query => ({
   from: written(from.value, range.value.from),
   to: written(to.value, range.value.to),
   tz: zone.value,
+  ...(dialect.value && { dialect: dialect.value }),
 });
 
 /** What has been typed since the query was asked. */

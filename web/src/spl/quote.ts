@@ -7,8 +7,11 @@ const RESERVED = /^(and|or|not|in|like|by|as|between|true|false|null|where|from)
 export const quoteString = (text: string) =>
   `"${text.replace(/["\\\n\r\t]/g, (c) => ESCAPES[c] ?? `\\${c}`)}"`;
 
+/** In Splunk's dialect, a dot between names concatenates them. */
+export const quoting = { dots: false };
+
 export const quoteField = (name: string) =>
-  /^[A-Za-z_][\w.]*$/.test(name) && !RESERVED.test(name)
+  /^[A-Za-z_][\w.]*$/.test(name) && !RESERVED.test(name) && !(quoting.dots && name.includes("."))
     ? name
     : `\`${name.replace(/[`\\]/g, "\\$&")}\``;
 

@@ -16,6 +16,8 @@ const TEXTS = {
   refresh: "",
   kiosk: "",
   q: "",
+  /** `splunk` reads the query as Splunk does. */
+  dialect: "",
   /** `-1h`, `all` or a time. */
   from: "-1h",
   to: "now",

@@ -4,7 +4,7 @@ import { deferred } from "../../state/deferred";
 import { Icon, IconButton } from "../../ui/icon";
 import { Menu } from "../../ui/menu";
 import { fault, main } from "../loads";
-import { ask, draft, pastQueries, tabFor, text, typedText } from "../question";
+import { ask, dialect, draft, pastQueries, tabFor, text, typedText } from "../question";
 import { TimePicker } from "../time/time_picker";
 import { shiftRange, zoomOut } from "../time/zoom";
 import type { Editor } from "./editor";
@@ -104,6 +104,15 @@ export function QueryBar() {
           {(close) => <History close={close} />}
         </Menu>
       </div>
+      <button
+        type="button"
+        class="button dialect"
+        title="Read the query as Splunk does"
+        aria-pressed={dialect.value === "splunk"}
+        onClick={() => ask({ q: typedText(), dialect: dialect.peek() ? "" : "splunk" })}
+      >
+        Splunk
+      </button>
       <div class="joined">
         <IconButton class="button" icon="left" label="Earlier" onClick={() => shiftRange(-1)} />
         <TimePicker />

@@ -29,6 +29,7 @@ export async function loadFitted(
       from: first > 0 ? buckets[first]?.time : query.from,
       to: buckets[last + 1]?.time ?? query.to,
       tz: query.tz,
+      dialect: query.dialect,
       limit: 1,
     },
     { signal },

@@ -51,7 +51,7 @@ export class LiveSession {
   private isCaughtUp = false;
   private filter: string | undefined;
 
-  follow(q: string, tz: string) {
+  follow(q: string, tz: string, dialect?: string) {
     this.connection?.abort();
     this.connection = new AbortController();
     const { signal } = this.connection;
@@ -77,7 +77,7 @@ export class LiveSession {
         if (isUp) this.filter = q;
       },
     };
-    tail({ q: withLevel(q), tz }, this.position, listener, signal).catch((error) => {
+    tail({ q: withLevel(q), tz, dialect }, this.position, listener, signal).catch((error) => {
       if (!signal.aborted) liveError.value = asApiError(error);
     });
   }

@@ -11,7 +11,7 @@ import { describe, say } from "../../ui/toast";
 import { ask } from "../question";
 
 function searchToSave(name: string) {
-  const { q, from, to, tab, columns, by, chart, previous, order } = place.peek();
+  const { q, dialect, from, to, tab, columns, by, chart, previous, order } = place.peek();
   const view = formatAddress({
     ...parseAddress(""),
     tab,
@@ -21,12 +21,19 @@ function searchToSave(name: string) {
     previous,
     order,
   }).slice(1);
-  return { name, q: q.trim() || "*", ...(from !== "all" && { from }), to, view };
+  return {
+    name,
+    q: q.trim() || "*",
+    ...(from !== "all" && { from }),
+    to,
+    view,
+    ...(dialect && { dialect }),
+  };
 }
 
-function open({ q, from, to, view }: SavedSearch) {
+function open({ q, from, to, view, dialect = "" }: SavedSearch) {
   const { at, ...shown } = parseAddress(view ?? "");
-  ask({ ...shown, q, from: from || "all", to: to || "now" });
+  ask({ ...shown, q, dialect, from: from || "all", to: to || "now" });
 }
 
 function SavedSearches({ close }: { close: () => void }) {
