@@ -178,6 +178,7 @@ paths:
         - $ref: "#/components/parameters/cache"
         - $ref: "#/components/parameters/partial_results"
         - $ref: "#/components/parameters/tz"
+        - $ref: "#/components/parameters/dialect"
         - $ref: "#/components/parameters/max_value_bytes"
       responses:
         "200": {$ref: "#/components/responses/QueryResult"}
@@ -330,6 +331,7 @@ paths:
         - $ref: "#/components/parameters/cache"
         - $ref: "#/components/parameters/partial_results"
         - $ref: "#/components/parameters/tz"
+        - $ref: "#/components/parameters/dialect"
         - $ref: "#/components/parameters/max_value_bytes"
         - name: analyze
           in: query
@@ -363,6 +365,7 @@ paths:
           schema: {type: string, default: -1h}
         - $ref: "#/components/parameters/to"
         - $ref: "#/components/parameters/tz"
+        - $ref: "#/components/parameters/dialect"
         - name: buckets
           in: query
           description: Target number of buckets.
@@ -447,6 +450,7 @@ paths:
           description: How far back to look for earlier matches.
           schema: {type: string, default: -1h}
         - $ref: "#/components/parameters/tz"
+        - $ref: "#/components/parameters/dialect"
         - $ref: "#/components/parameters/max_value_bytes"
         - name: batch
           in: query
@@ -1089,6 +1093,7 @@ paths:
       parameters:
         - $ref: "#/components/parameters/q"
         - $ref: "#/components/parameters/tz"
+        - $ref: "#/components/parameters/dialect"
         - name: sample
           in: query
           description: Examine only this many of the newest events.
@@ -3037,6 +3042,11 @@ components:
       in: query
       description: Alias of `to`.
       schema: {type: string}
+    dialect:
+      name: dialect
+      in: query
+      description: "`splunk` gives the query the meaning that it has in Splunk."
+      schema: {type: string, enum: [lynxdb, splunk], default: lynxdb}
     tz:
       name: tz
       in: query
@@ -3592,6 +3602,7 @@ components:
         tz:
           description: Time zone, such as `Europe/Berlin`. The default is UTC.
           type: string
+        dialect: {type: string, enum: [lynxdb, splunk]}
         variables: {$ref: "#/components/schemas/Variables"}
         cache: {type: boolean, default: true, description: Use the result cache.}
         partial_results:
@@ -3651,6 +3662,7 @@ components:
         from: {type: [string, number]}
         to: {type: [string, number]}
         tz: {type: string}
+        dialect: {type: string, enum: [lynxdb, splunk]}
         filters: {$ref: "#/components/schemas/Filters"}
         variables: {$ref: "#/components/schemas/Variables"}
         cache: {type: boolean, default: true}
@@ -3695,6 +3707,7 @@ components:
         tz:
           description: Time zone, such as `Europe/Berlin`. The default is UTC.
           type: string
+        dialect: {type: string, enum: [lynxdb, splunk]}
         variables: {$ref: "#/components/schemas/Variables"}
         cache: {type: boolean, default: true, description: Use the result cache.}
         partial_results:
@@ -3724,6 +3737,7 @@ components:
         tz:
           description: Time zone, such as `Europe/Berlin`. The default is UTC.
           type: string
+        dialect: {type: string, enum: [lynxdb, splunk]}
         variables: {$ref: "#/components/schemas/Variables"}
         cache: {type: boolean, default: true, description: Use the result cache.}
         partial_results:
@@ -4147,6 +4161,7 @@ components:
           type: string
         from: {type: [string, integer]}
         to: {type: [string, integer]}
+        dialect: {type: string, enum: [lynxdb, splunk]}
         view:
           description: Up to 4 KB of client state. The web UI stores its columns here.
           type: string
@@ -4161,6 +4176,7 @@ components:
         from: {type: string}
         to: {type: string}
         view: {type: string}
+        dialect: {type: string, enum: [lynxdb, splunk]}
         created_at: {type: string, format: date-time}
         updated_at: {type: string, format: date-time}
         bound_to:
