@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <numeric>
 #include <optional>
 #include <unordered_set>
 #include <utility>
@@ -7,6 +8,7 @@
 #include "scan/attached_scan.h"
 #include "scan/row_group_lookup.h"
 #include "scan/unit_reader.h"
+#include "segment/encoding/integers.h"
 #include "segment/encoding/row_places.h"
 #include "segment/log_positions.h"
 #include "segment/stripes.h"
@@ -50,7 +52,8 @@ class RowGroupReader final : public UnitReader {
   RowIds in_order(const query::RowMask& mask) const override { return mask.selected(); }
 
   void keep_first(std::size_t count, query::RowMask& mask) const override {
-    std::size_t row = 0;
+    if (!mask.any()) return;
+    std::size_t row = mask.begin_row();
     for (; row < mask.rows() && count > 0; ++row) count -= mask.test(row) ? 1 : 0;
     mask.keep_stretch(0, row);
   }
@@ -209,16 +212,46 @@ class RowGroupReader final : public UnitReader {
     }
   }
 
-  Result<ColumnPtr> read_times() const {
+  // `rows`: null for all.
+  Result<ColumnPtr> read_times(const RowIds* rows = nullptr) const {
     static const std::vector<std::string> kTimeField{std::string(event::kTime)};
-    const EventBatch batch = TRY(unit_.reader->read(unit_.row_group, kTimeField));
+    const EventBatch batch =
+        TRY(rows == nullptr ? unit_.reader->read(unit_.row_group, kTimeField)
+                            : unit_.reader->read_rows(unit_.row_group, kTimeField, *rows));
     const ColumnPtr* column = batch.find(event::kTime);
     if (column != nullptr && (*column)->kind() == event::Kind::kTimestamp) return *column;
     return Error{ErrorCode::kCorruption,
                  "segment " + footer_.segment_id + " has rows without a time"};
   }
 
+  // The first row for which `is_before` is false. `heads`: the time of each block's first row.
+  template <typename IsBefore>
+  Result<std::size_t> find_row(const Column& heads, const IsBefore& is_before) const {
+    const auto count_before = [&](const Column& times) {
+      return static_cast<std::size_t>(std::ranges::partition_point(times.int_values(), is_before) -
+                                      times.int_values().begin());
+    };
+    const std::size_t blocks = count_before(heads);
+    if (blocks == 0) return std::size_t{0};
+    const std::size_t first = (blocks - 1) * segment::kIntegerBlock;
+    RowIds block(std::min(segment::kIntegerBlock, rows() - first));
+    std::iota(block.begin(), block.end(), static_cast<std::uint32_t>(first));
+    return first + count_before(*TRY(read_times(&block)));
+  }
+
+  // A stream's row group covers hours, so decoding all its times would dominate a short range.
+  Result<> keep_times_by_blocks(const TimeRange& time, query::RowMask& mask) const {
+    RowIds firsts;
+    for (std::uint32_t row = 0; row < rows(); row += segment::kIntegerBlock) firsts.push_back(row);
+    const ColumnPtr heads = TRY(read_times(&firsts));
+    const std::size_t begin = TRY(find_row(*heads, [&](auto t) { return t > time.high_ns; }));
+    mask.keep_stretch(begin, TRY(find_row(*heads, [&](auto t) { return t >= time.low_ns; })));
+    return {};
+  }
+
   Result<> keep_times(const TimeRange& time, query::RowMask& mask) {
+    if (whole_.find(event::kTime) == nullptr && rows() > 4 * segment::kIntegerBlock && unit_.stripe)
+      return keep_times_by_blocks(time, mask);
     if (whole_.find(event::kTime) == nullptr)
       whole_.set(event::kTime,
                  TRY(findings_.times(scan_.findings_room, [&] { return read_times(); })));

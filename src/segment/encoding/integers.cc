@@ -214,6 +214,10 @@ Result<std::vector<std::int64_t>> Integers::at_blocks(std::span<const std::uint3
       }
       continue;
     }
+    if (form_ == Form::kDeltas && end - begin == 1 && rows[begin] % kIntegerBlock == 0) {
+      result[begin++] = static_cast<std::int64_t>(origin_ + scale_ * block.base);
+      continue;
+    }
     TRY(decode_block(index, std::span(values).first(size)));
     for (; begin < end; ++begin) result[begin] = values[rows[begin] % kIntegerBlock];
   }

@@ -129,21 +129,23 @@ Result<TextValues> TextBlocks::at(std::span<const std::uint32_t> rows) const {
   const std::shared_ptr<char[]> room = room_for(bytes);
   TextValues result{std::vector<std::string_view>(rows.size()), room};
   char* out = room.get();
-  std::string text;  // Of a block.
+  std::shared_ptr<char[]> text;  // Of a block.
+  std::size_t text_room = 0;
   std::vector<std::string_view> strings;
   std::size_t first = 0;
   std::size_t i = 0;
   for (std::size_t block = 0; block < blocks_.size() && i < rows.size(); ++block) {
     const auto count = static_cast<std::size_t>(block_rows_[block]);
     if (rows[i] < first + count) {
-      text.resize(std::max(text.size(), blocks_[block].size));
-      TRY(decompress(blocks_[block], text.data()));
+      if (text == nullptr || text_room < blocks_[block].size)
+        text = room_for(text_room = blocks_[block].size);
+      TRY(decompress(blocks_[block], text.get()));
       strings.resize(count);
       std::vector<std::uint32_t> of_block(count);
       std::iota(of_block.begin(), of_block.end(), static_cast<std::uint32_t>(first));
       // Negative ones are too long for their block.
       const std::vector<std::int64_t> lengths = TRY(lengths_.at(of_block));
-      if (!cut(text.data(), blocks_[block].size, lengths, strings.data())) {
+      if (!cut(text.get(), blocks_[block].size, lengths, strings.data())) {
         return corrupt("strings that do not fill their block");
       }
       for (; i < rows.size() && rows[i] < first + count; ++i) {

@@ -233,6 +233,30 @@ Result<TextHits> Texts::hits_of_few(const LiteralQuery& query, Stretch stretch,
   return hits;
 }
 
+// One entry may stand for many rows, so those that their templates leave in doubt are built.
+Result<TextHits> Texts::hits_of_entries(const LiteralQuery& query, Crossings crossings) const {
+  constexpr std::size_t kSearchedEntriesLeast = 512;
+  if (entries_->templates_ != nullptr && !entries_->keeps_all() &&
+      entry_count_ >= kSearchedEntriesLeast && (crossings.entering | crossings.leaving) == 0) {
+    TextHits hits = TRY(entries_->templates_->hits(query, {0, entry_count_}, {}, {}));
+    std::vector<std::uint32_t> in_doubt;
+    for (std::uint32_t i = 0; i < hits.text.size(); ++i)
+      if (hits.text[i] == kMayHold || hits.json[i] == kMayHold) in_doubt.push_back(i);
+    if (in_doubt.empty()) return hits;
+    if (in_doubt.size() <= entry_count_ / 4) {
+      const TextHits built = query.hits_of(TRY(entries_->at(in_doubt, {})).values);
+      for (std::size_t i = 0; i < in_doubt.size(); ++i) {
+        hits.text[in_doubt[i]] = built.text.empty() ? 0 : built.text[i];
+        hits.json[in_doubt[i]] = built.json.empty() ? 0 : built.json[i];
+      }
+      return hits;
+    }
+  }
+  if (!entries_->keeps_all())
+    entries_->kept_ = std::make_shared<const Kept>(Kept{TRY(dictionary()), {}});
+  return query.hits_of(entries_->kept_->texts.values, crossings);
+}
+
 Result<TextHits> Texts::hits(const LiteralQuery& query, Stretch stretch,
                              std::span<const TextHits* const> siblings,
                              std::span<const std::uint32_t> rows, Crossings crossings) const {
@@ -240,12 +264,9 @@ Result<TextHits> Texts::hits(const LiteralQuery& query, Stretch stretch,
     return hits_of_few(query, stretch, crossings);
   if (blocks_) return hits_in_blocks(query, stretch, crossings);
   if (templates_ != nullptr) return templates_->hits(query, stretch, siblings, rows);
-  // Texts are built, not looked for in templates of entries: these would leave too much open.
   if (entry_count_ > stretch.size())
     return query.hits_of(TRY(at(places(stretch), {})).values, crossings);
-  if (!entries_->keeps_all())
-    entries_->kept_ = std::make_shared<const Kept>(Kept{TRY(dictionary()), {}});
-  const TextHits entries = query.hits_of(entries_->kept_->texts.values, crossings);
+  const TextHits entries = TRY(hits_of_entries(query, crossings));
   if (!entries.any()) return TextHits::none();
   const std::vector<std::uint32_t> codes = TRY(codes_->all());
   TextHits hits = TextHits::zeros(stretch.size());

@@ -105,6 +105,9 @@ class Texts {
   Result<TextHits> hits_of_few(const LiteralQuery& query, Stretch stretch,
                                Crossings crossings) const;
 
+  // Of each entry of a dictionary.
+  Result<TextHits> hits_of_entries(const LiteralQuery& query, Crossings crossings) const;
+
   mutable std::shared_ptr<const Kept> kept_;
   std::optional<TextBlocks> blocks_;
   std::optional<Codes> codes_;
