@@ -11,7 +11,9 @@
 #include "base/check.h"
 #include "base/hash.h"
 #include "segment/footer.h"
+#include "segment/footer_format.h"
 #include "segment/segment_reader.h"
+#include "segment/stripes.h"
 #include "segment/text_index.h"
 #include "segment/text_index_format.h"
 #include "segment/value_index.h"
@@ -88,6 +90,12 @@ void check_footer(const std::string& body, std::string_view magic) {
   const std::string bytes = with_right_trailer(body, magic);
   const auto footer = decode_footer(bytes, kPartsBytes + bytes.size());
   if (!footer) return;
+  std::size_t next = 0;
+  for (const Stripe& stripe : stripes_of(*footer)) {
+    LYNXDB_CHECK(stripe.begin == next && stripe.end > next);
+    next = stripe.end;
+  }
+  LYNXDB_CHECK(next == footer->row_groups.size());
   const std::string again = encode_footer(*footer);
   const auto back = decode_footer(again, kPartsBytes + again.size());
   LYNXDB_CHECK(back.has_value());
@@ -146,6 +154,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::string bytes(reinterpret_cast<const char*>(data), size);
   check_segment(bytes);
   check_footer(bytes, kSegmentMagic);
+  check_footer(bytes, kGroupedSegmentMagic);
   check_index(bytes);
   check_small_index(bytes);
   check_ids(bytes);

@@ -128,9 +128,36 @@ TEST(Footer, RefusesEveryCut) {
   }
 }
 
+// One row group, and a stripe of two that overlap.
+Footer grouped() {
+  Footer footer = two_groups();
+  footer.row_groups.push_back(footer.row_groups.back());
+  footer.row_groups.back().continues_stripe = true;
+  footer.rows += 100;
+  return footer;
+}
+
+TEST(Footer, HasVersionThreeOnlyWithGroupedStripes) {
+  EXPECT_TRUE(encode_footer(two_groups()).ends_with("LYNXSEG1"));
+  EXPECT_TRUE(encode_footer(grouped()).ends_with("LYNXSEG3"));
+  const Result<Footer> back = decode_of(grouped());
+  ASSERT_TRUE(back) << back.error().message;
+  EXPECT_FALSE(back->row_groups[1].continues_stripe);
+  EXPECT_TRUE(back->row_groups[2].continues_stripe);
+}
+
+TEST(Footer, RefusesStripesOutOfOrder) {
+  Footer first = grouped();
+  first.row_groups[0].continues_stripe = true;
+  expect_refused(first, "flags");
+  Footer overlapping = grouped();
+  overlapping.row_groups[2].time_max_ns = 1001;
+  expect_refused(overlapping, "stripes overlap");
+}
+
 // Every byte of the body set to every value, the checksum right: decoded or refused, no worse.
-TEST(Footer, SurvivesHostileBytes) {
-  const std::string intact = encode_footer(two_groups());
+void try_hostile_bytes(const Footer& footer) {
+  const std::string intact = encode_footer(footer);
   const std::size_t body = intact.size() - kTrailerBytes;
   for (std::size_t at = 0; at < body; ++at) {
     for (int value = 0; value < 256; ++value) {
@@ -142,6 +169,11 @@ TEST(Footer, SurvivesHostileBytes) {
       if (!decoded) EXPECT_EQ(decoded.error().code, ErrorCode::kCorruption);
     }
   }
+}
+
+TEST(Footer, SurvivesHostileBytes) {
+  try_hostile_bytes(two_groups());
+  try_hostile_bytes(grouped());
 }
 
 TEST(Footer, RefusesPartsOutsideOfTheFile) {

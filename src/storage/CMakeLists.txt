@@ -12,6 +12,7 @@ lynxdb_module(storage
           erasure/leftovers.cc erasure/segment_rewrite.cc
   TESTS   unflushed_age_test.cc
           compaction/compaction_plan_test.cc compaction/compaction_test.cc data_directory_test.cc
+          grouping/streams_test.cc
           dedup_window_test.cc flush_pace_test.cc
           manifest/manifest_test.cc memtable_test.cc parking_test.cc recent_batches_test.cc
           replicated_cluster_test.cc replicated_log_test.cc row_order_test.cc staging_test.cc store_test.cc wal/wal_test.cc

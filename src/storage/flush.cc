@@ -56,11 +56,12 @@ Result<> write_stripes(std::span<const event::EventBatch* const> events,
   for (std::size_t left = (rows.size() + rows_max - 1) / rows_max; left > 0; --left) {
     const std::span<const RowRef> stripe = rows.first(rows.size() / left);
     rows = rows.subspan(stripe.size());
-    const auto streams = split_into_streams(events, stripe, grouping, row_group_rows);
+    auto streams = split_into_streams(events, stripe, grouping, row_group_rows);
     if (streams.empty()) {
       TRY(add({{stripe.begin(), stripe.end()}, {}}));
       continue;
     }
+    if (writer.rows() == 0) TRY(add(take_newest(stripe, row_group_rows, streams)));
     TRY(writer.begin_stripe());
     for (const StreamRows& stream : streams) {
       TRY(add(stream));

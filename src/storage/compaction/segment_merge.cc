@@ -117,12 +117,31 @@ class Merge {
     last.time_ns = stripe.time_min_ns;
     if (!cursors_.empty() && !ComesLater()(cursors_.front(), last)) return false;
     if (!(stripe.is_grouped() ? keeps_grouped(cursor) : keeps_row_group(cursor))) return false;
+    if (!stripe.is_grouped() && TRY(gains_by_grouping(cursor))) return false;
     TRY(cut());
     if (stripe.is_grouped()) TRY(sink_.begin_stripe());
     for (std::size_t i = stripe.begin; i < stripe.end; ++i) TRY(sink_.copy(cursor.input, i));
     if (stripe.is_grouped()) TRY(sink_.end_stripe());
     rows_left_ -= stripe.rows;
+    has_output_ = true;
     return true;
+  }
+
+  // A flush leaves some grouping to the first merge. One sample decides for the whole segment.
+  Result<bool> gains_by_grouping(const Cursor& cursor) {
+    const segment::Stripe& stripe = stripe_of(cursor);
+    if (!grouping_.by.is_on || footer_of(cursor).level > 0 || stripe.rows < kGatherRowsMax)
+      return false;
+    if (const auto known = gains_.find(cursor.input); known != gains_.end()) return known->second;
+    segment::RowIds ids(std::min<std::size_t>(stripe.rows, 2 * kGatherRowsMax));
+    std::iota(ids.begin(), ids.end(), 0U);
+    auto piece = read_merge_piece(*inputs_[cursor.input], stripe.begin, ids);
+    if (!piece) return sink_.in_input(cursor.input, std::move(piece).error());
+    std::vector<RowRef> rows;
+    for (const std::uint32_t id : ids) rows.push_back({(*piece)->times[id], 0, id});
+    const event::EventBatch* const events = &(*piece)->events;
+    return gains_[cursor.input] =
+               !split_for_merge({&events, 1}, rows, grouping_.by, rows.size()).empty();
   }
 
   // Small stripes have small streams, and gain from being grouped again with their neighbours.
@@ -226,7 +245,7 @@ class Merge {
   }
 
   std::vector<StreamRows> streams() const {
-    return split_into_streams(batches(), rows_, grouping_.by, row_group_rows_);
+    return split_for_merge(batches(), rows_, grouping_.by, row_group_rows_);
   }
 
   Result<> cut() {
@@ -238,10 +257,11 @@ class Merge {
 
   Result<> give_out() { return give_out(streams()); }
 
-  Result<> give_out(const std::vector<StreamRows>& streams) {
+  Result<> give_out(std::vector<StreamRows> streams) {
     if (streams.empty()) {
       TRY(add({std::exchange(rows_, {}), {}}));
     } else {
+      if (!has_output_) TRY(add(take_newest(rows_, row_group_rows_, streams)));
       TRY(sink_.begin_stripe());
       for (const StreamRows& stream : streams) {
         TRY(add(stream));
@@ -263,6 +283,7 @@ class Merge {
       const event::EventBatch rows = gather_stream(from, stream, done);
       TRY(sink_.add(rows));
       done += rows.rows();
+      has_output_ = true;
     }
     return {};
   }
@@ -284,12 +305,14 @@ class Merge {
   std::vector<Cursor> cursors_;                        // A heap.
   // By input and row group, until that is read.
   std::map<std::pair<std::size_t, std::size_t>, segment::RowIds> kept_;
+  std::map<std::uint32_t, bool> gains_;  // By input.
   std::vector<std::unique_ptr<MergePiece>> pieces_;
   std::vector<RowRef> rows_;     // Merged, and not yet given out.
   std::size_t bytes_ = 0;        // Of these.
   std::uint64_t rows_left_ = 0;  // Neither merged nor copied yet.
-  std::size_t uncut_rows_ = 0;   // Merged since the last cut.
-  std::size_t cut_at_ = 0;       // Cut when there are as many; 0: no cut is planned.
+  bool has_output_ = false;
+  std::size_t uncut_rows_ = 0;  // Merged since the last cut.
+  std::size_t cut_at_ = 0;      // Cut when there are as many; 0: no cut is planned.
 };
 
 }  // namespace

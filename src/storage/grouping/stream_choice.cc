@@ -18,6 +18,11 @@ constexpr std::size_t kChoiceSampleRows = 6144;
 constexpr std::size_t kChoiceRowsMin = 1024;
 constexpr std::size_t kSurveyRows = 256;
 constexpr std::size_t kLabelsMax = 24;
+constexpr std::size_t kManyKeyValues = 2048;
+// Of those that the sample has three times or more.
+constexpr std::size_t kFewShapes = 24;
+constexpr std::size_t kManyShapes = 96;
+constexpr std::size_t kVeryManyShapes = 320;
 constexpr double kOtherNameWeight = 0.5;
 
 // Spread over all rows, in random order: neighbours in time have too much in common.
@@ -38,6 +43,7 @@ double name_weight(std::string name) {
   const auto has = [&](std::string_view word) { return name.find(word) != std::string::npos; };
   constexpr std::array kPrograms = {"service", "app", "source", "container", "program", "job"};
   constexpr std::array kMachines = {"host", "pod", "instance"};
+  if (has("level") || has("severity")) return 0;  // It follows from the shape, but is no origin.
   if (std::ranges::any_of(kPrograms, has)) return 1;
   return std::ranges::any_of(kMachines, has) ? 0.75 : kOtherNameWeight;
 }
@@ -119,7 +125,7 @@ class StreamChooser {
     for (const RowRef& row : sample_) shapes_.push_back(keys_.shape(row));
   }
 
-  StreamNumbers choose();
+  StreamNumbers choose(ShapeAsKey shape);
 
  private:
   std::uint8_t stream_of(StreamCandidate& candidate, const RowRef& row) {
@@ -127,7 +133,7 @@ class StreamChooser {
     return known ? *known : candidate.map.of_shape(keys_.shape(row));
   }
   std::size_t common_shapes() const;
-  void consider(StreamKey key, double weight);
+  void consider(StreamKey key, double weight, std::size_t values_max);
   double split_id_bytes(std::span<const RowRef> rows);
   bool splits_ids();
 
@@ -149,13 +155,13 @@ std::size_t StreamChooser::common_shapes() const {
   return common;
 }
 
-void StreamChooser::consider(StreamKey key, double weight) {
+void StreamChooser::consider(StreamKey key, double weight, std::size_t values_max) {
   std::vector<KeyedShape> learned;
   std::unordered_set<std::uint64_t> values;
   for (std::size_t i = 0; i < learned_rows_; ++i) {
     learned.push_back({key(sample_[i]), shapes_[i]});
     values.insert(learned.back().key);
-    if (values.size() > learned_rows_ / 2) return;
+    if (values.size() > std::min(values_max, learned_rows_ / 2)) return;
   }
   if (values.size() < 2) return;
   StreamCandidate candidate{std::move(key), StreamMap(learned, sample_rows_min_)};
@@ -202,16 +208,23 @@ bool StreamChooser::splits_ids() {
   return lost > kBytesMax;
 }
 
-StreamNumbers StreamChooser::choose() {
-  // With this many shapes, templates and the text index gain more than any id can lose.
-  constexpr std::size_t kManyShapes = 96;
+// Grouping costs two or three bytes a row in times, ids and log offsets. A field that names the
+// origin repays that, since queries skip its other values. Any other key needs many shapes.
+StreamNumbers StreamChooser::choose(ShapeAsKey shape) {
   const std::size_t shapes = common_shapes();
-  if (shapes < 2) return {};
-  consider(StreamKey::of_schema(keys_), 1);
-  for (const std::string& name : labels_)
-    consider(StreamKey::of_field(keys_, name), name_weight(name));
-  if (!best_ && shapes >= kManyShapes) consider(StreamKey::of_shape(keys_), 1);
-  if (!best_ || (splits_ids() && shapes < kManyShapes)) return {};
+  if (shapes < kFewShapes) return {};
+  consider(StreamKey::of_schema(keys_), 1, kManyKeyValues);
+  for (const std::string& name : labels_) {
+    if (const double weight = name_weight(name); weight > kOtherNameWeight)
+      consider(StreamKey::of_field(keys_, name), weight, kManyKeyValues);
+    else if (weight > 0 && shapes >= kManyShapes)
+      consider(StreamKey::of_field(keys_, name), weight, 2 * kStreamsMax);
+  }
+  const bool is_of_origins = best_.has_value();
+  if (!best_ && shape == ShapeAsKey::kYes && shapes >= kVeryManyShapes)
+    consider(StreamKey::of_shape(keys_), 1, kManyKeyValues);
+  // Many shapes of different programs gain more than any id can lose.
+  if (!best_ || ((!is_of_origins || shapes < kManyShapes) && splits_ids())) return {};
   StreamNumbers streams(rows_.size());
   for (std::size_t i = 0; i < rows_.size(); ++i) streams[i] = stream_of(*best_, rows_[i]);
   return streams;
@@ -219,9 +232,10 @@ StreamNumbers StreamChooser::choose() {
 
 }  // namespace
 
-StreamNumbers choose_streams(RowKeys& keys, std::span<const RowRef> rows, std::size_t rows_min) {
+StreamNumbers choose_streams(RowKeys& keys, std::span<const RowRef> rows, std::size_t rows_min,
+                             ShapeAsKey shape) {
   if (rows.size() < kChoiceRowsMin) return {};
-  return StreamChooser(keys, rows, rows_min).choose();
+  return StreamChooser(keys, rows, rows_min).choose(shape);
 }
 
 }  // namespace lynxdb::storage

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <span>
 
 #include "storage/grouping/row_keys.h"
@@ -9,8 +10,12 @@
 
 namespace lynxdb::storage {
 
+// Whether to fall back on the shape of messages if no field separates them.
+enum class ShapeAsKey : std::uint8_t { kNo, kYes };
+
 // The stream of each row, or nothing if the rows are best left together. Streams have about
 // `rows_min` rows or more. The same rows always give the same result.
-StreamNumbers choose_streams(RowKeys& keys, std::span<const RowRef> rows, std::size_t rows_min);
+StreamNumbers choose_streams(RowKeys& keys, std::span<const RowRef> rows, std::size_t rows_min,
+                             ShapeAsKey shape);
 
 }  // namespace lynxdb::storage

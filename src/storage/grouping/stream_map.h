@@ -11,7 +11,7 @@
 
 namespace lynxdb::storage {
 
-inline constexpr std::size_t kStreamsMax = 64;
+inline constexpr std::size_t kStreamsMax = 32;
 
 using StreamNumbers = std::vector<std::uint8_t>;
 

@@ -89,6 +89,19 @@ std::vector<StreamRows> distribute(std::span<const RowRef> rows, const StreamNum
   return groups;
 }
 
+std::vector<StreamRows> split_rows(RowKeys::Batches batches, std::span<const RowRef> rows,
+                                   const Grouping& grouping, std::size_t row_group_rows,
+                                   ShapeAsKey shape) {
+  const std::size_t rows_min = stream_rows_min(rows.size(), row_group_rows);
+  if (!grouping.is_on || rows.size() < 2 * rows_min) return {};
+  RowKeys keys(batches);
+  const StreamNumbers numbers = grouping.fields.empty()
+                                    ? choose_streams(keys, rows, rows_min, shape)
+                                    : streams_by_fields(keys, rows, grouping.fields, rows_min);
+  if (numbers.empty()) return {};
+  return distribute(rows, numbers, row_group_rows);
+}
+
 }  // namespace
 
 Grouping grouping_of(const StoreOptions& options, const metadata::State& state,
@@ -100,14 +113,26 @@ Grouping grouping_of(const StoreOptions& options, const metadata::State& state,
 std::vector<StreamRows> split_into_streams(std::span<const event::EventBatch* const> batches,
                                            std::span<const RowRef> rows, const Grouping& grouping,
                                            std::size_t row_group_rows) {
-  const std::size_t rows_min = stream_rows_min(rows.size(), row_group_rows);
-  if (!grouping.is_on || rows.size() < 2 * rows_min) return {};
-  RowKeys keys(batches);
-  const StreamNumbers numbers = grouping.fields.empty()
-                                    ? choose_streams(keys, rows, rows_min)
-                                    : streams_by_fields(keys, rows, grouping.fields, rows_min);
-  if (numbers.empty()) return {};
-  return distribute(rows, numbers, row_group_rows);
+  return split_rows(batches, rows, grouping, row_group_rows, ShapeAsKey::kNo);
+}
+
+std::vector<StreamRows> split_for_merge(std::span<const event::EventBatch* const> batches,
+                                        std::span<const RowRef> rows, const Grouping& grouping,
+                                        std::size_t row_group_rows) {
+  return split_rows(batches, rows, grouping, row_group_rows, ShapeAsKey::kYes);
+}
+
+StreamRows take_newest(std::span<const RowRef> rows, std::size_t row_group_rows,
+                       std::vector<StreamRows>& streams) {
+  const std::size_t rows_max = std::min(row_group_rows / 32, rows.size() / 4);
+  const auto is_newest = [&](const RowRef& row) { return row.time_ns > rows[rows_max].time_ns; };
+  for (StreamRows& stream : streams) {
+    const auto count = std::ranges::partition_point(stream.rows, is_newest) - stream.rows.begin();
+    stream.rows.erase(stream.rows.begin(), stream.rows.begin() + count);
+    if (!stream.tie_breaks.empty())
+      stream.tie_breaks.erase(stream.tie_breaks.begin(), stream.tie_breaks.begin() + count);
+  }
+  return {{rows.begin(), std::ranges::partition_point(rows, is_newest)}, {}};
 }
 
 event::EventBatch gather_stream(std::span<const event::EventBatch* const> batches,

@@ -34,6 +34,17 @@ std::vector<StreamRows> split_into_streams(std::span<const event::EventBatch* co
                                            std::span<const RowRef> rows, const Grouping& grouping,
                                            std::size_t row_group_rows);
 
+// The same for a merge, which also groups by message shape alone. Encoding the result takes nearly
+// twice as long as encoding the rows together, which is too much for a flush.
+std::vector<StreamRows> split_for_merge(std::span<const event::EventBatch* const> batches,
+                                        std::span<const RowRef> rows, const Grouping& grouping,
+                                        std::size_t row_group_rows);
+
+// Moves the newest rows of a segment's first stripe out of their streams. They are to be stored
+// before it, as a row group of their own, so that `head` need not open every stream.
+StreamRows take_newest(std::span<const RowRef> rows, std::size_t row_group_rows,
+                       std::vector<StreamRows>& streams);
+
 // gather() from row `begin` of the stream on, with the tie-break column.
 event::EventBatch gather_stream(std::span<const event::EventBatch* const> batches,
                                 const StreamRows& stream, std::size_t begin);
