@@ -31,5 +31,5 @@ def lines_from_middle(path: Path, count: int) -> list[str]:
         for number in range(count):
             file.seek(size // 4 + size * number // (2 * count))
             file.readline()
-            lines.append(file.readline().decode())
+            lines.append(file.readline().decode(errors="replace"))
     return lines

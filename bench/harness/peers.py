@@ -58,13 +58,15 @@ class DuckDb(Peer):
     def __init__(self, directory: Path) -> None:
         super().__init__("duckdb", directory)
 
-    def load(self, path: Path, is_json: bool) -> None:
+    def load(self, path: Path, form: str) -> None:
         self.clear()
         rows = f"SELECT * FROM read_json_auto('{path}', format='newline_delimited', map_inference_threshold=-1)"
-        if not is_json:
+        lines = f"read_csv('{path}', columns={{'line': 'VARCHAR'}}, delim='\x01', quote='', header=false, auto_detect=false)"
+        if form == "lines":
+            rows = f"SELECT * FROM {lines}"
+        if form == "syslog":
             rows = (f"SELECT p.time::TIMESTAMP AS time, p.host, p.app, p.pid, p.message FROM (SELECT regexp_extract(line,"
-                    f" '{SYSLOG}', ['time', 'host', 'app', 'pid', 'message']) AS p FROM read_csv('{path}',"
-                    " columns={'line': 'VARCHAR'}, delim='\x01', quote='', header=false, auto_detect=false))")
+                    f" '{SYSLOG}', ['time', 'host', 'app', 'pid', 'message']) AS p FROM {lines})")
         self.execute(f"CREATE TABLE logs AS {rows}; CHECKPOINT")
 
 
@@ -72,16 +74,21 @@ class ClickHouse(Peer):
     def __init__(self, directory: Path) -> None:
         super().__init__("chdb", directory)
 
-    def load(self, path: Path, is_json: bool, columns: str) -> None:
+    def load(self, path: Path, form: str, columns: str) -> None:
         self.clear()
-        self.execute(f"CREATE TABLE logs({columns}) ENGINE=MergeTree ORDER BY {columns.split()[0]}")
-        rows = f"SELECT * FROM file('{path}', JSONEachRow)"
-        if not is_json:
+        order = "tuple()" if form == "lines" else columns.split()[0]
+        self.execute(f"CREATE TABLE logs({columns}) ENGINE=MergeTree ORDER BY {order}")
+        rows = f"SELECT * FROM file('{path}', {'LineAsString' if form == 'lines' else 'JSONEachRow'})"
+        if form == "syslog":
             pattern = SYSLOG.replace("\\", "\\\\")
             rows = ("SELECT parseDateTime64BestEffort(p[1], 6), p[2], p[3], p[4], p[5] FROM"
                     f" (SELECT extractGroups(line, '{pattern}') AS p FROM file('{path}', LineAsString))")
         self.execute(f"INSERT INTO logs {rows} SETTINGS date_time_input_format='best_effort'")
         self.execute("OPTIMIZE TABLE logs FINAL")
+
+    def disk_mb(self) -> float:
+        """Parts that were merged stay in the directory for a while."""
+        return int(self.run("SELECT sum(bytes_on_disk) FROM system.parts WHERE active AND table = 'logs'", 1).rows[0][0]) / 1e6
 
     def run(self, sql: str, times: int) -> Runs:
         """Takes DuckDB's dialect. The condition cache would remember answers from run to run."""

@@ -4,8 +4,11 @@
 """
 
 import json
+import re
+from collections import Counter
 from dataclasses import dataclass, replace
 from pathlib import Path
+from typing import Literal
 
 from .logs import lines_from_middle
 
@@ -24,11 +27,12 @@ class Question:
 class Shape:
     clickhouse_columns: str
     questions: list[Question]
-    is_json: bool = True
+    # How the peers read it. With "lines" they have one column, `line`.
+    form: Literal["json", "syslog", "lines"] = "json"
 
 
 def questions_about(shape: Shape, file: Path) -> list[Question]:
-    lines = [json.loads(line) for line in lines_from_middle(file, 3)] if shape.is_json else []
+    lines = [json.loads(line) for line in lines_from_middle(file, 3)] if shape.form == "json" else []
     return [replace(question, spl=question.spl.format(*lines), sql=question.sql.format(*lines))
             for question in shape.questions]
 
@@ -80,6 +84,27 @@ def captured(name: str, field: str, before: str, value: str, after: str = "", co
 
 def regex(name: str, field: str, pattern: str) -> Question:
     return count(name, f'| regex {field}="{pattern}"', f"regexp_matches({field}, '{pattern}')")
+
+
+def contains(name: str, *words: str, field: str = "line") -> Question:
+    """Counts the events with any of the words, which are in lower case."""
+    return count(name, " OR ".join(f'"{word}"' for word in words),
+                 " OR ".join(f"lower({field}) LIKE '%{word}%'" for word in words))
+
+
+def words_of(lines: list[str]) -> list[str]:
+    """A common word, one of medium frequency and a rare one."""
+    counts = Counter(word for line in lines for word in set(re.findall(r"\b[a-z]{6,}\b", line.lower())))
+    words = sorted((word for word, n in counts.items() if n <= len(lines) // 2), key=lambda word: (-counts[word], word))
+    if not words:
+        raise SystemExit("the file has no words to search for")
+    return [words[0], words[len(words) // 4], words[-1]]
+
+
+def shape_of_file(file: Path) -> Shape:
+    common, medium, rare = words_of(lines_from_middle(file, 1000))
+    return Shape("line String", [contains("common word", common), contains("medium word", medium), contains("rare word", rare),
+                                 contains("any of three words", common, medium, rare)], form="lines")
 
 
 def typed(time: str, **columns: str) -> str:
@@ -189,7 +214,7 @@ SHAPES = {
          count("rare phrase", '"BREAK-IN ATTEMPT"', "message LIKE '%BREAK-IN ATTEMPT%'"),
          regex("regular expression", "message", "(root|admin) from 1[0-9][0-9]"),
          newest("newest 10 of a filter", 'host=srv-40 "Accepted publickey"',
-                "host = 'srv-40' AND message LIKE '%Accepted publickey%'", "message")], is_json=False),
+                "host = 'srv-40' AND message LIKE '%Accepted publickey%'", "message")], form="syslog"),
     "traces": Shape(
         typed(TIME, trace_id="String", span_id="String", parent_id="String", service=FEW, name=FEW, kind=FEW,
               duration_us="UInt32", status=FEW, statement="String"),
@@ -249,4 +274,17 @@ SHAPES = {
          Question("traces with an error", "level=ERROR | stats dc(trace)",
                   "SELECT count(DISTINCT trace) FROM logs WHERE level = 'ERROR'"),
          top("largest traces", "trace")]),
+    "mixed": Shape(
+        "line String",
+        [contains("common phrase", "failed password"),
+         contains("rare phrase", "out of memory"),
+         contains("exception", "timeoutexception"),
+         contains("any of three words", "refused", "deadline", "aisle")], form="lines"),
+    "programs": Shape(
+        typed(TIME, host=FEW, app=FEW, level=FEW, message="String"),
+        [top("a phrase by host", "host", '"failed to"', "message LIKE '%failed to%'"),
+         count("a program without a word", 'app="{0[app]}" NOT request', "app = '{0[app]}' AND message NOT LIKE '%request%'"),
+         top("top messages of a host", "message", 'host="{1[host]}"', "host = '{1[host]}'"),
+         contains("any of three words", "timeout", "refused", "denied", field="message"),
+         top("errors by program", "app", "level=error", "level = 'error'")]),
 }

@@ -15,7 +15,7 @@ const std::map<std::string_view, logs::Shape*> kShapes = {
     {"access", logs::access}, {"combined", logs::combined}, {"kubernetes", logs::kubernetes},
     {"otel", logs::otel},     {"security", logs::security}, {"shop", logs::shop},
     {"traces", logs::traces}, {"wide", logs::wide},         {"cdn", logs::cdn},
-    {"java", logs::java}};
+    {"java", logs::java},     {"mixed", logs::mixed},       {"programs", logs::programs}};
 const std::map<std::string_view, std::uint64_t> kUnits = {
     {"lines", 1}, {"KB", 1000}, {"MB", 1'000'000}, {"GB", 1'000'000'000}};
 
