@@ -76,7 +76,7 @@ def names(db, headers=None):
 def check_builtins(db):
     assert names(db) == []
     db.post("/api/v1/ingest?index=shop", LINES)
-    assert names(db) == ["ingest-volume"]
+    assert names(db) == ["ingest-volume", "usage"]
     now = time.strftime("%d/%b/%Y:%H:%M:%S +0000", time.gmtime(time.time() - 60))
     db.post("/api/v1/ingest?index=web", "".join(f'10.0.0.{n} - - [{now}] "GET /{n % 2} HTTP/1.1" {status} 10\n'
                                                 for n, status in enumerate([200, 200, 404, 500])))
@@ -86,7 +86,7 @@ def check_builtins(db):
                                                  for level in ("error", "warn", "info", "info")))
     expected = {"errors": {"Errors": 1, "Warnings": 1, "Error rate": 25}, "ingest-volume": {"Events": 508},
                 "access-logs": {"Requests": 4, "Server errors": 25, "Clients": 4, "Data sent": 40},
-                "kubernetes": {"Events": 4, "Errors": 1, "Pods": 1}}
+                "kubernetes": {"Events": 4, "Errors": 1, "Pods": 1}, "usage": {"Events": 508}}
     assert sorted(names(db)) == sorted(expected)
     for name, figures in expected.items():
         dashboard = call(db, "GET", "/" + name)

@@ -7,4 +7,7 @@ if(NOT LYNXDB_SANITIZE)
     add_test(NAME ${name} COMMAND python3 "${script}" $<TARGET_FILE:lynxdb>)
     set_tests_properties(${name} PROPERTIES TIMEOUT 600)
   endforeach()
+  add_test(NAME shippers_control_faults
+    COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/control_faults.py" $<TARGET_FILE:lynxdb>)
+  set_tests_properties(shippers_control_faults PROPERTIES TIMEOUT 600 LABELS long)
 endif()
