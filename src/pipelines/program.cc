@@ -29,7 +29,7 @@ bool mentions_clock(std::string_view text) {
   const auto has = [text](std::string_view word) {
     return base::SubstringFinder(word, base::LetterCase::kIgnoreAscii).contains(text);
   };
-  return has("now") || has("time") || has("earliest") || has("latest");
+  return has("now") || has("_time") || has("time(") || has("earliest") || has("latest");
 }
 
 // So that `index=main` matches the events that name no index.

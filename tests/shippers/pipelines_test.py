@@ -63,7 +63,8 @@ def check_masks(db):
                   ("postgres://app:s3cret@db/x", "postgres://app:[token]@db/x"),
                   ('{"k":"-----BEGIN RSA PRIVATE KEY-----\\nMII\\n-----END RSA PRIVATE KEY-----","a":1}',
                    '{"k":"[token]","a":1}'), ("the bearer token of task-" + "a" * 40, None)],
-        '{"field": "pin"}': [('{"pin":1,"n":11,"u":{"PIN":"x\\"y"}}', '{"pin":"[masked]","n":11,"u":{"PIN":"[masked]"}}'),
+        '{"field": "pin"}': [('{"pin":1,"n":11,"u":{"PIN":"x\\"y"}}',
+                              '{"pin":"[masked]","n":11,"u":{"PIN":"[masked]"}}'),
                              ("pin=4321 tried 4321 not 54321", "pin=[masked] tried [masked] not 54321"),
                              ("GET /a?pin=77&b=1", "GET /a?pin=[masked]&b=1"), ("spin=3 pin", None)],
         '{"pattern": "key=(?<secret>\\\\S+)"}': [('{"m":"key=abc","n":1}', '{"m":"key=[masked]","n":1}')],
@@ -87,7 +88,8 @@ def check_masked_json_is_the_same_json_without_the_secret(db):
         """A random value, and what masking makes of it."""
         kind = rng.randrange(5 if depth else 2)
         if kind == 0:
-            text = rng.choice(["", '"', "\\", "\n", "é ", "😀 "]) + rng.choice([secret, "plain"]) + rng.choice(["", '" x'])
+            text = rng.choice(["", '"', "\\", "\n", "é ", "😀 "]) + rng.choice([secret, "plain"])
+            text += rng.choice(["", '" x'])
             return text, text.replace(secret, "[email]")
         if kind == 1:
             return rng.choice([(int(CARD), "[card]"), (17, 17), (None, None), (True, True)])

@@ -71,13 +71,14 @@ def check_a_flooding_key_gets_its_rate(db):
     began = time.monotonic()
 
     def flood(node):
+        address = (node.host, node.http_port)
         accepted = refused = 0
         while time.monotonic() - began < seconds or not refused:
-            status, wait, text = post((node.host, node.http_port), "/api/v1/ingest?index=flood", LINE * 30, keys["noisy"])
+            status, wait, text = post(address, "/api/v1/ingest?index=flood", LINE * 30, keys["noisy"])
             assert status == 200 or (status == 429 and int(wait) >= 1 and "'noisy'" in text and "ingest_rate" in text)
             accepted, refused = accepted + (status == 200), refused + (status == 429)
             if status == 429:
-                assert post((node.host, node.http_port), "/api/v1/ingest?index=calm", LINE, keys["quiet"])[0] == 200
+                assert post(address, "/api/v1/ingest?index=calm", LINE, keys["quiet"])[0] == 200
                 time.sleep(0.05)
         return accepted
 

@@ -119,9 +119,14 @@ class DashboardRoutes {
     if (builtin == "false" || builtin == "all")
       return std::optional(
           list_response(stored, [&](const std::string& /*query*/) { return builtin == "all"; }));
-    api_.query.submit(exchange, api_.query.limits().sync_timeout, [stored](QueryContext& context) {
-      return list_response(stored, probe_recent_events(context));
-    });
+    api_.query.submit(
+        exchange, api_.query.limits().sync_timeout, [stored, audience](QueryContext& context) {
+          const auto has_rows = probe_recent_events(context);
+          // Asking for _usage would put a refusal in the audit log of a restricted key.
+          return list_response(stored, [&](const std::string& query) {
+            return (audience.empty() || !query.starts_with("FROM _usage")) && has_rows(query);
+          });
+        });
     return std::optional<Response>();
   }
 

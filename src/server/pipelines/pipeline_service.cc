@@ -49,10 +49,13 @@ void PipelineService::start(LookupStore& lookups) {
   if (parts_.catch_up) catch_up_if_stalled();
   (void)current();
   if (!parts_.catch_up) return;
-  watch_.start([this] {
+  watch_.start([this, seen = std::uint64_t{0}]() mutable {
     catch_up_if_stalled();
     if (has_caught_up_) trusted_until_ = Steady::now() + kPipelineStall;
-    (void)current();  // For the masks of diagnostics.
+    // Diagnostics are masked too, and may come before the next event.
+    const std::uint64_t stored =
+        parts_.metadata.state()->records.revision(catalog::kPipelineKind.name);
+    if (std::exchange(seen, stored) != stored) (void)current();
     return kPipelineWatchPeriod;
   });
 }
