@@ -66,7 +66,10 @@ def check_masks(db):
         '{"field": "pin"}': [('{"pin":1,"n":11,"u":{"PIN":"x\\"y"}}',
                               '{"pin":"[masked]","n":11,"u":{"PIN":"[masked]"}}'),
                              ("pin=4321 tried 4321 not 54321", "pin=[masked] tried [masked] not 54321"),
-                             ("GET /a?pin=77&b=1", "GET /a?pin=[masked]&b=1"), ("spin=3 pin", None)],
+                             ('{"u":"/a?pin=77&b=1"}', '{"u":"/a?pin=[masked]&b=1"}'), ("spin=3 pin", None)],
+        '{"field": ["user", "k"]}': [
+            ('1.2.3.4 - eve [04/Mar/2026:05:06:07 +0000] "GET /?k=evening HTTP/1.1" 200 1',
+             '1.2.3.4 - [masked] [04/Mar/2026:05:06:07 +0000] "GET /?k=[masked] HTTP/1.1" 200 1')],
         '{"pattern": "key=(?<secret>\\\\S+)"}': [('{"m":"key=abc","n":1}', '{"m":"key=[masked]","n":1}')],
         '{"pattern": "\\"id\\":[^,]+", "with": "#"}': [('{"id":52,"n":1}', '{"id":"#","n":1}')],
         '{"pattern": "^\\\\d{6}$"}': [("code=123456 ms=1234567", "code=[masked] ms=1234567")],

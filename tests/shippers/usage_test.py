@@ -3,6 +3,7 @@
 import hashlib
 import http.client
 import json
+import re
 import socket
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -128,12 +129,10 @@ def check_dropping_spares_the_rest_of_a_batch(db):
     assert usage(db, "index=lossy-a")[0]["dropped_events"] == 2
 
 
-def forward_connection(db, token):
-    connection = socket.create_connection(db.address("fluent.listen"), timeout=60)
-    helo = connection.recv(4096)
-    start = helo.index(b"nonce") + 5
-    size, start = (helo[start] & 31, start + 1) if helo[start] < 0xc0 else (helo[start + 1], start + 2)
-    digest = hashlib.sha512(b"salthost" + helo[start:start + size] + SHARED_KEY.encode()).hexdigest()
+def forward_connection(address, token):
+    connection = socket.create_connection(address, timeout=60)
+    nonce = re.search(rb"nonce.*?([0-9a-f]{16,})", connection.recv(4096), re.DOTALL)[1]
+    digest = hashlib.sha512(b"salthost" + nonce + SHARED_KEY.encode()).hexdigest()
     connection.sendall(pack(["PING", "host", "salt", digest, token, ""]))
     assert b"PONG\xc3" in connection.recv(4096)
     return connection
@@ -145,9 +144,7 @@ def check_forward_pauses_only_the_key_that_is_over(db):
     db.post("/api/v1/ingest", LINE, bearer(tokens["fluent-over"]))
     await_state(db, "fluent-over", "exceeded")
     address = db.address("fluent.listen")
-    db.address, by_turns = lambda listener: address, db.address
-    connections = {name: forward_connection(db, token) for name, token in tokens.items()}
-    db.address = by_turns
+    connections = {name: forward_connection(address, token) for name, token in tokens.items()}
     for name, connection in connections.items():
         with connection:
             connection.sendall(pack([name, [[event_time(time.time_ns()), {"log": "hello"}]]]))

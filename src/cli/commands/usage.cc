@@ -111,7 +111,7 @@ int run_usage(const Session& session) {
 void declare_usage_flags(FlagSet& flags, Arguments& arguments) {
   flags.value("--by", "FIELDS", arguments.usage_by,
               "index (default), source or key, separated by commas; or pattern");
-  flags.value("-s, --since", "DURATION", arguments.since, "how far back to look (default 24h)");
+  flags.value("--since,-s", "DURATION", arguments.since, "how far back to look (default 24h)");
   flags.value("--from", "TIME", arguments.from, "start of the time range");
   flags.value("--to", "TIME", arguments.to, "end of the time range");
   flags.value("--index", "NAME", arguments.index, "only this index");

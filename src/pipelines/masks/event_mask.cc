@@ -95,7 +95,6 @@ bool EventMask::find_secrets() {
 
 bool EventMask::find_copies(std::uint32_t row) {
   Finders copies;
-  Finders short_copies;
   for (const std::string& secret : secrets_)
     if (secret.size() >= kCopyBytesMin) copies.push_back(make_copy_finder(secret));
   for (const Item& item : items_) {
@@ -105,9 +104,13 @@ bool EventMask::find_copies(std::uint32_t row) {
       continue;
     // The text may spell a number differently, and has only the last part of a nested name.
     const std::string_view name = name_of(item).substr(name_of(item).rfind('.') + 1);
-    if (!name.empty()) copies.push_back(make_field_finder(name, item.text));
-    if (is_short && !is_attached(item.field, row))
-      short_copies.push_back(make_copy_finder(item.text));
+    const FinderPtr named = make_field_finder(name.empty() ? name_of(item) : name, item.text);
+    copies.push_back(named);
+    // In a format without names, such as an access log, any such word may be the secret.
+    std::vector<Edit> found;
+    if (is_short && raw_ != nullptr && !is_attached(item.field, row) &&
+        find_edits({&named, 1}, raw_->text, with_, found) && found.empty())
+      copies.push_back(make_copy_finder(item.text));
   }
   if (copies.size() > kCopiedSecretsMax) return false;
   for (Item& item : items_) {
@@ -118,9 +121,7 @@ bool EventMask::find_copies(std::uint32_t row) {
     else if (!find_edits(copies, item.text, with_, item.edits))
       return false;
   }
-  // A format without names, such as an access log.
-  return raw_ == nullptr || !raw_->edits.empty() ||
-         find_edits(short_copies, raw_->text, with_, raw_->edits);
+  return true;
 }
 
 bool EventMask::apply_all_edits() {
