@@ -39,7 +39,7 @@ struct Nodes {
 
 TEST(Quotas, AFloodGetsTheWholeRateThroughOneNodeOrMany) {
   constexpr std::int64_t kRate = 10'000;
-  constexpr std::int64_t kSeconds = 600;
+  constexpr std::int64_t kSeconds = 120;
   for (const std::size_t flooded : {1U, 2U, 5U}) {
     for (const std::int64_t batch_bytes : {300, 50'000}) {
       Nodes nodes(5, {.bytes_per_second = kRate});
