@@ -199,7 +199,8 @@ bool parse_makeresults_command(Context& context, std::string_view word,
   bool annotates = false;
   std::string format;
   std::optional<OptionValue> data;
-  if (is_digit(context.cursor.peek()) && !(count = read_count(context))) return false;
+  if (is_digit(context.cursor.peek())) count = read_count(context);
+  if (!count) return false;
   while (at_option(context)) {
     const auto name = read_option_name(
         context, word,

@@ -59,12 +59,16 @@ def cases(events):
     yield "rename m_* AS x_* | stats sum(x_4) AS last", [{"last": sums["m_4"]}]
     yield "eval k=0 | foreach m_* [eval k = k + if(isnull(<<FIELD>>), 1, 0)] | stats sum(k) AS k", [{"k": lacking}]
     yield "addtotals m_* | stats sum(Total) AS total", [{"total": total}]
-    yield "fields n, m_* | untable n name v | stats sum(v) AS v by name", [{"name": k, "v": sums[k]} for k in sorted(sums)]
-    yield "appendpipe [stats dc(note) AS notes] | stats count, max(notes) AS notes", [{"count": COUNT + 1, "notes": COUNT}]
-    yield "eval g=n%4000 | fields g, n | mvcombine n | stats count, sum(n) AS n", [{"count": 4000, "n": sum(range(COUNT))}]
+    yield "fields n, m_* | untable n name v | stats sum(v) AS v by name", \
+        [{"name": k, "v": sums[k]} for k in sorted(sums)]
+    yield "appendpipe [stats dc(note) AS notes] | stats count, max(notes) AS notes", \
+        [{"count": COUNT + 1, "notes": COUNT}]
+    yield "eval g=n%4000 | fields g, n | mvcombine n | stats count, sum(n) AS n", \
+        [{"count": 4000, "n": sum(range(COUNT))}]
     yield "fields n | sort n | appendcols [| fields n | sort -n | rename n AS m] | stats count by tostring(n+m) AS s", \
         [{"s": str(COUNT - 1), "count": COUNT}]
-    yield "sort _time | streamstats time_window=10s sum(n) AS w by host | stats sum(w) AS w", [{"w": window_sum(events)}]
+    yield "sort _time | streamstats time_window=10s sum(n) AS w by host | stats sum(w) AS w", \
+        [{"w": window_sum(events)}]
     yield "stats sparkline(count, 1h) AS s", [{"s": [hours[hour] for hour in sorted(hours)]}]
     yield "timechart span=1h per_hour(eval(1)) AS r | fields r", [{"r": hours[hour]} for hour in sorted(hours)]
     yield 'stats count by host | map search="search host=$host$ | stats sum(m_0) AS m"', \
@@ -88,8 +92,8 @@ def check_pipe(binary, events):
         path.write_text(as_lines(events))
 
         def run(query):
-            done = subprocess.run([binary, "query", "--file", path, "--max-memory", MEMORY, "-F", "ndjson", "--", query],
-                                  stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=300)
+            command = [binary, "query", "--file", path, "--max-memory", MEMORY, "-F", "ndjson", "--", query]
+            done = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=300)
             assert done.returncode == 0, f"{query}: {done.stderr}"
             return [json.loads(line) for line in done.stdout.splitlines()]
 
