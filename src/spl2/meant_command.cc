@@ -136,6 +136,12 @@ std::string as_piped_command(const Context& context, std::size_t start) {
 void hint_at_command_word(Context& context, Span word) {
   const std::string command = as_piped_command(context, word.offset);
   if (command.empty()) return;
+  // Nobody searches for the words of `group by x compute count()`.
+  if (command.find(" compute count()") != std::string::npos &&
+      command.find_first_of("\"'") == std::string::npos) {
+    context.fail(word, "this command needs a | before it", command);
+    return;
+  }
   std::string hint = fmt::format("'{}' is searched for as a word; to use the command, write {}",
                                  context.cursor.text().substr(word.offset, word.length), command);
   if (context.brackets > 0)

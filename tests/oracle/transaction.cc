@@ -1,4 +1,5 @@
 // transaction (4.5).
+#include <algorithm>
 #include <map>
 #include <set>
 
@@ -8,7 +9,7 @@
 namespace lynxdb::oracle {
 namespace {
 
-// An event and its place in the order of time.
+// An event and its place in the input.
 struct Event {
   Row row;
   std::size_t number = 0;
@@ -98,12 +99,15 @@ Row row_of(const spl2::TransactionCommand& command, const Transaction& transacti
 }  // namespace
 
 Rows run(const spl2::TransactionCommand& command, const Rows& rows, const Context& context) {
-  const auto earlier = [](const Row& a, const Row& b) { return time_of(a) < time_of(b); };
+  const auto earlier = [](const Event& a, const Event& b) {
+    return time_of(a.row) < time_of(b.row);
+  };
   std::set<std::string> fields;
   std::map<std::vector<std::string>, EventRows> groups;
-  std::size_t number = 0;
-  const Rows arrived = context.newest_first ? Rows(rows.rbegin(), rows.rend()) : rows;
-  for (const Row& row : sorted(arrived, earlier)) {
+  EventRows arrived;
+  for (const Row& row : rows) arrived.push_back({row, arrived.size()});
+  if (context.newest_first) std::ranges::reverse(arrived);
+  for (const auto& [row, number] : sorted(arrived, earlier)) {
     std::vector<std::string> key;
     bool has_key = false;
     for (const std::string& field : command.fields) {
@@ -111,14 +115,16 @@ Rows run(const spl2::TransactionCommand& command, const Rows& rows, const Contex
       has_key = has_key || !row.read(field).is_null();
     }
     if (!has_key) continue;
-    groups[key].push_back({row, number++});
+    groups[key].push_back({row, number});
     for (const Field& field : row.fields) fields.insert(field.name);
   }
-  // In the order of their first events.
-  std::vector<std::pair<std::size_t, Transaction>> all;
+  // By the times of their first events, then as these stand in the input.
+  std::vector<std::pair<std::pair<std::int64_t, std::size_t>, Transaction>> all;
   for (const auto& [key, events] : groups)
     for (const Transaction& transaction : cut(command, events, context))
-      all.emplace_back(transaction.events.front().number, transaction);
+      all.emplace_back(
+          std::pair(time_of(transaction.events.front().row), transaction.events.front().number),
+          transaction);
   all = sorted(all, [](const auto& a, const auto& b) { return a.first < b.first; });
   Rows result;
   for (const auto& [place, transaction] : all)
