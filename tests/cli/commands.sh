@@ -105,6 +105,13 @@ for word in shippers shipper; do
   run "$word" --format raw <words.log
   expect_code 0; expect_out 'two shippers'
 done
+printf 'usage of pipelines\nother\n' >usage.log
+for word in usage pipelines; do
+  run "$word" usage.log --format raw
+  expect_code 0; expect_out_has 'usage of pipelines'
+  run "$word" --format raw <usage.log
+  expect_code 0; expect_out 'usage of pipelines'
+done
 run help nonsense
 expect_code 2
 run examples

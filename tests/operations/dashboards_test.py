@@ -207,7 +207,7 @@ def check_batches(db):
 
 def check_command_line(db):
     origins = [json.loads(line)["origin"] for line in lynxdb(db, "dashboards").splitlines()]
-    assert origins == ["saved"] + ["built-in"] * 4
+    assert origins == ["saved"] + ["built-in"] * 5
     Path(db.directory, "local.yaml").write_text(SHOP.replace("FROM shop", "FROM main"))
     Path(db.directory, "shop.log").write_text(LINES)
     flags = ["--format", "json", "--var", "slow=100", "--filter", "service=api", "--filter", "service=7"]
