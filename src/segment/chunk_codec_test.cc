@@ -11,6 +11,7 @@
 
 #include "base/bytes.h"
 #include "base/hash.h"
+#include "segment/encoding/text_hits.h"
 
 namespace lynxdb::segment {
 namespace {
@@ -368,7 +369,7 @@ TEST(Chunk, TellsItsDistinctStringsWithoutItsRows) {
   EXPECT_EQ(*ChunkReader::open(ints, nullptr)->dictionary(), nullptr);
 }
 
-TEST(Chunk, HasADictionaryOfLongIdsThatRepeatLessThanWordsMust) {
+TEST(Chunk, HasADictionaryOfMostlyDistinctStringsUnlessItIsClearlyLarger) {
   const auto has_dictionary = [](ValueAt value_at) {
     const std::string bytes = encoded(*make({"", value_at}, 2000, 0));
     return *ChunkReader::open(bytes, nullptr)->dictionary() != nullptr;
@@ -377,9 +378,26 @@ TEST(Chunk, HasADictionaryOfLongIdsThatRepeatLessThanWordsMust) {
   EXPECT_TRUE(has_dictionary([](Random& r, std::size_t) { return uuid(r, 2000); }));
   EXPECT_TRUE(has_dictionary([](Random& r, std::size_t) { return id(r, 2000, "/item/xxxxxx"); }));
   EXPECT_FALSE(has_dictionary([](Random& r, std::size_t) { return word(r, 2000); }));
-  EXPECT_FALSE(has_dictionary([](Random& r, std::size_t) { return id(r, 2000, "got xxxxxx"); }));
-  EXPECT_FALSE(has_dictionary(
-      [](Random& r, std::size_t) { return id(r, 2000, "2026-01-15T10:30:05.xxxxxx"); }));
+}
+
+TEST(Chunk, SearchesTheTemplatesOfADictionaryExactly) {
+  const ValueAt line = [](Random& r, std::size_t) {
+    const std::size_t n = r() % 2000;
+    return Value::string((n % 10 == 0 ? "refused by port " : "accepted the user ") +
+                         std::to_string(n * 7919) + " again");
+  };
+  const ColumnPtr column = make({"", line}, 6000, 0);
+  const std::string bytes = encoded(*column, Compression::kLz4);
+  const auto reader = ChunkReader::open(bytes, nullptr);
+  ASSERT_GT((*reader->dictionary())->size(), 1000U);
+  for (const char* literal : {"refused", "port 7", "79", "user", "0 again", "absent"}) {
+    const auto hits = reader->text_hits(LiteralQuery(literal), {0, column->size()}, {});
+    ASSERT_TRUE(hits.has_value());
+    for (std::size_t row = 0; row < column->size(); ++row) {
+      const bool holds = column->view(row).as_string().find(literal) != std::string_view::npos;
+      ASSERT_EQ(hits->text.empty() ? 0 : hits->text[row], holds ? kHolds : 0) << literal;
+    }
+  }
 }
 
 // --- Size ----------------------------------------------------------------------------------------
