@@ -57,7 +57,8 @@ def check_default_zone(db):
 
 def check_hints(db):
     for query in ["source=lb | stats avg(tt)", "source=lb tt>100", "source=lb | table _time, tt",
-                  "source=lb | top tt", "source=lb tt>1 | stats count", "source=lb | timechart span=1m count by tt"] * len(db.nodes):
+                  "source=lb | top tt", "source=lb tt>1 | stats count",
+                  "source=lb | timechart span=1m count by tt"] * len(db.nodes):
         assert "| unpack_haproxy extracts tt" in hints_of(db, query), (query, hints_of(db, query))
     for query in ["source=app | stats avg(tt)", "source=lb | stats avg(price)", "| unpack_haproxy | stats avg(tt)"]:
         assert "unpack_" not in hints_of(db, query), query
