@@ -115,6 +115,9 @@ std::shared_ptr<const spl2::Query> parse_or_report(const Session& session, const
     return std::make_shared<const spl2::Query>(std::move(*query));
   for (const spl2::ParseError& error : std::get<std::vector<spl2::ParseError>>(parsed))
     session.console.print(spl2::render_error(text, error));
+  if (std::exchange(options->dialect, spl2::Dialect::kSplunk) != spl2::Dialect::kSplunk &&
+      std::holds_alternative<spl2::Query>(query::parse_query(text, *options)))
+    session.console.hint("if this search comes from Splunk, add --dialect splunk");
   return nullptr;
 }
 

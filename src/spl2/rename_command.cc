@@ -24,7 +24,7 @@ class RenameParser {
       if (count > 1 && !after_comma)
         context_.hint(context_.cursor.span_from(start), "separate renames with commas");
       after_comma = context_.cursor.accept(',');
-    } while ((after_comma && !context_.splunk()) || !context_.at_command_end());
+    } while (!context_.at_command_end());
     flush();
     return true;
   }

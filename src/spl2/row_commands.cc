@@ -162,7 +162,7 @@ bool parse_sort_keys(Context& context, std::vector<Command>& commands) {
     if (!context.allows_names(keys.size())) return false;
     if (context.splunk()) accept_reversal(context, keys);
     after_comma = cursor.accept(',');
-  } while ((after_comma && !context.splunk()) || !(context.at_command_end() || at_option(context)));
+  } while (!context.at_command_end() && !at_option(context));
   helpers.out.add("sort", SortCommand{std::move(keys)});
   if (!helpers.made.empty()) helpers.out.remove(helpers.made);
   return true;

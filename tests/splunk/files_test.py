@@ -155,6 +155,7 @@ def check_setting_and_alert_rules():
     assert lynxdb("definitions", "check", "rules.yaml").returncode == 0
     done = lynxdb("alerts", "test", "rules.yaml", "app.log", "-F", "json")
     assert done.returncode == 0 and "Failing" in done.stdout, done
+    assert "add --dialect splunk" in run("user='amy").stderr
     assert lynxdb("query", "-f", "app.log", "--dialect", "sql", "a").returncode == 2
 
 
