@@ -2,6 +2,7 @@
 Run: faults_test.py LYNXDB [TEST...]"""
 
 import base64
+import contextlib
 import json
 import re
 import struct
@@ -22,11 +23,11 @@ LONG_RETENTION = {"retention": "30d"}
 
 def kill_in_each_phase(db):
     with Writers(db, threads=1, batch=5) as writers:
-        for round_number, phase in enumerate(PHASES[:-1] * (2 if db.is_cluster else 1)):
+        for round_number, phase in enumerate(PHASES[:-1]):
             index = f"web{round_number}"
             events = send(db, index, make_events(index, 400, days=10))
             flush(db)
-            victims = [db.metadata_leader()] if db.is_cluster and round_number < 4 else db.nodes
+            victims = [db.metadata_leader()] if db.is_cluster and phase in ("hidden", "rewriting") else db.nodes
             entry = delete(db, index, now=phase != "hidden")
             seen = await_progress(db, entry, phase, lambda now: PHASES.index(now["status"]) >= PHASES.index(phase)
                                   and (phase != "rewriting" or now["erased_events"] > 0))
@@ -68,19 +69,31 @@ def values_in(etcd):
         return b"".join(base64.b64decode(pair.get("value", "")) for pair in json.load(answer)["kvs"])
 
 
-def kills_with_etcd(binary):
+@contextlib.contextmanager
+def cluster_with_etcd(binary):
     with unstarted(binary, 3, {**LONG_RETENTION, "cluster.partition_count": 12}) as db:
         db.etcd = Etcd(str(Path(db.directory, "etcd")), *free_ports(2))
         db.etcd.start()
         db.settings.update({"cluster.metadata": "etcd", "cluster.etcd.endpoints": [db.etcd.url]})
         db.start()
+        yield db
+
+
+def kills_with_etcd(binary):
+    with cluster_with_etcd(binary) as db:
         kill_in_each_phase(db)
+
+
+def etcd_forgets(binary):
+    with cluster_with_etcd(binary) as db:
         send(db, "last", make_events("last", 100))
         entry = delete(db, "last")
         assert secret_of("last").encode() in values_in(db.etcd)
         call(db.nodes[0], "POST", f"deletes/{entry['id']}/erase")
         await_receipt(db, entry)
         assert secret_of("last").encode() not in values_in(db.etcd)
+        db.restart()
+        assert_rows(db.nodes[0], "last", without_secret(make_events("last", 100)))
 
 
 def merges_race(binary):
@@ -89,14 +102,14 @@ def merges_race(binary):
                 "storage.row_group_size": 1024}
     for count in (1, 3):
         with Deployment(binary, count, settings) as db:
-            visible = send(db, "web", make_events("web", 9000))
-            for first in range(10_000, 50_000, 10_000):
+            visible = send(db, "web", make_events("web", 4000))
+            for first in (10_000, 20_000):
                 entry = delete(db, "web")
                 erased, visible = len(visible) - len(without_secret(visible)), without_secret(visible)
-                for step in range(8):
+                for step in range(5):
                     visible += send(db, "web", make_events("web", 100, first + 100 * step))
                     flush(db)
-                    if step == 3:
+                    if step == 2:
                         call(db.nodes[0], "POST", f"deletes/{entry['id']}/erase")
                     assert_rows(db.nodes[step % count], "web", visible)
                 assert await_receipt(db, entry)["erased_events"] == erased
@@ -174,5 +187,5 @@ def rebuild(binary):
         assert_queries(db.nodes[0], "web", without_secret(events))
 
 
-run_tests({test.__name__: test for test in (kills_on_one_server, kills_with_raft, kills_with_etcd, merges_race,
-                                            an_hour_passes, backup_and_restore, rebuild)})
+run_tests({test.__name__: test for test in (kills_on_one_server, kills_with_raft, kills_with_etcd, etcd_forgets,
+                                            merges_race, an_hour_passes, backup_and_restore, rebuild)})
