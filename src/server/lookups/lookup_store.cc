@@ -80,9 +80,10 @@ Result<> LookupStore::describe(const lookups::TableObjectBuilder& built, std::st
   table.rows = built.rows();
   table.column_count = built.columns().size();
   std::size_t listed_bytes = 0;
-  for (const std::string& name : built.columns())
-    if ((listed_bytes += name.size() + 1) <= kListedColumnBytesMax)
-      table.first_columns.push_back(name);
+  for (const std::string& name : built.columns()) {
+    listed_bytes += name.size() + 1;
+    if (listed_bytes <= kListedColumnBytesMax) table.first_columns.push_back(name);
+  }
   table.updated_ns = parts_.clock.wall_ns();
   if (author.caller != nullptr && author.caller->key() != nullptr)
     table.updated_by = author.caller->key()->name;
