@@ -203,4 +203,22 @@ Events generate_events(Random& random, std::size_t count) {
   return events;
 }
 
+Events generate_uniform_events(Random& random, std::size_t count) {
+  Events events;
+  for (std::size_t i = 0; i < count; ++i) {
+    EventWriter event(false);
+    const std::int64_t time = (kStart + static_cast<std::int64_t>(i)) * 1'000'000'000;
+    event.add_time(time);
+    event.add("level", text(random.pick({"info", "warn", "error"})));
+    std::string msg = "request " + std::to_string(random.between(1, 999'999)) + " of user=";
+    msg += random.pick({"amy", "bob", "zoë"}) + random.pick({" took ", " took ", " waited "});
+    msg += std::to_string(random.between(1, 9999)) + "ms in step ";
+    msg += std::to_string(random.between(1, 20)) + " during the nightly import of orders";
+    event.add("msg", text(msg));
+    events.rows.push_back(event.finish(time));
+    events.ndjson += event.text() + "\n";
+  }
+  return events;
+}
+
 }  // namespace lynxdb::oracle

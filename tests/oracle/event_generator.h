@@ -14,5 +14,7 @@ struct Events {
 };
 
 Events generate_events(Random& random, std::size_t count);
+// With messages so alike that a segment stores them as templates.
+Events generate_uniform_events(Random& random, std::size_t count);
 
 }  // namespace lynxdb::oracle

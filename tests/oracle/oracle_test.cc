@@ -73,7 +73,19 @@ std::string setting_text(const Case& test) {
   return text;
 }
 
+Case make_store_case(std::uint64_t seed) {
+  Random random(seed);
+  const auto form = static_cast<StoreForm>(seed % 3);
+  const bool is_text = form == StoreForm::kMatchedText;
+  Case made{seed, is_text ? generate_uniform_events(random, 300) : generate_events(random, 40),
+            generate_store_query(random, form)};
+  made.store = store_events(made.events, random, is_text ? 300 : 2);
+  choose_modes(random, made);
+  return made;
+}
+
 Case make_case(std::uint64_t seed) {
+  if (seed % 20 == 7) return make_store_case(seed);
   Random random(seed);
   Case made;
   made.seed = seed;

@@ -61,6 +61,13 @@ class QueryGenerator {
     return text + commands(scope, random_.below(2), false);
   }
 
+  std::string store_query(StoreForm form) {
+    Scope scope{kEventFields, true};
+    return "FROM main | " + (form == StoreForm::kExtremes    ? extremes(scope)
+                             : form == StoreForm::kFewSeries ? few_series(scope)
+                                                             : matched_text(scope));
+  }
+
  private:
   using Command = std::string (QueryGenerator::*)(Scope&);
 
@@ -414,6 +421,10 @@ std::string generate_query(Random& random) { return QueryGenerator(random).query
 
 std::string generate_shortcut_query(Random& random) {
   return QueryGenerator(random).shortcut_query();
+}
+
+std::string generate_store_query(Random& random, StoreForm form) {
+  return QueryGenerator(random).store_query(form);
 }
 
 }  // namespace lynxdb::oracle

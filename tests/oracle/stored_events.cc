@@ -26,9 +26,10 @@ event::EventBatch parse_stored_lines(const std::string& lines) {
 
 }  // namespace
 
-query::OpenSource store_events(const Events& events, Random& random) {
+query::OpenSource store_events(const Events& events, Random& random,
+                               std::size_t row_group_rows_min) {
   const std::size_t count = events.rows.size();
-  const auto store = std::make_shared<CaseStore>(2 + random.below(count / 2 + 1));
+  const auto store = std::make_shared<CaseStore>(row_group_rows_min + random.below(count / 2 + 1));
   const std::size_t flushed = random.chance(50) ? count : count - random.below(count / 3 + 1);
   const std::size_t first = random.below(flushed + 1);
   std::istringstream input(events.ndjson);

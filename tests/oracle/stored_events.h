@@ -8,7 +8,8 @@
 namespace lynxdb::oracle {
 
 // The result owns the store.
-query::OpenSource store_events(const Events& events, Random& random);
+query::OpenSource store_events(const Events& events, Random& random,
+                               std::size_t row_group_rows_min = 2);
 
 // As a store returns them: newest first, and of equal times the one that arrived later.
 Rows in_stored_order(Rows rows);
