@@ -233,7 +233,7 @@ bool parse_keys_until(Context& context, std::string_view keyword, std::vector<By
     cursor.seek(position);
     const Span token = context.token_span();
     follows_key = cursor.at(position) != ',';
-    cursor.seek(position + token.length);
+    cursor.seek(position + std::max(token.length, 1U));  // An open quote has no length.
   }
   cursor.seek(whole.position());
   const bool is_read = parse_by_keys(context, keys);
