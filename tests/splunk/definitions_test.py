@@ -41,7 +41,8 @@ def define(db, kind, name, headers=None, **keys):
 
 
 def check_setup(db):
-    alerts.send(db, "main", {"host": "web-1", "status": 200}, {"host": "web-2", "status": 500}, {"host": "db", "status": 503})
+    alerts.send(db, "main", {"host": "web-1", "status": 200}, {"host": "web-2", "status": 500},
+                {"host": "db", "status": 503})
     alerts.send(db, "secret", {"host": "vault", "status": 500})
     define(db, "macro", "errors", definition="status>=500")
     define(db, "macro", "write", definition="outputlookup stolen")
@@ -57,11 +58,13 @@ def check_routes(db):
     asked = urlencode({"q": "eventtype=web `errors`", "dialect": "splunk"})
     assert alerts.get(db, f"/query/explain?{asked}")["is_valid"]
     assert sum(bucket["count"] for bucket in alerts.get(db, f"/histogram?{asked}")["buckets"]) == 1
-    assert [field["count"] for field in alerts.get(db, f"/fields?{asked}")["fields"] if field["name"] == "status"] == [1]
-    job = db.nodes[0].request("POST", "/api/v1/query", json.dumps({"q": AMBIGUOUS, "dialect": "splunk", "wait": 0}).encode())
+    fields = alerts.get(db, f"/fields?{asked}")["fields"]
+    assert [field["count"] for field in fields if field["name"] == "status"] == [1]
+    body = json.dumps({"q": AMBIGUOUS, "dialect": "splunk", "wait": 0}).encode()
+    job = db.nodes[0].request("POST", "/api/v1/query", body)
     path = "/api/v1/query/jobs/" + json.loads(job[1])["data"]["job_id"]
     alerts.eventually("the job", lambda: b"web-2" in db.nodes[0].request("GET", path)[1])
-    assert b"503" not in json.dumps([event["status"] for event in alerts.get(db, path[7:])["results"]["events"]]).encode()
+    assert [event["status"] for event in alerts.get(db, path[7:])["results"]["events"]] == [500]
 
     connection = http.client.HTTPConnection(*db.address(), timeout=60)
     connection.request("GET", f"/api/v1/tail?{asked}", headers=db.headers)
@@ -108,7 +111,8 @@ def check_saved_searches(db):
     assert count(db, "| savedsearch either | where 'host'=\"host\"") == 1
     assert count(db, '[| savedsearch "by status" code=503]', dialect="splunk") == 1
     assert "there is no saved search" in ask(db, "| savedsearch other")[1]["error"]["message"]
-    server = ["--server", "http://%s:%d" % db.address(), "--token", db.headers["Authorization"].split()[1], "-F", "ndjson"]
+    server = ["--server", "http://%s:%d" % db.address(), "--token", db.headers["Authorization"].split()[1],
+              "-F", "ndjson"]
     for words in (["run", "either"], ["query", "--dialect", "splunk", "`errors` eventtype=web"]):
         done = subprocess.run([db.binary, *words, *server], stdin=subprocess.DEVNULL, capture_output=True, timeout=120,
                               env={"HOME": db.directory})
@@ -119,7 +123,8 @@ def check_restrictions(db):
     bound = {"Authorization": "Bearer " + db.create_key(name="bound", scope="alerts", indexes=["main"])}
     reader = {"Authorization": "Bearer " + db.create_key(name="reader", scope="query")}
     assert count(db, "`errors`", reader) == 2
-    assert db.request("PUT", "/api/v1/definitions/macro/errors", {"macro": "errors", "definition": "*"}, reader)[0] == 403
+    changed = {"macro": "errors", "definition": "*"}
+    assert db.request("PUT", "/api/v1/definitions/macro/errors", changed, reader)[0] == 403
     assert "is not defined" in ask(db, "`errors`", bound)[1]["error"]["message"]
     assert ask(db, "| savedsearch either", bound)[0] == 400
     define(db, "macro", "vault", bound, definition="index=secret")
@@ -134,7 +139,8 @@ def check_alert_rules(db):
     alerts.send(db, "watched", {"host": "web-1", "code": 1}, {"host": "db", "code": 1}, {"host": "web-1", "code": 2})
     alerts.eventually("the first match", lambda: INBOX.total("Watch") == 1)
     assert db.request("DELETE", "/api/v1/definitions/macro/watched")[0] == 409
-    assert db.request("PUT", "/api/v1/definitions/macro/watched", {"macro": "watched", "definition": "a | `write`"})[0] == 409
+    writing = {"macro": "watched", "definition": "a | `write`"}
+    assert db.request("PUT", "/api/v1/definitions/macro/watched", writing)[0] == 409
     define(db, "macro", "watched", definition="code=2")
     alerts.await_ticks(db, "Watch", 2)
     alerts.send(db, "watched", *[{"host": "web-1", "code": code} for code in (1, 2, 2, 2)])

@@ -19,8 +19,8 @@ VALUES = {
                         r"C:\Office\winword.exe.bak", None],
         "CommandLine": ["certutil -urlcache -f http://x.example/a", "certutil -verify a.cer", "powershell -enc QUJD",
                         "powershell -Encoding utf8", "vssadmin delete shadows /all", "vssadmin list shadows",
-                        'cmd /c "net user eve /add"', "net user", "reg save HKLM\\SAM out", "run MiniDump", "run minidump",
-                        None],
+                        'cmd /c "net user eve /add"', "net user", "reg save HKLM\\SAM out", "run MiniDump",
+                        "run minidump", None],
         "User": ["CORP\\amy", "NT AUTHORITY\\SYSTEM", "CORP\\web$", "", None],
         "Granted Access": ["0x1010", "0x1410", "0x10100", None],
     },
@@ -41,7 +41,8 @@ VALUES = {
         "eventName": ["ConsoleLogin", "StopLogging", "DeleteTrail", "PutBucketPolicy", "AuthorizeIngress"],
         "userIdentity": [{"type": "Root"}, {"type": "IAMUser", "mfa": "No"}, {"type": "IAMUser", "mfa": "Yes"}],
         "errorCode": ["AccessDenied", None, None],
-        "rules": [[{"cidr": "0.0.0.0/0", "port": 22}], [{"cidr": "10.0.0.0/8", "port": 443}, {"cidr": "::/0", "port": 22}],
+        "rules": [[{"cidr": "0.0.0.0/0", "port": 22}],
+                  [{"cidr": "10.0.0.0/8", "port": 443}, {"cidr": "::/0", "port": 22}],
                   [{"cidr": "10.0.0.0/8", "port": 220}], None],
         "groups": [["admin", "dev"], ["administrators"], None],
     },
@@ -104,7 +105,8 @@ BY_EVENT = [
     ("bytes_out>10000 dest!=10.0.0.0/8 dest!=192.168.0.0/16",
      lambda e: int(e.get("bytes_out", 0)) > 10000 and "dest" in e and not inside(e, "dest", *PRIVATE)),
     ('dest_port=53 | where len(query)>50 OR like(query, "%.tunnel.example")',
-     lambda e: e.get("dest_port") == 53 and (len(e.get("query", "")) > 50 or low(e, "query").endswith(".tunnel.example"))),
+     lambda e: e.get("dest_port") == 53
+     and (len(e.get("query", "")) > 50 or low(e, "query").endswith(".tunnel.example"))),
     ('"failed password" NOT account=svc*',
      lambda e: has_words(e, "failed password") and not low(e, "account").startswith("svc")),
     ("sudo OR accepted kind::auth", lambda e: has_words(e, "sudo") or has_words(e, "accepted")),
@@ -136,7 +138,8 @@ def spraying(all_events):
 
 def success_after_failure(all_events):
     pairs = {(event["src"], low(event, "account")) for event in failures(all_events) if "account" in event}
-    return [event for event in all_events if has_words(event, "accepted") and (event["src"], low(event, "account")) in pairs]
+    return [event for event in all_events
+            if has_words(event, "accepted") and (event["src"], low(event, "account")) in pairs]
 
 
 def unusual_volume(all_events):
@@ -154,10 +157,11 @@ def first_of_each_account(all_events):
 
 OF_ALL_EVENTS = [
     ('"failed password" | eventstats count AS tries by src | where tries>=4', brute_force),
-    ('"failed password" | join src [search "failed password" | stats dc(account) AS accounts by src] | where accounts>=3',
-     spraying),
+    ('"failed password" | join src [search "failed password" | stats dc(account) AS accounts by src]'
+     ' | where accounts>=3', spraying),
     ('accepted [search "failed password" account=* | fields src account]', success_after_failure),
-    ("kind=flow | where bytes_out > 2 * [search kind=flow | stats avg(bytes_out) AS usual | return $usual]", unusual_volume),
+    ("kind=flow | where bytes_out > 2 * [search kind=flow | stats avg(bytes_out) AS usual | return $usual]",
+     unusual_volume),
     ("sudo | dedup account sortby n", first_of_each_account),
 ]
 

@@ -105,7 +105,8 @@ def check_errors_point_at_the_call():
         message, text, marks = done.stderr.splitlines()[:3]
         return message, text[marks.index("^"):marks.rindex("^") + 1]
 
-    assert error("`slow` | `broken` | head 1") == ("parse error: in macro 'broken': unknown aggregate 'cuont'", "`broken`")
+    assert error("`slow` | `broken` | head 1") == (
+        "parse error: in macro 'broken': unknown aggregate 'cuont'", "`broken`")
     assert error("`slow` | `misplaced`")[1] == "`misplaced`"
     assert error("`slow` | staats count") == ("parse error: unknown command 'staats'", "staats")
     assert error("a `erors`") == ("parse error: macro 'erors' is not defined", "`erors`")
@@ -151,7 +152,8 @@ def check_setting_and_alert_rules():
                   environment={"LYNXDB_QUERY_DEFINITIONS": "macros.yaml"})
     assert done.stdout == "2\n", done
     Path("rules.yaml").write_text(
-        DEFINITIONS + "---\nalerts: web\ndialect: splunk\nrules:\n  - alert: Failing\n    expr: eventtype=web_error `slow`\n")
+        DEFINITIONS + "---\nalerts: web\ndialect: splunk\nrules:\n"
+        "  - alert: Failing\n    expr: eventtype=web_error `slow`\n")
     assert lynxdb("definitions", "check", "rules.yaml").returncode == 0
     done = lynxdb("alerts", "test", "rules.yaml", "app.log", "-F", "json")
     assert done.returncode == 0 and "Failing" in done.stdout, done
