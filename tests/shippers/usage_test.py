@@ -165,7 +165,7 @@ def check_concurrent_queries(db):
         call(db, "POST", "/query", short, 200, keys["report"])
     # A stream that nobody reads stays running.
     with closing(http.client.HTTPConnection(*db.address(), timeout=60)) as stream:
-        query = '| makeresults count=50000 | eval text=printf("%02000d", 1)'
+        query = f'| makeresults count=50000 | eval text="{"x" * 2000}"'
         stream.request("POST", "/api/v1/query/stream", json.dumps({"q": query}), keys["report"])
         response = stream.getresponse()
         assert response.status == 200, response.read()
