@@ -163,11 +163,13 @@ TEST_F(DeletesTest, OnlyTheNewestReceiptsAreKept) {
 TEST(DeleteHistory, AForgottenFilterIsInNoFileOfTheMetadata) {
   io::FaultFileSystem disk;
   const auto has_filter = [&] {
-    for (const std::string directory : {"meta/", "meta/copy/"})
-      for (const std::string& name : disk.list(directory.substr(0, directory.size() - 1)).value())
-        if (const auto bytes = io::read_file(disk, directory + name, 1U << 20U);
+    for (const std::string directory : {"meta", "meta/copy"}) {
+      const std::vector<std::string> names = disk.list(directory).value();
+      for (const std::string& name : names)
+        if (const auto bytes = io::read_file(disk, directory + "/" + name, 1U << 20U);
             bytes && bytes->find(kDeletedText) != std::string::npos)
           return true;
+    }
     return false;
   };
   auto store = MirroredMetadata::open(disk, {"meta"}).value();

@@ -197,4 +197,5 @@ def check_searches_for_the_word(db):
 
 
 run([check_searches_for_the_word, check_refusals, check_hiding_and_undo, check_erasure,
-     check_overlapping_deletes_in_a_dropped_index, check_a_fixed_filter], keys=True)
+     check_overlapping_deletes_in_a_dropped_index, check_a_fixed_filter],
+    keys=True, settings={"storage.compaction_interval": "1h"})  # A merge would change the segments that are compared.
