@@ -8,6 +8,7 @@
 #include <thread>
 #include <utility>
 
+#include "base/clock.h"
 #include "cli/exit_code.h"
 #include "cli/result_output.h"
 #include "cli/status/readable.h"

@@ -105,7 +105,7 @@ std::variant<metadata::DeleteFilter, ApiError> fix_delete_filter(QueryContext& c
   const auto parsed = query::parse_query(request.filter, options);
   if (const auto* errors = std::get_if<std::vector<spl2::ParseError>>(&parsed))
     return parse_failure(request.filter, *errors);
-  const spl2::Query& query = std::get<spl2::Query>(parsed);
+  const auto& query = std::get<spl2::Query>(parsed);
   // What is left of a filter that is only a comment, or a macro that expands to nothing.
   if (query.main->commands.empty())
     return query_error({ErrorCode::kInvalidArgument, "the filter has no condition",
