@@ -61,7 +61,7 @@ Result<> write_stripes(std::span<const event::EventBatch* const> events,
       TRY(add({{stripe.begin(), stripe.end()}, {}}));
       continue;
     }
-    if (writer.rows() == 0) TRY(add(take_newest(stripe, row_group_rows, streams)));
+    if (writer.rows() == 0) TRY(add(take_newest(events, stripe, row_group_rows, streams)));
     TRY(writer.begin_stripe());
     for (const StreamRows& stream : streams) {
       TRY(add(stream));

@@ -261,7 +261,7 @@ class Merge {
     if (streams.empty()) {
       TRY(add({std::exchange(rows_, {}), {}}));
     } else {
-      if (!has_output_) TRY(add(take_newest(rows_, row_group_rows_, streams)));
+      if (!has_output_) TRY(add(take_newest(batches(), rows_, row_group_rows_, streams)));
       TRY(sink_.begin_stripe());
       for (const StreamRows& stream : streams) {
         TRY(add(stream));

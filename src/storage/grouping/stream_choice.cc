@@ -122,7 +122,12 @@ class StreamChooser {
     });
     labels_.insert(labels_.end(), others.begin(), others.end());
     labels_.resize(std::min(labels_.size(), kLabelsMax));
-    for (const RowRef& row : sample_) shapes_.push_back(keys_.shape(row));
+    RowKeys::Field raw = keys.field(event::kRaw);
+    for (const RowRef& row : sample_) {
+      shapes_.push_back(keys_.shape(row));
+      const event::ValueView line = raw.value(row);
+      line_bytes_.push_back(line.type() == event::Type::kString ? line.as_string().size() : 0);
+    }
   }
 
   StreamNumbers choose(ShapeAsKey shape);
@@ -143,7 +148,8 @@ class StreamChooser {
   const std::size_t learned_rows_;  // The rest of the sample tests what was learned from these.
   const std::size_t sample_rows_min_;
   std::vector<std::string> labels_;
-  std::vector<std::uint64_t> shapes_;  // Of the sample.
+  std::vector<std::uint64_t> shapes_;    // Of the sample.
+  std::vector<std::size_t> line_bytes_;  // Of the sample.
   std::optional<StreamCandidate> best_;
 };
 
@@ -159,7 +165,7 @@ void StreamChooser::consider(StreamKey key, double weight, std::size_t values_ma
   std::vector<KeyedShape> learned;
   std::unordered_set<std::uint64_t> values;
   for (std::size_t i = 0; i < learned_rows_; ++i) {
-    learned.push_back({key(sample_[i]), shapes_[i]});
+    learned.push_back({key(sample_[i]), shapes_[i], line_bytes_[i]});
     values.insert(learned.back().key);
     if (values.size() > std::min(values_max, learned_rows_ / 2)) return;
   }

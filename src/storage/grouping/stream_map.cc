@@ -97,8 +97,15 @@ StreamMap::StreamMap(std::span<const KeyedShape> sample, std::size_t rows_min) {
     for (std::uint32_t& cluster : cluster_of) cluster = numbers[cluster];
     if (clusters.size() == numbers.size()) break;
   }
-  std::vector<std::size_t> rows;
-  for (const ShapeCluster& cluster : clusters) rows.push_back(cluster.size());
+  // A few very wide events would give all their columns to any stream that they share.
+  std::vector<std::size_t> rows(clusters.size());
+  std::size_t bytes = 1;
+  for (const KeyedShape& row : sample) {
+    rows[cluster_of[keys.of(row.key)]] += row.bytes;
+    bytes += row.bytes;
+  }
+  for (std::size_t i = 0; i < rows.size(); ++i)
+    rows[i] = std::max(clusters[i].size(), rows[i] * sample.size() / bytes);
   std::vector<std::uint32_t> order(clusters.size());
   std::iota(order.begin(), order.end(), 0U);
   const StreamNumbers streams = pack_streams(rows, order, rows_min);

@@ -23,11 +23,13 @@ StreamNumbers pack_streams(std::span<const std::size_t> rows, std::span<const st
 struct KeyedShape {
   std::uint64_t key = 0;
   std::uint64_t shape = 0;
+  std::size_t bytes = 0;
 };
 
 class StreamMap {
  public:
-  // A stream gets at least `rows_min` of the sample's rows, except the last.
+  // A stream gets at least `rows_min` of the sample's rows, or as large a share of its bytes,
+  // except the last.
   StreamMap(std::span<const KeyedShape> sample, std::size_t rows_min);
 
   // Nullopt if the sample lacks the key.

@@ -122,9 +122,12 @@ std::vector<StreamRows> split_for_merge(std::span<const event::EventBatch* const
   return split_rows(batches, rows, grouping, row_group_rows, ShapeAsKey::kYes);
 }
 
-StreamRows take_newest(std::span<const RowRef> rows, std::size_t row_group_rows,
+StreamRows take_newest(std::span<const event::EventBatch* const> batches,
+                       std::span<const RowRef> rows, std::size_t row_group_rows,
                        std::vector<StreamRows>& streams) {
   const std::size_t rows_max = std::min(row_group_rows / 32, rows.size() / 4);
+  constexpr std::size_t kFieldsMax = 128;
+  if (rows_max == 0 || gather(batches, rows.first(rows_max)).field_count() > kFieldsMax) return {};
   const auto is_newest = [&](const RowRef& row) { return row.time_ns > rows[rows_max].time_ns; };
   for (StreamRows& stream : streams) {
     const auto count = std::ranges::partition_point(stream.rows, is_newest) - stream.rows.begin();

@@ -41,8 +41,10 @@ std::vector<StreamRows> split_for_merge(std::span<const event::EventBatch* const
                                         std::size_t row_group_rows);
 
 // Moves the newest rows of a segment's first stripe out of their streams. They are to be stored
-// before it, as a row group of their own, so that `head` need not open every stream.
-StreamRows take_newest(std::span<const RowRef> rows, std::size_t row_group_rows,
+// before it, as a row group of their own, so that `head` need not open every stream. None are
+// taken if they have very many fields, which would slow down every word search.
+StreamRows take_newest(std::span<const event::EventBatch* const> batches,
+                       std::span<const RowRef> rows, std::size_t row_group_rows,
                        std::vector<StreamRows>& streams);
 
 // gather() from row `begin` of the stream on, with the tie-break column.

@@ -242,7 +242,8 @@ TEST(Streams, MergesKeepTheOrderOfTiesWhileTheyRegroupCopyAndDrop) {
     };
     std::vector<std::string> segments;
     for (int i = 0; i < 4; ++i) segments.push_back(merged({random_segment(random, all)}));
-    for (unsigned i = 0; i < seed % 3 * 20; ++i) dropped.insert(random() % all.size());
+    for (unsigned i = 0; i < seed % 3 * 20; ++i)
+      dropped.insert(static_cast<std::int64_t>(random() % all.size()));
     segments = {merged({merged({segments[0], segments[1]}), segments[2], segments[3]})};
     const auto readers = open_all(segments);
     EXPECT_TRUE(segment::has_grouped_stripes(readers[0]->footer()));
