@@ -70,7 +70,8 @@ def check_order(db, events):
 
 
 def check_alike(db):
-    for query in ("| head 300", "| stats first(n), last(n), count by host", "| streamstats count AS c | where n % 50 = 0 | table n, c",
+    for query in ("| head 300", "| stats first(n), last(n), count by host",
+                  "| streamstats count AS c | where n % 50 = 0 | table n, c",
                   "| where n % 997 = 0 | context before=4 after=4 | table n, context, context_id"):
         answers = [without_identity(db.query(f"FROM {index} {query}")) for index in INDEXES]
         assert answers[0] and answers[0] == answers[1] == answers[2], query
@@ -95,7 +96,7 @@ def resume_tail(db, index, cursor, count):
 
 
 def check_tails(db, cursors, events):
-    """An old cursor gives each event once, and those of one window oldest first, even if the client reconnects within it."""
+    """An old cursor gives each event once, and those of one window oldest first, even across reconnects."""
     wanted = numbers(events)[::40]
     for index, cursor in cursors.items():
         rows = []
@@ -118,7 +119,8 @@ def first_cursors(db):
 
 def versions(db, index, level):
     """The last byte of a segment is its version."""
-    return {path.read_bytes()[-1:] for path in Path(db.directory).rglob(f"{index}/*/l{level}-*.lsg") if "objects" in path.parts}
+    paths = Path(db.directory).rglob(f"{index}/*/l{level}-*.lsg")
+    return {path.read_bytes()[-1:] for path in paths if "objects" in path.parts}
 
 
 def check_grouped(db, level):
@@ -168,7 +170,8 @@ def check_grouping(binary, nodes):
 
 
 def check_level_seven_is_not_grouped(binary):
-    with Deployment(binary, 1, {**SETTINGS, "cluster.feature_level_max": 7, "storage.compaction_interval": "200ms"}) as db:
+    settings = {**SETTINGS, "cluster.feature_level_max": 7, "storage.compaction_interval": "200ms"}
+    with Deployment(binary, 1, settings) as db:
         for number in range(2):
             db.post("/api/v1/ingest?index=auto", "\n".join(map(json.dumps, make_events(db, random.Random(7), number))))
             db.post("/api/v1/cluster/flush", {})
