@@ -140,6 +140,9 @@ void World::command_arrives(Node& node, const Command& command,
 
 void World::register_node(Node& node) {
   if (std::exchange(node.registering, true)) return;
+  // As NodeSession does: others may lead once this is on record, even if the answer is lost.
+  node.core->end_lease();
+  node.epoch = 0;
   metadata::RegisterNode command = registration(node);
   // What it reads; of meta nodes that are up to date.
   command.expected_epoch = meta_->nodes.at(node.id).epoch;
@@ -170,8 +173,9 @@ void World::heartbeat(Node& node) {
 void World::heartbeat_arrives(Node& node, NodeEpoch epoch, TimeMs sent, Version applied) {
   const auto answer = [&](Version version) {
     if (is_lost(meta_place(), node.place)) return;
-    at_node(node, delay(),
-            [&node, sent, version] { node.core->heartbeat_answered(sent, version); });
+    at_node(node, delay(), [&node, epoch, sent, version] {
+      if (node.epoch == epoch) node.core->heartbeat_answered(sent, version);
+    });
   };
   const metadata::NodeEntry& entry = meta_->nodes.at(node.id);
   // One that was deposed knows nothing newer, and is believed for a moment.
