@@ -20,6 +20,11 @@ constexpr std::size_t kRemoteFillers = 8;
 constexpr std::chrono::seconds kRemoteFillTime{2};
 constexpr std::size_t kFieldSampleSegments = 8;
 
+std::size_t cached_bytes_ceiling(SegmentOpener& opener) {
+  return std::max<std::size_t>(query::SegmentResult::kBytesMax,
+                               opener.results().stats().capacity_bytes / 8);
+}
+
 // The stored fields that the request names and `segment` has.
 std::vector<std::string> fields_in_segment(SegmentOpener& opener,
                                            const metadata::SegmentEntry& segment,
@@ -116,7 +121,7 @@ Result<> SegmentGroups::scan_unfilled(Filling& filling) {
   std::vector<SegmentPiece> whole;
   for (std::size_t i = filling.next; i < misses_.size(); ++i) {
     const SegmentPiece& piece = misses_[i];
-    // Its segment has more events than one whose groups were too large.
+    // Its segment has more events than one whose groups exceeded the ceiling.
     if (filling.found_too_large)
       parts_.opener.results().store(query_key_, piece.cache_key(), too_large);
     if (piece.is_whole())
@@ -138,7 +143,6 @@ Result<> SegmentGroups::fill_next(Filling& filling, std::size_t threads) {
       filling.failed = true;
       return std::move(result).error();
     }
-    if (result->is_too_large) filling.found_too_large = true;
     parts_.opener.results().store(query_key_, misses_[i].cache_key(),
                                   std::make_shared<const query::SegmentResult>(*std::move(result)));
   }
@@ -164,6 +168,10 @@ Result<query::SegmentResult> SegmentGroups::compute(Pieces pieces, std::size_t t
                              {indexes.begin(), indexes.end()}, request, execution, parts_.counters,
                              KeepOrder::kNo);
   };
+  // Merging more than a byte per event saves little over a scan.
+  const std::size_t ceiling = cached_bytes_ceiling(parts_.opener);
+  const std::size_t bytes_max = std::clamp<std::size_t>(pieces.front().segment->rows,
+                                                        query::SegmentResult::kBytesMax, ceiling);
   std::size_t bytes = 0;
   Result<> merging;
   const auto keep = [&](std::string block) {
@@ -173,7 +181,7 @@ Result<query::SegmentResult> SegmentGroups::compute(Pieces pieces, std::size_t t
     }
     bytes += block.size();
     block.shrink_to_fit();
-    if (bytes <= query::SegmentResult::kBytesMax) result.groups.push_back(std::move(block));
+    if (bytes <= bytes_max) result.groups.push_back(std::move(block));
     return merging.has_value();
   };
   result.hints = TRY(
@@ -183,7 +191,8 @@ Result<query::SegmentResult> SegmentGroups::compute(Pieces pieces, std::size_t t
     result.fields =
         fields_in_segment(parts_.opener, *pieces.front().segment, std::move(result.fields));
   note(result);
-  if (bytes > query::SegmentResult::kBytesMax) return query::SegmentResult{.is_too_large = true};
+  if (bytes > ceiling) filling.found_too_large = true;
+  if (bytes > bytes_max) return query::SegmentResult{.is_too_large = true};
   return result;
 }
 
