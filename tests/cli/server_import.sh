@@ -82,7 +82,7 @@ run import --transform 'code=error | eval ms=took*1000' --dry-run orders.csv
 expect_code 0; expect_err_has ' event'
 run import --transform 'not code=error' --dry-run orders.csv
 expect_code 2; expect_err_has 'NOT, in upper case'
-for transform in 'search not error' 'error not b'; do
+for transform in 'search not error' 'error not b' 'keep not b'; do
   run import --transform "$transform" --dry-run orders.csv
   expect_code 0; expect_err_has 'NOT, in upper case'
 done

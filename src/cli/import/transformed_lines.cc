@@ -1,12 +1,15 @@
 #include "cli/import/transformed_lines.h"
 
 #include <algorithm>
+#include <array>
 #include <utility>
 #include <variant>
 
 #include "output/writer.h"
 #include "query/plan/rewrite.h"
 #include "query/run/command_compiler.h"
+#include "spl2/ascii_case.h"
+#include "spl2/command_table.h"
 #include "spl2/parser.h"
 
 namespace lynxdb::cli {
@@ -49,17 +52,34 @@ void append_with_marked_zeros(std::string_view json, std::string& out) {
   out += json.substr(copied);
 }
 
+// These commands were added in 0.9.0. Without a pipe, their words and misspellings of them still
+// begin a search.
+bool is_newer_command(std::string_view word) {
+  constexpr std::array kReleased = {
+      "accum", "addcoltotals", "addtotals", "bucket", "chart", "compare", "context", "convert",
+      "delta", "extract", "facets", "filldown", "makemv", "mvexpand", "nomv", "patterns", "regex",
+      "replace", "reverse", "spath", "spotlight", "strcat", "transpose", "unroll",
+      // Errors before 0.9.0.
+      "fieldformat", "foreach", "iplocation", "json", "kv", "lookup", "rangemap", "select"};
+  const std::string lower = spl2::to_lower(word);
+  return spl2::is_command(lower) && !spl2::is_leading_command(lower) &&
+         std::ranges::find(kReleased, lower) == kReleased.end();
+}
+
 // Written as behind a query, or as a query. A first word that is near no command begins a search.
 Result<spl2::Query> parse_transform(const std::string& given) {
   const std::size_t begin = std::min(given.find_first_not_of(" \t\r\n"), given.size());
   const bool has_pipe = given[begin] == '|';
   const std::string text = given.substr(has_pipe ? begin + 1 : begin);
-  auto parsed = spl2::parse((!has_pipe && begins_with_search(text) ? "| search " : "| ") + text);
+  const bool is_search =
+      !has_pipe && (begins_with_search(text) ||
+                    is_newer_command(text.substr(0, text.find_first_of(" \t\r\n|"))));
+  auto parsed = spl2::parse((is_search ? "| search " : "| ") + text);
   using Errors = std::vector<spl2::ParseError>;
   if (const auto* errors = std::get_if<Errors>(&parsed);
       errors != nullptr && !has_pipe && !text.starts_with("not ") &&
       errors->at(0).message.starts_with("unknown command") && errors->at(0).span.offset == 2 &&
-      errors->at(0).suggestion.empty())
+      (errors->at(0).suggestion.empty() || is_newer_command(errors->at(0).suggestion)))
     parsed = spl2::parse("| search " + text);
   if (const auto* errors = std::get_if<Errors>(&parsed))
     return Error{ErrorCode::kInvalidArgument, "--transform: " + errors->at(0).message,
