@@ -49,6 +49,9 @@ void two_reals_row(RowValues values, event::ColumnBuilder& out) {
   out.append(x && y ? event::ValueView::floating(Compute(*x, *y)) : event::ValueView());
 }
 
+// The symbol of the double version needs glibc 2.35, and the binary must start on 2.34.
+double hypotenuse(double x, double y) { return static_cast<double>(hypotl(x, y)); }
+
 constexpr std::uint64_t kBitOperandMax = (std::uint64_t{1} << 53U) - 1;
 
 std::optional<std::uint64_t> bits_of(event::ValueView value) {
@@ -132,7 +135,7 @@ constexpr std::array kNumericFunctions = {
     Function{"acosh", 1, 1, build_by_row<real_row<std::acosh>>},
     Function{"atanh", 1, 1, build_by_row<real_row<std::atanh>>},
     Function{"atan2", 2, 2, build_by_row<two_reals_row<std::atan2>>},
-    Function{"hypot", 2, 2, build_by_row<two_reals_row<std::hypot>>},
+    Function{"hypot", 2, 2, build_by_row<two_reals_row<hypotenuse>>},
     Function{"bit_and", 2, kManyArguments, build_by_row<bits_row<std::bit_and<>>>},
     Function{"bit_or", 2, kManyArguments, build_by_row<bits_row<std::bit_or<>>>},
     Function{"bit_xor", 2, kManyArguments, build_by_row<bits_row<std::bit_xor<>>>},
