@@ -146,9 +146,8 @@ void PipelineService::load(const metadata::Records& records, bool keeps_tables) 
 std::optional<ingest::Refusal> PipelineService::process(ingest::IngestBatch& batch,
                                                         const ingest::Origin& origin) {
   if (!is_up_to_date())
-    return pipelines_unavailable(
-        "this node has not reached the cluster's metadata since it started",
-        "retry, or send to another node; see `lynxdb cluster status`");
+    return pipelines_unavailable("this node has not heard from its cluster since it started",
+                                 "retry, or send to another node; see `lynxdb cluster status`");
   const Result<pipelines::ProgramPtr> program = current();
   if (!program)
     return pipelines_unavailable("events cannot be masked: " + program.error().message,
