@@ -43,21 +43,52 @@ std::size_t append_unescaped(std::string_view text, std::string& out) {
   return letter == std::string_view::npos ? 1 : 2;
 }
 
-}  // namespace
+// Of `%XX` at the start of `text`.
+std::optional<char> percent_byte(std::string_view text) {
+  if (text.size() < 3) return std::nullopt;
+  std::uint8_t byte = 0;
+  const auto [end, error] = std::from_chars(text.data() + 1, text.data() + 3, byte, 16);
+  if (error != std::errc() || end != text.data() + 3) return std::nullopt;
+  return static_cast<char>(byte);
+}
 
-std::string unescaped(std::string_view text, std::vector<std::size_t>* origins) {
+std::size_t append_percent_decoded(std::string_view text, std::string& out) {
+  const std::optional<char> byte = percent_byte(text);
+  out += byte.value_or('%');
+  return byte ? 3 : 1;
+}
+
+template <typename Append>
+std::string without_escapes(std::string_view text, char sign, const Append& append,
+                            std::vector<std::size_t>* origins) {
   std::string out;
   out.reserve(text.size());
   for (std::size_t at = 0; at < text.size();) {
-    const std::size_t escape = std::min(text.find('\\', at), text.size());
+    const std::size_t escape = std::min(text.find(sign, at), text.size());
     out += text.substr(at, escape - at);
     for (; origins != nullptr && at < escape; ++at) origins->push_back(at);
     if (escape == text.size()) break;
-    at = escape + append_unescaped(text.substr(escape), out);
+    at = escape + append(text.substr(escape), out);
     if (origins != nullptr) origins->resize(out.size(), escape);
   }
   if (origins != nullptr) origins->push_back(text.size());
   return out;
+}
+
+}  // namespace
+
+std::string unescaped(std::string_view text, std::vector<std::size_t>* origins) {
+  return without_escapes(text, '\\', append_unescaped, origins);
+}
+
+bool has_percent_escape(std::string_view text) {
+  for (std::size_t at = 0; (at = text.find('%', at)) != std::string_view::npos; ++at)
+    if (percent_byte(text.substr(at))) return true;
+  return false;
+}
+
+std::string percent_decoded(std::string_view text, std::vector<std::size_t>* origins) {
+  return without_escapes(text, '%', append_percent_decoded, origins);
 }
 
 }  // namespace lynxdb::pipelines

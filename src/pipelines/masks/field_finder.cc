@@ -46,15 +46,41 @@ std::size_t past_bare_value(std::string_view text, std::size_t begin, std::strin
   return std::min(text.find_first_of(" \t\r\n\"", at + 1), text.size());
 }
 
+// Where the whole name begins, with the dashes of a flag, if its last word is at `word`.
+std::size_t whole_name_begin(std::string_view text, std::size_t word) {
+  constexpr std::size_t kPrefixBytesMax = 128;
+  std::size_t at = word;
+  while (at > 0 && word - at < kPrefixBytesMax &&
+         (base::is_alphanumeric(text[at - 1]) || text[at - 1] == '_' || text[at - 1] == '-'))
+    --at;
+  return at;
+}
+
+// The argument after a flag that ends at `at`: `--password x`, or `"--password", "x"` in a list.
+Match flag_argument(std::string_view text, std::size_t start, std::size_t at, bool is_quoted) {
+  if (is_quoted && byte_at(text, at + 1) != ',') return {};
+  const std::size_t begin = past_blanks(text, is_quoted ? at + 2 : at);
+  const char first = byte_at(text, begin);
+  const bool has_quotes = first == '"' || first == '\'';
+  if (begin == at || first == '\\' || (is_quoted && !has_quotes) ||
+      text.substr(begin + (has_quotes ? 1 : 0)).starts_with("--"))
+    return {};
+  if (has_quotes) return {start, begin + 1, closing_quote(text, begin)};
+  return {start, begin, past_bare_value(text, begin, "")};
+}
+
 // The value after the name at [start, at); empty if the name is only a word.
 Match value_after_name(std::string_view text, std::size_t start, std::size_t at) {
-  const char before = start == 0 ? ' ' : text[start - 1];
-  if (base::is_alphanumeric(before) || before == '_' || before == '-') return {};
+  const std::size_t name = whole_name_begin(text, start);
+  const bool is_flag = text.substr(name).starts_with("--");
+  if (name < start && !begins_later_word(text, start) && !(is_flag && start == name + 2)) return {};
+  const char before = name == 0 ? ' ' : text[name - 1];
   if (before == '<' && byte_at(text, at) == '>')
     return {start, at + 1, std::min(text.find('<', at), text.size())};
   const bool is_quoted = (before == '"' || before == '\'') && byte_at(text, at) == before;
   const std::size_t sign = past_blanks(text, at + (is_quoted ? 1 : 0));
-  if (byte_at(text, sign) != ':' && byte_at(text, sign) != '=') return {};
+  if (byte_at(text, sign) != ':' && byte_at(text, sign) != '=')
+    return is_flag ? flag_argument(text, start, at, is_quoted) : Match{};
   std::size_t begin = sign + (byte_at(text, sign + 1) == '>' ? 2 : 1);
   // In `password= user=bob`, the value is empty.
   if (sign != at || text[sign] == ':' || begin > sign + 1) begin = past_blanks(text, begin);
@@ -107,6 +133,17 @@ class FieldFinder final : public Finder {
 };
 
 }  // namespace
+
+bool begins_later_word(std::string_view text, std::size_t at) {
+  if (at == 0 || at >= text.size()) return false;
+  const char before = text[at - 1];
+  if (before == '_' || before == '-') return at >= 2 && base::is_alphanumeric(text[at - 2]);
+  const auto is_capital = [](char c) { return c >= 'A' && c <= 'Z'; };
+  const char next = byte_at(text, at + 1);
+  // The second case is DBPassword.
+  return is_capital(text[at]) && base::is_alphanumeric(before) &&
+         (!is_capital(before) || (base::is_alpha(next) && !is_capital(next)));
+}
 
 FinderPtr make_field_finder(std::string_view name, std::string_view only_value) {
   return std::make_shared<FieldFinder>(name, only_value);

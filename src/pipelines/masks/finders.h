@@ -59,8 +59,11 @@ Result<FinderPtr> make_regex_finder(const std::string& pattern, std::string_view
 // Finds copies of a known secret: a short one only as a whole word.
 FinderPtr make_copy_finder(std::string_view secret);
 
-// Finds the value in `name=value`, `"name": value` and the like, ignoring the name's case. If
-// `only_value` is not empty, finds no other.
+// Whether a later word of a name begins at `at`, as in db_password, db-password and dbPassword.
+bool begins_later_word(std::string_view text, std::size_t at);
+
+// Finds the value in `name=value`, `"name": value`, `--name value` and the like, ignoring the
+// name's case and any words before it. If `only_value` is not empty, finds no other.
 FinderPtr make_field_finder(std::string_view name, std::string_view only_value = {});
 
 // "card", "email" or "token". Errors: kInvalidArgument.

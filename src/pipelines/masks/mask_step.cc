@@ -114,6 +114,18 @@ bool names_field(std::string_view wanted, std::string_view field) {
   return false;
 }
 
+// `password` also covers db_password, dbPassword and db_password.old.
+bool ends_field_name(std::string_view wanted, std::string_view field) {
+  for (std::size_t at = 1; at + wanted.size() <= field.size(); ++at) {
+    const std::size_t end = at + wanted.size();
+    if ((end == field.size() || field[end] == '.') && begins_later_word(field, at) &&
+        std::ranges::equal(wanted, field.substr(at, wanted.size()), {}, base::to_lower,
+                           base::to_lower))
+      return true;
+  }
+  return false;
+}
+
 class MaskStep final : public Step {
  public:
   MaskStep(MaskSpec spec, Finders finders) : spec_(std::move(spec)), finders_(std::move(finders)) {}
@@ -153,11 +165,17 @@ class MaskStep final : public Step {
         spec_.fields, [field](const std::string& name) { return names_field(name, field); });
   }
 
+  bool is_covered(std::string_view field) const {
+    return is_named(field) || std::ranges::any_of(spec_.fields, [field](const std::string& name) {
+             return ends_field_name(name, field);
+           });
+  }
+
   FieldRole role_of(std::string_view field, const Work& work) const {
     if (field == event::kTime || field == event::kIndex || field == event::kAttachedNames ||
         field == kErrorField || (field == event::kId && !work.has_client_ids))
       return FieldRole::kIgnored;
-    if (is_named(field)) return has_pattern() ? FieldRole::kSearched : FieldRole::kSecret;
+    if (is_covered(field)) return has_pattern() ? FieldRole::kSearched : FieldRole::kSecret;
     return has_pattern() && !spec_.fields.empty() ? FieldRole::kCopies : FieldRole::kSearched;
   }
 

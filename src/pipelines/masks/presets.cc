@@ -50,7 +50,7 @@ std::optional<Match> find_in_runs(std::string_view text, std::size_t from, const
 }
 
 constexpr ByteSet kDigits = byte_set("", false);
-constexpr ByteSet kCardBytes = byte_set(" -", false);
+constexpr ByteSet kCardBytes = byte_set(" -+", false);  // Forms encode a space as `+`.
 constexpr ByteSet kHexDigits = byte_set("abcdefABCDEF", false);
 constexpr std::size_t kCardDigitsMin = 13;
 constexpr std::size_t kCardDigitsMax = 19;
@@ -147,29 +147,26 @@ std::size_t domain_size(std::string_view text) {
 
 class EmailFinder final : public Finder {
  public:
-  explicit EmailFinder(std::string_view sign) : Finder({}), sign_(sign) {}
+  EmailFinder() : Finder({}) {}
 
   std::optional<Match> find(std::string_view text, std::size_t from) const override {
     constexpr std::size_t kMailboxBytesMax = 256;
     const auto continues_character = [text](std::size_t at) {
       return at < text.size() && (text[at] & 0xc0) == 0x80;
     };
-    for (std::size_t at = from; (at = text.find(sign_, at)) != std::string_view::npos; ++at) {
+    for (std::size_t at = from; (at = text.find('@', at)) != std::string_view::npos; ++at) {
       std::size_t begin = at;
       while (begin > from && at - begin < kMailboxBytesMax && is_in(kMailboxBytes, text[begin - 1]))
         --begin;
-      const std::size_t domain = begin == at ? 0 : domain_size(text.substr(at + sign_.size()));
+      const std::size_t domain = begin == at ? 0 : domain_size(text.substr(at + 1));
       if (domain == 0) continue;
-      std::size_t end = at + sign_.size() + domain;
+      std::size_t end = at + 1 + domain;
       while (begin > from && continues_character(begin)) --begin;
       while (continues_character(end)) ++end;
       return Match{begin, begin, end};
     }
     return std::nullopt;
   }
-
- private:
-  const std::string_view sign_;
 };
 
 constexpr ByteSet kTokenBytes = byte_set("_-.", true);
@@ -247,8 +244,7 @@ Result<Finders> token_finders() {
 
 Result<Finders> preset_finders(std::string_view name) {
   if (name == "card") return Finders{std::make_shared<CardFinder>()};
-  if (name == "email")
-    return Finders{std::make_shared<EmailFinder>("@"), std::make_shared<EmailFinder>("%40")};
+  if (name == "email") return Finders{std::make_shared<EmailFinder>()};
   if (name == "token") return token_finders();
   return Error{ErrorCode::kInvalidArgument, "unknown mask '" + std::string(name) + "'",
                "use card, email or token, or {pattern: REGEX}, or {field: NAME}"};

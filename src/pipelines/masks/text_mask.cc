@@ -60,6 +60,18 @@ std::string with_escaped_quotes(std::string_view text) {
   return escaped;
 }
 
+// Likewise where its JSON is inside a URL.
+std::string with_percent_quotes(std::string_view text) {
+  std::string encoded;
+  for (const char c : text) {
+    if (c == '"' || c == '\\')
+      encoded += c == '"' ? "%22" : "%5C";
+    else
+      encoded += c;
+  }
+  return encoded;
+}
+
 class EditSearch {
  public:
   EditSearch(const Finder& finder, std::string_view with, std::vector<std::string>* secrets,
@@ -70,12 +82,12 @@ class EditSearch {
     if (depth > kEscapeDepthMax || !spend(text.size())) return false;
     const bool has_escapes = has_backslash(text);
     if (begins_like_json(text)) {
-      if (!has_escapes && within_strings(text, edits)) return true;
+      if (!has_escapes && !has_percent_escape(text) && within_strings(text, edits)) return true;
       if (is_json_document(text)) return in_json(text, depth, edits);
     }
     for (auto match = finder_.find(text, 0); match; match = finder_.find(text, match->end))
       add(text, *match, edits);
-    return !has_escapes || in_escaped(text, 0, depth, false, edits);
+    return has_escapes ? in_escaped(text, 0, depth, false, edits) : in_url(text, depth, edits);
   }
 
  private:
@@ -119,7 +131,7 @@ class EditSearch {
                   std::vector<Edit>& edits) {
     std::vector<std::size_t> origins;
     const std::string plain = has_backslash(text) ? unescaped(text, &origins) : std::string();
-    if (!is_string && plain.size() == text.size()) return true;
+    if (!is_string && plain.size() == text.size()) return in_url(text, depth, edits);
     std::vector<Edit> inner;
     if (!in_text(origins.empty() ? text : plain, depth + 1, inner)) return false;
     for (Edit& edit : inner) {
@@ -133,12 +145,23 @@ class EditSearch {
     return true;
   }
 
+  // Searches `text` with one level of percent-encoding removed. Backslash escapes go first.
+  bool in_url(std::string_view text, std::size_t depth, std::vector<Edit>& edits) {
+    if (!has_percent_escape(text)) return true;
+    std::vector<std::size_t> origins;
+    std::vector<Edit> inner;
+    if (!in_text(percent_decoded(text, &origins), depth + 1, inner)) return false;
+    for (const Edit& edit : inner)
+      edits.push_back({origins[edit.begin], origins[edit.end], with_percent_quotes(edit.text)});
+    return true;
+  }
+
   bool in_json(std::string_view json, std::size_t depth, std::vector<Edit>& edits) {
     std::vector<JsonToken> tokens = json_tokens(json);
     for (JsonToken& token : tokens) {
       const std::string_view text = json.substr(token.begin, token.end - token.begin);
       if (token.is_name && finder_.traits().skips_names) continue;
-      if (!has_backslash(text) && !finder_.may_match(text)) continue;
+      if (!has_backslash(text) && !has_percent_escape(text) && !finder_.may_match(text)) continue;
       const std::size_t before = edits.size();
       if (token.is_string && !in_escaped(text, token.begin, depth, true, edits)) return false;
       if (!token.is_string && !base::is_alpha(text[0]) && finder_.find(text, 0))
@@ -196,11 +219,15 @@ bool may_hold_secret(std::span<const FinderPtr> finders, std::string_view text) 
   for (std::size_t depth = 0; depth <= kEscapeDepthMax; ++depth) {
     for (const FinderPtr& finder : finders)
       if (finder->may_match(text)) return true;
-    if (!has_backslash(text)) return false;
     const std::size_t size = text.size();
-    plain = unescaped(text);
+    if (has_backslash(text)) {
+      plain = unescaped(text);
+      text = plain;
+    }
+    if (text.size() < size) continue;
+    if (!has_percent_escape(text)) return false;
+    plain = percent_decoded(text);
     text = plain;
-    if (text.size() == size) return false;
   }
   return true;
 }

@@ -1,4 +1,4 @@
-// Masks one text: through any depth of JSON escapes, and so that valid JSON stays valid.
+// Masks one text: through any depth of JSON and URL escapes, and so that valid JSON stays valid.
 #pragma once
 
 #include <cstddef>
