@@ -3438,6 +3438,7 @@ components:
                 type: object
                 properties:
                   silent_nodes: {$ref: "#/components/schemas/SilentNodes"}
+                  other_indexes: {$ref: "#/components/schemas/OtherIndexMatches"}
     IndexChange:
       description: What the change deletes or restores.
       content:
@@ -4263,6 +4264,15 @@ components:
         bytes_to_rewrite: {type: integer}
         samples: {type: array, items: {$ref: "#/components/schemas/Event"}}
         hints: {type: array, items: {type: string}}
+        other_indexes: {$ref: "#/components/schemas/OtherIndexMatches"}
+    OtherIndexMatches:
+      description: The other indexes in which a delete's filter matches, or null if they could not be searched.
+      type: [array, "null"]
+      items:
+        type: object
+        properties:
+          index: {type: string}
+          matched_events: {type: integer}
     Deletion:
       type: object
       properties:

@@ -19,6 +19,7 @@ using BytesPtr = std::shared_ptr<segment::ByteSource>;
 
 constexpr std::string_view kBatchMagic = "LXB";
 constexpr std::string_view kCacheBlockMagic = "xBlk";
+constexpr std::string_view kLookupTableEnd = "LXT\1";
 
 bool contains_text(std::string_view bytes, std::string_view text) {
   return bytes.find(text) != std::string_view::npos;
@@ -64,7 +65,7 @@ Result<bool> wal_has_text(io::FileSystem& files, const std::string& path, std::s
 }
 
 // Batches carry no length: one ends at the first later magic where its checksum fits.
-Result<bool> parked_has_text(std::string_view bytes, std::string_view text) {
+Result<bool> batches_have_text(std::string_view bytes, std::string_view text) {
   for (std::size_t end = 0; !bytes.empty();) {
     end = std::min(bytes.find(kBatchMagic, end + 1), bytes.size());
     const auto batch = event::decode(bytes.substr(0, end), nullptr);
@@ -74,6 +75,15 @@ Result<bool> parked_has_text(std::string_view bytes, std::string_view text) {
     bytes.remove_prefix(std::exchange(end, 0));
   }
   return false;
+}
+
+// A table is batches, then a footer with uncompressed names (docs/formats/lookup-table.md).
+Result<bool> lookup_table_has_text(std::string_view bytes, std::string_view text) {
+  constexpr std::size_t kTableTrailerBytes = 12;
+  const std::size_t trailer = bytes.size() - std::min(bytes.size(), kTableTrailerBytes);
+  const auto footer_bytes = base::ByteReader(bytes.substr(trailer)).fixed<std::uint32_t>();
+  if (footer_bytes >= trailer) return Error{ErrorCode::kCorruption, "lookup table: bad footer"};
+  return batches_have_text(bytes.substr(0, trailer - footer_bytes), text);
 }
 
 // Only a block that holds a whole segment can be decoded.
@@ -105,8 +115,11 @@ Result<FileFinding> search_stored_bytes(const std::string& name, const BytesPtr&
     if (head.view[io::kLogMagic.size() + 1] == static_cast<char>(io::LogKind::kWal))
       decoded = wal_has_text(*files, name, text);
   } else if (head.view.starts_with(kBatchMagic)) {
-    finding.format = "parked";
-    decoded = parked_has_text(TRY(bytes->read(0, bytes->size())).view, text);
+    const segment::SharedBytes whole = TRY(bytes->read(0, bytes->size()));
+    const bool is_table = whole.view.ends_with(kLookupTableEnd);
+    finding.format = is_table ? "lookup" : "parked";
+    decoded =
+        is_table ? lookup_table_has_text(whole.view, text) : batches_have_text(whole.view, text);
   } else if (head.view.starts_with(kCacheBlockMagic)) {
     finding.format = "cache";
     decoded = cache_block_has_text(TRY(bytes->read(0, bytes->size())).view, text);

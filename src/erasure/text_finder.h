@@ -14,14 +14,14 @@ namespace lynxdb::erasure {
 
 struct FileFinding {
   std::string name;
-  std::string_view format;  // "segment", "log", "parked", "cache" or "bytes".
+  std::string_view format;  // "segment", "log", "parked", "lookup", "cache" or "bytes".
   bool has_text = false;
   std::string undecoded{};  // Why only its raw bytes could be searched; usually empty.
 };
 using OnFile = std::function<void(const FileFinding&)>;
 
 // Case-sensitive, in raw bytes, field names and values. Files that vanish meanwhile are skipped.
-// Memory: one row group, log record, or parked file. Errors: those of reading.
+// Memory: one row group, log record, parked file or lookup table. Errors: those of reading.
 Result<> find_text_in_path(io::FileSystem& files, const std::string& path, std::string_view text,
                            const OnFile& report);
 Result<> find_text_in_objects(io::ObjectStore& objects, std::string_view text,

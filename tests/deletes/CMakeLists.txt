@@ -6,7 +6,7 @@ if(NOT LYNXDB_SANITIZE)
     set_tests_properties(deletes_${name} PROPERTIES TIMEOUT 1200 SKIP_RETURN_CODE 77)
   endfunction()
   lynxdb_delete_test(single delete_test.py single check_searches_for_the_word check_refusals
-    check_hiding_and_undo check_erasure check_a_fixed_filter)
+    check_hiding_and_undo check_erasure check_a_fixed_filter check_copies_elsewhere)
   lynxdb_delete_test(s3 s3_test.py)
   lynxdb_delete_test(all delete_test.py)
   lynxdb_delete_test(kills faults_test.py kills_on_one_server kills_with_raft kills_with_etcd)

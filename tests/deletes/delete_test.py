@@ -162,6 +162,29 @@ def check_a_fixed_filter(db):
     assert_rows(db.nodes[-1], index, events[1:])
 
 
+def check_copies_elsewhere(db):
+    secret = secret_of("routed")
+    for index, users in [("origin", ["ann"]), ("routed", [secret, secret, "bob"]), ("routed-too", [secret])]:
+        send(db, index, [{"user": user} for user in users])
+    preview = delete(db, "origin", f"user={secret}", dry_run=True)
+    assert preview["other_indexes"] == [{"index": "routed", "matched_events": 2},
+                                        {"index": "routed-too", "matched_events": 1}], preview
+    assert delete(db, "origin", f"user={secret}", dry_run=True, to="-1h")["other_indexes"] == []
+    words = ["delete", f"user={secret}", "--index", "origin"]
+    for text in (lynxdb(db, *words, "--dry-run").stdout, lynxdb(db, *words, "--yes", "--now", "--wait").stderr):
+        assert "routed: 2 events\n  routed-too: 1 event\n" in text, text
+    assert not db.query(f"FROM _audit | search {secret}")
+
+    # A number is stored in binary, so only decoding finds it.
+    Path(db.directory, "accounts.csv").write_text("name,account\nann,987654321987\n")
+    lynxdb(db, "lookups", "put", "accounts.csv")
+    table, = map(Path, leftovers(db, "987654321987"))
+    assert table.suffix == ".lxt" and b"987654321987" not in table.read_bytes()
+    assert "warning" not in lynxdb(db, "verify", "--find", "absent", table).stderr
+    Path(db.directory, "cut.lxt").write_bytes(table.read_bytes()[:20])
+    assert "cut.lxt was not decoded" in lynxdb(db, "verify", "--find", "absent", "cut.lxt").stderr
+
+
 def check_refusals(db):
     events = send(db, "intact", make_events("intact", 50))
     before = call(db.nodes[0], "GET", "deletes")["deletes"]
@@ -197,5 +220,5 @@ def check_searches_for_the_word(db):
 
 
 run([check_searches_for_the_word, check_refusals, check_hiding_and_undo, check_erasure,
-     check_overlapping_deletes_in_a_dropped_index, check_a_fixed_filter],
+     check_overlapping_deletes_in_a_dropped_index, check_a_fixed_filter, check_copies_elsewhere],
     keys=True, settings={"storage.compaction_interval": "1h"})  # A merge would change the segments that are compared.

@@ -54,6 +54,19 @@ std::string delete_receipt_text(const std::string& json) {
   return text;
 }
 
+// Empty if there are none, or the server did not look.
+std::string other_indexes_text(const std::string& object) {
+  const std::string others = json_member(object, "other_indexes").value_or("[]");
+  if (others == "[]") return "";
+  if (others == "null")
+    return "The other indexes could not be searched, and may also have matches.";
+  std::string text = "Other indexes also have matches, which this delete leaves in place:";
+  for (const status::Json& other : status::Json(others).items())
+    text += "\n  " + other["index"].string() + ": " +
+            delete_count_text(other["matched_events"], "event");
+  return text;
+}
+
 }  // namespace
 
 std::string delete_preview_text(const std::string& preview) {
@@ -69,6 +82,8 @@ std::string delete_preview_text(const std::string& preview) {
   for (const status::Json& sample : samples)
     text += "  " + sample["_time"].string() + "  " +
             status::clipped(sample["_raw"].string(), kSampleColumns) + "\n";
+  if (const std::string others = other_indexes_text(preview); !others.empty())
+    text += others + "\n";
   return text;
 }
 
@@ -97,6 +112,7 @@ int show_delete(const Session& session, CallOutcome outcome) {
     session.console.hint("node " + node.string() +
                          " did not answer; it applies this on its return");
   const std::string path = "/api/v1/deletes/" + json_string_member(*outcome.data, "id");
+  const std::string others = other_indexes_text(outcome.meta);
   std::string shown;
   while (session.arguments.wait_for_erasure && !json_member(*outcome.data, "finished_at")) {
     const std::string progress = delete_progress_text(status::Json(*outcome.data));
@@ -105,8 +121,13 @@ int show_delete(const Session& session, CallOutcome outcome) {
     outcome = get_from_server(session, path);
     if (!outcome.data) return outcome.exit_code;
   }
-  if (session.arguments.format) return print_object(session, *outcome.data);
-  return print_data(session.console, delete_status_text(*outcome.data)) ? kExitOk : kExitFailure;
+  int code = kExitOk;
+  if (session.arguments.format)
+    code = print_object(session, *outcome.data);
+  else if (!print_data(session.console, delete_status_text(*outcome.data)))
+    code = kExitFailure;
+  if (!others.empty()) session.console.print(others);
+  return code;
 }
 
 bool confirm_delete(const Session& session, const std::string& question) {

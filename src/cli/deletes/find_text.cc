@@ -38,7 +38,7 @@ int find_stored_text(const Session& session) {
     ++searched;
     if (!file.undecoded.empty()) {
       ++undecoded;
-      session.console.detail(file.name + " was not decoded: " + file.undecoded);
+      session.console.print("warning: " + file.name + " was not decoded: " + file.undecoded);
     }
     if (!file.has_text) return;
     event::JsonWriter out(rows.emplace_back());
@@ -52,8 +52,10 @@ int find_stored_text(const Session& session) {
   }
   session.console.note(fmt::format("found the text in {} of {} files", rows.size(), searched));
   if (undecoded > 0)
-    session.console.hint(
-        fmt::format("{} of them could only be searched as raw bytes; see --verbose", undecoded));
+    session.console.print(
+        fmt::format("warning: {} of the {} files could only be searched as raw bytes, so they may "
+                    "still hold the text",
+                    undecoded, searched));
   if (rows.empty()) return kExitOk;
   const int code = print_rows(session, rows);
   return code == kExitOk ? kExitFailure : code;

@@ -129,6 +129,10 @@ Response DeleteApi::create(QueryContext& context, const Request& request) {
   }
   const Result<std::uint64_t> matched = count_delete_matches(context, filter);
   if (!matched) return api_.query.failure(matched.error());
+  const std::string others = matches_in_other_indexes(context, filter);
+  if (context.cancelled())
+    return api_.query.failure(
+        Error{ErrorCode::kCancelled, "the request was cancelled, and nothing was deleted"});
   const Result<metadata::Delete> entry =
       record({.id = "del_" + base::random_id().substr(0, kDeleteIdDigits),
               .filter = filter,
@@ -137,7 +141,8 @@ Response DeleteApi::create(QueryContext& context, const Request& request) {
               .erase_at_ns = wanted->is_immediate ? filter.now_ns : 0,
               .matched_events = *matched});
   if (!entry) return error_response(entry.error());
-  return announce(request, *entry, wanted->is_immediate ? "requested without undo" : "requested");
+  return announce(request, *entry, wanted->is_immediate ? "requested without undo" : "requested",
+                  others);
 }
 
 // After the flush, the offsets can never be given to other events, whatever is lost or restored.
@@ -199,7 +204,7 @@ Result<Response> DeleteApi::erase_now(const Request& request) {
 }
 
 Response DeleteApi::announce(const Request& request, const metadata::Delete& entry,
-                             std::string_view change) {
+                             std::string_view change, std::string_view other_indexes) {
   log_(base::Severity::kWarning,
        fmt::format("delete {} in the index {} was {} by {}", entry.id, entry.filter.index, change,
                    delete_requester(request)));
@@ -211,7 +216,9 @@ Response DeleteApi::announce(const Request& request, const metadata::Delete& ent
   if (parts_.ask_nodes)
     for (const NodeAnswer& node : parts_.ask_nodes({.verb = Inquiry::Verb::kDeletes}))
       if (!node.answer) out.string(node.node);
-  out.end_array().end_object();
+  out.end_array();
+  if (!other_indexes.empty()) out.name("other_indexes").raw(other_indexes);
+  out.end_object();
   const metadata::StatePtr state = parts_.metadata.state();
   return data_response(
       delete_json(*state, find_delete(*state, entry.id).value_or(entry), DeleteDetail::kFull),

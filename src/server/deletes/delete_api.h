@@ -41,7 +41,9 @@ class DeleteApi {
   Result<Response> erase_now(const Request& request);
   Result<metadata::Delete> find(const Request& request) const;
   // Logs the change, and waits until the other nodes have applied it.
-  Response announce(const Request& request, const metadata::Delete& entry, std::string_view change);
+  // `other_indexes` is JSON for the response's meta, or empty.
+  Response announce(const Request& request, const metadata::Delete& entry, std::string_view change,
+                    std::string_view other_indexes = {});
   void withdraw_results() EXCLUDES(mutex_);
   void report_finished(const metadata::Delete& entry);
 

@@ -57,11 +57,13 @@ Result<> check_delete_index(QueryContext& context, const std::string& index,
 
 // Runs the stored text, so that the preview shows what reads will hide.
 Result<std::unique_ptr<query::RunningQuery>> start_over_matches(
-    QueryContext& context, const metadata::DeleteFilter& filter, std::string_view command) {
+    QueryContext& context, const metadata::DeleteFilter& filter, std::string_view command,
+    const std::vector<std::string>& indexes) {
   spl2::Query query =
       TRY(query::read_shard_text(filter.text + " | " + std::string(command), filter.level));
   auto pipeline = std::make_shared<spl2::Pipeline>(*query.main);
-  pipeline->sources = {{.name = filter.index, .span = {}}};
+  pipeline->sources.clear();
+  for (const std::string& index : indexes) pipeline->sources.push_back({.name = index, .span = {}});
   query.main = std::move(pipeline);
   TimeBounds bounds;
   if (filter.from_ns != std::numeric_limits<std::int64_t>::min()) bounds.from_ns = filter.from_ns;
@@ -69,6 +71,28 @@ Result<std::unique_ptr<query::RunningQuery>> start_over_matches(
   auto running = context.start(std::make_shared<const spl2::Query>(std::move(query)), bounds);
   if (!running) running.error().span.reset();  // It is not the client's text.
   return running;
+}
+
+Result<std::string> count_in_other_indexes(QueryContext& context,
+                                           const metadata::DeleteFilter& filter) {
+  std::vector<std::string> others = TRY(context.view())->indexes();
+  std::erase_if(others, [&](const std::string& index) {
+    return index == filter.index || index == auth::kAuditIndex || index == auth::kUsageIndex;
+  });
+  if (others.empty()) return std::string("[]");
+  const auto running = TRY(
+      start_over_matches(context, filter, "stats count by _index | sort -count, _index", others));
+  std::string json;
+  event::JsonWriter out(json);
+  out.begin_array();
+  while (const std::optional<event::EventBatch> batch = TRY(running->next())) {
+    for (std::size_t row = 0; row < batch->rows(); ++row) {
+      out.begin_object().member("index", (*batch->find(event::kIndex))->view(row));
+      out.member("matched_events", (*batch->find("count"))->view(row)).end_object();
+    }
+  }
+  out.end_array();
+  return json;
 }
 
 }  // namespace
@@ -129,12 +153,18 @@ std::variant<metadata::DeleteFilter, ApiError> fix_delete_filter(QueryContext& c
 
 Result<std::uint64_t> count_delete_matches(QueryContext& context,
                                            const metadata::DeleteFilter& filter) {
-  const auto running = TRY(start_over_matches(context, filter, "stats count"));
+  const auto running = TRY(start_over_matches(context, filter, "stats count", {filter.index}));
   std::uint64_t count = 0;
   while (const std::optional<event::EventBatch> batch = TRY(running->next()))
     count = static_cast<std::uint64_t>(batch->fields().front().column->view(0).as_int());
   context.finished(*running);
   return count;
+}
+
+// Trouble in another index must not stop the delete.
+std::string matches_in_other_indexes(QueryContext& context, const metadata::DeleteFilter& filter) {
+  Result<std::string> counts = count_in_other_indexes(context, filter);
+  return counts ? *std::move(counts) : "null";
 }
 
 Result<std::string> preview_delete(QueryContext& context, const metadata::DeleteFilter& filter,
@@ -148,7 +178,7 @@ Result<std::string> preview_delete(QueryContext& context, const metadata::Delete
       TRY(eraser.estimate(filter, [&] { return context.cancelled() || context.is_overdue(); }));
   out.member("segments_to_rewrite", estimate.segments).member("bytes_to_rewrite", estimate.bytes);
 
-  const auto samples = TRY(start_over_matches(context, filter, "head 5"));
+  const auto samples = TRY(start_over_matches(context, filter, "head 5", {filter.index}));
   out.name("samples").begin_array();
   while (const std::optional<event::EventBatch> batch = TRY(samples->next())) {
     for (std::size_t row = 0; row < batch->rows(); ++row) {
@@ -159,7 +189,8 @@ Result<std::string> preview_delete(QueryContext& context, const metadata::Delete
   }
   out.end_array().name("hints").begin_array();
   for (const std::string& hint : samples->hints()) out.string(hint);
-  out.end_array().end_object();
+  out.end_array().name("other_indexes").raw(matches_in_other_indexes(context, filter));
+  out.end_object();
   return json;
 }
 

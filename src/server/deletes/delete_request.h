@@ -37,7 +37,9 @@ std::variant<metadata::DeleteFilter, ApiError> fix_delete_filter(QueryContext& c
 // Of the events that are visible now. Errors of both: those of queries.
 Result<std::uint64_t> count_delete_matches(QueryContext& context,
                                            const metadata::DeleteFilter& filter);
-// A JSON object with that count, samples, and what would be rewritten.
+// A JSON array of the other indexes with matches, or `null` if they could not be searched.
+std::string matches_in_other_indexes(QueryContext& context, const metadata::DeleteFilter& filter);
+// A JSON object with those counts, samples, and what would be rewritten.
 Result<std::string> preview_delete(QueryContext& context, const metadata::DeleteFilter& filter,
                                    const erasure::Eraser& eraser);
 
