@@ -51,6 +51,8 @@ def check_usage_adds_up(db):
         ("job <*> took <duration>", of_index - 72), ("disk is full", 72)]
     assert [row["key"] for row in usage(db, "by=key&limit=1")] == ["bob"] and usage(db, "to=-1h") == []
     assert "use-1" in lynxdb(db, "usage", "--format", "table", "--since", "1h")
+    assert "arrival time" in lynxdb(db, "usage", "--by", "pattern", "--index", "use-0", "--to", "-1h")
+    assert "needs a unit" in lynxdb(db, "indexes", "set", "use-0", "--ingest-rate", "5", code=None)
     assert "cannot group" in lynxdb(db, "usage", "--by", "host", code=None)
     metrics = b"".join(node.request("GET", "/metrics")[1] for node in db.nodes).decode().splitlines()
     assert sum(int(line.split()[1]) for line in metrics if 'usage_index_bytes_total{index="use-0"}' in line) == of_index

@@ -133,7 +133,8 @@ def check_grouped(db, level):
 
 
 def set_grouping(db):
-    for body in ({"group_by": []}, {"group_by": list("abcde")}, {"group_by": {"a": 1}}, {"group_by": "a,b"}):
+    for body in ({"group_by": []}, {"group_by": list("abcde")}, {"group_by": {"a": 1}}, {"group_by": "a,b"},
+                 {"group_by": "off"}, {"group_by": False}, {"group_by": "Yes"}):
         status, answer = db.request("PUT", "/api/v1/indexes/named", body)
         assert status == 400, (body, answer)
     url = "http://%s:%d" % db.address()

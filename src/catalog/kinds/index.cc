@@ -1,8 +1,10 @@
 #include "catalog/kinds/index.h"
 
+#include <algorithm>
 #include <span>
 #include <utility>
 
+#include "base/ascii.h"
 #include "base/units.h"
 #include "catalog/kinds/quota.h"
 #include "config/server_config.h"
@@ -22,12 +24,28 @@ Result<T> at_line_of(const Node& node, Result<T> result) {
 
 using GroupBy = std::optional<std::vector<std::string>>;
 
+// What `off`, `true` and the like were meant to be; empty for other words.
+std::string_view group_by_keyword(std::string word) {
+  std::ranges::transform(word, word.begin(), base::to_lower);
+  for (const char* off : {"none", "off", "false", "no", "0", "disable", "disabled", "never"})
+    if (word == off) return "none";
+  for (const char* on : {"auto", "on", "true", "yes", "1", "enable", "enabled"})
+    if (word == on) return "auto";
+  return {};
+}
+
 Result<GroupBy> read_group_by(const Node& node) {
   constexpr std::size_t kFieldsMax = 4;
   const Error invalid = node.error("group_by must be `auto`, `none`, a field or a list of 1 to 4",
                                    "for example, group_by: [service, host]");
   if (node.type == Node::Type::kScalar && node.text == "auto") return GroupBy();
   if (node.type == Node::Type::kScalar && node.text == "none") return GroupBy(std::in_place);
+  if (const std::string_view meant = group_by_keyword(node.text);
+      node.type == Node::Type::kScalar && !meant.empty())
+    return node.error("invalid group_by '" + node.text + "'",
+                      std::string(meant == "none" ? "use `none` to turn grouping off"
+                                                  : "use `auto` to turn grouping on") +
+                          "; for a field of that name, define group_by: [" + node.text + "]");
   if (node.type == Node::Type::kMap || node.children.size() > kFieldsMax) return invalid;
   std::vector<std::string> fields;
   for (const Node& field : node.children.empty() ? std::span(&node, 1) : node.children) {

@@ -4,6 +4,7 @@
 #include <charconv>
 #include <utility>
 
+#include "base/ascii.h"
 #include "base/units.h"
 #include "catalog/kinds/index.h"
 
@@ -18,6 +19,11 @@ Result<std::optional<std::uint64_t>> read_quota_bytes(const Node& document, std:
   const Result<std::uint64_t> bytes = base::parse_size_bytes(text);
   if (!bytes)
     return node->error(bytes.error().message, "use a size such as 500kb or 20mb; 0 means no limit");
+  // Such a number was meant as megabytes or events, and would all but stop the sender.
+  constexpr std::uint64_t kBareBytesMin = 1024;
+  if (key == "ingest_rate" && *bytes > 0 && *bytes < kBareBytesMin && base::is_digit(text.back()))
+    return node->error("ingest_rate '" + text + "' needs a unit",
+                       "write " + text + "mb, or " + text + "b if you mean bytes");
   return std::optional(*bytes);
 }
 

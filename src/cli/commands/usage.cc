@@ -72,6 +72,15 @@ Result<std::string> usage_path(const Session& session) {
   return path;
 }
 
+std::string_view empty_usage_hint(const Arguments& arguments) {
+  if (arguments.quotas) return "no quotas are set; see lynxdb indexes set --help";
+  if (arguments.usage_by == "pattern")
+    return "no events have a time in this range; patterns use the events' own time, while the "
+           "other reports use arrival time, so backfilled events need a longer --since";
+  return arguments.since || arguments.from ? "nothing arrived in this time range; try a longer one"
+                                           : "nothing arrived in this time range; try --since 7d";
+}
+
 int run_usage(const Session& session) {
   const Arguments& arguments = session.arguments;
   if (!arguments.positionals.empty())
@@ -95,10 +104,7 @@ int run_usage(const Session& session) {
                    : rows);
   if (const auto nodes = json_member(answer.meta, "silent_nodes").value_or("[]"); nodes != "[]")
     session.console.print("warning: the usage is incomplete; no report from the nodes " + nodes);
-  if (rows.empty())
-    session.console.hint(arguments.quotas
-                             ? "no quotas are set; see lynxdb indexes set --help"
-                             : "nothing was stored in this time range; try --since 7d");
+  if (rows.empty()) session.console.hint(empty_usage_hint(arguments));
   if (arguments.quotas) return code;
   if (const std::string total = json_member(answer.meta, "total").value_or("0");
       std::strtoull(total.c_str(), nullptr, 10) > rows.size())
