@@ -2,9 +2,13 @@
 
 #include <charconv>
 #include <string>
+#include <utility>
+#include <vector>
 
 #include "base/ascii.h"
 #include "event/event_batch.h"
+#include "event/time/timestamp.h"
+#include "expression/functions/json_text.h"
 #include "expression/nodes/time_value.h"
 #include "expression/nodes/values.h"
 #include "shape/row_writer.h"
@@ -33,14 +37,47 @@ ValueView number_cell(std::string_view text) {
   return event::text(number) == text ? number : ValueView();
 }
 
-}  // namespace
+ValueView time_or_string(std::string_view text) {
+  constexpr std::string_view kShortest = "2026-01-15T10:00:00Z";
+  if (text.size() >= kShortest.size() && text.back() == 'Z' && text[kShortest.find('T')] == 'T')
+    if (const auto ns = event::parse_timestamp(text, {});
+        ns && event::text(ValueView::timestamp(*ns)) == text)
+      return ValueView::timestamp(*ns);
+  return ValueView::string(text);
+}
 
-ValueView cell_value(std::string_view text) {
+ValueView scalar_cell(std::string_view text) {
   if (text.empty()) return {};
   if (base::is_digit(text.front()) || text.front() == '-')
     if (const ValueView number = number_cell(text); !number.is_null()) return number;
   if (text == "true" || text == "false") return ValueView::boolean(text == "true");
-  return ValueView::string(text);
+  return time_or_string(text);
+}
+
+// Null unless `text` is exactly how a list prints.
+event::Value list_cell(std::string_view text) {
+  if (!text.starts_with('[') || !text.ends_with(']')) return {};
+  const auto elements = query::json_elements(text);
+  if (!elements) return {};
+  std::vector<event::Value> values;
+  for (const std::string_view element : *elements) {
+    if (element.starts_with('"'))
+      values.push_back(time_or_string(query::json_unquote(element)).to_value());
+    else if (const auto number = event::parse_number(element))
+      values.push_back(event::as_written(*number, element).to_value());
+    else
+      values.push_back(scalar_cell(element).to_value());
+  }
+  event::Value list = event::Value::list(std::move(values));
+  if (event::text(list) != text) return {};
+  return list;
+}
+
+}  // namespace
+
+void append_cell(std::string_view text, event::ColumnBuilder& out) {
+  const event::Value list = list_cell(text);
+  out.append(list.is_null() ? scalar_cell(text) : ValueView(list));
 }
 
 event::ColumnPtr with_times(std::string_view name, event::ColumnPtr column) {
@@ -53,7 +90,7 @@ event::ColumnPtr as_cells(std::string_view name, const event::ColumnPtr& column)
   event::ColumnBuilder cells;
   std::string scratch;
   for (std::size_t row = 0; row < column->size(); ++row)
-    cells.append(cell_value(query::text_of(column->view(row), scratch)));
+    append_cell(query::text_of(column->view(row), scratch), cells);
   return with_times(name, cells.finish());
 }
 

@@ -8,9 +8,9 @@
 
 namespace lynxdb::lookups {
 
-// Null if `text` is empty. A number or a boolean only if it prints as `text` again, so that keys
-// such as 007 keep their spelling. Strings are borrowed.
-event::ValueView cell_value(std::string_view text);
+// Null if `text` is empty. A number, boolean, timestamp or list only if it prints as `text` again,
+// so that keys such as 007 keep their spelling.
+void append_cell(std::string_view text, event::ColumnBuilder& out);
 
 // The column `_time` holds timestamps if all of its values are times.
 event::ColumnPtr with_times(std::string_view name, event::ColumnPtr column);

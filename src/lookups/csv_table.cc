@@ -91,19 +91,19 @@ class CsvTable final : public Table {
             fmt::format("has {} cells, but the header has {}", cells.size(), header_.names.size()));
       cells.resize(header_.names.size());
       for (std::size_t i = 0; i < columns.size(); ++i)
-        values[i].append(value_of(cells[columns[i]], scratch));
+        append_cell(text_of(cells[columns[i]], scratch), values[i]);
       ++rows;
     }
     return rows;
   }
 
-  event::ValueView value_of(const shape::TableCell& cell, std::string& scratch) const {
+  std::string_view text_of(const shape::TableCell& cell, std::string& scratch) const {
     if (header_.has_decimal_commas) {
       scratch.clear();
       if (numbers_.append_local_number(cell.text, scratch))
-        return cell_value(std::string_view(scratch).substr(0, scratch.find(' ')));
+        return std::string_view(scratch).substr(0, scratch.find(' '));
     }
-    return cell_value(unescaped_cell(cell, scratch));
+    return unescaped_cell(cell, scratch);
   }
 
   // For the row that follows `offset` bytes of the input and then `before`.

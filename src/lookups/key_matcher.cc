@@ -33,10 +33,10 @@ bool append_exact_key(std::span<const MatchMode> modes, const Value& value, std:
     if (cell.is_null()) return false;
     if (is_pattern(modes[i])) continue;
     const std::size_t start = key.size();
-    if (cell.type() != event::Type::kString)
+    if (std::string scratch; modes[i] == MatchMode::kNoCase)
+      query::append_lower(query::text_of(cell, scratch), key);
+    else if (cell.type() != event::Type::kString)
       event::append_text(cell, key);
-    else if (modes[i] == MatchMode::kNoCase)
-      query::append_lower(cell.as_string(), key);
     else
       key += cell.as_string();
     if (modes.size() > 1) base::put_fixed(static_cast<std::uint32_t>(key.size() - start), key);

@@ -24,8 +24,12 @@ ColumnPtr matched_lists(const event::Column& column, const Matches& matches,
     if (found.size() <= 1) continue;
     std::vector<event::Value> values;
     values.reserve(found.size());
-    for (const std::uint32_t match : found)
-      bytes += sizeof(event::Value) + values.emplace_back(column.value(match)).as_string().size();
+    for (const std::uint32_t match : found) {
+      const event::Value& value = values.emplace_back(column.value(match));
+      bytes += sizeof(event::Value) + value.as_string().size();
+      for (const event::Value& element : value.as_list())
+        bytes += sizeof(event::Value) + element.as_string().size();
+    }
     rows[row] = event::Value::list(std::move(values));
     if (bytes >= kReserveStepBytes && !memory.resize(memory.bytes() + std::exchange(bytes, 0)))
       return nullptr;

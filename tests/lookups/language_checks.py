@@ -150,11 +150,33 @@ def writes_tables(place):
     # A later command cannot cut the write short, and a failure anywhere cancels it.
     assert place.rows(f"{events} | eval pair=mvappend(host, 1) | outputlookup copy | head 0") == []
     copied = place.rows("| inputlookup copy | eval t=typeof(_time)")
-    assert len(copied) == 4 and copied[0] == {"_time": "2026-01-15T10:00:00Z", "host": "web-1", "pair": '["web-1",1]',
+    assert len(copied) == 4 and copied[0] == {"_time": "2026-01-15T10:00:00Z", "host": "web-1", "pair": ["web-1", 1],
                                               "team": None, "user": "amy", "t": "timestamp"}, copied
     place.refuses(f"{events} | outputlookup never | append [inputlookup absent]", "absent")
     place.refuses(f"{events} | stats count | outputlookup never | compare 1h", "twice")
     place.refuses("| inputlookup never", "no lookup table")
+
+
+def times_and_lists_survive(place):
+    events = place.load(VISITS)
+    place.rows(f'{events} | eval user=mvappend(user, "all") | stats min(_time) AS first, max(_time) AS last,'
+               " values(user) AS users, list(_time) AS times by host | outputlookup seen")
+    assert place.values("| inputlookup seen | where last > 1700000000 AND now() - last > 0 | sort host"
+                        " | eval n=last - first, t=typeof(mvindex(times, 0)) | table n, t") == [[2, "timestamp"]] * 2
+    assert place.values("| inputlookup seen | search users=amy | table host, users") == [["web-1", ["all", "amy"]]]
+    assert place.values(f"{events} | stats max(_time) AS first by host | inputlookup append=t seen"
+                        " | stats min(first) by host | sort host") == [
+        ["web-1", "2026-01-15T10:00:00Z"], ["web-2", "2026-01-15T10:00:01Z"]]
+    assert place.values(f"{events} | lookup seen host OUTPUT first | eval n=_time - first | table n") == [
+        [0], [0], [2], [2]]
+    for key in ("first", "NOCASE(first)"):
+        assert place.values(f'| makeresults | eval first="2026-01-15T10:00:01Z" | lookup seen {key} OUTPUT host'
+                            " | table host") == [["web-2"]], key
+    types = {"2026-01-15T10:00:00.5Z": "timestamp", "1768471200": "int", "2026-01-15T10:00:00.000Z": "string",
+             "2026-13-15T10:00:00Z": "string", '["a\\"",1.50,true]': "list", "[1, 2]": "string", "[]": "string",
+             "[null]": "string", "[[1]]": "string", '[{"a":1}]': "string", "[x]": "string"}
+    place.put("typed", csv_text([["v", "n"], *([text, 1] for text in types)]))
+    assert dict(place.values('| inputlookup typed | eval text=v."", type=typeof(v) | table text, type')) == types
 
 
 def concurrent_appends_lose_nothing(place):
@@ -177,4 +199,4 @@ def locates_addresses(place):
 
 
 CHECKS = [matches_and_outputs, reads_tables, agrees_with_a_nested_loop, joins_a_table_of_many_blocks, writes_tables,
-          concurrent_appends_lose_nothing, locates_addresses]
+          times_and_lists_survive, concurrent_appends_lose_nothing, locates_addresses]
