@@ -62,6 +62,7 @@ struct Shape {
   bool aggregate = false;
   std::optional<std::vector<std::string>> columns;
   std::vector<std::string> hints;
+  bool reads_table = false;  // It starts with inputlookup.
   bool names_no_index = false;
   bool groups_by_origin = false;
 };
@@ -76,7 +77,10 @@ Shape shape_of(const std::string& text, const spl2::ParseOptions& parsing,
   if (query == nullptr || (is_splunk && spl2::calls_undefined(text, parsing))) return shape;
   for (const spl2::Hint& hint : query->hints)
     if (!is_splunk) shape.hints.push_back(hint.message);
-  shape.names_no_index = names_no_index(*query);
+  const std::vector<spl2::Command>& commands = query->main->commands;
+  shape.reads_table =
+      !commands.empty() && std::holds_alternative<spl2::InputLookupCommand>(commands.front().node);
+  shape.names_no_index = !shape.reads_table && names_no_index(*query);
   shape.groups_by_origin = groups_by_origin(*query);
   const std::vector<query::PipelineDescription> plan = query::describe(*query, options);
   if (plan.empty()) return shape;
@@ -272,13 +276,15 @@ void RemoteQuery::report_hints(const client::StreamEnd& end) const {
   hints.insert(hints.end(), end.hints.begin(), end.hints.end());
   const config::Settings::Value* since = session_.settings.find("default_since");
   const Arguments& arguments = session_.arguments;
-  if (since != nullptr && !arguments.since && !arguments.from && !arguments.to)
+  if (since != nullptr && !shape_.reads_table && !arguments.since && !arguments.from &&
+      !arguments.to)
     hints.push_back("only events since " + since->text + " (default_since in " + since->origin +
                     ")");
   // A server also scans nothing where its indexes tell that nothing can match.
   if (received_.load() == 0 && !session_.is_half_of_answer && !query::explains_no_rows(hints))
-    hints.emplace_back(end.scanned == 0 ? "no events match in this index and time range"
-                                        : "no events match");
+    hints.emplace_back(shape_.reads_table ? "no rows match"
+                       : end.scanned == 0 ? "no events match in this index and time range"
+                                          : "no events match");
   std::set<std::string_view> shown;
   for (const std::string& hint : hints)
     if (shown.insert(hint).second) console_.hint(hint);
