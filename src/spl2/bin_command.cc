@@ -35,6 +35,10 @@ class BinParser {
     const bool is_time = command_.field == event::kTime && !context_.options.is_from_node;
     if (is_time && command_.number_span && !context_.made_fields.contains(command_.field))
       take_span_as_seconds();
+    if (alignment_ && !is_aligned_already())
+      return context_.fail(alignment_->span,
+                           "aligntime supports only @d and @h, with a span that divides that unit",
+                           kAlignTimeAlternative);
     if (!command_.number_span) complete_zone(context_, command_.zone);
     const bool has_span = command_.time_span || command_.number_span;
     const bool fits_time = bins_ || span_min_ || context_.splunk();
@@ -64,11 +68,12 @@ class BinParser {
   }
 
   bool read_option() {
-    const auto name =
-        read_option_name(context_, "bin", {"span", "tz", "bins", "minspan", "start", "end"});
+    const auto name = read_option_name(
+        context_, "bin", {"span", "tz", "bins", "minspan", "start", "end", "aligntime"});
     if (!name) return false;
     if (*name == "tz") return read_zone(context_, command_.zone);
     if (*name == "span") return read_bin_span(context_, command_);
+    if (*name == "aligntime") return (alignment_ = read_value(context_)).has_value();
     if (*name == "bins") return (bins_ = read_count(context_, 1, "bins")).has_value();
     if (*name == "minspan") {
       BinCommand smallest;
@@ -87,6 +92,19 @@ class BinParser {
   static double seconds_of(const TimeSpan& span) {
     constexpr double kMonthSeconds = 30 * 86'400;
     return (span.months * kMonthSeconds) + (static_cast<double>(span.ns) / event::kNsPerSecond);
+  }
+
+  // Splunk ignores aligntime for numbers, and for spans of days or more.
+  bool is_aligned_already() const {
+    constexpr std::int64_t kHourNs = 3600 * event::kNsPerSecond;
+    constexpr std::int64_t kDayNs = 24 * kHourNs;
+    if (command_.number_span) return true;
+    // All the spans that bin chooses itself divide a day.
+    if (!command_.time_span) return alignment_->text == "@d";
+    const std::int64_t ns = command_.time_span->ns;
+    if (ns == 0) return true;
+    return (alignment_->text == "@d" && (kDayNs % ns == 0 || ns % kDayNs == 0)) ||
+           (alignment_->text == "@h" && kHourNs % ns == 0);
   }
 
   void take_span_as_seconds() {
@@ -148,6 +166,7 @@ class BinParser {
   BinCommand command_;
   std::optional<std::uint64_t> bins_;
   std::optional<double> span_min_;
+  std::optional<OptionValue> alignment_;
   std::string low_;  // ", START" and ", END", which widen the range.
   std::string high_;
 };

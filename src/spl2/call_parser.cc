@@ -12,6 +12,7 @@
 #include "spl2/duration.h"
 #include "spl2/expression_parser.h"
 #include "spl2/functions.h"
+#include "spl2/regex_rewrites.h"
 #include "spl2/regex_scan.h"
 
 namespace lynxdb::spl2 {
@@ -103,6 +104,16 @@ void add_zone(Context& context, Expr& call) {
     context.needs = std::max(context.needs, base::FeatureLevel::kReadableLogs);
 }
 
+void translate_regex_argument(Expr& call) {
+  const Signature* signature = find_function(call.name);
+  if (signature == nullptr || signature->check != Signature::Check::kRegex ||
+      call.args.size() <= signature->checked)
+    return;
+  Expr argument = *call.args[signature->checked];
+  if (auto* regex = std::get_if<std::string>(&argument.literal)) *regex = pcre_as_re2(*regex);
+  call.args[signature->checked] = std::make_shared<const Expr>(std::move(argument));
+}
+
 bool parse_arguments(Context& context, Expr& call) {
   Cursor& cursor = context.cursor;
   if (cursor.accept(')')) return true;
@@ -157,6 +168,7 @@ ExprPtr parse_call(Context& context, std::size_t name_end) {
   const std::size_t start = cursor.position();
   Expr call{.kind = ExprKind::kCall, .ascii_words = has_ascii_words(context)};
   call.name = to_lower(cursor.text().substr(start, name_end - start));
+  if (call.name == "ifnull") call.name = "coalesce";
   if (!known(call.name)) {
     fail_unknown(context, call.name, cursor.span(start, name_end));
     return nullptr;
@@ -165,6 +177,7 @@ ExprPtr parse_call(Context& context, std::size_t name_end) {
   cursor.accept('(');
   if (!parse_arguments(context, call)) return nullptr;
   call.span = cursor.span_from(start);
+  if (context.splunk()) translate_regex_argument(call);
   if (!check_call(context, call)) return nullptr;
   add_zone(context, call);
   call.text_is_largest = context.options.level < base::FeatureLevel::kSavedSearches;

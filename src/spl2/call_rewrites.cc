@@ -118,10 +118,17 @@ class CallRewriter {
       return out_.call("nullif", {out_.call(name, args_), out_.value(std::int64_t{0})});
     if (name == "json_keys") return out_.call("mv_to_json_array", {out_.call(name, args_)});
     if (name == "json_extract" && args_.size() == 2) return out_.call("spath", args_);
+    if (name == "mvsort") return mvsort_as_text();
     if (name == "typeof") return splunk_typeof();
     if (name == "strptime") return strptime_of_prefix();
     if (name == "tostring" && args_.size() == 2) return lenient_tostring();
     return std::nullopt;
+  }
+
+  // With a prefix, no element is a number.
+  ExprPtr mvsort_as_text() const {
+    const ExprPtr texts = out_.call("mvconcat", {out_.value("_"), args_[0]});
+    return out_.call("substr", {out_.call("mvsort", {texts}), out_.value(std::int64_t{2})});
   }
 
   ExprPtr splunk_typeof() const {

@@ -34,6 +34,7 @@ bool parse_savedsearch_command(Context& context, std::string_view word,
 // row_commands.cc
 bool parse_head_command(Context& context, std::string_view word, std::vector<Command>& commands);
 bool parse_sort_command(Context& context, std::string_view word, std::vector<Command>& commands);
+bool parse_uniq_command(Context& context, std::string_view word, std::vector<Command>& commands);
 bool parse_dedup_command(Context& context, std::string_view word, std::vector<Command>& commands);
 bool parse_reverse_command(Context& context, std::string_view word, std::vector<Command>& commands);
 

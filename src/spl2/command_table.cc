@@ -244,6 +244,8 @@ constexpr CommandEntry kCommands[] = {
      "adds the values of f from earlier rows"},
     {"trendline", parse_trendline_command, false, "sma5(f) [AS g] ...", "sma2(a)",
      "adds a moving average: sma, wma or ema"},
+    {"metasearch", parse_search_command, false, "SEARCH", "a=1", "alias of search"},
+    {"uniq", parse_uniq_command, false, "", "", "drops rows that equal the previous row"},
     {"noop", parse_noop_command, false, "", "", "does nothing"},
     {"localop", parse_noop_command, false, "", "", "does nothing"},
     {"sistats", parse_stats_command, false, "AGGREGATES [by k, ...]", "count by a",
@@ -316,6 +318,10 @@ constexpr std::array kElsewhere{
     Missing{"predict", "trendline ema5(field)"},
     Missing{"timewrap", "timechart ... | compare 1d"},
     Missing{"makecontinuous", "timechart"},
+    Missing{
+        "concurrency",
+        "eval step = mvappend(1, -1) | mvexpand step | eval _time = if(step = 1, _time, _time + "
+        "duration) | sort _time, step | accum step AS concurrency | where step = 1"},
     Missing{"contingency", "chart count over a by b | addtotals col=true"},
     Missing{"gentimes", "makeresults count=7 | streamstats count AS day"},
     Missing{"reltime", "eval age = tostring(now() - _time, \"duration\")"},
@@ -334,7 +340,6 @@ constexpr std::array kElsewhere{
     Missing{"summarize", "stats"},
     Missing{"count", "stats count"},
     Missing{"extend", "eval"},
-    Missing{"uniq", "dedup field, or stats count by field"},
     Missing{"distinct", "dedup field"},
     Missing{"grep", "search"},
     Missing{"wc", "stats count"},

@@ -99,7 +99,8 @@ ExprPtr parse_left_associative(Context& context, Op (*op_at)(const Cursor&, std:
     if (!right) return nullptr;
     Expr node{.kind = ExprKind::kArithmetic, .op = op};
     node.args = {std::move(left), std::move(right)};
-    left = finish(context, std::move(node), start);
+    left = context.splunk() ? finish_splunk_arithmetic(context, std::move(node), start)
+                            : finish(context, std::move(node), start);
   }
   return left;
 }

@@ -143,6 +143,7 @@ void set_bare_regex(Context& context, RexCommand& command) {
 // rex writes the named groups of its regex.
 bool find_groups(Context& context, RexCommand& command) {
   command.ascii_words = has_ascii_words(context);
+  if (context.splunk()) command.regex = pcre_as_re2(command.regex);
   if (context.splunk() && command.max_match == 1)
     command.regex = without_outer_lookaround(command.regex);
   RegexScan scan = scan_regex(command.regex);

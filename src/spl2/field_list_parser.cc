@@ -100,7 +100,7 @@ bool parse_field_list(Context& context, bool globs, std::string_view stop,
     if (spaced && !starts_field_name(c) && !(globs && c == '*')) return true;
     std::optional<FieldName> field = parse_field_name(context, globs);
     if (!field) return false;
-    if (spaced) context.hint(field->span, std::string(kCommaHint));
+    if (spaced && !context.splunk()) context.hint(field->span, std::string(kCommaHint));
     fields.push_back(*std::move(field));
     if (!context.allows_names(fields.size())) return false;
     after_comma = cursor.accept(',');
@@ -172,7 +172,7 @@ bool parse_by_keys(Context& context, std::vector<ByKey>& keys) {
     if (spaced && cursor.next_is("by")) return fail_second_by(context, keys.back().output);
     ByKey key;
     if (!parse_by_key(context, key)) return false;
-    if (spaced) context.hint(key.span, std::string(kCommaHint));
+    if (spaced && !context.splunk()) context.hint(key.span, std::string(kCommaHint));
     keys.push_back(std::move(key));
     if (!context.allows_names(keys.size())) return false;
     after_comma = cursor.accept(',');

@@ -1,5 +1,6 @@
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "spl2/command_parsers.h"
@@ -7,6 +8,8 @@
 #include "spl2/expression_parser.h"
 #include "spl2/field_list_parser.h"
 #include "spl2/option_parser.h"
+#include "spl2/regex_rewrites.h"
+#include "spl2/rewriter.h"
 #include "spl2/search_parser.h"
 
 namespace lynxdb::spl2 {
@@ -21,6 +24,25 @@ bool at_next_condition(Context& context) {
   if (cursor.peek_word() != "NOT" && cursor.comparison_at(cursor.after_space(end)).length == 0)
     return false;
   context.hint(context.token_span(), "join the conditions of where with AND");
+  return true;
+}
+
+// mvmap makes one element of a list meet all the conditions.
+bool add_negative_lookahead(Context& context, const RegexCommand& command,
+                            const NegativeLookahead& parts, std::vector<Command>& commands) {
+  Rewriter out(context, commands);
+  const ExprPtr field = out.field(command.field);
+  std::vector<ExprPtr> cases;
+  for (const std::string& regex : parts.excluded) {
+    if (!check_regex(context, regex, command.regex_span)) return false;
+    cases.insert(cases.end(), {out.call("match", {field, out.value(regex)}), out.value({})});
+  }
+  if (!check_regex(context, parts.required, command.regex_span)) return false;
+  cases.insert(cases.end(),
+               {out.call("match", {field, out.value(parts.required)}), out.value(true)});
+  const ExprPtr matches = out.call("mvmap", {field, out.call("case", std::move(cases))});
+  out.where(out.call(command.negated ? "isnull" : "isnotnull", {matches}));
+  context.needs = std::max(context.needs, base::FeatureLevel::kShipperEvents);
   return true;
 }
 
@@ -66,6 +88,11 @@ bool parse_regex_command(Context& context, std::string_view, std::vector<Command
   if (!read_text(context, command.regex)) return false;
   command.regex_span = cursor.span_from(start);
   command.ascii_words = has_ascii_words(context);
+  if (context.splunk()) {
+    command.regex = pcre_as_re2(command.regex);
+    if (const std::optional<NegativeLookahead> parts = split_negative_lookahead(command.regex))
+      return add_negative_lookahead(context, command, *parts, commands);
+  }
   if (!check_regex(context, command.regex, command.regex_span)) return false;
   commands.push_back({.node = std::move(command), .name = "regex"});
   return true;

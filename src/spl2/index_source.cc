@@ -63,7 +63,7 @@ bool take_index_sources(Context& context, SearchPtr& expr, std::vector<SourceNam
   add_sources(*first, sources);
   std::string names;
   for (const SourceName& source : sources) names += (names.empty() ? "" : ", ") + source.name;
-  context.hint(first->span, fmt::format("index= is read as FROM {}", names));
+  if (!context.splunk()) context.hint(first->span, fmt::format("index= is read as FROM {}", names));
   expr = list ? without_term(*expr, place) : nullptr;
   return true;
 }

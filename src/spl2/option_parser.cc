@@ -34,8 +34,11 @@ std::optional<std::string> read_option_name(Context& context, std::string_view c
   const Span span = cursor.span_from(start);
   if (std::find(known.begin(), known.end(), name) == known.end()) {
     const std::span<const std::string_view> names(known.begin(), known.size());
-    return context.fail(span, fmt::format("{} has no option '{}'", command, name),
-                        base::suggest(name, names).value_or(""));
+    std::string suggestion = base::suggest(name, names).value_or("");
+    if (name == "aligntime") suggestion = kAlignTimeAlternative;
+    if (name == "offset_field")
+      suggestion = R"re(rex "^(?<before>.*?)(?<name>...)" | eval offset = len(before))re";
+    return context.fail(span, fmt::format("{} has no option '{}'", command, name), suggestion);
   }
   std::vector<std::string>& seen = context.seen_options;
   if (std::find(seen.begin(), seen.end(), name) != seen.end())

@@ -12,6 +12,9 @@
 
 namespace lynxdb::spl2 {
 
+inline constexpr const char* kAlignTimeAlternative =
+    "eval _time = _time - SECONDS before it, and eval _time = _time + SECONDS after it";
+
 // Does `name =` stand at the cursor?
 bool at_option(Context& context);
 

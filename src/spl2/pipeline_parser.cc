@@ -151,7 +151,8 @@ template <typename Step>
 void PipelineParser::run(Step step) {
   if (context_.expansion != nullptr)
     context_.dialect = context_.expansion->dialect_at(cursor_.after_space(cursor_.position()));
-  if (step() && check_after_command()) return;
+  const std::size_t start = cursor_.position();
+  if (step() && check_after_command()) return hint_at_index_time(context_, start);
   if (context_.full())
     cursor_.seek(cursor_.text().size());
   else

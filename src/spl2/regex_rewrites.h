@@ -1,8 +1,10 @@
 // Rewrites of regular expressions that Splunk's commands need.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace lynxdb::spl2 {
 
@@ -13,5 +15,16 @@ std::string with_first_group_named(std::string_view regex, std::string_view name
 // Turns a leading `(?<=x)` and a trailing `(?=x)` into plain groups. The groups of the first match
 // stay the same, and RE2 can compile the result.
 std::string without_outer_lookaround(std::string_view regex);
+
+// Spells out `\h` and `\H`, and makes possessive quantifiers and atomic groups ordinary ones.
+std::string pcre_as_re2(std::string_view regex);
+
+// `^(?!a)(?!b)c` matches what `^c` matches, but neither `^(?:a)` nor `^(?:b)`.
+struct NegativeLookahead {
+  std::string required;
+  std::vector<std::string> excluded;
+};
+// Nullopt for a regex of another form.
+std::optional<NegativeLookahead> split_negative_lookahead(std::string_view regex);
 
 }  // namespace lynxdb::spl2

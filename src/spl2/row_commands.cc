@@ -7,6 +7,7 @@
 #include "spl2/ascii_case.h"
 #include "spl2/command_parsers.h"
 #include "spl2/dedup_options.h"
+#include "spl2/deferred.h"
 #include "spl2/expression_parser.h"
 #include "spl2/field_list_parser.h"
 #include "spl2/flow_clauses.h"
@@ -238,6 +239,23 @@ bool parse_dedup_command(Context& context, std::string_view word, std::vector<Co
   }
   if (!read_dedup_options(context, options)) return false;
   add_dedup(context, std::move(command), options, commands);
+  return true;
+}
+
+bool parse_uniq_command(Context& context, std::string_view, std::vector<Command>& commands) {
+  if (!context.at_command_end())
+    return context.fail(context.token_span(), "uniq takes no arguments",
+                        "dedup field, or stats count by field");
+  constexpr const char* kRow = "_whole_row";
+  Rewriter out(context, commands);
+  std::vector<ExprPtr> cells;
+  for (const std::string& name : input_columns(context, commands))
+    if (name != "_id") cells.push_back(out.field(name));
+  out.eval(kRow, out.call("json_array", std::move(cells)));
+  DedupOptions options;
+  options.is_consecutive = true;
+  add_dedup(context, {.fields = {kRow}}, options, commands);
+  out.remove({kRow});
   return true;
 }
 

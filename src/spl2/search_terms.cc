@@ -134,6 +134,8 @@ SearchPtr with_splunk_values(Context& context, SearchPtr term) {
     std::optional<SearchPtr> part;
     if (names_definitions)
       part = expand_defined_field(context, term->field, value, term->span);
+    else if (term->field == "splunk_server" && (value.text == "local" || value.text == "*"))
+      part = shared_term({.span = term->span});
     else if (looks_like_network(value.text))
       part = network_term(context, term->field, value.text, term->span);
     if (part && *part == nullptr) return nullptr;

@@ -1,9 +1,11 @@
 #include "spl2/splunk_expressions.h"
 
+#include <algorithm>
 #include <string>
 #include <utility>
 
 #include "spl2/ascii_case.h"
+#include "spl2/call_rewrites.h"
 #include "spl2/expression_nodes.h"
 #include "spl2/expression_parser.h"
 #include "spl2/functions.h"
@@ -45,7 +47,28 @@ ExprPtr parse_splunk_quotes(Context& context) {
   return finish(context, {.literal = std::move(text)}, start);
 }
 
+bool is_written_text(const ExprPtr& expr) {
+  return std::holds_alternative<std::string>(expr->literal) || expr->op == Op::kConcat ||
+         (expr->kind == ExprKind::kCall && expr->name == "mvconcat");
+}
+
+bool is_written_number(const ExprPtr& expr) {
+  return std::holds_alternative<std::int64_t>(expr->literal) ||
+         std::holds_alternative<double>(expr->literal);
+}
+
 }  // namespace
+
+ExprPtr finish_splunk_arithmetic(Context& context, Expr node, std::size_t start) {
+  const bool adds_text = node.op == Op::kAdd && std::ranges::any_of(node.args, is_written_text) &&
+                         std::ranges::none_of(node.args, is_written_number);
+  if (node.op != Op::kConcat && !adds_text) return finish(context, std::move(node), start);
+  const CallBuilder out(context, start);
+  for (ExprPtr& operand : node.args)  // Splunk's now() has no fraction.
+    if (operand->kind == ExprKind::kCall && operand->name == "now")
+      operand = out.call("floor", {operand});
+  return out.call("mvconcat", std::move(node.args));
+}
 
 ExprPtr parse_splunk_operand(Context& context) {
   const Cursor& cursor = context.cursor;

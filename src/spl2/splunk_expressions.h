@@ -14,6 +14,10 @@ namespace lynxdb::spl2 {
 // nothing is read.
 ExprPtr parse_splunk_operand(Context& context);
 
+// Finishes an arithmetic node. In Splunk, `+` next to a string concatenates, and concatenation maps
+// over a list and writes times as epoch seconds.
+ExprPtr finish_splunk_arithmetic(Context& context, Expr node, std::size_t start);
+
 // The operand of NOT: in Splunk, NOT of an unknown condition is true.
 ExprPtr false_if_null(Context& context, ExprPtr condition);
 

@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
+#include <span>
 #include <utility>
 
 #include "event/event_batch.h"
@@ -76,8 +78,8 @@ class SplunkRows {
     }
   }
 
-  // Descending keys have their nulls last already.
-  void sort_nulls_last() {
+  // Nulls come last, as they already do for descending keys. Addresses and ranges sort as numbers.
+  void adjust_sort_order() {
     const auto place = std::find_if(
         commands_.begin() + static_cast<std::ptrdiff_t>(first_), commands_.end(),
         [](const Command& command) { return std::holds_alternative<SortCommand>(command.node); });
@@ -90,6 +92,13 @@ class SplunkRows {
         const std::string& name = helpers.emplace_back(fmt::format("_is_null{}", helpers.size()));
         eval.assignments.push_back({name, out_.call("isnull", {out_.field(key.field)}), key.span});
         keys.push_back({name, false, key.span});
+      }
+      if (key.field != event::kTime && !key.of_levels &&
+          !is_numeric_aggregate(key.field, {commands_.begin(), place})) {
+        const std::string& name = helpers.emplace_back(fmt::format("_order{}", helpers.size()));
+        eval.assignments.push_back({name, out_.call("sortkey", {out_.field(key.field)}), key.span});
+        keys.push_back({name, key.descending, key.span});
+        context_.needs = std::max(context_.needs, base::FeatureLevel::kShipperEvents);
       }
       keys.push_back(std::move(key));
     }
@@ -109,6 +118,17 @@ class SplunkRows {
 
   void insert(std::size_t place, Command command) {
     commands_.insert(commands_.begin() + static_cast<std::ptrdiff_t>(place), std::move(command));
+  }
+
+  // Keeps the usual `stats count by k | sort -count` free of helper columns.
+  static bool is_numeric_aggregate(const std::string& name, std::span<const Command> before) {
+    while (!before.empty() && std::holds_alternative<WhereCommand>(before.back().node))
+      before = before.first(before.size() - 1);
+    const auto* stats = before.empty() ? nullptr : std::get_if<StatsCommand>(&before.back().node);
+    if (stats == nullptr) return false;
+    const auto found = std::ranges::find(stats->aggregates, name, &Aggregate::output);
+    constexpr std::array<std::string_view, 5> kNumeric = {"count", "dc", "sum", "avg", "perc"};
+    return found != stats->aggregates.end() && std::ranges::count(kNumeric, found->function) > 0;
   }
 
   static bool events_keep(const std::vector<Command>& commands, const std::string& name) {
@@ -151,9 +171,25 @@ ExprPtr has_all_keys(const std::vector<ByKey>& keys) {
   return keys.size() == 1 ? all.args.front() : std::make_shared<const Expr>(std::move(all));
 }
 
+void hint_at_index_time(Context& context, std::size_t start) {
+  if (!context.splunk() || context.made_fields.contains("_indextime")) return;
+  const Span span = context.cursor.span_from(start);
+  if (context.cursor.text().substr(span.offset, span.length).find("_indextime") !=
+      std::string_view::npos)
+    context.hint(span,
+                 "_indextime is null unless the event itself has that field; on a server, _id "
+                 "holds the time of receipt");
+}
+
 void apply_dialect(Context& context, std::string_view word, std::vector<Command>& commands,
                    std::size_t first) {
   if (first >= commands.size()) return;
+  if (word == "sistats" || word == "sitop" || word == "sirare" || word == "sichart" ||
+      word == "sitimechart")
+    context.hint(context.token_span(),
+                 fmt::format("{} returns finished results, like {}: read a summary back with "
+                             "sum(count), since count would count its rows",
+                             word, word.substr(2)));
   if (!context.splunk()) return hint_at_splunk_rows(context, commands.back());
   SplunkRows rows(context, commands, first);
   if (word == "stats" || word == "sistats" || word == "tstats") rows.drop_null_groups();
@@ -163,7 +199,7 @@ void apply_dialect(Context& context, std::string_view word, std::vector<Command>
   if (word == "eventstats") rows.skip_rows_without_keys<EventstatsCommand>();
   if (word == "streamstats") rows.skip_rows_without_keys<StreamstatsCommand>();
   if (word == "fields") rows.keep_internal_fields();
-  if (word == "sort" || word == "dedup") rows.sort_nulls_last();
+  if (word == "sort" || word == "dedup") rows.adjust_sort_order();
   if (word == "tail") rows.reverse();
 }
 

@@ -15,6 +15,9 @@ namespace lynxdb::spl2 {
 void apply_dialect(Context& context, std::string_view word, std::vector<Command>& commands,
                    std::size_t first);
 
+// For the command that was just read from `start`.
+void hint_at_index_time(Context& context, std::size_t start);
+
 // True for rows that have all of these keys, of which there is at least one.
 ExprPtr has_all_keys(const std::vector<ByKey>& keys);
 

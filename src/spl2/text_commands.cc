@@ -34,7 +34,8 @@ void add_unpack(Context& context, Rewriter& out, UnpackCommand command) {
 bool add_tokenized(Context& context, Rewriter& out, const std::string& name,
                    const OptionValue& tokenizer) {
   constexpr const char* kTokens = "_tokens";
-  const std::string regex = with_first_group_named(tokenizer.text, kTokens);
+  const std::string regex = with_first_group_named(
+      context.splunk() ? pcre_as_re2(tokenizer.text) : tokenizer.text, kTokens);
   if (!check_regex(context, regex, tokenizer.span)) return false;
   out.add("rex", RexCommand{name, regex, {kTokens}, 0, tokenizer.span, has_ascii_words(context)});
   out.eval(name, out.call("coalesce", {out.field(kTokens), out.field(name)}));
@@ -154,14 +155,17 @@ bool parse_extract_command(Context& context, std::string_view word,
 }
 
 bool add_sed_command(Context& context, const RexCommand& rex, std::vector<Command>& commands) {
-  const Result<std::vector<SedStep>> steps = parse_sed_script(rex.regex);
+  Result<std::vector<SedStep>> steps = parse_sed_script(rex.regex);
   if (!steps) return context.fail(rex.regex_span, steps.error().message, steps.error().suggestion);
-  for (const SedStep& step : *steps)
+  const bool is_plain = std::ranges::all_of(
+      *steps, [](auto& step) { return !step.regex.empty() && step.first == 1; });
+  for (SedStep& step : *steps) {
+    if (is_plain && context.splunk()) step.regex = pcre_as_re2(step.regex);
     if (!step.regex.empty() && !check_regex(context, step.regex, rex.regex_span)) return false;
+  }
   Rewriter out(context, commands);
   ExprPtr text = out.field(rex.field);
-  if (std::ranges::all_of(*steps,
-                          [](auto& step) { return !step.regex.empty() && step.first == 1; })) {
+  if (is_plain) {
     for (const SedStep& step : *steps) text = sed_as_replace(out, text, step);
   } else {
     text = out.call("sed", {text, out.value(rex.regex)});

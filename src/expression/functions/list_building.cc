@@ -132,6 +132,30 @@ void mvzip_row(RowValues values, event::ColumnBuilder& out) {
   append_made(std::move(pairs), out);
 }
 
+void append_concatenated(event::ValueView value, std::string& text) {
+  if (value.type() == event::Type::kTimestamp)
+    event::append_float(event::epoch_seconds(value.as_int()), text);
+  else
+    event::append_text(value, text);
+}
+
+void mvconcat_row(RowValues values, event::ColumnBuilder& out) {
+  const std::size_t left = element_count(values[0]);
+  const std::size_t right = element_count(values[1]);
+  if (left > 1 && right > 1) return out.append_null();
+  std::vector<event::Value> texts;
+  std::size_t bytes = 0;
+  for (std::size_t i = 0; i < left * right; ++i) {
+    std::string text;
+    append_concatenated(element_at(values[0], i % left), text);
+    append_concatenated(element_at(values[1], i % right), text);
+    if (left == right) return append_made(text, out);
+    bytes += made_bytes(texts.emplace_back(event::Value::string(std::move(text))));
+    if (!fits_as_value(bytes)) return out.append_null();
+  }
+  append_made(std::move(texts), out);
+}
+
 // A number, or a duration in seconds.
 event::ValueView range_step(event::ValueView step) {
   constexpr std::int64_t kNsPerSecond = 1'000'000'000;
@@ -173,6 +197,7 @@ void mvreverse_row(RowValues values, event::ColumnBuilder& out) {
 
 constexpr std::array kListBuildingFunctions = {
     Function{"mvmap", 2, 2, build_mvmap},
+    Function{"mvconcat", 2, 2, build_by_row<mvconcat_row, ListMode::kWhole>},
     Function{"mvzip", 2, 3, build_by_row<mvzip_row, ListMode::kWhole>},
     Function{"mvrange", 2, 3, build_by_row<mvrange_row, ListMode::kWhole>},
     Function{"mvreverse", 1, 1, build_by_row<mvreverse_row, ListMode::kWhole>},

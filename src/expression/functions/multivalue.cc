@@ -1,6 +1,7 @@
-// mvcount, mvjoin, mvdedup, mvappend, mvindex, mvsort. A single value is a list of one.
+// mvcount, mvjoin, mvdedup, mvappend, mvindex, mvsort, sortkey. A single value is a list of one.
 #include <algorithm>
 #include <array>
+#include <charconv>
 #include <numeric>
 #include <unordered_set>
 #include <utility>
@@ -197,6 +198,40 @@ Result<ExpressionPtr> build_mvsort(FunctionArguments arguments, const FunctionCo
   return make_list_call(std::move(arguments), mvsort);
 }
 
+ValueView ipv4_as_number(std::string_view text) {
+  const char* at = text.data();
+  const char* const end = at + text.size();
+  std::int64_t address = 0;
+  for (int part = 0; part < 4; ++part) {
+    if (part > 0 && (at == end || *at++ != '.')) return {};
+    std::uint8_t byte = 0;
+    const auto [stop, error] = std::from_chars(at, end, byte);
+    if (error != std::errc()) return {};
+    address = (address * 256) + byte;
+    at = stop;
+  }
+  return at == end ? ValueView::integer(address) : ValueView();
+}
+
+// Of a bin's label, such as 10-15 or -10--5.
+ValueView start_of_range(std::string_view text) {
+  const std::size_t dash = text.find('-', 1);
+  if (dash == std::string_view::npos || !event::parse_number(text.substr(dash + 1))) return {};
+  return event::parse_number(text.substr(0, dash)).value_or(ValueView());
+}
+
+void sortkey(Arguments values, ColumnBuilder& out) {
+  const ValueView first = element_at(values[0], 0);
+  if (first.type() != Type::kString) return out.append(first);
+  ValueView number = ipv4_as_number(first.as_string());
+  if (number.is_null()) number = start_of_range(first.as_string());
+  out.append(number.is_null() ? first : number);
+}
+
+Result<ExpressionPtr> build_sortkey(FunctionArguments arguments, const FunctionContext&) {
+  return make_list_call(std::move(arguments), sortkey);
+}
+
 constexpr std::array kMultivalueFunctions = {
     Function{"mvcount", 1, 1, build_mvcount},
     Function{"mvjoin", 2, 2, build_mvjoin},
@@ -204,6 +239,7 @@ constexpr std::array kMultivalueFunctions = {
     Function{"mvappend", 1, kManyArguments, build_mvappend},
     Function{"mvindex", 2, 3, build_mvindex},
     Function{"mvsort", 1, 1, build_mvsort},
+    Function{"sortkey", 1, 1, build_sortkey},
 };
 
 }  // namespace
