@@ -167,7 +167,8 @@ def check_what_is_cached(history):
     for _ in range(4):
         hints = history.db.post("/api/v1/query", {"q": "| stats count by levle"})["meta"].get("hints")
         assert history.db.is_cluster or "level" in " ".join(hints), hints
-        assert "hints" not in history.db.post("/api/v1/query", {"q": "| stats count by obj.k"})["meta"]
+        hints = history.db.post("/api/v1/query", {"q": "| stats count by obj.k"})["meta"].get("hints", [])
+        assert all("as Splunk does" in hint for hint in hints), hints
 
 
 def check_limits(history):

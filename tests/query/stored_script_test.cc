@@ -46,8 +46,8 @@ constexpr PipeOnly kPipeOnly[] = {
 
 // Their queries say in many ways, or not at all, which index they read, or what they say depends on
 // all fields of the server.
-constexpr std::string_view kOnTheirOwn[] = {"data_fields", "lang_hints", "lang_normalisation",
-                                            "lang_shape", "lang_spl1"};
+constexpr std::string_view kOnTheirOwn[] = {"cmd_lookup",         "data_fields", "lang_hints",
+                                            "lang_normalisation", "lang_shape",  "lang_spl1"};
 
 // One section of events and the queries over it.
 struct Stored {

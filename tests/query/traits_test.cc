@@ -49,6 +49,8 @@ TEST(Traits, HoldForEveryCommand) {
     if (!traits.keeps_order() && !traits.keeps_events()) continue;  // It promises nothing.
     // They need tables, a database or a server: see tests/lookups.
     if (traits.writes() || entry.word == "lookup" || entry.word == "iplocation") continue;
+    // They stand for the commands of a definition.
+    if (entry.word == "use" || entry.word == "savedsearch") continue;
     const std::string query =
         fmt::format("{}| {} {} | table n, a, c", traits.keeps_events() ? "" : "| table n, a, b ",
                     entry.word, entry.example);

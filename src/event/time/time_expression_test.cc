@@ -63,7 +63,7 @@ TEST(TimeExpression, FollowsAZone) {
 }
 
 TEST(TimeExpression, RefusesTheRest) {
-  for (const char* text : {"", "yesterday", "15m", "-15", "-15x", "now-", "nowhere", "@", "@q",
+  for (const char* text : {"", "yesterday", "15m", "-15", "-15x", "now-", "nowhere", "@", "@x",
                            "-1m1h", "-1h-", "2026-02-30", "-99999999999999999999d", "@w9"}) {
     EXPECT_EQ(at(text), "error") << text;
   }

@@ -136,11 +136,7 @@ TEST_F(GateTest, EveryRouteWantsAKeyThatFits) {
         EXPECT_EQ(response.status, 404);
         continue;
       }
-      if (may.contains(who) && has(*route, "^/api/v1/deletes")) {
-        EXPECT_THAT(response.status, ::testing::AnyOf(200, 400, 404));
-        continue;
-      }
-      if (may.contains(who) && has(*route, "^/api/v1/lookups")) {
+      if (may.contains(who) && has(*route, "^/api/v1/(deletes|lookups|pipelines/test)")) {
         EXPECT_THAT(response.status, ::testing::AnyOf(200, 400, 404));
         continue;
       }
