@@ -69,11 +69,12 @@ class WindowGroup {
 class SharedWindowStreamstats final : public Operator {
  public:
   SharedWindowStreamstats(OperatorPtr input, AggregationSpec spec, spl2::StreamstatsCommand command,
-                          ExpressionPtr reset_before, ExpressionPtr reset_after,
+                          spl2::Span span, ExpressionPtr reset_before, ExpressionPtr reset_after,
                           Execution& execution)
       : input_(std::move(input)),
         spec_(std::move(spec)),
         command_(std::move(command)),
+        span_(span),
         reset_before_(std::move(reset_before)),
         reset_after_(std::move(reset_after)),
         execution_(execution),
@@ -166,7 +167,7 @@ class SharedWindowStreamstats final : public Operator {
     if (time.is_null() || (last_ns_ && ns != *last_ns_ && is_ascending_ != (ns > *last_ns_)))
       return Error{ErrorCode::kInvalidArgument,
                    "streamstats: time_window needs rows that are sorted by _time",
-                   "sort _time | streamstats ..."};
+                   "sort _time | streamstats ...", span_};
     last_ns_ = ns;
     const auto distance_ns = [ns](std::int64_t other) {
       return static_cast<std::uint64_t>(std::max(ns, other)) -
@@ -236,6 +237,7 @@ class SharedWindowStreamstats final : public Operator {
   OperatorPtr input_;
   const AggregationSpec spec_;
   const spl2::StreamstatsCommand command_;
+  const spl2::Span span_;
   const ExpressionPtr reset_before_;
   const ExpressionPtr reset_after_;
   std::set<std::string> read_by_reset_;
@@ -263,7 +265,8 @@ Result<OperatorPtr> make_shared_window_streamstats(OperatorPtr input,
   for (const spl2::Aggregate& aggregate : command.aggregates) columns.insert(aggregate.output);
   if (command.reset_after) after = TRY(compile(*command.reset_after, context.now_ns, columns));
   return OperatorPtr(std::make_unique<SharedWindowStreamstats>(
-      std::move(input), std::move(spec), command, std::move(before), std::move(after), execution));
+      std::move(input), std::move(spec), command, context.command_span, std::move(before),
+      std::move(after), execution));
 }
 
 }  // namespace lynxdb::query

@@ -63,7 +63,7 @@ struct ToTransform {
     return make_lookup(command, context.lookups, context.command_span);
   }
   Result<TransformPtr> operator()(const spl2::IplocationCommand& command) const {
-    return make_iplocation(command, context.lookups);
+    return placed(make_iplocation(command, context.lookups), context.command_span);
   }
   Result<TransformPtr> operator()(const spl2::RegexCommand& command) const {
     return make_regex(command);
