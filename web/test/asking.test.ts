@@ -31,6 +31,7 @@ suite(
     visit("the query has colours, Enter runs it and Shift-Enter breaks the line", async (me) => {
       await me.finds(LOGS.length);
       await me.press("/");
+      await me.editorTakesFocus();
       await me.page.keyboard.type("level=error");
       await me.press("Shift+Enter");
       await me.page.keyboard.type("| head 3");
@@ -72,6 +73,7 @@ suite(
           await becomes(() => me.page.locator(".stand-in").innerText(), "cabins");
           assert.equal(await me.editor.count(), 0);
           await reach();
+          await me.editorTakesFocus();
           await me.press("End");
           await me.page.keyboard.type(" left");
           assert.equal(await me.query(), "cabins left");

@@ -111,6 +111,11 @@ export class Visitor {
     await becomes(() => this.page.locator(".busy-bar.on, .stale").count(), 0);
   }
 
+  /** The first focus waits for the editor's code to run. */
+  async editorTakesFocus() {
+    await becomes(() => this.editor.evaluate((element) => element.matches(":focus")), true);
+  }
+
   async run(query: string) {
     await this.editor.fill(query);
     await this.press("Enter");
