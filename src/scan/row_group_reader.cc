@@ -54,7 +54,8 @@ class RowGroupReader final : public UnitReader {
   void keep_first(std::size_t count, query::RowMask& mask) const override {
     if (!mask.any()) return;
     std::size_t row = mask.begin_row();
-    for (; row < mask.rows() && count > 0; ++row) count -= mask.test(row) ? 1 : 0;
+    for (const std::size_t end = mask.end_row(); row < end && count > 0; ++row)
+      count -= mask.test(row) ? 1 : 0;
     mask.keep_stretch(0, row);
   }
 

@@ -60,7 +60,7 @@ class Stored {
                .index = index,
                .row_group_rows = row_group_rows_,
                .indexes_values = true,
-               .chunk_version_max = segment::ChunkVersion::kUpperHex,
+               .chunk_version_max = segment::ChunkVersion::kNewest,
                .records_attached = batch.find(event::kAttachedNames) != nullptr});
     LYNXDB_CHECK(writer.add(batch.take(newest_first(batch))).has_value());
     const auto info = writer.finish(

@@ -39,7 +39,7 @@ void put_head(ChunkVersion version, std::size_t rows, std::span<const std::strin
 Result<Head> take_head(base::ByteReader& in) {
   const auto version = in.fixed<std::uint8_t>();
   if (!in.failed() && (ChunkVersion{version} < ChunkVersion::kFirst ||
-                       ChunkVersion{version} > ChunkVersion::kUpperHex)) {
+                       ChunkVersion{version} > ChunkVersion::kNewest)) {
     return corrupt("a column chunk of unknown version " + std::to_string(version));
   }
   Head head;

@@ -42,12 +42,16 @@ enum class ChunkVersion : std::uint8_t {
   kFirst = 1,
   kFractionDigits = 2,  // Of floats. Columns have them only where this version may be written.
   kUpperHex = 3,
+  kSerialIds = 4,
+  kNewest = kSerialIds,
 };
 
 // Of a chunk that is being written: which forms it may take, and which it has taken.
 struct VersionRange {
   ChunkVersion max = ChunkVersion::kFirst;
   ChunkVersion needed = ChunkVersion::kFirst;
+
+  void require(ChunkVersion version) { needed = version > needed ? version : needed; }
 };
 
 struct ChunkOptions {

@@ -66,6 +66,17 @@ Value guid(Random& random, std::size_t) {
   return id(random, SIZE_MAX, "{XXXXXXXX-XXXX-XXXX-XXXX-XXXXXXXXXXXX}");
 }
 
+// The id of an event in a request, as a server makes it.
+Value serial_id(std::size_t request, std::size_t event) {
+  Random of_request(request);
+  const std::uint64_t high = of_request();
+  std::uint64_t low = of_request() / 2 + event;
+  std::string text(26, '0');
+  for (std::size_t i = text.size(); i-- > 0; low = i == 13 ? high : low / 32)
+    text[i] = "0123456789ABCDEFGHJKMNPQRSTVWXYZ"[low % 32];
+  return Value::string(std::move(text));
+}
+
 Value any_scalar(Random& random, std::size_t row) {
   switch (random() % 6) {
     case 0:
@@ -157,6 +168,11 @@ const Shape kShapes[] = {
        return id(r, SIZE_MAX,
                  "parent of the span: " + std::string(38, 'x') + "/" + std::string(16, 'x') + "!");
      }},
+    {"serial ids", [](Random&, std::size_t row) { return serial_id(row / 500, 500 - row % 500); }},
+    {"serial ids of interleaved requests",
+     [](Random& r, std::size_t row) { return serial_id(row / 100 + r() % 5, r() % 40'000); }},
+    {"serial ids among others",
+     [](Random& r, std::size_t row) { return row == 2000 ? word(r, 9) : serial_id(1, row); }},
     {"lists of ints",
      [](Random& r, std::size_t) {
        return Value::list(std::vector<Value>(r() % 4, Value::integer(static_cast<int>(r() % 9))));
@@ -181,7 +197,7 @@ ColumnPtr make(const Shape& shape, std::size_t rows, unsigned null_share) {
 }
 
 std::string encoded(const Column& column, Compression compression = Compression::kZstd) {
-  return encode_chunk(column, {.compression = compression, .version_max = ChunkVersion::kUpperHex})
+  return encode_chunk(column, {.compression = compression, .version_max = ChunkVersion::kNewest})
       .bytes;
 }
 
@@ -490,14 +506,23 @@ TEST_P(Chunk, IsNeverReadOutsideItsBytes) {
   }
 }
 
+TEST(Chunk, StoresSerialIdsInLessThanAByteFromVersion4) {
+  constexpr std::size_t kRows = 20'000;
+  const Shape ids{"", [](Random&, std::size_t row) { return serial_id(row / 500, kRows - row); }};
+  const ColumnPtr column = make(ids, kRows, 0);
+  EXPECT_EQ(encoded(*column)[0], 4);
+  EXPECT_LT(encoded(*column).size(), kRows / 4);
+  EXPECT_EQ(encode_chunk(*column, {.version_max = ChunkVersion::kUpperHex}).bytes[0], 1);
+}
+
 TEST(Chunk, NamesAnUnknownVersion) {
   std::string bytes = encoded(*Column::ints({1}));
-  bytes[0] = 4;
+  bytes[0] = 5;
   bytes.resize(bytes.size() - 4);
   base::put_fixed(base::crc32c(bytes), bytes);
   const auto back = decode_chunk(bytes, nullptr);
   ASSERT_FALSE(back.has_value());
-  EXPECT_THAT(back.error().message, testing::HasSubstr("unknown version 4"));
+  EXPECT_THAT(back.error().message, testing::HasSubstr("unknown version 5"));
 }
 
 // --- Statistics ----------------------------------------------------------------------------------

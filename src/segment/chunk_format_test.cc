@@ -62,7 +62,7 @@ ColumnPtr lines() {
 
 void expect_worked(const std::string& shown, const Column& column) {
   const std::string written = encode_chunk(column, {.compression = Compression::kNone,
-                                                    .version_max = ChunkVersion::kUpperHex})
+                                                    .version_max = ChunkVersion::kNewest})
                                   .bytes;
   EXPECT_EQ(testing::PrintToString(written), testing::PrintToString(shown));
   const auto back = decode_chunk(shown, nullptr);
@@ -75,13 +75,17 @@ void expect_worked(const std::string& shown, const Column& column) {
 
 TEST(ChunkFormat, IsWrittenAsItsPageShows) {
   const std::vector<std::string> shown = worked_bytes();
-  ASSERT_EQ(shown.size(), 6U);
+  ASSERT_EQ(shown.size(), 7U);
   expect_worked(shown[0], *Column::ints({200, 404, 200, 503}));
   expect_worked(shown[1], *levels());
   expect_worked(shown[2], *lines());
   expect_worked(shown[3], *Column::floats({0.01, 0.25, 0.123}, {}, {3, 3, 0}));
   expect_worked(shown[4], *Column::floats({3.9, 3.1, 3.1}, {}, {0, 2, 0}));
   expect_worked(shown[5], *upper_case_ids());
+  expect_worked(shown[6],
+                *Column::strings({"01KDT3W9V2Q5N7XB4M6RZJ8H10", "01KDT3W9V2Q5N7XB4M6RZJ8H0Z",
+                                  "01KDT3W9V2Q5N7XB4M6RZJ8H0Y", "01KDT3W9V2Q5N7XB4M6RZJ8H0V"},
+                                 {}));
 }
 
 }  // namespace

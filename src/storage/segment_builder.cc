@@ -52,6 +52,8 @@ SegmentBuilder::SegmentBuilder(const SegmentContext& context, SegmentPlan plan, 
   writer.indexes_values = plan_.feature_level >= base::FeatureLevel::kExactCounts;
   if (plan_.feature_level >= base::FeatureLevel::kUpperCaseIds)
     writer.chunk_version_max = segment::ChunkVersion::kUpperHex;
+  if (plan_.feature_level >= base::FeatureLevel::kShipperEvents)
+    writer.chunk_version_max = segment::ChunkVersion::kSerialIds;
   writer_ = std::make_unique<segment::SegmentWriter>(sink_, std::move(writer));
 }
 

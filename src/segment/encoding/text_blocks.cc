@@ -13,6 +13,9 @@ namespace lynxdb::segment {
 namespace {
 
 constexpr std::size_t kBlockBytes = std::size_t{64} << 10U;
+// Reading one string cuts its whole block, so blocks of short strings end sooner.
+constexpr std::size_t kBlockStrings = 1024;
+constexpr std::size_t kBlockBytesMin = std::size_t{8} << 10U;
 
 // Cuts `text` into the strings of one block. False when they are not as long as the block.
 bool cut(const char* text, std::size_t size, std::span<const std::int64_t> lengths,
@@ -45,7 +48,9 @@ void put_text_blocks(std::span<const std::string_view> values, Compression compr
     lengths.push_back(static_cast<std::int64_t>(values[i].size()));
     prefetch_text(values, i);
     text += values[i];
-    if (text.size() < kBlockBytes && i + 1 < values.size()) continue;
+    const bool is_full =
+        text.size() >= (i + 1 - first >= kBlockStrings ? kBlockBytesMin : kBlockBytes);
+    if (!is_full && i + 1 < values.size()) continue;
     put_compressed(text, compression, blocks.emplace_back());
     blocks_bytes += blocks.back().size();
     text.clear();

@@ -1,4 +1,4 @@
-// Strings of any kind: their lengths, and their bytes in compressed blocks of about 64 KB, so that
+// Strings of any kind: their lengths, and their bytes in compressed blocks of 8 to 64 KB, so that
 // a single row costs no more than one block.
 //
 //   text_blocks := integers blocks:varint integers block * blocks

@@ -15,6 +15,7 @@ namespace {
 constexpr std::uint8_t kBlocks = 0;
 constexpr std::uint8_t kDictionary = 1;
 constexpr std::uint8_t kTemplates = 2;
+constexpr std::uint8_t kSerials = 3;
 
 using Strings = std::span<const std::string_view>;
 
@@ -31,8 +32,17 @@ void put_blocks_or_templates(Strings values, const TextOptions& options, TextFor
     out.push_back(static_cast<char>(kTemplates));
     out += templates->bytes;
     if (options.used_siblings != nullptr) *options.used_siblings = templates->used_siblings;
-    if (templates->has_upper_hex) options.version->needed = ChunkVersion::kUpperHex;
+    if (templates->has_upper_hex) options.version->require(ChunkVersion::kUpperHex);
     return;
+  }
+  if (forms.is_outermost() && options.version != nullptr &&
+      options.version->max >= ChunkVersion::kSerialIds) {
+    if (const auto serials = encode_serial_texts(values, options.compression)) {
+      out.push_back(static_cast<char>(kSerials));
+      out += *serials;
+      options.version->require(ChunkVersion::kSerialIds);
+      return;
+    }
   }
   out.push_back(static_cast<char>(kBlocks));
   put_text_blocks(values, options.compression, out);
@@ -159,6 +169,10 @@ Result<Texts> Texts::parse(base::ByteReader& in, std::size_t count, TextForms fo
         std::make_shared<Templates>(TRY(Templates::parse(in, count, forms.dictionary, siblings)));
     return result;
   }
+  if (form == kSerials && forms.is_outermost()) {
+    result.serials_ = std::make_shared<SerialTexts>(TRY(SerialTexts::parse(in, count)));
+    return result;
+  }
   return corrupt("unknown form of strings");
 }
 
@@ -167,6 +181,7 @@ Result<TextValues> Texts::dictionary() const { return entries_->all({}); }
 Result<TextValues> Texts::all(const Siblings& siblings) const {
   if (keeps_all()) return kept_->texts;
   if (blocks_) return blocks_->all();
+  if (serials_ != nullptr) return serials_->all();
   if (templates_ != nullptr) return templates_->all(siblings);
   TextValues entries = TRY(dictionary());
   const std::vector<std::uint32_t> codes = TRY(codes_->all());
@@ -180,6 +195,7 @@ Result<TextValues> Texts::all(const Siblings& siblings) const {
 Result<TextValues> Texts::at(std::span<const std::uint32_t> rows, const Siblings& siblings) const {
   if (std::optional<TextValues> kept = kept_at(rows)) return *std::move(kept);
   if (blocks_) return blocks_->at(rows);
+  if (serials_ != nullptr) return serials_->at(rows);
   if (templates_ != nullptr) return templates_->at(rows, siblings);
   std::vector<std::uint32_t> codes = TRY(codes_->at(rows));
   const bool most = rows.size() >= std::max(codes_->size() / 16, entry_count_ / 6);
@@ -260,11 +276,11 @@ Result<TextHits> Texts::hits_of_entries(const LiteralQuery& query, Crossings cro
 Result<TextHits> Texts::hits(const LiteralQuery& query, Stretch stretch,
                              std::span<const TextHits* const> siblings,
                              std::span<const std::uint32_t> rows, Crossings crossings) const {
-  if (!stretch.only.empty() && (blocks_ || entry_count_ > 4 * stretch.only.size()))
+  if (!stretch.only.empty() && (blocks_ || serials_ || entry_count_ > 4 * stretch.only.size()))
     return hits_of_few(query, stretch, crossings);
   if (blocks_) return hits_in_blocks(query, stretch, crossings);
   if (templates_ != nullptr) return templates_->hits(query, stretch, siblings, rows);
-  if (entry_count_ > stretch.size())
+  if (serials_ != nullptr || entry_count_ > stretch.size())
     return query.hits_of(TRY(at(places(stretch), {})).values, crossings);
   const TextHits entries = TRY(hits_of_entries(query, crossings));
   if (!entries.any()) return TextHits::none();

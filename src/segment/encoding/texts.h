@@ -1,8 +1,9 @@
 // Strings in the form that suits them.
 //
 //   texts := 0 text_blocks                       text_blocks.h
-//          | 1 size:varint texts codes           distinct strings ascending (no dictionary),
-//          codes.h | 2 templates                         templates.h
+//          | 1 size:varint texts codes           distinct strings ascending (no dictionary)
+//          | 2 templates                         templates.h
+//          | 3 serials                           serial_texts.h
 #pragma once
 
 #include <cstdint>
@@ -18,6 +19,7 @@
 #include "segment/chunk_codec.h"
 #include "segment/encoding/codes.h"
 #include "segment/encoding/distinct_texts.h"
+#include "segment/encoding/serial_texts.h"
 #include "segment/encoding/siblings.h"
 #include "segment/encoding/templates.h"
 #include "segment/encoding/text_blocks.h"
@@ -30,6 +32,8 @@ namespace lynxdb::segment {
 struct TextForms {
   bool dictionary = true;
   bool templates = true;
+
+  bool is_outermost() const { return dictionary && templates; }
 };
 
 struct TextOptions {
@@ -114,6 +118,7 @@ class Texts {
   std::size_t entry_count_ = 0;
   std::shared_ptr<const Texts> entries_;
   std::shared_ptr<const Templates> templates_;
+  std::shared_ptr<const SerialTexts> serials_;
 };
 
 }  // namespace lynxdb::segment
