@@ -92,7 +92,7 @@ void QuantileSketch::add_cell(double low, double high, std::uint64_t count) {
   cell = {key, count, low + 0.0, high + 0.0};
   ++cells_;
   while (cells_ > kCellsMax) coarsen_to(shift_ >= kFineShift ? shift_ + 1 : needed_shift());
-  if (cells_ * 2 > slots_.size()) grow();
+  if (cells_ * 2 > slots_.size()) reserve(cells_);
 }
 
 void QuantileSketch::add(std::span<const double> values) {
@@ -133,8 +133,9 @@ std::size_t QuantileSketch::add_to_known_cells(std::span<const double> values,
   return i;
 }
 
-void QuantileSketch::grow() {
-  std::vector<Cell> old(slots_.size() * 2);
+void QuantileSketch::reserve(std::size_t cells) {
+  if (cells * 2 <= slots_.size()) return;
+  std::vector<Cell> old(std::bit_ceil(cells * 2));
   old.swap(slots_);
   for (const Cell& cell : old)
     if (cell.count != 0) slot_of(cell.key) = cell;
@@ -176,7 +177,12 @@ void QuantileSketch::coarsen_to(unsigned shift) {
 }
 
 void QuantileSketch::merge(const QuantileSketch& other) {
+  if (count_ == 0 && other.shift_ >= shift_) {
+    *this = other;
+    return;
+  }
   if (other.shift_ > shift_) coarsen_to(other.shift_);
+  reserve(other.cells_);
   for (const Cell& cell : other.slots_)
     if (cell.count != 0) add_cell(cell.min, cell.max, cell.count);
 }
@@ -264,6 +270,7 @@ Result<> QuantileSketch::decode(std::string_view& bytes) {
   const std::uint64_t cells = TRY(get_varint(bytes));
   if (shift > 63 || cells > kCellsMax) return corrupt_state();
   shift_ = static_cast<unsigned>(shift);
+  reserve(cells);
   for (std::uint64_t i = 0; i < cells; ++i) {
     const std::uint64_t count = TRY(get_varint(bytes));
     const double min = TRY(get_float(bytes));

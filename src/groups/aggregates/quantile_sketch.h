@@ -62,7 +62,7 @@ class QuantileSketch {
   static std::size_t find_slot(const Cell* slots, std::size_t mask, unsigned shift,
                                std::uint64_t key);
   Cell& slot_of(std::uint64_t key);
-  void grow();
+  void reserve(std::size_t cells);
   void coarsen_to(unsigned shift);
   unsigned needed_shift() const;
   std::vector<Cell> sorted_cells() const;
