@@ -90,10 +90,14 @@ panels:
     query: FROM * | search {events} | stats count by {status} | sort -count | head 10
     width: 4
   - title: Top paths
-    query: FROM * | search {events} | stats count by {path} | sort -count | head 10
+    query: |-
+      FROM * | search {events}
+      | eval path = replace({path}, "[?].*", "") | stats count by path | sort -count | head 10
     width: 4
   - title: Paths with server errors
-    query: FROM * | search {events} {status}>=500 | stats count by {path} | sort -count | head 10
+    query: |-
+      FROM * | search {events} {status}>=500
+      | eval path = replace({path}, "[?].*", "") | stats count by path | sort -count | head 10
     width: 4
   - title: Top clients
     query: FROM * | search {events} | stats count by {client} | sort -count | head 10
@@ -152,7 +156,7 @@ description: What each index, source and API key has sent, by time of arrival
 since: 24h
 refresh: 1m
 panels:
-  - title: Stored
+  - title: Text size
     description: The size of the log lines before compression
     query: FROM _usage | stats sum(bytes) AS size
     unit: bytes

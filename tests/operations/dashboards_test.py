@@ -78,7 +78,7 @@ def check_builtins(db):
     db.post("/api/v1/ingest?index=shop", LINES)
     assert names(db) == ["ingest-volume", "usage"]
     now = time.strftime("%d/%b/%Y:%H:%M:%S +0000", time.gmtime(time.time() - 60))
-    db.post("/api/v1/ingest?index=web", "".join(f'10.0.0.{n} - - [{now}] "GET /{n % 2} HTTP/1.1" {status} 10\n'
+    db.post("/api/v1/ingest?index=web", "".join(f'10.0.0.{n} - - [{now}] "GET /{n % 2}?{n} HTTP/1.1" {status} 10\n'
                                                 for n, status in enumerate([200, 200, 404, 500])))
     pod = {"_time": int(time.time()) - 60, "k8s.namespace.name": "prod", "k8s.pod.name": "a-1", "host": "node-1",
            "k8s.container.name": "a", "message": "failed"}
@@ -96,6 +96,7 @@ def check_builtins(db):
         for panel, result in zip(panels, results):
             assert result["data"].get("rows") or result["data"]["events"], (name, panel, result)
             assert panel["title"] not in figures or figure(result) == figures[panel["title"]], (name, panel, result)
+            assert panel["title"] != "Top paths" or result["data"]["rows"] == [["/0", 2], ["/1", 2]], result
         assert all("data" in result for result in results), results
     call(db, "PUT", "/errors", {"dashboard": "errors"}, {"If-None-Match": "*"})
     assert not call(db, "GET", "/errors")["builtin"] and names(db).count("errors") == 1
@@ -218,6 +219,9 @@ def check_command_line(db):
     text = lynxdb(db, "dashboards", "show", "shop")
     assert f"Slow requests\n  {sum(event['ms'] > 500 for event in EVENTS)}\n" in text and "█" in text, text
     assert "Events\n  500\n" in lynxdb(db, "dashboards", "show", "ingest-volume", "shop.log")
+    Path(db.directory, "typo.yaml").write_text(SHOP.replace("$slow", "$slwo", 1))
+    for files in ([], ["shop.log"]):
+        assert "no variable is named 'slwo'" in lynxdb(db, "dashboards", "show", "typo.yaml", *files)
     assert "its variables: slow" in lynxdb(db, "dashboards", "show", "shop", "--var", "fast=1", code=2)
     assert json.loads(lynxdb(db, "cache", "stats"))["capacity_bytes"] == 128 << 20
     assert "removed_bytes" in lynxdb(db, "cache", "clear")

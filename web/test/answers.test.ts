@@ -254,7 +254,10 @@ suite(
       await me.run("FROM rollouts");
       await me.click("What changed?");
       const first = me.page.locator(".newcomer").first();
-      await comesToMatch(() => first.innerText(), /rollout finished build=5\.2\.0\s+1 earlier$/);
+      await comesToMatch(
+        () => first.innerText(),
+        /rollout finished build=5\.2\.0\s+seen 1 time before$/,
+      );
       await me.checkAccessibility("rare messages", ".results");
       await first.click();
       await me.finds(rollouts.length);

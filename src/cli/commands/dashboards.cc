@@ -130,6 +130,8 @@ int show_dashboard(Session session) {
       return resolved.error().code == ErrorCode::kInvalidArgument ? kExitUsage : kExitFailure;
     }
     input = *std::move(resolved);
+    if (!files_have_rows(session, *input, "| head 1"))
+      session.console.hint("the input has no events; to show a server's events, pass --server");
   } else if (const Result<> allowed = refuse_input_flags(session); !allowed) {
     return usage_error(session, allowed.error());
   }

@@ -247,8 +247,8 @@ std::string panel_text(const Session& session, const dashboards::Panel& panel,
       panel.type.empty() ? json_string_member(result, "panel_type") : panel.type;
   std::string text = data_text(session, panel, type, json_member(result, "data").value_or("{}"));
   const std::string meta = json_member(result, "meta").value_or("{}");
-  if (session.arguments.verbose)
-    for (const std::string& hint : json_elements(json_member(meta, "hints").value_or("")))
+  for (const std::string& hint : json_elements(json_member(meta, "hints").value_or("")))
+    if (session.arguments.verbose || hint.starts_with("\"no variable is named"))
       text += "  hint: " + panel_cell_text(hint) + "\n";
   return heading + text;
 }

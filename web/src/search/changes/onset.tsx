@@ -4,7 +4,7 @@ import { useState } from "preact/hooks";
 import { now } from "../../api/http";
 import { rowsOf, runQuery } from "../../api/search";
 import { cell, numberOf, type Row, textOf } from "../../api/values";
-import { counted, rounded } from "../../format/number";
+import { counted } from "../../format/number";
 import { iso, moment } from "../../format/time";
 import { piped, withCommand } from "../../spl/pipeline";
 import { useLoad } from "../../state/load";
@@ -60,7 +60,7 @@ function noteOf({ phase, host, hosts, count, previous }: Message): string {
   const origin = hosts > 1 && !isOneEvent ? counted(hosts, "host") : host.slice(0, 40);
   const frequency =
     previous > 0
-      ? `${rounded(previous)} earlier`
+      ? `seen ${counted(previous, "time")} before`
       : count > 1
         ? counted(count, "event")
         : "first time";

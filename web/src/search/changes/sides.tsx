@@ -55,6 +55,7 @@ export function Sides({
       ) : (
         <span class="faint">Drag over the histogram to compare a time range instead.</span>
       )}
+      <span class="faint">Percentages are of the events that have the field.</span>
       {isWidened && (
         <span class="faint">
           Your filters are ignored because they leave too few events to compare.
