@@ -219,7 +219,8 @@ def check_command_line(db):
     text = lynxdb(db, "dashboards", "show", "shop")
     assert f"Slow requests\n  {sum(event['ms'] > 500 for event in EVENTS)}\n" in text and "█" in text, text
     assert "Events\n  500\n" in lynxdb(db, "dashboards", "show", "ingest-volume", "shop.log")
-    Path(db.directory, "typo.yaml").write_text(SHOP.replace("$slow", "$slwo", 1))
+    Path(db.directory, "typo.yaml").write_text(
+        "dashboard: typo\nvariables: {slow: 5}\npanels: [query: ms>$slwo]\n")
     for files in ([], ["shop.log"]):
         assert "no variable is named 'slwo'" in lynxdb(db, "dashboards", "show", "typo.yaml", *files)
     assert "its variables: slow" in lynxdb(db, "dashboards", "show", "shop", "--var", "fast=1", code=2)
