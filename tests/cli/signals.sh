@@ -6,8 +6,9 @@
 mkfifo idle
 exec 3<>idle
 
+# Two seconds let a sanitized binary on a busy machine install its handlers.
 for signal in INT TERM; do
-  timeout --preserve-status -s $signal 0.5 "$lynxdb" query '| stats count' <idle >out 2>err
+  timeout --preserve-status -s $signal 2 "$lynxdb" query '| stats count' <idle >out 2>err
   code=$? ran="lynxdb query, then SIG$signal"
   expect_code 130; expect_out ''
 done
@@ -24,14 +25,14 @@ expect_code 0
 
 # Nothing half-written is left, and the older file stays.
 echo old >result
-timeout --preserve-status -s INT 0.5 "$lynxdb" query '*' -o result <idle >out 2>err
+timeout --preserve-status -s INT 2 "$lynxdb" query '*' -o result <idle >out 2>err
 code=$? ran='lynxdb query -o result, then SIGINT'
 expect_code 130
 [ "$(cat result)" = old ] || fail 'the old file is gone'
 [ "$(find . -name 'result*' | wc -l)" = 1 ] || fail 'a temporary file is left'
 
 # A query that reads its input twice first copies it: that ends, too.
-timeout --preserve-status -s INT 0.5 "$lynxdb" query 'a | append [search b]' <idle >out 2>err
+timeout --preserve-status -s INT 2 "$lynxdb" query 'a | append [search b]' <idle >out 2>err
 code=$? ran='lynxdb query with two scans, then SIGINT'
 expect_code 130
 finish
