@@ -33,6 +33,11 @@ std::int64_t counter_of(std::string_view text) {
   return counter;
 }
 
+// A damaged position wraps around, and is then refused.
+void add_row(std::uint64_t row, std::int64_t& position) {
+  position = static_cast<std::int64_t>(static_cast<std::uint64_t>(position) + row);
+}
+
 // Stems are numbered as they first appear, so that positions rise with the rows.
 struct SplitSerials {
   std::vector<std::string_view> stems;
@@ -83,11 +88,13 @@ std::optional<std::string> encode_serial_texts(std::span<const std::string_view>
     sizes.push_back(split->highest[i] - split->lowest[i] + 1);
     starts.push_back(starts.back() + sizes.back());
   }
-  // Counters fall, because rows are stored newest first.
+  // Counters fall, because rows are stored newest first. Less its row, the position of consecutive
+  // ids is one run.
   std::vector<std::int64_t> positions = std::move(split->counter_of_row);
   for (std::size_t row = 0; row < positions.size(); ++row) {
     const std::uint32_t stem = split->stem_of_row[row];
-    positions[row] = starts[stem] + split->highest[stem] - positions[row];
+    positions[row] =
+        starts[stem] + split->highest[stem] - positions[row] - static_cast<std::int64_t>(row);
   }
   std::string out;
   base::put_varint(sizes.size(), out);
@@ -127,11 +134,14 @@ Result<SerialTexts> SerialTexts::parse(base::ByteReader& in, std::size_t count) 
 Result<TextValues> SerialTexts::all() const {
   std::vector<std::int64_t> positions(positions_.size());
   TRY(positions_.decode(positions));
+  for (std::size_t row = 0; row < positions.size(); ++row) add_row(row, positions[row]);
   return render(positions);
 }
 
 Result<TextValues> SerialTexts::at(std::span<const std::uint32_t> rows) const {
-  return render(TRY(positions_.at(rows)));
+  std::vector<std::int64_t> positions = TRY(positions_.at(rows));
+  for (std::size_t i = 0; i < rows.size(); ++i) add_row(rows[i], positions[i]);
+  return render(positions);
 }
 
 Result<TextValues> SerialTexts::render(std::span<const std::int64_t> positions) const {
