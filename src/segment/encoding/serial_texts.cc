@@ -60,7 +60,7 @@ std::optional<SplitSerials> split_serials(std::span<const std::string_view> valu
       number = entry->second;
       if (is_new) {
         // Random ids have a stem each.
-        if (4 * number > 3 * std::max(split.stem_of_row.size(), kSerialSampleRows))
+        if (4 * split.stems.size() > 3 * std::max(split.stem_of_row.size(), kSerialSampleRows))
           return std::nullopt;
         split.stems.push_back(stem);
         split.lowest.push_back(counter);
