@@ -256,7 +256,7 @@ suite(
       const first = me.page.locator(".newcomer").first();
       await comesToMatch(
         () => first.innerText(),
-        /rollout finished build=5\.2\.0\s+seen 1 time before$/,
+        /rollout finished build=5\.2\.0\s+seen once before$/,
       );
       await me.checkAccessibility("rare messages", ".results");
       await first.click();

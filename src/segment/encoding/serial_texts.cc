@@ -88,8 +88,8 @@ std::optional<std::string> encode_serial_texts(std::span<const std::string_view>
     sizes.push_back(split->highest[i] - split->lowest[i] + 1);
     starts.push_back(starts.back() + sizes.back());
   }
-  // Counters fall, because rows are stored newest first. Less its row, the position of consecutive
-  // ids is one run.
+  // Counters fall, because rows are stored newest first. Subtracting the row number turns
+  // consecutive ids into a run of equal values.
   std::vector<std::int64_t> positions = std::move(split->counter_of_row);
   for (std::size_t row = 0; row < positions.size(); ++row) {
     const std::uint32_t stem = split->stem_of_row[row];

@@ -60,7 +60,7 @@ function noteOf({ phase, host, hosts, count, previous }: Message): string {
   const origin = hosts > 1 && !isOneEvent ? counted(hosts, "host") : host.slice(0, 40);
   const frequency =
     previous > 0
-      ? `seen ${counted(previous, "time")} before`
+      ? `seen ${previous === 1 ? "once" : counted(previous, "time")} before`
       : count > 1
         ? counted(count, "event")
         : "first time";
