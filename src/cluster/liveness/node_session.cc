@@ -69,7 +69,7 @@ milliseconds NodeSession::step() {
     noted_.clear();
     return life ? options_.heartbeat_interval : milliseconds(0);
   }
-  note(done.error());
+  note(std::move(done).error().in(life ? "heartbeat failed, retrying" : "cannot register yet"));
   return kRetryPause;
 }
 
