@@ -63,6 +63,9 @@ int show(const Session& session, const std::vector<RebuildSource>& sources) {
 Result<RebuildSource> choose(std::vector<RebuildSource> sources, const std::string& cluster_id) {
   if (cluster_id.empty()) {
     std::erase_if(sources, [](const RebuildSource& source) { return !source.goes_on_as.empty(); });
+    // Nodes that started too early form a cluster without events, which may have been provisioned.
+    const auto is_empty = [](const RebuildSource& source) { return source.state.segments.empty(); };
+    if (!std::ranges::all_of(sources, is_empty)) std::erase_if(sources, is_empty);
     if (sources.size() == 1) return sources.front();
     if (sources.empty())
       return Error{ErrorCode::kNotFound, "the object store holds no cluster to rebuild",

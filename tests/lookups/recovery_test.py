@@ -58,10 +58,10 @@ def tables_survive_a_restart_and_a_rebuild(binary):
         await_tables(db)
         place = Servers(db)
         place.put("users", "user\namy\n")
-        db.post("/api/v1/ingest", {"user": "amy"})  # A cluster without events is not offered for a rebuild.
         db.restart()
         place.rows('| makeresults | eval user="bob" | table user | outputlookup append=t users')
         cli(db, "cluster", "flush")  # Waits for the manifest.
+        assert not list(Path(db.directory).glob("objects/**/*.lsg")), "the table must be all there is to rebuild"
         for node in db.nodes:
             node.kill()
             node.wipe()

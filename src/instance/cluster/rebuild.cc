@@ -10,7 +10,9 @@
 
 #include "base/clock.h"
 #include "base/random_id.h"
+#include "catalog/kind.h"
 #include "cluster/liveness/port_probe.h"
+#include "metadata/lookup_tables.h"
 #include "storage/manifest/ownership.h"
 
 namespace lynxdb::instance {
@@ -55,6 +57,15 @@ Result<RebuildSource> describe(io::ObjectStore& objects, const storage::Manifest
       source.missing.push_back(segment);
   }
   return source;
+}
+
+bool is_unused(const metadata::State& state) {
+  const auto has_none = [&](const catalog::Kind& kind) {
+    return state.records.list(kind.name).empty();
+  };
+  return state.segments.empty() && state.searches.empty() &&
+         state.records.list(metadata::kLookupTableKind).empty() &&
+         std::ranges::all_of(catalog::builtin_kinds(), has_none);
 }
 
 // A successor counts once it has a manifest. Rebuilds by 0.8.0 left no fence, and are recognised by
@@ -138,7 +149,7 @@ Result<std::vector<RebuildSource>> rebuild_sources(io::ObjectStore& objects) {
     source.lease_holders =
         TRY(storage::lease_holders(objects, owners[id], base::real_clock().wall_ns()));
   }
-  std::erase_if(sources, [](const RebuildSource& source) { return source.state.segments.empty(); });
+  std::erase_if(sources, [](const RebuildSource& source) { return is_unused(source.state); });
   return sources;
 }
 

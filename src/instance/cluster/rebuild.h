@@ -29,8 +29,8 @@ struct RebuildSource {
   std::string goes_on_as{};                     // Another cluster that has its segments already.
 };
 
-// Of each cluster that has segments. Reads its manifest, and lists its objects. Errors: the
-// store's; a manifest cannot be read.
+// Of each cluster that has segments, tables or definitions. Reads its manifest, and lists its
+// objects. Errors: the store's; a manifest cannot be read.
 Result<std::vector<RebuildSource>> rebuild_sources(io::ObjectStore& objects);
 
 // Two clusters that go on from the same segments would delete them for each other. kConflict: a
