@@ -1,7 +1,9 @@
-// The fields of the first lines of an input, for advice about names that no event has.
+// The fields of the first lines of the first inputs, for advice about names that no event has.
 #pragma once
 
+#include <array>
 #include <atomic>
+#include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <string>
@@ -16,19 +18,28 @@ namespace lynxdb::query {
 // Thread-safe.
 class FieldSample {
  public:
-  // Keeps a copy of the first of these lines, unless it has lines of an earlier batch: workers
-  // come in any order.
-  void take(std::uint64_t sequence, std::string_view lines,
+  // Keeps a copy of the first of these lines, unless it has lines of an earlier batch of the same
+  // input: workers come in any order.
+  void take(std::size_t input, std::uint64_t sequence, std::string_view lines,
             const std::shared_ptr<const event::InputTraits>& traits) EXCLUDES(mutex_);
   // The names of their fields, whatever the projection of `options`.
   std::vector<std::string> names(event::ParserOptions options) const EXCLUDES(mutex_);
+  // At most 100 events of each input.
   event::EventBatch events(event::ParserOptions options) const EXCLUDES(mutex_);
 
  private:
-  std::atomic<std::uint64_t> sequence_{UINT64_MAX};  // Of the lines kept.
+  static constexpr std::size_t kInputsMax = 8;
+
+  struct FirstLines {
+    std::atomic<std::uint64_t> sequence{UINT64_MAX};
+    std::shared_ptr<std::string> lines;  // These two need mutex_.
+    std::shared_ptr<const event::InputTraits> traits;
+  };
+
+  std::vector<event::EventBatch> parse(event::ParserOptions options) const EXCLUDES(mutex_);
+
   mutable base::Mutex mutex_;
-  std::shared_ptr<std::string> lines_ GUARDED_BY(mutex_);
-  std::shared_ptr<const event::InputTraits> traits_ GUARDED_BY(mutex_);
+  std::array<FirstLines, kInputsMax> inputs_;
 };
 
 }  // namespace lynxdb::query

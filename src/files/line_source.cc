@@ -362,7 +362,7 @@ Result<event::EventBatch> LineSource::parse(Task task) {
   std::uint64_t next_sequence = ((task.sequence >> kPartBits) + 1) << kPartBits;
   std::string_view rest;
   if (!task.chunk.lines.empty()) {
-    if (wants_text_) sample_.take(task.sequence, task.chunk.lines, task.traits);
+    if (wants_text_) sample_.take(task.path, task.sequence, task.chunk.lines, task.traits);
     std::unique_ptr<event::EventParser> parser = take_parser(task.path);
     // Whoever reads the input has seen to what only its beginning may hold.
     const event::ChunkPlace place{

@@ -51,7 +51,7 @@ std::set<std::string> new_fields_of(const formats::Format& format,
   const event::ColumnPtr texts = resolve_field(sample, event::kRaw);
   const formats::Selection all;
   formats::Fields fields(all);
-  for (std::size_t row = 0; parser && row < std::min(sample.rows(), kFormatSampleRows); ++row) {
+  for (std::size_t row = 0; parser && row < sample.rows(); ++row) {
     const event::ValueView text = texts->view(row);
     fields.clear();
     if (text.type() != event::Type::kString || !(*parser)(text.as_string(), fields) ||
