@@ -131,6 +131,11 @@ groups:
         labels: {severity: warn}
         annotations:
           summary: "nothing expires until you run lynxdb restore --finish"
+      - alert: LynxdbDeleteIsStuck
+        expr: max(lynxdb_deletes_erasing_seconds) > 86400
+        labels: {severity: warn}
+        annotations:
+          summary: "a delete has been erasing for more than a day: lynxdb deletes shows what it is waiting for"
       - alert: LynxdbMergesFail
         expr: lynxdb_compaction_blocked == 1
         for: 15m

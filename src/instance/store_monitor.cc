@@ -7,6 +7,7 @@
 #include <map>
 #include <string_view>
 
+#include "base/clock.h"
 #include "instance/feature_levels.h"
 #include "metadata/deletes.h"
 #include "retention/period.h"
@@ -54,6 +55,17 @@ void write_cache(server::MetricsText& out, const io::RangeCacheStats& stats) {
   out.family("cache_bytes", "gauge", "Bytes of cached blocks.");
   out.sample(stats.memory_bytes, {{"tier", "memory"}});
   out.sample(stats.disk_bytes, {{"tier", "disk"}});
+}
+
+void write_pending_deletes(server::MetricsText& out, const metadata::State& state) {
+  const std::vector<metadata::Delete> pending = pending_deletes(state);
+  const std::int64_t now_ns = base::real_clock().wall_ns();
+  std::int64_t due_ns = now_ns;
+  for (const metadata::Delete& entry : pending)
+    if (!entry.is_undone) due_ns = std::min(due_ns, entry.erase_at_ns);
+  out.gauge("deletes_pending", "Deletes that have no receipt yet.", pending.size())
+      .gauge("deletes_erasing_seconds", "How long the oldest pending delete has been erasing.",
+             in_seconds(std::chrono::nanoseconds(now_ns - due_ns)));
 }
 
 }  // namespace
@@ -263,6 +275,7 @@ void StoreMonitor::write_metrics(server::MetricsText& out) const {
     out.gauge("retention_grace_periods", "Lowered limits and dropped indexes awaiting deletion.",
               now.history.holds.size() + now.drops.size());
   }
+  write_pending_deletes(out, view.state());
   if (sources_.objects != nullptr) write_object_store(out, sources_.objects->stats());
   if (sources_.cache != nullptr) write_cache(out, sources_.cache->stats());
 }

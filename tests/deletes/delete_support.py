@@ -2,6 +2,7 @@
 
 import json
 import random
+import re
 import subprocess
 import sys
 import time
@@ -57,6 +58,10 @@ def call(node, method, path, body=None, status=200, headers=None):
                                 {"Content-Type": "application/json", **(headers or {})}, seconds=120)
     assert code == status, (method, path, code, answer[:600])
     return json.loads(answer)["data" if code < 300 else "error"]
+
+
+def gauge(node, name):
+    return float(re.search(rf"^lynxdb_{name} (\S+)$", node.request("GET", "/metrics")[1].decode(), re.M)[1])
 
 
 def flush(db):

@@ -264,3 +264,17 @@ tests:
           - exp_labels: {instance: "b:3100", severity: page}
             exp_annotations:
               summary: "b:3100 will be unable to reconnect to its cluster: renew its certificate now"
+  - interval: 1m
+    input_series:
+      - series: 'lynxdb_deletes_erasing_seconds{instance="a:3100"}'
+        values: '86000+60x20'
+    alert_rule_test:
+      - alertname: LynxdbDeleteIsStuck
+        eval_time: 5m
+        exp_alerts: []
+      - alertname: LynxdbDeleteIsStuck
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {severity: warn}
+            exp_annotations:
+              summary: "a delete has been erasing for more than a day: lynxdb deletes shows what it is waiting for"
