@@ -79,6 +79,8 @@ def check_apply(db):
     lynxdb(db, "apply", "defs", "--yes")
     expected = {**manual, "web-*": WEB, "billing": BILLING}
     assert "2 unchanged" in lynxdb(db, "apply", "defs/all.yaml")
+    write(db, "windows.yaml", BILLING.replace("\n", "\r\n"))
+    assert "only line endings differ" in lynxdb(db, "apply", "windows.yaml", "--dry-run")
     assert "web-*" in lynxdb(db, "definitions", "list", "index")
 
     lynxdb(db, "definitions", "export", "out")

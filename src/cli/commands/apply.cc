@@ -64,7 +64,13 @@ std::string describe_apply_plan(const std::string& plan) {
     ++counts[member("action")];
     if (member("action") == "unchanged") continue;
     text += fmt::format("{} {} '{}'\n", member("action"), member("kind"), member("name"));
-    text += definition_diff(definition_lines(member("before")), definition_lines(member("after")));
+    const std::string before = member("before");
+    const std::string after = member("after");
+    const std::string diff = definition_diff(definition_lines(before), definition_lines(after));
+    if (before == after)
+      text += "  the text is the same, but `lynxdb apply` will manage it\n";
+    else
+      text += diff.empty() ? "  only line endings differ\n" : diff;
   }
   for (const std::string label : {"warning", "note"})
     for (const std::string& quoted : apply_plan_items(plan, label + "s"))
