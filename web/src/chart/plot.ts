@@ -40,6 +40,8 @@ function tickName(ms: number, stepMs: number, utc: boolean): string {
   return text.slice(11, stepMs >= 60_000 ? 16 : stepMs >= 1000 ? 19 : 23);
 }
 
+const POWERS_OF_TWO = Array.from({ length: 53 }, (_, power) => 2 ** power);
+
 /** A value between two gaps makes no line. */
 const lonePoints: uPlot.Series.Points.Filter = (plot, series, showsAll) => {
   const values = Array.from<number | null | undefined>(plot.data[series] ?? []);
@@ -108,6 +110,7 @@ export function plotOptions(current: () => TimeData, kind: ChartKind, utc: boole
         gap: 6,
         space: (_, _axis, _min, _max, height) => Math.min(28, height / 2.5),
         grid,
+        ...(current().isBinary && { incrs: POWERS_OF_TWO }),
         values: (_, ticks) => {
           const areWhole = current().series.every(({ values }) =>
             values.every((value) => (value ?? 0) % 1 === 0),

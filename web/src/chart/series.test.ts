@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { overRange, partialBuckets, stack } from "./series";
+import { overRange, partialBuckets, stack, withLastingColours } from "./series";
 
 test("a chart covers its range, also where no events are", () => {
   const data = { times: [20, 30], stepMs: 10, series: [{ name: "a", colour: "", values: [1, 2] }] };
@@ -35,4 +35,22 @@ test("a stack has a gap only where no series has a value", () => {
     [1, 0, null],
     [3, 3, null],
   ]);
+});
+
+test("a series keeps its colour when others come and go", () => {
+  const slots = new Map<string, number>();
+  const colours = (...names: string[]) =>
+    withLastingColours(
+      names.map((name) => ({ name, colour: "", values: [] })),
+      slots,
+    ).map(({ colour }) => colour);
+  assert.deepEqual(colours("error", "api", "cart"), ["--chart-error", "--chart-0", "--chart-1"]);
+  assert.deepEqual(colours("cart"), ["--chart-1"]);
+  assert.deepEqual(colours("shop", "cart", "api"), ["--chart-2", "--chart-1", "--chart-0"]);
+  for (let i = 0; i < 100; i++) {
+    const shown = colours(`pod-${i}`, `pod-${i + 1}`, "cart");
+    assert.equal(shown[2], "--chart-1");
+    assert.equal(new Set(shown).size, 3);
+  }
+  assert.equal(slots.size, 10);
 });

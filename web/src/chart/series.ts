@@ -19,6 +19,8 @@ export interface TimeData {
   overlaid?: boolean;
   /** Writes a value with its unit, for the axis and the readings. */
   format?: (value: number) => string;
+  /** The axis steps in powers of two, as bytes do. */
+  isBinary?: boolean;
 }
 
 export type ChartKind = "lines" | "areas" | "bars";
@@ -27,10 +29,34 @@ export type ChartKind = "lines" | "areas" | "bars";
 export const LEVELS = ["fatal", "error", "warn", "info", "debug", "trace"];
 const PALETTE_SIZE = 10;
 
-export function colourOf(name: string, index: number): string {
+function fixedColour(name: string): string | undefined {
   if (LEVELS.includes(name.toLowerCase())) return `--chart-${name.toLowerCase()}`;
   if (name === "NULL") return "--chart-none";
-  return name === "OTHER" ? "--chart-debug" : `--chart-${index % PALETTE_SIZE}`;
+  return name === "OTHER" ? "--chart-debug" : undefined;
+}
+
+export function colourOf(name: string, index: number): string {
+  return fixedColour(name) ?? `--chart-${index % PALETTE_SIZE}`;
+}
+
+/**
+ * Keeps the colour that each name had in earlier answers, so that a filter or a refresh does not repaint
+ * the series that remain. `slots` maps names to their places in the palette, and is updated.
+ */
+export function withLastingColours(series: Series[], slots: Map<string, number>): Series[] {
+  const names = series.map(({ name }) => name).filter((name) => !fixedColour(name));
+  for (const name of names) {
+    if (slots.has(name)) continue;
+    // A full palette gives up the place of a name that is no longer shown.
+    const absent = [...slots.keys()].find((each) => !names.includes(each));
+    const reuses = absent !== undefined && slots.size >= PALETTE_SIZE;
+    slots.set(name, (reuses ? slots.get(absent) : undefined) ?? slots.size);
+    if (reuses) slots.delete(absent);
+  }
+  return series.map((each) => ({
+    ...each,
+    colour: colourOf(each.name, slots.get(each.name) ?? 0),
+  }));
 }
 
 export const isStacked = ({ overlaid }: TimeData, kind: ChartKind) => kind !== "lines" && !overlaid;

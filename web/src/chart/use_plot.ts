@@ -35,7 +35,7 @@ export function usePlot(data: TimeData, kind: ChartKind) {
       observer.disconnect();
       made.destroy();
     };
-  }, [plotting, colours, kind, data.overlaid, theme.value, utc.value]);
+  }, [plotting, colours, kind, data.overlaid, data.isBinary, theme.value, utc.value]);
   useLayoutEffect(() => plotting && plot.current?.setData(plotting.plotData(data, kind)), [data]);
   return { frame, plot: plot.current };
 }

@@ -4,7 +4,7 @@ import { now } from "../api/http";
 import { addressOf } from "../api/search";
 import { cell, type Row, textOf } from "../api/values";
 import { LegendChart } from "../chart/legend_chart";
-import { LEVELS, overRange } from "../chart/series";
+import { LEVELS, overRange, withLastingColours } from "../chart/series";
 import { Link, searchFor } from "../editing/link";
 import { iso, moment, type Range, stamp } from "../format/time";
 import { Bars } from "../search/answer/bars";
@@ -32,7 +32,12 @@ export function searchWithin({ from, to, dialect = "" }: Answer, { q, range }: T
   return searchFor({ q, dialect, from: start === null ? "all" : iso(start), to: iso(end) });
 }
 
-export function drawingOf({ query = "", unit }: PanelSpec, answer: Answer) {
+/** `colours` lasts as long as the panel: see withLastingColours. */
+export function drawingOf(
+  { query = "", unit }: PanelSpec,
+  answer: Answer,
+  colours: Map<string, number>,
+) {
   // The server writes `drill` in the default dialect, which cannot be mixed with another.
   const search = searchQueryOf(
     query,
@@ -51,10 +56,12 @@ export function drawingOf({ query = "", unit }: PanelSpec, answer: Answer) {
     const isZero = endsInCounts(search) && !answer.data.has_more;
     // Levels stack worst first, as in the histogram. A single area is filled lightly.
     const rank = (name: string) => LEVELS.indexOf(name.toLowerCase()) + 1 || LEVELS.length + 1;
-    const series = shape.data.series.toSorted((a, b) => rank(a.name) - rank(b.name));
+    const series = withLastingColours(shape.data.series, colours).sort(
+      (a, b) => rank(a.name) - rank(b.name),
+    );
     const overlaid = shape.data.overlaid || series.length === 1;
     shape.data = overRange(
-      { ...shape.data, series, overlaid, covered, format },
+      { ...shape.data, series, overlaid, covered, format, isBinary: unit === "bytes" },
       covered,
       isZero ? 0 : null,
     );

@@ -68,7 +68,8 @@ function PanelWith({ panel, results, onZoom, tools, grip, slot }: PanelProps & {
   const { title, query, description } = panel;
   const { answer, error, isBehind } = slot;
   const [asTable, setAsTable] = useState(false);
-  const drawing = useMemo(() => answer && drawingOf(panel, answer), [answer, panel.unit]);
+  const colours = useMemo(() => new Map<string, number>(), [query]);
+  const drawing = useMemo(() => answer && drawingOf(panel, answer, colours), [answer, panel.unit]);
   const hints = answer?.meta?.hints?.map(sentence).join(" ");
   const events = answer?.drill?.query;
   const actions: Action[] = drawing
