@@ -8,6 +8,7 @@
 #include "spl2/context.h"
 #include "spl2/expansion.h"
 #include "spl2/pipeline_parser.h"
+#include "spl2/variables.h"
 
 namespace lynxdb::spl2 {
 namespace {
@@ -78,6 +79,7 @@ std::variant<Query, std::vector<ParseError>> parse_expanded(std::string_view tex
     context.fail(context.loose_subsearches.front()->span, "a subsearch cannot be used here",
                  "eval x = [ ... ] first");
   if (!context.errors.empty()) return in_text_order(std::move(context.errors));
+  hint_at_quoted_variables(context);
   query.hints = std::move(context.hints);
   query.hints_if_empty = std::move(context.hints_if_empty);
   query.needs = context.needs;

@@ -12,6 +12,9 @@
 namespace lynxdb::spl2 {
 namespace {
 
+constexpr std::string_view kUnknownVariable = "no variable is named ";
+constexpr std::string_view kQuotedVariable = "variables are not replaced inside quotes";
+
 // Empty unless [start, end) is `$name`.
 std::string_view variable_name(const Cursor& cursor, std::size_t start, std::size_t end) {
   if (cursor.at(start) != '$') return {};
@@ -40,8 +43,33 @@ const Literal* search_variable_at(Context& context, std::size_t start, std::size
   const std::string_view name = variable_name(context.cursor, start, end);
   if (value == nullptr && !name.empty() && !context.options.variables.empty())
     context.hint(context.cursor.span(start, end),
-                 fmt::format("no variable is named '{0}', so ${0} is searched for as text", name));
+                 fmt::format("{0}'{1}', so ${1} is searched for as text", kUnknownVariable, name));
   return value;
+}
+
+void hint_at_quoted_variables(Context& context) {
+  if (context.options.variables.empty()) return;
+  for (Cursor cursor(context.cursor.text()); !cursor.at_text_end();) {
+    const std::size_t start = cursor.position();
+    if (cursor.peek() != '"') {
+      cursor.seek(start + 1);
+      continue;
+    }
+    if (!cursor.read_quoted_raw()) return;
+    for (std::size_t at = start; at < cursor.position(); ++at) {
+      if (cursor.at(at) != '$') continue;
+      const std::string_view name = cursor.word_at(at + 1);
+      const std::size_t end = at + 1 + name.size();
+      // `$host$` is a token of map.
+      if (cursor.at(end) != '$' && variable_at(context, at, end) != nullptr)
+        context.hint(cursor.span(at, end),
+                     fmt::format("{}; write ${} without them", kQuotedVariable, name));
+    }
+  }
+}
+
+bool is_variable_hint(std::string_view hint) {
+  return hint.starts_with(kUnknownVariable) || hint.starts_with(kQuotedVariable);
 }
 
 ExprPtr parse_variable(Context& context) {

@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <string>
+#include <string_view>
 
 #include "spl2/ast.h"
 #include "spl2/context.h"
@@ -16,6 +17,11 @@ const Literal* variable_at(const Context& context, std::size_t start, std::size_
 
 // The same for a word of a search, where an unknown `$name` remains text and gets a hint.
 const Literal* search_variable_at(Context& context, std::size_t start, std::size_t end);
+
+// Adds a hint for each variable between double quotes, where it remains text.
+void hint_at_quoted_variables(Context& context);
+// Whether it is one of the two hints above. They reveal a mistake in the query, whatever the data.
+bool is_variable_hint(std::string_view hint);
 
 // `$name` at the cursor as a literal. Null, with an error recorded, if it has no value.
 ExprPtr parse_variable(Context& context);

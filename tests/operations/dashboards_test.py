@@ -220,9 +220,14 @@ def check_command_line(db):
     assert f"Slow requests\n  {sum(event['ms'] > 500 for event in EVENTS)}\n" in text and "█" in text, text
     assert "Events\n  500\n" in lynxdb(db, "dashboards", "show", "ingest-volume", "shop.log")
     Path(db.directory, "typo.yaml").write_text(
-        "dashboard: typo\nvariables: {slow: 5}\npanels: [query: ms>$slwo]\n")
+        "dashboard: typo\nvariables: {slow: 5}\npanels: [query: ms>$slwo, query: 'service=\"$slow\"']\n")
     for files in ([], ["shop.log"]):
-        assert "no variable is named 'slwo'" in lynxdb(db, "dashboards", "show", "typo.yaml", *files)
+        text = lynxdb(db, "dashboards", "show", "typo.yaml", *files)
+        assert "no variable is named 'slwo'" in text and "write $slow without them" in text, text
+    for stdin in ("", LINES):
+        done = subprocess.run([db.binary, "dashboards", "show", "local.yaml"], input=stdin, cwd=db.directory,
+                              env=db.environment, capture_output=True, text=True, timeout=120, check=True)
+        assert ("the input has no events" in done.stderr) == (stdin == ""), done
     assert "its variables: slow" in lynxdb(db, "dashboards", "show", "shop", "--var", "fast=1", code=2)
     assert json.loads(lynxdb(db, "cache", "stats"))["capacity_bytes"] == 128 << 20
     assert "removed_bytes" in lynxdb(db, "cache", "clear")

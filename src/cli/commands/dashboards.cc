@@ -65,7 +65,9 @@ DashboardSource find_dashboard(const Session& session, const std::string& name,
   if (is_dashboard_file(name)) return dashboard_from_file(session, name);
   if (const auto* builtin = dashboards::find_builtin(name);
       builtin != nullptr && input != nullptr) {
-    const auto text = builtin->fitting_text(std::bind_front(files_have_rows, session, *input));
+    const auto text = builtin->fitting_text([&](const std::string& probe) {
+      return files_have_rows(session, *input, probe).value_or(false);
+    });
     if (!text) session.console.hint("no event has the fields that this dashboard shows");
     return {.text = text.value_or(builtin->default_text())};
   }
@@ -130,7 +132,7 @@ int show_dashboard(Session session) {
       return resolved.error().code == ErrorCode::kInvalidArgument ? kExitUsage : kExitFailure;
     }
     input = *std::move(resolved);
-    if (!files_have_rows(session, *input, "| head 1"))
+    if (!files_have_rows(session, *input, "| head 1").value_or(true))
       session.console.hint("the input has no events; to show a server's events, pass --server");
   } else if (const Result<> allowed = refuse_input_flags(session); !allowed) {
     return usage_error(session, allowed.error());

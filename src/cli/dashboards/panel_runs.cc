@@ -199,14 +199,16 @@ PanelResults run_panels_on_files(const Session& session, const PipeInput& input,
   return results;
 }
 
-bool files_have_rows(const Session& session, const PipeInput& input, const std::string& text) {
+std::optional<bool> files_have_rows(const Session& session, const PipeInput& input,
+                                    const std::string& text) {
   const Result<query::QueryOptions> options = query_options(session);
   const auto query = parse_panel_query(session, text, {});
-  if (!options || !query) return false;
+  if (!options || !query) return std::nullopt;
   const auto running = query::start(*query, *options, open_pipe_input(input));
-  if (!running) return false;
+  if (!running) return std::nullopt;
   const auto batch = (*running)->next();
-  return batch && batch->has_value();
+  if (!batch) return std::nullopt;
+  return batch->has_value();
 }
 
 }  // namespace lynxdb::cli

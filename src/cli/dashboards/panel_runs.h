@@ -1,6 +1,7 @@
 // Runs the panels of a dashboard, on a server or over files.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -35,7 +36,8 @@ PanelResults run_panels_on_files(const Session& session, const PipeInput& input,
                                  const dashboards::Dashboard& dashboard,
                                  const PanelParameters& parameters);
 
-// Whether the query gives a row over the files.
-bool files_have_rows(const Session& session, const PipeInput& input, const std::string& text);
+// Whether the query gives a row over the files. Empty if it fails, which the panels then report.
+std::optional<bool> files_have_rows(const Session& session, const PipeInput& input,
+                                    const std::string& text);
 
 }  // namespace lynxdb::cli

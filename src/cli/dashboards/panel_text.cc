@@ -14,6 +14,7 @@
 #include "output/number_text.h"
 #include "output/terminal_text.h"
 #include "output/utf8.h"
+#include "spl2/variables.h"
 
 namespace lynxdb::cli {
 namespace {
@@ -247,9 +248,10 @@ std::string panel_text(const Session& session, const dashboards::Panel& panel,
       panel.type.empty() ? json_string_member(result, "panel_type") : panel.type;
   std::string text = data_text(session, panel, type, json_member(result, "data").value_or("{}"));
   const std::string meta = json_member(result, "meta").value_or("{}");
-  for (const std::string& hint : json_elements(json_member(meta, "hints").value_or("")))
-    if (session.arguments.verbose || hint.starts_with("\"no variable is named"))
-      text += "  hint: " + panel_cell_text(hint) + "\n";
+  for (const std::string& json : json_elements(json_member(meta, "hints").value_or(""))) {
+    const std::string hint = panel_cell_text(json);
+    if (session.arguments.verbose || spl2::is_variable_hint(hint)) text += "  hint: " + hint + "\n";
+  }
   return heading + text;
 }
 
