@@ -9,8 +9,8 @@ namespace lynxdb::query {
 void FieldSample::take(std::size_t input, std::uint64_t sequence, std::string_view lines,
                        const std::shared_ptr<const event::InputTraits>& traits) {
   constexpr std::size_t kBytes = 16U << 10U;
-  if (input >= inputs_.size()) return;
-  FirstLines& kept = inputs_[input];
+  // Later inputs share the last entry, so there is a sample even if the first ones are empty.
+  FirstLines& kept = inputs_[std::min(input, inputs_.size() - 1)];
   if (sequence >= kept.sequence.load(std::memory_order_relaxed)) return;
   // Whole lines, one at least.
   const std::size_t last = lines.substr(0, kBytes).rfind('\n');

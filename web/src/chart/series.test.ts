@@ -53,4 +53,9 @@ test("a series keeps its colour when others come and go", () => {
     assert.equal(new Set(shown).size, 3);
   }
   assert.equal(slots.size, 10);
+  const many = Array.from({ length: 25 }, (_, i) => `host-${i}`);
+  for (const name of many.slice(1)) {
+    colours(...many);
+    assert.equal(new Set(colours("host-0", name)).size, 2);
+  }
 });

@@ -45,6 +45,9 @@ export function colourOf(name: string, index: number): string {
  */
 export function withLastingColours(series: Series[], slots: Map<string, number>): Series[] {
   const names = series.map(({ name }) => name).filter((name) => !fixedColour(name));
+  // Places beyond the palette repeat its colours, which few series need not do.
+  if (names.length <= PALETTE_SIZE)
+    for (const [name, slot] of slots) if (slot >= PALETTE_SIZE) slots.delete(name);
   for (const name of names) {
     if (slots.has(name)) continue;
     // A full palette gives up the place of a name that is no longer shown.
