@@ -2,7 +2,6 @@
 
 import json
 import random
-import re
 import subprocess
 import sys
 import time
@@ -11,7 +10,7 @@ from pathlib import Path
 
 for folder in ("operations", "support"):
     sys.path.insert(0, str(Path(__file__).resolve().parent.parent / folder))
-from backup_support import Deployment, await_true, environment, run  # noqa: E402,F401
+from backup_support import Deployment, await_true, environment, metric, run  # noqa: E402,F401
 from secrets_on_disk import find_text  # noqa: E402
 
 DAY = 86400
@@ -58,10 +57,6 @@ def call(node, method, path, body=None, status=200, headers=None):
                                 {"Content-Type": "application/json", **(headers or {})}, seconds=120)
     assert code == status, (method, path, code, answer[:600])
     return json.loads(answer)["data" if code < 300 else "error"]
-
-
-def gauge(node, name):
-    return float(re.search(rf"^lynxdb_{name} (\S+)$", node.request("GET", "/metrics")[1].decode(), re.M)[1])
 
 
 def flush(db):

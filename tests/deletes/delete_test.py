@@ -5,8 +5,8 @@ import json
 import time
 from pathlib import Path
 
-from delete_support import (DAY, assert_queries, assert_rows, await_receipt, await_true, call, delete, flush, gauge,
-                            leftovers, lynxdb, make_events, run, secret_of, send, without_secret)
+from delete_support import (DAY, assert_queries, assert_rows, await_receipt, await_true, call, delete, flush, leftovers,
+                            lynxdb, make_events, metric, run, secret_of, send, without_secret)
 
 
 def finished_job(node, text):
@@ -73,7 +73,7 @@ def check_hiding_and_undo(db):
         for name, answer in other_reads(db, node, index, event_id).items():
             assert secret.encode() not in answer, (name, answer[:300])
         await_true("the index's count", lambda: listed_events(node, index) == len(kept))
-        assert (gauge(node, "deletes_pending"), gauge(node, "deletes_erasing_seconds")) == (1, 0)
+        assert (metric(node, "deletes_pending"), metric(node, "deletes_erasing_seconds")) == (1, 0)
     assert_rows(db.nodes[0], "bystander", other)
 
     later = send(db, index, make_events(index, 100, first=700))
@@ -87,7 +87,7 @@ def check_hiding_and_undo(db):
     receipt = await_receipt(db, entry)
     assert (receipt["status"], receipt["erased_events"], "filter" in receipt) == ("undone", 0, False), receipt
     call(db.nodes[0], "POST", f"deletes/{entry['id']}/erase", status=409)
-    assert gauge(db.nodes[0], "deletes_pending") == 0
+    assert metric(db.nodes[0], "deletes_pending") == 0
 
 
 def check_erasure(db):

@@ -12,7 +12,7 @@ import urllib.request
 from pathlib import Path
 
 from delete_support import (PHASES, Deployment, assert_queries, assert_rows, await_blocker, await_progress,
-                            await_receipt, await_true, call, delete, flush, gauge, leftovers, lynxdb, make_events,
+                            await_receipt, await_true, call, delete, flush, leftovers, lynxdb, make_events, metric,
                             progress, secret_of, send, without_secret)
 from backup_support import Writers, config_of, finish_cli, free_ports, held_backup, unstarted
 from cluster import check_exact, run_tests
@@ -150,7 +150,7 @@ def backup_and_restore(binary):
             began = time.time()
             call(db.nodes[0], "POST", f"deletes/{entry['id']}/erase")
             await_blocker(db, entry, "a backup")
-            assert 0 < gauge(db.nodes[0], "deletes_erasing_seconds") <= time.time() - began + 0.001
+            assert 0 < metric(db.nodes[0], "deletes_erasing_seconds") <= time.time() - began + 0.001
             release()
             finish_cli(process)
         await_receipt(db, entry)
