@@ -38,9 +38,11 @@ enum class FeatureLevel : std::uint32_t {
   // New rules for an event's host and for joining lines. Word searches also read the fields that
   // shippers send beside the line.
   kShipperEvents = 8,
+  // Release 0.10.0. docs/formats/README.md lists what it adds.
+  kLevel9 = 9,
 };
 
-inline constexpr FeatureLevel kNewestFeatureLevel = FeatureLevel::kShipperEvents;
+inline constexpr FeatureLevel kNewestFeatureLevel = FeatureLevel::kLevel9;
 
 constexpr std::uint32_t number_of(FeatureLevel level) { return static_cast<std::uint32_t>(level); }
 
