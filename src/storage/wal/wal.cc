@@ -42,7 +42,10 @@ Wal::Wal(io::FileSystem& files, std::string directory, const WalOptions& options
       writer_(std::move(writer)),
       sync_handle_(std::move(sync_handle)),
       index_(std::move(index)),
-      reader_(files) {}
+      reader_(files) {
+  const base::MutexLock lock(mutex_);
+  publish_size();
+}
 
 Result<std::unique_ptr<Wal>> Wal::open(io::FileSystem& files, std::string directory,
                                        const WalOptions& options, bool accept_damage,
@@ -80,6 +83,7 @@ Result<> Wal::append(std::span<const WalWrite> writes) {
   }
   written_total_ += writer_.size_bytes() - before;
   current_.size_bytes = writer_.size_bytes();
+  size_bytes_ += current_.size_bytes - before;
   note(writes, before);
   return {};
 }
@@ -163,6 +167,7 @@ Result<> Wal::begin_file(const std::string& path, std::uint64_t number) {
   current_ = {path, number, writer.size_bytes()};
   writer_ = std::move(writer);
   sync_handle_ = std::move(handle);
+  publish_size();
   return {};
 }
 
@@ -253,6 +258,7 @@ Result<> Wal::remove(std::span<const WalFile> files) {
     if (!removed && removed.error().code != ErrorCode::kNotFound) return removed;
     const base::MutexLock lock(mutex_);
     std::erase_if(closed_, [&](const WalFile& closed) { return closed.number == file.number; });
+    publish_size();
     const base::MutexLock index_lock(index_mutex_);
     index_.drop_before(file.number + 1);
   }
@@ -266,11 +272,11 @@ std::uint64_t Wal::current_file_bytes() const {
   return current_.size_bytes;
 }
 
-std::uint64_t Wal::size_bytes() const {
-  const base::MutexLock lock(mutex_);
+void Wal::publish_size() {
   std::uint64_t bytes = current_.size_bytes;
   for (const WalFile& file : closed_) bytes += file.size_bytes;
-  return bytes;
+  size_bytes_ = bytes;
+  file_count_ = closed_.size() + 1;
 }
 
 std::uint64_t Wal::oldest_file_number() const {
@@ -281,11 +287,6 @@ std::uint64_t Wal::oldest_file_number() const {
 std::uint64_t Wal::newest_file_number() const {
   const base::MutexLock lock(mutex_);
   return current_.number;
-}
-
-std::size_t Wal::file_count() const {
-  const base::MutexLock lock(mutex_);
-  return closed_.size() + 1;
 }
 
 }  // namespace lynxdb::storage

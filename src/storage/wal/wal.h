@@ -99,8 +99,9 @@ class Wal {
     return written_total_.load() - synced;
   }
   std::uint64_t current_file_bytes() const EXCLUDES(mutex_);
-  std::uint64_t size_bytes() const EXCLUDES(mutex_);
-  std::size_t file_count() const EXCLUDES(mutex_);
+  // These two never wait for the disk.
+  std::uint64_t size_bytes() const { return size_bytes_; }
+  std::size_t file_count() const { return file_count_; }
   // As WalFile::number.
   std::uint64_t oldest_file_number() const EXCLUDES(mutex_);
   std::uint64_t newest_file_number() const EXCLUDES(mutex_);
@@ -110,6 +111,7 @@ class Wal {
       std::vector<WalFile> closed, WalFile current, LogIndex index, io::RecordLogWriter writer,
       std::shared_ptr<io::File> sync_handle);
 
+  void publish_size() REQUIRES(mutex_);
   Result<> rotate_locked() REQUIRES(mutex_);
   Result<> begin_file(const std::string& path, std::uint64_t number) REQUIRES(mutex_);
   Result<> open_window(const LogRun& run) const REQUIRES(reader_mutex_) EXCLUDES(index_mutex_);
@@ -123,6 +125,8 @@ class Wal {
   // Of this process; both only grow.
   std::atomic<std::uint64_t> written_total_{0};
   std::atomic<std::uint64_t> synced_total_{0};
+  std::atomic<std::uint64_t> size_bytes_{0};
+  std::atomic<std::size_t> file_count_{0};
 
   // The system tells only one of two syncs through the same handle that they failed.
   base::Mutex aside_mutex_;
