@@ -4325,6 +4325,7 @@ components:
         uptime_seconds: {type: integer}
         health: {type: string, enum: [healthy, degraded, unhealthy]}
         health_reason: {type: string}
+        problems: {$ref: "#/components/schemas/Problems"}
         certificate_days_left: {type: number}
         feature_level: {type: integer}
         feature_level_newest: {type: integer}
@@ -4492,17 +4493,7 @@ components:
         ready_for_restart:
           description: All nodes are up and their replicas are in sync.
           type: boolean
-        problems:
-          type: array
-          items:
-            type: object
-            required: [cause, message]
-            properties:
-              cause: {type: string}
-              message: {type: string}
-              advice: {type: string}
-              node_id: {type: string}
-              since: {type: string, format: date-time}
+        problems: {$ref: "#/components/schemas/Problems"}
         partitions:
           type: object
           properties:
@@ -4510,6 +4501,19 @@ components:
             leaderless: {type: integer}
             under_replicated: {type: integer}
             under_min_isr: {type: integer}
+
+    Problems:
+      description: Current problems, worst first. In a cluster, those of all nodes.
+      type: array
+      items:
+        type: object
+        required: [cause, message]
+        properties:
+          cause: {type: string}
+          message: {type: string}
+          advice: {type: string}
+          node_id: {type: string}
+          since: {type: string, format: date-time}
 
     Node:
       type: object

@@ -27,6 +27,13 @@ groups:
         labels: {severity: warn}
         annotations:
           summary: "{{ $labels.cause }} {{ $labels.node }}: run lynxdb status for the impact and the remedy"
+      # The same for single servers.
+      - alert: LynxdbProblem
+        expr: lynxdb_problem unless lynxdb_cluster_problem
+        for: 2m
+        labels: {severity: warn}
+        annotations:
+          summary: "{{ $labels.cause }} {{ $labels.node }}: run lynxdb status for the impact and the remedy"
       - alert: LynxdbPartitionsWithoutLeader
         expr: max(lynxdb_cluster_leaderless_partitions) > 0
         for: 1m

@@ -4,7 +4,7 @@ lynxdb_module(instance
   SOURCES feature_levels.cc index_limit.cc instance.cc node_context.cc object_access.cc object_place.cc object_store_check.cc retry_probe.cc setup_checks.cc start_stages.cc storage_options.cc store_monitor.cc store_sink.cc unflushed_events.cc
           flush_worker.cc cluster/cluster_flush.cc
           restore_target.cc single/standalone.cc single/store_reader.cc
-          cluster/certificate_watch.cc cluster/cluster_admin.cc cluster/cluster_api.cc cluster/cluster_clock.cc cluster/cluster_instance.cc cluster/cluster_monitor.cc cluster/cluster_problems.cc
+          cluster/certificate_watch.cc cluster/cluster_admin.cc cluster/cluster_api.cc cluster/cluster_clock.cc cluster/cluster_instance.cc cluster/cluster_monitor.cc cluster/cluster_problems.cc cluster/reported_problems.cc
           cluster/cluster_reports.cc cluster/cluster_settings.cc cluster/cluster_view.cc cluster/contacts.cc cluster/copies.cc cluster/gathering_reader.cc cluster/membership.cc
           cluster/node_log.cc cluster/peers.cc cluster/power_loss.cc cluster/queries.cc cluster/rebuild.cc cluster/shared_store.cc
           cluster/shutdown_mark.cc cluster/start_checks.cc cluster/write_prospects.cc cluster/replication_change.cc cluster/zone_problem.cc

@@ -7,6 +7,7 @@
 #include <map>
 #include <string_view>
 
+#include "backup/integrity.h"
 #include "base/clock.h"
 #include "instance/feature_levels.h"
 #include "metadata/deletes.h"
@@ -69,6 +70,12 @@ void write_pending_deletes(server::MetricsText& out, const metadata::State& stat
 }
 
 }  // namespace
+
+StoreMonitor::StoreMonitor(storage::Store& store, Sources sources)
+    : store_(store),
+      sources_(std::move(sources)),
+      problems_(sources_.problems == nullptr ? own_problems_ : *sources_.problems),
+      registration_(problems_.add_scoped(std::bind_front(&StoreMonitor::check, this))) {}
 
 server::StoreStatus StoreMonitor::status() const {
   const storage::ReadView view = store_.read_view();
@@ -157,32 +164,54 @@ std::string StoreMonitor::damage() const {
   return {};
 }
 
-server::Health StoreMonitor::health() const {
-  server::Health health = own_health();
-  const auto trouble = objects_trouble();
-  if (!trouble || health.state == server::HealthState::kUnhealthy) return health;
-  const std::string effect = health.state == server::HealthState::kHealthy
-                                 ? ": events are still accepted"
-                                 : "; " + health.reason;
-  return {server::HealthState::kDegraded,
-          trouble->message + effect + "; first: " + trouble->advice};
+void StoreMonitor::check(std::vector<base::Problem>& out) const {
+  const storage::StoreStats stats = store_.stats();
+  if (auto problem = object_store_problem(stats)) out.push_back(*std::move(problem));
+  if (!stats.flush_problem.empty())
+    out.push_back({.cause = "flush_fails",
+                   .message = "flushes fail: " + stats.flush_problem,
+                   .advice = "check the disk of data_dir; events stay in the write-ahead log"});
+  const std::string verify = "run `lynxdb verify` for details and repair options";
+  if (!stats.compaction_problem.empty())
+    out.push_back({.cause = "compaction_blocked",
+                   .message = "segments cannot be merged: " + stats.compaction_problem,
+                   .advice = verify});
+  if (const std::string damage = this->damage(); !damage.empty())
+    out.push_back(
+        {.cause = "unreadable_segment", .message = "queries fail: " + damage, .advice = verify});
+  const auto found = sources_.metadata == nullptr
+                         ? std::nullopt
+                         : backup::damage_report(*sources_.metadata->state());
+  if (found)
+    out.push_back({.cause = "damaged_segments",
+                   .message = found->message,
+                   .advice = found->suggestion,
+                   .is_cluster_wide = true,
+                   .is_from_metadata = true});
+  if (stats.manifest_warning)
+    out.push_back({.cause = "manifest_size",
+                   .message = stats.manifest_warning->message,
+                   .advice = stats.manifest_warning->suggestion,
+                   .is_cluster_wide = true,
+                   .is_from_metadata = true});
 }
 
-std::optional<StoreMonitor::ObjectsTrouble> StoreMonitor::objects_trouble() const {
+std::optional<base::Problem> StoreMonitor::object_store_problem(
+    const storage::StoreStats& stats) const {
   const ObjectStoreCheck* const check = sources_.objects_check;
   if (const auto silence = check == nullptr ? std::nullopt : check->silence())
-    return ObjectsTrouble{
+    return base::Problem{
+        .cause = "object_store",
         .message = fmt::format("no access to {} ({}), so queries that need segments from it "
                                "fail, and uploads wait",
                                check->name(), silence->error.message),
         .advice = silence->error.suggestion,
         .since_ns = silence->since_ns};
-  const storage::StoreStats stats = store_.stats();
-  if (stats.upload_problem.empty() && stats.manifest_warning)
-    return ObjectsTrouble{.message = stats.manifest_warning->message,
-                          .advice = stats.manifest_warning->suggestion};
-  if (stats.upload_problem.empty()) return std::nullopt;
-  return ObjectsTrouble{
+  // An upload ends with a metadata commit, so it also fails when the object store is fine.
+  if (stats.upload_problem.empty() || (sources_.has_metadata && !sources_.has_metadata()))
+    return std::nullopt;
+  return base::Problem{
+      .cause = "object_store",
       .message = fmt::format("uploads{} fail ({}), so segments wait on this machine's disk, where "
                              "queries find them",
                              check == nullptr ? "" : " to " + check->name(), stats.upload_problem),
@@ -190,20 +219,36 @@ std::optional<StoreMonitor::ObjectsTrouble> StoreMonitor::objects_trouble() cons
                                             : stats.upload_advice};
 }
 
+std::vector<server::ClusterProblem> StoreMonitor::problems() const {
+  std::vector<server::ClusterProblem> all;
+  if (const auto found = trouble())
+    all.push_back({found->cause, sources_.node_name, std::nullopt, found->error.message,
+                   found->error.suggestion});
+  for (const base::Problem& problem : node_problems())
+    all.push_back({problem.cause, sources_.node_name, problem.since_ns, problem.message,
+                   problem.advice, problem.blocks_restart});
+  return all;
+}
+
+server::Health StoreMonitor::health() const {
+  server::Health health = own_health();
+  const std::vector<base::Problem> problems = node_problems();
+  if (problems.empty()) return health;
+  for (const base::Problem& problem : problems)
+    health.reason += (health.reason.empty() ? "" : "; ") + problem.message;
+  if (health.state == server::HealthState::kUnhealthy) return health;
+  if (health.state == server::HealthState::kHealthy) health.reason += ": events are still accepted";
+  if (!problems.front().advice.empty()) health.reason += "; first: " + problems.front().advice;
+  health.state = server::HealthState::kDegraded;
+  return health;
+}
+
 server::Health StoreMonitor::own_health() const {
   using server::HealthState;
-  if (const auto takes = store_.takes_events(); !takes) {
-    const bool may_retry = takes.error().code == ErrorCode::kOverloaded;
-    return {may_retry ? HealthState::kDegraded : HealthState::kUnhealthy, takes.error().message};
-  }
-  const storage::StoreStats stats = store_.stats();
-  if (!stats.flush_problem.empty())
-    return {HealthState::kDegraded, "flushes fail: " + stats.flush_problem};
-  if (!stats.compaction_problem.empty())
-    return {HealthState::kDegraded, "segments cannot be merged: " + stats.compaction_problem};
-  if (const std::string damage = this->damage(); !damage.empty())
-    return {HealthState::kDegraded, "queries fail: " + damage};
-  return {};
+  const auto takes = store_.takes_events();
+  if (takes) return {};
+  const bool may_retry = takes.error().code == ErrorCode::kOverloaded;
+  return {may_retry ? HealthState::kDegraded : HealthState::kUnhealthy, takes.error().message};
 }
 
 std::string StoreMonitor::retention_text() const { return sources_.retention->own_text(); }

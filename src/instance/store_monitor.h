@@ -5,13 +5,16 @@
 #include <map>
 #include <string>
 #include <utility>
+#include <vector>
 
+#include "base/problems.h"
 #include "indexes/retention_manager.h"
 #include "instance/object_store_check.h"
 #include "instance/unflushed_events.h"
 #include "io/disk_space.h"
 #include "io/object_store.h"
 #include "io/range_cache.h"
+#include "metadata/metadata_store.h"
 #include "scan/segment_opener.h"
 #include "server/metrics/store_status.h"
 #include "storage/store.h"
@@ -28,11 +31,14 @@ class StoreMonitor final : public server::StoreMonitor {
     io::RangeCache* cache = nullptr;                  // Of its objects; else null.
     const scan::SegmentOpener* segments = nullptr;    // What queries read.
     indexes::RetentionManager* retention = nullptr;   // Null: everything is kept.
+    base::Problems* problems = nullptr;               // The node's; null: only the store's count.
+    const metadata::MetadataStore* metadata = nullptr;
+    std::string node_name{};               // Of a single server.
+    std::function<bool()> has_metadata{};  // Empty: always.
   };
 
   // What `sources` names outlives it.
-  StoreMonitor(storage::Store& store, Sources sources)
-      : store_(store), sources_(std::move(sources)) {}
+  StoreMonitor(storage::Store& store, Sources sources);
 
   // See indexes::RetentionManager. Both need Sources::retention.
   std::string retention_text() const;
@@ -43,25 +49,28 @@ class StoreMonitor final : public server::StoreMonitor {
   server::StoreStatus status(const storage::ReadView& view, const UnflushedEvents& unflushed) const;
   storage::ReadView read_view() const { return store_.read_view(); }
   server::Health health() const override;
-  // The same without objects_trouble().
+  // Whether the store accepts events, whatever other problems the node has.
   server::Health own_health() const;
-  // The object store is away, or takes no segments.
-  struct ObjectsTrouble {
-    std::string message;  // And what it stops.
-    std::string advice;
-    std::optional<std::int64_t> since_ns{};  // When it does not answer at all.
-  };
-  std::optional<ObjectsTrouble> objects_trouble() const;
+  // As a single server shows them: trouble() and node_problems().
+  std::vector<server::ClusterProblem> problems() const override;
+  // What all components of this node report.
+  std::vector<base::Problem> node_problems() const { return problems_.current(); }
   std::optional<storage::Trouble> trouble() const { return store_.trouble(); }
   void write_metrics(server::MetricsText& out) const override;
 
  private:
+  // The lasting problems of the store, on a single server and in a cluster.
+  void check(std::vector<base::Problem>& out) const;
+  std::optional<base::Problem> object_store_problem(const storage::StoreStats& stats) const;
   std::string upload_problem(const storage::StoreStats& stats) const;
   // Of a segment that queries fail on; empty: there is none.
   std::string damage() const;
 
   storage::Store& store_;
   const Sources sources_;
+  base::Problems own_problems_;
+  base::Problems& problems_;
+  const base::Problems::Registration registration_;
 };
 
 }  // namespace lynxdb::instance

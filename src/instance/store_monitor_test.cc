@@ -83,5 +83,27 @@ TEST_F(StoreMonitorTest, SaysWhatUploadsThatFailMean) {
   EXPECT_THAT(monitor.health().reason, HasSubstr(": events are still accepted; first: check"));
 }
 
+TEST_F(StoreMonitorTest, DoesNotBlameTheObjectStoreForUploadsThatLackTheMetadata) {
+  const StoreMonitor monitor(*node_.store, {.disk = {}, .has_metadata = [] { return false; }});
+  node_.outage.is_down = true;
+  ASSERT_TRUE(
+      node_.store->append_and_wait(storage::testing::request(storage::testing::events({"a"}))));
+  EXPECT_FALSE(node_.store->flush_now());
+  EXPECT_TRUE(monitor.problems().empty());
+}
+
+TEST_F(StoreMonitorTest, ShowsWhatOtherComponentsReport) {
+  base::Problems problems;
+  const StoreMonitor monitor(*node_.store, {.disk = {}, .problems = &problems, .node_name = "n"});
+  problems.add([](std::vector<base::Problem>& out) {
+    out.push_back({.cause = "odd", .message = "it is odd", .advice = "look"});
+  });
+  EXPECT_EQ(monitor.health().state, HealthState::kDegraded);
+  EXPECT_EQ(monitor.health().reason, "it is odd: events are still accepted; first: look");
+  ASSERT_EQ(monitor.problems().size(), 1U);
+  EXPECT_EQ(monitor.problems()[0].node, "n");
+  EXPECT_EQ(monitor.problems()[0].cause, "odd");
+}
+
 }  // namespace
 }  // namespace lynxdb::instance

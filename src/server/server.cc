@@ -200,6 +200,8 @@ class RunningServer final : public Server {
           base::Severity::kError,
           "query: " + error.message + (error.suggestion.empty() ? "" : "; " + error.suggestion));
     });
+    if (parts.problems != nullptr)
+      problem_check_ = parts.problems->add_scoped(std::bind_front(&RunningServer::check, this));
   }
   ~RunningServer() override { stop(std::chrono::nanoseconds(0)); }
 
@@ -272,6 +274,14 @@ class RunningServer final : public Server {
   }
 
  private:
+  void check(std::vector<base::Problem>& out) const {
+    if (listener_->certificate_days_left().value_or(0) < 0)
+      out.push_back(
+          {.cause = "https_certificate",
+           .message = "the HTTPS certificate expired: renew the file that tls.cert_file names",
+           .advice = "reload the server after renewing it"});
+  }
+
   const ServerInfo info_;
   const std::shared_ptr<shippers::Registry> shippers_;
   // Stopped first, destroyed behind the services: their tasks may still hold its requests.
@@ -303,6 +313,7 @@ class RunningServer final : public Server {
   Api api_;
   std::optional<BackupApi> backups_;
   std::optional<DeleteApi> deletes_;
+  base::Problems::Registration problem_check_;  // Last, so that it is removed first.
 };
 
 }  // namespace

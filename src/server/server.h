@@ -12,6 +12,7 @@
 #include "auth/root_key.h"
 #include "base/clock.h"
 #include "base/log.h"
+#include "base/problems.h"
 #include "base/result.h"
 #include "config/server_config.h"
 #include "ingest/event_sink.h"
@@ -48,7 +49,8 @@ struct ServerParts {
   FlushAll flush{};
   FlushAll flush_and_mirror{};  // Also waits until the object store's manifest lists the segments.
   indexes::RetentionManager* retention = nullptr;  // Null: the configuration applies at once.
-  erasure::Eraser* eraser = nullptr;  // The server starts it. Stop it before the server goes.
+  erasure::Eraser* eraser = nullptr;   // The server starts it. Stop it before the server goes.
+  base::Problems* problems = nullptr;  // Those that `monitor` shows; null in tests.
 };
 
 struct ServerInfo {

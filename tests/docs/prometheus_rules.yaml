@@ -224,7 +224,17 @@ tests:
         values: '1x20'
       - series: 'lynxdb_cluster_problem{instance="b:3100", node="n2", cause="disk_full"}'
         values: '1x20'
+      - series: 'lynxdb_problem{instance="a:3100", node="n2", cause="disk_full"}'
+        values: '1x20'
+      - series: 'lynxdb_problem{instance="alone:3100", node="alone", cause="flush_fails"}'
+        values: '1x20'
     alert_rule_test:
+      - alertname: LynxdbProblem
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {instance: "alone:3100", node: alone, cause: flush_fails, severity: warn}
+            exp_annotations:
+              summary: "flush_fails alone: run lynxdb status for the impact and the remedy"
       - alertname: LynxdbClusterProblem
         eval_time: 5m
         exp_alerts:

@@ -19,7 +19,8 @@ void add_texts(const Json& list, std::string_view prefix, AttentionItems& items)
 
 void add_health(const Json& status, AttentionItems& items) {
   const Json cluster = status["cluster"];
-  const std::vector<Json> problems = cluster["problems"].items();
+  const std::vector<Json> problems =
+      (status["problems"].exists() ? status : cluster)["problems"].items();
   for (const Json& problem : problems)
     items.push_back(joined({problem["message"].string(), problem["advice"].string()}, ": "));
   // In a cluster the reason mostly repeats the problems; keep the clauses that say something else.
@@ -29,8 +30,14 @@ void add_health(const Json& status, AttentionItems& items) {
   for (std::size_t at = 0; at < reason.size();) {
     const std::size_t end = std::min(reason.find("; ", at), reason.size());
     const std::string clause = reason.substr(at, end - at);
-    const bool is_known = known.find(clause.substr(0, clause.find(": "))) != std::string::npos ||
-                          clause.starts_with("first: ");
+    const auto is_listed = [&](const std::string& text) {
+      return known.find(text.substr(0, text.find(": "))) != std::string::npos;
+    };
+    // A problem that several nodes share follows the list of their names.
+    const std::size_t colon = clause.find(": ");
+    const bool is_known = is_listed(clause) || clause.starts_with("first: ") ||
+                          (colon != std::string::npos && clause.find(", ") < colon &&
+                           is_listed(clause.substr(colon + 2)));
     if (problems.empty() || !is_known) rest.push_back(clause);
     at = end + 2;
   }

@@ -114,6 +114,15 @@ void put(const NodeReport& from, v1::ReportReply& to) {
     to.mutable_trouble()->set_message(from.trouble->error.message);
     to.mutable_trouble()->set_suggestion(from.trouble->error.suggestion);
   }
+  for (const base::Problem& problem : from.problems) {
+    v1::ProblemReport& report = *to.add_problems();
+    report.set_cause(problem.cause);
+    report.set_message(problem.message);
+    report.set_advice(problem.advice);
+    report.set_since_ns(problem.since_ns.value_or(0));
+    report.set_is_cluster_wide(problem.is_cluster_wide);
+    report.set_blocks_restart(problem.blocks_restart);
+  }
   for (const NodeReport::Copy& copy : from.copies) {
     v1::CopyReport& report = *to.add_copies();
     report.set_partition(copy.partition.value());
@@ -155,6 +164,16 @@ NodeReport read(const v1::ReportReply& from) {
     to.trouble = storage::Trouble{
         from.trouble().cause(),
         {ErrorCode::kUnavailable, from.trouble().message(), from.trouble().suggestion()}};
+  for (const v1::ProblemReport& report : from.problems()) {
+    if (to.problems.size() == base::Problems::kProblemsMax) break;
+    to.problems.push_back(
+        {.cause = report.cause(),
+         .message = report.message(),
+         .advice = report.advice(),
+         .since_ns = report.since_ns() == 0 ? std::nullopt : std::optional(report.since_ns()),
+         .is_cluster_wide = report.is_cluster_wide(),
+         .blocks_restart = report.blocks_restart()});
+  }
   for (const v1::CopyReport& report : from.copies()) {
     NodeReport::Copy& copy = to.copies.emplace_back();
     copy.partition = metadata::PartitionId(report.partition());

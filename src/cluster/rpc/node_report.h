@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/feature_level.h"
+#include "base/problems.h"
 #include "metadata/ids.h"
 #include "storage/trouble.h"
 
@@ -51,6 +52,7 @@ struct NodeReport {
   base::FeatureLevel knows_level = base::kNewestFeatureLevel;  // Up to that one.
   base::FeatureLevel wants_level = base::kNewestFeatureLevel;  // No more, says its owner.
   std::optional<storage::Trouble> trouble{};                   // Why it takes no events.
+  std::vector<base::Problem> problems{};
   // How far that is ahead of the clock of the node that asked: for that node to work out.
   std::int64_t clock_ahead_ns = 0;
 };

@@ -97,7 +97,8 @@ Result<std::unique_ptr<ClusterApi>> ClusterApi::start(const Node& node, std::str
                                             .flush = std::bind_front(flush, false),
                                             .flush_and_mirror = std::bind_front(flush, true),
                                             .retention = &node.peers.retention(),
-                                            .eraser = &api->eraser_},
+                                            .eraser = &api->eraser_,
+                                            .problems = &node.log.problems()},
                                            std::move(info), std::move(listener)));
   node.copies.leaders().set_inquiries(
       [self = api.get()](std::string_view question) -> Result<std::string> {

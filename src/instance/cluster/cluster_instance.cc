@@ -141,7 +141,10 @@ Result<> Clustered::open_copies(const metadata::State& state, bool accept_log_da
           .objects_check = objects_check_.get(),
           .cache = access_->cache(),
           .segments = &queries_->segments(),
-          .retention = &peers_->retention()});
+          .retention = &peers_->retention(),
+          .problems = &log_.problems(),
+          .metadata = &metadata,
+          .has_metadata = [this, &metadata] { return has_lease() && !metadata.problem(); }});
   copies_->serve_others();
   life_ = TRY(
       LifeMark::begin(io::posix(), config_.data_dir,

@@ -5,7 +5,6 @@
 #include <map>
 #include <utility>
 
-#include "backup/integrity.h"
 #include "base/clock.h"
 #include "cluster/boot_time.h"
 #include "instance/feature_levels.h"
@@ -132,8 +131,6 @@ std::optional<server::ClusterStatus> ClusterMonitor::cluster() const {
   status.problems = find_problems(view);
   status.effect = effect_of(view, counts);
   status.is_ready_for_restart = is_ready_for_restart(status.problems, counts);
-  if (const auto damage = backup::damage_report(*state))
-    status.problems.push_back({"damaged_segments", "", {}, damage->message, damage->suggestion});
   // An engine may know only who led before.
   const std::string leader = view.is_metadata_led ? metadata_.leader_address() : "";
   for (const auto& [id, node] : state->nodes) {
@@ -228,7 +225,7 @@ ClusterView ClusterMonitor::view_of(const metadata::State& state) const {
           .metadata_problem = metadata_.problem(),
           .unsure_partitions = unsure_partitions(state),
           .certificate_faults = certificates_.faults(state),
-          .objects_trouble = store_.objects_trouble(),
+          .own_problems = store_.node_problems(),
           .retention_disagreement = store_.retention_disagreement(),
           .voters = metadata_.voters(),
           .now_ms = cluster::boot_time_ms(),
@@ -264,6 +261,11 @@ server::Health ClusterMonitor::health() const {
       look_ahead(*state, reports_.newest(), {}).reachable > state->feature_level)
     return {HealthState::kDegraded, "the cluster has not reached its feature level yet"};
   return {};
+}
+
+std::vector<server::ClusterProblem> ClusterMonitor::problems() const {
+  const metadata::StatePtr state = metadata_.state();
+  return find_problems(view_of(*state));
 }
 
 void ClusterMonitor::write_metrics(server::MetricsText& out) const {

@@ -34,6 +34,7 @@ class ClusterMonitor final : public server::StoreMonitor {
   // Of events and indexes the whole cluster's, else this node's.
   server::StoreStatus status() const override;
   server::Health health() const override;
+  std::vector<server::ClusterProblem> problems() const override;
   void write_metrics(server::MetricsText& out) const override;
   std::optional<server::ClusterStatus> cluster() const override;
 

@@ -3,9 +3,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "event/value.h"
+#include "instance/cluster/reported_problems.h"
 #include "instance/cluster/zone_problem.h"
 
 namespace lynxdb::instance {
@@ -16,7 +18,6 @@ using metadata::NodeId;
 using server::ClusterProblem;
 
 constexpr const char* kTooFewNodes = "too_few_nodes";
-constexpr const char* kObjectStore = "object_store";
 constexpr const char* kCertificate = "certificate";
 constexpr std::string_view kStartIt =
     "start {}; if it is running, check the network between the nodes, then restart it";
@@ -102,18 +103,6 @@ std::optional<ClusterProblem> trouble_of(const ClusterView& view, const NodeEntr
       .advice = trouble->cause == storage::kLogFails
                     ? "check the disk of " + node.name + ": free some space, or replace it"
                     : trouble->error.suggestion};
-}
-
-std::optional<ClusterProblem> objects_trouble(const ClusterView& view) {
-  if (!view.objects_trouble) return std::nullopt;
-  // An upload ends with a word to the metadata, whatever the object store does.
-  const bool has_metadata = view.is_metadata_led && !view.metadata_problem;
-  if (!view.objects_trouble->since_ns && !has_metadata) return std::nullopt;
-  return ClusterProblem{.cause = kObjectStore,
-                        .node = view.own_name,
-                        .since_ns = view.objects_trouble->since_ns,
-                        .message = view.objects_trouble->message,
-                        .advice = view.objects_trouble->advice};
 }
 
 // Seeds at which no node lives, if the others are where nodes live: else nodes have other names. A
@@ -203,10 +192,16 @@ std::vector<ClusterProblem> find_problems(const ClusterView& view) {
   for (const auto& [id, node] : view.state.nodes) add(certificate_problem(view, node));
   for (const auto& [id, node] : view.state.nodes)
     if (node.name != view.own_name && !is_kept_apart(view, node)) add(problem_of(view, node));
-  add(objects_trouble(view));
+  const std::vector<ClusterProblem> reported = reported_problems(view);
+  // These tend to be the reason why a node refuses events, so their advice comes first.
+  const auto is_root_cause = [](const ClusterProblem& problem) {
+    return problem.blocks_restart || problem.cause == "object_store";
+  };
+  std::ranges::copy_if(reported, std::back_inserter(problems), is_root_cause);
   for (const auto& [id, node] : view.state.nodes) add(trouble_of(view, node));
   add(lack_of_nodes(view));
   if (!is_outside && !view.is_shut_out()) add(lost_touch(view));
+  std::ranges::remove_copy_if(reported, std::back_inserter(problems), is_root_cause);
   add(zone_problem(view));
   if (!view.retention_disagreement.empty())
     problems.push_back({.cause = "retention",
@@ -244,18 +239,16 @@ std::string summary_of(const std::vector<ClusterProblem>& problems, const std::s
     *first = *std::move(ended);
     told.erase(std::remove_if(first + 1, told.end(), is_ended_certificate), told.end());
   }
-  std::string text;
-  for (const ClusterProblem& problem : told) text += (text.empty() ? "" : "; ") + problem.message;
-  text += ": " + effect;
+  std::string text = joined_messages(told) + ": " + effect;
   if (!told.front().advice.empty()) text += "; first: " + told.front().advice;
   return text;
 }
 
 bool is_ready_for_restart(const std::vector<ClusterProblem>& problems,
                           const PartitionCounts& counts) {
-  // Copies need no object store, and to restart the nodes one by one may be what mends it.
+  // Restarting the nodes one by one may be what mends these.
   const auto is_no_obstacle = [](const ClusterProblem& each) {
-    return each.cause == kTooFewNodes || each.cause == kObjectStore || each.cause == "retention" ||
+    return !each.blocks_restart || each.cause == kTooFewNodes || each.cause == "retention" ||
            each.cause == kZonesCause;
   };
   return counts.total > 0 && counts.stopped + counts.incomplete == 0 &&

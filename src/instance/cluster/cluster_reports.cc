@@ -37,7 +37,9 @@ cluster::NodeReport own_report(const StoreMonitor& store, const cluster::Replica
                              .copies = {},
                              .wall_ns = base::real_clock().wall_ns(),
                              .retention = store.retention_text(),
-                             .trouble = store.trouble()};
+                             .trouble = store.trouble(),
+                             .problems = store.node_problems()};
+  std::erase_if(report.problems, std::mem_fn(&base::Problem::is_from_metadata));
   for (const auto& [partition, copy] : replicas.status()) {
     auto& entry = report.copies.emplace_back(cluster::NodeReport::Copy{
         partition, copy.high_watermark, copy.log_end, {}, copy.last_epoch});
@@ -93,7 +95,7 @@ void ClusterReports::ask(const metadata::NodeEntry& node) {
   if (!report || report->wall_ns == 0) return note_no_report(node, asked_ms);
   {
     const base::MutexLock lock(mutex_);
-    contacts_.answered(node.id, cluster::boot_time_ms(), report->trouble);
+    contacts_.answered(node.id, cluster::boot_time_ms(), report->trouble, report->problems);
   }
   if (node.fenced) return;  // What it says otherwise does not count now.
   // It answered at some time between the two.

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/error.h"
+#include "base/problems.h"
 #include "instance/cluster/certificate_fault.h"
 #include "instance/cluster/contacts.h"
 #include "instance/store_monitor.h"
@@ -30,7 +31,7 @@ struct ClusterView {
   // Their leaders are new, and cannot tell what was committed before more copies are back.
   std::set<metadata::PartitionId> unsure_partitions{};
   CertificateFaults certificate_faults{};
-  std::optional<StoreMonitor::ObjectsTrouble> objects_trouble{};  // As this node finds it.
+  std::vector<base::Problem> own_problems{};
   std::string retention_disagreement{};
   std::optional<std::set<std::uint64_t>> voters{};  // MetadataEngine::voters()
   // boot_time_ms(), and what people's clocks say at that moment.

@@ -264,14 +264,42 @@ TEST_F(ClusterViewTest, CertificatesThatEndTogetherAreToldTogether) {
 
 TEST_F(ClusterViewTest, AnObjectStoreThatIsAwayIsNamedAndHoldsUpNoRestart) {
   create(3);
-  view_.objects_trouble = {.message = "no access to bucket logs", .advice = "look at it"};
-  EXPECT_THAT(causes(), ElementsAre("object_store"));
+  const base::Problem away{
+      .cause = "object_store", .message = "no access to bucket logs", .advice = "look at it"};
+  view_.own_problems = {away};
+  view_.contacts[NodeId(3)] = heard();
+  view_.contacts[NodeId(3)].problems = {away};
+  EXPECT_THAT(causes(), ElementsAre("object_store", "object_store"));
   EXPECT_EQ(summary(),
-            "no access to bucket logs: the cluster accepts all events; first: look at it");
+            "node-1, node-3: no access to bucket logs: the cluster accepts all events; first: "
+            "look at it");
   EXPECT_TRUE(is_ready_for_restart(find_problems(view_), count_partitions(view_)));
-  // Uploads fail for want of the metadata, too.
-  view_.is_metadata_led = false;
-  EXPECT_THAT(causes(), ::testing::Not(::testing::Contains("object_store")));
+}
+
+TEST_F(ClusterViewTest, AnotherNodesProblemNamesItAndMayHoldUpRestarts) {
+  create(3);
+  view_.contacts[NodeId(2)] = heard();
+  view_.contacts[NodeId(2)].problems = {
+      {.cause = "slow_disk", .message = "writes take 2 s", .since_ns = 5, .blocks_restart = true}};
+  const auto problems = find_problems(view_);
+  ASSERT_EQ(problems.size(), 1U);
+  EXPECT_EQ(problems[0].node, "node-2");
+  EXPECT_EQ(problems[0].message, "node-2: writes take 2 s");
+  EXPECT_EQ(problems[0].since_ns, 5);
+  EXPECT_FALSE(is_ready_for_restart(problems, count_partitions(view_)));
+}
+
+TEST_F(ClusterViewTest, AClusterWideProblemIsShownOnce) {
+  create(3);
+  for (const std::uint32_t id : {2U, 3U}) {
+    view_.contacts[NodeId(id)] = heard();
+    view_.contacts[NodeId(id)].problems = {
+        {.cause = "stuck", .message = std::to_string(id) + " s", .is_cluster_wide = true}};
+  }
+  const auto problems = find_problems(view_);
+  ASSERT_EQ(problems.size(), 1U);
+  EXPECT_EQ(problems[0].node, "");
+  EXPECT_EQ(problems[0].message, "2 s");
 }
 
 TEST_F(ClusterViewTest, ANodeThatReadsItsLogIsNotCalledDead) {

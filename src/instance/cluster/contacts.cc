@@ -15,8 +15,12 @@ bool is_lost(const Contact& contact) {
 }  // namespace
 
 void Contacts::answered(metadata::NodeId node, std::int64_t now_ms,
-                        std::optional<storage::Trouble> trouble) {
-  all_[node] = {.heard_ms = now_ms, .missed_ms = {}, .trouble = std::move(trouble)};
+                        std::optional<storage::Trouble> trouble,
+                        std::vector<base::Problem> problems) {
+  all_[node] = {.heard_ms = now_ms,
+                .missed_ms = {},
+                .trouble = std::move(trouble),
+                .problems = std::move(problems)};
 }
 
 void Contacts::starts(metadata::NodeId node, std::int64_t now_ms) {
@@ -34,6 +38,7 @@ void Contacts::fall_silent(Contact& contact) {
   contact.is_silent = true;
   contact.is_starting = false;
   contact.trouble.reset();  // Of another day.
+  contact.problems.clear();
 }
 
 void Contacts::compare(const metadata::State& state) {

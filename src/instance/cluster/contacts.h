@@ -6,7 +6,9 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <vector>
 
+#include "base/problems.h"
 #include "metadata/state.h"
 #include "storage/trouble.h"
 
@@ -20,6 +22,7 @@ struct Contact {
   bool is_silent = false;                 // For so long that it is no delay.
   bool is_starting = false;               // It answers, and has not opened its copies yet.
   std::optional<storage::Trouble> trouble;
+  std::vector<base::Problem> problems{};
 };
 using ContactsByNode = std::map<metadata::NodeId, Contact>;
 
@@ -29,8 +32,8 @@ class Contacts {
  public:
   explicit Contacts(std::chrono::milliseconds silence) : silence_(silence) {}
 
-  void answered(metadata::NodeId node, std::int64_t now_ms,
-                std::optional<storage::Trouble> trouble);
+  void answered(metadata::NodeId node, std::int64_t now_ms, std::optional<storage::Trouble> trouble,
+                std::vector<base::Problem> problems = {});
   void starts(metadata::NodeId node, std::int64_t now_ms);
   void missed(metadata::NodeId node, std::int64_t asked_ms);
   // Nodes that were removed are forgotten. Where so many are missing that no majority is left, each

@@ -4,6 +4,7 @@
 #include <functional>
 #include <string_view>
 
+#include "base/problems.h"
 #include "base/result.h"
 #include "instance/instance.h"
 
@@ -22,6 +23,8 @@ class NodeLog {
     return [this, severity](std::string_view text) { log_(severity, text); };
   }
   const Log& all() const { return log_; }
+  // Where components report lasting problems.
+  base::Problems& problems() const { return problems_; }
 
   // To go on would be to answer from a log, or from metadata, that is not what it should be. The
   // others take over.
@@ -29,6 +32,7 @@ class NodeLog {
 
  private:
   const Log log_;
+  mutable base::Problems problems_;
 };
 
 }  // namespace lynxdb::instance

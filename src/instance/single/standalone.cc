@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "base/periodic_thread.h"
+#include "base/problems.h"
 #include "cluster/rpc/rpc_log.h"
 #include "erasure/eraser.h"
 #include "instance/feature_levels.h"
@@ -40,6 +42,7 @@ class Standalone final : public Instance {
   Result<> settle_level(const config::ServerConfig& config);
 
   const Log log_;
+  base::Problems problems_;
   config::Duration shutdown_timeout_{};
   std::unique_ptr<storage::DataDirectory> data_;
   std::unique_ptr<ObjectStoreCheck> objects_check_;  // Null: they are in the data directory.
@@ -53,6 +56,7 @@ class Standalone final : public Instance {
   std::unique_ptr<StoreMonitor> monitor_;
   std::unique_ptr<erasure::Eraser> eraser_;
   std::unique_ptr<server::Server> server_;
+  base::PeriodicThread problem_clock_;  // Dates problems while nobody asks for them.
   bool stopped_ = false;
 };
 
@@ -107,7 +111,10 @@ Result<> Standalone::open(config::ServerConfig config, StartOptions start) {
       .objects_check = objects_check_.get(),
       .cache = access_->cache(),
       .segments = segments_.get(),
-      .retention = &*retention_};
+      .retention = &*retention_,
+      .problems = &problems_,
+      .metadata = &data_->metadata(),
+      .node_name = host_name()};
   if (!data_->in_memory())
     sources.disk = [directory = config.data_dir] { return io::disk_space(directory); };
   monitor_ = std::make_unique<StoreMonitor>(*store_, std::move(sources));
@@ -132,8 +139,13 @@ Result<> Standalone::open(config::ServerConfig config, StartOptions start) {
                                        .flush = std::bind_front(flush, false),
                                        .flush_and_mirror = std::bind_front(flush, true),
                                        .retention = &*retention_,
-                                       .eraser = eraser_.get()},
+                                       .eraser = eraser_.get(),
+                                       .problems = &problems_},
                                       std::move(info), std::move(listener)));
+  problem_clock_.start([this] {
+    problems_.current();
+    return std::chrono::seconds(5);
+  });
   return {};
 }
 
@@ -161,6 +173,7 @@ Result<> Standalone::reload(const config::ServerConfig& config) {
 Result<> Standalone::stop() {
   if (stopped_ || store_ == nullptr) return {};
   stopped_ = true;
+  problem_clock_.stop();
   retention_->stop();
   if (eraser_ != nullptr) eraser_->begin_stop();
   if (flush_ != nullptr) flush_->begin_stop();

@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
+#include <utility>
 
 namespace lynxdb::server {
 namespace {
@@ -46,20 +48,6 @@ void write_node(event::JsonWriter& out, const ClusterNodeStatus& node) {
   out.end_object();
 }
 
-void write_problems(event::JsonWriter& out, const ClusterStatus& status) {
-  out.name("problems").begin_array();
-  for (const ClusterProblem& problem : status.problems) {
-    out.begin_object().member("cause", problem.cause);
-    if (!problem.node.empty()) out.member("node_id", problem.node);
-    if (problem.since_ns) out.member("since", event::ValueView::timestamp(*problem.since_ns));
-    out.member("message", problem.message);
-    if (!problem.advice.empty()) out.member("advice", problem.advice);
-    out.end_object();
-  }
-  out.end_array();
-  if (!status.problems.empty()) out.member("effect", status.effect);
-}
-
 void write_offset(event::JsonWriter& out, std::string_view name,
                   const std::optional<std::uint64_t>& offset) {
   out.name(name);
@@ -86,9 +74,32 @@ void write_members(event::JsonWriter& out, const FeatureLevelStatus& status) {
   if (!status.held_by.empty()) write_names(out, "feature_level_held_by", status.held_by);
 }
 
+void write_problems(event::JsonWriter& out, const std::vector<ClusterProblem>& problems) {
+  out.name("problems").begin_array();
+  for (const ClusterProblem& problem : problems) {
+    out.begin_object().member("cause", problem.cause);
+    if (!problem.node.empty()) out.member("node_id", problem.node);
+    if (problem.since_ns) out.member("since", event::ValueView::timestamp(*problem.since_ns));
+    out.member("message", problem.message);
+    if (!problem.advice.empty()) out.member("advice", problem.advice);
+    out.end_object();
+  }
+  out.end_array();
+}
+
+void write_problem_gauge(MetricsText& out, std::string_view name,
+                         const std::vector<ClusterProblem>& problems) {
+  out.family(name, "gauge", "1 for each current problem; see /api/v1/cluster/status for details.");
+  std::set<std::pair<std::string_view, std::string_view>> written;
+  for (const ClusterProblem& problem : problems)
+    if (written.emplace(problem.node, problem.cause).second)
+      out.sample(1, {{"node", problem.node}, {"cause", problem.cause}});
+}
+
 void write_members(event::JsonWriter& out, const ClusterStatus& status) {
   out.member("cluster_id", status.cluster_id).member("status", state_of(status));
-  write_problems(out, status);
+  write_problems(out, status.problems);
+  if (!status.problems.empty()) out.member("effect", status.effect);
   out.member("ready_for_restart", status.is_ready_for_restart);
   out.member("node_id", status.node).member("meta_leader", status.meta_leader);
   out.member("metadata_version", status.metadata_version);
@@ -175,10 +186,7 @@ void write_metrics(MetricsText& out, const ClusterStatus& status) {
              "Time since this node lost contact with another node; 0 while in contact.");
   for (const ClusterNodeStatus& node : status.nodes)
     if (node.name != status.node) out.sample(node.silent_seconds, {{"node", node.name}});
-  out.family("cluster_problem", "gauge",
-             "1 for each cluster problem; see /api/v1/cluster/status for details.");
-  for (const ClusterProblem& problem : status.problems)
-    out.sample(1, {{"node", problem.node}, {"cause", problem.cause}});
+  write_problem_gauge(out, "cluster_problem", status.problems);
 }
 
 }  // namespace lynxdb::server

@@ -54,6 +54,7 @@ struct ClusterProblem {
   std::optional<std::int64_t> since_ns;
   std::string message;  // For people: who and what, since when.
   std::string advice;   // What to do about it.
+  bool blocks_restart = true;
 };
 
 struct ClusterPartitionStatus {
@@ -99,6 +100,10 @@ std::string_view state_of(const ClusterStatus& status);
 // Members of an object that is open: these, too.
 void write_members(event::JsonWriter& out, const FeatureLevelStatus& status);
 void write_members(event::JsonWriter& out, const ClusterStatus& status);
+void write_problems(event::JsonWriter& out, const std::vector<ClusterProblem>& problems);
+// The gauge `name`, with one sample for each node and cause.
+void write_problem_gauge(MetricsText& out, std::string_view name,
+                         const std::vector<ClusterProblem>& problems);
 void write_json(event::JsonWriter& out, const std::vector<ClusterPartitionStatus>& partitions);
 void write_metrics(MetricsText& out, const ClusterStatus& status);
 

@@ -65,6 +65,8 @@ class StoreMonitor {
   virtual ~StoreMonitor() = default;
   virtual StoreStatus status() const = 0;
   virtual Health health() const = 0;
+  // Worst first; in a cluster, those of all nodes.
+  virtual std::vector<ClusterProblem> problems() const { return {}; }
   // Where this node is one of a cluster.
   virtual std::optional<ClusterStatus> cluster() const { return std::nullopt; }
   // Further metrics of its own.

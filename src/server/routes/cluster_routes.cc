@@ -1,6 +1,5 @@
 // /cluster/...: the nodes, who leads what, and what lacks copies.
 #include "event/json_writer.h"
-#include "server/backup/backup_api.h"
 #include "server/metrics/cluster_status.h"
 #include "server/routes/routes.h"
 
@@ -38,8 +37,7 @@ ClusterStatus cluster_of(Api& api) {
                               .high_watermark = {},
                               .log_end = {},
                               .lag_events = {}});
-  if (const auto damage = api.backups->damage())
-    alone.problems.push_back({"damaged_segments", "", {}, damage->message, damage->suggestion});
+  alone.problems = api.store.problems();
   return alone;
 }
 

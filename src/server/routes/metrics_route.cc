@@ -79,6 +79,7 @@ Response metrics_response(Api& api) {
   out.gauge("uptime_seconds", "Seconds since the start.",
             std::chrono::duration<double>(std::chrono::steady_clock::now() - api.started).count());
   write_health(out, to_string(health_of(api).state));
+  write_problem_gauge(out, "problem", api.store.problems());
   out.family("http_certificate_days_left", "gauge",
              "Days until the HTTPS certificate expires, if there is one.");
   if (const auto days = api.certificate_days_left()) out.sample(*days, {});

@@ -173,6 +173,7 @@ void status(Api& api, const ExchangePtr& exchange) {
   const Health health = health_of(api);
   out.member("health", to_string(health.state));
   if (health.state != HealthState::kHealthy) out.member("health_reason", health.reason);
+  write_problems(out, api.store.problems());
   if (const auto days = api.certificate_days_left()) out.member("certificate_days_left", *days);
   api.backups->write_status(out);
   api.alerts->inspect(false, [&](const EvaluatorStatus& now) { write_alert_status(now, out); });
@@ -217,17 +218,9 @@ StoreStatus store_status(const Api& api) {
 Health health_of(const Api& api) {
   if (api.front.shutting_down()) return {HealthState::kUnhealthy, "shutting down"};
   Health health = api.store.health();
-  if (const auto damage = api.backups->damage(); damage && health.state == HealthState::kHealthy)
-    health = {HealthState::kDegraded, damage->message + ": " + damage->suggestion};
   if (health.state != HealthState::kUnhealthy && api.gate.authority().awaits_first_key())
     health = {HealthState::kDegraded, health.reason + (health.reason.empty() ? "" : "; ") +
                                           "the root key has not been created yet"};
-  if (api.certificate_days_left().value_or(0) >= 0) return health;
-  if (health.state == HealthState::kHealthy) health.state = HealthState::kDegraded;
-  health.reason += health.reason.empty() ? "" : "; ";
-  health.reason +=
-      "the HTTPS certificate expired: renew the file that tls.cert_file names, and reload the "
-      "server";
   return health;
 }
 
