@@ -21,13 +21,16 @@ constexpr std::chrono::seconds kNewClusterWait{10};
 // Seeds that start together all get a say in the level. A later one must support it.
 constexpr std::chrono::seconds kMissingSeedWait{3};
 
-// As far as the reports go: it has never held an event, and no node holds its level back.
+// A store that starts below this level counts as upgraded, and keeps its legacy source names.
+constexpr FeatureLevel kLevelOfNewStores = FeatureLevel::kShipperEvents;
+
+// As far as the reports go: it has never held an event, and no node holds it below that level.
 bool is_new_cluster(const metadata::State& state, const ReportsByNode& reports) {
   if (state.feature_level != FeatureLevel::kFirst) return false;
   for (const auto& [id, partition] : state.partitions)
     if (partition.flushed_offset > 0) return false;
   for (const auto& [id, report] : reports) {
-    if (std::min(report.knows_level, report.wants_level) < kNewestFeatureLevel) return false;
+    if (std::min(report.knows_level, report.wants_level) < kLevelOfNewStores) return false;
     if (report.unflushed_events > 0) return false;
     for (const cluster::NodeReport::Copy& copy : report.copies)
       if (copy.log_end > 0) return false;
@@ -146,10 +149,10 @@ bool FeatureLevels::raise_new_cluster() {
       std::chrono::steady_clock::now() < started_ + kMissingSeedWait)
     return true;
   const ReportsByNode reports = fresh_reports(*state);
-  if (is_new_cluster(*state, reports) &&
-      look_ahead(*state, reports, {}).reachable == kNewestFeatureLevel &&
-      metadata_.raise_feature_level({kNewestFeatureLevel}))
-    log_(fmt::format("the new cluster starts at feature level {}", number_of(kNewestFeatureLevel)));
+  const FeatureLevel level = look_ahead(*state, reports, {}).reachable;
+  if (is_new_cluster(*state, reports) && level >= kLevelOfNewStores &&
+      metadata_.raise_feature_level({level}))
+    log_(fmt::format("the new cluster starts at feature level {}", number_of(level)));
   return true;
 }
 

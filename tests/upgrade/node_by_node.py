@@ -245,6 +245,15 @@ def goes_back_before_the_last_node_went_over(binary):
         run.check()
 
 
+def a_new_cluster_held_at_level_8_is_no_upgraded_one(binary):
+    """An upgraded store would keep the legacy names of sources."""
+    with c.Cluster(binary, cluster_settings=["partition_count: 3", "feature_level_max: 8"]) as cluster:
+        cluster.start()
+        c.await_true("level 8", lambda: all(level_of(node) == 8 for node in cluster.nodes), PATIENCE)
+        c.await_true("a line of the log", lambda: any(
+            "the new cluster starts at feature level 8" in node.log_text() for node in cluster.nodes), 10)
+
+
 def one_server_goes_over_and_back(binary):
     """Without a cluster; back as long as the level is held."""
     old = origin.binary_or_stand_in(binary, scratch.name)
@@ -280,6 +289,7 @@ if __name__ == "__main__":
         del sys.argv[at:at + 2]
     c.run_tests({function.__name__: function for function in [
         one_server_goes_over_and_back,
+        a_new_cluster_held_at_level_8_is_no_upgraded_one,
         goes_over,
         keeps_256_partitions,
         goes_over_and_restarts,
