@@ -1,4 +1,4 @@
-"""A batch that is sent at feature level 7 and again at level 8 is stored once, and sources keep their names."""
+"""A batch that is sent at feature level 7 and again at the newest level is stored once, and sources keep their names."""
 
 import time
 
@@ -52,7 +52,7 @@ def check_retries_across_the_change(db):
     stored = db.count("FROM main")
 
     db.reload({"cluster.feature_level_max": 0})
-    await_level(db, 8)
+    await_level(db, 9)
     send_all(db, "old")
     expect_once(db, "old")
     assert db.count("FROM main") == stored

@@ -22,6 +22,7 @@ import stored
 from stored import PATIENCE, Alone, ask, await_flushed, metric, send
 
 import cluster as c
+import definitions_and_deletes
 import keys_and_searches
 import release
 from facts import Facts, level_of
@@ -178,7 +179,7 @@ def pack(name, directory):
     with tempfile.TemporaryDirectory(prefix="lynxdb-data-") as copy:
         for folder in os.listdir(directory):
             source = os.path.join(directory, folder)
-            if folder in ("data", "objects"):
+            if folder in ("data", "objects", "backup"):
                 shutil.copytree(source, os.path.join(copy, folder))
             elif folder.startswith("node-") and os.path.exists(os.path.join(source, "data")):
                 shutil.copytree(os.path.join(source, "data"), os.path.join(copy, folder, "data"))
@@ -277,6 +278,26 @@ def segments(binary):
         story.write("segments", directory, server, questions_about_ids())
 
 
+def with_backup(binary):
+    """Definitions, a lookup table, a pending delete and keys, and a backup of it all."""
+    with tempfile.TemporaryDirectory(prefix="lynxdb-data-") as directory, Alone(binary, directory) as server:
+        story = Story()
+        root_file = Path(directory, "root-key")
+        server.start(more=[f'auth: {{enabled: true, root_key_file: "{root_file}"}}'])
+        access = keys_and_searches.make(server, root_file)
+        server.stop()
+        server.start()
+        story.tell([server], special_requests())
+        story.tell_facts([server])
+        made = definitions_and_deletes.make(server)
+        definitions_and_deletes.lynxdb(server, "backup", "create", os.path.join(directory, "backup"))
+        server.kill()
+        pack("backup", directory)
+        server.start()
+        definitions_and_deletes.check(server, made)
+        story.write("backup", directory, server, access=access, made=made, has_backup=True)
+
+
 class FixedCluster(c.Cluster):
     """On addresses of their own: where an archive is opened again, nobody else is met there."""
 
@@ -307,6 +328,7 @@ def cluster_story(binary, name, spare):
             story.tell_facts(nodes, 3)
         await_flushed(*nodes)
         access = make_keys(cluster, nodes)
+        made = definitions_and_deletes.make(nodes[0])
         fill_log(cluster, nodes)
         # All at once die with events that are only in their logs.
         cluster.storage_settings[1] = 'flush_idle_timeout: "1h"'
@@ -318,7 +340,7 @@ def cluster_story(binary, name, spare):
         story.tell_facts(nodes, 3)
         for node in nodes:
             node.kill()
-        more = {"nodes": [node.number for node in nodes], "access": access}
+        more = {"nodes": [node.number for node in nodes], "access": access, "made": made}
         if cluster.etcd:
             more["etcd"] = etcd_keys(cluster.etcd)
         pack(name, cluster.directory)
@@ -410,7 +432,8 @@ def three_nodes_with_etcd(binary):
     cluster_story(binary, "etcd", spare=0)
 
 
-SETS = {"log": only_log, "segments": segments, "cluster": three_nodes, "etcd": three_nodes_with_etcd}
+SETS = {"log": only_log, "segments": segments, "backup": with_backup,
+        "cluster": three_nodes, "etcd": three_nodes_with_etcd}
 
 if __name__ == "__main__":
     released = os.path.abspath(sys.argv[1])

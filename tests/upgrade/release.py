@@ -19,6 +19,7 @@ import tempfile
 
 # Newest first, with their feature levels. `data/` has a directory for each of them.
 COMMITS = {
+    "af30c4efde7de09314bf2113808cd703221cfcb9": 8,
     "06bad06cbb32b9c2f4ccf1cf575eca52553f1370": 7,
     "cb83d7469edafd1d99e54e01fe52a1b6124bceab": 6,
     "b8c6def5fec5795ac1f336c22e422ff3116075bd": 6,

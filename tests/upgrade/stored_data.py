@@ -3,13 +3,15 @@
 Each archive in data/ (make_data.py) is unpacked and started with BINARY. The questions beside it must have
 the answers that the release gave: as the directory is found, after new events, a flush, merges, an orderly
 restart and a death. Its keys and saved searches must be as they were. What the release's clients had sent and
-send again is not stored twice.
+send again is not stored twice. From 0.9.0 on, definitions and lookup tables must work, a pending delete must finish,
+and a backup must restore all of that.
 """
 
 import glob
 import json
 import os
 import re
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -20,6 +22,7 @@ import stored
 from stored import BORDER, PATIENCE, Alone, ask, await_flushed, send
 
 import cluster as c
+import definitions_and_deletes
 from etcd import etcd_is_here
 from keys_and_searches import seen_with
 
@@ -36,6 +39,7 @@ class OneServer:
         stored.unpack(archive, self.files.name)
         self.server = Alone(binary, self.files.name)
         self.servers = [self.server]
+        self.directory = self.files.name
 
     def __enter__(self):
         return self
@@ -67,6 +71,7 @@ class SeveralNodes:
         self.servers = [node for node in self.cluster.nodes if node.number in about["nodes"]]
         self.cluster.founders = self.servers
         self.cluster.environment.update(LYNXDB_RETENTION="0", LYNXDB_INGEST_DEDUP_WINDOW="36500d")
+        self.directory = self.cluster.directory
         self.storage = self.cluster.storage_settings[:1]
         stored.unpack(archive, self.cluster.directory)
         if self.cluster.etcd:
@@ -131,6 +136,8 @@ class Check:
         for server in self.servers:
             found = server.query("FROM facts | where later=true | stats count, dc(n)", PATIENCE)
             assert list(found[0].values()) == [self.later, self.later], f"{when}: new events: {found}"
+            if "made" in self.about:
+                definitions_and_deletes.check(server, self.about["made"])
 
     def send_again(self):
         for i, before in enumerate(self.about["answered"]):
@@ -172,11 +179,36 @@ def opens(binary, archive):
         system.start(QUIET)
         check.send_again()
         check.answers("after a death")
-        if "access" in about:
-            system.kill()
-            system.start_with_keys()
-            seen = seen_with(system.servers[-1], about["access"]["tokens"])
-            assert holds(seen, about["access"]["seen"]), f"keys and saved searches: {seen}"
+        check_deletes_and_keys(binary, system, about)
+    if about.get("has_backup"):
+        restores(binary, archive, about)
+
+
+def check_deletes_and_keys(binary, system, about):
+    if "made" in about:
+        definitions_and_deletes.check_pipeline_and_erasure(binary, system.servers[0], about["made"], system.directory)
+    if "access" in about:
+        system.kill()
+        system.start_with_keys()
+        seen = seen_with(system.servers[-1], about["access"]["tokens"])
+        assert holds(seen, about["access"]["seen"]), f"keys and saved searches: {seen}"
+
+
+def restores(binary, archive, about):
+    """From the archive's backup alone."""
+    with OneServer(binary, archive, about) as system:
+        data, backup = (os.path.join(system.directory, name) for name in ("data", "backup"))
+        shutil.rmtree(data)
+        system.server.port = c.free_ports(1)[0]
+        config = os.path.join(system.directory, "restore.yaml")
+        with open(config, "w") as file:
+            file.write(f'listen: "127.0.0.1:{system.server.port}"\ndata_dir: "{data}"\n')
+        definitions_and_deletes.lynxdb(system.server, "backup", "verify", backup)
+        definitions_and_deletes.lynxdb(system.server, "restore", backup, "--config", config, "--with-keys")
+        system.start(QUIET)
+        Check(about, system.servers).answers("restored")
+        definitions_and_deletes.lynxdb(system.server, "restore", "--finish")
+        check_deletes_and_keys(binary, system, about)
 
 
 def open_alone(program, name):
