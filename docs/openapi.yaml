@@ -2019,6 +2019,26 @@ paths:
                       segments: {type: integer, description: The total in that version.}
         default: {$ref: "#/components/responses/Error"}
 
+  /api/v1/cluster/share-store:
+    post:
+      tags: [Cluster]
+      operationId: shareStore
+      summary: Accept that the object store holds another cluster's data
+      description: Ends the problem `foreign_data` and deletes no data. Also works on a single server. Requires the `admin` scope on an unrestricted key.
+      responses:
+        "200":
+          description: The other data is no longer reported.
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  data:
+                    type: object
+                    properties:
+                      changed: {type: boolean, description: False if there was nothing to accept.}
+        default: {$ref: "#/components/responses/Error"}
+
   /api/v1/cluster/rebalance:
     post:
       tags: [Cluster]
@@ -4325,6 +4345,12 @@ components:
         uptime_seconds: {type: integer}
         health: {type: string, enum: [healthy, degraded, unhealthy]}
         health_reason: {type: string}
+        connections:
+          type: object
+          properties:
+            open: {type: integer, description: HTTP connections.}
+            limit: {type: integer, description: Per listener.}
+            warning: {type: string, description: Present if the open file limit lowers `limit`.}
         problems: {$ref: "#/components/schemas/Problems"}
         certificate_days_left: {type: number}
         feature_level: {type: integer}

@@ -1,6 +1,6 @@
 # The HTTP API: http/ is the protocol, routes/ one file per family of routes, the rest what they do.
 lynxdb_module(server
-  SOURCES http_options.cc listener.cc server.cc starting.cc
+  SOURCES connection_limit.cc http_options.cc listener.cc server.cc starting.cc
           auth/cross_site.cc auth/exposure.cc auth/gate.cc auth/key_json.cc auth/people.cc auth/restricted_view.cc
           backup/backup_api.cc backup/backup_routes.cc
           http/body_stream.cc http/chunked_decoder.cc http/client_address.cc http/compression.cc http/errors.cc http/exchange.cc
@@ -21,14 +21,14 @@ lynxdb_module(server
           routes/readiness.cc routes/status_routes.cc routes/auth_routes.cc routes/sign_in_routes.cc routes/event_route.cc routes/job_routes.cc routes/tail_route.cc
           query/cut_values.cc query/histogram_query.cc
           definitions/query_definitions.cc
-          cluster/flush_route.cc definitions/definition_json.cc definitions/definition_routes.cc
+          cluster/flush_route.cc cluster/share_store_route.cc definitions/definition_json.cc definitions/definition_routes.cc
           activity/activities.cc activity/activity.cc activity/inquiry.cc activity/job.cc
           live/event_streams.cc live/shared_views.cc live/tail_cursor.cc live/tail_query.cc live/tail_session.cc
           metrics/rate_history.cc routes/language_route.cc routes/openapi_route.cc routes/search_routes.cc searches/search_json.cc searches/search_shelf.cc ui/page.cc
           ingest/data_control.cc pipelines/pipeline_routes.cc pipelines/pipeline_service.cc query/key_slots.cc
           usage/usage_reader.cc usage/usage_route.cc usage/usage_service.cc
   TESTS   http/http_server_test.cc http/chunked_decoder_test.cc http/client_address_test.cc http/compression_test.cc http/known_parameters_test.cc http/router_test.cc
-          query/query_pool_test.cc
+          connection_limit_test.cc query/query_pool_test.cc
   DEPS    base retention indexes config io event ingest doors metadata backup auth signin spl2 execution expression lookups query output notify mcp dashboards alerts catalog elastic
           erasure
           pipelines usage

@@ -1,9 +1,7 @@
 #include "server/listener.h"
 
-#include <sys/resource.h>
 #include <sys/stat.h>
 
-#include <algorithm>
 #include <cstdlib>
 #include <ctime>
 #include <utility>
@@ -13,30 +11,11 @@
 #include "server/http_options.h"
 
 namespace lynxdb::server {
-namespace {
-
-// As many descriptors as the connections need, or as the system allows.
-void raise_descriptor_limit(std::uint64_t connections) {
-  constexpr std::uint64_t kOthers = 1024;  // Segments, logs, spill files.
-  rlimit limit{};
-  if (::getrlimit(RLIMIT_NOFILE, &limit) != 0 || limit.rlim_cur >= connections + kOthers) return;
-  limit.rlim_cur = std::min<rlim_t>(limit.rlim_max, connections + kOthers);
-  ::setrlimit(RLIMIT_NOFILE, &limit);
-}
-
-// Each takes as many connections as HTTP does.
-std::uint64_t stream_doors(const config::ServerConfig& config) {
-  std::uint64_t doors = 0;
-  for (const auto& address :
-       {config.syslog.tcp, config.syslog.tls, config.gelf.tcp, config.fluent.listen})
-    if (address) ++doors;
-  return doors;
-}
-
-}  // namespace
 
 Listener::Listener(const config::ServerConfig& config)
-    : has_tls_(config.tls.enabled), front_(config.http.cors_origins, config.http.path_prefix) {}
+    : has_tls_(config.tls.enabled),
+      connection_limit_(config, ConnectionLimit::raise_file_limit(config)),
+      front_(config.http.cors_origins, config.http.path_prefix) {}
 
 Result<std::unique_ptr<Listener>> Listener::start(const config::ServerConfig& config,
                                                   std::shared_ptr<const StartProgress> progress) {
@@ -50,15 +29,17 @@ Result<std::unique_ptr<Listener>> Listener::start(const config::ServerConfig& co
 }
 
 Result<> Listener::listen(const config::ServerConfig& config) {
-  raise_descriptor_limit(config.http.max_connections * (1 + stream_doors(config)));
   HttpOptions options = http_options(config);
   options.threads = base::usable_cores();
+  options.connections_max = connection_limit_.per_listener();
+  options.limit = &connection_limit_;
   options.tls = TRY(tls_context(config));
   http_ = TRY(HttpServer::start(std::move(options), front_));
   if (!config.otlp.grpc_listen) return {};
   std::optional<CertificateFiles> certificates;
   if (has_tls_) certificates = TRY(certificate_files(config));
-  grpc_ = TRY(OtlpGrpcServer::start(config, certificates, front_, http_->bodies()));
+  grpc_ =
+      TRY(OtlpGrpcServer::start(config, certificates, front_, http_->bodies(), connection_limit_));
   return {};
 }
 

@@ -12,6 +12,7 @@
 
 #include "base/result.h"
 #include "config/server_config.h"
+#include "server/connection_limit.h"
 #include "server/doors/otlp_grpc.h"
 #include "server/http/front.h"
 #include "server/http/http_server.h"
@@ -30,6 +31,8 @@ class Listener {
   // Its routes may be added until open().
   Front& front() { return front_; }
   void open() { front_.open(); }
+
+  ConnectionLimit& connection_limit() { return connection_limit_; }
 
   std::uint16_t port() const { return http_->port(); }
   std::vector<std::string> urls() const;
@@ -51,6 +54,7 @@ class Listener {
   std::string fingerprint_;
   std::atomic<std::int64_t> certificate_end_s_{0};
   std::string temporary_directory_;
+  ConnectionLimit connection_limit_;
   Front front_;
   std::unique_ptr<HttpServer> http_;
   std::unique_ptr<OtlpGrpcServer> grpc_;  // Null without otlp.grpc_listen.

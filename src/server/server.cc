@@ -9,6 +9,7 @@
 #include "server/auth/gate.h"
 #include "server/backup/backup_api.h"
 #include "server/cluster/flush_route.h"
+#include "server/cluster/share_store_route.h"
 #include "server/dashboards/dashboard_routes.h"
 #include "server/definitions/definition_routes.h"
 #include "server/definitions/query_definitions.h"
@@ -155,6 +156,9 @@ class RunningServer final : public Server {
              .certificate_days_left = [this] { return listener_->certificate_days_left(); }} {
     api_.write_door_metrics = [this](MetricsText& out) { socket_doors_.write_metrics(out); };
     api_.flush = parts.flush;
+    api_.connection_limit = &listener_->connection_limit();
+    if (const std::string warning = api_.connection_limit->warning(); !warning.empty())
+      info_.log(base::Severity::kWarning, warning);
     api_.lookups = &lookups_;
     api_.alerts = &evaluator_;
     receivers_.set_may_send([this] { return evaluator_.may_send(); });
@@ -162,6 +166,7 @@ class RunningServer final : public Server {
     api_.receivers = &receivers_;
     receivers_.add_routes(listener_->front().router());
     add_flush_route(listener_->front().router(), parts.flush_and_mirror, *flush_work_);
+    add_share_store_route(listener_->front().router(), parts.share_store, *flush_work_);
     definitions_.add_to(listener_->front().router(), *search_work_);
     control_.attach(api_);
     shippers_->set_masker(control_.pipelines().message_masker());
@@ -275,6 +280,7 @@ class RunningServer final : public Server {
 
  private:
   void check(std::vector<base::Problem>& out) const {
+    if (auto problem = listener_->connection_limit().problem()) out.push_back(*std::move(problem));
     if (listener_->certificate_days_left().value_or(0) < 0)
       out.push_back(
           {.cause = "https_certificate",
@@ -325,7 +331,7 @@ Result<std::unique_ptr<Server>> Server::start(const config::ServerConfig& config
   Listener& door = *listener;
   auto server =
       std::make_unique<RunningServer>(config, parts, std::move(info), std::move(listener));
-  TRY(server->socket_doors().open(config));
+  TRY(server->socket_doors().open(config, door.connection_limit()));
   server->deletes().start();
   door.open();
   return std::unique_ptr<Server>(std::move(server));

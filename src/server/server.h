@@ -51,6 +51,7 @@ struct ServerParts {
   indexes::RetentionManager* retention = nullptr;  // Null: the configuration applies at once.
   erasure::Eraser* eraser = nullptr;   // The server starts it. Stop it before the server goes.
   base::Problems* problems = nullptr;  // Those that `monitor` shows; null in tests.
+  std::function<Result<bool>()> share_store{};  // See cluster/share_store_route.h.
 };
 
 struct ServerInfo {

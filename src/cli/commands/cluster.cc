@@ -124,6 +124,17 @@ int flush_cluster(const Session& session, const std::string& /*operand*/) {
   return session.arguments.format ? print_object(session, *outcome.data) : kExitOk;
 }
 
+int share_store(const Session& session, const std::string& /*operand*/) {
+  const CallOutcome outcome = ask_server(session, "POST", "/api/v1/cluster/share-store");
+  if (!outcome.data) return outcome.exit_code;
+  session.console.note(
+      json_member(*outcome.data, "changed") == "true"
+          ? "the other data in the object store is no longer reported; nothing "
+            "was deleted"
+          : "nothing to do: this cluster reports no other data in its object store");
+  return session.arguments.format ? print_object(session, *outcome.data) : kExitOk;
+}
+
 std::string node_path(const std::string& node) {
   return "/api/v1/cluster/nodes/" + client::percent_encoded(node);
 }
@@ -183,13 +194,14 @@ struct Action {
   bool is_optional = false;  // The operand.
 };
 
-constexpr std::array<Action, 13> kActions = {
+constexpr std::array<Action, 14> kActions = {
     {{"status", "", show_status},
      {"nodes", "", show_nodes},
      {"partitions", "", show_partitions},
      {"rebalance", "", rebalance},
      {"replication", "", change_replication},
      {"flush", "", flush_cluster},
+     {"share-store", "", share_store},
      {"drain", "a node's name", drain},
      {"leave", "", leave},
      {"remove", "a node's name", remove},
@@ -262,7 +274,7 @@ const Command kClusterCommand = {
     "cluster",
     "",
     "[status|nodes|partitions|rebalance|drain NODE|leave|remove NODE|recover-partition P|\n"
-    "                       replication|flush|rebuild [CLUSTER]|reclaim CLUSTER]",
+    "                       replication|flush|share-store|rebuild [CLUSTER]|reclaim CLUSTER]",
     "inspect and manage nodes, partitions and replicas",
     declare_cluster_flags,
     run_cluster_command,

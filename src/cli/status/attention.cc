@@ -98,6 +98,8 @@ std::vector<std::string> attention_items(const Json& status, std::int64_t now_ns
   add_texts(status["alerts"]["problems"], "", items);
   add_texts(status["receivers"]["problems"], "", items);
   add_resources(status, items);
+  if (const Json warning = status["connections"]["warning"]; warning.exists())
+    items.push_back(warning.string());
   add_retention(status["retention"], now_ns, items);
   if (status["restore"].exists())
     items.push_back(status["restore"].string());

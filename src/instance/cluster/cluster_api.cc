@@ -84,6 +84,7 @@ Result<std::unique_ptr<ClusterApi>> ClusterApi::start(const Node& node, std::str
         .has_value();
   };
   const auto flush = std::bind_front(&ClusterFlush::flush, &api->flush_);
+  const auto share_store = std::bind_front(&ForeignData::accept, &node.foreign_data);
   api->server_ = TRY(server::Server::start(node.config,
                                            {.sink = api->sink_,
                                             .reader = node.queries.reader(),
@@ -98,7 +99,8 @@ Result<std::unique_ptr<ClusterApi>> ClusterApi::start(const Node& node, std::str
                                             .flush_and_mirror = std::bind_front(flush, true),
                                             .retention = &node.peers.retention(),
                                             .eraser = &api->eraser_,
-                                            .problems = &node.log.problems()},
+                                            .problems = &node.log.problems(),
+                                            .share_store = share_store},
                                            std::move(info), std::move(listener)));
   node.copies.leaders().set_inquiries(
       [self = api.get()](std::string_view question) -> Result<std::string> {

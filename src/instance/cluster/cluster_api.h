@@ -15,6 +15,7 @@
 #include "instance/cluster/node_log.h"
 #include "instance/cluster/peers.h"
 #include "instance/cluster/queries.h"
+#include "instance/foreign_data.h"
 #include "instance/store_monitor.h"
 #include "instance/store_sink.h"
 #include "server/server.h"
@@ -33,6 +34,7 @@ class ClusterApi {
     Queries& queries;
     StoreMonitor& monitor;
     const CertificateWatch& certificates;
+    ForeignData& foreign_data;
     const NodeLog& log;
   };
 

@@ -20,6 +20,7 @@
 #include "instance/cluster/shutdown_mark.h"
 #include "instance/cluster/start_checks.h"
 #include "instance/feature_levels.h"
+#include "instance/foreign_data.h"
 #include "instance/node_context.h"
 #include "instance/object_access.h"
 #include "instance/object_store_check.h"
@@ -64,6 +65,7 @@ class Clustered final : public Instance {
   std::unique_ptr<ObjectAccess> access_;
   std::unique_ptr<ObjectStoreCheck> objects_check_;
   std::unique_ptr<CertificateWatch> certificates_;
+  std::unique_ptr<ForeignData> foreign_data_;
   std::unique_ptr<Membership> membership_;
   std::unique_ptr<Peers> peers_;
   std::unique_ptr<Copies> copies_;
@@ -97,6 +99,9 @@ Result<> Clustered::open(config::ServerConfig config, StartOptions start) {
                             " with what the cluster knows; if it does not answer, this node starts "
                             "without that"});
   TRY(check_objects(*objects_, *objects_check_, membership_->metadata(), *copies_, *peers_, log_));
+  foreign_data_ =
+      std::make_unique<ForeignData>(*objects_, state->cluster_id, log_.problems(), log_.all());
+  foreign_data_->start();
   warn_of_strangers(config_, membership_->metadata(), *state, log_);
   join();
   watch_peers(start.version);
@@ -108,6 +113,7 @@ Result<> Clustered::open(config::ServerConfig config, StartOptions start) {
                                 .queries = *queries_,
                                 .monitor = *monitor_,
                                 .certificates = *certificates_,
+                                .foreign_data = *foreign_data_,
                                 .log = log_},
                                std::move(start.version), std::move(start.root_key),
                                std::move(listener_)));
@@ -232,6 +238,7 @@ Result<> Clustered::stop() {
   if (monitor_ != nullptr) release_lease(copies_->store(), *objects_, log_.all());
   objects_->cancel();
   objects_check_->stop();
+  if (foreign_data_ != nullptr) foreign_data_->stop();
   if (api_ != nullptr) api_->eraser().stop();
   if (api_ != nullptr) api_->flush().stop();
   if (copies_ != nullptr) copies_->stop();

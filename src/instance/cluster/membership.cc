@@ -23,21 +23,6 @@ constexpr seconds kFormingReport{5};
 constexpr milliseconds kFormingLook{500};  // Whether it must stop.
 constexpr milliseconds kHandOverTimeout{3000};
 
-// Whoever lost the disks of most nodes may take the new cluster for the old one.
-void warn_of_other_clusters(io::ObjectStore& objects, const NodeLog& log) {
-  const auto others = storage::list_manifests(objects);
-  if (!others) return;
-  for (const storage::ManifestInfo& other : *others) {
-    const auto left = storage::read_manifest(objects, other);
-    if (!left || left->segments.empty()) continue;
-    log.warn(
-        fmt::format("the object store holds the events of cluster {}, which the new cluster does "
-                    "not have; `lynxdb cluster rebuild` makes a cluster that has them",
-                    other.cluster_id));
-    return;
-  }
-}
-
 }  // namespace
 
 template <typename Engine, typename Options>
@@ -45,10 +30,7 @@ Result<> Membership::start(Options options) {
   options.tls = tls_;
   options.founding = [this](metadata::CreateCluster create) {
     founds_ = true;
-    auto command = storage::founding_command(objects_, std::move(create));
-    if (command && std::holds_alternative<metadata::CreateCluster>(*command))
-      warn_of_other_clusters(objects_, log_);
-    return command;
+    return storage::founding_command(objects_, std::move(create));
   };
   options.log = log_.all();
   options.failed = [this](const Error& error) { log_.end(error); };

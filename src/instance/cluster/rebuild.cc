@@ -59,15 +59,6 @@ Result<RebuildSource> describe(io::ObjectStore& objects, const storage::Manifest
   return source;
 }
 
-bool is_unused(const metadata::State& state) {
-  const auto has_none = [&](const catalog::Kind& kind) {
-    return state.records.list(kind.name).empty();
-  };
-  return state.segments.empty() && state.searches.empty() &&
-         state.records.list(metadata::kLookupTableKind).empty() &&
-         std::ranges::all_of(catalog::builtin_kinds(), has_none);
-}
-
 // A successor counts once it has a manifest. Rebuilds by 0.8.0 left no fence, and are recognised by
 // the segments that they share.
 std::string founded_successor(const std::string& cluster_id,
@@ -137,6 +128,15 @@ Result<> check_complete(io::ObjectStore& objects, const std::string& cluster_id)
 }
 
 }  // namespace
+
+bool is_unused(const metadata::State& state) {
+  const auto has_none = [&](const catalog::Kind& kind) {
+    return state.records.list(kind.name).empty();
+  };
+  return state.segments.empty() && state.searches.empty() &&
+         state.records.list(metadata::kLookupTableKind).empty() &&
+         std::ranges::all_of(catalog::builtin_kinds(), has_none);
+}
 
 Result<std::vector<RebuildSource>> rebuild_sources(io::ObjectStore& objects) {
   std::vector<RebuildSource> sources;

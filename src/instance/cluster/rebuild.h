@@ -29,6 +29,9 @@ struct RebuildSource {
   std::string goes_on_as{};                     // Another cluster that has its segments already.
 };
 
+// It has no segments, saved searches, tables or definitions.
+bool is_unused(const metadata::State& state);
+
 // Of each cluster that has segments, tables or definitions. Reads its manifest, and lists its
 // objects. Errors: the store's; a manifest cannot be read.
 Result<std::vector<RebuildSource>> rebuild_sources(io::ObjectStore& objects);

@@ -8,6 +8,7 @@
 #include "erasure/eraser.h"
 #include "instance/feature_levels.h"
 #include "instance/flush_worker.h"
+#include "instance/foreign_data.h"
 #include "instance/node_context.h"
 #include "instance/object_access.h"
 #include "instance/object_place.h"
@@ -46,6 +47,7 @@ class Standalone final : public Instance {
   config::Duration shutdown_timeout_{};
   std::unique_ptr<storage::DataDirectory> data_;
   std::unique_ptr<ObjectStoreCheck> objects_check_;  // Null: they are in the data directory.
+  std::unique_ptr<ForeignData> foreign_data_;
   std::unique_ptr<ObjectAccess> access_;
   std::optional<indexes::RetentionManager> retention_;
   std::unique_ptr<storage::Store> store_;
@@ -124,6 +126,10 @@ Result<> Standalone::open(config::ServerConfig config, StartOptions start) {
                                                                    .segments = *segments_,
                                                                    .clock = *start.clock,
                                                                    .log = log_});
+  foreign_data_ = std::make_unique<ForeignData>(
+      data_->objects(), data_->metadata().state()->cluster_id, problems_, log_);
+  foreign_data_->start();
+  const auto share_store = std::bind_front(&ForeignData::accept, foreign_data_.get());
   server::ServerInfo info{.version = std::move(start.version),
                           .cluster_id = data_->metadata().state()->cluster_id,
                           .node_name = host_name(),
@@ -140,7 +146,8 @@ Result<> Standalone::open(config::ServerConfig config, StartOptions start) {
                                        .flush_and_mirror = std::bind_front(flush, true),
                                        .retention = &*retention_,
                                        .eraser = eraser_.get(),
-                                       .problems = &problems_},
+                                       .problems = &problems_,
+                                       .share_store = share_store},
                                       std::move(info), std::move(listener)));
   problem_clock_.start([this] {
     problems_.current();
@@ -186,6 +193,7 @@ Result<> Standalone::stop() {
   if (eraser_ != nullptr) eraser_->stop();
   if (flush_ != nullptr) flush_->stop();
   if (objects_check_ != nullptr) objects_check_->stop();
+  if (foreign_data_ != nullptr) foreign_data_->stop();
   store_->stop();
   return flushed;
 }

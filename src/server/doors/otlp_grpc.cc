@@ -75,14 +75,16 @@ void set_grpc_limits(const config::ServerConfig& config, const BodyBudget& bodie
 
 class RunningGrpcServer final : public OtlpGrpcServer, private grpc::CallbackGenericService {
  public:
-  RunningGrpcServer(const config::ServerConfig& config, Front& front, BodyBudget& bodies)
+  RunningGrpcServer(const config::ServerConfig& config, Front& front, BodyBudget& bodies,
+                    ConnectionLimit& limit)
       : calls_{.front = front,
                .bodies = bodies,
                .trusted_proxies = config.http.trusted_proxies,
                .message_timeout = config.http.idle_timeout,
                .open_max = config.http.max_connections,
                .arriving_max = arrival_limits(config, bodies).calls_max},
-        acceptor_(config.http.max_connections) {}
+        limit_(limit),
+        acceptor_(limit.per_listener()) {}
   ~RunningGrpcServer() override { stop(std::chrono::nanoseconds(0)); }
 
   Result<> listen(const config::ServerConfig& config,
@@ -105,12 +107,13 @@ class RunningGrpcServer final : public OtlpGrpcServer, private grpc::CallbackGen
       entrance->HandleNewConnection(&connection);
     };
     acceptor_.start(serve, [this](const std::string& peer) {
+      limit_.note_reached();
       Request head;
       head.client = peer;
       head.is_grpc = true;
       calls_.front.track_refusal(head, {.status = 429,
                                         .message = "too many connections are open",
-                                        .suggestion = "raise http.max_connections"});
+                                        .suggestion = limit_.advice()});
     });
     return {};
   }
@@ -136,6 +139,7 @@ class RunningGrpcServer final : public OtlpGrpcServer, private grpc::CallbackGen
   }
 
   GrpcCalls calls_;
+  ConnectionLimit& limit_;
   GrpcAcceptor acceptor_;
   base::Mutex mutex_;
   std::unique_ptr<grpc::Server> server_ GUARDED_BY(mutex_);
@@ -145,8 +149,8 @@ class RunningGrpcServer final : public OtlpGrpcServer, private grpc::CallbackGen
 
 Result<std::unique_ptr<OtlpGrpcServer>> OtlpGrpcServer::start(
     const config::ServerConfig& config, const std::optional<CertificateFiles>& certificates,
-    Front& front, BodyBudget& bodies) {
-  auto server = std::make_unique<RunningGrpcServer>(config, front, bodies);
+    Front& front, BodyBudget& bodies, ConnectionLimit& limit) {
+  auto server = std::make_unique<RunningGrpcServer>(config, front, bodies, limit);
   if (Result<> listens = server->listen(config, certificates); !listens) {
     Error error = listens.error();
     error.suggestion = "choose a free port, or leave the setting empty";

@@ -10,6 +10,7 @@
 
 #include "base/result.h"
 #include "config/server_config.h"
+#include "server/connection_limit.h"
 #include "server/http/body_memory.h"
 #include "server/http/front.h"
 #include "server/http/tls_context.h"
@@ -27,7 +28,7 @@ class OtlpGrpcServer {
   // Errors: kIo when the address cannot be listened on.
   static Result<std::unique_ptr<OtlpGrpcServer>> start(
       const config::ServerConfig& config, const std::optional<CertificateFiles>& certificates,
-      Front& front, BodyBudget& bodies);
+      Front& front, BodyBudget& bodies, ConnectionLimit& limit);
   virtual ~OtlpGrpcServer() = default;  // Stops at once.
 
   // Takes no more calls, waits up to `grace` for those under way, and cancels the rest. Idempotent.

@@ -16,6 +16,8 @@
 #include <boost/beast/core/tcp_stream.hpp>
 #include <boost/beast/http/read.hpp>
 
+#include <list>
+
 #include "base/string_capacity.h"
 #include "server/http/body_stream.h"
 #include "server/http/chunked_decoder.h"
@@ -98,9 +100,11 @@ class Connection final : public ConnectionBase,
         patience_(*thread.context),
         signal_(std::make_shared<Waker::Signal>(*thread.context)) {
     thread_.connections.insert(this);
+    set_idle(true);
     ++counters().connections_total;
   }
   ~Connection() override {
+    set_idle(false);
     thread_.connections.erase(this);
     --counters().connections_active;
   }
@@ -108,6 +112,7 @@ class Connection final : public ConnectionBase,
   Connection& operator=(const Connection&) = delete;
 
   void close() override {
+    set_idle(false);
     closing_ = true;
     // What is answered is cancelled first; the socket goes with the connection.
     if (!waiting_) transport(stream_).close();
@@ -126,6 +131,15 @@ class Connection final : public ConnectionBase,
   enum class BodyOutcome : std::uint8_t { kRead, kTooLarge, kBad, kNoMemory, kTimeout, kLost };
 
   HttpCounters& counters() { return server_.front.counters(); }
+  // A connection is idle until it has sent the headers of a request. Allocates nothing.
+  void set_idle(bool is_idle) {
+    if (is_idle == busy_entry_.empty()) return;
+    if (is_idle) {
+      thread_.idle.splice(thread_.idle.end(), busy_entry_);
+    } else {
+      busy_entry_.splice(busy_entry_.end(), thread_.idle, entry_);
+    }
+  }
   void expire_after(std::chrono::nanoseconds time) { transport(stream_).expires_after(time); }
   // What is read until stop_waiting() ends after `time`, with the stream open for an answer that
   // says so; a time limit of the stream itself would close it.
@@ -172,7 +186,8 @@ class Connection final : public ConnectionBase,
 
   // False: the connection is done.
   asio::awaitable<bool> serve_one() {
-    if (!co_await wait_for_request()) co_return false;
+    set_idle(true);
+    if (!co_await wait_for_request() || closing_) co_return false;
     HeadParser parser;
     parser.header_limit(static_cast<std::uint32_t>(server_.options.header_bytes_max));
     parser.body_limit(boost::none);
@@ -180,7 +195,9 @@ class Connection final : public ConnectionBase,
     error_code error;
     co_await http::async_read_header(stream_, buffer_, parser, into(error));
     stop_waiting();
+    set_idle(false);
     if (error) co_return co_await answer_broken_head(error);
+    if (closing_) co_return false;
 
     ++counters().requests_total;
     ++server_.answering;
@@ -618,6 +635,8 @@ class Connection final : public ConnectionBase,
   std::uint64_t patience_turn_ = 0;
   bool ran_out_ = false;  // It did, in the last read.
   std::shared_ptr<Waker::Signal> signal_;
+  std::list<ConnectionBase*> busy_entry_{this};  // Holds entry_ while it is not in thread_.idle.
+  const std::list<ConnectionBase*>::iterator entry_ = busy_entry_.begin();
   SteadyTime body_started_;
   bool first_ = true;
   bool keep_alive_ = false;
@@ -634,6 +653,12 @@ void spawn(ConnectionContext& server, IoThread& thread, Stream stream, std::stri
 }
 
 }  // namespace
+
+bool close_idle_connection(IoThread& thread) {
+  if (thread.idle.empty()) return false;
+  thread.idle.front()->close();
+  return true;
+}
 
 void serve_connection(ConnectionContext& context, IoThread& thread, tcp::socket socket,
                       const std::shared_ptr<SSL_CTX>& tls) {

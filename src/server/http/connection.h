@@ -4,6 +4,7 @@
 #include <atomic>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
+#include <list>
 #include <memory>
 #include <set>
 #include <string>
@@ -24,6 +25,7 @@ class ConnectionBase {
 // What the connections of one thread share.
 struct IoThread {
   std::set<ConnectionBase*> connections;  // Of this thread alone.
+  std::list<ConnectionBase*> idle;        // Those that wait for a request, the longest wait first.
   std::thread thread;
   // Shared, because a handler may still wake a connection that is long gone.
   std::shared_ptr<boost::asio::io_context> context = std::make_shared<boost::asio::io_context>(1);
@@ -42,6 +44,9 @@ struct Counted {
   std::atomic<std::size_t>& count;
   ~Counted() { --count; }
 };
+
+// On `thread`: closes its connection that has been idle longest. False if none is idle.
+bool close_idle_connection(IoThread& thread);
 
 // Starts to serve a client that was counted in connections_active; on `thread`. `tls` null: plain.
 void serve_connection(ConnectionContext& context, IoThread& thread,

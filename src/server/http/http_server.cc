@@ -9,6 +9,7 @@
 #include <boost/asio/use_awaitable.hpp>
 
 #include "base/mutex.h"
+#include "server/connection_limit.h"
 #include "server/http/connection.h"
 
 namespace lynxdb::server {
@@ -17,6 +18,12 @@ namespace asio = boost::asio;
 using asio::ip::tcp;
 using boost::system::error_code;
 using namespace std::chrono_literals;
+
+namespace {
+
+asio::awaitable<bool> close_idle_on(IoThread& thread) { co_return close_idle_connection(thread); }
+
+}  // namespace
 
 struct HttpServer::Impl {
   Impl(HttpOptions given, Front& the_front)
@@ -28,6 +35,7 @@ struct HttpServer::Impl {
   void run();
   void stop(std::chrono::nanoseconds grace);
   asio::awaitable<void> accept(tcp::acceptor& acceptor);
+  asio::awaitable<bool> make_room();
   void serve(IoThread& thread, tcp::socket socket);
   std::shared_ptr<SSL_CTX> tls() {
     const base::MutexLock lock(tls_mutex);
@@ -130,19 +138,35 @@ asio::awaitable<void> HttpServer::Impl::accept(tcp::acceptor& acceptor) {
       co_await pause.async_wait(asio::redirect_error(asio::use_awaitable, error));
       continue;
     }
-    if (front.counters().connections_active.fetch_add(1) >= options.connections_max) {
-      --front.counters().connections_active;
+    bool has_room = front.counters().connections_active.load() < options.connections_max;
+    if (!has_room) has_room = co_await make_room();
+    if (!has_room) {
       ++front.counters().connections_refused;
       front.track_refusal(socket.remote_endpoint(error).address().to_string(),
                           {.status = 429,
                            .message = "too many connections are open",
-                           .suggestion = "raise http.max_connections"});
+                           .suggestion = options.limit == nullptr ? "" : options.limit->advice()});
       continue;  // Closed.
     }
+    ++front.counters().connections_active;
     asio::post(*thread.context, [this, &thread, moved = std::move(socket)]() mutable {
       serve(thread, std::move(moved));
     });
   }
+}
+
+// Nothing is accepted meanwhile, so the limit holds even in a flood.
+asio::awaitable<bool> HttpServer::Impl::make_room() {
+  if (options.limit != nullptr) options.limit->note_reached();
+  // Beginning with the thread that gets the new connection keeps the threads balanced.
+  const std::size_t first = next_thread - 1;
+  for (std::size_t i = 0; i < threads.size(); ++i) {
+    IoThread& thread = *threads[(first + i) % threads.size()];
+    const bool has_closed =
+        co_await asio::co_spawn(*thread.context, close_idle_on(thread), asio::use_awaitable);
+    if (has_closed) co_return true;
+  }
+  co_return false;
 }
 
 void HttpServer::Impl::serve(IoThread& thread, tcp::socket socket) {

@@ -20,6 +20,8 @@
 
 namespace lynxdb::server {
 
+class ConnectionLimit;  // server/connection_limit.h
+
 struct HttpOptions {
   config::Address listen{"localhost", 0};  // Port 0: any free one.
   std::optional<config::Address> also_listen{};
@@ -28,7 +30,9 @@ struct HttpOptions {
   std::chrono::nanoseconds idle_timeout{std::chrono::minutes(2)};
   // A body must come in at 1 KB/s, after this much time for a start.
   std::chrono::nanoseconds body_grace{std::chrono::seconds(30)};
+  // At this number, a new connection replaces an idle one, or is refused if none is idle.
   std::size_t connections_max = 10'000;
+  ConnectionLimit* limit = nullptr;              // Is told when that is reached; null in tests.
   std::vector<config::Network> trusted_proxies;  // See client_address.h.
   std::size_t header_bytes_max = 64U << 10U;     // Request line included.
   // Bodies of all requests that are read or answered at a time, and what is kept for one more.

@@ -380,14 +380,36 @@ TEST_F(HttpServerTest, ClosesIdleConnections) {
   EXPECT_TRUE(client.is_closed_within(2s));
 }
 
-TEST_F(HttpServerTest, RefusesConnectionsBeyondTheLimitAndRecovers) {
+TEST_F(HttpServerTest, AtTheLimitANewConnectionReplacesTheLongestIdleOne) {
+  options_.connections_max = 3;
+  options_.threads = 1;
+  options_.read_header_timeout = options_.idle_timeout = 60s;
+  RawClient active(port());
+  RawClient silent(port());
+  RawClient unfinished(port());
+  unfinished.send("GET /hel");
+  for (int i = 0; i < 2000 && front_.counters().connections_total < 3; ++i)
+    std::this_thread::sleep_for(5ms);
+  EXPECT_EQ(active.ask(get("/hello")).status, 200);
+  RawClient first(port());
+  EXPECT_EQ(first.ask(get("/hello")).status, 200);
+  EXPECT_TRUE(silent.is_closed_within(2s));
+  RawClient second(port());
+  EXPECT_EQ(second.ask(get("/hello")).status, 200);
+  EXPECT_TRUE(unfinished.is_closed_within(2s));
+  EXPECT_EQ(active.ask(get("/hello")).status, 200);
+}
+
+TEST_F(HttpServerTest, RefusesConnectionsWhileAllAreBusyAndRecovers) {
   options_.connections_max = 3;
   options_.read_header_timeout = 5s;
   std::vector<std::unique_ptr<RawClient>> clients;
   for (int i = 0; i < 3; ++i) {
     clients.push_back(std::make_unique<RawClient>(port()));
-    EXPECT_EQ(clients.back()->ask(get("/hello")).status, 200);
+    clients.back()->send(get("/slow"));
   }
+  for (int i = 0; i < 2000 && front_.counters().requests_total < 3; ++i)
+    std::this_thread::sleep_for(5ms);
   RawClient refused(port());
   EXPECT_TRUE(refused.is_closed_within(2s));
   clients.pop_back();

@@ -17,7 +17,7 @@ namespace {
 void write_http(MetricsText& out, const HttpCounters& http) {
   out.gauge("http_connections", "Open connections.", http.connections_active.load());
   out.counter("http_connections_total", "Connections accepted.", http.connections_total.load());
-  out.counter("http_connections_refused_total", "Connections beyond http.max_connections.",
+  out.counter("http_connections_refused_total", "Connections refused at the connection limit.",
               http.connections_refused.load());
   out.counter("http_requests_total", "Requests whose headers were read.",
               http.requests_total.load());

@@ -21,16 +21,17 @@ class RetentionManager;
 
 namespace lynxdb::server {
 
-class BackupApi;      // server/backup/backup_api.h
-class ClusterAdmin;   // server/cluster/cluster_admin.h
-class DataControl;    // server/ingest/data_control.h
-class Evaluator;      // server/alerts/evaluator.h
-class EventStreams;   // server/live/event_streams.h
-class Gate;           // server/auth/gate.h
-class MetricsText;    // server/metrics/metrics_text.h
-class Receivers;      // server/receivers/receivers.h
-class SearchShelf;    // server/searches/search_shelf.h
-struct QueryRequest;  // server/query/query_request.h
+class BackupApi;        // server/backup/backup_api.h
+class ClusterAdmin;     // server/cluster/cluster_admin.h
+class ConnectionLimit;  // server/connection_limit.h
+class DataControl;      // server/ingest/data_control.h
+class Evaluator;        // server/alerts/evaluator.h
+class EventStreams;     // server/live/event_streams.h
+class Gate;             // server/auth/gate.h
+class MetricsText;      // server/metrics/metrics_text.h
+class Receivers;        // server/receivers/receivers.h
+class SearchShelf;      // server/searches/search_shelf.h
+struct QueryRequest;    // server/query/query_request.h
 
 // What routes have to work with.
 struct Api {
@@ -58,6 +59,7 @@ struct Api {
   Evaluator* alerts = nullptr;
   DataControl* control = nullptr;
   std::function<void(MetricsText&)> write_door_metrics{};  // Of the ports beside HTTP.
+  const ConnectionLimit* connection_limit = nullptr;
   FlushAll flush{};
   indexes::RetentionManager* retention = nullptr;
   std::chrono::steady_clock::time_point started = std::chrono::steady_clock::now();

@@ -6,6 +6,7 @@
 #include "server/alerts/alert_report.h"
 #include "server/auth/gate.h"
 #include "server/backup/backup_api.h"
+#include "server/connection_limit.h"
 #include "server/live/event_streams.h"
 #include "server/receivers/receivers.h"
 #include "server/routes/index_routes.h"
@@ -148,6 +149,15 @@ void write_uploads(event::JsonWriter& out, const PendingUploads& uploads) {
   out.end_object();
 }
 
+void write_connections(event::JsonWriter& out, Api& api) {
+  out.name("connections").begin_object();
+  out.member("open", api.front.counters().connections_active.load());
+  out.member("limit", api.connection_limit->per_listener());
+  if (const std::string warning = api.connection_limit->warning(); !warning.empty())
+    out.member("warning", warning);
+  out.end_object();
+}
+
 void write_auth(event::JsonWriter& out, Gate& gate) {
   out.name("auth").begin_object().member("mode", to_string(gate.authority().mode()));
   if (const std::vector<std::string> warnings = gate.warnings(); !warnings.empty()) {
@@ -189,6 +199,7 @@ void status(Api& api, const ExchangePtr& exchange) {
     out.end_object();
   }
   write_uploads(out, store.pending_uploads);
+  write_connections(out, api);
   write_queries(out, api);
   out.name("views").begin_object().member("total", 0).end_object();
   out.name("tail").begin_object().member("active_sessions", api.tails.active()).end_object();

@@ -123,6 +123,7 @@ struct SocketDoors::Impl {
   sockets::FluentAccess fluent_access{};
   std::vector<std::unique_ptr<sockets::Port>> ports{};
   std::vector<TlsPort> tls_ports{};
+  ConnectionLimit* limit = nullptr;
 };
 
 Result<std::unique_ptr<sockets::Port>> SocketDoors::Impl::make_port(
@@ -139,8 +140,8 @@ Result<std::unique_ptr<sockets::Port>> SocketDoors::Impl::make_port(
     return std::unique_ptr<sockets::Port>(
         std::make_unique<sockets::DatagramPort>(std::move(options), ingester, door.make_reader()));
   }
-  sockets::StreamOptions stream{.make_session = door.make_session,
-                                .connections_max = config.http.max_connections};
+  sockets::StreamOptions stream{
+      .make_session = door.make_session, .connections_max = limit->per_listener(), .limit = limit};
   stream.held_bytes_max =
       std::max<std::size_t>(stream.held_bytes_max, 2 * config.ingest.max_body_bytes);
   if (door.tls_client_ca_file)
@@ -157,7 +158,8 @@ SocketDoors::SocketDoors(ingest::Ingester& ingester, Gate& gate, shippers::Regis
 
 SocketDoors::~SocketDoors() = default;
 
-Result<> SocketDoors::open(const config::ServerConfig& config) {
+Result<> SocketDoors::open(const config::ServerConfig& config, ConnectionLimit& limit) {
+  impl_->limit = &limit;
   Gate& gate = impl_->gate;
   impl_->fluent_access = {
       .shared_key = config.fluent.shared_key,

@@ -9,6 +9,7 @@
 #include "base/result.h"
 #include "config/server_config.h"
 #include "ingest/ingester.h"
+#include "server/connection_limit.h"
 #include "server/metrics/metrics_text.h"
 #include "server/shippers/registry.h"
 
@@ -24,8 +25,8 @@ class SocketDoors {
   ~SocketDoors();  // Stops at once.
 
   // Once, before all else. Errors: kIo (an address is taken), kInvalidArgument (certificates, an
-  // index).
-  Result<> open(const config::ServerConfig& config);
+  // index). `limit` must outlive this.
+  Result<> open(const config::ServerConfig& config, ConnectionLimit& limit);
   // Takes over changed certificates. Errors: kInvalidArgument; then the old ones stay.
   Result<> reload(const config::ServerConfig& config);
 

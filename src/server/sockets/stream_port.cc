@@ -63,10 +63,11 @@ bool StreamPort::accept_waiting(Socket& listener) {
 
 void StreamPort::serve(int descriptor, const Peer& peer) {
   const bool has_room = served_.size() < stream_.connections_max;
+  if (!has_room && stream_.limit != nullptr) stream_.limit->note_reached();
   if (!has_room)
-    report().refuse_sender(
-        {peer.text}, shippers::Cause::kOverloaded,
-        {ErrorCode::kOverloaded, "too many senders are connected", "raise http.max_connections"});
+    report().refuse_sender({peer.text}, shippers::Cause::kOverloaded,
+                           {ErrorCode::kOverloaded, "too many senders are connected",
+                            stream_.limit == nullptr ? "" : stream_.limit->advice()});
   if (!has_room || !admits(peer)) {
     ::close(descriptor);
     return;

@@ -11,6 +11,7 @@
 #include <memory>
 #include <vector>
 
+#include "server/connection_limit.h"
 #include "server/sockets/connection.h"
 #include "server/sockets/port.h"
 
@@ -20,6 +21,7 @@ struct StreamOptions {
   MakeSession make_session;
   std::shared_ptr<SSL_CTX> tls{};  // Null: plain.
   std::size_t connections_max = 10'000;
+  ConnectionLimit* limit = nullptr;  // Is told when that is reached; null in tests.
   // Of unfinished messages of all senders; beyond it the one that holds most is cut off.
   std::size_t held_bytes_max = 256U << 20U;
   std::chrono::nanoseconds handshake_timeout{std::chrono::seconds(10)};

@@ -133,7 +133,11 @@ Result<> remove_order(io::ObjectStore& objects, std::string_view cluster_id) {
 Result<metadata::Command> founding_command(io::ObjectStore& objects,
                                            metadata::CreateCluster create) {
   const std::optional<RebuildOrder> order = TRY(read_order(objects));
-  if (!order) return metadata::Command(std::move(create));
+  if (!order) {
+    // Before the cluster exists, so that no crash can leave it unmarked.
+    if (!TRY(list_manifests(objects)).empty()) TRY(put_newcomer_mark(objects, create.cluster_id));
+    return metadata::Command(std::move(create));
+  }
   metadata::RestoreCluster restore{.cluster_id = order->cluster_id,
                                    .replication_factor = create.replication_factor,
                                    .min_isr = create.min_isr};

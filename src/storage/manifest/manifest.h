@@ -79,7 +79,7 @@ Result<std::optional<RebuildOrder>> read_order(io::ObjectStore& objects);
 Result<> remove_order(io::ObjectStore& objects, std::string_view cluster_id);
 
 // What founds a cluster: `create`, unless somebody ordered that it goes on from another one.
-// Errors: what was ordered cannot be read.
+// Marks a newcomer (ownership.h). Errors: the store's; what was ordered cannot be read.
 Result<metadata::Command> founding_command(io::ObjectStore& objects,
                                            metadata::CreateCluster create);
 

@@ -17,6 +17,10 @@ constexpr std::string_view kSuccessorTag = "successor-";
 constexpr std::size_t kLeaseObjectsMax = 100'000;
 constexpr std::uint64_t kHolderBytesMax = 256;
 
+std::string newcomer_key(std::string_view cluster_id) {
+  return "newcomers/" + std::string(cluster_id);
+}
+
 }  // namespace
 
 std::string lease_key(std::string_view cluster_id, std::string_view holder) {
@@ -90,6 +94,23 @@ std::vector<std::string> predecessors_of(const Owners& owners, const std::string
       if (owner.successor == found[i] && id != cluster_id) found.push_back(id);
   found.erase(found.begin());
   return found;
+}
+
+Result<> put_newcomer_mark(io::ObjectStore& objects, std::string_view cluster_id) {
+  return objects.put(newcomer_key(cluster_id), "");
+}
+
+Result<> remove_newcomer_mark(io::ObjectStore& objects, std::string_view cluster_id) {
+  const std::string key = newcomer_key(cluster_id);
+  return objects.remove({&key, 1});
+}
+
+Result<std::optional<std::int64_t>> newcomer_since(io::ObjectStore& objects,
+                                                   std::string_view cluster_id) {
+  auto found = objects.head(newcomer_key(cluster_id));
+  if (found) return std::optional<std::int64_t>(found->modified_ns);
+  if (found.error().code == ErrorCode::kNotFound) return std::optional<std::int64_t>();
+  return std::move(found).error();
 }
 
 }  // namespace lynxdb::storage

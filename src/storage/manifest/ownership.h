@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -40,6 +41,14 @@ Result<std::int64_t> object_store_time_ns(io::ObjectStore& objects);
 // The names of the nodes whose leases are valid at `now_ns`, sorted.
 Result<std::vector<std::string>> lease_holders(io::ObjectStore& objects, const Ownership& owner,
                                                std::int64_t now_ns);
+
+// A newcomer was created empty next to another cluster's manifest, and no operator has accepted
+// that yet. These return the object store's errors too.
+Result<> put_newcomer_mark(io::ObjectStore& objects, std::string_view cluster_id);
+Result<> remove_newcomer_mark(io::ObjectStore& objects, std::string_view cluster_id);
+// When the mark was written, if there is one.
+Result<std::optional<std::int64_t>> newcomer_since(io::ObjectStore& objects,
+                                                   std::string_view cluster_id);
 
 std::int64_t lease_end_ns(const io::ObjectInfo& lease);
 // The clusters that `cluster_id` took over, directly or through others.

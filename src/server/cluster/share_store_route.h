@@ -1,0 +1,16 @@
+// POST /api/v1/cluster/share-store: accepts that the object store holds another cluster's data.
+#pragma once
+
+#include <functional>
+
+#include "base/result.h"
+#include "ingest/work_queue.h"
+#include "server/http/router.h"
+
+namespace lynxdb::server {
+
+// `accept` runs on `work`, and returns whether there was anything to accept. It may be empty.
+void add_share_store_route(Router& router, const std::function<Result<bool>()>& accept,
+                           ingest::WorkQueue& work);
+
+}  // namespace lynxdb::server
