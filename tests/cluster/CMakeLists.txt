@@ -108,6 +108,9 @@ if(NOT LYNXDB_SANITIZE AND NOT LYNXDB_FUZZ)
             says_that_nobody_leads_the_metadata waits_for_its_bucket)
   set_tests_properties(cluster_health cluster_health_etcd PROPERTIES
     TIMEOUT 900 SKIP_RETURN_CODE 77)
+  add_test(NAME cluster_problems
+    COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/problems.py" $<TARGET_FILE:lynxdb>)
+  set_tests_properties(cluster_problems PROPERTIES TIMEOUT 900 PROCESSORS 2)
   add_test(NAME cluster_seeing
     COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/seeing.py" $<TARGET_FILE:lynxdb>)
   set_tests_properties(cluster_seeing PROPERTIES TIMEOUT 900)
