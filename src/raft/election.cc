@@ -20,6 +20,24 @@ bool Raft::hears_a_leader() const {
   return role_ == Role::kLeader || ticks_ - contact_tick_ < options_.election_ticks;
 }
 
+bool Raft::may_vote_for(EntryId last) const {
+  return log_.is_not_ahead_of(last) && (!guard_ || guard_->allows(last, configurations_.newest()));
+}
+
+void Raft::tick_guard() {
+  guard_->tick();
+  if (guard_->gives_up_waiting(configurations_.newest())) {
+    // This member may have forgotten terms that an absent one knows. None of them must be reused.
+    constexpr std::uint64_t kSkippedTermsMin = 1U << 14U;
+    const std::uint64_t skipped = kSkippedTermsMin + random_.below(kSkippedTermsMin);
+    become_follower(Term(term_.value() + skipped), kNobody);
+  }
+  // Pre-vote requests change nothing, and tell other restarted voters where this log ends.
+  const bool is_idle = role_ == Role::kFollower && leader_ == kNobody;
+  if (is_idle && may_stand() && ticks_ % options_.heartbeat_ticks == 0)
+    request_votes(true, false, Term(term_.value() + 1));
+}
+
 void Raft::tick_election() {
   if (++election_elapsed_ < election_timeout_) return;
   reset_election_timer();
@@ -30,7 +48,7 @@ void Raft::tick_election() {
 void Raft::pre_campaign() {
   role_ = Role::kPreCandidate;
   request_votes(true, false, Term(term_.value() + 1));
-  record_vote(options_.id, true);
+  if (may_vote_for(log_.last())) record_vote(options_.id, true);
 }
 
 void Raft::campaign(bool transfer) {
@@ -84,6 +102,7 @@ void Raft::become_leader() {
   role_ = Role::kLeader;
   leader_ = options_.id;
   votes_.clear();
+  guard_.reset();
   leading_ = Leadership{};
   leading_->uncommitted_bytes = log_.bytes_between(log_.commit() + 1, log_.last_index());
   match_followers_to_members();
@@ -101,7 +120,7 @@ void Raft::count_own_vote() {
 // say that it is one must vote all the same, or the group may never get a leader.
 void Raft::handle(const Message& message, VoteRequest& request) {
   const bool deaf = hears_a_leader() && !request.transfer;
-  const bool complete = log_.is_not_ahead_of(request.last);
+  const bool complete = may_vote_for(request.last);
   if (request.pre_vote) {
     // A denial says our own term: it may be what the sender has to learn.
     const bool granted = message.term > term_ && complete && !deaf;

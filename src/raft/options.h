@@ -17,6 +17,12 @@ struct Options {
   // How far two clocks may run apart while a lease lasts. Leases end earlier by that much.
   std::uint32_t clock_drift_percent_max = 10;
 
+  // How long a restarted member waits for absent voters before it votes (restart_guard.h).
+  // 0: it trusts its log.
+  std::uint32_t restart_patience_ticks = 0;
+  // An unreadable end was cut off its log, so it waits for them without a limit.
+  bool log_was_cut = false;
+
   // Of one message; a single larger entry goes alone.
   std::size_t append_bytes_max = 256U << 10U;
   // Sent to one follower and not yet answered.

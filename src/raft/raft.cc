@@ -122,6 +122,7 @@ Raft::Raft(const Options& options, Random random, Restored restored, Log log)
   }
   // Before the restart it may have let a leader count on it for its lease (6.4.1).
   if (term_ != Term{}) contact_tick_ = ticks_;
+  if (options.restart_patience_ticks > 0) guard_.emplace(options);
   reset_election_timer();
 }
 
@@ -129,7 +130,8 @@ std::uint32_t Raft::quiet_ticks() const {
   const bool leads = role_ == Role::kLeader;
   const std::uint32_t due = leads ? options_.heartbeat_ticks : election_timeout_;
   const std::uint32_t next = 1 + (leads ? leading_->heartbeat_elapsed : election_elapsed_);
-  return due - std::min(due, next);
+  const std::uint32_t quiet = due - std::min(due, next);
+  return guard_ ? std::min(quiet, options_.heartbeat_ticks) : quiet;
 }
 
 void Raft::tick() {
@@ -137,6 +139,7 @@ void Raft::tick() {
   if (role_ == Role::kLeader) {
     tick_leader();
   } else {
+    if (guard_) tick_guard();
     tick_election();
   }
 }
@@ -156,6 +159,8 @@ void Raft::receive(Message message) {
     ++malformed_messages_;
     return;
   }
+  if (const auto* request = std::get_if<VoteRequest>(&message.body); request && guard_)
+    guard_->hear_candidate(message.from, request->last);
   if (message.term < term_) return receive_stale(message);
   if (message.term > term_ && !follow_newer_term(message)) return;
   std::visit([&](auto& body) { handle(message, body); }, message.body);
@@ -198,14 +203,25 @@ void Raft::become_follower(Term term, NodeId leader) {
   reset_election_timer();
 }
 
-// A message of this term's leader came in.
-void Raft::follow(NodeId leader) {
-  LYNXDB_CHECK(role_ != Role::kLeader);  // Two leaders in one term.
-  LYNXDB_CHECK(leader_ == kNobody || leader_ == leader);
+// A message of this term's leader came in. False: the term has two leaders, because a disk lost a
+// vote. A new term deposes both.
+bool Raft::follow(NodeId leader) {
+  if (leader_ != kNobody && leader_ != leader) {
+    become_follower(Term(term_.value() + 1), kNobody);
+    return false;
+  }
   if (role_ != Role::kFollower) become_follower(term_, leader);
   leader_ = leader;
   contact_tick_ = ticks_;
   election_elapsed_ = 0;
+  return true;
+}
+
+// For an entry of the leader's log. Once true, it stays so.
+bool Raft::contradicts_commit(EntryId id) {
+  const std::optional<Term> own = log_.term_at(id.index);
+  has_diverged_ |= id.index <= log_.commit() && own && *own != id.term;
+  return has_diverged_;
 }
 
 void Raft::reset_election_timer() {

@@ -23,6 +23,7 @@
 #include "raft/progress.h"
 #include "raft/random.h"
 #include "raft/ready.h"
+#include "raft/restart_guard.h"
 #include "raft/types.h"
 
 namespace lynxdb::raft {
@@ -100,6 +101,11 @@ class Raft {
   // A SnapshotSend's bytes are gone.
   void snapshot_unavailable(NodeId to, EntryId last);
 
+  // Something outside the group proves that the log is committed at least up to `index`.
+  void expect_committed(Index index) {
+    if (guard_) guard_->expect_committed(index);
+  }
+
   // --- Output ------------------------------------------------------------------------------------
 
   // What is to be done since the last one; nullopt when nothing is. Appends are put together here,
@@ -115,6 +121,12 @@ class Raft {
   const Configuration& configuration() const { return configurations_.newest(); }
   const SnapshotMeta& snapshot() const { return snapshot_; }
   std::uint64_t malformed_messages() const { return malformed_messages_; }
+  // It has led, or caught up with a leader, since its restart.
+  bool is_confirmed() const { return !guard_; }
+  // It has evidence that its log is incomplete.
+  bool doubts_log() const { return guard_ && guard_->doubts(log_.last()); }
+  // A leader contradicts a committed entry, because other members lost theirs. The owner must stop.
+  bool has_diverged() const { return has_diverged_; }
 
  private:
   // A read that waits: for the first commit of the term (round 0), or for a majority.
@@ -171,7 +183,8 @@ class Raft {
   void receive_stale(const Message& message);
   bool follow_newer_term(const Message& message);
   void become_follower(Term term, NodeId leader);
-  void follow(NodeId leader);
+  bool follow(NodeId leader);
+  bool contradicts_commit(EntryId id);
   void reset_election_timer();
   bool term_is_durable() const;
   bool installing() const { return incoming_ && incoming_->installing; }
@@ -184,6 +197,8 @@ class Raft {
   // --- election.cc -------------------------------------------------------------------------------
   bool may_stand() const;
   bool hears_a_leader() const;
+  bool may_vote_for(EntryId last) const;
+  void tick_guard();
   void tick_election();
   void pre_campaign();
   void campaign(bool transfer);
@@ -253,6 +268,8 @@ class Raft {
   std::vector<Vote> votes_;
   std::optional<Leadership> leading_;
   std::optional<Incoming> incoming_;
+  std::optional<RestartGuard> guard_;
+  bool has_diverged_ = false;
 
   std::uint64_t ticks_;             // Starts so high that 0 is long ago.
   std::uint64_t contact_tick_ = 0;  // When a leader was last heard.

@@ -238,9 +238,12 @@ void Raft::tick_transfer() {
 // --- Follower ------------------------------------------------------------------------------------
 
 void Raft::handle(const Message& message, AppendRequest& request) {
-  follow(message.from);
+  if (!follow(message.from) || contradicts_commit(request.previous)) return;
   AppendReply reply{true, 0, {}, request.stamp};
   std::vector<Entry>& entries = request.entries;
+  for (const Entry& entry : entries)
+    if (contradicts_commit(entry.id())) return;
+  if (guard_) guard_->hear_leader(request.commit);
   if (request.previous.index < log_.commit()) {
     // What is committed is the leader's, too, whatever place the message starts from; our own
     // entries from there may be compacted.
@@ -258,6 +261,8 @@ void Raft::handle(const Message& message, AppendRequest& request) {
   const Index verified = entries.empty() ? request.previous.index : entries.back().index;
   const bool stored = store_entries(entries);
   log_.commit_to(std::min(request.commit, verified));
+  const Index safe = std::min(log_.commit(), log_.stable());
+  if (guard_ && log_.term_at(safe) == term_ && guard_->is_caught_up_at(safe)) guard_.reset();
   // Without news there is no need to wait: what is on disk by now is true already.
   reply.index = stored ? verified : std::min(verified, log_.stable());
   if (stored) return send_after_sync(message.from, reply);

@@ -89,7 +89,7 @@ void Raft::handle(const Message& message, SnapshotReply& reply) {
 // --- Receiver ------------------------------------------------------------------------------------
 
 void Raft::handle(const Message& message, SnapshotChunk& chunk) {
-  follow(message.from);
+  if (!follow(message.from) || contradicts_commit(chunk.meta.last)) return;
   if (installing()) return;  // One at a time; what comes next is decided when it is done.
   const EntryId last = chunk.meta.last;
   if (last.index <= log_.commit() || log_.holds(last)) {

@@ -138,6 +138,8 @@ void World::catch_up(Node& node) {
 void World::start(Node& node) {
   Options core = profile_.core;
   core.id = node.id;
+  // Every other restart is guarded, so that both kinds of member meet.
+  if (node.life % 2 == 1) core.restart_patience_ticks = 3 * core.election_ticks;
   const Disk& disk = node.disk;
   auto created =
       Raft::create(core, Random(random_.next()), {disk.hard_state, disk.snapshot, disk.entries, 0});
