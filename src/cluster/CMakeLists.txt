@@ -22,6 +22,7 @@ lynxdb_module(cluster
           etcd/etcd_metadata_calls.cc etcd/etcd_metadata_tending.cc etcd/etcd_replica.cc
           liveness/failure_detector.cc liveness/node_session.cc liveness/node_watch.cc liveness/port_probe.cc
           membership/forming.cc membership/identity.cc membership/member_addresses.cc membership/voters.cc
+          membership/forced_group.cc membership/member_files.cc membership/quorum.cc membership/raft_metadata_healing.cc
           membership/raft_metadata.cc membership/raft_metadata_addresses.cc membership/raft_metadata_calls.cc membership/raft_metadata_tending.cc
           placement/balancing.cc placement/placement.cc placement/placement_loop.cc placement/planner.cc
           replica/answer_queue.cc replica/replica_host.cc route/cluster_reader.cc route/forwarder.cc route/leader_service.cc route/local_appends.cc route/write_router.cc
@@ -29,6 +30,7 @@ lynxdb_module(cluster
           rpc/peer_stream.cc rpc/replica_codec.cc resolve.cc
   TESTS   etcd/etcd_metadata_test.cc liveness/failure_detector_test.cc liveness/liveness_test.cc liveness/port_probe_test.cc raft_disk/raft_disk_test.cc membership/forming_test.cc membership/raft_metadata_test.cc
           membership/voters_test.cc placement/placement_test.cc placement/zones_test.cc replica/answer_queue_test.cc replica/replica_host_test.cc route/cluster_reader_test.cc route/forwarder_test.cc route/held_tails_test.cc route/local_appends_test.cc route/write_router_test.cc rpc/replica_codec_test.cc
+          membership/forced_group_test.cc membership/healing_test.cc membership/member_files_test.cc membership/quorum_test.cc
   DEPS    base io event metadata raft replication storage
   LIBS    lynxdb_cluster_protocol OpenSSL::SSL OpenSSL::Crypto)
 

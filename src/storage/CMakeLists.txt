@@ -9,10 +9,11 @@ lynxdb_module(storage
           object_source.cc gather_column.cc row_order.cc segment_builder.cc store.cc tail.cc tail_reading.cc time_bucket.cc
           wal/log_index.cc wal/log_reader.cc wal/wal.cc wal/wal_files.cc wal/wal_record.cc
           encoded_events.cc write_scope.cc
+          manifest/recovery_mark.cc wal/wal_extents.cc
           erasure/leftovers.cc erasure/segment_rewrite.cc
   TESTS   unflushed_age_test.cc
           compaction/compaction_plan_test.cc compaction/compaction_test.cc data_directory_test.cc
-          grouping/streams_test.cc
+          grouping/streams_test.cc manifest/recovery_mark_test.cc wal/wal_extents_test.cc
           dedup_window_test.cc flush_pace_test.cc
           manifest/manifest_test.cc memtable_test.cc parking_test.cc recent_batches_test.cc
           replicated_cluster_test.cc replicated_log_test.cc row_order_test.cc staging_test.cc store_test.cc wal/wal_test.cc

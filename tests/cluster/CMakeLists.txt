@@ -76,6 +76,19 @@ if(NOT LYNXDB_SANITIZE AND NOT LYNXDB_FUZZ)
   add_test(NAME cluster_rebuild
     COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/rebuild.py" $<TARGET_FILE:lynxdb>)
   set_tests_properties(cluster_rebuild PROPERTIES TIMEOUT 900)
+  set(survivor python3 "${CMAKE_CURRENT_SOURCE_DIR}/survivor.py" $<TARGET_FILE:lynxdb>)
+  set(raft_damage python3 "${CMAKE_CURRENT_SOURCE_DIR}/raft_damage.py" $<TARGET_FILE:lynxdb>)
+  add_test(NAME cluster_survivor COMMAND ${survivor} recovers_everything_from_one_survivor
+    old_disks_that_return_do_not_run_beside_a_survivor_that_was_behind)
+  add_test(NAME cluster_survivor_more COMMAND ${survivor} two_survivors_of_five_keep_the_events_of_both
+    recovers_from_a_log_of_events_without_any_raft_files)
+  add_test(NAME cluster_survivor_etcd COMMAND ${survivor} --metadata etcd needs_no_command_with_etcd)
+  add_test(NAME cluster_raft_damage COMMAND ${raft_damage} heals_each_kind_of_damage
+    a_rolled_back_and_a_lagging_node_wait_for_the_third)
+  add_test(NAME cluster_raft_damage_random COMMAND ${raft_damage} survives_random_damage)
+  set_tests_properties(cluster_survivor cluster_raft_damage PROPERTIES TIMEOUT 900)
+  set_tests_properties(cluster_survivor_more cluster_survivor_etcd cluster_raft_damage_random PROPERTIES
+    LABELS long TIMEOUT 3000 SKIP_RETURN_CODE 77)
   add_executable(synthetic_year synthetic_year.cc)
   target_link_libraries(synthetic_year PRIVATE lynxdb_options lynxdb_metadata)
   lynxdb_compile_as(synthetic_year plain)

@@ -6,6 +6,7 @@
 #include "base/suggest.h"
 #include "base/units.h"
 #include "cli/cluster_rebuild.h"
+#include "cli/cluster_recover.h"
 #include "cli/command.h"
 #include "cli/drain_wait.h"
 #include "cli/exit_code.h"
@@ -29,10 +30,12 @@ void declare_cluster_flags(FlagSet& flags, Arguments& arguments) {
                "drain: succeed if the node is not a member");
   flags.toggle(
       "--force", arguments.force,
-      "remove: rebuild the node's replicas elsewhere; rebuild, reclaim: fence a running cluster");
+      "remove: rebuild the node's replicas elsewhere; rebuild, reclaim: fence a running cluster; "
+      "recover: even if another node may be running or has newer metadata");
+  flags.toggle("--yes", arguments.yes, "recover: confirm; without it, only a preview is shown");
   flags.toggle("--accept-loss", arguments.accept_loss,
                "recover-partition: give up events that only the lost replicas held; rebuild, "
-               "reclaim: those of missing segments");
+               "reclaim, recover: those of missing segments");
   flags.toggle("--with-keys", arguments.with_keys, "rebuild: also restore API keys");
   flags.value("--node", "NODE", arguments.node,
               "recover-partition: the new leader, if several nodes have a replica");
@@ -194,7 +197,7 @@ struct Action {
   bool is_optional = false;  // The operand.
 };
 
-constexpr std::array<Action, 14> kActions = {
+constexpr std::array<Action, 15> kActions = {
     {{"status", "", show_status},
      {"nodes", "", show_nodes},
      {"partitions", "", show_partitions},
@@ -206,13 +209,14 @@ constexpr std::array<Action, 14> kActions = {
      {"leave", "", leave},
      {"remove", "a node's name", remove},
      {"recover-partition", "a partition's number", recover},
+     {"recover", "", recover_cluster},
      {"rebuild", "a cluster's id", rebuild_cluster, true},
      {"reclaim", "a cluster's id", reclaim_cluster},
      {"join", "", join}}};
 
 // The first flag that means nothing to the action, or "".
 std::string_view misplaced_flag(const Arguments& arguments, std::string_view action) {
-  const bool takes_over = action == "rebuild" || action == "reclaim";
+  const bool takes_over = action == "rebuild" || action == "reclaim" || action == "recover";
   const bool changes = action == "rebalance" || action == "drain" || action == "leave" ||
                        action == "remove" || action == "recover-partition" ||
                        action == "replication" || takes_over;
@@ -228,9 +232,10 @@ std::string_view misplaced_flag(const Arguments& arguments, std::string_view act
   if (arguments.wait_for_drain && (arguments.cancel || arguments.dry_run))
     return "--wait cannot be combined with --cancel or --dry-run";
   if (arguments.force && action != "remove" && !takes_over)
-    return "--force applies only to remove, rebuild and reclaim";
+    return "--force applies only to remove, rebuild, reclaim and recover";
   if (arguments.accept_loss && action != "recover-partition" && !takes_over)
-    return "--accept-loss applies only to recover-partition, rebuild and reclaim";
+    return "--accept-loss applies only to recover-partition, rebuild, reclaim and recover";
+  if (arguments.yes && action != "recover") return "--yes applies only to recover";
   if ((arguments.replication_factor || arguments.min_isr) && action != "replication")
     return "--factor and --min-isr apply only to replication";
   if (arguments.with_keys && action != "rebuild") return "--with-keys applies only to rebuild";
@@ -274,7 +279,7 @@ const Command kClusterCommand = {
     "cluster",
     "",
     "[status|nodes|partitions|rebalance|drain NODE|leave|remove NODE|recover-partition P|\n"
-    "                       replication|flush|share-store|rebuild [CLUSTER]|reclaim CLUSTER]",
+    "                       replication|flush|share-store|recover|rebuild [CLUSTER]|reclaim CLUSTER]",
     "inspect and manage nodes, partitions and replicas",
     declare_cluster_flags,
     run_cluster_command,

@@ -58,7 +58,8 @@ std::string words_after(const Command& command) {
   if (command.name == "completion") return "bash zsh fish";
   if (command.name == "help") return command_names();
   if (command.name == "cluster")
-    return "status nodes partitions rebalance drain leave remove recover-partition flush rebuild";
+    return "status nodes partitions rebalance drain leave remove recover-partition flush recover "
+           "rebuild";
   if (command.name == "definitions") return "list export check";
   if (command.name == "config")
     return "init validate get path reload add-profile list-profiles remove-profile " +

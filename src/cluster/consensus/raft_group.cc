@@ -18,6 +18,13 @@ Error unknown_outcome(std::string_view why) {
 
 Error stopped() { return unknown_outcome("this node is stopping"); }
 
+Error diverged_from_leader() {
+  return Error{ErrorCode::kCorruption,
+               "this node holds committed metadata that the other nodes have lost",
+               "to keep it, stop all nodes and run `lynxdb cluster recover` on this one; to give "
+               "it up, start this node with an empty data_dir"};
+}
+
 // What the core refuses for lack of a leader was certainly not taken.
 Error as_not_leader(Error error) {
   if (error.code == ErrorCode::kUnavailable) return not_leader();
@@ -56,6 +63,8 @@ RaftGroup::RaftGroup(RaftGroupOptions options, std::unique_ptr<RaftDisk> disk, r
       state_(std::move(state)) {
   view_.members = raft_.configuration();
   view_.term = raft_.term();
+  view_.last = raft_.log().last_index();
+  view_.last_term = raft_.log().last().term;
 }
 
 RaftGroup::~RaftGroup() { stop(); }
@@ -242,6 +251,10 @@ void RaftGroup::await_entry(const Result<raft::EntryId>& entry, Answer done) {
 
 Result<> RaftGroup::pump() {
   while (auto ready = raft_.take_ready()) TRY(carry_out(std::move(*ready)));
+  if (raft_.has_diverged()) return diverged_from_leader();
+  // Each version takes at least one entry.
+  if (const metadata::Version version = state()->version; version < options_.committed_version)
+    raft_.expect_committed(applied_ + options_.committed_version - version);
   TRY(forget_when_asked());
   return snapshot_when_due();
 }
@@ -413,6 +426,9 @@ void RaftGroup::publish_view() {
   view.term = raft_.term();
   view.leader = raft_.leader();
   view.last = raft_.log().last_index();
+  view.last_term = raft_.log().last().term;
+  view.is_confirmed = raft_.is_confirmed();
+  view.doubts_log = raft_.doubts_log();
   view.applied = applied_;
   view.members = raft_.configuration();
   view.at_ms = ticked_ns_ / 1'000'000;

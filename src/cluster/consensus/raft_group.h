@@ -40,6 +40,8 @@ struct RaftGroupOptions {
   // What waits to be taken in. Messages beyond it are dropped, as if lost on the way.
   std::size_t messages_waiting_max = 4096;
   std::size_t calls_waiting_max = 4096;
+  // A version that is known to be committed, from the manifest in the object store.
+  metadata::Version committed_version = 0;
   // Called by the group's thread; must not block and may lose the message.
   std::function<void(raft::Message)> send;
   // The disk failed, or what was agreed on cannot be applied: this node takes no part any more.
@@ -52,6 +54,9 @@ struct RaftView {
   raft::Term term;
   raft::NodeId leader;  // kNobody when not known.
   raft::Index last = 0;
+  raft::Term last_term;
+  bool is_confirmed = false;  // These two as in raft::Raft.
+  bool doubts_log = false;
   raft::Index applied = 0;
   raft::Configuration members;
   std::uint64_t changes = 0;  // Of role, leader or members since the start.

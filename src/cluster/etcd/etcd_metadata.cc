@@ -26,7 +26,7 @@ constexpr milliseconds kEtcdRacePause{4};
 Result<std::unique_ptr<EtcdMetadata>> EtcdMetadata::start(io::FileSystem& files,
                                                           EtcdMetadataOptions options) {
   auto client = TRY(EtcdClient::open(options.etcd));
-  Identity identity = TRY(open_identity(files, options.directory, options.node_name));
+  Identity identity = TRY(open_identity(files, options.directory, options.node_name, options.log));
   std::unique_ptr<EtcdMetadata> started(
       new EtcdMetadata(files, std::move(options), std::move(identity), std::move(client)));
   started->server_ =

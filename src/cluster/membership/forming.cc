@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/hash.h"
+#include "base/random_id.h"
 
 namespace lynxdb::cluster {
 namespace {
@@ -53,6 +54,12 @@ Result<> check_no_twin(const Introduction& own, const SeedAnswer& answer) {
                "cluster.node_id of its own"};
 }
 
+raft::NodeId random_member_id() {
+  std::uint64_t id = 0;
+  while (id <= kFounderIdMax) id = base::random_number() >> 1U;
+  return raft::NodeId(id);
+}
+
 std::vector<std::string> sorted_seeds(std::vector<std::string> seeds) {
   std::sort(seeds.begin(), seeds.end());
   seeds.erase(std::unique(seeds.begin(), seeds.end()), seeds.end());
@@ -96,7 +103,8 @@ Result<FormingDecision> decide_forming(const Introduction& own,
   }
   const std::size_t majority = answers.size() / 2 + 1;
   if (!own.cluster_id.empty()) {
-    decision.why = "its Raft files are gone: waiting for a node of cluster " + own.cluster_id;
+    decision.why = "its Raft files are gone: waiting for a node of cluster " + own.cluster_id +
+                   "; if most nodes have lost their metadata, see `lynxdb cluster recover`";
   } else if (decision.founder == raft::kNobody) {
     decision.why = "waiting for a seed that belongs to a cluster";
     if (!silent.empty()) decision.why += "; no answer from " + silent;

@@ -22,6 +22,9 @@ namespace lynxdb::cluster {
 // Ids up to here are those of founders.
 inline constexpr std::uint64_t kFounderIdMax = 0xFFFFFFFF;
 
+// Never that of a founder, and never used before.
+raft::NodeId random_member_id();
+
 // Sorted, each once.
 std::vector<std::string> sorted_seeds(std::vector<std::string> seeds);
 std::uint64_t hash_of_seeds(const std::vector<std::string>& sorted);

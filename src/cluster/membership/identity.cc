@@ -27,32 +27,25 @@ std::string framed(std::string_view magic, std::string_view body) {
 
 Result<std::string> read_framed(io::FileSystem& files, const std::string& path,
                                 std::string_view magic) {
-  const std::string bytes = TRY(io::read_file(files, path, kIdentityBytesMax));
+  auto read = io::read_file(files, path, kIdentityBytesMax);
+  if (!read && read.error().code == ErrorCode::kOutOfBudget)
+    return Error{ErrorCode::kCorruption, path + ": is too large"};
+  const std::string bytes = TRY(std::move(read));
   base::ByteReader in(bytes);
   const bool known = in.take(magic.size()) == magic;
   const auto version = in.fixed<std::uint8_t>();
   const auto crc = in.fixed<std::uint32_t>();
   const std::string_view body = in.take(in.remaining());
   if (!known || version != kIdentityVersion || in.failed() || base::crc32c(body) != crc) {
-    return Error{ErrorCode::kCorruption, path + ": is damaged",
-                 "a node whose data directory is damaged can be started with an empty one: it gets "
-                 "what it needs from the others"};
+    return Error{ErrorCode::kCorruption, path + ": is damaged"};
   }
   return std::string(body);
 }
 
 }  // namespace
 
-Result<Identity> open_identity(io::FileSystem& files, const std::string& directory,
-                               const std::string& node_name) {
-  auto body = read_framed(files, identity_path(directory), kIdentityMagic);
-  if (!body && body.error().code == ErrorCode::kNotFound) {
-    TRY(files.create_directories(directory));
-    Identity made{.node_name = node_name, .incarnation = base::random_number(), .cluster_id = {}};
-    TRY(save_identity(files, directory, made));
-    return made;
-  }
-  const std::string bytes = TRY(std::move(body));
+Result<Identity> read_identity(io::FileSystem& files, const std::string& directory) {
+  const std::string bytes = TRY(read_framed(files, identity_path(directory), kIdentityMagic));
   base::ByteReader in(bytes);
   Identity identity;
   identity.node_name = in.string();
@@ -61,6 +54,23 @@ Result<Identity> open_identity(io::FileSystem& files, const std::string& directo
   if (in.failed() || in.remaining() != 0) {
     return Error{ErrorCode::kCorruption, identity_path(directory) + ": cannot be read"};
   }
+  return identity;
+}
+
+Result<Identity> open_identity(io::FileSystem& files, const std::string& directory,
+                               const std::string& node_name, const base::Log& log) {
+  auto found = read_identity(files, directory);
+  const bool is_damaged = !found && found.error().code == ErrorCode::kCorruption;
+  if (is_damaged && log)
+    log(base::Severity::kWarning,
+        found.error().message + "; this node registers as a replacement, and keeps its events");
+  if (is_damaged || (!found && found.error().code == ErrorCode::kNotFound)) {
+    TRY(files.create_directories(directory));
+    Identity made{.node_name = node_name, .incarnation = base::random_number(), .cluster_id = {}};
+    TRY(save_identity(files, directory, made));
+    return made;
+  }
+  Identity identity = TRY(std::move(found));
   if (identity.node_name == node_name) return identity;
   const bool is_known = !identity.cluster_id.empty() ||
                         TRY(read_member_id(files, member_directory(directory))) != raft::kNobody;

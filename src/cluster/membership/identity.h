@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <string>
 
+#include "base/log.h"
 #include "base/result.h"
 #include "io/file.h"
 #include "raft/types.h"
@@ -19,10 +20,12 @@ struct Identity {
   std::string cluster_id;         // Empty until it belongs to one.
 };
 
-// Of `directory`, made when there is none. kConflict: the directory is that of a node with another
-// name. Errors: kCorruption, kIo.
+// Errors: kNotFound, kCorruption, kIo.
+Result<Identity> read_identity(io::FileSystem& files, const std::string& directory);
+// Of `directory`, made when there is none or it is damaged, which `log` is told. kConflict: the
+// directory is that of a node with another name. Errors: kIo.
 Result<Identity> open_identity(io::FileSystem& files, const std::string& directory,
-                               const std::string& node_name);
+                               const std::string& node_name, const base::Log& log = {});
 // Durable when it returns. Errors: kIo.
 Result<> save_identity(io::FileSystem& files, const std::string& directory,
                        const Identity& identity);

@@ -16,21 +16,19 @@ using std::chrono::milliseconds;
 
 Result<std::unique_ptr<RaftMetadata>> RaftMetadata::start(io::FileSystem& files,
                                                           RaftMetadataOptions options) {
-  Identity identity = TRY(open_identity(files, options.directory, options.node_name));
-  const std::string directory = member_directory(options.directory);
-  RaftDisk::Opened opened = TRY(RaftDisk::open(files, {.directory = directory}));
-  const raft::NodeId member = TRY(read_member_id(files, directory));
+  Result<MemberFiles> member = open_member_files(files, options.directory);
+  if (!member && member.error().code != ErrorCode::kCorruption) return std::move(member).error();
+  Identity identity = TRY(open_member_identity(files, options.directory, options.node_name,
+                                               member ? &*member : nullptr, options.log));
   std::unique_ptr<RaftMetadata> started(
       new RaftMetadata(files, std::move(options), std::move(identity)));
-  started->opened_ = std::move(opened);
   started->server_ =
       TRY(ClusterServer::start(started->options_.listen, *started, started->options_.tls));
-  // Members that have begun go on; a founder that was cut short before asks the others again.
-  const bool has_begun = !started->opened_->is_empty || member.value() > kFounderIdMax;
-  if (has_begun) {
-    TRY(started->check_no_twins(member));
-    TRY(started->start_group(member));
-  }
+  TRY(started->resume(std::move(member)));
+  started->watching_.start([raw = started.get()] {
+    raw->watch_generation();
+    return raw->options_.generation_interval;
+  });
   started->tending_ = std::thread([raw = started.get()] { raw->tend(); });
   return started;
 }
@@ -60,6 +58,7 @@ void RaftMetadata::stop() {
     changed_.notify_all();
   }
   links_.stop();
+  watching_.stop();
   if (tending_.joinable()) tending_.join();
   if (auto group = this->group()) group->stop();
   if (server_ != nullptr) server_->stop();
@@ -115,6 +114,7 @@ Result<> RaftMetadata::forget_history(metadata::History which) {
   if (which != metadata::History::kOwn) return {};
   const auto group = this->group();
   if (group == nullptr) return Error{ErrorCode::kUnavailable, "this node has no metadata yet"};
+  TRY(remove_old_member_files(files_, options_.directory));
   return group->forget_history(std::chrono::steady_clock::now() + kForgetTimeout);
 }
 

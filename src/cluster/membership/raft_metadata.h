@@ -7,6 +7,7 @@
 //   server threads   what others ask (ClusterHandlers)
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <functional>
 #include <map>
@@ -18,10 +19,13 @@
 #include <vector>
 
 #include "base/mutex.h"
+#include "base/periodic_thread.h"
 #include "cluster/consensus/raft_group.h"
 #include "cluster/membership/forming.h"
+#include "cluster/membership/generation.h"
 #include "cluster/membership/identity.h"
 #include "cluster/membership/member_addresses.h"
+#include "cluster/membership/member_files.h"
 #include "cluster/membership/metadata_engine.h"
 #include "cluster/rpc/cluster_server.h"
 
@@ -48,6 +52,15 @@ struct RaftMetadataOptions {
   Founding founding = found_empty;
   // How long propose() tries to find a leader, and to have its command committed.
   std::chrono::milliseconds propose_timeout{5000};
+  // How long a restarted voter waits for absent ones before it helps to elect a leader.
+  std::chrono::milliseconds restart_patience{5000};
+  // What the object store knows of the cluster with this id: its generation, and the version of its
+  // newest manifest. 0 if the store does not answer. May block.
+  using Stored = std::function<std::uint64_t(const std::string& cluster_id)>;
+  Stored stored_generation = [](const std::string&) { return Generation{0}; };
+  Stored stored_version = [](const std::string&) { return metadata::Version{0}; };
+  // How often the generation is read again while a node is fenced.
+  std::chrono::milliseconds generation_interval{5000};
   // For each other node, of messages that wait to be sent.
   std::size_t queue_bytes_max = PeerLinksOptions{}.queue_bytes_max;
   RaftGroupOptions group;  // `raft.id`, `send` and `failed` are filled in.
@@ -60,8 +73,9 @@ struct RaftMetadataOptions {
 class RaftMetadata final : public MetadataEngine, private ClusterHandlers {
  public:
   // Listens, and forms or joins in the background. Asks the seeds first whether a copy of the
-  // directory runs, which takes a second when one of them is silent. Errors: the address, damage,
-  // another node's directory, kConflict for a copy.
+  // directory runs, which takes a second when one of them is silent. With damaged or superseded
+  // Raft files, the node joins as a new member. Errors: the address, the disk, another node's
+  // directory, kConflict for a copy.
   static Result<std::unique_ptr<RaftMetadata>> start(io::FileSystem& files,
                                                      RaftMetadataOptions options);
   ~RaftMetadata() override;
@@ -126,10 +140,10 @@ class RaftMetadata final : public MetadataEngine, private ClusterHandlers {
   void tend();
   void form();
   std::vector<SeedAnswer> ask(const std::vector<std::string>& addresses);
-  Result<> check_no_twins(raft::NodeId own_id);
+  Result<> check_no_twins(raft::NodeId own_id, const std::vector<SeedAnswer>& answers);
   Result<> found_group(const FormingDecision& decision);
   Result<> join_group(const FormingDecision& decision);
-  Result<> start_group(raft::NodeId raft_id) EXCLUDES(mutex_);
+  Result<> start_group(raft::NodeId raft_id, bool is_new_group = false) EXCLUDES(mutex_);
   void keep_in_order(RaftGroup& group);
   void keep_addresses(const metadata::State& state);
   void learn_address(const std::vector<SeedAnswer>& answers) EXCLUDES(mutex_);
@@ -155,6 +169,18 @@ class RaftMetadata final : public MetadataEngine, private ClusterHandlers {
   void give_up(const Error& error) EXCLUDES(mutex_);
   bool pause(std::chrono::milliseconds time) EXCLUDES(mutex_);
 
+  // --- Damage and recovery -----------------------------------------------------------------------
+  Result<> resume(Result<MemberFiles> member);
+  void refuse_files(std::string why);
+  Result<> rejoin_group(const FormingDecision& decision, const std::vector<SeedAnswer>& answers);
+  std::string why_not_admitted(const std::vector<SeedAnswer>& answers) const;
+  Generation newest_generation(const std::vector<SeedAnswer>& answers) const;
+  void exit_if_superseded(Generation newest);
+  void watch_generation();
+  void diagnose_quorum(const RaftView& view, const std::vector<SeedAnswer>& answers)
+      EXCLUDES(mutex_);
+  void note_leader(const RaftView& view) EXCLUDES(mutex_);
+
   std::shared_ptr<RaftGroup> group() const EXCLUDES(mutex_);
   Introduction introduction() const EXCLUDES(mutex_);
 
@@ -176,7 +202,9 @@ class RaftMetadata final : public MetadataEngine, private ClusterHandlers {
   std::optional<RaftDisk::Opened> opened_;  // Until the group starts; the tending thread's.
   std::string waiting_for_ GUARDED_BY(mutex_);
   std::optional<Error> given_up_ GUARDED_BY(mutex_);
+  std::optional<Error> quorum_problem_ GUARDED_BY(mutex_);
   bool stopping_ GUARDED_BY(mutex_) = false;
+  std::atomic<bool> is_joining_{false};
 
   // Held while a member is taken in, and while the feature level rises: neither sees half of the
   // other.
@@ -194,7 +222,14 @@ class RaftMetadata final : public MetadataEngine, private ClusterHandlers {
   bool knows_address_ = !options_.advertise_is_guess;
   std::map<raft::NodeId, std::string> met_at_;
   std::chrono::steady_clock::time_point complete_since_ = std::chrono::steady_clock::now();
+  std::chrono::steady_clock::time_point led_at_ = std::chrono::steady_clock::now();
+  std::string unusable_;  // Why the Raft files on the disk must not be used, or "".
+  const raft::NodeId rejoining_as_ = random_member_id();
+  Generation generation_min_ = 0;
+  metadata::Version committed_version_ = 0;
+  bool was_cut_ = false;
   std::thread tending_;
+  base::PeriodicThread watching_;
 };
 
 }  // namespace lynxdb::cluster

@@ -91,15 +91,22 @@ std::string RaftMetadata::what_is_missing(const RaftGroup& group) const {
   const std::string leader = leader_address();
   if (!leader.empty() && group.state()->cluster_id.empty())
     return "waiting for the node at " + leader + " to create the cluster";
+  if (const auto known = problem(); known && !known->suggestion.empty())
+    return known->message + "; " + known->suggestion;
   return "waiting for the other nodes of its cluster: " + find_majority(group).text;
 }
 
 std::optional<Error> RaftMetadata::problem() const {
   const auto group = this->group();
   if (group == nullptr || group->view().leader != raft::kNobody) return std::nullopt;
-  Majority majority = find_majority(*group);
+  {
+    const base::MutexLock lock(mutex_);
+    if (quorum_problem_) return quorum_problem_;
+  }
+  const Majority majority = find_majority(*group);
   if (majority.is_there) return std::nullopt;  // They are choosing a leader.
-  return Error{ErrorCode::kUnavailable, std::move(majority.text)};
+  return Error{ErrorCode::kUnavailable,
+               majority.text + "; if their disks are lost, see `lynxdb cluster recover`"};
 }
 
 void RaftMetadata::seek_others(const RaftView& view) {
@@ -119,7 +126,9 @@ void RaftMetadata::seek_others(const RaftView& view) {
   for (const SeedAnswer& answer : answers)
     if (const auto alone = check_no_twin(introduction(), answer); !alone)
       return give_up(alone.error());
+  exit_if_superseded(newest_generation(answers));
   meet(others, answers);
+  if (view.leader == raft::kNobody) diagnose_quorum(view, answers);
 }
 
 // Whoever does not answer where it should be may have introduced itself elsewhere.

@@ -27,13 +27,6 @@ std::int64_t wall_ms() {
       .count();
 }
 
-// Never that of a founder, and never used before.
-raft::NodeId random_member_id() {
-  std::uint64_t id = 0;
-  while (id <= kFounderIdMax) id = base::random_number() >> 1U;
-  return raft::NodeId(id);
-}
-
 }  // namespace
 
 void RaftMetadata::tend() {
@@ -58,9 +51,12 @@ void RaftMetadata::tend() {
 }
 
 void RaftMetadata::form() {
+  is_joining_ = true;
   const std::vector<SeedAnswer> answers = ask(seeds_);
   auto decision = decide_forming(introduction(), answers);
   if (!decision) return give_up(decision.error());
+  if (!unusable_.empty() && decision->kind != FormingDecision::Kind::kJoin)
+    return note(why_not_admitted(answers));
   Result<> done;
   switch (decision->kind) {
     case FormingDecision::Kind::kWait:
@@ -69,11 +65,12 @@ void RaftMetadata::form() {
       done = found_group(*decision);
       break;
     case FormingDecision::Kind::kJoin:
-      done = join_group(*decision);
+      done = unusable_.empty() ? join_group(*decision) : rejoin_group(*decision, answers);
       break;
   }
   if (done) return;
   const Error& error = done.error();
+  if (is_not_leader(error)) return note(why_not_admitted(answers));
   note(error.message + (error.suggestion.empty() ? "" : "; " + error.suggestion));
 }
 
@@ -97,9 +94,8 @@ std::vector<SeedAnswer> RaftMetadata::ask(const std::vector<std::string>& addres
 
 // Before this member says anything: a seed, or whoever lives where the others know this member; and
 // whether it is new enough to go on with them.
-Result<> RaftMetadata::check_no_twins(raft::NodeId own_id) {
+Result<> RaftMetadata::check_no_twins(raft::NodeId own_id, const std::vector<SeedAnswer>& answers) {
   const Introduction own = introduction();
-  const std::vector<SeedAnswer> answers = ask(seeds_);
   std::set<std::string> others;
   for (const SeedAnswer& answer : answers) {
     TRY(check_no_twin(own, answer));
@@ -125,7 +121,7 @@ Result<> RaftMetadata::found_group(const FormingDecision& decision) {
   options_.log(Severity::kInfo,
                fmt::format("metadata: founding a group of {} as member {}",
                            decision.founders.voters.size(), decision.founder.value()));
-  return start_group(decision.founder);
+  return start_group(decision.founder, /*is_new_group=*/true);
 }
 
 // The id, and that there is a cluster, are on the disk before anybody hears of it: however this
@@ -172,9 +168,14 @@ Result<> RaftMetadata::ask_to_join(const std::vector<std::string>& contacts, raf
   return last;
 }
 
-Result<> RaftMetadata::start_group(raft::NodeId raft_id) {
+Result<> RaftMetadata::start_group(raft::NodeId raft_id, bool is_new_group) {
   RaftGroupOptions options = options_.group;
   options.raft.id = raft_id;
+  if (!is_new_group)
+    options.raft.restart_patience_ticks =
+        static_cast<std::uint32_t>(options_.restart_patience / options.tick);
+  options.raft.log_was_cut = was_cut_ = opened_->was_cut;
+  options.committed_version = committed_version_;
   options.send = [this](const raft::Message& message) { links_.send(message); };
   options.failed = [this](const Error& error) { give_up(error); };
   std::shared_ptr<RaftGroup> group =
@@ -182,6 +183,7 @@ Result<> RaftMetadata::start_group(raft::NodeId raft_id) {
   const base::MutexLock lock(mutex_);
   raft_id_ = raft_id;
   group_ = std::move(group);
+  is_joining_ = false;
   waiting_for_ = "waiting for a majority of its nodes";
   changed_.notify_all();
   return {};
@@ -194,6 +196,7 @@ void RaftMetadata::keep_in_order(RaftGroup& group) {
   if (!state->cluster_id.empty()) {
     if (auto kept = remember_cluster(state->cluster_id); !kept) return give_up(kept.error());
   }
+  note_leader(view);
   seek_others(view);
   ask_again(view);
   if (view.role != raft::Role::kLeader) return;
@@ -365,7 +368,12 @@ Introduction RaftMetadata::introduction() const {
                    .raft_id = group == nullptr ? raft::kNobody : raft_id(),
                    .feature_level = base::FeatureLevel::kFirst,
                    .knows_level = options_.knows_level};
+  own.is_joining = is_joining_;
   if (group != nullptr) {
+    const RaftView view = group->view();
+    own.last = {view.last, view.last_term};
+    own.has_leader = view.leader != raft::kNobody;
+    own.doubts_log = view.doubts_log;
     own.members = known_members(*group);
     const metadata::StatePtr state = group->state();
     own.cluster_id = state->cluster_id;

@@ -11,6 +11,7 @@
 
 #include "base/bytes.h"
 #include "cluster/raft_disk/snapshot_file.h"
+#include "io/whole_file.h"
 #include "raft/entry_codec.h"
 
 namespace lynxdb::cluster {
@@ -32,10 +33,10 @@ std::string raft_log_path(const std::string& directory, std::uint64_t first_reco
 
 std::string incoming_path(const std::string& directory) { return directory + "/incoming"; }
 
+std::string cut_mark_path(const std::string& directory) { return directory + "/cut"; }
+
 Error raft_damage(const std::string& path, std::string_view what) {
-  return Error{ErrorCode::kCorruption, fmt::format("{}: {}", path, what),
-               "stop this node, move its raft directory away and start it again: it joins the "
-               "cluster as a new member and gets the metadata from the others"};
+  return Error{ErrorCode::kCorruption, fmt::format("{}: {}", path, what), kRaftDamageRemedy};
 }
 
 Error broken_disk() {
@@ -66,6 +67,8 @@ struct RaftDisk::Reading {
   std::uint64_t begins_at = 0;     // The run of files without a hole that ends with the newest.
   std::optional<std::uint64_t> next_record;
   std::deque<FinishedFile> finished;
+  std::vector<std::string> obsolete;  // Removed only once the rest has proved readable.
+  bool is_torn = false;
   // The newest file.
   std::string path;
   std::uint64_t path_first_record = 0;
@@ -106,7 +109,7 @@ RaftDisk::RaftDisk(io::FileSystem& files, RaftDiskOptions options, io::RecordLog
     : files_(files), options_(std::move(options)), log_(std::move(log)) {}
 
 Result<RaftDisk::Opened> RaftDisk::open(io::FileSystem& files, RaftDiskOptions options) {
-  TRY(files.create_directories(options.directory));
+  if (!options.read_only) TRY(files.create_directories(options.directory));
   Opened opened;
   std::string snapshot_path;
   if (auto found = TRY(newest_snapshot(files, options.directory))) {
@@ -120,6 +123,17 @@ Result<RaftDisk::Opened> RaftDisk::open(io::FileSystem& files, RaftDiskOptions o
   opened.restored.hard_state = reading.hard_state;
   opened.restored.entries = std::move(reading.entries);
   opened.restored.applied = opened.restored.snapshot.last.index;
+
+  if (options.must_exist && !reading.next_record)
+    return raft_damage(options.directory, "the log is missing");
+  const std::string cut_mark = cut_mark_path(options.directory);
+  const auto marked = files.status(cut_mark);
+  if (!marked && marked.error().code != ErrorCode::kNotFound) return marked.error();
+  opened.was_cut = reading.is_torn || marked.has_value();
+  if (options.read_only) return opened;
+  // Before the cut, which removes the evidence.
+  if (reading.is_torn) TRY(io::replace_file(files, cut_mark, ""));
+  for (const std::string& path : reading.obsolete) TRY(files.remove(path));
 
   const bool goes_on = !reading.path.empty();
   const std::uint64_t first_record = reading.next_record.value_or(1);
@@ -137,6 +151,12 @@ Result<RaftDisk::Opened> RaftDisk::open(io::FileSystem& files, RaftDiskOptions o
   opened.disk->snapshot_path_ = std::move(snapshot_path);
   opened.disk->snapshot_ = opened.restored.snapshot;
   return opened;
+}
+
+Result<> RaftDisk::forget_cut(io::FileSystem& files, const std::string& directory) {
+  auto removed = files.remove(cut_mark_path(directory));
+  if (!removed && removed.error().code == ErrorCode::kNotFound) return {};
+  return removed;
 }
 
 Result<> RaftDisk::read_logs(io::FileSystem& files, const std::string& directory,
@@ -158,11 +178,13 @@ Result<> RaftDisk::read_log(io::FileSystem& files, const std::string& path, bool
   auto log = TRY(io::RecordLogReader::open(files, path, io::LogKind::kRaft));
   if (log.is_unfinished()) {
     if (!newest) return raft_damage(path, "is cut short, but other files follow");
-    return files.remove(path);
+    reading.obsolete.push_back(path);
+    reading.is_torn = true;
+    return {};
   }
   if (reading.next_record != log.first_sequence()) {
     // What came before was trimmed, or else is missing: the last trim says which.
-    for (const FinishedFile& file : reading.finished) TRY(files.remove(file.path));
+    for (const FinishedFile& file : reading.finished) reading.obsolete.push_back(file.path);
     reading.finished.clear();
     reading.entries.clear();
     reading.begins_at = log.first_sequence();
@@ -185,6 +207,7 @@ Result<> RaftDisk::read_log(io::FileSystem& files, const std::string& path, bool
     reading.path = path;
     reading.path_first_record = log.first_sequence();
     reading.end = log.end();
+    reading.is_torn = log.torn_bytes() > 0;
   } else {
     reading.finished.push_back({path, log.first_sequence(), reading.file_last_index});
   }

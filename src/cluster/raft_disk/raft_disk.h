@@ -4,6 +4,7 @@
 //   raft/log-<first record>     records of entries, hard states and resets; the last file grows
 //   raft/snapshot-<index>       a snapshot up to that entry, with its meta
 //   raft/incoming               a snapshot that is being received
+//   raft/cut                    the log lost an unreadable end, and has not caught up since
 #pragma once
 
 #include <cstdint>
@@ -24,6 +25,8 @@ struct RaftDiskOptions {
   std::string directory;
   // A log file that has grown beyond this is followed by another one.
   std::uint64_t file_bytes_max = std::uint64_t{4} << 20U;
+  bool must_exist = false;  // A directory without a log is damaged.
+  bool read_only = false;   // Nothing is changed, and Opened::disk is null.
 };
 
 // Belongs to one thread. Once a write or sync has failed, nothing more is written (is_broken): what
@@ -35,6 +38,9 @@ class RaftDisk {
   // Reads what is there; an empty or missing directory gives an empty Restored. kCorruption: damage
   // anywhere but in the torn end of the newest file; the message says where. kIo.
   static Result<Opened> open(io::FileSystem& files, RaftDiskOptions options);
+
+  // Clears Opened::was_cut for later starts. May be called from any thread.
+  static Result<> forget_cut(io::FileSystem& files, const std::string& directory);
 
   // The first members of a new group, before anything else is written. Durable when it returns.
   Result<> found(const raft::Configuration& members);
@@ -99,6 +105,9 @@ struct RaftDisk::Opened {
   raft::Restored restored;
   std::string state;      // Of restored.snapshot; empty at {0, 0}.
   bool is_empty = false;  // Nothing was ever written: this node belongs to no group.
+  // The log's end was unreadable at this start or an earlier one. That is usually a torn write, but
+  // may have been an acknowledged entry.
+  bool was_cut = false;
 };
 
 }  // namespace lynxdb::cluster

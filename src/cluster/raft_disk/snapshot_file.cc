@@ -21,9 +21,7 @@ constexpr std::string_view kSnapshotFilePrefix = "snapshot-";
 constexpr std::uint64_t kSnapshotFileBytesMax = std::uint64_t{1} << 30U;
 
 Error bad_snapshot(const std::string& path, std::string_view what) {
-  return Error{ErrorCode::kCorruption, fmt::format("{}: {}", path, what),
-               "stop this node, move its raft directory away and start it again: it joins the "
-               "cluster as a new member and gets the metadata from the others"};
+  return Error{ErrorCode::kCorruption, fmt::format("{}: {}", path, what), kRaftDamageRemedy};
 }
 
 std::string file_head(const raft::SnapshotMeta& meta, std::string_view state) {

@@ -15,6 +15,9 @@
 
 namespace lynxdb::cluster {
 
+inline constexpr const char* kRaftDamageRemedy =
+    "restart this node: it sets its raft directory aside and gets the metadata from the others";
+
 struct SnapshotFile {
   std::string path;
   raft::SnapshotMeta meta;

@@ -42,6 +42,11 @@ void put(const Introduction& from, v1::Introduction& to) {
   to.set_raft_id(from.raft_id.value());
   to.set_feature_level(number_of(from.feature_level));
   to.set_knows_feature_level(number_of(from.knows_level));
+  to.set_last_index(from.last.index);
+  to.set_last_term(from.last.term.value());
+  to.set_has_leader(from.has_leader);
+  to.set_is_joining(from.is_joining);
+  to.set_doubts_log(from.doubts_log);
 }
 
 Introduction read(const v1::Introduction& from) {
@@ -56,7 +61,11 @@ Introduction read(const v1::Introduction& from) {
           .process_id = from.process_id(),
           .raft_id = raft::NodeId(from.raft_id()),
           .feature_level = read_level(from.feature_level()),
-          .knows_level = read_level(from.knows_feature_level())};
+          .knows_level = read_level(from.knows_feature_level()),
+          .last = {from.last_index(), raft::Term(from.last_term())},
+          .has_leader = from.has_leader(),
+          .is_joining = from.is_joining(),
+          .doubts_log = from.doubts_log()};
 }
 
 void put(const JoinRequest& from, v1::JoinRequest& to) {

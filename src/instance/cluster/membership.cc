@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <chrono>
 #include <utility>
 
@@ -11,6 +12,7 @@
 #include "instance/cluster/cluster_settings.h"
 #include "instance/storage_options.h"
 #include "storage/manifest/manifest.h"
+#include "storage/manifest/recovery_mark.h"
 
 namespace lynxdb::instance {
 namespace {
@@ -22,6 +24,26 @@ using std::chrono::seconds;
 constexpr seconds kFormingReport{5};
 constexpr milliseconds kFormingLook{500};  // Whether it must stop.
 constexpr milliseconds kHandOverTimeout{3000};
+
+// A node must be able to start while the store is down, which `check` reports.
+cluster::RaftMetadataOptions raft_options_with_store(const config::ServerConfig& config,
+                                                     io::ObjectStore& objects,
+                                                     const ObjectStoreCheck& check) {
+  cluster::RaftMetadataOptions options = raft_metadata_options(config);
+  options.stored_generation = [&objects, &check](const std::string& id) -> cluster::Generation {
+    if (check.await_answer()) return 0;
+    const auto mark = storage::read_recovery_mark(objects, id);
+    return mark ? mark->generation : 0;
+  };
+  options.stored_version = [&objects, &check](const std::string& id) -> metadata::Version {
+    if (check.await_answer()) return 0;
+    const auto manifests = storage::list_manifests(objects);
+    if (!manifests) return 0;
+    const auto own = std::ranges::find(*manifests, id, &storage::ManifestInfo::cluster_id);
+    return own == manifests->end() ? 0 : own->version;
+  };
+  return options;
+}
 
 }  // namespace
 
@@ -56,7 +78,7 @@ Result<metadata::StatePtr> Membership::form(const std::function<bool()>& must_st
   if (config_.cluster.metadata == config::MetadataEngine::kEtcd) {
     TRY(start<cluster::EtcdMetadata>(etcd_metadata_options(config_)));
   } else {
-    TRY(start<cluster::RaftMetadata>(raft_metadata_options(config_)));
+    TRY(start<cluster::RaftMetadata>(raft_options_with_store(config_, objects_, objects_check_)));
   }
   cluster::Deadline report = cluster::in(kFormingReport);
   while (true) {

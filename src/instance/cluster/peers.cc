@@ -58,7 +58,9 @@ Result<> Peers::compare_stores(const metadata::State& state, cluster::DataCalls&
 
 bool Peers::runs(const metadata::NodeEntry& node) {
   const auto answer = metadata_.links().hello(node.cluster_address, {}, cluster::in(kHelloTimeout));
-  return answer && answer->incarnation == node.incarnation;
+  if (!answer) return false;
+  const bool is_replacement = answer->is_joining && answer->node_name == node.name;
+  return answer->incarnation == node.incarnation || is_replacement;
 }
 
 // Of a life that never was, so that it is no sign of this node's: who leads refuses it as over.
