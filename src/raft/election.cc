@@ -39,6 +39,8 @@ void Raft::tick_guard() {
 }
 
 void Raft::tick_election() {
+  // Requests and votes wait for the disk, so the election has not begun yet.
+  if (!term_is_durable()) return;
   if (++election_elapsed_ < election_timeout_) return;
   reset_election_timer();
   leader_ = kNobody;  // Silent for so long, it is none to send reads to.
@@ -56,6 +58,10 @@ void Raft::campaign(bool transfer) {
   become_follower(Term(term_.value() + 1), kNobody);
   role_ = Role::kCandidate;
   vote_ = options_.id;
+  // Voters with slow disks answer after the usual timeout. The first retry is not delayed, because
+  // a split vote is more likely.
+  constexpr std::uint32_t kDoublingsMax = 3;
+  election_timeout_ <<= std::clamp(campaigns_++, 1U, kDoublingsMax + 1) - 1;
   request_votes(false, transfer, term_);  // They wait, as our own vote does, for the disk.
 }
 
@@ -101,6 +107,7 @@ void Raft::become_leader() {
   LYNXDB_CHECK(role_ == Role::kCandidate && vote_ == options_.id && term_is_durable());
   role_ = Role::kLeader;
   leader_ = options_.id;
+  campaigns_ = 0;
   votes_.clear();
   guard_.reset();
   leading_ = Leadership{};

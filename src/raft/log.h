@@ -1,6 +1,6 @@
 // A node's log: entries from the compacted part on, in memory, and how far each is on its way.
 //
-//   base < first ... applied <= min(commit, stable)   stable <= written <= last
+//   base < first ... applied <= commit <= last   base <= stable <= written <= last
 //
 // `written` were handed to the disk, `stable` are known to be on it. Truncation takes both back;
 // nothing at or below `commit` is ever truncated.

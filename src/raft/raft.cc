@@ -214,6 +214,7 @@ bool Raft::follow(NodeId leader) {
   leader_ = leader;
   contact_tick_ = ticks_;
   election_elapsed_ = 0;
+  campaigns_ = 0;
   return true;
 }
 
@@ -276,7 +277,8 @@ void Raft::collect_writes(Ready& ready) {
 
 void Raft::collect_committed(Ready& ready) {
   if (installing() || applying_ != applied_) return;
-  const Index last = std::min(log_.commit(), log_.stable());
+  // A committed entry is durable on a majority, so it need not wait for this node's disk.
+  const Index last = log_.commit();
   if (last <= applying_) return;
   ready.committed = log_.slice(applying_ + 1, last, options_.apply_bytes_max);
   applying_ = ready.committed.back().index;

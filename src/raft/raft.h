@@ -91,8 +91,8 @@ class Raft {
   void applied(Index index);
   // The owner holds a snapshot up to `index`, an applied entry: what to keep with its bytes.
   SnapshotMeta snapshot_meta(Index index, std::uint64_t size_bytes) const;
-  // It is durable: entries below it may go. False: one that reaches further came in meanwhile, and
-  // this one is of no use.
+  // It is durable, as are the entries that it covers: those may go. False: one that reaches further
+  // came in meanwhile, and this one is of no use.
   bool snapshot_taken(const SnapshotMeta& meta);
   // Drops the entries that are kept below the snapshot, so that they are never sent again.
   void drop_trailing_entries() { log_.compact(snapshot_.last.index); }
@@ -275,6 +275,7 @@ class Raft {
   std::uint64_t contact_tick_ = 0;  // When a leader was last heard.
   std::uint32_t election_elapsed_ = 0;
   std::uint32_t election_timeout_ = 0;
+  std::uint32_t campaigns_ = 0;  // Since a leader was last known.
 
   HardState durable_;     // Known to be on disk.
   HardState handed_out_;  // In the last Ready that had one.

@@ -5,6 +5,7 @@
 //   3. sync, when `must_sync`; then send `messages_after_sync` and call Raft::persisted(sequence).
 //   4. `install`: after the writes; then Raft::snapshot_installed.
 //   5. `committed`: apply; then Raft::applied. `reads`: answer when `index` has been applied.
+//      Neither has to wait for steps 2 to 4.
 //
 // A crash in between loses what was not synced, and nobody can have seen it.
 #pragma once

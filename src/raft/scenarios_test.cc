@@ -294,5 +294,37 @@ TEST(RaftScenario, ALateWriteDoesNotVouchForEntriesThatReplacedIts) {
   EXPECT_EQ(raft.log().stable(), 3U);
 }
 
+TEST(RaftScenario, CommittedEntriesAreAppliedBeforeTheyReachThisNodesDisk) {
+  Raft raft = Raft::create(small_options(), Random(1), with_log({}, 1)).value();
+  raft.receive({NodeId(2), NodeId(1), Term(1), AppendRequest{{}, 2, {}, log_of({1, 1, 1})}});
+  const auto ready = raft.take_ready();
+  ASSERT_TRUE(ready.has_value());
+  EXPECT_EQ(ready->committed.size(), 2U);
+  EXPECT_THAT(ready->messages, IsEmpty());
+  EXPECT_FALSE(ready->hard_state.has_value());  // A restart must not look for them on disk.
+}
+
+TEST(RaftScenario, ACandidateDoesNotTimeOutWhileItsVoteWaitsForTheDisk) {
+  Raft raft = Raft::create(small_options(), Random(1), with_log({}, 1)).value();
+  raft.receive({NodeId(2), NodeId(1), Term(1), TimeoutNow{}});
+  const auto ready = raft.take_ready();
+  for (int i = 0; i < 100; ++i) raft.tick();
+  raft.persisted(ready->sequence);
+  raft.receive({NodeId(3), NodeId(1), Term(2), VoteReply{false, true}});
+  EXPECT_EQ(raft.role(), Role::kLeader);
+}
+
+TEST(RaftScenario, AVoterWhoseDiskTakesSeveralElectionTimeoutsCanStillElect) {
+  Lone node(with_log({}, 1));
+  for (int attempt = 0; attempt < 5 && node->role() != Role::kLeader; ++attempt) {
+    while (node->role() != Role::kPreCandidate) node.tick();
+    const std::uint64_t term = node->term().value() + 1;
+    node.receive(2, term, VoteReply{true, true});
+    node.tick(5 * small_options().election_ticks);
+    node.receive(2, term, VoteReply{false, true});
+  }
+  EXPECT_EQ(node->role(), Role::kLeader);
+}
+
 }  // namespace
 }  // namespace lynxdb::raft

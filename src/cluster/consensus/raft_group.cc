@@ -48,6 +48,7 @@ Result<std::unique_ptr<RaftGroup>> RaftGroup::start(RaftDisk::Opened opened,
   std::unique_ptr<RaftGroup> group(
       new RaftGroup(std::move(options), std::move(opened.disk), std::move(raft),
                     std::make_shared<const metadata::State>(std::move(state))));
+  group->disk_.start();
   group->thread_ = std::thread([raw = group.get()] { raw->run(); });
   return group;
 }
@@ -55,12 +56,17 @@ Result<std::unique_ptr<RaftGroup>> RaftGroup::start(RaftDisk::Opened opened,
 RaftGroup::RaftGroup(RaftGroupOptions options, std::unique_ptr<RaftDisk> disk, raft::Raft raft,
                      metadata::StatePtr state)
     : options_(std::move(options)),
-      disk_(std::move(disk)),
       raft_(std::move(raft)),
       applied_(raft_.snapshot().last.index),
       // Ids are never used twice in the life of a group.
       next_read_(base::random_number()),
-      state_(std::move(state)) {
+      state_(std::move(state)),
+      disk_(std::move(disk),
+            {.written = [this](raft::Ready ready) { written(std::move(ready)); },
+             .failed =
+                 [this](Error error) {
+                   post([error = std::move(error)]() -> Result<> { return error; });
+                 }}) {
   view_.members = raft_.configuration();
   view_.term = raft_.term();
   view_.last = raft_.log().last_index();
@@ -77,6 +83,7 @@ void RaftGroup::stop() {
     published_.notify_all();
   }
   if (thread_.joinable()) thread_.join();
+  disk_.stop();
 }
 
 // --- Calls ---------------------------------------------------------------------------------------
@@ -170,6 +177,57 @@ Result<> RaftGroup::health() const {
   return {};
 }
 
+// --- The disk's thread ---------------------------------------------------------------------------
+
+void RaftGroup::post(Completion completion) {
+  const base::MutexLock lock(mutex_);
+  completions_.push_back(std::move(completion));
+  input_.notify_one();
+}
+
+void RaftGroup::written(raft::Ready ready) {
+  post([this, sequence = ready.sequence,
+        messages = std::move(ready.messages_after_sync)]() mutable -> Result<> {
+    for (raft::Message& message : messages) options_.send(std::move(message));
+    raft_.persisted(sequence);
+    return {};
+  });
+}
+
+void RaftGroup::read_chunk(RaftDisk& disk, raft::SnapshotSend send) {
+  auto& chunk = std::get<raft::SnapshotChunk>(send.message.body);
+  const raft::EntryId last = chunk.meta.last;
+  auto bytes = disk.snapshot_bytes(last, chunk.offset, send.length_bytes);
+  const bool is_read = bytes.has_value();
+  if (is_read) chunk.data = *std::move(bytes);
+  post([this, is_read, last, message = std::move(send.message)]() mutable -> Result<> {
+    if (is_read) {
+      options_.send(std::move(message));
+    } else {
+      raft_.snapshot_unavailable(message.to, last);
+    }
+    return {};
+  });
+}
+
+// Bytes that are no state are asked for again; a disk that fails is final.
+Result<> RaftGroup::store_incoming(RaftDisk& disk, const raft::SnapshotMeta& meta) {
+  auto bytes = disk.incoming(meta);
+  if (!bytes && bytes.error().code != ErrorCode::kCorruption) return std::move(bytes).error();
+  auto state = bytes ? metadata::decode_state(*bytes) : Result<metadata::State>(bytes.error());
+  if (!state && state.error().code == ErrorCode::kTooNew) return std::move(state).error();
+  metadata::StatePtr stored;
+  if (state) {
+    TRY(disk.put_snapshot(meta, *bytes, meta.last.index));
+    stored = std::make_shared<const metadata::State>(*std::move(state));
+  }
+  post([this, meta, stored]() -> Result<> {
+    install(meta, stored);
+    return {};
+  });
+  return {};
+}
+
 // --- The group's thread --------------------------------------------------------------------------
 
 void RaftGroup::run() {
@@ -180,12 +238,13 @@ void RaftGroup::run() {
       const auto until_tick = std::chrono::nanoseconds(next_tick_ns_ - boot_time_ns());
       const Deadline wake =
           std::chrono::steady_clock::now() + until_tick + raft_.quiet_ticks() * options_.tick;
-      while (messages_.empty() && calls_.empty() && !stopping_ && input_.wait_until(mutex_, wake)) {
+      while (messages_.empty() && calls_.empty() && completions_.empty() && !stopping_ &&
+             input_.wait_until(mutex_, wake)) {
       }
       if (stopping_) break;
     }
     take_ticks();
-    take_inputs();
+    if (auto taken = take_inputs(); !taken) return fail(taken.error());
     if (auto done = pump(); !done) return fail(done.error());
     publish_view();
   }
@@ -203,16 +262,23 @@ void RaftGroup::take_ticks() {
   ticked_ns_ = now_ns;
 }
 
-void RaftGroup::take_inputs() {
+Result<> RaftGroup::take_inputs() {
   std::deque<raft::Message> messages;
+  std::vector<Completion> completions;
   std::deque<Input> calls;
   {
     const base::MutexLock lock(mutex_);
     messages.swap(messages_);
     calls.swap(calls_);
+    completions.swap(completions_);
   }
+  // A member whose disk is this far behind stops listening. If it leads, it then steps down.
+  if (disk_.is_full()) messages.clear();
   for (raft::Message& message : messages) raft_.receive(std::move(message));
   for (Input& input : calls) std::visit([this](auto& call) { take(call); }, input);
+  // Last, so that fail_waiting() finds every call after a failure.
+  for (const Completion& completion : completions) TRY(completion());
+  return {};
 }
 
 void RaftGroup::take(Call<std::string>& call) {
@@ -255,55 +321,40 @@ Result<> RaftGroup::pump() {
   // Each version takes at least one entry.
   if (const metadata::Version version = state()->version; version < options_.committed_version)
     raft_.expect_committed(applied_ + options_.committed_version - version);
-  TRY(forget_when_asked());
-  return snapshot_when_due();
+  forget_when_asked();
+  snapshot_when_due();
+  return {};
 }
 
 Result<> RaftGroup::carry_out(raft::Ready ready) {
   for (raft::Message& message : ready.messages) options_.send(std::move(message));
-  send_chunks(ready.snapshot_sends);
-  TRY(disk_->write(ready));
-  for (raft::Message& message : ready.messages_after_sync) options_.send(std::move(message));
-  raft_.persisted(ready.sequence);
-  if (ready.install) TRY(install(*ready.install));
+  for (raft::SnapshotSend& send : ready.snapshot_sends) {
+    if (disk_.is_full()) break;  // They are sent again.
+    disk_.submit([this, send = std::move(send)](RaftDisk& disk) -> Result<> {
+      read_chunk(disk, send);
+      return {};
+    });
+  }
+  disk_.write(ready);
+  if (ready.install)
+    disk_.submit(
+        [this, meta = *ready.install](RaftDisk& disk) { return store_incoming(disk, meta); });
   TRY(apply(ready.committed));
   take_reads(ready);
   return {};
 }
 
-void RaftGroup::send_chunks(std::vector<raft::SnapshotSend>& sends) {
-  for (raft::SnapshotSend& send : sends) {
-    auto& chunk = std::get<raft::SnapshotChunk>(send.message.body);
-    auto bytes = disk_->snapshot_bytes(chunk.meta.last, chunk.offset, send.length_bytes);
-    if (!bytes) {
-      raft_.snapshot_unavailable(send.message.to, chunk.meta.last);
-      continue;
-    }
-    chunk.data = *std::move(bytes);
-    options_.send(std::move(send.message));
-  }
-}
-
-// Bytes that are no state are asked for again; a disk that fails is final.
-Result<> RaftGroup::install(const raft::SnapshotMeta& meta) {
-  auto bytes = disk_->incoming(meta);
-  if (!bytes && bytes.error().code != ErrorCode::kCorruption) return std::move(bytes).error();
-  auto state = bytes ? metadata::decode_state(*bytes) : Result<metadata::State>(bytes.error());
-  if (!state && state.error().code == ErrorCode::kTooNew) return std::move(state).error();
-  if (!state) {
-    raft_.snapshot_installed(meta.last, false);
-    return {};
-  }
-  TRY(disk_->put_snapshot(meta, *bytes, meta.last.index));
+// `state` is null if the snapshot was damaged.
+void RaftGroup::install(const raft::SnapshotMeta& meta, metadata::StatePtr state) {
+  if (state == nullptr) return raft_.snapshot_installed(meta.last, false);
   applied_ = meta.last.index;
-  publish_state(std::make_shared<const metadata::State>(*std::move(state)));
+  publish_state(std::move(state));
   raft_.snapshot_installed(meta.last, true);
   // Whatever stood there before it is in the snapshot, or lost.
   while (!entries_waiting_.empty() && entries_waiting_.begin()->first <= applied_) {
     entries_waiting_.begin()->second.done.set_value(unknown_outcome("leadership was lost"));
     entries_waiting_.erase(entries_waiting_.begin());
   }
-  return {};
 }
 
 Result<> RaftGroup::apply(const std::vector<raft::Entry>& committed) {
@@ -367,35 +418,55 @@ void RaftGroup::take_reads(const raft::Ready& ready) {
   }
 }
 
-Result<> RaftGroup::snapshot_when_due() {
+// A snapshot that was queued behind an incoming one would replace it with an older state.
+bool RaftGroup::may_snapshot() const {
+  return !is_snapshotting_ && dropping_log_.empty() && !raft_.status().installing;
+}
+
+void RaftGroup::snapshot_when_due() {
   const raft::Index since = applied_ - raft_.snapshot().last.index;
   // What is kept below a snapshot fills the log, too: only what came since makes one due.
   const bool is_long = since >= options_.snapshot_entries;
   const bool is_large = since > options_.raft.trailing_entries &&
                         raft_.status().log_bytes >= options_.snapshot_log_bytes;
-  if (!is_long && !is_large) return {};
-  if (applied_bytes_ < metadata::log_bytes_per_snapshot(*state())) return {};
-  return take_snapshot();
+  if (!is_long && !is_large) return;
+  if (may_snapshot() && applied_bytes_ >= metadata::log_bytes_per_snapshot(*state()))
+    take_snapshot();
 }
 
-Result<> RaftGroup::forget_when_asked() {
-  if (forgetting_.empty() || raft_.log().last_index() != applied_) return {};
-  if (applied_ > raft_.snapshot().last.index) TRY(take_snapshot());
-  raft_.drop_trailing_entries();
-  TRY(disk_->drop_log());
-  for (Answer& done : std::exchange(forgetting_, {})) done.set_value(state());
-  return {};
+// Entries that arrive meanwhile are queued behind the drop, so the snapshot covers what it removes.
+void RaftGroup::forget_when_asked() {
+  if (forgetting_.empty() || raft_.log().last_index() != applied_ || !may_snapshot()) return;
+  if (applied_ > raft_.snapshot().last.index) take_snapshot();
+  dropping_log_ = std::exchange(forgetting_, {});
+  disk_.submit([this](RaftDisk& disk) -> Result<> {
+    TRY(disk.drop_log());
+    post([this]() -> Result<> {
+      raft_.drop_trailing_entries();
+      for (Answer& done : std::exchange(dropping_log_, {})) done.set_value(state());
+      return {};
+    });
+    return {};
+  });
 }
 
-Result<> RaftGroup::take_snapshot() {
+void RaftGroup::take_snapshot() {
   applied_bytes_ = 0;
-  std::string bytes;
-  metadata::encode(*state(), bytes);
-  const raft::SnapshotMeta meta = raft_.snapshot_meta(applied_, bytes.size());
-  const raft::Index trailing = std::min(options_.raft.trailing_entries, applied_);
-  TRY(disk_->put_snapshot(meta, bytes, applied_ - trailing + 1));
-  raft_.snapshot_taken(meta);
-  return {};
+  is_snapshotting_ = true;
+  const raft::Index first_kept = applied_ - std::min(options_.raft.trailing_entries, applied_) + 1;
+  disk_.submit([this, first_kept, state = state(),
+                meta = raft_.snapshot_meta(applied_, 0)](RaftDisk& disk) mutable -> Result<> {
+    std::string bytes;
+    metadata::encode(*state, bytes);
+    meta.size_bytes = bytes.size();
+    TRY(disk.put_snapshot(meta, bytes, first_kept));
+    post([this, meta]() -> Result<> {
+      raft_.snapshot_taken(meta);
+      is_snapshotting_ = false;
+      return {};
+    });
+    return {};
+  });
 }
 
 void RaftGroup::fail_waiting(const Error& error) {
@@ -403,6 +474,7 @@ void RaftGroup::fail_waiting(const Error& error) {
   for (auto& [id, done] : reads_waiting_) done.set_value(error);
   for (auto& [index, done] : reads_ready_) done.set_value(error);
   for (Answer& done : std::exchange(forgetting_, {})) done.set_value(error);
+  for (Answer& done : std::exchange(dropping_log_, {})) done.set_value(error);
   entries_waiting_.clear();
   reads_waiting_.clear();
   reads_ready_.clear();

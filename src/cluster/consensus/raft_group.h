@@ -1,9 +1,10 @@
 // One member of the Raft group that keeps the metadata: a thread that owns the consensus core
-// (src/raft), its disk, and the state that the committed commands make.
+// (src/raft) and the state that the committed commands make.
 //
-// The thread takes ticks that are due, then what came in, then does what the core wants done, each
-// step to its end, the sync of the log included. Time is CLOCK_BOOTTIME: a machine that slept finds
-// its leases over.
+// The thread takes ticks that are due, then what came in, then does what the core wants done. It
+// never waits for the disk (raft_disk_queue.h), so a stall delays this member's acknowledgements
+// and votes, but not its heartbeats. Time is CLOCK_BOOTTIME: a machine that slept finds its leases
+// over.
 #pragma once
 
 #include <chrono>
@@ -22,6 +23,7 @@
 
 #include "base/mutex.h"
 #include "base/result.h"
+#include "cluster/consensus/raft_disk_queue.h"
 #include "cluster/raft_disk/raft_disk.h"
 #include "metadata/command.h"
 #include "metadata/state.h"
@@ -91,7 +93,7 @@ class RaftGroup {
 
   RaftView view() const;
   // A majority has answered this leader within an election's time. False, too, while this node has
-  // not looked for so long, because it slept or its disk is slow: others may have elected another.
+  // not looked for so long, because it slept: others may have elected another.
   bool leads() const;
   // As soon as view().changes is above `changes`; what there is at the deadline.
   RaftView wait_for_change(std::uint64_t changes, Deadline deadline) const;
@@ -113,6 +115,8 @@ class RaftGroup {
   struct ForgetHistory {};
   using Input = std::variant<Call<std::string>, Call<raft::MembershipChange>, Call<TransferTo>,
                              Call<raft::ReadMode>, Call<ForgetHistory>>;
+  // What the group's thread does once a disk task has finished. An error is final.
+  using Completion = std::function<Result<>()>;
   struct Waiting {
     raft::Term term;
     Answer done;
@@ -124,10 +128,16 @@ class RaftGroup {
   template <typename T>
   Result<metadata::StatePtr> call(T what, Deadline deadline);
 
+  // --- The disk's thread -------------------------------------------------------------------------
+  void post(Completion completion);
+  void written(raft::Ready ready);
+  void read_chunk(RaftDisk& disk, raft::SnapshotSend send);
+  Result<> store_incoming(RaftDisk& disk, const raft::SnapshotMeta& meta);
+
   // --- The group's thread ------------------------------------------------------------------------
   void run();
   void take_ticks();
-  void take_inputs();
+  Result<> take_inputs();
   void take(Call<std::string>& call);
   void take(Call<raft::MembershipChange>& call);
   void take(Call<TransferTo>& call);
@@ -136,14 +146,14 @@ class RaftGroup {
   void await_entry(const Result<raft::EntryId>& entry, Answer done);
   Result<> pump();
   Result<> carry_out(raft::Ready ready);
-  void send_chunks(std::vector<raft::SnapshotSend>& sends);
-  Result<> install(const raft::SnapshotMeta& meta);
+  void install(const raft::SnapshotMeta& meta, metadata::StatePtr state);
   Result<> apply(const std::vector<raft::Entry>& committed);
   Result<> apply_command(const raft::Entry& entry);
   void take_reads(const raft::Ready& ready);
-  Result<> snapshot_when_due();
-  Result<> take_snapshot();
-  Result<> forget_when_asked();
+  bool may_snapshot() const;
+  void snapshot_when_due();
+  void take_snapshot();
+  void forget_when_asked();
   void answer_entry(raft::EntryId id, const Result<metadata::StatePtr>& answer);
   void fail_waiting(const Error& error);
   void publish_view();
@@ -151,7 +161,6 @@ class RaftGroup {
   void fail(const Error& error);
 
   const RaftGroupOptions options_;
-  std::unique_ptr<RaftDisk> disk_;
   raft::Raft raft_;
   raft::Index applied_ = 0;
   std::uint64_t applied_bytes_ = 0;  // Of commands since the last snapshot.
@@ -160,6 +169,8 @@ class RaftGroup {
   std::multimap<raft::Index, Answer> reads_ready_;  // For this index to be applied.
   raft::ReadId next_read_;
   std::vector<Answer> forgetting_;
+  std::vector<Answer> dropping_log_;  // Calls to forget_history() that wait only for the disk.
+  bool is_snapshotting_ = false;
   std::int64_t next_tick_ns_ = 0;
   std::int64_t ticked_ns_ = 0;  // All ticks up to then were taken.
 
@@ -168,12 +179,14 @@ class RaftGroup {
   mutable base::CondVar published_;
   std::deque<raft::Message> messages_ GUARDED_BY(mutex_);
   std::deque<Input> calls_ GUARDED_BY(mutex_);
+  std::vector<Completion> completions_ GUARDED_BY(mutex_);  // At most one per disk task.
   std::uint64_t messages_dropped_ GUARDED_BY(mutex_) = 0;
   bool stopping_ GUARDED_BY(mutex_) = false;
   std::optional<Error> failure_ GUARDED_BY(mutex_);
   metadata::StatePtr state_ GUARDED_BY(mutex_);
   RaftView view_ GUARDED_BY(mutex_);
 
+  RaftDiskQueue disk_;
   std::thread thread_;
 };
 

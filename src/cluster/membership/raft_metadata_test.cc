@@ -100,33 +100,6 @@ TEST_F(Cluster, OnlyWhoLeadsSaysThatAnotherNodeIsDead) {
   EXPECT_TRUE(nodes_[other]->propose(fence_of(other)));
 }
 
-// As after SIGSTOP, a machine that slept, or a disk that hangs: others may have elected another.
-TEST_F(Cluster, ALeaderThatWasHeldUpDoesNotCountAsOneUntilItKnowsBetter) {
-  testing::HangingFileSystem disk;
-  auto lone = options(0);
-  lone.seeds = {addresses_[0]};
-  auto started = RaftMetadata::start(disk, lone);
-  ASSERT_TRUE(started) << started.error().message;
-  RaftMetadata& node = **started;
-  ASSERT_TRUE(node.wait_formed(within(seconds(30))));
-  const auto becomes = [&](bool leading) {
-    const Deadline deadline = within(seconds(30));
-    while (node.leads() != leading && std::chrono::steady_clock::now() < deadline)
-      std::this_thread::yield();
-    return node.leads() == leading;
-  };
-  ASSERT_TRUE(becomes(true));
-  disk.hang(true);
-  auto proposed = std::async(std::launch::async, [&] {
-    return node.propose(metadata::RemoveNode{metadata::NodeId(77)}).has_value();
-  });
-  EXPECT_TRUE(becomes(false));
-  EXPECT_FALSE(node.send_heartbeat({metadata::NodeId(1), 1}, within(seconds(1))));
-  disk.hang(false);
-  EXPECT_FALSE(proposed.get());
-  EXPECT_TRUE(becomes(true));
-}
-
 TEST_F(Cluster, TheFeatureLevelWaitsForMembersThatAreNoNodesYet) {
   for (const std::size_t i : {0, 1, 2}) start(i);
   for (const std::size_t i : {0, 1, 2}) formed(i);

@@ -284,6 +284,7 @@ void World::apply_batch(Node& node) {
 
 void World::take_snapshot(Node& node) {
   if (node.taking || node.applied <= node.raft->snapshot().last.index) return;
+  if (node.applied > node.raft->log().stable()) return;
   node.taking = node.raft->snapshot_meta(node.applied, 0);
   node.taking_state = node.state;
   schedule(random_.between(1, 20 * kTick), Kind::kSnapshotTaken, place_of(node.id));
