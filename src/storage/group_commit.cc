@@ -12,9 +12,6 @@ namespace {
 // A group is written and copied at once: large enough for every disk, small enough for memory.
 constexpr std::size_t kGroupBytesMax = std::size_t{8} << 20U;
 
-// Larger groups are worth a context switch: their caller can receive the next one meanwhile.
-constexpr std::size_t kCallerBytesMax = std::size_t{512} << 10U;
-
 // A group that cannot be written now (the disk is full) is tried again after this.
 constexpr std::chrono::milliseconds kWriteRetry{100};
 
@@ -53,34 +50,8 @@ bool GroupCommit::enqueue(LogEntry& entry) {
     queued_bytes_ += entry.queued_bytes();
     queue_.push_back(std::move(entry));
   }
-  WriteScope::defer(this, [this] { flush(); });
+  WriteScope::defer(this, [this] { ready_.notify_one(); });
   return true;
-}
-
-void GroupCommit::flush() {
-  if (!WriteScope::may_use_disk() || options_.sync_mode == SyncMode::kFsync ||
-      queued_bytes_ > kCallerBytesMax)
-    return ready_.notify_one();
-  std::vector<LogEntry> group = claim_group();
-  if (group.empty()) return;
-  if (try_commit(group)) {
-    committed(bytes_of(group));
-    group.clear();
-  }
-  const base::MutexLock lock(mutex_);
-  // The thread retries a failed group and reports the error.
-  queue_.insert(queue_.begin(), std::make_move_iterator(group.begin()),
-                std::make_move_iterator(group.end()));
-  caller_writes_ = false;
-  if (!queue_.empty() || stopping_) ready_.notify_one();
-}
-
-// Empty if another thread is writing: that one looks at the queue afterwards.
-std::vector<LogEntry> GroupCommit::claim_group() {
-  const base::MutexLock lock(mutex_);
-  if (!thread_is_idle_ || caller_writes_ || stopping_ || queue_.empty()) return {};
-  caller_writes_ = true;
-  return take_group();
 }
 
 void GroupCommit::drain_to(std::vector<LogEntry>& entries) {
@@ -129,13 +100,7 @@ void GroupCommit::run() {
 // Empty at the end.
 std::vector<LogEntry> GroupCommit::next_group() {
   const base::MutexLock lock(mutex_);
-  thread_is_idle_ = true;
-  while (caller_writes_ || (queue_.empty() && !stopping_)) ready_.wait(mutex_);
-  thread_is_idle_ = false;
-  return take_group();
-}
-
-std::vector<LogEntry> GroupCommit::take_group() {
+  while (queue_.empty() && !stopping_) ready_.wait(mutex_);
   std::vector<LogEntry> group;
   group.reserve(queue_.size());
   std::size_t bytes = 0;

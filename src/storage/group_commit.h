@@ -1,6 +1,6 @@
 // The thread that writes the log: everything that has come while one group was written is the next
-// group, so a slow disk gets large groups and a fast one short waits. While it is idle, a thread
-// whose WriteScope allows it writes a small group itself, which saves a context switch.
+// group, so a slow disk gets large groups and a fast one short waits. Callers never write
+// themselves: any write can block, and they may be serving a peer's stream.
 #pragma once
 
 #include <atomic>
@@ -26,7 +26,7 @@ struct SyncStats {
 
 class GroupCommit {
  public:
-  // Called by the one thread that is writing, without locks.
+  // Called by the log's thread, without locks.
   struct Handlers {
     // The group is written (and synced, in kFsync).
     std::function<void(std::span<const LogEntry>)> written;
@@ -58,9 +58,6 @@ class GroupCommit {
   void run() EXCLUDES(mutex_);
   void run_interval_sync() EXCLUDES(mutex_);
   std::vector<LogEntry> next_group() EXCLUDES(mutex_);
-  std::vector<LogEntry> take_group() REQUIRES(mutex_);
-  void flush() EXCLUDES(mutex_);
-  std::vector<LogEntry> claim_group() EXCLUDES(mutex_);
   Result<> try_commit(std::span<const LogEntry> group);
   bool has_enough_to_sync() const;
   void committed(std::size_t bytes) EXCLUDES(mutex_);
@@ -80,8 +77,6 @@ class GroupCommit {
   base::CondVar sync_due_;
   base::CondVar paused_;
   std::deque<LogEntry> queue_ GUARDED_BY(mutex_);
-  bool thread_is_idle_ GUARDED_BY(mutex_) = false;
-  bool caller_writes_ GUARDED_BY(mutex_) = false;
   bool stopping_ GUARDED_BY(mutex_) = false;
   std::atomic<bool> sync_is_idle_{false};  // The sync thread waits for a write.
   std::atomic<std::size_t> queued_bytes_{0};

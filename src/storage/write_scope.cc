@@ -10,13 +10,13 @@ thread_local WriteScope* outermost_scope = nullptr;
 
 }  // namespace
 
-WriteScope::WriteScope(Disk disk) : disk_(disk) {
+WriteScope::WriteScope() {
   if (outermost_scope == nullptr) outermost_scope = this;
 }
 
 WriteScope::~WriteScope() {
   if (outermost_scope != this) return;
-  // A flush may defer more: writing the log produces acknowledgements.
+  // A flush may defer more.
   while (!deferred_.empty()) {
     const std::function<void()> flush = std::move(deferred_.front().flush);
     deferred_.erase(deferred_.begin());
@@ -26,8 +26,6 @@ WriteScope::~WriteScope() {
 }
 
 bool WriteScope::is_open() { return outermost_scope != nullptr; }
-
-bool WriteScope::may_use_disk() { return is_open() && outermost_scope->disk_ == Disk::kUse; }
 
 void WriteScope::defer(const void* target, std::function<void()> flush) {
   if (!is_open()) return flush();

@@ -4,7 +4,6 @@
 // their input, and each is flushed once when the thread's outermost scope ends.
 #pragma once
 
-#include <cstdint>
 #include <functional>
 #include <vector>
 
@@ -13,17 +12,12 @@ namespace lynxdb::storage {
 // Lives on the stack. Hold no lock when it ends, and do not wait inside it for what it defers.
 class WriteScope {
  public:
-  // Whether this thread may write the log itself, and so block on the disk.
-  enum class Disk : std::uint8_t { kAvoid, kUse };
-
-  explicit WriteScope(Disk disk = Disk::kAvoid);
+  WriteScope();
   ~WriteScope();
   WriteScope(const WriteScope&) = delete;
   WriteScope& operator=(const WriteScope&) = delete;
 
   static bool is_open();
-  // As the outermost scope says; false without one.
-  static bool may_use_disk();
   // Runs `flush` at the end of the scope, once per `target`, or immediately without a scope.
   static void defer(const void* target, std::function<void()> flush);
 
@@ -33,7 +27,6 @@ class WriteScope {
     std::function<void()> flush;
   };
 
-  const Disk disk_;
   std::vector<Deferred> deferred_;
 };
 

@@ -1,5 +1,4 @@
-// Deferred work runs once, at the end of the outermost scope, and the log stays in order when
-// callers write it themselves.
+// Deferred work runs once, at the end of the outermost scope, which never waits for the disk.
 #include "storage/write_scope.h"
 
 #include <gtest/gtest.h>
@@ -18,8 +17,7 @@ TEST(WriteScope, FlushesEachTargetOnceAtTheOutermostEnd) {
   {
     const WriteScope outer;
     for (int i = 0; i < 3; ++i) {
-      const WriteScope inner(WriteScope::Disk::kUse);
-      EXPECT_FALSE(WriteScope::may_use_disk());
+      const WriteScope inner;
       WriteScope::defer(&flushed, [&] {
         WriteScope::defer(&flushed, [&] { flushed += 'b'; });
         flushed += 'a';
@@ -31,7 +29,7 @@ TEST(WriteScope, FlushesEachTargetOnceAtTheOutermostEnd) {
   EXPECT_EQ(flushed, "abc");
 }
 
-TEST(WriteScope, CallersAndTheLogThreadWriteEveryBatchOnce) {
+TEST(WriteScope, EndsWhileTheDiskHangsAndEveryBatchIsWrittenOnce) {
   testing::TestNode node;
   node.options.wal.sync_mode = SyncMode::kWrite;
   ASSERT_TRUE(node.open());
@@ -41,14 +39,18 @@ TEST(WriteScope, CallersAndTheLogThreadWriteEveryBatchOnce) {
   std::atomic<std::size_t> acknowledged{0};
   const auto write = [&](std::size_t first) {
     for (std::size_t i = first; i < ids.size(); i += kWriters) {
-      const WriteScope scope(i % 7 == 0 ? WriteScope::Disk::kAvoid : WriteScope::Disk::kUse);
+      const WriteScope scope;
       node.store->append(testing::request(testing::events({ids[i]})),
                          [&](const Result<Appended>& done) { acknowledged += done ? 1U : 0U; });
     }
   };
+  node.disk.hang(true);
   std::vector<std::thread> writers(kWriters);
   for (std::size_t i = 0; i < kWriters; ++i) writers[i] = std::thread(write, i);
   for (std::thread& writer : writers) writer.join();
+  node.disk.await_hanging();
+  EXPECT_EQ(node.store->stats().wal_files, 1U);  // Statistics do not wait either.
+  node.disk.hang(false);
   node.close();
   EXPECT_EQ(acknowledged, ids.size());
   ASSERT_TRUE(node.open());

@@ -55,7 +55,7 @@ TailHold newer(metadata::Version version) {
 }  // namespace
 
 void LeaderService::receive(std::vector<ReplicaMessage> messages) {
-  const storage::WriteScope scope(storage::WriteScope::Disk::kUse);
+  const storage::WriteScope scope;
   replicas_.receive(messages);
   for (ReplicaMessage& message : messages) {
     if (auto* forward = std::get_if<Forward>(&message.what)) {

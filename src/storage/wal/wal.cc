@@ -138,6 +138,7 @@ Result<> Wal::sync_aside() {
 Result<> Wal::rotate() {
   // Appends wait for the sync that ends the file, so little should be left for it.
   if (unsynced_bytes() > kUnsyncedAtRotationMax) TRY(sync_aside());
+  const base::MutexLock after_running_sync(aside_mutex_);
   const base::MutexLock lock(mutex_);
   return rotate_locked();
 }

@@ -65,8 +65,9 @@ class Wal {
   Result<> sync() EXCLUDES(mutex_);
   // The same without keeping appends waiting.
   Result<> sync_aside() EXCLUDES(aside_mutex_, mutex_);
-  // Goes on in a new file; the old one is synced.
-  Result<> rotate() EXCLUDES(mutex_);
+  // Goes on in a new file; the old one is synced. Appends wait for that sync, but not for one that
+  // was running already.
+  Result<> rotate() EXCLUDES(aside_mutex_, mutex_);
 
   // Whole batches of a partition's log, from `offsets.begin` up to `offsets.end`, about
   // `bytes_max`, or the end of the reader's window; at least one. kNotFound: the first of them is
