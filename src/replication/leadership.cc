@@ -55,7 +55,7 @@ bool Leadership::is_stale(NodeId from, const Fetch& fetch) const {
   return fetch.partition_epoch < follower.partition_epoch;
 }
 
-void Leadership::matched(NodeId from, const Fetch& fetch, Offset log_end, TimeMs now) {
+void Leadership::matched(NodeId from, const Fetch& fetch, Offset own_durable, TimeMs now) {
   Follower& follower = followers_[from];
   if (follower.epoch != fetch.node_epoch) follower = Follower{.epoch = fetch.node_epoch};
   const bool is_new = follower.fetch_id != fetch.id;
@@ -63,12 +63,12 @@ void Leadership::matched(NodeId from, const Fetch& fetch, Offset log_end, TimeMs
   follower.durable = is_new ? fetch.durable : std::max(follower.durable, fetch.durable);
   follower.partition_epoch = fetch.partition_epoch;
   follower.matches = true;
-  if (follower.durable >= log_end) {
+  if (follower.durable >= own_durable) {
     follower.caught_up_at = now;
-  } else if (follower.durable >= follower.log_end_then) {
+  } else if (follower.durable >= follower.target_then) {
     follower.caught_up_at = std::max(follower.caught_up_at, follower.fetched_at);
   }
-  follower.log_end_then = log_end;
+  follower.target_then = own_durable;
   follower.fetched_at = now;
   if (!is_new) return;
   follower.fetch_id = fetch.id;
@@ -163,14 +163,19 @@ bool Leadership::lags(NodeId node, const Options& options, TimeMs now) const {
 
 // Never smaller than min_isr by its own choice: nothing would be committed then, and a copy that
 // is only slow is worth more in the ISR than beside it.
-std::vector<NodeId> Leadership::desired_isr(Offset high_watermark, const Options& options,
-                                            TimeMs now) const {
+std::vector<NodeId> Leadership::desired_isr(Offset high_watermark, const std::set<NodeId>& slow,
+                                            const Options& options, TimeMs now) const {
   std::vector<NodeId> isr = isr_;
   for (const auto& [node, peer] : peers_)
     if (!holds(isr, node) && can_join(node, peer, high_watermark) && !lags(node, options, now))
       isr.push_back(node);
   for (const NodeId node : isr_) {
     if (node != self_ && isr.size() > min_isr_ && lags(node, options, now)) std::erase(isr, node);
+  }
+  for (const NodeId node : slow) {
+    // A former leader may answer reads until it has fetched from this one.
+    const bool may_leave = !slow.contains(self_) && followers_.contains(node);
+    if (may_leave && isr.size() > min_isr_) std::erase(isr, node);
   }
   std::sort(isr.begin(), isr.end());
   return isr;
@@ -184,10 +189,11 @@ metadata::ChangeIsr Leadership::command_for(const std::vector<NodeId>& isr) cons
 }
 
 std::optional<metadata::ChangeIsr> Leadership::propose(ProposalId id, Offset high_watermark,
+                                                       const std::set<NodeId>& slow,
                                                        const Options& options, TimeMs now) {
   if (outstanding_ != 0 && now - proposed_at_ < options.proposal_timeout_ms) return std::nullopt;
   if (now < next_proposal_) return std::nullopt;
-  std::vector<NodeId> isr = desired_isr(high_watermark, options, now);
+  std::vector<NodeId> isr = desired_isr(high_watermark, slow, options, now);
   // What may still come true holds commits up. The ISR of now, proposed again, ends that: the
   // partition epoch moves on.
   if (isr == isr_ && possible_.empty()) return std::nullopt;

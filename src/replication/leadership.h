@@ -7,6 +7,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "metadata/command.h"
@@ -45,8 +46,9 @@ class Leadership {
   void forgive(TimeMs pause_ms);
   // Of an earlier life of that node, or overtaken by a newer question.
   bool is_stale(NodeId from, const Fetch& fetch) const;
-  // Its log is a part of this one, up to fetch.log_end.
-  void matched(NodeId from, const Fetch& fetch, Offset log_end, TimeMs now);
+  // Its log is a part of this one, up to fetch.log_end. Lag is measured against `own_durable`, so
+  // that a stall of all disks removes nobody from the ISR.
+  void matched(NodeId from, const Fetch& fetch, Offset own_durable, TimeMs now);
   // It is not.
   void parted(NodeId from, const Fetch& fetch);
   void proposal_done(ProposalId id, ProposalOutcome outcome);
@@ -57,9 +59,11 @@ class Leadership {
   // What every member of the maximal ISR has; nullopt while the agreed one is too small or a
   // member has not been heard in this epoch.
   std::optional<Offset> committed_by_all(Offset own_durable) const;
-  // The change of the ISR that is due, if any.
+  // The change of the ISR that is due, if any. Followers in `slow` are kept out of it unless
+  // min_isr needs them, or the leader is slow too.
   std::optional<metadata::ChangeIsr> propose(ProposalId id, Offset high_watermark,
-                                             const Options& options, TimeMs now);
+                                             const std::set<NodeId>& slow, const Options& options,
+                                             TimeMs now);
   // The questions that are to be answered now: there are records, or they waited long enough.
   std::vector<WaitingFetch> take_answerable(Offset log_end, TimeMs fetch_wait_ms, TimeMs now);
   std::vector<NodeId> maximal_isr() const;
@@ -80,7 +84,7 @@ class Leadership {
     std::uint32_t partition_epoch = 0;
     bool matches = false;
     Offset durable = 0;
-    Offset log_end_then = 0;  // Of the leader, at the last question.
+    Offset target_then = 0;  // The leader's durable end, at the last question.
     TimeMs fetched_at = 0;
     TimeMs caught_up_at = 0;  // When it last had all that there was.
     bool waits = false;       // For an answer to a question at fetch_end.
@@ -95,7 +99,8 @@ class Leadership {
   void forget_outcome(ProposalId id);
   bool can_join(NodeId node, const Peer& peer, Offset high_watermark) const;
   bool lags(NodeId node, const Options& options, TimeMs now) const;
-  std::vector<NodeId> desired_isr(Offset high_watermark, const Options& options, TimeMs now) const;
+  std::vector<NodeId> desired_isr(Offset high_watermark, const std::set<NodeId>& slow,
+                                  const Options& options, TimeMs now) const;
   metadata::ChangeIsr command_for(const std::vector<NodeId>& isr) const;
 
   PartitionId partition_;

@@ -52,7 +52,7 @@ void PartitionReplica::receive(const Self& self, NodeId from, const Fetch& fetch
     leading_->parted(from, fetch);
     return answer(std::move(*difference));
   }
-  leading_->matched(from, fetch, log_end_, self.now);
+  leading_->matched(from, fetch, durable_, self.now);
 }
 
 void PartitionReplica::answer_waiting(const Self& self, Ready& out) {

@@ -134,7 +134,7 @@ void PartitionReplica::collect(const Self& self, ProposalId& next_proposal, Read
   if (!leading_) return ask(self, out);
   advance_high_watermark(out);
   answer_waiting(self, out);
-  if (auto change = leading_->propose(next_proposal, hw_, options_, self.now))
+  if (auto change = leading_->propose(next_proposal, hw_, self.slow_nodes, options_, self.now))
     out.proposals.push_back({next_proposal++, std::move(*change)});
 }
 

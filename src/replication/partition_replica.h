@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "metadata/state.h"
@@ -29,6 +30,7 @@ struct Self {
   NodeId id;
   NodeEpoch epoch = 0;
   TimeMs now = 0;
+  std::set<NodeId> slow_nodes{};
 };
 
 struct ReplicaStatus {

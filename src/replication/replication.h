@@ -13,6 +13,7 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <utility>
 
 #include "metadata/state.h"
 #include "replication/lease.h"
@@ -61,6 +62,8 @@ class Replication {
   void heartbeat_answered(TimeMs sent_at, Version version);
   // Until the next heartbeat is answered: before the node asks to be fenced, or registers again.
   void end_lease() { lease_.forget(); }
+  // Nodes that commits should not wait for. Takes effect with the next tick.
+  void set_slow_nodes(std::set<NodeId> nodes) { self_.slow_nodes = std::move(nodes); }
 
   // A batch takes its place at the log's end; queue it for the write-ahead log at once. What
   // waited for a batch of another epoch is the owner's business (Ready::ended).

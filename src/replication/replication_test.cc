@@ -131,7 +131,7 @@ TEST(Leadership, RemembersEachIsrThatMayComeTrueOnceHoweverOftenItWasProposed) {
   TimeMs now = options.lag_max_ms;
   for (ProposalId id = 1; id <= 100; ++id) {
     now += options.proposal_timeout_ms;
-    ASSERT_TRUE(leading.propose(id, 0, options, now));
+    ASSERT_TRUE(leading.propose(id, 0, {}, options, now));
     leading.proposal_done(id, ProposalOutcome::kUnknown);
   }
   EXPECT_EQ(leading.possible_isrs(), 1U);
@@ -157,6 +157,51 @@ TEST_F(Leading, ASlowFollowerLeavesTheIsrButNeverBelowMinIsr) {
   cluster.apply(proposals[0].command);
   lone.learn();
   for (int i = 0; i < 12; ++i) EXPECT_THAT(lone.pass(900).proposals, IsEmpty());
+}
+
+TEST_F(Leading, FollowersThatAreAsFarAsTheLeadersStalledDiskStayInTheIsr) {
+  lone.syncs = false;
+  lone.append(5);
+  for (int i = 0; i < 20; ++i) {
+    hear(0, 0);
+    EXPECT_THAT(lone.pass(500).proposals, IsEmpty());
+  }
+}
+
+TEST_F(Leading, AFollowerWithASlowDiskStaysOutOfTheIsrUntilItRecovers) {
+  lone->set_slow_nodes({node(3)});
+  EXPECT_THAT(lone.pass(100).proposals, IsEmpty());  // It may still believe that it leads.
+  cluster.apply(lone.fetch(3, 0, 0).proposals.at(0).command);
+  lone.learn();
+  EXPECT_THAT(cluster.row().copies.isr, ElementsAre(node(1), node(2)));
+  hear(0, 0);
+  EXPECT_THAT(lone.status().maximal_isr, ElementsAre(node(1), node(2)));
+  lone->set_slow_nodes({});
+  cluster.apply(lone.pass(100).proposals.at(0).command);
+  EXPECT_EQ(cluster.row().copies.isr.size(), 3U);
+}
+
+TEST_F(Leading, AFollowerWithASlowDiskReturnsWhenMinIsrNeedsIt) {
+  lone->set_slow_nodes({node(3)});
+  cluster.set_isr({1, 2});
+  cluster.fence(2);
+  lone.learn();
+  cluster.apply(lone.fetch(3, 0, 0).proposals.at(0).command);
+  EXPECT_THAT(cluster.row().copies.isr, ElementsAre(node(1), node(3)));
+  lone.learn();
+  EXPECT_THAT(lone.pass(900).proposals, IsEmpty());
+}
+
+TEST_F(Leading, OnlyOneOfTwoSlowFollowersLeavesTheIsr) {
+  hear(0, 0);
+  lone->set_slow_nodes({node(2), node(3)});
+  EXPECT_EQ(lone.pass(100).proposals.at(0).command.isr.size(), 2U);
+}
+
+TEST_F(Leading, ASlowLeaderKeepsItsSlowFollowers) {
+  hear(0, 0);
+  lone->set_slow_nodes({node(1), node(3)});
+  EXPECT_THAT(lone.pass(100).proposals, IsEmpty());
 }
 
 TEST_F(Leading, WhoWasPausedItselfBlamesNobody) {

@@ -36,7 +36,8 @@ struct PlacementOptions {
   // cluster.rebalance_enabled: false leaves what is complete where it is, unless a person asked for
   // balance (State::rebalance_wanted).
   bool balances = true;
-  // Live nodes that take no events for now: their disks are nearly full, for example.
+  // Live nodes that take no events for now: their disks are nearly full, for example. Also
+  // those whose disks are slow.
   std::set<metadata::NodeId> refusing{};
 };
 

@@ -360,6 +360,29 @@ TEST_F(Placement, WhoTakesNoEventsLeadsNothingAndKeepsItsCopies) {
   expect_even(leads());
 }
 
+TEST_F(Placement, ANodeThatIsKeptOutOfTheIsrCanBeDrained) {
+  create(12, 4);
+  settle();
+  const NodeId slow(4);
+  options_.refusing = {slow};
+  settle();
+  apply(metadata::DrainNode{slow});
+  for (int round = 0; round < 10; ++round) {
+    for (const auto& [id, partition] : metadata::Partitions(state_.partitions)) {
+      metadata::ChangeIsr change{id, partition.leader_epoch, partition.partition_epoch, {}};
+      for (const NodeId node : partition.copies.replicas)
+        if (node != slow) change.isr.push_back({node, 1});
+      apply(change);
+    }
+    for (const auto& command : plan_placement(state_, gone_, options_)) {
+      const auto before = state_.partitions;
+      apply(command);
+      expect_no_loss(before);
+    }
+  }
+  EXPECT_EQ(copies(), (std::vector<int>{12, 12, 12, 0}));
+}
+
 TEST_F(Placement, WhereNobodyTakesEventsLeadersStay) {
   create(12, 3);
   settle();

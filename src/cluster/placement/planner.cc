@@ -200,10 +200,16 @@ void Planner::shrink(PartitionId id) {
   const auto& copies = state_.partitions.at(id).copies;
   std::vector<NodeId> staying = copies.replicas;
   std::erase_if(staying, [&](NodeId node) { return !stays(node); });
-  if (copies.isr.size() < staying.size() || !copies.leader) return;
+  // A node with a slow disk is kept out of the ISR, so waiting for it would never end.
+  const auto is_left_out = [&](NodeId node) { return refuses(node) && !holds(copies.isr, node); };
+  const auto left_out = static_cast<std::size_t>(std::ranges::count_if(staying, is_left_out));
+  if (copies.isr.size() + left_out < staying.size() || !copies.leader) return;
+  const auto lasting = static_cast<std::size_t>(
+      std::ranges::count_if(copies.isr, [&](NodeId node) { return !draining_.contains(node); }));
+  if (left_out > 0 && lasting < wanted_) return;
   const auto weight = [&](NodeId node) {
-    return std::tuple(draining_.contains(node), zone_mates(node, staying), copies_.at(node),
-                      node != copies.leader);
+    return std::tuple(is_left_out(node), draining_.contains(node), zone_mates(node, staying),
+                      copies_.at(node), node != copies.leader);
   };
   const NodeId fullest = *std::max_element(
       staying.begin(), staying.end(), [&](NodeId a, NodeId b) { return weight(a) < weight(b); });

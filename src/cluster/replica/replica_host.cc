@@ -137,6 +137,11 @@ void ReplicaHost::receive(std::span<ReplicaMessage> messages) {
   });
 }
 
+void ReplicaHost::set_slow_nodes(std::set<metadata::NodeId> nodes) {
+  const base::MutexLock lock(mutex_);
+  core_.set_slow_nodes(std::move(nodes));
+}
+
 // --- The store -----------------------------------------------------------------------------------
 
 Result<> ReplicaHost::place(PartitionId partition, metadata::LeaderEpoch epoch, std::uint32_t count,

@@ -11,6 +11,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string_view>
 #include <thread>
 #include <vector>
@@ -62,6 +63,8 @@ class ReplicaHost final : public storage::Replicator {
   // --- Other nodes -------------------------------------------------------------------------------
   // Takes the fetches and answers among them, in one step.
   void receive(std::span<ReplicaMessage> messages) EXCLUDES(mutex_);
+  // Partitions led here keep these nodes out of their ISR, as far as min_isr allows.
+  void set_slow_nodes(std::set<metadata::NodeId> nodes) EXCLUDES(mutex_);
 
   // --- The store ---------------------------------------------------------------------------------
   Result<> place(PartitionId partition, metadata::LeaderEpoch epoch, std::uint32_t count,
