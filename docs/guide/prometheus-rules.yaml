@@ -150,7 +150,8 @@ groups:
         annotations:
           summary: "a damaged segment is blocking compaction on {{ $labels.instance }}: its log names the segment"
       - alert: LynxdbLogSyncsSlowly
-        expr: rate(lynxdb_wal_sync_seconds_total[5m]) / rate(lynxdb_wal_syncs_total[5m]) > 0.5
+        # A sync that hangs never adds to the counters.
+        expr: lynxdb_wal_sync_running_seconds > 10 or rate(lynxdb_wal_sync_seconds_total[5m]) / rate(lynxdb_wal_syncs_total[5m]) > 0.5
         for: 10m
         labels: {severity: warn}
         annotations:

@@ -79,6 +79,7 @@ storage::StoreOptions storage_options(const config::ServerConfig& config) {
   options.compaction.l2_target_bytes = from.l2_target_bytes;
   options.retention = config.retention;
   options.bucket = bucket_options(config);
+  options.disk.watches_speed = !config.data_dir.empty();
   options.disk.high_percent = static_cast<unsigned>(from.disk_high_percent);
   options.disk.full_percent = static_cast<unsigned>(from.disk_full_percent);
   return options;

@@ -167,6 +167,11 @@ std::string StoreMonitor::damage() const {
 void StoreMonitor::check(std::vector<base::Problem>& out) const {
   const storage::StoreStats stats = store_.stats();
   if (auto problem = object_store_problem(stats)) out.push_back(*std::move(problem));
+  if (const storage::DiskHealth disk = store_.disk_health(); disk.is_slow)
+    out.push_back(
+        {.cause = storage::kSlowDisk,
+         .message = "the disk is slow: " + disk.symptom,
+         .advice = "check the disk of data_dir and what else is using it, or replace it"});
   if (!stats.flush_problem.empty())
     out.push_back({.cause = "flush_fails",
                    .message = "flushes fail: " + stats.flush_problem,
@@ -274,6 +279,12 @@ void StoreMonitor::write_metrics(server::MetricsText& out) const {
                in_seconds(stats.wal_sync_time))
       .gauge("wal_sync_seconds_max", "The longest sync of the log.",
              in_seconds(stats.wal_sync_time_max))
+      .gauge("wal_write_running_seconds", "Age of the running write to the log, or 0.",
+             in_seconds(stats.wal_write_running))
+      .gauge("wal_sync_running_seconds", "Age of the running sync of the log, or 0.",
+             in_seconds(stats.wal_sync_running))
+      .gauge("wal_unsynced_seconds", "Age of the oldest write that a power cut would lose.",
+             in_seconds(stats.wal_unsynced_age))
       .gauge("memtable_bytes", "Memory of events that are not flushed.", stats.memtable_bytes)
       .gauge("parked_bytes",
              "Files of events that wait for the object store and have no room in memory.",

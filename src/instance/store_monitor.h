@@ -56,6 +56,7 @@ class StoreMonitor final : public server::StoreMonitor {
   // What all components of this node report.
   std::vector<base::Problem> node_problems() const { return problems_.current(); }
   std::optional<storage::Trouble> trouble() const { return store_.trouble(); }
+  storage::DiskHealth disk_health() const { return store_.disk_health(); }
   void write_metrics(server::MetricsText& out) const override;
 
  private:

@@ -10,6 +10,7 @@ lynxdb_module(storage
           wal/log_index.cc wal/log_reader.cc wal/wal.cc wal/wal_files.cc wal/wal_record.cc
           encoded_events.cc write_scope.cc
           manifest/recovery_mark.cc wal/wal_extents.cc
+          slow_disk/disk_timer.cc slow_disk/disk_watch.cc slow_disk/slow_disk_detector.cc
           erasure/leftovers.cc erasure/segment_rewrite.cc
   TESTS   unflushed_age_test.cc
           compaction/compaction_plan_test.cc compaction/compaction_test.cc data_directory_test.cc
@@ -17,7 +18,7 @@ lynxdb_module(storage
           dedup_window_test.cc flush_pace_test.cc
           manifest/manifest_test.cc memtable_test.cc parking_test.cc recent_batches_test.cc
           replicated_cluster_test.cc replicated_log_test.cc row_order_test.cc staging_test.cc store_test.cc wal/wal_test.cc
-          write_scope_test.cc
+          write_scope_test.cc slow_disk/slow_disk_test.cc
   DEPS    base retention io event segment metadata replication)
 
 lynxdb_compile_apart(disk_guard.cc group_commit.cc manifest/manifest.cc segment_builder.cc wal/log_reader.cc

@@ -78,12 +78,15 @@ void GroupCommit::stop() {
 
 SyncStats GroupCommit::sync_stats() const {
   const base::MutexLock lock(stats_mutex_);
-  return stats_;
+  SyncStats stats = stats_;
+  stats.time_max = std::max(stats.time_max, sync_timer_.running_for());
+  if (wal_.unsynced_bytes() > 0) stats.unsynced_age = clock_.monotonic() - synced_until_;
+  return stats;
 }
 
 std::chrono::nanoseconds GroupCommit::writing_for() const {
-  const base::Clock::Monotonic since = writing_since_;
-  return std::max(clock_.monotonic() - since, base::Clock::Monotonic::duration(0));
+  if (options_.sync_mode != SyncMode::kFsync) return write_timer_.running_for();
+  return std::max(write_timer_.running_for(), sync_timer_.running_for());
 }
 
 // --- The commit thread ---------------------------------------------------------------------------
@@ -94,7 +97,7 @@ void GroupCommit::run() {
     if (group.empty() || !commit(std::move(group))) break;
   }
   // Nothing waits for this one: what was acknowledged is as safe as its mode says without it.
-  if (!wal_.broken()) (void)timed_sync(&Wal::sync);
+  if (!wal_.broken()) (void)wal_.sync();
 }
 
 // Empty at the end.
@@ -128,9 +131,7 @@ bool GroupCommit::commit(std::vector<LogEntry> group) {
 }
 
 Result<> GroupCommit::try_commit(std::span<const LogEntry> group) {
-  writing_since_ = clock_.monotonic();
   auto written = write(group);
-  writing_since_ = base::Clock::Monotonic::max();
   if (written) handlers_.written(group);
   return written;
 }
@@ -161,7 +162,11 @@ Result<> GroupCommit::write(std::span<const LogEntry> group) {
   for (const LogEntry& entry : group) {
     records.push_back({entry.type, entry.partition, offsets_of(entry.step), *entry.record});
   }
-  TRY(wal_.append(records));
+  if (wal_.unsynced_bytes() == 0) {
+    const base::MutexLock lock(stats_mutex_);
+    synced_until_ = clock_.monotonic();
+  }
+  TRY(write_timer_.time([&] { return wal_.append(records); }));
   if (options_.sync_mode == SyncMode::kFsync) TRY(timed_sync(&Wal::sync));
   return {};
 }
@@ -188,10 +193,11 @@ void GroupCommit::run_interval_sync() {
 }
 
 Result<> GroupCommit::timed_sync(Result<> (Wal::*sync)()) {
-  const auto begin = std::chrono::steady_clock::now();
-  auto synced = (wal_.*sync)();
-  const auto time = std::chrono::steady_clock::now() - begin;
+  const auto begin = clock_.monotonic();
+  auto synced = sync_timer_.time([&] { return (wal_.*sync)(); });
+  const auto time = clock_.monotonic() - begin;
   const base::MutexLock lock(stats_mutex_);
+  if (synced) synced_until_ = std::max(synced_until_, begin);
   ++stats_.syncs;
   stats_.time += time;
   stats_.time_max = std::max(stats_.time_max, std::chrono::nanoseconds(time));

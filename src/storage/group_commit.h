@@ -14,6 +14,7 @@
 #include "base/clock.h"
 #include "base/mutex.h"
 #include "storage/log_entry.h"
+#include "storage/slow_disk/disk_timer.h"
 #include "storage/wal/wal.h"
 
 namespace lynxdb::storage {
@@ -21,7 +22,9 @@ namespace lynxdb::storage {
 struct SyncStats {
   std::uint64_t syncs = 0;
   std::chrono::nanoseconds time{};
-  std::chrono::nanoseconds time_max{};
+  std::chrono::nanoseconds time_max{};  // Including the running sync.
+  // How long ago the oldest write that a power cut would lose was made.
+  std::chrono::nanoseconds unsynced_age{};
 };
 
 class GroupCommit {
@@ -50,6 +53,8 @@ class GroupCommit {
   SyncStats sync_stats() const EXCLUDES(stats_mutex_);
   // How long the disk has been at one group; 0 when it is at none.
   std::chrono::nanoseconds writing_for() const;
+  DiskTimer& write_timer() { return write_timer_; }
+  DiskTimer& sync_timer() { return sync_timer_; }
 
   // Writes what is queued, syncs the log and ends the thread. Idempotent.
   void stop() EXCLUDES(mutex_);
@@ -62,7 +67,7 @@ class GroupCommit {
   bool has_enough_to_sync() const;
   void committed(std::size_t bytes) EXCLUDES(mutex_);
   bool commit(std::vector<LogEntry> group);
-  Result<> write(std::span<const LogEntry> group);
+  Result<> write(std::span<const LogEntry> group) EXCLUDES(stats_mutex_);
   // False when it stops first.
   bool pause() EXCLUDES(mutex_);
   Result<> timed_sync(Result<> (Wal::*sync)()) EXCLUDES(stats_mutex_);
@@ -80,10 +85,13 @@ class GroupCommit {
   bool stopping_ GUARDED_BY(mutex_) = false;
   std::atomic<bool> sync_is_idle_{false};  // The sync thread waits for a write.
   std::atomic<std::size_t> queued_bytes_{0};
-  std::atomic<base::Clock::Monotonic> writing_since_{base::Clock::Monotonic::max()};
+  DiskTimer write_timer_{clock_};
+  DiskTimer sync_timer_{clock_};
 
   mutable base::Mutex stats_mutex_;
   SyncStats stats_ GUARDED_BY(stats_mutex_);
+  // Everything written before then is synced.
+  base::Clock::Monotonic synced_until_ GUARDED_BY(stats_mutex_) = clock_.monotonic();
 
   std::thread thread_;
   std::thread sync_thread_;  // kWrite only.

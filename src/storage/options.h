@@ -110,6 +110,7 @@ struct DiskOptions {
   unsigned full_percent = 92;    // With kUnavailable (503).
   unsigned resume_percent = 75;  // Back to normal.
   std::function<Result<io::DiskSpace>()> measure;  // Empty: never full.
+  bool watches_speed = false;                      // See slow_disk/disk_watch.h.
 };
 
 using base::Log;

@@ -80,7 +80,11 @@ StoreImpl::StoreImpl(StoreOptions options, io::FileSystem& files, io::ObjectStor
                               return not_written(entries, error);
                             },
                             [this](const Error& error) { log_broken(error); }});
+  disk_watch_ = std::make_unique<DiskWatch>(
+      files, *options_.clock, commits_->write_timer(), commits_->sync_timer(),
+      DiskWatch::Options{wal_directory(options_), options_.wal.sync_mode});
   if (!options_.background) return;
+  if (options_.disk.watches_speed) disk_watch_->start();
   flush_thread_ = std::thread([this] { run_flushes(); });
   upload_thread_ = std::thread([this] { run_uploads(); });
   maintenance_thread_ = std::thread([this] { run_maintenance(); });
@@ -189,6 +193,9 @@ StoreStats StoreImpl::stats() const {
   stats.wal_syncs = syncs.syncs;
   stats.wal_sync_time = syncs.time;
   stats.wal_sync_time_max = syncs.time_max;
+  stats.wal_write_running = commits_->write_timer().running_for();
+  stats.wal_sync_running = commits_->sync_timer().running_for();
+  stats.wal_unsynced_age = syncs.unsynced_age;
   const TailSize tail = tail_.size();
   stats.memtable_events = tail.events;
   stats.memtable_bytes = tail.bytes;
@@ -237,6 +244,7 @@ void StoreImpl::stop() {
   if (lease_thread_.joinable()) lease_thread_.join();
   if (parking_thread_.joinable()) parking_thread_.join();
   commits_->stop();
+  disk_watch_->stop();
   // Nobody will tell them any more.
   if (is_replicated())
     run(refusals(tail_.end_all(), Error{ErrorCode::kUnavailable, "the store is stopping"}));

@@ -24,6 +24,7 @@
 #include "metadata/metadata_store.h"
 #include "storage/options.h"
 #include "storage/read_view.h"
+#include "storage/slow_disk/disk_health.h"
 #include "storage/trouble.h"
 
 namespace lynxdb::storage {
@@ -87,6 +88,9 @@ struct StoreStats {
   std::uint64_t wal_syncs = 0;
   std::chrono::nanoseconds wal_sync_time{};  // Sum.
   std::chrono::nanoseconds wal_sync_time_max{};
+  std::chrono::nanoseconds wal_write_running{};  // Zero while none is.
+  std::chrono::nanoseconds wal_sync_running{};
+  std::chrono::nanoseconds wal_unsynced_age{};
   std::uint64_t memtable_events = 0;  // Now; those being staged included.
   std::uint64_t memtable_bytes = 0;
   std::uint64_t memtable_batches = 0;
@@ -186,6 +190,8 @@ class Store {
   virtual Result<> takes_events() const = 0;
   // Why appends are refused for longer than a moment of much load; or nothing.
   virtual std::optional<Trouble> trouble() const = 0;
+  // Never waits for the disk.
+  virtual DiskHealth disk_health() const = 0;
   virtual StoreStats stats() const = 0;
   // Of these the one that is asked for again and again.
   virtual std::uint64_t wal_queue_bytes() const = 0;

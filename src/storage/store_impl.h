@@ -23,6 +23,7 @@
 #include "storage/recent_batches.h"
 #include "storage/recovery.h"
 #include "storage/replicated_log.h"
+#include "storage/slow_disk/disk_watch.h"
 #include "storage/store.h"
 #include "storage/tail.h"
 #include "storage/unflushed_age.h"
@@ -57,6 +58,7 @@ class StoreImpl final : public Store, public ReplicatedLog {
   std::int64_t upgraded_ns() const override { return metadata_.state()->upgraded_ns; }
   Result<> takes_events() const override;
   std::optional<Trouble> trouble() const override;
+  DiskHealth disk_health() const override { return disk_watch_->health(); }
   StoreStats stats() const override;
   std::uint64_t wal_queue_bytes() const override { return commits_->queued_bytes(); }
   std::vector<PartitionStatus> partitions() const override { return tail_.status(); }
@@ -196,6 +198,7 @@ class StoreImpl final : public Store, public ReplicatedLog {
   std::optional<Error> log_failure_ GUARDED_BY(mutex_);  // The last.
 
   std::unique_ptr<GroupCommit> commits_;
+  std::unique_ptr<DiskWatch> disk_watch_;
   std::thread flush_thread_;
   std::thread upload_thread_;
   std::thread maintenance_thread_;

@@ -469,9 +469,25 @@ TEST(StoreRefusal, WhenTheDiskNeitherFailsNorAnswers) {
   EXPECT_TRUE(node->store->log_health());
   clock.advance(std::chrono::seconds(11));
   EXPECT_FALSE(node->store->log_health());
+  EXPECT_EQ(node->store->stats().wal_write_running, std::chrono::seconds(11));
   node->disk.hang(false);
   EXPECT_TRUE(stored.get_future().get());
   EXPECT_TRUE(node->store->log_health());
+}
+
+TEST(StoreStatistics, ShowTheAgeOfTheOldestUnsyncedWrite) {
+  base::ManualClock clock(kNow);
+  auto node = std::make_unique<TestNode>();
+  node->options.clock = &clock;
+  node->options.wal.sync_mode = SyncMode::kNone;
+  ASSERT_TRUE(node->open());
+  clock.advance(std::chrono::seconds(100));
+  EXPECT_EQ(node->store->stats().wal_unsynced_age, std::chrono::seconds(0));
+  for (const char* id : {"a", "b"}) {
+    ASSERT_TRUE(node->store->append_and_wait(request(events({id}))));
+    clock.advance(std::chrono::seconds(3));
+  }
+  EXPECT_EQ(node->store->stats().wal_unsynced_age, std::chrono::seconds(6));
 }
 
 // For probes: who finds the log broken must find it mended again without an append.

@@ -220,6 +220,21 @@ tests:
               summary: "a disk sync on a:3100 takes 1s"
   - interval: 1m
     input_series:
+      - series: 'lynxdb_wal_sync_seconds_total{instance="a:3100"}'
+        values: '1x30'
+      - series: 'lynxdb_wal_syncs_total{instance="a:3100"}'
+        values: '50x30'
+      - series: 'lynxdb_wal_sync_running_seconds{instance="a:3100"}'
+        values: '0+60x30'
+    alert_rule_test:
+      - alertname: LynxdbLogSyncsSlowly
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {instance: "a:3100", severity: warn}
+            exp_annotations:
+              summary: "a disk sync on a:3100 takes 20m 0s"
+  - interval: 1m
+    input_series:
       - series: 'lynxdb_cluster_problem{instance="a:3100", node="n2", cause="disk_full"}'
         values: '1x20'
       - series: 'lynxdb_cluster_problem{instance="b:3100", node="n2", cause="disk_full"}'

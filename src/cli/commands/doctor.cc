@@ -163,8 +163,9 @@ void check_cluster(client::HttpClient& client, std::vector<Check>& checks) {
   checks.push_back({"cluster", verdict, status});
   for (const std::string& problem : json_elements(json_member(*data, "problems").value_or("[]"))) {
     const std::string advice = json_string_member(problem, "advice");
+    const std::string cause = json_string_member(problem, "cause");
     checks.push_back(
-        {json_string_member(problem, "cause"), Verdict::kWarning,
+        {cause, cause == "slow_disk" ? Verdict::kFailed : Verdict::kWarning,
          json_string_member(problem, "message") + (advice.empty() ? "" : "; ") + advice});
   }
   check_node_certificates(json_member(*data, "nodes").value_or("[]"), checks);
