@@ -124,6 +124,15 @@ if(NOT LYNXDB_SANITIZE AND NOT LYNXDB_FUZZ)
   add_test(NAME cluster_problems
     COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/problems.py" $<TARGET_FILE:lynxdb>)
   set_tests_properties(cluster_problems PROPERTIES TIMEOUT 900 PROCESSORS 2)
+  set(slow_disk python3 "${CMAKE_CURRENT_SOURCE_DIR}/slow_disk.py" $<TARGET_FILE:lynxdb>)
+  add_test(NAME cluster_slow_disk
+    COMMAND ${slow_disk} stalls_change_nothing slow_writes_on_the_metadata_leader one_server_reports_a_hung_sync)
+  add_test(NAME cluster_slow_disk_all COMMAND ${slow_disk})
+  add_test(NAME cluster_slow_disk_etcd
+    COMMAND ${slow_disk} --metadata etcd stalls_change_nothing slow_writes_on_the_metadata_leader hung_syncs)
+  set_tests_properties(cluster_slow_disk PROPERTIES TIMEOUT 600)
+  set_tests_properties(cluster_slow_disk_all cluster_slow_disk_etcd PROPERTIES
+    LABELS long TIMEOUT 1800 SKIP_RETURN_CODE 77)
   add_test(NAME cluster_seeing
     COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/seeing.py" $<TARGET_FILE:lynxdb>)
   set_tests_properties(cluster_seeing PROPERTIES TIMEOUT 900)

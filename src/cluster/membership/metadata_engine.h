@@ -59,6 +59,9 @@ class MetadataEngine : public ClusterMetadata {
   // The NodeEntry::raft_id of each voter. Empty if the quorum is external.
   virtual std::optional<std::set<std::uint64_t>> voters() const { return std::nullopt; }
 
+  // Starts to move leadership away from this node, which stays eligible, and returns at once. An
+  // engine may ignore the suggested member.
+  virtual void pass_leadership(std::uint64_t /*member_id*/) { give_way(); }
   // To another node, when this one leads. Errors: kUnavailable, kTimeout.
   virtual Result<> hand_over(Deadline deadline) = 0;
   // Takes part no more. Idempotent.

@@ -229,6 +229,11 @@ std::string RaftMetadata::leader_address() const {
   return view->leader == raft_id() ? address() : links_.address_of(view->leader);
 }
 
+void RaftMetadata::pass_leadership(std::uint64_t member_id) {
+  if (const auto group = this->group())
+    (void)group->transfer_leadership(raft::NodeId(member_id), in(kLeaderPause));
+}
+
 Result<> RaftMetadata::hand_over(Deadline deadline) {
   const auto group = this->group();
   if (group == nullptr) return {};

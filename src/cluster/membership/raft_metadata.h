@@ -107,6 +107,7 @@ class RaftMetadata final : public MetadataEngine, private ClusterHandlers {
   Result<> raise_feature_level(metadata::RaiseFeatureLevel raise) override EXCLUDES(joining_mutex_);
   std::vector<std::string> unregistered_members() const override;
   std::optional<std::set<std::uint64_t>> voters() const override;
+  void pass_leadership(std::uint64_t member_id) override;
   Result<> hand_over(Deadline deadline) override;
   void stop() override EXCLUDES(mutex_);
 

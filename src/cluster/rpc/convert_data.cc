@@ -103,6 +103,9 @@ void put(const NodeReport& from, v1::ReportReply& to) {
   to.set_wal_bytes(from.wal_bytes);
   to.set_disk_used_bytes(from.disk_used_bytes);
   to.set_disk_total_bytes(from.disk_total_bytes);
+  to.set_disk_is_stalling(from.disk.is_stalling);
+  to.set_disk_is_slow(from.disk.is_slow);
+  to.set_disk_is_avoided(from.disk.is_avoided);
   to.set_wall_ns(from.wall_ns);
   to.set_retention(from.retention);
   to.set_store_mark(from.store_mark);
@@ -156,6 +159,7 @@ NodeReport read(const v1::ReportReply& from) {
                 .copies = {},
                 .wall_ns = from.wall_ns(),
                 .retention = from.retention(),
+                .disk = {from.disk_is_stalling(), from.disk_is_slow(), from.disk_is_avoided()},
                 .store_mark = from.store_mark(),
                 .version = from.version(),
                 .knows_level = read_level(from.knows_feature_level()),

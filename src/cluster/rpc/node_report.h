@@ -37,6 +37,12 @@ struct NodeReport {
     std::vector<Unflushed> unflushed{};
   };
 
+  struct Disk {
+    bool is_stalling = false;  // As in storage::DiskHealth.
+    bool is_slow = false;
+    bool is_avoided = false;  // The node asks to be left out of in-sync sets.
+  };
+
   std::uint64_t pending_segments = 0;  // Complete, and not in the object store yet.
   std::uint64_t pending_bytes = 0;
   double pending_seconds = 0;          // How long the oldest has waited.
@@ -47,8 +53,9 @@ struct NodeReport {
   std::vector<Copy> copies;            // By partition.
   std::int64_t wall_ns = 0;            // By its clock, when it answered.
   std::string retention{};             // Of its configuration: the same text for the same times.
-  std::string store_mark{};            // What it put into its object store, to be found by others.
-  std::string version{};               // Of the program.
+  Disk disk{};
+  std::string store_mark{};  // What it put into its object store, to be found by others.
+  std::string version{};     // Of the program.
   base::FeatureLevel knows_level = base::kNewestFeatureLevel;  // Up to that one.
   base::FeatureLevel wants_level = base::kNewestFeatureLevel;  // No more, says its owner.
   std::optional<storage::Trouble> trouble{};                   // Why it takes no events.

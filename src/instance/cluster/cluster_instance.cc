@@ -1,5 +1,6 @@
 #include "instance/cluster/cluster_instance.h"
 
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <set>
@@ -18,6 +19,7 @@
 #include "instance/cluster/peers.h"
 #include "instance/cluster/queries.h"
 #include "instance/cluster/shutdown_mark.h"
+#include "instance/cluster/slow_disk_routing.h"
 #include "instance/cluster/start_checks.h"
 #include "instance/feature_levels.h"
 #include "instance/foreign_data.h"
@@ -52,7 +54,10 @@ class Clustered final : public Instance {
  private:
   Result<> open_disk();
   Result<> open_copies(const metadata::State& state, bool accept_log_damage);
+  void open_slow_disk_routing();
   void join();
+  Result<> fitness() const;
+  std::optional<storage::Trouble> trouble() const;
   void watch_peers(const std::string& version);
   bool has_lease() const { return copies_->replicas().lease_end_ms() > cluster::boot_time_ms(); }
 
@@ -69,6 +74,7 @@ class Clustered final : public Instance {
   std::unique_ptr<Membership> membership_;
   std::unique_ptr<Peers> peers_;
   std::unique_ptr<Copies> copies_;
+  std::unique_ptr<SlowDiskRouting> slow_disks_;
   std::unique_ptr<Queries> queries_;
   std::unique_ptr<StoreMonitor> monitor_;
   std::unique_ptr<ClusterApi> api_;
@@ -103,6 +109,7 @@ Result<> Clustered::open(config::ServerConfig config, StartOptions start) {
       std::make_unique<ForeignData>(*objects_, state->cluster_id, log_.problems(), log_.all());
   foreign_data_->start();
   warn_of_strangers(config_, membership_->metadata(), *state, log_);
+  open_slow_disk_routing();
   join();
   watch_peers(start.version);
   api_ = TRY(ClusterApi::start({.config = config_,
@@ -159,6 +166,20 @@ Result<> Clustered::open_copies(const metadata::State& state, bool accept_log_da
   return {};
 }
 
+void Clustered::open_slow_disk_routing() {
+  cluster::MetadataEngine& metadata = membership_->metadata();
+  slow_disks_ = std::make_unique<SlowDiskRouting>(SlowDiskRouting::Options{
+      .own_name = config_.cluster.node_id,
+      .own_disk = [this] { return copies_->store().disk_health(); },
+      .set_avoided =
+          [this](std::set<metadata::NodeId> nodes) {
+            copies_->replicas().set_slow_nodes(std::move(nodes));
+          },
+      .leads_metadata = [&metadata] { return metadata.leads(); },
+      .voters = [&metadata] { return metadata.voters(); },
+      .pass_leadership = [&metadata](std::uint64_t member) { metadata.pass_leadership(member); }});
+}
+
 void Clustered::join() {
   cluster::NodeSessionOptions session;
   session.registration.log_is_whole = life_->log_is_whole();
@@ -172,19 +193,35 @@ void Clustered::join() {
   session.answered = [this](std::int64_t sent_ms, metadata::Version version) {
     copies_->replicas().heartbeat_answered(sent_ms, version);
   };
-  session.fitness = [this]() -> Result<> {
-    // Who lost its lease because it learns nothing new of the metadata would keep others from
-    // leading.
-    auto problem = has_lease() ? std::nullopt : membership_->metadata().problem();
-    if (problem) return *std::move(problem);
-    return copies_->store().log_health();
-  };
+  session.fitness = [this] { return fitness(); };
   membership_->join(std::move(session));
+}
+
+// An unfit node stops sending heartbeats, so that the others take over.
+Result<> Clustered::fitness() const {
+  // Who lost its lease because it learns nothing new of the metadata would keep others from
+  // leading.
+  auto problem = has_lease() ? std::nullopt : membership_->metadata().problem();
+  if (problem) return *std::move(problem);
+  const storage::Store& store = copies_->store();
+  const bool is_hung = store.disk_health().is_hung;
+  if (is_hung && slow_disks_->is_widespread()) return store.health();  // Nobody would do better.
+  if (is_hung && !has_lease())
+    return Error{ErrorCode::kUnavailable,
+                 "the disk hangs, so this node cannot follow the metadata"};
+  return store.log_health();
+}
+
+std::optional<storage::Trouble> Clustered::trouble() const {
+  auto of_store = monitor_->trouble();
+  return of_store ? of_store : slow_disks_->trouble();
 }
 
 void Clustered::watch_peers(const std::string& version) {
   const auto report = [this, version] {
     cluster::NodeReport own = own_report(*monitor_, copies_->replicas());
+    own.trouble = trouble();
+    own.disk = slow_disks_->report();
     own.version = version;
     own.wants_level = peers_->wants_level();
     own.store_mark = peers_->store_mark();
@@ -192,8 +229,12 @@ void Clustered::watch_peers(const std::string& version) {
   };
   copies_->leaders().set_reporter(report);
   peers_->watch(copies_->calls(), {.report = report,
-                                   .trouble = [this] { return monitor_->trouble(); },
+                                   .trouble = [this] { return trouble(); },
                                    .has_lease = [this] { return has_lease(); },
+                                   .tell_disks =
+                                       [this](const metadata::State& state, DisksByNode disks) {
+                                         slow_disks_->step(state, std::move(disks));
+                                       },
                                    .tell_refusals =
                                        [this](const Refusals& refusals) {
                                          copies_->prospects().set_refusals(refusals);

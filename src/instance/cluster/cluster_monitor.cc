@@ -224,6 +224,7 @@ ClusterView ClusterMonitor::view_of(const metadata::State& state) const {
           .is_metadata_led = reports_.is_metadata_led(),
           .metadata_problem = metadata_.problem(),
           .unsure_partitions = unsure_partitions(state),
+          .disk = store_.disk_health(),
           .certificate_faults = certificates_.faults(state),
           .own_problems = store_.node_problems(),
           .retention_disagreement = store_.retention_disagreement(),

@@ -137,7 +137,8 @@ std::optional<ClusterProblem> lack_of_nodes(const ClusterView& view) {
 // Of the way from this node to the metadata.
 std::optional<ClusterProblem> lost_touch(const ClusterView& view) {
   // Who cannot write its log does not say that it lives.
-  const bool is_mute = view.trouble && view.trouble->cause == storage::kLogFails;
+  const bool is_mute =
+      view.disk.is_slow || (view.trouble && view.trouble->cause == storage::kLogFails);
   const auto& known = view.metadata_problem;
   if (!known && (view.has_lease || (is_mute && view.is_metadata_led))) return std::nullopt;
   ClusterProblem problem{.cause = "cut_off",
@@ -145,6 +146,8 @@ std::optional<ClusterProblem> lost_touch(const ClusterView& view) {
                          .since_ns = {},
                          .message = "this node has not heard from its cluster lately",
                          .advice = "check the network between the nodes"};
+  if (view.disk.is_stalling || view.disk.is_slow)
+    problem.advice = "check the disk of " + view.own_name;
   if (!view.is_metadata_led) {
     problem.message = "there is no metadata leader";
   } else if (known) {

@@ -78,6 +78,7 @@ void ClusterReports::ask_all() {
   }
   is_metadata_led_ = finds_metadata_leader(*state);
   look_at_silence(*state);
+  look_at_disks(*state);
   look_at_troubles(*state);
   look_at_expiry(*state);
 }
@@ -129,6 +130,15 @@ bool ClusterReports::finds_metadata_leader(const metadata::State& state) const {
   });
 }
 
+void ClusterReports::look_at_disks(const metadata::State& state) {
+  DisksByNode disks;
+  {
+    const base::MutexLock lock(mutex_);
+    for (const auto& [id, heard] : heard_) disks[id] = heard.report.disk;
+  }
+  options_.tell_disks(state, std::move(disks));
+}
+
 void ClusterReports::look_at_silence(const metadata::State& state) {
   std::set<metadata::NodeId> silent;
   for (const auto& [id, contact] : contacts()) {
@@ -149,9 +159,11 @@ void ClusterReports::look_at_troubles(const metadata::State& state) {
   Refusals refusals;
   const auto add = [&](const metadata::NodeEntry& node,
                        const std::optional<storage::Trouble>& trouble) {
-    if (trouble && !node.fenced)
-      refusals[node.id] =
-          fmt::format("{} is not accepting events ({})", node.name, trouble->error.message);
+    if (!trouble || node.fenced) return;
+    const bool is_slow = trouble->cause == storage::kSlowDisk;
+    refusals[node.id] =
+        fmt::format("{} is {} ({})", node.name, is_slow ? "being avoided" : "not accepting events",
+                    trouble->error.message);
   };
   if (const auto* own = metadata::find_node(state, options_.own_name))
     add(*own, options_.trouble());

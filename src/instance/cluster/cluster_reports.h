@@ -18,6 +18,7 @@
 #include "cluster/rpc/data_calls.h"
 #include "instance/cluster/cluster_clock.h"
 #include "instance/cluster/contacts.h"
+#include "instance/cluster/slow_disk_routing.h"
 #include "instance/store_monitor.h"
 
 namespace lynxdb::instance {
@@ -50,6 +51,8 @@ class ClusterReports {
     // Whether the node's process answers at all; it may not have opened its copies yet.
     std::function<bool(const metadata::NodeEntry&)> runs;
     std::function<bool()> has_lease;  // This node.
+    // Receives the other nodes' disks, after each round of questions.
+    std::function<void(const metadata::State&, DisksByNode)> tell_disks;
     std::function<bool(const metadata::NodeEntry&)> leads_metadata;
     // Is told, again and again, which nodes take no events, and why.
     std::function<void(const Refusals&)> tell_refusals;
@@ -80,6 +83,7 @@ class ClusterReports {
   void note_no_report(const metadata::NodeEntry& node, std::int64_t asked_ms) EXCLUDES(mutex_);
   bool finds_metadata_leader(const metadata::State& state) const EXCLUDES(mutex_);
   void look_at_troubles(const metadata::State& state) EXCLUDES(mutex_);
+  void look_at_disks(const metadata::State& state) EXCLUDES(mutex_);
   void look_at_silence(const metadata::State& state) EXCLUDES(mutex_);
   void look_at_clock(const metadata::NodeEntry& node, std::int64_t ahead_ns);
   void look_at_expiry(const metadata::State& state) EXCLUDES(mutex_);

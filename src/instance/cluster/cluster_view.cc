@@ -24,7 +24,8 @@ const storage::Trouble* ClusterView::trouble_of(NodeId node) const {
   if (entry != state.nodes.end() && entry->second.name == own_name)
     return trouble ? &*trouble : nullptr;
   const Contact* const known = contact(node);
-  return known != nullptr && known->trouble ? &*known->trouble : nullptr;
+  if (known == nullptr || !known->trouble) return nullptr;
+  return known->trouble->cause == storage::kSlowDisk ? nullptr : &*known->trouble;
 }
 
 bool ClusterView::hears_anybody() const {

@@ -30,6 +30,7 @@ struct ClusterView {
   std::optional<base::Error> metadata_problem{};  // MetadataEngine::problem()
   // Their leaders are new, and cannot tell what was committed before more copies are back.
   std::set<metadata::PartitionId> unsure_partitions{};
+  storage::DiskHealth disk{};  // Of this node.
   CertificateFaults certificate_faults{};
   std::vector<base::Problem> own_problems{};
   std::string retention_disagreement{};
@@ -41,6 +42,7 @@ struct ClusterView {
   const Contact* contact(metadata::NodeId node) const;
   // It lives, as far as can be seen from here.
   bool hears(metadata::NodeId node) const;
+  // Why it takes no events. A slow disk is no such reason.
   const storage::Trouble* trouble_of(metadata::NodeId node) const;
   // Some other node answers.
   bool hears_anybody() const;

@@ -90,6 +90,7 @@ void Peers::watch(cluster::DataCalls& calls, Watched own) {
           .trouble = std::move(own.trouble),
           .runs = [this](const metadata::NodeEntry& node) { return runs(node); },
           .has_lease = std::move(own.has_lease),
+          .tell_disks = std::move(own.tell_disks),
           .leads_metadata =
               [this](const metadata::NodeEntry& node) { return leads_metadata(node); },
           .tell_refusals = std::move(own.tell_refusals)});

@@ -35,6 +35,7 @@ class Peers {
     std::function<cluster::NodeReport()> report;
     std::function<std::optional<storage::Trouble>()> trouble;
     std::function<bool()> has_lease;
+    std::function<void(const metadata::State&, DisksByNode)> tell_disks;
     std::function<void(const Refusals&)> tell_refusals;
   };
   // From now on the others are asked, until stop(). Waits a moment for their clocks.
