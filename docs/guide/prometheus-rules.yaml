@@ -151,7 +151,7 @@ groups:
           summary: "a damaged segment is blocking compaction on {{ $labels.instance }}: its log names the segment"
       - alert: LynxdbLogSyncsSlowly
         # A sync that hangs never adds to the counters.
-        expr: lynxdb_wal_sync_running_seconds > 10 or rate(lynxdb_wal_sync_seconds_total[5m]) / rate(lynxdb_wal_syncs_total[5m]) > 0.5
+        expr: lynxdb_wal_sync_running_seconds > 5 or rate(lynxdb_wal_sync_seconds_total[5m]) / rate(lynxdb_wal_syncs_total[5m]) > 0.5
         for: 10m
         labels: {severity: warn}
         annotations:

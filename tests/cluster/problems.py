@@ -26,6 +26,7 @@ from pathlib import Path
 
 import cluster as c
 from cluster import Cluster, await_true
+from slow_disk import HANG, give_slow_disks, set_delays
 
 RULES = Path(__file__).resolve().parents[2] / "docs/guide/prometheus-rules.yaml"
 DEADLINE = 30
@@ -91,6 +92,11 @@ class Fault:
 # --- Faults
 
 
+def hang_log_syncs(scene):
+    set_delays(scene.cluster.nodes, sync_ms=HANG)
+    assert scene.send() == 200
+
+
 def limit_files(scene):
     scene.victim.launcher = ["prlimit", "--nofile=512:512"]
 
@@ -131,6 +137,10 @@ def lasts_until_it_is_accepted(scene):
 
 
 FAULTS = {
+    "slow_disk": Fault("slow_disk", lambda scene: set_delays([scene.victim], write_ms=2000),
+                       prepare=lambda scene: give_slow_disks(scene.cluster)),
+    "hung_log_syncs": Fault("slow_disk", hang_log_syncs, rule="LynxdbLogSyncsSlowly",
+                            prepare=lambda scene: give_slow_disks(scene.cluster, "wal/")),
     "idle_connections": Fault("connection_limit", open_idle_connections, prepare=limit_files,
                               then=still_flushes_and_answers),
     "new_cluster_on_used_store": Fault("foreign_data", lose_all_disks, then=lasts_until_it_is_accepted,

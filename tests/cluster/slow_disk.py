@@ -24,8 +24,8 @@ HANG = 3_600_000
 DEADLINE = 30
 
 
-def give_slow_disks(cluster):
-    """From their next start on, set_delays() slows down the data directories of the nodes."""
+def give_slow_disks(cluster, below=""):
+    """From their next start on, set_delays() slows down the data directories of the nodes, or a part of them."""
     library = os.path.join(cluster.directory, "slow_disk.so")
     subprocess.run(["clang-19", "-shared", "-fPIC", "-o", library, os.path.join(HERE, "slow_disk.c")], check=True)
     for node in cluster.nodes:
@@ -33,7 +33,7 @@ def give_slow_disks(cluster):
         with open(delays, "wb") as file:
             file.write(struct.pack("ll", 0, 0))
         node.launcher = node.launcher + ["env", f"LD_PRELOAD={library}", f"SLOW_DISK_DELAYS={delays}",
-                                         f"SLOW_DISK_DIRECTORY={os.path.realpath(node.directory)}/data/"]
+                                         f"SLOW_DISK_DIRECTORY={os.path.realpath(node.directory)}/data/{below}"]
 
 
 def set_delays(nodes, write_ms=0, sync_ms=0):
