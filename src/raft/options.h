@@ -22,6 +22,9 @@ struct Options {
   std::uint32_t restart_patience_ticks = 0;
   // An unreadable end was cut off its log, so it waits for them without a limit.
   bool log_was_cut = false;
+  // Nodes may exist whose logs it has not seen, so it waits even if it is the only voter in its
+  // own.
+  bool expects_peers = false;
 
   // Of one message; a single larger entry goes alone.
   std::size_t append_bytes_max = 256U << 10U;

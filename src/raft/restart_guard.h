@@ -22,7 +22,8 @@ class RestartGuard {
   explicit RestartGuard(const Options& options)
       : id_(options.id),
         patience_ticks_(options.restart_patience_ticks),
-        log_was_cut_(options.log_was_cut) {}
+        log_was_cut_(options.log_was_cut),
+        expects_peers_(options.expects_peers) {}
 
   void tick();
   void hear_candidate(NodeId candidate, EntryId last);
@@ -30,7 +31,8 @@ class RestartGuard {
   // Something outside the group proves that the log is committed at least up to `index`.
   void expect_committed(Index index);
 
-  // True once: the absent voters are overdue, and an election without them may begin.
+  // Called after each tick. True once: other voters are overdue, and an election without them may
+  // begin.
   bool gives_up_waiting(const Configuration& members);
   // Whether this member may vote for a log that ends at `last`, which may be its own.
   bool allows(EntryId last, const Configuration& members) const;
@@ -45,11 +47,13 @@ class RestartGuard {
     std::uint64_t tick = 0;
   };
 
+  bool is_only_voter(const Configuration& members) const;
   bool has_heard_all(const Configuration& members) const;
 
   NodeId id_;
   std::uint32_t patience_ticks_;
   bool log_was_cut_;
+  bool expects_peers_;
   std::uint64_t ticks_ = 0;
   std::uint64_t waiting_since_ = 0;
   bool has_given_up_ = false;

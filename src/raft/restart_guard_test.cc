@@ -96,6 +96,23 @@ TEST(RestartGuard, NeverVotesForALogThatIsProvedIncompleteWhileAVoterIsAbsent) {
   EXPECT_TRUE(grants_pre_vote(node, 2, 4));
 }
 
+TEST(RestartGuard, AnOnlyVoterYieldsToVotersThatItsLogHasLost) {
+  Options options = testing::small_options();
+  options.restart_patience_ticks = kGuardPatience;
+  const Restored restored = testing::with_log(testing::log_of({1, 1}), 1, testing::members({1}));
+  testing::Lone alone(restored, options);
+  alone.tick(2 * options.election_ticks);
+  EXPECT_EQ(alone->role(), Role::kLeader);
+
+  options.expects_peers = true;
+  testing::Lone node(restored, options);
+  node.tick(kGuardPatience / 2);
+  wait_out_patience(node, 2, 9);
+  EXPECT_NE(node->role(), Role::kLeader);
+  node.tick(2 * kGuardPatience);
+  EXPECT_EQ(node->role(), Role::kLeader);
+}
+
 TEST(RestartGuard, EndsOnceTheMemberHasCaughtUpWithALeader) {
   testing::Lone node = restarted_voter(/*was_cut=*/true);
   node.receive(2, 2, AppendRequest{{2, Term(1)}, 4, {}, {testing::command(3, 2)}});

@@ -85,7 +85,8 @@ if(NOT LYNXDB_SANITIZE AND NOT LYNXDB_FUZZ)
   add_test(NAME cluster_survivor_etcd COMMAND ${survivor} --metadata etcd needs_no_command_with_etcd)
   add_test(NAME cluster_raft_damage COMMAND ${raft_damage} heals_each_kind_of_damage
     a_rolled_back_and_a_lagging_node_wait_for_the_third)
-  add_test(NAME cluster_raft_damage_random COMMAND ${raft_damage} survives_random_damage)
+  add_test(NAME cluster_raft_damage_random COMMAND ${raft_damage} survives_random_damage
+    a_node_rolled_back_to_when_it_was_the_only_voter_does_not_lead)
   set_tests_properties(cluster_survivor cluster_raft_damage PROPERTIES TIMEOUT 900)
   set_tests_properties(cluster_survivor_more cluster_survivor_etcd cluster_raft_damage_random PROPERTIES
     LABELS long TIMEOUT 3000 SKIP_RETURN_CODE 77)

@@ -13,7 +13,7 @@ from pathlib import Path
 
 from cluster import await_true, run_tests
 from survivor import (Events, call, data_of, flush_into_manifest, health_text, kill_all, new_cluster,
-                      start_with_all_voters)
+                      recover_for_real, start_with_all_voters)
 
 
 def flip(path, rng, at=None):
@@ -106,6 +106,21 @@ def a_rolled_back_and_a_lagging_node_wait_for_the_third(binary):
         restart_and_check(cluster, [complete], events)
 
 
+def a_node_rolled_back_to_when_it_was_the_only_voter_does_not_lead(binary):
+    with new_cluster(binary) as cluster:
+        first, *others = cluster.nodes
+        start_with_all_voters(cluster)
+        kill_all(cluster.nodes)
+        recover_for_real(first)
+        back_up(first)
+        start_with_all_voters(cluster)
+        events = Events()
+        change_metadata(first, events)
+        kill_all(cluster.nodes)
+        roll_back(first)
+        restart_and_check(cluster, [first, *others], events, gap=2)
+
+
 def survives_random_damage(binary):
     seed = int(os.environ.get("LYNXDB_SEED", random.randrange(1 << 30)))
     print(f"LYNXDB_SEED={seed}", flush=True)
@@ -131,4 +146,5 @@ def survives_random_damage(binary):
 
 if __name__ == "__main__":
     run_tests({test.__name__: test for test in (
-        heals_each_kind_of_damage, a_rolled_back_and_a_lagging_node_wait_for_the_third, survives_random_damage)})
+        heals_each_kind_of_damage, a_rolled_back_and_a_lagging_node_wait_for_the_third,
+        a_node_rolled_back_to_when_it_was_the_only_voter_does_not_lead, survives_random_damage)})

@@ -86,6 +86,28 @@ TEST_F(Healing, TheOnlyHolderOfACommittedChangeRefusesToFollowAGroupThatLostIt) 
   EXPECT_TRUE(nodes_[2]->state()->rebalance_wanted);
 }
 
+TEST_F(Healing, ARolledBackMemberFindsALeaderThatJoinedAfterItsBackup) {
+  stop(0);
+  auto backup = std::make_unique<io::MemoryFileSystem>(base::real_clock());
+  testing::copy_files(*disks_[0], *backup, "data");
+  restart(0);
+  ASSERT_TRUE(eventually([this] { return nodes_[0]->view()->is_confirmed; }));
+  for (const std::size_t i : {1, 2}) {
+    stop(i);
+    ASSERT_TRUE(disks_[i]->remove("data/raft/member"));
+    restart(i);
+    formed(i);
+    go_live(i);
+    ASSERT_TRUE(
+        eventually([&] { return nodes_[i]->view()->members.is_voter(nodes_[i]->raft_id()); }));
+    expect_agreement();
+  }
+  stop(0);
+  disks_[0] = std::move(backup);
+  restart(0);
+  expect_agreement();
+}
+
 TEST_F(Healing, DamagedFilesStayInPlaceUntilALeaderAdmitsTheNode) {
   const raft::NodeId before = nodes_[0]->raft_id();
   for (const std::size_t i : {0, 1, 2}) stop(i);

@@ -30,6 +30,12 @@ std::optional<Error> quorum_problem(std::span<const VoterStatus> voters) {
   const auto emptied = voters_in(voters, VoterState::kEmptied);
   const auto in_doubt = voters_in(voters, VoterState::kInDoubt);
   const std::size_t ready = voters_in(voters, VoterState::kReady).size();
+  if (voters.size() == 1 && !in_doubt.empty())
+    return Error{
+        ErrorCode::kUnavailable,
+        "the metadata of " + in_doubt.front() + " is behind the manifest in the object store",
+        "start the other nodes; if their data is lost, stop that node and run `lynxdb "
+        "cluster recover --config FILE` on it"};
   const bool all_take_part = silent.empty() && emptied.empty();
   if (ready >= needed || all_take_part || (emptied.empty() && in_doubt.empty()))
     return std::nullopt;

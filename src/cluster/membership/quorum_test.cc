@@ -36,6 +36,11 @@ TEST(Quorum, AdvisesStartingASilentVoterFirst) {
   }
 }
 
+TEST(Quorum, ExplainsWhyAnOnlyVoterDoesNotLead) {
+  EXPECT_TRUE(quorum_problem(std::vector<VoterStatus>{{"a", VoterState::kInDoubt}}));
+  EXPECT_FALSE(quorum_problem(std::vector<VoterStatus>{{"a", VoterState::kReady}}));
+}
+
 TEST(Quorum, ANodeThatIsStillStartingIsNotTakenForEmptied) {
   Introduction answer;
   answer.cluster_id = "ours";

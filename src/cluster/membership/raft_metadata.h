@@ -157,6 +157,7 @@ class RaftMetadata final : public MetadataEngine, private ClusterHandlers {
   Majority find_majority(const RaftGroup& group) const;
   std::string what_is_missing(const RaftGroup& group) const;
   void meet(const std::vector<raft::NodeId>& others, const std::vector<SeedAnswer>& answers);
+  void meet_unknown_members(const std::vector<SeedAnswer>& answers);
   Result<> remember_cluster(const std::string& cluster_id) EXCLUDES(mutex_);
   void create_cluster(RaftGroup& group, const metadata::State& state);
   void note_founding(const std::string& problem);
@@ -229,6 +230,7 @@ class RaftMetadata final : public MetadataEngine, private ClusterHandlers {
   Generation generation_min_ = 0;
   metadata::Version committed_version_ = 0;
   bool was_cut_ = false;
+  bool expects_peers_ = false;
   std::thread tending_;
   base::PeriodicThread watching_;
 };

@@ -128,7 +128,19 @@ void RaftMetadata::seek_others(const RaftView& view) {
       return give_up(alone.error());
   exit_if_superseded(newest_generation(answers));
   meet(others, answers);
+  meet_unknown_members(answers);
   if (view.leader == raft::kNobody) diagnose_quorum(view, answers);
+}
+
+// A member with an old log cannot answer a leader or candidate that joined after its end.
+void RaftMetadata::meet_unknown_members(const std::vector<SeedAnswer>& answers) {
+  const Introduction own = introduction();
+  for (const SeedAnswer& answer : answers) {
+    if (!answer.introduction || answer.introduction->cluster_id != own.cluster_id) continue;
+    for (const Peer& peer : answer.introduction->members)
+      if (peer.raft_id != own.raft_id && links_.address_of(peer.raft_id).empty())
+        addresses_.meet(peer.raft_id, peer.address);
+  }
 }
 
 // Whoever does not answer where it should be may have introduced itself elsewhere.

@@ -20,6 +20,14 @@ bool is_superseded(raft::NodeId member, raft::EntryId last, Generation newest) {
   return generation_of(last) < newest && (last.index > 0 || member.value() <= kFounderIdMax);
 }
 
+bool may_be_ahead(const SeedAnswer& answer, std::uint64_t own_process, raft::EntryId last) {
+  if (!answer.introduction) return true;
+  const Introduction& seed = *answer.introduction;
+  if (seed.process_id == own_process || seed.is_joining) return false;
+  return !seed.in_group ||
+         std::pair(seed.last.term, seed.last.index) > std::pair(last.term, last.index);
+}
+
 }  // namespace
 
 Generation RaftMetadata::newest_generation(const std::vector<SeedAnswer>& answers) const {
@@ -49,6 +57,9 @@ Result<> RaftMetadata::resume(Result<MemberFiles> member) {
     return {};
   }
   if (!cluster_id.empty()) committed_version_ = options_.stored_version(cluster_id);
+  expects_peers_ = std::ranges::any_of(answers, [&](const SeedAnswer& answer) {
+    return may_be_ahead(answer, process_id_, member->last);
+  });
   if (opened_->was_cut)
     options_.log(Severity::kWarning,
                  "metadata: the end of the Raft log was unreadable and has been cut; this node "

@@ -175,6 +175,7 @@ Result<> RaftMetadata::start_group(raft::NodeId raft_id, bool is_new_group) {
     options.raft.restart_patience_ticks =
         static_cast<std::uint32_t>(options_.restart_patience / options.tick);
   options.raft.log_was_cut = was_cut_ = opened_->was_cut;
+  options.raft.expects_peers = expects_peers_;
   options.committed_version = committed_version_;
   options.send = [this](const raft::Message& message) { links_.send(message); };
   options.failed = [this](const Error& error) { give_up(error); };
