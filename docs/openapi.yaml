@@ -2141,7 +2141,7 @@ paths:
                   type: boolean
                   const: true
                 node:
-                  description: The node whose replica to promote.
+                  description: The node whose replica to promote. By default, the most complete one.
                   type: string
               additionalProperties: false
       responses:
@@ -2149,6 +2149,43 @@ paths:
         "202": {$ref: "#/components/responses/ClusterPlan"}
         "400": {$ref: "#/components/responses/BadRequest"}
         "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /api/v1/cluster/salvage:
+    get:
+      tags: [Cluster]
+      operationId: listSalvage
+      summary: List the events that replicas kept when their partition continued without them
+      description: Requires the `admin` scope on an unrestricted key.
+      responses:
+        "200": {$ref: "#/components/responses/ClusterPlan"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        default: {$ref: "#/components/responses/Error"}
+    delete:
+      tags: [Cluster]
+      operationId: discardSalvage
+      summary: Delete all salvaged events for good
+      description: Requires the `admin` scope on an unrestricted key.
+      parameters:
+        - $ref: "#/components/parameters/dry_run"
+      responses:
+        "200": {$ref: "#/components/responses/ClusterPlan"}
+        "202": {$ref: "#/components/responses/ClusterPlan"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /api/v1/cluster/salvage/restore:
+    post:
+      tags: [Cluster]
+      operationId: restoreSalvage
+      summary: Store all salvaged events again
+      description: Requires the `admin` scope on an unrestricted key.
+      parameters:
+        - $ref: "#/components/parameters/dry_run"
+      responses:
+        "200": {$ref: "#/components/responses/ClusterPlan"}
+        "202": {$ref: "#/components/responses/ClusterPlan"}
         "409": {$ref: "#/components/responses/Conflict"}
         default: {$ref: "#/components/responses/Error"}
 
@@ -3292,7 +3329,8 @@ components:
       name: partition
       in: path
       required: true
-      schema: {type: integer}
+      description: A partition number, or `all` for every partition without a leader.
+      schema: {type: string, pattern: "^([0-9]+|all)$"}
     path_index:
       name: index
       in: path
@@ -4599,6 +4637,16 @@ components:
               from: {type: array, items: {type: string}}
               to: {type: array, items: {type: string}}
               leader: {type: string}
+        salvage:
+          description: Only from the salvage routes.
+          type: array
+          items:
+            type: object
+            properties:
+              node: {type: string}
+              partition: {type: integer}
+              events: {type: integer}
+              state: {type: string, enum: [kept, restoring, discarding]}
 
     KeyRequest:
       type: object

@@ -16,6 +16,7 @@
 #include "metadata/deletes.h"
 #include "metadata/local_metadata.h"
 #include "metadata/state_delta.h"
+#include "storage/checkpoint_file.h"
 #include "storage/dedup_window.h"
 #include "storage/recovery.h"
 #include "storage/replicated_log.h"
@@ -128,6 +129,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   start_twice(log_of_payloads(bytes, false), nullptr);
   start_twice(log_of_payloads(bytes, true), &replicator);
   read_metadata(bytes);
+  std::string checkpoints = "LXHW\x01" + bytes;
+  base::put_fixed(base::crc32c(checkpoints), checkpoints);
+  (void)storage::decode_checkpoints(checkpoints).has_value();
   (void)backup::decode_manifest(bytes).has_value();
   if (const auto id = base::parse_generated_id(bytes))
     LYNXDB_CHECK(id->finished_below <= id->sequence);

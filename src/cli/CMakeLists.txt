@@ -8,7 +8,7 @@ set_source_files_properties("${LYNXDB_BUILD_INFO}" PROPERTIES GENERATED ON)
 
 lynxdb_module(cli
   COMPILE cold
-  SOURCES app.cc arguments.cc batch_pipeline.cc batch_sender.cc cluster_rebuild.cc cluster_recover.cc drain_wait.cc command_table.cc console.cc demo/child_process.cc demo/local_cluster.cc demo/logs.cc demo/live_view.cc demo/memory_server.cc demo/picture.cc demo/question.cc demo/sender.cc
+  SOURCES app.cc arguments.cc batch_pipeline.cc batch_sender.cc cluster_rebuild.cc cluster_recover.cc cluster_salvage.cc drain_wait.cc command_table.cc console.cc demo/child_process.cc demo/local_cluster.cc demo/logs.cc demo/live_view.cc demo/memory_server.cc demo/picture.cc demo/question.cc demo/sender.cc
           exit_code.cc explain_query.cc field_name_match.cc field_rows.cc file_words.cc flags.cc import/converted_stream.cc import/document_lines.cc import/transformed_lines.cc ingest_journal.cc json_rows.cc json_text.cc last_query.cc
           line_batches.cc pipe_input.cc progress_line.cc query_setup.cc query_watch.cc remote_explain.cc
           other_indexes.cc man_page.cc commands/shippers.cc

@@ -31,6 +31,8 @@ struct EraserParts {
   const base::Clock& clock;
   std::string node_name{};  // Empty on a single server.
   base::Log log = [](base::Severity, std::string_view) {};
+  // Fails while the node keeps events outside its log and the segments.
+  std::function<Result<>()> check_no_salvage = [] { return Result<>(); };
 };
 
 // What the server does for the eraser. Called on the eraser's threads.

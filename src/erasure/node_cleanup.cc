@@ -42,6 +42,8 @@ Pace NodeCleanup::step() {
 Result<> NodeCleanup::clean(Round& round) {
   TRY(parts_.store.erasure().check_no_readers_before(round.state->version));
   TRY(purge_log(round));
+  // Only now: until the log is purged, its records may still be moved there.
+  TRY(parts_.check_no_salvage());
   clear_caches();
   if (!round.forgets_history) return {};
   return parts_.metadata.forget_history(metadata::History::kOwn);

@@ -18,6 +18,7 @@ Result<> change(State& state, const ChangeIsr& command);
 Result<> change(State& state, const AssignReplicas& command);
 Result<> change(State& state, const MoveLeader& command);
 Result<> change(State& state, const AcceptLoss& command);
+Result<> change(State& state, const ElectLeaders& command);
 Result<> change(State& state, const CreateKey& command);
 Result<> change(State& state, const RevokeKey& command);
 Result<> change(State& state, const NoteKeyUse& command);

@@ -48,6 +48,43 @@ void begin_copies(const State& state, PartitionState& partition) {
   elect(state, partition);
 }
 
+std::size_t complete_replicas(const Replication& copies) {
+  return copies.isr.size() + copies.elr.size() + copies.restarted.size();
+}
+
+// A replica that has missed several elections parted from the log at the lowest of their offsets.
+void add_fork(Replication& copies, NodeId node, const LogFork& fork) {
+  LogFork& known = copies.forks.try_emplace(node, fork).first->second;
+  known.offset = std::min(known.offset, fork.offset);
+  known.is_loss = known.is_loss || fork.is_loss;
+}
+
+Result<> hold_election(State& state, const ElectLeaders::Election& election) {
+  PartitionState* partition = TRY(partition_of(state, election.partition));
+  TRY(expect_partition_epoch(election.partition, *partition, election.partition_epoch));
+  Replication& copies = partition->copies;
+  if (copies.leader) return conflict(name_of(election.partition) + " has a leader");
+  TRY(expect_live(state, election.leader));
+  if (state.nodes.at(election.leader).epoch != election.node_epoch)
+    return conflict("the node has restarted since it reported its log");
+  if (!is_in(copies.replicas, election.leader)) return conflict("the node is not a replica");
+  set_leader(*partition, election.leader);
+  copies.isr = {election.leader};
+  copies.elr.clear();
+  std::erase(copies.restarted, election.leader);
+  copies.forks.erase(election.leader);
+  if (election.accepts_loss) ++copies.losses_accepted;
+  const LogFork fork{partition->leader_epoch, std::max(election.log_end, partition->flushed_offset),
+                     election.accepts_loss};
+  for (const NodeId node : copies.replicas) {
+    const bool is_covered = !election.accepts_loss && is_in(election.compared, node);
+    if (node == election.leader || is_covered) continue;
+    std::erase(copies.restarted, node);
+    add_fork(copies, node, fork);
+  }
+  return {};
+}
+
 }  // namespace
 
 Result<> change(State& state, const ChangeIsr& command) {
@@ -93,12 +130,13 @@ Result<> change(State& state, const AssignReplicas& command) {
     return conflict(name_of(command.partition) + " is led by a node that would have no replica");
   // Nobody may be left with fewer complete copies than events are committed with, unless there were
   // fewer before.
-  const std::size_t before = copies.isr.size() + copies.elr.size();
+  const std::size_t before = complete_replicas(copies);
   const auto is_dropped = [&](NodeId node) { return !is_in(copies.replicas, node); };
   std::erase_if(copies.isr, is_dropped);
   std::erase_if(copies.elr, is_dropped);
+  std::erase_if(copies.restarted, is_dropped);
   const std::size_t enough = std::min(before, std::size_t{state.min_isr});
-  if (copies.isr.size() + copies.elr.size() < enough || copies.isr.empty())
+  if (complete_replicas(copies) < enough || copies.isr.empty())
     return conflict(name_of(command.partition) + " would have too few complete replicas");
   if (copies.isr.size() >= state.min_isr) copies.elr.clear();
   return {};
@@ -124,8 +162,18 @@ Result<> change(State& state, const AcceptLoss& command) {
   if (!is_in(copies.replicas, command.leader)) return conflict("the node is not a replica");
   copies.isr = {command.leader};
   copies.elr.clear();
+  copies.restarted.clear();
+  copies.forks.erase(command.leader);
   ++copies.losses_accepted;
   set_leader(*partition, command.leader);
+  return {};
+}
+
+Result<> change(State& state, const ElectLeaders& command) {
+  if (!compares_logs(state)) return conflict("comparing logs needs feature level 9");
+  if (command.elections.empty()) return conflict("no partition is named");
+  for (const ElectLeaders::Election& election : command.elections)
+    TRY(hold_election(state, election));
   return {};
 }
 

@@ -39,6 +39,12 @@ NodeEntry* find_by_name(State& state, std::string_view name) {
   return nullptr;
 }
 
+LeftLog left_log(const NodeEntry& node, const RegisterNode& command) {
+  if (node.incarnation != command.incarnation) return LeftLog::kNothing;
+  if (!command.log_is_whole) return LeftLog::kCutOff;
+  return command.has_restarted ? LeftLog::kUnverified : LeftLog::kWhole;
+}
+
 bool is_address(std::string_view text) { return !text.empty() && text.size() <= kAddressBytesMax; }
 
 }  // namespace
@@ -49,6 +55,8 @@ Result<> change(State& state, const RegisterNode& command) {
       command.roles > kAllRoles || !is_address(command.cluster_address)) {
     return conflict("a node needs a name, an address and roles");
   }
+  if (command.has_restarted && !compares_logs(state))
+    return conflict("comparing logs needs feature level 9");
   if (state.removed_members.contains(command.raft_id)) {
     return conflict("node " + command.name +
                     " was removed from the cluster: it can rejoin with an empty data_dir");
@@ -70,11 +78,8 @@ Result<> change(State& state, const RegisterNode& command) {
     node->id = id;
     node->name = command.name;
   } else {
-    const LeftLog log = node->incarnation != command.incarnation ? LeftLog::kNothing
-                        : command.log_is_whole                   ? LeftLog::kWhole
-                                                                 : LeftLog::kCutOff;
     node->fenced = true;
-    leave_everything(state, node->id, log);
+    leave_everything(state, node->id, left_log(*node, command));
   }
   node->incarnation = command.incarnation;
   ++node->epoch;
@@ -112,6 +117,9 @@ Result<> change(State& state, const RemoveNode& command) {
   }
   if (node->second.raft_id != 0) state.removed_members.insert(node->second.raft_id);
   state.nodes.erase(node);
+  state.partitions.edit_all([&](PartitionId /*id*/, PartitionState& partition) {
+    partition.copies.forks.erase(command.node);
+  });
   return {};
 }
 

@@ -113,4 +113,28 @@ Replication read_copies(base::ByteReader& in, bool with_last_complete) {
   return copies;
 }
 
+void put_unverified(const Replication& copies, std::string& out) {
+  put_node_ids(copies.restarted, out);
+  base::put_varint(copies.forks.size(), out);
+  for (const auto& [node, fork] : copies.forks) {
+    base::put_varint(node.value(), out);
+    base::put_varint(fork.leader_epoch, out);
+    base::put_varint(fork.offset, out);
+    base::put_fixed(static_cast<std::uint8_t>(fork.is_loss ? 1 : 0), out);
+  }
+}
+
+void read_unverified(base::ByteReader& in, Replication& copies) {
+  copies.restarted = read_node_ids(in);
+  for (std::size_t left = read_count(in); left > 0 && !in.failed(); --left) {
+    const NodeId node(read_u32(in));
+    LogFork fork{.leader_epoch = read_u32(in), .offset = in.varint()};
+    const auto is_loss = in.fixed<std::uint8_t>();
+    fork.is_loss = is_loss == 1;
+    const bool ascends = copies.forks.empty() || copies.forks.rbegin()->first < node;
+    if (is_loss > 1 || !ascends) in.fail();
+    copies.forks.emplace(node, fork);
+  }
+}
+
 }  // namespace lynxdb::metadata

@@ -16,6 +16,9 @@ void read_nodes(base::ByteReader& in, State& state);
 // `last_complete` is in states that have one.
 void put_copies(const Replication& copies, bool with_last_complete, std::string& out);
 Replication read_copies(base::ByteReader& in, bool with_last_complete);
+// From feature level 9 on, `restarted` and `forks` follow.
+void put_unverified(const Replication& copies, std::string& out);
+void read_unverified(base::ByteReader& in, Replication& copies);
 
 void put_node_ids(const std::vector<NodeId>& nodes, std::string& out);
 std::vector<NodeId> read_node_ids(base::ByteReader& in);

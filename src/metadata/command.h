@@ -83,6 +83,9 @@ struct RegisterNode {
   // Everything that it reported as durable is still in its log. If not, or if its incarnation is
   // new, it is no longer eligible to lead what it had.
   bool log_is_whole = false;
+  // From feature level 9 on, with `log_is_whole`: a new process, which knows the log only from its
+  // disk and cannot tell whether that lost anything.
+  bool has_restarted = false;
 };
 
 // It fell silent, or stops: it leaves every ISR, and others lead.
@@ -144,6 +147,21 @@ struct AcceptLoss {
   PartitionId partition;
   std::uint32_t partition_epoch = 0;
   NodeId leader;
+};
+
+// From feature level 9 on: leaders for partitions that have none, chosen by comparing the logs of
+// their replicas. All take effect or none.
+struct ElectLeaders {
+  struct Election {
+    PartitionId partition;
+    std::uint32_t partition_epoch = 0;
+    NodeId leader;
+    NodeEpoch node_epoch = 0;  // In which the leader reported its log.
+    Offset log_end = 0;
+    std::vector<NodeId> compared{};  // The replicas whose committed events that log covers.
+    bool accepts_loss = false;       // An operator's decision; `compared` is then ignored.
+  };
+  std::vector<Election> elections;
 };
 
 // Copies and leaders shall be spread evenly; or they are.
@@ -210,7 +228,7 @@ using Command =
                  UnfenceNode, RemoveNode, ChangeIsr, AssignReplicas, MoveLeader, AcceptLoss,
                  DrainNode, WantRebalance, RestoreCluster, RaiseFeatureLevel, CreateKey, RevokeKey,
                  NoteKeyUse, SaveSearch, DeleteSearch, ChangeRecords, SetZone, SetReplication,
-                 EraseRows>;
+                 EraseRows, ElectLeaders>;
 
 // Of what founds a cluster; "" of other commands.
 std::string cluster_id_of(const Command& command);

@@ -41,9 +41,14 @@ enum class Tag : std::uint8_t {
   kSetZone = 25,
   kSetReplication = 26,
   kEraseRows = 27,
+  // From feature level 9 on.
+  kElectLeaders = 28,
 };
 
 void put_tag(Tag tag, std::string& out) { base::put_fixed(static_cast<std::uint8_t>(tag), out); }
+
+// RegisterNode's last byte, next to 0 and 1 for `log_is_whole`. From feature level 9 on.
+constexpr std::uint8_t kHasRestarted = 2;
 
 void put_flag(bool flag, std::string& out) {
   base::put_fixed(static_cast<std::uint8_t>(flag ? 1 : 0), out);
@@ -152,6 +157,7 @@ void put(const RegisterNode& command, std::string& out) {
   base::put_string(command.cluster_address, out);
   base::put_string(command.http_address, out);
   base::put_varint(command.expected_epoch, out);
+  if (command.log_is_whole && command.has_restarted) return base::put_fixed(kHasRestarted, out);
   put_flag(command.log_is_whole, out);
 }
 
@@ -216,6 +222,20 @@ void put(const AcceptLoss& command, std::string& out) {
   base::put_varint(command.partition.value(), out);
   base::put_varint(command.partition_epoch, out);
   base::put_varint(command.leader.value(), out);
+}
+
+void put(const ElectLeaders& command, std::string& out) {
+  put_tag(Tag::kElectLeaders, out);
+  base::put_varint(command.elections.size(), out);
+  for (const ElectLeaders::Election& election : command.elections) {
+    base::put_varint(election.partition.value(), out);
+    base::put_varint(election.partition_epoch, out);
+    base::put_varint(election.leader.value(), out);
+    base::put_varint(election.node_epoch, out);
+    base::put_varint(election.log_end, out);
+    put_node_ids(election.compared, out);
+    put_flag(election.accepts_loss, out);
+  }
 }
 
 void put(const DrainNode& command, std::string& out) {
@@ -320,7 +340,10 @@ RegisterNode read_register(base::ByteReader& in) {
   command.cluster_address = std::string(in.string());
   command.http_address = std::string(in.string());
   command.expected_epoch = static_cast<NodeEpoch>(in.varint());
-  command.log_is_whole = read_flag(in);
+  const auto log = in.fixed<std::uint8_t>();
+  if (log > kHasRestarted) in.fail();
+  command.log_is_whole = log != 0;
+  command.has_restarted = log == kHasRestarted;
   return command;
 }
 
@@ -366,6 +389,14 @@ AcceptLoss read_accept_loss(base::ByteReader& in) {
   command.partition = PartitionId(read_u32(in));
   command.partition_epoch = read_u32(in);
   command.leader = NodeId(read_u32(in));
+  return command;
+}
+
+ElectLeaders read_elections(base::ByteReader& in) {
+  ElectLeaders command;
+  for (std::size_t left = read_count(in); left > 0 && !in.failed(); --left)
+    command.elections.push_back({PartitionId(read_u32(in)), read_u32(in), NodeId(read_u32(in)),
+                                 read_u32(in), in.varint(), read_node_ids(in), read_flag(in)});
   return command;
 }
 
@@ -438,6 +469,9 @@ Result<Command> decode_command(std::string_view bytes) {
       break;
     case Tag::kAcceptLoss:
       command = read_accept_loss(in);
+      break;
+    case Tag::kElectLeaders:
+      command = read_elections(in);
       break;
     case Tag::kDrainNode:
       command = read_drain(in);

@@ -44,6 +44,19 @@ bool is_ascending(const std::vector<NodeId>& nodes) {
   return std::adjacent_find(nodes.begin(), nodes.end(), std::greater_equal<>()) == nodes.end();
 }
 
+std::string find_unverified_fault(const State& state, const Replication& copies) {
+  if (!is_ascending(copies.restarted)) return "has unsorted restarted replicas";
+  for (const NodeId node : copies.restarted) {
+    if (!holds(copies.replicas, node)) return "has a restarted node that is no replica";
+    if (holds(copies.isr, node) || holds(copies.elr, node)) return "trusts a restarted replica";
+  }
+  if (copies.last_complete && !copies.restarted.empty())
+    return "has a last complete copy beside restarted ones";
+  for (const auto& [node, fork] : copies.forks)
+    if (!state.nodes.contains(node) || holds(copies.isr, node)) return "has a stale fork";
+  return "";
+}
+
 }  // namespace
 
 void set_leader(PartitionState& partition, std::optional<NodeId> leader) {
@@ -59,26 +72,41 @@ void set_isr(const State& state, PartitionState& partition, std::vector<NodeId> 
   const std::vector<NodeId> before = std::exchange(copies.isr, std::move(isr));
   if (copies.isr.size() >= state.min_isr) {
     copies.elr.clear();
+    copies.restarted.clear();
   } else {
     for (const NodeId node : before) insert_sorted(copies.elr, node);
     std::erase_if(copies.elr, [&](NodeId node) { return holds(copies.isr, node); });
+  }
+  for (const NodeId node : copies.isr) {
+    std::erase(copies.restarted, node);
+    copies.forks.erase(node);
   }
   ++partition.partition_epoch;
 }
 
 void leave(State& state, PartitionState& partition, NodeId node, LeftLog log) {
   Replication& copies = partition.copies;
-  const bool was_complete = holds(copies.isr, node) || holds(copies.elr, node);
-  if (holds(copies.isr, node)) {
+  const bool was_complete =
+      holds(copies.isr, node) || holds(copies.elr, node) || holds(copies.restarted, node);
+  if (compares_logs(state) && std::erase(copies.isr, node) > 0) {
+    insert_sorted(copies.elr, node);
+    ++partition.partition_epoch;
+  } else if (holds(copies.isr, node)) {
     std::vector<NodeId> rest = copies.isr;
     std::erase(rest, node);
     set_isr(state, partition, std::move(rest));
   }
-  if (log != LeftLog::kWhole && std::erase(copies.elr, node) > 0) ++partition.partition_epoch;
+  if (log != LeftLog::kWhole &&
+      std::erase(copies.elr, node) + std::erase(copies.restarted, node) > 0) {
+    if (log == LeftLog::kUnverified) insert_sorted(copies.restarted, node);
+    ++partition.partition_epoch;
+  }
+  if (log == LeftLog::kNothing) copies.forks.erase(node);
   if (copies.leader == node) set_leader(partition, std::nullopt);
   if (log == LeftLog::kNothing && copies.last_complete == node) copies.last_complete.reset();
-  if (log == LeftLog::kCutOff && was_complete && copies.isr.empty() && copies.elr.empty())
-    copies.last_complete = node;
+  const bool was_last =
+      was_complete && copies.isr.empty() && copies.elr.empty() && copies.restarted.empty();
+  if (log == LeftLog::kCutOff && was_last) copies.last_complete = node;
 }
 
 void elect(const State& state, PartitionState& partition) {
@@ -107,13 +135,14 @@ std::string find_fault(const State& state, const PartitionState& partition) {
   if (copies.last_complete &&
       (copies.leader || !copies.elr.empty() || !holds(copies.replicas, *copies.last_complete)))
     return "has a last complete copy without need";
-  if (!copies.elr.empty() && copies.isr.size() >= state.min_isr) return "has an ELR without need";
+  if (!compares_logs(state) && !copies.elr.empty() && copies.isr.size() >= state.min_isr)
+    return "has an ELR without need";
   for (const NodeId node : copies.replicas) {
     if (!state.nodes.contains(node)) return "has an unknown replica";
     if (std::count(copies.replicas.begin(), copies.replicas.end(), node) != 1)
       return "has a replica twice";
   }
-  return "";
+  return find_unverified_fault(state, copies);
 }
 
 }  // namespace lynxdb::metadata

@@ -9,13 +9,20 @@ namespace lynxdb::metadata {
 
 // What a node that left still has of its logs.
 enum class LeftLog : std::uint8_t {
-  kWhole,    // All of it.
-  kCutOff,   // A power loss may have taken what was not synced.
-  kNothing,  // Its disk is another one.
+  kWhole,       // All of it.
+  kUnverified,  // All of it, if its disk can be trusted.
+  kCutOff,      // Damage or a power loss may have taken its end.
+  kNothing,     // Its disk is another one.
 };
 
-// `node` has left: out of the ISR (into the ELR when fewer than min_isr are left), and no leader
-// any more. Without all of its log: out of the ELR, too.
+// Whether a replica that restarted leads only after a comparison of the logs.
+inline bool compares_logs(const State& state) {
+  return state.feature_level >= base::FeatureLevel::kLevel9;
+}
+
+// `node` has left: out of the ISR and into the ELR (below feature level 9 only when fewer than
+// min_isr are left), and no leader any more. With an unverified log it moves on to `restarted`.
+// Without all of its log it is in neither.
 void leave(State& state, PartitionState& partition, NodeId node, LeftLog log);
 
 // Makes sure that a live node of ISR or ELR leads, if there is one: of several in the ISR the one

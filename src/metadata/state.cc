@@ -68,6 +68,7 @@ void encode_body(const State& state, std::string& out) {
     base::put_varint(partition.flushed_offset, out);
     base::put_varint(partition.retired_rows, out);
     if (has_copies) put_copies(partition.copies, format >= kPowerLossFormat, out);
+    if (compares_logs(state)) put_unverified(partition.copies, out);
   }
   base::put_varint(state.segments.size(), out);
   for (const auto& [id, segment] : state.segments) put_segment(*segment, out);
@@ -109,6 +110,7 @@ Result<State> decode_body(std::uint8_t format, base::ByteReader& in) {
     partition.flushed_offset = in.varint();
     partition.retired_rows = in.varint();
     if (format != kSingleFormat) partition.copies = read_copies(in, format >= kPowerLossFormat);
+    if (compares_logs(state)) read_unverified(in, partition.copies);
   }
   if (state.partitions.size() != partitions) return corrupt("a partition is there twice");
   const std::size_t segments = read_count(in);

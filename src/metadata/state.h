@@ -31,17 +31,33 @@
 
 namespace lynxdb::metadata {
 
+// A leader was elected without regard to one replica's log. Whatever that log holds from `offset`
+// on, in epochs before `leader_epoch`, is not part of the partition any more.
+struct LogFork {
+  LeaderEpoch leader_epoch = 0;
+  Offset offset = 0;
+  bool is_loss = false;  // An operator accepted that committed events may be missing.
+
+  friend bool operator==(const LogFork&, const LogFork&) = default;
+};
+
 // Where the log of a partition is (Kafka's model: KIP-497, KIP-903, KIP-966). Empty on a single
 // node, which leads everything.
 struct Replication {
   std::vector<NodeId> replicas;  // Whoever shall have a copy; the first is the preferred leader.
   std::optional<NodeId> leader;
   std::vector<NodeId> isr;  // Have every committed event. Ascending, like elr.
-  // Have every committed event, too, but left the ISR when it fell below min_isr: nothing can have
-  // been committed since.
+  // Left the ISR, and nothing has been committed since. Below feature level 9 that is known only
+  // while the ISR is smaller than min_isr. From level 9 on, a leader commits without them only
+  // after a ChangeIsr has cleared this list and the next.
   std::vector<NodeId> elr;
-  // Nobody is eligible, because machines lost power, and what was not synced with it: this copy was
-  // the last one to be complete until then. Whoever has the newest log may lead once it is back.
+  // From level 9 on: like `elr`, but restarted since, so their disks may have lost events. They
+  // lead only after the logs have been compared (replication/election.h). Ascending.
+  std::vector<NodeId> restarted;
+  // From level 9 on. An entry stays until its node is in sync again.
+  std::map<NodeId, LogFork> forks;
+  // Every replica that was complete has reported that its log may be cut off, and this one was the
+  // last of them. Whoever has the newest log may lead once it is back.
   std::optional<NodeId> last_complete;
   // How often it was led by a copy that may lack events.
   std::uint32_t losses_accepted = 0;

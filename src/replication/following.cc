@@ -22,7 +22,7 @@ void PartitionReplica::ask_again() {
 }
 
 void PartitionReplica::ask(const Self& self, Ready& out) {
-  if (!leader_ || quarantined_) return;
+  if (!leader_ || salvage_) return;
   const TimeMs patience = refused_ ? options_.refused_retry_ms : options_.fetch_retry_ms;
   if (self.now - fetch_sent_at_ >= patience) ask_again();
   if (!fetch_due_ || refused_) return;
@@ -43,7 +43,7 @@ void PartitionReplica::ask(const Self& self, Ready& out) {
 
 // Anything may come in: only what answers a question about the log as it is now is looked at.
 void PartitionReplica::receive(NodeId from, FetchAnswer& answer, Ready& out) {
-  if (leading_ || quarantined_ || leader_ != from) return;
+  if (leading_ || salvage_ || leader_ != from) return;
   if (answer.id < first_valid_id_ || answer.id > fetch_id_) return;
   if (answer.outcome == FetchOutcome::kFenced || answer.outcome == FetchOutcome::kNotLeader) {
     refused_ = refused_ || answer.id == fetch_id_;
@@ -102,7 +102,10 @@ void PartitionReplica::part_from(EpochEnd diverging, Ready& out) {
   // even within a batch. The next question will tell.
   Offset end = own.epoch == 0 ? log_start_ : own.end;
   if (own.epoch == diverging.epoch) end = std::min(end, diverging.end);
-  if (hw_ > std::max(end, flushed_)) return quarantine(out);
+  // Unless both know the epoch, records below the flushed offset may be the leader's after all.
+  const bool is_exact = own.epoch != 0 && own.epoch == diverging.epoch;
+  const Offset lost_from = std::max(end, is_exact ? log_start_ : flushed_);
+  if (hw_ > lost_from) return quarantine(lost_from, out);
   // The logs part below what is flushed: nothing above it is of worth.
   if (end < flushed_ || (end <= log_start_ && log_start_ > 0)) {
     wants_reset_ = true;
@@ -123,14 +126,14 @@ void PartitionReplica::start_anew(FetchAnswer& answer, Ready& out) {
     refused_ = true;
     return;
   }
-  if (hw_ > answer.start) return quarantine(out);
+  if (hw_ > answer.start) return quarantine(answer.start, out);
   wants_reset_ = false;
   reset(answer.start, std::move(answer.epochs), std::move(answer.dedup), out);
   ask_anew();
 }
 
-void PartitionReplica::quarantine(Ready& out) {
-  quarantined_ = true;
+void PartitionReplica::quarantine(Offset from, Ready& out) {
+  salvage_ = {from, log_end_};
   out.quarantined.push_back(id_);
 }
 

@@ -19,6 +19,8 @@ void Leadership::apply(const metadata::State& state) {
   leader_epoch_ = row.leader_epoch;
   min_isr_ = state.min_isr;
   isr_ = row.copies.isr;
+  departed_ = row.copies.elr;
+  departed_.insert(departed_.end(), row.copies.restarted.begin(), row.copies.restarted.end());
   own_epoch_ = state.nodes.at(self_).epoch;
   peers_.clear();
   for (const NodeId node : row.copies.replicas) {
@@ -126,6 +128,7 @@ std::map<NodeId, Offset> Leadership::followers() const {
 
 std::vector<NodeId> Leadership::maximal_isr() const {
   std::vector<NodeId> all = isr_;
+  all.insert(all.end(), departed_.begin(), departed_.end());
   for (const Possible& one : possible_)
     for (const NodeId node : one.isr)
       if (!holds(all, node)) all.push_back(node);
@@ -189,14 +192,16 @@ metadata::ChangeIsr Leadership::command_for(const std::vector<NodeId>& isr) cons
 }
 
 std::optional<metadata::ChangeIsr> Leadership::propose(ProposalId id, Offset high_watermark,
-                                                       const std::set<NodeId>& slow,
+                                                       Offset log_end, const std::set<NodeId>& slow,
                                                        const Options& options, TimeMs now) {
   if (outstanding_ != 0 && now - proposed_at_ < options.proposal_timeout_ms) return std::nullopt;
   if (now < next_proposal_) return std::nullopt;
   std::vector<NodeId> isr = desired_isr(high_watermark, slow, options, now);
   // What may still come true holds commits up. The ISR of now, proposed again, ends that: the
   // partition epoch moves on.
-  if (isr == isr_ && possible_.empty()) return std::nullopt;
+  // Departed replicas are released only when a commit waits for them: until then they are complete.
+  const bool releases = !departed_.empty() && has_enough_copies() && log_end > high_watermark;
+  if (isr == isr_ && possible_.empty() && !releases) return std::nullopt;
   possible_.push_back({id, isr});
   outstanding_ = id;
   proposed_at_ = now;

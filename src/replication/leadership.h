@@ -3,6 +3,8 @@
 //
 // Events count as committed by the maximal ISR: the members of the agreed one and of every one that
 // this leader has proposed and that may still come true (KIP-497), by durable offsets alone.
+// Replicas that the metadata took out of the ISR count too, until a proposal of this leader has
+// released them. So the metadata always knows who acknowledged the last commit.
 #pragma once
 
 #include <map>
@@ -61,7 +63,7 @@ class Leadership {
   std::optional<Offset> committed_by_all(Offset own_durable) const;
   // The change of the ISR that is due, if any. Followers in `slow` are kept out of it unless
   // min_isr needs them, or the leader is slow too.
-  std::optional<metadata::ChangeIsr> propose(ProposalId id, Offset high_watermark,
+  std::optional<metadata::ChangeIsr> propose(ProposalId id, Offset high_watermark, Offset log_end,
                                              const std::set<NodeId>& slow, const Options& options,
                                              TimeMs now);
   // The questions that are to be answered now: there are records, or they waited long enough.
@@ -113,6 +115,7 @@ class Leadership {
   std::size_t min_isr_ = 1;
   NodeEpoch own_epoch_ = 0;
   std::vector<NodeId> isr_;       // Agreed.
+  std::vector<NodeId> departed_;  // The metadata still counts them as complete.
   std::map<NodeId, Peer> peers_;  // All other replicas.
   std::map<NodeId, Follower> followers_;
 

@@ -17,12 +17,15 @@ PartitionReplica::PartitionReplica(PartitionId id, const Options& options, const
       history_(restored.epochs),
       hw_(std::clamp(restored.high_watermark, restored.log_start, restored.log_end)),
       losses_(restored.losses_accepted),
+      missing_(restored.missing),
       fetch_id_(first_question) {}
 
 void PartitionReplica::apply(const Self& self, const metadata::State& state, Ready& out) {
   const metadata::PartitionState& row = state.partitions.at(id_);
+  is_retired_ = false;
   flushed_ = std::max(flushed_, row.flushed_offset);
-  accept_losses(row.copies.losses_accepted);
+  forget_missing(self, row.copies);
+  check_fork(self, row.copies, out);
   if (partition_epoch_ != row.partition_epoch) fetch_due_ = true;
   partition_epoch_ = row.partition_epoch;
   if (leader_epoch_ != row.leader_epoch) {
@@ -31,7 +34,7 @@ void PartitionReplica::apply(const Self& self, const metadata::State& state, Rea
     const metadata::NodeEntry& me = state.nodes.at(self.id);
     const bool is_own = row.copies.leader == self.id;
     // What was said of an earlier life of this node is not said of this one.
-    if (is_own && me.epoch == self.epoch && !me.fenced && !quarantined_) {
+    if (is_own && me.epoch == self.epoch && !me.fenced && !salvage_) {
       lead(self, out);
     } else {
       follow(is_own ? std::nullopt : row.copies.leader);
@@ -40,12 +43,47 @@ void PartitionReplica::apply(const Self& self, const metadata::State& state, Rea
   if (leading_) leading_->apply(state);
 }
 
-// A person chose a leader that may lack committed events: what this copy knows to be committed may
-// have been given up.
-void PartitionReplica::accept_losses(std::uint32_t losses) {
-  if (losses <= losses_) return;
-  losses_ = losses;
-  hw_ = std::max(log_start_, std::min(hw_, flushed_));
+// What the disk lost has been fetched again, or given up by an operator.
+void PartitionReplica::forget_missing(const Self& self, const metadata::Replication& copies) {
+  if (copies.losses_accepted > losses_ || std::ranges::count(copies.isr, self.id) > 0)
+    missing_.reset();
+  losses_ = std::max(losses_, copies.losses_accepted);
+}
+
+// Fetching would not always reveal the fork: a leader that has trimmed its log since just resets
+// this one.
+void PartitionReplica::check_fork(const Self& self, const metadata::Replication& copies,
+                                  Ready& out) {
+  const auto found = copies.forks.find(self.id);
+  if (found == copies.forks.end() || found->second == checked_fork_ || salvage_) return;
+  const metadata::LogFork& fork = found->second;
+  checked_fork_ = fork;
+  if (history_.newest() >= fork.leader_epoch) return;
+  // The high watermark trails the last acknowledgements. Where a loss is expected, keep everything.
+  const Offset from = std::max(fork.offset, log_start_);
+  if ((fork.is_loss ? log_end_ : hw_) > from) quarantine(from, out);
+}
+
+bool PartitionReplica::retire(const Self& self, const metadata::PartitionState& row, Ready& out) {
+  stop_leading(out);
+  leader_.reset();
+  leader_epoch_ = 0;
+  is_retired_ = true;
+  check_fork(self, row.copies, out);
+  return !salvage_;
+}
+
+void PartitionReplica::salvaged() {
+  if (!salvage_) return;
+  hw_ = std::max(log_start_, std::min(hw_, salvage_->begin));
+  salvage_.reset();
+  ask_anew();
+}
+
+Checkpoint PartitionReplica::checkpoint() const {
+  if (missing_ && missing_->committed > durable_) return *missing_;
+  const Offset committed = std::min(hw_, durable_);
+  return {committed, history_.epoch_before(committed), losses_};
 }
 
 void PartitionReplica::begin_life(std::uint64_t first_question, Ready& out) {
@@ -134,14 +172,15 @@ void PartitionReplica::collect(const Self& self, ProposalId& next_proposal, Read
   if (!leading_) return ask(self, out);
   advance_high_watermark(out);
   answer_waiting(self, out);
-  if (auto change = leading_->propose(next_proposal, hw_, self.slow_nodes, options_, self.now))
+  if (auto change =
+          leading_->propose(next_proposal, hw_, log_end_, self.slow_nodes, options_, self.now))
     out.proposals.push_back({next_proposal++, std::move(*change)});
 }
 
 ReplicaStatus PartitionReplica::status() const {
   return {.leader = leader_,
           .leads = leads(),
-          .quarantined = quarantined_,
+          .salvage = salvage_,
           .leader_epoch = leader_epoch_,
           .partition_epoch = partition_epoch_,
           .log_start = log_start_,
@@ -149,6 +188,8 @@ ReplicaStatus PartitionReplica::status() const {
           .last_epoch = history_.newest(),
           .durable = durable_,
           .high_watermark = hw_,
+          .known_committed = std::max(hw_, missing_ ? missing_->committed : 0),
+          .epochs = leader_ ? std::vector<EpochStart>{} : history_.entries(),
           .flushed_offset = flushed_,
           .epoch_start = leading_ ? leading_->start() : 0,
           .cuts = cuts_,

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "metadata/state.h"
+#include "replication/checkpoint.h"
 #include "replication/leadership.h"
 #include "replication/message.h"
 #include "replication/options.h"
@@ -20,9 +21,10 @@ struct Restored {
   Offset log_start = 0;
   Offset log_end = 0;  // All of it synced, torn ends cut off.
   std::vector<EpochStart> epochs;
-  // Hints: what was written last, or 0.
+  // From the last Checkpoint, or 0 (see add_checkpoint).
   Offset high_watermark = 0;
   std::uint32_t losses_accepted = 0;
+  std::optional<Checkpoint> missing{};  // The log once reached it, and no longer does.
 };
 
 // This node, now.
@@ -36,7 +38,8 @@ struct Self {
 struct ReplicaStatus {
   std::optional<NodeId> leader;
   bool leads = false;
-  bool quarantined = false;
+  // It neither fetches nor leads until these records are saved: see Replication::salvaged.
+  std::optional<OffsetRange> salvage;
   LeaderEpoch leader_epoch = 0;
   std::uint32_t partition_epoch = 0;
   Offset log_start = 0;
@@ -44,8 +47,10 @@ struct ReplicaStatus {
   LeaderEpoch last_epoch = 0;  // The newest in the log.
   Offset durable = 0;
   Offset high_watermark = 0;
-  Offset flushed_offset = 0;  // As the metadata applied here says.
-  Offset epoch_start = 0;     // Leader: LESO.
+  Offset known_committed = 0;      // Above log_end if the disk has lost committed records.
+  std::vector<EpochStart> epochs;  // Only while the partition has no leader.
+  Offset flushed_offset = 0;       // As the metadata applied here says.
+  Offset epoch_start = 0;          // Leader: LESO.
   Cuts cuts = 0;
   std::uint32_t losses_accepted = 0;
   std::vector<NodeId> maximal_isr;     // Leader.
@@ -73,6 +78,9 @@ class PartitionReplica {
   // removed, may still come.
   void begin_life(std::uint64_t first_question, Ready& out);
   void stop_leading(Ready& out);
+  // The metadata no longer lists this replica. False: it has records to salvage first.
+  bool retire(const Self& self, const metadata::PartitionState& row, Ready& out);
+  void salvaged();
   void forgive(TimeMs pause_ms);
   // A leader's: the log grows by `count` events.
   Offset append(std::uint32_t count);
@@ -94,7 +102,12 @@ class PartitionReplica {
   Offset flushed_offset() const { return flushed_; }
   // What is not durable yet is not trimmed, for a reset may be among it; nor what may not be what
   // was committed: the flushed offset need not even be a batch's end there.
-  Offset trimmable() const { return std::max(log_start_, std::min({flushed_, durable_, hw_})); }
+  Offset trimmable() const {
+    const Offset kept_from = salvage_ ? salvage_->begin : flushed_;
+    return std::max(log_start_, std::min({flushed_, durable_, hw_, kept_from}));
+  }
+  bool is_retired() const { return is_retired_; }
+  Checkpoint checkpoint() const;
   Cuts cuts() const { return cuts_; }
   ReplicaRole role() const { return {leads(), leader_epoch_, cuts_}; }
   std::uint64_t last_question() const { return fetch_id_; }
@@ -102,7 +115,8 @@ class PartitionReplica {
 
  private:
   // --- partition_replica.cc: roles and the log ---------------------------------------------------
-  void accept_losses(std::uint32_t losses);
+  void forget_missing(const Self& self, const metadata::Replication& copies);
+  void check_fork(const Self& self, const metadata::Replication& copies, Ready& out);
   void lead(const Self& self, Ready& out);
   void follow(std::optional<NodeId> leader);
   void reset(Offset start, std::vector<EpochStart> epochs, Payload dedup, Ready& out);
@@ -122,7 +136,7 @@ class PartitionReplica {
   void take_batches(FetchAnswer& answer, Ready& out);
   void part_from(EpochEnd diverging, Ready& out);
   void start_anew(FetchAnswer& answer, Ready& out);
-  void quarantine(Ready& out);
+  void quarantine(Offset from, Ready& out);
 
   PartitionId id_;
   Options options_;
@@ -134,7 +148,10 @@ class PartitionReplica {
   EpochHistory history_;
   Offset hw_;  // A lower bound of the true one: below it, this log is what was committed.
   std::uint32_t losses_;
-  bool quarantined_ = false;
+  std::optional<Checkpoint> missing_;
+  std::optional<OffsetRange> salvage_;
+  std::optional<metadata::LogFork> checked_fork_;
+  bool is_retired_ = false;
 
   // What the metadata says.
   Offset flushed_ = 0;

@@ -15,14 +15,14 @@
 //   6. `proposals`: to the metadata, by a ProposalQueue; then Replication::proposal_done. Never
 //   repeat
 //      one by itself.
-//   7. `removed`: the copy is no longer wanted: delete it. `quarantined`: it contradicts what is
-//      committed: keep its bytes for a person, shout, and register anew as a node whose log is not
-//      whole. `registered_anew`: somebody registered this node (most likely its own request of
-//      before, late): register again.
+//   7. `removed`: the copy is no longer wanted: delete it. `quarantined`: it holds committed
+//      records that the partition lacks: save ReplicaStatus::salvage outside the log, report it,
+//      and call Replication::salvaged. `registered_anew`: somebody registered this node (most
+//      likely its own request of before, late): register again.
 //
 // What the owner keeps for a restart, in each partition: the batches; from EpochBegan records and
 // batches the epochs; {log start, epochs, batch ids} as of every trim and reset, synced before the
-// log below goes; now and then, unsynced, {high watermark, losses accepted}.
+// log below goes; now and then, Replication::checkpoints().
 #pragma once
 
 #include <optional>

@@ -61,18 +61,29 @@ void Replication::apply(const metadata::State& state) {
 }
 
 void Replication::forget_removed(const metadata::State& state) {
-  for (auto replica = replicas_.begin(); replica != replicas_.end();) {
-    const auto row = state.partitions.find(replica->first);
-    if (row != state.partitions.end() && has_copy(row->second, self_.id)) {
-      ++replica;
-      continue;
-    }
-    replica->second.stop_leading(out_);
-    next_question_ = std::max(next_question_, replica->second.last_question() + 1);
-    out_.removed.push_back(replica->first);
-    touched_.erase(replica->first);
-    replica = replicas_.erase(replica);
+  for (auto next = replicas_.begin(); next != replicas_.end();) {
+    auto& [id, replica] = *next++;
+    const auto row = state.partitions.find(id);
+    if (row == state.partitions.end() ||
+        (!has_copy(row->second, self_.id) && replica.retire(self_, row->second, out_)))
+      remove(id);
   }
+}
+
+void Replication::remove(PartitionId partition) {
+  PartitionReplica& replica = replicas_.at(partition);
+  replica.stop_leading(out_);
+  next_question_ = std::max(next_question_, replica.last_question() + 1);
+  out_.removed.push_back(partition);
+  touched_.erase(partition);
+  replicas_.erase(partition);
+}
+
+void Replication::salvaged(PartitionId partition) {
+  PartitionReplica* replica = touch(partition);
+  if (replica == nullptr) return;
+  replica->salvaged();
+  if (replica->is_retired()) remove(partition);
 }
 
 void Replication::heartbeat_answered(TimeMs sent_at, Version version) {
@@ -165,6 +176,12 @@ std::vector<PartitionId> Replication::partitions() const {
   std::vector<PartitionId> ids;
   for (const auto& [id, replica] : replicas_) ids.push_back(id);
   return ids;
+}
+
+Checkpoints Replication::checkpoints() const {
+  Checkpoints all;
+  for (const auto& [id, replica] : replicas_) all.emplace(id, replica.checkpoint());
+  return all;
 }
 
 const PartitionReplica* Replication::find(PartitionId partition) const {

@@ -74,6 +74,9 @@ class Replication {
   // The log starts at `start` now: at most trimmable(), at a batch's end.
   void trimmed(PartitionId partition, Offset start);
 
+  // The records of ReplicaStatus::salvage are safe outside the log, which may now drop them.
+  void salvaged(PartitionId partition);
+
   void receive(NodeId from, const Fetch& fetch);
   void receive(NodeId from, FetchAnswer answer);
   void proposal_done(PartitionId partition, ProposalId id, ProposalOutcome outcome);
@@ -97,6 +100,7 @@ class Replication {
   std::optional<ReplicaStatus> status(PartitionId partition) const;
   std::optional<ReplicaRole> role(PartitionId partition) const;
   std::vector<PartitionId> partitions() const;
+  Checkpoints checkpoints() const;
   TimeMs lease_end() const { return lease_.end(); }
   Version version() const { return version_; }
 
@@ -105,6 +109,7 @@ class Replication {
   PartitionReplica* touch(PartitionId partition);
   void touch_all();
   void forget_removed(const metadata::State& state);
+  void remove(PartitionId partition);
 
   Options options_;
   Self self_;

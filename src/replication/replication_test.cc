@@ -131,7 +131,7 @@ TEST(Leadership, RemembersEachIsrThatMayComeTrueOnceHoweverOftenItWasProposed) {
   TimeMs now = options.lag_max_ms;
   for (ProposalId id = 1; id <= 100; ++id) {
     now += options.proposal_timeout_ms;
-    ASSERT_TRUE(leading.propose(id, 0, {}, options, now));
+    ASSERT_TRUE(leading.propose(id, 0, 0, {}, options, now));
     leading.proposal_done(id, ProposalOutcome::kUnknown);
   }
   EXPECT_EQ(leading.possible_isrs(), 1U);
@@ -561,16 +561,95 @@ TEST_F(Following, ACopyThatIsNotWantedIsRemoved) {
   EXPECT_FALSE(lone->status(kPartition).has_value());
 }
 
-TEST_F(Following, AfterAcceptedLossesTheNewLeadersLogIsTheTruth) {
+TEST_F(Following, AfterAcceptedLossesCommittedEventsAreSalvagedBeforeTheLogIsCut) {
   for (const std::uint32_t id : {1U, 2U, 3U}) cluster.fence(id);
   cluster.apply(metadata::UnfenceNode{node(1), 1});
   Lone lone = with({.log_end = 10, .epochs = {{2, 0}}, .high_watermark = 7});
   ASSERT_FALSE(cluster.row().copies.leader.has_value());
   cluster.apply(metadata::AcceptLoss{kPartition, cluster.row().partition_epoch, node(1)});
   lone.learn();
-  const Ready ready = lone.answer(lone.question(), diverging(2, 4));
-  EXPECT_THAT(ready.quarantined, IsEmpty());
+  EXPECT_THAT(lone.answer(lone.question(), diverging(2, 4)).log, IsEmpty());
+  EXPECT_EQ(lone.status().salvage, (OffsetRange{4, 10}));
+  lone->salvaged(kPartition);
+  EXPECT_THAT(lone.answer(lone.question(), diverging(2, 4)).quarantined, IsEmpty());
   EXPECT_EQ(lone.status().log_end, 4U);
+}
+
+// Node 1 became the leader at offset 4 while node 2, which has 10 events, was away.
+class Forked : public Following {
+ public:
+  void elect_without_node_2(bool accepts_loss) {
+    cluster.raise_level();
+    cluster.fence(2);
+    for (const std::uint32_t id : {1U, 3U}) cluster.restart(id);
+    cluster.apply(metadata::ElectLeaders{{{kPartition,
+                                           cluster.row().partition_epoch,
+                                           node(1),
+                                           cluster.epoch_of(1),
+                                           4,
+                                           {node(3)},
+                                           accepts_loss}}});
+    cluster.restart(2);
+  }
+};
+
+TEST_F(Forked, CommittedEventsAreSalvagedEvenIfTheirOffsetsHaveBeenFlushedSince) {
+  elect_without_node_2(false);
+  cluster.flush(0, 50);
+  Lone lone = with({.log_end = 10, .epochs = {{2, 0}}, .high_watermark = 7});
+  EXPECT_EQ(lone.status().salvage, (OffsetRange{4, 10}));
+  EXPECT_EQ(lone->trimmable(kPartition), 4U);
+  EXPECT_THAT(lone.pass(60'000).fetches, IsEmpty());
+  lone->salvaged(kPartition);
+  cluster.flush(50, 60);
+  EXPECT_THAT(lone.learn().quarantined, IsEmpty());
+  EXPECT_EQ(lone.question().fetch.log_end, 10U);
+}
+
+TEST_F(Forked, AnUncommittedTailIsNotSalvaged) {
+  elect_without_node_2(false);
+  EXPECT_FALSE(with({.log_end = 10, .epochs = {{2, 0}}, .high_watermark = 4}).status().salvage);
+}
+
+TEST_F(Forked, AfterAnAcceptedLossAnyTailMayHaveBeenCommitted) {
+  elect_without_node_2(true);
+  EXPECT_TRUE(with({.log_end = 10, .epochs = {{2, 0}}, .high_watermark = 4}).status().salvage);
+  const std::vector<EpochStart> caught_up{{2, 0}, {cluster.row().leader_epoch, 4}};
+  EXPECT_FALSE(with({.log_end = 10, .epochs = caught_up, .high_watermark = 10}).status().salvage);
+}
+
+TEST_F(Forked, AReplicaThatWasReplacedIsRemovedOnlyOnceItIsSalvaged) {
+  elect_without_node_2(false);
+  cluster.apply(
+      metadata::AssignReplicas{kPartition, cluster.row().partition_epoch, {node(1), node(3)}});
+  Lone lone = with({.log_end = 10, .epochs = {{2, 0}}, .high_watermark = 7});
+  EXPECT_EQ(lone.status().salvage, (OffsetRange{4, 10}));
+  lone->salvaged(kPartition);
+  EXPECT_THAT(lone.drain().removed, ElementsAre(kPartition));
+}
+
+TEST_F(Following, ALossOnTheDiskIsRememberedUntilTheReplicaIsInSync) {
+  cluster.set_isr({1, 3});
+  Lone lone = with({.log_end = 4, .epochs = {{2, 0}}, .missing = Checkpoint{10, 2}});
+  EXPECT_EQ(lone.status().known_committed, 10U);
+  EXPECT_EQ(lone->checkpoints().at(kPartition), (Checkpoint{10, 2}));
+  cluster.set_isr({1, 2, 3});
+  lone.learn();
+  EXPECT_EQ(lone.status().known_committed, 0U);
+}
+
+TEST_F(Leading, FromLevel9ADepartedReplicaHoldsUpCommitsUntilItIsReleased) {
+  cluster.raise_level();
+  cluster.fence(3);
+  EXPECT_THAT(lone.learn().proposals, IsEmpty());
+  const Ready ready = lone.append(5);
+  lone.fetch(2, 5, epoch());
+  EXPECT_EQ(high_watermark(), 0U);
+  ASSERT_EQ(ready.proposals.size(), 1U);
+  cluster.apply(ready.proposals[0].command);
+  EXPECT_THAT(cluster.row().copies.elr, IsEmpty());
+  lone.learn();
+  EXPECT_EQ(high_watermark(), 5U);
 }
 
 }  // namespace

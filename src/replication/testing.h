@@ -56,6 +56,14 @@ class Cluster {
     apply(change);
   }
   void fence(std::uint32_t id) { apply(metadata::FenceNode{node(id), epoch_of(id)}); }
+  void raise_level() { apply(metadata::RaiseFeatureLevel{base::FeatureLevel::kLevel9}); }
+  void restart(std::uint32_t id, bool log_is_whole = true) {
+    metadata::RegisterNode command = registration(id, epoch_of(id));
+    command.log_is_whole = log_is_whole;
+    command.has_restarted = log_is_whole;
+    apply(command);
+    apply(metadata::UnfenceNode{node(id), epoch_of(id)});
+  }
   void flush(Offset from, Offset to) {
     metadata::SegmentEntry segment;
     segment.object_key = "s" + std::to_string(from);

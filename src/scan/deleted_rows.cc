@@ -5,10 +5,12 @@
 #include <limits>
 #include <utility>
 
+#include "execution/spill.h"
 #include "query/plan/delete_filter.h"
 #include "scan/unit_filter.h"
 #include "scan/unit_reader.h"
 #include "scan/unit_scan.h"
+#include "storage/memtable.h"
 
 namespace lynxdb::scan {
 namespace {
@@ -85,6 +87,40 @@ Result<segment::RowIds> DeleteMatcher::matches(
   query::RowMask mask(group.rows, true);
   TRY(keep_matches(unit, execution, mask));
   return mask.selected();
+}
+
+Result<event::EventBatch> DeleteMatcher::without_matches(event::EventBatch events) const {
+  constexpr std::size_t kMemoryBytes = std::size_t{1} << 30U;
+  const event::ColumnPtr* indexes = events.find(event::kIndex);
+  if (events.rows() == 0 || indexes == nullptr) return events;
+  const auto times = (*events.find(event::kTime))->int_values();
+  query::RowMask matched(events.rows(), true);
+  matched.filter([&](std::size_t row) {
+    return (*indexes)->view(row).as_string() == index_ && time_.covers({times[row], times[row]});
+  });
+  const Unit unit{
+      .rows = events.rows(),
+      .tail = storage::make_tail_batch({}, 0, std::make_shared<event::EventBatch>(events))};
+  static const storage::ReadView no_view(nullptr, {}, {}, {0, {}}, nullptr);
+  query::SpillSpace no_spill("", 0);
+  query::Execution execution(kMemoryBytes, no_spill);
+  event::ScanCounters uncounted;
+  FindingsRoom room;
+  UnitFindings findings;
+  const std::atomic<bool> stopped{false};
+  const UnitScan scan{.request = request_,
+                      .indexes = {},
+                      .view = no_view,
+                      .execution = execution,
+                      .counters = uncounted,
+                      .findings_room = room,
+                      .stopped = stopped};
+  const std::unique_ptr<UnitReader> reader = TRY(open_tail_reader(unit, scan, findings));
+  TRY(filter_rows(*reader, scan, matched));
+  query::RowMask kept(events.rows(), true);
+  kept.subtract(matched);
+  // Compacted, or the text of the matches would be encoded with the others.
+  return matched.any() ? event::compact(events.take(kept.selected())) : events;
 }
 
 Result<bool> PendingDeletes::prepare(const metadata::SegmentEntry& segment) {

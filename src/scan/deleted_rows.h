@@ -26,6 +26,8 @@ class DeleteMatcher {
   // All selected rows of a row group, ascending. Errors: likewise.
   Result<segment::RowIds> matches(const std::shared_ptr<const segment::SegmentReader>& reader,
                                   std::size_t row_group, query::Execution& execution) const;
+  // For events outside the log, whatever their offsets were. Errors: kOutOfBudget.
+  Result<event::EventBatch> without_matches(event::EventBatch events) const;
 
  private:
   DeleteMatcher() = default;

@@ -8,11 +8,11 @@ lynxdb_module(storage
           manifest/bucket_lease.cc manifest/manifest.cc manifest/manifest_chain.cc manifest/manifest_mirror.cc manifest/ownership.cc parking.cc
           object_source.cc gather_column.cc row_order.cc segment_builder.cc store.cc tail.cc tail_reading.cc time_bucket.cc
           wal/log_index.cc wal/log_reader.cc wal/wal.cc wal/wal_files.cc wal/wal_record.cc
-          encoded_events.cc write_scope.cc
+          checkpoint_file.cc salvage_files.cc encoded_events.cc write_scope.cc
           manifest/recovery_mark.cc wal/wal_extents.cc
           slow_disk/disk_timer.cc slow_disk/disk_watch.cc slow_disk/slow_disk_detector.cc
           erasure/leftovers.cc erasure/segment_rewrite.cc
-  TESTS   unflushed_age_test.cc
+  TESTS   checkpoint_file_test.cc recovery_test.cc salvage_files_test.cc unflushed_age_test.cc
           compaction/compaction_plan_test.cc compaction/compaction_test.cc data_directory_test.cc
           grouping/streams_test.cc manifest/recovery_mark_test.cc wal/wal_extents_test.cc
           dedup_window_test.cc flush_pace_test.cc

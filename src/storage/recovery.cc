@@ -9,6 +9,7 @@
 #include "storage/dedup_snapshot.h"
 #include "storage/log_replay.h"
 #include "storage/manifest/manifest.h"
+#include "storage/wal/wal_files.h"
 
 namespace lynxdb::storage {
 namespace {
@@ -92,6 +93,25 @@ Result<std::uint64_t> replay_replicated(const StoreOptions& options, io::FileSys
   return replay.events();
 }
 
+// A replica can fetch everything again, so even a log that no cut repairs has a way out.
+Result<std::uint64_t> replay_or_set_aside(const StoreOptions& options, io::FileSystem& files,
+                                          const metadata::StatePtr& state, Recovered& recovered) {
+  auto events = replay_replicated(options, files, state, recovered);
+  if (events || events.error().code != ErrorCode::kCorruption) return events;
+  if (!options.accept_log_damage) {
+    Error error = std::move(events).error();
+    error.suggestion =
+        "check this disk, then start once with --accept-log-damage: the node keeps the damaged "
+        "part "
+        "of its log in *.damaged files, and fetches its events from the other replicas";
+    return error;
+  }
+  options.log(Severity::kError, "the whole log is set aside, as asked: " + events.error().message);
+  recovered.wal.reset();
+  TRY(set_wal_aside(files, wal_directory(options)));
+  return replay_replicated(options, files, state, recovered);
+}
+
 }  // namespace
 
 std::string wal_directory(const StoreOptions& options) { return options.directory + "/wal"; }
@@ -122,8 +142,9 @@ Result<Recovered> recover(const StoreOptions& options, io::FileSystem& files,
   recovered.staging = TRY(adopt_staging(options, files, *state, recovered.uploads));
   recovered.parking = std::make_unique<Parking>(files, staging_directory(options),
                                                 options.flush.parked_batch_bytes);
-  const std::uint64_t events = is_alone ? TRY(replay_alone(options, files, *state, recovered))
-                                        : TRY(replay_replicated(options, files, state, recovered));
+  const std::uint64_t events = is_alone
+                                   ? TRY(replay_alone(options, files, *state, recovered))
+                                   : TRY(replay_or_set_aside(options, files, state, recovered));
   // In a cluster nobody knows yet whether this node's clock is right; the next batch does it.
   if (is_alone)
     for (auto& [id, log] : recovered.partitions)

@@ -20,6 +20,18 @@ if(NOT LYNXDB_SANITIZE AND NOT LYNXDB_FUZZ)
       keeps_all_when_the_metadata_leader_is_cut_off)
   set_tests_properties(cluster_lost_disk cluster_partition PROPERTIES
     TIMEOUT 900 SKIP_RETURN_CODE 77 ENVIRONMENT LYNXDB_CLUSTER_ROUNDS=1)
+  set(damage python3 "${CMAKE_CURRENT_SOURCE_DIR}/log_damage.py" $<TARGET_FILE:lynxdb>)
+  add_test(NAME cluster_log_damage COMMAND ${damage} keeps_all_in_every_order_of_registration)
+  add_test(NAME cluster_log_damage_etcd COMMAND ${damage} --metadata etcd keeps_all_in_every_order_of_registration)
+  add_test(NAME cluster_salvage COMMAND ${damage} waits_for_the_only_intact_replica_and_salvages_it
+    continues_with_two_of_three_unless_a_loss_is_known)
+  foreach(engine raft etcd)
+    add_test(NAME cluster_log_damage_all_${engine} COMMAND ${damage} --metadata ${engine}
+      keeps_all_with_every_damage_in_every_order keeps_all_through_random_damage)
+    set_tests_properties(cluster_log_damage_all_${engine} PROPERTIES LABELS long TIMEOUT 3600 SKIP_RETURN_CODE 77)
+  endforeach()
+  set_tests_properties(cluster_log_damage cluster_log_damage_etcd cluster_salvage PROPERTIES
+    TIMEOUT 900 SKIP_RETURN_CODE 77)
   lynxdb_cluster_test(all)
   # As cluster_all, with HAProxy instead of nginx in front.
   lynxdb_cluster_test(haproxy CASES --balancer haproxy keeps_all_when_a_leader_of_partitions_is_killed

@@ -130,12 +130,13 @@ class Node:
                 f"{self.cluster.other_settings}"
             )
 
-    def start(self):
+    def start(self, *flags):
         assert self.process is None
         self.write_config()
         log = open(os.path.join(self.directory, "log"), "ab")
         self.process = subprocess.Popen(
-            self.launcher + [self.cluster.binary, "server", "--config", os.path.join(self.directory, "config.yaml")],
+            self.launcher + [self.cluster.binary, "server", "--config", os.path.join(self.directory, "config.yaml"),
+                             *flags],
             stdout=log, stderr=log, stdin=subprocess.DEVNULL, env=self.cluster.environment)
         log.close()
 

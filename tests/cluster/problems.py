@@ -136,11 +136,34 @@ def lasts_until_it_is_accepted(scene):
     await_true("no problems", lambda: not any(map(scene.causes, nodes)), DEADLINE)
 
 
+def return_with_abandoned_events(scene):
+    """The other nodes lose their logs, and the operator continues without the victim."""
+    nodes = scene.cluster.nodes
+    assert scene.send() == 200
+    for node in nodes:
+        node.signal(signal.SIGSTOP)
+    for node in nodes:
+        node.kill()
+    for node in nodes[:2]:
+        shutil.rmtree(Path(node.directory, "data", "wal"))
+        node.start()
+    await_true("two nodes without leaders", lambda: ("replicas_awaited", None) in scene.causes(scene.witness))
+    await_true("leaders", lambda: scene.lynxdb(scene.witness, "cluster", "recover-partition", "all",
+                                               "--accept-loss").returncode == 0)
+    scene.victim.start()
+    scene.cluster.await_whole()
+
+
+def keep_events_unflushed(scene):
+    scene.cluster.storage_settings.remove('flush_idle_timeout: "1s"')
+
+
 FAULTS = {
     "slow_disk": Fault("slow_disk", lambda scene: set_delays([scene.victim], write_ms=2000),
                        prepare=lambda scene: give_slow_disks(scene.cluster)),
     "hung_log_syncs": Fault("slow_disk", hang_log_syncs, rule="LynxdbLogSyncsSlowly",
                             prepare=lambda scene: give_slow_disks(scene.cluster, "wal/")),
+    "data_loss": Fault("salvaged_events", return_with_abandoned_events, prepare=keep_events_unflushed),
     "idle_connections": Fault("connection_limit", open_idle_connections, prepare=limit_files,
                               then=still_flushes_and_answers),
     "new_cluster_on_used_store": Fault("foreign_data", lose_all_disks, then=lasts_until_it_is_accepted,

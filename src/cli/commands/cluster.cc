@@ -7,6 +7,7 @@
 #include "base/units.h"
 #include "cli/cluster_rebuild.h"
 #include "cli/cluster_recover.h"
+#include "cli/cluster_salvage.h"
 #include "cli/command.h"
 #include "cli/drain_wait.h"
 #include "cli/exit_code.h"
@@ -35,10 +36,10 @@ void declare_cluster_flags(FlagSet& flags, Arguments& arguments) {
   flags.toggle("--yes", arguments.yes, "recover: confirm; without it, only a preview is shown");
   flags.toggle("--accept-loss", arguments.accept_loss,
                "recover-partition: give up events that only the lost replicas held; rebuild, "
-               "reclaim, recover: those of missing segments");
+               "reclaim, recover: those of missing segments; salvage discard: the salvaged ones");
   flags.toggle("--with-keys", arguments.with_keys, "rebuild: also restore API keys");
   flags.value("--node", "NODE", arguments.node,
-              "recover-partition: the new leader, if several nodes have a replica");
+              "recover-partition: the new leader (default: the most complete replica)");
   flags.value("--factor", "N", arguments.replication_factor,
               "replication: how many replicas each partition has");
   flags.value("--min-isr", "N", arguments.min_isr,
@@ -170,7 +171,7 @@ int remove(const Session& session, const std::string& node) {
 }
 
 int recover(const Session& session, const std::string& partition) {
-  if (!session.arguments.accept_loss)
+  if (!session.arguments.accept_loss && !session.arguments.dry_run)
     return wrong_arguments(session, kClusterCommand,
                            "recover-partition needs --accept-loss: events that were acknowledged "
                            "may be lost; start the partition's nodes if you can");
@@ -197,7 +198,7 @@ struct Action {
   bool is_optional = false;  // The operand.
 };
 
-constexpr std::array<Action, 15> kActions = {
+constexpr std::array<Action, 16> kActions = {
     {{"status", "", show_status},
      {"nodes", "", show_nodes},
      {"partitions", "", show_partitions},
@@ -208,7 +209,8 @@ constexpr std::array<Action, 15> kActions = {
      {"drain", "a node's name", drain},
      {"leave", "", leave},
      {"remove", "a node's name", remove},
-     {"recover-partition", "a partition's number", recover},
+     {"recover-partition", "a partition's number, or all", recover},
+     {"salvage", "restore or discard", salvage_cluster, true},
      {"recover", "", recover_cluster},
      {"rebuild", "a cluster's id", rebuild_cluster, true},
      {"reclaim", "a cluster's id", reclaim_cluster},
@@ -219,7 +221,7 @@ std::string_view misplaced_flag(const Arguments& arguments, std::string_view act
   const bool takes_over = action == "rebuild" || action == "reclaim" || action == "recover";
   const bool changes = action == "rebalance" || action == "drain" || action == "leave" ||
                        action == "remove" || action == "recover-partition" ||
-                       action == "replication" || takes_over;
+                       action == "replication" || action == "salvage" || takes_over;
   if (arguments.all && action != "nodes") return "--all applies only to nodes";
   if (arguments.under_replicated && action != "partitions")
     return "--under-replicated applies only to partitions";
@@ -233,8 +235,8 @@ std::string_view misplaced_flag(const Arguments& arguments, std::string_view act
     return "--wait cannot be combined with --cancel or --dry-run";
   if (arguments.force && action != "remove" && !takes_over)
     return "--force applies only to remove, rebuild, reclaim and recover";
-  if (arguments.accept_loss && action != "recover-partition" && !takes_over)
-    return "--accept-loss applies only to recover-partition, rebuild, reclaim and recover";
+  if (arguments.accept_loss && action != "recover-partition" && action != "salvage" && !takes_over)
+    return "--accept-loss applies only to recover-partition, salvage, rebuild, reclaim and recover";
   if (arguments.yes && action != "recover") return "--yes applies only to recover";
   if ((arguments.replication_factor || arguments.min_isr) && action != "replication")
     return "--factor and --min-isr apply only to replication";
@@ -279,7 +281,8 @@ const Command kClusterCommand = {
     "cluster",
     "",
     "[status|nodes|partitions|rebalance|drain NODE|leave|remove NODE|recover-partition P|\n"
-    "                       replication|flush|share-store|recover|rebuild [CLUSTER]|reclaim CLUSTER]",
+    "                       salvage [restore|discard]|replication|flush|share-store|\n"
+    "                       recover|rebuild [CLUSTER]|reclaim CLUSTER]",
     "inspect and manage nodes, partitions and replicas",
     declare_cluster_flags,
     run_cluster_command,

@@ -59,7 +59,7 @@ std::string words_after(const Command& command) {
   if (command.name == "help") return command_names();
   if (command.name == "cluster")
     return "status nodes partitions rebalance drain leave remove recover-partition flush recover "
-           "rebuild";
+           "salvage share-store rebuild";
   if (command.name == "definitions") return "list export check";
   if (command.name == "config")
     return "init validate get path reload add-profile list-profiles remove-profile " +

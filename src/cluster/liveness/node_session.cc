@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "cluster/boot_time.h"
+#include "metadata/copies.h"
 
 namespace lynxdb::cluster {
 namespace {
@@ -86,12 +87,15 @@ Result<> NodeSession::register_node() {
   const auto before = TRY(metadata_.read_state(session_deadline(kReadTimeout)));
   const metadata::NodeEntry* earlier = metadata::find_node(*before, registration.name);
   registration.expected_epoch = earlier == nullptr ? 0 : earlier->epoch;
+  const bool compares_logs = metadata::compares_logs(*before);
   if (!came_whole_)
-    came_whole_ = registration.log_is_whole && options_.log_epoch == registration.expected_epoch;
+    came_whole_ = (registration.log_is_whole || (options_.lost_power && compares_logs)) &&
+                  options_.log_epoch == registration.expected_epoch;
   // Later epochs are those of attempts that this process had no answer to, or another's. What it
   // has written since it was first taken in is all there.
   const bool is_own_epoch = registration.expected_epoch - options_.log_epoch <= attempts_;
   registration.log_is_whole = (*came_whole_ && is_own_epoch) || has_registered_;
+  registration.has_restarted = compares_logs && registration.log_is_whole && !has_registered_;
   options_.life_ends();
   ++attempts_;
   const auto state = TRY(metadata_.propose(registration));

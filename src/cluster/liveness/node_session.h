@@ -25,6 +25,9 @@ struct NodeSessionOptions {
   // In which epoch `log_is_whole` was so. When the cluster has seen a later one, the log is an
   // older copy of what the node had.
   metadata::NodeEpoch log_epoch = 0;
+  // The log is whole but for what was not synced. Where logs are compared, that is as good as any
+  // restart.
+  bool lost_power = false;
   // What of it may change while the node runs, its member and its addresses, as it is now. Asked
   // before each heartbeat: once it differs, the node registers again.
   std::function<void(metadata::RegisterNode&)> refresh = [](metadata::RegisterNode&) {};

@@ -56,11 +56,12 @@ ReplicaHost::ReplicaHost(ClusterMetadata& metadata, DataCalls& calls, ReplicaHos
 
 ReplicaHost::~ReplicaHost() { stop(); }
 
-void ReplicaHost::open(storage::ReplicatedLog& log) {
+void ReplicaHost::open(storage::ReplicatedLog& log,
+                       const std::map<PartitionId, replication::Restored>& restored) {
   log_ = &log;
   {
     const base::MutexLock lock(mutex_);
-    for (const auto& [partition, restored] : log.restored()) core_.restore(partition, restored);
+    for (const auto& [partition, found] : restored) core_.restore(partition, found);
   }
   threads_.emplace_back([this] { run_clock(); });
   threads_.emplace_back([this] { run_answers(); });
@@ -236,6 +237,15 @@ std::map<metadata::PartitionId, replication::ReplicaStatus> ReplicaHost::status(
   return all;
 }
 
+replication::Checkpoints ReplicaHost::checkpoints() const {
+  const base::MutexLock lock(mutex_);
+  return core_.checkpoints();
+}
+
+void ReplicaHost::salvaged(PartitionId partition) {
+  step([&](replication::Replication& core) { core.salvaged(partition); });
+}
+
 std::int64_t ReplicaHost::lease_end_ms() const {
   const base::MutexLock lock(mutex_);
   return core_.lease_end();
@@ -265,12 +275,9 @@ void ReplicaHost::carry_out(storage::Work& work) {
     ++removals_[partition];
     log_->remove(partition);
   }
-  for (const PartitionId partition : ready.quarantined) {
-    options_.failed(Error{
-        ErrorCode::kCorruption,
-        fmt::format("the log of partition {} contradicts what is committed", partition.value()),
-        "keep the data directory for a closer look, and start this node with an empty one"});
-  }
+  for (const PartitionId partition : ready.quarantined)
+    options_.log(fmt::format("partition {} lacks events that this node holds: saving them",
+                             partition.value()));
   if (ready.registered_anew) options_.registered_anew();
   changed_.notify_all();
 }

@@ -34,7 +34,7 @@ struct ReplicaHostOptions {
   // again later: nothing piles up behind a slow disk.
   std::function<bool()> log_is_busy = [] { return false; };
   std::function<void(std::string_view)> log = [](std::string_view) {};
-  // This node can keep no copies any more: its log failed, or contradicts what is committed.
+  // This node can keep no copies any more: its log failed.
   std::function<void(const Error&)> failed = [](const Error&) {};
   // The node's registration is not its own any more: register again.
   std::function<void()> registered_anew = [] {};
@@ -49,8 +49,10 @@ class ReplicaHost final : public storage::Replicator {
   ReplicaHost(ClusterMetadata& metadata, DataCalls& calls, ReplicaHostOptions options);
   ~ReplicaHost() override;
 
-  // Takes over the logs that the store found, and begins. `log` must outlive stop().
-  void open(storage::ReplicatedLog& log) EXCLUDES(mutex_);
+  // Takes over the logs that the store found, and begins. `restored`: log.restored(), with its
+  // checkpoints. `log` must outlive stop().
+  void open(storage::ReplicatedLog& log,
+            const std::map<PartitionId, replication::Restored>& restored) EXCLUDES(mutex_);
   // Idempotent. Whoever waits for a commit is the store's to answer.
   void stop() EXCLUDES(mutex_);
 
@@ -89,6 +91,9 @@ class ReplicaHost final : public storage::Replicator {
   Result<> end_read(PartitionId partition, metadata::LeaderEpoch epoch) EXCLUDES(mutex_);
 
   std::map<PartitionId, replication::ReplicaStatus> status() const EXCLUDES(mutex_);
+  replication::Checkpoints checkpoints() const EXCLUDES(mutex_);
+  // See Replication::salvaged.
+  void salvaged(PartitionId partition) EXCLUDES(mutex_);
   std::int64_t lease_end_ms() const EXCLUDES(mutex_);
 
  private:

@@ -8,6 +8,29 @@
 namespace lynxdb::cluster {
 namespace {
 
+void put_at_rest(const NodeReport::LogAtRest& from, v1::LogAtRest& to) {
+  to.set_leader_epoch(from.leader_epoch);
+  to.set_known_committed(from.known_committed);
+  for (const replication::EpochStart& epoch : from.epochs) {
+    v1::EpochStart& entry = *to.add_epochs();
+    entry.set_epoch(epoch.epoch);
+    entry.set_start(epoch.start);
+  }
+}
+
+// Nothing if the epochs do not ascend.
+std::optional<NodeReport::LogAtRest> read_at_rest(const v1::LogAtRest& from) {
+  NodeReport::LogAtRest to{from.leader_epoch(), from.known_committed()};
+  for (const v1::EpochStart& epoch : from.epochs()) {
+    if (!to.epochs.empty() && epoch.epoch() <= to.epochs.back().epoch) return std::nullopt;
+    to.epochs.push_back({epoch.epoch(), epoch.start()});
+  }
+  return to;
+}
+
+}  // namespace
+namespace {
+
 Result<event::EventBatch> decode_events(const std::string& bytes) {
   const auto owned = std::make_shared<const std::string>(bytes);
   return event::decode(*owned, owned);
@@ -138,6 +161,7 @@ void put(const NodeReport& from, v1::ReportReply& to) {
       entry.set_log_end(follower.log_end);
     }
     report.set_flushed_offset(copy.flushed_offset);
+    if (copy.at_rest) put_at_rest(*copy.at_rest, *report.mutable_at_rest());
     for (const NodeReport::Unflushed& unflushed : copy.unflushed) {
       v1::UnflushedReport& entry = *report.add_unflushed();
       entry.set_index(unflushed.index);
@@ -187,6 +211,7 @@ NodeReport read(const v1::ReportReply& from) {
     for (const v1::FollowerReport& follower : report.followers())
       copy.followers.push_back({metadata::NodeId(follower.node_id()), follower.log_end()});
     copy.flushed_offset = report.flushed_offset();
+    if (report.has_at_rest()) copy.at_rest = read_at_rest(report.at_rest());
     for (const v1::UnflushedReport& unflushed : report.unflushed())
       copy.unflushed.push_back(
           {unflushed.index(), unflushed.events(), unflushed.first_ns(), unflushed.last_ns()});

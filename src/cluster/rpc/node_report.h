@@ -9,6 +9,7 @@
 #include "base/feature_level.h"
 #include "base/problems.h"
 #include "metadata/ids.h"
+#include "replication/epoch_history.h"
 #include "storage/trouble.h"
 
 namespace lynxdb::cluster {
@@ -26,6 +27,12 @@ struct NodeReport {
     std::int64_t first_ns = 0;
     std::int64_t last_ns = 0;
   };
+  // What an election needs of a log that cannot change, because its partition has no leader.
+  struct LogAtRest {
+    metadata::LeaderEpoch leader_epoch = 0;  // In which there is none.
+    metadata::Offset known_committed = 0;
+    std::vector<replication::EpochStart> epochs{};
+  };
   struct Copy {
     metadata::PartitionId partition;
     metadata::Offset high_watermark = 0;
@@ -35,6 +42,7 @@ struct NodeReport {
     // Of one that leads: all from `flushed_offset` on, by index.
     metadata::Offset flushed_offset = 0;
     std::vector<Unflushed> unflushed{};
+    std::optional<LogAtRest> at_rest{};
   };
 
   struct Disk {

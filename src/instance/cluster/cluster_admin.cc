@@ -5,9 +5,12 @@
 
 #include <algorithm>
 #include <optional>
+#include <thread>
 #include <utility>
 
+#include "instance/cluster/partition_recovery.h"
 #include "instance/cluster/replication_change.h"
+#include "instance/cluster/salvage_records.h"
 
 namespace lynxdb::instance {
 namespace {
@@ -101,6 +104,12 @@ Result<ClusterPlan> ClusterAdmin::carry_out(const ClusterWish& wish) {
       return recover(*state, wish);
     case ClusterWish::Kind::kReplication:
       return replicate(*state, wish);
+    case ClusterWish::Kind::kListSalvage:
+      return decide_salvage(metadata_, *state, SalvageRecord::Decision::kNone, true);
+    case ClusterWish::Kind::kRestoreSalvage:
+      return decide_salvage(metadata_, *state, SalvageRecord::Decision::kRestore, wish.dry_run);
+    case ClusterWish::Kind::kDiscardSalvage:
+      return decide_salvage(metadata_, *state, SalvageRecord::Decision::kDiscard, wish.dry_run);
   }
   return ClusterPlan{};
 }
@@ -198,48 +207,25 @@ Result<ClusterPlan> ClusterAdmin::replicate(const State& state, const ClusterWis
 }
 
 Result<ClusterPlan> ClusterAdmin::recover(const State& state, const ClusterWish& wish) {
-  const metadata::PartitionId id(wish.partition);
-  const auto partition = state.partitions.find(id);
-  if (partition == state.partitions.end())
-    return Error{ErrorCode::kNotFound, fmt::format("there is no partition {}", wish.partition),
-                 fmt::format("they are numbered from 0 to {}", state.partitions.size() - 1)};
-  const metadata::Replication& copies = partition->second.copies;
-  if (copies.leader)
-    return Error{ErrorCode::kConflict,
-                 fmt::format("partition {} is led by node '{}': nothing is lost", wish.partition,
-                             state.nodes.at(*copies.leader).name)};
-  std::vector<NodeId> running;
-  for (const NodeId node : copies.replicas)
-    if (!state.nodes.at(node).fenced) running.push_back(node);
-  const std::string candidates = fmt::format("{}", fmt::join(sorted_names(state, running), ", "));
+  // A node that has only just started has not reported its logs yet.
+  constexpr std::chrono::milliseconds kReportPause{250};
+  constexpr int kAttempts = 12;
   std::optional<NodeId> leader;
-  if (!wish.node.empty()) {
-    leader = TRY(find(state, wish.node));
-    if (std::find(running.begin(), running.end(), *leader) == running.end())
-      return Error{ErrorCode::kConflict,
-                   fmt::format("node '{}' has no replica of partition {}, or is not running",
-                               wish.node, wish.partition),
-                   "running nodes with a replica: " + (running.empty() ? "none" : candidates)};
-  } else if (running.size() == 1) {
-    leader = running.front();
-  } else if (running.empty()) {
-    return Error{
-        ErrorCode::kConflict,
-        fmt::format("no node with a replica of partition {} is running", wish.partition),
-        "start one of " + fmt::format("{}", fmt::join(sorted_names(state, copies.replicas), ", "))};
-  } else {
-    return Error{
-        ErrorCode::kConflict,
-        fmt::format("partition {} has several running replicas: {}", wish.partition, candidates),
-        "choose the new leader: `lynxdb cluster partitions --server` shows each replica's position "
-        "(log_end)"};
+  if (!wish.node.empty()) leader = TRY(find(state, wish.node));
+  auto recovery = plan_recovery(state, reports_.newest(), wish.partition, leader);
+  for (int i = 0; i < kAttempts && !recovery && recovery.error().code == ErrorCode::kUnavailable;
+       ++i) {
+    std::this_thread::sleep_for(kReportPause);
+    recovery = plan_recovery(state, reports_.newest(), wish.partition, leader);
   }
-  const metadata::Command command =
-      metadata::AcceptLoss{id, partition->second.partition_epoch, *leader};
-  ClusterPlan plan = plan_between(state, TRY(metadata::apply_command(state, command)));
-  plan.note = fmt::format("node '{}' leads partition {}: events that only others had are lost",
-                          state.nodes.at(*leader).name, wish.partition);
-  if (!wish.dry_run) TRY(metadata_.propose(command));
+  if (!recovery) return std::move(recovery).error();
+  State after = state;
+  for (const metadata::Command& command : recovery->commands)
+    after = TRY(metadata::apply_command(after, command));
+  ClusterPlan plan = plan_between(state, after);
+  plan.note = recovery->describe(wish.dry_run);
+  if (wish.dry_run) return plan;
+  for (const metadata::Command& command : recovery->commands) TRY(metadata_.propose(command));
   return plan;
 }
 

@@ -8,15 +8,17 @@
 #include "base/thread_pool.h"
 #include "cluster/liveness/cluster_metadata.h"
 #include "cluster/placement/placement.h"
+#include "instance/cluster/cluster_reports.h"
 #include "server/cluster/cluster_admin.h"
 
 namespace lynxdb::instance {
 
 class ClusterAdmin final : public server::ClusterAdmin {
  public:
-  // `metadata` must outlive it. The destructor waits for what is under way.
-  ClusterAdmin(cluster::ClusterMetadata& metadata, std::chrono::milliseconds timeout)
-      : metadata_(metadata), timeout_(timeout) {}
+  // The arguments must outlive it. The destructor waits for what is under way.
+  ClusterAdmin(cluster::ClusterMetadata& metadata, const ClusterReports& reports,
+               std::chrono::milliseconds timeout)
+      : metadata_(metadata), reports_(reports), timeout_(timeout) {}
 
   void carry_out(server::ClusterWish wish, Done done) override;
 
@@ -31,6 +33,7 @@ class ClusterAdmin final : public server::ClusterAdmin {
                                       const server::ClusterWish& wish);
 
   cluster::ClusterMetadata& metadata_;
+  const ClusterReports& reports_;
   const std::chrono::milliseconds timeout_;
   base::ThreadPool pool_{1, 16};
 };

@@ -61,13 +61,15 @@ ClusterApi::ClusterApi(const Node& node)
       monitor_(node.config.cluster.node_id, node.monitor, node.membership.metadata(),
                node.copies.replicas(), node.peers.reports(), node.certificates,
                seeds_of(node.config)),
-      admin_(node.membership.metadata(), in_ms(node.config.cluster.request_timeout)),
+      admin_(node.membership.metadata(), node.peers.reports(),
+             in_ms(node.config.cluster.request_timeout)),
       eraser_({.store = node.copies.store(),
                .metadata = node.membership.metadata(),
                .segments = node.queries.segments(),
                .clock = node.peers.clock(),
                .node_name = node.config.cluster.node_id,
-               .log = node.log.all()}) {}
+               .log = node.log.all(),
+               .check_no_salvage = std::bind_front(&Salvage::check_empty, &node.salvage)}) {}
 
 Result<std::unique_ptr<ClusterApi>> ClusterApi::start(const Node& node, std::string version,
                                                       auth::RootKeyOptions root_key,

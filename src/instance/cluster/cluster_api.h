@@ -15,6 +15,7 @@
 #include "instance/cluster/node_log.h"
 #include "instance/cluster/peers.h"
 #include "instance/cluster/queries.h"
+#include "instance/cluster/salvage.h"
 #include "instance/foreign_data.h"
 #include "instance/store_monitor.h"
 #include "instance/store_sink.h"
@@ -31,6 +32,7 @@ class ClusterApi {
     Membership& membership;
     Peers& peers;
     Copies& copies;
+    const Salvage& salvage;
     Queries& queries;
     StoreMonitor& monitor;
     const CertificateWatch& certificates;

@@ -18,6 +18,7 @@
 #include "instance/cluster/node_log.h"
 #include "instance/cluster/peers.h"
 #include "instance/cluster/queries.h"
+#include "instance/cluster/replica_recovery.h"
 #include "instance/cluster/shutdown_mark.h"
 #include "instance/cluster/slow_disk_routing.h"
 #include "instance/cluster/start_checks.h"
@@ -55,6 +56,7 @@ class Clustered final : public Instance {
   Result<> open_disk();
   Result<> open_copies(const metadata::State& state, bool accept_log_damage);
   void open_slow_disk_routing();
+  Result<> verify_logs(bool accept_log_damage);
   void join();
   Result<> fitness() const;
   std::optional<storage::Trouble> trouble() const;
@@ -75,6 +77,7 @@ class Clustered final : public Instance {
   std::unique_ptr<Peers> peers_;
   std::unique_ptr<Copies> copies_;
   std::unique_ptr<SlowDiskRouting> slow_disks_;
+  std::unique_ptr<ReplicaRecovery> recovery_;
   std::unique_ptr<Queries> queries_;
   std::unique_ptr<StoreMonitor> monitor_;
   std::unique_ptr<ClusterApi> api_;
@@ -112,11 +115,13 @@ Result<> Clustered::open(config::ServerConfig config, StartOptions start) {
   open_slow_disk_routing();
   join();
   watch_peers(start.version);
+  recovery_->start();
   api_ = TRY(ClusterApi::start({.config = config_,
                                 .objects = *objects_,
                                 .membership = *membership_,
                                 .peers = *peers_,
                                 .copies = *copies_,
+                                .salvage = recovery_->salvage(),
                                 .queries = *queries_,
                                 .monitor = *monitor_,
                                 .certificates = *certificates_,
@@ -158,11 +163,19 @@ Result<> Clustered::open_copies(const metadata::State& state, bool accept_log_da
           .problems = &log_.problems(),
           .metadata = &metadata,
           .has_metadata = [this, &metadata] { return has_lease() && !metadata.problem(); }});
-  copies_->serve_others();
+  return verify_logs(accept_log_damage);
+}
+
+Result<> Clustered::verify_logs(bool accept_log_damage) {
   life_ = TRY(
       LifeMark::begin(io::posix(), config_.data_dir,
                       {.log_was_cut = accept_log_damage,
                        .is_synced = config_.storage.wal_sync_mode == config::WalSyncMode::kFsync}));
+  recovery_ =
+      std::make_unique<ReplicaRecovery>(config_, membership_->metadata(), *copies_, *peers_, log_);
+  RestoredLogs logs = copies_->store().replicated().restored();
+  if (!recovery_->checkpoints().verify(logs, life_->lost_power())) TRY(life_->doubt());
+  copies_->serve_others(logs);
   return {};
 }
 
@@ -184,6 +197,7 @@ void Clustered::join() {
   cluster::NodeSessionOptions session;
   session.registration.log_is_whole = life_->log_is_whole();
   session.log_epoch = life_->epoch();
+  session.lost_power = life_->lost_power();
   session.registered = [this](metadata::NodeId node, metadata::NodeEpoch epoch) {
     // Without it the next life is in doubt for nothing.
     if (auto marked = life_->registered(epoch); !marked) log_.note(marked.error().message);
@@ -275,6 +289,7 @@ Result<> Clustered::stop() {
   certificates_->stop();
   if (peers_ != nullptr) peers_->stop();
   if (copies_ != nullptr) copies_->stop_requests();
+  if (recovery_ != nullptr) recovery_->stop();
   membership_->stop_watch();
   if (monitor_ != nullptr) release_lease(copies_->store(), *objects_, log_.all());
   objects_->cancel();

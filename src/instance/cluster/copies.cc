@@ -84,8 +84,8 @@ Result<> Copies::open(const metadata::State& state, bool accept_log_damage,
   return {};
 }
 
-void Copies::serve_others() {
-  replicas_->open(store_->replicated());
+void Copies::serve_others(const std::map<metadata::PartitionId, replication::Restored>& logs) {
+  replicas_->open(store_->replicated(), logs);
   membership_.metadata().set_data_handlers(leaders_.get());
 }
 

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 
@@ -34,7 +35,7 @@ class Copies {
   Result<> open(const metadata::State& state, bool accept_log_damage,
                 std::function<void(std::uint64_t, std::uint64_t)> log_read);
   // From now on the logs are kept alike, and other nodes are answered.
-  void serve_others();
+  void serve_others(const std::map<metadata::PartitionId, replication::Restored>& logs);
 
   // Answers clients whose writes wait, and ends what runs for other nodes' queries.
   void stop_requests();

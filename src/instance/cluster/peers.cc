@@ -99,8 +99,6 @@ void Peers::watch(cluster::DataCalls& calls, Watched own) {
   for (const auto end = cluster::in(kClockTimeout);
        !clock_.is_known() && std::chrono::steady_clock::now() < end;)
     std::this_thread::sleep_for(kClockLook);
-  power_loss_ =
-      std::make_unique<PowerLossRecovery>(metadata_, *reports_, log_.at(Severity::kError));
   feature_levels_ =
       std::make_unique<FeatureLevels>(metadata_, *reports_, calls, log_.at(Severity::kInfo));
   feature_levels_->await_new_cluster();
@@ -122,7 +120,6 @@ void Peers::watch_store() {
 
 void Peers::stop() {
   retention_->stop();
-  if (power_loss_ != nullptr) power_loss_->stop();
   if (feature_levels_ != nullptr) feature_levels_->stop();
   store_.stop();
   if (reports_ != nullptr) reports_->stop();

@@ -16,7 +16,6 @@
 #include "instance/cluster/cluster_clock.h"
 #include "instance/cluster/cluster_reports.h"
 #include "instance/cluster/node_log.h"
-#include "instance/cluster/power_loss.h"
 #include "instance/cluster/shared_store.h"
 #include "instance/feature_levels.h"
 
@@ -72,7 +71,6 @@ class Peers {
   std::atomic<bool> may_expire_{false};
   const std::unique_ptr<indexes::RetentionManager> retention_;
   std::unique_ptr<ClusterReports> reports_;
-  std::unique_ptr<PowerLossRecovery> power_loss_;
   std::unique_ptr<FeatureLevels> feature_levels_;
 };
 

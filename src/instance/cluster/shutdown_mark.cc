@@ -44,17 +44,27 @@ Result<LifeMark> LifeMark::begin(io::FileSystem& files, std::string directory, D
   if (state.size() < before.size()) mark.epoch_ = epoch_in(before.substr(state.size() + 1));
   const bool is_known = !state.empty() && state != kInDoubt && !doubts.log_was_cut;
   mark.is_whole_ = is_known && (state == kInOrder || state == running() || doubts.is_synced);
-  TRY(mark.write(mark.is_whole_ ? running() : kInDoubt));
+  mark.lost_power_ = is_known && !mark.is_whole_;
+  if (!mark.lost_power_) TRY(mark.write(mark.is_whole_ ? running() : kInDoubt));
   return mark;
+}
+
+Result<> LifeMark::doubt() {
+  is_whole_ = lost_power_ = false;
+  return write(kInDoubt);
 }
 
 Result<> LifeMark::registered(metadata::NodeEpoch epoch) {
   is_whole_ = true;
+  lost_power_ = false;
   epoch_ = epoch;
   return write(running());
 }
 
-Result<> LifeMark::end() { return write(is_whole_ ? kInOrder : kInDoubt); }
+Result<> LifeMark::end() {
+  if (lost_power_) return {};
+  return write(is_whole_ ? kInOrder : kInDoubt);
+}
 
 Result<> LifeMark::write(std::string_view state) {
   return io::replace_file(*files_, path_, fmt::format("{}\n{}{}\n", state, kEpoch, epoch_));

@@ -26,6 +26,10 @@ class LifeMark {
   // Nothing was lost since epoch(): the life before ended in order, or the machine has been up ever
   // since. False once: later lives doubt it, too, until registered().
   bool log_is_whole() const { return is_whole_; }
+  // The log is not whole only because the machine stopped while the node ran.
+  bool lost_power() const { return lost_power_; }
+  // The log has turned out to lack records.
+  Result<> doubt();
   // The epoch in which the node was registered last, as far as this directory knows.
   metadata::NodeEpoch epoch() const { return epoch_; }
 
@@ -42,6 +46,7 @@ class LifeMark {
   io::FileSystem* files_;
   std::string path_;
   bool is_whole_ = false;
+  bool lost_power_ = false;  // The note then stays as it is, so that later lives see it too.
   metadata::NodeEpoch epoch_ = 0;
 };
 

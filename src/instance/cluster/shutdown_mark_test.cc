@@ -51,6 +51,15 @@ TEST_F(ShutdownMark, APowerLossIsNotForgottenUntilTheClusterKnowsOfIt) {
   EXPECT_TRUE(begins_whole());
 }
 
+TEST_F(ShutdownMark, APowerLossIsToldApartFromDamageInLaterLivesToo) {
+  lose_power();
+  EXPECT_TRUE(begin().end());
+  EXPECT_TRUE(begin().lost_power());
+  EXPECT_TRUE(begin().doubt());
+  EXPECT_FALSE(begin().lost_power());
+  EXPECT_FALSE(begins_whole({.is_synced = true}));
+}
+
 TEST_F(ShutdownMark, APowerLossTakesNothingThatWasSynced) {
   lose_power();
   EXPECT_TRUE(begins_whole({.is_synced = true}));

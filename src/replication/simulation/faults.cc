@@ -40,8 +40,10 @@ void World::fault() {
   if (what < 20) {
     restart_later(node, random_.chance(70) ? 3'000 : 20'000);
   } else if (what < 25) {
+    const bool rolls_back = profile_.wipe && random_.chance(60) && may_wipe(node);
     for (Node& each : nodes_)
-      if (random_.chance(60)) restart_later(each, 8'000);
+      if (random_.chance(rolls_back ? 90 : 60)) restart_later(each, 8'000);
+    if (rolls_back) roll_back(node);
   } else if (what < 35) {
     const TimeMs pause = random_.between(0, random_.chance(70) ? 8'000 : 60'000);
     trace("{} pauses for {} ms", place + 1, pause);
@@ -66,7 +68,7 @@ void World::fault() {
   } else if (what < 93) {
     profile_.reassign&& random_.chance(70) ? reassign() : change_min_isr();
   } else if (what < 96) {
-    if (profile_.wipe && may_wipe(node)) wipe(node);
+    if (profile_.wipe && may_wipe(node)) random_.chance(50) ? wipe(node) : roll_back(node);
   } else if (what < 97) {
     rolling_restart(0);
   } else {
@@ -99,16 +101,22 @@ void World::heal_links() {
   for (auto& links : blocked_) std::fill(links.begin(), links.end(), false);
 }
 
+bool World::has_bad_disk() const {
+  return std::ranges::any_of(nodes_, [&](const Node& node) {
+    return node.is_rolled_back || meta_->nodes.at(node.id).incarnation != node.incarnation;
+  });
+}
+
 // Whoever else is eligible holds all that was committed, so that nothing is lost with this disk.
 bool World::may_wipe(const Node& node) const {
   // Two disks at once are more than two copies stand.
-  for (const Node& other : nodes_)
-    if (meta_->nodes.at(other.id).incarnation != other.incarnation) return false;
+  if (has_bad_disk()) return false;
   for (const auto& [id, row] : meta_->partitions) {
     if (!is_in(row.copies.replicas, node.id)) continue;
     const bool others = std::any_of(nodes_.begin(), nodes_.end(), [&, p = id](const Node& other) {
       const auto log = other.disk.find(p);
-      const bool eligible = is_in(row.copies.isr, other.id) || is_in(row.copies.elr, other.id);
+      const bool eligible = is_in(row.copies.isr, other.id) || is_in(row.copies.elr, other.id) ||
+                            is_in(row.copies.restarted, other.id);
       return &other != &node && eligible && log != other.disk.end() &&
              checker_.holds_all(p, log->second, row.flushed_offset);
     });
@@ -124,8 +132,30 @@ void World::wipe(Node& node) {
   ++counts_.wipes;
   restart_later(node, 5'000);
   node.disk.clear();
-  node.hints.clear();
+  node.checkpoints.clear();
+  node.old_disk.clear();
+  node.old_checkpoints.clear();
   ++node.incarnation;
+}
+
+// The node still registers its log as whole, whether or not its checkpoints contradict that.
+void World::roll_back(Node& node) {
+  trace("{} gets an older state of its disk", node.place + 1);
+  ++counts_.rollbacks;
+  restart_later(node, 5'000);
+  node.disk = node.old_disk;
+  if (random_.chance(50)) node.checkpoints = node.old_checkpoints;
+  node.is_rolled_back = true;
+}
+
+void World::note_repairs() {
+  for (Node& node : nodes_) {
+    if (!node.is_rolled_back || !node.core || node.is_new_process) continue;
+    node.is_rolled_back = std::ranges::any_of(meta_->partitions, [&](const auto& entry) {
+      const metadata::Replication& copies = entry.second.copies;
+      return is_in(copies.replicas, node.id) && !is_in(copies.isr, node.id);
+    });
+  }
 }
 
 void World::move_leader() {
@@ -142,8 +172,7 @@ void World::move_leader() {
 
 void World::change_min_isr() {
   // The lost disk may be that of the only in-sync replica, which min_isr 1 does not survive.
-  for (const Node& node : nodes_)
-    if (meta_->nodes.at(node.id).incarnation != node.incarnation) return;
+  if (has_bad_disk()) return;
   const auto min_isr = static_cast<std::uint32_t>(1 + random_.below(profile_.copies));
   trace("min_isr is set to {}", min_isr);
   LYNXDB_CHECK(apply(metadata::SetReplication{profile_.copies, min_isr}));
@@ -248,6 +277,7 @@ std::string World::describe_copies() const {
     list(" replicas", row.copies.replicas);
     list(" isr", row.copies.isr);
     list(" elr", row.copies.elr);
+    list(" restarted", row.copies.restarted);
     text += " flushed " + std::to_string(row.flushed_offset);
     for (const Node& node : nodes_) {
       const auto status = node.core ? node.core->status(id) : std::nullopt;

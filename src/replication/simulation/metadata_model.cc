@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/check.h"
+#include "replication/election.h"
 #include "replication/simulation/trace.h"
 
 namespace lynxdb::replication::simulation {
@@ -24,6 +25,7 @@ metadata::RegisterNode registration(const Node& node) {
   command.cluster_address = command.name + ":9400";
   command.http_address = command.name + ":3100";
   command.log_is_whole = true;
+  command.has_restarted = node.is_new_process;
   return command;
 }
 
@@ -75,9 +77,10 @@ void World::trace_copies(const State& before) {
   };
   for (const auto& [id, row] : meta_->partitions) {
     if (before.partitions.contains(id) && before.partitions.at(id).copies == row.copies) continue;
-    trace("partition {}: leader {} in epoch {}/{}, replicas {}, ISR {}, ELR {}", id.value(),
-          row.copies.leader.value_or(NodeId()).value(), row.leader_epoch, row.partition_epoch,
-          list(row.copies.replicas), list(row.copies.isr), list(row.copies.elr));
+    trace("partition {}: leader {} in epoch {}/{}, replicas {}, ISR {}, ELR {}, restarted {}",
+          id.value(), row.copies.leader.value_or(NodeId()).value(), row.leader_epoch,
+          row.partition_epoch, list(row.copies.replicas), list(row.copies.isr),
+          list(row.copies.elr), list(row.copies.restarted));
   }
 }
 
@@ -152,6 +155,7 @@ void World::register_node(Node& node) {
       at_node(node, 300, [this, &node] { register_node(node); });
       return;
     }
+    node.is_new_process = false;
     node.id = find_node(*answer.state, name_of_node(node))->id;
     node.epoch = answer.state->nodes.at(node.id).epoch;
     trace("{} is registered with epoch {}", node.place + 1, node.epoch);
@@ -204,6 +208,29 @@ void World::fence_silent() {
     if (!is_dead && now_ - last_heard_[node.place] <= kFenceMs) continue;
     trace("{} is fenced", node.place + 1);
     apply(metadata::FenceNode{node.id, entry.epoch});
+  }
+}
+
+// As LeaderElections does, but without patience, and its proposals may be late.
+void World::hold_elections() {
+  at(200, [this] { hold_elections(); });
+  note_repairs();
+  if (!meta_works()) return;
+  for (const auto& [id, row] : meta_->partitions) {
+    if (row.copies.leader) continue;
+    LogSummaries logs;
+    for (const NodeId replica : row.copies.replicas) {
+      const Node& node = nodes_[replica.value() - 1];
+      const metadata::NodeEntry& entry = meta_->nodes.at(replica);
+      if (!node.core || entry.fenced || entry.epoch != node.epoch) continue;
+      const auto log = node.core->status(id);
+      if (log && log->leader_epoch == row.leader_epoch)
+        logs[replica] = {log->log_end, log->known_committed, EpochHistory(log->epochs)};
+    }
+    const ElectionResult result = compare_logs(*meta_, id, logs, true);
+    if (result.outcome != ElectionResult::Outcome::kElected) continue;
+    const metadata::ElectLeaders command{{election_of(*meta_, id, logs, *result.best)}};
+    at(delay(), [this, command] { counts_.comparisons += apply(command) ? 1 : 0; });
   }
 }
 

@@ -103,6 +103,8 @@ void print(const Counts& counts) {
   line("  never sent", counts.unsent_proposals);
   line("crashes", counts.crashes);
   line("disks lost", counts.wipes);
+  line("disks rolled back", counts.rollbacks);
+  line("logs compared", counts.comparisons);
   line("truncations", counts.truncations);
   line("resets", counts.resets);
   line("flushes", counts.flushes);
@@ -130,6 +132,8 @@ TEST(ReplicationSimulation, KeepsEveryPromiseInEveryWorld) {
   EXPECT_GT(counts.forwarded_acks, 0U);
   EXPECT_GT(counts.shared_frames, 0U);
   EXPECT_GT(counts.wipes, 0U);
+  EXPECT_GT(counts.rollbacks, 0U);
+  EXPECT_GT(counts.comparisons, 0U);
   EXPECT_GT(counts.truncations, 0U);
   EXPECT_GT(counts.resets, 0U);
   EXPECT_GT(counts.stale_views, 0U);

@@ -19,6 +19,8 @@ void Counts::add(const Counts& other) {
   unsent_proposals += other.unsent_proposals;
   crashes += other.crashes;
   wipes += other.wipes;
+  rollbacks += other.rollbacks;
+  comparisons += other.comparisons;
   truncations += other.truncations;
   resets += other.resets;
   flushes += other.flushes;
@@ -57,6 +59,7 @@ World::World(const RunOptions& options)
   create_cluster();
   for (Node& node : nodes_) start(node);
   at(100, [this] { fence_silent(); });
+  at(100, [this] { hold_elections(); });
   at(profile_.write_interval, [this] { client_writes(); });
   at(profile_.read_interval, [this] { client_reads(); });
   at(3'000, [this] { fault(); });
@@ -117,8 +120,9 @@ void World::start(Node& node) {
   node.core.emplace(profile_.core);
   node.logs = node.disk;
   for (const auto& [id, log] : node.logs) {
-    const auto [hw, losses] = node.hints[id];
-    node.core->restore(id, {log.start, log.end(), log.history.entries(), hw, losses});
+    Restored restored{log.start, log.end(), log.history.entries()};
+    add_checkpoint(node.checkpoints[id], restored);
+    node.core->restore(id, restored);
   }
   node.core->tick(clock(node));
   node.registering = node.flushing = node.syncing = false;
@@ -128,6 +132,7 @@ void World::start(Node& node) {
     learn(node, meta_);
   } else {
     node.epoch = 0;
+    node.is_new_process = true;
     register_node(node);
   }
   at_node(node, 1, [this, &node] { tick(node); });
@@ -157,9 +162,10 @@ void World::crash(Node& node) {
 }
 
 void World::tick(Node& node) {
-  for (const PartitionId id : node.core->partitions()) {
-    const ReplicaStatus status = *node.core->status(id);
-    if (random_.chance(20)) node.hints[id] = {status.high_watermark, status.losses_accepted};
+  if (random_.chance(20)) node.checkpoints = node.core->checkpoints();
+  if (profile_.wipe && random_.chance(1)) {
+    node.old_disk = node.disk;
+    node.old_checkpoints = node.checkpoints;
   }
   at_node(node, 100, [this, &node] { tick(node); });
 }
@@ -197,7 +203,7 @@ void World::handle(Node& node, Ready ready) {
   for (const PartitionId id : ready.removed) {
     trace("{} drops its copy of partition {}", node.place + 1, id.value());
     node.logs.erase(id);
-    node.hints.erase(id);
+    node.checkpoints.erase(id);
     write(node, {id, 0, 0}, [id](auto& disk) { disk.erase(id); });
   }
   for (const PartitionId id : ready.quarantined)
@@ -264,11 +270,12 @@ void World::check_copies(PartitionId partition) {
     if (has_all) ++copies;
     // Its disk is lost, and it has not come back yet to say so.
     if (meta_->nodes.at(node.id).incarnation != node.incarnation) continue;
+    if (node.is_rolled_back) continue;
     const auto is_in = [&](const std::vector<NodeId>& nodes) {
       return std::find(nodes.begin(), nodes.end(), node.id) != nodes.end();
     };
     if (!has_all && checker_.truth(partition).end() > row.flushed_offset &&
-        (is_in(row.copies.isr) || is_in(row.copies.elr)))
+        (is_in(row.copies.isr) || is_in(row.copies.elr) || is_in(row.copies.restarted)))
       checker_.fail(fmt::format("I2: node {} is eligible for partition {} and lacks some of {}",
                                 node.place + 1, partition.value(),
                                 checker_.truth(partition).end()));

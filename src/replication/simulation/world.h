@@ -40,6 +40,8 @@ struct Counts {
   std::uint64_t unsent_proposals = 0;  // Replaced by newer ones.
   std::uint64_t crashes = 0;
   std::uint64_t wipes = 0;
+  std::uint64_t rollbacks = 0;    // Of a disk, without the node knowing.
+  std::uint64_t comparisons = 0;  // Elections by comparing logs.
   std::uint64_t truncations = 0;
   std::uint64_t resets = 0;
   std::uint64_t flushes = 0;
@@ -118,7 +120,13 @@ struct Node {
   };
   std::deque<Progress> progress;  // Of each of `unsynced`.
   bool syncing = false;
-  std::map<PartitionId, std::pair<Offset, std::uint32_t>> hints;
+  Checkpoints checkpoints;
+
+  // What a rollback puts back.
+  std::map<PartitionId, ModelLog> old_disk;
+  Checkpoints old_checkpoints;
+  bool is_rolled_back = false;  // Until it holds all that the metadata expects of it again.
+  bool is_new_process = false;  // It has not registered yet.
 };
 
 class World {
@@ -195,6 +203,7 @@ class World {
   void watch(Node& node);
   void learn(Node& node, const StatePtr& state);
   void fence_silent();
+  void hold_elections();
   void register_node(Node& node);
 
   // --- clients.cc --------------------------------------------------------------------------------
@@ -227,7 +236,10 @@ class World {
   void cut_links();
   void heal_links();
   void restart_later(Node& node, TimeMs delay_max);
+  bool has_bad_disk() const;
   bool may_wipe(const Node& node) const;
+  void roll_back(Node& node);
+  void note_repairs();
   void wipe(Node& node);
   void move_leader();
   void change_min_isr();

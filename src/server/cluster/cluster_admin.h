@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -16,14 +17,17 @@ struct ClusterWish {
     kDrain,        // `node` gives its copies away, and is forgotten when it stops.
     kKeep,         // `node` shall not drain any more.
     kRemove,       // Forget `node`, which does not run.
-    kRecover,      // `node` leads `partition` though it may lack events ("": the one that runs).
+    kRecover,      // `node` leads `partition` though it may lack events ("": the best log).
+    kListSalvage,  // These three are about the events that replicas have set aside.
+    kRestoreSalvage,
+    kDiscardSalvage,
     kReplication,  // Change `replication_factor`, `min_isr` or both.
   };
   Kind kind = Kind::kRebalance;
   std::string node;
-  std::uint32_t partition = 0;
-  bool force = false;    // kRemove: give up the copies that it has.
-  bool dry_run = false;  // Only say what would be done.
+  std::optional<std::uint32_t> partition{};  // Empty: all that have no leader.
+  bool force = false;                        // kRemove: give up the copies that it has.
+  bool dry_run = false;                      // Only say what would be done.
   // kReplication: 0 keeps the current value.
   std::uint32_t replication_factor = 0;
   std::uint32_t min_isr = 0;
@@ -37,9 +41,17 @@ struct PlannedMove {
   std::string leader;
 };
 
+struct SalvagedEvents {
+  std::string node;
+  std::uint32_t partition = 0;
+  std::uint64_t events = 0;
+  std::string state;  // "kept", "restoring" or "discarding".
+};
+
 struct ClusterPlan {
   std::vector<PlannedMove> moves;  // By partition; those that change.
   std::string note;                // For people: what happens next.
+  std::optional<std::vector<SalvagedEvents>> salvage{};
 };
 
 // Thread-safe.

@@ -21,6 +21,15 @@ void write_names(event::JsonWriter& out, std::string_view name,
   out.end_array();
 }
 
+void write_salvage(event::JsonWriter& out, const std::vector<SalvagedEvents>& salvage) {
+  out.name("salvage").begin_array();
+  for (const SalvagedEvents& kept : salvage) {
+    out.begin_object().member("node", kept.node).member("partition", kept.partition);
+    out.member("events", kept.events).member("state", kept.state).end_object();
+  }
+  out.end_array();
+}
+
 Response planned(const ClusterPlan& plan, bool dry_run) {
   std::string text;
   event::JsonWriter out(text);
@@ -32,7 +41,9 @@ Response planned(const ClusterPlan& plan, bool dry_run) {
     write_names(out, "to", move.to);
     out.member("leader", move.leader).end_object();
   }
-  out.end_array().end_object();
+  out.end_array();
+  if (plan.salvage) write_salvage(out, *plan.salvage);
+  out.end_object();
   Response response = data_response(text);
   response.status = dry_run ? 200 : 202;
   return response;
@@ -59,10 +70,12 @@ Result<> read_recovery(const Request& request, ClusterWish& wish) {
   }
   if (!accepts) return wanted;
   const std::string_view name = request.path_parameters.get("partition");
-  const auto [end, error] = std::from_chars(name.data(), name.data() + name.size(), wish.partition);
+  if (name == "all") return {};
+  const auto [end, error] =
+      std::from_chars(name.data(), name.data() + name.size(), wish.partition.emplace());
   if (error != std::errc() || end != name.data() + name.size())
     return Error{ErrorCode::kInvalidArgument,
-                 "a partition must be a number, not '" + std::string(name) + "'"};
+                 "a partition must be a number or 'all', not '" + std::string(name) + "'"};
   return {};
 }
 
@@ -89,7 +102,7 @@ Result<> read_replication(const Request& request, ClusterWish& wish) {
 
 Result<ClusterWish> read_wish(ClusterWish::Kind kind, const Request& request) {
   ClusterWish wish{.kind = kind, .node = std::string(request.path_parameters.get("node"))};
-  wish.dry_run = TRY(flag_parameter(request, "dry_run"));
+  wish.dry_run = kind == ClusterWish::Kind::kListSalvage || TRY(flag_parameter(request, "dry_run"));
   wish.force = TRY(flag_parameter(request, "force"));
   if (kind == ClusterWish::Kind::kDrain && TRY(flag_parameter(request, "cancel")))
     wish.kind = ClusterWish::Kind::kKeep;
@@ -129,6 +142,9 @@ void add_cluster_admin_routes(Router& router, Api& api) {
   add(Method::kPost, "/api/v1/cluster/nodes/{node}/drain", Kind::kDrain, {"dry_run", "cancel"});
   add(Method::kDelete, "/api/v1/cluster/nodes/{node}", Kind::kRemove, {"dry_run", "force"});
   add(Method::kPost, "/api/v1/cluster/partitions/{partition}/recover", Kind::kRecover, {"dry_run"});
+  add(Method::kGet, "/api/v1/cluster/salvage", Kind::kListSalvage, {});
+  add(Method::kPost, "/api/v1/cluster/salvage/restore", Kind::kRestoreSalvage, {"dry_run"});
+  add(Method::kDelete, "/api/v1/cluster/salvage", Kind::kDiscardSalvage, {"dry_run"});
 }
 
 }  // namespace lynxdb::server

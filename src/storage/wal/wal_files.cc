@@ -17,8 +17,8 @@ constexpr std::string_view kDamagedSuffix = ".damaged";
 constexpr std::uint64_t kTellBytes = std::uint64_t{1} << 20U;
 
 constexpr std::string_view kWayOut =
-    "restore the file from a backup, or start once with --accept-log-damage: this cuts the log at "
-    "the damage, keeps the rest aside in *.damaged files and loses the events in it";
+    "start once with --accept-log-damage: this cuts the log at the damage, keeps the rest aside in "
+    "*.damaged files and loses the events in it";
 
 Result<std::vector<std::string>> wal_names(io::FileSystem& files, const std::string& directory) {
   std::vector<std::string> names = TRY(files.list(directory));
@@ -216,6 +216,15 @@ void note_record(const WalWrite& record, const RecordPosition& position, LogInde
 
 std::string wal_path(const std::string& directory, std::uint64_t first_sequence) {
   return fmt::format("{}/{}{:020}", directory, kPrefix, first_sequence);
+}
+
+Result<> set_wal_aside(io::FileSystem& files, const std::string& directory) {
+  for (const std::string& name : TRY(files.list(directory))) {
+    if (name.ends_with(kDamagedSuffix)) continue;
+    const std::string path = directory + "/" + name;
+    TRY(files.rename(path, path + std::string(kDamagedSuffix)));
+  }
+  return {};
 }
 
 Result<ReplayedWal> replay_wal(io::FileSystem& files, const std::string& directory,

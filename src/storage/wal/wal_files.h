@@ -24,6 +24,9 @@ struct ReplayedWal {
 Result<ReplayedWal> replay_wal(io::FileSystem& files, const std::string& directory,
                                bool accept_damage, const Log& log, const WalVisitor& visitor);
 
+// Renames every file of the log to end in .damaged, so that it starts empty. Errors: kIo.
+Result<> set_wal_aside(io::FileSystem& files, const std::string& directory);
+
 // What a record does to the index of the log.
 void note_record(const WalWrite& record, const RecordPosition& position, LogIndex& index);
 

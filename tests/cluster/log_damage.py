@@ -1,0 +1,323 @@
+"""All nodes are killed and one node's log is damaged: no acknowledged event is lost or doubled.
+
+Run: log_damage.py BINARY [--metadata etcd] [TEST...]
+LYNXDB_DAMAGE_ROUNDS and LYNXDB_DAMAGE_SEED steer the random test.
+"""
+
+import contextlib
+import fcntl
+import itertools
+import json
+import os
+import random
+import shutil
+import signal
+import subprocess
+import time
+from collections import Counter
+from pathlib import Path
+
+from cluster import Cluster, Writers, await_true, run_tests
+
+ROUNDS = int(os.environ.get("LYNXDB_DAMAGE_ROUNDS", "200"))
+SEED = int(os.environ.get("LYNXDB_DAMAGE_SEED", "1"))
+ROUNDS_PER_CLUSTER = 10
+# A follower learns of a commit within half a second, and saves that within another.
+CHECKPOINT_SECONDS = 2
+
+
+def data_of(node):
+    return Path(node.directory, "data")
+
+
+def log_files(node):
+    return sorted(data_of(node).glob("wal/wal-*[0-9]"))
+
+
+def flip(path, position):
+    content = bytearray(path.read_bytes())
+    content[position] ^= 0x40
+    path.write_bytes(content)
+
+
+class Scene:
+    """Three nodes that flush only when told to, and the ids of the events that they acknowledged."""
+
+    def __init__(self, cluster):
+        self.cluster = cluster
+        self.nodes = cluster.nodes
+        self.acknowledged = set()
+        cluster.storage_settings.remove('flush_idle_timeout: "1s"')
+        cluster.storage_settings += ['flush_idle_timeout: "1h"', 'wal_max_segment_size: "64kb"']
+        cluster.start()
+        await_true("the newest feature level", lambda: "feature_level_newest" not in self.nodes[0].status())
+
+    @staticmethod
+    def get(node, path):
+        with contextlib.suppress(OSError):
+            status, body = node.request("GET", path, seconds=5)
+            if status == 200:
+                return json.loads(body)["data"]
+        return {}
+
+    def send(self, batches=3, node=None):
+        """Each batch has events for every partition, and is retried until it is acknowledged."""
+        node = node or self.cluster.running()[0]
+        for _ in range(batches):
+            ids = [f"e{len(self.acknowledged) + i}" for i in range(60)]
+            body = "\n".join(json.dumps({"id": one, "host": f"h{i}", "pad": "x" * 500}) for i, one in enumerate(ids))
+            headers = {"Content-Type": "application/x-ndjson", "X-LynxDB-Batch-Id": ids[0]}
+            await_true("an acknowledgement", lambda: node.request("POST", "/api/v1/ingest", body, headers)[0] == 200)
+            self.acknowledged.update(ids)
+
+    def flush(self):
+        status, body = self.cluster.running()[0].request("POST", "/api/v1/cluster/flush")
+        assert status == 200, body
+
+    def snapshot(self, node):
+        """The disk at one moment, as a snapshot of a running machine has it."""
+        target = Path(node.directory, "snapshot")
+        shutil.rmtree(target, ignore_errors=True)
+        node.signal(signal.SIGSTOP)
+        os.waitid(os.P_PID, node.process.pid, os.WSTOPPED)
+        shutil.copytree(data_of(node), target)
+        node.signal(signal.SIGCONT)
+
+    def kill_all(self):
+        running = self.cluster.running()
+        for node in running:
+            node.signal(signal.SIGKILL)
+        for node in running:
+            node.kill()
+
+    def own_epoch(self, node):
+        nodes = self.get(node, "/api/v1/cluster/status").get("nodes", [])
+        return next((each["node_epoch"] for each in nodes
+                     if each["node_id"] == node.name and each["state"] == "alive"), 0)
+
+    def await_registration(self, node, earlier_epoch=0):
+        """A node may refuse a damaged log. It then names the flag with which it starts."""
+        def is_registered():
+            if node.process.poll() is not None:
+                assert "--accept-log-damage" in "".join(node.log_text().splitlines()[-3:]), f"{node.name} ended"
+                node.process = None
+                node.start("--accept-log-damage")
+            return self.own_epoch(node) > earlier_epoch
+        await_true(f"the registration of {node.name}", is_registered)
+
+    def restart_in_order(self, order, epochs):
+        """All nodes start at once, so that the metadata has a quorum. A lease on a file that a node opens just
+        before it registers holds each back until its turn."""
+        signal.signal(signal.SIGIO, signal.SIG_IGN)
+        gates = []
+        for node in order:
+            gates.append(os.open(data_of(node) / "last-life", os.O_RDWR | os.O_CREAT))
+            fcntl.fcntl(gates[-1], fcntl.F_SETLEASE, fcntl.F_WRLCK)
+        for node in order:
+            node.start()
+        for node, gate in zip(order, gates):
+            os.close(gate)
+            self.await_registration(node, epochs[node])
+
+    def problems(self, node):
+        return {each["cause"]: each for each in self.get(node, "/api/v1/cluster/status").get("problems", [])}
+
+    def await_problem(self, node, cause):
+        return await_true(cause, lambda: self.problems(node).get(cause), 30)
+
+    def lynxdb(self, node, *words, code=0):
+        done = subprocess.run([self.cluster.binary, *words, "--server", f"http://{node.host}:{node.http_port}"],
+                              env=self.cluster.environment, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
+                              stderr=subprocess.STDOUT, text=True, timeout=90, check=False)
+        assert done.returncode == code, done
+        return done.stdout
+
+    def found(self, node):
+        return Counter(row["id"] for row in node.query("| table id"))
+
+    def check(self, what, unacknowledged=frozenset()):
+        found = self.found(self.cluster.running()[-1])
+        lost = self.acknowledged - found.keys()
+        assert not lost, f"{what}: {len(lost)} of {len(self.acknowledged)} events are lost"
+        assert max(found.values()) == 1, f"{what}: events are doubled"
+        assert found.keys() <= self.acknowledged | unacknowledged, f"{what}: unexpected events"
+
+    def await_healthy(self):
+        self.cluster.await_whole()
+        await_true("no problems", lambda: not any(map(self.problems, self.nodes)))
+
+
+# --- Damage to a stopped node
+
+
+def flip_last_record(node, rng):
+    flip(max(log_files(node), key=lambda path: (path.stat().st_size > 200, path)), -rng.randrange(1, 40))
+
+
+def flip_any_byte(node, rng):
+    path = rng.choice([path for path in [*data_of(node).glob("wal/*"), data_of(node) / "last-life",
+                                         data_of(node) / "high-watermarks"]
+                       if path.exists() and path.stat().st_size and path.suffix != ".damaged"])
+    flip(path, rng.randrange(path.stat().st_size))
+
+
+def truncate_a_file(node, rng):
+    path = rng.choice(log_files(node)[-2:])
+    os.truncate(path, rng.randrange(path.stat().st_size))
+
+
+def remove_newest_file(node, _):
+    log_files(node)[-1].unlink()
+
+
+def remove_any_file(node, rng):
+    rng.choice(sorted(data_of(node).glob("wal/*"))).unlink()
+
+
+def remove_the_log(node, _):
+    shutil.rmtree(data_of(node) / "wal")
+
+
+def put_back_the_log(node, _):
+    shutil.rmtree(data_of(node) / "wal")
+    shutil.copytree(Path(node.directory, "snapshot", "wal"), data_of(node) / "wal")
+
+
+def put_back_the_disk(node, _):
+    shutil.rmtree(data_of(node))
+    shutil.copytree(Path(node.directory, "snapshot"), data_of(node))
+
+
+DAMAGES = [put_back_the_disk, flip_last_record, remove_newest_file, remove_the_log, truncate_a_file, put_back_the_log,
+           flip_any_byte, remove_any_file]
+
+
+def damage_one_node(scene, victim, damage, order, rng, meanwhile=lambda: None):
+    epochs = {node: scene.own_epoch(node) for node in scene.nodes}
+    scene.snapshot(victim)
+    meanwhile()
+    scene.send()
+    scene.kill_all()
+    damage(victim, rng)
+    scene.restart_in_order(order, epochs)
+    scene.await_healthy()
+    return f"{damage.__name__} on {victim.name}, order {[node.number for node in order]}"
+
+
+def in_every_order(binary, damages_for):
+    rng = random.Random(SEED)
+    with Cluster(binary) as cluster:
+        scene = Scene(cluster)
+        for i, order in enumerate(itertools.permutations(cluster.nodes)):
+            for damage in damages_for(i):
+                scene.check(damage_one_node(scene, cluster.nodes[0], damage, order, rng))
+        print(f"{len(scene.acknowledged)} events")
+
+
+def keeps_all_in_every_order_of_registration(binary):
+    in_every_order(binary, lambda i: [DAMAGES[(i + 3) % 6]])
+
+
+def keeps_all_with_every_damage_in_every_order(binary):
+    in_every_order(binary, lambda _: DAMAGES)
+
+
+def keeps_all_through_random_damage(binary):
+    """Some rounds flush after the snapshot, let checkpoints catch up, or have writes in flight at the kill."""
+    for first in range(0, ROUNDS, ROUNDS_PER_CLUSTER):
+        with Cluster(binary) as cluster:
+            scene = Scene(cluster)
+            unacknowledged = set()
+            for number in range(first, min(ROUNDS, first + ROUNDS_PER_CLUSTER)):
+                rng = random.Random(f"{SEED}-{number}")
+                meanwhile = rng.choice([lambda: None, lambda: (scene.send(1), scene.flush()),
+                                        lambda: (scene.send(1), time.sleep(1))])
+                with Writers(cluster, threads=rng.choice([0, 0, 1]), seed=number + 1) as writers:
+                    what = damage_one_node(scene, rng.choice(cluster.nodes), rng.choice(DAMAGES),
+                                           rng.sample(cluster.nodes, 3), rng, meanwhile)
+                scene.acknowledged.update(writers.acknowledged)
+                unacknowledged |= writers.sent
+                scene.check(f"round {number}: {what}", unacknowledged)
+        print(f"{number + 1} rounds", flush=True)
+
+
+def waits_for_the_only_intact_replica_and_salvages_it(binary):
+    with Cluster(binary) as cluster:
+        scene = Scene(cluster)
+        behind, damaged, intact = cluster.nodes
+        scene.send()
+        scene.snapshot(damaged)
+        behind.kill()
+        before = set(scene.acknowledged)
+        scene.send()
+        only_intact = scene.acknowledged - before
+        scene.kill_all()
+        put_back_the_log(damaged, None)
+        behind.start()
+        damaged.start()
+        await_true("the reason", lambda: f"without {intact.name}, which may hold the only intact copy" in
+                   scene.problems(behind).get("replicas_awaited", {}).get("message", ""), 30)
+        assert "12 partitions would get a leader" in scene.lynxdb(behind, "cluster", "recover-partition", "all",
+                                                                  "--dry-run")
+        scene.lynxdb(behind, "cluster", "recover-partition", "all", "--accept-loss")
+        # Other events take the lost offsets, and the leaders trim their logs beyond them.
+        scene.send(6)
+        scene.flush()
+        assert scene.found(behind).keys() == scene.acknowledged - only_intact
+        erased = min(only_intact)
+        scene.lynxdb(behind, "delete", f"id={erased} OR id=e0", "--index", "main", "--now", "--yes")
+
+        intact.start()
+        await_true("all salvaged events", lambda: sum(
+            each["events"] for each in scene.get(behind, "/api/v1/cluster/salvage")["salvage"]) == len(only_intact))
+        intact.kill()
+        intact.start()
+        assert scene.await_problem(behind, "salvaged_events")["node_id"] == intact.name
+        await_true("the erasure waits", lambda: "salvaged events" in scene.lynxdb(behind, "deletes"))
+        assert "would be discarded" in scene.lynxdb(behind, "cluster", "salvage", "discard", code=2)
+        assert "the events are restored" in scene.lynxdb(behind, "cluster", "salvage", "restore")
+        scene.acknowledged -= {erased, "e0"}
+        scene.check("after the restore")
+        await_true("the receipt", lambda: '"erased"' in scene.lynxdb(behind, "deletes", "--format", "json"), 120)
+        scene.await_healthy()
+        assert not list(data_of(intact).glob("salvage/*"))
+
+
+def continues_with_two_of_three_unless_a_loss_is_known(binary):
+    with Cluster(binary) as cluster:
+        scene = Scene(cluster)
+        first, second, third = cluster.nodes
+        scene.snapshot(first)
+        scene.send()
+        scene.kill_all()
+        put_back_the_disk(first, None)
+        first.start()
+        second.start()
+        scene.await_registration(first)
+        scene.send()
+        scene.check("without the third node")
+        third.start()
+        scene.await_healthy()
+
+        scene.flush()
+        flushed = set(scene.acknowledged)
+        scene.send(1)
+        time.sleep(CHECKPOINT_SECONDS)
+        scene.kill_all()
+        for node in cluster.nodes:
+            remove_the_log(node, None)
+            node.start()
+        assert "at least 60 acknowledged events are missing" in scene.await_problem(third, "data_loss")["message"]
+        scene.lynxdb(third, "cluster", "recover-partition", "all", "--accept-loss")
+        scene.await_healthy()
+        assert scene.found(first) == Counter(flushed)
+
+
+if __name__ == "__main__":
+    run_tests({test.__name__: test for test in [
+        keeps_all_in_every_order_of_registration,
+        keeps_all_with_every_damage_in_every_order,
+        keeps_all_through_random_damage,
+        waits_for_the_only_intact_replica_and_salvages_it,
+        continues_with_two_of_three_unless_a_loss_is_known,
+    ]})
