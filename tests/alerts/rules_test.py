@@ -26,6 +26,18 @@ def follow(db, link):
     return [row for row in map(json.loads, body.splitlines()) if "__meta" not in row]
 
 
+def check_every_node_counts_the_alerts_that_were_just_listed(db):
+    define(db, "Listed", "FROM listed | stats count by host", window="1h")
+    for count in range(1, 7):
+        send(db, "listed", {"host": f"h{count}"})
+        deadline = time.monotonic() + 90
+        while len(rule(db, "Listed")["alerts"]) < count:  # Without a pause, to get ahead of the commit.
+            assert time.monotonic() < deadline
+        for _ in db.nodes:
+            preview = db.post("/api/v1/silences?dry_run=true", {"rule": "Listed", "for": "1h"})
+            assert preview["data"]["matches"] == count, (preview, count)
+
+
 def check_event_rule_reports_each_new_event_once_however_late(db):
     send(db, "oom", {"host": "a", "msg": "out of memory before the rule"})
     define(db, "Oom", 'FROM oom | search "out of memory"', by=["host"], repeat="2s")

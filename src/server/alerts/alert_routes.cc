@@ -20,7 +20,7 @@ struct RuleList {
   std::string rules{};
 };
 
-// Committed states lag behind the evaluator's, so its list is preferred.
+// Quiet ticks are not committed, so only the evaluator has the latest values and times.
 void adopt_evaluator_list(const std::vector<NodeAnswer>& answers, RuleList& list) {
   for (const NodeAnswer& answer : answers) {
     if (!answer.answer) continue;
@@ -62,9 +62,11 @@ Result<Response> AlertRoutes::list(const Request& request) {
     list = {now.evaluator, alert_problems(now, audience), rules_json(now, audience)};
     is_active = now.is_active;
   });
-  if (parts_.ask_nodes && !is_active && list.rules != "[]")
+  if (parts_.ask_nodes && !is_active && list.rules != "[]") {
     adopt_evaluator_list(parts_.ask_nodes({.verb = Inquiry::Verb::kAlerts, .owner = audience}),
                          list);
+    catch_up();  // So that this node's status and metrics, which cannot wait, agree with the list.
+  }
   std::string text;
   event::JsonWriter out(text);
   out.begin_object().member(

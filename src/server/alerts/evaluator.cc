@@ -15,6 +15,7 @@ constexpr std::chrono::milliseconds kEvaluatorIdleStep{500};
 constexpr std::chrono::seconds kQuorumCheckInterval{1};
 constexpr std::chrono::seconds kSendingLease{3};
 constexpr std::chrono::seconds kQuorumPatience{10};
+constexpr std::chrono::seconds kCommitPatience{1};
 
 std::string evaluating_node(const metadata::State& state) {
   for (const auto& [id, node] : state.nodes)
@@ -47,10 +48,26 @@ void Evaluator::stop() {
   reader_.release_view();
 }
 
-void Evaluator::inspect(bool refreshes, const std::function<void(const EvaluatorStatus&)>& read) {
+void Evaluator::inspect(bool may_block, const std::function<void(const EvaluatorStatus&)>& read) {
   const base::MutexLock lock(mutex_);
-  if (refreshes) table_.sync(parts_.metadata.state()->records);
+  const metadata::StatePtr state = parts_.metadata.state();
+  if (may_block || table_.has_rules_of(state->records)) table_.sync(state->records);
   read(status());
+  if (may_block && parts_.catch_up && table_.has_uncommitted_changes()) await_commit();
+}
+
+// A round that is already running may have begun before the change.
+void Evaluator::await_commit() {
+  const std::uint64_t round = rounds_begun_ + 1;
+  const Steady::time_point deadline = Steady::now() + kCommitPatience;
+  while (is_active_ && !is_stopped_ && rounds_ended_ < round &&
+         round_ended_.wait_until(mutex_, deadline)) {
+  }
+}
+
+void Evaluator::end_round() {
+  ++rounds_ended_;
+  round_ended_.notify_all();
 }
 
 EvaluatorStatus Evaluator::status() const {
@@ -129,9 +146,11 @@ bool Evaluator::commit() {
   RuleTable::Commit batch;
   {
     const base::MutexLock lock(mutex_);
+    ++rounds_begun_;
     if (is_active_) batch = table_.begin_commit(parts_.metadata.command_bytes_max() / 2);
     if (batch.changes.empty()) {
       commit_error_.clear();
+      end_round();
       return true;
     }
   }
@@ -142,6 +161,7 @@ bool Evaluator::commit() {
     write_history(*slot, entry);
   table_.sync(parts_.metadata.state()->records);
   ++counters_.commits;
+  end_round();
   // A conflict only means that another node was faster.
   commit_error_ = after || after.error().code == ErrorCode::kConflict ? "" : after.error().message;
   return after.has_value();

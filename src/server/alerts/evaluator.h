@@ -58,9 +58,11 @@ class Evaluator {
   explicit Evaluator(Parts parts);
   ~Evaluator();
 
-  // Calls `read` with the lock held. With `refreshes`, it first takes over the newest metadata,
-  // which may mean parsing rules.
-  void inspect(bool refreshes, const std::function<void(const EvaluatorStatus&)>& read)
+  // Calls `read` with the lock held, after loading the newest stored states.
+  // With `may_block` it also loads changed rules, and in a cluster returns only once the alerts
+  // that `read` saw are committed (or after a second), so that no other node contradicts the
+  // answer.
+  void inspect(bool may_block, const std::function<void(const EvaluatorStatus&)>& read)
       EXCLUDES(mutex_);
   RuleReader& reader() { return reader_; }
   // False for a node that was paused or cut off, until it has checked what others did meanwhile.
@@ -84,6 +86,8 @@ class Evaluator {
   std::chrono::milliseconds coordinate() EXCLUDES(mutex_);
   bool update_role() EXCLUDES(mutex_);
   bool commit() EXCLUDES(mutex_);
+  void end_round() REQUIRES(mutex_);
+  void await_commit() REQUIRES(mutex_);
   void write_history(const RuleSlot& slot, const alerts::HistoryEntry& entry) REQUIRES(mutex_);
   void send_heartbeat() REQUIRES(mutex_);
   void submit(ingest::WorkQueue& queue, const RuleSlotPtr& slot,
@@ -118,6 +122,10 @@ class Evaluator {
   bool is_query_node_ GUARDED_BY(mutex_) = true;
   bool is_stopped_ GUARDED_BY(mutex_) = false;
   std::size_t jobs_ GUARDED_BY(mutex_) = 0;
+  // Calls of commit(), including those that found nothing to store.
+  std::uint64_t rounds_begun_ GUARDED_BY(mutex_) = 0;
+  std::uint64_t rounds_ended_ GUARDED_BY(mutex_) = 0;
+  base::CondVar round_ended_;
   std::uint64_t evaluations_at_heartbeat_ GUARDED_BY(mutex_) = 0;
   // These belong to the coordinating thread. The workers start when there is first a rule to run.
   Steady::time_point quorum_seen_{};

@@ -18,9 +18,11 @@ constexpr std::int64_t kTicksBetweenReplays = 5;
 constexpr std::int64_t kClockErrorNs = 5 * alerts::kMinuteNs;
 constexpr std::size_t kUncommittedHistoryMax = 10'000;
 
-// What a failover must not lose, although it leaves no history: messages and running timers.
+// What other nodes must learn at once, although it leaves no history: messages, running timers and
+// the expiry of an event rule's alerts.
 std::vector<std::int64_t> quiet_changes(const alerts::State& state) {
-  std::vector<std::int64_t> marks = {static_cast<std::int64_t>(state.notices_made)};
+  std::vector<std::int64_t> marks = {static_cast<std::int64_t>(state.notices_made),
+                                     static_cast<std::int64_t>(state.alerts.size())};
   for (const alerts::Alert& alert : state.alerts)
     if (alert.absent_ns != 0) marks.push_back(alert.absent_ns);
   return marks;

@@ -100,6 +100,20 @@ void RuleTable::sync(const metadata::Records& records) {
       silences_.push_back(*std::move(silence));
 }
 
+bool RuleTable::has_rules_of(const metadata::Records& records) const {
+  const std::string_view kind = catalog::kAlertsKind.name;
+  return records.revision(kind) == records_.revision(kind) &&
+         catalog::query_definitions_revision(records) ==
+             catalog::query_definitions_revision(records_);
+}
+
+bool RuleTable::has_uncommitted_changes() const {
+  return std::ranges::any_of(slots_, [](const auto& entry) {
+    const RuleSlot& slot = *entry.second;
+    return slot.is_committing || slot.must_commit || !slot.history.empty();
+  });
+}
+
 void RuleTable::reset() {
   for (const auto& [key, slot] : slots_) load_state(nullptr, *slot);
   must_reload_ = true;

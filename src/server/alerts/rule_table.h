@@ -76,6 +76,10 @@ class RuleTable {
 
   // Takes over new definitions and silences, and the states that others have written.
   void sync(const metadata::Records& records);
+  // True if sync() would not have to parse any rule.
+  bool has_rules_of(const metadata::Records& records) const;
+  // True if other nodes cannot yet see the latest transition of some rule.
+  bool has_uncommitted_changes() const;
   // Forgets all uncommitted work. The next sync() reloads the states.
   void reset();
   // True if another node has replaced a state whose notices were on offer here. They may be
