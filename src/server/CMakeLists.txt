@@ -36,7 +36,7 @@ lynxdb_module(server
 
 lynxdb_test(server_api_test
   SOURCES ../ingest/testing/memory_sink.cc testing/memory_store.cc routes/es_routes_test.cc routes/http_guide_test.cc routes/ingest_routes_test.cc
-          routes/query_routes_test.cc routes/readiness_test.cc starting_test.cc auth/gate_test.cc auth/people_test.cc auth/restricted_view_test.cc
+          routes/query_routes_test.cc routes/readiness_test.cc server_test.cc starting_test.cc auth/gate_test.cc auth/people_test.cc auth/restricted_view_test.cc
           routes/auth_routes_test.cc routes/live_routes_test.cc routes/openapi_route_test.cc
           definitions/definition_routes_test.cc
           routes/page_routes_test.cc routes/search_routes_test.cc ui/page_test.cc

@@ -211,7 +211,11 @@ class RunningServer final : public Server {
   ~RunningServer() override { stop(std::chrono::nanoseconds(0)); }
 
   SocketDoors& socket_doors() { return socket_doors_; }
-  DeleteApi& deletes() { return *deletes_; }
+  // These services call into others, so their threads begin after the constructor's wiring.
+  void start_services() {
+    evaluator_.start();
+    deletes_->start();
+  }
 
   std::uint16_t port() const override { return listener_->port(); }
   const Router& router() const override { return listener_->front().router(); }
@@ -332,7 +336,7 @@ Result<std::unique_ptr<Server>> Server::start(const config::ServerConfig& config
   auto server =
       std::make_unique<RunningServer>(config, parts, std::move(info), std::move(listener));
   TRY(server->socket_doors().open(config, door.connection_limit()));
-  server->deletes().start();
+  server->start_services();
   door.open();
   return std::unique_ptr<Server>(std::move(server));
 }

@@ -26,11 +26,13 @@ std::string evaluating_node(const metadata::State& state) {
 }  // namespace
 
 Evaluator::Evaluator(Parts parts)
-    : parts_(std::move(parts)), reader_(parts_.queries, parts_.audit, parts_.clock) {
-  thread_.start([this] { return coordinate(); });
-}
+    : parts_(std::move(parts)), reader_(parts_.queries, parts_.audit, parts_.clock) {}
 
 Evaluator::~Evaluator() { stop(); }
+
+void Evaluator::start() {
+  thread_.start([this] { return coordinate(); });
+}
 
 void Evaluator::stop() {
   {

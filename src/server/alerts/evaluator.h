@@ -58,6 +58,9 @@ class Evaluator {
   explicit Evaluator(Parts parts);
   ~Evaluator();
 
+  // Call it once, after the query service is fully configured.
+  void start();
+
   // Calls `read` with the lock held, after loading the newest stored states.
   // With `may_block` it also loads changed rules, and in a cluster returns only once the alerts
   // that `read` saw are committed (or after a second), so that no other node contradicts the
