@@ -87,7 +87,10 @@ EvaluatorStatus Evaluator::status() const {
 }
 
 std::chrono::milliseconds Evaluator::coordinate() {
-  if (!update_role()) return kEvaluatorIdleStep;
+  if (!update_role()) {
+    reader_.release_view();  // Or it would hold back erasures and garbage collection for ever.
+    return kEvaluatorIdleStep;
+  }
   if (workers_ == nullptr) {
     history_ = std::make_unique<auth::AuditLog>(parts_.sink, parts_.clock, parts_.node_name,
                                                 parts_.log, auth::kAlertsIndex);
