@@ -38,9 +38,7 @@ void describe(const Rule& rule, const Row& row, Alert& alert) {
                                                alert.value == "1" ? "" : "s", rule.limit);
     return;
   }
-  alert.annotations = {{"summary", default_summary(rule, alert)}};
-  for (const auto& [name, text] : rule.annotations)
-    alert.annotations[name] = render(text, alert.labels, row.columns, alert.value);
+  annotate(rule, row.columns, alert);
 }
 
 // Pairs each row with its alert, which is created if there is room. Existing alerts keep their
@@ -231,6 +229,12 @@ void retire(const Step& step) {
   state.alerts.clear();
   state.stale_ticks.clear();
   state.replaying.clear();
+}
+
+void annotate(const Rule& rule, const Labels& columns, Alert& alert) {
+  alert.annotations = {{"summary", default_summary(rule, alert)}};
+  for (const auto& [name, text] : rule.annotations)
+    alert.annotations[name] = render(text, alert.labels, columns, alert.value);
 }
 
 Alert broken_alert(const Rule& rule, const State& state) {

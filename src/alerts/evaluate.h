@@ -57,6 +57,9 @@ void apply_failure(const Step& step, const std::string& error);
 // Ends all alerts of a rule that was deleted or changed its type. Needs only the rule's name.
 void retire(const Step& step);
 
+// Renders the annotations from the alert's labels and value, and the columns of its row.
+void annotate(const Rule& rule, const Labels& columns, Alert& alert);
+
 // What receivers are told while the rule keeps failing.
 Alert broken_alert(const Rule& rule, const State& state);
 

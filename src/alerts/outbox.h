@@ -1,8 +1,8 @@
 // The messages of a rule that wait for delivery.
 //
 // Only a receiver's oldest notice is ever sent, and only after it was committed as the oldest. That
-// one never changes, so a repeat after a failover has the same id and the same counts. Later ones
-// cannot have been sent, which makes it safe to merge them when a receiver falls behind.
+// one changes only by redaction, so a repeat after a failover has the same id and the same counts.
+// Later ones cannot have been sent, which makes it safe to merge them when a receiver falls behind.
 #pragma once
 
 #include <cstddef>

@@ -38,15 +38,6 @@ Row totals_of(const EventBatch& batch, std::size_t row, std::int64_t default_ns)
           .times = {time("_first"), time("_last")}};
 }
 
-std::set<std::string> template_columns(const Rule& rule) {
-  std::set<std::string> names;
-  for (const auto* templates : {&rule.labels, &rule.annotations})
-    for (const auto& [name, text] : *templates)
-      for (const Template::Part& part : text.parts)
-        if (part.source == Template::Part::Source::kRow) names.insert(part.text);
-  return names;
-}
-
 std::string first_number(const Rule& rule, const EventBatch& batch, std::size_t row) {
   for (const std::size_t at : event::print_order(batch)) {
     const event::Field& field = batch.fields()[at];
@@ -116,6 +107,15 @@ std::string bin_by_tick(const Rule& rule) {
 
 }  // namespace
 
+std::set<std::string> template_columns(const Rule& rule) {
+  std::set<std::string> names;
+  for (const auto* templates : {&rule.labels, &rule.annotations})
+    for (const auto& [name, text] : *templates)
+      for (const Template::Part& part : text.parts)
+        if (part.source == Template::Part::Source::kRow) names.insert(part.text);
+  return names;
+}
+
 Result<> Runner::run(const Scan& scan, const RowVisitor& visit) const {
   auto parsed = query::parse_query(scan.text, parsing);
   if (const auto* errors = std::get_if<std::vector<spl2::ParseError>>(&parsed))
@@ -151,6 +151,14 @@ Result<Rows> read_matches(const Runner& runner, const Rule& rule, std::int64_t t
                   .now_ns = tick_ns,
                   .log = std::move(log)},
                  [&](const EventBatch& batch, std::size_t row) { rows.add(batch, row, tick_ns); }));
+  return rows.take();
+}
+
+Result<Rows> read_matches_between(const Runner& runner, const Rule& rule, std::int64_t from_ns,
+                                  std::int64_t to_ns, const std::set<Labels>& known) {
+  RowCollector rows(rule, known);
+  TRY(runner.run({rule.query.inputs + match_totals(rule, {}), to_ns, from_ns, to_ns},
+                 [&](const EventBatch& batch, std::size_t row) { rows.add(batch, row, to_ns); }));
   return rows.take();
 }
 

@@ -35,11 +35,16 @@ struct Runner {
   Result<> run(const Scan& scan, const RowVisitor& visit) const;
 };
 
-// Both keep the rows of `known` alerts and `limit` others, and count the rest as overflow.
+// The columns that the rule's templates take from `$row`.
+std::set<std::string> template_columns(const Rule& rule);
+
+// These three keep the rows of `known` alerts and `limit` others, and count the rest as overflow.
 Result<Rows> read_window(const Runner& runner, const Rule& rule, std::int64_t tick_ns,
                          const std::set<Labels>& known);
 Result<Rows> read_matches(const Runner& runner, const Rule& rule, std::int64_t tick_ns,
                           query::LogWindow log, const std::set<Labels>& known);
+Result<Rows> read_matches_between(const Runner& runner, const Rule& rule, std::int64_t from_ns,
+                                  std::int64_t to_ns, const std::set<Labels>& known);
 
 // An event rule's matches in a time range, by the tick that follows their timestamps.
 // Keeps the newest ticks if there are more than `rows_max` rows, and then sets `is_truncated`.

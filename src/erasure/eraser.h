@@ -39,6 +39,8 @@ struct EraserParts {
 struct EraserHooks {
   // Discards stored results that may show deleted events. Called before each cleanup step.
   std::function<void()> withdraw_results;
+  // Fails with the reason while alert states or queued messages may quote erased events.
+  std::function<Result<>()> check_alerts;
   std::function<Result<>()> flush;  // The whole cluster.
   std::function<void(const metadata::Delete&)> on_finished;
 };

@@ -44,6 +44,8 @@ Result<> NodeCleanup::clean(Round& round) {
   TRY(purge_log(round));
   // Only now: until the log is purged, its records may still be moved there.
   TRY(parts_.check_no_salvage());
+  // Before the history is forgotten, which has the earlier alert states.
+  TRY(hooks_.check_alerts());
   clear_caches();
   if (!round.forgets_history) return {};
   return parts_.metadata.forget_history(metadata::History::kOwn);

@@ -61,6 +61,11 @@ void Dispatcher::drop_all() {
   if (heartbeat_ != nullptr) heartbeat_->forget_error();
 }
 
+bool Dispatcher::is_dropping() const {
+  return std::ranges::any_of(all_queues(),
+                             [](const auto& entry) { return entry.second->is_dropping(); });
+}
+
 void Dispatcher::heartbeat() {
   const base::MutexLock lock(mutex_);
   if (heartbeat_ != nullptr) heartbeat_->beat();

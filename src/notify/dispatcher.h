@@ -84,9 +84,11 @@ class Dispatcher {
   void set_firing(const std::vector<std::string>& receivers, const Message& firing)
       EXCLUDES(mutex_);
 
-  // For a node that stops evaluating: forgets queued messages and firing sets, and interrupts
-  // requests. Their `done` is not called, though one that has already begun may still be running.
+  // Forgets queued messages and firing sets, and interrupts requests. Their `done` is not called,
+  // though one that has already begun may still be running.
   void drop_all() EXCLUDES(mutex_);
+  // True until the requests that drop_all() interrupted have ended.
+  bool is_dropping() const EXCLUDES(mutex_);
 
   // Requests alerts.heartbeat_url in the background, if it is set. Call it after each successful
   // round; calls within ten seconds of the last request are skipped.

@@ -170,6 +170,25 @@ TEST_F(DispatcherTest, DroppingInterruptsTheRequestAndReportsNothing) {
   EXPECT_THAT(sent_ids(), ElementsAre("a", "c", "a"));
 }
 
+TEST_F(DispatcherTest, DroppingIsFinishedOnlyWhenTheCurrentWorkHasEnded) {
+  std::atomic<bool> is_held{false};
+  std::atomic<bool> is_released{false};
+  options_.may_send = [&] {
+    is_held = true;
+    return eventually([&] { return is_released.load(); });
+  };
+  start();
+  dispatcher_->drop_all();
+  EXPECT_TRUE(eventually([&] { return !dispatcher_->is_dropping(); }));
+  queue({"a"});
+  ASSERT_TRUE(eventually([&] { return is_held.load(); }));
+  dispatcher_->drop_all();
+  EXPECT_TRUE(dispatcher_->is_dropping());
+  is_released = true;
+  EXPECT_TRUE(eventually([&] { return !dispatcher_->is_dropping(); }));
+  dispatcher_->stop();
+}
+
 TEST_F(DispatcherTest, AReloadKeepsTheQueueOfARepairedReceiverAndFailsThatOfARemovedOne) {
   options_.backoff_min = options_.backoff_max = 10min;
   server_.answer({"500 Broken"});

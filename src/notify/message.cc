@@ -111,6 +111,8 @@ std::size_t size_bytes(const Message& message) {
 }
 
 std::string identity(const Message& message, const Alert& alert) {
+  if (const auto kept = alert.labels.find("_fingerprint"); kept != alert.labels.end())
+    return kept->second;
   // 0xff never occurs in UTF-8.
   std::string key = absl::StrCat(message.group, "\xff", message.rule);
   for (const auto& [name, value] : alert.labels) absl::StrAppend(&key, "\xff", name, "\xff", value);

@@ -16,7 +16,8 @@ Message normalized(Message message, std::int64_t now_ns);
 // Roughly the memory that it takes.
 std::size_t size_bytes(const Message& message);
 
-// The same for an alert when it fires and when it resolves.
+// The same for an alert when it fires and when it resolves. The label `_fingerprint` overrides it,
+// for alerts whose other labels were redacted in between.
 std::string identity(const Message& message, const Alert& alert);
 
 // The value of a label or an annotation, or "".

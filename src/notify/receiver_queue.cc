@@ -96,6 +96,11 @@ void ReceiverQueue::drop_all() {
   is_gone_ = false;
 }
 
+bool ReceiverQueue::is_dropping() const {
+  const base::MutexLock lock(mutex_);
+  return is_working_ && is_dropped_;
+}
+
 Outcome ReceiverQueue::test(const Message& message) {
   TargetPtr target;
   {
@@ -158,15 +163,18 @@ std::optional<ReceiverQueue::Work> ReceiverQueue::wait_for_work() {
   const base::MutexLock lock(mutex_);
   while (!is_stopping_) {
     is_dropped_ = false;
+    is_working_ = true;
     const Time now = steady_clock::now();
     if (now >= next_resend_) {
       if (!firing_.empty()) return Work{target_, nullptr};
       next_resend_ = now + options_.resend_interval;
     }
     if (!entries_.empty() && now >= next_attempt_) return Work{target_, entries_.front()};
+    is_working_ = false;
     changed_.wait_until(mutex_,
                         entries_.empty() ? next_resend_ : std::min(next_resend_, next_attempt_));
   }
+  is_working_ = false;
   return std::nullopt;
 }
 

@@ -31,6 +31,7 @@ class ReceiverQueue {
   Result<> push(Message message, Done done) EXCLUDES(mutex_);
   void set_firing(const Message& firing, bool is_addressed) EXCLUDES(mutex_);
   void drop_all() EXCLUDES(mutex_);
+  bool is_dropping() const EXCLUDES(mutex_);
   Outcome test(const Message& message) EXCLUDES(mutex_);
   ReceiverStatus status() const EXCLUDES(mutex_);
 
@@ -87,6 +88,7 @@ class ReceiverQueue {
   FiringSets firing_ GUARDED_BY(mutex_);
   Time next_attempt_ GUARDED_BY(mutex_);
   Time next_resend_ GUARDED_BY(mutex_);
+  bool is_working_ GUARDED_BY(mutex_) = false;  // The thread is outside wait_for_work().
   bool is_gone_ GUARDED_BY(mutex_) = false;
   ReceiverStatus status_ GUARDED_BY(mutex_);
   std::thread thread_;

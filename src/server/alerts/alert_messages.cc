@@ -7,6 +7,7 @@
 
 #include "base/hash.h"
 #include "event/value.h"
+#include "notify/normalize.h"
 
 namespace lynxdb::server {
 namespace {
@@ -83,6 +84,11 @@ notify::Message message_of(const RuleSlot& slot, const alerts::Notice& notice,
   }
   message.link = search_link(base_url, rule.query.text, from_ns, to_ns);
   return message;
+}
+
+std::string fingerprint_of(const RuleSlot& slot, const alerts::Alert& alert) {
+  const notify::Message message = notify::normalized(message_of(slot, {.alerts = {alert}}, ""), 0);
+  return notify::identity(message, message.alerts.front());
 }
 
 notify::Message firing_set_of(const RuleSlot& slot, const std::string& base_url) {

@@ -12,6 +12,9 @@ namespace lynxdb::server {
 notify::Message message_of(const RuleSlot& slot, const alerts::Notice& notice,
                            const std::string& base_url);
 
+// What webhooks and PagerDuty know the alert by.
+std::string fingerprint_of(const RuleSlot& slot, const alerts::Alert& alert);
+
 // The alerts that receivers know to be firing, for those that need reminders.
 notify::Message firing_set_of(const RuleSlot& slot, const std::string& base_url);
 

@@ -17,12 +17,6 @@ constexpr std::chrono::seconds kSendingLease{3};
 constexpr std::chrono::seconds kQuorumPatience{10};
 constexpr std::chrono::seconds kCommitPatience{1};
 
-std::string evaluating_node(const metadata::State& state) {
-  for (const auto& [id, node] : state.nodes)
-    if (!node.fenced && node.has(metadata::Role::kQuery)) return node.name;
-  return {};
-}
-
 }  // namespace
 
 Evaluator::Evaluator(Parts parts)
@@ -86,6 +80,13 @@ EvaluatorStatus Evaluator::status() const {
   return status;
 }
 
+std::string Evaluator::chosen_node(const metadata::State& state) const {
+  if (!parts_.catch_up) return parts_.node_name;
+  for (const auto& [id, node] : state.nodes)
+    if (!node.fenced && node.has(metadata::Role::kQuery)) return node.name;
+  return {};
+}
+
 std::chrono::milliseconds Evaluator::coordinate() {
   if (!update_role()) {
     reader_.release_view();  // Or it would hold back erasures and garbage collection for ever.
@@ -97,11 +98,13 @@ std::chrono::milliseconds Evaluator::coordinate() {
     workers_ = std::make_unique<Workers>();
   }
   const bool is_committed = commit();
+  record_redaction();
   bool is_idle = false;
   {
     const base::MutexLock lock(mutex_);
     is_idle = jobs_ == 0;
     for (const auto& [key, slot] : table_.slots()) {
+      if (schedule_redaction(slot)) continue;
       if (!is_paused_) offer_notices(slot);
       schedule(slot);
     }
@@ -115,7 +118,7 @@ std::chrono::milliseconds Evaluator::coordinate() {
 // A node that is cut off cannot learn that it was replaced, so it gives up by itself.
 bool Evaluator::update_role() {
   const metadata::StatePtr state = parts_.metadata.state();
-  const std::string chosen = parts_.catch_up ? evaluating_node(*state) : parts_.node_name;
+  const std::string chosen = chosen_node(*state);
   const bool has_rules =
       state->records.revision(alerts::kStateKind) != 0 || !state->records.list("alerts").empty();
   const bool is_chosen = has_rules && chosen == parts_.node_name;
@@ -130,7 +133,8 @@ bool Evaluator::update_role() {
   const metadata::NodeEntry* own = metadata::find_node(*state, parts_.node_name);
   is_query_node_ = own == nullptr || own->has(metadata::Role::kQuery);
   is_paused_ = backup::is_expiry_paused(*state);
-  if (is_active != is_active_) {
+  const bool has_new_role = is_active != is_active_;
+  if (has_new_role) {
     table_.reset();
     if (!is_active) parts_.dispatcher.drop_all();
     if (parts_.catch_up)
@@ -143,12 +147,14 @@ bool Evaluator::update_role() {
   is_active_ = is_active;
   table_.sync(parts_.metadata.state()->records);
   if (table_.withdraw_superseded_offers()) parts_.dispatcher.drop_all();
+  if (is_active) follow_deletes(*state, has_new_role);
   if (is_active) send_until_ = quorum_seen_ + kSendingLease;
   return is_active;
 }
 
 bool Evaluator::commit() {
   RuleTable::Commit batch;
+  std::vector<metadata::RecordChange> changes;
   {
     const base::MutexLock lock(mutex_);
     ++rounds_begun_;
@@ -158,8 +164,12 @@ bool Evaluator::commit() {
       end_round();
       return true;
     }
+    changes = batch.changes;
+    // A node that was paused must not store texts that its successor has redacted meanwhile.
+    changes.push_back(check_redaction_revision(deletes_.record_revision));
   }
-  const Result<metadata::StatePtr> after = metadata::change_records(parts_.metadata, batch.changes);
+  const Result<metadata::StatePtr> after =
+      metadata::change_records(parts_.metadata, std::move(changes));
   const base::MutexLock lock(mutex_);
   for (const auto& [slot, entry] :
        table_.end_commit(std::move(batch), after ? &(*after)->records : nullptr))
@@ -202,8 +212,9 @@ void Evaluator::send_heartbeat() {
 void Evaluator::submit(ingest::WorkQueue& queue, const RuleSlotPtr& slot,
                        std::function<void(const Job&)> work) {
   ++jobs_;
-  LYNXDB_CHECK(queue.try_submit(
-      [this, job = Job{slot, slot->rule, slot->generation}, work = std::move(work)] {
+  LYNXDB_CHECK(
+      queue.try_submit([this, job = Job{slot, slot->rule, slot->generation, slot->offer_epoch},
+                        work = std::move(work)] {
         work(job);
         const base::MutexLock lock(mutex_);
         --jobs_;

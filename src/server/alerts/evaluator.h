@@ -8,12 +8,14 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <set>
 #include <string>
 
 #include "auth/audit_log.h"
 #include "base/periodic_thread.h"
 #include "metadata/metadata_store.h"
 #include "notify/dispatcher.h"
+#include "server/alerts/redaction_record.h"
 #include "server/alerts/rule_reader.h"
 #include "server/alerts/rule_table.h"
 
@@ -71,6 +73,10 @@ class Evaluator {
   // False for a node that was paused or cut off, until it has checked what others did meanwhile.
   bool may_send() const { return !parts_.catch_up || Steady::now() < send_until_.load(); }
 
+  // Succeeds once this node will send nothing that quotes the events of the deletes being erased,
+  // and no stored state does. Errors: kUnavailable, saying what is left to do.
+  Result<> check_redacted() const EXCLUDES(mutex_);
+
   // Also stops the dispatcher, whose callbacks come here. Idempotent.
   void stop() EXCLUDES(mutex_);
 
@@ -82,10 +88,22 @@ class Evaluator {
     RuleSlotPtr slot;
     RulePtr rule;
     std::uint64_t generation = 0;
+    std::uint64_t offer_epoch = 0;
     Steady::time_point queued = Steady::now();
   };
 
+  // The deletes that this node has acted on since it became the evaluator.
+  struct SeenDeletes {
+    DeleteIds hiding{};
+    DeleteIds redacted{};  // Or being redacted.
+    std::uint64_t revision = 0;
+    std::uint64_t record_revision = 0;  // See redaction_record.h.
+    std::string record_error{};
+    Steady::time_point began{};
+  };
+
   // evaluator.cc: the coordinating thread.
+  std::string chosen_node(const metadata::State& state) const;
   std::chrono::milliseconds coordinate() EXCLUDES(mutex_);
   bool update_role() EXCLUDES(mutex_);
   bool commit() EXCLUDES(mutex_);
@@ -112,12 +130,20 @@ class Evaluator {
   void finish_delivery(RuleSlot& slot, const std::string& id, const notify::Outcome& outcome)
       REQUIRES(mutex_);
 
+  // evaluator_redaction.cc
+  void follow_deletes(const metadata::State& state, bool has_taken_over) REQUIRES(mutex_);
+  // True while the slot has to wait for its redaction.
+  bool schedule_redaction(const RuleSlotPtr& slot) REQUIRES(mutex_);
+  void redact(const Job& job, const std::set<alerts::Evidence>& wanted) EXCLUDES(mutex_);
+  void record_redaction() EXCLUDES(mutex_);
+
   const Parts parts_;
   RuleReader reader_;
   std::atomic<Steady::time_point> send_until_{};
   mutable base::Mutex mutex_;
   RuleTable table_ GUARDED_BY(mutex_);
   EvaluatorCounters counters_ GUARDED_BY(mutex_);
+  SeenDeletes deletes_ GUARDED_BY(mutex_);
   std::string evaluator_ GUARDED_BY(mutex_);
   std::string commit_error_ GUARDED_BY(mutex_);
   bool is_active_ GUARDED_BY(mutex_) = false;
@@ -144,6 +170,7 @@ struct Evaluator::Workers {
   ingest::WorkQueue quick{2, kWaitingMax};
   ingest::WorkQueue slow{2, kWaitingMax};
   ingest::WorkQueue replays{1, kWaitingMax};
+  ingest::WorkQueue redactions{2, kWaitingMax};
   ingest::WorkQueue deliveries{1, kWaitingMax};
 };
 

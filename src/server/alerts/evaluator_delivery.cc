@@ -67,7 +67,9 @@ void Evaluator::deliver(const Job& job, const alerts::Notice& notice, notify::Me
   const Result<> sampled = wants_samples ? read() : Result<>();
   const base::MutexLock lock(mutex_);
   RuleSlot& slot = *job.slot;
-  if (is_stopped_ || !is_active_ || !slot.sendable.contains(notice.id)) return;
+  if (is_stopped_ || !is_active_ || slot.offer_epoch != job.offer_epoch ||
+      !slot.sendable.contains(notice.id))
+    return;
   if (!sampled)
     parts_.log(base::Severity::kWarning,
                "alerts: no samples for " + state_name(*job.rule) + ": " + sampled.error().message);

@@ -16,6 +16,13 @@ std::set<std::string> sendable_ids(const alerts::State& state) {
   return ids;
 }
 
+void withdraw_offers(RuleSlot& slot) {
+  ++slot.offer_epoch;
+  slot.offered.clear();
+  slot.samples.clear();
+  slot.has_new_firing_set = true;
+}
+
 // An unreadable state counts as none: the rule starts again rather than staying silent.
 void load_state(const metadata::Record* record, RuleSlot& slot) {
   slot.state.reset();
@@ -29,8 +36,7 @@ void load_state(const metadata::Record* record, RuleSlot& slot) {
   slot.committed_tick_ns = slot.state ? slot.state->tick_ns : 0;
   slot.commit_error.clear();
   slot.sendable = slot.state ? sendable_ids(*slot.state) : std::set<std::string>();
-  slot.offered.clear();
-  slot.has_new_firing_set = true;
+  withdraw_offers(slot);
 }
 
 bool is_finished(const RuleSlot& slot) {
@@ -40,6 +46,7 @@ bool is_finished(const RuleSlot& slot) {
 }
 
 bool is_commit_due(const RuleSlot& slot) {
+  if (slot.redaction == RedactionStep::kDue) return false;
   if (is_finished(slot)) return slot.revision != 0;
   return slot.state && (slot.must_commit || !slot.history.empty() ||
                         slot.state->tick_ns - slot.committed_tick_ns >= slot.checkpoint_ns());
@@ -74,6 +81,14 @@ RuleTable::Commit without_refused(RuleTable::Commit all, metadata::Records recor
 }
 
 }  // namespace
+
+RuleSlot undefined_slot(const RuleTable::Key& key) {
+  const std::size_t slash = key.first.find('/');
+  alerts::Rule names{.group = key.first.substr(0, slash), .name = key.first.substr(slash + 1)};
+  return {.audience = key.second,
+          .rule = std::make_shared<alerts::Rule>(std::move(names)),
+          .is_deleted = true};
+}
 
 std::int64_t RuleSlot::checkpoint_ns() const {
   constexpr std::int64_t kTicksMax = 30;
@@ -115,8 +130,27 @@ bool RuleTable::has_uncommitted_changes() const {
 }
 
 void RuleTable::reset() {
-  for (const auto& [key, slot] : slots_) load_state(nullptr, *slot);
+  for (const auto& [key, slot] : slots_) {
+    load_state(nullptr, *slot);
+    slot->redaction = RedactionStep::kNone;
+  }
   must_reload_ = true;
+  end_redaction();
+}
+
+void RuleTable::begin_redaction(alerts::Redaction redaction) {
+  redaction_ = std::max(redaction_, redaction);
+  for (const auto& [key, slot] : slots_) {
+    ++slot->generation;  // A running query may still see the events.
+    slot->redaction = RedactionStep::kDue;
+    withdraw_offers(*slot);
+  }
+}
+
+const RuleSlot* RuleTable::unredacted_slot() const {
+  for (const auto& [key, slot] : slots_)
+    if (slot->redaction != RedactionStep::kNone) return slot.get();
+  return nullptr;
 }
 
 bool RuleTable::withdraw_superseded_offers() {
@@ -130,13 +164,7 @@ bool RuleTable::withdraw_superseded_offers() {
 
 RuleSlot& RuleTable::slot_for(const Key& key) {
   RuleSlotPtr& slot = slots_[key];
-  if (slot != nullptr) return *slot;
-  const std::size_t slash = key.first.find('/');
-  alerts::Rule names{.group = key.first.substr(0, slash), .name = key.first.substr(slash + 1)};
-  slot =
-      std::make_shared<RuleSlot>(RuleSlot{.audience = key.second,
-                                          .rule = std::make_shared<alerts::Rule>(std::move(names)),
-                                          .is_deleted = true});
+  if (slot == nullptr) slot = std::make_shared<RuleSlot>(undefined_slot(key));
   return *slot;
 }
 
@@ -205,6 +233,7 @@ void RuleTable::sync_states() {
     if (slot->is_committing || slot->revision == (record ? record->revision : 0)) continue;
     if (!slot->offered.empty()) has_superseded_offers_ = true;
     load_state(record.get(), *slot);
+    if (redaction_ == alerts::Redaction::kEverything) slot->redaction = RedactionStep::kDue;
   }
   std::erase_if(slots_, [&](const auto& entry) {
     const RuleSlot& slot = *entry.second;
@@ -256,6 +285,7 @@ std::vector<std::pair<RuleSlotPtr, alerts::HistoryEntry>> RuleTable::end_commit(
     // If another node has written since, the revision stays stale and sync() reloads the state.
     if (record == nullptr || record->body == written.body)
       slot.revision = record ? record->revision : 0;
+    slot.redaction = RedactionStep::kNone;
     slot.committed_tick_ns = part.tick_ns;
     slot.commit_error.clear();
     slot.sendable = std::move(part.sendable);

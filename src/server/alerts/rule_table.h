@@ -15,12 +15,16 @@
 #include <vector>
 
 #include "alerts/evaluate.h"
+#include "alerts/redact.h"
 #include "base/clock.h"
 #include "metadata/records.h"
 
 namespace lynxdb::server {
 
 using RulePtr = std::shared_ptr<const alerts::Rule>;
+
+// While a redaction is due, the rule is not evaluated, and its state is neither committed nor sent.
+enum class RedactionStep : std::uint8_t { kNone, kDue, kUncommitted };
 
 struct RuleSlot {
   std::string audience{};
@@ -43,13 +47,19 @@ struct RuleSlot {
   bool has_new_firing_set = false;
   std::map<alerts::Labels, std::vector<std::string>> samples{};  // Of firing alerts, as last sent.
 
+  RedactionStep redaction = RedactionStep::kNone;
+  // Changes when the state is reloaded or redacted, which voids messages that were made from it.
+  std::uint64_t offer_epoch = 0;
+
   bool is_evaluating = false;
+  bool is_redacting = false;
   bool is_replaying = false;
   bool is_slow = false;
   bool is_behind = false;  // An event rule has more of the log to read.
   std::int64_t failed_tick_ns = 0;
   base::Clock::Monotonic retry_at{};
   base::Clock::Monotonic replay_at{};
+  base::Clock::Monotonic redact_at{};
   base::Clock::Monotonic offer_at{};  // After a receiver's queue was full.
 
   // A state without changes is still committed this often, to bound the work after a failover.
@@ -86,6 +96,14 @@ class RuleTable {
   // outdated, so all offers are withdrawn, and the caller must empty the dispatcher.
   bool withdraw_superseded_offers();
 
+  // Makes every slot due for redaction, and withdraws all offers: the caller must empty the
+  // dispatcher. kEverything stays in force until end_redaction(), also for states loaded meanwhile.
+  void begin_redaction(alerts::Redaction redaction);
+  void end_redaction() { redaction_ = alerts::Redaction::kAnnotations; }
+  alerts::Redaction redaction() const { return redaction_; }
+  // One whose redacted state is not committed yet, or null.
+  const RuleSlot* unredacted_slot() const;
+
   // What is due, up to about `bytes_max`. A state that exceeds the quota gets a `commit_error`.
   Commit begin_commit(std::size_t bytes_max);
   // `stored`: the records afterwards, or null if the commit failed. Returns the committed history.
@@ -112,11 +130,15 @@ class RuleTable {
   metadata::Records records_;
   bool must_reload_ = false;
   bool has_superseded_offers_ = false;
+  alerts::Redaction redaction_ = alerts::Redaction::kAnnotations;
   std::map<std::string, std::shared_ptr<const spl2::Definitions>> definitions_;  // By audience.
   std::map<Key, std::uint64_t> group_revisions_;
   std::map<Key, std::string> unreadable_groups_;
   std::map<Key, RuleSlotPtr> slots_;
   std::vector<alerts::Silence> silences_;
 };
+
+// The slot of a state whose rule is not defined.
+RuleSlot undefined_slot(const RuleTable::Key& key);
 
 }  // namespace lynxdb::server

@@ -9,6 +9,7 @@
 #include "base/random_id.h"
 #include "erasure/eraser.h"
 #include "event/json_writer.h"
+#include "server/alerts/evaluator.h"
 #include "server/auth/gate.h"
 #include "server/deletes/delete_json.h"
 #include "server/deletes/delete_request.h"
@@ -63,6 +64,7 @@ DeleteApi::DeleteApi(Api& api, ServerParts parts, base::Log log)
 void DeleteApi::start() {
   if (parts_.eraser == nullptr) return;
   parts_.eraser->start({.withdraw_results = [this] { withdraw_results(); },
+                        .check_alerts = [this] { return api_.alerts->check_redacted(); },
                         .flush = [this]() -> Result<> {
                           TRY(parts_.flush(kDeleteFlushTimeout));
                           return {};

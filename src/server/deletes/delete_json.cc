@@ -19,7 +19,13 @@ constexpr std::pair<std::string_view, std::string_view> kPlacesBeyondErasure[] =
      "with etcd, the filter stays in its history until compaction and defragmentation"},
     {"lookups", "lookup tables that were filled from the events"},
     {"copies", "events that `collect` or an ingest pipeline wrote to other indexes"},
-    {"alerts", "alert labels, the index _alerts, and messages that were already sent"},
+    {"alerts",
+     "alert messages that were already sent, labels and errors in the index _alerts, and the "
+     "counts, numeric values and label hashes of alerts"},
+    {"definitions", "texts that people wrote into alert rules, silences and other definitions"},
+    {"errors",
+     "errors that quote rejected input or a receiver's answer, in `lynxdb shippers` and the "
+     "server's log"},
     {"queries",
      "query texts in _audit, the list of slow queries, saved searches and shell histories"},
     {"usage", "the names of sources, which the usage counters keep for 35 days"},
@@ -92,6 +98,8 @@ std::string delete_json(const metadata::State& state, const metadata::Delete& en
   if (is_done && !entry.is_undone && detail == DeleteDetail::kFull) {
     out.name("may_remain_in").begin_object();
     for (const auto& [place, description] : kPlacesBeyondErasure) out.member(place, description);
+    if (!state.nodes.empty() && state.feature_level < base::FeatureLevel::kLevel9)
+      out.member("old_nodes", "alert states and queued alert messages, if a node runs 0.9.0");
     out.end_object();
   }
   out.end_object();
