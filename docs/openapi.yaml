@@ -4310,7 +4310,7 @@ components:
         requested_at: {type: string, format: date-time}
         erase_at: {type: string, format: date-time}
         finished_at: {type: string, format: date-time}
-        matched_events: {type: integer, description: Visible when it was requested.}
+        matched_events: {type: integer, description: Visible when it was requested. A preview also includes hidden_events.}
         erased_events: {type: integer}
         rewritten_segments: {type: integer}
         rewritten_bytes: {type: integer}
@@ -4318,6 +4318,13 @@ components:
         waiting_for: {type: array, items: {type: string}}
         may_remain_in: {type: object, additionalProperties: {type: string}}
         dry_run: {type: boolean, description: Only a preview has this and the following members.}
+        hidden_events:
+          description: Stored matches that queries do not show. Their samples have the reason in `_hidden`.
+          type: object
+          properties:
+            dropped: {type: integer}
+            expired: {type: integer}
+            deleted: {type: integer, description: Hidden by another pending delete.}
         segments_to_rewrite: {type: integer}
         bytes_to_rewrite: {type: integer}
         samples: {type: array, items: {$ref: "#/components/schemas/Event"}}

@@ -29,6 +29,7 @@ if(NOT LYNXDB_FUZZ)
 endif()
 
 lynxdb_fuzz(alerts MODULES catalog)
+lynxdb_fuzz(compressed_text MODULES erasure)
 lynxdb_fuzz(auth MODULES server)
 lynxdb_fuzz(batch MODULES event)
 lynxdb_fuzz(chunk MODULES segment)

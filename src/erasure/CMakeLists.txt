@@ -1,5 +1,8 @@
 # Carries deletes through to their receipts, and searches stored files for a text.
 lynxdb_module(erasure NO_TSAN
   COMPILE cold
-  SOURCES delete_driver.cc eraser.cc node_cleanup.cc text_finder.cc
-  DEPS    base io event segment metadata backup storage execution query scan)
+  SOURCES compressed_text.cc delete_driver.cc eraser.cc estimate.cc node_cleanup.cc stalls.cc
+          text_finder.cc
+  TESTS   compressed_text_test.cc stalls_test.cc
+  DEPS    base io event segment metadata backup storage execution query scan
+  LIBS    PkgConfig::ZSTD)

@@ -1,4 +1,6 @@
 #include <algorithm>
+#include <set>
+#include <string>
 #include <utility>
 
 #include "backup/restore.h"
@@ -14,6 +16,8 @@ using metadata::DeletePhase;
 // After this long, progress is stored and the next delete gets its turn.
 constexpr std::chrono::seconds kRewriteTurn{2};
 
+std::string driver_step_name(const metadata::Delete& entry) { return "delete " + entry.id; }
+
 }  // namespace
 
 Pace DeleteDriver::step() {
@@ -22,10 +26,13 @@ Pace DeleteDriver::step() {
     return std::ranges::count(deletes, sweep.first, &metadata::Delete::revision) == 0;
   });
   Pace pace = Pace::kIdle;
+  std::set<std::string> driven;
   for (const metadata::Delete& entry : deletes) {
     if (!parts_.store.erasure().is_in_charge()) break;
     const Result<Pace> advanced = advance(entry);
     if (base::must_stop()) break;
+    driven.insert(driver_step_name(entry));
+    track_stall(entry, advanced);
     if (advanced) pace = std::max(pace, *advanced);
     // A merge, an undo or another leader was faster, and the next step starts from its result.
     if (!advanced && advanced.error().code == ErrorCode::kConflict &&
@@ -33,7 +40,20 @@ Pace DeleteDriver::step() {
       continue;
     report(entry, advanced ? Result<>() : Result<>(advanced.error()));
   }
+  stalls_.keep_only(driven);
   return pace;
+}
+
+// A running node that is blocked reports that itself.
+void DeleteDriver::track_stall(const metadata::Delete& entry, const Result<Pace>& outcome) {
+  const std::string step = driver_step_name(entry);
+  if (!outcome) return stalls_.block(step, outcome.error());
+  if (entry.needs_nodes())
+    for (const metadata::UncleanNode& node : unclean_nodes(*parts_.metadata.state(), entry))
+      if (node.is_down)
+        return stalls_.block(step, {ErrorCode::kUnavailable, "node " + node.name + " is down",
+                                    "start it, or remove it from the cluster"});
+  stalls_.unblock(step);
 }
 
 Result<Pace> DeleteDriver::advance(metadata::Delete entry) {

@@ -6,8 +6,6 @@
 #include "base/periodic_thread.h"
 #include "base/stop_scope.h"
 #include "erasure/steps.h"
-#include "scan/segment_opener.h"
-#include "storage/store.h"
 
 namespace lynxdb::erasure {
 
@@ -78,25 +76,15 @@ void Eraser::stop() {
   impl_->cleanup_thread.stop();
 }
 
+void Eraser::check(std::vector<base::Problem>& out) const {
+  impl_->driver.stalls().report(out);
+  impl_->cleanup.stalls().report(out);
+}
+
 Result<RewriteEstimate> Eraser::estimate(metadata::DeleteFilter filter,
                                          const std::function<bool()>& must_stop) const {
-  const EraserParts& parts = impl_->parts;
   const base::StopScope scope(must_stop);
-  const metadata::StatePtr state = parts.metadata.state();
-  const storage::ReadView pin = parts.store.view_of(state, {});
-  filter.ends = flushed_offsets(*state);
-  RowSelector selector(TRY(scan::DeleteMatcher::compile(filter)));
-  RewriteEstimate estimate;
-  for (const metadata::SegmentPtr& segment : unchecked_segments(*state, {.filter = filter})) {
-    const auto reader = parts.segments.open(*segment);
-    Result<bool> found = reader ? storage::has_matching_rows(*reader, selector.match())
-                                : Result<bool>(reader.error());
-    if (!found) return parts.segments.failed(std::move(found).error(), segment->object_key);
-    if (!*found) continue;
-    ++estimate.segments;
-    estimate.bytes += segment->size_bytes;
-  }
-  return estimate;
+  return estimate_rewrite(impl_->parts, std::move(filter));
 }
 
 }  // namespace lynxdb::erasure

@@ -11,6 +11,8 @@
 
 #include "base/clock.h"
 #include "base/log.h"
+#include "base/problems.h"
+#include "erasure/hidden_matches.h"
 #include "metadata/deletes.h"
 #include "metadata/metadata_store.h"
 
@@ -48,6 +50,7 @@ struct EraserHooks {
 struct RewriteEstimate {
   std::uint64_t segments = 0;
   std::uint64_t bytes = 0;
+  HiddenMatches hidden{};
 };
 
 // Thread-safe.
@@ -63,6 +66,9 @@ class Eraser {
   void begin_stop();
   // Also waits for its threads, so cancel the object store first. Idempotent.
   void stop();
+
+  // Reports the steps of this node that have been blocked for a while. Never waits.
+  void check(std::vector<base::Problem>& out) const;
 
   // The committed segments with matches, including expired and dropped ones.
   // Errors: those of reading them; kCancelled once `must_stop` says so.

@@ -30,6 +30,11 @@ Pace NodeCleanup::step() {
   }
   const Result<> done = clean(*round_);
   if (base::must_stop()) return Pace::kIdle;
+  const std::string step = "the cleanup after a delete";
+  if (done)
+    stalls_.unblock(step);
+  else
+    stalls_.block(step, done.error());
   const metadata::DeleteNote note{done ? round_->revision : stored.cleaned_revision,
                                   problem_text(done)};
   if (note != stored && !change_records(parts_.metadata, {put_delete_note(name, note)}))

@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "erasure/eraser.h"
+#include "erasure/stalls.h"
 #include "execution/execution.h"
 #include "execution/spill.h"
 #include "scan/deleted_rows.h"
@@ -28,6 +29,9 @@ class RowSelector {
   query::Execution execution_{kMemoryBytes, spill_};
 };
 
+// See Eraser::estimate().
+Result<RewriteEstimate> estimate_rewrite(const EraserParts& parts, metadata::DeleteFilter filter);
+
 // The error and its remedy on one line of bounded length; empty for success.
 std::string problem_text(const Result<>& outcome);
 
@@ -40,6 +44,7 @@ class NodeCleanup {
  public:
   NodeCleanup(const EraserParts& parts, const EraserHooks& hooks) : parts_(parts), hooks_(hooks) {}
   Pace step();
+  const Stalls& stalls() const { return stalls_; }  // For any thread.
 
  private:
   struct Round {
@@ -55,6 +60,7 @@ class NodeCleanup {
 
   const EraserParts& parts_;
   const EraserHooks& hooks_;
+  Stalls stalls_{parts_.clock};
   std::optional<Round> round_;
 };
 
@@ -63,6 +69,7 @@ class DeleteDriver {
  public:
   DeleteDriver(const EraserParts& parts, const EraserHooks& hooks) : parts_(parts), hooks_(hooks) {}
   Pace step();
+  const Stalls& stalls() const { return stalls_; }  // For any thread.
 
  private:
   // Of a delete in the purging or scrubbing phase.
@@ -77,9 +84,11 @@ class DeleteDriver {
   Result<> remove_shared_leftovers(const metadata::Delete& entry, metadata::Version since);
   Result<Pace> store(const metadata::Delete& entry);
   void report(const metadata::Delete& entry, const Result<>& outcome);
+  void track_stall(const metadata::Delete& entry, const Result<Pace>& outcome);
 
   const EraserParts& parts_;
   const EraserHooks& hooks_;
+  Stalls stalls_{parts_.clock};
   std::map<std::uint64_t, Sweep> sweeps_;  // By the revision of the delete's record.
 };
 

@@ -5,9 +5,11 @@
 #include <utility>
 
 #include "base/bytes.h"
+#include "erasure/compressed_text.h"
 #include "event/batch_codec.h"
 #include "io/record_log.h"
 #include "io/record_log_format.h"
+#include "metadata/records.h"
 #include "segment/segment_reader.h"
 #include "storage/object_source.h"
 #include "storage/wal/wal_record.h"
@@ -43,6 +45,17 @@ Result<bool> raw_bytes_have_text(segment::ByteSource& bytes, std::string_view te
   for (std::uint64_t at = 0; at < bytes.size(); at += kStepBytes) {
     const auto piece = TRY(bytes.read(at, std::min(kStepBytes + text.size(), bytes.size() - at)));
     if (contains_text(piece.view, text)) return true;
+  }
+  return false;
+}
+
+Result<bool> metadata_records_have_text(segment::ByteSource& bytes, std::string_view text) {
+  constexpr std::uint64_t kStepBytes = std::uint64_t{8} << 20U;
+  for (std::uint64_t at = 0; at < bytes.size(); at += kStepBytes) {
+    const auto piece =
+        TRY(bytes.read(at, std::min<std::uint64_t>(kStepBytes + metadata::kRecordBodyBytesMax,
+                                                   bytes.size() - at)));
+    if (embedded_frames_have_text(piece.view, text)) return true;
   }
   return false;
 }
@@ -111,9 +124,8 @@ Result<FileFinding> search_stored_bytes(const std::string& name, const BytesPtr&
     decoded = segment_has_text(bytes, text);
   } else if (files != nullptr && head.view.starts_with(io::kLogMagic)) {
     finding.format = "log";
-    // The other kinds of logs hold their texts as they are.
-    if (head.view[io::kLogMagic.size() + 1] == static_cast<char>(io::LogKind::kWal))
-      decoded = wal_has_text(*files, name, text);
+    const bool is_wal = head.view[io::kLogMagic.size() + 1] == static_cast<char>(io::LogKind::kWal);
+    decoded = is_wal ? wal_has_text(*files, name, text) : metadata_records_have_text(*bytes, text);
   } else if (head.view.starts_with(kBatchMagic)) {
     const segment::SharedBytes whole = TRY(bytes->read(0, bytes->size()));
     const bool is_table = whole.view.ends_with(kLookupTableEnd);
@@ -123,6 +135,8 @@ Result<FileFinding> search_stored_bytes(const std::string& name, const BytesPtr&
   } else if (head.view.starts_with(kCacheBlockMagic)) {
     finding.format = "cache";
     decoded = cache_block_has_text(TRY(bytes->read(0, bytes->size())).view, text);
+  } else {
+    decoded = metadata_records_have_text(*bytes, text);
   }
   if (decoded) {
     finding.has_text = finding.has_text || *decoded;

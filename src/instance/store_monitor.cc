@@ -176,6 +176,12 @@ void StoreMonitor::check(std::vector<base::Problem>& out) const {
     out.push_back({.cause = "flush_fails",
                    .message = "flushes fail: " + stats.flush_problem,
                    .advice = "check the disk of data_dir; events stay in the write-ahead log"});
+  if (const auto& failure = stats.deletion_failure)
+    out.push_back({.cause = "deletion_fails",
+                   .message = "expired and replaced objects cannot be deleted: " + failure->message,
+                   .advice = failure->suggestion.empty()
+                                 ? "check that the object store allows deletions"
+                                 : failure->suggestion});
   const std::string verify = "run `lynxdb verify` for details and repair options";
   if (!stats.compaction_problem.empty())
     out.push_back({.cause = "compaction_blocked",

@@ -23,6 +23,8 @@ constexpr std::chrono::milliseconds kUploadRetryMax{5'000};
 constexpr int kOldestInIdleTimeouts = 10;
 // Where segments are not merged, what has expired and what nobody reads goes nevertheless.
 constexpr std::chrono::milliseconds kCleaning{30'000};
+// A failed deletion degrades the node's health, which should recover soon after the repair.
+constexpr std::chrono::milliseconds kDeletionRetry{10'000};
 // How old the object store's copy of the manifest may be; older when it is so large that putting it
 // would take more than this much of the network.
 constexpr std::chrono::milliseconds kManifestCheck{2'000};
@@ -118,9 +120,14 @@ void StoreImpl::run_parking() {
 
 void StoreImpl::run_maintenance() {
   const bool merges = options_.compaction.interval.count() > 0;
-  while (pause(merges ? options_.compaction.interval : kCleaning)) {
+  const std::chrono::milliseconds interval = merges ? options_.compaction.interval : kCleaning;
+  for (std::chrono::milliseconds left = interval;;) {
+    const auto wait = garbage_.failure() ? std::min(left, kDeletionRetry) : left;
+    if (!pause(wait)) return;
+    const bool is_due = wait == left;
+    left = is_due ? interval : left - wait;
     // It logs what goes wrong, and the next round tries again.
-    (void)maintain(merges, Compactor::Retry::kWhenTimeHasPassed).has_value();
+    (void)maintain(merges && is_due, Compactor::Retry::kWhenTimeHasPassed).has_value();
   }
 }
 
@@ -187,7 +194,10 @@ Result<> StoreImpl::maintain_now() { return maintain(true, Compactor::Retry::kAl
 
 Result<> StoreImpl::maintain(bool merges, Compactor::Retry retry) {
   const base::MutexLock lock(maintenance_mutex_);
-  if (options_.keeps_house && !options_.keeps_house()) return {};
+  if (options_.keeps_house && !options_.keeps_house()) {
+    garbage_.set_failure(std::nullopt);
+    return {};
+  }
   if (auto fenced = lease_.takeover()) return *std::move(fenced);
   if (auto ready = manifest_.ready(); !ready) {
     options_.log(Severity::kError, "maintenance: " + ready.error().message);
@@ -206,12 +216,21 @@ Result<> StoreImpl::maintain(bool merges, Compactor::Retry retry) {
   // What is deleted must not be named by the manifest that a rebuild would find, nor by a change
   // whose outcome is unknown because the metadata's log broke: it may be there after a restart.
   auto mirrored = metadata_.health();
+  const bool has_metadata = mirrored.has_value();  // Its loss is reported elsewhere.
   if (mirrored) mirrored = manifest_.update();
   auto collected = mirrored ? garbage_.collect() : Result<>();
   auto orphans = mirrored ? garbage_.collect_orphans() : Result<>();
+  const bool is_retry = !merges && garbage_.failure();
+  std::optional<Error> failure;
   for (auto* done : {&dropped, &mirrored, &collected, &orphans}) {
-    if (!*done) options_.log(Severity::kError, "maintenance: " + done->error().message);
+    if (*done) continue;
+    const bool is_store_error = done != &dropped && has_metadata;
+    if (!is_retry || !is_store_error)
+      options_.log(Severity::kError, "maintenance: " + done->error().message);
+    if (is_store_error && !failure && done->error().code != ErrorCode::kCancelled)
+      failure = done->error();
   }
+  garbage_.set_failure(std::move(failure));
   TRY(std::move(compacted));
   TRY(std::move(dropped));
   TRY(std::move(mirrored));

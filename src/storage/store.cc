@@ -204,6 +204,7 @@ StoreStats StoreImpl::stats() const {
   stats.flushes = uploader_.flushes();
   stats.flush_failures = flusher_.failures();
   stats.upload_failures = uploader_.failures();
+  stats.deletion_failure = garbage_.failure();
   if (const auto problem = flusher_.problem()) stats.flush_problem = problem->message;
   if (const auto problem = uploader_.problem()) {
     stats.upload_problem = problem->message;

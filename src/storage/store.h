@@ -116,6 +116,7 @@ struct StoreStats {
   std::uint64_t manifest_bytes_max = 0;
   std::uint64_t manifest_written_bytes = 0;
   std::optional<Error> manifest_warning;  // It is approaching its limit.
+  std::optional<Error> deletion_failure;  // Why the last round left unused objects in the store.
 };
 
 struct PartitionStatus {

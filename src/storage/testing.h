@@ -92,6 +92,7 @@ inline Result<std::vector<std::string>> ids_in(io::ObjectStore& objects, const R
 
 struct Outage {
   std::atomic<bool> is_down{false};
+  std::atomic<bool> refuses_deletions{false};
   std::function<void()> before_put;  // When not empty: called first, and may begin or end it.
 };
 
@@ -104,6 +105,11 @@ class OutageObjectStore final : public io::testing::ForwardingObjectStore {
   Result<> put_file(std::string_view key, io::File& file) override {
     if (outage_.before_put) outage_.before_put();
     return ForwardingObjectStore::put_file(key, file);
+  }
+  Result<> remove(std::span<const std::string> keys) override {
+    if (outage_.refuses_deletions && !keys.empty())
+      return Error{ErrorCode::kIo, "403 AccessDenied"};
+    return ForwardingObjectStore::remove(keys);
   }
 
  private:

@@ -158,12 +158,32 @@ def keep_events_unflushed(scene):
     scene.cluster.storage_settings.remove('flush_idle_timeout: "1s"')
 
 
+def damage_a_segment_that_is_being_erased(scene):
+    scene.victim = scene.cluster.metadata_leader()
+    scene.witness = next(node for node in scene.cluster.nodes if node is not scene.victim)
+    done = scene.lynxdb(scene.witness, "delete", "n=7", "--index", "main", "--yes", "--format", "json")
+    scene.delete = json.loads(done.stdout)["id"]
+    scene.segments = {path: path.read_bytes() for path in scene.directory.glob("objects/segments/**/*.lsg")}
+    for path, content in scene.segments.items():
+        path.write_bytes(bytes(len(content)))
+    assert scene.lynxdb(scene.witness, "deletes", scene.delete, "--now", "--yes").returncode == 0
+
+
+def erases_after_the_repair(scene):
+    assert f"delete {scene.delete} is stuck" in scene.screen(scene.witness)
+    for path, content in scene.segments.items():
+        path.write_bytes(content)
+    assert "erased 1 event" in scene.lynxdb(scene.witness, "deletes", scene.delete, "--wait").stdout
+    await_true("no problems", lambda: not scene.causes(scene.witness), DEADLINE)
+
+
 FAULTS = {
     "slow_disk": Fault("slow_disk", lambda scene: set_delays([scene.victim], write_ms=2000),
                        prepare=lambda scene: give_slow_disks(scene.cluster)),
     "hung_log_syncs": Fault("slow_disk", hang_log_syncs, rule="LynxdbLogSyncsSlowly",
                             prepare=lambda scene: give_slow_disks(scene.cluster, "wal/")),
     "data_loss": Fault("salvaged_events", return_with_abandoned_events, prepare=keep_events_unflushed),
+    "stuck_erasure": Fault("erasure_stuck", damage_a_segment_that_is_being_erased, then=erases_after_the_repair),
     "idle_connections": Fault("connection_limit", open_idle_connections, prepare=limit_files,
                               then=still_flushes_and_answers),
     "new_cluster_on_used_store": Fault("foreign_data", lose_all_disks, then=lasts_until_it_is_accepted,

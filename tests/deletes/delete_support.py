@@ -1,5 +1,6 @@
 """Shared by the tests of `lynxdb delete`. Expected answers are computed from the events that were sent."""
 
+import contextlib
 import json
 import random
 import subprocess
@@ -10,11 +11,22 @@ from pathlib import Path
 
 for folder in ("operations", "support"):
     sys.path.insert(0, str(Path(__file__).resolve().parent.parent / folder))
-from backup_support import Deployment, await_true, environment, metric, run  # noqa: E402,F401
+from backup_support import Deployment, await_true, environment, free_ports, metric, run, unstarted  # noqa: E402,F401
+from etcd import Etcd  # noqa: E402
 from secrets_on_disk import find_text  # noqa: E402
 
 DAY = 86400
 PHASES = ["hidden", "rewriting", "purging", "scrubbing", "erased"]
+
+
+@contextlib.contextmanager
+def cluster_with_etcd(binary, settings):
+    with unstarted(binary, 3, {**settings, "cluster.partition_count": 12}) as db:
+        db.etcd = Etcd(str(Path(db.directory, "etcd")), *free_ports(2))
+        db.etcd.start()
+        db.settings.update({"cluster.metadata": "etcd", "cluster.etcd.endpoints": [db.etcd.url]})
+        db.start()
+        yield db
 
 
 def secret_of(index):

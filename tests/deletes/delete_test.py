@@ -149,6 +149,36 @@ def check_overlapping_deletes_in_a_dropped_index(db):
     assert_queries(db.nodes[0], index, without_secret(events))
 
 
+def check_hidden_matches(db):
+    """The preview counts what the delete will erase, whatever hides it from queries."""
+    index, now = "unseen", int(time.time())
+
+    def store(first, count, age):
+        return send(db, index, [{"_time": now - age - n, "n": n, "user": "zed" if n % 2 else "amy"}
+                                for n in range(first, first + count)])
+
+    store(0, 6, 100)
+    lynxdb(db, "indexes", "drop", index, "--yes")
+    store(10, 4, 7200)
+    store(20, 10, 0)
+    flush(db)
+    other = delete(db, index, "n=21")
+    lynxdb(db, "indexes", "set", index, "--retention", "1h", "--now", "--yes")
+    for node in db.nodes:
+        await_true("the retention", lambda: len(node.query(f"FROM {index}")) == 9)
+
+    preview = delete(db, index, "user=zed", dry_run=True)
+    assert (preview["matched_events"], preview["hidden_events"]) == (10, {"dropped": 3, "expired": 2, "deleted": 1})
+    assert [(json.loads(row["_raw"])["n"], row.get("_hidden")) for row in preview["samples"]] == [
+        (23, None), (25, None), (27, None), (29, None),
+        (21, "deleted"), (1, "dropped"), (3, "dropped"), (5, "dropped"), (11, "expired")], preview
+    text = lynxdb(db, "delete", "user=zed", "--index", index, "--dry-run").stdout
+    assert "matches 10 events" in text and "3 events dropped" in text and "(expired)" in text, text
+    assert await_receipt(db, delete(db, index, "user=zed", now=True))["erased_events"] == 10
+    call(db.nodes[0], "POST", f"deletes/{other['id']}/undo")
+    await_receipt(db, other)
+
+
 def check_a_fixed_filter(db):
     """Neither the clock nor a changed macro moves the filter."""
     index = "fixed"
@@ -222,5 +252,5 @@ def check_searches_for_the_word(db):
 
 
 run([check_searches_for_the_word, check_refusals, check_hiding_and_undo, check_erasure,
-     check_overlapping_deletes_in_a_dropped_index, check_a_fixed_filter, check_copies_elsewhere],
+     check_overlapping_deletes_in_a_dropped_index, check_a_fixed_filter, check_copies_elsewhere, check_hidden_matches],
     keys=True, settings={"storage.compaction_interval": "1h"})  # A merge would change the segments that are compared.

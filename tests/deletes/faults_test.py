@@ -2,7 +2,6 @@
 Run: faults_test.py LYNXDB [TEST...]"""
 
 import base64
-import contextlib
 import json
 import re
 import struct
@@ -12,11 +11,10 @@ import urllib.request
 from pathlib import Path
 
 from delete_support import (PHASES, Deployment, assert_queries, assert_rows, await_blocker, await_progress,
-                            await_receipt, await_true, call, delete, flush, leftovers, lynxdb, make_events, metric,
-                            progress, secret_of, send, without_secret)
-from backup_support import Writers, config_of, finish_cli, free_ports, held_backup, unstarted
+                            await_receipt, await_true, call, cluster_with_etcd, delete, flush, leftovers, lynxdb,
+                            make_events, metric, progress, secret_of, send, without_secret)
+from backup_support import Writers, config_of, finish_cli, held_backup, unstarted
 from cluster import check_exact, run_tests
-from etcd import Etcd
 
 LONG_RETENTION = {"retention": "30d"}
 
@@ -69,23 +67,13 @@ def values_in(etcd):
         return b"".join(base64.b64decode(pair.get("value", "")) for pair in json.load(answer)["kvs"])
 
 
-@contextlib.contextmanager
-def cluster_with_etcd(binary):
-    with unstarted(binary, 3, {**LONG_RETENTION, "cluster.partition_count": 12}) as db:
-        db.etcd = Etcd(str(Path(db.directory, "etcd")), *free_ports(2))
-        db.etcd.start()
-        db.settings.update({"cluster.metadata": "etcd", "cluster.etcd.endpoints": [db.etcd.url]})
-        db.start()
-        yield db
-
-
 def kills_with_etcd(binary):
-    with cluster_with_etcd(binary) as db:
+    with cluster_with_etcd(binary, LONG_RETENTION) as db:
         kill_in_each_phase(db)
 
 
 def etcd_forgets(binary):
-    with cluster_with_etcd(binary) as db:
+    with cluster_with_etcd(binary, LONG_RETENTION) as db:
         send(db, "last", make_events("last", 100))
         entry = delete(db, "last")
         assert secret_of("last").encode() in values_in(db.etcd)
@@ -94,6 +82,31 @@ def etcd_forgets(binary):
         assert secret_of("last").encode() not in values_in(db.etcd)
         db.restart()
         assert_rows(db.nodes[0], "last", without_secret(make_events("last", 100)))
+
+
+def refused_deletions(binary):
+    """Objects that cannot be deleted degrade the server until they are gone."""
+    with Deployment(binary, 1, {"storage.compaction_interval": "200ms"}) as db:
+        node = db.nodes[0]
+        send(db, "web", make_events("web", 10, days=1))
+        flush(db)
+        lynxdb(db, "indexes", "drop", "web", "--yes")
+        segment, = Path(db.directory).glob("**/objects/segments/*/web/*/*.lsg")
+        # Permissions do not stop root, but a symbolic link to itself does.
+        folder, aside = segment.parent, Path(db.directory, "aside")
+        folder.rename(aside)
+        folder.symlink_to(folder)
+        lynxdb(db, "indexes", "skip-grace", "web", "--yes")
+
+        def causes():
+            return [one["cause"] for one in json.loads(lynxdb(db, "status", "--format", "json").stdout)["problems"]]
+
+        await_true("the problem", lambda: causes() == ["deletion_fails"], 30)
+        code, answer = node.request("GET", "/health")
+        assert (code, json.loads(answer)["status"]) == (200, "degraded"), answer
+        folder.unlink()
+        aside.rename(folder)
+        await_true("the recovery", lambda: not causes() and not segment.exists(), 30)
 
 
 def merges_race(binary):
@@ -190,4 +203,5 @@ def rebuild(binary):
 
 
 run_tests({test.__name__: test for test in (kills_on_one_server, kills_with_raft, kills_with_etcd, etcd_forgets,
-                                            merges_race, an_hour_passes, backup_and_restore, rebuild)})
+                                            refused_deletions, merges_race, an_hour_passes, backup_and_restore,
+                                            rebuild)})

@@ -54,6 +54,16 @@ std::string delete_receipt_text(const std::string& json) {
   return text;
 }
 
+std::string hidden_matches_text(const status::Json& hidden) {
+  std::string text;
+  for (const auto& [name, why] : {std::pair("dropped", "dropped with the index"),
+                                  std::pair("expired", "expired, but still stored"),
+                                  std::pair("deleted", "hidden by another pending delete")})
+    if (hidden[name].number() > 0)
+      text += fmt::format("  {} {}\n", delete_count_text(hidden[name], "event"), why);
+  return text.empty() ? "" : "This includes matches that queries do not show:\n" + text;
+}
+
 // Empty if there are none, or the server did not look.
 std::string other_indexes_text(const std::string& object) {
   const std::string others = json_member(object, "other_indexes").value_or("[]");
@@ -77,10 +87,12 @@ std::string delete_preview_text(const std::string& preview) {
                                  delete_count_text(answer["segments_to_rewrite"], "stored segment"),
                                  status::readable_bytes(answer["bytes_to_rewrite"].number()),
                                  delete_scope_text(answer));
+  text += hidden_matches_text(answer["hidden_events"]);
   const std::vector<status::Json> samples = answer["samples"].items();
   if (!samples.empty()) text += "Newest matches:\n";
   for (const status::Json& sample : samples)
     text += "  " + sample["_time"].string() + "  " +
+            (sample["_hidden"].exists() ? "(" + sample["_hidden"].string() + ") " : "") +
             status::clipped(sample["_raw"].string(), kSampleColumns) + "\n";
   if (const std::string others = other_indexes_text(preview); !others.empty())
     text += others + "\n";

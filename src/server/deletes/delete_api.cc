@@ -63,6 +63,9 @@ DeleteApi::DeleteApi(Api& api, ServerParts parts, base::Log log)
 
 void DeleteApi::start() {
   if (parts_.eraser == nullptr) return;
+  if (parts_.problems != nullptr)
+    problem_check_ =
+        parts_.problems->add_scoped(std::bind_front(&erasure::Eraser::check, parts_.eraser));
   parts_.eraser->start({.withdraw_results = [this] { withdraw_results(); },
                         .check_alerts = [this] { return api_.alerts->check_redacted(); },
                         .flush = [this]() -> Result<> {

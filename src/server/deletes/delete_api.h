@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/mutex.h"
+#include "base/problems.h"
 #include "ingest/work_queue.h"
 #include "metadata/deletes.h"
 #include "server/routes/routes.h"
@@ -23,7 +24,10 @@ class DeleteApi {
   // Starts the node's eraser, which must be stopped before this is destroyed.
   void start();
   // Call it once no more requests arrive. Idempotent.
-  void stop() { work_.reset(); }
+  void stop() {
+    work_.reset();
+    problem_check_.reset();
+  }
 
   // Answers Inquiry::Verb::kDeletes: on success this node hides what all recorded deletes select.
   Result<> catch_up() EXCLUDES(mutex_);
@@ -53,6 +57,7 @@ class DeleteApi {
   base::Mutex mutex_;
   std::set<std::string> withdrawn_for_ GUARDED_BY(mutex_);  // Ids of pending deletes.
   std::optional<ingest::WorkQueue> work_;
+  base::Problems::Registration problem_check_;
 };
 
 }  // namespace lynxdb::server

@@ -6,6 +6,7 @@
 #include <memory>
 #include <utility>
 
+#include "alerts/message_template.h"
 #include "auth/audit_log.h"
 #include "base/index_name.h"
 #include "erasure/eraser.h"
@@ -95,6 +96,13 @@ Result<std::string> count_in_other_indexes(QueryContext& context,
   return json;
 }
 
+void write_hidden_sample(event::JsonWriter& out, const std::string& index,
+                         const erasure::HiddenMatches::Sample& sample) {
+  out.begin_object().member(event::kTime, event::ValueView::timestamp(sample.time_ns));
+  out.member(event::kRaw, alerts::shortened(sample.raw, kDeleteSampleValueBytes));
+  out.member(event::kIndex, index).member("_hidden", sample.reason).end_object();
+}
+
 }  // namespace
 
 Result<DeleteRequest> read_delete_request(std::string_view body) {
@@ -173,9 +181,13 @@ Result<std::string> preview_delete(QueryContext& context, const metadata::Delete
   event::JsonWriter out(json);
   out.begin_object().member("dry_run", true).member("index", filter.index);
   write_delete_filter(out, filter);
-  out.member("matched_events", TRY(count_delete_matches(context, filter)));
+  const std::uint64_t visible = TRY(count_delete_matches(context, filter));
   const erasure::RewriteEstimate estimate =
       TRY(eraser.estimate(filter, [&] { return context.cancelled() || context.is_overdue(); }));
+  const erasure::HiddenMatches& hidden = estimate.hidden;
+  out.member("matched_events", visible + hidden.total());
+  out.name("hidden_events").begin_object().member("dropped", hidden.dropped);
+  out.member("expired", hidden.expired).member("deleted", hidden.deleted).end_object();
   out.member("segments_to_rewrite", estimate.segments).member("bytes_to_rewrite", estimate.bytes);
 
   const auto samples = TRY(start_over_matches(context, filter, "head 5", {filter.index}));
@@ -187,6 +199,8 @@ Result<std::string> preview_delete(QueryContext& context, const metadata::Delete
       out.raw(std::string_view(line).substr(0, line.size() - 1));
     }
   }
+  for (const erasure::HiddenMatches::Sample& sample : hidden.samples)
+    write_hidden_sample(out, filter.index, sample);
   out.end_array().name("hints").begin_array();
   for (const std::string& hint : samples->hints()) out.string(hint);
   out.end_array().name("other_indexes").raw(matches_in_other_indexes(context, filter));

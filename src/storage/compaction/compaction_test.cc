@@ -311,6 +311,30 @@ TEST_F(CompactionTest, DeletesOrphansOnceTheyAreOld) {
   EXPECT_THAT(node_.ids(), ElementsAre("a"));
 }
 
+TEST_F(CompactionTest, ReportsRefusedDeletionsUntilTheyGoThrough) {
+  const auto expect_reported = [&] {
+    node_.outage.refuses_deletions = true;
+    for (int round = 0; round < 2; ++round) {
+      EXPECT_FALSE(node_.store->maintain_now());
+      EXPECT_THAT(node_.store->stats().deletion_failure.value().message, HasSubstr("403"));
+    }
+    node_.outage.refuses_deletions = false;
+    maintain();
+    EXPECT_FALSE(node_.store->stats().deletion_failure);
+    EXPECT_EQ(object_count(), 1U);
+  };
+  flush({"old"}, kNow - 3 * kDay);
+  flush({"new"});
+  maintain();
+  node_.store->set_retention({std::chrono::hours(24), {}});
+  expect_reported();
+
+  const std::string prefix = "segments/" + node_.metadata->state()->cluster_id + "/";
+  ASSERT_TRUE(node_.objects->put(prefix + "main/orphan.lsg", "left by a crash"));
+  pass(std::chrono::hours(3));
+  expect_reported();
+}
+
 TEST_F(CompactionTest, DeletesReplacedObjectsAfterARestart) {
   flush({"a"});
   flush({"b"});

@@ -70,6 +70,16 @@ std::optional<metadata::Version> Garbage::oldest_snapshot() const {
   return oldest;
 }
 
+std::optional<Error> Garbage::failure() const {
+  const base::MutexLock lock(mutex_);
+  return failure_;
+}
+
+void Garbage::set_failure(std::optional<Error> failure) {
+  const base::MutexLock lock(mutex_);
+  failure_ = std::move(failure);
+}
+
 Result<> Garbage::collect() {
   Removed due;
   {
@@ -103,17 +113,15 @@ Result<> Garbage::collect_orphans() {
     if (listed_ && now - *listed_ < kListInterval && !grace_ended) return {};
   }
   const DeletionPermit permit = TRY(lease_.permit_deletion());
-  {
-    const base::MutexLock lock(mutex_);
-    listed_ = now;
-    listed_in_grace_ = lease_.is_in_grace();
-  }
+  const bool is_in_grace = lease_.is_in_grace();
   KnownKeys known;
   Orphans found;
   TRY(collect_orphans_of(permit.cluster_id, known, found));
   if (!permit.is_in_grace)
     for (const std::string& id : permit.predecessors) TRY(collect_orphans_of(id, known, found));
   const base::MutexLock lock(mutex_);
+  listed_ = now;
+  listed_in_grace_ = is_in_grace;
   orphans_ = std::move(found);
   return {};
 }

@@ -42,9 +42,13 @@ class Garbage {
   // Deletes objects of this cluster and its predecessors that are in no manifest, older than
   // `orphan_age` and not just being uploaded; with a `garbage_delay` only those that it has found
   // so long before, too: other nodes may have removed them from the manifest just now. Lists them
-  // all: once an hour is enough, more calls do nothing. Not beside a change of the manifest that
-  // has not yet been added here.
+  // all: once an hour is enough, more calls do nothing unless the last one failed. Not beside a
+  // change of the manifest that has not yet been added here.
   Result<> collect_orphans() EXCLUDES(mutex_);
+
+  // Why the last round of maintenance could not delete what was due. Never waits for the store.
+  std::optional<Error> failure() const EXCLUDES(mutex_);
+  void set_failure(std::optional<Error> failure) EXCLUDES(mutex_);
 
   std::uint64_t deleted() const { return deleted_.load(); }
   // The oldest version that a backup snapshot holds.
@@ -74,7 +78,8 @@ class Garbage {
   const Pins& pins_;
   BucketLease& lease_;
   std::atomic<std::uint64_t> deleted_{0};
-  base::Mutex mutex_;
+  mutable base::Mutex mutex_;
+  std::optional<Error> failure_ GUARDED_BY(mutex_);
   std::deque<Removed> removed_ GUARDED_BY(mutex_);       // By version.
   std::set<std::string> table_keys_ GUARDED_BY(mutex_);  // At the last add_replaced_tables().
   std::optional<base::Clock::Monotonic> listed_ GUARDED_BY(mutex_);
