@@ -69,10 +69,13 @@ Result<Repository> Repository::open_or_create(io::ObjectStore& store, const base
   for (const char* prefix :
        {kBackupsPrefix, kDataPrefix, kDamagedPrefix, "locks/", "segments/", "manifests/", "wal/"}) {
     const io::ObjectPage page = TRY(store.list(prefix, "", 1));
-    if (!page.objects.empty() && !store.head(kRepositoryMarker))
-      return Error{ErrorCode::kConflict,
-                   "the location holds other data, such as " + page.objects.front().key,
-                   "use an empty directory or prefix for backups"};
+    if (page.objects.empty()) continue;
+    // Another command may have just created the repository.
+    existing = open(store, clock);
+    if (existing || existing.error().code != ErrorCode::kNotFound) return existing;
+    return Error{ErrorCode::kConflict,
+                 "the location holds other data, such as " + page.objects.front().key,
+                 "use an empty directory or prefix for backups"};
   }
   TRY(store.put(kRepositoryMarker, "LynxDB backups. Run `lynxdb backup list` on this location.\n"));
   return Repository(store, clock);

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 #include <cctype>
+#include <cerrno>
 #include <cstdlib>
 #include <map>
 #include <vector>
@@ -38,9 +39,12 @@ constexpr std::string_view kVariablePrefix = "LYNXDB_";
 constexpr std::array<std::string_view, 5> kOtherVariables = {
     "LYNXDB_CONFIG", "LYNXDB_SERVER", "LYNXDB_TOKEN", "LYNXDB_PROFILE", "LYNXDB_TLS_SKIP_VERIFY"};
 
+// Also true after an I/O error, which reading then reports. A directory that this user may not
+// search holds somebody else's settings.
 bool is_file(const std::string& path) {
   struct stat status{};
-  return ::stat(path.c_str(), &status) == 0 && S_ISREG(status.st_mode);
+  if (::stat(path.c_str(), &status) == 0) return S_ISREG(status.st_mode);
+  return errno != ENOENT && errno != ENOTDIR && errno != EACCES;
 }
 
 std::string environment(const char* name) {

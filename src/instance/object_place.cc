@@ -29,7 +29,9 @@ std::string note_path(const config::ServerConfig& config) {
 bool is_known_place(io::FileSystem& files, const config::ServerConfig& config) {
   if (config.data_dir.empty()) return false;
   const auto read = io::read_file(files, note_path(config), kPlaceBytesMax);
-  return read && *read == place_of(config) + "\n";
+  // Taking a used place for a new one would recreate it where its disk is not mounted.
+  if (!read) return read.error().code != ErrorCode::kNotFound;
+  return *read == place_of(config) + "\n";
 }
 
 Result<bool> has_segments(io::ObjectStore& objects, const metadata::State& state) {

@@ -13,11 +13,18 @@ Result<> check_never_started(const config::ServerConfig& config) {
   if (config.data_dir.empty())
     return Error{ErrorCode::kInvalidArgument, "cannot restore into a server without a data_dir",
                  "name the new server's configuration with --config"};
-  for (const char* name : {"/meta", "/wal", "/raft"})
-    if (io::posix().status(config.data_dir + name))
+  for (const char* name : {"/meta", "/wal", "/raft"}) {
+    const auto found = io::posix().status(config.data_dir + name);
+    if (found)
       return Error{ErrorCode::kConflict,
                    "the target is not empty: a server has used " + config.data_dir,
                    "use --config with a configuration that has a new data_dir"};
+    if (found.error().code != ErrorCode::kNotFound)
+      return Error{
+          found.error().code,
+          "cannot tell whether a server has used " + config.data_dir + ": " + found.error().message,
+          "make data_dir accessible, or run the restore as the server's user"};
+  }
   for (const config::Address& seed : config.cluster.seeds) {
     const std::string address = config::address_text(seed);
     if (cluster::probe_port(address, std::chrono::seconds(1)) != cluster::PortState::kListening)

@@ -96,9 +96,10 @@ Result<> write_pem(const std::string& path, mode_t mode, const std::function<int
   return {};
 }
 
+// After any other error, loading the file reports it. A new certificate would break pinned clients.
 bool exists(const std::string& path) {
   struct stat status{};
-  return ::stat(path.c_str(), &status) == 0;
+  return ::stat(path.c_str(), &status) == 0 || errno != ENOENT;
 }
 
 }  // namespace
