@@ -48,6 +48,7 @@ std::string row_of(const RebuildSource& source) {
   out.member("segments", source.state.segments.size());
   out.member("events", source.events).member("bytes", source.size_bytes);
   out.member("missing_objects", source.missing.size());
+  out.member("lost_events", source.unlisted_events);
   out.member("goes_on_as", source.goes_on_as);
   out.member("lease_held_by", holders_of(source)).end_object();
   return row;
@@ -64,7 +65,9 @@ Result<RebuildSource> choose(std::vector<RebuildSource> sources, const std::stri
   if (cluster_id.empty()) {
     std::erase_if(sources, [](const RebuildSource& source) { return !source.goes_on_as.empty(); });
     // Nodes that started too early form a cluster without events, which may have been provisioned.
-    const auto is_empty = [](const RebuildSource& source) { return source.state.segments.empty(); };
+    const auto is_empty = [](const RebuildSource& source) {
+      return source.state.segments.empty() && !source.is_outdated();
+    };
     if (!std::ranges::all_of(sources, is_empty)) std::erase_if(sources, is_empty);
     if (sources.size() == 1) return sources.front();
     if (sources.empty())
@@ -83,8 +86,25 @@ Result<RebuildSource> choose(std::vector<RebuildSource> sources, const std::stri
   return *found;
 }
 
+void list_manifest_damage(const Session& session, const RebuildSource& source) {
+  const std::string& id = source.manifest.cluster_id;
+  for (const std::string& damage : source.damaged)
+    warn_of_rebuild(session, "passed over the damaged manifest object " + damage);
+  if (!source.is_readable)
+    return warn_of_rebuild(session, "no manifest of cluster " + id + " is intact");
+  if (!source.is_outdated()) return;
+  warn_of_rebuild(
+      session,
+      fmt::format("the newest manifest of cluster {} is damaged, missing or was never written: "
+                  "version {} from {} lacks {} events that were flushed later, and any later "
+                  "deletes, drops and changes to definitions",
+                  id, source.manifest.version, rebuild_time_text(source.manifest.written_ns),
+                  source.unlisted_events));
+}
+
 void list_missing(const Session& session, const RebuildSource& source) {
   if (!source.goes_on_as.empty()) return;
+  list_manifest_damage(session, source);
   for (const metadata::SegmentPtr& segment : source.missing)
     warn_of_rebuild(session,
                     fmt::format("missing or truncated: {} (index {}, {} events from {} to {})",
@@ -99,13 +119,18 @@ Result<> check(const RebuildSource& source, bool accept_loss) {
                  "cluster " + source.manifest.cluster_id + " was rebuilt and continues as " +
                      source.goes_on_as,
                  "rebuild that one: two clusters with the same segments would delete each other's"};
-  if (source.manifest.has_gap && !accept_loss)
-    return Error{
-        ErrorCode::kCorruption,
-        fmt::format(
-            "the manifest is incomplete: the change after version {} is missing from manifests/{}/",
-            source.manifest.version, source.manifest.cluster_id),
-        "copy it back, or give up the events flushed since then with --accept-loss"};
+  if (!source.is_readable)
+    return Error{ErrorCode::kCorruption,
+                 "manifests/" + source.manifest.cluster_id + "/ holds no intact snapshot",
+                 "copy one back, or use `lynxdb restore` with a backup"};
+  // A crash can always fall between a flush and its manifest, so then a warning is enough.
+  const bool is_damaged = source.manifest.has_gap || (source.is_outdated() && !source.left_leases);
+  if (is_damaged && !accept_loss)
+    return Error{ErrorCode::kCorruption,
+                 fmt::format("the manifest is incomplete: the change after version {} is damaged "
+                             "or missing in manifests/{}/",
+                             source.manifest.version, source.manifest.cluster_id),
+                 "copy it back, or give up the events flushed since then with --accept-loss"};
   if (source.missing.empty() || accept_loss) return {};
   return Error{ErrorCode::kCorruption,
                fmt::format("{} of {} segments are not in the object store", source.missing.size(),

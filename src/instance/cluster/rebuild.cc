@@ -13,19 +13,20 @@
 #include "catalog/kind.h"
 #include "cluster/liveness/port_probe.h"
 #include "metadata/lookup_tables.h"
+#include "storage/manifest/manifest_recovery.h"
 #include "storage/manifest/ownership.h"
 
 namespace lynxdb::instance {
 namespace {
 
-using Sizes = std::unordered_map<std::string, std::uint64_t>;
+using StoredObjects = std::unordered_map<std::string, io::ObjectInfo>;
 
 // Of the objects whose keys begin alike, page by page.
-Result<> add_sizes(io::ObjectStore& objects, std::string_view prefix, Sizes& sizes) {
+Result<> add_objects(io::ObjectStore& objects, std::string_view prefix, StoredObjects& stored) {
   std::string after;
   for (bool more = true; more;) {
     const io::ObjectPage page = TRY(objects.list(prefix, after));
-    for (const io::ObjectInfo& object : page.objects) sizes[object.key] = object.size_bytes;
+    for (const io::ObjectInfo& object : page.objects) stored[object.key] = object;
     if (!page.objects.empty()) after = page.objects.back().key;
     more = page.more && !page.objects.empty();
   }
@@ -38,24 +39,33 @@ std::string_view cluster_prefix(std::string_view key) {
   return second == std::string::npos ? key : key.substr(0, second + 1);
 }
 
-Result<RebuildSource> describe(io::ObjectStore& objects, const storage::ManifestInfo& manifest) {
-  RebuildSource source{.manifest = manifest,
-                       .state = TRY(storage::read_manifest(objects, manifest))};
+Result<RebuildSource> describe(io::ObjectStore& objects, storage::RecoveredManifest manifest) {
+  RebuildSource source{.manifest = std::move(manifest.info),
+                       .state = manifest.state.value_or(metadata::State()),
+                       .is_readable = manifest.state.has_value(),
+                       .damaged = std::move(manifest.damaged)};
+  const std::string own_prefix = "segments/" + source.manifest.cluster_id + "/";
   std::set<std::string_view> prefixes;
   for (const auto& [id, segment] : source.state.segments)
     prefixes.insert(cluster_prefix(segment->object_key));
-  Sizes sizes;
-  for (const std::string_view prefix : prefixes) {
+  for (const std::string_view prefix : prefixes)
     source.writers.emplace(storage::cluster_of_key(prefix));
-    TRY(add_sizes(objects, prefix, sizes));
-  }
+  prefixes.insert(own_prefix);
+  StoredObjects stored;
+  for (const std::string_view prefix : prefixes) TRY(add_objects(objects, prefix, stored));
   for (const auto& [id, segment] : source.state.segments) {
     source.events += segment->rows;
     source.size_bytes += segment->size_bytes;
-    const auto found = sizes.find(segment->object_key);
-    if (found == sizes.end() || found->second != segment->size_bytes)
+    const auto found = stored.extract(segment->object_key);
+    if (found.empty() || found.mapped().size_bytes != segment->size_bytes)
       source.missing.push_back(segment);
   }
+  if (!source.is_readable) return source;
+  std::vector<io::ObjectInfo> unlisted;
+  for (auto& [key, object] : stored)
+    if (key.starts_with(own_prefix)) unlisted.push_back(std::move(object));
+  source.unlisted_events =
+      TRY(storage::events_flushed_after(objects, source.state, std::move(unlisted)));
   return source;
 }
 
@@ -103,9 +113,8 @@ Result<metadata::State> without_missing(metadata::State state, const RebuildSour
 Result<RebuildResult> order_after_fence(io::ObjectStore& objects, const RebuildSource& source,
                                         const storage::FoundingOptions& options) {
   metadata::State state = source.state;
-  for (const storage::ManifestInfo& manifest : TRY(storage::list_manifests(objects)))
-    if (manifest.cluster_id == state.cluster_id && manifest.version > state.version)
-      state = TRY(storage::read_manifest(objects, manifest));
+  for (storage::RecoveredManifest& now : TRY(storage::recover_manifests(objects, state.cluster_id)))
+    if (now.state && now.state->version > state.version) state = *std::move(now.state);
   state = TRY(without_missing(std::move(state), source));
   RebuildResult result;
   for (const auto& [name, index] : state.segments.indexes()) result.events += index.rows;
@@ -114,9 +123,12 @@ Result<RebuildResult> order_after_fence(io::ObjectStore& objects, const RebuildS
 }
 
 Result<> check_complete(io::ObjectStore& objects, const std::string& cluster_id) {
-  for (const storage::ManifestInfo& manifest : TRY(storage::list_manifests(objects))) {
-    if (manifest.cluster_id != cluster_id) continue;
-    const RebuildSource source = TRY(describe(objects, manifest));
+  for (storage::RecoveredManifest& manifest :
+       TRY(storage::recover_manifests(objects, cluster_id))) {
+    const RebuildSource source = TRY(describe(objects, std::move(manifest)));
+    if (!source.is_readable)
+      return Error{ErrorCode::kCorruption, "no manifest of cluster " + cluster_id + " is intact",
+                   "its segments cannot be checked; reclaim it anyway with --accept-loss"};
     if (source.missing.empty()) return {};
     return Error{ErrorCode::kCorruption,
                  fmt::format("{} of {} segments of cluster {} are no longer in the object store",
@@ -140,16 +152,19 @@ bool is_unused(const metadata::State& state) {
 
 Result<std::vector<RebuildSource>> rebuild_sources(io::ObjectStore& objects) {
   std::vector<RebuildSource> sources;
-  for (const storage::ManifestInfo& manifest : TRY(storage::list_manifests(objects)))
-    sources.push_back(TRY(describe(objects, manifest)));
+  for (storage::RecoveredManifest& manifest : TRY(storage::recover_manifests(objects)))
+    sources.push_back(TRY(describe(objects, std::move(manifest))));
   storage::Owners owners = TRY(storage::read_owners(objects));
   for (RebuildSource& source : sources) {
     const std::string& id = source.manifest.cluster_id;
     source.goes_on_as = founded_successor(id, sources, owners);
+    source.left_leases = !owners[id].leases.empty();
     source.lease_holders =
         TRY(storage::lease_holders(objects, owners[id], base::real_clock().wall_ns()));
   }
-  std::erase_if(sources, [](const RebuildSource& source) { return is_unused(source.state); });
+  std::erase_if(sources, [](const RebuildSource& source) {
+    return is_unused(source.state) && !source.is_outdated();
+  });
   return sources;
 }
 

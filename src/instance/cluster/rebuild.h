@@ -21,19 +21,25 @@ inline constexpr std::uint64_t kRebuiltManifestBytesMax = std::uint64_t{64} << 2
 struct RebuildSource {
   storage::ManifestInfo manifest;
   metadata::State state;
+  bool is_readable = true;             // Otherwise no snapshot is intact, and `state` is empty.
+  std::vector<std::string> damaged{};  // Manifest objects that were passed over, and why.
+  std::uint64_t unlisted_events = 0;   // Flushed after `state`.
+  bool left_leases = false;            // It is running, or did not stop in an orderly way.
   std::uint64_t events = 0;
   std::uint64_t size_bytes = 0;
   std::vector<metadata::SegmentPtr> missing{};  // Their objects are absent or have the wrong size.
   std::set<std::string> writers{};              // The clusters that wrote its segments.
   std::vector<std::string> lease_holders{};     // By this machine's clock.
   std::string goes_on_as{};                     // Another cluster that has its segments already.
+
+  bool is_outdated() const { return manifest.has_gap || unlisted_events > 0; }
 };
 
 // It has no segments, saved searches, tables or definitions.
 bool is_unused(const metadata::State& state);
 
-// Of each cluster that has segments, tables or definitions. Reads its manifest, and lists its
-// objects. Errors: the store's; a manifest cannot be read.
+// Of each cluster that has segments, tables or definitions. Reads its newest intact manifest, and
+// lists its objects. Errors: the store's; kTooNew.
 Result<std::vector<RebuildSource>> rebuild_sources(io::ObjectStore& objects);
 
 // Two clusters that go on from the same segments would delete them for each other. kConflict: a

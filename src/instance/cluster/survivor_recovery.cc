@@ -18,6 +18,7 @@
 #include "instance/cluster/cluster_settings.h"
 #include "instance/storage_options.h"
 #include "storage/manifest/manifest.h"
+#include "storage/manifest/manifest_recovery.h"
 #include "storage/manifest/ownership.h"
 
 namespace lynxdb::instance {
@@ -54,10 +55,9 @@ bool is_damaged_or_missing(const Error& error) {
 
 Result<std::optional<metadata::State>> manifest_of_cluster(io::ObjectStore& objects,
                                                            const std::string& cluster_id) {
-  for (const storage::ManifestInfo& manifest : TRY(storage::list_manifests(objects)))
-    if (manifest.cluster_id == cluster_id)
-      return std::optional(TRY(storage::read_manifest(objects, manifest)));
-  return std::optional<metadata::State>();
+  auto manifests = TRY(storage::recover_manifests(objects, cluster_id));
+  if (manifests.empty()) return std::optional<metadata::State>();
+  return std::move(manifests.front().state);
 }
 
 Result<std::vector<ProbedNode>> probe_other_nodes(const config::ServerConfig& config,

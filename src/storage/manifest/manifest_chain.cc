@@ -8,6 +8,7 @@
 
 #include "metadata/state_delta.h"
 #include "storage/manifest/manifest.h"
+#include "storage/manifest/manifest_links.h"
 
 namespace lynxdb::storage {
 namespace {
@@ -16,12 +17,6 @@ constexpr std::string_view kManifestsFolder = "manifests/";
 constexpr std::string_view kLatestSuffix = ".latest";
 constexpr std::size_t kManifestObjectsMax = 100'000;
 constexpr std::size_t kManifestDigits = 20;
-
-struct ChainLink {
-  io::ObjectInfo object;
-  metadata::Version version = 0;
-  std::optional<metadata::Version> base{};  // Absent for a snapshot.
-};
 
 std::optional<metadata::Version> parse_manifest_version(std::string_view digits) {
   metadata::Version version = 0;
@@ -41,28 +36,6 @@ std::optional<ChainLink> parse_link(const io::ObjectInfo& object) {
   const auto base = parse_manifest_version(name.substr(dash + 1));
   if (!base || *base >= *version) return {};
   return ChainLink{object, *version, base};
-}
-
-// The highest version that a snapshot leads to. All leaders agree on the state of a version, so
-// their links can be mixed. Each delta must come after its base.
-std::optional<ManifestInfo> newest_chain(const std::string& cluster_id,
-                                         const std::vector<ChainLink>& links) {
-  std::map<metadata::Version, const ChainLink*> reachable;
-  for (const ChainLink& link : links)
-    if (!link.base || reachable.contains(*link.base)) reachable.emplace(link.version, &link);
-  if (reachable.empty()) return {};
-  const ChainLink* link = reachable.rbegin()->second;
-  ManifestInfo info{.cluster_id = cluster_id,
-                    .version = link->version,
-                    .key = {},
-                    .written_ns = link->object.modified_ns};
-  for (; link->base; link = reachable.at(*link->base)) info.deltas.push_back(link->object);
-  std::reverse(info.deltas.begin(), info.deltas.end());
-  info.has_gap = std::ranges::any_of(
-      links, [&](const ChainLink& each) { return each.version > info.version; });
-  info.key = link->object.key;
-  info.size_bytes = link->object.size_bytes;
-  return info;
 }
 
 Result<metadata::State> read_manifest_snapshot(io::ObjectStore& objects, const std::string& key,
@@ -103,21 +76,47 @@ std::string latest_key(std::string_view cluster_id) {
   return fmt::format("{}{}{}", kManifestsFolder, cluster_id, kLatestSuffix);
 }
 
-Result<std::vector<ManifestInfo>> list_manifests(io::ObjectStore& objects) {
-  std::map<std::string, std::vector<ChainLink>> links;
-  std::map<std::string, io::ObjectInfo> latest;
+// All leaders agree on the state of a version, so their links can be mixed.
+std::optional<ManifestInfo> newest_chain(const std::string& cluster_id,
+                                         const std::vector<ChainLink>& links) {
+  std::map<metadata::Version, const ChainLink*> reachable;
+  for (const ChainLink& link : links)
+    if (!link.base || reachable.contains(*link.base)) reachable.emplace(link.version, &link);
+  if (reachable.empty()) return {};
+  const ChainLink* link = reachable.rbegin()->second;
+  ManifestInfo info{.cluster_id = cluster_id,
+                    .version = link->version,
+                    .key = {},
+                    .written_ns = link->object.modified_ns};
+  for (; link->base; link = reachable.at(*link->base)) info.deltas.push_back(link->object);
+  std::reverse(info.deltas.begin(), info.deltas.end());
+  info.has_gap = std::ranges::any_of(
+      links, [&](const ChainLink& each) { return each.version > info.version; });
+  info.key = link->object.key;
+  info.size_bytes = link->object.size_bytes;
+  return info;
+}
+
+Result<std::map<std::string, ClusterLinks>> list_links(io::ObjectStore& objects) {
+  std::map<std::string, ClusterLinks> links;
   for (const auto& object : TRY(io::list_all(objects, kManifestsFolder, kManifestObjectsMax))) {
     const std::string name = object.key.substr(kManifestsFolder.size());
     if (const std::size_t slash = name.rfind('/'); slash != std::string::npos) {
-      if (auto link = parse_link(object)) links[name.substr(0, slash)].push_back(*std::move(link));
+      if (auto link = parse_link(object))
+        links[name.substr(0, slash)].numbered.push_back(*std::move(link));
     } else if (name.ends_with(kLatestSuffix)) {
-      latest[name.substr(0, name.size() - kLatestSuffix.size())] = object;
+      links[name.substr(0, name.size() - kLatestSuffix.size())].latest = object;
     }
   }
-  for (const auto& [id, object] : latest) TRY(fall_back_to_latest(objects, object, links[id]));
+  return links;
+}
+
+Result<std::vector<ManifestInfo>> list_manifests(io::ObjectStore& objects) {
   std::vector<ManifestInfo> manifests;
-  for (const auto& [id, of_cluster] : links)
-    if (auto info = newest_chain(id, of_cluster)) manifests.push_back(*std::move(info));
+  for (auto& [id, links] : TRY(list_links(objects))) {
+    if (links.latest) TRY(fall_back_to_latest(objects, *links.latest, links.numbered));
+    if (auto info = newest_chain(id, links.numbered)) manifests.push_back(*std::move(info));
+  }
   return manifests;
 }
 
@@ -130,7 +129,7 @@ Result<metadata::State> read_manifest(io::ObjectStore& objects, const ManifestIn
     if (!next) {
       Error error = std::move(next).error().in(delta.key);
       if (error.code == ErrorCode::kCorruption)
-        error.suggestion = "restore this object, or move it away to use the version before it";
+        error.suggestion = "`lynxdb cluster rebuild --dry-run` shows what can be recovered";
       return error;
     }
     state = *std::move(next);

@@ -7,6 +7,7 @@
 
 #include "metadata/testing.h"
 #include "storage/manifest/manifest_mirror.h"
+#include "storage/manifest/manifest_recovery.h"
 #include "storage/manifest/ownership.h"
 #include "storage/testing.h"
 
@@ -229,6 +230,64 @@ TEST_F(Manifests, GrowByDeltasAndSurviveAnIncompleteCopy) {
                                         newest.deltas.at(1).key};
   ASSERT_TRUE(node_.objects->remove(missed));
   EXPECT_EQ(mirrored().segments.size(), 810U);
+}
+
+class DamagedManifests : public Manifests {
+ protected:
+  // Each version has one more event. Returns the key of the object that was written for it.
+  std::string mirror_event(ManifestMirror& mirror) {
+    flush({"event " + std::to_string(++events_)});
+    EXPECT_TRUE(mirror.update());
+    const ManifestInfo newest = list_manifests(*node_.objects)->at(0);
+    return newest.deltas.empty() ? newest.key : newest.deltas.back().key;
+  }
+  void damage(const std::string& key) {
+    std::string bytes = *node_.objects->get(key, {.size = node_.objects->head(key)->size_bytes});
+    bytes[bytes.size() / 2] ^= 0x40;
+    ASSERT_TRUE(node_.objects->put(key, bytes));
+  }
+  RecoveredManifest recover() { return recover_manifests(*node_.objects).value().at(0); }
+  std::uint64_t lacking(const RecoveredManifest& manifest) {
+    const auto objects = io::list_all(*node_.objects, "segments/", 1000);
+    return events_flushed_after(*node_.objects, *manifest.state, *objects).value();
+  }
+
+  int events_ = 0;
+};
+
+TEST_F(DamagedManifests, FallBackToTheCopyAndThenToAnOlderSnapshot) {
+  raise_level();
+  ManifestMirror mirror(*node_.objects, *node_.metadata, {}, std::chrono::hours(1));
+  const std::string older = mirror_event(mirror);
+  const std::string newest = mirror_event(mirror);
+  damage(newest);
+  EXPECT_EQ(state_hash(*recover().state), state_hash(*node_.metadata->state()));
+  EXPECT_FALSE(recover().info.has_gap);
+  EXPECT_THAT(recover().damaged, SizeIs(1));
+  EXPECT_EQ(lacking(recover()), 0U);
+
+  damage(latest_key(own_id()));
+  EXPECT_EQ(recover().info.key, older);
+  EXPECT_TRUE(recover().info.has_gap);
+  ASSERT_TRUE(node_.objects->remove({&newest, 1}));
+  EXPECT_EQ(lacking(recover()), 1U);
+
+  ASSERT_TRUE(node_.objects->put(older, ""));
+  EXPECT_FALSE(recover().state);
+}
+
+TEST_F(DamagedManifests, EndBeforeADamagedDelta) {
+  raise_level();
+  add_entries(800);  // Large enough for three deltas.
+  ManifestMirror mirror(*node_.objects, *node_.metadata, {}, std::chrono::hours(1));
+  std::vector<std::string> keys;
+  for (int i = 0; i < 4; ++i) keys.push_back(mirror_event(mirror));
+  damage(keys[0]);
+  EXPECT_EQ(recover().state->segments.size(), 804U);
+  damage(keys[2]);
+  EXPECT_EQ(recover().state->segments.size(), 802U);
+  EXPECT_TRUE(recover().info.has_gap);
+  EXPECT_EQ(lacking(recover()), 2U);
 }
 
 TEST_F(Manifests, WarnBeforeTheyAreTooLargeToRebuild) {
