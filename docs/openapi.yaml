@@ -4453,6 +4453,9 @@ components:
             enforced: {type: string, description: All limits that apply now.}
             paused: {type: boolean}
             grace_until: {type: string, format: date-time}
+            trusted_time: {type: string, format: date-time, description: "What expiry goes by. Only while a clock jump is pending, like the next two."}
+            clock_ahead_seconds: {type: integer}
+            held_for_seconds: {type: integer, description: Running time until the jump is accepted.}
             pending: {type: array, items: {$ref: "#/components/schemas/Deletion"}}
             warnings: {type: array, items: {type: string}}
             oldest_event: {type: [string, "null"], format: date-time}

@@ -8,8 +8,11 @@
 #include "catalog/kinds/macros.h"
 #include "catalog/splunk_conf.h"
 #include "instance/cluster/flush_protocol.h"
+#include "metadata/arrival.h"
 #include "metadata/index_drops.h"
+#include "metadata/snapshot_pins.h"
 #include "retention/history.h"
+#include "retention/trusted_time.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace lynxdb;
@@ -38,6 +41,12 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   }
 
   metadata::decode_drops(text);
+  (void)metadata::decode_snapshot_pin({.body = std::string(text)});
+  metadata::SegmentEntry segment;
+  segment.object_key = text;
+  metadata::arrival_of(segment);
+  if (const auto time = retention::decode_trusted_time(text))
+    LYNXDB_CHECK(retention::decode_trusted_time(encode_trusted_time(accept_due_jump(*time, {}))));
   if (const auto rules = retention::parse_rules(text))
     LYNXDB_CHECK(retention::parse_rules(rules_text(*rules)).value() == *rules);
   if (const auto history = retention::decode_history(text))

@@ -138,6 +138,12 @@ groups:
         labels: {severity: warn}
         annotations:
           summary: "nothing expires until you run lynxdb restore --finish"
+      - alert: LynxdbDeletionPending
+        expr: max(lynxdb_retention_grace_periods) > 0
+        for: 5m
+        labels: {severity: warn}
+        annotations:
+          summary: "a lowered limit, a dropped index or a clock jump will delete events unless it is undone: see lynxdb indexes pending"
       - alert: LynxdbDeleteIsStuck
         expr: max(lynxdb_deletes_erasing_seconds) > 86400
         labels: {severity: warn}

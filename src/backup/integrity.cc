@@ -11,6 +11,7 @@
 #include "base/bytes.h"
 #include "base/random_id.h"
 #include "base/stop_scope.h"
+#include "metadata/arrival.h"
 
 namespace lynxdb::backup {
 namespace {
@@ -179,9 +180,9 @@ Result<> put_repair_part(const LiveStore& store, metadata::SegmentId id, std::ui
 Result<metadata::SegmentPtr> repair_segment(const LiveStore& store, metadata::SegmentId id) {
   metadata::SegmentPtr damaged = TRY(find_damaged_segment(store, id));
   // With a new key and id, no node reuses cached blocks or readers of the damaged object.
-  const std::string key =
-      fmt::format("{}/l{}-{}.lsg", damaged->object_key.substr(0, damaged->object_key.rfind('/')),
-                  damaged->level, base::random_id());
+  const std::string key = fmt::format(
+      "{}/l{}-{}{}", damaged->object_key.substr(0, damaged->object_key.rfind('/')), damaged->level,
+      base::random_id(), metadata::segment_key_suffix(arrival_of(*damaged)));
   std::vector<std::string> parts;
   const ReadChunk read = [&](io::ByteRange range) {
     parts.push_back(repair_part_key(*damaged, range.offset / kChunkBytes));

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "metadata/index_drops.h"
+#include "metadata/safety_records.h"
 
 namespace lynxdb::backup {
 namespace {
@@ -55,12 +56,13 @@ Error target_not_empty(const std::string& key, std::span<const std::string> mark
 
 Result<metadata::State> plan_restore(metadata::State state, std::span<const std::string> indexes,
                                      std::uint32_t partition_count) {
+  TRY(metadata::check_durable_records(state));
   if (!indexes.empty()) state = TRY(select_indexes(std::move(state), indexes));
   for (auto i = static_cast<std::uint32_t>(state.partitions.size()); i < partition_count; ++i)
     state.partitions[metadata::PartitionId(i)] = {};
   std::vector<metadata::RecordChange> changes{{.record = {.kind = kPauseKind, .name = kPauseName}}};
   // Whatever the backup still holds of a dropped index can be brought back.
-  metadata::IndexDrops drops = metadata::index_drops(state);
+  metadata::IndexDrops drops = TRY(metadata::index_drops(state));
   for (metadata::IndexDrop& drop : drops) drop.is_final = false;
   if (!drops.empty()) changes.push_back(metadata::put_drops(state, drops));
   state.records = TRY(state.records.without_transient().with(changes));

@@ -1,5 +1,8 @@
 #include "backup/snapshots.h"
 
+#include "metadata/safety_records.h"
+#include "metadata/snapshot_pins.h"
+
 #include <fmt/format.h>
 
 #include <cstdlib>
@@ -9,33 +12,25 @@
 namespace lynxdb::backup {
 namespace {
 
-// The body is "VERSION EXPIRES_NS", which garbage collection also reads.
-constexpr const char* kPinKind = "_snapshot";
 constexpr const char* kLastBackupKind = "_backup";
 
-struct Pin {
-  metadata::Version version = 0;
-  std::int64_t expires_ns = 0;
-};
-
-Pin parse_pin(const metadata::Record& record) {
-  char* rest = nullptr;
-  const metadata::Version version = std::strtoull(record.body.c_str(), &rest, 10);
-  return {version, std::strtoll(rest, nullptr, 10)};
+std::int64_t pin_expiry_ns(std::int64_t now_ns) {
+  return now_ns + std::chrono::nanoseconds(kPinLifetime).count();
 }
 
-metadata::RecordChange put_pin(const std::string& id, metadata::Version version,
-                               std::int64_t now_ns) {
-  const std::int64_t expires_ns = now_ns + std::chrono::nanoseconds(kPinLifetime).count();
-  return {.record = {.kind = kPinKind,
-                     .name = id,
-                     .body = fmt::format("{} {}", version, expires_ns),
-                     .is_transient = true}};
+Result<metadata::SnapshotPin> live_pin(const metadata::State& state, const std::string& id,
+                                       std::int64_t now_ns) {
+  if (const metadata::RecordPtr record = state.records.find(metadata::kSnapshotPinKind, id)) {
+    metadata::SnapshotPin pin = TRY(metadata::decode_snapshot_pin(*record));
+    if (pin.expires_ns > now_ns) return pin;
+  }
+  return Error{ErrorCode::kConflict, "snapshot " + id + " has expired or was released",
+               "run the backup again to resume"};
 }
 
 metadata::RecordChange delete_pin(const std::string& id) {
   return {.action = metadata::RecordChange::Action::kDelete,
-          .record = {.kind = kPinKind, .name = id}};
+          .record = {.kind = std::string(metadata::kSnapshotPinKind), .name = id}};
 }
 
 }  // namespace
@@ -43,12 +38,14 @@ metadata::RecordChange delete_pin(const std::string& id) {
 Result<metadata::StatePtr> pin_snapshot(metadata::MetadataStore& store, const std::string& id,
                                         std::int64_t now_ns) {
   const metadata::StatePtr state = store.state();
-  std::vector<metadata::RecordChange> changes = {put_pin(id, state->version, now_ns)};
+  TRY(metadata::check_durable_records(*state));
+  std::vector<metadata::RecordChange> changes = {
+      metadata::put_snapshot_pin({id, state->version, pin_expiry_ns(now_ns)})};
   std::size_t live = 0;
-  for (const metadata::RecordPtr& pin : state->records.list(kPinKind)) {
-    if (pin->name == id) continue;
-    if (parse_pin(*pin).expires_ns <= now_ns)
-      changes.push_back(delete_pin(pin->name));
+  for (const metadata::SnapshotPin& pin : TRY(metadata::snapshot_pins(*state))) {
+    if (pin.id == id) continue;
+    if (pin.expires_ns <= now_ns)
+      changes.push_back(delete_pin(pin.id));
     else
       ++live;
   }
@@ -60,26 +57,24 @@ Result<metadata::StatePtr> pin_snapshot(metadata::MetadataStore& store, const st
 }
 
 Result<> check_pin(const metadata::State& state, const std::string& id, std::int64_t now_ns) {
-  const metadata::RecordPtr pin = state.records.find(kPinKind, id);
-  if (pin != nullptr && parse_pin(*pin).expires_ns > now_ns) return {};
-  return Error{ErrorCode::kConflict, "snapshot " + id + " has expired or was released",
-               "run the backup again to resume"};
+  TRY(live_pin(state, id, now_ns));
+  return {};
 }
 
 Result<> renew_pin(metadata::MetadataStore& store, const std::string& id, std::int64_t now_ns) {
-  const metadata::StatePtr state = store.state();
-  TRY(check_pin(*state, id, now_ns));
-  const metadata::RecordPtr pin = state->records.find(kPinKind, id);
-  metadata::RecordChange change = put_pin(id, parse_pin(*pin).version, now_ns);
-  change.expected = pin->revision;
-  TRY(metadata::change_records(store, {change}));
+  metadata::SnapshotPin pin = TRY(live_pin(*store.state(), id, now_ns));
+  pin.expires_ns = pin_expiry_ns(now_ns);
+  TRY(metadata::change_records(store, {metadata::put_snapshot_pin(pin)}));
   return {};
 }
 
 Result<> release_pin(metadata::MetadataStore& store, const std::string& id,
                      std::int64_t backup_ns) {
   std::vector<metadata::RecordChange> changes = {delete_pin(id)};
-  if (backup_ns > last_backup_ns(*store.state()).value_or(0))
+  // A time far ahead of this backup's came from a wrong clock, and would hide the backups' age.
+  constexpr std::int64_t kOverlapMaxNs = std::chrono::nanoseconds(std::chrono::days(1)).count();
+  const std::int64_t last_ns = last_backup_ns(*store.state()).value_or(0);
+  if (backup_ns > last_ns || (backup_ns > 0 && last_ns - backup_ns > kOverlapMaxNs))
     changes.push_back({.record = {.kind = kLastBackupKind,
                                   .name = "last",
                                   .body = std::to_string(backup_ns),

@@ -1,5 +1,6 @@
 // Snapshot pins keep a running backup's segments from being deleted. They are replicated, so any
-// node can serve the backup, and they expire unless renewed.
+// node can serve the backup, and they expire unless renewed. `now_ns` is trusted time
+// (retention/now.h).
 #pragma once
 
 #include <chrono>
@@ -16,7 +17,8 @@ namespace lynxdb::backup {
 inline constexpr std::chrono::minutes kPinLifetime{10};
 inline constexpr std::size_t kPinsMax = 16;
 
-// Returns the pinned state. Repeating an id replaces its pin. Errors: kConflict at kPinsMax.
+// Returns the pinned state. Repeating an id replaces its pin. Errors: kConflict at kPinsMax;
+// kCorruption for an unreadable safety record.
 Result<metadata::StatePtr> pin_snapshot(metadata::MetadataStore& store, const std::string& id,
                                         std::int64_t now_ns);
 // Errors of both: kConflict if the pin has expired.

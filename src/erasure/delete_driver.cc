@@ -59,7 +59,7 @@ void DeleteDriver::track_stall(const metadata::Delete& entry, const Result<Pace>
 Result<Pace> DeleteDriver::advance(metadata::Delete entry) {
   if (entry.needs_nodes()) return sweep(std::move(entry));
   if (entry.phase == DeletePhase::kRewriting) return rewrite_some(std::move(entry));
-  if (parts_.clock.wall_ns() < entry.erase_at_ns) return Pace::kIdle;
+  if (parts_.store.erasure().now().earliest_ns() < entry.erase_at_ns) return Pace::kIdle;
   if (backup::is_expiry_paused(*parts_.metadata.state()))
     return Error{ErrorCode::kUnavailable, "nothing is erased while a restore is unfinished",
                  "run `lynxdb restore --finish`"};

@@ -1,6 +1,6 @@
 # Retention on a running node: the current policy, grace periods, and operators' changes.
 lynxdb_module(indexes NO_TSAN
   COMPILE cold
-  SOURCES changes.cc retention_manager.cc snapshot.cc
+  SOURCES changes.cc clock_jump.cc retention_manager.cc snapshot.cc trusted_clock.cc
   TESTS   retention_manager_test.cc
   DEPS    base retention event metadata auth catalog)

@@ -8,6 +8,7 @@
 #include "auth/audit_log.h"
 #include "catalog/kinds/index.h"
 #include "event/value.h"
+#include "indexes/clock_jump.h"
 
 namespace lynxdb::indexes {
 namespace {
@@ -18,10 +19,14 @@ Result<Outcome> run_edit(RetentionManager& manager, const ChangeRequest& request
                          const Edit& edit) {
   Outcome outcome;
   const auto attempt = [&](Snapshot& snapshot) -> Result<> {
+    if (snapshot.fault) return *snapshot.fault;
     if (request.skips_grace && snapshot.wanted.is_paused)
       return Error{ErrorCode::kConflict, "nothing is deleted while a restore is unfinished",
                    "run `lynxdb restore --finish` first"};
     outcome = TRY(edit(snapshot));
+    if (request.skips_grace && snapshot.time.ahead_ns > 0)
+      outcome.warnings.emplace_back(
+          "expiry is held after a clock jump, so some events may stay longer; see `lynxdb status`");
     return {};
   };
   if (request.is_dry_run) {
@@ -120,6 +125,18 @@ void finalize_drops(Snapshot& snapshot, std::string_view pattern, Outcome& outco
     if (metadata::Loss loss = snapshot.loss_of_drop(i); loss.events > 0)
       outcome.deletions.push_back(std::move(loss));
   }
+}
+
+void accept_clock(Snapshot& snapshot, Unflushed unflushed, Outcome& outcome) {
+  outcome.is_destructive = true;
+  outcome.warnings.push_back("this accepts the clock's time, " + time_text(snapshot.now_ns) +
+                             ", in place of " + time_text(snapshot.time.trusted_ns) +
+                             "; deletes that are due by then can no longer be undone");
+  for (metadata::Loss& loss : held_losses(snapshot, unflushed)) {
+    loss.at_ns = snapshot.now_ns;
+    outcome.deletions.push_back(std::move(loss));
+  }
+  snapshot.set_time({.trusted_ns = snapshot.now_ns});
 }
 
 bool is_droppable(std::string_view pattern, std::string_view index) {
@@ -264,9 +281,12 @@ Result<Outcome> skip_grace(RetentionManager& manager, const ChangeRequest& reque
   skipping.skips_grace = true;
   return run_edit(manager, skipping, [&](Snapshot& snapshot) -> Result<Outcome> {
     const retention::Rules before = snapshot.policy().enforced;
-    snapshot.history = retention::skip_grace(std::move(snapshot.history), request.pattern);
-    Outcome outcome = compare_rules(snapshot, request.unflushed, before, snapshot.policy().enforced,
-                                    snapshot.now_ns);
+    retention::History history = retention::skip_grace(snapshot.history, request.pattern);
+    Outcome outcome = compare_rules(snapshot, request.unflushed, before,
+                                    policy_of(history, snapshot.wanted).enforced, snapshot.now_ns);
+    if (request.pattern.empty() && snapshot.time.has_jump())
+      accept_clock(snapshot, request.unflushed, outcome);
+    snapshot.history = std::move(history);
     finalize_drops(snapshot, request.pattern, outcome);
     if (std::string text = disagreement_text(snapshot.wanted); !text.empty())
       outcome.warnings.push_back(std::move(text));

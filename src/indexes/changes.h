@@ -34,7 +34,7 @@ Result<Outcome> drop(RetentionManager& manager, const ChangeRequest& request);
 // Undoes the latest drop of each matching index. Errors: kNotFound.
 Result<Outcome> undrop(RetentionManager& manager, const ChangeRequest& request);
 
-// An empty pattern means everything, including storage.max_size.
+// An empty pattern means everything, including storage.max_size and a clock jump.
 Result<Outcome> skip_grace(RetentionManager& manager, const ChangeRequest& request);
 
 }  // namespace lynxdb::indexes

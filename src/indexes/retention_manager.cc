@@ -1,10 +1,12 @@
 #include "indexes/retention_manager.h"
 
 #include <algorithm>
+#include <iterator>
 #include <limits>
 #include <utility>
 
 #include "catalog/kinds/index.h"
+#include "metadata/safety_records.h"
 
 namespace lynxdb::indexes {
 namespace {
@@ -31,9 +33,9 @@ std::int64_t next_due_ns(const Snapshot& snapshot) {
 
 RetentionManager::RetentionManager(Options options)
     : options_(std::move(options)),
+      clock_(options_.clock, options_.last_run_ns),
       own_(options_.rules),
-      grace_(options_.grace),
-      clock_trust_(options_.clock) {}
+      grace_(options_.grace) {}
 
 void RetentionManager::mark_new_store() {
   const base::MutexLock lock(mutex_);
@@ -96,9 +98,12 @@ metadata::StatePtr RetentionManager::refresh() {
 
 void RetentionManager::derive(const metadata::State& state) {
   derived_.history = unstored_;
+  derived_.fault.reset();
   const metadata::RecordPtr record = state.records.find(kHistoryKind, kHistoryName);
   if (record != nullptr) {
     auto history = retention::decode_history(record->body);
+    if (!history)
+      derived_.fault = unreadable_record(*record, "nothing expires and limits cannot be changed");
     derived_.history = history ? *std::move(history) : retention::History{};
   }
   retention::Wanted& wanted = derived_.wanted;
@@ -125,6 +130,28 @@ retention::PolicyPtr RetentionManager::policy() {
   return derived_.policy;
 }
 
+retention::Now RetentionManager::now() {
+  // Asked first, so that the answer covers the reading.
+  const bool is_known = options_.knows_time();
+  const ClockReading reading = clock_.read(*state());
+  return {reading.wall_ns, reading.time.trusted_ns, is_known && !reading.fault};
+}
+
+std::optional<JumpNotice> RetentionManager::clock_jump() {
+  const base::MutexLock lock(mutex_);
+  return jump_;
+}
+
+std::vector<Error> RetentionManager::unreadable_records() {
+  const metadata::StatePtr current = state();
+  std::vector<Error> errors = metadata::unreadable_records(*current);
+  if (auto fault = clock_.read(*current).fault) errors.push_back(*std::move(fault));
+  const base::MutexLock lock(mutex_);
+  refresh();
+  if (derived_.fault) errors.push_back(*derived_.fault);
+  return errors;
+}
+
 std::string RetentionManager::disagreement() {
   const base::MutexLock lock(mutex_);
   refresh();
@@ -135,15 +162,35 @@ std::vector<std::string> RetentionManager::warnings() {
   const base::MutexLock lock(mutex_);
   refresh();
   std::vector<std::string> warnings{derived_.disagreement, grace_text(derived_.history), failure_};
+  // Otherwise it is reported as a problem.
+  if (jump_ && !jump_->needs_attention) warnings.push_back(jump_->message + "; " + jump_->advice);
   std::erase(warnings, "");
   return warnings;
 }
 
+// Whatever running time is not recorded before a crash looks like a jump afterwards.
+bool RetentionManager::is_time_due(const ClockReading& reading,
+                                   const metadata::State& state) const {
+  constexpr std::chrono::seconds kInterval{60};
+  constexpr std::chrono::seconds kIntervalAfterJump{2};
+  constexpr std::chrono::minutes kFollowerInterval{5};
+  if (!reading.age) return true;
+  // A leader that runs 0.9.0 records no time.
+  if (!options_.leads())
+    return state.feature_level < base::FeatureLevel::kLevel9 && *reading.age >= kFollowerInterval;
+  if (reading.time.has_jump()) return *reading.age >= kIntervalAfterJump;
+  const std::chrono::nanoseconds step(reading.time.trusted_ns - reading.expected.trusted_ns);
+  return *reading.age + step >= kInterval || *reading.age >= kInterval;
+}
+
 bool RetentionManager::is_due() {
+  const metadata::StatePtr current = state();
+  const ClockReading reading = clock_.read(*current);
+  if (is_time_due(reading, *current) || is_news(reading.expected, reading.time)) return true;
   const base::MutexLock lock(mutex_);
   refresh();
-  const std::int64_t now_ns = options_.clock.wall_ns();
-  return due_ns_ <= (clock_trust_.is_sure() ? now_ns : 0);
+  if (reading.time.has_jump() || jump_) return true;  // Keeps the notice current.
+  return due_ns_ <= reading.wall_ns;
 }
 
 Snapshot RetentionManager::stored_snapshot() {
@@ -153,14 +200,29 @@ Snapshot RetentionManager::stored_snapshot() {
     snapshot.state = refresh();
     snapshot.wanted = derived_.wanted;
     snapshot.history = derived_.history;
-    snapshot.now_ns = options_.clock.wall_ns();
-    if (options_.knows_time() && clock_trust_.is_sure()) trusted_ns_ = snapshot.now_ns;
-    snapshot.trusted_ns = trusted_ns_;
-    snapshot.grace_end_ns = retention::grace_end_ns(snapshot.now_ns, grace_);
+    snapshot.fault = derived_.fault;
+    snapshot.grace = grace_;
   }
+  const bool is_known = options_.knows_time();
+  const ClockReading reading = clock_.read(*snapshot.state);
+  snapshot.now_ns = reading.wall_ns;
+  snapshot.expected_time = reading.expected;
+  snapshot.set_time(reading.time, is_known && !reading.fault);
+  snapshot.is_time_due = is_time_due(reading, *snapshot.state);
+  if (reading.fault) snapshot.fault = reading.fault;
   snapshot.visible = visible_.of(snapshot.state);
-  snapshot.drops = index_drops(*snapshot.state);
+  if (auto drops = index_drops(*snapshot.state))
+    snapshot.drops = *std::move(drops);
+  else
+    snapshot.fault = std::move(drops).error();
   return snapshot;
+}
+
+void RetentionManager::settle_time(Snapshot& snapshot) const {
+  // A store that began with a wrong clock, and has nothing to lose, need not remember it.
+  const bool starts_over = snapshot.time.ahead_ns < 0 && !has_events_();
+  snapshot.set_time(starts_over ? retention::TrustedTime{.trusted_ns = snapshot.now_ns}
+                                : accept_due_jump(snapshot.time, snapshot.grace));
 }
 
 Snapshot RetentionManager::snapshot() {
@@ -177,7 +239,9 @@ Result<> RetentionManager::change(const std::function<Result<>(Snapshot&)>& edit
       return Error{ErrorCode::kUnavailable, "the nodes do not agree on the time",
                    "check `lynxdb cluster status`, then retry"};
     const Snapshot before = stored_snapshot();
+    if (before.fault) return *before.fault;
     Snapshot after = before;
+    settle_time(after);
     after.advance();
     TRY(edit(after));
     Result<> stored = store(before, after);
@@ -188,9 +252,14 @@ Result<> RetentionManager::change(const std::function<Result<>(Snapshot&)>& edit
   }
 }
 
-Result<> RetentionManager::store(const Snapshot& before, const Snapshot& after) {
+Result<> RetentionManager::store(const Snapshot& before, Snapshot& after) {
   const metadata::State& state = *before.state;
   std::vector<metadata::RecordChange> changes = after.definitions;
+  const bool stores_time = after.is_time_due || is_news(after.expected_time, after.time);
+  if (stores_time && has_records(state)) {
+    std::ranges::move(put_trusted_time(state, after.time), std::back_inserter(changes));
+    std::ranges::move(adjust_deadlines(after), std::back_inserter(changes));
+  }
   if (after.drops != before.drops) changes.push_back(put_drops(state, after.drops));
   const metadata::RecordPtr record = state.records.find(kHistoryKind, kHistoryName);
   if (has_records(state) && (record == nullptr || after.history != before.history))
@@ -198,7 +267,8 @@ Result<> RetentionManager::store(const Snapshot& before, const Snapshot& after) 
                                   .name = kHistoryName,
                                   .body = encode_history(after.history)},
                        .expected = record == nullptr ? 0 : record->revision});
-  if (!changes.empty()) TRY(change_records(options_.metadata, std::move(changes)));
+  if (!changes.empty()) clock_.read(*TRY(change_records(options_.metadata, std::move(changes))));
+  if (stores_time && !has_records(state)) clock_.keep(after.time);
   if (!has_records(state) && after.history != before.history) {
     const base::MutexLock lock(mutex_);
     unstored_ = after.history;
@@ -218,13 +288,16 @@ void RetentionManager::record() {
     refresh();
     due_ns_ = due_ns;  // A concurrent change lowers it again.
   }
+  std::optional<JumpNotice> jump;
   const Result<> done = change([&](const Snapshot& snapshot) {
     due_ns = next_due_ns(snapshot);
+    jump = jump_notice(snapshot, has_events_());
     return Result<>();
   });
   {
     const base::MutexLock lock(mutex_);
     due_ns_ = done ? std::min(due_ns_, due_ns) : 0;
+    jump_ = std::move(jump);
     failure_ = done ? ""
                     : "cannot record the retention settings, so no limit is lowered: " +
                           done.error().message;
@@ -233,7 +306,9 @@ void RetentionManager::record() {
 }
 
 void RetentionManager::log_new_warnings() {
-  const std::vector<std::string> current = warnings();
+  std::vector<std::string> current = warnings();
+  if (const auto jump = clock_jump(); jump && jump->needs_attention)
+    current.push_back(jump->message + "; " + jump->advice);
   std::vector<std::string> known;
   {
     const base::MutexLock lock(mutex_);
@@ -245,6 +320,12 @@ void RetentionManager::log_new_warnings() {
 }
 
 void RetentionManager::report_changes(const Snapshot& before, const Snapshot& after) {
+  if (before.time.has_jump() && before.time.trusted_ns != after.time.trusted_ns)
+    report("accepted a clock jump from " + time_text(before.time.trusted_ns) + " to " +
+               time_text(after.time.trusted_ns),
+           {{"action", "clock_accepted"},
+            {"before", time_text(before.time.trusted_ns)},
+            {"after", time_text(after.time.trusted_ns)}});
   const std::string from = rules_text(before.history.latest);
   const std::string to = rules_text(after.history.latest);
   if (!before.history.nodes.empty() && from != to)

@@ -1,20 +1,23 @@
 // Supplies a node's retention policy and keeps its history in the metadata. Every node records its
 // own configuration there, with compare-and-set. Below feature level 8 the history stays in memory,
-// and other nodes' settings come from their reports.
+// and other nodes' settings come from their reports. It also supplies and records trusted time.
 #pragma once
 
 #include <chrono>
 #include <functional>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
-#include "base/clock_trust.h"
 #include "base/log.h"
 #include "base/mutex.h"
 #include "base/periodic_thread.h"
+#include "indexes/clock_jump.h"
 #include "indexes/snapshot.h"
+#include "indexes/trusted_clock.h"
 #include "metadata/metadata_store.h"
+#include "retention/now.h"
 
 namespace lynxdb::indexes {
 
@@ -32,6 +35,9 @@ class RetentionManager {
     std::chrono::nanoseconds grace{};
     base::Log log = [](base::Severity, std::string_view) {};
     std::function<bool()> knows_time = [] { return true; };
+    std::function<bool()> leads = [] { return true; };  // The metadata.
+    // When the previous process is last known to have run, in case it recorded no trusted time.
+    std::optional<std::int64_t> last_run_ns{};
   };
 
   explicit RetentionManager(Options options);
@@ -39,6 +45,8 @@ class RetentionManager {
   // Call before start() if the store never held an event. Otherwise, without a recorded history,
   // the earlier rules are unknown and everything is kept for one grace period.
   void mark_new_store() EXCLUDES(mutex_);
+  // Call before start(). Whether the store ever held an event; only changes ask.
+  void watch_store(std::function<bool()> has_events) { has_events_ = std::move(has_events); }
   // Calls record() now, and then in the background whenever something is due.
   void start() EXCLUDES(mutex_, write_mutex_);
   void stop() { thread_.stop(); }
@@ -52,6 +60,12 @@ class RetentionManager {
 
   // For the newest applied metadata. Cached.
   retention::PolicyPtr policy() EXCLUDES(mutex_);
+  // The time for everything that expires. Cheap.
+  retention::Now now();
+  // As of the last record(), which follows a jump within a second.
+  std::optional<JumpNotice> clock_jump() EXCLUDES(mutex_);
+  // The first unreadable safety record of each kind.
+  std::vector<Error> unreadable_records() EXCLUDES(mutex_);
   std::string disagreement() EXCLUDES(mutex_);
   std::vector<std::string> warnings() EXCLUDES(mutex_);
   Snapshot snapshot() EXCLUDES(mutex_);
@@ -74,18 +88,23 @@ class RetentionManager {
     retention::Wanted wanted;
     retention::PolicyPtr policy;
     std::string disagreement;
+    std::optional<Error> fault;
   };
 
   metadata::StatePtr refresh() REQUIRES(mutex_);
   void derive(const metadata::State& state) REQUIRES(mutex_);
   Snapshot stored_snapshot() EXCLUDES(mutex_);
   bool is_due() EXCLUDES(mutex_);
-  Result<> store(const Snapshot& before, const Snapshot& after) EXCLUDES(mutex_);
+  bool is_time_due(const ClockReading& reading, const metadata::State& state) const;
+  void settle_time(Snapshot& snapshot) const;
+  Result<> store(const Snapshot& before, Snapshot& after) EXCLUDES(mutex_);
   void report_changes(const Snapshot& before, const Snapshot& after) EXCLUDES(audit_mutex_);
   void report(std::string_view message, AuditFields fields) EXCLUDES(audit_mutex_);
   void log_new_warnings() EXCLUDES(mutex_);
 
   const Options options_;
+  TrustedClock clock_;
+  std::function<bool()> has_events_ = [] { return true; };
   metadata::VisibleStates visible_;
   base::Mutex write_mutex_;  // One change at a time.
 
@@ -97,8 +116,7 @@ class RetentionManager {
   Derived derived_ GUARDED_BY(mutex_);
   std::optional<metadata::Version> derived_version_ GUARDED_BY(mutex_);
   std::int64_t due_ns_ GUARDED_BY(mutex_) = 0;  // When record() has work again.
-  base::ClockTrust clock_trust_ GUARDED_BY(mutex_);
-  std::int64_t trusted_ns_ GUARDED_BY(mutex_) = 0;
+  std::optional<JumpNotice> jump_ GUARDED_BY(mutex_);
   std::string failure_ GUARDED_BY(mutex_);
   std::vector<std::string> logged_ GUARDED_BY(mutex_);
 

@@ -7,6 +7,8 @@
 #include <utility>
 
 #include "event/value.h"
+#include "indexes/clock_jump.h"
+#include "retention/now.h"
 
 namespace lynxdb::indexes {
 namespace {
@@ -20,6 +22,13 @@ std::string brief_text(const retention::Rules& rules) {
 }
 
 }  // namespace
+
+void Snapshot::set_time(const retention::TrustedTime& new_time, bool is_known) {
+  time = new_time;
+  const retention::Now now{now_ns, time.trusted_ns, is_known};
+  trusted_ns = now.earliest_ns();
+  grace_end_ns = retention::grace_end_ns(now.latest_ns(), grace);
+}
 
 void Snapshot::advance() {
   history = retention::advance(std::move(history), wanted, trusted_ns,
@@ -41,7 +50,7 @@ metadata::Loss Snapshot::loss_of_drop(std::size_t position) const {
 }
 
 Losses pending_losses(const Snapshot& snapshot, Unflushed unflushed) {
-  Losses losses;
+  Losses losses = held_losses(snapshot, unflushed);
   retention::Rules after = snapshot.history.latest;
   for (const retention::Hold& hold : std::views::reverse(snapshot.history.holds)) {
     retention::Rules before = longest(after, hold.rules);

@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -10,6 +11,7 @@
 #include "metadata/expiry_plan.h"
 #include "metadata/index_drops.h"
 #include "retention/history.h"
+#include "retention/trusted_time.h"
 
 namespace lynxdb::indexes {
 
@@ -25,10 +27,17 @@ struct Snapshot {
   retention::History history;
   metadata::IndexDrops drops;
   std::vector<metadata::RecordChange> definitions{};  // To be stored.
-  std::int64_t now_ns = 0;
-  std::int64_t trusted_ns = 0;  // Stays behind `now_ns` after the clock jumps forward.
+  std::optional<Error> fault{};  // A record is unreadable, so nothing may be stored.
+  std::chrono::nanoseconds grace{};
+  retention::TrustedTime expected_time{};  // As recorded, plus the running time since.
+  retention::TrustedTime time{};
+  bool is_time_due = false;  // It is to be recorded even if nothing has happened to it.
+  std::int64_t now_ns = 0;   // By the wall clock.
+  // These follow from set_time().
+  std::int64_t trusted_ns = 0;  // Deadlines up to this one have passed.
   std::int64_t grace_end_ns = 0;
 
+  void set_time(const retention::TrustedTime& new_time, bool is_known = true);
   retention::Policy policy() const { return policy_of(history, wanted); }
   // Starts and ends grace periods, and forgets drops that are complete.
   void advance();

@@ -108,8 +108,9 @@ void store_documents(Ingester& ingester, const Documents& request, DocumentsDone
   // Older nodes store the request as one batch, and a retry may reach one of them.
   if (!request.on_early_end && !request.origin.rules.is_legacy())
     return store_document_parts(ingester, request, std::move(done));
-  const std::int64_t receipt_ns = ingester.clock().wall_ns();
-  auto options = parser_options(request.origin, ingester.limits(), receipt_ns);
+  const IngestLimits limits = ingester.limits();
+  const std::int64_t receipt_ns = limits.receipt_ns(ingester.clock().wall_ns());
+  auto options = parser_options(request.origin, limits, receipt_ns);
   if (!options.has_value()) return done({.refusal = ingester.refusal(options.error())});
   if (!options->index && !request.name_their_index) options->index = "main";
   if (request.on_early_end) options->cells_max = request.cells_max;

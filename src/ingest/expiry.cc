@@ -96,11 +96,11 @@ std::vector<ExpiredRow> mark_expired(Ingester& ingester, IngestBatch& batch,
                                      std::int64_t receipt_ns) {
   const IngestLimits limits = ingester.limits();
   replace_future_times(batch.batch, receipt_ns, limits);
-  std::vector<ExpiredRow> expired = expired_rows(batch.batch, receipt_ns, limits);
+  std::vector<ExpiredRow> expired = expired_rows(batch.batch, limits.expiry_ns(receipt_ns), limits);
   std::erase_if(expired, [&batch](const ExpiredRow& one) {
     return std::ranges::binary_search(batch.dropped, one.row);
   });
-  if (expired.empty() || !ingester.is_sure_of_time()) return {};
+  if (expired.empty()) return {};
   for (const ExpiredRow& one : expired) batch.expired.push_back(one.row);
   ingester.counters(batch.rules).failed_events += expired.size();
   return expired;

@@ -19,8 +19,8 @@ struct ExpiredRow {
   std::int64_t since_ns = 0;  // How long ago it expired.
 };
 
-// Marks the rows of `batch` that had expired at `receipt_ns` and returns them, ascending. None
-// while the clock is in doubt. Rows that are more than event::kClockAheadMaxNs ahead would outlive
+// Marks the rows of `batch` that had expired at `receipt_ns`, and by trusted time, and returns
+// them, ascending. Rows that are more than event::kClockAheadMaxNs ahead would outlive
 // their retention, and get `receipt_ns` as their time.
 std::vector<ExpiredRow> mark_expired(Ingester& ingester, IngestBatch& batch,
                                      std::int64_t receipt_ns);

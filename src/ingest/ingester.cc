@@ -31,11 +31,7 @@ void acknowledge_dropped(std::uint64_t fresh_rows, Ingested& stored) {
 
 Ingester::Ingester(EventSink& sink, const base::Clock& clock, IngestLimits limits,
                    std::size_t threads)
-    : sink_(sink),
-      clock_(clock),
-      limits_(std::move(limits)),
-      clock_trust_(clock),
-      workers_(threads, kWaitingMax) {}
+    : sink_(sink), clock_(clock), limits_(std::move(limits)), workers_(threads, kWaitingMax) {}
 
 void Ingester::set_limits(IngestLimits limits) {
   const base::MutexLock lock(mutex_);
@@ -46,6 +42,10 @@ IngestLimits Ingester::limits() const {
   const base::MutexLock lock(mutex_);
   IngestLimits limits = limits_;
   if (limits.current_retention) limits.retention = limits.current_retention();
+  if (!limits.current_time) return limits;
+  const retention::Now now = limits.current_time();
+  if (now.earliest_ns() < now.latest_ns()) limits.expiry_max_ns = now.earliest_ns();
+  if (now.wall_ns < now.trusted_ns) limits.receipt_min_ns = now.trusted_ns;
   return limits;
 }
 
@@ -60,11 +60,6 @@ RulesInForce Ingester::rules() const {
   return {.current = {.container_sources = limits_.container_sources.value_or(is_new)},
           .is_legacy = status.is_pending,
           .needs_probe = is_upgraded && age - kClockMargin < limits_.dedup_window};
-}
-
-bool Ingester::is_sure_of_time() {
-  const base::MutexLock lock(mutex_);
-  return clock_trust_.is_sure();
 }
 
 std::optional<Refusal> Ingester::submit(std::string_view client, std::function<void()> task) {

@@ -12,7 +12,6 @@
 #include <string_view>
 
 #include "base/clock.h"
-#include "base/clock_trust.h"
 #include "base/mutex.h"
 #include "ingest/event_rate.h"
 #include "ingest/event_sink.h"
@@ -61,10 +60,6 @@ class Ingester {
   // the store must not be kept with.
   void run_soon(const std::function<void()>& task);
 
-  // Whether the clock may say that events have expired: one that leapt ahead must not have all new
-  // events refused.
-  bool is_sure_of_time() EXCLUDES(mutex_);
-
   // Appends rows that have their ids; counts them when they are stored. A success is told on a
   // thread of the store: `done` must be quick.
   void append(IngestBatch batch, IngestDone done);
@@ -82,7 +77,6 @@ class Ingester {
   RateLimiter rates_;
   mutable base::Mutex mutex_;
   IngestLimits limits_ GUARDED_BY(mutex_);
-  base::ClockTrust clock_trust_ GUARDED_BY(mutex_);
   WorkQueue workers_;  // Last: its tasks use all of the above.
 };
 

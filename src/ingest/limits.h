@@ -1,9 +1,11 @@
 // What every way in keeps to.
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <limits>
 #include <map>
 #include <optional>
 #include <string>
@@ -11,6 +13,7 @@
 #include <vector>
 
 #include "event/time/time_zone.h"
+#include "retention/now.h"
 #include "retention/rules.h"
 
 namespace lynxdb::ingest {
@@ -29,6 +32,15 @@ struct IngestLimits {
   std::optional<bool> container_sources{};  // ingest.source_names; none: only in new stores.
   // If set, Ingester::limits() takes `retention` from it.
   std::function<retention::PolicyPtr()> current_retention{};
+  // If set, Ingester::limits() takes the next two from it.
+  std::function<retention::Now()> current_time{};
+  // Ages are measured up to this time at most, so a clock that is ahead expires no new event.
+  std::int64_t expiry_max_ns = std::numeric_limits<std::int64_t>::max();
+  // The earliest time of receipt, so a clock that is behind dates no new event in the past.
+  std::int64_t receipt_min_ns = 0;
+
+  std::int64_t receipt_ns(std::int64_t wall_ns) const { return std::max(wall_ns, receipt_min_ns); }
+  std::int64_t expiry_ns(std::int64_t now_ns) const { return std::min(now_ns, expiry_max_ns); }
 };
 
 }  // namespace lynxdb::ingest

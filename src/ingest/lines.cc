@@ -155,8 +155,9 @@ class LineStore : public std::enable_shared_from_this<LineStore> {
 };
 
 Result<Reading> read_origin(const Ingester& ingester, Lines& lines) {
-  Reading reading{
-      .options = TRY(parser_options(lines.origin, ingester.limits(), ingester.clock().wall_ns()))};
+  const IngestLimits limits = ingester.limits();
+  const std::int64_t receipt_ns = limits.receipt_ns(ingester.clock().wall_ns());
+  Reading reading{.options = TRY(parser_options(lines.origin, limits, receipt_ns))};
   lines.hints.sourcetype = lines.origin.sourcetype;
   // Of the body as it came: a retry brings the same.
   reading.content_crc = content_crc(lines.origin, lines.body.view());

@@ -212,10 +212,17 @@ TEST_F(LinesTest, AreAnsweredAsTheFirstTimeWhenAllOfThemHaveExpiredSince) {
   EXPECT_EQ(store(text, {.batch_id = "b-1"}).refusal->reason, Reason::kUnavailable);
 }
 
-TEST_F(LinesTest, OlderThanTheRetentionAreStoredWhileTheClockIsInDoubt) {
-  ingester_.set_limits({.retention = retention::fixed_policy({std::chrono::hours(24)})});
+TEST_F(LinesTest, AreJudgedByTrustedTimeWhileTheClockIsWrong) {
+  ingester_.set_limits(
+      {.retention = retention::fixed_policy({std::chrono::hours(24)}),
+       .current_time = [this] { return retention::Now{clock_.wall_ns(), testing::kNow}; }});
+  for (const std::int64_t days : {365, -365}) {
+    clock_.set_wall_ns(testing::kNow + days * 86400 * 1'000'000'000);
+    EXPECT_EQ(store("2026-01-15 10:30:00 today\n").stored, 1U) << days;
+    EXPECT_GE(ingester_.limits().receipt_ns(clock_.wall_ns()), testing::kNow) << days;
+  }
   clock_.set_wall_ns(testing::kNow + std::int64_t{365} * 86400 * 1'000'000'000);
-  EXPECT_EQ(store("2026-01-15 10:30:00 today\n").stored, 1U);
+  EXPECT_EQ(store("2026-01-10 10:30:00 expired either way\n").expired, 1U);
 }
 
 TEST_F(LinesTest, OfAClientWhoSendsTooOftenDoNotComeToAWorker) {

@@ -46,10 +46,11 @@ Result<event::ParserOptions> parser_options(const Origin& origin, const IngestLi
                  "use true or false"};
   options.joins_lines = origin.multiline.empty() ? limits.joins_lines : origin.multiline == "true";
   // A `created_at` of years ago must not make a new event an expired one.
-  options.oldest_ns = oldest_kept_ns(limits, receipt_ns);
+  const std::int64_t expiry_ns = limits.expiry_ns(receipt_ns);
+  options.oldest_ns = oldest_kept_ns(limits, expiry_ns);
   const std::chrono::nanoseconds kept =
       limits.retention->configured.period_of(origin.index.empty() ? "main" : origin.index);
-  options.oldest_guess_ns = kept.count() > 0 ? receipt_ns - kept.count() : 0;
+  options.oldest_guess_ns = kept.count() > 0 ? expiry_ns - kept.count() : 0;
   if (!origin.index.empty()) options.oldest_ns = options.oldest_guess_ns;
   options.time_fields = origin.time_fields;
   options.time_fields.insert(options.time_fields.end(), limits.time_fields.begin(),

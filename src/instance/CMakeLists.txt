@@ -7,6 +7,7 @@ lynxdb_module(instance
           cluster/slow_disk_routing.cc
           cluster/leader_elections.cc cluster/log_checkpoints.cc cluster/partition_recovery.cc cluster/replica_recovery.cc
           cluster/salvage.cc cluster/salvage_records.cc cluster/salvage_restore.cc
+          cluster/clock_skew.cc
           restore_target.cc single/standalone.cc single/store_reader.cc
           cluster/certificate_watch.cc cluster/cluster_admin.cc cluster/cluster_api.cc cluster/cluster_clock.cc cluster/cluster_instance.cc cluster/cluster_monitor.cc cluster/cluster_problems.cc cluster/reported_problems.cc
           cluster/cluster_reports.cc cluster/cluster_settings.cc cluster/cluster_view.cc cluster/contacts.cc cluster/copies.cc cluster/gathering_reader.cc cluster/membership.cc
@@ -16,6 +17,7 @@ lynxdb_module(instance
           cluster/cluster_clock_test.cc cluster/cluster_settings_test.cc cluster/cluster_view_test.cc cluster/contacts_test.cc cluster/shared_store_test.cc cluster/shutdown_mark_test.cc cluster/zone_problem_test.cc
           cluster/leader_elections_test.cc cluster/log_checkpoints_test.cc cluster/recovery_plan_test.cc cluster/salvage_test.cc
           cluster/slow_disk_routing_test.cc
+          cluster/clock_skew_test.cc
   DEPS    erasure lookups
           base retention catalog indexes config io s3 event ingest segment metadata backup auth storage raft replication cluster spl2 query scan gather server)
 

@@ -12,6 +12,7 @@
 #include "instance/feature_levels.h"
 #include "metadata/deletes.h"
 #include "retention/period.h"
+#include "storage/erasure/erasure.h"
 
 namespace lynxdb::instance {
 namespace {
@@ -58,15 +59,29 @@ void write_cache(server::MetricsText& out, const io::RangeCacheStats& stats) {
   out.sample(stats.disk_bytes, {{"tier", "disk"}});
 }
 
-void write_pending_deletes(server::MetricsText& out, const metadata::State& state) {
+void write_pending_deletes(server::MetricsText& out, const metadata::State& state,
+                           std::int64_t now_ns) {
   const std::vector<metadata::Delete> pending = pending_deletes(state);
-  const std::int64_t now_ns = base::real_clock().wall_ns();
   std::int64_t due_ns = now_ns;
   for (const metadata::Delete& entry : pending)
     if (!entry.is_undone) due_ns = std::min(due_ns, entry.erase_at_ns);
   out.gauge("deletes_pending", "Deletes that have no receipt yet.", pending.size())
       .gauge("deletes_erasing_seconds", "How long the oldest pending delete has been erasing.",
              in_seconds(std::chrono::nanoseconds(now_ns - due_ns)));
+}
+
+void add_retention_problems(indexes::RetentionManager& retention, std::vector<base::Problem>& out) {
+  if (auto jump = retention.clock_jump(); jump && jump->needs_attention)
+    out.push_back({.cause = "clock_jump",
+                   .message = std::move(jump->message),
+                   .advice = std::move(jump->advice),
+                   .is_cluster_wide = true,
+                   .is_from_metadata = true});
+  // Not cluster-wide, since nodes of another version may be able to read it.
+  for (Error& error : retention.unreadable_records())
+    out.push_back({.cause = "unreadable_record",
+                   .message = std::move(error.message),
+                   .advice = std::move(error.suggestion)});
 }
 
 }  // namespace
@@ -199,6 +214,7 @@ void StoreMonitor::check(std::vector<base::Problem>& out) const {
                    .advice = found->suggestion,
                    .is_cluster_wide = true,
                    .is_from_metadata = true});
+  if (sources_.retention != nullptr) add_retention_problems(*sources_.retention, out);
   if (stats.manifest_warning)
     out.push_back({.cause = "manifest_size",
                    .message = stats.manifest_warning->message,
@@ -334,10 +350,16 @@ void StoreMonitor::write_metrics(server::MetricsText& out) const {
               sources_.objects_check->silence() ? 0 : 1);
   if (sources_.retention != nullptr) {
     const indexes::Snapshot now = sources_.retention->snapshot();
-    out.gauge("retention_grace_periods", "Lowered limits and dropped indexes awaiting deletion.",
-              now.history.holds.size() + now.drops.size());
+    const auto jump = sources_.retention->clock_jump();
+    out.gauge(
+        "retention_grace_periods",
+        "Lowered limits, dropped indexes and clock jumps awaiting deletion.",
+        now.history.holds.size() + now.drops.size() + (jump && jump->needs_attention ? 1 : 0));
+    out.gauge("clock_jump_seconds",
+              "How far the clock is ahead of trusted time; negative if behind.",
+              in_seconds(std::chrono::nanoseconds(now.time.ahead_ns)));
   }
-  write_pending_deletes(out, view.state());
+  write_pending_deletes(out, view.state(), store_.erasure().now().earliest_ns());
   if (sources_.objects != nullptr) write_object_store(out, sources_.objects->stats());
   if (sources_.cache != nullptr) write_cache(out, sources_.cache->stats());
 }

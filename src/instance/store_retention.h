@@ -11,6 +11,7 @@ namespace lynxdb::instance {
 // `manager` must outlive the store.
 inline void use_retention(storage::StoreOptions& options, indexes::RetentionManager& manager) {
   options.current_retention = [&manager] { return manager.policy(); };
+  options.current_time = [&manager] { return manager.now(); };
   options.on_deletion = [&manager](const storage::Deletion& deletion) {
     manager.note_deletion({.index = deletion.index,
                            .reason = deletion.reason,
@@ -22,11 +23,14 @@ inline void use_retention(storage::StoreOptions& options, indexes::RetentionMana
   };
 }
 
-// Call before the store accepts events.
+// Call before the store accepts events. It must outlive the manager's stop().
 inline void detect_new_store(const storage::Store& store, indexes::RetentionManager& manager) {
-  const auto is_empty = [](const storage::PartitionStatus& each) { return each.log_end == 0; };
-  if (manager.state()->segments.empty() && std::ranges::all_of(store.partitions(), is_empty))
-    manager.mark_new_store();
+  const auto has_events = [&store, &manager] {
+    const auto is_used = [](const storage::PartitionStatus& each) { return each.log_end > 0; };
+    return !manager.state()->segments.empty() || std::ranges::any_of(store.partitions(), is_used);
+  };
+  if (!has_events()) manager.mark_new_store();
+  manager.watch_store(has_events);
 }
 
 }  // namespace lynxdb::instance

@@ -151,7 +151,11 @@ Result<> change(State& state, const ReplaceSegments& command) {
       total_rows(removed) != total_rows(command.added)) {
     return conflict("rows do not add up");
   }
-  const DropFilter dropped(index_drops(state));
+  const Result<IndexDrops> drops = index_drops(state);
+  // Older nodes apply the command regardless, and all nodes must reach the same state.
+  if (!drops && state.feature_level >= base::FeatureLevel::kLevel9)
+    return conflict(drops.error().message);
+  const DropFilter dropped(drops ? *drops : IndexDrops());
   for (const SegmentEntry& segment : removed)
     if (dropped.hides(segment)) return conflict("the index " + segment.index + " was dropped");
   for (const auto& list : {removed, command.added}) {

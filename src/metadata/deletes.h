@@ -1,6 +1,7 @@
 // Deletes of events by filter, kept as records (docs/formats/deletes.md). Feature level 8.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <limits>
 #include <optional>
@@ -16,6 +17,7 @@ namespace lynxdb::metadata {
 inline constexpr std::string_view kDeletesKind = "_deletes";
 inline constexpr std::string_view kDeleteReceiptsKind = "_delete_receipts";
 inline constexpr std::string_view kDeleteNotesKind = "_delete_notes";
+inline constexpr std::chrono::hours kDeleteUndoTime{1};
 inline constexpr std::size_t kPendingDeletesMax = 100;
 inline constexpr std::size_t kDeleteReceiptsMax = 1000;  // The oldest are forgotten.
 inline constexpr std::size_t kDeleteFilterBytesMax = std::size_t{32} << 10U;
@@ -75,7 +77,8 @@ std::string encode_delete(const Delete& entry);
 // Takes any bytes; nothing if they are malformed.
 std::optional<Delete> decode_delete(const Record& record);
 
-// Both oldest first.
+// Both oldest first. These and hiding_filters() skip unreadable records, so whoever acts on the
+// absence of a delete must check for those first (safety_records.h).
 std::vector<Delete> pending_deletes(const State& state);
 std::vector<Delete> delete_receipts(const State& state);
 std::optional<Delete> find_delete(const State& state, std::string_view id);

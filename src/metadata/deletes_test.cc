@@ -96,7 +96,7 @@ TEST_F(DeletesTest, ARewriteRetiresTheErasedRowsAndStaysInADroppedIndex) {
   ASSERT_TRUE(commit(erasure(7)));
   const SegmentEntry& rest = *state_.segments.at(SegmentId(1));
   EXPECT_EQ(rest.object_key, "rest");
-  EXPECT_TRUE(DropFilter(index_drops(state_)).hides(rest));
+  EXPECT_TRUE(DropFilter(*index_drops(state_)).hides(rest));
   EXPECT_EQ(state_.partitions.at(PartitionId(0)).retired_rows, 3U);
   EXPECT_EQ(stored().erased_events, 3U);
   EXPECT_FALSE(commit(erasure(6))) << "it names the object from before";

@@ -6,33 +6,90 @@
 #include <utility>
 
 #include "base/units.h"
+#include "metadata/arrival.h"
 
 namespace lynxdb::metadata {
 namespace {
 
 using IndexAndReason = std::pair<std::string_view, std::string_view>;
 
+// The segments of one index that have not expired by age, in the order of their arrival.
+class EvictionQueue {
+ public:
+  EvictionQueue(const IndexSegments& index, std::int64_t border_ns,
+                std::span<const SegmentPtr> expired)
+      : next_(index.by_arrival.begin()),
+        end_(index.by_arrival.end()),
+        border_ns_(border_ns),
+        count_(index.by_arrival.size() - expired.size()),
+        bytes_(index.size_bytes) {
+    for (const SegmentPtr& segment : expired) bytes_ -= segment->size_bytes;
+    skip_gone();
+  }
+
+  std::size_t count() const { return count_; }
+  std::uint64_t bytes() const { return bytes_; }
+  // These two need a count above 0.
+  IndexSegments::ArrivalKey first_key() const { return next_->first; }
+  SegmentPtr pop() {
+    // Older versions did not record the arrival of what they merged, which can sort too late.
+    constexpr std::size_t kLookAhead = 256;
+    SegmentPtr first = next_->second;
+    auto later = next_;
+    for (std::size_t i = 0; i < kLookAhead && ++later != end_; ++i)
+      if (arrived_before(*later->second, *first) && !is_gone(*later->second)) first = later->second;
+    popped_.insert(first.get());
+    --count_;
+    bytes_ -= first->size_bytes;
+    skip_gone();
+    return first;
+  }
+
+ private:
+  using Iterator = decltype(IndexSegments::by_arrival)::const_iterator;
+
+  bool is_gone(const SegmentEntry& segment) const {
+    return segment.time_max_ns < border_ns_ || popped_.contains(&segment);
+  }
+  void skip_gone() {
+    while (next_ != end_ && is_gone(*next_->second)) ++next_;
+  }
+
+  Iterator next_;
+  Iterator end_;
+  std::int64_t border_ns_;
+  std::size_t count_;
+  std::uint64_t bytes_;
+  std::unordered_set<const SegmentEntry*> popped_;
+};
+
 class ExpiryPlanner {
  public:
   void limit_index(const std::string& name, const IndexSegments& index, std::int64_t border_ns,
                    std::uint64_t bytes_max) {
-    Remaining rest{index.by_end.begin(), index.by_end.size(), index.size_bytes};
-    while (rest.count > 0 && rest.oldest->second->time_max_ns < border_ns) expire(rest, kByAge);
-    const auto is_over = [&] { return bytes_max > 0 && rest.bytes > bytes_max; };
-    while (rest.count > 1 && is_over()) expire(rest, kByIndexSize);
+    std::vector<SegmentPtr> aged;
+    for (const auto& [key, segment] : index.by_end) {
+      if (segment->time_max_ns >= border_ns) break;
+      aged.push_back(segment);
+      expire(segment, kByAge);
+    }
+    EvictionQueue rest(index, border_ns, aged);
+    const auto is_over = [&] { return bytes_max > 0 && rest.bytes() > bytes_max; };
+    while (rest.count() > 1 && is_over()) expire(rest.pop(), kByIndexSize);
     if (is_over()) warn("the max_size of the index " + name, bytes_max);
-    if (rest.count > 0 && name != "_audit") by_age_.emplace(rest.oldest->first, rest);
+    if (name != "_audit") enqueue(std::move(rest));
   }
 
   void limit_total(std::uint64_t bytes_max) {
     std::uint64_t bytes = 0;
-    for (const auto& [key, rest] : by_age_) bytes += rest.bytes;
+    for (const auto& [key, rest] : queues_) bytes += rest.bytes();
     while (bytes_max > 0 && bytes > bytes_max) {
-      Remaining rest = by_age_.extract(by_age_.begin()).mapped();
-      if (by_age_.empty() && rest.count == 1) return warn("storage.max_size", bytes_max);
-      bytes -= rest.oldest->second->size_bytes;
-      expire(rest, kByTotalSize);
-      if (rest.count > 0) by_age_.emplace(rest.oldest->first, rest);
+      EvictionQueue rest = std::move(queues_.extract(queues_.begin()).mapped());
+      if (queues_.empty() && rest.count() == 1) return warn("storage.max_size", bytes_max);
+      const SegmentPtr segment = rest.pop();
+      bytes -= segment->size_bytes;
+      expire(segment, kByTotalSize);
+      enqueue(std::move(rest));
     }
   }
 
@@ -43,16 +100,13 @@ class ExpiryPlanner {
   }
 
  private:
-  struct Remaining {
-    decltype(IndexSegments::by_end)::const_iterator oldest;
-    std::size_t count;
-    std::uint64_t bytes;
-  };
+  void enqueue(EvictionQueue rest) {
+    if (rest.count() == 0) return;
+    const IndexSegments::ArrivalKey key = rest.first_key();
+    queues_.emplace(key, std::move(rest));
+  }
 
-  void expire(Remaining& rest, std::string_view reason) {
-    const SegmentPtr& segment = (rest.oldest++)->second;
-    --rest.count;
-    rest.bytes -= segment->size_bytes;
+  void expire(const SegmentPtr& segment, std::string_view reason) {
     expired_[{segment->index, reason}].push_back(segment);
   }
 
@@ -62,7 +116,7 @@ class ExpiryPlanner {
         ") is smaller than the newest segment, which is kept only until the next flush");
   }
 
-  std::map<IndexSegments::TimeKey, Remaining> by_age_;  // Indexes, by their oldest segment.
+  std::map<IndexSegments::ArrivalKey, EvictionQueue> queues_;  // By their first segment.
   std::map<IndexAndReason, std::vector<SegmentPtr>> expired_;
   ExpiryPlan plan_;
 };

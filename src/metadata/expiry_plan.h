@@ -35,6 +35,7 @@ struct ExpiryPlan {
   std::vector<std::string> warnings;
 };
 
+// Size limits evict in the order of arrival (arrival.h).
 // Takes time proportional to the number of indexes and of expired segments.
 ExpiryPlan plan_expiry(const Segments& segments, const retention::Rules& rules,
                        std::int64_t now_ns);

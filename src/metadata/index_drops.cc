@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <memory>
+#include <utility>
 
 #include "base/bytes.h"
+#include "metadata/safety_records.h"
 
 namespace lynxdb::metadata {
 namespace {
@@ -13,22 +15,24 @@ constexpr std::uint64_t kDropsVersion = 1;
 
 }  // namespace
 
-IndexDrops decode_drops(std::string_view bytes) {
+std::optional<IndexDrops> decode_drops(std::string_view bytes) {
   base::ByteReader in(bytes);
-  if (in.varint() != kDropsVersion) return {};
+  if (in.varint() != kDropsVersion) return std::nullopt;
   IndexDrops drops;
   while (in.remaining() > 0 && !in.failed())
     drops.push_back({.index = std::string(in.string()),
                      .below = SegmentId(in.varint()),
                      .until_ns = in.fixed<std::int64_t>(),
                      .is_final = in.varint() == 1});
-  if (in.failed()) return {};
+  if (in.failed()) return std::nullopt;
   return drops;
 }
 
-IndexDrops index_drops(const State& state) {
+Result<IndexDrops> index_drops(const State& state) {
   const RecordPtr record = state.records.find(kDropsKind, kDropsName);
-  return record == nullptr ? IndexDrops() : decode_drops(record->body);
+  if (record == nullptr) return IndexDrops();
+  if (auto drops = decode_drops(record->body)) return *std::move(drops);
+  return unreadable_record(*record, "queries, backups, compaction and expiry have stopped");
 }
 
 RecordChange put_drops(const State& state, const IndexDrops& drops) {
@@ -81,7 +85,9 @@ StatePtr VisibleStates::filter(const State& state) {
   }
   if (state.records.list(kDropsKind).empty()) return nullptr;
   if (visible_ != nullptr && visible_->version == state.version) return visible_;
-  const IndexDrops drops = index_drops(state);
+  const Result<IndexDrops> stored = index_drops(state);
+  if (!stored) return nullptr;
+  const IndexDrops& drops = *stored;
   auto next = std::make_shared<State>(state);
   if (visible_ == nullptr) {
     for (std::size_t i = 0; i < drops.size(); ++i)

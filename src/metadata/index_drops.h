@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -27,9 +28,10 @@ struct IndexDrop {
 };
 using IndexDrops = std::vector<IndexDrop>;  // Oldest first.
 
-// Malformed bytes drop nothing. See docs/formats/retention.md.
-IndexDrops decode_drops(std::string_view bytes);
-IndexDrops index_drops(const State& state);
+// Nothing for malformed bytes. See docs/formats/retention.md.
+std::optional<IndexDrops> decode_drops(std::string_view bytes);
+// Errors: kCorruption.
+Result<IndexDrops> index_drops(const State& state);
 // Replaces the drops of `state`, unless somebody else has changed them.
 RecordChange put_drops(const State& state, const IndexDrops& drops);
 
@@ -50,7 +52,7 @@ std::vector<SegmentPtr> dropped_segments(const State& state, const IndexDrops& d
 // them. Thread-safe.
 class VisibleStates {
  public:
-  // Null if nothing is dropped.
+  // Null if nothing is dropped, or if index_drops() fails, which callers must check.
   StatePtr filter(const State& state) EXCLUDES(mutex_);
   StatePtr of(const StatePtr& state) EXCLUDES(mutex_);
 

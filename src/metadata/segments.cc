@@ -4,6 +4,7 @@
 #include <bit>
 
 #include "base/hash.h"
+#include "metadata/arrival.h"
 
 namespace lynxdb::metadata {
 namespace {
@@ -56,6 +57,7 @@ void Segments::put(SegmentPtr segment) {
   index.rows += entry.rows;
   index.size_bytes += entry.size_bytes;
   index.by_end[{entry.time_max_ns, entry.id}] = segment;
+  index.by_arrival[{arrival_of(entry), entry.id}] = segment;
   index.starts[{entry.time_min_ns, entry.id}] = true;
   index.span_max_ns =
       std::max(index.span_max_ns, distance_ns(entry.time_min_ns, entry.time_max_ns));
@@ -74,6 +76,7 @@ void Segments::erase(SegmentId id) {
   index.rows -= entry.rows;
   index.size_bytes -= entry.size_bytes;
   index.by_end.erase({entry.time_max_ns, id});
+  index.by_arrival.erase({arrival_of(entry), id});
   index.starts.erase({entry.time_min_ns, id});
   if (index.by_end.empty()) indexes_.erase(entry.index);
   --levels_[level_slot(entry)];

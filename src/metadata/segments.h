@@ -57,12 +57,14 @@ struct OffsetSummary {
 // The segments of one index; there is at least one.
 struct IndexSegments {
   using TimeKey = std::pair<std::int64_t, SegmentId>;
+  using ArrivalKey = std::pair<SegmentId, SegmentId>;  // arrival_of() and the id.
 
   std::uint64_t rows = 0;
   std::uint64_t size_bytes = 0;
   PersistentMap<TimeKey, SegmentPtr> by_end;  // By time_max_ns.
   PersistentMap<TimeKey, bool> starts;        // The set of time_min_ns.
-  std::uint64_t span_max_ns = 0;              // An upper bound of the time any segment covers.
+  PersistentMap<ArrivalKey, SegmentPtr> by_arrival;
+  std::uint64_t span_max_ns = 0;  // An upper bound of the time any segment covers.
 
   std::int64_t time_min_ns() const;
   std::int64_t time_max_ns() const;

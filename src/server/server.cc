@@ -63,7 +63,10 @@ ingest::IngestLimits ingest_limits(const config::ServerConfig& config,
                               .time_fields = config.ingest.time_fields,
                               .requests_per_second = config.http.rate_limit,
                               .retention = retention::fixed_policy(config.retention)};
-  if (manager != nullptr) limits.current_retention = [manager] { return manager->policy(); };
+  if (manager != nullptr) {
+    limits.current_retention = [manager] { return manager->policy(); };
+    limits.current_time = [manager] { return manager->now(); };
+  }
   limits.dedup_window = config.ingest.dedup_window;
   if (config.ingest.source_names != "auto")
     limits.container_sources = config.ingest.source_names == "container";
@@ -339,6 +342,10 @@ Result<std::unique_ptr<Server>> Server::start(const config::ServerConfig& config
   server->start_services();
   door.open();
   return std::unique_ptr<Server>(std::move(server));
+}
+
+retention::Now ServerParts::now() const {
+  return retention == nullptr ? retention::trust(clock.wall_ns()) : retention->now();
 }
 
 }  // namespace lynxdb::server

@@ -18,6 +18,7 @@
 #include "ingest/event_sink.h"
 #include "io/object_store.h"
 #include "metadata/metadata_store.h"
+#include "retention/now.h"
 #include "server/activity/inquiry.h"
 #include "server/cluster/cluster_admin.h"
 #include "server/cluster/flush.h"
@@ -52,6 +53,9 @@ struct ServerParts {
   erasure::Eraser* eraser = nullptr;   // The server starts it. Stop it before the server goes.
   base::Problems* problems = nullptr;  // Those that `monitor` shows; null in tests.
   std::function<Result<bool>()> share_store{};  // See cluster/share_store_route.h.
+
+  // The time for deadlines.
+  lynxdb::retention::Now now() const;
 };
 
 struct ServerInfo {

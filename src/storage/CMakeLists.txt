@@ -11,7 +11,7 @@ lynxdb_module(storage
           checkpoint_file.cc salvage_files.cc encoded_events.cc write_scope.cc
           manifest/recovery_mark.cc wal/wal_extents.cc
           slow_disk/disk_timer.cc slow_disk/disk_watch.cc slow_disk/slow_disk_detector.cc
-          manifest/manifest_recovery.cc
+          last_run.cc manifest/manifest_recovery.cc
           erasure/leftovers.cc erasure/segment_rewrite.cc
   TESTS   checkpoint_file_test.cc recovery_test.cc salvage_files_test.cc unflushed_age_test.cc
           compaction/compaction_plan_test.cc compaction/compaction_test.cc data_directory_test.cc

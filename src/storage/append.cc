@@ -114,8 +114,8 @@ void StoreImpl::begin(Incoming& incoming, PendingAppend pending) {
     request.batch = without(request.batch, pending.duplicate_rows);
   }
   pending.content_crc = request.content_crc;
-  const bool knows_time = !options_.knows_time || options_.knows_time();
-  pending.appended_ns = knows_time ? options_.clock->wall_ns() : 0;
+  const retention::Now now = options_.now();
+  pending.appended_ns = now.is_known ? now.trusted_ns : 0;
   pending.done = std::move(incoming.done);
   encode_record(request, pending);
   pending.count = static_cast<std::uint32_t>(request.batch.rows());

@@ -205,8 +205,8 @@ Result<> StoreImpl::maintain(bool merges, Compactor::Retry retry) {
   }
   // Each is worth doing when the one before fails.
   Result<> compacted;
-  if (merges) {
-    const metadata::StatePtr state = metadata_.state();
+  // drop_expired() reports unreadable drops. A merge could revive what they hide.
+  if (const metadata::StatePtr state = metadata_.state(); merges && index_drops(*state)) {
     // An erasure waits for it: a merge may still upload the erased events.
     const auto pin = pins_.pin(state->version);
     compacted = compactor_.run(retry, visible_.of(state), retention_policy()->configured);

@@ -16,9 +16,7 @@ retention::PolicyPtr StoreImpl::retention_policy() const {
 
 RetentionBorder StoreImpl::retention_border() const {
   const retention::PolicyPtr policy = retention_policy();
-  // At time 0 nothing has expired.
-  const bool is_known = !options_.knows_time || options_.knows_time();
-  const std::int64_t now_ns = is_known ? options_.clock->wall_ns() : 0;
+  const std::int64_t now_ns = options_.now().earliest_ns();
   RetentionBorder border{metadata::expiry_border_ns(policy->enforced.all, now_ns), {}};
   for (const auto& [index, period] : policy->enforced.by_index)
     border.by_index[index] = metadata::expiry_border_ns(period, now_ns);
@@ -34,23 +32,16 @@ ReadView StoreImpl::without_dropped(ReadView view) {
 
 Result<> StoreImpl::drop_expired() {
   const metadata::StatePtr state = metadata_.state();
-  const metadata::IndexDrops drops = metadata::index_drops(*state);
+  const metadata::IndexDrops drops = TRY(metadata::index_drops(*state));
   for (std::size_t i = 0; i < drops.size(); ++i)
     if (drops[i].is_final)
       TRY(delete_segments(metadata::dropped_segments(*state, drops, i), metadata::kByDrop));
 
-  // Read the clock first, so that the checks below cover this reading.
-  const std::int64_t now_ns = options_.clock->wall_ns();
-  if (options_.knows_time && !options_.knows_time()) return {};
-  if (options_.may_expire && !options_.may_expire()) return {};
-  const bool was_sure = std::exchange(is_sure_of_time_, clock_trust_.is_sure());
-  if (was_sure && !is_sure_of_time_)
-    options_.log(Severity::kWarning,
-                 "the clock jumped forward: if it stays there, retention is paused for 24 h");
-  if (!is_sure_of_time_) return {};
+  const retention::Now now = options_.now();
+  if (!now.is_known || (options_.may_expire && !options_.may_expire())) return {};
   // Hidden segments must not push live ones over a size limit.
-  const metadata::ExpiryPlan plan =
-      metadata::plan_expiry(visible_.of(state)->segments, retention_policy()->enforced, now_ns);
+  const metadata::ExpiryPlan plan = metadata::plan_expiry(
+      visible_.of(state)->segments, retention_policy()->enforced, now.earliest_ns());
   for (const metadata::ExpiredSegments& group : plan.expired)
     TRY(delete_segments(group.segments, group.reason));
   return {};

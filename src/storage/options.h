@@ -15,6 +15,7 @@
 #include "base/result.h"
 #include "io/disk_space.h"
 #include "metadata/ids.h"
+#include "retention/now.h"
 #include "retention/rules.h"
 #include "segment/chunk_codec.h"
 
@@ -156,9 +157,8 @@ struct StoreOptions {
   std::function<void(const Deletion&)> on_deletion = [](const Deletion&) {};
   // Retention drops segments only while it says so. Empty: always.
   std::function<bool()> may_expire;
-  // While it says no, nobody can tell how old anything is: nothing is hidden for its age, and no
-  // batch id forgotten. Empty: the clock is right.
-  std::function<bool()> knows_time;
+  // The time for everything that expires; read it with now(). Empty: `clock` is right.
+  std::function<retention::Now()> current_time;
   // Staged segments wait on this machine's disk while it says no. Empty: they never do.
   std::function<bool()> may_upload;
   DiskOptions disk;
@@ -177,6 +177,10 @@ struct StoreOptions {
   bool background = true;  // Flush, compact and expire by itself; tests do it by hand.
   const base::Clock* clock = &base::real_clock();
   Log log = [](Severity, std::string_view) {};
+
+  retention::Now now() const {
+    return current_time ? current_time() : retention::trust(clock->wall_ns());
+  }
 };
 
 }  // namespace lynxdb::storage

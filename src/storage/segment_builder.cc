@@ -5,14 +5,15 @@
 
 #include <fmt/format.h>
 
+#include "metadata/arrival.h"
 #include "storage/staging.h"
 
 namespace lynxdb::storage {
 namespace {
 
 std::string key_of(const SegmentContext& context, const SegmentPlan& plan, const std::string& id) {
-  return fmt::format("{}{}/{}/l{}-{}.lsg", context.key_prefix, plan.index, plan.bucket, plan.level,
-                     id);
+  return fmt::format("{}{}/{}/l{}-{}{}", context.key_prefix, plan.index, plan.bucket, plan.level,
+                     id, metadata::segment_key_suffix(plan.arrival));
 }
 
 }  // namespace

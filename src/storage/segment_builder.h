@@ -32,6 +32,7 @@ struct SegmentPlan {
   std::uint64_t rows_expected = 0;
   std::function<std::size_t()> threads{};
   bool records_attached = false;
+  std::optional<metadata::SegmentId> arrival{};  // Of the segments it replaces: metadata/arrival.h.
 };
 
 // A segment in the store, ready to be committed. `guard` keeps it from being taken for an orphan:

@@ -7,7 +7,6 @@
 #include <optional>
 #include <thread>
 
-#include "base/clock_trust.h"
 #include "base/mutex.h"
 #include "metadata/index_drops.h"
 #include "storage/compaction/compactor.h"
@@ -189,8 +188,6 @@ class StoreImpl final : public Store, public ReplicatedLog {
   std::atomic<bool> log_has_failed_{false};  // The Replicator knows.
 
   base::Mutex maintenance_mutex_;  // One round at a time.
-  base::ClockTrust clock_trust_ GUARDED_BY(maintenance_mutex_){*options_.clock};
-  bool is_sure_of_time_ GUARDED_BY(maintenance_mutex_) = true;
   mutable base::Mutex mutex_;
   base::CondVar wake_;
   RetentionOptions retention_ GUARDED_BY(mutex_);

@@ -197,8 +197,9 @@ void Tail::forget_oldest_ids() {
   std::size_t ids = 0;
   for (const auto& [id, log] : partitions_) ids += log.windows().size();
   if (ids <= dedup_.total_max) return;
-  std::int64_t oldest_ns = clock_.wall_ns();
-  const std::int64_t now_ns = oldest_ns;
+  std::int64_t now_ns = 0;
+  for (const auto& [id, log] : partitions_) now_ns = std::max(now_ns, log.windows().newest_ns());
+  std::int64_t oldest_ns = now_ns;
   for (const auto& [id, log] : partitions_) {
     for (const DedupWindow* window : {&log.windows().batches, &log.windows().events})
       oldest_ns = std::min(oldest_ns, window->oldest_ns().value_or(now_ns));

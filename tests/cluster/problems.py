@@ -27,6 +27,7 @@ from pathlib import Path
 import cluster as c
 from cluster import Cluster, await_true
 from slow_disk import HANG, give_slow_disks, set_delays
+from disagreement import give_clocks, set_clock
 
 RULES = Path(__file__).resolve().parents[2] / "docs/guide/prometheus-rules.yaml"
 DEADLINE = 30
@@ -177,6 +178,19 @@ def erases_after_the_repair(scene):
     await_true("no problems", lambda: not scene.causes(scene.witness), DEADLINE)
 
 
+def give_victim_a_clock(scene):
+    give_clocks(scene.cluster, [scene.victim])
+
+
+def give_all_clocks(scene):
+    give_clocks(scene.cluster, scene.cluster.nodes)
+
+
+def set_all_clocks_ahead(scene):
+    for node in scene.cluster.nodes:
+        set_clock(node, 30 * 86400)
+
+
 FAULTS = {
     "slow_disk": Fault("slow_disk", lambda scene: set_delays([scene.victim], write_ms=2000),
                        prepare=lambda scene: give_slow_disks(scene.cluster)),
@@ -184,6 +198,10 @@ FAULTS = {
                             prepare=lambda scene: give_slow_disks(scene.cluster, "wal/")),
     "data_loss": Fault("salvaged_events", return_with_abandoned_events, prepare=keep_events_unflushed),
     "stuck_erasure": Fault("erasure_stuck", damage_a_segment_that_is_being_erased, then=erases_after_the_repair),
+    "one_wrong_clock": Fault("clock_skew", lambda scene: set_clock(scene.victim, 30 * 86400),
+                             prepare=give_victim_a_clock),
+    "all_clocks_jump": Fault("clock_jump", set_all_clocks_ahead, prepare=give_all_clocks, names_victim=False,
+                             rule="LynxdbDeletionPending"),
     "idle_connections": Fault("connection_limit", open_idle_connections, prepare=limit_files,
                               then=still_flushes_and_answers),
     "new_cluster_on_used_store": Fault("foreign_data", lose_all_disks, then=lasts_until_it_is_accepted,

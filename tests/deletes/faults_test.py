@@ -134,6 +134,7 @@ def merges_race(binary):
 
 def an_hour_passes(binary):
     with unstarted(binary, 1) as db:
+        db.settings["storage.deletion_grace"] = "0"  # Clock jumps are accepted at once.
         library, shift = Path(db.directory, "clock_shift.so"), Path(db.directory, "shift")
         subprocess.run(["clang-19", "-shared", "-fPIC", "-o", library,
                         Path(__file__).resolve().parent.parent / "cluster/clock_shift.c"], check=True)

@@ -303,3 +303,17 @@ tests:
           - exp_labels: {severity: warn}
             exp_annotations:
               summary: "a delete has been erasing for more than a day: lynxdb deletes shows what it is waiting for"
+  - interval: 1m
+    input_series:
+      - series: 'lynxdb_retention_grace_periods{instance="a:3100"}'
+        values: '0x4 1x15'
+    alert_rule_test:
+      - alertname: LynxdbDeletionPending
+        eval_time: 6m
+        exp_alerts: []
+      - alertname: LynxdbDeletionPending
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: {severity: warn}
+            exp_annotations:
+              summary: "a lowered limit, a dropped index or a clock jump will delete events unless it is undone: see lynxdb indexes pending"

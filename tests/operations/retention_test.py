@@ -199,7 +199,7 @@ def check_drop_and_undo(db):
 
 
 def check_size_limits(db):
-    send(db, "big", [300, 310, 320, 330], padding=50_000)  # One segment each, and the oldest of all.
+    send(db, "big", [300, 310, 320, 330], padding=50_000)  # One segment each.
     flush(db)
     assert has_ages(db, "big", [300, 310, 320, 330])
     segment = listed(db)["big"]["storage_bytes"] // 4
@@ -210,12 +210,14 @@ def check_size_limits(db):
     await_deleted(db, "big", "max_size", 1)
     assert has_ages(db, "big", [300, 310, 320])
 
-    total = sum(row["storage_bytes"] for row in listed(db).values())
-    db.reload({"storage.max_size": total - segment // 2})
-    await_status(db, "a forecast", lambda status: events_of(status.get("pending", [])) == {"big": 1})
+    # What arrived last stays, although its timestamp is the oldest of all.
+    send(db, "late", [340], padding=50_000)
+    flush(db)
+    db.reload({"storage.max_size": segment * 7 // 2})
+    await_status(db, "a forecast", lambda status: events_of(status.get("pending", [])).get("big") == 1)
     indexes(db, "skip-grace", "--yes")
     await_deleted(db, "big", "storage.max_size", 1)
-    assert has_ages(db, "big", [300, 310])
+    assert has_ages(db, "big", [300, 310]) and has_ages(db, "late", [340])
     db.reload({"storage.max_size": 0})
 
 

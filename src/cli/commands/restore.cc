@@ -55,7 +55,9 @@ Result<metadata::State> without_lost_segments(const Session& session, const meta
 void print_restore_steps(const Session& session, const metadata::State& state, bool is_cluster) {
   const Console& console = session.console;
   console.print("warning: events that expired or were deleted since the backup are back");
-  for (const metadata::IndexDrop& drop : metadata::index_drops(state))
+  // plan_restore() has already refused unreadable drops.
+  const Result<metadata::IndexDrops> drops = metadata::index_drops(state);
+  for (const metadata::IndexDrop& drop : drops.value())
     if (state.segments.indexes().contains(drop.index))
       console.print("warning: index " + drop.index +
                     " was dropped before this backup, so its events are counted but hidden; to "

@@ -195,7 +195,9 @@ void ClusterReports::look_at_expiry(const metadata::State& state) {
       if (node != state.nodes.end()) retention[node->second.name] = heard.report.retention;
     }
   }
-  options_.clock->compare(std::move(offsets_ns), state.nodes.size());
+  // The first node to register must not set a new cluster's trusted time alone.
+  options_.clock->compare(std::move(offsets_ns),
+                          std::max<std::size_t>(state.nodes.size(), std::min(state.min_isr, 2U)));
   options_.tell_retention(retention);
 }
 
@@ -206,6 +208,14 @@ void ClusterReports::look_at_clock(const metadata::NodeEntry& node, std::int64_t
         "the clock of {} is {:.1f} s {} this node's: check time synchronisation (NTP)", node.name,
         static_cast<double>(std::abs(ahead_ns)) / 1e9, ahead_ns > 0 ? "ahead of" : "behind"));
   if (!is_skewed) skewed_.erase(node.id);
+}
+
+std::vector<std::int64_t> ClusterReports::clocks_ahead_ns() const {
+  const std::int64_t own_ns = ClusterClock::machine_offset_ns();
+  std::vector<std::int64_t> ahead_ns;
+  const base::MutexLock lock(mutex_);
+  for (const auto& [id, heard] : heard_) ahead_ns.push_back(heard.clock_offset_ns - own_ns);
+  return ahead_ns;
 }
 
 ContactsByNode ClusterReports::contacts() const {

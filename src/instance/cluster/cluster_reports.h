@@ -10,6 +10,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/mutex.h"
 #include "base/periodic_thread.h"
@@ -65,6 +66,8 @@ class ClusterReports {
   // there.
   ReportsByNode newest() const EXCLUDES(mutex_);
   ContactsByNode contacts() const EXCLUDES(mutex_);
+  // How far the clocks of the nodes that answered lately are ahead of this machine's.
+  std::vector<std::int64_t> clocks_ahead_ns() const EXCLUDES(mutex_);
   // By this node or one that it hears.
   bool is_metadata_led() const { return is_metadata_led_; }
   // Idempotent.

@@ -48,7 +48,6 @@ storage::StoreOptions Copies::store_options(const metadata::State& state, bool a
   options.keeps_house = [this] { return membership_.metadata().leads(); };
   use_retention(options, peers_.retention());
   options.may_expire = [this] { return peers_.may_expire(); };
-  options.knows_time = [this] { return peers_.clock().is_known(); };
   options.may_upload = [this] { return peers_.may_upload(); };
   options.clock = &peers_.clock();
   options.garbage_delay = garbage_delay(config_.query.max_query_runtime);

@@ -5,6 +5,7 @@
 
 #include "gather/picture_source.h"
 #include "instance/storage_options.h"
+#include "metadata/safety_records.h"
 #include "scan/store_parts.h"
 #include "scan/store_source.h"
 
@@ -65,6 +66,7 @@ Result<std::shared_ptr<server::QueryView>> GatheringReader::view_with(
     timeout = std::min(timeout, options.partial_results ? left / 3 : left);
   }
   auto picture = TRY(reader_.read(now + timeout, options.partial_results, options.wanted_from));
+  TRY(metadata::check_hiding_records(*picture.state));
   std::vector<storage::TailBatchPtr> own;
   for (const cluster::LeaderTail& tail : picture.tails)
     if (tail.is_own) own = tail.hold.batches;

@@ -5,7 +5,9 @@
 #include <utility>
 
 #include "cluster/membership/waiting.h"
+#include "instance/cluster/clock_skew.h"
 #include "instance/storage_options.h"
+#include "storage/last_run.h"
 
 namespace lynxdb::instance {
 namespace {
@@ -33,7 +35,9 @@ Peers::Peers(const config::ServerConfig& config, cluster::MetadataEngine& metada
           .rules = config.retention,
           .grace = config.storage.deletion_grace,
           .log = log.all(),
-          .knows_time = [this] { return clock_.is_known(); }})) {}
+          .knows_time = [this] { return clock_.is_known(); },
+          .leads = [&metadata] { return metadata.leads(); },
+          .last_run_ns = storage::last_run_ns(io::posix(), config.data_dir)})) {}
 
 std::vector<SharedStore::Peer> Peers::running_peers(
     const metadata::State& state,
@@ -94,6 +98,7 @@ void Peers::watch(cluster::DataCalls& calls, Watched own) {
           .leads_metadata =
               [this](const metadata::NodeEntry& node) { return leads_metadata(node); },
           .tell_refusals = std::move(own.tell_refusals)});
+  clock_check_ = log_.problems().add_scoped(std::bind_front(&Peers::check_clock, this));
   watch_store();
   // Until then nothing is hidden for its age. The others answer at once, if they are there.
   for (const auto end = cluster::in(kClockTimeout);
@@ -103,6 +108,17 @@ void Peers::watch(cluster::DataCalls& calls, Watched own) {
       std::make_unique<FeatureLevels>(metadata_, *reports_, calls, log_.at(Severity::kInfo));
   feature_levels_->await_new_cluster();
   retention_->start();
+}
+
+void Peers::check_clock(std::vector<base::Problem>& out) const {
+  const retention::Now now = retention_->now();
+  std::optional<std::int64_t> trusted_ns;
+  // Until the nodes agree, trusted time may merely follow this machine's clock.
+  if (now.is_known || now.trusted_ns != now.wall_ns)
+    trusted_ns = now.trusted_ns - base::real_clock().wall_ns();
+  if (auto problem = clock_skew_problem(reports_->clocks_ahead_ns(), trusted_ns,
+                                        config_.cluster.max_clock_skew))
+    out.push_back(*std::move(problem));
 }
 
 void Peers::watch_store() {

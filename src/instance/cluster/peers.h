@@ -59,6 +59,7 @@ class Peers {
       const metadata::State& state,
       const std::function<std::optional<std::string>(metadata::NodeId)>& mark_of) const;
   void watch_store();
+  void check_clock(std::vector<base::Problem>& out) const;
   bool runs(const metadata::NodeEntry& node);
   bool leads_metadata(const metadata::NodeEntry& node);
 
@@ -72,6 +73,7 @@ class Peers {
   const std::unique_ptr<indexes::RetentionManager> retention_;
   std::unique_ptr<ClusterReports> reports_;
   std::unique_ptr<FeatureLevels> feature_levels_;
+  base::Problems::Registration clock_check_;
 };
 
 }  // namespace lynxdb::instance

@@ -8,6 +8,7 @@
 #include "base/generated_id.h"
 #include "event/batch_codec.h"
 #include "metadata/deletes.h"
+#include "metadata/safety_records.h"
 #include "scan/deleted_rows.h"
 
 namespace lynxdb::instance {
@@ -28,6 +29,7 @@ class SalvageRestore {
 
   // A delete cannot finish while a node holds salvage, so every one that applies is still pending.
   Result<> load_deletes(const metadata::State& state) {
+    TRY(metadata::check_pending_deletes(state));
     for (const metadata::Delete& entry : metadata::pending_deletes(state))
       if (!entry.is_undone && entry.phase <= metadata::DeletePhase::kPurging)
         deletes_.emplace_back(entry.filter.now_ns, TRY(scan::DeleteMatcher::compile(entry.filter)));

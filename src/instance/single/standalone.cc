@@ -20,6 +20,7 @@
 #include "instance/store_retention.h"
 #include "instance/store_sink.h"
 #include "storage/data_directory.h"
+#include "storage/last_run.h"
 
 namespace lynxdb::instance {
 namespace {
@@ -83,11 +84,13 @@ Result<> Standalone::open(config::ServerConfig config, StartOptions start) {
   if (!data_->in_memory())
     TRY(check_object_place(data_->files(), data_->objects(), config, *data_->metadata().state()));
   options.log_read = log_stage(progress);
-  retention_.emplace(indexes::RetentionManager::Options{.metadata = data_->metadata(),
-                                                        .clock = base::real_clock(),
-                                                        .rules = config.retention,
-                                                        .grace = config.storage.deletion_grace,
-                                                        .log = log_});
+  retention_.emplace(indexes::RetentionManager::Options{
+      .metadata = data_->metadata(),
+      .clock = base::real_clock(),
+      .rules = config.retention,
+      .grace = config.storage.deletion_grace,
+      .log = log_,
+      .last_run_ns = storage::last_run_ns(data_->files(), config.data_dir)});
   use_retention(options, *retention_);
   store_ = TRY(data_->open_store(std::move(options)));
   // Not before all has been found in order: an older version may have to look at it.

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "metadata/safety_records.h"
 #include "scan/cached_source.h"
 #include "scan/store_parts.h"
 #include "scan/store_source.h"
@@ -44,8 +45,10 @@ class StoreView final : public server::QueryView {
 
 Result<std::shared_ptr<server::QueryView>> StoreReader::view_with(
     const server::ViewOptions& options) {
+  storage::ReadView view = store_.read_view();
+  TRY(metadata::check_hiding_records(view.state()));
   return std::shared_ptr<server::QueryView>(
-      std::make_shared<StoreView>(store_.read_view(), segments_, options.cache));
+      std::make_shared<StoreView>(std::move(view), segments_, options.cache));
 }
 
 }  // namespace lynxdb::instance

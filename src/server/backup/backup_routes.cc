@@ -65,7 +65,7 @@ Result<Response> BackupApi::create_snapshot(const Request& request, const LiveSt
                  "upgrade all nodes; `lynxdb cluster status` shows what is blocking that level"};
   const std::int64_t created_ns = parts_.clock.wall_ns();
   TRY(parts_.flush(kSnapshotFlushTimeout));
-  const auto pinned = TRY(backup::pin_snapshot(store.metadata, id, parts_.clock.wall_ns()));
+  const auto pinned = TRY(backup::pin_snapshot(store.metadata, id, parts_.now().trusted_ns));
   backup::Manifest manifest{created_ns, *pinned};
   for (const auto& [hash, key] : pinned->keys)
     if (auth::is_session(*key)) manifest.state.keys.erase(hash);
@@ -75,7 +75,7 @@ Result<Response> BackupApi::create_snapshot(const Request& request, const LiveSt
 Result<Response> BackupApi::renew_snapshot(const Request& request, const LiveStore& store) {
   const std::string id = TRY(snapshot_id_of(request));
   TRY(store.catch_up());
-  TRY(backup::renew_pin(store.metadata, id, parts_.clock.wall_ns()));
+  TRY(backup::renew_pin(store.metadata, id, parts_.now().trusted_ns));
   return data_response("{}");
 }
 
@@ -93,9 +93,9 @@ Result<Response> BackupApi::read_object(const Request& request, const LiveStore&
                             .size = TRY(count_parameter(request, "size", 0, backup::kChunkBytes))};
   if (!backup::is_data_key(key) || range.size == 0)
     return Error{ErrorCode::kInvalidArgument, "key and size must name part of a snapshot's object"};
-  if (!backup::check_pin(*store.metadata.state(), id, parts_.clock.wall_ns())) {
+  if (!backup::check_pin(*store.metadata.state(), id, parts_.now().trusted_ns)) {
     TRY(store.catch_up());
-    TRY(backup::check_pin(*store.metadata.state(), id, parts_.clock.wall_ns()));
+    TRY(backup::check_pin(*store.metadata.state(), id, parts_.now().trusted_ns));
   }
   return binary_response(TRY(store.objects.get(key, range)));
 }

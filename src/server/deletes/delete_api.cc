@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <chrono>
 #include <utility>
 
@@ -9,6 +10,7 @@
 #include "base/random_id.h"
 #include "erasure/eraser.h"
 #include "event/json_writer.h"
+#include "metadata/safety_records.h"
 #include "server/alerts/evaluator.h"
 #include "server/auth/gate.h"
 #include "server/deletes/delete_json.h"
@@ -23,7 +25,6 @@ namespace {
 using metadata::DeletePhase;
 
 constexpr std::string_view kDeletesPath = "/api/v1/deletes";
-constexpr std::chrono::hours kDeleteUndoTime{1};
 constexpr std::chrono::seconds kDeleteFlushTimeout{25};
 constexpr std::size_t kDeleteRequestsWaitingMax = 64;
 constexpr std::size_t kDeleteIdDigits = 12;
@@ -42,6 +43,12 @@ Result<> check_deletes_allowed(const metadata::State& state) {
                  fmt::format("at most {} deletes can be pending", metadata::kPendingDeletesMax),
                  "wait for one to finish, and combine filters, as in user_id IN (42, 43)"};
   return {};
+}
+
+// A deadline that has passed by both the wall clock and trusted time.
+std::int64_t due_now_ns(const ServerParts& parts, std::int64_t at_most_ns) {
+  const retention::Now now = parts.now();
+  return std::min({at_most_ns, now.wall_ns, now.trusted_ns});
 }
 
 Error delete_is_past_undo(const metadata::Delete& entry) {
@@ -143,7 +150,7 @@ Response DeleteApi::create(QueryContext& context, const Request& request) {
               .filter = filter,
               .requested_by = delete_requester(request),
               .cluster_id = state->cluster_id,
-              .erase_at_ns = wanted->is_immediate ? filter.now_ns : 0,
+              .erase_at_ns = wanted->is_immediate ? due_now_ns(parts_, filter.now_ns) : 0,
               .matched_events = *matched});
   if (!entry) return error_response(entry.error());
   return announce(request, *entry, wanted->is_immediate ? "requested without undo" : "requested",
@@ -156,7 +163,8 @@ Result<metadata::Delete> DeleteApi::record(metadata::Delete entry) {
   if (!flushed) return std::move(flushed).error().in("nothing was deleted");
   entry.filter.ends = erasure::flushed_offsets(**flushed);
   if (entry.erase_at_ns == 0)
-    entry.erase_at_ns = parts_.clock.wall_ns() + std::chrono::nanoseconds(kDeleteUndoTime).count();
+    entry.erase_at_ns =
+        parts_.now().latest_ns() + std::chrono::nanoseconds(metadata::kDeleteUndoTime).count();
   auto stored = change_records(parts_.metadata, {put_delete(entry)});
   if (stored) return entry;
   Error error = std::move(stored).error();
@@ -167,6 +175,8 @@ Result<metadata::Delete> DeleteApi::record(metadata::Delete entry) {
 Result<Response> DeleteApi::list(const Request& request) {
   const ListPage page = TRY(read_list_page(request));
   const metadata::StatePtr state = parts_.metadata.state();
+  TRY(metadata::check_pending_deletes(*state));
+  TRY(metadata::check_delete_receipts(*state));
   std::vector<std::string> items;
   for (const auto& deletes : {delete_receipts(*state), pending_deletes(*state)})
     for (const metadata::Delete& entry : deletes)
@@ -177,7 +187,10 @@ Result<Response> DeleteApi::list(const Request& request) {
 
 Result<metadata::Delete> DeleteApi::find(const Request& request) const {
   const std::string id(request.path_parameters.get("id"));
-  if (auto entry = find_delete(*parts_.metadata.state(), id)) return *std::move(entry);
+  const metadata::StatePtr state = parts_.metadata.state();
+  if (auto entry = find_delete(*state, id)) return *std::move(entry);
+  TRY(metadata::check_pending_deletes(*state));
+  TRY(metadata::check_delete_receipts(*state));
   return Error{ErrorCode::kNotFound, "no delete has the id '" + id + "'",
                "list them with `lynxdb deletes`"};
 }
@@ -203,7 +216,7 @@ Result<Response> DeleteApi::erase_now(const Request& request) {
   metadata::Delete entry = TRY(find(request));
   if (entry.is_undone) return delete_is_past_undo(entry);
   if (entry.phase != DeletePhase::kHidden) return show(request);
-  entry.erase_at_ns = std::min(entry.erase_at_ns, parts_.clock.wall_ns());
+  entry.erase_at_ns = due_now_ns(parts_, entry.erase_at_ns);
   TRY(change_records(parts_.metadata, {put_delete(entry)}));
   return announce(request, entry, "told to erase now");
 }

@@ -110,15 +110,16 @@ class ExactImport : public std::enable_shared_from_this<ExactImport> {
     report_.add(chunk);
     ingester_.counters().failed_events += chunk.counts.errors;
     if (chunk.batch.rows() == 0) return done_(report_.outcome({}, limits_));
-    if (const Result<> allowed = label_and_check(chunk.batch, context.now_ns()); !allowed)
+    const std::int64_t now_ns = limits_.receipt_ns(context.now_ns());
+    if (const Result<> allowed = label_and_check(chunk.batch, now_ns); !allowed)
       return done_({.refusal = ingester_.refusal(allowed.error())});
     auto rows = rows_not_stored(context, chunk.batch);
     if (!rows) return exchange_->respond(error_response(query_error(rows.error())));
     rows_ = *std::move(rows);
     skipped_ = chunk.batch.rows() - rows_.size();
-    refuse_future_events(chunk.batch, context.now_ns());
+    refuse_future_events(chunk.batch, now_ns);
     if (rows_.empty()) return finish({});
-    append(event::compact(chunk.batch.take(rows_)), context.now_ns());
+    append(event::compact(chunk.batch.take(rows_)), now_ns);
   }
 
  private:

@@ -232,16 +232,6 @@ TEST_F(EsTest, SaysWhichEventsAreTooOldToBeFound) {
   EXPECT_EQ(rows("| table _id, x"), "{\"_id\":\"2\",\"x\":2}\n");
 }
 
-// A server whose clock is set wrongly must not make shippers drop the events of today.
-TEST_F(EsTest, DoesNotCallEventsOldWhenItsClockHasLeapt) {
-  ASSERT_EQ(bulk("{\"index\":{\"_index\":\"a\"}}\n{\"x\":1}\n").status, 200);
-  clock_.set_wall_ns(ingest::testing::kNow + std::int64_t{365} * 86400 * 1'000'000'000);
-  EXPECT_THAT(
-      bulk("{\"index\":{\"_index\":\"a\"}}\n{\"@timestamp\":\"2026-01-15T10:30:00Z\"}\n").body,
-      HasSubstr("\"status\":201"));
-  EXPECT_EQ(store_.events(), 2U);
-}
-
 TEST_F(EsTest, SaysOfEachItemInAPackedBodyThatTheRequestWasOneTooMany) {
   config_.http.rate_limit = 1;
   const std::string body = gzip("{\"index\":{\"_index\":\"a\"}}\n{\"x\":1}\n");

@@ -120,11 +120,18 @@ void write_retention(event::JsonWriter& out, const Api& api, const StoreStatus& 
   if (snapshot.wanted.is_paused) out.member("paused", true);
   if (!snapshot.history.holds.empty())
     out.member("grace_until", indexes::time_text(snapshot.history.holds.back().until_ns));
+  if (snapshot.time.has_jump()) {
+    out.member("trusted_time", indexes::time_text(snapshot.time.trusted_ns));
+    out.member("clock_ahead_seconds", snapshot.time.ahead_ns / 1'000'000'000);
+    out.member(
+        "held_for_seconds",
+        std::chrono::ceil<std::chrono::seconds>(grace_left(snapshot.time, snapshot.grace)).count());
+  }
   if (const auto losses = pending_losses(snapshot, unflushed_entries(store)); !losses.empty())
     write_losses(out, "pending", losses);
   std::vector<std::string> warnings = api.retention->warnings();
   for (std::string& warning :
-       plan_expiry(snapshot.visible->segments, policy->enforced, snapshot.now_ns).warnings)
+       plan_expiry(snapshot.visible->segments, policy->enforced, snapshot.trusted_ns).warnings)
     warnings.push_back(std::move(warning));
   if (!warnings.empty()) write_index_warnings(out, warnings);
 }

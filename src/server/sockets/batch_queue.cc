@@ -41,7 +41,6 @@ ingest::Records& BatchQueue::shared() {
   limits_ = ingester_.limits();
   const std::string& index = options_.origin.index;
   retention_ = limits_.retention->configured.period_of(index.empty() ? "main" : index);
-  if (!ingester_.is_sure_of_time()) retention_ = {};
   // It is no body: however small those must be, it is never too large.
   ingest::IngestLimits limits = limits_;
   limits.body_bytes_max = kClosingBytes;

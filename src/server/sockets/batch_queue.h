@@ -46,7 +46,7 @@ class BatchQueue {
 
   const ingest::IngestLimits& limits() const { return limits_; }
   ingest::RulesInForce rules() const { return ingester_.rules(); }
-  std::int64_t now_ns() const { return ingester_.clock().wall_ns(); }
+  std::int64_t now_ns() const { return limits_.receipt_ns(ingester_.clock().wall_ns()); }
   // The store refuses older events of the shared batch. 0: it refuses none.
   std::chrono::nanoseconds retention() const { return retention_; }
 

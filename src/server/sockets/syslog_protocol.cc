@@ -12,7 +12,7 @@ void add_syslog(const doors::syslog::Messages& messages, std::string_view text, 
   const std::int64_t kept_ns = queue.retention().count();
   messages.add(text, is_cut, records,
                {.times = {.receipt_ns = now_ns, .zone = queue.limits().zone},
-                .oldest_ns = kept_ns > 0 ? now_ns - kept_ns : 0});
+                .oldest_ns = kept_ns > 0 ? queue.limits().expiry_ns(now_ns) - kept_ns : 0});
   queue.added();
 }
 

@@ -266,14 +266,47 @@ TEST_F(CompactionTest, DropsSegmentsThatHaveExpired) {
 }
 
 TEST_F(CompactionTest, DropsNothingWhenTheClockLeapsAhead) {
+  node_.close();
+  node_.options.current_time = [this] { return retention::Now{clock_.wall_ns(), kNow}; };
+  ASSERT_TRUE(node_.open());
   flush({"a"});
   node_.store->set_retention({std::chrono::hours(48), {}});
   maintain();
   clock_.set_wall_ns(kNow + 400 * kDay);
   maintain();
+  EXPECT_THAT(node_.ids(), ElementsAre("a"));
   clock_.set_wall_ns(kNow);
   maintain();
   EXPECT_THAT(node_.ids(), ElementsAre("a"));
+}
+
+TEST_F(CompactionTest, KeepsThePlaceOfMergedSegmentsInTheOrderOfArrival) {
+  for (const std::string id : {"a", "b", "c"}) flush({id});
+  flush({"late"}, kNow - kDay);
+  maintain();
+  const std::vector<SegmentEntry> merged = segments();
+  ASSERT_EQ(merged.size(), 2U);
+  node_.store->set_retention({.total_bytes = merged[0].size_bytes + merged[1].size_bytes - 1});
+  maintain();
+  EXPECT_THAT(node_.ids(), ElementsAre("late"));
+}
+
+TEST_F(CompactionTest, DeletesNoObjectWhileASafetyRecordIsUnreadable) {
+  ASSERT_TRUE(node_.metadata->propose(metadata::RaiseFeatureLevel{base::kNewestFeatureLevel}));
+  for (const std::string kind : {"_snapshot", "_lookup", "_index_drops"}) {
+    metadata::RecordChange change{.record = {.kind = kind, .name = "pending", .body = "\x7f"}};
+    ASSERT_TRUE(change_records(*node_.metadata, {change}));
+    for (const std::string id : {"a", "b", "c"}) flush({kind + id});
+    const std::size_t before = object_count();
+    const Result<> done = node_.store->maintain_now();
+    ASSERT_FALSE(done) << kind;
+    EXPECT_THAT(done.error().message, ::testing::HasSubstr(kind + "/pending is unreadable"));
+    EXPECT_GE(object_count(), before) << kind;
+    change.action = metadata::RecordChange::Action::kDelete;
+    ASSERT_TRUE(change_records(*node_.metadata, {change}));
+    maintain();
+    EXPECT_EQ(object_count(), segments().size()) << kind;
+  }
 }
 
 TEST_F(CompactionTest, KeepsWhatStraddlesTheBorderForReadersToFilter) {

@@ -13,6 +13,7 @@
 #include <fmt/format.h>
 
 #include "base/mutex.h"
+#include "metadata/arrival.h"
 #include "segment/attached_index.h"
 #include "storage/compaction/segment_merge.h"
 #include "storage/object_source.h"
@@ -107,7 +108,7 @@ Result<> Compactor::run(Retry retry, const metadata::StatePtr& visible,
                         const retention::Rules& limits) {
   const auto jobs =
       planner_.plan(*visible, context_.options.compaction, context_.options.flush.bucket,
-                    context_.options.clock->wall_ns(), limits);
+                    context_.options.now().earliest_ns(), limits);
   forget_others(jobs);
   std::atomic<std::size_t> next{0};
   base::Mutex mutex;
@@ -223,7 +224,8 @@ Result<UploadedSegment> Compactor::merge(const CompactionJob& job) {
                                             .parts = parts_in_footers(readers),
                                             .feature_level = metadata_.state()->feature_level,
                                             .raw_bytes = raw_bytes,
-                                            .records_attached = records_attached}));
+                                            .records_attached = records_attached,
+                                            .arrival = metadata::arrival_of_merge(job.inputs)}));
   MergedSegment sink(job, *builder, sources, readers,
                      [&](std::uint64_t some) { return rate_.wait(bytes * some / rows); });
   TRY(merge_segments(

@@ -1,20 +1,19 @@
 #include "storage/compaction/garbage.h"
 
 #include <algorithm>
-#include <charconv>
 #include <iterator>
 #include <unordered_set>
 #include <utility>
 
 #include "base/check.h"
 #include "metadata/lookup_tables.h"
+#include "metadata/safety_records.h"
+#include "metadata/snapshot_pins.h"
 
 namespace lynxdb::storage {
 namespace {
 
 constexpr std::chrono::hours kListInterval{1};
-// Records of this kind have the body "VERSION EXPIRES_WALL_NS".
-constexpr std::string_view kSnapshotPinKind = "_snapshot";
 
 }  // namespace
 
@@ -43,6 +42,7 @@ void Garbage::add(metadata::Version removed_in, std::vector<std::string> keys) {
 
 void Garbage::add_replaced_tables() {
   const metadata::StatePtr state = metadata_.state();
+  if (!metadata::check_lookup_tables(*state)) return;  // remove() reports it.
   std::set<std::string> current;
   for (const metadata::LookupTable& table : metadata::lookup_tables(state->records))
     current.insert(table.object_key);
@@ -55,18 +55,14 @@ void Garbage::add_replaced_tables() {
   if (!replaced.empty()) add(state->version, std::move(replaced));
 }
 
-std::optional<metadata::Version> Garbage::oldest_snapshot() const {
+Result<std::optional<metadata::Version>> Garbage::oldest_snapshot() const {
+  // In this order, because pins move forward together with trusted time.
+  const retention::Now now = context_.options.now();
   const metadata::StatePtr state = metadata_.state();
   std::optional<metadata::Version> oldest;
-  for (const metadata::RecordPtr& pin : state->records.list(kSnapshotPinKind)) {
-    const char* const end = pin->body.data() + pin->body.size();
-    metadata::Version version = 0;
-    std::int64_t expires_ns = 0;
-    const char* const space = std::from_chars(pin->body.data(), end, version).ptr;
-    if (space != end) std::from_chars(space + 1, end, expires_ns);
-    if (expires_ns > context_.options.clock->wall_ns())
-      oldest = std::min(oldest.value_or(version), version);
-  }
+  for (const metadata::SnapshotPin& pin : TRY(metadata::snapshot_pins(*state)))
+    if (!now.is_known || pin.expires_ns > now.trusted_ns)
+      oldest = std::min(oldest.value_or(pin.version), pin.version);
   return oldest;
 }
 
@@ -84,7 +80,7 @@ Result<> Garbage::collect() {
   Removed due;
   {
     const auto view = pins_.oldest();
-    const auto snapshot = oldest_snapshot();
+    const auto snapshot = TRY(oldest_snapshot());
     const base::MutexLock lock(mutex_);
     due.added = context_.options.clock->monotonic() - context_.options.garbage_delay;
     std::erase_if(removed_, [&](const Removed& removed) {
@@ -105,7 +101,7 @@ Result<> Garbage::collect() {
 
 Result<> Garbage::collect_orphans() {
   // A snapshot's segments look like orphans to a node that did not remove them itself.
-  if (oldest_snapshot()) return {};
+  if (TRY(oldest_snapshot())) return {};
   const auto now = context_.options.clock->monotonic();
   {
     const base::MutexLock lock(mutex_);
@@ -158,7 +154,7 @@ std::vector<std::string> Garbage::orphans_in(const io::ObjectPage& page, KnownKe
   // given up before.
   const std::set<std::string> live = context_.uploads.keys();
   known.catch_up(*metadata_.state());
-  const std::int64_t border_ns = context_.options.clock->wall_ns() -
+  const std::int64_t border_ns = context_.options.now().earliest_ns() -
                                  std::chrono::nanoseconds(context_.options.orphan_age).count();
   const std::set<std::string> waiting = waiting_keys();  // Some view may still read them.
   std::vector<std::string> orphans;
@@ -184,6 +180,7 @@ std::set<std::string> Garbage::waiting_keys() {
 
 Result<> Garbage::remove(std::vector<std::string> keys) {
   if (keys.empty()) return {};
+  TRY(metadata::check_lookup_tables(*metadata_.state()));
   const DeletionPermit permit = TRY(lease_.permit_deletion());
   // What is protected now is found as an orphan later.
   std::erase_if(keys, [&](const std::string& key) { return !permit.allows(key); });

@@ -51,8 +51,8 @@ class Garbage {
   void set_failure(std::optional<Error> failure) EXCLUDES(mutex_);
 
   std::uint64_t deleted() const { return deleted_.load(); }
-  // The oldest version that a backup snapshot holds.
-  std::optional<metadata::Version> oldest_snapshot() const;
+  // The oldest version that a backup snapshot holds. Errors: kCorruption, a pin is unreadable.
+  Result<std::optional<metadata::Version>> oldest_snapshot() const;
 
  private:
   struct Removed {

@@ -9,6 +9,7 @@
 #include <string>
 
 #include "metadata/metadata_store.h"
+#include "retention/now.h"
 #include "segment/segment_reader.h"
 
 namespace lynxdb::storage {
@@ -55,6 +56,7 @@ class Erasure {
   // --- On the node that maintains the segments
 
   bool is_in_charge() const;
+  retention::Now now() const;
   // Gives the record change that is committed together with a rewrite.
   using Progress = std::function<metadata::RecordChange(std::uint64_t erased_rows)>;
   // Replaces the segment with one that lacks the matching rows, in a merge's bounded memory.

@@ -38,7 +38,7 @@ Result<bool> holds_erased_rows(const SegmentContext& context, const io::ObjectIn
   if (found || found.error().code != ErrorCode::kCorruption) return found;
   if (is_missing_object(found.error())) return false;
   // An unreadable object may hold anything, and can go once no upload can be committing it.
-  const std::chrono::nanoseconds age(context.options.clock->wall_ns() - object.modified_ns);
+  const std::chrono::nanoseconds age(context.options.now().earliest_ns() - object.modified_ns);
   if (age > context.options.orphan_age) return true;
   return erasure_waits("the unused object " + object.key + " is unreadable, and too new to remove");
 }
@@ -74,6 +74,8 @@ std::unordered_set<std::string_view> listed_object_keys(const metadata::State& s
 
 }  // namespace
 
+retention::Now Erasure::now() const { return parts_.context.options.now(); }
+
 bool Erasure::is_in_charge() const {
   const StoreOptions& options = parts_.context.options;
   return !options.keeps_house || options.keeps_house();
@@ -81,7 +83,7 @@ bool Erasure::is_in_charge() const {
 
 Result<> Erasure::remove_unlisted(const std::string& index, const MatchRows& match,
                                   metadata::Version since) const {
-  if (const auto snapshot = parts_.garbage.oldest_snapshot(); snapshot && *snapshot < since)
+  if (const auto snapshot = TRY(parts_.garbage.oldest_snapshot()); snapshot && *snapshot < since)
     return erasure_waits("a backup that began earlier is still running",
                          "an interrupted backup counts for 10 minutes");
   // As for any garbage: a rebuild must not find a manifest that lists a removed object.

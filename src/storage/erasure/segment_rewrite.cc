@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "base/stop_scope.h"
+#include "metadata/arrival.h"
 #include "segment/attached_index.h"
 #include "segment/log_positions.h"
 #include "storage/compaction/garbage.h"
@@ -158,7 +159,8 @@ Result<UploadedSegment> upload_remainder(const Erasure::Parts& parts,
        .parts = input.remainder.parts(footer),
        .feature_level = parts.metadata.state()->feature_level,
        .raw_bytes = input.remainder.raw_bytes,
-       .records_attached = segment::records_attached_fields(footer)}));
+       .records_attached = segment::records_attached_fields(footer),
+       .arrival = metadata::arrival_in_key(input.entry)}));
   ErasingSink sink(input, *builder, parts.rate);
   TRY(merge_segments(
       {&input.reader, 1}, flush.row_group_rows, sink,

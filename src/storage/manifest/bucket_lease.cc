@@ -78,8 +78,11 @@ Result<DeletionPermit> BucketLease::refresh() {
 }
 
 bool BucketLease::is_within_grace(std::int64_t time_ns) const {
-  const std::chrono::nanoseconds age(store_now_ns_ - time_ns);
-  return std::chrono::duration_cast<std::chrono::seconds>(age) < grace_.load();
+  // The store's clock can jump too, and for a directory it is this machine's.
+  const std::chrono::nanoseconds age(std::min(store_now_ns_, options_.now().earliest_ns()) -
+                                     time_ns);
+  const std::chrono::seconds grace = grace_;
+  return grace.count() > 0 && std::chrono::duration_cast<std::chrono::seconds>(age) < grace;
 }
 
 void BucketLease::note_grace(const DeletionPermit& permit) {
