@@ -244,7 +244,11 @@ void Raft::handle(const Message& message, AppendRequest& request) {
   for (const Entry& entry : entries)
     if (contradicts_commit(entry.id())) return;
   if (guard_) guard_->hear_leader(request.commit);
-  if (request.previous.index < log_.commit()) {
+  // After a restart the leader may lack what is committed here. It would discard a reply that is
+  // beyond its log, and never send the entries that reveal the conflict.
+  const bool confirms_only_previous =
+      guard_ && entries.empty() && request.previous.index > 0 && log_.holds(request.previous);
+  if (request.previous.index < log_.commit() && !confirms_only_previous) {
     // What is committed is the leader's, too, whatever place the message starts from; our own
     // entries from there may be compacted.
     std::erase_if(entries, [&](const Entry& entry) { return entry.index <= log_.commit(); });

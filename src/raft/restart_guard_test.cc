@@ -124,6 +124,15 @@ TEST(RestartGuard, EndsOnceTheMemberHasCaughtUpWithALeader) {
   EXPECT_FALSE(node->doubts_log());
 }
 
+TEST(LostEntries, ARestartedMemberDoesNotAnswerAProbeWithMoreThanTheLeaderHas) {
+  Options options = testing::small_options();
+  options.restart_patience_ticks = kGuardPatience;
+  testing::Lone node(
+      testing::with_log(testing::log_of({1, 1, 1}), 1, testing::members({1, 2, 3}), 3), options);
+  const auto sent = node.receive(2, 2, AppendRequest{{1, Term(1)}, 2, {}, {}});
+  EXPECT_EQ(testing::bodies<AppendReply>(sent).at(0).index, 1U);
+}
+
 TEST(LostEntries, ALeaderThatContradictsACommittedEntryIsReportedAndNotFollowed) {
   const std::vector<MessageBody> contradictions = {
       AppendRequest{{3, Term(2)}, 3, {}, {}}, AppendRequest{{2, Term(2)}, 2, {}, {}},
