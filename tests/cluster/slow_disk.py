@@ -264,6 +264,7 @@ def leaders_of_the_last_release_take_over(binary):
         slow.stop()
         cluster.binary = binary
         slow.start()
+        cluster.await_whole()
         await_true("balanced leaders", lambda: is_balanced(cluster))
         with Sender(witness) as sender:
             set_delays([slow], write_ms=300)

@@ -37,6 +37,11 @@ void World::fault() {
   }
   Node& node = nodes_[place];
   const std::uint64_t what = random_.below(100);
+  // Each node has its own idea of whose disk is slow, and it changes with every fault.
+  for (std::size_t i = 0; i < nodes_.size(); ++i) {
+    const NodeId slow(static_cast<std::uint32_t>(1 + (what + i / 2) % (4 * nodes_.size())));
+    if (nodes_[i].core) nodes_[i].core->set_slow_nodes({slow});
+  }
   if (what < 20) {
     restart_later(node, random_.chance(70) ? 3'000 : 20'000);
   } else if (what < 25) {
@@ -247,6 +252,7 @@ void World::heal() {
   for (Node& node : nodes_) {
     node.watch_stuck_until = now_;
     if (!node.core) start(node);
+    node.core->set_slow_nodes({});
   }
 }
 
