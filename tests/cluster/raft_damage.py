@@ -51,13 +51,13 @@ def roll_back(node, part=""):
     Path(node.directory, "backup").rename(data_of(node) / part)
 
 
-def change_metadata(node, events):
-    """A flush and a delete, followed by events that stay unflushed."""
+def change_metadata(node, events, erases=False):
+    """A flush and a delete, followed by events that stay unflushed. An erasure makes every node take a snapshot."""
     events.send(node, 60)
     call(node, "POST", "/cluster/flush")
     deleted = max(events.expected)
-    if len(events.batches) < 30:  # Pending deletes are limited.
-        call(node, "POST", "/deletes", {"index": "main", "filter": f"n={deleted}"})
+    if erases or len(events.batches) < 30:  # Pending deletes are limited.
+        call(node, "POST", "/deletes", {"index": "main", "filter": f"n={deleted}", "now": erases})
         events.expected.remove(deleted)
     events.send(node, 60)
 
@@ -138,7 +138,7 @@ def survives_random_damage(binary):
                 victim.kill()
                 back_up(victim, pattern)
                 start_with_all_voters(cluster, [victim])
-            change_metadata(rng.choice(cluster.nodes), events)
+            change_metadata(rng.choice(cluster.nodes), events, erases=rng.random() < 0.5)
             kill_all(cluster.nodes)
             damage(victim, pattern, how, rng) if how else roll_back(victim, pattern)
             restart_and_check(cluster, rng.sample(cluster.nodes, 3), events, rng.choice([0, 0, 0.5, 3]))

@@ -55,7 +55,7 @@ TEST(ReplicaHost, ProposalsDoNotPileUpWhileTheMetadataHasNoQuorum) {
   options.replication.proposal_timeout_ms = 20;
   ReplicaHost host(metadata, calls, options);
   metadata.set_quorum(false);
-  host.open(log);
+  host.open(log, log.restored());
   host.registered(metadata::NodeId(1), 1);
   std::this_thread::sleep_for(seconds(2));
 

@@ -20,7 +20,7 @@ bool runs_with_metadata(const ProbedNode& node, const RecoveryFindings& found) {
 std::vector<std::string> complete_replica_names(const metadata::State& state,
                                                 const metadata::Replication& copies) {
   std::vector<std::string> names;
-  for (const auto& list : {copies.isr, copies.elr})
+  for (const auto& list : {copies.isr, copies.elr, copies.restarted})
     for (const metadata::NodeId node : list) names.push_back(state.nodes.at(node).name);
   if (copies.last_complete) names.push_back(state.nodes.at(*copies.last_complete).name);
   std::ranges::sort(names);
@@ -135,6 +135,10 @@ RecoveryPreview preview_recovery(const RecoveryFindings& found) {
     preview.warnings.push_back(
         "the write-ahead log is damaged, and later events are not counted: " + found.wal.damage);
   preview_partitions(found, preview);
+  if (!preview.at_risk.empty())
+    preview.warnings.emplace_back(
+        "a partition that is left without an in-sync replica waits until you run `lynxdb cluster "
+        "recover-partition all --accept-loss`");
   preview_other_nodes(found, preview);
   return preview;
 }

@@ -4,6 +4,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <utility>
+
 #include "cluster/membership/member_testing.h"
 
 namespace lynxdb::instance {
@@ -54,7 +56,13 @@ TEST_F(RecoveryPlan, NamesPartitionsWithoutAnInSyncReplicaAndTheirHolders) {
   std::erase(found_.metadata.state.partitions.edit(kPartition)->copies.isr, metadata::NodeId(1));
   const RecoveryPreview preview = preview_recovery(found_);
   EXPECT_EQ(preview.at_risk, std::vector{kPartition});
-  EXPECT_THAT(preview.warnings, ::testing::ElementsAre(::testing::HasSubstr("unless b or c")));
+  EXPECT_THAT(preview.warnings, ::testing::Contains(::testing::HasSubstr("unless b or c")));
+}
+
+TEST_F(RecoveryPlan, ASurvivorThatHasRestartedIsStillInSync) {
+  metadata::Replication& copies = found_.metadata.state.partitions.edit(kPartition)->copies;
+  copies.restarted = std::exchange(copies.isr, {});
+  EXPECT_TRUE(preview_recovery(found_).at_risk.empty());
 }
 
 TEST_F(RecoveryPlan, NotEvenForceOverridesAMajorityOrALeader) {
