@@ -185,6 +185,9 @@ void Raft::commit_advanced(Index before) {
 void Raft::handle(const Message& message, AppendReply& reply) {
   Progress* follower = leading_ ? find_follower(message.from) : nullptr;
   if (follower == nullptr) return;
+  // It may have committed entries that this log has lost. It sees that only from our entries, which
+  // a silent follower is not sent.
+  if (reply.accepted && reply.index > log_.last_index()) follower->hear(ticks_);
   if (reply.index > log_.last_index() || reply.stamp.tick > ticks_ ||
       reply.stamp.round > leading_->round) {
     ++malformed_messages_;

@@ -147,6 +147,21 @@ TEST(LostEntries, ALeaderThatContradictsACommittedEntryIsReportedAndNotFollowed)
   }
 }
 
+TEST(LostEntries, AFollowerThatHasCommittedMoreThanTheLeaderHoldsIsSentItsEntries) {
+  testing::Lone leader(testing::with_log(testing::log_of({1}), 1));
+  leader.lead({2});
+  for (int i = 0; i < 30; ++i) {
+    leader.acknowledge(2, 2);
+    leader.tick();
+  }
+  leader.acknowledge(3, 9);
+  bool has_entries = false;
+  for (const Message& message : leader.tick(testing::small_options().heartbeat_ticks))
+    if (message.to == NodeId(3))
+      has_entries |= !std::get<AppendRequest>(message.body).entries.empty();
+  EXPECT_TRUE(has_entries);
+}
+
 TEST(LostEntries, TwoLeadersOfOneTermAreBothDeposed) {
   testing::Lone node(testing::with_log({}, 1));
   node.lead({2});
