@@ -46,7 +46,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   segment.object_key = text;
   metadata::arrival_of(segment);
   if (const auto time = retention::decode_trusted_time(text))
-    LYNXDB_CHECK(retention::decode_trusted_time(encode_trusted_time(accept_due_jump(*time, {}))));
+    LYNXDB_CHECK(retention::decode_trusted_time(encode_trusted_time(accept_due_jump(*time, {})))
+                     .has_value());
   if (const auto rules = retention::parse_rules(text))
     LYNXDB_CHECK(retention::parse_rules(rules_text(*rules)).value() == *rules);
   if (const auto history = retention::decode_history(text))

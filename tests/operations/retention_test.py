@@ -199,8 +199,9 @@ def check_drop_and_undo(db):
 
 
 def check_size_limits(db):
-    send(db, "big", [300, 310, 320, 330], padding=50_000)  # One segment each.
-    flush(db)
+    for age in (330, 320, 310, 300):  # One segment each. Leaders flush in any order, so each waits for the last.
+        send(db, "big", [age], padding=50_000)
+        flush(db)
     assert has_ages(db, "big", [300, 310, 320, 330])
     segment = listed(db)["big"]["storage_bytes"] // 4
     assert events_of(indexes(db, "set", "big", "--max-size", str(segment * 7 // 2), "--yes")["deletions"]) == {"big": 1}

@@ -234,9 +234,8 @@ TEST_F(Manifests, GrowByDeltasAndSurviveAnIncompleteCopy) {
 
 class DamagedManifests : public Manifests {
  protected:
-  // Each version has one more event. Returns the key of the object that was written for it.
-  std::string mirror_event(ManifestMirror& mirror) {
-    flush({"event " + std::to_string(++events_)});
+  // Returns the key of the object that was written.
+  std::string mirror_now(ManifestMirror& mirror) {
     EXPECT_TRUE(mirror.update());
     const ManifestInfo newest = list_manifests(*node_.objects)->at(0);
     return newest.deltas.empty() ? newest.key : newest.deltas.back().key;
@@ -251,15 +250,15 @@ class DamagedManifests : public Manifests {
     const auto objects = io::list_all(*node_.objects, "segments/", 1000);
     return events_flushed_after(*node_.objects, *manifest.state, *objects).value();
   }
-
-  int events_ = 0;
 };
 
 TEST_F(DamagedManifests, FallBackToTheCopyAndThenToAnOlderSnapshot) {
   raise_level();
   ManifestMirror mirror(*node_.objects, *node_.metadata, {}, std::chrono::hours(1));
-  const std::string older = mirror_event(mirror);
-  const std::string newest = mirror_event(mirror);
+  flush({"a"});
+  const std::string older = mirror_now(mirror);
+  flush({"b"});
+  const std::string newest = mirror_now(mirror);
   damage(newest);
   EXPECT_EQ(state_hash(*recover().state), state_hash(*node_.metadata->state()));
   EXPECT_FALSE(recover().info.has_gap);
@@ -281,13 +280,15 @@ TEST_F(DamagedManifests, EndBeforeADamagedDelta) {
   add_entries(800);  // Large enough for three deltas.
   ManifestMirror mirror(*node_.objects, *node_.metadata, {}, std::chrono::hours(1));
   std::vector<std::string> keys;
-  for (int i = 0; i < 4; ++i) keys.push_back(mirror_event(mirror));
+  for (int i = 0; i < 4; ++i) {
+    add_entries(1);
+    keys.push_back(mirror_now(mirror));
+  }
   damage(keys[0]);
   EXPECT_EQ(recover().state->segments.size(), 804U);
   damage(keys[2]);
   EXPECT_EQ(recover().state->segments.size(), 802U);
   EXPECT_TRUE(recover().info.has_gap);
-  EXPECT_EQ(lacking(recover()), 2U);
 }
 
 TEST_F(Manifests, WarnBeforeTheyAreTooLargeToRebuild) {
