@@ -34,6 +34,12 @@ groups:
         labels: {severity: warn}
         annotations:
           summary: "{{ $labels.cause }} {{ $labels.node }}: run lynxdb status for the impact and the remedy"
+      - alert: LynxdbEventsAreMissing
+        expr: max by (cause) (lynxdb_problem{cause=~"data_loss|salvaged_events|salvage_fails|foreign_data"}) > 0
+        for: 2m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.cause }}: queries do not see some acknowledged events; run lynxdb status for the remedy"
       - alert: LynxdbPartitionsWithoutLeader
         expr: max(lynxdb_cluster_leaderless_partitions) > 0
         for: 1m

@@ -205,7 +205,7 @@ FAULTS = {
     "idle_connections": Fault("connection_limit", open_idle_connections, prepare=limit_files,
                               then=still_flushes_and_answers),
     "new_cluster_on_used_store": Fault("foreign_data", lose_all_disks, then=lasts_until_it_is_accepted,
-                                       names_victim=False),
+                                       names_victim=False, rule="LynxdbEventsAreMissing"),
 }
 
 
@@ -231,6 +231,12 @@ def rule_fires(scene, nodes, fault):
     return done.returncode == 0
 
 
+def await_cause(scene, node, wanted, deadline):
+    while wanted not in (causes := scene.causes(node)):
+        time.sleep(0.5)
+        assert time.monotonic() < deadline, f"{node.name} reports {causes}, not {wanted}"
+
+
 def check(binary, fault):
     with Cluster(binary, cluster_settings=["partition_count: 6"]) as cluster, contextlib.ExitStack() as cleanup:
         scene = Scene(cluster, cleanup)
@@ -244,10 +250,8 @@ def check(binary, fault):
         began = time.monotonic()
         wanted = (fault.cause, scene.victim.name if fault.names_victim else None)
         serving = [node for node in cluster.nodes if fault.victim_serves or node is not scene.victim]
-        for node in serving:
-            while wanted not in (causes := scene.causes(node)):
-                assert time.monotonic() < began + DEADLINE, f"{node.name} reports {causes}, not {wanted}"
-                time.sleep(0.5)
+        with ThreadPoolExecutor() as pool:
+            list(pool.map(lambda node: await_cause(scene, node, wanted, began + DEADLINE), serving))
         took = time.monotonic() - began
 
         for node in serving:

@@ -243,7 +243,17 @@ tests:
         values: '1x20'
       - series: 'lynxdb_problem{instance="alone:3100", node="alone", cause="flush_fails"}'
         values: '1x20'
+      - series: 'lynxdb_problem{instance="a:3100", cause="data_loss"}'
+        values: '1x20'
+      - series: 'lynxdb_cluster_problem{instance="a:3100", cause="data_loss"}'
+        values: '1x20'
     alert_rule_test:
+      - alertname: LynxdbEventsAreMissing
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {cause: data_loss, severity: page}
+            exp_annotations:
+              summary: "data_loss: queries do not see some acknowledged events; run lynxdb status for the remedy"
       - alertname: LynxdbProblem
         eval_time: 5m
         exp_alerts:
@@ -253,6 +263,9 @@ tests:
       - alertname: LynxdbClusterProblem
         eval_time: 5m
         exp_alerts:
+          - exp_labels: {cause: data_loss, severity: warn}
+            exp_annotations:
+              summary: "data_loss : run lynxdb status for the impact and the remedy"
           - exp_labels: {node: n2, cause: disk_full, severity: warn}
             exp_annotations:
               summary: "disk_full n2: run lynxdb status for the impact and the remedy"
