@@ -97,6 +97,12 @@ void DedupWindow::insert(const DedupKey& key, const DedupEntry& entry) {
   if (slots_.size() > options_.batches_max) forget_oldest();
 }
 
+void DedupWindow::date_undated(std::int64_t now_ns) {
+  if (now_ns == 0) return;
+  for (auto slot = slots_.rbegin(); slot != slots_.rend() && slot->entry.appended_ns == 0; ++slot)
+    slot->entry.appended_ns = now_ns;
+}
+
 // A wall clock that was set back makes entries stay longer, never shorter.
 void DedupWindow::expire(std::int64_t now_ns) {
   forget_before(now_ns - std::chrono::nanoseconds(options_.window).count());

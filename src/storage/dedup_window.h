@@ -53,6 +53,8 @@ class DedupWindow {
   const DedupEntry* find(const DedupKey& key) const;
   // A key that is there already keeps its entry: the first answer stands.
   void insert(const DedupKey& key, const DedupEntry& entry);
+  // Gives `now_ns` to the newest entries that came while the time was unknown, and so have 0.
+  void date_undated(std::int64_t now_ns);
   // Forgets what is older than the window.
   void expire(std::int64_t now_ns);
   // Forgets what was appended before `time_ns`.
@@ -109,6 +111,7 @@ class GeneratedWindow {
   // In the order of the log.
   void insert(const DedupKey& key, const DedupEntry& entry, const base::GeneratedId& id,
               DedupWindow& unfinished);
+  void date_undated(std::int64_t now_ns) { ids_.date_undated(now_ns); }
   void expire(std::int64_t now_ns, DedupWindow& unfinished);
   void truncate(metadata::Offset end);
 
@@ -143,6 +146,11 @@ struct DedupWindows {
   void encode_batches_below(metadata::Offset end, std::string& out,
                             std::size_t bytes_max = static_cast<std::size_t>(-1)) const;
 
+  void date_undated(std::int64_t now_ns) {
+    generated.date_undated(now_ns);
+    batches.date_undated(now_ns);
+    events.date_undated(now_ns);
+  }
   void expire(std::int64_t now_ns) {
     generated.expire(now_ns, batches);
     batches.expire(now_ns);

@@ -27,6 +27,21 @@ TEST(DedupWindow, KnowsWhatWasInserted) {
   EXPECT_EQ(window.find(batch_key("b", 0)), nullptr);
 }
 
+TEST(DedupWindow, AnIdFromBeforeTheTimeWasKnownOutlivesTheNextBatch) {
+  retention::Now now{.is_known = false};
+  testing::TestNode node;
+  node.options.current_time = [&now] { return now; };
+  ASSERT_TRUE(node.open());
+  const auto append = [&](const std::string& id) {
+    ASSERT_TRUE(node.store->append_and_wait(testing::request(testing::events({id}), id)));
+  };
+  append("early");
+  now = retention::trust(base::real_clock().wall_ns());
+  append("later");
+  append("early");
+  EXPECT_EQ(node.store->stats().duplicate_batches, 1U);
+}
+
 void remember(DedupWindows& windows, const std::string& id, std::uint64_t second) {
   const auto now_ns = static_cast<std::int64_t>(second) * 1'000'000'000;
   windows.insert_batch(batch_key(id, 0), entry(second, now_ns), base::parse_generated_id(id));

@@ -146,10 +146,11 @@ void PartitionLog::write(const LogRemoved&) {
 }
 
 void PartitionLog::remember(const PlacedBatch& batch) {
-  // Never before what is there already: a clock that was set back, or is not known yet, must not
-  // make an id old before its time.
+  // A clock that was set back must not make an id old before its time. While the time is unknown,
+  // ids stay undated: they take the time of the next batch that has one.
   DedupEntry entry = batch.entry;
-  entry.appended_ns = std::max(entry.appended_ns, windows_.newest_ns());
+  if (entry.appended_ns != 0) entry.appended_ns = std::max(entry.appended_ns, windows_.newest_ns());
+  windows_.date_undated(entry.appended_ns);
   if (batch.keys.batch) windows_.insert_batch(*batch.keys.batch, entry, batch.keys.generated);
   for (const DedupKey& key : batch.keys.events) {
     windows_.events.insert(key, {entry.base_offset, 1, 0, entry.appended_ns});

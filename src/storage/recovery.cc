@@ -147,8 +147,10 @@ Result<Recovered> recover(const StoreOptions& options, io::FileSystem& files,
                                    : TRY(replay_or_set_aside(options, files, state, recovered));
   // In a cluster nobody knows yet whether this node's clock is right; the next batch does it.
   if (is_alone)
-    for (auto& [id, log] : recovered.partitions)
+    for (auto& [id, log] : recovered.partitions) {
+      log.recover_windows().date_undated(options.now().earliest_ns());
       log.recover_windows().expire(options.now().earliest_ns());
+    }
   options.log(Severity::kInfo,
               fmt::format("replayed the log: {} unflushed events, {} staged flushes to upload",
                           events, recovered.staging.flushes.size()));
