@@ -75,7 +75,7 @@ Result<> hold_election(State& state, const ElectLeaders::Election& election) {
   copies.forks.erase(election.leader);
   if (election.accepts_loss) ++copies.losses_accepted;
   const LogFork fork{partition->leader_epoch, std::max(election.log_end, partition->flushed_offset),
-                     election.accepts_loss};
+                     election.accepts_loss || election.suspects_loss};
   for (const NodeId node : copies.replicas) {
     const bool is_covered = !election.accepts_loss && is_in(election.compared, node);
     if (node == election.leader || is_covered) continue;

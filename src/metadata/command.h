@@ -160,6 +160,8 @@ struct ElectLeaders {
     Offset log_end = 0;
     std::vector<NodeId> compared{};  // The replicas whose committed events that log covers.
     bool accepts_loss = false;       // An operator's decision; `compared` is then ignored.
+    // The compared logs may lack their last commits, so the others must keep all that they hold.
+    bool suspects_loss = false;
   };
   std::vector<Election> elections;
 };

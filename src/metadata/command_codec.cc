@@ -235,6 +235,7 @@ void put(const ElectLeaders& command, std::string& out) {
     base::put_varint(election.log_end, out);
     put_node_ids(election.compared, out);
     put_flag(election.accepts_loss, out);
+    put_flag(election.suspects_loss, out);
   }
 }
 
@@ -396,7 +397,8 @@ ElectLeaders read_elections(base::ByteReader& in) {
   ElectLeaders command;
   for (std::size_t left = read_count(in); left > 0 && !in.failed(); --left)
     command.elections.push_back({PartitionId(read_u32(in)), read_u32(in), NodeId(read_u32(in)),
-                                 read_u32(in), in.varint(), read_node_ids(in), read_flag(in)});
+                                 read_u32(in), in.varint(), read_node_ids(in), read_flag(in),
+                                 read_flag(in)});
   return command;
 }
 

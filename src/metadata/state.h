@@ -36,7 +36,7 @@ namespace lynxdb::metadata {
 struct LogFork {
   LeaderEpoch leader_epoch = 0;
   Offset offset = 0;
-  bool is_loss = false;  // An operator accepted that committed events may be missing.
+  bool is_loss = false;  // Committed events may well be missing from the leader's log.
 
   friend bool operator==(const LogFork&, const LogFork&) = default;
 };

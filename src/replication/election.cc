@@ -117,7 +117,15 @@ metadata::ElectLeaders::Election election_of(const metadata::State& state, Parti
       .leader = leader,
       .node_epoch = state.nodes.at(leader).epoch,
       .log_end = logs.at(leader).end};
-  for (const auto& [node, log] : logs) election.compared.push_back(node);
+  for (const auto& [node, log] : logs) {
+    election.compared.push_back(node);
+    election.suspects_loss = election.suspects_loss || log.lost_power;
+  }
+  const metadata::Replication& copies = state.partitions.at(partition).copies;
+  const auto is_absent_witness = [&](NodeId node) {
+    return is_witness(copies, node) && !logs.contains(node);
+  };
+  if (std::ranges::none_of(copies.replicas, is_absent_witness)) election.suspects_loss = false;
   return election;
 }
 

@@ -75,6 +75,17 @@ TEST_F(Election, TwoWitnessesAreEnoughOnceTheThirdHasHadItsTime) {
   EXPECT_EQ(copies.forks.at(node(3)), (metadata::LogFork{cluster_.row().leader_epoch, 10, false}));
 }
 
+TEST_F(Election, AfterAPowerLossAnAbsentWitnessKeepsItsWholeTail) {
+  cluster_.fence(3);
+  for (const std::uint32_t id : {1U, 2U}) cluster_.restart(id);
+  LogSummaries logs{{node(1), log_to(5)}, {node(2), log_to(5)}};
+  logs[node(1)].lost_power = true;
+  cluster_.apply(
+      metadata::ElectLeaders{{election_of(cluster_.state(), kPartition, logs, node(2))}});
+  EXPECT_TRUE(cluster_.row().copies.forks.at(node(3)).is_loss);
+  EXPECT_THAT(cluster_.row().copies.restarted, ElementsAre(node(1)));
+}
+
 TEST_F(Election, OneWitnessOfTwoIsNotEnough) {
   leave_node_1_behind();
   cluster_.restart(2);

@@ -112,11 +112,7 @@ void PartitionReplica::part_from(EpochEnd diverging, Ready& out) {
     return ask_anew();
   }
   LYNXDB_CHECK(end >= hw_ && end >= log_start_ && end <= log_end_);
-  ++cuts_;
-  log_end_ = end;
-  durable_ = std::min(durable_, end);
-  history_.truncate(end);
-  log_change(TruncateLog{end}, out);
+  truncate(end, out);
   ask_anew();
 }
 

@@ -73,10 +73,12 @@ bool PartitionReplica::retire(const Self& self, const metadata::PartitionState& 
   return !salvage_;
 }
 
-void PartitionReplica::salvaged() {
+// The records go at once. If this replica led with them later, a restore would store them twice.
+void PartitionReplica::salvaged(Offset from, Ready& out) {
   if (!salvage_) return;
-  hw_ = std::max(log_start_, std::min(hw_, salvage_->begin));
+  LYNXDB_CHECK(log_start_ <= from && from <= salvage_->begin);
   salvage_.reset();
+  from < flushed_ ? reset(flushed_, {}, nullptr, out) : truncate(from, out);
   ask_anew();
 }
 
@@ -140,6 +142,15 @@ void PartitionReplica::trimmed(Offset start) {
   if (start <= log_start_) return;
   log_start_ = start;
   history_.trim(start);
+}
+
+void PartitionReplica::truncate(Offset end, Ready& out) {
+  ++cuts_;
+  log_end_ = end;
+  hw_ = std::min(hw_, end);
+  durable_ = std::min(durable_, end);
+  history_.truncate(end);
+  log_change(TruncateLog{end}, out);
 }
 
 void PartitionReplica::reset(Offset start, std::vector<EpochStart> epochs, Payload dedup,

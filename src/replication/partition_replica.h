@@ -80,7 +80,7 @@ class PartitionReplica {
   void stop_leading(Ready& out);
   // The metadata no longer lists this replica. False: it has records to salvage first.
   bool retire(const Self& self, const metadata::PartitionState& row, Ready& out);
-  void salvaged();
+  void salvaged(Offset from, Ready& out);
   void forgive(TimeMs pause_ms);
   // A leader's: the log grows by `count` events.
   Offset append(std::uint32_t count);
@@ -119,6 +119,7 @@ class PartitionReplica {
   void check_fork(const Self& self, const metadata::Replication& copies, Ready& out);
   void lead(const Self& self, Ready& out);
   void follow(std::optional<NodeId> leader);
+  void truncate(Offset end, Ready& out);
   void reset(Offset start, std::vector<EpochStart> epochs, Payload dedup, Ready& out);
   void log_change(std::variant<EpochBegan, AppendBatches, TruncateLog, ResetLog> what, Ready& out);
   void advance_high_watermark(Ready& out);

@@ -79,11 +79,10 @@ void Replication::remove(PartitionId partition) {
   replicas_.erase(partition);
 }
 
-void Replication::salvaged(PartitionId partition) {
+void Replication::salvaged(PartitionId partition, Offset from) {
   PartitionReplica* replica = touch(partition);
   if (replica == nullptr) return;
-  replica->salvaged();
-  if (replica->is_retired()) remove(partition);
+  replica->is_retired() ? remove(partition) : replica->salvaged(from, out_);
 }
 
 void Replication::heartbeat_answered(TimeMs sent_at, Version version) {

@@ -74,8 +74,9 @@ class Replication {
   // The log starts at `start` now: at most trimmable(), at a batch's end.
   void trimmed(PartitionId partition, Offset start);
 
-  // The records of ReplicaStatus::salvage are safe outside the log, which may now drop them.
-  void salvaged(PartitionId partition);
+  // The records of ReplicaStatus::salvage are safe outside the log, which now drops them. `from`:
+  // the start of the batch that holds the first of them.
+  void salvaged(PartitionId partition, Offset from);
 
   void receive(NodeId from, const Fetch& fetch);
   void receive(NodeId from, FetchAnswer answer);

@@ -570,9 +570,10 @@ TEST_F(Following, AfterAcceptedLossesCommittedEventsAreSalvagedBeforeTheLogIsCut
   lone.learn();
   EXPECT_THAT(lone.answer(lone.question(), diverging(2, 4)).log, IsEmpty());
   EXPECT_EQ(lone.status().salvage, (OffsetRange{4, 10}));
-  lone->salvaged(kPartition);
-  EXPECT_THAT(lone.answer(lone.question(), diverging(2, 4)).quarantined, IsEmpty());
-  EXPECT_EQ(lone.status().log_end, 4U);
+  lone->salvaged(kPartition, 4);
+  EXPECT_EQ(std::get<TruncateLog>(lone.drain().log.at(0).what).end, 4U);
+  EXPECT_EQ(lone.status().high_watermark, 4U);
+  EXPECT_EQ(lone.question().fetch.log_end, 4U);
 }
 
 // Node 1 became the leader at offset 4 while node 2, which has 10 events, was away.
@@ -600,10 +601,10 @@ TEST_F(Forked, CommittedEventsAreSalvagedEvenIfTheirOffsetsHaveBeenFlushedSince)
   EXPECT_EQ(lone.status().salvage, (OffsetRange{4, 10}));
   EXPECT_EQ(lone->trimmable(kPartition), 4U);
   EXPECT_THAT(lone.pass(60'000).fetches, IsEmpty());
-  lone->salvaged(kPartition);
+  lone->salvaged(kPartition, 4);
   cluster.flush(50, 60);
   EXPECT_THAT(lone.learn().quarantined, IsEmpty());
-  EXPECT_EQ(lone.question().fetch.log_end, 10U);
+  EXPECT_EQ(lone.question().fetch.log_end, 50U);
 }
 
 TEST_F(Forked, AnUncommittedTailIsNotSalvaged) {
@@ -624,7 +625,7 @@ TEST_F(Forked, AReplicaThatWasReplacedIsRemovedOnlyOnceItIsSalvaged) {
       metadata::AssignReplicas{kPartition, cluster.row().partition_epoch, {node(1), node(3)}});
   Lone lone = with({.log_end = 10, .epochs = {{2, 0}}, .high_watermark = 7});
   EXPECT_EQ(lone.status().salvage, (OffsetRange{4, 10}));
-  lone->salvaged(kPartition);
+  lone->salvaged(kPartition, 4);
   EXPECT_THAT(lone.drain().removed, ElementsAre(kPartition));
 }
 

@@ -23,7 +23,7 @@ std::string path_in(const std::string& directory) { return directory + "/dedup";
 
 Error corrupt(const std::string& path, std::string_view what) {
   return Error{ErrorCode::kCorruption, path + ": " + std::string(what),
-               "restore the file from a backup, or remove it: retries of batches that were "
+               "remove the file: retries of batches that were "
                "acknowledged before the last trim of the log are then stored again"};
 }
 

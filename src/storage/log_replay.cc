@@ -20,7 +20,8 @@ Error missing(PartitionId partition, Offset found, Offset expected) {
       ErrorCode::kCorruption,
       fmt::format("partition {} continues at offset {} where {} was expected: a file is missing",
                   partition.value(), found, expected),
-      "restore the missing file of the log from a backup"};
+      "put the missing file of the log back, or start once with --accept-log-damage and lose the "
+      "events from there on"};
 }
 
 // All but the events.

@@ -242,8 +242,8 @@ replication::Checkpoints ReplicaHost::checkpoints() const {
   return core_.checkpoints();
 }
 
-void ReplicaHost::salvaged(PartitionId partition) {
-  step([&](replication::Replication& core) { core.salvaged(partition); });
+void ReplicaHost::salvaged(PartitionId partition, metadata::Offset from) {
+  step([&](replication::Replication& core) { core.salvaged(partition, from); });
 }
 
 std::int64_t ReplicaHost::lease_end_ms() const {

@@ -93,7 +93,7 @@ class ReplicaHost final : public storage::Replicator {
   std::map<PartitionId, replication::ReplicaStatus> status() const EXCLUDES(mutex_);
   replication::Checkpoints checkpoints() const EXCLUDES(mutex_);
   // See Replication::salvaged.
-  void salvaged(PartitionId partition) EXCLUDES(mutex_);
+  void salvaged(PartitionId partition, metadata::Offset from) EXCLUDES(mutex_);
   std::int64_t lease_end_ms() const EXCLUDES(mutex_);
 
  private:

@@ -82,6 +82,7 @@ class Clustered final : public Instance {
   std::unique_ptr<StoreMonitor> monitor_;
   std::unique_ptr<ClusterApi> api_;
   std::optional<LifeMark> life_;
+  bool lost_power_ = false;  // Before this process started.
   bool stopped_ = false;
 };
 
@@ -175,6 +176,7 @@ Result<> Clustered::verify_logs(bool accept_log_damage) {
       std::make_unique<ReplicaRecovery>(config_, membership_->metadata(), *copies_, *peers_, log_);
   RestoredLogs logs = copies_->store().replicated().restored();
   if (!recovery_->checkpoints().verify(logs, life_->lost_power())) TRY(life_->doubt());
+  lost_power_ = life_->lost_power();
   copies_->serve_others(logs);
   return {};
 }
@@ -197,7 +199,7 @@ void Clustered::join() {
   cluster::NodeSessionOptions session;
   session.registration.log_is_whole = life_->log_is_whole();
   session.log_epoch = life_->epoch();
-  session.lost_power = life_->lost_power();
+  session.lost_power = lost_power_;
   session.registered = [this](metadata::NodeId node, metadata::NodeEpoch epoch) {
     // Without it the next life is in doubt for nothing.
     if (auto marked = life_->registered(epoch); !marked) log_.note(marked.error().message);
@@ -236,6 +238,7 @@ void Clustered::watch_peers(const std::string& version) {
     cluster::NodeReport own = own_report(*monitor_, copies_->replicas());
     own.trouble = trouble();
     own.disk = slow_disks_->report();
+    own.lost_power = lost_power_;
     own.version = version;
     own.wants_level = peers_->wants_level();
     own.store_mark = peers_->store_mark();

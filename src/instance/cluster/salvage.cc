@@ -4,11 +4,22 @@
 
 #include <fmt/format.h>
 
+#include "metadata/deletes.h"
+
 namespace lynxdb::instance {
 namespace {
 
 constexpr const char* kSalvageAdvice =
     "`lynxdb cluster salvage restore` stores them again; `lynxdb cluster salvage` lists them";
+
+// A restore filters by the deletes that were pending when it began.
+Result<> check_no_new_delete(const metadata::State& before, const metadata::State& now) {
+  for (const metadata::Delete& entry : metadata::pending_deletes(now))
+    if (!metadata::find_delete(before, entry.id))
+      return Error{ErrorCode::kUnavailable, "a delete was requested during the restore",
+                   "the restore resumes by itself"};
+  return {};
+}
 
 }  // namespace
 
@@ -45,7 +56,7 @@ Result<> Salvage::save_quarantined() {
                            "are kept in {}/{}: {}",
                            partition.value(), file.offsets.size(), files_.directory(), file.name(),
                            kSalvageAdvice));
-    parts_.salvaged(partition);
+    parts_.salvaged(partition, file.offsets.begin);
   }
   return {};
 }
@@ -71,9 +82,10 @@ Result<> Salvage::follow_decisions(const std::vector<storage::SalvageFile>& held
 Result<> Salvage::carry_out(SalvageRecord record, const metadata::State& state) {
   const bool restores = record.decision == SalvageRecord::Decision::kRestore;
   if (restores) {
-    const auto save_progress = [&](metadata::Offset end) {
+    const auto save_progress = [&](metadata::Offset end) -> Result<> {
       record.restored_to = end;
-      return store(record);
+      TRY(store(record));
+      return check_no_new_delete(state, *parts_.metadata.state());
     };
     TRY(restore_salvage(files_, record.file, record.restored_to, state,
                         {parts_.append, save_progress}));
@@ -101,15 +113,17 @@ std::vector<base::Problem> Salvage::problems() const {
   std::vector<base::Problem> problems;
   const base::MutexLock lock(mutex_);
   if (events_ > 0)
-    problems.push_back({.cause = "salvaged_events",
-                        .message = fmt::format("{} acknowledged events are missing from query "
-                                               "results and kept in {}",
-                                               events_, files_.directory()),
-                        .advice = kSalvageAdvice});
+    problems.push_back(
+        {.cause = "salvaged_events",
+         .message = fmt::format("{} events that were lost from their partitions are kept in {}",
+                                events_, files_.directory()),
+         .advice = kSalvageAdvice});
   if (failure_)
     problems.push_back({.cause = "salvage_fails",
                         .message = "events cannot be salvaged or restored: " + failure_->message,
-                        .advice = "it is retried every second; check this node's disk"});
+                        .advice = failure_->suggestion.empty()
+                                      ? "check this node's disk; it keeps trying"
+                                      : failure_->suggestion});
   return problems;
 }
 

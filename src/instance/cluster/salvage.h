@@ -31,7 +31,7 @@ class Salvage {
     std::function<Result<std::vector<replication::Batch>>(metadata::PartitionId, replication::Cuts,
                                                           metadata::OffsetRange)>
         read_log;
-    std::function<void(metadata::PartitionId)> salvaged;
+    std::function<void(metadata::PartitionId, metadata::Offset)> salvaged;
     decltype(SalvageTarget::append) append;
     base::Log log;
   };

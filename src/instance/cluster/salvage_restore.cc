@@ -30,9 +30,14 @@ class SalvageRestore {
   // A delete cannot finish while a node holds salvage, so every one that applies is still pending.
   Result<> load_deletes(const metadata::State& state) {
     TRY(metadata::check_pending_deletes(state));
-    for (const metadata::Delete& entry : metadata::pending_deletes(state))
-      if (!entry.is_undone && entry.phase <= metadata::DeletePhase::kPurging)
-        deletes_.emplace_back(entry.filter.now_ns, TRY(scan::DeleteMatcher::compile(entry.filter)));
+    for (const metadata::Delete& entry : metadata::pending_deletes(state)) {
+      if (entry.is_undone || entry.phase > metadata::DeletePhase::kPurging) continue;
+      // Its matches could be neither stored nor left out.
+      if (entry.phase == metadata::DeletePhase::kHidden)
+        return Error{ErrorCode::kUnavailable, "the delete " + entry.id + " can still be undone",
+                     "the restore starts once it is undone or final; see `lynxdb deletes`"};
+      deletes_.emplace_back(entry.filter.now_ns, TRY(scan::DeleteMatcher::compile(entry.filter)));
+    }
     return {};
   }
 

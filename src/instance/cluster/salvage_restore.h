@@ -20,7 +20,8 @@ struct SalvageTarget {
 
 // Skips the batches below `from`. A batch keeps its client's id, so one that the client has sent
 // again is not stored twice within the deduplication window. Events that a pending delete in
-// `state` would have erased are left out. After an error, call it again from the saved progress.
+// `state` would have erased are left out, so it refuses to start while one can be undone. After an
+// error, call it again from the saved progress.
 Result<> restore_salvage(const storage::SalvageFiles& files, const storage::SalvageFile& file,
                          metadata::Offset from, const metadata::State& state,
                          const SalvageTarget& target);

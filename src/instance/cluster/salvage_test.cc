@@ -60,7 +60,7 @@ class Salvaging : public ::testing::Test {
         .metadata = *metadata_,
         .replicas = [this] { return replicas_; },
         .read_log = [](auto, auto, metadata::OffsetRange offsets) { return read(offsets); },
-        .salvaged = [this](metadata::PartitionId id) { replicas_[id].salvage.reset(); },
+        .salvaged = [this](metadata::PartitionId id, auto) { replicas_[id].salvage.reset(); },
         .append =
             [this](const std::vector<storage::AppendRequest>& requests) {
               std::vector<Result<storage::Appended>> outcomes;
@@ -145,13 +145,21 @@ TEST_F(Salvaging, ADiscardStoresNothing) {
 
 TEST_F(Salvaging, ARestoreLeavesOutWhatWasDeletedSince) {
   quarantine({0, 4});
-  const metadata::Delete of_main{
+  metadata::Delete of_main{
       .id = "1",
       .filter = {.index = "main", .text = "| search e1 OR e3", .now_ns = 2, .ends = {0}}};
   const metadata::Delete of_other{
-      .id = "2", .filter = {.index = "other", .text = "| search *", .now_ns = 9, .ends = {0}}};
+      .id = "2",
+      .filter = {.index = "other", .text = "| search *", .now_ns = 9, .ends = {0}},
+      .phase = metadata::DeletePhase::kPurging};
   ASSERT_TRUE(change_records(*metadata_, {put_delete(of_main), put_delete(of_other)}));
   decide(Decision::kRestore);
+  EXPECT_TRUE(stored_.empty());
+  EXPECT_THAT(salvage_->problems().at(1).message, ::testing::HasSubstr("can still be undone"));
+  of_main = *metadata::find_delete(*metadata_->state(), "1");
+  of_main.phase = metadata::DeletePhase::kRewriting;
+  ASSERT_TRUE(change_records(*metadata_, {put_delete(of_main)}));
+  salvage_->step();
   // e3 arrived after the delete.
   EXPECT_THAT(stored_, ::testing::ElementsAre("e0", "e2", "e3"));
 }

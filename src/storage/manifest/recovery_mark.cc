@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <utility>
 #include <vector>
 
 namespace lynxdb::storage {
@@ -32,9 +33,11 @@ Result<RecoveryMark> read_recovery_mark(io::ObjectStore& objects, std::string_vi
     newest.generation = generation;
     object = &mark;
   }
-  if (object != nullptr && object->size_bytes > 0)
-    newest.node = TRY(
-        objects.get(object->key, {.size = std::min(object->size_bytes, kSurvivorNameBytesMax)}));
+  if (object == nullptr || object->size_bytes == 0) return newest;
+  // The name is only for messages.
+  if (auto name =
+          objects.get(object->key, {.size = std::min(object->size_bytes, kSurvivorNameBytesMax)}))
+    newest.node = *std::move(name);
   return newest;
 }
 
