@@ -13,7 +13,7 @@ lynxdb_module(storage
           slow_disk/disk_timer.cc slow_disk/disk_watch.cc slow_disk/slow_disk_detector.cc
           last_run.cc manifest/manifest_recovery.cc
           erasure/leftovers.cc erasure/segment_rewrite.cc
-  TESTS   checkpoint_file_test.cc recovery_test.cc salvage_files_test.cc unflushed_age_test.cc
+  TESTS   checkpoint_file_test.cc last_run_test.cc recovery_test.cc salvage_files_test.cc unflushed_age_test.cc
           compaction/compaction_plan_test.cc compaction/compaction_test.cc data_directory_test.cc
           grouping/streams_test.cc manifest/recovery_mark_test.cc wal/wal_extents_test.cc
           dedup_window_test.cc flush_pace_test.cc

@@ -9,9 +9,9 @@
 
 namespace lynxdb::storage {
 
-// The modification time of the last flush's deduplication snapshot, or else of the oldest log file.
-// Call it before opening the store. Nothing for a new directory, and for one that cannot be read,
-// which opening the store reports.
+// When the log was last written, or a cluster node last started or stopped. Call it before opening
+// the store. Nothing for a new directory, and for one that cannot be read, which opening the store
+// reports.
 std::optional<std::int64_t> last_run_ns(io::FileSystem& files, const std::string& data_directory);
 
 }  // namespace lynxdb::storage

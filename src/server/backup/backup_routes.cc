@@ -55,6 +55,11 @@ std::string segment_audit_text(const metadata::SegmentEntry& segment) {
   return text + ")";
 }
 
+// 0.9.0 nodes compare pins with the wall clock.
+std::int64_t pin_time_ns(const retention::Now& now, const metadata::State& state) {
+  return state.feature_level < base::FeatureLevel::kLevel9 ? now.latest_ns() : now.trusted_ns;
+}
+
 }  // namespace
 
 Result<Response> BackupApi::create_snapshot(const Request& request, const LiveStore& store) {
@@ -65,7 +70,8 @@ Result<Response> BackupApi::create_snapshot(const Request& request, const LiveSt
                  "upgrade all nodes; `lynxdb cluster status` shows what is blocking that level"};
   const std::int64_t created_ns = parts_.clock.wall_ns();
   TRY(parts_.flush(kSnapshotFlushTimeout));
-  const auto pinned = TRY(backup::pin_snapshot(store.metadata, id, parts_.now().trusted_ns));
+  const auto pinned = TRY(
+      backup::pin_snapshot(store.metadata, id, pin_time_ns(parts_.now(), *store.metadata.state())));
   backup::Manifest manifest{created_ns, *pinned};
   for (const auto& [hash, key] : pinned->keys)
     if (auth::is_session(*key)) manifest.state.keys.erase(hash);
@@ -75,7 +81,7 @@ Result<Response> BackupApi::create_snapshot(const Request& request, const LiveSt
 Result<Response> BackupApi::renew_snapshot(const Request& request, const LiveStore& store) {
   const std::string id = TRY(snapshot_id_of(request));
   TRY(store.catch_up());
-  TRY(backup::renew_pin(store.metadata, id, parts_.now().trusted_ns));
+  TRY(backup::renew_pin(store.metadata, id, pin_time_ns(parts_.now(), *store.metadata.state())));
   return data_response("{}");
 }
 
