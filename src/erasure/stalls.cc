@@ -23,9 +23,12 @@ void Stalls::keep_only(const std::set<std::string>& steps) {
 
 void Stalls::report(std::vector<base::Problem>& out) const {
   const base::MutexLock lock(mutex_);
-  const auto oldest =
-      std::ranges::min_element(stalls_, {}, [](const auto& entry) { return entry.second.since; });
-  if (oldest == stalls_.end() || clock_.monotonic() - oldest->second.since < kPatience) return;
+  const auto overdue_at = [](const auto& entry) {
+    const bool waits_for_reader = entry.second.reason.code == ErrorCode::kOverloaded;
+    return entry.second.since + (waits_for_reader ? kPatienceWithReaders : kPatience);
+  };
+  const auto oldest = std::ranges::min_element(stalls_, {}, overdue_at);
+  if (oldest == stalls_.end() || clock_.monotonic() < overdue_at(*oldest)) return;
   const auto& [step, stall] = *oldest;
   const std::string& advice = stall.reason.suggestion;
   out.push_back({.cause = "erasure_stuck",

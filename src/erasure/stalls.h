@@ -20,6 +20,8 @@ class Stalls {
  public:
   // Shorter waits are normal: a flush, a running query, a change of leader.
   static constexpr std::chrono::seconds kPatience{15};
+  // For reasons with kOverloaded: a backup or a query is in the way, and ends by itself.
+  static constexpr std::chrono::hours kPatienceWithReaders{1};
 
   // `clock` must outlive it.
   explicit Stalls(const base::Clock& clock) : clock_(clock) {}
@@ -29,7 +31,7 @@ class Stalls {
   void unblock(const std::string& step) EXCLUDES(mutex_);
   void keep_only(const std::set<std::string>& steps) EXCLUDES(mutex_);
 
-  // Adds the step that has been blocked longest, if that is longer than kPatience.
+  // Adds the step that has been blocked longest, if that is longer than its patience.
   void report(std::vector<base::Problem>& out) const EXCLUDES(mutex_);
 
  private:

@@ -31,6 +31,18 @@ TEST_F(StallsTest, AChangingReasonDoesNotRestartTheTime) {
   EXPECT_EQ(reported(), "delete a is stuck: 403 on another; see `lynxdb deletes`");
 }
 
+TEST_F(StallsTest, ARunningBackupGetsLongerAndHidesNoOtherStall) {
+  stalls_.block("delete a", {ErrorCode::kOverloaded, "a backup is running"});
+  clock_.advance(Stalls::kPatience);
+  EXPECT_EQ(reported(), "");
+  stalls_.block("delete b", {ErrorCode::kIo, "403"});
+  clock_.advance(Stalls::kPatience);
+  EXPECT_TRUE(reported().starts_with("delete b"));
+  stalls_.unblock("delete b");
+  clock_.advance(Stalls::kPatienceWithReaders);
+  EXPECT_TRUE(reported().starts_with("delete a"));
+}
+
 TEST_F(StallsTest, ProgressRestartsTheTime) {
   stalls_.block("delete a", {ErrorCode::kUnavailable, "a query is running"});
   clock_.advance(Stalls::kPatience);

@@ -218,6 +218,12 @@ Result<> StoreImpl::maintain(bool merges, Compactor::Retry retry) {
   auto mirrored = metadata_.health();
   const bool has_metadata = mirrored.has_value();  // Its loss is reported elsewhere.
   if (mirrored) mirrored = manifest_.update();
+  if (has_metadata && !mirrored) {
+    Error error =
+        std::move(mirrored).error().in("the manifest that a rebuild needs is out of date");
+    if (error.suggestion.empty()) error.suggestion = "check that the object store allows writes";
+    mirrored = std::move(error);
+  }
   auto collected = mirrored ? garbage_.collect() : Result<>();
   auto orphans = mirrored ? garbage_.collect_orphans() : Result<>();
   const bool is_retry = !merges && garbage_.failure();

@@ -84,8 +84,8 @@ bool Erasure::is_in_charge() const {
 Result<> Erasure::remove_unlisted(const std::string& index, const MatchRows& match,
                                   metadata::Version since) const {
   if (const auto snapshot = TRY(parts_.garbage.oldest_snapshot()); snapshot && *snapshot < since)
-    return erasure_waits("a backup that began earlier is still running",
-                         "an interrupted backup counts for 10 minutes");
+    return Error{ErrorCode::kOverloaded, "a backup that began earlier is still running",
+                 "an interrupted backup counts for 10 minutes"};
   // As for any garbage: a rebuild must not find a manifest that lists a removed object.
   TRY(parts_.metadata.health());
   TRY(parts_.manifest.update());
@@ -132,7 +132,7 @@ Result<> Erasure::forget_manifests(bool includes_predecessors) const {
 
 Result<> Erasure::check_no_readers_before(metadata::Version since) const {
   if (parts_.pins.oldest().value_or(since) >= since) return {};
-  return erasure_waits("a query or merge that began earlier is still running");
+  return Error{ErrorCode::kOverloaded, "a query or merge that began earlier is still running"};
 }
 
 Result<std::uint64_t> Erasure::seal_log(const metadata::State& state) const {
