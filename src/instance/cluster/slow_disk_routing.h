@@ -1,4 +1,4 @@
-// Routes writes and leadership around nodes with slow disks (docs/decisions/038-slow-disks.md).
+// Routes writes and leadership around nodes with slow disks (docs/decisions/036-slow-disks.md).
 //
 // A slow node decides for itself whether to be avoided, and says so in its report. It asks for that
 // only if at least half of the ingest nodes are fine, since moving helps nobody otherwise.
