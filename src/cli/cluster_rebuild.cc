@@ -74,7 +74,10 @@ Result<RebuildSource> choose(std::vector<RebuildSource> sources, const std::stri
       return Error{ErrorCode::kNotFound, "the object store holds no cluster to rebuild",
                    "check storage.s3_bucket and storage.s3_prefix; `lynxdb cluster rebuild "
                    "--dry-run` lists what is there"};
-    return Error{ErrorCode::kInvalidArgument, "the object store holds several clusters",
+    std::string ids;
+    for (const RebuildSource& source : sources)
+      ids += (ids.empty() ? "" : ", ") + source.manifest.cluster_id;
+    return Error{ErrorCode::kInvalidArgument, "the object store holds several clusters: " + ids,
                  "name one: `lynxdb cluster rebuild --dry-run` lists them"};
   }
   const auto found = std::find_if(sources.begin(), sources.end(), [&](const RebuildSource& source) {

@@ -100,7 +100,7 @@ std::optional<JumpNotice> jump_notice(const Snapshot& snapshot, bool has_events)
   JumpNotice notice;
   notice.message = is_ahead
                        ? fmt::format(
-                             "the clock is {} ahead of what running time explains, so expiry is "
+                             "the clock is {} ahead of the last trusted time, so expiry is "
                              "held until the grace period ends",
                              offset)
                        : fmt::format(

@@ -17,7 +17,8 @@ constexpr std::chrono::seconds kMarkInterval{3};
 constexpr std::chrono::minutes kInspectionInterval{5};  // Manifests can be large.
 constexpr std::chrono::seconds kFirstResultWait{1};
 constexpr const char* kForeignDataAdvice =
-    "to get that data back, stop all nodes, empty their data_dir and run `lynxdb cluster rebuild`, "
+    "to get that data back, export any new events, stop all nodes, empty their data_dir and run "
+    "`lynxdb cluster rebuild`, "
     "or `lynxdb cluster recover` on a node of that cluster that has kept its disk; "
     "if the store is meant to be shared, run `lynxdb cluster share-store`";
 

@@ -260,6 +260,7 @@ def waits_for_the_only_intact_replica_and_salvages_it(binary):
         assert "12 partitions would get a leader" in scene.lynxdb(behind, "cluster", "recover-partition", "all",
                                                                   "--dry-run")
         scene.lynxdb(behind, "cluster", "recover-partition", "all", "--accept-loss")
+        assert "may hold the only copy" in scene.lynxdb(behind, "cluster", "remove", intact.name, code=1)
         # Other events take the lost offsets, and the leaders trim their logs beyond them.
         scene.send(6)
         scene.flush()

@@ -160,6 +160,13 @@ Result<ClusterPlan> ClusterAdmin::remove(const State& state, const ClusterWish& 
   if (!state.nodes.at(node).fenced)
     return Error{ErrorCode::kConflict, fmt::format("node '{}' is running", wish.node),
                  "stop it first; `lynxdb cluster drain` moves its replicas before that"};
+  const std::size_t forked = partitions_to_salvage(state, node);
+  const std::string stranded =
+      fmt::format("its disk may hold the only copy of events that {} partitions lost", forked);
+  if (forked > 0 && !wish.force)
+    return Error{
+        ErrorCode::kConflict, fmt::format("node '{}' is still needed: {}", wish.node, stranded),
+        "start it and run `lynxdb cluster salvage restore`; --force gives them up for good"};
   if (copies_on(state, node) > 0 && !wish.force)
     return Error{
         ErrorCode::kConflict,
@@ -190,6 +197,7 @@ Result<ClusterPlan> ClusterAdmin::remove(const State& state, const ClusterWish& 
   ClusterPlan plan = plan_between(state, cluster::placed(after, {}));
   plan.note = fmt::format("node '{}' was removed: it can rejoin with an empty data_dir{}",
                           wish.node, missing_copies(after));
+  if (forked > 0) plan.note += "; " + stranded + ", and they cannot be salvaged after the removal";
   if (wish.dry_run) return plan;
   for (const metadata::Command& command : commands) TRY(metadata_.propose(command));
   return plan;

@@ -116,9 +116,11 @@ TEST_F(Electing, AKnownLossWaitsForAnOperator) {
   EXPECT_EQ(elections_.problems().at(0).cause, "data_loss");
   EXPECT_THAT(elections_.problems().at(0).message, ::testing::HasSubstr("at least 21 "));
   const PartitionRecovery recovery = recover().value();
-  EXPECT_THAT(recovery.describe(true), ::testing::HasSubstr("without at least 21 "));
+  EXPECT_THAT(recovery.describe(true), ::testing::HasSubstr("21 or more acknowledged"));
   for (const metadata::Command& command : recovery.commands) apply(command);
   EXPECT_THAT(leaders(), ::testing::Each(3));
+  EXPECT_EQ(partitions_to_salvage(*metadata_->state(), NodeId(1)), 3U);
+  EXPECT_EQ(partitions_to_salvage(*metadata_->state(), NodeId(3)), 0U);
   elections_.step();
   EXPECT_TRUE(elections_.problems().empty());
 }

@@ -92,14 +92,22 @@ Result<PartitionRecovery> plan_recovery(const metadata::State& state, const Repo
   return recovery;
 }
 
+std::size_t partitions_to_salvage(const metadata::State& state, metadata::NodeId node) {
+  return static_cast<std::size_t>(std::ranges::count_if(state.partitions, [&](const auto& entry) {
+    const auto fork = entry.second.copies.forks.find(node);
+    return fork != entry.second.copies.forks.end() && fork->second.is_loss;
+  }));
+}
+
 std::string PartitionRecovery::describe(bool dry_run) const {
   std::string text = fmt::format("{} partition{} {} a leader", recovered, recovered == 1 ? "" : "s",
                                  dry_run ? "would get" : "got");
   if (missing_events > 0)
-    text += fmt::format(", without at least {} acknowledged events", missing_events);
+    text += fmt::format("; {} or more acknowledged events are missing from the chosen logs",
+                        missing_events);
   text +=
-      "; events that only other replicas hold are missing until those return and you run `lynxdb "
-      "cluster salvage restore`";
+      "; other replicas may hold more events: if their nodes can still return, do not remove or "
+      "empty them, and run `lynxdb cluster salvage restore` when they are back";
   if (unavailable > 0) text += fmt::format("; {} more have no running replica", unavailable);
   return text;
 }

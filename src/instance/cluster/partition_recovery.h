@@ -29,4 +29,7 @@ Result<PartitionRecovery> plan_recovery(const metadata::State& state, const Repo
                                         std::optional<std::uint32_t> partition,
                                         std::optional<metadata::NodeId> leader);
 
+// How many partitions continued without this node's log although it may hold events that they lack.
+std::size_t partitions_to_salvage(const metadata::State& state, metadata::NodeId node);
+
 }  // namespace lynxdb::instance

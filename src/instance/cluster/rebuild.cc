@@ -175,7 +175,8 @@ Result<> check_stopped(const config::ServerConfig& config, io::ObjectStore& obje
     const std::string address = config::address_text(seed);
     if (cluster::probe_port(address, kRebuildPatience) != cluster::PortState::kListening) continue;
     return Error{ErrorCode::kConflict, "a node is running at " + address,
-                 "stop all nodes of the old cluster first; if it is none of them, use --force"};
+                 "stop all nodes of the old cluster first; if that server belongs to another "
+                 "cluster, use --force"};
   }
   storage::Owners owners = TRY(storage::read_owners(objects));
   TRY(check_lease_ended(objects, cluster_id, owners[cluster_id]));

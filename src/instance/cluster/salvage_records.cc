@@ -95,6 +95,7 @@ Result<server::ClusterPlan> decide_salvage(metadata::MetadataStore& metadata,
                              .events = left.size(),
                              .state = std::string(salvage_state(record.decision))});
   }
+  std::ranges::sort(*plan.salvage, {}, &server::SalvagedEvents::partition);
   if (!changes.empty()) TRY(change_records(metadata, std::move(changes)));
   plan.note = salvage_note(events, decision, dry_run);
   return plan;
