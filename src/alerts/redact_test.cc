@@ -34,9 +34,9 @@ class RedactTest : public ::testing::Test {
     apply_tick({rule_, state_, history_, kTickNs}, kTickNs, std::move(rows));
   }
 
-  Survivors only_ann(Labels columns) const {
+  Survivors only_ann(const Labels& columns) const {
     const Alert& ann = state_.alerts.front();
-    return {{{ann.from_ns, ann.to_ns, ann.keys}, std::move(columns)}};
+    return {{{ann.from_ns, ann.to_ns, ann.keys}, columns}};
   }
 
   void run(Redaction redaction, const Survivors& survivors) {

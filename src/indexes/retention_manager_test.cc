@@ -315,7 +315,8 @@ TEST_F(RetentionManagerTest, KeepsTheNewestSegmentsThatFitTheSizeLimits) {
   for (int i = 0; i < 100; ++i) {
     flushed.emplace_back(names[random() % names.size()], 1 + random() % 20);
     // Timestamps have no say.
-    flush_event(flushed.back().first, kStartNs + random() % 1000, flushed.back().second);
+    flush_event(flushed.back().first, kStartNs + static_cast<std::int64_t>(random() % 1000),
+                flushed.back().second);
   }
   // Newest first, so that running sums tell what fits.
   std::map<std::string, std::uint64_t> used;

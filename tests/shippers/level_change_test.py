@@ -1,4 +1,7 @@
-"""A batch that is sent at feature level 7 and again at the newest level is stored once, and sources keep their names."""
+"""A batch that is sent at feature level 7 and again at the newest level is stored once.
+
+Sources keep their names.
+"""
 
 import time
 

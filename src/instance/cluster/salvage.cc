@@ -24,21 +24,19 @@ Result<> check_no_new_delete(const metadata::State& before, const metadata::Stat
 }  // namespace
 
 void Salvage::step() {
-  Result<> done = save_quarantined();
-  const auto count = [this](const std::vector<storage::SalvageFile>& held) {
-    const base::MutexLock lock(mutex_);
-    events_ = 0;
-    for (const storage::SalvageFile& file : held) events_ += file.offsets.size();
-  };
-  if (auto held = files_.list()) {
-    count(*held);
-    if (Result<> followed = follow_decisions(*held); done) done = std::move(followed);
-    if (!held->empty() && (held = files_.list())) count(*held);
-  } else {
-    done = std::move(held).error();
-  }
+  const Result<> saved = save_quarantined();
+  const Result<> followed = follow_decisions();
+  const Result<>& outcome = saved ? followed : saved;
   const base::MutexLock lock(mutex_);
-  failure_ = done ? std::nullopt : std::optional(done.error());
+  failure_ = outcome ? std::nullopt : std::optional(outcome.error());
+}
+
+Result<std::vector<storage::SalvageFile>> Salvage::count_files() {
+  auto held = TRY(files_.list());
+  const base::MutexLock lock(mutex_);
+  events_ = 0;
+  for (const storage::SalvageFile& file : held) events_ += file.offsets.size();
+  return held;
 }
 
 Result<> Salvage::save_quarantined() {
@@ -62,9 +60,9 @@ Result<> Salvage::save_quarantined() {
 }
 
 // One file that cannot be restored does not hold up the others.
-Result<> Salvage::follow_decisions(const std::vector<storage::SalvageFile>& held) {
+Result<> Salvage::follow_decisions() {
   const metadata::StatePtr state = parts_.metadata.state();
-  std::vector<storage::SalvageFile> unlisted = held;
+  std::vector<storage::SalvageFile> unlisted = TRY(count_files());
   Result<> done;
   for (const SalvageRecord& record : TRY(salvage_records(*state))) {
     if (record.node != parts_.node_name) continue;
@@ -91,6 +89,7 @@ Result<> Salvage::carry_out(SalvageRecord record, const metadata::State& state) 
                         {parts_.append, save_progress}));
   }
   TRY(files_.remove(record.file));
+  TRY(count_files());
   parts_.log(
       base::Severity::kWarning,
       fmt::format("{} {} salvaged events of partition {}", restores ? "restored" : "discarded",

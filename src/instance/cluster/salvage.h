@@ -47,7 +47,8 @@ class Salvage {
 
  private:
   Result<> save_quarantined();
-  Result<> follow_decisions(const std::vector<storage::SalvageFile>& held);
+  Result<std::vector<storage::SalvageFile>> count_files() EXCLUDES(mutex_);
+  Result<> follow_decisions();
   Result<> carry_out(SalvageRecord record, const metadata::State& state);
   Result<> store(SalvageRecord& record);
 
