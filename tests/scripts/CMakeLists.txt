@@ -7,7 +7,7 @@ if(NOT LYNXDB_SANITIZE AND NOT LYNXDB_FUZZ)
   add_test(NAME first_run COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/first_run_test.py" $<TARGET_FILE:lynxdb>)
   set_tests_properties(first_run PROPERTIES TIMEOUT 300 RESOURCE_LOCK demo_ports)
   add_test(NAME lint COMMAND "${CMAKE_SOURCE_DIR}/scripts/lint" --build "${CMAKE_BINARY_DIR}")
-  set_tests_properties(lint PROPERTIES LABELS lint SKIP_RETURN_CODE 77 TIMEOUT 3600)
+  set_tests_properties(lint PROPERTIES LABELS lint TIMEOUT 3600)
   add_test(NAME package COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/package_test.sh" "${CMAKE_SOURCE_DIR}/scripts"
     $<TARGET_FILE:lynxdb> $<BOOL:${LYNXDB_UI}>)
   # Builds the release first.

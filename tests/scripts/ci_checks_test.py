@@ -77,7 +77,7 @@ class TimeLimit(Project):
 
 class Lint(Project):
     def failing_tools(self):
-        result = self.call("scripts/lint", "--since", "HEAD")
+        result = self.call("scripts/lint")
         tools = [line.split(":")[0] for line in result.stdout.splitlines() if line.endswith(": FAILED")]
         self.assertEqual(result.returncode, 1 if tools else 0, result.stderr)
         return tools
@@ -88,6 +88,7 @@ class Lint(Project):
             shutil.copy(ROOT / name, self.root / name)
         self.write("src/old.h", "int   OldName();\n")
         self.write("old.py", "import os\n")
+        self.write("scripts/unlinted_files.txt", "# Old.\nold.py\nscripts/lint\nsrc/old.h\n")
         self.write("build/release/compile_commands.json", json.dumps(
             [{"file": f"{self.root}/src/new.cc", "command": "clang++-19 -std=c++20 -o new.o -c src/new.cc"}]))
         for words in ("init", "add .", "-c user.name=test -c user.email=test@localhost commit --no-gpg-sign -m old"):
@@ -105,6 +106,11 @@ class Lint(Project):
             self.write(name, text)
             self.assertEqual(self.failing_tools(), tools, text)
             (self.root / name).unlink()
+
+        (self.root / "old.py").rename(self.root / "moved.py")
+        self.assertIn("lists old.py, which is gone", self.call("scripts/lint").stderr)
+        self.write("scripts/unlinted_files.txt", "moved.py\nscripts/lint\nsrc/old.h\n")
+        self.assertEqual(self.failing_tools(), [])
 
 
 class CompilerCache(Project):
