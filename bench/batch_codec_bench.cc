@@ -5,7 +5,7 @@
 #include <string>
 
 #include "bench/scale.h"
-#include "event/batch_codec.h"
+#include "data/event/batch_codec.h"
 
 namespace lynxdb::event {
 namespace {

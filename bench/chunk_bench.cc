@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "bench/scale.h"
-#include "event/parse/event_parser.h"
-#include "segment/row_group_codec.h"
+#include "data/event/parse/event_parser.h"
+#include "storage/segment/row_group_codec.h"
 
 namespace lynxdb::segment {
 namespace {

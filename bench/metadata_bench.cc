@@ -4,7 +4,7 @@
 #include <string>
 
 #include "bench/scale.h"
-#include "metadata/testing.h"
+#include "consensus/metadata/testing.h"
 
 namespace lynxdb::metadata {
 namespace {

@@ -11,9 +11,9 @@
 #include <utility>
 #include <vector>
 
-#include "base/text_search.h"
 #include "bench/scale.h"
-#include "event/parse/event_parser.h"
+#include "data/event/parse/event_parser.h"
+#include "platform/base/text_search.h"
 
 namespace lynxdb {
 namespace {

@@ -19,12 +19,12 @@
 #include <string_view>
 #include <vector>
 
-#include "base/check.h"
 #include "bench/scale.h"
-#include "event/parse/event_parser.h"
-#include "io/file.h"
-#include "segment/segment_reader.h"
-#include "segment/segment_writer.h"
+#include "data/event/parse/event_parser.h"
+#include "platform/base/check.h"
+#include "platform/io/file.h"
+#include "storage/segment/segment_reader.h"
+#include "storage/segment/segment_writer.h"
 
 namespace {
 

@@ -13,10 +13,10 @@
 #include <string>
 #include <vector>
 
-#include "base/check.h"
 #include "bench/scale.h"
-#include "event/parse/event_parser.h"
-#include "storage/data_directory.h"
+#include "data/event/parse/event_parser.h"
+#include "platform/base/check.h"
+#include "storage/store/data_directory.h"
 
 namespace {
 

@@ -3,11 +3,11 @@
 #include <cstdint>
 #include <string>
 
-#include "alerts/silence.h"
-#include "alerts/state.h"
-#include "base/check.h"
-#include "catalog/kinds/alerts.h"
-#include "spl2/parser.h"
+#include "platform/base/check.h"
+#include "query/spl2/parser.h"
+#include "services/alerts/silence.h"
+#include "services/alerts/state.h"
+#include "services/catalog/kinds/alerts.h"
 
 namespace {
 

@@ -3,9 +3,9 @@
 #include <string>
 #include <string_view>
 
-#include "auth/token.h"
-#include "base/check.h"
+#include "platform/base/check.h"
 #include "server/auth/key_json.h"
+#include "services/auth/token.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace lynxdb;

@@ -5,10 +5,10 @@
 #include <memory>
 #include <string>
 
-#include "base/bytes.h"
-#include "base/check.h"
-#include "base/hash.h"
-#include "event/batch_codec.h"
+#include "data/event/batch_codec.h"
+#include "platform/base/bytes.h"
+#include "platform/base/check.h"
+#include "platform/base/hash.h"
 
 namespace {
 

@@ -6,11 +6,11 @@
 #include <string_view>
 #include <vector>
 
-#include "base/bytes.h"
-#include "base/check.h"
-#include "base/hash.h"
-#include "segment/chunk_codec.h"
-#include "segment/encoding/dictionary_search.h"
+#include "platform/base/bytes.h"
+#include "platform/base/check.h"
+#include "platform/base/hash.h"
+#include "storage/segment/chunk_codec.h"
+#include "storage/segment/encoding/dictionary_search.h"
 
 namespace {
 

@@ -3,10 +3,10 @@
 #include <cstdint>
 #include <string_view>
 
-#include "erasure/compressed_text.h"
+#include "services/deletes/compressed_text.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view bytes(reinterpret_cast<const char*>(data), size);
-  (void)lynxdb::erasure::embedded_frames_have_text(bytes, "hunter2");
+  (void)lynxdb::deletes::embedded_frames_have_text(bytes, "hunter2");
   return 0;
 }

@@ -2,11 +2,11 @@
 #include <cstdint>
 #include <string>
 
-#include "base/check.h"
-#include "catalog/kinds/dashboard.h"
-#include "query/parse_query.h"
+#include "platform/base/check.h"
+#include "query/engine/parse_query.h"
+#include "query/spl2/printer.h"
 #include "server/query/batch_request.h"
-#include "spl2/printer.h"
+#include "services/catalog/kinds/dashboard.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace lynxdb;

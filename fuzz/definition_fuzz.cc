@@ -3,16 +3,16 @@
 #include <cstdint>
 #include <string>
 
-#include "base/check.h"
-#include "catalog/definition.h"
-#include "catalog/kinds/macros.h"
-#include "catalog/splunk_conf.h"
-#include "instance/cluster/flush_protocol.h"
-#include "metadata/arrival.h"
-#include "metadata/index_drops.h"
-#include "metadata/snapshot_pins.h"
-#include "retention/history.h"
-#include "retention/trusted_time.h"
+#include "consensus/metadata/arrival.h"
+#include "consensus/metadata/index_drops.h"
+#include "consensus/metadata/snapshot_pins.h"
+#include "node/cluster/flush_protocol.h"
+#include "platform/base/check.h"
+#include "platform/retention/history.h"
+#include "platform/retention/trusted_time.h"
+#include "services/catalog/definition.h"
+#include "services/catalog/kinds/macros.h"
+#include "services/catalog/splunk_conf.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace lynxdb;
@@ -53,9 +53,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (const auto history = retention::decode_history(text))
     LYNXDB_CHECK(retention::decode_history(encode_history(*history)).value() == *history);
 
-  if (const auto request = instance::FlushRequest::decode(text))
-    LYNXDB_CHECK(instance::FlushRequest::decode(request->encode())->task == request->task);
-  if (const auto reply = instance::FlushReply::decode(text))
-    LYNXDB_CHECK(instance::FlushReply::decode(reply->encode())->phase == reply->phase);
+  if (const auto request = node::FlushRequest::decode(text))
+    LYNXDB_CHECK(node::FlushRequest::decode(request->encode())->task == request->task);
+  if (const auto reply = node::FlushReply::decode(text))
+    LYNXDB_CHECK(node::FlushReply::decode(reply->encode())->phase == reply->phase);
   return 0;
 }

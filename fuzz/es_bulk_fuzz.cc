@@ -5,12 +5,12 @@
 #include <string_view>
 #include <vector>
 
-#include "base/check.h"
-#include "event/json_object.h"
-#include "ingest/document_parser.h"
-#include "ingest/elasticsearch/bulk_answer.h"
-#include "ingest/elasticsearch/bulk_request.h"
-#include "ingest/exact_format.h"
+#include "data/event/json_object.h"
+#include "ingest/core/document_parser.h"
+#include "ingest/core/elasticsearch/bulk_answer.h"
+#include "ingest/core/elasticsearch/bulk_request.h"
+#include "ingest/core/exact_format.h"
+#include "platform/base/check.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace lynxdb::ingest;

@@ -7,9 +7,9 @@
 #include <string>
 #include <variant>
 
-#include "base/check.h"
-#include "elastic/events.h"
-#include "spl2/parser.h"
+#include "platform/base/check.h"
+#include "query/elastic/events.h"
+#include "query/spl2/parser.h"
 
 namespace lynxdb::elastic {
 

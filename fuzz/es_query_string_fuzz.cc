@@ -2,8 +2,8 @@
 #include <cstdint>
 #include <string_view>
 
-#include "elastic/query/query_string.h"
 #include "es_queries.h"
+#include "query/elastic/query/query_string.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace lynxdb::elastic;

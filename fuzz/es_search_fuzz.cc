@@ -3,9 +3,9 @@
 #include <cstdint>
 #include <string_view>
 
-#include "elastic/search.h"
+#include "data/event/json_object.h"
 #include "es_queries.h"
-#include "event/json_object.h"
+#include "query/elastic/search.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace lynxdb::elastic;

@@ -2,15 +2,15 @@
 #include <cstdint>
 #include <string_view>
 
-#include "base/check.h"
-#include "doors/fluent/entries.h"
-#include "doors/fluent/handshake.h"
-#include "doors/fluent/msgpack.h"
+#include "ingest/protocols/fluent/entries.h"
+#include "ingest/protocols/fluent/handshake.h"
+#include "ingest/protocols/fluent/msgpack.h"
+#include "platform/base/check.h"
 #include "valid_records.h"
 
 namespace {
 
-namespace fluent = lynxdb::doors::fluent;
+namespace fluent = lynxdb::protocols::fluent;
 
 // False when the connection would end.
 bool take_values(fluent::ValueStream& stream, fluent::PartialLines& lines,

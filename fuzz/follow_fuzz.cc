@@ -2,9 +2,9 @@
 #include <cstdint>
 #include <string_view>
 
-#include "base/check.h"
-#include "follow/batch_reader.h"
-#include "follow/state.h"
+#include "ingest/follow/batch_reader.h"
+#include "ingest/follow/state.h"
+#include "platform/base/check.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   namespace follow = lynxdb::follow;
@@ -12,7 +12,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (const auto state = follow::decode_state(bytes); state.has_value())
     LYNXDB_CHECK(*follow::decode_state(follow::encode_state(*state)) == *state);
 
-  const follow::Layout layout = follow::layout_of(bytes, "log", lynxdb::shape::Kinds::kAll);
+  const follow::Layout layout = follow::layout_of(bytes, "log", lynxdb::input::Kinds::kAll);
   for (std::string_view rest = bytes; !rest.empty();) {
     const follow::Cut cut =
         follow::cut_events({.bytes = rest, .is_start = rest.size() == size, .is_end = true}, layout,

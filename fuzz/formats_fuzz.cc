@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
-#include "base/check.h"
-#include "formats/formats.h"
+#include "data/formats/formats.h"
+#include "platform/base/check.h"
 
 namespace lynxdb::formats {
 namespace {

@@ -3,14 +3,14 @@
 #include <cstdint>
 #include <string_view>
 
-#include "base/check.h"
-#include "doors/gelf/chunks.h"
-#include "doors/gelf/frames.h"
-#include "doors/gelf/messages.h"
+#include "ingest/protocols/gelf/chunks.h"
+#include "ingest/protocols/gelf/frames.h"
+#include "ingest/protocols/gelf/messages.h"
+#include "platform/base/check.h"
 #include "valid_records.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  namespace gelf = lynxdb::doors::gelf;
+  namespace gelf = lynxdb::protocols::gelf;
   constexpr std::size_t kBytesMax = 2000;
   lynxdb::ingest::Records records({});
   const gelf::OnFrame add = [&records](std::string_view text, bool) {

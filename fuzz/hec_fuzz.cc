@@ -3,10 +3,10 @@
 #include <cstdint>
 #include <string_view>
 
-#include "base/check.h"
-#include "doors/hec/channel.h"
-#include "doors/hec/events.h"
-#include "event/json_object.h"
+#include "data/event/json_object.h"
+#include "ingest/protocols/hec/channel.h"
+#include "ingest/protocols/hec/events.h"
+#include "platform/base/check.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace lynxdb;
@@ -15,7 +15,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   };
   const std::string_view text(reinterpret_cast<const char*>(data), size);
   ingest::Records records({});
-  const doors::hec::Events events = doors::hec::read_events(text, {}, records);
+  const protocols::hec::Events events = protocols::hec::read_events(text, {}, records);
   LYNXDB_CHECK(events.fault ? is_json(json_of(*events.fault)) : records.size() > 0);
   event::ParserOptions options;
   options.shipped_line = event::ShippedLine::kLogOrMessage;
@@ -25,8 +25,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   // Beyond 1024 levels the parser takes nothing for JSON.
   LYNXDB_CHECK(parsed.rows.size() == valid || size > 2000);
 
-  (void)doors::hec::channel_named(text);
-  const Result<std::string> answer = doors::hec::Acks("c", 0).answer("channel", text);
+  (void)protocols::hec::channel_named(text);
+  const Result<std::string> answer = protocols::hec::Acks("c", 0).answer("channel", text);
   LYNXDB_CHECK(!answer.has_value() || is_json(*answer));
   return 0;
 }

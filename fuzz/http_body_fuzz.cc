@@ -4,9 +4,9 @@
 #include <string>
 #include <string_view>
 
-#include "base/check.h"
-#include "event/parse/event_parser.h"
-#include "ingest/body_format.h"
+#include "data/event/parse/event_parser.h"
+#include "ingest/core/body_format.h"
+#include "platform/base/check.h"
 #include "server/http/chunked_decoder.h"
 #include "server/http/compression.h"
 #include "server/http/message.h"

@@ -6,9 +6,9 @@
 #include <string>
 #include <string_view>
 
-#include "base/check.h"
-#include "files/decompressor.h"
-#include "shape/shape.h"
+#include "data/input/shape.h"
+#include "platform/base/check.h"
+#include "query/files/decompressor.h"
 
 namespace {
 
@@ -29,8 +29,8 @@ class Bytes final : public query::ByteStream {
   std::string_view text_;
 };
 
-std::string convert(const shape::Shape& shape, std::string_view text, std::size_t piece_bytes) {
-  const std::unique_ptr<shape::Converter> converter = shape::make_converter(shape);
+std::string convert(const input::Shape& shape, std::string_view text, std::size_t piece_bytes) {
+  const std::unique_ptr<input::Converter> converter = input::make_converter(shape);
   std::string lines;
   for (std::size_t at = 0; at < text.size(); at += piece_bytes)
     converter->take(text.substr(at, piece_bytes), lines);
@@ -39,10 +39,10 @@ std::string convert(const shape::Shape& shape, std::string_view text, std::size_
 }
 
 // Cut anywhere, it is the same input.
-void check_lines(std::string_view text, const shape::Beginning& beginning) {
-  const auto shape = shape::look_at(beginning);
+void check_lines(std::string_view text, const input::Beginning& beginning) {
+  const auto shape = input::look_at(beginning);
   if (!shape.has_value()) return;
-  LYNXDB_CHECK(!shape::description(*shape).empty());
+  LYNXDB_CHECK(!input::description(*shape).empty());
   if (shape->is_plain()) return;
   LYNXDB_CHECK(convert(*shape, text, text.size() + 1) == convert(*shape, text, 13));
 }
@@ -65,7 +65,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   check_lines(text, {.text = text, .is_all = true});
   check_lines(text, {.text = text, .is_all = true, .is_named_table = true});
   check_lines(text, {.text = text.substr(0, size / 2)});
-  (void)convert(shape::table_shape(text, std::nullopt), text, 1000);
+  (void)convert(input::table_shape(text, std::nullopt), text, 1000);
   // They take much memory to begin with.
   if (text.starts_with("BZh"))
     check_unpacked(query::open_bzip2(std::make_unique<Bytes>(text), "x"));

@@ -4,13 +4,13 @@
 #include <string>
 #include <string_view>
 
-#include "base/check.h"
-#include "doors/journal/entries.h"
+#include "ingest/protocols/journal/entries.h"
+#include "platform/base/check.h"
 
 namespace {
 
 std::optional<std::string> entries_of(std::string_view text, std::size_t piece_bytes) {
-  lynxdb::doors::journal::Entries entries(300);
+  lynxdb::protocols::journal::Entries entries(300);
   std::string all;
   do {
     const std::string_view piece = text.substr(0, piece_bytes);

@@ -4,15 +4,15 @@
 #include <string>
 #include <string_view>
 
-#include "base/check.h"
-#include "client/event_source.h"
-#include "event/json_object.h"
-#include "mcp/protocol.h"
-#include "mcp/tools.h"
+#include "data/event/json_object.h"
+#include "platform/base/check.h"
+#include "platform/client/event_source.h"
 #include "server/activity/inquiry.h"
 #include "server/es/filter_path.h"
 #include "server/live/tail_cursor.h"
 #include "server/shippers/summary.h"
+#include "services/mcp/protocol.h"
+#include "services/mcp/tools.h"
 
 namespace {
 

@@ -6,11 +6,11 @@
 #include <string>
 #include <string_view>
 
-#include "doors/loki/labels.h"
-#include "doors/loki/push.h"
+#include "ingest/protocols/loki/labels.h"
+#include "ingest/protocols/loki/push.h"
 #include "valid_records.h"
 
-namespace loki = lynxdb::doors::loki;
+namespace loki = lynxdb::protocols::loki;
 
 static void push(std::string_view body, loki::Encoding encoding) {
   lynxdb::ingest::Records records({.line_bytes_max = 4096});

@@ -3,15 +3,15 @@
 #include <cstdint>
 #include <string>
 
-#include "base/check.h"
-#include "base/clock.h"
-#include "execution/spill.h"
-#include "io/local_object_store.h"
-#include "io/memory_file.h"
-#include "lookups/csv_table.h"
-#include "lookups/csv_text.h"
-#include "lookups/lookup_index.h"
-#include "lookups/table_object.h"
+#include "platform/base/check.h"
+#include "platform/base/clock.h"
+#include "platform/io/local_object_store.h"
+#include "platform/io/memory_file.h"
+#include "query/execution/spill.h"
+#include "query/lookups/csv_table.h"
+#include "query/lookups/csv_text.h"
+#include "query/lookups/lookup_index.h"
+#include "query/lookups/table_object.h"
 
 namespace lynxdb::lookups {
 namespace {

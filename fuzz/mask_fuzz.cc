@@ -4,14 +4,14 @@
 #include <string>
 #include <string_view>
 
-#include "base/check.h"
-#include "base/utf8.h"
-#include "event/batch_codec.h"
-#include "event/parse/event_parser.h"
-#include "event/parse/json_reader.h"
-#include "ingest/body.h"
-#include "pipelines/masks/text_mask.h"
-#include "pipelines/program.h"
+#include "data/event/batch_codec.h"
+#include "data/event/parse/event_parser.h"
+#include "data/event/parse/json_reader.h"
+#include "ingest/core/body.h"
+#include "ingest/pipelines/masks/text_mask.h"
+#include "ingest/pipelines/program.h"
+#include "platform/base/check.h"
+#include "platform/base/utf8.h"
 
 namespace lynxdb::pipelines {
 namespace {

@@ -2,12 +2,12 @@
 #include <cstdint>
 #include <string>
 
-#include "base/check.h"
-#include "base/utf8.h"
-#include "notify/encoders/encoder.h"
-#include "notify/normalize.h"
-#include "notify/verdict.h"
+#include "platform/base/check.h"
+#include "platform/base/utf8.h"
 #include "server/receivers/receiver_report.h"
+#include "services/notify/encoders/encoder.h"
+#include "services/notify/normalize.h"
+#include "services/notify/verdict.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace lynxdb;

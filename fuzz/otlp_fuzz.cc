@@ -2,12 +2,12 @@
 #include <cstdint>
 #include <string_view>
 
-#include "doors/otlp/answers.h"
-#include "doors/otlp/logs_request.h"
+#include "ingest/protocols/otlp/answers.h"
+#include "ingest/protocols/otlp/logs_request.h"
 #include "valid_records.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  namespace otlp = lynxdb::doors::otlp;
+  namespace otlp = lynxdb::protocols::otlp;
   const std::string_view body(reinterpret_cast<const char*>(data), size);
   for (const otlp::Encoding encoding : {otlp::Encoding::kJson, otlp::Encoding::kProtobuf}) {
     lynxdb::ingest::Records records({.line_bytes_max = 4096});

@@ -7,8 +7,8 @@
 #include <string_view>
 #include <utility>
 
-#include "base/check.h"
-#include "event/parse/event_parser.h"
+#include "data/event/parse/event_parser.h"
+#include "platform/base/check.h"
 
 namespace lynxdb::fuzz {
 

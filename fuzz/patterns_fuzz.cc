@@ -3,9 +3,9 @@
 #include <sstream>
 #include <string>
 
-#include "base/check.h"
-#include "patterns/merge.h"
-#include "patterns/template.h"
+#include "data/patterns/merge.h"
+#include "data/patterns/template.h"
+#include "platform/base/check.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace lynxdb;

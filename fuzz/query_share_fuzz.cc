@@ -7,14 +7,14 @@
 #include <string_view>
 #include <variant>
 
-#include "base/bytes.h"
-#include "base/check.h"
-#include "base/hash.h"
-#include "execution/spill.h"
-#include "gather/share_codec.h"
-#include "groups/aggregation.h"
-#include "query/stages/stage.h"
-#include "spl2/parser.h"
+#include "platform/base/bytes.h"
+#include "platform/base/check.h"
+#include "platform/base/hash.h"
+#include "query/distributed/share_codec.h"
+#include "query/engine/stages/stage.h"
+#include "query/execution/spill.h"
+#include "query/groups/aggregation.h"
+#include "query/spl2/parser.h"
 
 namespace {
 
@@ -45,15 +45,15 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::string_view bytes(reinterpret_cast<const char*>(data), size);
   read_groups(keyed, bytes);
   read_groups(whole, bytes);
-  (void)gather::decode_share_report(bytes);
+  (void)distributed::decode_share_report(bytes);
   // Checksums are no obstacle for who means harm.
   std::string sealed(bytes);
   base::put_fixed(base::crc32c(sealed), sealed);
-  (void)gather::decode_frame(sealed);
-  if (const auto request = gather::decode_share_request(sealed)) {
-    const std::string again = gather::encode(*request);
-    const auto reread = gather::decode_share_request(again);
-    LYNXDB_CHECK(reread.has_value() && gather::encode(*reread) == again);
+  (void)distributed::decode_frame(sealed);
+  if (const auto request = distributed::decode_share_request(sealed)) {
+    const std::string again = distributed::encode(*request);
+    const auto reread = distributed::decode_share_request(again);
+    LYNXDB_CHECK(reread.has_value() && distributed::encode(*reread) == again);
   }
   return 0;
 }

@@ -5,10 +5,10 @@
 #include <string>
 #include <utility>
 
-#include "base/check.h"
-#include "raft/entry_codec.h"
-#include "raft/message_codec.h"
-#include "raft/raft.h"
+#include "consensus/raft/entry_codec.h"
+#include "consensus/raft/message_codec.h"
+#include "consensus/raft/raft.h"
+#include "platform/base/check.h"
 
 namespace {
 

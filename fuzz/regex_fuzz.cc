@@ -6,8 +6,8 @@
 #include <string>
 #include <string_view>
 
-#include "base/check.h"
-#include "expression/patterns/regex_testing.h"
+#include "platform/base/check.h"
+#include "query/expression/patterns/regex_testing.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view input(reinterpret_cast<const char*>(data), size);

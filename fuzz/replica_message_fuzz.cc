@@ -3,8 +3,8 @@
 #include <cstdint>
 #include <string>
 
-#include "base/check.h"
 #include "cluster/rpc/replica_codec.h"
+#include "platform/base/check.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace lynxdb;

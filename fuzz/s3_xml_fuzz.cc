@@ -4,12 +4,12 @@
 #include <cstdint>
 #include <string_view>
 
-#include "base/check.h"
-#include "s3/credential_json.h"
-#include "s3/iso_time.h"
-#include "s3/profile_file.h"
-#include "s3/uri.h"
-#include "s3/xml.h"
+#include "platform/base/check.h"
+#include "platform/s3/credential_json.h"
+#include "platform/s3/iso_time.h"
+#include "platform/s3/profile_file.h"
+#include "platform/s3/uri.h"
+#include "platform/s3/xml.h"
 
 namespace lynxdb::s3 {
 namespace {

@@ -7,16 +7,16 @@
 #include <string>
 #include <vector>
 
-#include "base/bytes.h"
-#include "base/check.h"
-#include "base/hash.h"
-#include "segment/footer.h"
-#include "segment/footer_format.h"
-#include "segment/segment_reader.h"
-#include "segment/stripes.h"
-#include "segment/text_index.h"
-#include "segment/text_index_format.h"
-#include "segment/value_index.h"
+#include "platform/base/bytes.h"
+#include "platform/base/check.h"
+#include "platform/base/hash.h"
+#include "storage/segment/footer.h"
+#include "storage/segment/footer_format.h"
+#include "storage/segment/segment_reader.h"
+#include "storage/segment/stripes.h"
+#include "storage/segment/text_index.h"
+#include "storage/segment/text_index_format.h"
+#include "storage/segment/value_index.h"
 
 namespace {
 

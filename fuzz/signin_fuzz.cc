@@ -3,10 +3,10 @@
 #include <cstdint>
 #include <string_view>
 
-#include "base/check.h"
-#include "signin/answers.h"
-#include "signin/claims.h"
-#include "signin/signature.h"
+#include "platform/base/check.h"
+#include "services/signin/answers.h"
+#include "services/signin/claims.h"
+#include "services/signin/signature.h"
 
 namespace {
 

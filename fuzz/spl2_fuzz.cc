@@ -6,9 +6,9 @@
 #include <string>
 #include <string_view>
 
-#include "base/check.h"
-#include "spl2/parser.h"
-#include "spl2/printer.h"
+#include "platform/base/check.h"
+#include "query/spl2/parser.h"
+#include "query/spl2/printer.h"
 
 namespace {
 

@@ -5,14 +5,14 @@
 #include <utility>
 #include <vector>
 
-#include "base/check.h"
-#include "doors/syslog/frames.h"
-#include "doors/syslog/messages.h"
+#include "ingest/protocols/syslog/frames.h"
+#include "ingest/protocols/syslog/messages.h"
+#include "platform/base/check.h"
 #include "valid_records.h"
 
 namespace {
 
-namespace syslog = lynxdb::doors::syslog;
+namespace syslog = lynxdb::protocols::syslog;
 
 std::vector<std::pair<std::string, bool>> frames_of(std::string_view stream, std::size_t step) {
   constexpr std::size_t kFrameBytesMax = 100;

@@ -5,11 +5,11 @@
 #include <string>
 #include <string_view>
 
-#include "base/check.h"
-#include "base/units.h"
-#include "event/time/time_expression.h"
-#include "event/time/time_format.h"
-#include "event/time/timestamp.h"
+#include "data/event/time/time_expression.h"
+#include "data/event/time/time_format.h"
+#include "data/event/time/timestamp.h"
+#include "platform/base/check.h"
+#include "platform/base/units.h"
 
 namespace {
 

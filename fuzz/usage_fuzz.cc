@@ -4,11 +4,11 @@
 #include <string>
 #include <string_view>
 
-#include "base/bytes.h"
-#include "base/check.h"
-#include "base/hash.h"
-#include "usage/history.h"
-#include "usage/quotas.h"
+#include "ingest/usage/history.h"
+#include "ingest/usage/quotas.h"
+#include "platform/base/bytes.h"
+#include "platform/base/check.h"
+#include "platform/base/hash.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   namespace usage = lynxdb::usage;

@@ -1,9 +1,9 @@
 // What every door promises of its records, whatever it was sent.
 #pragma once
 
-#include "base/check.h"
-#include "event/parse/json_reader.h"
-#include "ingest/records.h"
+#include "data/event/parse/json_reader.h"
+#include "ingest/core/records.h"
+#include "platform/base/check.h"
 
 inline void check_valid_records(const lynxdb::ingest::Records& records) {
   std::size_t number = 0;

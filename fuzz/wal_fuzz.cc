@@ -6,21 +6,21 @@
 #include <string>
 #include <vector>
 
-#include "backup/manifest.h"
-#include "base/bytes.h"
-#include "base/check.h"
-#include "base/hash.h"
-#include "io/fault_file.h"
-#include "io/record_log.h"
-#include "metadata/command.h"
-#include "metadata/deletes.h"
-#include "metadata/local_metadata.h"
-#include "metadata/state_delta.h"
-#include "storage/checkpoint_file.h"
-#include "storage/dedup_window.h"
-#include "storage/recovery.h"
-#include "storage/replicated_log.h"
-#include "storage/wal/wal_files.h"
+#include "consensus/metadata/command.h"
+#include "consensus/metadata/deletes.h"
+#include "consensus/metadata/local_metadata.h"
+#include "consensus/metadata/state_delta.h"
+#include "platform/base/bytes.h"
+#include "platform/base/check.h"
+#include "platform/base/hash.h"
+#include "platform/io/fault_file.h"
+#include "platform/io/record_log.h"
+#include "storage/backup/manifest.h"
+#include "storage/store/checkpoint_file.h"
+#include "storage/store/dedup_window.h"
+#include "storage/store/recovery.h"
+#include "storage/store/replicated_log.h"
+#include "storage/store/wal/wal_files.h"
 
 namespace {
 

@@ -12,7 +12,7 @@ target_compile_definitions(query_script_test PRIVATE
   LYNXDB_QUERY_SCRIPTS="${LYNXDB_CHECKOUT}/tests/query")
 # The same scripts on a server, whose clock stands still.
 add_executable(lynxdb_clocked_server server/clocked_server.cc)
-target_link_libraries(lynxdb_clocked_server PRIVATE lynxdb_options lynxdb_instance)
+target_link_libraries(lynxdb_clocked_server PRIVATE lynxdb_options lynxdb_node)
 lynxdb_compile_as(lynxdb_clocked_server plain)
 lynxdb_test(stored_script_test END_TO_END
   SOURCES query/stored_script_test.cc query/stored_query.cc query/script.cc server/server_process.cc

@@ -36,8 +36,8 @@ lynxdb_module(cli
           commands/pipelines.cc commands/usage.cc
   TESTS   demo/picture_test.cc diff/compared_rows_test.cc flags_test.cc json_rows_test.cc line_batches_test.cc
           shell/command_syntax_test.cc shell/completion_test.cc shell/query_reader_test.cc
-  DEPS    base config client io event shape s3 metadata backup auth spl2 execution expression files follow lookups query output dashboards mcp alerts catalog server instance
-          erasure
+  DEPS    base config client io event input s3 metadata backup auth spl2 execution expression files follow lookups query output dashboards mcp alerts catalog server node
+          deletes
           pipelines
   LIBS    PkgConfig::EDIT)
 add_dependencies(lynxdb_cli lynxdb_build_info)

@@ -9,7 +9,6 @@
 #include <string_view>
 #include <utility>
 
-#include "base/suggest.h"
 #include "cli/alerts/alert_actions.h"
 #include "cli/backup/location.h"
 #include "cli/command.h"
@@ -17,7 +16,8 @@
 #include "cli/exit_code.h"
 #include "cli/file_words.h"
 #include "cli/pipe_input.h"
-#include "output/writer.h"
+#include "platform/base/suggest.h"
+#include "query/output/writer.h"
 
 namespace lynxdb::cli {
 namespace {

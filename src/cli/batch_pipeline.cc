@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <chrono>
 
-#include "base/check.h"
+#include "platform/base/check.h"
 
 namespace lynxdb::cli {
 

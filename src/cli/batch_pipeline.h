@@ -11,11 +11,11 @@
 #include <optional>
 #include <utility>
 
-#include "base/mutex.h"
-#include "base/result.h"
 #include "cli/batch_sender.h"
 #include "cli/line_batches.h"
-#include "client/http_client.h"
+#include "platform/base/mutex.h"
+#include "platform/base/result.h"
+#include "platform/client/http_client.h"
 
 namespace lynxdb::cli {
 

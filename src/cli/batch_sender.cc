@@ -6,10 +6,10 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/random_id.h"
-#include "client/address.h"
-#include "client/gzip.h"
-#include "event/value.h"
+#include "data/event/value.h"
+#include "platform/base/random_id.h"
+#include "platform/client/address.h"
+#include "platform/client/gzip.h"
 
 namespace lynxdb::cli {
 namespace {

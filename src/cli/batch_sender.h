@@ -8,12 +8,12 @@
 #include <string>
 #include <vector>
 
-#include "base/mutex.h"
-#include "base/result.h"
 #include "cli/line_batches.h"
-#include "client/http_client.h"
-#include "client/retry.h"
-#include "client/server_error.h"
+#include "platform/base/mutex.h"
+#include "platform/base/result.h"
+#include "platform/client/http_client.h"
+#include "platform/client/retry.h"
+#include "platform/client/server_error.h"
 
 namespace lynxdb::cli {
 

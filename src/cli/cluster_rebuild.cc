@@ -7,17 +7,17 @@
 
 #include "cli/exit_code.h"
 #include "cli/server_call.h"
-#include "config/server_config.h"
-#include "event/json_writer.h"
-#include "event/value.h"
-#include "instance/cluster/rebuild.h"
-#include "instance/feature_levels.h"
-#include "instance/storage_options.h"
+#include "data/event/json_writer.h"
+#include "data/event/value.h"
+#include "node/cluster/rebuild.h"
+#include "node/feature_levels.h"
+#include "node/storage_options.h"
+#include "platform/config/server_config.h"
 
 namespace lynxdb::cli {
 namespace {
 
-using instance::RebuildSource;
+using node::RebuildSource;
 
 int failed(const Session& session, const Error& error) {
   session.console.error(error.message, error.suggestion);
@@ -157,15 +157,15 @@ Result<> take_over(const Session& session, const config::ServerConfig& config,
                    io::ObjectStore& objects, const RebuildSource& source) {
   const storage::FoundingOptions options{
       .with_keys = session.arguments.with_keys,
-      .bytes_max = instance::storage_options(config).bucket.manifest_bytes_max,
-      .level_max = instance::wanted_level(config.cluster.feature_level_max)};
+      .bytes_max = node::storage_options(config).bucket.manifest_bytes_max,
+      .level_max = node::wanted_level(config.cluster.feature_level_max)};
   if (session.arguments.dry_run) {
     TRY(storage::encode_seed(source.state, options));
     return {};
   }
   const std::string& previous = source.manifest.cluster_id;
-  if (!session.arguments.force) TRY(instance::check_stopped(config, objects, previous));
-  const instance::RebuildResult ordered = TRY(instance::order_rebuild(objects, source, options));
+  if (!session.arguments.force) TRY(node::check_stopped(config, objects, previous));
+  const node::RebuildResult ordered = TRY(node::order_rebuild(objects, source, options));
   if (session.arguments.force && !source.lease_holders.empty())
     warn_of_rebuild(
         session,
@@ -185,7 +185,7 @@ Result<> take_over(const Session& session, const config::ServerConfig& config,
 }
 
 Result<std::unique_ptr<io::ObjectStore>> configured_objects(const config::ServerConfig& config) {
-  auto objects = TRY(instance::open_objects(config));
+  auto objects = TRY(node::open_objects(config));
   if (objects == nullptr)
     return Error{ErrorCode::kInvalidArgument, "no object store is configured",
                  "--config FILE names the configuration of a node"};
@@ -199,7 +199,7 @@ int rebuild_cluster(const Session& session, const std::string& cluster_id) {
   if (!config) return failed(session, config.error());
   const auto objects = configured_objects(*config);
   if (!objects) return failed(session, objects.error());
-  auto sources = instance::rebuild_sources(**objects);
+  auto sources = node::rebuild_sources(**objects);
   if (!sources) return failed(session, sources.error());
   if (session.arguments.dry_run && cluster_id.empty()) {
     for (const RebuildSource& source : *sources) list_missing(session, source);
@@ -222,7 +222,7 @@ int reclaim_cluster(const Session& session, const std::string& cluster_id) {
   const auto objects = configured_objects(*config);
   if (!objects) return failed(session, objects.error());
   const Arguments& flags = session.arguments;
-  const auto fenced = instance::reclaim_cluster(
+  const auto fenced = node::reclaim_cluster(
       **objects, cluster_id,
       {.dry_run = flags.dry_run, .force = flags.force, .accept_loss = flags.accept_loss});
   if (!fenced) return failed(session, fenced.error());

@@ -4,10 +4,10 @@
 
 #include "cli/exit_code.h"
 #include "cli/server_call.h"
-#include "config/server_config.h"
-#include "event/json_writer.h"
-#include "instance/cluster/survivor_recovery.h"
-#include "metadata/deletes.h"
+#include "consensus/metadata/deletes.h"
+#include "data/event/json_writer.h"
+#include "node/cluster/survivor_recovery.h"
+#include "platform/config/server_config.h"
 
 namespace lynxdb::cli {
 namespace {
@@ -21,8 +21,8 @@ int recovery_failed(const Session& session, const Error& error) {
   return kExitFailure;
 }
 
-int print_recovery_preview(const Session& session, const instance::RecoveryFindings& found) {
-  const instance::RecoveryPreview preview = instance::preview_recovery(found);
+int print_recovery_preview(const Session& session, const node::RecoveryFindings& found) {
+  const node::RecoveryPreview preview = node::preview_recovery(found);
   const metadata::State& state = found.metadata.state;
   std::string json;
   event::JsonWriter out(json);
@@ -46,19 +46,19 @@ int print_recovery_preview(const Session& session, const instance::RecoveryFindi
 int recover_cluster(const Session& session, const std::string& /*operand*/) {
   const auto config = config::make_server_config(session.settings, config::this_machine());
   if (!config) return recovery_failed(session, config.error());
-  auto recovery = instance::SurvivorRecovery::inspect(*config);
+  auto recovery = node::SurvivorRecovery::inspect(*config);
   if (!recovery) return recovery_failed(session, recovery.error());
-  const instance::RecoveryFindings& found = recovery->findings();
+  const node::RecoveryFindings& found = recovery->findings();
   if (const int printed = print_recovery_preview(session, found); printed != kExitOk)
     return printed;
-  if (instance::is_recovered(found)) {
+  if (node::is_recovered(found)) {
     session.console.note("nothing to do, this node is the only voter; " +
                          std::string(kAfterRecovery));
     return kExitOk;
   }
   const Arguments& flags = session.arguments;
   const auto safe =
-      instance::check_recovery(found, {.force = flags.force, .accept_loss = flags.accept_loss});
+      node::check_recovery(found, {.force = flags.force, .accept_loss = flags.accept_loss});
   if (!safe) return recovery_failed(session, safe.error());
   if (flags.dry_run) return kExitOk;
   if (!flags.yes)

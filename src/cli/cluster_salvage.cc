@@ -6,9 +6,9 @@
 #include <thread>
 #include <vector>
 
-#include "base/units.h"
 #include "cli/exit_code.h"
 #include "cli/server_call.h"
+#include "platform/base/units.h"
 
 namespace lynxdb::cli {
 namespace {

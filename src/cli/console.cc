@@ -5,8 +5,8 @@
 #include <cerrno>
 #include <string>
 
-#include "auth/token.h"
-#include "output/byte_sink.h"
+#include "query/output/byte_sink.h"
+#include "services/auth/token.h"
 
 namespace lynxdb::cli {
 namespace {

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <utility>
 
-#include "base/error.h"
+#include "platform/base/error.h"
 
 namespace lynxdb::cli {
 

@@ -6,11 +6,11 @@
 #include <chrono>
 #include <thread>
 
-#include "base/units.h"
 #include "cli/exit_code.h"
 #include "cli/server_call.h"
 #include "cli/server_failure.h"
 #include "cli/server_target.h"
+#include "platform/base/units.h"
 
 namespace lynxdb::cli {
 namespace {

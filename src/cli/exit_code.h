@@ -1,7 +1,7 @@
 // Exit codes: part of what scripts rely on (docs/guide/cli.md).
 #pragma once
 
-#include "base/error.h"
+#include "platform/base/error.h"
 
 namespace lynxdb::cli {
 

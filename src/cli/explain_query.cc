@@ -5,8 +5,8 @@
 #include "cli/console.h"
 #include "cli/exit_code.h"
 #include "cli/query_setup.h"
-#include "query/engine.h"
-#include "query/explain.h"
+#include "query/engine/engine.h"
+#include "query/engine/explain.h"
 
 namespace lynxdb::cli {
 

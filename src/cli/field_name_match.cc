@@ -4,7 +4,7 @@
 #include <cctype>
 #include <string_view>
 
-#include "base/suggest.h"
+#include "platform/base/suggest.h"
 
 namespace lynxdb::cli {
 namespace {

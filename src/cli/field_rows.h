@@ -3,7 +3,7 @@
 
 #include <memory>
 
-#include "output/writer.h"
+#include "query/output/writer.h"
 
 namespace lynxdb::cli {
 

@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "files/line_source.h"
+#include "query/files/line_source.h"
 
 namespace lynxdb::cli {
 namespace {

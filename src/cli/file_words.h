@@ -5,8 +5,8 @@
 #include <cstddef>
 #include <string>
 
-#include "base/result.h"
 #include "cli/arguments.h"
+#include "platform/base/result.h"
 
 namespace lynxdb::cli {
 

@@ -4,8 +4,8 @@
 #include <array>
 #include <utility>
 
-#include "base/suggest.h"
-#include "config/setting_keys.h"
+#include "platform/base/suggest.h"
+#include "platform/config/setting_keys.h"
 
 namespace lynxdb::cli {
 namespace {

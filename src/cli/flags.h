@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "base/result.h"
+#include "platform/base/result.h"
 
 namespace lynxdb::cli {
 

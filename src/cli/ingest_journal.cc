@@ -15,10 +15,10 @@
 #include <system_error>
 #include <utility>
 
-#include "base/bytes.h"
-#include "base/clock.h"
-#include "base/hash.h"
-#include "base/random_id.h"
+#include "platform/base/bytes.h"
+#include "platform/base/clock.h"
+#include "platform/base/hash.h"
+#include "platform/base/random_id.h"
 
 namespace lynxdb::cli {
 namespace {

@@ -9,8 +9,8 @@
 #include <string_view>
 #include <vector>
 
-#include "base/result.h"
-#include "event/event_batch.h"
+#include "data/event/event_batch.h"
+#include "platform/base/result.h"
 
 namespace lynxdb::cli {
 

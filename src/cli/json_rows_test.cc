@@ -6,7 +6,7 @@
 
 #include <algorithm>
 
-#include "output/writer.h"
+#include "query/output/writer.h"
 
 namespace lynxdb::cli {
 namespace {

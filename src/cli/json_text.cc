@@ -4,7 +4,7 @@
 #include "cli/exit_code.h"
 #include "cli/result_output.h"
 #include "cli/server_call.h"
-#include "event/value.h"
+#include "data/event/value.h"
 
 namespace lynxdb::cli {
 namespace {

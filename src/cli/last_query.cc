@@ -12,7 +12,7 @@
 #include <system_error>
 
 #include "cli/user_files.h"
-#include "event/value.h"
+#include "data/event/value.h"
 
 namespace lynxdb::cli {
 namespace {

@@ -6,8 +6,8 @@
 #include <span>
 #include <utility>
 
-#include "base/clock.h"
-#include "files/clock_dates.h"
+#include "platform/base/clock.h"
+#include "query/files/clock_dates.h"
 
 namespace lynxdb::cli {
 namespace {

@@ -12,11 +12,11 @@
 #include <utility>
 #include <vector>
 
-#include "base/result.h"
-#include "event/parse/array_lines.h"
-#include "event/parse/event_parser.h"
-#include "event/parse/input_traits.h"
-#include "files/byte_stream.h"
+#include "data/event/parse/array_lines.h"
+#include "data/event/parse/event_parser.h"
+#include "data/event/parse/input_traits.h"
+#include "platform/base/result.h"
+#include "query/files/byte_stream.h"
 
 namespace lynxdb::cli {
 

@@ -3,9 +3,9 @@
 #include <string>
 #include <string_view>
 
-#include "event/column.h"
-#include "event/time/civil.h"
-#include "event/time/time_format.h"
+#include "data/event/column.h"
+#include "data/event/time/civil.h"
+#include "data/event/time/time_format.h"
 
 namespace lynxdb::cli {
 namespace {

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "event/event_batch.h"
-#include "event/time/time_zone.h"
+#include "data/event/event_batch.h"
+#include "data/event/time/time_zone.h"
 
 namespace lynxdb::cli {
 

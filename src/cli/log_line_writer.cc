@@ -5,10 +5,10 @@
 #include <string>
 #include <utility>
 
-#include "event/time/time_expression.h"
-#include "event/time/time_format.h"
-#include "expression/nodes/level.h"
-#include "output/terminal_text.h"
+#include "data/event/time/time_expression.h"
+#include "data/event/time/time_format.h"
+#include "query/expression/nodes/level.h"
+#include "query/output/terminal_text.h"
 
 namespace lynxdb::cli {
 namespace {

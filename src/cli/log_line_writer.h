@@ -3,8 +3,8 @@
 
 #include <memory>
 
-#include "event/time/time_zone.h"
-#include "output/writer.h"
+#include "data/event/time/time_zone.h"
+#include "query/output/writer.h"
 
 namespace lynxdb::cli {
 

@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "cli/server_call.h"
-#include "event/event_batch.h"
-#include "spl2/traits.h"
+#include "data/event/event_batch.h"
+#include "query/spl2/traits.h"
 
 namespace lynxdb::cli {
 namespace {

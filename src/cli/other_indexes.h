@@ -3,8 +3,8 @@
 
 #include <string>
 
-#include "client/http_client.h"
-#include "spl2/ast.h"
+#include "platform/client/http_client.h"
+#include "query/spl2/ast.h"
 
 namespace lynxdb::cli {
 

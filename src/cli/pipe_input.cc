@@ -14,12 +14,12 @@
 #include <memory>
 #include <utility>
 
-#include "base/suggest.h"
-#include "config/setting_keys.h"
-#include "config/values.h"
-#include "files/input_file.h"
-#include "files/line_source.h"
-#include "output/byte_sink.h"
+#include "platform/base/suggest.h"
+#include "platform/config/setting_keys.h"
+#include "platform/config/values.h"
+#include "query/files/input_file.h"
+#include "query/files/line_source.h"
+#include "query/output/byte_sink.h"
 
 namespace lynxdb::cli {
 namespace {

@@ -5,11 +5,11 @@
 #include <string>
 #include <vector>
 
-#include "base/result.h"
 #include "cli/session.h"
-#include "event/parse/event_parser.h"
-#include "query/engine.h"
-#include "spl2/ast.h"
+#include "data/event/parse/event_parser.h"
+#include "platform/base/result.h"
+#include "query/engine/engine.h"
+#include "query/spl2/ast.h"
 
 namespace lynxdb::cli {
 

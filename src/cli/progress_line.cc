@@ -7,7 +7,7 @@
 #include <string>
 #include <utility>
 
-#include "output/number_text.h"
+#include "query/output/number_text.h"
 
 namespace lynxdb::cli {
 namespace {

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "base/mutex.h"
+#include "platform/base/mutex.h"
 
 namespace lynxdb::cli {
 

@@ -7,18 +7,18 @@
 #include <variant>
 #include <vector>
 
-#include "base/clock.h"
-#include "base/machine_limits.h"
-#include "base/shortcuts.h"
-#include "base/units.h"
-#include "catalog/kinds/macros.h"
 #include "cli/definitions/definition_files.h"
 #include "cli/exit_code.h"
 #include "cli/result_output.h"
 #include "cli/time_range.h"
-#include "config/values.h"
-#include "lookups/directory.h"
-#include "query/parse_query.h"
+#include "platform/base/clock.h"
+#include "platform/base/machine_limits.h"
+#include "platform/base/shortcuts.h"
+#include "platform/base/units.h"
+#include "platform/config/values.h"
+#include "query/engine/parse_query.h"
+#include "query/lookups/directory.h"
+#include "services/catalog/kinds/macros.h"
 
 namespace lynxdb::cli {
 namespace {

@@ -4,10 +4,10 @@
 #include <memory>
 #include <string>
 
-#include "base/result.h"
 #include "cli/session.h"
-#include "query/run/query_options.h"
-#include "spl2/parser.h"
+#include "platform/base/result.h"
+#include "query/engine/run/query_options.h"
+#include "query/spl2/parser.h"
 
 namespace lynxdb::cli {
 

@@ -9,9 +9,9 @@
 #include <csignal>
 #include <utility>
 
-#include "base/check.h"
 #include "cli/exit_code.h"
-#include "output/byte_sink.h"
+#include "platform/base/check.h"
+#include "query/output/byte_sink.h"
 
 namespace lynxdb::cli {
 namespace {

@@ -7,7 +7,7 @@
 #include <optional>
 #include <thread>
 
-#include "base/mutex.h"
+#include "platform/base/mutex.h"
 
 namespace lynxdb::cli {
 

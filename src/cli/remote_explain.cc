@@ -9,7 +9,7 @@
 #include "cli/server_call.h"
 #include "cli/server_failure.h"
 #include "cli/server_target.h"
-#include "client/address.h"
+#include "platform/client/address.h"
 
 namespace lynxdb::cli {
 namespace {

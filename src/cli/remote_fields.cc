@@ -8,15 +8,15 @@
 #include <utility>
 #include <vector>
 
-#include "base/suggest.h"
 #include "cli/exit_code.h"
 #include "cli/field_name_match.h"
 #include "cli/field_rows.h"
 #include "cli/remote_range.h"
 #include "cli/server_call.h"
 #include "cli/server_failure.h"
-#include "client/address.h"
-#include "spl2/time_bound.h"
+#include "platform/base/suggest.h"
+#include "platform/client/address.h"
+#include "query/spl2/time_bound.h"
 
 namespace lynxdb::cli {
 namespace {

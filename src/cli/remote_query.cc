@@ -8,7 +8,6 @@
 #include <utility>
 #include <variant>
 
-#include "base/clock.h"
 #include "cli/exit_code.h"
 #include "cli/json_rows.h"
 #include "cli/other_indexes.h"
@@ -20,13 +19,14 @@
 #include "cli/server_call.h"
 #include "cli/server_failure.h"
 #include "cli/server_target.h"
-#include "client/row_stream.h"
-#include "event/value.h"
-#include "output/number_text.h"
-#include "query/explain.h"
-#include "query/parse_query.h"
-#include "query/run/found_events.h"
-#include "spl2/expansion.h"
+#include "data/event/value.h"
+#include "platform/base/clock.h"
+#include "platform/client/row_stream.h"
+#include "query/engine/explain.h"
+#include "query/engine/parse_query.h"
+#include "query/engine/run/found_events.h"
+#include "query/output/number_text.h"
+#include "query/spl2/expansion.h"
 
 namespace lynxdb::cli {
 namespace {

@@ -1,8 +1,8 @@
 #include "cli/remote_range.h"
 
-#include "base/clock.h"
 #include "cli/time_range.h"
-#include "event/time/time_expression.h"
+#include "data/event/time/time_expression.h"
+#include "platform/base/clock.h"
 
 namespace lynxdb::cli {
 namespace {

@@ -5,8 +5,8 @@
 #include <utility>
 #include <vector>
 
-#include "base/result.h"
 #include "cli/session.h"
+#include "platform/base/result.h"
 
 namespace lynxdb::cli {
 

@@ -12,8 +12,8 @@
 #include <system_error>
 
 #include "cli/pipe_input.h"
-#include "files/line_source.h"
-#include "spl2/ascii_case.h"
+#include "query/files/line_source.h"
+#include "query/spl2/ascii_case.h"
 
 namespace lynxdb::cli {
 

@@ -4,10 +4,10 @@
 #include <functional>
 #include <memory>
 
-#include "base/result.h"
 #include "cli/session.h"
-#include "execution/spill.h"
-#include "output/writer.h"
+#include "platform/base/result.h"
+#include "query/execution/spill.h"
+#include "query/output/writer.h"
 
 namespace lynxdb::cli {
 

@@ -16,11 +16,11 @@
 #include "cli/query_watch.h"
 #include "cli/remote_query.h"
 #include "cli/result_output.h"
-#include "lookups/directory.h"
-#include "output/number_text.h"
-#include "query/engine.h"
-#include "query/explain.h"
-#include "query/run/found_events.h"
+#include "query/engine/engine.h"
+#include "query/engine/explain.h"
+#include "query/engine/run/found_events.h"
+#include "query/lookups/directory.h"
+#include "query/output/number_text.h"
 
 namespace lynxdb::cli {
 namespace {

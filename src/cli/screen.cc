@@ -6,9 +6,9 @@
 #include <algorithm>
 #include <string>
 
-#include "base/units.h"
-#include "output/terminal_text.h"
-#include "output/utf8.h"
+#include "platform/base/units.h"
+#include "query/output/terminal_text.h"
+#include "query/output/utf8.h"
 
 namespace lynxdb::cli {
 namespace {

@@ -4,8 +4,8 @@
 #include <chrono>
 #include <string_view>
 
-#include "base/result.h"
 #include "cli/session.h"
+#include "platform/base/result.h"
 
 namespace lynxdb::cli {
 

@@ -16,7 +16,6 @@
 #include <optional>
 #include <utility>
 
-#include "base/units.h"
 #include "cli/batch_pipeline.h"
 #include "cli/exit_code.h"
 #include "cli/ingest_journal.h"
@@ -24,8 +23,9 @@
 #include "cli/query_watch.h"
 #include "cli/server_failure.h"
 #include "cli/server_target.h"
-#include "files/shaped_stream.h"
-#include "output/number_text.h"
+#include "platform/base/units.h"
+#include "query/files/shaped_stream.h"
+#include "query/output/number_text.h"
 
 namespace lynxdb::cli {
 namespace {

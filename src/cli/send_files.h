@@ -8,10 +8,10 @@
 #include <string>
 #include <vector>
 
-#include "base/result.h"
 #include "cli/session.h"
-#include "client/http_client.h"
-#include "files/byte_stream.h"
+#include "platform/base/result.h"
+#include "platform/client/http_client.h"
+#include "query/files/byte_stream.h"
 
 namespace lynxdb::cli {
 

@@ -4,12 +4,12 @@
 #include <chrono>
 #include <utility>
 
-#include "base/units.h"
 #include "cli/exit_code.h"
 #include "cli/json_rows.h"
 #include "cli/result_output.h"
 #include "cli/server_failure.h"
 #include "cli/server_target.h"
+#include "platform/base/units.h"
 
 namespace lynxdb::cli {
 namespace {

@@ -8,7 +8,7 @@
 
 #include "cli/result_output.h"
 #include "cli/session.h"
-#include "client/http_client.h"
+#include "platform/client/http_client.h"
 
 namespace lynxdb::cli {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "spl2/parser.h"
+#include "query/spl2/parser.h"
 
 namespace lynxdb::cli {
 namespace {

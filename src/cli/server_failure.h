@@ -5,7 +5,7 @@
 
 #include "cli/console.h"
 #include "cli/exit_code.h"
-#include "client/server_error.h"
+#include "platform/client/server_error.h"
 
 namespace lynxdb::cli {
 

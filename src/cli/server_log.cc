@@ -4,8 +4,8 @@
 
 #include <string>
 
-#include "auth/token.h"
-#include "event/value.h"
+#include "data/event/value.h"
+#include "services/auth/token.h"
 
 namespace lynxdb::cli {
 namespace {

@@ -4,8 +4,8 @@
 #include <atomic>
 #include <string_view>
 
-#include "base/clock.h"
-#include "config/server_config.h"
+#include "platform/base/clock.h"
+#include "platform/config/server_config.h"
 
 namespace lynxdb::cli {
 

@@ -7,8 +7,8 @@
 #include "cli/build_info.h"
 #include "cli/keys/profiles.h"
 #include "cli/keys/saved_logins.h"
-#include "client/address.h"
-#include "config/setting_keys.h"
+#include "platform/client/address.h"
+#include "platform/config/setting_keys.h"
 
 namespace lynxdb::cli {
 namespace {

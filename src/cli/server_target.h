@@ -4,9 +4,9 @@
 #include <string>
 #include <vector>
 
-#include "base/result.h"
 #include "cli/session.h"
-#include "client/http_client.h"
+#include "platform/base/result.h"
+#include "platform/client/http_client.h"
 
 namespace lynxdb::cli {
 

@@ -7,7 +7,7 @@
 #include "cli/arguments.h"
 #include "cli/console.h"
 #include "cli/terminal.h"
-#include "config/settings.h"
+#include "platform/config/settings.h"
 
 namespace lynxdb::cli {
 

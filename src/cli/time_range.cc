@@ -1,6 +1,6 @@
 #include "cli/time_range.h"
 
-#include "event/time/time_expression.h"
+#include "data/event/time/time_expression.h"
 
 namespace lynxdb::cli {
 

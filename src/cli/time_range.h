@@ -4,8 +4,8 @@
 #include <cstdint>
 #include <optional>
 
-#include "base/result.h"
 #include "cli/session.h"
+#include "platform/base/result.h"
 
 namespace lynxdb::cli {
 

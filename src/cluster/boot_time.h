@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <ctime>
 
-#include "base/check.h"
+#include "platform/base/check.h"
 
 namespace lynxdb::cluster {
 

@@ -8,9 +8,9 @@
 #include <utility>
 #include <vector>
 
-#include "base/mutex.h"
 #include "cluster/liveness/cluster_metadata.h"
-#include "metadata/command.h"
+#include "consensus/metadata/command.h"
+#include "platform/base/mutex.h"
 
 namespace lynxdb::cluster::testing {
 

@@ -13,9 +13,9 @@
 #include <vector>
 
 #include "cluster/membership/raft_metadata.h"
-#include "io/memory_file.h"
-#include "io/port_testing.h"
-#include "io/whole_file.h"
+#include "platform/io/memory_file.h"
+#include "platform/io/port_testing.h"
+#include "platform/io/whole_file.h"
 
 namespace lynxdb::cluster::testing {
 

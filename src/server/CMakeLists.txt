@@ -29,13 +29,13 @@ lynxdb_module(server
           usage/usage_reader.cc usage/usage_route.cc usage/usage_service.cc
   TESTS   http/http_server_test.cc http/chunked_decoder_test.cc http/client_address_test.cc http/compression_test.cc http/known_parameters_test.cc http/router_test.cc
           connection_limit_test.cc query/query_pool_test.cc
-  DEPS    base retention indexes config io event ingest doors metadata backup auth signin spl2 execution expression lookups query output notify mcp dashboards alerts catalog elastic
-          erasure
+  DEPS    base retention indexes config io event ingest protocols metadata backup auth signin spl2 execution expression lookups query output notify mcp dashboards alerts catalog elastic
+          deletes
           pipelines usage
   LIBS    lynxdb_openapi lynxdb_page Boost::headers gRPC::grpc++ OpenSSL::SSL OpenSSL::Crypto ZLIB::ZLIB PkgConfig::DEFLATE PkgConfig::ZSTD simdjson::simdjson)
 
 lynxdb_test(server_api_test
-  SOURCES ../ingest/testing/memory_sink.cc testing/memory_store.cc routes/es_routes_test.cc routes/http_guide_test.cc routes/ingest_routes_test.cc
+  SOURCES ../ingest/core/testing/memory_sink.cc testing/memory_store.cc routes/es_routes_test.cc routes/http_guide_test.cc routes/ingest_routes_test.cc
           routes/query_routes_test.cc routes/readiness_test.cc server_test.cc starting_test.cc auth/gate_test.cc auth/people_test.cc auth/restricted_view_test.cc
           routes/auth_routes_test.cc routes/live_routes_test.cc routes/openapi_route_test.cc
           definitions/definition_routes_test.cc
@@ -43,7 +43,7 @@ lynxdb_test(server_api_test
   LIBS    lynxdb_server yaml-cpp)
 
 lynxdb_test(server_doors_test
-  SOURCES ../ingest/testing/memory_sink.cc testing/memory_store.cc
+  SOURCES ../ingest/core/testing/memory_sink.cc testing/memory_store.cc
           doors/otlp_grpc_test.cc doors/otlp_loki_test.cc
           doors/datadog_routes_test.cc doors/hec_routes_test.cc doors/journal_route_test.cc http/upload_test.cc
           doors/http_door_test.cc

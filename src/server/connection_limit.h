@@ -8,9 +8,9 @@
 #include <optional>
 #include <string>
 
-#include "base/clock.h"
-#include "base/problems.h"
-#include "config/server_config.h"
+#include "platform/base/clock.h"
+#include "platform/base/problems.h"
+#include "platform/config/server_config.h"
 
 namespace lynxdb::server {
 

@@ -1,7 +1,7 @@
 // What the configuration means to the listener.
 #pragma once
 
-#include "config/server_config.h"
+#include "platform/config/server_config.h"
 #include "server/http/http_server.h"
 
 namespace lynxdb::server {

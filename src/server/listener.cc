@@ -6,7 +6,7 @@
 #include <ctime>
 #include <utility>
 
-#include "base/machine_limits.h"
+#include "platform/base/machine_limits.h"
 #include "server/http/tls_context.h"
 #include "server/http_options.h"
 

@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
-#include "base/result.h"
-#include "config/server_config.h"
+#include "platform/base/result.h"
+#include "platform/config/server_config.h"
 #include "server/connection_limit.h"
 #include "server/doors/otlp_grpc.h"
 #include "server/http/front.h"

@@ -3,8 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/machine_limits.h"
-#include "indexes/retention_manager.h"
+#include "platform/base/machine_limits.h"
 #include "server/alerts/alert_routes.h"
 #include "server/auth/gate.h"
 #include "server/backup/backup_api.h"
@@ -32,6 +31,7 @@
 #include "server/shippers/shippers_route.h"
 #include "server/sockets/socket_doors.h"
 #include "server/ui/page.h"
+#include "services/indexes/retention_manager.h"
 
 namespace lynxdb::server {
 namespace {

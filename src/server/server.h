@@ -9,26 +9,26 @@
 #include <string_view>
 #include <vector>
 
-#include "auth/root_key.h"
-#include "base/clock.h"
-#include "base/log.h"
-#include "base/problems.h"
-#include "base/result.h"
-#include "config/server_config.h"
-#include "ingest/event_sink.h"
-#include "io/object_store.h"
-#include "metadata/metadata_store.h"
-#include "retention/now.h"
+#include "consensus/metadata/metadata_store.h"
+#include "ingest/core/event_sink.h"
+#include "platform/base/clock.h"
+#include "platform/base/log.h"
+#include "platform/base/problems.h"
+#include "platform/base/result.h"
+#include "platform/config/server_config.h"
+#include "platform/io/object_store.h"
+#include "platform/retention/now.h"
 #include "server/activity/inquiry.h"
 #include "server/cluster/cluster_admin.h"
 #include "server/cluster/flush.h"
 #include "server/listener.h"
 #include "server/metrics/store_status.h"
 #include "server/query/event_reader.h"
+#include "services/auth/root_key.h"
 
-namespace lynxdb::erasure {
+namespace lynxdb::deletes {
 class Eraser;
-}  // namespace lynxdb::erasure
+}  // namespace lynxdb::deletes
 namespace lynxdb::indexes {
 class RetentionManager;
 }  // namespace lynxdb::indexes
@@ -50,7 +50,7 @@ struct ServerParts {
   FlushAll flush{};
   FlushAll flush_and_mirror{};  // Also waits until the object store's manifest lists the segments.
   indexes::RetentionManager* retention = nullptr;  // Null: the configuration applies at once.
-  erasure::Eraser* eraser = nullptr;   // The server starts it. Stop it before the server goes.
+  deletes::Eraser* eraser = nullptr;   // The server starts it. Stop it before the server goes.
   base::Problems* problems = nullptr;  // Those that `monitor` shows; null in tests.
   std::function<Result<bool>()> share_store{};  // See cluster/share_store_route.h.
 

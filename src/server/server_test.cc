@@ -4,8 +4,8 @@
 #include <chrono>
 #include <string_view>
 
-#include "alerts/state.h"
 #include "server/testing/api_fixture.h"
+#include "services/alerts/state.h"
 
 namespace lynxdb::server {
 namespace {

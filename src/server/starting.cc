@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <string_view>
 
-#include "event/json_writer.h"
+#include "data/event/json_writer.h"
 #include "server/doors/hec_routes.h"
 #include "server/http/errors.h"
 #include "server/metrics/store_status.h"

@@ -6,7 +6,7 @@
 #include <string>
 #include <utility>
 
-#include "base/mutex.h"
+#include "platform/base/mutex.h"
 #include "server/http/front.h"
 
 namespace lynxdb::server {

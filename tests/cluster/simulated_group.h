@@ -9,11 +9,11 @@
 #include <string>
 #include <utility>
 
-#include "base/check.h"
-#include "base/hash.h"
-#include "metadata/command.h"
-#include "raft/message_codec.h"
-#include "raft/raft.h"
+#include "consensus/metadata/command.h"
+#include "consensus/raft/message_codec.h"
+#include "consensus/raft/raft.h"
+#include "platform/base/check.h"
+#include "platform/base/hash.h"
 
 namespace lynxdb::simulation {
 

@@ -9,8 +9,8 @@
 #include <fstream>
 #include <string>
 
-#include "base/clock.h"
-#include "metadata/command.h"
+#include "consensus/metadata/command.h"
+#include "platform/base/clock.h"
 
 namespace lynxdb::metadata {
 namespace {

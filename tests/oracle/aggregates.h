@@ -1,7 +1,7 @@
 // Aggregates (section 5.1), each from the rows of its group.
 #pragma once
 
-#include "spl2/ast.h"
+#include "query/spl2/ast.h"
 #include "tests/oracle/expression.h"
 
 namespace lynxdb::oracle {

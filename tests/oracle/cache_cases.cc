@@ -12,9 +12,9 @@
 #include <string>
 #include <vector>
 
-#include "query/engine.h"
-#include "query/plan/plan.h"
-#include "spl2/parser.h"
+#include "query/engine/engine.h"
+#include "query/engine/plan/plan.h"
+#include "query/spl2/parser.h"
 #include "tests/oracle/event_generator.h"
 #include "tests/oracle/oracle.h"
 #include "tests/oracle/printed_row.h"

@@ -3,7 +3,7 @@
 
 #include <functional>
 
-#include "spl2/ast.h"
+#include "query/spl2/ast.h"
 #include "tests/oracle/expression.h"
 
 namespace lynxdb::oracle {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "spl2/ast.h"
+#include "query/spl2/ast.h"
 #include "tests/oracle/row.h"
 
 namespace lynxdb::oracle {

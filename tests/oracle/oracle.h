@@ -4,7 +4,7 @@
 // right. Where the two differ, one of them has read the specification wrong.
 #pragma once
 
-#include "spl2/ast.h"
+#include "query/spl2/ast.h"
 #include "tests/oracle/expression.h"
 
 namespace lynxdb::oracle {

@@ -12,9 +12,9 @@
 
 #include <gtest/gtest.h>
 
-#include "base/sanitized_testing.h"
-#include "base/shortcuts.h"
-#include "spl2/parser.h"
+#include "platform/base/sanitized_testing.h"
+#include "platform/base/shortcuts.h"
+#include "query/spl2/parser.h"
 #include "tests/oracle/event_generator.h"
 #include "tests/oracle/oracle.h"
 #include "tests/oracle/printed_row.h"

@@ -1,7 +1,7 @@
 // Search expressions (section 3.4), evaluated for one row.
 #pragma once
 
-#include "spl2/ast.h"
+#include "query/spl2/ast.h"
 #include "tests/oracle/expression.h"
 
 namespace lynxdb::oracle {

@@ -5,7 +5,7 @@
 #include <sstream>
 #include <string>
 
-#include "scan/stored_testing.h"
+#include "query/scan/stored_testing.h"
 
 namespace lynxdb::oracle {
 namespace {

@@ -2,7 +2,7 @@
 // events.
 #pragma once
 
-#include "query/run/query_options.h"
+#include "query/engine/run/query_options.h"
 #include "tests/oracle/event_generator.h"
 
 namespace lynxdb::oracle {

@@ -6,7 +6,7 @@
 #include <set>
 #include <string>
 
-#include "spl2/parser.h"
+#include "query/spl2/parser.h"
 
 namespace lynxdb::tests {
 namespace {

@@ -6,9 +6,9 @@
 #include <set>
 #include <vector>
 
-#include "event/parse/event_parser.h"
-#include "spl2/parser.h"
-#include "spl2/printer.h"
+#include "data/event/parse/event_parser.h"
+#include "query/spl2/parser.h"
+#include "query/spl2/printer.h"
 
 namespace lynxdb::tests {
 namespace {

@@ -16,8 +16,8 @@
 
 #include <gtest/gtest.h>
 
-#include "client/address.h"
-#include "event/value.h"
+#include "data/event/value.h"
+#include "platform/client/address.h"
 #include "server/server_process.h"
 #include "tests/query/script.h"
 #include "tests/query/stored_query.h"

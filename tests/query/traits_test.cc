@@ -1,5 +1,5 @@
 // Each command does what its traits declare. The engine runs every command's example to check.
-#include "spl2/traits.h"
+#include "query/spl2/traits.h"
 
 #include <algorithm>
 #include <regex>
@@ -9,8 +9,8 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
-#include "spl2/command_table.h"
-#include "spl2/parser.h"
+#include "query/spl2/command_table.h"
+#include "query/spl2/parser.h"
 #include "tests/support/pipe_query.h"
 
 namespace lynxdb::tests {

@@ -2,7 +2,7 @@
 # service that the test starts and stops (radosgw.sh; skipped when Ceph cannot be installed).
 lynxdb_test(object_store_test
   SOURCES bucket_costs_test.cc conformance_test.cc fault_test.cc fault_proxy.cc
-          "${CMAKE_SOURCE_DIR}/src/s3/testing/test_server.cc"
+          "${CMAKE_SOURCE_DIR}/src/platform/s3/testing/test_server.cc"
   LIBS    lynxdb_s3)
 target_include_directories(object_store_test PRIVATE "${CMAKE_SOURCE_DIR}/tests")
 

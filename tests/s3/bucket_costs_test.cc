@@ -2,9 +2,9 @@
 // that.
 #include <gtest/gtest.h>
 
-#include "base/clock.h"
-#include "s3/curl_client.h"
-#include "s3/digest.h"
+#include "platform/base/clock.h"
+#include "platform/s3/curl_client.h"
+#include "platform/s3/digest.h"
 #include "s3/test_bucket.h"
 
 namespace lynxdb::s3 {

@@ -7,8 +7,8 @@
 #include <filesystem>
 #include <thread>
 
-#include "base/clock.h"
-#include "io/local_object_store.h"
+#include "platform/base/clock.h"
+#include "platform/io/local_object_store.h"
 #include "s3/test_bucket.h"
 
 namespace lynxdb::io {

@@ -9,7 +9,7 @@
 #include <cstdlib>
 #include <thread>
 
-#include "base/check.h"
+#include "platform/base/check.h"
 
 namespace lynxdb::s3::testing {
 namespace {

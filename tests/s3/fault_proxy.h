@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "base/mutex.h"
-#include "s3/testing/test_server.h"
+#include "platform/base/mutex.h"
+#include "platform/s3/testing/test_server.h"
 
 namespace lynxdb::s3::testing {
 

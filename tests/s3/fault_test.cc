@@ -6,8 +6,8 @@
 
 #include <thread>
 
-#include "base/clock.h"
-#include "io/fault_file.h"
+#include "platform/base/clock.h"
+#include "platform/io/fault_file.h"
 #include "s3/fault_proxy.h"
 #include "s3/test_bucket.h"
 

@@ -9,7 +9,7 @@
 
 #include <gtest/gtest.h>
 
-#include "s3/s3_object_store.h"
+#include "platform/s3/s3_object_store.h"
 
 namespace lynxdb::s3::testing {
 

@@ -29,3 +29,14 @@ rm "$work/src/io/deep/d.h"
 printf '#include "io/deep/b.h"\n' >"$work/src/base/e.cc"
 if output=$(check_layers); then fail "base includes io, and nobody noticed"; fi
 [[ $output == *"base/e.cc: base may not include io"* ]] || fail "what it says then: $output"
+rm "$work/src/base/e.cc"
+
+# Modules of one group are told apart, and a group holds no code of its own.
+mkdir -p "$work/src/query/sort" "$work/src/query/engine"
+printf 'query/sort:base\nquery/engine:query/sort\n' >>"$work/layers"
+printf '#include "query/sort/f.h"\n' >"$work/src/query/engine/g.h"
+output=$(check_layers) || fail "a declared include within a group must pass: $output"
+printf '#include "query/engine/g.h"\n' | tee "$work/src/query/sort/f.h" >"$work/src/query/h.h"
+if output=$(check_layers); then fail "sort includes engine, and nobody noticed"; fi
+[[ $output == *"query/sort may not include query/engine"* ]] || fail "what it says then: $output"
+[[ $output == *"query/h.h: it is in no module"* ]] || fail "what it says then: $output"

@@ -19,14 +19,14 @@ set_tests_properties(server_process_s3_long PROPERTIES LABELS "s3;long" SKIP_RET
   TIMEOUT 3600 ENVIRONMENT "LYNXDB_KILL_ROUNDS=100")
 
 # The HTTP server over the real store, both in the test's process.
-lynxdb_test(store_server_test SOURCES query_steps_test.cc query_cancel_test.cc LIBS lynxdb_instance)
+lynxdb_test(store_server_test SOURCES query_steps_test.cc query_cancel_test.cc LIBS lynxdb_node)
 target_include_directories(store_server_test PRIVATE "${CMAKE_SOURCE_DIR}")
 
 # The server whose object store misbehaves; `long` does the same for longer.
 lynxdb_test(object_store_faults_test
   SOURCES object_store_faults_test.cc exactly_once.cc server_process.cc
           "${CMAKE_SOURCE_DIR}/tests/s3/fault_proxy.cc"
-          "${CMAKE_SOURCE_DIR}/src/s3/testing/test_server.cc"
+          "${CMAKE_SOURCE_DIR}/src/platform/s3/testing/test_server.cc"
   LIBS    lynxdb_client lynxdb_event lynxdb_s3)
 target_include_directories(object_store_faults_test PRIVATE "${CMAKE_SOURCE_DIR}/tests")
 target_compile_definitions(object_store_faults_test PRIVATE LYNXDB_BINARY="./lynxdb")

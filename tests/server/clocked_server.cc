@@ -7,8 +7,8 @@
 #include <iostream>
 #include <string_view>
 
-#include "config/server_config.h"
-#include "instance/instance.h"
+#include "node/instance.h"
+#include "platform/config/server_config.h"
 
 namespace lynxdb::tests {
 namespace {
@@ -38,9 +38,9 @@ int run(int argc, char** argv) {
   ::sigaddset(&signals, SIGTERM);
   ::pthread_sigmask(SIG_BLOCK, &signals, nullptr);
   const StoppedClock clock;
-  const auto instance = instance::Instance::start(
+  const auto instance = node::Instance::start(
       *config, {.version = "test", .clock = &clock},
-      [](instance::Severity, std::string_view text) { std::cerr << text << '\n'; });
+      [](node::Severity, std::string_view text) { std::cerr << text << '\n'; });
   if (!instance) return fail(instance.error());
   int signal = 0;
   while (::sigwait(&signals, &signal) != 0) {

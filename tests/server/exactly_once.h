@@ -9,8 +9,8 @@
 #include <utility>
 #include <vector>
 
-#include "base/mutex.h"
-#include "client/http_client.h"
+#include "platform/base/mutex.h"
+#include "platform/client/http_client.h"
 
 namespace lynxdb::tests {
 

@@ -4,8 +4,8 @@
 #include <memory>
 #include <utility>
 
-#include "base/mutex.h"
-#include "segment/byte_source.h"
+#include "platform/base/mutex.h"
+#include "storage/segment/byte_source.h"
 
 namespace lynxdb::tests {
 

@@ -9,9 +9,9 @@
 #include <chrono>
 #include <thread>
 
-#include "base/check.h"
-#include "event/value.h"
-#include "io/port_testing.h"
+#include "data/event/value.h"
+#include "platform/base/check.h"
+#include "platform/io/port_testing.h"
 
 namespace lynxdb::tests {
 namespace {

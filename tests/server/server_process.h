@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "client/http_client.h"
+#include "platform/client/http_client.h"
 
 namespace lynxdb::tests {
 

@@ -8,15 +8,15 @@
 
 #include <gtest/gtest.h>
 
-#include "instance/single/store_reader.h"
-#include "instance/store_monitor.h"
-#include "instance/store_sink.h"
-#include "io/local_object_store.h"
-#include "io/memory_file.h"
-#include "metadata/local_metadata.h"
+#include "consensus/metadata/local_metadata.h"
+#include "node/single/store_reader.h"
+#include "node/store_monitor.h"
+#include "node/store_sink.h"
+#include "platform/io/local_object_store.h"
+#include "platform/io/memory_file.h"
 #include "server/server.h"
 #include "server/testing/raw_client.h"
-#include "storage/object_source.h"
+#include "storage/store/object_source.h"
 #include "tests/server/gated_bytes.h"
 #include "tests/support/metrics_page.h"
 #include "tests/support/watched_stores.h"
@@ -42,9 +42,9 @@ class StoreServer {
     options.retention.all = std::chrono::seconds(0);
     options.wal.file_bytes_max = 20'000;
     store_ = *storage::Store::open(options, files_, objects_, metadata_);
-    sink_ = std::make_unique<instance::StoreSink>(*store_, instance::append_to(*store_));
-    reader_ = std::make_unique<instance::StoreReader>(*store_, segments_);
-    monitor_ = std::make_unique<instance::StoreMonitor>(*store_, instance::StoreMonitor::Sources());
+    sink_ = std::make_unique<node::StoreSink>(*store_, node::append_to(*store_));
+    reader_ = std::make_unique<node::StoreReader>(*store_, segments_);
+    monitor_ = std::make_unique<node::StoreMonitor>(*store_, node::StoreMonitor::Sources());
 
     auto config = config::make_server_config(
         config::Settings(),
@@ -102,9 +102,9 @@ class StoreServer {
         return std::shared_ptr<segment::ByteSource>(
             std::make_shared<GatedBytes>(storage::object_source(*real_objects_, entry), gate_));
       }};
-  std::unique_ptr<instance::StoreSink> sink_;
-  std::unique_ptr<instance::StoreReader> reader_;
-  std::unique_ptr<instance::StoreMonitor> monitor_;
+  std::unique_ptr<node::StoreSink> sink_;
+  std::unique_ptr<node::StoreReader> reader_;
+  std::unique_ptr<node::StoreMonitor> monitor_;
   std::unique_ptr<server::Server> server_;
 };
 

@@ -5,8 +5,8 @@
 #include <set>
 #include <utility>
 
-#include "io/local_object_store.h"
-#include "storage/testing.h"
+#include "platform/io/local_object_store.h"
+#include "storage/store/testing.h"
 
 namespace lynxdb::tests {
 namespace {

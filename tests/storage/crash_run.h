@@ -11,11 +11,11 @@
 #include <string>
 #include <vector>
 
-#include "base/clock.h"
-#include "io/fault_file.h"
-#include "io/object_store.h"
-#include "metadata/local_metadata.h"
-#include "storage/store.h"
+#include "consensus/metadata/local_metadata.h"
+#include "platform/base/clock.h"
+#include "platform/io/fault_file.h"
+#include "platform/io/object_store.h"
+#include "storage/store/store.h"
 #include "tests/storage/flaky_object_store.h"
 
 namespace lynxdb::tests {

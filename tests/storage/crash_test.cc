@@ -5,7 +5,7 @@
 
 #include <gtest/gtest.h>
 
-#include "base/sanitized_testing.h"
+#include "platform/base/sanitized_testing.h"
 #include "tests/storage/crash_run.h"
 
 namespace lynxdb::tests {

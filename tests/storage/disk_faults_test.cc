@@ -7,7 +7,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "storage/testing.h"
+#include "storage/store/testing.h"
 
 namespace lynxdb::tests {
 namespace {

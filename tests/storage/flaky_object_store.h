@@ -3,8 +3,8 @@
 
 #include <random>
 
-#include "base/mutex.h"
-#include "io/testing.h"
+#include "platform/base/mutex.h"
+#include "platform/io/testing.h"
 
 namespace lynxdb::tests {
 

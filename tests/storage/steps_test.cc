@@ -7,11 +7,11 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "io/local_object_store.h"
-#include "io/memory_file.h"
-#include "metadata/local_metadata.h"
-#include "storage/store.h"
-#include "storage/testing.h"
+#include "consensus/metadata/local_metadata.h"
+#include "platform/io/local_object_store.h"
+#include "platform/io/memory_file.h"
+#include "storage/store/store.h"
+#include "storage/store/testing.h"
 #include "tests/support/watched_stores.h"
 
 namespace lynxdb::tests {

@@ -9,7 +9,7 @@
 #include <fstream>
 
 #include "cli/pipe_input.h"
-#include "query/parse_query.h"
+#include "query/engine/parse_query.h"
 
 namespace lynxdb::tests {
 namespace {

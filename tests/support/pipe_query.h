@@ -5,9 +5,9 @@
 #include <string_view>
 #include <vector>
 
-#include "base/result.h"
-#include "query/engine.h"
-#include "spl2/dialect.h"
+#include "platform/base/result.h"
+#include "query/engine/engine.h"
+#include "query/spl2/dialect.h"
 
 namespace lynxdb::tests {
 

@@ -4,8 +4,8 @@
 #include <functional>
 #include <utility>
 
-#include "io/testing.h"
-#include "metadata/metadata_store.h"
+#include "consensus/metadata/metadata_store.h"
+#include "platform/io/testing.h"
 
 namespace lynxdb::tests {
 

@@ -3,7 +3,7 @@
 #include "cli/alerts/alert_actions.h"
 #include "cli/exit_code.h"
 #include "cli/server_call.h"
-#include "output/terminal_text.h"
+#include "query/output/terminal_text.h"
 
 namespace lynxdb::cli {
 

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "cli/pipe_input.h"
-#include "event/column.h"
-#include "query/engine.h"
+#include "data/event/column.h"
+#include "query/engine/engine.h"
 
 namespace lynxdb::cli {
 namespace {

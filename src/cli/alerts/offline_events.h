@@ -4,8 +4,8 @@
 
 #include <optional>
 
-#include "alerts/queries.h"
 #include "cli/session.h"
+#include "services/alerts/queries.h"
 
 namespace lynxdb::cli {
 

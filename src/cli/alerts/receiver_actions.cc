@@ -2,8 +2,8 @@
 #include "cli/alerts/alert_actions.h"
 #include "cli/exit_code.h"
 #include "cli/server_call.h"
-#include "client/address.h"
-#include "event/json_writer.h"
+#include "data/event/json_writer.h"
+#include "platform/client/address.h"
 
 namespace lynxdb::cli {
 namespace {

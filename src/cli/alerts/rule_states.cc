@@ -2,12 +2,12 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "auth/permission.h"
 #include "cli/alerts/alert_actions.h"
 #include "cli/exit_code.h"
 #include "cli/server_call.h"
-#include "client/address.h"
-#include "event/json_writer.h"
+#include "data/event/json_writer.h"
+#include "platform/client/address.h"
+#include "services/auth/permission.h"
 
 namespace lynxdb::cli {
 namespace {

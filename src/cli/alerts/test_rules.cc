@@ -5,11 +5,6 @@
 #include <sstream>
 #include <utility>
 
-#include "alerts/rule_hints.h"
-#include "alerts/test_report.h"
-#include "base/units.h"
-#include "base/utf8.h"
-#include "catalog/kinds/alerts.h"
 #include "cli/alerts/alert_actions.h"
 #include "cli/alerts/offline_events.h"
 #include "cli/definitions/definition_files.h"
@@ -17,8 +12,13 @@
 #include "cli/pipe_input.h"
 #include "cli/query_setup.h"
 #include "cli/server_call.h"
-#include "event/json_object.h"
-#include "output/number_text.h"
+#include "data/event/json_object.h"
+#include "platform/base/units.h"
+#include "platform/base/utf8.h"
+#include "query/output/number_text.h"
+#include "services/alerts/rule_hints.h"
+#include "services/alerts/test_report.h"
+#include "services/catalog/kinds/alerts.h"
 
 namespace lynxdb::cli {
 namespace {

@@ -5,10 +5,10 @@
 #include <filesystem>
 #include <utility>
 
-#include "config/server_config.h"
-#include "instance/storage_options.h"
-#include "io/local_object_store.h"
-#include "s3/s3_object_store.h"
+#include "node/storage_options.h"
+#include "platform/config/server_config.h"
+#include "platform/io/local_object_store.h"
+#include "platform/s3/s3_object_store.h"
 
 namespace lynxdb::cli {
 namespace {
@@ -46,7 +46,7 @@ Result<std::unique_ptr<io::ObjectStore>> open_backup_directory(const std::string
 Result<std::unique_ptr<io::ObjectStore>> open_bucket(const Session& session,
                                                      const std::string& path) {
   const auto config = TRY(config::make_server_config(session.settings, config::this_machine()));
-  s3::S3Options options = instance::s3_options(config.storage);
+  s3::S3Options options = node::s3_options(config.storage);
   options.bucket = path.substr(0, path.find('/'));
   options.prefix = path.substr(options.bucket.size());
   if (options.bucket.empty()) return invalid_backup_location();

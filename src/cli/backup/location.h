@@ -4,8 +4,8 @@
 #include <memory>
 #include <string>
 
-#include "backup/repository.h"
 #include "cli/session.h"
+#include "storage/backup/repository.h"
 
 namespace lynxdb::cli {
 

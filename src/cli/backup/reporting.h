@@ -4,10 +4,10 @@
 #include <cstdint>
 #include <string>
 
-#include "backup/transfer.h"
-#include "base/periodic_thread.h"
 #include "cli/progress_line.h"
 #include "cli/session.h"
+#include "platform/base/periodic_thread.h"
+#include "storage/backup/transfer.h"
 
 namespace lynxdb::cli {
 

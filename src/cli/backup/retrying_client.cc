@@ -4,10 +4,10 @@
 #include <thread>
 #include <utility>
 
-#include "backup/manifest.h"
-#include "base/random_id.h"
-#include "client/retry.h"
-#include "client/server_error.h"
+#include "platform/base/random_id.h"
+#include "platform/client/retry.h"
+#include "platform/client/server_error.h"
+#include "storage/backup/manifest.h"
 
 namespace lynxdb::cli {
 namespace {

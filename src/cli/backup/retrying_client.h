@@ -8,8 +8,8 @@
 #include <string_view>
 #include <vector>
 
-#include "base/mutex.h"
-#include "client/http_client.h"
+#include "platform/base/mutex.h"
+#include "platform/client/http_client.h"
 
 namespace lynxdb::cli {
 

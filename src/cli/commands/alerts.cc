@@ -3,10 +3,10 @@
 #include <array>
 #include <limits>
 
-#include "base/suggest.h"
 #include "cli/alerts/alert_actions.h"
 #include "cli/command.h"
 #include "cli/exit_code.h"
+#include "platform/base/suggest.h"
 
 namespace lynxdb::cli {
 namespace {

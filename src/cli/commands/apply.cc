@@ -11,8 +11,8 @@
 #include "cli/definitions/definition_files.h"
 #include "cli/exit_code.h"
 #include "cli/server_call.h"
-#include "event/json_writer.h"
-#include "output/terminal_text.h"
+#include "data/event/json_writer.h"
+#include "query/output/terminal_text.h"
 
 namespace lynxdb::cli {
 namespace {

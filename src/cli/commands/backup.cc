@@ -4,7 +4,6 @@
 #include <charconv>
 #include <utility>
 
-#include "base/random_id.h"
 #include "cli/backup/location.h"
 #include "cli/backup/reporting.h"
 #include "cli/backup/retrying_client.h"
@@ -12,8 +11,9 @@
 #include "cli/exit_code.h"
 #include "cli/server_call.h"
 #include "cli/server_target.h"
-#include "client/address.h"
-#include "output/number_text.h"
+#include "platform/base/random_id.h"
+#include "platform/client/address.h"
+#include "query/output/number_text.h"
 #include "server/backup/fault_json.h"
 
 namespace lynxdb::cli {

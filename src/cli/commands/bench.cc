@@ -13,12 +13,12 @@
 #include "cli/command.h"
 #include "cli/exit_code.h"
 #include "cli/query_setup.h"
-#include "files/line_source.h"
-#include "output/byte_sink.h"
-#include "output/output_buffer.h"
-#include "output/writer.h"
-#include "query/engine.h"
-#include "spl2/parser.h"
+#include "query/engine/engine.h"
+#include "query/files/line_source.h"
+#include "query/output/byte_sink.h"
+#include "query/output/output_buffer.h"
+#include "query/output/writer.h"
+#include "query/spl2/parser.h"
 
 namespace lynxdb::cli {
 namespace {

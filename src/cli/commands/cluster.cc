@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <array>
 
-#include "base/suggest.h"
-#include "base/units.h"
 #include "cli/cluster_rebuild.h"
 #include "cli/cluster_recover.h"
 #include "cli/cluster_salvage.h"
@@ -13,8 +11,10 @@
 #include "cli/exit_code.h"
 #include "cli/server_call.h"
 #include "cli/status/overview.h"
-#include "client/address.h"
-#include "event/value.h"
+#include "data/event/value.h"
+#include "platform/base/suggest.h"
+#include "platform/base/units.h"
+#include "platform/client/address.h"
 
 namespace lynxdb::cli {
 namespace {

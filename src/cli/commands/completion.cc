@@ -3,8 +3,8 @@
 
 #include "cli/command.h"
 #include "cli/exit_code.h"
-#include "config/setting_keys.h"
-#include "output/writer.h"
+#include "platform/config/setting_keys.h"
+#include "query/output/writer.h"
 
 namespace lynxdb::cli {
 namespace {

@@ -14,16 +14,16 @@
 #include <system_error>
 #include <utility>
 
-#include "base/suggest.h"
 #include "cli/command.h"
 #include "cli/exit_code.h"
 #include "cli/keys/profiles.h"
 #include "cli/query_setup.h"
 #include "cli/server_call.h"
 #include "cli/user_files.h"
-#include "config/server_config.h"
-#include "config/setting_keys.h"
-#include "event/value.h"
+#include "data/event/value.h"
+#include "platform/base/suggest.h"
+#include "platform/config/server_config.h"
+#include "platform/config/setting_keys.h"
 
 namespace lynxdb::cli {
 namespace {

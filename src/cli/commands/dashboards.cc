@@ -1,8 +1,6 @@
 // lynxdb dashboards: lists dashboards, or prints one in the terminal.
 #include <algorithm>
 
-#include "base/clock.h"
-#include "catalog/kinds/dashboard.h"
 #include "cli/command.h"
 #include "cli/dashboards/panel_runs.h"
 #include "cli/dashboards/panel_text.h"
@@ -11,9 +9,11 @@
 #include "cli/query_setup.h"
 #include "cli/remote_range.h"
 #include "cli/server_call.h"
-#include "client/address.h"
-#include "dashboards/builtins.h"
-#include "event/json_writer.h"
+#include "data/event/json_writer.h"
+#include "platform/base/clock.h"
+#include "platform/client/address.h"
+#include "services/catalog/kinds/dashboard.h"
+#include "services/dashboards/builtins.h"
 
 namespace lynxdb::cli {
 namespace {

@@ -4,14 +4,14 @@
 #include <filesystem>
 #include <system_error>
 
-#include "base/hash.h"
 #include "cli/command.h"
 #include "cli/definitions/definition_files.h"
 #include "cli/exit_code.h"
 #include "cli/server_call.h"
 #include "cli/user_files.h"
-#include "client/address.h"
-#include "event/json_writer.h"
+#include "data/event/json_writer.h"
+#include "platform/base/hash.h"
+#include "platform/client/address.h"
 
 namespace lynxdb::cli {
 namespace {

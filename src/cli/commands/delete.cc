@@ -10,8 +10,8 @@
 #include "cli/result_output.h"
 #include "cli/server_call.h"
 #include "cli/status/readable.h"
-#include "client/address.h"
-#include "event/json_writer.h"
+#include "data/event/json_writer.h"
+#include "platform/client/address.h"
 
 namespace lynxdb::cli {
 namespace {

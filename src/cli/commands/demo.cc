@@ -18,7 +18,7 @@
 #include "cli/query_watch.h"
 #include "cli/server_failure.h"
 #include "cli/server_target.h"
-#include "output/number_text.h"
+#include "query/output/number_text.h"
 #include "server/ui/page.h"
 
 namespace lynxdb::cli {

@@ -6,8 +6,6 @@
 #include <utility>
 #include <variant>
 
-#include "base/clock.h"
-#include "base/units.h"
 #include "cli/command.h"
 #include "cli/diff/compared_rows.h"
 #include "cli/diff/written_range.h"
@@ -16,9 +14,11 @@
 #include "cli/run_query.h"
 #include "cli/server_call.h"
 #include "cli/time_range.h"
-#include "event/value.h"
-#include "query/explain.h"
-#include "query/parse_query.h"
+#include "data/event/value.h"
+#include "platform/base/clock.h"
+#include "platform/base/units.h"
+#include "query/engine/explain.h"
+#include "query/engine/parse_query.h"
 
 namespace lynxdb::cli {
 namespace {

@@ -19,18 +19,18 @@
 #include <utility>
 #include <vector>
 
-#include "base/units.h"
 #include "cli/build_info.h"
 #include "cli/command.h"
 #include "cli/exit_code.h"
 #include "cli/server_call.h"
 #include "cli/server_target.h"
-#include "client/server_error.h"
-#include "config/server_config.h"
-#include "event/value.h"
-#include "instance/setup_checks.h"
-#include "instance/storage_options.h"
-#include "io/object_store.h"
+#include "data/event/value.h"
+#include "node/setup_checks.h"
+#include "node/storage_options.h"
+#include "platform/base/units.h"
+#include "platform/client/server_error.h"
+#include "platform/config/server_config.h"
+#include "platform/io/object_store.h"
 #include "server/auth/exposure.h"
 
 namespace lynxdb::cli {
@@ -301,7 +301,7 @@ Result<> try_objects(io::ObjectStore& objects) {
 
 Result<> try_object_store(const config::ServerConfig& config) {
   constexpr std::chrono::seconds kPatience{20};  // Repeated requests included.
-  const std::unique_ptr<io::ObjectStore> objects = TRY(instance::open_objects(config));
+  const std::unique_ptr<io::ObjectStore> objects = TRY(node::open_objects(config));
   std::promise<void> tried;
   std::thread limit([&, is_tried = tried.get_future()] {
     if (is_tried.wait_for(kPatience) == std::future_status::timeout) objects->cancel();
@@ -329,7 +329,7 @@ Check check_object_store(const config::ServerConfig& config) {
 
 Check check_bucket_costs(const config::StorageConfig& storage) {
   if (storage.s3_bucket.empty()) return {"s3_costs", Verdict::kSkipped, "no bucket is configured"};
-  const auto kept = instance::bucket_costs(storage);
+  const auto kept = node::bucket_costs(storage);
   if (!kept)
     return {"s3_costs", Verdict::kSkipped,
             "cannot read the bucket's versioning and lifecycle rules (s3:GetBucketVersioning, "
@@ -344,7 +344,7 @@ Check check_bucket_costs(const config::StorageConfig& storage) {
 Check check_certificates(const config::ServerConfig& config) {
   Check check{"certificates", Verdict::kSkipped, "none are configured"};
   double first = std::numeric_limits<double>::max();
-  for (const instance::CertificateFile& file : instance::certificate_files(config)) {
+  for (const node::CertificateFile& file : node::certificate_files(config)) {
     if (!file.days_left)
       return {"certificates", Verdict::kFailed, with_hint(file.days_left.error())};
     if (*file.days_left >= first) continue;

@@ -9,7 +9,7 @@
 #include "cli/pipe_input.h"
 #include "cli/remote_fields.h"
 #include "cli/run_query.h"
-#include "query/field_summary.h"
+#include "query/engine/field_summary.h"
 
 namespace lynxdb::cli {
 namespace {

@@ -6,12 +6,12 @@
 #include <string>
 #include <string_view>
 
-#include "base/clock.h"
 #include "cli/command.h"
 #include "cli/exit_code.h"
 #include "cli/pipe_input.h"
 #include "cli/server_failure.h"
-#include "files/shaped_stream.h"
+#include "platform/base/clock.h"
+#include "query/files/shaped_stream.h"
 
 namespace lynxdb::cli {
 namespace {
@@ -44,8 +44,8 @@ std::string_view packing_of(const query::InputFile& file) {
 // The first lines of `input`, about as much as was looked at to tell what it is.
 Result<std::string> first_lines(query::ByteStream& input) {
   std::string lines;
-  std::string piece(shape::kBeginningBytes, '\0');
-  while (lines.size() < shape::kBeginningBytes) {
+  std::string piece(input::kBeginningBytes, '\0');
+  while (lines.size() < input::kBeginningBytes) {
     const std::size_t n = TRY(input.read(piece));
     if (n == 0) return lines;
     lines.append(piece, 0, n);
@@ -83,7 +83,7 @@ Result<std::string> description(const std::string& path, event::ParserOptions pa
                               .tell = [&trouble](std::string what) { trouble = std::move(what); }};
   std::unique_ptr<query::ByteStream> input = TRY(query::open_stream(file, never));
   query::Beginning beginning = TRY(query::read_beginning(*input, options));
-  text += shape::description(beginning.shape) + "\n";
+  text += input::description(beginning.shape) + "\n";
   input = query::convert_lines(std::move(beginning), std::move(input), std::move(options));
   const auto lines = std::make_shared<std::string>(TRY(first_lines(*input)));
   const std::size_t size = lines->size();

@@ -1,12 +1,12 @@
 // lynxdb health: whether a server takes requests; for scripts and probes.
 #include <chrono>
 
-#include "base/units.h"
 #include "cli/command.h"
 #include "cli/exit_code.h"
 #include "cli/server_call.h"
 #include "cli/server_failure.h"
 #include "cli/server_target.h"
+#include "platform/base/units.h"
 
 namespace lynxdb::cli {
 namespace {

@@ -1,8 +1,8 @@
 // lynxdb help: all commands, or one.
-#include "base/suggest.h"
 #include "cli/command.h"
 #include "cli/exit_code.h"
 #include "cli/man_page.h"
+#include "platform/base/suggest.h"
 
 namespace lynxdb::cli {
 namespace {

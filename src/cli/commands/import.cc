@@ -5,9 +5,6 @@
 #include <optional>
 #include <string_view>
 
-#include "base/clock.h"
-#include "base/suggest.h"
-#include "base/utf8.h"
 #include "cli/command.h"
 #include "cli/exit_code.h"
 #include "cli/import/document_lines.h"
@@ -17,9 +14,12 @@
 #include "cli/result_output.h"
 #include "cli/send_files.h"
 #include "cli/server_failure.h"
-#include "config/values.h"
-#include "files/shaped_stream.h"
-#include "output/number_text.h"
+#include "platform/base/clock.h"
+#include "platform/base/suggest.h"
+#include "platform/base/utf8.h"
+#include "platform/config/values.h"
+#include "query/files/shaped_stream.h"
+#include "query/output/number_text.h"
 
 namespace lynxdb::cli {
 namespace {
@@ -125,7 +125,7 @@ Result<ConvertedInput> convert(const Session& session, const Conversion& convers
   const auto& [path, now_ns, refuse, written_ns] = conversion;
   std::string_view format = TRY(wanted_format(session));
   query::ShapeOptions options{
-      .kinds = format == "ndjson" ? shape::Kinds::kJson : shape::Kinds::kAll,
+      .kinds = format == "ndjson" ? input::Kinds::kJson : input::Kinds::kAll,
       .name = path,
       // Who imports a file has records, unless it is called a log.
       .expects_table = !has_extension(path, {".log"}),
@@ -139,7 +139,7 @@ Result<ConvertedInput> convert(const Session& session, const Conversion& convers
           ErrorCode::kInvalidArgument,
           "--transform, --time-field, --delimiter and --format do not apply to an exact export",
           "change the events in the query that exports them"};
-    beginning.shape.kind = shape::Kind::kLines;
+    beginning.shape.kind = input::Kind::kLines;
     return ConvertedInput{
         .lines = query::convert_lines(std::move(beginning), std::move(input), std::move(options)),
         .has_sources = true,
@@ -147,15 +147,15 @@ Result<ConvertedInput> convert(const Session& session, const Conversion& convers
   }
   if (format == "auto") format = format_of(session, path, beginning.text);
   if (format == "csv") {
-    beginning.shape = shape::table_shape(beginning.text, TRY(delimiter(session)));
+    beginning.shape = input::table_shape(beginning.text, TRY(delimiter(session)));
     options.tell = {};
   } else if (format == "esbulk") {
-    beginning.shape.kind = shape::Kind::kLines;
+    beginning.shape.kind = input::Kind::kLines;
   }
   // Docker's lines are JSON, but hold text, whose events may have several lines. Lines that
   // begin with `[` and are no array are a log: `[2026-01-15 10:00:00] ...`.
   const bool is_text =
-      format == "auto" && beginning.shape.kind == shape::Kind::kLines &&
+      format == "auto" && beginning.shape.kind == input::Kind::kLines &&
       (beginning.shape.has_pieces || (!trimmed(beginning.text).starts_with('{') &&
                                       !has_extension(path, {".json", ".ndjson", ".jsonl"})));
   input = query::convert_lines(std::move(beginning), std::move(input), std::move(options));

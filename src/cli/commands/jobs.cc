@@ -5,16 +5,16 @@
 #include <cstdlib>
 #include <thread>
 
-#include "base/units.h"
 #include "cli/command.h"
 #include "cli/remote_range.h"
 #include "cli/screen.h"
 #include "cli/server_call.h"
 #include "cli/server_failure.h"
 #include "cli/server_target.h"
-#include "client/address.h"
-#include "event/json_writer.h"
-#include "output/number_text.h"
+#include "data/event/json_writer.h"
+#include "platform/base/units.h"
+#include "platform/client/address.h"
+#include "query/output/number_text.h"
 
 namespace lynxdb::cli {
 namespace {

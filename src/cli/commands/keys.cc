@@ -2,17 +2,17 @@
 #include <algorithm>
 #include <array>
 
-#include "auth/token.h"
-#include "base/suggest.h"
 #include "cli/command.h"
 #include "cli/keys/saved_logins.h"
 #include "cli/remote_range.h"
 #include "cli/server_call.h"
 #include "cli/server_failure.h"
 #include "cli/server_target.h"
-#include "client/address.h"
-#include "config/values.h"
-#include "event/json_writer.h"
+#include "data/event/json_writer.h"
+#include "platform/base/suggest.h"
+#include "platform/client/address.h"
+#include "platform/config/values.h"
+#include "services/auth/token.h"
 
 namespace lynxdb::cli {
 namespace {

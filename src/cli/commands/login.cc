@@ -12,7 +12,7 @@
 #include "cli/server_call.h"
 #include "cli/server_failure.h"
 #include "cli/server_target.h"
-#include "client/certificate.h"
+#include "platform/client/certificate.h"
 
 namespace lynxdb::cli {
 namespace {

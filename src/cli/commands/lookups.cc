@@ -10,8 +10,8 @@
 #include "cli/server_call.h"
 #include "cli/server_failure.h"
 #include "cli/server_target.h"
-#include "client/address.h"
-#include "lookups/directory.h"
+#include "platform/client/address.h"
+#include "query/lookups/directory.h"
 
 namespace lynxdb::cli {
 namespace {

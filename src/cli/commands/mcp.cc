@@ -7,14 +7,14 @@
 #include <optional>
 #include <string>
 
-#include "base/mutex.h"
 #include "cli/build_info.h"
 #include "cli/command.h"
 #include "cli/exit_code.h"
 #include "cli/server_call.h"
 #include "cli/server_target.h"
-#include "client/server_error.h"
-#include "mcp/protocol.h"
+#include "platform/base/mutex.h"
+#include "platform/client/server_error.h"
+#include "services/mcp/protocol.h"
 
 namespace lynxdb::cli {
 namespace {

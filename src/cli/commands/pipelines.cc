@@ -5,17 +5,17 @@
 #include <limits>
 #include <utility>
 
-#include "catalog/kinds/pipeline.h"
 #include "cli/command.h"
 #include "cli/definitions/definition_files.h"
 #include "cli/exit_code.h"
 #include "cli/pipe_input.h"
 #include "cli/query_setup.h"
 #include "cli/server_call.h"
-#include "output/terminal_text.h"
-#include "pipelines/lookup_scope.h"
-#include "pipelines/preview.h"
-#include "query/engine.h"
+#include "ingest/pipelines/lookup_scope.h"
+#include "ingest/pipelines/preview.h"
+#include "query/engine/engine.h"
+#include "query/output/terminal_text.h"
+#include "services/catalog/kinds/pipeline.h"
 
 namespace lynxdb::cli {
 namespace {

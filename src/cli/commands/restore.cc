@@ -1,5 +1,5 @@
 // lynxdb restore: fills an empty store from a backup.
-#include "backup/restore.h"
+#include "storage/backup/restore.h"
 
 #include <fmt/format.h>
 
@@ -8,9 +8,9 @@
 #include "cli/command.h"
 #include "cli/exit_code.h"
 #include "cli/server_call.h"
-#include "instance/restore_target.h"
-#include "metadata/index_drops.h"
-#include "output/number_text.h"
+#include "consensus/metadata/index_drops.h"
+#include "node/restore_target.h"
+#include "query/output/number_text.h"
 #include "server/backup/fault_json.h"
 
 namespace lynxdb::cli {
@@ -86,7 +86,7 @@ Result<int> restore_backup(const Session& session, const std::string& path) {
   metadata::State state = TRY(repository.read(id)).state;
   state = TRY(backup::plan_restore(std::move(state), arguments.indexes,
                                    static_cast<std::uint32_t>(partitions)));
-  const auto target = TRY(instance::open_restore_target(config, state));
+  const auto target = TRY(node::open_restore_target(config, state));
   session.console.note(fmt::format(
       "{} backup {} into {}", arguments.dry_run ? "would restore" : "restoring", id, target.name));
   if (arguments.dry_run) {
@@ -99,7 +99,7 @@ Result<int> restore_backup(const Session& session, const std::string& path) {
   display.stop();
   if (!lost.empty()) state = TRY(without_lost_segments(session, state, lost));
   TRY(backup::commit_restore(state, *target.objects, [&] {
-    return instance::publish_restore(config, *target.objects, state, arguments.with_keys);
+    return node::publish_restore(config, *target.objects, state, arguments.with_keys);
   }));
   session.console.note("copied " + rounded_size_text(progress.bytes_done));
   const int code = print_restored_indexes(session, state);

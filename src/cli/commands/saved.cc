@@ -9,9 +9,9 @@
 #include "cli/exit_code.h"
 #include "cli/run_query.h"
 #include "cli/server_call.h"
-#include "client/address.h"
-#include "event/json_writer.h"
-#include "event/time/time_expression.h"
+#include "data/event/json_writer.h"
+#include "data/event/time/time_expression.h"
+#include "platform/client/address.h"
 
 namespace lynxdb::cli {
 namespace {

@@ -11,16 +11,16 @@
 #include <thread>
 #include <vector>
 
-#include "auth/token.h"
 #include "cli/build_info.h"
 #include "cli/command.h"
 #include "cli/exit_code.h"
 #include "cli/keys/root_key_output.h"
 #include "cli/server_log.h"
-#include "config/server_config.h"
-#include "config/setting_keys.h"
-#include "instance/instance.h"
+#include "node/instance.h"
+#include "platform/config/server_config.h"
+#include "platform/config/setting_keys.h"
 #include "server/ui/page.h"
+#include "services/auth/token.h"
 
 namespace lynxdb::cli {
 namespace {
@@ -86,17 +86,17 @@ class Signals {
   sigset_t set_{};
 };
 
-instance::Log instance_log(const ServerLog& log) {
-  return [&log](instance::Severity severity, std::string_view text) {
-    log.write(severity == instance::Severity::kError     ? LogLevel::kError
-              : severity == instance::Severity::kWarning ? LogLevel::kWarn
-                                                         : LogLevel::kInfo,
+node::Log instance_log(const ServerLog& log) {
+  return [&log](node::Severity severity, std::string_view text) {
+    log.write(severity == node::Severity::kError     ? LogLevel::kError
+              : severity == node::Severity::kWarning ? LogLevel::kWarn
+                                                     : LogLevel::kInfo,
               text);
   };
 }
 
 void announce(const Session& session, const config::Settings& settings,
-              const config::ServerConfig& config, const instance::Instance& instance) {
+              const config::ServerConfig& config, const node::Instance& instance) {
   const Console& console = session.console;
   console.note(settings.config_path().empty() ? "config: none, defaults apply\n"
                                               : "config: " + settings.config_path() + "\n");
@@ -115,7 +115,7 @@ void announce(const Session& session, const config::Settings& settings,
 class Running {
  public:
   Running(const Session& session, config::Settings settings, ServerLog& log,
-          instance::Instance& instance)
+          node::Instance& instance)
       : session_(session), settings_(std::move(settings)), log_(log), instance_(instance) {}
 
   int until_stopped(const Signals& signals) {
@@ -187,7 +187,7 @@ class Running {
   const Session& session_;
   config::Settings settings_;
   ServerLog& log_;
-  instance::Instance& instance_;
+  node::Instance& instance_;
 };
 
 int run_server_command(const Session& session) {
@@ -221,14 +221,13 @@ int run_server_command(const Session& session) {
         if (token != *initial_key) return tell_root_key(token, *config, log);
         log.write(LogLevel::kInfo, "the root key was created from auth.initial_root_key");
       }};
-  auto instance =
-      instance::Instance::start(*config,
-                                {.version = std::string(build_info().version),
-                                 .accept_log_damage = session.arguments.accept_log_damage,
-                                 .dropped_segments = session.arguments.dropped_segments,
-                                 .root_key = root_key,
-                                 .must_stop = Signals::has_stop},
-                                instance_log(log));
+  auto instance = node::Instance::start(*config,
+                                        {.version = std::string(build_info().version),
+                                         .accept_log_damage = session.arguments.accept_log_damage,
+                                         .dropped_segments = session.arguments.dropped_segments,
+                                         .root_key = root_key,
+                                         .must_stop = Signals::has_stop},
+                                        instance_log(log));
   if (!instance && instance.error().code == ErrorCode::kCancelled) {
     log.write(LogLevel::kInfo, instance.error().message);
     return kExitOk;

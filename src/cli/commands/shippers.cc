@@ -4,13 +4,13 @@
 #include <algorithm>
 #include <cstdlib>
 
-#include "base/clock.h"
 #include "cli/command.h"
 #include "cli/exit_code.h"
 #include "cli/server_call.h"
-#include "event/json_writer.h"
-#include "event/time/timestamp.h"
-#include "output/number_text.h"
+#include "data/event/json_writer.h"
+#include "data/event/time/timestamp.h"
+#include "platform/base/clock.h"
+#include "query/output/number_text.h"
 
 namespace lynxdb::cli {
 namespace {

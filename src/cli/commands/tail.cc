@@ -3,7 +3,6 @@
 #include <thread>
 #include <variant>
 
-#include "base/random_id.h"
 #include "cli/command.h"
 #include "cli/file_words.h"
 #include "cli/json_rows.h"
@@ -13,11 +12,12 @@
 #include "cli/server_call.h"
 #include "cli/server_failure.h"
 #include "cli/server_target.h"
-#include "client/address.h"
-#include "client/event_source.h"
-#include "client/retry.h"
-#include "query/explain.h"
-#include "query/parse_query.h"
+#include "platform/base/random_id.h"
+#include "platform/client/address.h"
+#include "platform/client/event_source.h"
+#include "platform/client/retry.h"
+#include "query/engine/explain.h"
+#include "query/engine/parse_query.h"
 
 namespace lynxdb::cli {
 namespace {

@@ -8,9 +8,9 @@
 #include "cli/query_setup.h"
 #include "cli/server_call.h"
 #include "cli/status/readable.h"
-#include "client/address.h"
-#include "event/json_object.h"
-#include "event/json_writer.h"
+#include "data/event/json_object.h"
+#include "data/event/json_writer.h"
+#include "platform/client/address.h"
 
 namespace lynxdb::cli {
 namespace {

@@ -14,9 +14,9 @@
 #include "cli/exit_code.h"
 #include "cli/server_call.h"
 #include "cli/server_target.h"
-#include "client/address.h"
-#include "event/json_writer.h"
-#include "output/number_text.h"
+#include "data/event/json_writer.h"
+#include "platform/client/address.h"
+#include "query/output/number_text.h"
 
 namespace lynxdb::cli {
 namespace {

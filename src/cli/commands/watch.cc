@@ -9,14 +9,14 @@
 #include <thread>
 #include <utility>
 
-#include "base/mutex.h"
 #include "cli/command.h"
 #include "cli/exit_code.h"
 #include "cli/query_setup.h"
 #include "cli/query_watch.h"
 #include "cli/run_query.h"
 #include "cli/screen.h"
-#include "event/time/time_format.h"
+#include "data/event/time/time_format.h"
+#include "platform/base/mutex.h"
 
 namespace lynxdb::cli {
 namespace {

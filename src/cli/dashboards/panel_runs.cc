@@ -12,11 +12,11 @@
 #include "cli/server_call.h"
 #include "cli/server_failure.h"
 #include "cli/server_target.h"
-#include "client/server_error.h"
-#include "event/json_writer.h"
-#include "query/parse_query.h"
+#include "data/event/json_writer.h"
+#include "platform/client/server_error.h"
+#include "query/engine/parse_query.h"
+#include "query/spl2/traits.h"
 #include "server/query/batch_route.h"
-#include "spl2/traits.h"
 
 namespace lynxdb::cli {
 namespace {

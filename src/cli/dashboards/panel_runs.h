@@ -7,8 +7,8 @@
 
 #include "cli/pipe_input.h"
 #include "cli/session.h"
-#include "dashboards/dashboard.h"
-#include "dashboards/filters.h"
+#include "services/dashboards/dashboard.h"
+#include "services/dashboards/filters.h"
 
 namespace lynxdb::cli {
 

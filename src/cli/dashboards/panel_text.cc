@@ -10,11 +10,11 @@
 #include <vector>
 
 #include "cli/server_call.h"
-#include "event/json_writer.h"
-#include "output/number_text.h"
-#include "output/terminal_text.h"
-#include "output/utf8.h"
-#include "spl2/variables.h"
+#include "data/event/json_writer.h"
+#include "query/output/number_text.h"
+#include "query/output/terminal_text.h"
+#include "query/output/utf8.h"
+#include "query/spl2/variables.h"
 
 namespace lynxdb::cli {
 namespace {

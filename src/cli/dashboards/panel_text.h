@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "cli/session.h"
-#include "dashboards/dashboard.h"
+#include "services/dashboards/dashboard.h"
 
 namespace lynxdb::cli {
 

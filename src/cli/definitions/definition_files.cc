@@ -9,8 +9,8 @@
 #include <system_error>
 #include <utility>
 
-#include "catalog/splunk_conf.h"
 #include "cli/file_words.h"
+#include "services/catalog/splunk_conf.h"
 
 namespace lynxdb::cli {
 namespace {

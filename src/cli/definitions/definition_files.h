@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "catalog/definition.h"
 #include "cli/console.h"
+#include "services/catalog/definition.h"
 
 namespace lynxdb::cli {
 

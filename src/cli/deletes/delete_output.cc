@@ -8,11 +8,11 @@
 #include <thread>
 #include <utility>
 
-#include "base/clock.h"
 #include "cli/exit_code.h"
 #include "cli/result_output.h"
 #include "cli/status/readable.h"
-#include "event/json_object.h"
+#include "data/event/json_object.h"
+#include "platform/base/clock.h"
 
 namespace lynxdb::cli {
 namespace {

@@ -9,20 +9,20 @@
 #include "cli/command.h"
 #include "cli/exit_code.h"
 #include "cli/server_call.h"
-#include "erasure/text_finder.h"
-#include "event/json_writer.h"
+#include "data/event/json_writer.h"
+#include "services/deletes/text_finder.h"
 
 namespace lynxdb::cli {
 namespace {
 
 Result<> find_text_at(const Session& session, const std::string& location,
-                      const erasure::OnFile& report) {
+                      const deletes::OnFile& report) {
   constexpr std::string_view kBucket = "s3://";
   const std::string& text = *session.arguments.find_text;
   if (!location.starts_with(kBucket))
-    return erasure::find_text_in_path(io::posix(), location, text, report);
+    return deletes::find_text_in_path(io::posix(), location, text, report);
   const auto objects = TRY(open_bucket(session, location.substr(kBucket.size())));
-  return erasure::find_text_in_objects(*objects, text, report);
+  return deletes::find_text_in_objects(*objects, text, report);
 }
 
 }  // namespace
@@ -34,7 +34,7 @@ int find_stored_text(const Session& session) {
   std::vector<std::string> rows;
   std::uint64_t searched = 0;
   std::uint64_t undecoded = 0;
-  const auto report = [&](const erasure::FileFinding& file) {
+  const auto report = [&](const deletes::FileFinding& file) {
     ++searched;
     if (!file.undecoded.empty()) {
       ++undecoded;

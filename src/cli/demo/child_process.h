@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "base/result.h"
+#include "platform/base/result.h"
 
 namespace lynxdb::cli {
 

@@ -1,8 +1,8 @@
 // Alert rules that the demo's logs set off within seconds.
 #pragma once
 
-#include "base/result.h"
-#include "client/http_client.h"
+#include "platform/base/result.h"
+#include "platform/client/http_client.h"
 
 namespace lynxdb::cli {
 

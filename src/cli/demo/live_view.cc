@@ -6,7 +6,7 @@
 #include <algorithm>
 
 #include "cli/demo/question.h"
-#include "output/number_text.h"
+#include "query/output/number_text.h"
 
 namespace lynxdb::cli {
 namespace {

@@ -11,10 +11,10 @@
 #include <utility>
 #include <vector>
 
-#include "base/mutex.h"
 #include "cli/demo/picture.h"
 #include "cli/demo/sender.h"
-#include "client/http_client.h"
+#include "platform/base/mutex.h"
+#include "platform/client/http_client.h"
 
 namespace lynxdb::cli {
 

@@ -11,10 +11,10 @@
 #include <thread>
 #include <vector>
 
-#include "base/mutex.h"
-#include "base/result.h"
 #include "cli/demo/child_process.h"
 #include "cli/demo/servers.h"
+#include "platform/base/mutex.h"
+#include "platform/base/result.h"
 
 namespace lynxdb::cli {
 

@@ -5,8 +5,8 @@
 
 #include <algorithm>
 
-#include "output/number_text.h"
-#include "output/utf8.h"
+#include "query/output/number_text.h"
+#include "query/output/utf8.h"
 
 namespace lynxdb::cli {
 namespace {

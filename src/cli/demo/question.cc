@@ -6,8 +6,8 @@
 #include <charconv>
 
 #include "cli/demo/logs.h"
-#include "client/server_error.h"
-#include "event/value.h"
+#include "data/event/value.h"
+#include "platform/client/server_error.h"
 
 namespace lynxdb::cli {
 

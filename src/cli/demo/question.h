@@ -5,9 +5,9 @@
 #include <cstdint>
 #include <string>
 
-#include "base/result.h"
 #include "cli/demo/picture.h"
-#include "client/http_client.h"
+#include "platform/base/result.h"
+#include "platform/client/http_client.h"
 
 namespace lynxdb::cli {
 

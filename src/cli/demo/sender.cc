@@ -5,7 +5,7 @@
 #include <random>
 #include <utility>
 
-#include "base/clock.h"
+#include "platform/base/clock.h"
 
 namespace lynxdb::cli {
 namespace {

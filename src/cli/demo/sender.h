@@ -6,11 +6,11 @@
 #include <cstdint>
 #include <functional>
 
-#include "base/mutex.h"
-#include "base/result.h"
 #include "cli/batch_sender.h"
 #include "cli/demo/logs.h"
-#include "client/http_client.h"
+#include "platform/base/mutex.h"
+#include "platform/base/result.h"
+#include "platform/client/http_client.h"
 
 namespace lynxdb::cli {
 

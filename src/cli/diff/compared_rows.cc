@@ -12,9 +12,9 @@
 #include <utility>
 #include <variant>
 
-#include "event/event_batch.h"
-#include "event/time/time_expression.h"
-#include "event/value.h"
+#include "data/event/event_batch.h"
+#include "data/event/time/time_expression.h"
+#include "data/event/value.h"
 
 namespace lynxdb::cli {
 namespace {

@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
-#include "base/result.h"
 #include "cli/local_times.h"
-#include "spl2/ast.h"
+#include "platform/base/result.h"
+#include "query/spl2/ast.h"
 
 namespace lynxdb::cli {
 

@@ -6,7 +6,7 @@
 
 #include <variant>
 
-#include "spl2/parser.h"
+#include "query/spl2/parser.h"
 
 namespace lynxdb::cli {
 namespace {

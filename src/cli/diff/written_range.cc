@@ -4,10 +4,10 @@
 #include <limits>
 #include <optional>
 
-#include "event/event_batch.h"
-#include "event/time/time_expression.h"
-#include "query/plan/rewrite.h"
-#include "spl2/expansion.h"
+#include "data/event/event_batch.h"
+#include "data/event/time/time_expression.h"
+#include "query/engine/plan/rewrite.h"
+#include "query/spl2/expansion.h"
 
 namespace lynxdb::cli {
 namespace {

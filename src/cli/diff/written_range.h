@@ -5,7 +5,7 @@
 #include <string>
 
 #include "cli/time_range.h"
-#include "spl2/ast.h"
+#include "query/spl2/ast.h"
 
 namespace lynxdb::cli {
 

@@ -7,10 +7,10 @@
 #include <tuple>
 #include <utility>
 
-#include "client/retry.h"
-#include "client/server_error.h"
-#include "event/parse/event_starts.h"
-#include "output/number_text.h"
+#include "data/event/parse/event_starts.h"
+#include "platform/client/retry.h"
+#include "platform/client/server_error.h"
+#include "query/output/number_text.h"
 
 namespace lynxdb::cli {
 namespace {

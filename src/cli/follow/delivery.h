@@ -8,8 +8,8 @@
 #include <string>
 
 #include "cli/batch_sender.h"
-#include "client/http_client.h"
-#include "follow/state.h"
+#include "ingest/follow/state.h"
+#include "platform/client/http_client.h"
 
 namespace lynxdb::cli {
 

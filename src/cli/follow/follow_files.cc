@@ -12,8 +12,6 @@
 #include <thread>
 #include <utility>
 
-#include "base/index_name.h"
-#include "base/random_id.h"
 #include "cli/exit_code.h"
 #include "cli/follow/delivery.h"
 #include "cli/query_watch.h"
@@ -21,12 +19,14 @@
 #include "cli/server_failure.h"
 #include "cli/server_log.h"
 #include "cli/server_target.h"
-#include "client/retry.h"
-#include "files/shaped_stream.h"
-#include "follow/follower.h"
-#include "io/directory_lock.h"
-#include "output/number_text.h"
-#include "output/terminal_text.h"
+#include "ingest/follow/follower.h"
+#include "platform/base/index_name.h"
+#include "platform/base/random_id.h"
+#include "platform/client/retry.h"
+#include "platform/io/directory_lock.h"
+#include "query/files/shaped_stream.h"
+#include "query/output/number_text.h"
+#include "query/output/terminal_text.h"
 
 namespace lynxdb::cli {
 namespace {

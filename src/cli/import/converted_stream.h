@@ -6,7 +6,7 @@
 #include <string_view>
 #include <utility>
 
-#include "files/byte_stream.h"
+#include "query/files/byte_stream.h"
 
 namespace lynxdb::cli {
 

@@ -5,7 +5,7 @@
 #include <array>
 #include <optional>
 
-#include "event/value.h"
+#include "data/event/value.h"
 
 namespace lynxdb::cli {
 namespace {

@@ -5,12 +5,12 @@
 #include <utility>
 #include <variant>
 
-#include "output/writer.h"
-#include "query/plan/rewrite.h"
-#include "query/run/command_compiler.h"
-#include "spl2/ascii_case.h"
-#include "spl2/command_table.h"
-#include "spl2/parser.h"
+#include "query/engine/plan/rewrite.h"
+#include "query/engine/run/command_compiler.h"
+#include "query/output/writer.h"
+#include "query/spl2/ascii_case.h"
+#include "query/spl2/command_table.h"
+#include "query/spl2/parser.h"
 
 namespace lynxdb::cli {
 namespace {

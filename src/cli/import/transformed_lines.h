@@ -10,10 +10,10 @@
 
 #include "cli/import/converted_stream.h"
 #include "cli/session.h"
-#include "event/parse/event_parser.h"
-#include "execution/operator.h"
-#include "execution/spill.h"
-#include "query/run/missing_fields.h"
+#include "data/event/parse/event_parser.h"
+#include "query/engine/run/missing_fields.h"
+#include "query/execution/operator.h"
+#include "query/execution/spill.h"
 
 namespace lynxdb::cli {
 

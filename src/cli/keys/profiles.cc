@@ -2,13 +2,13 @@
 
 #include <algorithm>
 
-#include "base/index_name.h"
 #include "cli/keys/saved_logins.h"
 #include "cli/server_call.h"
 #include "cli/server_failure.h"
 #include "cli/user_files.h"
-#include "client/address.h"
-#include "event/json_writer.h"
+#include "data/event/json_writer.h"
+#include "platform/base/index_name.h"
+#include "platform/client/address.h"
 
 namespace lynxdb::cli {
 namespace {

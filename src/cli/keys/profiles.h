@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "base/result.h"
 #include "cli/session.h"
+#include "platform/base/result.h"
 
 namespace lynxdb::cli {
 

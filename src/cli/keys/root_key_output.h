@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "cli/server_log.h"
-#include "config/server_config.h"
+#include "platform/config/server_config.h"
 
 namespace lynxdb::cli {
 

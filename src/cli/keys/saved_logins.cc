@@ -6,7 +6,7 @@
 
 #include "cli/server_call.h"
 #include "cli/user_files.h"
-#include "event/json_writer.h"
+#include "data/event/json_writer.h"
 
 namespace lynxdb::cli {
 namespace {

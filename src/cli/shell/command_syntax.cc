@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <vector>
 
-#include "spl2/ascii_case.h"
-#include "spl2/command_table.h"
+#include "query/spl2/ascii_case.h"
+#include "query/spl2/command_table.h"
 
 namespace lynxdb::cli {
 

@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "spl2/parser.h"
+#include "query/spl2/parser.h"
 
 namespace lynxdb::cli {
 namespace {

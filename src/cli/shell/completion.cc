@@ -4,8 +4,8 @@
 #include <array>
 #include <cctype>
 
-#include "spl2/command_table.h"
-#include "spl2/parser.h"
+#include "query/spl2/command_table.h"
+#include "query/spl2/parser.h"
 
 namespace lynxdb::cli {
 namespace {

@@ -11,7 +11,7 @@
 #include "cli/remote_range.h"
 #include "cli/run_query.h"
 #include "cli/server_call.h"
-#include "client/address.h"
+#include "platform/client/address.h"
 
 namespace lynxdb::cli {
 namespace {

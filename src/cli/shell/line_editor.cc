@@ -13,8 +13,8 @@
 #include <cstdio>
 #include <utility>
 
-#include "base/check.h"
-#include "output/utf8.h"
+#include "platform/base/check.h"
+#include "query/output/utf8.h"
 
 namespace lynxdb::cli {
 namespace {

@@ -4,7 +4,7 @@
 #include <array>
 #include <string_view>
 
-#include "output/utf8.h"
+#include "query/output/utf8.h"
 
 namespace lynxdb::cli::status {
 namespace {

@@ -7,7 +7,6 @@
 #include <utility>
 #include <vector>
 
-#include "base/clock.h"
 #include "cli/exit_code.h"
 #include "cli/result_output.h"
 #include "cli/server_call.h"
@@ -15,6 +14,7 @@
 #include "cli/status/node_table.h"
 #include "cli/status/readable.h"
 #include "cli/terminal.h"
+#include "platform/base/clock.h"
 
 namespace lynxdb::cli {
 namespace status {

@@ -9,9 +9,9 @@
 #include <ctime>
 
 #include "cli/server_call.h"
-#include "output/number_text.h"
-#include "output/terminal_text.h"
-#include "output/utf8.h"
+#include "query/output/number_text.h"
+#include "query/output/terminal_text.h"
+#include "query/output/utf8.h"
 
 namespace lynxdb::cli::status {
 namespace {

@@ -13,10 +13,10 @@
 #include <thread>
 #include <variant>
 
-#include "base/mutex.h"
-#include "base/result.h"
 #include "cluster/raft_disk/raft_disk.h"
-#include "raft/ready.h"
+#include "consensus/raft/ready.h"
+#include "platform/base/mutex.h"
+#include "platform/base/result.h"
 
 namespace lynxdb::cluster {
 

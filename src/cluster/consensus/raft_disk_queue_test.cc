@@ -11,8 +11,8 @@
 #include <utility>
 #include <vector>
 
-#include "io/fault_file.h"
-#include "raft/testing.h"
+#include "consensus/raft/testing.h"
+#include "platform/io/fault_file.h"
 
 namespace lynxdb::cluster {
 namespace {

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/check.h"
-#include "base/random_id.h"
 #include "cluster/boot_time.h"
+#include "platform/base/check.h"
+#include "platform/base/random_id.h"
 
 namespace lynxdb::cluster {
 namespace {

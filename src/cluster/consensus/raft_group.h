@@ -1,5 +1,5 @@
 // One member of the Raft group that keeps the metadata: a thread that owns the consensus core
-// (src/raft) and the state that the committed commands make.
+// (src/consensus/raft) and the state that the committed commands make.
 //
 // The thread takes ticks that are due, then what came in, then does what the core wants done. It
 // never waits for the disk (raft_disk_queue.h), so a stall delays this member's acknowledgements
@@ -21,13 +21,13 @@
 #include <variant>
 #include <vector>
 
-#include "base/mutex.h"
-#include "base/result.h"
 #include "cluster/consensus/raft_disk_queue.h"
 #include "cluster/raft_disk/raft_disk.h"
-#include "metadata/command.h"
-#include "metadata/state.h"
-#include "raft/raft.h"
+#include "consensus/metadata/command.h"
+#include "consensus/metadata/state.h"
+#include "consensus/raft/raft.h"
+#include "platform/base/mutex.h"
+#include "platform/base/result.h"
 
 namespace lynxdb::cluster {
 

@@ -15,9 +15,9 @@
 #include <thread>
 #include <utility>
 
-#include "base/mutex.h"
 #include "cluster/testing.h"
-#include "raft/testing.h"
+#include "consensus/raft/testing.h"
+#include "platform/base/mutex.h"
 
 namespace lynxdb::cluster {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "cluster/membership/waiting.h"
 #include "cluster/rpc/channel.h"
-#include "io/whole_file.h"
+#include "platform/io/whole_file.h"
 
 namespace lynxdb::cluster {
 namespace {

@@ -7,11 +7,11 @@
 #include <string>
 #include <vector>
 
-#include "base/mutex.h"
-#include "base/result.h"
 #include "cluster/consensus/raft_group.h"
 #include "cluster/etcd/etcd_endpoints.h"
 #include "etcd.grpc.pb.h"
+#include "platform/base/mutex.h"
+#include "platform/base/result.h"
 
 namespace lynxdb::cluster {
 

@@ -10,9 +10,9 @@
 #include <optional>
 #include <string>
 
-#include "base/mutex.h"
 #include "cluster/etcd/etcd_log.h"
 #include "cluster/rpc/peer_links.h"
+#include "platform/base/mutex.h"
 
 namespace lynxdb::cluster {
 

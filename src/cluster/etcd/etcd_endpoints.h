@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "base/result.h"
+#include "platform/base/result.h"
 
 namespace lynxdb::cluster {
 

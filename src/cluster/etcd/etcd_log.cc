@@ -5,9 +5,9 @@
 #include <charconv>
 #include <utility>
 
-#include "base/bytes.h"
-#include "base/hash.h"
 #include "cluster/etcd/etcd_client.h"
+#include "platform/base/bytes.h"
+#include "platform/base/hash.h"
 
 namespace lynxdb::cluster {
 namespace {

@@ -24,9 +24,9 @@
 #include <string_view>
 #include <vector>
 
-#include "base/result.h"
 #include "cluster/consensus/raft_group.h"
-#include "metadata/state.h"
+#include "consensus/metadata/state.h"
+#include "platform/base/result.h"
 
 namespace lynxdb::cluster {
 

@@ -6,11 +6,11 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/random_id.h"
 #include "cluster/etcd/etcd_client.h"
 #include "cluster/etcd/etcd_member.h"
 #include "cluster/membership/forming.h"
 #include "cluster/membership/waiting.h"
+#include "platform/base/random_id.h"
 
 namespace lynxdb::cluster {
 namespace {

@@ -17,14 +17,14 @@
 #include <thread>
 #include <vector>
 
-#include "base/mutex.h"
-#include "base/random.h"
-#include "base/random_id.h"
 #include "cluster/etcd/etcd_endpoints.h"
 #include "cluster/etcd/etcd_replica.h"
 #include "cluster/membership/identity.h"
 #include "cluster/membership/metadata_engine.h"
 #include "cluster/rpc/cluster_server.h"
+#include "platform/base/mutex.h"
+#include "platform/base/random.h"
+#include "platform/base/random_id.h"
 
 namespace lynxdb::cluster {
 

@@ -4,9 +4,9 @@
 
 #include <gtest/gtest.h>
 
-#include "base/random.h"
 #include "cluster/etcd/testing.h"
-#include "metadata/testing.h"
+#include "consensus/metadata/testing.h"
+#include "platform/base/random.h"
 
 namespace lynxdb::cluster {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "metadata/command.h"
+#include "consensus/metadata/command.h"
 
 namespace lynxdb::cluster {
 

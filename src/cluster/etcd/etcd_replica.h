@@ -7,9 +7,9 @@
 #include <string_view>
 #include <utility>
 
-#include "base/mutex.h"
 #include "cluster/etcd/etcd_log.h"
-#include "metadata/state.h"
+#include "consensus/metadata/state.h"
+#include "platform/base/mutex.h"
 
 namespace lynxdb::cluster {
 

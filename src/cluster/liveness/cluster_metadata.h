@@ -6,7 +6,7 @@
 
 #include "cluster/consensus/raft_group.h"
 #include "cluster/rpc/messages.h"
-#include "metadata/metadata_store.h"
+#include "consensus/metadata/metadata_store.h"
 
 namespace lynxdb::cluster {
 

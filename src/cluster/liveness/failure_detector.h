@@ -10,8 +10,8 @@
 #include <set>
 #include <vector>
 
-#include "metadata/command.h"
-#include "metadata/state.h"
+#include "consensus/metadata/command.h"
+#include "consensus/metadata/state.h"
 
 namespace lynxdb::cluster {
 

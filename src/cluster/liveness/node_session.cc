@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "cluster/boot_time.h"
-#include "metadata/copies.h"
+#include "consensus/metadata/copies.h"
 
 namespace lynxdb::cluster {
 namespace {

@@ -9,11 +9,11 @@
 #include <optional>
 #include <string>
 
-#include "base/mutex.h"
-#include "base/periodic_thread.h"
 #include "cluster/boot_time.h"
 #include "cluster/liveness/cluster_metadata.h"
-#include "metadata/command.h"
+#include "consensus/metadata/command.h"
+#include "platform/base/mutex.h"
+#include "platform/base/periodic_thread.h"
 
 namespace lynxdb::cluster {
 

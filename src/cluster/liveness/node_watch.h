@@ -8,12 +8,12 @@
 #include <string>
 #include <string_view>
 
-#include "base/mutex.h"
-#include "base/periodic_thread.h"
 #include "cluster/liveness/cluster_metadata.h"
 #include "cluster/liveness/failure_detector.h"
 #include "cluster/liveness/port_probe.h"
 #include "cluster/rpc/peer_links.h"
+#include "platform/base/mutex.h"
+#include "platform/base/periodic_thread.h"
 
 namespace lynxdb::cluster {
 

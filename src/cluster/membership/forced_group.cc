@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "cluster/membership/forming.h"
-#include "metadata/state_delta.h"
+#include "consensus/metadata/state_delta.h"
 
 namespace lynxdb::cluster {
 namespace {

@@ -6,11 +6,11 @@
 #include <optional>
 #include <string>
 
-#include "base/result.h"
 #include "cluster/membership/generation.h"
 #include "cluster/membership/member_files.h"
-#include "io/file.h"
-#include "metadata/state.h"
+#include "consensus/metadata/state.h"
+#include "platform/base/result.h"
+#include "platform/io/file.h"
 
 namespace lynxdb::cluster {
 

@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "cluster/membership/member_testing.h"
-#include "io/fault_file.h"
+#include "platform/io/fault_file.h"
 
 namespace lynxdb::cluster {
 namespace {

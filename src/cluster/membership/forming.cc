@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "base/hash.h"
-#include "base/random_id.h"
+#include "platform/base/hash.h"
+#include "platform/base/random_id.h"
 
 namespace lynxdb::cluster {
 namespace {

@@ -13,9 +13,9 @@
 #include <string>
 #include <vector>
 
-#include "base/result.h"
 #include "cluster/rpc/messages.h"
-#include "raft/configuration.h"
+#include "consensus/raft/configuration.h"
+#include "platform/base/result.h"
 
 namespace lynxdb::cluster {
 

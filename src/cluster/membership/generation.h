@@ -7,7 +7,7 @@
 
 #include <cstdint>
 
-#include "raft/types.h"
+#include "consensus/raft/types.h"
 
 namespace lynxdb::cluster {
 

@@ -2,10 +2,10 @@
 
 #include <utility>
 
-#include "base/bytes.h"
-#include "base/hash.h"
-#include "base/random_id.h"
-#include "io/whole_file.h"
+#include "platform/base/bytes.h"
+#include "platform/base/hash.h"
+#include "platform/base/random_id.h"
+#include "platform/io/whole_file.h"
 
 namespace lynxdb::cluster {
 namespace {

@@ -7,10 +7,10 @@
 #include <cstdint>
 #include <string>
 
-#include "base/log.h"
-#include "base/result.h"
-#include "io/file.h"
-#include "raft/types.h"
+#include "consensus/raft/types.h"
+#include "platform/base/log.h"
+#include "platform/base/result.h"
+#include "platform/io/file.h"
 
 namespace lynxdb::cluster {
 

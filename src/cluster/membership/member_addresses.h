@@ -6,8 +6,8 @@
 #include <map>
 #include <string>
 
-#include "base/mutex.h"
 #include "cluster/rpc/peer_links.h"
+#include "platform/base/mutex.h"
 
 namespace lynxdb::cluster {
 

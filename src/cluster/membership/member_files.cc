@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "cluster/membership/forming.h"
-#include "metadata/command.h"
-#include "raft/raft.h"
+#include "consensus/metadata/command.h"
+#include "consensus/raft/raft.h"
 
 namespace lynxdb::cluster {
 namespace {

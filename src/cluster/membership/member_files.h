@@ -5,12 +5,12 @@
 #include <functional>
 #include <string>
 
-#include "base/log.h"
-#include "base/result.h"
 #include "cluster/membership/identity.h"
 #include "cluster/raft_disk/raft_disk.h"
-#include "io/file.h"
-#include "metadata/state.h"
+#include "consensus/metadata/state.h"
+#include "platform/base/log.h"
+#include "platform/base/result.h"
+#include "platform/io/file.h"
 
 namespace lynxdb::cluster {
 

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "cluster/membership/member_files.h"
-#include "metadata/testing.h"
-#include "raft/testing.h"
+#include "consensus/metadata/testing.h"
+#include "consensus/raft/testing.h"
 
 namespace lynxdb::cluster::testing {
 

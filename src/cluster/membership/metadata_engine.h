@@ -10,11 +10,11 @@
 #include <string_view>
 #include <vector>
 
-#include "base/log.h"
 #include "cluster/liveness/cluster_metadata.h"
 #include "cluster/rpc/data_handlers.h"
 #include "cluster/rpc/peer_links.h"
-#include "metadata/command.h"
+#include "consensus/metadata/command.h"
+#include "platform/base/log.h"
 
 namespace lynxdb::cluster {
 

@@ -6,8 +6,8 @@
 #include <span>
 #include <string>
 
-#include "base/result.h"
 #include "cluster/rpc/messages.h"
+#include "platform/base/result.h"
 
 namespace lynxdb::cluster {
 

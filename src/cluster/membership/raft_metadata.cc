@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/random_id.h"
 #include "cluster/membership/waiting.h"
+#include "platform/base/random_id.h"
 
 namespace lynxdb::cluster {
 namespace {

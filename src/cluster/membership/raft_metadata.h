@@ -18,8 +18,6 @@
 #include <thread>
 #include <vector>
 
-#include "base/mutex.h"
-#include "base/periodic_thread.h"
 #include "cluster/consensus/raft_group.h"
 #include "cluster/membership/forming.h"
 #include "cluster/membership/generation.h"
@@ -28,6 +26,8 @@
 #include "cluster/membership/member_files.h"
 #include "cluster/membership/metadata_engine.h"
 #include "cluster/rpc/cluster_server.h"
+#include "platform/base/mutex.h"
+#include "platform/base/periodic_thread.h"
 
 namespace lynxdb::cluster {
 

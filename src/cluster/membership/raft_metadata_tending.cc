@@ -5,10 +5,10 @@
 #include <set>
 #include <utility>
 
-#include "base/random_id.h"
 #include "cluster/membership/raft_metadata.h"
 #include "cluster/membership/voters.h"
 #include "cluster/membership/waiting.h"
+#include "platform/base/random_id.h"
 
 namespace lynxdb::cluster {
 namespace {

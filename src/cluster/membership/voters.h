@@ -7,8 +7,8 @@
 
 #include <optional>
 
-#include "metadata/state.h"
-#include "raft/configuration.h"
+#include "consensus/metadata/state.h"
+#include "consensus/raft/configuration.h"
 
 namespace lynxdb::cluster {
 

@@ -23,7 +23,7 @@
 #include <set>
 #include <vector>
 
-#include "metadata/command.h"
+#include "consensus/metadata/command.h"
 
 namespace lynxdb::cluster {
 

@@ -8,10 +8,10 @@
 #include <set>
 #include <string_view>
 
-#include "base/mutex.h"
-#include "base/periodic_thread.h"
 #include "cluster/liveness/cluster_metadata.h"
 #include "cluster/placement/placement.h"
+#include "platform/base/mutex.h"
+#include "platform/base/periodic_thread.h"
 
 namespace lynxdb::cluster {
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "metadata/command.h"
+#include "consensus/metadata/command.h"
 
 namespace lynxdb::cluster::testing {
 

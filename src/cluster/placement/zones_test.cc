@@ -4,9 +4,9 @@
 
 #include <random>
 
-#include "base/sanitized_testing.h"
 #include "cluster/placement/placement.h"
 #include "cluster/placement/testing.h"
+#include "platform/base/sanitized_testing.h"
 
 namespace lynxdb::cluster {
 namespace {

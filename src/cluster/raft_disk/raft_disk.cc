@@ -9,10 +9,10 @@
 #include <utility>
 #include <vector>
 
-#include "base/bytes.h"
 #include "cluster/raft_disk/snapshot_file.h"
-#include "io/whole_file.h"
-#include "raft/entry_codec.h"
+#include "consensus/raft/entry_codec.h"
+#include "platform/base/bytes.h"
+#include "platform/io/whole_file.h"
 
 namespace lynxdb::cluster {
 namespace {

@@ -13,11 +13,11 @@
 #include <optional>
 #include <string>
 
-#include "base/result.h"
-#include "io/file.h"
-#include "io/record_log.h"
-#include "raft/raft.h"
-#include "raft/ready.h"
+#include "consensus/raft/raft.h"
+#include "consensus/raft/ready.h"
+#include "platform/base/result.h"
+#include "platform/io/file.h"
+#include "platform/io/record_log.h"
 
 namespace lynxdb::cluster {
 

@@ -6,8 +6,8 @@
 
 #include <random>
 
-#include "io/fault_file.h"
-#include "raft/testing.h"
+#include "consensus/raft/testing.h"
+#include "platform/io/fault_file.h"
 
 namespace lynxdb::cluster {
 namespace {

@@ -9,9 +9,9 @@
 #include <string>
 #include <string_view>
 
-#include "base/result.h"
-#include "io/file.h"
-#include "raft/snapshot_meta.h"
+#include "consensus/raft/snapshot_meta.h"
+#include "platform/base/result.h"
+#include "platform/io/file.h"
 
 namespace lynxdb::cluster {
 

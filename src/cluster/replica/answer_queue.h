@@ -5,16 +5,16 @@
 #include <deque>
 #include <optional>
 
-#include "replication/ready.h"
-#include "storage/wal/log_index.h"
+#include "consensus/replication/ready.h"
+#include "storage/store/wal/log_index.h"
 
 namespace lynxdb::cluster {
 
 // Two kinds take turns, so that neither waits for all of the other. Those whose records are in
 // memory come first in, first out: nothing is committed before followers that keep up have it.
 // Those that are read from disk come by their place there: nodes that were away ask for many
-// partitions, which then go on side by side and are read together (storage/wal/log_reader.h). Not
-// thread-safe.
+// partitions, which then go on side by side and are read together (storage/store/wal/log_reader.h).
+// Not thread-safe.
 class AnswerQueue {
  public:
   using Position = std::optional<storage::LogPosition>;  // Nothing: in memory.

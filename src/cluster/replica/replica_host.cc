@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "cluster/boot_time.h"
-#include "storage/write_scope.h"
+#include "storage/store/write_scope.h"
 
 namespace lynxdb::cluster {
 namespace {

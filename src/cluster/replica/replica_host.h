@@ -1,5 +1,6 @@
-// The copies of partitions on this node, alive: owns the replication core (src/replication), feeds
-// it the clock, the metadata, messages and reports of the log, and carries out what it decides.
+// The copies of partitions on this node, alive: owns the replication core
+// (src/consensus/replication), feeds it the clock, the metadata, messages and reports of the log,
+// and carries out what it decides.
 //
 //   clock thread      ticks, and metadata as it comes
 //   answering thread  reads records for followers, unless they are few and in memory
@@ -16,13 +17,13 @@
 #include <thread>
 #include <vector>
 
-#include "base/mutex.h"
 #include "cluster/liveness/cluster_metadata.h"
 #include "cluster/replica/answer_queue.h"
 #include "cluster/rpc/data_calls.h"
-#include "replication/proposal_queue.h"
-#include "replication/replication.h"
-#include "storage/replicated_log.h"
+#include "consensus/replication/proposal_queue.h"
+#include "consensus/replication/replication.h"
+#include "platform/base/mutex.h"
+#include "storage/store/replicated_log.h"
 
 namespace lynxdb::cluster {
 

@@ -7,12 +7,12 @@
 #include <span>
 #include <vector>
 
-#include "base/thread_pool.h"
 #include "cluster/liveness/cluster_metadata.h"
 #include "cluster/route/hold_keeper.h"
 #include "cluster/rpc/data_calls.h"
 #include "cluster/rpc/data_handlers.h"
-#include "event/read_stats.h"
+#include "data/event/read_stats.h"
+#include "platform/base/thread_pool.h"
 
 namespace lynxdb::cluster {
 

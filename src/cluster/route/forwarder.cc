@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/random_id.h"
 #include "cluster/route/local_appends.h"
+#include "platform/base/random_id.h"
 
 namespace lynxdb::cluster {
 namespace {

@@ -13,8 +13,8 @@
 #include <string>
 #include <vector>
 
-#include "base/mutex.h"
 #include "cluster/rpc/data_calls.h"
+#include "platform/base/mutex.h"
 
 namespace lynxdb::cluster {
 

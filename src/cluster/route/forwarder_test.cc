@@ -8,7 +8,7 @@
 
 #include "cluster/route/testing.h"
 #include "cluster/scripted_metadata.h"
-#include "storage/testing.h"
+#include "storage/store/testing.h"
 
 namespace lynxdb::cluster {
 namespace {

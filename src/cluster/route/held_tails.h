@@ -7,8 +7,8 @@
 #include <optional>
 #include <vector>
 
-#include "base/mutex.h"
-#include "storage/read_view.h"
+#include "platform/base/mutex.h"
+#include "storage/store/read_view.h"
 
 namespace lynxdb::cluster {
 

@@ -10,9 +10,9 @@
 #include <set>
 #include <utility>
 
-#include "base/mutex.h"
-#include "base/periodic_thread.h"
-#include "metadata/node.h"
+#include "consensus/metadata/node.h"
+#include "platform/base/mutex.h"
+#include "platform/base/periodic_thread.h"
 
 namespace lynxdb::cluster {
 

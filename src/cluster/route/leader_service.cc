@@ -4,10 +4,10 @@
 #include <set>
 #include <utility>
 
-#include "base/mutex.h"
-#include "metadata/deletes.h"
-#include "storage/memtable.h"
-#include "storage/write_scope.h"
+#include "consensus/metadata/deletes.h"
+#include "platform/base/mutex.h"
+#include "storage/store/memtable.h"
+#include "storage/store/write_scope.h"
 
 namespace lynxdb::cluster {
 namespace {

@@ -6,11 +6,11 @@
 #include <shared_mutex>
 #include <string>
 
-#include "base/mutex.h"
 #include "cluster/replica/replica_host.h"
 #include "cluster/route/held_tails.h"
 #include "cluster/rpc/data_handlers.h"
-#include "storage/store.h"
+#include "platform/base/mutex.h"
+#include "storage/store/store.h"
 
 namespace lynxdb::cluster {
 

@@ -4,9 +4,9 @@
 #include <limits>
 #include <utility>
 
-#include "base/machine_limits.h"
-#include "base/pending_writes.h"
-#include "storage/write_scope.h"
+#include "platform/base/machine_limits.h"
+#include "platform/base/pending_writes.h"
+#include "storage/store/write_scope.h"
 
 namespace lynxdb::cluster {
 namespace {

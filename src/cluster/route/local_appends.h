@@ -13,9 +13,9 @@
 #include <utility>
 #include <vector>
 
-#include "base/mutex.h"
-#include "base/thread_pool.h"
 #include "cluster/rpc/data_handlers.h"
+#include "platform/base/mutex.h"
+#include "platform/base/thread_pool.h"
 
 namespace lynxdb::cluster {
 

@@ -7,7 +7,7 @@
 #include <future>
 #include <optional>
 
-#include "storage/testing.h"
+#include "storage/store/testing.h"
 
 namespace lynxdb::cluster {
 namespace {

@@ -5,7 +5,7 @@
 #include <limits>
 #include <utility>
 
-#include "storage/write_scope.h"
+#include "storage/store/write_scope.h"
 
 namespace lynxdb::cluster {
 namespace {

@@ -19,12 +19,12 @@
 #include <thread>
 #include <vector>
 
-#include "base/mutex.h"
-#include "base/thread_pool.h"
 #include "cluster/liveness/cluster_metadata.h"
 #include "cluster/route/forwarder.h"
 #include "cluster/route/local_appends.h"
 #include "cluster/rpc/data_calls.h"
+#include "platform/base/mutex.h"
+#include "platform/base/thread_pool.h"
 
 namespace lynxdb::cluster {
 

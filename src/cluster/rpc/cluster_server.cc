@@ -9,7 +9,7 @@
 #include "cluster/rpc/convert.h"
 #include "cluster/rpc/convert_data.h"
 #include "cluster/rpc/server_credentials.h"
-#include "raft/message_codec.h"
+#include "consensus/raft/message_codec.h"
 
 namespace lynxdb::cluster {
 namespace {

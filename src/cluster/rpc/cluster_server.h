@@ -4,13 +4,13 @@
 #include <memory>
 #include <string>
 
-#include "base/result.h"
 #include "cluster/consensus/raft_group.h"
 #include "cluster/rpc/cluster_tls.h"
 #include "cluster/rpc/data_handlers.h"
 #include "cluster/rpc/messages.h"
-#include "metadata/ids.h"
-#include "raft/message.h"
+#include "consensus/metadata/ids.h"
+#include "consensus/raft/message.h"
+#include "platform/base/result.h"
 
 namespace lynxdb::cluster {
 

@@ -14,7 +14,7 @@
 #include <string_view>
 #include <utility>
 
-#include "io/whole_file.h"
+#include "platform/io/whole_file.h"
 
 namespace lynxdb::cluster {
 namespace {

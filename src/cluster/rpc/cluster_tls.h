@@ -5,8 +5,8 @@
 #include <memory>
 #include <string>
 
-#include "base/mutex.h"
-#include "base/result.h"
+#include "platform/base/mutex.h"
+#include "platform/base/result.h"
 
 using X509 = struct x509_st;  // NOLINT(readability-identifier-naming): OpenSSL's.
 

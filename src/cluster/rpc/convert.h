@@ -4,10 +4,10 @@
 #include <algorithm>
 #include <string>
 
-#include "base/mutex.h"  // Before gRPC: Abseil has macros of the same names.
-#include "base/result.h"
 #include "cluster.grpc.pb.h"
 #include "cluster/rpc/messages.h"
+#include "platform/base/mutex.h"  // Before gRPC: Abseil has macros of the same names.
+#include "platform/base/result.h"
 
 namespace lynxdb::cluster {
 

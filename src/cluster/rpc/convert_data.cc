@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "cluster/rpc/convert.h"
-#include "event/batch_codec.h"
+#include "data/event/batch_codec.h"
 
 namespace lynxdb::cluster {
 namespace {

@@ -2,10 +2,10 @@
 // only.
 #pragma once
 
-#include "base/mutex.h"  // Before gRPC: Abseil has macros of the same names.
-#include "base/result.h"
 #include "cluster.grpc.pb.h"
 #include "cluster/rpc/data_handlers.h"
+#include "platform/base/mutex.h"  // Before gRPC: Abseil has macros of the same names.
+#include "platform/base/result.h"
 
 namespace lynxdb::cluster {
 

@@ -6,7 +6,7 @@
 #include "cluster/rpc/convert_data.h"
 #include "cluster/rpc/peer_calls.h"
 #include "cluster/rpc/peer_stream.h"
-#include "storage/write_scope.h"
+#include "storage/store/write_scope.h"
 
 namespace lynxdb::cluster {
 namespace {

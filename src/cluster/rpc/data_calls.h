@@ -7,12 +7,12 @@
 #include <string>
 #include <vector>
 
-#include "base/mutex.h"
-#include "base/result.h"
 #include "cluster/rpc/cluster_tls.h"
 #include "cluster/rpc/data_handlers.h"
 #include "cluster/rpc/share_stream.h"
-#include "metadata/state.h"
+#include "consensus/metadata/state.h"
+#include "platform/base/mutex.h"
+#include "platform/base/result.h"
 
 namespace lynxdb::cluster {
 

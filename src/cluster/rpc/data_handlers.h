@@ -6,11 +6,11 @@
 #include <string>
 #include <vector>
 
-#include "base/result.h"
 #include "cluster/consensus/raft_group.h"
 #include "cluster/rpc/node_report.h"
 #include "cluster/rpc/replica_codec.h"
-#include "storage/store.h"
+#include "platform/base/result.h"
+#include "storage/store/store.h"
 
 namespace lynxdb::cluster {
 
@@ -40,7 +40,8 @@ struct TailHold {
   std::vector<storage::TailBatchPtr> batches;
 };
 
-// A part of a query that runs here for a reader elsewhere (src/gather gives bytes their meaning).
+// A part of a query that runs here for a reader elsewhere (src/query/distributed gives bytes their
+// meaning).
 struct ShareOutput {
   std::function<bool(std::string frame)> send;  // False: nobody wants more.
   std::function<bool()> cancelled;

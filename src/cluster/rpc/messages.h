@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "base/feature_level.h"
-#include "metadata/ids.h"
-#include "raft/types.h"
+#include "consensus/metadata/ids.h"
+#include "consensus/raft/types.h"
+#include "platform/base/feature_level.h"
 
 namespace lynxdb::cluster {
 

@@ -6,11 +6,11 @@
 #include <string>
 #include <vector>
 
-#include "base/feature_level.h"
-#include "base/problems.h"
-#include "metadata/ids.h"
-#include "replication/epoch_history.h"
-#include "storage/trouble.h"
+#include "consensus/metadata/ids.h"
+#include "consensus/replication/epoch_history.h"
+#include "platform/base/feature_level.h"
+#include "platform/base/problems.h"
+#include "storage/store/trouble.h"
 
 namespace lynxdb::cluster {
 

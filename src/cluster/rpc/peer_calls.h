@@ -9,11 +9,11 @@
 #include <utility>
 #include <vector>
 
-#include "base/mutex.h"
-#include "base/result.h"
 #include "cluster.grpc.pb.h"
 #include "cluster/consensus/raft_group.h"
 #include "cluster/rpc/channel.h"
+#include "platform/base/mutex.h"
+#include "platform/base/result.h"
 
 namespace lynxdb::cluster {
 

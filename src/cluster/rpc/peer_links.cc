@@ -7,7 +7,7 @@
 #include "cluster/rpc/convert.h"
 #include "cluster/rpc/peer_calls.h"
 #include "cluster/rpc/peer_stream.h"
-#include "raft/message_codec.h"
+#include "consensus/raft/message_codec.h"
 
 namespace lynxdb::cluster {
 namespace {

@@ -11,13 +11,13 @@
 #include <memory>
 #include <string>
 
-#include "base/mutex.h"
-#include "base/result.h"
 #include "cluster/consensus/raft_group.h"
 #include "cluster/rpc/cluster_tls.h"
 #include "cluster/rpc/messages.h"
-#include "metadata/ids.h"
-#include "raft/message.h"
+#include "consensus/metadata/ids.h"
+#include "consensus/raft/message.h"
+#include "platform/base/mutex.h"
+#include "platform/base/result.h"
 
 namespace lynxdb::cluster {
 

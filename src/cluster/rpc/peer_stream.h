@@ -11,8 +11,8 @@
 #include <thread>
 #include <vector>
 
-#include "base/mutex.h"
 #include "cluster/rpc/cluster_tls.h"
+#include "platform/base/mutex.h"
 
 namespace lynxdb::cluster {
 

@@ -6,9 +6,9 @@
 #include <variant>
 #include <vector>
 
-#include "base/result.h"
-#include "replication/message.h"
-#include "storage/store.h"
+#include "consensus/replication/message.h"
+#include "platform/base/result.h"
+#include "storage/store/store.h"
 
 namespace lynxdb::cluster {
 

@@ -6,7 +6,7 @@
 #include <array>
 #include <utility>
 
-#include "base/mutex.h"
+#include "platform/base/mutex.h"
 
 namespace lynxdb::cluster {
 namespace {

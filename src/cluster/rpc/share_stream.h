@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "base/result.h"
+#include "platform/base/result.h"
 
 namespace lynxdb::cluster {
 

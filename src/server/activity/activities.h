@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "base/periodic_thread.h"
+#include "platform/base/periodic_thread.h"
 #include "server/activity/activity.h"
 #include "server/activity/inquiry.h"
 

@@ -6,12 +6,12 @@
 #include <cmath>
 #include <utility>
 
-#include "auth/caller.h"
-#include "auth/permission.h"
-#include "auth/token.h"
-#include "base/hash.h"
-#include "event/json_writer.h"
+#include "data/event/json_writer.h"
+#include "platform/base/hash.h"
 #include "server/http/front.h"
+#include "services/auth/caller.h"
+#include "services/auth/permission.h"
+#include "services/auth/token.h"
 
 namespace lynxdb::server {
 namespace {

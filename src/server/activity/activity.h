@@ -9,8 +9,8 @@
 #include <string>
 #include <string_view>
 
-#include "base/clock.h"
-#include "base/mutex.h"
+#include "platform/base/clock.h"
+#include "platform/base/mutex.h"
 #include "server/http/errors.h"
 #include "server/query/event_reader.h"
 

@@ -1,6 +1,6 @@
 #include "server/activity/inquiry.h"
 
-#include "base/bytes.h"
+#include "platform/base/bytes.h"
 
 namespace lynxdb::server {
 

@@ -4,8 +4,8 @@
 #include <optional>
 #include <utility>
 
-#include "query/plan/plan.h"
-#include "query/rounds.h"
+#include "query/engine/plan/plan.h"
+#include "query/engine/rounds.h"
 
 namespace lynxdb::server {
 namespace {

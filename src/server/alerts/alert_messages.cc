@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <cctype>
 
-#include "base/hash.h"
-#include "event/value.h"
-#include "notify/normalize.h"
+#include "data/event/value.h"
+#include "platform/base/hash.h"
+#include "services/notify/normalize.h"
 
 namespace lynxdb::server {
 namespace {

@@ -3,8 +3,8 @@
 
 #include <string>
 
-#include "notify/message.h"
 #include "server/alerts/rule_table.h"
+#include "services/notify/message.h"
 
 namespace lynxdb::server {
 

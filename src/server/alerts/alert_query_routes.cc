@@ -4,13 +4,13 @@
 #include <algorithm>
 #include <array>
 
-#include "alerts/test_report.h"
-#include "base/units.h"
-#include "catalog/kinds/alerts.h"
-#include "event/json_object.h"
+#include "data/event/json_object.h"
+#include "platform/base/units.h"
 #include "server/alerts/alert_routes.h"
 #include "server/query/internal_query.h"
 #include "server/routes/routes.h"
+#include "services/alerts/test_report.h"
+#include "services/catalog/kinds/alerts.h"
 
 namespace lynxdb::server {
 namespace {

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "alerts/test_report.h"
-#include "base/units.h"
+#include "platform/base/units.h"
+#include "services/alerts/test_report.h"
 
 namespace lynxdb::server {
 namespace {

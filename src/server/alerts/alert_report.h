@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "event/json_writer.h"
+#include "data/event/json_writer.h"
 #include "server/alerts/evaluator.h"
 #include "server/metrics/metrics_text.h"
 

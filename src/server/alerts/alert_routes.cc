@@ -2,14 +2,14 @@
 
 #include <utility>
 
-#include "alerts/codec.h"
-#include "auth/caller.h"
-#include "catalog/edit.h"
-#include "catalog/kinds/alerts.h"
-#include "catalog/list_items.h"
 #include "server/alerts/alert_report.h"
 #include "server/routes/routes.h"
 #include "server/searches/search_shelf.h"
+#include "services/alerts/codec.h"
+#include "services/auth/caller.h"
+#include "services/catalog/edit.h"
+#include "services/catalog/kinds/alerts.h"
+#include "services/catalog/list_items.h"
 
 namespace lynxdb::server {
 namespace {

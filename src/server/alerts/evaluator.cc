@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "alerts/test_report.h"
-#include "backup/restore.h"
 #include "server/alerts/alert_report.h"
+#include "services/alerts/test_report.h"
+#include "storage/backup/restore.h"
 
 namespace lynxdb::server {
 namespace {

@@ -11,13 +11,13 @@
 #include <set>
 #include <string>
 
-#include "auth/audit_log.h"
-#include "base/periodic_thread.h"
-#include "metadata/metadata_store.h"
-#include "notify/dispatcher.h"
+#include "consensus/metadata/metadata_store.h"
+#include "platform/base/periodic_thread.h"
 #include "server/alerts/redaction_record.h"
 #include "server/alerts/rule_reader.h"
 #include "server/alerts/rule_table.h"
+#include "services/auth/audit_log.h"
+#include "services/notify/dispatcher.h"
 
 namespace lynxdb::server {
 

@@ -2,9 +2,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "alerts/outbox.h"
 #include "server/alerts/alert_messages.h"
 #include "server/alerts/evaluator.h"
+#include "services/alerts/outbox.h"
 
 namespace lynxdb::server {
 namespace {

@@ -4,10 +4,10 @@
 #include <utility>
 #include <vector>
 
-#include "alerts/redact.h"
-#include "metadata/deletes.h"
+#include "consensus/metadata/deletes.h"
 #include "server/alerts/alert_messages.h"
 #include "server/alerts/evaluator.h"
+#include "services/alerts/redact.h"
 
 namespace lynxdb::server {
 namespace {

@@ -2,9 +2,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "alerts/late.h"
-#include "alerts/replay.h"
 #include "server/alerts/evaluator.h"
+#include "services/alerts/late.h"
+#include "services/alerts/replay.h"
 
 namespace lynxdb::server {
 namespace {

@@ -4,8 +4,8 @@
 #include <utility>
 #include <vector>
 
-#include "alerts/codec.h"
-#include "metadata/deletes.h"
+#include "consensus/metadata/deletes.h"
+#include "services/alerts/codec.h"
 
 namespace lynxdb::server {
 namespace {

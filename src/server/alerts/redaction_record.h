@@ -6,7 +6,7 @@
 #include <set>
 #include <string>
 
-#include "metadata/state.h"
+#include "consensus/metadata/state.h"
 
 namespace lynxdb::server {
 

@@ -11,9 +11,9 @@
 #include <string>
 #include <vector>
 
-#include "alerts/queries.h"
-#include "auth/audit_log.h"
 #include "server/query/query_service.h"
+#include "services/alerts/queries.h"
+#include "services/auth/audit_log.h"
 
 namespace lynxdb::server {
 

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "alerts/outbox.h"
-#include "catalog/kinds/alerts.h"
+#include "services/alerts/outbox.h"
+#include "services/catalog/kinds/alerts.h"
 
 namespace lynxdb::server {
 namespace {

@@ -14,10 +14,10 @@
 #include <utility>
 #include <vector>
 
-#include "alerts/evaluate.h"
-#include "alerts/redact.h"
-#include "base/clock.h"
-#include "metadata/records.h"
+#include "consensus/metadata/records.h"
+#include "platform/base/clock.h"
+#include "services/alerts/evaluate.h"
+#include "services/alerts/redact.h"
 
 namespace lynxdb::server {
 

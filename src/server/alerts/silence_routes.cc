@@ -4,16 +4,16 @@
 #include <algorithm>
 #include <array>
 
-#include "alerts/test_report.h"
-#include "auth/caller.h"
-#include "base/random_id.h"
-#include "base/suggest.h"
-#include "base/units.h"
-#include "event/json_object.h"
+#include "data/event/json_object.h"
+#include "platform/base/random_id.h"
+#include "platform/base/suggest.h"
+#include "platform/base/units.h"
 #include "server/alerts/alert_routes.h"
 #include "server/query/internal_query.h"
 #include "server/routes/routes.h"
 #include "server/searches/search_shelf.h"
+#include "services/alerts/test_report.h"
+#include "services/auth/caller.h"
 
 namespace lynxdb::server {
 namespace {

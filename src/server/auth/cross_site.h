@@ -4,7 +4,7 @@
 #include <span>
 #include <string>
 
-#include "base/result.h"
+#include "platform/base/result.h"
 #include "server/http/message.h"
 
 namespace lynxdb::server {

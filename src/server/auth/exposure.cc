@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <string_view>
 
-#include "config/network.h"
+#include "platform/config/network.h"
 
 namespace lynxdb::server {
 namespace {

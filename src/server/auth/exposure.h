@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "config/server_config.h"
+#include "platform/config/server_config.h"
 
 namespace lynxdb::server {
 

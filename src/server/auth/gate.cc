@@ -4,13 +4,13 @@
 #include <memory>
 #include <utility>
 
-#include "auth/caller.h"
-#include "auth/person.h"
-#include "auth/token.h"
-#include "event/json_object.h"
+#include "data/event/json_object.h"
 #include "server/auth/cross_site.h"
 #include "server/auth/exposure.h"
 #include "server/auth/people.h"
+#include "services/auth/caller.h"
+#include "services/auth/person.h"
+#include "services/auth/token.h"
 
 namespace lynxdb::server {
 namespace {

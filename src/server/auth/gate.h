@@ -8,11 +8,11 @@
 #include <string>
 #include <vector>
 
-#include "auth/authority.h"
-#include "base/mutex.h"
-#include "config/server_config.h"
+#include "platform/base/mutex.h"
+#include "platform/config/server_config.h"
 #include "server/http/errors.h"
 #include "server/http/router.h"
+#include "services/auth/authority.h"
 
 namespace lynxdb::server {
 

@@ -4,10 +4,10 @@
 
 #include <set>
 
-#include "auth/token.h"
 #include "server/auth/exposure.h"
 #include "server/http/front.h"
 #include "server/testing/keys_fixture.h"
+#include "services/auth/token.h"
 
 namespace lynxdb::server {
 namespace {

@@ -6,10 +6,10 @@
 #include <array>
 #include <vector>
 
-#include "auth/permission.h"
-#include "event/json_object.h"
-#include "event/json_writer.h"
-#include "event/time/time_expression.h"
+#include "data/event/json_object.h"
+#include "data/event/json_writer.h"
+#include "data/event/time/time_expression.h"
+#include "services/auth/permission.h"
 
 namespace lynxdb::server {
 namespace {

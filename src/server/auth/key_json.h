@@ -5,8 +5,8 @@
 #include <string>
 #include <string_view>
 
-#include "base/result.h"
-#include "metadata/api_key.h"
+#include "consensus/metadata/api_key.h"
+#include "platform/base/result.h"
 
 namespace lynxdb::server {
 

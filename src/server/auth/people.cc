@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "auth/person.h"
-#include "config/values.h"
+#include "platform/config/values.h"
+#include "services/auth/person.h"
 
 namespace lynxdb::server {
 namespace {

@@ -7,15 +7,15 @@
 #include <string>
 #include <vector>
 
-#include "base/clock.h"
-#include "base/log.h"
-#include "base/mutex.h"
-#include "config/group_rule.h"
-#include "config/server_config.h"
-#include "ingest/work_queue.h"
-#include "metadata/api_key.h"
+#include "consensus/metadata/api_key.h"
+#include "ingest/core/work_queue.h"
+#include "platform/base/clock.h"
+#include "platform/base/log.h"
+#include "platform/base/mutex.h"
+#include "platform/config/group_rule.h"
+#include "platform/config/server_config.h"
 #include "server/http/message.h"
-#include "signin/provider.h"
+#include "services/signin/provider.h"
 
 namespace lynxdb::server {
 

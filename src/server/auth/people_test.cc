@@ -1,6 +1,6 @@
 // Only a trusted peer can name a person; sessions end; a provider that is away harms nobody else.
-#include "auth/keyring.h"
 #include "server/testing/keys_fixture.h"
+#include "services/auth/keyring.h"
 
 namespace lynxdb::server {
 namespace {

@@ -6,8 +6,8 @@
 #include <cctype>
 #include <utility>
 
-#include "query/filtered_scan.h"
-#include "query/transforms/field_names.h"
+#include "query/engine/filtered_scan.h"
+#include "query/engine/transforms/field_names.h"
 #include "server/query/internal_query.h"
 
 namespace lynxdb::server {

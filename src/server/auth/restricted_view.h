@@ -4,9 +4,9 @@
 
 #include <memory>
 
-#include "auth/caller.h"
 #include "server/metrics/store_status.h"
 #include "server/query/event_reader.h"
+#include "services/auth/caller.h"
 
 namespace lynxdb::server {
 

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <utility>
 
-#include "auth/caller.h"
-#include "backup/restore.h"
-#include "backup/snapshots.h"
-#include "base/stop_scope.h"
+#include "platform/base/stop_scope.h"
+#include "services/auth/caller.h"
+#include "storage/backup/restore.h"
+#include "storage/backup/snapshots.h"
 
 namespace lynxdb::server {
 namespace {

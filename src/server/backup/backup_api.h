@@ -5,12 +5,12 @@
 #include <atomic>
 #include <optional>
 
-#include "backup/integrity.h"
-#include "base/periodic_thread.h"
-#include "event/json_writer.h"
-#include "ingest/work_queue.h"
+#include "data/event/json_writer.h"
+#include "ingest/core/work_queue.h"
+#include "platform/base/periodic_thread.h"
 #include "server/routes/routes.h"
 #include "server/server.h"
+#include "storage/backup/integrity.h"
 
 namespace lynxdb::server {
 

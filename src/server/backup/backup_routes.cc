@@ -5,12 +5,12 @@
 #include <limits>
 #include <utility>
 
-#include "auth/person.h"
-#include "backup/restore.h"
-#include "backup/snapshots.h"
 #include "server/backup/backup_api.h"
 #include "server/backup/fault_json.h"
 #include "server/query/internal_query.h"
+#include "services/auth/person.h"
+#include "storage/backup/restore.h"
+#include "storage/backup/snapshots.h"
 
 namespace lynxdb::server {
 namespace {

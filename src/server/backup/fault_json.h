@@ -1,8 +1,8 @@
 // How the API and the command line describe a missing or damaged segment.
 #pragma once
 
-#include "backup/integrity.h"
-#include "event/json_writer.h"
+#include "data/event/json_writer.h"
+#include "storage/backup/integrity.h"
 
 namespace lynxdb::server {
 

@@ -5,7 +5,7 @@
 #include <functional>
 #include <memory>
 
-#include "base/result.h"
+#include "platform/base/result.h"
 
 namespace lynxdb::metadata {
 struct State;

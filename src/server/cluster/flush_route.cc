@@ -4,8 +4,8 @@
 
 #include <utility>
 
-#include "base/units.h"
-#include "metadata/state.h"
+#include "consensus/metadata/state.h"
+#include "platform/base/units.h"
 #include "server/routes/routes.h"
 
 namespace lynxdb::server {

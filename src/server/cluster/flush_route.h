@@ -1,7 +1,7 @@
 // POST /api/v1/cluster/flush, which a single server has too.
 #pragma once
 
-#include "ingest/work_queue.h"
+#include "ingest/core/work_queue.h"
 #include "server/cluster/flush.h"
 #include "server/http/router.h"
 

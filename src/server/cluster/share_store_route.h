@@ -3,8 +3,8 @@
 
 #include <functional>
 
-#include "base/result.h"
-#include "ingest/work_queue.h"
+#include "ingest/core/work_queue.h"
+#include "platform/base/result.h"
 #include "server/http/router.h"
 
 namespace lynxdb::server {

@@ -6,13 +6,13 @@
 #include <charconv>
 #include <utility>
 
-#include "catalog/kinds/dashboard.h"
-#include "dashboards/builtins.h"
-#include "dashboards/filters.h"
-#include "event/json_writer.h"
-#include "event/time/civil.h"
+#include "data/event/json_writer.h"
+#include "data/event/time/civil.h"
 #include "server/query/internal_query.h"
 #include "server/searches/search_shelf.h"
+#include "services/catalog/kinds/dashboard.h"
+#include "services/dashboards/builtins.h"
+#include "services/dashboards/filters.h"
 
 namespace lynxdb::server {
 namespace {

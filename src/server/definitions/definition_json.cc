@@ -1,7 +1,7 @@
 #include "server/definitions/definition_json.h"
 
-#include "event/json_object.h"
-#include "event/json_writer.h"
+#include "data/event/json_object.h"
+#include "data/event/json_writer.h"
 
 namespace lynxdb::server {
 

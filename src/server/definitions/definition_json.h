@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "catalog/edit.h"
+#include "services/catalog/edit.h"
 
 namespace lynxdb::server {
 

@@ -5,13 +5,13 @@
 #include <algorithm>
 #include <utility>
 
-#include "auth/caller.h"
-#include "config/server_config.h"
+#include "platform/config/server_config.h"
 #include "server/definitions/definition_json.h"
 #include "server/query/internal_query.h"
 #include "server/routes/list_response.h"
 #include "server/routes/routes.h"
 #include "server/searches/search_shelf.h"
+#include "services/auth/caller.h"
 
 namespace lynxdb::server {
 namespace {

@@ -6,12 +6,12 @@
 #include <memory>
 #include <optional>
 
-#include "base/clock.h"
-#include "base/log.h"
-#include "base/mutex.h"
-#include "catalog/edit.h"
-#include "ingest/work_queue.h"
+#include "ingest/core/work_queue.h"
+#include "platform/base/clock.h"
+#include "platform/base/log.h"
+#include "platform/base/mutex.h"
 #include "server/http/router.h"
+#include "services/catalog/edit.h"
 
 namespace lynxdb::server {
 

@@ -3,12 +3,12 @@
 
 #include <gmock/gmock.h>
 
-#include "auth/caller.h"
-#include "catalog/testing.h"
-#include "config/server_config.h"
-#include "ingest/testing/memory_sink.h"
-#include "io/memory_file.h"
-#include "metadata/local_metadata.h"
+#include "consensus/metadata/local_metadata.h"
+#include "ingest/core/testing/memory_sink.h"
+#include "platform/config/server_config.h"
+#include "platform/io/memory_file.h"
+#include "services/auth/caller.h"
+#include "services/catalog/testing.h"
 
 namespace lynxdb::server {
 namespace {

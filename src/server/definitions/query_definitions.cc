@@ -2,8 +2,8 @@
 
 #include <optional>
 
-#include "catalog/kinds/macros.h"
 #include "server/searches/search_shelf.h"
+#include "services/catalog/kinds/macros.h"
 
 namespace lynxdb::server {
 

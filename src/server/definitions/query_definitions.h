@@ -6,9 +6,9 @@
 #include <memory>
 #include <string>
 
-#include "base/mutex.h"
-#include "metadata/metadata_store.h"
-#include "spl2/parser.h"
+#include "consensus/metadata/metadata_store.h"
+#include "platform/base/mutex.h"
+#include "query/spl2/parser.h"
 
 namespace lynxdb::auth {
 class Caller;

@@ -6,11 +6,9 @@
 #include <chrono>
 #include <utility>
 
-#include "auth/caller.h"
-#include "base/random_id.h"
-#include "erasure/eraser.h"
-#include "event/json_writer.h"
-#include "metadata/safety_records.h"
+#include "consensus/metadata/safety_records.h"
+#include "data/event/json_writer.h"
+#include "platform/base/random_id.h"
 #include "server/alerts/evaluator.h"
 #include "server/auth/gate.h"
 #include "server/deletes/delete_json.h"
@@ -18,6 +16,8 @@
 #include "server/http/errors.h"
 #include "server/http/exchange.h"
 #include "server/routes/list_response.h"
+#include "services/auth/caller.h"
+#include "services/deletes/eraser.h"
 
 namespace lynxdb::server {
 namespace {
@@ -72,7 +72,7 @@ void DeleteApi::start() {
   if (parts_.eraser == nullptr) return;
   if (parts_.problems != nullptr)
     problem_check_ =
-        parts_.problems->add_scoped(std::bind_front(&erasure::Eraser::check, parts_.eraser));
+        parts_.problems->add_scoped(std::bind_front(&deletes::Eraser::check, parts_.eraser));
   parts_.eraser->start({.withdraw_results = [this] { withdraw_results(); },
                         .check_alerts = [this] { return api_.alerts->check_redacted(); },
                         .flush = [this]() -> Result<> {
@@ -161,7 +161,7 @@ Response DeleteApi::create(QueryContext& context, const Request& request) {
 Result<metadata::Delete> DeleteApi::record(metadata::Delete entry) {
   auto flushed = parts_.flush(kDeleteFlushTimeout);
   if (!flushed) return std::move(flushed).error().in("nothing was deleted");
-  entry.filter.ends = erasure::flushed_offsets(**flushed);
+  entry.filter.ends = deletes::flushed_offsets(**flushed);
   if (entry.erase_at_ns == 0)
     entry.erase_at_ns =
         parts_.now().latest_ns() + std::chrono::nanoseconds(metadata::kDeleteUndoTime).count();

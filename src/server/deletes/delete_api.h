@@ -6,10 +6,10 @@
 #include <string>
 #include <vector>
 
-#include "base/mutex.h"
-#include "base/problems.h"
-#include "ingest/work_queue.h"
-#include "metadata/deletes.h"
+#include "consensus/metadata/deletes.h"
+#include "ingest/core/work_queue.h"
+#include "platform/base/mutex.h"
+#include "platform/base/problems.h"
 #include "server/routes/routes.h"
 #include "server/server.h"
 

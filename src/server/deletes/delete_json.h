@@ -4,8 +4,8 @@
 #include <cstdint>
 #include <string>
 
-#include "event/json_writer.h"
-#include "metadata/deletes.h"
+#include "consensus/metadata/deletes.h"
+#include "data/event/json_writer.h"
 
 namespace lynxdb::server {
 

@@ -6,20 +6,20 @@
 #include <memory>
 #include <utility>
 
-#include "alerts/message_template.h"
-#include "auth/audit_log.h"
-#include "base/index_name.h"
-#include "erasure/eraser.h"
-#include "event/json_object.h"
-#include "event/json_writer.h"
-#include "event/time/time_zone.h"
-#include "query/parse_query.h"
-#include "query/plan/delete_filter.h"
-#include "query/run/shard_text.h"
+#include "data/event/json_object.h"
+#include "data/event/json_writer.h"
+#include "data/event/time/time_zone.h"
+#include "platform/base/index_name.h"
+#include "query/engine/parse_query.h"
+#include "query/engine/plan/delete_filter.h"
+#include "query/engine/run/shard_text.h"
 #include "server/deletes/delete_json.h"
 #include "server/query/cut_values.h"
 #include "server/query/query_request.h"
 #include "server/query/query_result.h"
+#include "services/alerts/message_template.h"
+#include "services/auth/audit_log.h"
+#include "services/deletes/eraser.h"
 
 namespace lynxdb::server {
 namespace {
@@ -97,7 +97,7 @@ Result<std::string> count_in_other_indexes(QueryContext& context,
 }
 
 void write_hidden_sample(event::JsonWriter& out, const std::string& index,
-                         const erasure::HiddenMatches::Sample& sample) {
+                         const deletes::HiddenMatches::Sample& sample) {
   out.begin_object().member(event::kTime, event::ValueView::timestamp(sample.time_ns));
   out.member(event::kRaw, alerts::shortened(sample.raw, kDeleteSampleValueBytes));
   out.member(event::kIndex, index).member("_hidden", sample.reason).end_object();
@@ -176,15 +176,15 @@ std::string matches_in_other_indexes(QueryContext& context, const metadata::Dele
 }
 
 Result<std::string> preview_delete(QueryContext& context, const metadata::DeleteFilter& filter,
-                                   const erasure::Eraser& eraser) {
+                                   const deletes::Eraser& eraser) {
   std::string json;
   event::JsonWriter out(json);
   out.begin_object().member("dry_run", true).member("index", filter.index);
   write_delete_filter(out, filter);
   const std::uint64_t visible = TRY(count_delete_matches(context, filter));
-  const erasure::RewriteEstimate estimate =
+  const deletes::RewriteEstimate estimate =
       TRY(eraser.estimate(filter, [&] { return context.cancelled() || context.is_overdue(); }));
-  const erasure::HiddenMatches& hidden = estimate.hidden;
+  const deletes::HiddenMatches& hidden = estimate.hidden;
   out.member("matched_events", visible + hidden.total());
   out.name("hidden_events").begin_object().member("dropped", hidden.dropped);
   out.member("expired", hidden.expired).member("deleted", hidden.deleted).end_object();
@@ -199,7 +199,7 @@ Result<std::string> preview_delete(QueryContext& context, const metadata::Delete
       out.raw(std::string_view(line).substr(0, line.size() - 1));
     }
   }
-  for (const erasure::HiddenMatches::Sample& sample : hidden.samples)
+  for (const deletes::HiddenMatches::Sample& sample : hidden.samples)
     write_hidden_sample(out, filter.index, sample);
   out.end_array().name("hints").begin_array();
   for (const std::string& hint : samples->hints()) out.string(hint);

@@ -6,12 +6,12 @@
 #include <string_view>
 #include <variant>
 
-#include "metadata/deletes.h"
+#include "consensus/metadata/deletes.h"
 #include "server/query/query_service.h"
 
-namespace lynxdb::erasure {
+namespace lynxdb::deletes {
 class Eraser;
-}  // namespace lynxdb::erasure
+}  // namespace lynxdb::deletes
 
 namespace lynxdb::server {
 
@@ -41,6 +41,6 @@ Result<std::uint64_t> count_delete_matches(QueryContext& context,
 std::string matches_in_other_indexes(QueryContext& context, const metadata::DeleteFilter& filter);
 // A JSON object with those counts, samples, and what would be rewritten.
 Result<std::string> preview_delete(QueryContext& context, const metadata::DeleteFilter& filter,
-                                   const erasure::Eraser& eraser);
+                                   const deletes::Eraser& eraser);
 
 }  // namespace lynxdb::server

@@ -1,6 +1,6 @@
 // Datadog's intake of logs, and its check of a key.
-#include "doors/datadog/logs.h"
-#include "doors/json_values.h"
+#include "ingest/protocols/datadog/logs.h"
+#include "ingest/protocols/json_values.h"
 #include "server/doors/door_words.h"
 #include "server/doors/http_door.h"
 #include "server/routes/routes.h"
@@ -8,7 +8,7 @@
 namespace lynxdb::server {
 namespace {
 
-namespace datadog = doors::datadog;
+namespace datadog = protocols::datadog;
 
 Result<> decode_datadog(const Request& request, std::string_view body, const ingest::IngestLimits&,
                         ingest::Records& records, ingest::Origin&) {
@@ -17,7 +17,7 @@ Result<> decode_datadog(const Request& request, std::string_view body, const ing
       .ddsource = request.query.get("ddsource"),
       .service = request.query.get("service"),
       .hostname = request.query.get("hostname"),
-      .time_ns = doors::time_in(request.headers.get("dd-message-timestamp"))};
+      .time_ns = protocols::time_in(request.headers.get("dd-message-timestamp"))};
   if (!has_media_type(request, "text/plain")) return datadog::read_logs(body, shared, records);
   datadog::read_text_logs(body, shared, records);
   return {};

@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "ingest/records.h"
+#include "ingest/core/records.h"
 #include "server/http/errors.h"
 #include "server/http/message.h"
 

@@ -10,8 +10,8 @@
 #include <unordered_map>
 #include <vector>
 
-#include "base/result.h"
-#include "config/values.h"
+#include "platform/base/result.h"
+#include "platform/config/values.h"
 #include "server/sockets/event_loop.h"
 
 namespace lynxdb::server {

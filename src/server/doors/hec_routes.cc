@@ -6,12 +6,12 @@
 #include <utility>
 #include <variant>
 
-#include "base/index_name.h"
-#include "base/random_id.h"
-#include "doors/hec/channel.h"
-#include "doors/hec/events.h"
-#include "doors/json_values.h"
-#include "ingest/store_once.h"
+#include "ingest/core/store_once.h"
+#include "ingest/protocols/hec/channel.h"
+#include "ingest/protocols/hec/events.h"
+#include "ingest/protocols/json_values.h"
+#include "platform/base/index_name.h"
+#include "platform/base/random_id.h"
 #include "server/doors/door_words.h"
 #include "server/doors/http_door.h"
 #include "server/ingest/ingest_request.h"
@@ -20,7 +20,7 @@
 namespace lynxdb::server {
 namespace {
 
-namespace hec = doors::hec;
+namespace hec = protocols::hec;
 
 constexpr std::string_view kHecBases[] = {"/services/collector", "/api/v1/ingest/hec",
                                           "/api/v1/hec", "/api/v1/compat/hec"};
@@ -146,7 +146,7 @@ class HecCall {
     const Request& request = exchange_->request();
     const hec::Events events =
         hec::read_events(without_byte_order_mark(body.view()),
-                         {.time_ns = doors::time_in(request.query.get("time")),
+                         {.time_ns = protocols::time_in(request.query.get("time")),
                           .host = request.query.get("host"),
                           .source = request.query.get("source"),
                           .sourcetype = request.query.get("sourcetype"),

@@ -3,7 +3,7 @@
 #include <utility>
 #include <variant>
 
-#include "ingest/store_once.h"
+#include "ingest/core/store_once.h"
 #include "server/ingest/ingest_request.h"
 #include "server/routes/routes.h"
 

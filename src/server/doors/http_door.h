@@ -5,8 +5,8 @@
 #include <string>
 #include <string_view>
 
-#include "base/result.h"
-#include "ingest/records.h"
+#include "ingest/core/records.h"
+#include "platform/base/result.h"
 #include "server/http/errors.h"
 #include "server/http/router.h"
 

@@ -5,10 +5,10 @@
 #include <utility>
 #include <variant>
 
-#include "base/generated_id.h"
-#include "doors/journal/entries.h"
-#include "ingest/documents.h"
-#include "ingest/store_once.h"
+#include "ingest/core/documents.h"
+#include "ingest/core/store_once.h"
+#include "ingest/protocols/journal/entries.h"
+#include "platform/base/generated_id.h"
 #include "server/auth/gate.h"
 #include "server/doors/door_words.h"
 #include "server/doors/http_door.h"
@@ -140,7 +140,7 @@ class JournalUpload final : public Upload, public std::enable_shared_from_this<J
   ingest::Origin origin_;
   base::IdGenerator ids_;
   base::IdGenerator::Lease part_id_;
-  doors::journal::Entries entries_;
+  protocols::journal::Entries entries_;
   std::optional<std::string> piece_;  // Until it is read.
   bool is_last_ = false;
   std::vector<ingest::Document> part_;  // Until it is stored.

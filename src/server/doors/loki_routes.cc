@@ -1,5 +1,5 @@
 // Loki's push, and the question for readiness that its clients ask.
-#include "doors/loki/push.h"
+#include "ingest/protocols/loki/push.h"
 #include "server/doors/door_words.h"
 #include "server/doors/http_door.h"
 #include "server/routes/routes.h"
@@ -19,22 +19,23 @@ Response loki_response(int status, std::string_view line) {
 Result<> decode_loki(const Request& request, std::string_view body,
                      const ingest::IngestLimits& limits, ingest::Records& records,
                      ingest::Origin& origin) {
-  const doors::loki::PushOptions options{.encoding = has_media_type(request, "application/json")
-                                                         ? doors::loki::Encoding::kJson
-                                                         : doors::loki::Encoding::kSnappyProtobuf,
-                                         .tenant = request.headers.get("X-Scope-OrgID"),
-                                         .unpacked_bytes_max = limits.body_bytes_max};
-  const doors::loki::Push push = TRY(doors::loki::read_push(body, options, records));
+  const protocols::loki::PushOptions options{
+      .encoding = has_media_type(request, "application/json")
+                      ? protocols::loki::Encoding::kJson
+                      : protocols::loki::Encoding::kSnappyProtobuf,
+      .tenant = request.headers.get("X-Scope-OrgID"),
+      .unpacked_bytes_max = limits.body_bytes_max};
+  const protocols::loki::Push push = TRY(protocols::loki::read_push(body, options, records));
   if (push.is_unique) know_by_content(records, origin);
   return {};
 }
 
 Response answer_loki(const Request& /*request*/, const ingest::RecordsOutcome& outcome) {
-  return loki_response(outcome.refused == 0 ? 204 : 400, doors::loki::refused_entries(outcome));
+  return loki_response(outcome.refused == 0 ? 204 : 400, protocols::loki::refused_entries(outcome));
 }
 
 Response refuse_loki(const Request& /*request*/, const ApiError& error) {
-  return loki_response(doors::loki::http_status(error.status), one_line(error));
+  return loki_response(protocols::loki::http_status(error.status), one_line(error));
 }
 
 Response readiness(const Api& api) {

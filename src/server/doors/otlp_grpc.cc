@@ -11,7 +11,7 @@
 #include <thread>
 #include <vector>
 
-#include "base/mutex.h"
+#include "platform/base/mutex.h"
 #include "server/doors/grpc_acceptor.h"
 #include "server/doors/otlp_grpc_call.h"
 

@@ -8,8 +8,8 @@
 #include <optional>
 #include <string_view>
 
-#include "base/result.h"
-#include "config/server_config.h"
+#include "platform/base/result.h"
+#include "platform/config/server_config.h"
 #include "server/connection_limit.h"
 #include "server/http/body_memory.h"
 #include "server/http/front.h"

@@ -8,7 +8,7 @@
 #include <string>
 #include <utility>
 
-#include "doors/otlp/answers.h"
+#include "ingest/protocols/otlp/answers.h"
 #include "server/doors/otlp_grpc.h"
 #include "server/http/client_address.h"
 
@@ -68,10 +68,10 @@ void set_message(const grpc::ByteBuffer& message, Request& request) {
 }
 
 grpc::Status status_of_refusal(const Response& response) {
-  const auto code = static_cast<grpc::StatusCode>(doors::otlp::grpc_code(response.status));
+  const auto code = static_cast<grpc::StatusCode>(protocols::otlp::grpc_code(response.status));
   // A server that is starting has no routes yet.
   if (response.content_type != kProtobuf) return {code, response.body};
-  return {code, doors::otlp::message_of_rpc_status(response.body), response.body};
+  return {code, protocols::otlp::message_of_rpc_status(response.body), response.body};
 }
 
 // gRPC keeps the call until it is finished, which happens once: by its answer, its timer, or its

@@ -2,7 +2,7 @@
 #pragma once
 
 // clang-format off
-#include "base/mutex.h"  // Before gRPC: Abseil has macros of the same names.
+#include "platform/base/mutex.h"  // Before gRPC: Abseil has macros of the same names.
 // clang-format on
 
 #include <grpcpp/generic/async_generic_service.h>
@@ -12,7 +12,7 @@
 #include <cstddef>
 #include <vector>
 
-#include "config/network.h"
+#include "platform/config/network.h"
 #include "server/http/body_memory.h"
 #include "server/http/front.h"
 

@@ -1,6 +1,6 @@
 // OTLP over gRPC has the keys and limits of the HTTP route, in the codes of gRPC.
 // clang-format off
-#include "base/mutex.h"  // Before gRPC: Abseil has macros of the same names.
+#include "platform/base/mutex.h"  // Before gRPC: Abseil has macros of the same names.
 // clang-format on
 
 #include <grpcpp/create_channel.h>
@@ -13,7 +13,7 @@
 #include <iterator>
 #include <thread>
 
-#include "doors/records_testing.h"
+#include "ingest/protocols/records_testing.h"
 #include "server/testing/keys_fixture.h"
 
 namespace lynxdb::server::testing {
@@ -36,9 +36,9 @@ class OtlpGrpcTest : public KeysTest {
   }
 
   static std::string logs(const std::string& line) {
-    using doors::testing::pb_bytes;
+    using protocols::testing::pb_bytes;
     const auto record = [&](std::uint64_t ns) {
-      return pb_bytes(2, doors::testing::pb_fixed64(1, ns) + pb_bytes(5, pb_bytes(1, line)));
+      return pb_bytes(2, protocols::testing::pb_fixed64(1, ns) + pb_bytes(5, pb_bytes(1, line)));
     };
     return pb_bytes(1, pb_bytes(2, record(kNow - 1) + record(kNow)));
   }

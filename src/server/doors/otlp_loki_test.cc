@@ -2,7 +2,7 @@
 // should.
 #include <snappy.h>
 
-#include "doors/records_testing.h"
+#include "ingest/protocols/records_testing.h"
 #include "server/http/compression.h"
 #include "server/testing/keys_fixture.h"
 
@@ -31,9 +31,9 @@ std::string otlp_json_of(const std::string& line, std::int64_t first_ns) {
 }
 
 std::string otlp_protobuf_of(const std::string& line, std::int64_t first_ns) {
-  using doors::testing::pb_bytes;
+  using protocols::testing::pb_bytes;
   const auto record = [&](std::int64_t ns) {
-    return pb_bytes(2, doors::testing::pb_fixed64(1, static_cast<std::uint64_t>(ns)) +
+    return pb_bytes(2, protocols::testing::pb_fixed64(1, static_cast<std::uint64_t>(ns)) +
                            pb_bytes(5, pb_bytes(1, line)));
   };
   return pb_bytes(1, pb_bytes(2, record(first_ns) + record(kNow)));
@@ -48,10 +48,10 @@ std::string loki_json_of(const std::string& line, std::int64_t first_ns) {
 }
 
 std::string loki_protobuf_of(const std::string& line, std::int64_t first_ns) {
-  using doors::testing::pb_bytes;
+  using protocols::testing::pb_bytes;
   const auto entry = [&](std::int64_t ns) {
     return pb_bytes(
-        2, pb_bytes(1, doors::testing::pb_varint(1, ns / 1'000'000'000)) + pb_bytes(2, line));
+        2, pb_bytes(1, protocols::testing::pb_varint(1, ns / 1'000'000'000)) + pb_bytes(2, line));
   };
   const std::string push =
       pb_bytes(1, pb_bytes(1, R"({job="web"})") + entry(first_ns) + entry(kNow));
@@ -162,7 +162,7 @@ TEST_F(OtlpHttpTest, StoresRecordsOfOneInstantEachTimeTheyCome) {
 
 // As JSON they would be 30 MB, more than all events of this request may have.
 TEST_F(OtlpHttpTest, LeavesOutOfAttributesWhatNoEventCouldKeep) {
-  using doors::testing::pb_bytes;
+  using protocols::testing::pb_bytes;
   config_.ingest.max_body_bytes = 6U << 20U;
   config_.ingest.max_line_bytes = 1000;
   const auto attribute = [](const std::string& key, const std::string& value) {

@@ -1,6 +1,6 @@
 // OpenTelemetry's logs over HTTP. Those over gRPC come here, too (otlp_grpc.h).
-#include "doors/otlp/answers.h"
-#include "doors/otlp/logs_request.h"
+#include "ingest/protocols/otlp/answers.h"
+#include "ingest/protocols/otlp/logs_request.h"
 #include "server/doors/door_words.h"
 #include "server/doors/http_door.h"
 #include "server/doors/otlp_grpc.h"
@@ -9,10 +9,10 @@
 namespace lynxdb::server {
 namespace {
 
-doors::otlp::Encoding otlp_encoding(const Request& request) {
+protocols::otlp::Encoding otlp_encoding(const Request& request) {
   return has_media_type(request, kProtobuf) || has_media_type(request, "application/protobuf")
-             ? doors::otlp::Encoding::kProtobuf
-             : doors::otlp::Encoding::kJson;
+             ? protocols::otlp::Encoding::kProtobuf
+             : protocols::otlp::Encoding::kJson;
 }
 
 // Clients compare the type with their own as a whole, so it has no charset.
@@ -20,7 +20,7 @@ Response otlp_response(const Request& request, int status, std::string body) {
   Response response;
   response.status = status;
   response.content_type =
-      otlp_encoding(request) == doors::otlp::Encoding::kJson ? "application/json" : kProtobuf;
+      otlp_encoding(request) == protocols::otlp::Encoding::kJson ? "application/json" : kProtobuf;
   response.body = std::move(body);
   return response;
 }
@@ -28,21 +28,22 @@ Response otlp_response(const Request& request, int status, std::string body) {
 Result<> decode_otlp(const Request& request, std::string_view body,
                      const ingest::IngestLimits& /*limits*/, ingest::Records& records,
                      ingest::Origin& origin) {
-  const doors::otlp::LogsRequest logs =
-      TRY(doors::otlp::read_logs(body, otlp_encoding(request), records));
+  const protocols::otlp::LogsRequest logs =
+      TRY(protocols::otlp::read_logs(body, otlp_encoding(request), records));
   if (logs.is_unique) know_by_content(records, origin);
   return {};
 }
 
 Response answer_otlp(const Request& request, const ingest::RecordsOutcome& outcome) {
-  return otlp_response(request, 200, doors::otlp::export_response(outcome, otlp_encoding(request)));
+  return otlp_response(request, 200,
+                       protocols::otlp::export_response(outcome, otlp_encoding(request)));
 }
 
 Response refuse_otlp(const Request& request, const ApiError& error) {
-  return otlp_response(
-      request, doors::otlp::http_status(error.status),
-      doors::otlp::rpc_status(error.status, one_line(error),
-                              std::chrono::seconds(error.retry_after_s), otlp_encoding(request)));
+  return otlp_response(request, protocols::otlp::http_status(error.status),
+                       protocols::otlp::rpc_status(error.status, one_line(error),
+                                                   std::chrono::seconds(error.retry_after_s),
+                                                   otlp_encoding(request)));
 }
 
 }  // namespace

@@ -8,11 +8,11 @@
 #include <variant>
 #include <vector>
 
-#include "ingest/body_format.h"
-#include "ingest/documents.h"
-#include "ingest/elasticsearch/bulk_answer.h"
-#include "ingest/elasticsearch/bulk_request.h"
-#include "ingest/store_once.h"
+#include "ingest/core/body_format.h"
+#include "ingest/core/documents.h"
+#include "ingest/core/elasticsearch/bulk_answer.h"
+#include "ingest/core/elasticsearch/bulk_request.h"
+#include "ingest/core/store_once.h"
 #include "server/es/es_response.h"
 #include "server/es/filter_path.h"
 #include "server/ingest/ingest_request.h"

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <cstddef>
 
-#include "ingest/ingester.h"
+#include "ingest/core/ingester.h"
 #include "server/http/exchange.h"
 
 namespace lynxdb::server {

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "ingest/elasticsearch/bulk_answer.h"
+#include "ingest/core/elasticsearch/bulk_answer.h"
 #include "server/http/errors.h"
 #include "server/http/message.h"
 

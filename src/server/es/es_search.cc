@@ -4,11 +4,11 @@
 
 #include <utility>
 
-#include "auth/caller.h"
-#include "elastic/index_list.h"
-#include "elastic/mapping.h"
-#include "elastic/search.h"
+#include "query/elastic/index_list.h"
+#include "query/elastic/mapping.h"
+#include "query/elastic/search.h"
 #include "server/es/es_response.h"
+#include "services/auth/caller.h"
 
 namespace lynxdb::server {
 namespace {

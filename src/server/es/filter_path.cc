@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cstdint>
 
-#include "auth/permission.h"
+#include "services/auth/permission.h"
 
 namespace lynxdb::server {
 namespace {

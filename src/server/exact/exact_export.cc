@@ -1,7 +1,7 @@
 #include "server/exact/exact_export.h"
 
-#include "event/attached_fields.h"
-#include "ingest/exact_format.h"
+#include "data/event/attached_fields.h"
+#include "ingest/core/exact_format.h"
 
 namespace lynxdb::server {
 

@@ -1,9 +1,9 @@
-// The query side of an exact export (ingest/exact_format.h).
+// The query side of an exact export (ingest/core/exact_format.h).
 #pragma once
 
 #include <cstdint>
 
-#include "output/output_buffer.h"
+#include "query/output/output_buffer.h"
 #include "server/query/query_service.h"
 
 namespace lynxdb::server {

@@ -11,12 +11,12 @@
 #include <utility>
 #include <variant>
 
-#include "event/time/timestamp.h"
-#include "ingest/control.h"
-#include "ingest/exact_format.h"
-#include "ingest/expiry.h"
-#include "ingest/line_report.h"
-#include "ingest/observer.h"
+#include "data/event/time/timestamp.h"
+#include "ingest/core/control.h"
+#include "ingest/core/exact_format.h"
+#include "ingest/core/expiry.h"
+#include "ingest/core/line_report.h"
+#include "ingest/core/observer.h"
 #include "server/ingest/ingest_request.h"
 #include "server/query/internal_query.h"
 

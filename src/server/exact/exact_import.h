@@ -4,7 +4,7 @@
 // evicts its own, the original events have none, and they outlive a dropped index.
 #pragma once
 
-#include "ingest/lines.h"
+#include "ingest/core/lines.h"
 #include "server/routes/routes.h"
 
 namespace lynxdb::server {

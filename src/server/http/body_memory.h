@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <cstddef>
 
-#include "base/memory_budget.h"
+#include "platform/base/memory_budget.h"
 
 namespace lynxdb::server {
 

@@ -7,8 +7,8 @@
 #include <functional>
 #include <string>
 
-#include "base/mutex.h"
-#include "base/result.h"
+#include "platform/base/mutex.h"
+#include "platform/base/result.h"
 
 namespace lynxdb::server {
 

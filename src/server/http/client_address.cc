@@ -4,7 +4,7 @@
 #include <ranges>
 #include <vector>
 
-#include "config/values.h"
+#include "platform/config/values.h"
 
 namespace lynxdb::server {
 namespace {

@@ -4,7 +4,7 @@
 #include <span>
 #include <string>
 
-#include "config/network.h"
+#include "platform/config/network.h"
 #include "server/http/message.h"
 
 namespace lynxdb::server {

@@ -9,8 +9,8 @@
 #include <cstring>
 #include <optional>
 
-#include "base/check.h"
-#include "base/string_capacity.h"
+#include "platform/base/check.h"
+#include "platform/base/string_capacity.h"
 
 namespace lynxdb::server {
 namespace {

@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "base/result.h"
+#include "platform/base/result.h"
 #include "server/http/errors.h"
 
 namespace lynxdb::server {

@@ -18,7 +18,7 @@
 
 #include <list>
 
-#include "base/string_capacity.h"
+#include "platform/base/string_capacity.h"
 #include "server/http/body_stream.h"
 #include "server/http/chunked_decoder.h"
 #include "server/http/client_address.h"

@@ -1,6 +1,6 @@
 #include "server/http/errors.h"
 
-#include "event/json_writer.h"
+#include "data/event/json_writer.h"
 
 namespace lynxdb::server {
 

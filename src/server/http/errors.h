@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "base/error.h"
+#include "platform/base/error.h"
 #include "server/http/message.h"
 
 namespace lynxdb::server {

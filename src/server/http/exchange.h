@@ -7,7 +7,7 @@
 #include <optional>
 #include <utility>
 
-#include "base/mutex.h"
+#include "platform/base/mutex.h"
 #include "server/http/body_memory.h"
 #include "server/http/message.h"
 #include "server/http/router.h"

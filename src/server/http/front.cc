@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <random>
 
-#include "auth/token.h"
 #include "server/http/compression.h"
 #include "server/http/errors.h"
 #include "server/http/known_parameters.h"
+#include "services/auth/token.h"
 
 namespace lynxdb::server {
 namespace {

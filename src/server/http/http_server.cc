@@ -8,7 +8,7 @@
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
-#include "base/mutex.h"
+#include "platform/base/mutex.h"
 #include "server/connection_limit.h"
 #include "server/http/connection.h"
 

@@ -12,9 +12,9 @@
 #include <string>
 #include <vector>
 
-#include "base/result.h"
-#include "config/network.h"
-#include "config/values.h"
+#include "platform/base/result.h"
+#include "platform/config/network.h"
+#include "platform/config/values.h"
 #include "server/http/front.h"
 #include "server/http/tls_context.h"
 

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "base/suggest.h"
+#include "platform/base/suggest.h"
 
 namespace lynxdb::server {
 namespace {

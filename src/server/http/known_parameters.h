@@ -5,7 +5,7 @@
 #include <span>
 #include <string_view>
 
-#include "base/result.h"
+#include "platform/base/result.h"
 #include "server/http/message.h"
 
 namespace lynxdb::server {

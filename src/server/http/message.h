@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "base/result.h"
+#include "platform/base/result.h"
 
 namespace lynxdb::auth {
 class Caller;

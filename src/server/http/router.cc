@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "base/suggest.h"
+#include "platform/base/suggest.h"
 
 namespace lynxdb::server {
 namespace {

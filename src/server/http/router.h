@@ -9,9 +9,9 @@
 #include <string_view>
 #include <vector>
 
-#include "auth/permission.h"
 #include "server/http/errors.h"
 #include "server/http/message.h"
+#include "services/auth/permission.h"
 
 namespace lynxdb::server {
 

@@ -4,7 +4,7 @@
 #include <memory>
 #include <utility>
 
-#include "base/mutex.h"
+#include "platform/base/mutex.h"
 
 namespace lynxdb::server {
 namespace {

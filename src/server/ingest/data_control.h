@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "ingest/control.h"
+#include "ingest/core/control.h"
 #include "server/pipelines/pipeline_service.h"
 #include "server/query/key_slots.h"
 #include "server/server.h"

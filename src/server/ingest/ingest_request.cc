@@ -4,11 +4,11 @@
 #include <string>
 #include <utility>
 
-#include "auth/caller.h"
-#include "config/values.h"
-#include "event/parse/event_parser.h"
+#include "data/event/parse/event_parser.h"
+#include "platform/config/values.h"
 #include "server/http/compression.h"
 #include "server/shippers/delivery.h"
+#include "services/auth/caller.h"
 
 namespace lynxdb::server {
 namespace {

@@ -6,10 +6,10 @@
 #include <string_view>
 #include <variant>
 
-#include "ingest/body.h"
-#include "ingest/ingester.h"
-#include "ingest/origin.h"
-#include "ingest/refusal.h"
+#include "ingest/core/body.h"
+#include "ingest/core/ingester.h"
+#include "ingest/core/origin.h"
+#include "ingest/core/refusal.h"
 #include "server/http/errors.h"
 #include "server/http/exchange.h"
 #include "server/http/message.h"

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "auth/token.h"
-#include "event/json_writer.h"
+#include "data/event/json_writer.h"
+#include "services/auth/token.h"
 
 namespace lynxdb::server {
 namespace {

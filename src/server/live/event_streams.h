@@ -12,9 +12,9 @@
 #include <string_view>
 #include <thread>
 
-#include "base/clock.h"
-#include "base/periodic_thread.h"
-#include "execution/execution.h"
+#include "platform/base/clock.h"
+#include "platform/base/periodic_thread.h"
+#include "query/execution/execution.h"
 #include "server/http/body_stream.h"
 #include "server/http/errors.h"
 #include "server/http/exchange.h"

@@ -4,7 +4,7 @@
 #include <chrono>
 #include <memory>
 
-#include "base/mutex.h"
+#include "platform/base/mutex.h"
 #include "server/query/event_reader.h"
 
 namespace lynxdb::server {

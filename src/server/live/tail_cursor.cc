@@ -5,7 +5,7 @@
 #include <charconv>
 #include <utility>
 
-#include "base/bytes.h"
+#include "platform/base/bytes.h"
 
 namespace lynxdb::server {
 namespace {

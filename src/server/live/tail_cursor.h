@@ -10,8 +10,8 @@
 #include <string>
 #include <string_view>
 
-#include "base/result.h"
-#include "execution/store_part.h"
+#include "platform/base/result.h"
+#include "query/execution/store_part.h"
 
 namespace lynxdb::server {
 

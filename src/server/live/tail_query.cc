@@ -4,13 +4,13 @@
 #include <utility>
 #include <vector>
 
-#include "event/json_writer.h"
-#include "event/time/time_zone.h"
-#include "query/parse_query.h"
-#include "query/plan/rewrite.h"
+#include "data/event/json_writer.h"
+#include "data/event/time/time_zone.h"
+#include "query/engine/parse_query.h"
+#include "query/engine/plan/rewrite.h"
+#include "query/spl2/traits.h"
 #include "server/query/internal_query.h"
 #include "server/query/query_request.h"
-#include "spl2/traits.h"
 
 namespace lynxdb::server {
 namespace {

@@ -5,7 +5,7 @@
 #include <string>
 #include <utility>
 
-#include "event/time/time_expression.h"
+#include "data/event/time/time_expression.h"
 #include "server/auth/restricted_view.h"
 #include "server/query/cut_values.h"
 #include "server/query/query_result.h"

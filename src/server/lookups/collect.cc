@@ -8,14 +8,14 @@
 #include <thread>
 #include <utility>
 
-#include "base/hash.h"
-#include "event/json_writer.h"
-#include "expression/nodes/time_value.h"
-#include "ingest/control.h"
-#include "ingest/event_ids.h"
-#include "ingest/expiry.h"
-#include "ingest/origin.h"
-#include "ingest/parts.h"
+#include "data/event/json_writer.h"
+#include "ingest/core/control.h"
+#include "ingest/core/event_ids.h"
+#include "ingest/core/expiry.h"
+#include "ingest/core/origin.h"
+#include "ingest/core/parts.h"
+#include "platform/base/hash.h"
+#include "query/expression/nodes/time_value.h"
 
 namespace lynxdb::server {
 namespace {

@@ -4,9 +4,9 @@
 #include <cstdint>
 #include <string>
 
-#include "auth/caller.h"
-#include "ingest/ingester.h"
-#include "lookups/table_write.h"
+#include "ingest/core/ingester.h"
+#include "query/lookups/table_write.h"
+#include "services/auth/caller.h"
 
 namespace lynxdb::server {
 

@@ -4,16 +4,16 @@
 
 #include <utility>
 
-#include "auth/caller.h"
-#include "event/json_writer.h"
-#include "lookups/csv_table.h"
-#include "lookups/csv_text.h"
+#include "data/event/json_writer.h"
+#include "query/lookups/csv_table.h"
+#include "query/lookups/csv_text.h"
 #include "server/http/body_stream.h"
 #include "server/ingest/ingest_request.h"
 #include "server/lookups/lookup_store.h"
 #include "server/query/internal_query.h"
 #include "server/routes/list_response.h"
 #include "server/searches/search_shelf.h"
+#include "services/auth/caller.h"
 
 namespace lynxdb::server {
 namespace {

@@ -1,7 +1,7 @@
 // /api/v1/lookups (docs/guide/lookups.md).
 #pragma once
 
-#include "ingest/work_queue.h"
+#include "ingest/core/work_queue.h"
 #include "server/routes/routes.h"
 
 namespace lynxdb::server {

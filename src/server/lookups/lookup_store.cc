@@ -4,11 +4,11 @@
 
 #include <utility>
 
-#include "auth/caller.h"
-#include "base/hash.h"
-#include "base/random_id.h"
-#include "base/units.h"
-#include "lookups/table_cache.h"
+#include "platform/base/hash.h"
+#include "platform/base/random_id.h"
+#include "platform/base/units.h"
+#include "query/lookups/table_cache.h"
+#include "services/auth/caller.h"
 
 namespace lynxdb::server {
 namespace {

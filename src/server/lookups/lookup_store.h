@@ -9,14 +9,14 @@
 #include <string>
 #include <vector>
 
-#include "base/clock.h"
-#include "base/log.h"
-#include "base/mutex.h"
-#include "config/server_config.h"
-#include "io/object_store.h"
-#include "lookups/table_object.h"
-#include "metadata/lookup_tables.h"
-#include "metadata/metadata_store.h"
+#include "consensus/metadata/lookup_tables.h"
+#include "consensus/metadata/metadata_store.h"
+#include "platform/base/clock.h"
+#include "platform/base/log.h"
+#include "platform/base/mutex.h"
+#include "platform/config/server_config.h"
+#include "platform/io/object_store.h"
+#include "query/lookups/table_object.h"
 
 namespace lynxdb::auth {
 class Caller;

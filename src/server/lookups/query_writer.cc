@@ -6,13 +6,13 @@
 #include <thread>
 #include <utility>
 
-#include "auth/caller.h"
-#include "base/index_name.h"
-#include "base/random_id.h"
+#include "platform/base/index_name.h"
+#include "platform/base/random_id.h"
 #include "server/ingest/ingest_request.h"
 #include "server/lookups/collect.h"
 #include "server/lookups/lookup_store.h"
 #include "server/searches/search_shelf.h"
+#include "services/auth/caller.h"
 
 namespace lynxdb::server {
 namespace {

@@ -4,7 +4,7 @@
 
 #include <memory>
 
-#include "lookups/table_write.h"
+#include "query/lookups/table_write.h"
 #include "server/routes/routes.h"
 
 namespace lynxdb::server {

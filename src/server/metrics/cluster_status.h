@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "event/json_writer.h"
+#include "data/event/json_writer.h"
 #include "server/metrics/feature_level_status.h"
 #include "server/metrics/metrics_text.h"
 

@@ -8,7 +8,7 @@
 
 #include <fmt/format.h>
 
-#include "event/json_writer.h"
+#include "data/event/json_writer.h"
 
 namespace lynxdb::server {
 namespace {

@@ -9,9 +9,9 @@
 #include <span>
 #include <string>
 
-#include "base/clock.h"
-#include "base/mutex.h"
-#include "base/periodic_thread.h"
+#include "platform/base/clock.h"
+#include "platform/base/mutex.h"
+#include "platform/base/periodic_thread.h"
 
 namespace lynxdb::server {
 

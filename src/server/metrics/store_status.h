@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "base/result.h"
+#include "platform/base/result.h"
 #include "server/metrics/cluster_status.h"
 #include "server/metrics/metrics_text.h"
 

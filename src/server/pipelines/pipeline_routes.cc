@@ -4,11 +4,11 @@
 
 #include <utility>
 
-#include "catalog/definition.h"
-#include "catalog/kinds/pipeline.h"
-#include "event/json_object.h"
-#include "pipelines/preview.h"
+#include "data/event/json_object.h"
+#include "ingest/pipelines/preview.h"
 #include "server/query/internal_query.h"
+#include "services/catalog/definition.h"
+#include "services/catalog/kinds/pipeline.h"
 
 namespace lynxdb::server {
 namespace {

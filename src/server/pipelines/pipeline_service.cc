@@ -4,10 +4,10 @@
 #include <thread>
 #include <utility>
 
-#include "base/bytes.h"
-#include "catalog/kinds/pipeline.h"
-#include "pipelines/lookup_scope.h"
+#include "ingest/pipelines/lookup_scope.h"
+#include "platform/base/bytes.h"
 #include "server/lookups/lookup_store.h"
+#include "services/catalog/kinds/pipeline.h"
 
 namespace lynxdb::server {
 namespace {

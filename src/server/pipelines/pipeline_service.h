@@ -12,14 +12,14 @@
 #include <utility>
 #include <vector>
 
-#include "base/clock.h"
-#include "base/log.h"
-#include "base/periodic_thread.h"
-#include "config/server_config.h"
-#include "ingest/origin.h"
-#include "ingest/refusal.h"
-#include "metadata/metadata_store.h"
-#include "pipelines/program.h"
+#include "consensus/metadata/metadata_store.h"
+#include "ingest/core/origin.h"
+#include "ingest/core/refusal.h"
+#include "ingest/pipelines/program.h"
+#include "platform/base/clock.h"
+#include "platform/base/log.h"
+#include "platform/base/periodic_thread.h"
+#include "platform/config/server_config.h"
 #include "server/activity/inquiry.h"
 #include "server/metrics/metrics_text.h"
 

@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
-#include "dashboards/filters.h"
 #include "server/query/query_request.h"
+#include "services/dashboards/filters.h"
 
 namespace lynxdb::server {
 

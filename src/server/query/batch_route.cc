@@ -7,12 +7,12 @@
 #include <thread>
 #include <utility>
 
-#include "dashboards/panel_result.h"
-#include "query/parse_query.h"
+#include "query/engine/parse_query.h"
+#include "query/spl2/traits.h"
 #include "server/http/body_stream.h"
 #include "server/http/compression.h"
 #include "server/query/batch_request.h"
-#include "spl2/traits.h"
+#include "services/dashboards/panel_result.h"
 
 namespace lynxdb::server {
 namespace {

@@ -1,7 +1,7 @@
 // POST /query/batch: several queries over one snapshot, streamed as they finish.
 #pragma once
 
-#include "event/json_writer.h"
+#include "data/event/json_writer.h"
 #include "server/query/query_result.h"
 #include "server/routes/routes.h"
 

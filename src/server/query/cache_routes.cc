@@ -1,7 +1,7 @@
 #include "server/query/cache_routes.h"
 
-#include "event/json_writer.h"
-#include "query/cache/result_cache.h"
+#include "data/event/json_writer.h"
+#include "query/engine/cache/result_cache.h"
 #include "server/metrics/metrics_text.h"
 
 namespace lynxdb::server {

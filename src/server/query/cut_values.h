@@ -3,7 +3,7 @@
 
 #include <cstddef>
 
-#include "event/event_batch.h"
+#include "data/event/event_batch.h"
 
 namespace lynxdb::server {
 

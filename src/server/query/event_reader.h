@@ -7,18 +7,18 @@
 #include <string>
 #include <vector>
 
-#include "base/feature_level.h"
-#include "base/result.h"
-#include "event/read_stats.h"
-#include "execution/cache_use.h"
-#include "query/engine.h"
+#include "data/event/read_stats.h"
+#include "platform/base/feature_level.h"
+#include "platform/base/result.h"
+#include "query/engine/engine.h"
+#include "query/execution/cache_use.h"
 
 namespace lynxdb::auth {
 class Caller;
 }  // namespace lynxdb::auth
 
 namespace lynxdb::query {
-class ResultCache;  // query/cache/result_cache.h
+class ResultCache;  // query/engine/cache/result_cache.h
 }  // namespace lynxdb::query
 
 namespace lynxdb::server {

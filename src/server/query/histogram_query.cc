@@ -8,10 +8,10 @@
 #include <variant>
 #include <vector>
 
-#include "query/plan/rewrite.h"
+#include "query/engine/plan/rewrite.h"
+#include "query/spl2/parser.h"
+#include "query/spl2/traits.h"
 #include "server/query/internal_query.h"
-#include "spl2/parser.h"
-#include "spl2/traits.h"
 
 namespace lynxdb::server {
 namespace {

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "base/result.h"
-#include "spl2/ast.h"
+#include "platform/base/result.h"
+#include "query/spl2/ast.h"
 
 namespace lynxdb::server {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
-#include "base/index_name.h"
+#include "platform/base/index_name.h"
 
 namespace lynxdb::server {
 

@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "base/result.h"
+#include "platform/base/result.h"
 #include "server/http/message.h"
 
 namespace lynxdb::server {

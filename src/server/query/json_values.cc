@@ -4,9 +4,9 @@
 
 #include <algorithm>
 
-#include "base/ascii.h"
-#include "event/json_object.h"
-#include "event/parse/json_reader.h"
+#include "data/event/json_object.h"
+#include "data/event/parse/json_reader.h"
+#include "platform/base/ascii.h"
 
 namespace lynxdb::server {
 namespace {

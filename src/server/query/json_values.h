@@ -4,9 +4,9 @@
 #include <string_view>
 #include <vector>
 
-#include "base/result.h"
-#include "dashboards/filters.h"
-#include "spl2/parser.h"
+#include "platform/base/result.h"
+#include "query/spl2/parser.h"
+#include "services/dashboards/filters.h"
 
 namespace lynxdb::server {
 

@@ -8,7 +8,7 @@
 #include <thread>
 #include <utility>
 
-#include "auth/caller.h"
+#include "services/auth/caller.h"
 
 namespace lynxdb::server {
 

@@ -8,7 +8,7 @@
 #include <optional>
 #include <string>
 
-#include "base/mutex.h"
+#include "platform/base/mutex.h"
 #include "server/activity/inquiry.h"
 #include "server/http/errors.h"
 

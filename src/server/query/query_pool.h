@@ -14,9 +14,9 @@
 #include <thread>
 #include <vector>
 
-#include "base/mutex.h"
-#include "execution/cpu_turns.h"
-#include "execution/execution.h"
+#include "platform/base/mutex.h"
+#include "query/execution/cpu_turns.h"
+#include "query/execution/execution.h"
 
 namespace lynxdb::server {
 

@@ -5,10 +5,10 @@
 #include <charconv>
 #include <cmath>
 
-#include "base/suggest.h"
-#include "base/units.h"
-#include "event/json_object.h"
-#include "event/time/time_zone.h"
+#include "data/event/json_object.h"
+#include "data/event/time/time_zone.h"
+#include "platform/base/suggest.h"
+#include "platform/base/units.h"
 #include "server/query/json_values.h"
 
 namespace lynxdb::server {

@@ -8,8 +8,8 @@
 #include <string_view>
 #include <vector>
 
-#include "base/result.h"
-#include "event/json_object.h"
+#include "data/event/json_object.h"
+#include "platform/base/result.h"
 #include "server/http/message.h"
 #include "server/query/query_service.h"
 

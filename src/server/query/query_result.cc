@@ -4,16 +4,16 @@
 #include <cstring>
 #include <ranges>
 
-#include "base/units.h"
-#include "event/json_writer.h"
-#include "execution/spill.h"
-#include "output/output_buffer.h"
-#include "output/row_buffer.h"
-#include "output/writer.h"
-#include "query/explain.h"
-#include "query/stages/timechart_span.h"
+#include "data/event/json_writer.h"
+#include "platform/base/units.h"
+#include "query/engine/explain.h"
+#include "query/engine/stages/timechart_span.h"
+#include "query/execution/spill.h"
+#include "query/output/output_buffer.h"
+#include "query/output/row_buffer.h"
+#include "query/output/writer.h"
+#include "query/spl2/traits.h"
 #include "server/query/cut_values.h"
-#include "spl2/traits.h"
 
 namespace lynxdb::server {
 namespace {

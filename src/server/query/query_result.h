@@ -8,10 +8,10 @@
 #include <string_view>
 #include <vector>
 
-#include "base/result.h"
-#include "event/event_batch.h"
-#include "output/byte_sink.h"
-#include "query/engine.h"
+#include "data/event/event_batch.h"
+#include "platform/base/result.h"
+#include "query/engine/engine.h"
+#include "query/output/byte_sink.h"
 #include "server/query/query_request.h"
 
 namespace lynxdb::server {

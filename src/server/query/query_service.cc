@@ -4,18 +4,18 @@
 #include <map>
 #include <utility>
 
-#include "base/shortcuts.h"
-#include "event/json_writer.h"
-#include "event/time/time_expression.h"
-#include "query/cache/result_cache.h"
+#include "data/event/json_writer.h"
+#include "data/event/time/time_expression.h"
+#include "platform/base/shortcuts.h"
+#include "query/engine/cache/result_cache.h"
+#include "query/spl2/parser.h"
+#include "query/spl2/traits.h"
 #include "server/auth/restricted_view.h"
 #include "server/http/front.h"
 #include "server/lookups/lookup_store.h"
 #include "server/lookups/query_writer.h"
 #include "server/query/key_slots.h"
 #include "server/searches/search_shelf.h"
-#include "spl2/parser.h"
-#include "spl2/traits.h"
 
 namespace lynxdb::server {
 namespace {

@@ -10,17 +10,17 @@
 #include <string>
 #include <string_view>
 
-#include "base/clock.h"
-#include "base/memory_budget.h"
-#include "base/mutex.h"
-#include "query/engine.h"
+#include "platform/base/clock.h"
+#include "platform/base/memory_budget.h"
+#include "platform/base/mutex.h"
+#include "query/engine/engine.h"
+#include "query/spl2/parser.h"
 #include "server/activity/activities.h"
 #include "server/http/errors.h"
 #include "server/http/exchange.h"
 #include "server/metrics/histogram.h"
 #include "server/query/event_reader.h"
 #include "server/query/query_pool.h"
-#include "spl2/parser.h"
 
 namespace lynxdb::event {
 class JsonWriter;

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <map>
 
-#include "base/bytes.h"
+#include "platform/base/bytes.h"
 
 namespace lynxdb::server {
 namespace {

@@ -5,8 +5,8 @@
 #include <string_view>
 #include <vector>
 
-#include "base/result.h"
-#include "notify/dispatcher.h"
+#include "platform/base/result.h"
+#include "services/notify/dispatcher.h"
 
 namespace lynxdb::server {
 

@@ -7,16 +7,16 @@
 #include <string>
 #include <vector>
 
-#include "base/mutex.h"
-#include "base/periodic_thread.h"
-#include "config/server_config.h"
-#include "event/json_writer.h"
-#include "ingest/work_queue.h"
-#include "notify/dispatcher.h"
+#include "data/event/json_writer.h"
+#include "ingest/core/work_queue.h"
+#include "platform/base/mutex.h"
+#include "platform/base/periodic_thread.h"
+#include "platform/config/server_config.h"
 #include "server/activity/inquiry.h"
 #include "server/http/router.h"
 #include "server/metrics/metrics_text.h"
 #include "server/receivers/receiver_report.h"
+#include "services/notify/dispatcher.h"
 
 namespace lynxdb::server {
 

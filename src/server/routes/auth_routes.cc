@@ -1,13 +1,13 @@
 // /auth/...: keys, whose one a request has, and who was refused.
 #include <utility>
 
-#include "auth/caller.h"
-#include "auth/person.h"
-#include "event/json_writer.h"
+#include "data/event/json_writer.h"
 #include "server/auth/gate.h"
 #include "server/auth/key_json.h"
 #include "server/routes/list_response.h"
 #include "server/routes/routes.h"
+#include "services/auth/caller.h"
+#include "services/auth/person.h"
 
 namespace lynxdb::server {
 namespace {

@@ -1,6 +1,6 @@
 // Keys are made, shown once, and revoked; the audit log says who did what.
-#include "auth/token.h"
 #include "server/testing/keys_fixture.h"
+#include "services/auth/token.h"
 
 namespace lynxdb::server {
 namespace {

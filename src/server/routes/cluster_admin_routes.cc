@@ -3,9 +3,9 @@
 #include <charconv>
 #include <utility>
 
-#include "event/json_object.h"
-#include "event/json_writer.h"
-#include "metadata/replication_policy.h"
+#include "consensus/metadata/replication_policy.h"
+#include "data/event/json_object.h"
+#include "data/event/json_writer.h"
 #include "server/cluster/cluster_admin.h"
 #include "server/query/internal_query.h"
 #include "server/routes/routes.h"

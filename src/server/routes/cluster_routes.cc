@@ -1,5 +1,5 @@
 // /cluster/...: the nodes, who leads what, and what lacks copies.
-#include "event/json_writer.h"
+#include "data/event/json_writer.h"
 #include "server/metrics/cluster_status.h"
 #include "server/routes/routes.h"
 

@@ -3,7 +3,7 @@
 #include <array>
 #include <utility>
 
-#include "event/json_writer.h"
+#include "data/event/json_writer.h"
 #include "server/es/es_ingest.h"
 #include "server/es/es_response.h"
 #include "server/es/es_search.h"

@@ -1,15 +1,15 @@
 // GET /query/explain: what a query will do, and with analyze=true what running it did.
 #include <set>
 
-#include "event/json_writer.h"
-#include "execution/spill.h"
-#include "query/explain.h"
-#include "query/parse_query.h"
-#include "query/run/pipeline_builder.h"
+#include "data/event/json_writer.h"
+#include "query/engine/explain.h"
+#include "query/engine/parse_query.h"
+#include "query/engine/run/pipeline_builder.h"
+#include "query/execution/spill.h"
+#include "query/spl2/expansion.h"
+#include "query/spl2/parser.h"
 #include "server/query/query_request.h"
 #include "server/routes/routes.h"
-#include "spl2/expansion.h"
-#include "spl2/parser.h"
 
 namespace lynxdb::server {
 namespace {

@@ -4,16 +4,16 @@
 
 #include <fmt/format.h>
 
-#include "event/json_writer.h"
-#include "event/time/time_zone.h"
-#include "query/field_summary.h"
-#include "query/parse_query.h"
+#include "data/event/json_writer.h"
+#include "data/event/time/time_zone.h"
+#include "query/engine/field_summary.h"
+#include "query/engine/parse_query.h"
+#include "query/spl2/traits.h"
 #include "server/query/histogram_query.h"
 #include "server/query/internal_query.h"
 #include "server/query/query_request.h"
 #include "server/routes/list_response.h"
 #include "server/routes/routes.h"
-#include "spl2/traits.h"
 
 namespace lynxdb::server {
 namespace {

@@ -4,10 +4,10 @@
 #include <map>
 #include <numeric>
 
-#include "base/index_name.h"
-#include "event/json_writer.h"
-#include "expression/buckets/time_bucket.h"
-#include "query/parse_query.h"
+#include "data/event/json_writer.h"
+#include "platform/base/index_name.h"
+#include "query/engine/parse_query.h"
+#include "query/expression/buckets/time_bucket.h"
 #include "server/activity/job.h"
 #include "server/query/histogram_query.h"
 #include "server/query/internal_query.h"

@@ -2,8 +2,8 @@
 
 #include <utility>
 
-#include "indexes/changes.h"
 #include "server/query/internal_query.h"
+#include "services/indexes/changes.h"
 
 namespace lynxdb::server {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <functional>
 
-#include "event/json_writer.h"
+#include "data/event/json_writer.h"
 #include "server/routes/routes.h"
 
 namespace lynxdb::server {

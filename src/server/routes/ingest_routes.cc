@@ -2,9 +2,9 @@
 #include <algorithm>
 #include <variant>
 
-#include "event/json_writer.h"
-#include "ingest/lines.h"
-#include "ingest/store_once.h"
+#include "data/event/json_writer.h"
+#include "ingest/core/lines.h"
+#include "ingest/core/store_once.h"
 #include "server/exact/exact_import.h"
 #include "server/ingest/ingest_request.h"
 #include "server/routes/routes.h"

@@ -4,14 +4,14 @@
 #include <utility>
 #include <variant>
 
-#include "auth/caller.h"
-#include "event/json_object.h"
-#include "event/json_writer.h"
+#include "data/event/json_object.h"
+#include "data/event/json_writer.h"
 #include "server/auth/gate.h"
 #include "server/live/event_streams.h"
 #include "server/metrics/rate_history.h"
 #include "server/routes/list_response.h"
 #include "server/routes/routes.h"
+#include "services/auth/caller.h"
 
 namespace lynxdb::server {
 namespace {

@@ -1,10 +1,10 @@
 // GET /language: the names that a query may use.
-#include "event/json_writer.h"
+#include "data/event/json_writer.h"
+#include "query/spl2/command_table.h"
+#include "query/spl2/parser.h"
+#include "query/spl2/traits.h"
 #include "server/http/exchange.h"
 #include "server/routes/routes.h"
-#include "spl2/command_table.h"
-#include "spl2/parser.h"
-#include "spl2/traits.h"
 
 namespace lynxdb::server {
 namespace {

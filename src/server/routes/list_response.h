@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "base/result.h"
+#include "platform/base/result.h"
 #include "server/http/message.h"
 
 namespace lynxdb::server {

@@ -5,15 +5,15 @@
 #include <algorithm>
 #include <utility>
 
-#include "auth/token.h"
-#include "mcp/protocol.h"
-#include "mcp/tools.h"
-#include "query/field_summary.h"
-#include "query/parse_query.h"
+#include "query/engine/field_summary.h"
+#include "query/engine/parse_query.h"
 #include "server/es/es_response.h"
 #include "server/query/cut_values.h"
 #include "server/query/query_request.h"
 #include "server/query/query_result.h"
+#include "services/auth/token.h"
+#include "services/mcp/protocol.h"
+#include "services/mcp/tools.h"
 
 namespace lynxdb::server {
 namespace {

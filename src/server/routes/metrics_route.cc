@@ -1,5 +1,5 @@
 // GET /metrics: everything that is counted, for Prometheus.
-#include "base/shortcuts.h"
+#include "platform/base/shortcuts.h"
 #include "server/alerts/alert_report.h"
 #include "server/auth/gate.h"
 #include "server/backup/backup_api.h"

@@ -1,10 +1,10 @@
 // POST and GET /query, POST /query/stream.
 #include <utility>
 
-#include "event/json_writer.h"
-#include "output/output_buffer.h"
-#include "output/writer.h"
-#include "query/parse_query.h"
+#include "data/event/json_writer.h"
+#include "query/engine/parse_query.h"
+#include "query/output/output_buffer.h"
+#include "query/output/writer.h"
 #include "server/activity/job.h"
 #include "server/exact/exact_export.h"
 #include "server/http/body_stream.h"

@@ -9,7 +9,7 @@
 #include <string>
 #include <string_view>
 
-#include "ingest/ingester.h"
+#include "ingest/core/ingester.h"
 #include "server/cluster/flush.h"
 #include "server/http/front.h"
 #include "server/metrics/store_status.h"

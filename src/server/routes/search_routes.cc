@@ -2,13 +2,13 @@
 #include <utility>
 #include <variant>
 
-#include "auth/caller.h"
-#include "query/parse_query.h"
+#include "query/engine/parse_query.h"
 #include "server/query/query_request.h"
 #include "server/routes/list_response.h"
 #include "server/routes/routes.h"
 #include "server/searches/search_json.h"
 #include "server/searches/search_shelf.h"
+#include "services/auth/caller.h"
 
 namespace lynxdb::server {
 namespace {

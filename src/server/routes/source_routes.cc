@@ -1,12 +1,12 @@
 // GET /sources, /indexes.
 #include <cmath>
 
-#include "auth/caller.h"
-#include "event/json_writer.h"
+#include "data/event/json_writer.h"
 #include "server/auth/restricted_view.h"
 #include "server/query/internal_query.h"
 #include "server/routes/list_response.h"
 #include "server/routes/routes.h"
+#include "services/auth/caller.h"
 
 namespace lynxdb::server {
 namespace {

@@ -2,7 +2,7 @@
 #include <atomic>
 #include <memory>
 
-#include "event/json_writer.h"
+#include "data/event/json_writer.h"
 #include "server/alerts/alert_report.h"
 #include "server/auth/gate.h"
 #include "server/backup/backup_api.h"

@@ -5,9 +5,9 @@
 
 #include <fmt/format.h>
 
-#include "event/json_object.h"
-#include "event/json_writer.h"
-#include "event/time/time_expression.h"
+#include "data/event/json_object.h"
+#include "data/event/json_writer.h"
+#include "data/event/time/time_expression.h"
 #include "server/query/query_request.h"
 
 namespace lynxdb::server {

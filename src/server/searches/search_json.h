@@ -5,8 +5,8 @@
 #include <string>
 #include <string_view>
 
-#include "base/result.h"
-#include "metadata/saved_search.h"
+#include "consensus/metadata/saved_search.h"
+#include "platform/base/result.h"
 
 namespace lynxdb::server {
 

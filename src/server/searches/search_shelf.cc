@@ -4,10 +4,10 @@
 #include <set>
 #include <tuple>
 
-#include "auth/caller.h"
-#include "base/random_id.h"
-#include "base/suggest.h"
-#include "event/json_writer.h"
+#include "data/event/json_writer.h"
+#include "platform/base/random_id.h"
+#include "platform/base/suggest.h"
+#include "services/auth/caller.h"
 
 namespace lynxdb::server {
 

@@ -7,9 +7,9 @@
 #include <utility>
 #include <vector>
 
-#include "base/clock.h"
-#include "base/result.h"
-#include "metadata/metadata_store.h"
+#include "consensus/metadata/metadata_store.h"
+#include "platform/base/clock.h"
+#include "platform/base/result.h"
 
 namespace lynxdb::auth {
 class Caller;

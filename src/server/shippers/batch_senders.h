@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
-#include "ingest/records.h"
-#include "metadata/api_key.h"
+#include "consensus/metadata/api_key.h"
+#include "ingest/core/records.h"
 #include "server/shippers/registry.h"
 
 namespace lynxdb::server::shippers {

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <string_view>
 
-#include "ingest/refusal.h"
+#include "ingest/core/refusal.h"
 #include "server/http/errors.h"
 
 namespace lynxdb::server::shippers {

@@ -2,8 +2,8 @@
 
 #include <utility>
 
-#include "auth/caller.h"
-#include "event/json_object.h"
+#include "data/event/json_object.h"
+#include "services/auth/caller.h"
 
 namespace lynxdb::server::shippers {
 namespace {

@@ -6,8 +6,8 @@
 #include <string>
 #include <string_view>
 
-#include "base/mutex.h"
-#include "ingest/observer.h"
+#include "ingest/core/observer.h"
+#include "platform/base/mutex.h"
 #include "server/http/front.h"
 #include "server/shippers/registry.h"
 

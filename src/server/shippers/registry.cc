@@ -4,7 +4,7 @@
 #include <cmath>
 #include <utility>
 
-#include "auth/token.h"
+#include "services/auth/token.h"
 
 namespace lynxdb::server::shippers {
 namespace {

@@ -10,11 +10,11 @@
 #include <string>
 #include <string_view>
 
-#include "base/clock.h"
-#include "base/log.h"
-#include "base/mutex.h"
-#include "ingest/event_rate.h"
-#include "metadata/api_key.h"
+#include "consensus/metadata/api_key.h"
+#include "ingest/core/event_rate.h"
+#include "platform/base/clock.h"
+#include "platform/base/log.h"
+#include "platform/base/mutex.h"
 #include "server/activity/inquiry.h"
 #include "server/shippers/cause.h"
 #include "server/shippers/summary.h"

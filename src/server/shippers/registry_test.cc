@@ -6,8 +6,8 @@
 
 #include <random>
 
-#include "auth/token.h"
 #include "server/shippers/batch_senders.h"
+#include "services/auth/token.h"
 
 namespace lynxdb::server::shippers {
 namespace {

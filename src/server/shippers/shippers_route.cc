@@ -2,9 +2,9 @@
 
 #include <utility>
 
-#include "auth/caller.h"
-#include "event/json_writer.h"
+#include "data/event/json_writer.h"
 #include "server/routes/list_response.h"
+#include "services/auth/caller.h"
 
 namespace lynxdb::server::shippers {
 namespace {

@@ -5,9 +5,9 @@
 #include <map>
 #include <utility>
 
-#include "base/bytes.h"
-#include "event/json_writer.h"
-#include "metadata/api_key.h"
+#include "consensus/metadata/api_key.h"
+#include "data/event/json_writer.h"
+#include "platform/base/bytes.h"
 
 namespace lynxdb::server::shippers {
 namespace {

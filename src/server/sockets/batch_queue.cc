@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "ingest/control.h"
-#include "ingest/store_once.h"
+#include "ingest/core/control.h"
+#include "ingest/core/store_once.h"
 
 namespace lynxdb::server::sockets {
 namespace {

@@ -10,8 +10,8 @@
 #include <optional>
 #include <string>
 
-#include "base/generated_id.h"
-#include "ingest/records.h"
+#include "ingest/core/records.h"
+#include "platform/base/generated_id.h"
 #include "server/sockets/event_loop.h"
 #include "server/sockets/port_report.h"
 
@@ -62,7 +62,7 @@ class BatchQueue {
   void push(ingest::Records records);
   // A batch that is stored at once, beside the others. It is given up when `waiter` is gone.
   // An empty `id` is replaced by a generated one.
-  // `legacy`: the same under the legacy rules, while those may apply (ingest/store_once.h).
+  // `legacy`: the same under the legacy rules, while those may apply (ingest/core/store_once.h).
   void push_awaited(ingest::Records records, std::string id, std::weak_ptr<Waiter> waiter,
                     std::optional<LegacyBatch> legacy = {});
 

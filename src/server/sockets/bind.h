@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
-#include "base/result.h"
-#include "config/network.h"
-#include "config/values.h"
+#include "platform/base/result.h"
+#include "platform/config/network.h"
+#include "platform/config/values.h"
 #include "server/sockets/event_loop.h"
 
 namespace lynxdb::server::sockets {

@@ -2,17 +2,17 @@
 #include <optional>
 #include <utility>
 
-#include "base/random_id.h"
-#include "doors/fluent/entries.h"
-#include "doors/fluent/handshake.h"
-#include "doors/fluent/msgpack.h"
+#include "ingest/protocols/fluent/entries.h"
+#include "ingest/protocols/fluent/handshake.h"
+#include "ingest/protocols/fluent/msgpack.h"
+#include "platform/base/random_id.h"
 #include "server/http/compression.h"
 #include "server/sockets/protocols.h"
 
 namespace lynxdb::server::sockets {
 namespace {
 
-namespace fluent = doors::fluent;
+namespace fluent = protocols::fluent;
 
 constexpr std::size_t kPingBytesMax = 4096;
 // The entries of a larger message make a batch of their own.
@@ -123,7 +123,7 @@ class FluentSession final : public Session {
   // piece of a line may wait for the next, as the ack says that all is stored.
   Result<> add_chunk(const fluent::Message& message) {
     const ingest::RulesInForce rules = link_.queue.rules();
-    doors::BatchTimes times;
+    protocols::BatchTimes times;
     ingest::Records records(link_.queue.limits(), rules.current);
     TRY(fluent::add_entries(message, {.check_source = admission_.check_source, .times = &times},
                             records));

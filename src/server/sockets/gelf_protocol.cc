@@ -1,6 +1,6 @@
-#include "doors/gelf/chunks.h"
-#include "doors/gelf/frames.h"
-#include "doors/gelf/messages.h"
+#include "ingest/protocols/gelf/chunks.h"
+#include "ingest/protocols/gelf/frames.h"
+#include "ingest/protocols/gelf/messages.h"
 #include "server/http/compression.h"
 #include "server/sockets/protocols.h"
 
@@ -17,7 +17,7 @@ class GelfSession final : public Session {
           if (is_too_long)
             link.queue.shared().refuse("a message from " + link.peer + " is longer than 8 MB");
           else
-            doors::gelf::add_message(text, link.peer, link.queue.shared());
+            protocols::gelf::add_message(text, link.peer, link.queue.shared());
           link.queue.added();
         }) {}
 
@@ -29,8 +29,8 @@ class GelfSession final : public Session {
   std::size_t held_bytes() const override { return frames_.held_bytes(); }
 
  private:
-  doors::gelf::Frames frames_{kGelfMessageBytesMax};
-  const doors::gelf::OnFrame add_;
+  protocols::gelf::Frames frames_{kGelfMessageBytesMax};
+  const protocols::gelf::OnFrame add_;
 };
 
 class GelfDatagrams final : public DatagramReader {
@@ -50,21 +50,21 @@ class GelfDatagrams final : public DatagramReader {
  private:
   Result<> add(std::string_view message, const Peer& peer, ingest::Records& records) {
     std::optional<std::string> bytes;
-    if (doors::gelf::is_chunk(message)) {
+    if (protocols::gelf::is_chunk(message)) {
       // Not the port: some libraries open a socket for each datagram.
       bytes = TRY(chunks_.add(peer.text, message, std::chrono::steady_clock::now()));
       if (!bytes) return {};
       message = *bytes;
     }
-    if (const std::string_view coding = doors::gelf::compression_of(message); !coding.empty()) {
+    if (const std::string_view coding = protocols::gelf::compression_of(message); !coding.empty()) {
       bytes = TRY(unpack(message, TRY(content_coding(coding)), kGelfMessageBytesMax, 0));
       message = *bytes;
     }
-    doors::gelf::add_message(message, peer.text, records);
+    protocols::gelf::add_message(message, peer.text, records);
     return {};
   }
 
-  doors::gelf::Chunks chunks_{kGelfChunkBytesMax};
+  protocols::gelf::Chunks chunks_{kGelfChunkBytesMax};
 };
 
 }  // namespace

@@ -7,8 +7,8 @@
 #include <string>
 #include <string_view>
 
-#include "base/log.h"
-#include "base/result.h"
+#include "platform/base/log.h"
+#include "platform/base/result.h"
 #include "server/shippers/batch_senders.h"
 #include "server/sockets/event_loop.h"
 

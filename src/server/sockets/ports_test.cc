@@ -6,8 +6,8 @@
 
 #include <filesystem>
 
-#include "doors/fluent/pack_testing.h"
-#include "ingest/testing/memory_sink.h"
+#include "ingest/core/testing/memory_sink.h"
+#include "ingest/protocols/fluent/pack_testing.h"
 #include "server/http/compression.h"
 #include "server/sockets/datagram_port.h"
 #include "server/sockets/protocols.h"
@@ -19,7 +19,7 @@ namespace {
 
 using namespace std::chrono_literals;
 using namespace std::string_literals;
-namespace pack = doors::fluent::pack;
+namespace pack = protocols::fluent::pack;
 using ::testing::ElementsAre;
 using testing::eventually;
 using ::testing::HasSubstr;

@@ -1,4 +1,4 @@
-// The protocols of src/doors, as ports use them.
+// The protocols of src/ingest/protocols, as ports use them.
 #pragma once
 
 #include <functional>

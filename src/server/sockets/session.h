@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "base/result.h"
+#include "platform/base/result.h"
 #include "server/sockets/batch_queue.h"
 #include "server/sockets/bind.h"
 

@@ -3,13 +3,13 @@
 #include <algorithm>
 #include <utility>
 
-#include "auth/audit_log.h"
-#include "auth/caller.h"
-#include "base/index_name.h"
+#include "platform/base/index_name.h"
 #include "server/auth/gate.h"
 #include "server/sockets/datagram_port.h"
 #include "server/sockets/protocols.h"
 #include "server/sockets/stream_port.h"
+#include "services/auth/audit_log.h"
+#include "services/auth/caller.h"
 
 namespace lynxdb::server {
 namespace sockets {

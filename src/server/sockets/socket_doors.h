@@ -5,10 +5,10 @@
 #include <string>
 #include <vector>
 
-#include "base/log.h"
-#include "base/result.h"
-#include "config/server_config.h"
-#include "ingest/ingester.h"
+#include "ingest/core/ingester.h"
+#include "platform/base/log.h"
+#include "platform/base/result.h"
+#include "platform/config/server_config.h"
 #include "server/connection_limit.h"
 #include "server/metrics/metrics_text.h"
 #include "server/shippers/registry.h"

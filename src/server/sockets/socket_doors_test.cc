@@ -2,7 +2,7 @@
 // holds Fluent's senders to their API keys.
 #include <openssl/sha.h>
 
-#include "doors/fluent/pack_testing.h"
+#include "ingest/protocols/fluent/pack_testing.h"
 #include "server/auth/exposure.h"
 #include "server/sockets/sender_testing.h"
 #include "server/testing/keys_fixture.h"
@@ -10,7 +10,7 @@
 namespace lynxdb::server::sockets {
 namespace {
 
-namespace forward = doors::fluent;
+namespace forward = protocols::fluent;
 using ::testing::HasSubstr;
 
 config::Address free_address() {

@@ -1,11 +1,11 @@
-#include "doors/syslog/frames.h"
-#include "doors/syslog/messages.h"
+#include "ingest/protocols/syslog/frames.h"
+#include "ingest/protocols/syslog/messages.h"
 #include "server/sockets/protocols.h"
 
 namespace lynxdb::server::sockets {
 namespace {
 
-void add_syslog(const doors::syslog::Messages& messages, std::string_view text, bool is_cut,
+void add_syslog(const protocols::syslog::Messages& messages, std::string_view text, bool is_cut,
                 BatchQueue& queue) {
   ingest::Records& records = queue.shared();
   const std::int64_t now_ns = queue.now_ns();
@@ -20,7 +20,7 @@ class SyslogSession final : public Session {
  public:
   explicit SyslogSession(Link& link)
       : frames_(link.queue.limits().line_bytes_max),
-        add_([&queue = link.queue, messages = doors::syslog::Messages(link.peer)](
+        add_([&queue = link.queue, messages = protocols::syslog::Messages(link.peer)](
                  std::string_view text, bool is_cut) {
           add_syslog(messages, text, is_cut, queue);
         }) {}
@@ -33,14 +33,14 @@ class SyslogSession final : public Session {
   std::size_t held_bytes() const override { return frames_.held_bytes(); }
 
  private:
-  doors::syslog::Frames frames_;
-  const doors::syslog::OnFrame add_;
+  protocols::syslog::Frames frames_;
+  const protocols::syslog::OnFrame add_;
 };
 
 class SyslogDatagrams final : public DatagramReader {
  public:
   void take(std::string_view datagram, const Peer& peer, BatchQueue& queue) override {
-    add_syslog(doors::syslog::Messages(peer.text), datagram, false, queue);
+    add_syslog(protocols::syslog::Messages(peer.text), datagram, false, queue);
   }
 };
 

@@ -8,11 +8,11 @@
 #include <string>
 #include <string_view>
 
-#include "base/check.h"
-#include "base/clock.h"
-#include "config/server_config.h"
-#include "io/memory_file.h"
-#include "metadata/local_metadata.h"
+#include "consensus/metadata/local_metadata.h"
+#include "platform/base/check.h"
+#include "platform/base/clock.h"
+#include "platform/config/server_config.h"
+#include "platform/io/memory_file.h"
 #include "server/server.h"
 #include "server/testing/memory_store.h"
 #include "server/testing/raw_client.h"

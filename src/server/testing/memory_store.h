@@ -5,7 +5,7 @@
 #include <chrono>
 #include <memory>
 
-#include "ingest/testing/memory_sink.h"
+#include "ingest/core/testing/memory_sink.h"
 #include "server/metrics/store_status.h"
 #include "server/query/event_reader.h"
 

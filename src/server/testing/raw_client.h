@@ -15,7 +15,7 @@
 #include <string_view>
 #include <utility>
 
-#include "base/check.h"
+#include "platform/base/check.h"
 #include "server/http/chunked_decoder.h"
 
 namespace lynxdb::server::testing {

@@ -8,7 +8,7 @@
 
 #include <fmt/format.h>
 
-#include "base/hash.h"
+#include "platform/base/hash.h"
 
 namespace lynxdb::server {
 namespace {

@@ -4,8 +4,8 @@
 #include <atomic>
 #include <utility>
 
-#include "auth/audit_log.h"
-#include "event/json_writer.h"
+#include "data/event/json_writer.h"
+#include "services/auth/audit_log.h"
 
 namespace lynxdb::server {
 namespace {

@@ -7,12 +7,12 @@
 #include <map>
 #include <utility>
 
-#include "auth/permission.h"
-#include "config/values.h"
-#include "dashboards/builtins.h"
-#include "event/json_writer.h"
-#include "event/time/time_expression.h"
+#include "data/event/json_writer.h"
+#include "data/event/time/time_expression.h"
+#include "platform/config/values.h"
 #include "server/query/internal_query.h"
+#include "services/auth/permission.h"
+#include "services/dashboards/builtins.h"
 
 namespace lynxdb::server {
 namespace {

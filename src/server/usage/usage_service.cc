@@ -5,9 +5,9 @@
 #include <map>
 #include <utility>
 
-#include "catalog/kinds/index.h"
-#include "catalog/kinds/quota.h"
-#include "io/whole_file.h"
+#include "platform/io/whole_file.h"
+#include "services/catalog/kinds/index.h"
+#include "services/catalog/kinds/quota.h"
 
 namespace lynxdb::server {
 namespace {

@@ -10,11 +10,11 @@
 #include <string>
 #include <vector>
 
-#include "base/periodic_thread.h"
-#include "metadata/metadata_store.h"
+#include "consensus/metadata/metadata_store.h"
+#include "ingest/usage/meter.h"
+#include "platform/base/periodic_thread.h"
 #include "server/activity/inquiry.h"
 #include "server/metrics/metrics_text.h"
-#include "usage/meter.h"
 
 namespace lynxdb::server {
 

@@ -1,0 +1,45 @@
+#include "consensus/metadata/api_key.h"
+
+#include "consensus/metadata/segment_codec.h"
+
+namespace lynxdb::metadata {
+
+void put_strings(const std::vector<std::string>& strings, std::string& out) {
+  base::put_varint(strings.size(), out);
+  for (const std::string& text : strings) base::put_string(text, out);
+}
+
+std::vector<std::string> read_strings(base::ByteReader& in) {
+  std::vector<std::string> strings;
+  for (std::size_t left = read_count(in); left > 0 && !in.failed(); --left)
+    strings.emplace_back(in.string());
+  return strings;
+}
+
+void put_api_key(const ApiKey& key, std::string& out) {
+  for (const std::string* text : {&key.hash, &key.id, &key.prefix, &key.name, &key.description})
+    base::put_string(*text, out);
+  base::put_fixed(static_cast<std::uint8_t>(key.scope), out);
+  base::put_fixed(static_cast<std::uint8_t>(key.is_root), out);
+  put_strings(key.indexes, out);
+  put_strings(key.sources, out);
+  for (const std::int64_t ns : {key.created_ns, key.expires_ns, key.revoked_ns, key.last_used_ns})
+    base::put_fixed(ns, out);
+}
+
+ApiKey read_api_key(base::ByteReader& in) {
+  ApiKey key;
+  for (std::string* text : {&key.hash, &key.id, &key.prefix, &key.name, &key.description})
+    *text = in.string();
+  key.scope = static_cast<KeyScope>(in.fixed<std::uint8_t>());
+  const auto root = in.fixed<std::uint8_t>();
+  if (key.scope < KeyScope::kIngest || key.scope > KeyScope::kAlerts || root > 1) in.fail();
+  key.is_root = root == 1;
+  key.indexes = read_strings(in);
+  key.sources = read_strings(in);
+  for (std::int64_t* ns : {&key.created_ns, &key.expires_ns, &key.revoked_ns, &key.last_used_ns})
+    *ns = in.fixed<std::int64_t>();
+  return key;
+}
+
+}  // namespace lynxdb::metadata

@@ -1,0 +1,191 @@
+#include "consensus/metadata/deletes.h"
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
+#include "consensus/metadata/segment_codec.h"
+
+namespace lynxdb::metadata {
+namespace {
+
+constexpr std::uint64_t kDeleteFormat = 1;
+
+std::vector<Delete> deletes_of_kind(const State& state, std::string_view kind) {
+  std::vector<Delete> found;
+  for (const RecordPtr& record : state.records.list(kind))
+    if (std::optional<Delete> entry = decode_delete(*record)) found.push_back(*std::move(entry));
+  std::ranges::sort(found, [](const Delete& a, const Delete& b) {
+    return std::tie(a.filter.now_ns, a.id) < std::tie(b.filter.now_ns, b.id);
+  });
+  return found;
+}
+
+RecordChange remove_delete_record(std::string_view kind, const std::string& name) {
+  return {.action = RecordChange::Action::kDelete,
+          .record = {.kind = std::string(kind), .name = name}};
+}
+
+}  // namespace
+
+bool DeleteFilter::may_cover(const SegmentEntry& segment) const {
+  if (segment.index != index || segment.time_max_ns < from_ns || segment.time_min_ns > to_ns)
+    return false;
+  return is_summarized(segment) || std::ranges::any_of(segment.parts, [&](const SegmentPart& part) {
+           const std::size_t partition = part.partition.value();
+           return partition < ends.size() && part.offsets.begin < ends[partition];
+         });
+}
+
+void put_delete_filter(const DeleteFilter& filter, std::string& out) {
+  base::put_string(filter.index, out);
+  base::put_string(filter.text, out);
+  base::put_varint(number_of(filter.level), out);
+  for (const std::int64_t ns : {filter.now_ns, filter.from_ns, filter.to_ns})
+    base::put_fixed(ns, out);
+  base::put_varint(filter.ends.size(), out);
+  for (const Offset end : filter.ends) base::put_varint(end, out);
+}
+
+DeleteFilter read_delete_filter(base::ByteReader& in) {
+  DeleteFilter filter;
+  filter.index = in.string();
+  filter.text = in.string();
+  filter.level = static_cast<base::FeatureLevel>(read_u32(in));
+  for (std::int64_t* ns : {&filter.now_ns, &filter.from_ns, &filter.to_ns})
+    *ns = in.fixed<std::int64_t>();
+  filter.ends.resize(read_count(in));
+  for (Offset& end : filter.ends) end = in.varint();
+  return filter;
+}
+
+void Delete::forget_filter() {
+  phase = DeletePhase::kScrubbing;
+  filter.text.clear();
+  filter.ends.clear();
+}
+
+std::string encode_delete(const Delete& entry) {
+  std::string out;
+  base::put_varint(kDeleteFormat, out);
+  put_delete_filter(entry.filter, out);
+  base::put_fixed(static_cast<std::uint8_t>(entry.phase), out);
+  base::put_fixed(static_cast<std::uint8_t>(entry.is_undone), out);
+  base::put_string(entry.requested_by, out);
+  base::put_string(entry.cluster_id, out);
+  base::put_fixed(entry.erase_at_ns, out);
+  base::put_fixed(entry.finished_ns, out);
+  for (const std::uint64_t count :
+       {entry.matched_events, entry.erased_events, entry.rewritten_segments, entry.rewritten_bytes,
+        entry.next_segment.value()})
+    base::put_varint(count, out);
+  return out;
+}
+
+std::optional<Delete> decode_delete(const Record& record) {
+  base::ByteReader in(record.body);
+  if (in.varint() != kDeleteFormat) return std::nullopt;
+  Delete entry{.id = record.name, .filter = read_delete_filter(in), .revision = record.revision};
+  entry.phase = static_cast<DeletePhase>(in.fixed<std::uint8_t>());
+  entry.is_undone = in.fixed<std::uint8_t>() != 0;
+  entry.requested_by = in.string();
+  entry.cluster_id = in.string();
+  entry.erase_at_ns = in.fixed<std::int64_t>();
+  entry.finished_ns = in.fixed<std::int64_t>();
+  for (std::uint64_t* count : {&entry.matched_events, &entry.erased_events,
+                               &entry.rewritten_segments, &entry.rewritten_bytes})
+    *count = in.varint();
+  entry.next_segment = SegmentId(in.varint());
+  if (in.failed() || in.remaining() > 0 || entry.phase < DeletePhase::kHidden ||
+      entry.phase > DeletePhase::kDone)
+    return std::nullopt;
+  return entry;
+}
+
+std::vector<Delete> pending_deletes(const State& state) {
+  return deletes_of_kind(state, kDeletesKind);
+}
+
+std::vector<Delete> delete_receipts(const State& state) {
+  return deletes_of_kind(state, kDeleteReceiptsKind);
+}
+
+std::optional<Delete> find_delete(const State& state, std::string_view id) {
+  for (const std::string_view kind : {kDeletesKind, kDeleteReceiptsKind})
+    if (const RecordPtr record = state.records.find(kind, id)) return decode_delete(*record);
+  return std::nullopt;
+}
+
+std::vector<DeleteFilter> hiding_filters(const State& state) {
+  std::vector<DeleteFilter> filters;
+  for (Delete& entry : pending_deletes(state))
+    if (entry.hides_events()) filters.push_back(std::move(entry.filter));
+  return filters;
+}
+
+std::vector<SegmentPtr> unchecked_segments(const State& state, const Delete& entry) {
+  std::vector<SegmentPtr> segments;
+  const auto index = state.segments.indexes().find(entry.filter.index);
+  if (index == state.segments.indexes().end()) return segments;
+  index->second.find(entry.filter.from_ns, entry.filter.to_ns, segments);
+  std::erase_if(segments, [&](const SegmentPtr& segment) {
+    return segment->id < entry.next_segment || !entry.filter.may_cover(*segment);
+  });
+  sort_by_id(segments);
+  return segments;
+}
+
+RecordChange put_delete(const Delete& entry) {
+  return {
+      .record = {.kind = std::string(kDeletesKind), .name = entry.id, .body = encode_delete(entry)},
+      .expected = entry.revision};
+}
+
+std::vector<RecordChange> finish_delete(const State& state, Delete entry, std::int64_t now_ns) {
+  std::vector<RecordChange> changes{remove_delete_record(kDeletesKind, entry.id),
+                                    remove_delete_record(kDeleteNotesKind, entry.id)};
+  changes.front().expected = entry.revision;
+  const std::vector<Delete> receipts = delete_receipts(state);
+  if (receipts.size() >= kDeleteReceiptsMax)
+    changes.push_back(remove_delete_record(kDeleteReceiptsKind, receipts.front().id));
+  entry.forget_filter();
+  entry.phase = DeletePhase::kDone;
+  entry.finished_ns = now_ns;
+  changes.push_back({.record = {.kind = std::string(kDeleteReceiptsKind),
+                                .name = entry.id,
+                                .body = encode_delete(entry)}});
+  return changes;
+}
+
+std::string node_note_name(std::string_view node) { return "node:" + std::string(node); }
+
+DeleteNote delete_note(const State& state, std::string_view name) {
+  const RecordPtr record = state.records.find(kDeleteNotesKind, name);
+  if (record == nullptr) return {};
+  base::ByteReader in(record->body);
+  DeleteNote note{in.varint(), std::string(in.string())};
+  return in.failed() ? DeleteNote() : note;
+}
+
+RecordChange put_delete_note(std::string name, const DeleteNote& note) {
+  RecordChange change{.record = {.kind = std::string(kDeleteNotesKind),
+                                 .name = std::move(name),
+                                 .is_transient = true}};
+  base::put_varint(note.cleaned_revision, change.record.body);
+  base::put_string(note.problem, change.record.body);
+  return change;
+}
+
+std::vector<UncleanNode> unclean_nodes(const State& state, const Delete& entry) {
+  std::vector<UncleanNode> nodes;
+  const auto check = [&](const std::string& name, bool is_down) {
+    DeleteNote note = delete_note(state, node_note_name(name));
+    if (note.cleaned_revision < entry.revision)
+      nodes.push_back({name, is_down, std::move(note.problem)});
+  };
+  if (state.nodes.empty()) check("", false);
+  for (const auto& [id, node] : state.nodes) check(node.name, node.fenced);
+  return nodes;
+}
+
+}  // namespace lynxdb::metadata

@@ -1,0 +1,257 @@
+#include "consensus/metadata/records.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <tuple>
+#include <utility>
+
+#include "consensus/metadata/apply_cluster.h"
+#include "consensus/metadata/metadata_store.h"
+#include "consensus/metadata/segment_codec.h"
+
+namespace lynxdb::metadata {
+
+struct Records::Tables {
+  // Stays when its last record goes, so that its revision never falls.
+  struct Table {
+    std::uint64_t revision = 0;
+    std::vector<RecordPtr> records;
+  };
+
+  std::uint64_t revision = 0;
+  std::uint64_t durable_revision = 0;
+  std::map<std::string, Table, std::less<>> by_kind;
+};
+
+namespace {
+
+constexpr std::size_t kKindBytesMax = 64;
+constexpr std::uint64_t kFromApplyFlag = 1;
+constexpr std::uint64_t kTransientFlag = 2;
+
+using RecordKey = std::pair<std::string_view, std::string_view>;
+
+RecordKey record_key(const RecordPtr& record) { return {record->name, record->audience}; }
+
+struct RecordUsage {
+  std::size_t count = 0;
+  std::size_t bytes = 0;
+
+  // `divisor`: it may use this fraction of the kind's quota.
+  Result<> add(const Record& record, std::size_t divisor, std::string_view whose) {
+    ++count;
+    bytes += record.name.size() + record.audience.size() + record.body.size();
+    const std::size_t count_max = kRecordsPerKindMax / divisor;
+    const std::size_t bytes_max = kRecordBytesPerKindMax / divisor;
+    if (count <= count_max && bytes <= bytes_max) return {};
+    return Error{ErrorCode::kConflict,
+                 fmt::format("the '{}' quota{} is exceeded: at most {} entries and {} KB",
+                             record.kind, whose, count_max, bytes_max / 1024),
+                 "delete some first"};
+  }
+};
+
+Result<> check_record_quota(std::span<const RecordPtr> records) {
+  RecordUsage total;
+  RecordUsage restricted;
+  std::map<std::string_view, RecordUsage> by_audience;
+  for (const RecordPtr& record : records) {
+    TRY(total.add(*record, 1, ""));
+    if (record->audience.empty()) continue;
+    TRY(by_audience[record->audience].add(*record, 10, " of this audience"));
+    TRY(restricted.add(*record, 2, " of restricted keys"));
+  }
+  return {};
+}
+
+Result<> check_record_changes(const Records& records, std::span<const RecordChange> changes) {
+  std::set<std::tuple<std::string_view, std::string_view, std::string_view>> seen;
+  for (const RecordChange& one : changes) {
+    const Record& record = one.record;
+    const auto refuse = [&](std::string_view why) {
+      return conflict(fmt::format("{} '{}' {}", record.kind, record.name, why));
+    };
+    if (record.kind.empty() || record.kind.size() > kKindBytesMax)
+      return refuse("has an invalid kind");
+    if (record.body.size() > kRecordBodyBytesMax) return refuse("is too large");
+    if (!seen.emplace(record.kind, record.name, record.audience).second)
+      return refuse("appears twice in one change");
+    const RecordPtr stored = records.find(record.kind, record.name, record.audience);
+    if (one.expected && *one.expected != (stored ? stored->revision : 0))
+      return refuse("was changed concurrently");
+  }
+  return {};
+}
+
+void put_record_fields(const Record& record, std::string& out) {
+  for (const std::string* text : {&record.name, &record.audience, &record.body})
+    base::put_string(*text, out);
+  base::put_varint(
+      (record.from_apply ? kFromApplyFlag : 0) | (record.is_transient ? kTransientFlag : 0), out);
+}
+
+Record read_record_fields(std::string_view kind, base::ByteReader& in) {
+  Record record{.kind = std::string(kind)};
+  for (std::string* text : {&record.name, &record.audience, &record.body}) *text = in.string();
+  const std::uint64_t flags = in.varint();
+  if (flags > (kFromApplyFlag | kTransientFlag)) in.fail();
+  record.from_apply = (flags & kFromApplyFlag) != 0;
+  record.is_transient = (flags & kTransientFlag) != 0;
+  return record;
+}
+
+}  // namespace
+
+const Records::Tables& Records::tables() const {
+  static const Tables empty;
+  return tables_ ? *tables_ : empty;
+}
+
+std::span<const RecordPtr> Records::list(std::string_view kind) const {
+  const auto found = tables().by_kind.find(kind);
+  if (found == tables().by_kind.end()) return {};
+  return found->second.records;
+}
+
+RecordPtr Records::find(std::string_view kind, std::string_view name,
+                        std::string_view audience) const {
+  const std::span<const RecordPtr> records = list(kind);
+  const RecordKey key{name, audience};
+  const auto found = std::ranges::lower_bound(records, key, {}, record_key);
+  return found != records.end() && record_key(*found) == key ? *found : nullptr;
+}
+
+std::uint64_t Records::revision() const { return tables().revision; }
+
+std::uint64_t Records::revision(std::string_view kind) const {
+  const auto found = tables().by_kind.find(kind);
+  return found == tables().by_kind.end() ? 0 : found->second.revision;
+}
+
+std::uint64_t Records::durable_revision() const { return tables().durable_revision; }
+
+Result<Records> Records::with(std::span<const RecordChange> changes) const {
+  TRY(check_record_changes(*this, changes));
+  const auto next = std::make_shared<Tables>(tables());
+  const std::uint64_t assigned = revision() + 1;
+  if (assigned == 0) return conflict("record revisions are exhausted");
+  for (const RecordChange& one : changes) {
+    const auto record = std::make_shared<Record>(one.record);
+    const RecordPtr stored = find(record->kind, record->name, record->audience);
+    const bool puts = one.action == RecordChange::Action::kPut;
+    if (!puts && (!stored || one.action == RecordChange::Action::kCheck)) continue;
+    Tables::Table& table = next->by_kind[record->kind];
+    record->revision = table.revision = next->revision = assigned;
+    if ((puts && !record->is_transient) || (stored && !stored->is_transient))
+      next->durable_revision = assigned;
+    auto at = std::ranges::lower_bound(table.records, record_key(record), {}, record_key);
+    if (stored) at = table.records.erase(at);
+    if (puts) table.records.insert(at, record);
+  }
+  for (const auto& [kind, table] : next->by_kind)
+    if (table.revision == assigned) TRY(check_record_quota(table.records));
+  Records result;
+  result.tables_ = next;
+  return result;
+}
+
+Records Records::without_transient() const {
+  const auto kept = std::make_shared<Tables>(tables());
+  for (auto& [kind, table] : kept->by_kind)
+    std::erase_if(table.records, [](const RecordPtr& record) { return record->is_transient; });
+  Records result;
+  result.tables_ = kept;
+  return result;
+}
+
+void Records::encode(std::string& out) const {
+  base::put_varint(revision(), out);
+  base::put_varint(durable_revision(), out);
+  base::put_varint(tables().by_kind.size(), out);
+  for (const auto& [kind, table] : tables().by_kind) {
+    base::put_string(kind, out);
+    base::put_varint(table.revision, out);
+    base::put_varint(table.records.size(), out);
+    for (const RecordPtr& record : table.records) {
+      put_record_fields(*record, out);
+      base::put_varint(record->revision, out);
+    }
+  }
+}
+
+Records Records::decode(base::ByteReader& in) {
+  const auto read = std::make_shared<Tables>();
+  read->revision = in.varint();
+  read->durable_revision = in.varint();
+  if (read->durable_revision > read->revision) in.fail();
+  std::string_view previous;
+  for (std::size_t kinds = read_count(in); kinds > 0 && !in.failed(); --kinds) {
+    const std::string_view kind = in.string();
+    Tables::Table& table = read->by_kind[std::string(kind)];
+    table.revision = in.varint();
+    if (kind <= previous || kind.size() > kKindBytesMax || table.revision > read->revision)
+      in.fail();
+    previous = kind;
+    for (std::size_t left = read_count(in); left > 0 && !in.failed(); --left) {
+      const auto record = std::make_shared<Record>(read_record_fields(kind, in));
+      record->revision = in.varint();
+      const bool is_sorted =
+          table.records.empty() || record_key(table.records.back()) < record_key(record);
+      if (!is_sorted || record->revision == 0 || record->revision > table.revision) in.fail();
+      table.records.push_back(record);
+    }
+  }
+  Records result;
+  result.tables_ = read;
+  return result;
+}
+
+void put_record_changes(std::span<const RecordChange> changes, std::string& out) {
+  base::put_varint(changes.size(), out);
+  for (const RecordChange& one : changes) {
+    base::put_fixed(static_cast<std::uint8_t>(one.action), out);
+    base::put_string(one.record.kind, out);
+    put_record_fields(one.record, out);
+    base::put_varint(one.expected ? 1 : 0, out);
+    if (one.expected) base::put_varint(*one.expected, out);
+  }
+}
+
+std::vector<RecordChange> read_record_changes(base::ByteReader& in) {
+  std::vector<RecordChange> changes;
+  for (std::size_t left = read_count(in); left > 0 && !in.failed(); --left) {
+    RecordChange one{.action = static_cast<RecordChange::Action>(in.fixed<std::uint8_t>()),
+                     .record = read_record_fields(in.string(), in)};
+    const std::uint64_t is_conditional = in.varint();
+    if (is_conditional == 1) one.expected = in.varint();
+    if (is_conditional > 1 || one.action > RecordChange::Action::kCheck) in.fail();
+    changes.push_back(std::move(one));
+  }
+  return changes;
+}
+
+Result<> change(State& state, const ChangeRecords& command) {
+  if (state.feature_level < base::FeatureLevel::kShipperEvents)
+    return conflict("records need feature level 8");
+  state.records = TRY(state.records.with(command.changes));
+  return {};
+}
+
+Result<StatePtr> change_records(MetadataStore& store, std::vector<RecordChange> changes) {
+  if (store.state()->feature_level < base::FeatureLevel::kShipperEvents)
+    return Error{ErrorCode::kUnavailable, "this change needs feature level 8",
+                 "upgrade all nodes; `lynxdb cluster status` shows what is blocking that level"};
+  const Command command = ChangeRecords{std::move(changes)};
+  std::string bytes;
+  encode(command, bytes);
+  if (bytes.size() > store.command_bytes_max())
+    return Error{ErrorCode::kInvalidArgument,
+                 fmt::format("one change is limited to {} KB", store.command_bytes_max() / 1024),
+                 "split it into smaller changes"};
+  return store.propose(command);
+}
+
+}  // namespace lynxdb::metadata

@@ -1,0 +1,86 @@
+// Generic replicated records with compare-and-set updates, from feature level 8 on. They hold the
+// catalog's definitions and the server's own small state. Bodies are opaque here, so a new kind
+// needs no new command or format.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "platform/base/bytes.h"
+#include "platform/base/result.h"
+
+namespace lynxdb::metadata {
+
+// Each kind has its own quota, so none can crowd out another. One restricted audience may use a
+// tenth of it, and all of them together half.
+inline constexpr std::size_t kRecordsPerKindMax = 5000;
+inline constexpr std::size_t kRecordBytesPerKindMax = std::size_t{4} << 20U;
+inline constexpr std::size_t kRecordBodyBytesMax = std::size_t{512} << 10U;
+
+// Identified by kind, name and audience.
+struct Record {
+  // Internal kinds begin with '_'. The catalog never shows or changes them.
+  std::string kind{};
+  std::string name{};
+  std::string audience{};  // As in SavedSearch; "" for unrestricted keys.
+  std::string body{};
+  bool from_apply = false;
+  // Belongs to this cluster only: a rebuild or restore drops it.
+  bool is_transient = false;
+  std::uint64_t revision = 0;  // Assigned when stored. Never reused, even after a delete.
+
+  friend bool operator==(const Record&, const Record&) = default;
+};
+
+using RecordPtr = std::shared_ptr<const Record>;
+
+struct RecordChange {
+  enum class Action : std::uint8_t { kPut, kDelete, kCheck };
+
+  Action action = Action::kPut;
+  Record record{};  // kDelete and kCheck use only its identity.
+  // The revision it must have now. 0: it must not exist. Empty: any.
+  std::optional<std::uint64_t> expected{};
+};
+
+// An immutable value; copies share their contents.
+class Records {
+ public:
+  // Null if there is none.
+  RecordPtr find(std::string_view kind, std::string_view name,
+                 std::string_view audience = {}) const;
+  // Sorted by name, then audience. Valid as long as this value.
+  std::span<const RecordPtr> list(std::string_view kind) const;
+
+  // The revision of the last put or delete, or 0: overall, of one kind (for caches), and of the
+  // records that survive a rebuild (for the manifest mirror).
+  std::uint64_t revision() const;
+  std::uint64_t revision(std::string_view kind) const;
+  std::uint64_t durable_revision() const;
+
+  // Applies all changes under one new revision. Errors: kConflict, for a stale revision or a quota.
+  Result<Records> with(std::span<const RecordChange> changes) const;
+  // What a rebuilt or restored cluster starts with.
+  Records without_transient() const;
+
+  // See docs/formats/metadata-log.md. Malformed bytes make `in` fail.
+  void encode(std::string& out) const;
+  static Records decode(base::ByteReader& in);
+
+ private:
+  struct Tables;
+  const Tables& tables() const;
+
+  std::shared_ptr<const Tables> tables_;
+};
+
+void put_record_changes(std::span<const RecordChange> changes, std::string& out);
+std::vector<RecordChange> read_record_changes(base::ByteReader& in);
+
+}  // namespace lynxdb::metadata

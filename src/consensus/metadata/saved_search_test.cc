@@ -1,0 +1,78 @@
+// Saved searches are part of the state from level 5 on, bounded, and outlive their cluster.
+#include <gtest/gtest.h>
+
+#include "consensus/metadata/testing.h"
+
+namespace lynxdb::metadata {
+namespace {
+
+// By way of its bytes, as a command reaches other nodes.
+Result<State> sent_to(const State& state, const Command& command) {
+  std::string bytes;
+  encode(command, bytes);
+  EXPECT_FALSE(decode_command(bytes.substr(0, bytes.size() - 1)));
+  return apply_command(state, decode_command(bytes).value());
+}
+
+SavedSearch worked_search() { return {"i", "", "n", "q", "-1h", "", "v", 1, 2}; }
+
+State with_search() {
+  const State raised = *sent_to(created(), RaiseFeatureLevel{base::FeatureLevel::kSavedSearches});
+  return *sent_to(raised, SaveSearch{worked_search()});
+}
+
+// How many more of that size it takes.
+std::size_t room_for_searches(const std::string& audience, std::size_t query_bytes) {
+  State state = with_search();
+  for (std::size_t count = 0;; ++count) {
+    const std::string name = std::to_string(count);
+    auto next =
+        apply_command(state, SaveSearch{{name, audience, name, std::string(query_bytes, 'q')}});
+    if (!next) return count;
+    state = *std::move(next);
+  }
+}
+
+TEST(SavedSearch, HasTheBytesThatTheFormatSays) {
+  using namespace std::string_literals;
+  std::string bytes;
+  encode(SaveSearch{worked_search(), true}, bytes);
+  encode(DeleteSearch{"i"}, bytes);
+  EXPECT_EQ(bytes, "\25\1i\0\1n\1q\3-1h\0\1v\1\0\0\0\0\0\0\0\2\0\0\0\0\0\0\0\1\26\1i"s);
+}
+
+TEST(SavedSearch, IsInSnapshotsWhichAreAsBeforeWithoutOne) {
+  std::string bytes;
+  encode(with_search(), bytes);
+  EXPECT_EQ(bytes.substr(0, 4), "LXM\7");
+  EXPECT_EQ(*decode_state(bytes).value().searches.at("i"), worked_search());
+  bytes.clear();
+  encode(*sent_to(with_search(), DeleteSearch{"i"}), bytes);
+  EXPECT_EQ(bytes.substr(0, 4), "LXM\5");
+}
+
+TEST(SavedSearch, NeedsItsLevelAFreeNameAndWhatItReplaces) {
+  EXPECT_FALSE(sent_to(created(), SaveSearch{worked_search()}));
+  EXPECT_FALSE(sent_to(with_search(), SaveSearch{{"j", "", "n"}}));
+  EXPECT_TRUE(sent_to(with_search(), SaveSearch{{"j", "web", "n"}}));
+  EXPECT_FALSE(sent_to(with_search(), SaveSearch{{"j", "", "m"}, true}));
+  EXPECT_TRUE(sent_to(with_search(), SaveSearch{worked_search(), true}));
+}
+
+TEST(SavedSearch, NoBoundAudienceTakesAllTheRoom) {
+  EXPECT_EQ(room_for_searches("", 1), kSavedSearchesMax - 1);
+  EXPECT_EQ(room_for_searches("web", 1), kSavedSearchesMax / 10);
+  EXPECT_EQ(room_for_searches("", 10'000), 104U);
+  EXPECT_EQ(room_for_searches("web", 10'000), 10U);
+}
+
+TEST(SavedSearch, IsTakenOverByARebuiltCluster) {
+  RestoreCluster restore{.cluster_id = "next", .with_searches = true};
+  encode(with_search(), restore.left);
+  const State next = *sent_to({}, restore);
+  EXPECT_EQ(*next.searches.at("i"), worked_search());
+  EXPECT_EQ(next.feature_level, base::FeatureLevel::kSavedSearches);
+}
+
+}  // namespace
+}  // namespace lynxdb::metadata

@@ -1,0 +1,61 @@
+#include "consensus/metadata/summaries.h"
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+#include "consensus/metadata/segment_codec.h"
+
+namespace lynxdb::metadata {
+
+void summarize_old_segments(State& state) {
+  if (state.feature_level < base::FeatureLevel::kShipperEvents ||
+      state.segments.count_with_parts() <= kSegmentsWithPartsMax)
+    return;
+  const Segments before = state.segments;
+  std::vector<OffsetSummary> summaries(before.summaries().begin(), before.summaries().end());
+  OffsetSummary summary = summaries.empty() ? OffsetSummary{} : summaries.back();
+  summary.ends.resize(state.partitions.size());
+  std::vector<std::uint64_t> rows(summary.ends.size());
+  for (auto at = before.lower_bound(summary.last);
+       at != before.end() && state.segments.count_with_parts() > kSegmentsWithPartsMax / 2; ++at) {
+    if (at->second->parts.empty()) continue;
+    auto entry = std::make_shared<SegmentEntry>(*at->second);
+    for (const SegmentPart& part : std::exchange(entry->parts, {})) {
+      const std::size_t partition = part.partition.value();
+      if (partition >= rows.size()) continue;
+      rows[partition] += part.rows;
+      summary.ends[partition] = std::max(summary.ends[partition], part.offsets.end);
+    }
+    summary.last = entry->id;
+    state.segments.put(std::move(entry));
+  }
+  for (std::uint32_t i = 0; i < rows.size(); ++i)
+    if (rows[i] > 0) state.partitions[PartitionId(i)].retired_rows += rows[i];
+  if (summaries.size() >= kSummariesMax) summaries.erase(summaries.begin());
+  summaries.push_back(std::move(summary));
+  state.segments.set_summaries(std::move(summaries));
+}
+
+void put_summaries(std::span<const OffsetSummary> summaries, std::string& out) {
+  base::put_varint(summaries.size(), out);
+  for (const OffsetSummary& summary : summaries) {
+    base::put_varint(summary.last.value(), out);
+    base::put_varint(summary.ends.size(), out);
+    for (const Offset end : summary.ends) base::put_varint(end, out);
+  }
+}
+
+std::vector<OffsetSummary> read_summaries(base::ByteReader& in) {
+  std::vector<OffsetSummary> summaries;
+  for (std::size_t left = read_count(in); left > 0 && !in.failed(); --left) {
+    OffsetSummary& summary = summaries.emplace_back();
+    summary.last = SegmentId(in.varint());
+    summary.ends.resize(read_count(in));
+    for (Offset& end : summary.ends) end = in.varint();
+    if (summaries.size() > kSummariesMax) in.fail();
+  }
+  return summaries;
+}
+
+}  // namespace lynxdb::metadata

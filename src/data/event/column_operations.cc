@@ -1,0 +1,329 @@
+// Columns made of other columns: take, slice, concat and their kin.
+#include <algorithm>
+#include <cstring>
+
+#include "data/event/column.h"
+#include "platform/base/check.h"
+
+namespace lynxdb::event {
+namespace {
+
+template <typename T>
+std::vector<T> take_values(std::span<const T> values, std::span<const std::uint32_t> rows) {
+  std::vector<T> result(rows.size());
+  for (std::size_t i = 0; i < rows.size(); ++i)
+    if (rows[i] != kNoRow) result[i] = values[rows[i]];
+  return result;
+}
+
+NullBitmap take_nulls(const Column& column, std::span<const std::uint32_t> rows) {
+  const NullBitmap& nulls = column.null_bitmap();
+  if (!nulls.any() && std::ranges::count(rows, kNoRow) == 0) return {};
+  std::vector<std::uint8_t> flags(rows.size());
+  std::ranges::transform(rows, flags.begin(), [words = nulls.words()](std::uint32_t row) {
+    const std::uint64_t word = row / 64 < words.size() ? words[row / 64] : 0;
+    return static_cast<std::uint8_t>(word >> (row % 64) | (row == kNoRow ? 1U : 0U));
+  });
+  return NullBitmap::of_flags(flags);
+}
+
+ColumnPtr take_lists(const Column& column, std::span<const std::uint32_t> rows) {
+  std::vector<std::uint32_t> offsets;
+  std::vector<std::uint32_t> element_rows;
+  offsets.reserve(rows.size() + 1);
+  offsets.push_back(0);
+  for (const std::uint32_t row : rows) {
+    if (row != kNoRow)
+      for (std::uint32_t e = column.offsets()[row]; e < column.offsets()[row + 1]; ++e)
+        element_rows.push_back(e);
+    offsets.push_back(static_cast<std::uint32_t>(element_rows.size()));
+  }
+  return Column::lists(std::move(offsets), take(column.elements(), element_rows));
+}
+
+}  // namespace
+
+ColumnPtr take(const ColumnPtr& column, std::span<const std::uint32_t> rows) {
+  const Column& from = *column;
+  switch (from.kind()) {
+    case Kind::kNull:
+      return Column::nulls(rows.size());
+    case Kind::kBool:
+      return Column::bools(take_values(from.bool_values(), rows), take_nulls(from, rows));
+    case Kind::kInt:
+      return Column::ints(take_values(from.int_values(), rows), take_nulls(from, rows));
+    case Kind::kFloat:
+      return Column::floats(take_values(from.float_values(), rows), take_nulls(from, rows),
+                            from.fraction_digits().empty()
+                                ? std::vector<std::uint8_t>()
+                                : take_values(from.fraction_digits(), rows));
+    case Kind::kTimestamp:
+      return Column::timestamps(take_values(from.int_values(), rows), take_nulls(from, rows));
+    case Kind::kString:
+      return Column::strings(take_values(from.string_values(), rows), from.owners(),
+                             take_nulls(from, rows));
+    case Kind::kDictionary:
+      return Column::dictionary(take_values(from.codes(), rows), from.dictionary(),
+                                take_nulls(from, rows));
+    case Kind::kList:
+      return take_lists(from, rows);
+    case Kind::kMixed:
+      return Column::mixed(take_values(from.mixed_values(), rows));
+  }
+  return Column::nulls(rows.size());
+}
+
+ColumnPtr slice(const ColumnPtr& column, std::size_t begin, std::size_t size) {
+  LYNXDB_CHECK(begin <= column->size() && size <= column->size() - begin);
+  if (begin == 0 && size == column->size()) return column;
+  const auto part = [&](auto values) {
+    const auto some = values.subspan(begin, size);
+    return std::vector(some.begin(), some.end());
+  };
+  NullBitmap nulls = column->null_bitmap().slice(begin, size);
+  switch (column->kind()) {
+    case Kind::kInt:
+      return Column::ints(part(column->int_values()), std::move(nulls));
+    case Kind::kTimestamp:
+      return Column::timestamps(part(column->int_values()), std::move(nulls));
+    case Kind::kString:
+      return Column::strings(part(column->string_values()), column->owners(), std::move(nulls));
+    case Kind::kDictionary:
+      return Column::dictionary(part(column->codes()), column->dictionary(), std::move(nulls));
+    default:
+      break;
+  }
+  std::vector<std::uint32_t> rows(size);
+  for (std::size_t i = 0; i < size; ++i) rows[i] = static_cast<std::uint32_t>(begin + i);
+  return take(column, rows);
+}
+
+namespace {
+
+// Those of a column that is not mixed, as rows from `begin` on.
+void append_nulls(const Column& column, std::size_t begin, NullBitmap& nulls) {
+  if (column.kind() == Kind::kNull) nulls.set_range(begin, begin + column.size());
+  const std::span<const std::uint64_t> words = column.null_bitmap().words();
+  for (std::size_t i = 0; i < words.size(); ++i) {
+    for (std::uint64_t word = words[i]; word != 0; word &= word - 1) {
+      const std::size_t row = i * 64 + static_cast<std::size_t>(std::countr_zero(word));
+      if (row < column.size()) nulls.set(begin + row);
+    }
+  }
+}
+
+template <typename T>
+void append_values(std::vector<T>& out, std::span<const T> values, std::size_t rows) {
+  if (values.empty())
+    out.resize(out.size() + rows);  // A column of nulls among typed ones.
+  else
+    out.insert(out.end(), values.begin(), values.end());
+}
+
+// The kind that all columns share (nulls aside, dictionaries as strings), or kMixed.
+Kind common_kind(std::span<const ColumnPtr> columns) {
+  Kind common = Kind::kNull;
+  for (const ColumnPtr& column : columns) {
+    Kind kind = column->kind();
+    if (kind == Kind::kDictionary) kind = Kind::kString;
+    if (kind == Kind::kNull) continue;
+    if (common == Kind::kNull) common = kind;
+    if (common != kind) return Kind::kMixed;
+  }
+  return common;
+}
+
+bool same_dictionary(std::span<const ColumnPtr> columns) {
+  return std::all_of(columns.begin(), columns.end(), [&](const ColumnPtr& column) {
+    if (column->kind() != Kind::kDictionary) return false;
+    const ColumnPtr& first = columns.front()->dictionary();
+    const ColumnPtr& own = column->dictionary();
+    // Each request has its own of its labels.
+    return own == first ||
+           (own->size() == 1 && std::ranges::equal(own->string_values(), first->string_values()));
+  });
+}
+
+ColumnPtr concat_lists(std::span<const ColumnPtr> columns) {
+  std::vector<std::uint32_t> offsets{0};
+  std::vector<ColumnPtr> elements;
+  for (const ColumnPtr& column : columns) {
+    const std::uint32_t base = offsets.back();
+    if (column->kind() == Kind::kNull) {
+      offsets.insert(offsets.end(), column->size(), base);
+      continue;
+    }
+    for (std::size_t row = 0; row < column->size(); ++row)
+      offsets.push_back(base + column->offsets()[row + 1]);
+    elements.push_back(slice(column->elements(), 0, column->offsets()[column->size()]));
+  }
+  return Column::lists(std::move(offsets), concat(elements));
+}
+
+}  // namespace
+
+ColumnPtr concat(std::span<const ColumnPtr> columns) {
+  if (columns.empty()) return Column::nulls(0);
+  if (columns.size() == 1) return columns.front();
+  const Kind kind = common_kind(columns);
+  if (kind == Kind::kList) return concat_lists(columns);
+
+  std::size_t rows = 0;
+  NullBitmap nulls;
+  std::vector<std::uint8_t> bools;
+  std::vector<std::int64_t> ints;
+  std::vector<double> floats;
+  std::vector<std::uint8_t> fraction_digits;
+  std::vector<std::string_view> strings;
+  std::vector<std::uint32_t> codes;
+  std::vector<Value> values;
+  std::vector<Column::Owner> owners;
+  const bool dictionary = kind == Kind::kString && same_dictionary(columns);
+  std::size_t total = 0;
+  for (const ColumnPtr& column : columns) total += column->size();
+  if (kind == Kind::kInt || kind == Kind::kTimestamp) ints.reserve(total);
+  if (kind == Kind::kFloat) floats.reserve(total);
+  if (kind == Kind::kString && !dictionary) strings.reserve(total);
+  for (const ColumnPtr& column : columns) {
+    const ColumnPtr part = dictionary ? column : flatten(column);
+    if (kind != Kind::kMixed) append_nulls(*part, rows, nulls);
+    if (dictionary) {
+      append_values(codes, part->codes(), part->size());
+    } else {
+      switch (kind) {
+        case Kind::kBool:
+          append_values(bools, part->bool_values(), part->size());
+          break;
+        case Kind::kInt:
+        case Kind::kTimestamp:
+          append_values(ints, part->int_values(), part->size());
+          break;
+        case Kind::kFloat:
+          append_values(floats, part->float_values(), part->size());
+          if (!part->fraction_digits().empty()) {
+            fraction_digits.resize(rows);
+            append_values(fraction_digits, part->fraction_digits(), part->size());
+          }
+          break;
+        case Kind::kString:
+          append_values(strings, part->string_values(), part->size());
+          for (const Column::Owner& owner : part->owners())
+            if (owners.empty() || owners.back() != owner) owners.push_back(owner);
+          break;
+        case Kind::kMixed:
+          for (std::size_t row = 0; row < part->size(); ++row) values.push_back(part->value(row));
+          break;
+        default:
+          break;
+      }
+    }
+    rows += part->size();
+  }
+  if (dictionary)
+    return Column::dictionary(std::move(codes), columns.front()->dictionary(), std::move(nulls));
+  switch (kind) {
+    case Kind::kBool:
+      return Column::bools(std::move(bools), std::move(nulls));
+    case Kind::kInt:
+      return Column::ints(std::move(ints), std::move(nulls));
+    case Kind::kTimestamp:
+      return Column::timestamps(std::move(ints), std::move(nulls));
+    case Kind::kFloat:
+      if (!fraction_digits.empty()) fraction_digits.resize(rows);
+      return Column::floats(std::move(floats), std::move(nulls), std::move(fraction_digits));
+    case Kind::kString:
+      return Column::strings(std::move(strings), std::move(owners), std::move(nulls));
+    case Kind::kMixed:
+      return Column::mixed(std::move(values));
+    default:
+      return Column::nulls(rows);
+  }
+}
+
+ColumnPtr flatten(const ColumnPtr& column) {
+  if (column->kind() != Kind::kDictionary) return column;
+  std::vector<std::string_view> strings(column->size());
+  const std::span<const std::string_view> dictionary = column->dictionary()->string_values();
+  column->null_bitmap().for_each_present(
+      column->size(),
+      [&, codes = column->codes()](std::size_t row) { strings[row] = dictionary[codes[row]]; });
+  return Column::strings(std::move(strings), column->dictionary()->owners(), column->null_bitmap());
+}
+
+namespace {
+
+bool has_digits(const Value& value) {
+  return value.fraction_digits() != 0 || std::ranges::any_of(value.as_list(), has_digits);
+}
+
+Value plain(const Value& value) {
+  if (value.type() != Type::kList) return ValueView(value).plain().to_value();
+  std::vector<Value> elements;
+  for (const Value& element : value.as_list()) elements.push_back(plain(element));
+  return Value::list(std::move(elements));
+}
+
+}  // namespace
+
+bool has_fraction_digits(const Column& column) {
+  switch (column.kind()) {
+    case Kind::kFloat:
+      return !column.fraction_digits().empty();
+    case Kind::kList:
+      return has_fraction_digits(*column.elements());
+    case Kind::kMixed:
+      return std::ranges::any_of(column.mixed_values(), has_digits);
+    default:
+      return false;
+  }
+}
+
+ColumnPtr without_fraction_digits(const ColumnPtr& column) {
+  if (!has_fraction_digits(*column)) return column;
+  if (column->kind() == Kind::kFloat)
+    return Column::floats({column->float_values().begin(), column->float_values().end()},
+                          column->null_bitmap());
+  if (column->kind() == Kind::kList)
+    return Column::lists({column->offsets().begin(), column->offsets().end()},
+                         without_fraction_digits(column->elements()));
+  std::vector<Value> values;
+  values.reserve(column->size());
+  for (const Value& value : column->mixed_values()) values.push_back(plain(value));
+  return Column::mixed(std::move(values));
+}
+
+ColumnPtr compact(const ColumnPtr& column) {
+  switch (column->kind()) {
+    case Kind::kString: {
+      if (column->owners().empty()) return column;
+      std::vector<std::string_view> strings(column->size());
+      std::size_t bytes = 0;
+      for (std::size_t row = 0; row < column->size(); ++row)
+        if (!column->is_null(row)) bytes += column->string_values()[row].size();
+      // One block of the exact size: kept columns waste nothing.
+      const std::shared_ptr<char[]> block = std::make_shared_for_overwrite<char[]>(bytes);
+      char* place = block.get();
+      for (std::size_t row = 0; row < column->size(); ++row) {
+        const std::string_view text = column->string_values()[row];
+        if (column->is_null(row) || text.empty()) continue;
+        std::copy(text.begin(), text.end(), place);
+        strings[row] = {place, text.size()};
+        place += text.size();
+      }
+      return Column::strings(std::move(strings), {block}, column->null_bitmap());
+    }
+    case Kind::kDictionary: {
+      // A dictionary larger than the rows that use it is not worth keeping.
+      if (column->dictionary()->size() > column->size()) return compact(flatten(column));
+      return Column::dictionary({column->codes().begin(), column->codes().end()},
+                                compact(column->dictionary()), column->null_bitmap());
+    }
+    case Kind::kList:
+      return Column::lists({column->offsets().begin(), column->offsets().end()},
+                           compact(column->elements()));
+    default:
+      return column;
+  }
+}
+
+}  // namespace lynxdb::event

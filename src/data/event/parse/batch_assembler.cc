@@ -1,0 +1,458 @@
+#include "data/event/parse/batch_assembler.h"
+
+#include <algorithm>
+#include <array>
+#include <limits>
+#include <utility>
+
+#include "data/event/attached_fields.h"
+#include "data/event/parse/shipper_names.h"
+#include "platform/base/check.h"
+
+namespace lynxdb::event {
+namespace {
+
+constexpr std::array<std::string_view, kFixedSlots> kFixedNames = {
+    "_truncated", "level",    "message",   "facility", "severity",  "app_name",
+    "procid",     "msgid",    "client_ip", "ident",    "user",      "method",
+    "uri",        "protocol", "request",   "status",   "bytes",     "referer",
+    "user_agent", "vhost",    "stream",    "pod",      "container", "error_severity"};
+// These have a slot however many names a chunk brings.
+constexpr std::array<std::string_view, 10> kMeaningfulNames = {
+    "_time", "_timestamp", "timestamp", "@timestamp", "time",
+    "ts",    "datetime",   "log",       "MESSAGE",    "__REALTIME_TIMESTAMP"};
+constexpr std::array<std::string_view, 7> kBuiltIn = {kTime,       kRaw,   kId,  kSource,
+                                                      kSourcetype, kIndex, kHost};
+
+// Names beyond these numbers stay in `_raw`. Real logs have a few hundred fields; logs that use ids
+// as names would otherwise turn a chunk of a few megabytes into gigabytes of nulls.
+constexpr std::size_t kSlotsMax = 16'384;
+constexpr std::size_t kColumnsMax = 8'192;
+constexpr std::size_t kColumnsMin = 32;
+constexpr std::size_t kCellsMax = std::size_t{32} << 20U;
+// Room made at once for a column that was full before; beyond it columns grow as they fill.
+constexpr std::size_t kRowsReservedMax = 65'536;
+// So many rows tell which columns most rows have.
+constexpr std::size_t kRowsThatTell = 64;
+// Learned names are dropped between chunks when there are more than this.
+constexpr std::size_t kSlotsKept = 4'096;
+
+NameRole::Holder holder_of(std::string_view name) {
+  using Holder = NameRole::Holder;
+  if (name == "message") return Holder::kMessage;
+  if (name == "log") return Holder::kLog;
+  if (name == "stream") return Holder::kStream;
+  if (name == "MESSAGE") return Holder::kJournalMessage;
+  return name == "__REALTIME_TIMESTAMP" ? Holder::kJournalTime : Holder::kNone;
+}
+
+bool is_below(std::string_view name, std::string_view parent) {
+  return name.size() > parent.size() && name.starts_with(parent) && name[parent.size()] == '.';
+}
+
+bool is_built_in(std::string_view name) {
+  return std::find(kBuiltIn.begin(), kBuiltIn.end(), name) != kBuiltIn.end();
+}
+
+// The names that an assembler starts with, for all options that their roles depend on.
+struct InitialNames {
+  Projection projection;
+  std::vector<std::string> time_fields;
+  bool legacy_routing = false;
+  ShippedLine shipped_line = ShippedLine::kNone;
+  std::vector<std::pair<std::string, NameRole>> roles{};
+};
+
+// Working them out costs as much as parsing a small request, so each thread keeps a few sets.
+// `roles` is empty if these options are new.
+InitialNames& initial_names(const ParserOptions& options) {
+  constexpr std::size_t kSetsMax = 8;
+  thread_local std::vector<InitialNames> sets;
+  for (InitialNames& set : sets) {
+    if (set.projection.all == options.projection.all &&
+        set.projection.fields == options.projection.fields &&
+        set.time_fields == options.time_fields && set.legacy_routing == options.legacy_routing &&
+        set.shipped_line == options.shipped_line)
+      return set;
+  }
+  if (sets.size() == kSetsMax) sets.erase(sets.begin());
+  return sets.emplace_back(InitialNames{options.projection, options.time_fields,
+                                        options.legacy_routing, options.shipped_line});
+}
+
+}  // namespace
+
+BatchAssembler::BatchAssembler(const ParserOptions& options) : options_(options) {
+  const Projection& projection = options_.projection;
+  wants_time_ = projection.wants(kTime);
+  wants_raw_ = projection.wants(kRaw);
+  wants_host_ = projection.wants(kHost);
+  wants_source_ = projection.wants(kSource);
+  wants_sourcetype_ = projection.wants(kSourcetype);
+  wants_index_ = projection.wants(kIndex);
+  wants_fields_ =
+      projection.all || !std::all_of(projection.fields.begin(), projection.fields.end(),
+                                     [](const std::string& n) { return is_built_in(n); });
+  register_names();
+  begin_chunk(0);
+}
+
+// --- Names ---------------------------------------------------------------------------------------
+
+void BatchAssembler::register_names() {
+  slot_by_name_.clear();
+  slots_.clear();
+  fields_.clear();
+  names_.clear();
+  last_attached_.clear();
+  first_ = kNoSlot;
+  // Each request has an assembler of its own, and most have few lines.
+  constexpr std::size_t kSlotsExpected = 96;
+  slot_by_name_.reserve(kSlotsExpected);
+  slots_.reserve(kSlotsExpected);
+  fields_.reserve(kSlotsExpected);
+  InitialNames& initial = initial_names(options_);
+  for (const auto& [name, role] : initial.roles) add_slot(name, role);
+  if (!initial.roles.empty()) return;
+  for (const std::string_view name : kFixedNames) add_slot(name);
+  // Wanted names always have a slot, however many others a chunk brings.
+  for (const std::string& name : options_.projection.fields) slot(name);
+  for (const std::string& name : options_.time_fields) slot(name);
+  for (const std::string_view name : kMeaningfulNames) slot(name);
+  for (const std::string_view name : kHostNames) slot(name);
+  for (const SlotState& state : slots_) initial.roles.emplace_back(state.name, state.role);
+}
+
+bool BatchAssembler::wants_below(std::string_view name) const {
+  if (options_.projection.all) return true;
+  const auto below = [&](std::string_view wanted) { return is_below(wanted, name); };
+  return std::any_of(options_.projection.fields.begin(), options_.projection.fields.end(), below) ||
+         (wants_host_ && std::any_of(kHostNames.begin(), kHostNames.end(), below)) ||
+         (wants_host_ && may_hold_node(name)) ||
+         (wants_time_ && may_hold_time(name, options_.time_fields));
+}
+
+NameRole BatchAssembler::role_of(std::string_view name) const {
+  NameRole role;
+  using Special = NameRole::Special;
+  if (name == kRaw) {
+    role.special = Special::kRaw;
+  } else if (name == kSource || name == "source") {
+    role.special = Special::kSource;
+  } else if (name == kId || name == kIndex || name == kSourcetype || name == kHost ||
+             name == kTime || name == "_timestamp") {
+    role.special = Special::kIgnored;
+  }
+  role.holder = holder_of(name);
+  if (wants_time_) role.time = time_name(name, options_.time_fields);
+  if (wants_host_) role.host_rank = host_rank_of(name);
+  if (wants_host_ && role.host_rank == 0 && !options_.legacy_routing)
+    role.host_rank = node_rank_of(name);
+  if (shipped_line() != ShippedLine::kNone) add_shipper_role(name, shipped_line(), role);
+  role.is_field = role.special == Special::kNone && options_.projection.wants(name);
+  role.wants_below = wants_below(name);
+  return role;
+}
+
+Slot BatchAssembler::add_slot(std::string_view name, const NameRole& role) {
+  const auto slot = static_cast<Slot>(slots_.size());
+  const std::string_view stable = names_.emplace_back(name);
+  SlotState state;
+  state.name = stable;
+  state.role = role;
+  slots_.push_back(state);
+  fields_.emplace_back();
+  slot_by_name_.emplace(stable, slot);
+  return slot;
+}
+
+// Where batches are cut decides how a retry is recognised, so older feature levels keep their cuts.
+bool BatchAssembler::end_after_row() {
+  if (!may_end_early_ || options_.legacy_routing) return false;
+  rows_max_ = 1;
+  return true;
+}
+
+Slot BatchAssembler::slot(std::string_view name) {
+  const auto found = slot_by_name_.find(name);
+  if (found != slot_by_name_.end()) return found->second;
+  if (name.size() <= kNameBytesMax) {
+    if (slots_.size() < kSlotsMax) return add_slot(name);
+    // The current row gets spare slots, and the next batch starts with a new table.
+    if (options_.projection.all && end_after_row() && slots_.size() < 2 * kSlotsMax)
+      return add_slot(name);
+  }
+  if (options_.projection.wants(name)) note_refused_name();
+  return kNoSlot;
+}
+
+// An optional field that is missing this time moves all that follow by one: its own follower is the
+// second guess.
+Slot BatchAssembler::slot_after_miss(Slot previous, std::string_view name) {
+  const Slot guess = previous == kNoSlot ? first_ : slots_[previous].next;
+  if (guess != kNoSlot) {
+    const Slot second = slots_[guess].next;
+    if (second != kNoSlot && slots_[second].name == name) return second;
+  }
+  const Slot actual = slot(name);
+  if (actual == kNoSlot) return kNoSlot;
+  (previous == kNoSlot ? first_ : slots_[previous].next) = actual;
+  return actual;
+}
+
+// --- One row -------------------------------------------------------------------------------------
+
+Arena& BatchAssembler::arena() {
+  if (arena_ == nullptr) arena_ = std::make_shared<Arena>();
+  return *arena_;
+}
+
+void BatchAssembler::begin_row() {
+  row_begin_ = ++row_serial_;
+  touched_.clear();
+  attached_.clear();
+  unwanted_ = 0;
+  list_elements_.clear();
+  row_dropped_fields_ = false;
+  row_refused_names_ = false;
+}
+
+void BatchAssembler::drop_row() { begin_row(); }
+
+BatchAssembler::SlotState* BatchAssembler::touch(Slot slot) {
+  SlotState& state = slots_[slot];
+  LYNXDB_DCHECK(state.role.is_field);
+  if (state.row >= row_begin_) {
+    if (state.row <= protected_serial_) return nullptr;
+    state.row = row_serial_;
+    state.list_size = 0;
+    return &state;
+  }
+  if (touched_.size() + unwanted_ >= options_.fields_max) {
+    row_dropped_fields_ = true;
+    return nullptr;
+  }
+  // Columns are dense: a new one takes memory for all rows before it, too.
+  const bool is_too_wide =
+      columns_ >= columns_max_ || (columns_ + touched_.size()) * rows_ > kCellsMax;
+  if (!state.in_chunk && is_too_wide) {
+    note_refused_name();
+    return nullptr;
+  }
+  state.row = row_serial_;
+  state.list_size = 0;
+  touched_.push_back(slot);
+  return &state;
+}
+
+void BatchAssembler::set_list(Slot slot, std::span<const ValueView> elements) {
+  if (elements.empty()) return set(slot, {});
+  SlotState* state = touch(slot);
+  if (state == nullptr) return;
+  state->list_begin = static_cast<std::uint32_t>(list_elements_.size());
+  state->list_size = static_cast<std::uint32_t>(elements.size());
+  list_elements_.insert(list_elements_.end(), elements.begin(), elements.end());
+}
+
+namespace {
+
+void append_scalar(ColumnBuilder& builder, ValueView value) {
+  if (value.type() == Type::kString) {
+    builder.append_borrowed_string(value.as_string());
+  } else {
+    builder.append(value);
+  }
+}
+
+// Lists become single values when a scalar joins them in a column.
+void lists_to_scalars(std::vector<std::uint32_t>& offsets, ColumnBuilder& elements,
+                      ColumnBuilder& scalars) {
+  const ColumnPtr lists = Column::lists(std::move(offsets), elements.finish());
+  offsets.clear();
+  for (std::size_t row = 0; row < lists->size(); ++row) scalars.append(lists->view(row));
+}
+
+}  // namespace
+
+void BatchAssembler::append_list(FieldBuilder& field, const SlotState& state) {
+  const std::span<const ValueView> elements(list_elements_.data() + state.list_begin,
+                                            state.list_size);
+  if (field.offsets.empty() && field.scalars.size() == 0) field.offsets.push_back(0);
+  if (!field.offsets.empty()) {
+    while (field.offsets.size() <= rows_) field.offsets.push_back(field.offsets.back());
+    for (const ValueView element : elements) append_scalar(field.elements, element);
+    field.offsets.push_back(static_cast<std::uint32_t>(field.elements.size()));
+    return;
+  }
+  std::vector<Value> values;
+  values.reserve(elements.size());
+  for (const ValueView element : elements) values.push_back(element.to_value());
+  field.scalars.append_nulls(rows_ - field.scalars.size());
+  field.scalars.append(Value::list(std::move(values)));
+}
+
+void BatchAssembler::append(Slot slot, const SlotState& state) {
+  FieldBuilder& field = fields_[slot];
+  if (state.list_size > 0) return append_list(field, state);
+  if (!field.offsets.empty()) lists_to_scalars(field.offsets, field.elements, field.scalars);
+  if (field.scalars.size() < rows_) field.scalars.append_nulls(rows_ - field.scalars.size());
+  append_scalar(field.scalars, state.value);
+  if (field.scalars.size() == 1 && state.was_dense) {
+    field.scalars.reserve(std::min(rows_expected_, kRowsReservedMax));
+  }
+}
+
+std::string_view BatchAssembler::label(std::string_view value) {
+  if (value.size() <= kLabelBytesMax) return value;
+  ++labels_cut_;
+  std::size_t end = kLabelBytesMax;
+  while (end > 0 && (static_cast<unsigned char>(value[end]) & 0xc0U) == 0x80U) --end;
+  return value.substr(0, end);
+}
+
+void BatchAssembler::append_label(LabelColumn& column, std::string_view value) {
+  if (value.data() == nullptr) return column.append_null();
+  column.append(value);
+}
+
+void BatchAssembler::append_labels(const RowHead& head) {
+  if (wants_sourcetype_ && !options_.sourcetype) append_label(sourcetypes_, label(head.sourcetype));
+  if (wants_index_ && !options_.index) {
+    indexes_.append(head.index.data() == nullptr ? "main" : label(head.index));
+  }
+  if (wants_host_ && !options_.host) append_label(hosts_, label(head.host));
+  if (!wants_source_ || options_.source) return;
+  const bool use_default = head.source.data() == nullptr && !options_.default_source.empty();
+  append_label(sources_,
+               label(use_default ? std::string_view(options_.default_source) : head.source));
+}
+
+void BatchAssembler::end_attached() {
+  const bool lost_fields = row_dropped_fields_ ||
+                           touched_.size() + unwanted_ > options_.fields_max ||
+                           row_refused_names_ || std::ranges::count(attached_, kNoSlot) > 0;
+  // One more column would move the cuts between the parts of a request that older nodes stored.
+  if (lost_fields && is_field(kSlotTruncated) && !options_.legacy_routing) {
+    // set() would refuse the mark as one more field over the limit.
+    if (!was_set(kSlotTruncated)) touched_.push_back(kSlotTruncated);
+    slots_[kSlotTruncated].value = ValueView::boolean(true);
+    slots_[kSlotTruncated].list_size = 0;
+  }
+  if (options_.attached == AttachedColumn::kNone) return;
+  if (attached_ != last_attached_) {
+    last_attached_ = attached_;
+    last_attached_names_.clear();
+    for (const Slot slot : attached_) {
+      if (slot == kNoSlot || slot == kSlotTruncated) continue;
+      if (role(slot).special == NameRole::Special::kNone || name(slot) == kHost)
+        last_attached_names_.append(name(slot)) += kAttachedNameEnd;
+    }
+  }
+  if (last_attached_names_.empty()) return;
+  while (attached_names_.size() < rows_) attached_names_.append_null();
+  attached_names_.append(last_attached_names_);
+}
+
+void BatchAssembler::end_row(const RowHead& head) {
+  if (!attached_.empty()) end_attached();
+  for (const Slot slot : touched_) {
+    SlotState& state = slots_[slot];
+    if (state.list_size == 0 && state.value.is_null()) continue;
+    if (!state.in_chunk) {
+      state.in_chunk = true;
+      ++columns_;
+      if (may_end_early_) rows_max_ = std::min(rows_max_, options_.cells_max / columns_);
+      if (columns_ >= columns_max_) end_after_row();
+    }
+    append(slot, state);
+  }
+  if (wants_time_) times_.append(head.time_ns);
+  if (wants_raw_) raws_.emplace_back(head.raw.data(), head.raw.size());
+  append_labels(head);
+  if (row_dropped_fields_) ++fields_dropped_;
+  if (row_refused_names_) ++names_refused_;
+  if (++rows_ == kRowsThatTell) reserve_columns();
+}
+
+// Growing by steps would copy each value, and leave up to half of the room unused.
+void BatchAssembler::reserve_columns() {
+  const std::size_t rows = std::min({rows_expected_, rows_max_, kRowsReservedMax});
+  for (FieldBuilder& field : fields_)
+    if (field.scalars.size() > rows_ / 2) field.scalars.reserve(rows);
+}
+
+// --- A chunk -------------------------------------------------------------------------------------
+
+void BatchAssembler::begin_chunk(std::size_t lines, bool may_end_early) {
+  if (slots_.size() > kSlotsKept) register_names();
+  rows_ = 0;
+  columns_ = 0;
+  may_end_early_ = may_end_early && options_.cells_max > 0;
+  columns_max_ = may_end_early_ ? kColumnsMax
+                                : std::clamp(kCellsMax / std::max<std::size_t>(lines, 1),
+                                             kColumnsMin, kColumnsMax);
+  rows_max_ = std::numeric_limits<std::size_t>::max();
+  rows_expected_ = lines;
+  fields_dropped_ = 0;
+  names_refused_ = 0;
+  labels_cut_ = 0;
+  times_.reserve(wants_time_ ? lines : 0);
+  raws_.reserve(wants_raw_ ? lines : 0);
+}
+
+ColumnPtr BatchAssembler::finish_field(FieldBuilder& field, std::span<const Column::Owner> owners) {
+  if (!field.offsets.empty()) {
+    while (field.offsets.size() <= rows_) field.offsets.push_back(field.offsets.back());
+    for (const Column::Owner& owner : owners) field.elements.add_owner(owner);
+    ColumnPtr column = Column::lists(std::move(field.offsets), field.elements.finish());
+    field.offsets.clear();
+    return column;
+  }
+  field.scalars.append_nulls(rows_ - field.scalars.size());
+  for (const Column::Owner& owner : owners) field.scalars.add_owner(owner);
+  return field.scalars.finish();
+}
+
+EventBatch BatchAssembler::finish(const Column::Owner& owner, ParseCounts& counts) {
+  std::vector<Column::Owner> owners;
+  if (owner != nullptr) owners.push_back(owner);
+  if (arena_ != nullptr) owners.push_back(std::exchange(arena_, nullptr));
+
+  std::vector<Field> out;
+  const auto add = [&](std::string_view name, ColumnPtr column) {
+    if (column != nullptr)
+      out.push_back(Field{.name = std::string(name), .column = std::move(column)});
+  };
+  const auto add_label = [&](std::string_view name, bool wanted, LabelColumn& rows,
+                             const std::optional<std::string>& of_request) {
+    if (!wanted) return;
+    add(name, of_request ? Column::constant(Value::string(std::string(label(*of_request))), rows_)
+                         : rows.finish());
+  };
+  if (wants_time_) add(kTime, Column::timestamps(times_.finish()));
+  if (wants_raw_) add(kRaw, Column::strings(std::exchange(raws_, {}), owners));
+  add_label(kSource, wants_source_, sources_, options_.source);
+  add_label(kSourcetype, wants_sourcetype_, sourcetypes_, options_.sourcetype);
+  add_label(kIndex, wants_index_, indexes_, options_.index);
+  add_label(kHost, wants_host_, hosts_, options_.host);
+  for (std::size_t i = 0; i < slots_.size(); ++i) {
+    if (!std::exchange(slots_[i].in_chunk, false)) continue;
+    slots_[i].was_dense = fields_[i].scalars.size() > rows_ / 2;
+    add(slots_[i].name, finish_field(fields_[i], owners));
+  }
+  if (attached_names_.size() > 0) {
+    while (attached_names_.size() < rows_) attached_names_.append_null();
+    add(kAttachedNames, attached_names_.finish());
+  }
+  counts.fields_dropped += fields_dropped_;
+  counts.names_refused += names_refused_;
+  counts.labels_cut += labels_cut_;
+
+  EventBatch batch(rows_);
+  batch.replace_fields(std::move(out));
+  rows_ = 0;
+  columns_ = 0;
+  return batch;
+}
+
+}  // namespace lynxdb::event

@@ -1,0 +1,53 @@
+#include "data/event/parse/host_names.h"
+
+#include <algorithm>
+#include <cstddef>
+
+namespace lynxdb::event {
+namespace {
+
+// In any letter case, with `_`, `-` and spaces or without.
+constexpr std::array<std::string_view, 5> kOtherHostNames = {"host", "hostname", "computer",
+                                                             "computername", "machinename"};
+constexpr std::size_t kHostNameBytesMax = 16;
+
+constexpr std::string_view kResourceHostName = "resource.attributes.host.name";
+constexpr std::array<std::string_view, 6> kNodeNames = {
+    "kubernetes.host",           // Fluent Bit, Fluentd
+    "kubernetes.pod_node_name",  // Vector
+    "kubernetes.node.name",      // Beats
+    "k8s.node.name",             // OpenTelemetry
+    "k8s_node_name",             // The same in Loki's metadata
+    "resource.attributes.k8s.node.name"};
+
+}  // namespace
+
+std::uint8_t node_rank_of(std::string_view name) {
+  if (name == kResourceHostName) return kResourceHostRank;
+  return std::ranges::find(kNodeNames, name) == kNodeNames.end() ? 0 : kNodeRank;
+}
+
+bool may_hold_node(std::string_view name) {
+  const auto holds = [name](std::string_view full) {
+    return full.size() > name.size() && full[name.size()] == '.' && full.starts_with(name);
+  };
+  return holds(kResourceHostName) || std::ranges::any_of(kNodeNames, holds);
+}
+
+std::uint8_t host_rank_of(std::string_view name) {
+  const auto* const exact = std::find(kHostNames.begin(), kHostNames.end(), name);
+  if (exact != kHostNames.end()) return static_cast<std::uint8_t>(exact - kHostNames.begin() + 1);
+  if (name.size() > kHostNameBytesMax) return 0;
+  std::array<char, kHostNameBytesMax> letters{};
+  std::size_t size = 0;
+  for (const char c : name)
+    if (c != '_' && c != '-' && c != ' ')
+      letters[size++] = c >= 'A' && c <= 'Z' ? static_cast<char>(c | 0x20) : c;
+  const std::string_view spelling(letters.data(), size);
+  return std::find(kOtherHostNames.begin(), kOtherHostNames.end(), spelling) ==
+                 kOtherHostNames.end()
+             ? 0
+             : kOtherHostRank;
+}
+
+}  // namespace lynxdb::event

@@ -1,0 +1,58 @@
+// What is in a JSON value, one after the other: for documents whose form is known.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+
+#include "data/event/parse/json_reader.h"
+
+namespace lynxdb::input {
+
+inline std::string_view take_value(event::JsonReader& reader) {
+  reader.skip_spaces();
+  const char* const begin = reader.position();
+  if (!reader.skip_value()) return {};
+  return {begin, static_cast<std::size_t>(reader.position() - begin)};
+}
+
+// Gives `visit` each name, as it stands between its quotes, and value of an object, which is valid
+// JSON. Other values have none.
+void for_each_member(std::string_view object, const auto& visit) {
+  event::JsonReader reader(object);
+  if (!reader.take('{')) return;
+  event::JsonString name;
+  do {
+    reader.skip_spaces();
+    if (reader.peek() != '"' || !reader.read_name(name)) return;
+    visit(name.raw, take_value(reader));
+    reader.skip_spaces();
+  } while (reader.take(','));
+}
+
+// The same for the elements of an array.
+void for_each_element(std::string_view array, const auto& visit) {
+  event::JsonReader reader(array);
+  if (!reader.take('[')) return;
+  do {
+    const std::string_view value = take_value(reader);
+    if (value.empty()) return;
+    visit(value);
+    reader.skip_spaces();
+  } while (reader.take(','));
+}
+
+// Appends `"name":` to the members of an object, with or without its opening brace before them.
+inline void begin_member(std::string_view name, std::string& members) {
+  if (!members.empty() && members.back() != '{') members += ',';
+  event::append_json_string(name, members);
+  members += ':';
+}
+
+// The same for whole members.
+inline void append_members(std::string_view more, std::string& members) {
+  if (!more.empty() && !members.empty() && members.back() != '{') members += ',';
+  members += more;
+}
+
+}  // namespace lynxdb::input

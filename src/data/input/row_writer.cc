@@ -1,0 +1,215 @@
+#include "data/input/row_writer.h"
+
+#include <algorithm>
+#include <string>
+#include <unordered_map>
+#include <unordered_set>
+#include <utility>
+
+#include "data/event/value.h"
+#include "platform/base/ascii.h"
+
+namespace lynxdb::input {
+namespace {
+
+using base::is_digit;
+
+// More are an id, which a float would change.
+constexpr std::ptrdiff_t kDigitsMax = 18;
+
+// For a time, which some rows may lack.
+constexpr std::size_t kRowsSearched = 100;
+
+// With points 04/03/2026 and 04-03-2026 have their day first for everybody.
+void put_day_first(std::string& date) {
+  constexpr std::size_t kYearDigits = 4;
+  const std::size_t first = date.find_first_not_of("0123456789");
+  if (first == 0 || first > 2 || (date[first] != '/' && date[first] != '-')) return;
+  const std::size_t second = date.find_first_not_of("0123456789", first + 1);
+  if (second == std::string::npos || second - first > 3 || date[second] != date[first]) return;
+  const std::size_t end = std::min(date.find_first_not_of("0123456789", second + 1), date.size());
+  // Else it is the day.
+  const bool is_month = second - first == 2 || date[first + 1] == '0' ||
+                        (date[first + 1] == '1' && date[first + 2] <= '2');
+  if (end - second - 1 != kYearDigits || !is_month) return;
+  date[first] = date[second] = '.';
+}
+
+// The space keeps the zero of 1.0: see event::with_marked_zero().
+void append_bare(std::string_view text, std::string& out) {
+  out += text;
+  if (text.ends_with(".0")) out += ' ';
+}
+
+}  // namespace
+
+bool is_json_number(std::string_view text) {
+  std::size_t at = 0;
+  const auto digits = [&] {
+    const std::size_t begin = at;
+    while (at < text.size() && is_digit(text[at])) ++at;
+    return at - begin;
+  };
+  if (text.starts_with('-')) ++at;
+  const bool has_zero = at < text.size() && text[at] == '0';
+  const std::size_t whole = digits();
+  if (whole == 0 || (has_zero && whole > 1)) return false;
+  if (at < text.size() && text[at] == '.') {
+    ++at;
+    if (digits() == 0) return false;
+  }
+  if (at < text.size() && (text[at] == 'e' || text[at] == 'E')) {
+    ++at;
+    if (at < text.size() && (text[at] == '+' || text[at] == '-')) ++at;
+    if (digits() == 0) return false;
+  }
+  return at == text.size();
+}
+
+// Names that come again get a number that no other has.
+void RowWriter::set_names(std::vector<std::string> names) {
+  std::unordered_set<std::string> taken(names.begin(), names.end());
+  std::unordered_map<std::string, std::size_t> times_given;
+  names_ = std::move(names);
+  keys_.clear();
+  for (std::size_t column = 0; column < names_.size(); ++column) {
+    std::string& name = names_[column];
+    if (name.empty()) name = "column" + std::to_string(column + 1);
+    if (std::size_t& number = times_given[name]; ++number > 1) {
+      while (taken.contains(name + '_' + std::to_string(number))) ++number;
+      name += '_' + std::to_string(number);
+    }
+    event::append_json_string(name, keys_.emplace_back());
+    keys_.back() += ':';
+  }
+  time_ = {};
+  rows_searched_ = 0;
+}
+
+// Decided by the first row that has a time.
+void RowWriter::find_time(const std::vector<TableCell>& cells) {
+  ++rows_searched_;
+  if (options_.time_name.empty()) {
+    time_ = find_time_columns(names_, cells);
+    return;
+  }
+  const auto named = std::ranges::find(names_, options_.time_name);
+  if (named != names_.end())
+    time_ = {.kind = TimeColumns::Kind::kColumn,
+             .date = static_cast<std::size_t>(named - names_.begin())};
+}
+
+std::string RowWriter::time_of(const std::vector<TableCell>& cells) const {
+  const bool has_clock = time_.kind == TimeColumns::Kind::kDateAndClock;
+  if (time_.date >= cells.size() || (has_clock && time_.clock >= cells.size())) return "";
+  std::string time = cell_text(cells[time_.date]);
+  if (time_.have_day_first || options_.has_grouping_dots) put_day_first(time);
+  if (!has_clock || time.empty()) return time == options_.absent ? "" : time;
+  time.resize(day_of(time).size());
+  time += options_.zone.empty() ? ' ' : 'T';
+  time += cells[time_.clock].text;
+  return time += options_.zone;
+}
+
+void RowWriter::append(const std::vector<TableCell>& cells, std::string& out) {
+  if (time_.kind == TimeColumns::Kind::kNone && rows_searched_ < kRowsSearched) find_time(cells);
+  char before = '{';
+  if (time_.kind > TimeColumns::Kind::kNamed) {
+    if (const std::string time = time_of(cells); !time.empty()) {
+      out += std::exchange(before, ',');
+      out += "\"_time\":";
+      event::append_json_string(time, out);
+    }
+  }
+  for (std::size_t column = 0; column < cells.size(); ++column) {
+    const TableCell& cell = cells[column];
+    const bool is_text = cell.is_quoted && !options_.quotes_all;
+    if (!is_text && (cell.text.empty() || cell.text == options_.absent)) continue;
+    out += std::exchange(before, ',');
+    if (column < keys_.size())
+      out += keys_[column];
+    else
+      out += "\"column" + std::to_string(column + 1) + "\":";
+    append_value(cell, out);
+  }
+  if (before == '{') out += '{';
+  out += "}\n";
+}
+
+void RowWriter::append_value(const TableCell& cell, std::string& out) const {
+  if (append_local_number(cell.text, out) || append_with_minus_sign(cell.text, out)) return;
+  if (cell.is_quoted && !(options_.quotes_all && is_json_number(cell.text)))
+    return event::append_json_string(cell_text(cell), out);
+  append_plain_value(cell.text, out);
+}
+
+// Spreadsheets of Scandinavia, and tables of the web, have U+2212 for a minus.
+bool RowWriter::append_with_minus_sign(std::string_view text, std::string& out) const {
+  constexpr std::string_view kMinusSign = "\xe2\x88\x92";
+  if (!text.starts_with(kMinusSign)) return false;
+  const std::string number = '-' + std::string(text.substr(kMinusSign.size()));
+  if (append_local_number(number, out)) return true;
+  if (!is_json_number(number) || std::ranges::count_if(number, is_digit) > kDigitsMax) return false;
+  append_bare(number, out);
+  return true;
+}
+
+void append_plain_value(std::string_view text, std::string& out) {
+  const bool is_word = text == "true" || text == "false";
+  // "1234e56" is a commit; numbers have a point or a sign as well.
+  const bool is_name = text.find_first_of("eE") != kNone && text.find_first_of(".+-") == kNone;
+  const bool is_number =
+      !is_name && is_json_number(text) && std::ranges::count_if(text, is_digit) <= kDigitsMax;
+  if (is_word || is_number)
+    append_bare(text, out);
+  else
+    event::append_json_string(text, out);
+}
+
+// What people write and JSON does not know: a decimal comma, and digits in groups of three.
+bool RowWriter::append_local_number(std::string_view text, std::string& out) const {
+  constexpr std::size_t kBytesMax = 32;
+  constexpr std::string_view kNoBreakSpace = "\xc2\xa0";
+  constexpr std::string_view kNarrowSpace = "\xe2\x80\xaf";
+  if (text.size() > kBytesMax || text.find_first_of(",.") == kNone) return false;
+  const char point = options_.has_decimal_commas ? ',' : '.';
+  const char separator = options_.has_decimal_commas ? '.' : ',';
+  const std::size_t point_at = text.rfind(point);
+  std::string_view whole = text.substr(0, point_at);
+  std::string number;
+  if (whole.starts_with('-')) {
+    number += '-';
+    whole.remove_prefix(1);
+  }
+  std::size_t groups = 0;
+  std::size_t digits = 0;  // Of this group.
+  while (!whole.empty()) {
+    if (is_digit(whole.front())) {
+      number += whole.front();
+      ++digits;
+      whole.remove_prefix(1);
+      continue;
+    }
+    std::size_t bytes = whole.front() == separator ? 1 : 0;
+    // Other texts have spaces, too.
+    if (bytes == 0 && point_at != kNone) {
+      if (whole.starts_with(' ')) bytes = 1;
+      if (whole.starts_with(kNoBreakSpace)) bytes = kNoBreakSpace.size();
+      if (whole.starts_with(kNarrowSpace)) bytes = kNarrowSpace.size();
+    }
+    if (bytes == 0 || digits == 0 || (groups == 0 ? digits > 3 : digits != 3)) return false;
+    ++groups;
+    digits = 0;
+    whole.remove_prefix(bytes);
+  }
+  if (groups > 0 && digits != 3) return false;
+  const bool is_local = groups > 0 || (options_.has_decimal_commas && point_at != kNone);
+  if (!is_local) return false;
+  if (options_.has_decimal_commas && point_at == kNone && !options_.has_grouping_dots) return false;
+  if (point_at != kNone) number.append(".").append(text.substr(point_at + 1));
+  if (!is_json_number(number) || number.find_first_of("eE") != kNone) return false;
+  append_bare(number, out);
+  return true;
+}
+
+}  // namespace lynxdb::input

@@ -1,0 +1,56 @@
+// Rows of named cells as lines of JSON.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "data/input/table_record.h"
+#include "data/input/time_columns.h"
+
+namespace lynxdb::input {
+
+// Cells in quotes are strings, but for numbers that need them for their commas; others are numbers,
+// true and false where they look so. Ids with leading zeros or more than 18 digits stay strings.
+// Empty cells are left out. A cell without a name is `column7`.
+class RowWriter {
+ public:
+  struct Options {
+    bool has_decimal_commas = false;  // 1,5 is a number; else 1,234 is one above a thousand...
+    bool has_grouping_dots = false;   // ...as is 1.234 among decimal commas.
+    bool quotes_all = false;          // Cells in quotes are like others.
+    std::string_view absent = {};     // How a cell says that it has no value.
+    std::string_view zone = {};       // Of the times that are made of two columns.
+    std::string_view time_name = {};  // Of the column with the time, if it is known.
+  };
+
+  RowWriter() = default;
+  explicit RowWriter(Options options) : options_(options) {}
+
+  void set_names(std::vector<std::string> names);
+  bool has_names() const { return !names_.empty(); }
+  void append(const std::vector<TableCell>& cells, std::string& out);
+  // Appends `text` as JSON if it is a number with a decimal comma or grouped digits.
+  bool append_local_number(std::string_view text, std::string& out) const;
+
+ private:
+  void find_time(const std::vector<TableCell>& cells);
+  std::string time_of(const std::vector<TableCell>& cells) const;
+  void append_value(const TableCell& cell, std::string& out) const;
+  bool append_with_minus_sign(std::string_view text, std::string& out) const;
+
+  Options options_;
+  std::vector<std::string> names_;
+  std::vector<std::string> keys_;  // The names as JSON, with their colons.
+  TimeColumns time_;
+  std::size_t rows_searched_ = 0;  // For it.
+};
+
+// A number, true or false where it looks so, else a string.
+void append_plain_value(std::string_view text, std::string& out);
+
+// Whether JSON would read it as the number that it is written as: not 007, .5 or 1.
+bool is_json_number(std::string_view text);
+
+}  // namespace lynxdb::input

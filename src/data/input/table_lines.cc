@@ -1,0 +1,95 @@
+#include "data/input/table_lines.h"
+
+#include <algorithm>
+
+namespace lynxdb::input {
+namespace {
+
+// Quotes that are never closed before none means anything any more: each costs another look at what
+// follows it.
+constexpr std::uint64_t kOpenQuotesMax = 50;
+
+std::vector<std::string> texts_of(const std::vector<TableCell>& cells) {
+  std::vector<std::string> texts;
+  texts.reserve(cells.size());
+  for (const TableCell& cell : cells) texts.emplace_back(cell.text);
+  return texts;
+}
+
+}  // namespace
+
+TableLines::TableLines(const TableDialect& dialect)
+    : syntax_{.delimiter = dialect.delimiter, .is_padded = dialect.is_padded},
+      rows_({.has_decimal_commas = dialect.has_decimal_commas,
+             .has_grouping_dots = dialect.has_grouping_dots,
+             .quotes_all = dialect.quotes_all}),
+      lines_above_(dialect.lines_above) {}
+
+std::size_t TableLines::take_records(std::string_view text, bool is_end, std::string& out) {
+  std::size_t at = 0;
+  while (at < text.size()) {
+    at += bytes_of_mark(text.substr(at));
+    const std::string_view rest = text.substr(at);
+    if (rest.empty()) break;
+    if (lines_above_ > 0) {
+      const std::size_t line_end = rest.find('\n');
+      if (line_end == kNone && !is_end) return at;
+      keep_title(rest.substr(0, line_end));
+      at = line_end == kNone ? text.size() : at + line_end + 1;
+      --lines_above_;
+      ++line_;
+      continue;
+    }
+    const std::size_t bytes = read_next(rest, is_end);
+    if (bytes == kNone) return at;
+    take_record(out);
+    line_ += static_cast<std::uint64_t>(std::ranges::count(rest.substr(0, bytes), '\n'));
+    at += bytes;
+  }
+  return at;
+}
+
+std::size_t TableLines::read_next(std::string_view text, bool is_end) {
+  const bool is_last_chance = is_end || text.size() > kRecordBytesMax;
+  const std::size_t bytes = read_record(text, syntax_, is_last_chance, cells_);
+  if (bytes != kNone || !is_last_chance) return bytes;
+  if (trouble_.places++ == 0)
+    trouble_.first =
+        "a quote is not closed in the record that begins in line " + std::to_string(line_);
+  RecordSyntax without_quotes = syntax_;
+  without_quotes.has_quotes = false;
+  if (trouble_.places >= kOpenQuotesMax) syntax_ = without_quotes;
+  return read_record(text, without_quotes, true, cells_);
+}
+
+void TableLines::keep_title(std::string_view line) {
+  if (line.empty() || read_record(line, syntax_, true, cells_) == kNone || is_blank(cells_)) return;
+  head_.push_back(texts_of(cells_));
+}
+
+bool TableLines::repeats_head() const {
+  return std::ranges::any_of(head_, [this](const std::vector<std::string>& texts) {
+    return std::ranges::equal(texts, cells_, {}, {}, &TableCell::text);
+  });
+}
+
+void TableLines::take_record(std::string& out) {
+  if (is_blank(cells_)) return;
+  if (rows_.has_names()) {
+    if (!repeats_head()) rows_.append(cells_, out);
+    return;
+  }
+  // A single name may be a value, too.
+  if (cells_.size() > 1) head_.push_back(texts_of(cells_));
+  std::vector<std::string> names;
+  for (const TableCell& cell : cells_) {
+    std::string name = cell_text(cell);
+    name.erase(0, std::min(name.find_first_not_of(" \t"), name.size()));
+    name.erase(name.find_last_not_of(" \t") + 1);
+    names.push_back(std::move(name));
+  }
+  while (names.size() > 1 && names.back().empty()) names.pop_back();
+  rows_.set_names(std::move(names));
+}
+
+}  // namespace lynxdb::input

@@ -1,0 +1,40 @@
+// Tables as lines of JSON: the header names the fields of the rows.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "data/input/converter.h"
+#include "data/input/row_writer.h"
+#include "data/input/table_dialect.h"
+#include "data/input/table_record.h"
+
+namespace lynxdb::input {
+
+// A quote that is never closed is an ordinary character, and trouble. The header and the lines
+// above it are no rows when they come again, as they do in files that stand one behind the other.
+class TableLines final : public RecordConverter {
+ public:
+  explicit TableLines(const TableDialect& dialect);
+
+  Trouble trouble() const override { return trouble_; }
+
+ private:
+  std::size_t take_records(std::string_view text, bool is_end, std::string& out) override;
+  // Bytes of the record at the start of `text`, whose cells are then in `cells_`; npos for more.
+  std::size_t read_next(std::string_view text, bool is_end);
+  void take_record(std::string& out);
+  void keep_title(std::string_view line);
+  bool repeats_head() const;
+
+  RecordSyntax syntax_;
+  RowWriter rows_;
+  std::size_t lines_above_;
+  std::vector<TableCell> cells_;
+  std::vector<std::vector<std::string>> head_;  // The cells of the titles and of the header.
+  std::uint64_t line_ = 1;
+  Trouble trouble_;
+};
+
+}  // namespace lynxdb::input

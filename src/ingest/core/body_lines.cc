@@ -1,0 +1,70 @@
+#include "ingest/core/body_lines.h"
+
+#include <algorithm>
+#include <optional>
+#include <string_view>
+#include <utility>
+
+#include "data/input/encoding.h"
+#include "data/input/shape.h"
+
+namespace lynxdb::ingest {
+namespace {
+
+// What the sender leaves open.
+input::Kinds kinds_of(const BodyHints& says) {
+  std::optional<event::Format> format = event::format_named(says.sourcetype);
+  if (!says.format.empty()) format = event::format_named(says.format);
+  if (says.type == BodyType::kJsonLines) return input::Kinds::kLines;
+  if (format == event::Format::kJson || says.type == BodyType::kJson) return input::Kinds::kJson;
+  return format.value_or(event::Format::kAuto) == event::Format::kAuto ? input::Kinds::kAll
+                                                                       : input::Kinds::kLines;
+}
+
+// Arrays are the parser's where it looks for them; it says what is wrong with their elements.
+bool parser_reads_arrays(const BodyHints& says, std::string_view body) {
+  if (says.format == "json" || says.sourcetype == "json") return true;
+  if (says.lines_only || says.type == BodyType::kText) return false;
+  if (says.type != BodyType::kUnknown) return true;
+  // One that is only nearly JSON it would take for text.
+  const Result<BodyPlan> plan = plan_body(says, body);
+  return !plan.has_value() || plan->format == event::Format::kJson;
+}
+
+Body in_utf8(Body body) {
+  std::optional<std::string> converted = input::lines_in_utf8(body.view());
+  return converted ? make_body(std::move(*converted)) : std::move(body);
+}
+
+}  // namespace
+
+Result<Body> body_in_lines(Body body, const BodyHints& says, std::size_t bytes_max,
+                           std::vector<std::string>& hints) {
+  if (says.is_part) return in_utf8(std::move(body));
+  const std::string_view text = body.view();
+  input::Shape shape = TRY(input::look_at({.text = text.substr(0, input::kBeginningBytes),
+                                           .is_all = text.size() <= input::kBeginningBytes,
+                                           .kinds = kinds_of(says)}));
+  if (shape.kind == input::Kind::kArray && parser_reads_arrays(says, text))
+    shape.kind = input::Kind::kLines;
+  if (shape.is_plain()) return in_utf8(std::move(body));
+
+  constexpr std::size_t kPieceBytes = std::size_t{1} << 20U;
+  const std::unique_ptr<input::Converter> converter = input::make_converter(shape);
+  std::string lines;
+  for (std::size_t at = 0; at < text.size(); at += kPieceBytes) {
+    converter->take(text.substr(at, kPieceBytes), lines);
+    if (lines.size() <= std::max(bytes_max, text.size())) continue;
+    hints.push_back("the body was not converted: as lines, " + input::description(shape) +
+                    " would be larger than " + std::to_string(bytes_max) +
+                    " bytes; send it in parts, or with lynxdb ingest");
+    return in_utf8(std::move(body));
+  }
+  converter->end(lines);
+  if (const input::Trouble trouble = converter->trouble(); trouble.places > 0)
+    hints.push_back("errors in the body: " + std::to_string(trouble.places) +
+                    "; the first: " + trouble.first);
+  return make_body(std::move(lines));
+}
+
+}  // namespace lynxdb::ingest

@@ -1,0 +1,24 @@
+#include "ingest/core/control.h"
+
+#include <utility>
+
+#include "ingest/core/observer.h"
+
+namespace lynxdb::ingest {
+
+Prepared prepare_batch(Ingester& ingester, IngestBatch& batch, const Origin& origin,
+                       std::int64_t receipt_ns) {
+  Control* const control = batch.rules.is_probe() ? nullptr : ingester.control();
+  if (control == nullptr) return {.expired = mark_expired(ingester, batch, receipt_ns)};
+  Prepared prepared{.refusal = control->process(batch, origin)};
+  if (!prepared.refusal) {
+    if (batch.received && origin.observer != nullptr) origin.observer->on_processed(batch.batch);
+    prepared.expired = mark_expired(ingester, batch, receipt_ns);
+    prepared.refusal = control->admit(batch, origin);
+  }
+  batch.row_keys.clear();
+  if (prepared.refusal) ++ingester.counters().refused;
+  return prepared;
+}
+
+}  // namespace lynxdb::ingest

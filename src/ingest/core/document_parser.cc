@@ -1,0 +1,141 @@
+#include "ingest/core/document_parser.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "data/event/parse/label_column.h"
+#include "ingest/core/body.h"
+
+namespace lynxdb::ingest {
+namespace {
+
+void refuse(DocumentOutcome& outcome, Reason reason, std::string message) {
+  outcome.state = DocumentOutcome::State::kRefused;
+  outcome.reason = reason;
+  outcome.message = std::move(message);
+}
+
+// What does not even begin as an object must not reach the parser: it would skip a blank line, and
+// take a first line that begins an array for a body that is one.
+bool starts_object(std::string_view document) {
+  const std::size_t first = document.find_first_not_of(" \t\r");
+  return first != std::string_view::npos && document[first] == '{';
+}
+
+// The parser lists a bounded number of errors: with more of them the documents are parsed in
+// halves.
+class DocumentParser {
+ public:
+  DocumentParser(std::span<const Document> documents, event::ParserOptions options,
+                 ParsedDocuments& parsed)
+      : documents_(documents), options_(std::move(options)), parsed_(parsed) {}
+
+  void parse(std::span<const std::size_t> wanted) {
+    if (wanted.empty()) return;
+    const Body lines = lines_of(wanted);
+    event::EventParser parser(options_);
+    event::ParsedChunk chunk = parser.parse(lines.view(), lines.bytes);
+    if (!chunk.rest.empty()) {
+      const auto left = static_cast<std::size_t>(std::ranges::count(chunk.rest, '\n'));
+      parsed_.outcomes.resize(wanted[wanted.size() - left]);
+      wanted = wanted.first(wanted.size() - left);
+    }
+    if (chunk.counts.errors > chunk.errors.size()) {
+      options_.cells_max = 0;  // Together they are known to fit.
+      parse(wanted.first(wanted.size() / 2));
+      parse(wanted.subspan(wanted.size() / 2));
+      return;
+    }
+    std::vector<bool> failed(wanted.size(), false);
+    for (event::LineError& error : chunk.errors) {
+      failed[error.line] = true;
+      refuse(parsed_.outcomes[wanted[error.line]], reason_of(error), std::move(error.message));
+    }
+    for (std::size_t i = 0; i < wanted.size(); ++i)
+      if (!failed[i]) parsed_.rows.push_back(wanted[i]);
+    let_go_of_body(chunk.batch, lines.size);
+    batches_.push_back(std::move(chunk.batch));
+  }
+
+  event::EventBatch batch() const {
+    return batches_.size() == 1 ? batches_.front() : event::concat(batches_);
+  }
+
+ private:
+  Body lines_of(std::span<const std::size_t> wanted) const {
+    std::string lines;
+    std::size_t size = event::EventParser::kPaddingBytes;
+    for (const std::size_t i : wanted) size += documents_[i].json.size() + 1;
+    lines.reserve(size);
+    for (const std::size_t i : wanted) {
+      lines.append(documents_[i].json);
+      lines.push_back('\n');
+    }
+    return make_body(std::move(lines));
+  }
+
+  const std::span<const Document> documents_;
+  event::ParserOptions options_;
+  ParsedDocuments& parsed_;
+  std::vector<event::EventBatch> batches_;
+};
+
+void set_sources(std::span<const Document> documents, ParsedDocuments& parsed) {
+  if (std::ranges::all_of(documents, [](const Document& one) { return one.source.empty(); }))
+    return;
+  const event::ColumnPtr* said = parsed.batch.find(event::kSource);
+  event::LabelColumn sources;
+  for (std::size_t row = 0; row < parsed.rows.size(); ++row) {
+    const std::string_view source = documents[parsed.rows[row]].source;
+    if (!source.empty())
+      sources.append(source);
+    else if (said != nullptr && !(*said)->is_null(row))
+      sources.append((*said)->view(row).as_string());
+    else
+      sources.append_null();
+  }
+  if (event::ColumnPtr column = sources.finish())
+    parsed.batch.set(event::kSource, std::move(column));
+}
+
+void set_missing_hosts(std::span<const Document> documents, ParsedDocuments& parsed) {
+  if (std::ranges::all_of(documents, [](const Document& one) { return one.fallback_host.empty(); }))
+    return;
+  const event::ColumnPtr* said = parsed.batch.find(event::kHost);
+  event::LabelColumn hosts;
+  for (std::size_t row = 0; row < parsed.rows.size(); ++row) {
+    const std::string_view fallback = documents[parsed.rows[row]].fallback_host;
+    if (said != nullptr && !(*said)->is_null(row))
+      hosts.append((*said)->view(row).as_string());
+    else if (!fallback.empty())
+      hosts.append(fallback);
+    else
+      hosts.append_null();
+  }
+  if (event::ColumnPtr column = hosts.finish()) parsed.batch.set(event::kHost, std::move(column));
+}
+
+}  // namespace
+
+ParsedDocuments parse_documents(std::span<const Document> documents, event::ParserOptions options) {
+  ParsedDocuments parsed;
+  parsed.outcomes.resize(documents.size());
+  std::vector<std::size_t> wanted;
+  wanted.reserve(documents.size());
+  for (std::size_t i = 0; i < documents.size(); ++i) {
+    if (starts_object(documents[i].json))
+      wanted.push_back(i);
+    else
+      refuse(parsed.outcomes[i], Reason::kMalformed, "the document is not a JSON object");
+  }
+  options.format = event::Format::kJson;
+  DocumentParser parser(documents, std::move(options), parsed);
+  parser.parse(wanted);
+  if (parsed.rows.empty()) return parsed;
+  parsed.batch = parser.batch();
+  set_sources(documents, parsed);
+  set_missing_hosts(documents, parsed);
+  return parsed;
+}
+
+}  // namespace lynxdb::ingest

@@ -1,0 +1,49 @@
+// Documents to columns, with an outcome for each.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "data/event/parse/event_parser.h"
+#include "ingest/core/refusal.h"
+
+namespace lynxdb::ingest {
+
+// One event as a protocol decodes it.
+struct Document {
+  std::string_view json;      // An object, in one line.
+  std::string_view source{};  // Its `_source`; "" = as the request, or the document, says.
+  // The client's own, "" = none. Of events with the same id, index and source, the first is stored.
+  std::string_view id{};
+  std::string_view index{};          // Of a document with an id that names its own index.
+  std::string_view fallback_host{};  // Its `host` if it names none.
+  std::string_view key{};            // In place of Origin::key, where senders share a batch.
+};
+
+struct DocumentOutcome {
+  enum class State : std::uint8_t {
+    kStored,
+    kKnown,  // An event with its id was stored before.
+    kRefused,
+    kFailed,  // With the request: DocumentsOutcome::refusal says why.
+  };
+  State state = State::kStored;
+  Reason reason = Reason::kMalformed;  // Of one that is refused.
+  std::string message{};
+  std::string_view id{};  // The event's `_id`, of one that is stored or known.
+};
+
+struct ParsedDocuments {
+  event::EventBatch batch;
+  std::vector<std::size_t> rows;          // The document of each row; ascending.
+  std::vector<DocumentOutcome> outcomes;  // One for each document: refused, or kStored so far.
+};
+
+// `options`: its format is not used. With its cells_max, `outcomes` may end before the documents
+// do.
+ParsedDocuments parse_documents(std::span<const Document> documents, event::ParserOptions options);
+
+}  // namespace lynxdb::ingest

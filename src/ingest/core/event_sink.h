@@ -1,0 +1,86 @@
+// Where the server puts events: the storage engine, or a list in memory for tests.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "data/event/event_batch.h"
+#include "ingest/core/rules.h"
+#include "platform/base/result.h"
+
+namespace lynxdb::ingest {
+
+struct Ingested;
+
+// The events of one request. Stored as a whole or not at all, but for events that never can be.
+struct IngestBatch {
+  // Every row has `_time`, `_raw`, `_index` and `_id`; strings may be borrowed from the request's
+  // body, which the columns keep alive.
+  event::EventBatch batch;
+  // The client's key that makes a retry safe; "" = none.
+  std::string batch_id;
+  // crc32c of what the client sent. `batch` holds times and ids made on receipt: it differs between
+  // a request and its retry.
+  std::uint32_t content_crc = 0;
+  // Ids that the client gave to single events: empty, or one for each row ("" = none). A row whose
+  // id is stored already is left out.
+  std::vector<std::string> event_ids;
+  // Rows that are too old to be stored; ascending. They come all the same: a batch whose id is
+  // known is answered as the first time, whatever has expired since, or counts as expired no
+  // longer.
+  std::vector<std::uint32_t> expired{};
+  // Others of the same request are stored already: this one is not refused for want of room.
+  bool continues = false;
+  Rules rules{};  // That it was read by.
+  // The same rows as they were parsed, if a pipeline has changed `batch`. They decide partitions
+  // and parts, so that a retry finds its first attempt although the pipeline was edited.
+  std::optional<event::EventBatch> received{};
+
+  // The rest is between Control and Ingester; a sink finds `dropped` added to `expired`.
+  std::vector<std::uint32_t> dropped{};  // Acknowledged, but not stored; ascending.
+  // An earlier attempt may have dropped other rows than this one.
+  bool may_drop = false;
+  // Empty, or the name of the API key that sent each row. Valid during prepare_batch().
+  std::vector<std::string_view> row_keys{};
+  // Called with the sink's answer, or with null if it failed. Must be quick.
+  std::vector<std::function<void(const Ingested*)>> on_outcome{};
+};
+
+// Events that cannot be stored, for one reason.
+struct RefusedRows {
+  std::string why;
+  std::vector<std::uint32_t> rows;  // Of the batch; ascending.
+};
+
+struct Ingested {
+  bool is_retry = false;  // Of a batch that was stored before.
+  // How many of its events are stored; of a retry, how many its first try has stored.
+  std::uint64_t stored = 0;
+  std::vector<std::uint32_t> duplicate_rows;  // Left out because of their event id; ascending.
+  std::vector<RefusedRows> refused;           // Left out; all others are stored.
+};
+
+// Called once, on any thread, within append() or later. Must be quick.
+using IngestDone = std::function<void(Result<Ingested>)>;
+
+// Thread-safe.
+class EventSink {
+ public:
+  virtual ~EventSink() = default;
+
+  // `done` gets a value when the events are durable and every later query sees them. Errors:
+  //   kConflict     the batch id was used for other content
+  //   kOutOfBudget  all events are of indexes too many
+  //   kOverloaded   too much is waiting, or the disk is filling: retry after retry_after()
+  //   kUnavailable  nothing can be stored now. If the append had begun, the outcome is unknown
+  virtual void append(IngestBatch batch, IngestDone done) = 0;
+  virtual UpgradeStatus upgrade_status() const { return {}; }
+  virtual std::chrono::seconds retry_after() const { return std::chrono::seconds(1); }
+};
+
+}  // namespace lynxdb::ingest

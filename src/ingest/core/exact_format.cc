@@ -1,0 +1,349 @@
+#include "ingest/core/exact_format.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <map>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "data/event/attached_fields.h"
+#include "data/event/json_writer.h"
+#include "data/event/parse/json_reader.h"
+#include "data/event/time/timestamp.h"
+#include "ingest/core/parts.h"
+#include "platform/base/index_name.h"
+#include "platform/base/utf8.h"
+
+namespace lynxdb::ingest {
+namespace {
+
+using event::Type;
+using event::Value;
+using event::ValueView;
+
+constexpr std::int64_t kExactVersion = 1;
+constexpr std::size_t kExactNameBytesMax = 256;
+constexpr std::size_t kExactLabelBytesMax = 4096;
+constexpr std::size_t kExactColumnsMax = 8192;
+constexpr std::size_t kExactErrorsMax = 100;
+// Built-in fields and marks such as `_truncated` do not count towards the limit on fields.
+constexpr std::size_t kExactBuiltInsMax = 16;
+constexpr std::array kExactRequired = {event::kTime, event::kRaw, event::kId, event::kIndex};
+
+bool is_internal_column(std::string_view name) {
+  return name.starts_with('\x01') || name == event::kAttachedValues;
+}
+
+bool is_valid_exact_field(std::string_view name, ValueView value) {
+  const bool is_text = value.type() == Type::kString;
+  if (name == event::kTime)
+    return value.type() == Type::kTimestamp && value.as_int() >= 0 && value.as_int() < INT64_MAX;
+  if (name == event::kIndex) return is_text && base::is_index_name(value.as_string());
+  if (name == event::kRaw) return is_text;
+  if (name == event::kId || name == event::kSource || name == event::kSourcetype ||
+      name == event::kHost)
+    return is_text && value.as_string().size() <= kExactLabelBytesMax;
+  return !name.empty() && name.size() <= kExactNameBytesMax && !is_internal_column(name);
+}
+
+void write_exact_value(ValueView value, event::JsonWriter& out) {
+  if (value.type() == Type::kList) {
+    out.begin_array();
+    for (std::size_t i = 0; i < value.list_size(); ++i) write_exact_value(value.list_at(i), out);
+    out.end_array();
+  } else if (value.type() == Type::kTimestamp) {
+    out.begin_object().member("time", value).end_object();
+  } else if (value.type() == Type::kFloat) {
+    // As a string, because JSON tools turn 5.0 into 5.
+    out.begin_object().member("float", fmt::format("{}", value.as_float()));
+    if (value.fraction_digits() > 0) out.member("digits", int{value.fraction_digits()});
+    out.end_object();
+  } else if (value.type() == Type::kString && !base::is_utf8(value.as_string())) {
+    constexpr std::string_view kNibbles = "0123456789abcdef";
+    std::string hex;
+    for (const char c : value.as_string()) {
+      hex += kNibbles[static_cast<unsigned char>(c) >> 4U];
+      hex += kNibbles[static_cast<unsigned char>(c) & 15U];
+    }
+    out.begin_object().member("hex", hex).end_object();
+  } else {
+    out.value(value);
+  }
+}
+
+Error not_exportable(std::string_view name) {
+  return {ErrorCode::kInvalidArgument,
+          fmt::format("an exact export needs whole events, but '{}' is missing or invalid", name),
+          "keep _time, _raw, _id and _index, or export without --exact"};
+}
+
+// Null if `text` is invalid for that tag.
+Value tagged_exact_value(std::string_view tag, std::string_view text, std::uint8_t digits) {
+  if (tag == "time") {
+    const std::optional<std::int64_t> ns = event::parse_timestamp(text, {});
+    return ns ? Value::timestamp(*ns) : Value();
+  }
+  const char* const end = text.data() + text.size();
+  if (tag == "float") {
+    double number = 0;
+    const auto [stop, error] = std::from_chars(text.data(), end, number);
+    return error == std::errc() && stop == end ? Value::floating(number, digits) : Value();
+  }
+  if (tag != "hex" || text.size() % 2 != 0) return {};
+  std::string bytes;
+  for (const char* at = text.data(); at != end; at += 2) {
+    unsigned byte = 0;
+    if (std::from_chars(at, at + 2, byte, 16).ptr != at + 2) return {};
+    bytes += static_cast<char>(byte);
+  }
+  return Value::string(std::move(bytes));
+}
+
+// Names are borrowed from the line or the arena.
+using ExactEvent = std::map<std::string_view, Value>;
+
+class ExactLineReader {
+ public:
+  ExactLineReader(std::string_view line, std::size_t fields_max, event::Arena& arena)
+      : line_(line), in_(line), fields_max_(fields_max), arena_(arena) {}
+
+  Result<ExactEvent> read() {
+    in_.skip_spaces();
+    const bool is_read = base::is_utf8(line_) &&
+                         read_object([this](std::string_view name) { return read_member(name); });
+    in_.skip_spaces();
+    if (!problem_.empty()) return Error{ErrorCode::kParse, problem_};
+    if (!is_read || !in_.at_end() || !has_version_)
+      return Error{ErrorCode::kParse,
+                   fmt::format("invalid exact export at byte {}; write the file with lynxdb query "
+                               "--exact",
+                               in_.position() - line_.data() + 1)};
+    for (const std::string_view name : kExactRequired)
+      if (!event_.contains(name))
+        return Error{ErrorCode::kParse, fmt::format("the event has no {}", name)};
+    add_attached_names();
+    return std::move(event_);
+  }
+
+ private:
+  template <typename ReadItem>
+  bool read_items(char open, char close, const ReadItem& read_item) {
+    if (!in_.take(open)) return false;
+    in_.skip_spaces();
+    if (in_.take(close)) return true;
+    do {
+      in_.skip_spaces();
+      if (!read_item()) return false;
+      in_.skip_spaces();
+    } while (in_.take(','));
+    return in_.take(close);
+  }
+
+  template <typename ReadMember>
+  bool read_object(const ReadMember& read_one) {
+    return read_items('{', '}', [&] {
+      event::JsonString name;
+      return in_.read_name(name) && read_one(event::unescaped(name, arena_));
+    });
+  }
+
+  bool read_text(std::string_view& text) {
+    event::JsonString string;
+    if (in_.peek() != '"' || !in_.read_string(string)) return false;
+    text = event::unescaped(string, arena_);
+    return true;
+  }
+
+  bool read_integer(std::int64_t& number) {
+    ValueView value;
+    if (!in_.read_plain(value)) return false;
+    number = value.as_int();
+    return value.type() == Type::kInt;
+  }
+
+  bool read_member(std::string_view name) {
+    if (name == "event")
+      return read_object([this](std::string_view field) { return read_field(field); });
+    if (name == "attached")
+      return read_items('[', ']', [this] {
+        return attached_.size() < fields_max_ && read_text(attached_.emplace_back());
+      });
+    std::int64_t version = 0;
+    if (name != "lynxdb_export" || !read_integer(version)) return false;
+    has_version_ = version == kExactVersion;
+    if (!has_version_)
+      problem_ = fmt::format("unsupported export version {}; upgrade the server", version);
+    return has_version_;
+  }
+
+  bool read_field(std::string_view name) {
+    Value value = read_value();
+    if (value.is_null() || !is_valid_exact_field(name, value) ||
+        !event_.emplace(name, std::move(value)).second)
+      problem_ = fmt::format("invalid or repeated field '{}'", name.substr(0, kExactNameBytesMax));
+    else if (event_.size() > fields_max_)
+      problem_ = "the event has too many fields; raise ingest.max_fields_per_event";
+    return problem_.empty();
+  }
+
+  // These three return null for an invalid value.
+  Value read_value() {
+    if (in_.peek() != '[') return read_scalar();
+    // What fits into a line of the default size. Each element takes 70 bytes here.
+    constexpr std::size_t kElementsMax = std::size_t{1} << 19U;
+    std::vector<Value> list;
+    const bool is_read = read_items('[', ']', [&] {
+      return list.size() < kElementsMax && !list.emplace_back(read_scalar()).is_null();
+    });
+    return is_read ? Value::list(std::move(list)) : Value();
+  }
+
+  Value read_scalar() {
+    if (in_.peek() == '{') return read_tagged();
+    std::string_view text;
+    if (in_.peek() == '"') return read_text(text) ? Value::string(std::string(text)) : Value();
+    ValueView plain;
+    return in_.read_plain(plain) ? plain.to_value() : Value();
+  }
+
+  Value read_tagged() {
+    std::string_view tag;
+    std::string_view text;
+    std::int64_t digits = 0;
+    const bool is_read = read_object([&](std::string_view name) {
+      if (name == "digits") return read_integer(digits);
+      return std::exchange(tag, name).empty() && read_text(text);
+    });
+    if (!is_read || digits < 0 || digits > event::kFractionDigitsMax) return {};
+    return tagged_exact_value(tag, text, static_cast<std::uint8_t>(digits));
+  }
+
+  void add_attached_names() {
+    // A repeated name would have its value indexed once for each time.
+    std::ranges::sort(attached_);
+    attached_.erase(std::unique(attached_.begin(), attached_.end()), attached_.end());
+    std::string names;
+    for (const std::string_view name : attached_)
+      if (event_.contains(name) && std::ranges::count(kExactRequired, name) == 0)
+        names.append(name) += event::kAttachedNameEnd;
+    if (!names.empty()) event_.emplace(event::kAttachedNames, Value::string(std::move(names)));
+  }
+
+  std::string_view line_;
+  event::JsonReader in_;
+  std::size_t fields_max_;
+  event::Arena& arena_;
+  bool has_version_ = false;
+  ExactEvent event_;
+  std::vector<std::string_view> attached_;
+  std::string problem_;
+};
+
+class ExactColumns {
+ public:
+  // False, and nothing is added, if the batch is full.
+  bool add(const ExactEvent& event) {
+    const std::size_t width = columns_.size() + event.size();
+    if (rows_ > 0 && (width > kExactColumnsMax || width * rows_ > kBatchCellsMax)) return false;
+    for (const auto& [name, value] : event) {
+      event::ColumnBuilder& column = columns_[name];
+      column.append_nulls(rows_ - column.size());
+      column.append(value);
+    }
+    ++rows_;
+    return true;
+  }
+
+  event::EventBatch finish() {
+    std::vector<event::Field> fields;
+    for (auto& [name, column] : columns_) {
+      column.append_nulls(rows_ - column.size());
+      fields.push_back({std::string(name), column.finish()});
+    }
+    event::EventBatch batch(rows_);
+    batch.replace_fields(std::move(fields));
+    return batch;
+  }
+
+ private:
+  std::map<std::string_view, event::ColumnBuilder> columns_;
+  std::size_t rows_ = 0;
+};
+
+void write_attached_names(const event::AttachedFields& attached, const event::EventBatch& batch,
+                          std::size_t row, event::JsonWriter& out) {
+  std::vector<std::string_view> names;
+  for (const std::uint32_t field : attached.of(row)) {
+    const event::ColumnPtr* column = batch.find(attached.names()[field]);
+    if (column != nullptr && !(*column)->is_null(row)) names.emplace_back(attached.names()[field]);
+  }
+  if (names.empty()) return;
+  std::ranges::sort(names);
+  out.name("attached").begin_array();
+  for (const std::string_view name : names) out.string(name);
+  out.end_array();
+}
+
+}  // namespace
+
+Result<> write_exact_lines(const event::EventBatch& batch, std::string& out) {
+  if (batch.rows() == 0) return {};
+  for (const std::string_view name : kExactRequired)
+    if (const event::ColumnPtr* column = batch.find(name);
+        column == nullptr || (*column)->has_nulls())
+      return not_exportable(name);
+  const event::ColumnPtr* names = batch.find(event::kAttachedNames);
+  const event::AttachedFields attached(
+      *(names != nullptr ? *names : event::Column::nulls(batch.rows())));
+  const std::vector<std::size_t> order = event::print_order(batch);
+  for (std::size_t row = 0; row < batch.rows(); ++row) {
+    event::JsonWriter json(out);
+    json.begin_object().member("lynxdb_export", kExactVersion).name("event").begin_object();
+    for (const std::size_t index : order) {
+      const event::Field& field = batch.fields()[index];
+      const ValueView value = field.column->view(row);
+      if (value.is_null() || is_internal_column(field.name)) continue;
+      if (!is_valid_exact_field(field.name, value)) return not_exportable(field.name);
+      write_exact_value(value, json.name(field.name));
+    }
+    write_attached_names(attached, batch, row, json.end_object());
+    json.end_object();
+    out += '\n';
+  }
+  return {};
+}
+
+event::ParsedChunk read_exact_lines(std::string_view lines, const IngestLimits& limits) {
+  if (lines.starts_with(base::kByteOrderMark)) lines.remove_prefix(base::kByteOrderMark.size());
+  event::ParsedChunk chunk;
+  event::Arena arena;
+  ExactColumns columns;
+  const auto refuse = [&chunk](std::string code, std::string message) {
+    const std::uint64_t number = chunk.counts.events + chunk.counts.errors++;
+    if (chunk.errors.size() < kExactErrorsMax)
+      chunk.errors.push_back({number, std::move(code), std::move(message)});
+  };
+  for (std::size_t end = 0; !lines.empty(); lines.remove_prefix(std::min(end + 1, lines.size()))) {
+    end = std::min(lines.find('\n'), lines.size());
+    const std::string_view line = lines.substr(0, end);
+    if (line.find_first_not_of(" \t\r") == std::string_view::npos) continue;
+    const auto read = ExactLineReader(line, limits.fields_max + kExactBuiltInsMax, arena).read();
+    if (!read)
+      refuse("PARSE_ERROR", read.error().message);
+    else if (read->at(event::kRaw).as_string().size() > limits.line_bytes_max)
+      refuse("EVENT_TOO_LARGE", "_raw is too long; raise ingest.max_line_bytes");
+    else if (columns.add(*read))
+      ++chunk.counts.events;
+    else
+      break;
+  }
+  chunk.rest = lines;
+  chunk.batch = columns.finish();
+  return chunk;
+}
+
+}  // namespace lynxdb::ingest

@@ -1,0 +1,64 @@
+// Every value survives an exact export, and an invalid line costs only itself.
+#include "ingest/core/exact_format.h"
+
+#include <gtest/gtest.h>
+
+#include <bit>
+#include <random>
+#include <vector>
+
+namespace lynxdb::ingest {
+namespace {
+
+std::string exact_line_with(const std::string& members) {
+  return R"({"lynxdb_export":1,"event":{"_time":{"time":"2026-01-15T10:00:00Z"},"_raw":"r",)"
+         R"("_id":"i","_index":"main",)" +
+         members + "}}\n";
+}
+
+TEST(ExactFormat, KeepsValuesAndTheirTypes) {
+  using event::Value;
+  std::vector<Value> values = {
+      Value::integer(INT64_MIN),
+      Value::integer(INT64_MAX),
+      Value::floating(5),
+      Value::floating(-0.0),
+      Value::floating(3.1, 2),
+      Value::boolean(false),
+      Value::string(""),
+      Value::string("5"),
+      Value::string(std::string("a\0\n\"", 4)),
+      Value::string("\xff\xc3"),
+      Value::timestamp(0),
+      Value::list({Value::integer(1), Value::string("1"), Value::floating(1)})};
+  std::mt19937_64 random(1);
+  for (int i = 0; i < 100; ++i) {
+    values.push_back(Value::floating(std::bit_cast<double>(random() >> 2U)));
+    values.push_back(Value::timestamp(static_cast<std::int64_t>(random() >> 1U)));
+  }
+  for (const Value& value : values) {
+    event::EventBatch batch = read_exact_lines(exact_line_with(R"("v":1)"), {}).batch;
+    batch.set("v", event::Column::constant(value, 1));
+    std::string line;
+    ASSERT_TRUE(write_exact_lines(batch, line).has_value());
+    const event::EventBatch read = read_exact_lines(line, {}).batch;
+    ASSERT_EQ(read.rows(), 1U) << line;
+    EXPECT_EQ((*read.find("v"))->value(0), value) << line;
+  }
+}
+
+TEST(ExactFormat, RefusesInvalidLinesOneByOne) {
+  const std::string valid = exact_line_with(R"("v":1)");
+  for (const char* members :
+       {R"("_source":7)", R"("_index":"other")", R"("":1)", R"("v":[[1]])",
+        R"("\u0001log_offset":1)", R"("v":{"hex":"f"})", R"("v":{"float":"inf"})",
+        R"("v":{"float":"1","digits":99})", R"("v":")"}) {
+    const event::ParsedChunk chunk = read_exact_lines(valid + exact_line_with(members) + valid, {});
+    EXPECT_EQ(chunk.batch.rows(), 2U) << members;
+    ASSERT_EQ(chunk.errors.size(), 1U) << members;
+    EXPECT_EQ(chunk.errors[0].line, 1U);
+  }
+}
+
+}  // namespace
+}  // namespace lynxdb::ingest

@@ -1,0 +1,131 @@
+#include "ingest/core/ingester.h"
+
+#include <algorithm>
+#include <iterator>
+#include <string>
+#include <utility>
+
+#include "platform/base/pending_writes.h"
+
+namespace lynxdb::ingest {
+namespace {
+
+constexpr std::size_t kWaitingMax = 256;
+
+void leave_out_dropped(IngestBatch& batch) {
+  if (batch.dropped.empty()) return;
+  std::vector<std::uint32_t> left_out;
+  std::ranges::set_union(batch.expired, batch.dropped, std::back_inserter(left_out));
+  batch.expired = std::move(left_out);
+}
+
+// The sender hears that dropped rows are stored, or it would send them again. So does a retry
+// whose first attempt dropped more.
+void acknowledge_dropped(std::uint64_t fresh_rows, Ingested& stored) {
+  std::uint64_t left_out = stored.duplicate_rows.size();
+  for (const RefusedRows& refused : stored.refused) left_out += refused.rows.size();
+  stored.stored = std::max(stored.stored, fresh_rows - std::min(left_out, fresh_rows));
+}
+
+}  // namespace
+
+Ingester::Ingester(EventSink& sink, const base::Clock& clock, IngestLimits limits,
+                   std::size_t threads)
+    : sink_(sink), clock_(clock), limits_(std::move(limits)), workers_(threads, kWaitingMax) {}
+
+void Ingester::set_limits(IngestLimits limits) {
+  const base::MutexLock lock(mutex_);
+  limits_ = std::move(limits);
+}
+
+IngestLimits Ingester::limits() const {
+  const base::MutexLock lock(mutex_);
+  IngestLimits limits = limits_;
+  if (limits.current_retention) limits.retention = limits.current_retention();
+  if (!limits.current_time) return limits;
+  const retention::Now now = limits.current_time();
+  if (now.earliest_ns() < now.latest_ns()) limits.expiry_max_ns = now.earliest_ns();
+  if (now.wall_ns < now.trusted_ns) limits.receipt_min_ns = now.trusted_ns;
+  return limits;
+}
+
+RulesInForce Ingester::rules() const {
+  // Another node's clock dated the upgrade.
+  constexpr std::chrono::hours kClockMargin{1};
+  const UpgradeStatus status = sink_.upgrade_status();
+  const bool is_upgraded = status.upgraded_ns != 0;
+  const bool is_new = !is_upgraded && !status.is_pending;
+  const std::chrono::nanoseconds age(clock_.wall_ns() - status.upgraded_ns);
+  const base::MutexLock lock(mutex_);
+  return {.current = {.container_sources = limits_.container_sources.value_or(is_new)},
+          .is_legacy = status.is_pending,
+          .needs_probe = is_upgraded && age - kClockMargin < limits_.dedup_window};
+}
+
+std::optional<Refusal> Ingester::submit(std::string_view client, std::function<void()> task) {
+  ++counters_.requests;
+  const std::uint64_t rate = limits().requests_per_second;
+  if (rate > 0 && !rates_.allow(client, rate, clock_.monotonic())) {
+    ++counters_.refused;
+    return Refusal{.reason = Reason::kRateLimited,
+                   .error = {ErrorCode::kOverloaded,
+                             "more than " + std::to_string(rate) + " requests a second",
+                             "send more events in each request"}};
+  }
+  auto tracked = [task = std::move(task), ticket = base::PendingWrites::of_process().begin()] {
+    task();
+  };
+  if (workers_.try_submit(std::move(tracked))) return std::nullopt;
+  ++counters_.refused;
+  return Refusal{.reason = Reason::kBusy,
+                 .error = {ErrorCode::kOverloaded, "too many requests are waiting"}};
+}
+
+void Ingester::run_soon(const std::function<void()>& task) {
+  if (!workers_.try_submit(task)) task();
+}
+
+void Ingester::append(IngestBatch batch, IngestDone done) {
+  if (batch.rules.is_probe()) return sink_.append(std::move(batch), std::move(done));
+  const std::int64_t now_ns = clock_.wall_ns();
+  const std::size_t fresh = batch.batch.rows() - batch.expired.size();
+  const bool may_drop = batch.may_drop || !batch.dropped.empty();
+  leave_out_dropped(batch);
+  const std::size_t rows = batch.batch.rows() - batch.expired.size();
+  auto listeners = std::move(batch.on_outcome);
+  sink_.append(std::move(batch),
+               [this, fresh, may_drop, rows, now_ns, listeners = std::move(listeners),
+                done = std::move(done),
+                ticket = base::PendingWrites::of_process().begin()](Result<Ingested> stored) {
+                 for (const auto& listener : listeners) listener(stored ? &*stored : nullptr);
+                 if (!stored.has_value())
+                   return run_soon([done, stored = std::move(stored)] { done(stored); });
+                 count(*stored, rows, now_ns);
+                 if (may_drop) acknowledge_dropped(fresh, *stored);
+                 done(std::move(stored));
+               });
+}
+
+Refusal Ingester::refusal(const Error& error) {
+  Refusal refusal{.reason = reason_of(error), .error = error};
+  if (refusal.reason == Reason::kBusy || refusal.reason == Reason::kUnavailable)
+    ++counters_.refused;
+  refusal.retry_after = std::max(std::chrono::seconds(1), sink_.retry_after());
+  return refusal;
+}
+
+void Ingester::count(const Ingested& stored, std::size_t rows, std::int64_t now_ns) {
+  if (stored.is_retry) {
+    ++counters_.retries;
+    return;
+  }
+  std::size_t left_out = stored.duplicate_rows.size();
+  for (const RefusedRows& refused : stored.refused) {
+    left_out += refused.rows.size();
+    counters_.failed_events += refused.rows.size();
+  }
+  counters_.events += rows - left_out;
+  counters_.rate.add(rows - left_out, now_ns);
+}
+
+}  // namespace lynxdb::ingest

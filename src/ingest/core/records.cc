@@ -1,0 +1,338 @@
+#include "ingest/core/records.h"
+
+#include <fmt/format.h>
+#include <xxhash.h>
+
+#include <algorithm>
+#include <memory>
+#include <span>
+#include <utility>
+
+#include "data/event/column.h"
+#include "data/event/parse/json_reader.h"
+#include "data/event/value.h"
+#include "data/input/json_members.h"
+#include "ingest/core/documents.h"
+#include "ingest/core/parts.h"
+
+namespace lynxdb::ingest {
+namespace {
+
+// Fields that records share are written for each of them.
+constexpr std::size_t kBytesPerBodyByte = 4;
+constexpr std::size_t kBytesMaxLeast = 16U << 20U;
+// Labels are cut to less when they are stored.
+constexpr std::size_t kLabelBytesMax = 1024;
+
+bool is_object(std::string_view text) {
+  if (!text.starts_with('{')) return false;
+  event::JsonReader reader(text);
+  return reader.skip_value() && reader.at_end();
+}
+
+void append_time(std::int64_t ns, std::string& out) {
+  // The parser takes smaller numbers for other units.
+  constexpr std::int64_t kSurelyNanoseconds = 1'000'000'000'000'000'000;
+  out += "\"time\":\"";
+  if (ns >= kSurelyNanoseconds)
+    fmt::format_to(std::back_inserter(out), "{}", ns);
+  else
+    event::append_timestamp(ns, out);
+  out += "\",";
+}
+
+void append_label(std::string_view name, std::string_view value, std::string& out) {
+  if (value.empty()) return;
+  out.append("\"").append(name).append("\":");
+  event::append_json_string(value.substr(0, kLabelBytesMax), out);
+  out += ',';
+}
+
+// Between the members of valid JSON, line breaks are spaces.
+void append_in_one_line(std::string_view json, std::string& out) {
+  const auto begin = static_cast<std::ptrdiff_t>(out.size());
+  out += json;
+  if (json.find('\n') != std::string_view::npos)
+    std::replace(out.begin() + begin, out.end(), '\n', ' ');
+}
+
+// As an envelope (docs/guide/ingest.md).
+void append_record(const Record& record, bool is_cut, std::string& out) {
+  out += '{';
+  if (record.time_ns) append_time(*record.time_ns, out);
+  append_label("host", record.host, out);
+  append_label("source", record.source, out);
+  append_label("sourcetype", record.sourcetype, out);
+  append_label("index", record.index, out);
+  if (!record.fields.empty() || is_cut) {
+    out += "\"fields\":{";
+    append_in_one_line(record.fields, out);
+    if (is_cut) out += record.fields.empty() ? "\"_truncated\":true" : ",\"_truncated\":true";
+    out += "},";
+  }
+  out += "\"event\":";
+  if (is_object(record.message))
+    append_in_one_line(record.message, out);
+  else
+    event::append_json_string(record.message, out);
+  out += '}';
+}
+
+// The first `bytes` of the text or fewer, without half a character.
+std::string_view beginning(std::string_view text, std::size_t bytes) {
+  for (int back = 0; back < 3 && bytes > 0 && (text[bytes] & 0xc0) == 0x80; ++back) --bytes;
+  return text.substr(0, bytes);
+}
+
+// A value of JSON that is longer than `bytes`, as a string of about that length.
+void append_cut_value(std::string_view json, std::size_t bytes, std::string& out) {
+  if (!json.starts_with('"')) return event::append_json_string(beginning(json, bytes / 2), out);
+  std::size_t end = 1;
+  for (std::size_t next = 1; next < bytes;) {
+    end = next;
+    next += json[next] != '\\' ? 1 : json[next + 1] == 'u' ? 6 : 2;
+  }
+  out.append(beginning(json, end)) += '"';
+}
+
+// The longest values are cut first. Where that is not enough, the last members are left out.
+std::string cut_fields(std::string_view fields, std::size_t bytes_max) {
+  constexpr std::size_t kValueBytesLeast = 64;
+  std::string members(fields);
+  for (std::size_t value_bytes = bytes_max; members.size() > bytes_max;
+       value_bytes = value_bytes * 3 / 4) {
+    const std::string object = '{' + std::exchange(members, {}) + '}';
+    const bool is_last = value_bytes < 2 * kValueBytesLeast;
+    input::for_each_member(object, [&](std::string_view name, std::string_view value) {
+      const std::size_t begin = members.size();
+      members.append(members.empty() ? "\"" : ",\"").append(name).append("\":");
+      if (value.size() > std::max(value_bytes, kValueBytesLeast))
+        append_cut_value(value, std::max(value_bytes, kValueBytesLeast), members);
+      else
+        members += value;
+      if (is_last && members.size() > bytes_max) members.resize(begin);
+    });
+  }
+  return members;
+}
+
+void note_refused(RecordsOutcome& outcome, std::size_t number, Reason reason,
+                  std::string_view why) {
+  ++outcome.refused;
+  outcome.all_refused.push_back({.number = number, .reason = reason, .message = std::string(why)});
+  if (!outcome.first_refused || number < outcome.first_refused->number)
+    outcome.first_refused = {.number = number, .reason = reason, .message = std::string(why)};
+}
+
+// The records of a request become batches, one after the other: mostly one.
+class RecordStore : public std::enable_shared_from_this<RecordStore> {
+ public:
+  RecordStore(Ingester& ingester, Origin origin, RecordsDone done)
+      : ingester_(ingester), origin_(std::move(origin)), done_(std::move(done)) {}
+
+  void start(const Records& records) {
+    std::size_t number = 0;
+    for (const Document& document : records.documents()) {
+      if (records.is_refused(number))
+        note_refused(outcome_, number, Reason::kMalformed, document.json);
+      else
+        numbers_.push_back(number);
+      ++number;
+    }
+    ingester_.counters(origin_.rules).failed_events += outcome_.refused;
+    store_part(accepted_documents(records), records.text(), [&] {
+      kept_ = records;
+      kept_documents_ = accepted_documents(*kept_);
+      digest_ = batch_id_of("", records.text());
+    });
+  }
+
+ private:
+  std::vector<Document> accepted_documents(const Records& records) const {
+    std::vector<Document> documents = records.documents();
+    std::size_t accepted = 0;
+    for (std::size_t number = 0; number < documents.size(); ++number) {
+      if (!origin_.source.empty()) documents[number].source = {};
+      if (!records.is_refused(number)) documents[accepted++] = documents[number];
+    }
+    documents.resize(accepted);
+    return documents;
+  }
+
+  void store_part(std::span<const Document> documents, std::string_view content,
+                  std::function<void()> on_early_end) {
+    Origin origin = origin_;
+    origin.batch_id = part_id(origin_.batch_id, parts_++);
+    store_documents(
+        ingester_,
+        {.documents = documents,
+         .content = content,
+         .origin = std::move(origin),
+         .name_their_index = true,
+         .on_early_end = std::move(on_early_end),
+         .continues = outcome_.stored > 0},
+        [self = shared_from_this()](const DocumentsOutcome& part) { self->go_on(part); });
+  }
+
+  void go_on(const DocumentsOutcome& part) {
+    outcome_.refusal = part.refusal;
+    for (const DocumentOutcome& document : part.documents) {
+      const std::size_t number = numbers_[taken_++];
+      if (document.state == DocumentOutcome::State::kRefused)
+        note_refused(outcome_, number, document.reason, document.message);
+      else if (document.state != DocumentOutcome::State::kFailed)
+        ++outcome_.stored;
+    }
+    if (outcome_.refusal || taken_ == numbers_.size()) return done_(outcome_);
+    // What is offered is copied, so not all the rest is.
+    const std::size_t offered = std::min(2 * part.documents.size(), numbers_.size() - taken_);
+    ingester_.run_soon([self = shared_from_this(), offered] {
+      self->store_part(std::span(self->kept_documents_).subspan(self->taken_, offered),
+                       self->digest_, [] {});
+    });
+  }
+
+  Ingester& ingester_;
+  const Origin origin_;
+  const RecordsDone done_;
+  std::vector<std::size_t> numbers_;  // Of the records that became documents.
+  std::size_t taken_ = 0;             // Of these.
+  std::size_t parts_ = 0;
+  RecordsOutcome outcome_;
+  // Only of a request that has several parts.
+  std::optional<Records> kept_;
+  std::vector<Document> kept_documents_;
+  std::string digest_;
+};
+
+}  // namespace
+
+Records::Records(const IngestLimits& limits, Reserve reserve)
+    : line_bytes_max_(limits.line_bytes_max),
+      bytes_max_(std::max(kBytesMaxLeast, kBytesPerBodyByte * limits.body_bytes_max)),
+      reserve_(std::move(reserve)) {}
+
+bool Records::has_room() {
+  constexpr std::size_t kReserveStepBytes = 64U << 10U;
+  const std::size_t held_bytes = text_.size() + entries_.size() * kBytesPerRecord;
+  is_too_large_ = is_too_large_ || held_bytes + cut_bytes_ > bytes_max_;
+  if (!is_too_large_ && reserve_ && held_bytes >= reserved_bytes_ + kReserveStepBytes) {
+    is_out_of_budget_ = !reserve_(held_bytes - reserved_bytes_);
+    is_too_large_ = is_out_of_budget_;
+    reserved_bytes_ = held_bytes;
+  }
+  return !is_too_large_;
+}
+
+Refusal Records::size_refusal() const {
+  if (is_out_of_budget_)
+    return {.reason = Reason::kBusy,
+            .error = {ErrorCode::kOverloaded,
+                      "the memory for request bodies has no room for the decoded events",
+                      "retry later, or send smaller batches"}};
+  const bool are_many = entries_.size() * kBytesPerRecord > text_.size() + cut_bytes_;
+  return {
+      .reason = Reason::kTooLarge,
+      .error = {ErrorCode::kInvalidArgument,
+                fmt::format(
+                    "{}: the first {} reach the limit of {} MB for decoded events ({} times "
+                    "ingest.max_body_size, at least {} MB), where each counts as its "
+                    "text and fields plus {} bytes",
+                    are_many ? "the request has too many events"
+                             : "the events are too large once the shared fields are added to each",
+                    entries_.size(), bytes_max_ >> 20U, kBytesPerBodyByte, kBytesMaxLeast >> 20U,
+                    kBytesPerRecord),
+                "send smaller batches, or raise ingest.max_body_size"}};
+}
+
+bool Records::add(const Record& given) {
+  if (!has_room()) return false;
+  Record record = given;
+  std::string_view& message = record.message;
+  while (message.ends_with('\n') || message.ends_with('\r')) message.remove_suffix(1);
+  const std::size_t begin = text_.size();
+  const bool is_cut = message.size() > line_bytes_max_;
+  if (is_cut) message = beginning(message, line_bytes_max_);
+  if (record.fields.size() <= line_bytes_max_) append_record(record, is_cut, text_);
+  // Fields may then have half of the event.
+  std::string fields;
+  if (record.fields.size() > line_bytes_max_ / 2 &&
+      std::max(record.fields.size(), text_.size() - begin) > line_bytes_max_) {
+    fields = cut_fields(record.fields, line_bytes_max_ / 2);
+    cut_bytes_ += record.fields.size() - fields.size();
+    record.fields = fields;
+    text_.resize(begin);
+    append_record(record, true, text_);
+  }
+  while (text_.size() - begin > line_bytes_max_ && !message.empty()) {
+    // Escapes make the line longer than the message, so what is too much is cut in proportion.
+    const std::size_t line_bytes = text_.size() - begin;
+    const std::size_t excess = line_bytes - line_bytes_max_;
+    const std::size_t cut = std::max(excess * message.size() / line_bytes, message.size() / 1024);
+    message = beginning(message, message.size() - std::clamp<std::size_t>(cut, 1, message.size()));
+    text_.resize(begin);
+    append_record(record, true, text_);
+  }
+  const std::string_view source = record.id.empty() ? "" : record.source.substr(0, kLabelBytesMax);
+  const std::string_view index = record.id.empty() ? "" : record.index.substr(0, kLabelBytesMax);
+  entries_.push_back({.begin = begin,
+                      .json_bytes = text_.size() - begin,
+                      .source_bytes = source.size(),
+                      .index_bytes = index.size(),
+                      .id_bytes = record.id.size(),
+                      .host_bytes = record.fallback_host.size()});
+  text_.append(source).append(index).append(record.id).append(record.fallback_host);
+  return true;
+}
+
+void Records::refuse(std::string why) {
+  if (!has_room()) return;
+  entries_.push_back({.begin = text_.size(), .json_bytes = why.size(), .is_refused = true});
+  text_ += why;
+}
+
+void Records::credit_to(std::string_view key) {
+  if (keys_.empty() || keys_.back().first != key) keys_.emplace_back(key, 0);
+  keys_.back().second = entries_.size();
+}
+
+std::vector<Document> Records::documents() const {
+  std::vector<Document> documents;
+  documents.reserve(entries_.size());
+  for (const Entry& entry : entries_) {
+    std::string_view rest = std::string_view(text_).substr(entry.begin);
+    const auto take = [&rest](std::size_t bytes) {
+      const std::string_view part = rest.substr(0, bytes);
+      rest.remove_prefix(bytes);
+      return part;
+    };
+    Document& document = documents.emplace_back();
+    document.json = take(entry.json_bytes);
+    document.source = take(entry.source_bytes);
+    document.index = take(entry.index_bytes);
+    document.id = take(entry.id_bytes);
+    document.fallback_host = take(entry.host_bytes);
+  }
+  std::size_t next = 0;
+  for (const auto& [key, end] : keys_)
+    for (; next < end; ++next) documents[next].key = key;
+  return documents;
+}
+
+void store_records(Ingester& ingester, const Records& records, Origin origin, RecordsDone done) {
+  if (records.is_too_large()) {
+    const Refusal refusal = records.size_refusal();
+    if (is_for_now(refusal.reason)) ++ingester.counters().refused;
+    return done({.refusal = refusal});
+  }
+  origin.shipped_line = std::max(origin.shipped_line, event::ShippedLine::kLog);
+  std::make_shared<RecordStore>(ingester, std::move(origin), std::move(done))->start(records);
+}
+
+std::string batch_id_of(std::string_view sender, std::string_view content) {
+  const XXH128_hash_t hash = XXH3_128bits_withSeed(content.data(), content.size(),
+                                                   XXH3_64bits(sender.data(), sender.size()));
+  return fmt::format("door-{:016x}{:016x}", hash.high64, hash.low64);
+}
+
+}  // namespace lynxdb::ingest

@@ -1,0 +1,183 @@
+// What doors decode becomes events with the same fields, limits and retries.
+#include "ingest/core/records.h"
+
+#include <fmt/format.h>
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <future>
+
+#include "ingest/core/testing/memory_sink.h"
+
+namespace lynxdb::ingest {
+namespace {
+
+class RecordsTest : public ::testing::Test {
+ protected:
+  RecordsOutcome store(const Records& records, const Origin& origin = {}) {
+    std::promise<RecordsOutcome> told;
+    store_records(ingester_, records, origin,
+                  [&told](const RecordsOutcome& outcome) { told.set_value(outcome); });
+    return told.get_future().get();
+  }
+  RecordsOutcome store(std::initializer_list<Record> list, const Origin& origin = {}) {
+    Records records(ingester_.limits());
+    for (const Record& record : list) records.add(record);
+    return store(records, origin);
+  }
+  void expect(const std::string& field, const std::vector<std::string>& values) {
+    EXPECT_EQ(sink_.values(field), values) << field;
+  }
+
+  base::ManualClock clock_{testing::kNow};
+  testing::MemorySink sink_;
+  Ingester ingester_{sink_, clock_, {}, 1};
+};
+
+TEST_F(RecordsTest, MessagesAreParsedAsLinesAre) {
+  const std::string_view access =
+      R"(10.0.0.1 - - [15/Jan/2026:10:30:00 +0000] "GET /a HTTP/1.1" 503 12 "-" "curl")";
+  EXPECT_EQ(store({{.message = "failed status=500\n"},
+                   {.message = "{\n \"status\": 404\n}"},
+                   {.message = access},
+                   {.message = "<11>Jan 15 10:30:00 web-1 app[7]: status=502"}})
+                .stored,
+            4U);
+  expect("status", {"500", "404", "503", "502"});
+  expect("_sourcetype", {"text", "json", "clf", "syslog"});
+  EXPECT_EQ(sink_.values("_raw").front(), "failed status=500");
+}
+
+TEST_F(RecordsTest, WhatIsBesideAMessageWinsOverIt) {
+  const Record text{.message = "env=dev host=a", .fields = R"("env":"prod")", .host = "b"};
+  const Record json{
+      .message = R"({"env":"dev","host":"a"})", .fields = "\n\"env\":\"prod\"", .host = "b"};
+  store({text, json});
+  expect("env", {"prod", "prod"});
+  expect("host", {"b", "b"});
+}
+
+TEST_F(RecordsTest, DecodedRecordsCountAgainstABudgetAndMayBeRetried) {
+  constexpr std::size_t kBudgetBytes = 1U << 20U;
+  std::size_t taken = 0;
+  Records records(ingester_.limits(),
+                  [&](std::size_t bytes) { return (taken += bytes) <= kBudgetBytes; });
+  const std::string message(1000, 'x');
+  while (!records.is_too_large()) records.add({.message = message});
+  EXPECT_GT(records.bytes(), kBudgetBytes / 2);
+  EXPECT_LT(records.bytes(), kBudgetBytes);
+  EXPECT_EQ(store(records).refusal.value_or(Refusal{}).reason, Reason::kBusy);
+  expect("_raw", {});
+}
+
+TEST_F(RecordsTest, TimesKeepTheirNanoseconds) {
+  store({{.time_ns = 1'700'000'000'000'000'001, .message = "2020-01-01T00:00:00Z x"},
+         {.time_ns = 5'000'000'001, .message = ""}});
+  expect("_time", {"2023-11-14T22:13:20.000000001Z", "1970-01-01T00:00:05.000000001Z"});
+}
+
+TEST_F(RecordsTest, EachNamesItsIndexUnlessTheRequestDoes) {
+  const RecordsOutcome outcome = store(
+      {{.message = "a", .index = "shop"}, {.message = "b", .index = "no name"}, {.message = "c"}});
+  EXPECT_EQ(outcome.stored, 2U);
+  ASSERT_TRUE(outcome.first_refused);
+  EXPECT_EQ(outcome.first_refused->number, 1U);
+  store({{.message = "d", .index = "shop"}}, {.index = "other"});
+  expect("_index", {"main", "shop", "other"});
+}
+
+TEST_F(RecordsTest, AMessageCannotChooseItsIndex) {
+  store({{.message = R"({"index":"other","event":"x"})"}, {.message = "\",\"index\":\"other"}});
+  expect("_index", {"main", "main"});
+}
+
+TEST_F(RecordsTest, IdsCountWithinAnIndex) {
+  store({{.message = "a", .index = "one", .id = "7"}, {.message = "b", .index = "two", .id = "7"}});
+  EXPECT_EQ(store({{.message = "c", .index = "one", .id = "7"}}).stored, 1U);
+  expect("_raw", {"a", "b"});
+}
+
+TEST_F(RecordsTest, ARepeatedBatchIsStoredOnce) {
+  const Origin origin{.batch_id = batch_id_of("channel", "bytes")};
+  EXPECT_EQ(store({{.message = "a"}}, origin).stored, 1U);
+  EXPECT_EQ(store({{.message = "a"}}, origin).stored, 1U);
+  expect("_raw", {"a"});
+  EXPECT_NE(batch_id_of("other", "bytes"), origin.batch_id);
+}
+
+TEST_F(RecordsTest, LongMessagesAreCutNotLost) {
+  ingester_.set_limits({.line_bytes_max = 1000});
+  std::string accents;
+  for (int i = 0; i < 5000; ++i) accents += "é";
+  EXPECT_EQ(store({{.message = accents}, {.message = std::string(5000, '\x01')}}).stored, 2U);
+  expect("_truncated", {"true", "true"});
+  const std::string kept = sink_.values("_raw").front();
+  EXPECT_GT(kept.size(), 900U);
+  EXPECT_TRUE(kept.ends_with("é"));
+}
+
+TEST_F(RecordsTest, LongValuesAreCutNotLostWithTheirEvent) {
+  ingester_.set_limits({.line_bytes_max = 1000});
+  std::string trace;
+  std::string list;
+  std::string many;
+  for (int i = 0; i < 500; ++i) {
+    trace += R"(é\n\u0001)";
+    list += R"("x",)";
+    many += ",\"k" + std::to_string(i) + "\":1";
+  }
+  for (const std::string& fields :
+       {R"("trace":")" + trace + R"(","user":"ann")", R"("list":[)" + list + R"(1],"user":"bo")",
+        R"("user":"cy")" + many})
+    EXPECT_EQ(store({{.message = "failed", .fields = fields}}).stored, 1U);
+  expect("_raw", {"failed", "failed", "failed"});
+  expect("user", {"ann", "bo", "cy"});
+  expect("_truncated", {"true", "true", "true"});
+  EXPECT_THAT(sink_.values("trace").front(), ::testing::StartsWith("é\n\x01é"));
+}
+
+// In one batch they would take gigabytes, and names beyond its limit would be lost.
+TEST_F(RecordsTest, ManyDifferentFieldsAreAllKeptAndStoredOnce) {
+  Records records(ingester_.limits());
+  for (int i = 0; i < 2100; ++i) {
+    std::string fields = "\"n\":1";
+    for (const char name : {'a', 'b', 'c', 'd'}) fields += fmt::format(",\"{}{}\":7", name, i);
+    records.add({.message = "m", .fields = fields, .index = i % 10 == 9 ? "no name" : ""});
+    if (i < 300)
+      records.add({.message = "m", .fields = fmt::format(R"("e{0}":1,"f{0}":1,"g{0}":1)", i)});
+  }
+  for (int attempt = 0; attempt < 2; ++attempt) {
+    const RecordsOutcome outcome = store(records, {.batch_id = "wide"});
+    EXPECT_EQ(outcome.stored, 2190U);
+    EXPECT_EQ(outcome.refused, 210U);
+  }
+  const std::vector<std::string> last = sink_.values("d2098");
+  ASSERT_EQ(last.size(), 2190U);
+  EXPECT_LT(sink_.cells_max(), 3U << 20U);
+  EXPECT_EQ(last.back(), "7");
+}
+
+TEST_F(RecordsTest, TheFirstRefusedRecordIsTold) {
+  Records records(ingester_.limits());
+  records.add({.message = "a"});
+  records.refuse("no message");
+  records.add({.message = "b", .index = "no name"});
+  const RecordsOutcome outcome = store(records);
+  EXPECT_EQ(outcome.stored, 1U);
+  EXPECT_EQ(outcome.refused, 2U);
+  ASSERT_TRUE(outcome.first_refused);
+  EXPECT_EQ(outcome.first_refused->message, "no message");
+}
+
+TEST_F(RecordsTest, SharedFieldsCannotFillTheMemory) {
+  Records records({.body_bytes_max = 1000});
+  const std::string shared = R"("a":")" + std::string(500'000, 'x') + '"';
+  while (records.add({.message = "m", .fields = shared})) ASSERT_LT(records.bytes(), 20U << 20U);
+  const RecordsOutcome outcome = store(records);
+  ASSERT_TRUE(outcome.refusal);
+  EXPECT_EQ(outcome.refusal->reason, Reason::kTooLarge);
+  expect("_raw", {});
+}
+
+}  // namespace
+}  // namespace lynxdb::ingest

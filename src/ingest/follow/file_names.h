@@ -1,0 +1,42 @@
+// Which paths to follow, and what rotation does to their names.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "platform/base/result.h"
+
+namespace lynxdb::follow {
+
+class PathPatterns {
+ public:
+  // Paths, directories or shell globs; relative ones start at the working directory. An exclusion
+  // without a slash applies to file names. Errors: kInvalidArgument.
+  static Result<PathPatterns> parse(const std::vector<std::string>& included,
+                                    std::vector<std::string> excluded);
+
+  struct Matches {
+    std::vector<std::string> paths;
+    std::vector<std::string> unmatched;  // Patterns.
+  };
+  Matches expand() const;
+  bool matches(const std::string& path) const;
+  bool excludes(const std::string& path) const;
+
+ private:
+  std::vector<std::string> included_;
+  std::vector<std::string> excluded_;
+};
+
+// "app.log" for "app.log.gz".
+std::string_view without_compression_suffix(std::string_view path);
+// "app.log" for "app.log.1", "app.log.2.gz" and "app.log-20260131".
+std::string_view without_rotation_suffix(std::string_view path);
+
+// With its final slash.
+inline std::string_view directory_of(std::string_view path) {
+  return path.substr(0, path.rfind('/') + 1);
+}
+
+}  // namespace lynxdb::follow

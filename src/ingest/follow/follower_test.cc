@@ -1,0 +1,319 @@
+// A follower delivers every line once, whatever rotations and crashes happen between its steps.
+#include "ingest/follow/follower.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <filesystem>
+#include <fstream>
+#include <map>
+#include <random>
+#include <sstream>
+
+#include "platform/base/random_id.h"
+#include "platform/io/fault_file.h"
+
+namespace lynxdb::follow {
+namespace {
+
+namespace fs = std::filesystem;
+using namespace std::chrono_literals;
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
+using ::testing::IsEmpty;
+using ::testing::UnorderedElementsAre;
+
+class FollowerTest : public ::testing::Test {
+ public:
+  void SetUp() override {
+    fs::create_directories(root);
+    ASSERT_TRUE(disk.create_directories("state").has_value());
+  }
+  void TearDown() override { fs::remove_all(root); }
+
+  std::string path(const std::string& name) const { return root / name; }
+  void append(const std::string& name, std::string_view text) const {
+    std::ofstream(path(name), std::ios::app | std::ios::binary) << text;
+  }
+  void rename(const std::string& from, const std::string& to) const {
+    fs::rename(path(from), path(to));
+  }
+  void copy(const std::string& from, const std::string& to) const {
+    fs::copy_file(path(from), path(to));
+  }
+  void truncate(const std::string& name) const { fs::resize_file(path(name), 0); }
+  void gzip(const std::string& name) const {
+    // NOLINTNEXTLINE(cert-env33-c,concurrency-mt-unsafe): the real compressor, as logrotate runs it
+    ASSERT_EQ(std::system(("gzip " + path(name)).c_str()), 0);
+  }
+
+  void start() {
+    follower.reset();
+    follower = *Follower::open(
+        {.state_path = "state/positions",
+         .files = {.patterns = *PathPatterns::parse({path(pattern)}, {"skipped*"}),
+                   .files_max = files_max,
+                   .open_files_max = open_files_max,
+                   .warn = [this](const std::string& text) { warnings.push_back(text); },
+                   .inform = [](const std::string& /*text*/) {}},
+         .reading = reading,
+         .labels_of = [](const std::string& /*source*/) { return Labels(); }},
+        disk, clock);
+  }
+
+  // Stores batches as a server does: each id once.
+  bool step(bool is_acknowledged = true) {
+    const Result<bool> has_more = follower->poll();
+    if (!has_more.has_value()) return false;
+    for (const Batch& batch : follower->pending()) {
+      const auto [stored, is_new] = batches.try_emplace(batch.id, batch.text);
+      EXPECT_EQ(stored->second, batch.text);
+      if (is_new) texts.push_back(batch.text);
+    }
+    if (is_acknowledged) follower->acknowledge(follower->pending().size());
+    return *has_more;
+  }
+  void run_for(std::chrono::seconds time) {
+    for (; time >= 0s; time -= 1s, clock.advance(1s))
+      while (step()) {
+      }
+  }
+  std::vector<std::string> lines() const {
+    std::vector<std::string> all;
+    for (const std::string& text : texts) {
+      std::istringstream in(text);
+      for (std::string line; std::getline(in, line);) all.push_back(line);
+    }
+    return all;
+  }
+
+  const fs::path root = fs::canonical(fs::temp_directory_path()) / ("follow-" + base::random_id());
+  std::string pattern = "*.log";
+  std::size_t files_max = 1000;
+  std::size_t open_files_max = 100;
+  ReadOptions reading;
+  io::FaultFileSystem disk;
+  base::ManualClock clock{base::real_clock().wall_ns() - 1'000'000'000};
+  std::unique_ptr<Follower> follower;
+  std::map<std::string, std::string> batches;
+  std::vector<std::string> texts;
+  std::vector<std::string> warnings;
+};
+
+TEST_F(FollowerTest, AnIncompleteLineWaitsUntilItEndsOrTheFileIsRotated) {
+  append("a.log", "one\ntw");
+  start();
+  run_for(60s);
+  EXPECT_THAT(lines(), ElementsAre("one"));
+  append("a.log", "o\nthree");
+  run_for(60s);
+  EXPECT_THAT(lines(), ElementsAre("one", "two"));
+  rename("a.log", "a.old");
+  run_for(6s);
+  EXPECT_THAT(lines(), ElementsAre("one", "two", "three"));
+}
+
+TEST_F(FollowerTest, BatchesEndBetweenEvents) {
+  reading.lines_max = 1;
+  append("a.log", "2026-01-15 10:30:00 ERROR failed\njava.io.IOException: disk\n");
+  start();
+  step();
+  append("a.log", "\tat A.run(A.java:1)\n2026-01-15 10:30:01 INFO done\n");
+  run_for(2s);
+  EXPECT_THAT(texts, ElementsAre("2026-01-15 10:30:00 ERROR failed\njava.io.IOException: disk\n"
+                                 "\tat A.run(A.java:1)\n",
+                                 "2026-01-15 10:30:01 INFO done\n"));
+}
+
+TEST_F(FollowerTest, OtherContentInTheSameInodeIsReadFromTheStart) {
+  const std::string banner(2 * kHeadBytes, '#');
+  append("a.log", banner + "\nold\n");
+  start();
+  run_for(2s);
+  follower.reset();
+  truncate("a.log");
+  append("a.log", banner + "\nnew and longer\n");
+  start();
+  run_for(2s);
+  EXPECT_THAT(lines(), ElementsAre(banner, "old", banner, "new and longer"));
+}
+
+TEST_F(FollowerTest, ACopyIsNotSentAgainWhileOrAfterItsOriginalIsTruncated) {
+  append("a.log", "one\n");
+  start();
+  run_for(2s);
+  copy("a.log", "a.log.1");
+  append("a.log", "after the copy\n");
+  run_for(20s);
+  truncate("a.log");
+  append("a.log", "two\n");
+  run_for(20s);
+  EXPECT_THAT(lines(), ElementsAre("one", "after the copy", "two"));
+}
+
+TEST_F(FollowerTest, AFileThatIsCompressedUnderAnotherNameIsNotSentAgain) {
+  append("a.log", "one\n");
+  start();
+  step();
+  rename("a.log", "a.log.1");
+  copy("a.log.1", "a.log.2");
+  gzip("a.log.2");
+  run_for(2s);
+  fs::remove(path("a.log.1"));
+  run_for(20s);
+  EXPECT_THAT(lines(), ElementsAre("one"));
+}
+
+TEST_F(FollowerTest, ADeletedFileIsReadToItsEnd) {
+  append("a.log", "one\n");
+  start();
+  run_for(2s);
+  append("a.log", "two\n");
+  fs::remove(path("a.log"));
+  append("a.log", "three\n");
+  run_for(10s);
+  EXPECT_THAT(lines(), UnorderedElementsAre("one", "two", "three"));
+}
+
+TEST_F(FollowerTest, OldRotationsExcludedFilesAndBinaryFilesAreLeftOut) {
+  append("a.log.1", "old\n");
+  fs::last_write_time(path("a.log.1"), fs::file_time_type::clock::now() - 1h);
+  append("a.log", "new\n");
+  append("skipped.log", "skipped\n");
+  append("wtmp.log", std::string_view("\2\0\0\0abcdef\0\0\0reboot\0\0\0linux\0\0\n", 28));
+  start();
+  run_for(10s);
+  EXPECT_THAT(lines(), ElementsAre("new"));
+  EXPECT_THAT(warnings, ElementsAre(HasSubstr("wtmp.log, which is not text")));
+}
+
+TEST_F(FollowerTest, Utf16AndTablesAreConvertedAfterARestartToo) {
+  pattern = "*";
+  append("wide.txt", std::string_view("\xff\xfeh\0\x0a\x01\r\0\n\0i\0", 12));
+  append("t.csv", "name,note\r\na,\"two\r\n");
+  start();
+  step();
+  append("t.csv", "lines\"\r\n");
+  run_for(6s);
+  start();
+  append("wide.txt", std::string_view("\n\0", 2));
+  append("t.csv", "b,c\r\n");
+  run_for(2s);
+  EXPECT_THAT(lines(), UnorderedElementsAre("hĊ\r", "i", HasSubstr(R"("name":"a","note":"two)"),
+                                            R"({"name":"b","note":"c"})"));
+}
+
+TEST_F(FollowerTest, HolesAreSkippedAndEndlessLinesAreCut) {
+  append("a.log",
+         std::string(5000, '\0') + "one\n" + std::string(kEventBytesMax + 9, 'x') + "\nb\n");
+  start();
+  run_for(2s);
+  const std::vector<std::string> sent = lines();
+  ASSERT_EQ(sent.size(), 3U);
+  EXPECT_EQ(sent[0] + sent[2], "oneb");
+  EXPECT_EQ(sent[1].size(), kEventBytesMax);
+  EXPECT_THAT(warnings, ElementsAre(HasSubstr("at byte 5004 is longer than 4 MB")));
+}
+
+TEST_F(FollowerTest, FilesAndDescriptorsAreLimited) {
+  files_max = 20;
+  open_files_max = 3;
+  const auto descriptors = [] {
+    return std::distance(fs::directory_iterator("/proc/self/fd"), {});
+  };
+  const auto before = descriptors();
+  for (int i = 0; i < 21; ++i) append(std::to_string(i) + ".log", std::to_string(i) + "\n");
+  start();
+  run_for(2s);
+  EXPECT_EQ(lines().size(), 20U);
+  EXPECT_LE(descriptors(), before + 3);
+  EXPECT_THAT(warnings, ElementsAre(HasSubstr("the limit")));
+  fs::remove(path(lines().back() + ".log"));
+  run_for(10s);
+  EXPECT_EQ(lines().size(), 21U);
+}
+
+TEST_F(FollowerTest, NothingIsSentBeforeItIsSaved) {
+  append("a.log", "{\"n\":1}\n");
+  start();
+  disk.set_free_bytes(0);
+  EXPECT_FALSE(follower->poll().has_value());
+  disk.crash();
+  start();
+  run_for(2s);
+  EXPECT_THAT(lines(), ElementsAre("{\"n\":1}"));
+  const std::string state = disk.contents("state/positions");
+  for (std::size_t size = 0; size < state.size(); ++size)
+    EXPECT_FALSE(decode_state(state.substr(0, size)).has_value());
+}
+
+class RandomRotationTest : public FollowerTest, public ::testing::WithParamInterface<unsigned> {};
+
+TEST_P(RandomRotationTest, EveryLineArrivesOnce) {
+  std::mt19937 random(GetParam());
+  pattern = GetParam() % 2 == 0 ? "app.log" : "app.log*";
+  open_files_max = GetParam() % 3;
+  reading.lines_max = 7;
+  std::vector<std::string> written;
+  std::vector<std::string> uncompressed;
+  append("app.log", "");
+  start();
+  step();
+  for (int turn = 0; turn < 150; ++turn) {
+    const std::string rotated = "app.log." + std::to_string(turn);
+    switch (random() % 10) {
+      case 0:
+        rename("app.log", rotated);
+        append("app.log", "");
+        uncompressed.push_back(rotated);
+        break;
+      case 1:
+        copy("app.log", rotated);
+        if (random() % 2 == 0) step();
+        truncate("app.log");
+        uncompressed.push_back(rotated);
+        break;
+      case 2:
+        if (!uncompressed.empty()) gzip(uncompressed.back());
+        if (!uncompressed.empty()) uncompressed.pop_back();
+        break;
+      case 3:
+        disk.stop_after(random() % 6);
+        step(false);
+        disk.crash_torn(random());
+        start();
+        break;
+      case 4:
+      case 5:
+        step(random() % 2 == 0);
+        clock.advance(700ms);
+        break;
+      default:
+        for (auto count = random() % 20; count > 0; --count) {
+          written.push_back("event " + std::to_string(written.size()) + " of the random test");
+          append("app.log", written.back() + "\n");
+        }
+    }
+  }
+  run_for(15s);
+  std::vector<std::string> sent = lines();
+  std::ranges::sort(sent);
+  std::ranges::sort(written);
+  std::vector<std::string> wrong;
+  std::ranges::set_symmetric_difference(sent, written, std::back_inserter(wrong));
+  EXPECT_THAT(wrong, IsEmpty()) << sent.size() << " sent, " << written.size() << " written";
+}
+
+INSTANTIATE_TEST_SUITE_P(Seeds, RandomRotationTest, ::testing::Range(0U, 18U));
+
+TEST(FollowNames, RotationSuffixesAreRecognised) {
+  for (const char* name : {"/l/a.log", "/l/a.log.1", "/l/a.log.2.gz", "/l/a.log-2026-01-31.zst"})
+    EXPECT_EQ(without_rotation_suffix(name), "/l/a.log");
+  for (const char* name : {"/l/0.log", "/l/node1", "/l.1/2026-01-31"})
+    EXPECT_EQ(without_rotation_suffix(name), name);
+}
+
+}  // namespace
+}  // namespace lynxdb::follow

@@ -1,0 +1,71 @@
+// What a follower saves between runs (docs/formats/follow-state.md).
+#pragma once
+
+#include <compare>
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "platform/base/result.h"
+
+namespace lynxdb::follow {
+
+inline constexpr std::size_t kHeadBytes = 256;
+inline constexpr std::size_t kTailBytes = 1024;
+
+struct FileId {
+  std::uint64_t device = 0;
+  std::uint64_t inode = 0;
+
+  auto operator<=>(const FileId&) const = default;
+};
+
+// How far a file has been read. Inodes are reused and files are truncated, so the content decides
+// whether a file is still the one that this describes.
+struct Position {
+  std::string source{};  // The path that matched a pattern.
+  std::string family{};  // Its real path without a rotation suffix.
+  FileId id{};
+  std::uint64_t offset = 0;        // After decompression.
+  std::string head{};              // The first kHeadBytes, or as many as there were.
+  std::uint32_t tail_crc = 0;      // Of the kTailBytes before `offset`.
+  std::uint64_t packed_bytes = 0;  // The size of a compressed file that was read to its end.
+  std::int64_t modified_ns = 0;    // The file's time when it was last read.
+  std::int64_t gone_ns = 0;        // When the file disappeared; 0 while it exists.
+  bool in_long_line = false;       // The rest of the current line is to be skipped.
+
+  bool operator==(const Position&) const = default;
+};
+
+using Labels = std::vector<std::pair<std::string, std::string>>;
+
+// Holds its text because the file may be truncated or deleted before a retry.
+struct Batch {
+  std::string id{};
+  std::string source{};
+  std::uint64_t begin = 0;  // The byte range in the file.
+  std::uint64_t end = 0;
+  std::int64_t modified_ns = 0;
+  std::int64_t created_ns = 0;
+  Labels labels{};
+  std::string text{};  // Whole lines in UTF-8.
+
+  bool operator==(const Batch&) const = default;
+};
+
+struct State {
+  std::int64_t since_ns = 0;  // The first start. Files rotated before it are not read.
+  std::vector<Position> positions{};
+  std::vector<Batch> pending{};  // Already counted in `positions`, and possibly stored.
+
+  bool operator==(const State&) const = default;
+};
+
+std::string encode_state(const State& state);
+// Errors: kCorruption.
+Result<State> decode_state(std::string_view bytes);
+
+}  // namespace lynxdb::follow

@@ -1,0 +1,268 @@
+#include "ingest/pipelines/masks/text_mask.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "data/event/parse/json_reader.h"
+#include "ingest/pipelines/masks/escapes.h"
+#include "platform/base/ascii.h"
+#include "platform/base/text_search.h"
+
+namespace lynxdb::pipelines {
+namespace {
+
+constexpr std::size_t kEscapeDepthMax = 24;
+
+bool has_backslash(std::string_view text) { return text.find('\\') != std::string_view::npos; }
+
+bool begins_like_json(std::string_view text) {
+  const std::size_t first = text.find_first_not_of(" \t\r\n");
+  return first != std::string_view::npos && (text[first] == '{' || text[first] == '[');
+}
+
+bool is_json_document(std::string_view text) {
+  event::JsonReader reader(text);
+  return reader.skip_value() && reader.at_end();
+}
+
+// A string without its quotes, a number, or true, false or null.
+struct JsonToken {
+  std::size_t begin = 0;
+  std::size_t end = 0;
+  bool is_string = false;
+  bool is_name = false;
+  bool has_edit = false;
+};
+
+std::vector<JsonToken> json_tokens(std::string_view json) {
+  std::vector<JsonToken> tokens;
+  for (std::size_t at = 0; at < json.size(); ++at) {
+    if (json[at] == ':' && !tokens.empty()) tokens.back().is_name = true;
+    if (json[at] == '"') {
+      const std::size_t begin = ++at;
+      while (at < json.size() && json[at] != '"') at += json[at] == '\\' ? 2 : 1;
+      tokens.push_back({begin, std::min(at, json.size()), true});
+    } else if (base::is_alphanumeric(json[at]) || json[at] == '-') {
+      tokens.push_back({at, std::min(json.find_first_of(",]} \t\r\n", at), json.size())});
+      at = tokens.back().end - 1;
+    }
+  }
+  return tokens;
+}
+
+// A replaced number has quotes, which need escapes where its JSON is inside a string.
+std::string with_escaped_quotes(std::string_view text) {
+  std::string escaped;
+  for (const char c : text) {
+    if (c == '"' || c == '\\') escaped += '\\';
+    escaped += c;
+  }
+  return escaped;
+}
+
+// Likewise where its JSON is inside a URL.
+std::string with_percent_quotes(std::string_view text) {
+  std::string encoded;
+  for (const char c : text) {
+    if (c == '"' || c == '\\')
+      encoded += c == '"' ? "%22" : "%5C";
+    else
+      encoded += c;
+  }
+  return encoded;
+}
+
+class EditSearch {
+ public:
+  EditSearch(const Finder& finder, std::string_view with, std::vector<std::string>* secrets,
+             std::size_t text_bytes)
+      : finder_(finder), with_(with), secrets_(secrets), budget_(64 * text_bytes + 4096) {}
+
+  bool in_text(std::string_view text, std::size_t depth, std::vector<Edit>& edits) {
+    if (depth > kEscapeDepthMax || !spend(text.size())) return false;
+    const bool has_escapes = has_backslash(text);
+    if (begins_like_json(text)) {
+      if (!has_escapes && !has_percent_escape(text) && within_strings(text, edits)) return true;
+      if (is_json_document(text)) return in_json(text, depth, edits);
+    }
+    for (auto match = finder_.find(text, 0); match; match = finder_.find(text, match->end))
+      add(text, *match, edits);
+    return has_escapes ? in_escaped(text, 0, depth, false, edits) : in_url(text, depth, edits);
+  }
+
+ private:
+  bool spend(std::size_t bytes) {
+    const bool is_enough = bytes <= budget_;
+    budget_ -= std::min(bytes, budget_);
+    return is_enough;
+  }
+
+  void remember(std::string_view secret) {
+    if (secrets_ != nullptr && secret != with_) secrets_->emplace_back(secret);
+  }
+
+  void add(std::string_view text, const Match& match, std::vector<Edit>& edits) {
+    edits.push_back({match.begin, match.end, std::string(with_)});
+    if (finder_.traits().uses_context) remember(text.substr(match.begin, match.end - match.begin));
+  }
+
+  // The usual case needs no parsing: without escapes, counting quotes shows what is in a string.
+  bool within_strings(std::string_view text, std::vector<Edit>& edits) {
+    if (finder_.traits().uses_structure || finder_.traits().skips_names) return false;
+    std::vector<Match> matches;
+    std::size_t quotes = 0;
+    for (std::size_t from = 0; const std::optional<Match> match = finder_.find(text, from);) {
+      quotes += base::count_byte(text.substr(from, match->start - from), '"');
+      const std::size_t closing = text.find('"', match->start);
+      const std::size_t opening = text.rfind('"', match->start);
+      if (quotes % 2 == 0 || closing < match->end ||
+          !spend(std::min(closing, text.size()) - opening) ||
+          begins_like_json(text.substr(opening + 1)))
+        return false;
+      matches.push_back(*match);
+      from = match->end;
+    }
+    for (const Match& match : matches) add(text, match, edits);
+    return true;
+  }
+
+  // Searches `text`, which is at `offset`, with one level of escapes removed.
+  bool in_escaped(std::string_view text, std::size_t offset, std::size_t depth, bool is_string,
+                  std::vector<Edit>& edits) {
+    std::vector<std::size_t> origins;
+    const std::string plain = has_backslash(text) ? unescaped(text, &origins) : std::string();
+    if (!is_string && plain.size() == text.size()) return in_url(text, depth, edits);
+    std::vector<Edit> inner;
+    if (!in_text(origins.empty() ? text : plain, depth + 1, inner)) return false;
+    for (Edit& edit : inner) {
+      if (!origins.empty()) {
+        while (origins[edit.end] == origins[edit.end - 1]) ++edit.end;  // Never half an escape.
+        edit.begin = origins[edit.begin];
+        edit.end = origins[edit.end];
+      }
+      edits.push_back({offset + edit.begin, offset + edit.end, with_escaped_quotes(edit.text)});
+    }
+    return true;
+  }
+
+  // Searches `text` with one level of percent-encoding removed. Backslash escapes go first.
+  bool in_url(std::string_view text, std::size_t depth, std::vector<Edit>& edits) {
+    if (!has_percent_escape(text)) return true;
+    std::vector<std::size_t> origins;
+    std::vector<Edit> inner;
+    if (!in_text(percent_decoded(text, &origins), depth + 1, inner)) return false;
+    for (const Edit& edit : inner)
+      edits.push_back({origins[edit.begin], origins[edit.end], with_percent_quotes(edit.text)});
+    return true;
+  }
+
+  bool in_json(std::string_view json, std::size_t depth, std::vector<Edit>& edits) {
+    std::vector<JsonToken> tokens = json_tokens(json);
+    for (JsonToken& token : tokens) {
+      const std::string_view text = json.substr(token.begin, token.end - token.begin);
+      if (token.is_name && finder_.traits().skips_names) continue;
+      if (!has_backslash(text) && !has_percent_escape(text) && !finder_.may_match(text)) continue;
+      const std::size_t before = edits.size();
+      if (token.is_string && !in_escaped(text, token.begin, depth, true, edits)) return false;
+      if (!token.is_string && !base::is_alpha(text[0]) && finder_.find(text, 0))
+        replace_in_token(json, token, token.begin, token.end, edits);
+      token.has_edit = edits.size() > before;
+    }
+    return !finder_.traits().may_span_tokens || across_tokens(json, tokens, edits);
+  }
+
+  // For matches such as "password":"x". Only values are replaced; names and punctuation stay.
+  bool across_tokens(std::string_view json, const std::vector<JsonToken>& tokens,
+                     std::vector<Edit>& edits) {
+    for (std::size_t from = 0; const std::optional<Match> match = finder_.find(json, from);) {
+      if (!spend(match->end - from)) return false;
+      auto token = std::ranges::upper_bound(tokens, match->start, {}, &JsonToken::end);
+      // `password=\S+` in a string has been masked there, and must not swallow the next members.
+      if (token != tokens.end() && token->begin <= match->start &&
+          (token->has_edit || match->end <= token->end)) {
+        from = token->end;
+        continue;
+      }
+      for (; token != tokens.end() && token->begin < match->end; ++token)
+        if (!token->is_name && token->end > match->begin)
+          replace_in_token(json, *token, std::max(token->begin, match->begin),
+                           std::min(token->end, match->end), edits);
+      from = match->end;
+    }
+    return true;
+  }
+
+  void replace_in_token(std::string_view json, const JsonToken& token, std::size_t begin,
+                        std::size_t end, std::vector<Edit>& edits) {
+    const std::string_view whole = json.substr(token.begin, token.end - token.begin);
+    if (whole.empty() || (!token.is_string && whole == "null")) return;
+    if (!token.is_string || has_backslash(whole)) {
+      begin = token.begin;
+      end = token.end;
+    }
+    const std::string_view quote = token.is_string ? "" : "\"";
+    edits.push_back({begin, end, std::string(quote).append(with_).append(quote)});
+    if (token.is_string || !base::is_alpha(whole[0]))
+      remember(unescaped(json.substr(begin, end - begin)));
+  }
+
+  const Finder& finder_;
+  const std::string_view with_;
+  std::vector<std::string>* const secrets_;
+  std::size_t budget_;  // Bytes that may still be searched.
+};
+
+}  // namespace
+
+bool may_hold_secret(std::span<const FinderPtr> finders, std::string_view text) {
+  std::string plain;
+  for (std::size_t depth = 0; depth <= kEscapeDepthMax; ++depth) {
+    for (const FinderPtr& finder : finders)
+      if (finder->may_match(text)) return true;
+    const std::size_t size = text.size();
+    if (has_backslash(text)) {
+      plain = unescaped(text);
+      text = plain;
+    }
+    if (text.size() < size) continue;
+    if (!has_percent_escape(text)) return false;
+    plain = percent_decoded(text);
+    text = plain;
+  }
+  return true;
+}
+
+bool find_edits(std::span<const FinderPtr> finders, std::string_view text, std::string_view with,
+                std::vector<Edit>& edits, std::vector<std::string>* secrets) {
+  return std::ranges::all_of(finders, [&](const FinderPtr& finder) {
+    return !may_hold_secret({&finder, 1}, text) ||
+           EditSearch(*finder, with, secrets, text.size()).in_text(text, 0, edits);
+  });
+}
+
+std::optional<std::string> apply_edits(std::string_view text, std::vector<Edit>& edits) {
+  const std::size_t bytes_max = 4 * text.size() + 256;
+  std::ranges::sort(edits, [](const Edit& a, const Edit& b) {
+    return a.begin != b.begin ? a.begin < b.begin : a.end > b.end;
+  });
+  std::string out;
+  out.reserve(text.size() + 16);
+  std::size_t done = 0;
+  for (const Edit& edit : edits) {
+    if (edit.begin > done || done == 0)
+      out.append(text.substr(done, edit.begin - done)).append(edit.text);
+    done = std::max(done, edit.end);
+    if (out.size() > bytes_max) return std::nullopt;
+  }
+  out += text.substr(done);
+  return out;
+}
+
+std::string masked_text(std::span<const FinderPtr> finders, std::string_view text,
+                        std::string_view with) {
+  std::vector<Edit> edits;
+  if (!find_edits(finders, text, with, edits)) return std::string(with);
+  return apply_edits(text, edits).value_or(std::string(with));
+}
+
+}  // namespace lynxdb::pipelines

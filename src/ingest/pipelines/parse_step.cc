@@ -1,0 +1,113 @@
+// `parse`: detects the format of a field's text, as for a line of a file, and adds its fields.
+#include <algorithm>
+#include <span>
+#include <utility>
+
+#include "data/event/parse/event_parser.h"
+#include "ingest/core/body.h"
+#include "ingest/pipelines/columns.h"
+#include "ingest/pipelines/step.h"
+#include "query/expression/nodes/field.h"
+
+namespace lynxdb::pipelines {
+namespace {
+
+bool has_visible_text(event::ValueView value) {
+  return value.type() == event::Type::kString &&
+         std::ranges::any_of(value.as_string(), [](unsigned char c) { return c > ' '; });
+}
+
+// One line for each row.
+ingest::Body lines_to_parse(const event::Column& texts, std::span<const std::uint32_t> rows) {
+  std::string lines;
+  for (const std::uint32_t row : rows) {
+    std::string_view text = texts.view(row).as_string();
+    text.remove_prefix(std::min(text.find_first_not_of("\r\n"), text.size()));
+    // JSON may be indented. Other text has its fields in the first line, as a stack trace does.
+    if (!text.starts_with('{')) text = text.substr(0, text.find('\n'));
+    const auto begin = static_cast<std::ptrdiff_t>(lines.size());
+    lines += text;
+    if (text.find('\n') != std::string_view::npos)
+      std::replace(lines.begin() + begin, lines.end(), '\n', ' ');
+    lines += '\n';
+  }
+  return ingest::make_body(std::move(lines));
+}
+
+// Null where the parser found no time and fell back on `fallback_ns`.
+event::ColumnPtr found_times(const event::Column& times, std::int64_t fallback_ns) {
+  event::NullBitmap missing;
+  for (std::size_t row = 0; row < times.size(); ++row)
+    if (times.int_values()[row] == fallback_ns) missing.set(row);
+  return event::Column::timestamps({times.int_values().begin(), times.int_values().end()},
+                                   std::move(missing));
+}
+
+class ParseStep final : public Step {
+ public:
+  ParseStep(std::string field, const Environment& environment) : field_(std::move(field)) {
+    options_.zone = environment.zone;
+    options_.fields_max = environment.fields_max;
+    options_.joins_lines = false;
+    options_.index = "main";  // Ignores an envelope's index, which may be invalid.
+  }
+
+  StepOutcome apply(Work& work, const RowMask& selected) const override {
+    const event::ColumnPtr texts = query::resolve_field(work.batch, field_);
+    RowMask with_text = selected;
+    with_text.filter([&](std::size_t row) { return has_visible_text(texts->view(row)); });
+    const std::vector<std::uint32_t> rows = with_text.selected();
+    if (rows.empty()) return {};
+    event::ParserOptions options = options_;
+    // Times without a year are near the event's own. No log line has this odd nanosecond.
+    options.receipt_ns =
+        (*work.batch.find(event::kTime))->view(rows.back()).as_int() / 1000 * 1000 + 1;
+    event::EventParser parser(options);
+    std::vector<event::EventBatch> parsed;
+    StepOutcome outcome{.failed = RowMask(selected.rows(), false),
+                        .why = "the text is not an event"};
+    parse(parser, *texts, rows, parsed, outcome.failed);
+    with_text.subtract(outcome.failed);
+    outcome.changed = with_text.count();
+    if (parsed.empty()) return outcome;
+    adopt(parsed.size() == 1 ? parsed.front() : event::concat(parsed), with_text.selected(),
+          options.receipt_ns, work.batch);
+    return outcome;
+  }
+
+ private:
+  // The parser may skip a line, or join pieces of a container's line. Halving finds those rows.
+  static void parse(event::EventParser& parser, const event::Column& texts,
+                    std::span<const std::uint32_t> rows, std::vector<event::EventBatch>& parsed,
+                    RowMask& failed) {
+    const ingest::Body lines = lines_to_parse(texts, rows);
+    event::ParsedChunk chunk = parser.parse(lines.view(), lines.bytes, {.is_rest = true});
+    if (chunk.batch.rows() == rows.size()) return parsed.push_back(std::move(chunk.batch));
+    if (rows.size() == 1) return failed.set(rows.front());
+    parse(parser, texts, rows.first(rows.size() / 2), parsed, failed);
+    parse(parser, texts, rows.subspan(rows.size() / 2), parsed, failed);
+  }
+
+  static void adopt(const event::EventBatch& parsed, std::span<const std::uint32_t> rows,
+                    std::int64_t fallback_ns, event::EventBatch& batch) {
+    for (const event::Field& field : parsed.fields())
+      if (field.name == event::kTime)
+        set_present_rows(batch, field.name, rows, found_times(*field.column, fallback_ns));
+      else if (!is_built_in(field.name))
+        set_present_rows(batch, field.name, rows, field.column);
+  }
+
+  const std::string field_;
+  event::ParserOptions options_;
+};
+
+}  // namespace
+
+Result<StepPtr> make_parse_step(const std::string& field, const Environment& environment) {
+  if (field.empty() || field.find_first_of("|*") != std::string::npos)
+    return Error{ErrorCode::kInvalidArgument, "`parse` takes the name of one field",
+                 "for example, parse: message"};
+  return StepPtr(std::make_unique<ParseStep>(field, environment));
+}
+
+}  // namespace lynxdb::pipelines

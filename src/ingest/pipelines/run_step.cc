@@ -1,0 +1,181 @@
+// `run`: SPL2 commands that turn one event into one event.
+#include <algorithm>
+#include <chrono>
+#include <cmath>
+#include <optional>
+#include <utility>
+
+#include "data/event/attached_fields.h"
+#include "data/event/batch_codec.h"
+#include "ingest/pipelines/columns.h"
+#include "ingest/pipelines/condition.h"
+#include "ingest/pipelines/lookup_scope.h"
+#include "ingest/pipelines/step.h"
+#include "query/engine/run/command_compiler.h"
+#include "query/execution/expression_memory.h"
+#include "query/execution/spill.h"
+#include "query/spl2/traits.h"
+
+namespace lynxdb::pipelines {
+namespace {
+
+using event::ColumnPtr;
+using event::EventBatch;
+
+constexpr std::size_t kRunMemoryBytes = std::size_t{256} << 20U;
+constexpr std::chrono::seconds kRunTimeMax{10};
+constexpr std::size_t kRunColumnsMax = 16'384;
+
+// Numbers are epoch seconds. Null where a value cannot be a time.
+ColumnPtr as_event_times(const event::Column& column) {
+  constexpr double kSecondsMax = 9e9;
+  event::ColumnBuilder times;
+  for (std::size_t row = 0; row < column.size(); ++row) {
+    const event::ValueView value = column.view(row);
+    const bool is_int = value.type() == event::Type::kInt;
+    const double seconds = is_int ? static_cast<double>(value.as_int()) : value.as_float();
+    if (value.type() == event::Type::kTimestamp)
+      times.append(value);
+    else if ((is_int || value.type() == event::Type::kFloat) && std::abs(seconds) < kSecondsMax)
+      times.append_timestamp(std::llround(seconds * 1e6) * 1000);
+    else
+      times.append_null();
+  }
+  return times.finish();
+}
+
+ColumnPtr as_texts(const ColumnPtr& column) {
+  if (column->kind() == event::Kind::kString || column->kind() == event::Kind::kDictionary)
+    return event::flatten(column);
+  event::ColumnBuilder texts;
+  for (std::size_t row = 0; row < column->size(); ++row)
+    if (column->is_null(row))
+      texts.append_null();
+    else
+      texts.append_string(event::text(column->view(row)));
+  return texts.finish();
+}
+
+// The store needs a time and a text for each event, and only `route` may choose its index.
+void adopt_field(const event::Field& field, std::span<const std::uint32_t> rows,
+                 EventBatch& batch) {
+  const std::string_view name = field.name;
+  if (name.empty() || name == event::kId || name == event::kIndex || name == event::kAttachedNames)
+    return;
+  if (name == event::kTime)
+    return set_present_rows(batch, name, rows, as_event_times(*field.column));
+  if (name == event::kRaw) return set_present_rows(batch, name, rows, as_texts(field.column));
+  set_rows(batch, name, rows, is_built_in(name) ? as_texts(field.column) : field.column);
+}
+
+// Whether the store can take the batch in the parts that were cut for it as it was received.
+bool fits_its_parts(const EventBatch& batch, std::size_t added_bytes, const EventBatch& received) {
+  constexpr std::size_t kSurelyFitsBytes = std::size_t{4} << 20U;
+  constexpr std::size_t kOnePartBytes = std::size_t{48} << 20U;
+  if (batch.field_count() > std::max(kRunColumnsMax, received.field_count())) return false;
+  if (added_bytes < kSurelyFitsBytes) return true;
+  const std::size_t bytes_max = std::max(kOnePartBytes, received.memory_bytes() / 2 * 3);
+  if (batch.memory_bytes() <= bytes_max) return true;
+  std::string encoded;
+  event::encode(batch, encoded);
+  return encoded.size() <= bytes_max;
+}
+
+std::string run_failure_text(const Error& error) {
+  if (error.code == ErrorCode::kOutOfBudget) return "it needs too much memory";
+  return error.code == ErrorCode::kTimeout ? "it took too long" : "a command failed";
+}
+
+class RunStep final : public Step {
+ public:
+  RunStep(std::vector<query::TransformPtr> transforms, const Environment& environment)
+      : lookups_(environment.lookups),
+        transforms_(std::move(transforms)),
+        now_ns_(environment.now_ns) {}
+
+  StepOutcome apply(Work& work, const RowMask& selected) const override {
+    // Including a few dropped rows is cheaper than copying every column without them.
+    const std::size_t count = selected.count();
+    const bool takes_all = count == work.live.count() && 2 * count > work.batch.rows();
+    const std::vector<std::uint32_t> rows =
+        (takes_all ? RowMask(work.batch.rows(), true) : selected).selected();
+    const EventBatch input = takes_all ? work.batch : work.batch.take(rows);
+    const Result<EventBatch> output = run(input);
+    if (!output) return {.failed = selected, .why = run_failure_text(output.error())};
+    EventBatch batch = work.batch;
+    std::size_t added_bytes = 0;
+    for (const event::Field& field : output->fields()) {
+      const ColumnPtr* const before = input.find(field.name);
+      if (before != nullptr && *before == field.column) continue;
+      added_bytes += field.column->memory_bytes();
+      adopt_field(field, rows, batch);
+    }
+    for (const event::Field& field : input.fields())
+      if (!is_built_in(field.name) && output->find(field.name) == nullptr)
+        set_rows(batch, field.name, rows, event::Column::nulls(rows.size()));
+    if (!fits_its_parts(batch, added_bytes, work.received))
+      return {.failed = selected, .why = "its result is too large to store"};
+    work.batch = std::move(batch);
+    return {.changed = count};
+  }
+
+ private:
+  Result<EventBatch> run(EventBatch batch) const {
+    const std::size_t rows = batch.rows();
+    query::SpillSpace no_disk("", 0);
+    query::Execution execution(kRunMemoryBytes, no_disk);
+    execution.now_ns = now_ns_;
+    execution.cancellation.set_deadline(std::chrono::steady_clock::now() + kRunTimeMax);
+    query::ExpressionMemory memory(execution);
+    for (const query::TransformPtr& transform : transforms_) {
+      batch = TRY(transform->apply(std::move(batch)));
+      TRY(memory.check(transform->command()));
+      if (batch.rows() != rows) return Error{ErrorCode::kInvalidArgument, "the row count changed"};
+    }
+    return batch;
+  }
+
+  const std::shared_ptr<LookupScope> lookups_;
+  const std::vector<query::TransformPtr> transforms_;
+  const std::int64_t now_ns_;
+};
+
+Result<> check_row_wise(const spl2::Command& command) {
+  const spl2::Traits traits = spl2::traits_of(command);
+  if (traits.filters())
+    return Error{ErrorCode::kInvalidArgument, "'" + command.name + "' removes events",
+                 "use a `drop` step"};
+  if (!query::is_transform(command) || !traits.keeps_row_count() || traits.writes())
+    return Error{ErrorCode::kInvalidArgument,
+                 "'" + command.name + "' does not turn each event into exactly one event",
+                 "use commands such as eval, rex, rename, fields, unpack_json and lookup"};
+  const auto* const eval = std::get_if<spl2::EvalCommand>(&command.node);
+  if (eval == nullptr) return {};
+  for (const auto& assignment : eval->assignments)
+    if (assignment.field == event::kIndex || assignment.field == event::kId)
+      return Error{ErrorCode::kInvalidArgument, "a pipeline cannot assign " + assignment.field,
+                   assignment.field == event::kIndex ? "use a `route` step" : "use another name"};
+  return {};
+}
+
+}  // namespace
+
+Result<StepPtr> make_run_step(const std::string& commands, const Environment& environment) {
+  query::CompileContext context;
+  context.now_ns = environment.now_ns;
+  std::vector<query::TransformPtr> transforms;
+  for (const spl2::Command& command : TRY(parse_commands(commands, environment.zone_name))) {
+    TRY(check_row_wise(command));
+    const bool needs_table = std::holds_alternative<spl2::LookupCommand>(command.node) ||
+                             std::holds_alternative<spl2::IplocationCommand>(command.node);
+    if (needs_table && environment.only_checks) continue;
+    if (needs_table && environment.lookups != nullptr) {
+      environment.lookups->is_used = true;
+      context.lookups = &environment.lookups->session;
+    }
+    transforms.push_back(TRY(query::compile_transform(command, context)));
+  }
+  return StepPtr(std::make_unique<RunStep>(std::move(transforms), environment));
+}
+
+}  // namespace lynxdb::pipelines

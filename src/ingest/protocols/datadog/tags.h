@@ -1,0 +1,39 @@
+// Datadog's tags, `env:prod,team:a,team:b,canary`, as fields.
+#pragma once
+
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace lynxdb::protocols::datadog {
+
+// Borrows the texts that it is given.
+class Tags {
+ public:
+  // Any bytes. Beyond kTagsMax, tags are left out: an event takes no more fields by default.
+  static constexpr std::size_t kTagsMax = 1000;
+  void add(std::string_view list);
+  void add(const Tags& others);
+  // Without those that change nothing: repeats, and a second `host` or `source`.
+  Tags distinct() const;
+
+  // The first value of that name, or "".
+  std::string_view find(std::string_view name) const;
+  // Appends members of a JSON object. A name with several values makes a list, and so do the tags
+  // without a name, as `tags`. `host` and `source` are labels, and left out.
+  void append_fields(std::string& members) const;
+
+ private:
+  struct Tag {
+    std::string_view name;
+    std::string_view value;
+    auto operator<=>(const Tag&) const = default;
+  };
+
+  static void append_field(std::span<const Tag> values, std::string& members);
+
+  std::vector<Tag> tags_;
+};
+
+}  // namespace lynxdb::protocols::datadog

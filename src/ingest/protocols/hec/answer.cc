@@ -1,0 +1,97 @@
+#include "ingest/protocols/hec/answer.h"
+
+#include <string_view>
+
+#include "data/event/json_writer.h"
+
+namespace lynxdb::protocols::hec {
+namespace {
+
+struct Wording {
+  int status;
+  std::string_view text;
+};
+
+Wording wording_of(Code code) {
+  switch (code) {
+    case Code::kSuccess:
+      return {200, "Success"};
+    case Code::kTokenRequired:
+      return {401, "Token is required"};
+    case Code::kInvalidAuthorization:
+      return {401, "Invalid authorization"};
+    case Code::kInvalidToken:
+      return {403, "Invalid token"};
+    case Code::kNoData:
+      return {400, "No data"};
+    case Code::kInvalidFormat:
+      return {400, "Invalid data format"};
+    case Code::kIncorrectIndex:
+      return {400, "Incorrect index"};
+    case Code::kBusy:
+      return {503, "Server is busy"};
+    case Code::kChannelMissing:
+      return {400, "Data channel is missing"};
+    case Code::kInvalidChannel:
+      return {400, "Invalid data channel"};
+    case Code::kEventRequired:
+      return {400, "Event field is required"};
+    case Code::kEventBlank:
+      return {400, "Event field cannot be blank"};
+    case Code::kInvalidFields:
+      return {400, "Error in handling indexed fields"};
+    case Code::kTokenInAddress:
+      return {400, "Query string authorization is not enabled"};
+    case Code::kHealthy:
+      return {200, "HEC is healthy"};
+    case Code::kUnhealthy:
+      break;
+  }
+  return {503, "HEC is unhealthy, queues are full"};
+}
+
+Answer with_refused(std::uint64_t count, std::size_t first, ingest::Reason reason,
+                    std::string_view why) {
+  Answer answer{.detail = "events not stored: " + std::to_string(count) + "; the first is number " +
+                          std::to_string(first) + ": " + std::string(why)};
+  if (reason == ingest::Reason::kIndexLimit) {
+    answer.code = Code::kIncorrectIndex;
+    answer.event_number = first;
+  }
+  return answer;
+}
+
+}  // namespace
+
+int status_of(Code code) { return wording_of(code).status; }
+
+std::string reason_of(const Answer& answer) {
+  return answer.detail.empty() ? std::string(wording_of(answer.code).text) : answer.detail;
+}
+
+std::string json_of(const Answer& answer) {
+  std::string json;
+  event::JsonWriter out(json);
+  out.begin_object().member("text", wording_of(answer.code).text);
+  out.member("code", static_cast<int>(answer.code));
+  if (answer.event_number) out.member("invalid-event-number", *answer.event_number);
+  if (answer.ack_id) out.member("ackId", *answer.ack_id);
+  if (!answer.detail.empty()) out.member("detail", answer.detail);
+  out.end_object();
+  return json;
+}
+
+Answer answer_to(const ingest::RecordsOutcome& outcome) {
+  if (!outcome.first_refused) return {};
+  const ingest::RefusedRecord& first = *outcome.first_refused;
+  return with_refused(outcome.refused, first.number, first.reason, first.message);
+}
+
+Answer answer_to(const ingest::LinesOutcome& outcome) {
+  if (outcome.stored + outcome.refused == 0) return {.code = Code::kNoData};
+  if (outcome.refused_lines.empty()) return {};
+  const ingest::RefusedLine& first = outcome.refused_lines.front();
+  return with_refused(outcome.refused, first.line, first.reason, first.message);
+}
+
+}  // namespace lynxdb::protocols::hec

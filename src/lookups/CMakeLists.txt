@@ -1,7 +1,0 @@
-# Lookup tables and GeoIP databases: reading, matching and writing them. query/ runs the commands.
-lynxdb_module(lookups
-  COMPILE hot
-  SOURCES address.cc cells.cc csv_table.cc csv_text.cc directory.cc geo_database.cc key_matcher.cc key_table.cc
-          lookup_index.cc matches.cc parallel_tasks.cc table.cc table_cache.cc table_object.cc table_write.cc
-  DEPS    base io event shape spl2 execution expression files
-  LIBS    PkgConfig::MAXMINDDB ZLIB::ZLIB)

@@ -1,0 +1,24 @@
+// What is wrong with a cluster, in words: for people and machines.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "node/cluster/cluster_view.h"
+#include "server/metrics/cluster_status.h"
+
+namespace lynxdb::node {
+
+// Worst first.
+std::vector<server::ClusterProblem> find_problems(const ClusterView& view);
+// What these stop, in half a sentence.
+std::string effect_of(const ClusterView& view, const PartitionCounts& counts);
+// All in one sentence: what is wrong, what that stops, what to do first. "" without problems.
+std::string summary_of(const std::vector<server::ClusterProblem>& problems,
+                       const std::string& effect);
+// Another node may be restarted: nothing is wrong with the others and their copies, though there
+// may be fewer nodes than copies.
+bool is_ready_for_restart(const std::vector<server::ClusterProblem>& problems,
+                          const PartitionCounts& counts);
+
+}  // namespace lynxdb::node

@@ -1,0 +1,82 @@
+#include "node/cluster/cluster_view.h"
+
+#include <algorithm>
+
+namespace lynxdb::node {
+
+using metadata::NodeId;
+
+const Contact* ClusterView::contact(NodeId node) const {
+  const auto found = contacts.find(node);
+  return found == contacts.end() ? nullptr : &found->second;
+}
+
+bool ClusterView::hears(NodeId node) const {
+  const auto entry = state.nodes.find(node);
+  if (entry == state.nodes.end() || entry->second.fenced) return false;
+  if (entry->second.name == own_name) return has_lease;
+  const Contact* const known = contact(node);
+  return known == nullptr || !known->is_silent;
+}
+
+const storage::Trouble* ClusterView::trouble_of(NodeId node) const {
+  const auto entry = state.nodes.find(node);
+  if (entry != state.nodes.end() && entry->second.name == own_name)
+    return trouble ? &*trouble : nullptr;
+  const Contact* const known = contact(node);
+  if (known == nullptr || !known->trouble) return nullptr;
+  return known->trouble->cause == storage::kSlowDisk ? nullptr : &*known->trouble;
+}
+
+bool ClusterView::hears_anybody() const {
+  return std::ranges::any_of(contacts, [](const auto& entry) { return !entry.second.is_silent; });
+}
+
+bool ClusterView::is_shut_out() const {
+  const auto own = certificate_faults.find(own_name);
+  if (own == certificate_faults.end() || !own->second.since_ns) return false;
+  return !has_lease || !hears_anybody();
+}
+
+std::optional<std::int64_t> ClusterView::heard_ns(NodeId node) const {
+  const Contact* const known = contact(node);
+  if (known == nullptr || !known->heard_ms) return std::nullopt;
+  return wall_ns - (now_ms - *known->heard_ms) * 1'000'000;
+}
+
+std::size_t members_with_copies(const metadata::State& state) {
+  return static_cast<std::size_t>(std::ranges::count_if(state.nodes, [](const auto& entry) {
+    return entry.second.has(metadata::Role::kIngest) && !entry.second.draining;
+  }));
+}
+
+PartitionCounts count_partitions(const ClusterView& view) {
+  PartitionCounts counts;
+  const metadata::State& state = view.state;
+  const std::size_t possible =
+      std::min<std::size_t>(members_with_copies(state), state.replication_factor);
+  const auto has_moved = [&](NodeId leader) {
+    return view.is_left_behind() && state.nodes.at(leader).name == view.own_name;
+  };
+  for (const auto& [id, partition] : state.partitions) {
+    const metadata::Replication& copies = partition.copies;
+    const bool is_led = view.is_metadata_led && copies.leader &&
+                        (view.hears(*copies.leader) || has_moved(*copies.leader));
+    const auto in_sync = static_cast<std::size_t>(
+        std::ranges::count_if(copies.isr, [&](NodeId node) { return view.hears(node); }));
+    const bool is_stopped = !is_led || in_sync < state.min_isr;
+    const bool takes_events = !is_stopped && view.trouble_of(*copies.leader) == nullptr;
+    ++counts.total;
+    counts.leaderless += is_led ? 0 : 1;
+    counts.under_min_isr += in_sync < state.min_isr ? 1 : 0;
+    counts.under_replicated += in_sync < state.replication_factor ? 1 : 0;
+    counts.stopped += is_stopped ? 1 : 0;
+    counts.refusing += takes_events ? 0 : 1;
+    counts.unreadable += is_led && !view.unsure_partitions.contains(id) ? 0 : 1;
+    counts.incomplete += in_sync < possible ? 1 : 0;
+    counts.vulnerable += takes_events && in_sync == state.min_isr ? 1 : 0;
+  }
+  return counts;
+}
+
+}  // namespace lynxdb::node

@@ -1,0 +1,138 @@
+#include "node/cluster/membership.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "cluster/etcd/etcd_metadata.h"
+#include "cluster/membership/raft_metadata.h"
+#include "cluster/membership/waiting.h"
+#include "node/cluster/cluster_settings.h"
+#include "node/storage_options.h"
+#include "storage/store/manifest/manifest.h"
+#include "storage/store/manifest/recovery_mark.h"
+
+namespace lynxdb::node {
+namespace {
+
+using std::chrono::milliseconds;
+using std::chrono::seconds;
+
+// A node that cannot form its cluster says so that often.
+constexpr seconds kFormingReport{5};
+constexpr milliseconds kFormingLook{500};  // Whether it must stop.
+constexpr milliseconds kHandOverTimeout{3000};
+
+// A node must be able to start while the store is down, which `check` reports.
+cluster::RaftMetadataOptions raft_options_with_store(const config::ServerConfig& config,
+                                                     io::ObjectStore& objects,
+                                                     const ObjectStoreCheck& check) {
+  cluster::RaftMetadataOptions options = raft_metadata_options(config);
+  options.stored_generation = [&objects, &check](const std::string& id) -> cluster::Generation {
+    if (check.await_answer()) return 0;
+    const auto mark = storage::read_recovery_mark(objects, id);
+    return mark ? mark->generation : 0;
+  };
+  options.stored_version = [&objects, &check](const std::string& id) -> metadata::Version {
+    if (check.await_answer()) return 0;
+    const auto manifests = storage::list_manifests(objects);
+    if (!manifests) return 0;
+    const auto own = std::ranges::find(*manifests, id, &storage::ManifestInfo::cluster_id);
+    return own == manifests->end() ? 0 : own->version;
+  };
+  return options;
+}
+
+}  // namespace
+
+template <typename Engine, typename Options>
+Result<> Membership::start(Options options) {
+  options.tls = tls_;
+  options.founding = [this](metadata::CreateCluster create) {
+    founds_ = true;
+    return storage::founding_command(objects_, std::move(create));
+  };
+  options.log = log_.all();
+  options.failed = [this](const Error& error) { log_.end(error); };
+  log_.note(fmt::format("node '{}', cluster port {}, known to others as {}", options.node_name,
+                        options.listen, options.advertise));
+  metadata_ = TRY(Engine::start(io::posix(), std::move(options)));
+  return {};
+}
+
+// Whoever founds the cluster looks first at what the object store holds, and the others wait.
+server::StartStage Membership::forming_stage(std::string why) const {
+  const bool is_being_created = founds_ || !metadata_->leader_address().empty();
+  const auto silence = is_being_created ? objects_check_.silence() : std::nullopt;
+  if (!silence) return {.waits_for = "cluster", .reason = std::move(why)};
+  return {.waits_for = "object_store",
+          .reason = fmt::format("the cluster cannot be created before {} answers: {}; {}",
+                                objects_check_.name(), silence->error.message,
+                                silence->error.suggestion)};
+}
+
+Result<metadata::StatePtr> Membership::form(const std::function<bool()>& must_stop,
+                                            const std::function<void(server::StartStage)>& waits) {
+  if (config_.cluster.metadata == config::MetadataEngine::kEtcd) {
+    TRY(start<cluster::EtcdMetadata>(etcd_metadata_options(config_)));
+  } else {
+    TRY(start<cluster::RaftMetadata>(raft_options_with_store(config_, objects_, objects_check_)));
+  }
+  cluster::Deadline report = cluster::in(kFormingReport);
+  while (true) {
+    auto state = metadata_->wait_formed(cluster::in(kFormingLook));
+    if (state || state.error().code != ErrorCode::kUnavailable) return state;
+    const server::StartStage stage = forming_stage(state.error().message);
+    waits(stage);
+    if (must_stop()) return Error{ErrorCode::kCancelled, "stopped while waiting for its cluster"};
+    if (std::chrono::steady_clock::now() < report) continue;
+    log_.note(stage.reason);
+    report = cluster::in(kFormingReport);
+  }
+}
+
+void Membership::join(cluster::NodeSessionOptions session) {
+  session.registration.name = config_.cluster.node_id;
+  session.registration.incarnation = metadata_->incarnation();
+  session.registration.roles = node_roles(config_);
+  session.zone = config_.cluster.zone;
+  session.refresh = [this](metadata::RegisterNode& registration) {
+    registration.raft_id = metadata_->member_id();
+    registration.cluster_address = metadata_->address();
+    registration.http_address = http_address(config_, registration.cluster_address);
+  };
+  session.heartbeat_interval = in_ms(config_.cluster.heartbeat_interval);
+  session.lease_duration = in_ms(config_.cluster.lease_duration);
+  session.log = log_.at(Severity::kInfo);
+  session_ = std::make_unique<cluster::NodeSession>(*metadata_, std::move(session));
+  cluster::NodeWatchOptions watch;
+  watch.own_name = config_.cluster.node_id;
+  watch.detector.fence_timeout = in_ms(config_.cluster.fence_timeout);
+  watch.detector.needs_others = config_.cluster.metadata == config::MetadataEngine::kEtcd;
+  watch.log = log_.at(Severity::kWarning);
+  watch_ = std::make_unique<cluster::NodeWatch>(*metadata_, metadata_->links(), std::move(watch));
+  cluster::PlacementLoopOptions placement;
+  placement.placement.moves_max = config_.cluster.rebalance_max_moves;
+  placement.placement.balances = config_.cluster.rebalance_enabled;
+  placement.keeps_copy = in_ms(config_.cluster.fence_timeout);
+  placement_ = std::make_unique<cluster::PlacementLoop>(*metadata_, placement);
+}
+
+void Membership::leave() {
+  if (placement_ != nullptr) placement_->stop();
+  if (metadata_ != nullptr && metadata_->leads())
+    (void)metadata_->hand_over(cluster::in(kHandOverTimeout));
+  if (session_ != nullptr) session_->leave();
+}
+
+void Membership::stop_watch() {
+  if (watch_ != nullptr) watch_->stop();
+}
+
+void Membership::stop() {
+  if (metadata_ != nullptr) metadata_->stop();
+}
+
+}  // namespace lynxdb::node

@@ -1,0 +1,86 @@
+#include "node/cluster/replica_recovery.h"
+
+#include <chrono>
+#include <functional>
+#include <future>
+#include <memory>
+#include <utility>
+#include <vector>
+
+namespace lynxdb::node {
+namespace {
+
+constexpr std::chrono::milliseconds kCheckpointInterval{500};
+constexpr std::chrono::milliseconds kSalvageInterval{1000};
+constexpr std::size_t kSalvageReadBytes = std::size_t{1} << 20U;
+
+// Each is a request of its own to the router, because their batch ids differ.
+cluster::AppendOutcomes append_each(cluster::WriteRouter& router,
+                                    std::vector<storage::AppendRequest> requests) {
+  std::vector<std::future<Result<storage::Appended>>> pending;
+  for (storage::AppendRequest& request : requests) {
+    const auto outcome = std::make_shared<std::promise<Result<storage::Appended>>>();
+    pending.push_back(outcome->get_future());
+    std::vector<storage::AppendRequest> parts;
+    parts.push_back(std::move(request));
+    router.append(std::move(parts), [outcome](cluster::AppendOutcomes outcomes) {
+      outcome->set_value(std::move(outcomes.front()));
+    });
+  }
+  cluster::AppendOutcomes outcomes;
+  for (auto& outcome : pending) outcomes.push_back(outcome.get());
+  return outcomes;
+}
+
+}  // namespace
+
+ReplicaRecovery::ReplicaRecovery(const config::ServerConfig& config,
+                                 cluster::MetadataEngine& metadata, Copies& copies,
+                                 const Peers& peers, const NodeLog& log)
+    : copies_(copies),
+      checkpoints_(io::posix(), config.data_dir, log.all()),
+      elections_({.metadata = metadata,
+                  .leads = [&metadata] { return metadata.leads(); },
+                  .reports = [&peers] { return peers.reports().newest(); },
+                  .clock = base::real_clock(),
+                  .log = log.all()}),
+      salvage_({.files = io::posix(),
+                .data_directory = config.data_dir,
+                .node_name = config.cluster.node_id,
+                .metadata = metadata,
+                .replicas = [&copies] { return copies.replicas().status(); },
+                .read_log =
+                    [&copies](metadata::PartitionId partition, replication::Cuts cuts,
+                              metadata::OffsetRange offsets) {
+                      return copies.store().replicated().read_log(partition, cuts, offsets,
+                                                                  kSalvageReadBytes);
+                    },
+                .salvaged = std::bind_front(&cluster::ReplicaHost::salvaged, &copies.replicas()),
+                .append = std::bind_front(append_each, std::ref(copies.router())),
+                .log = log.all()}),
+      registration_(log.problems().add_scoped([this](std::vector<base::Problem>& out) {
+        for (const auto& problems : {elections_.problems(), salvage_.problems()})
+          out.insert(out.end(), problems.begin(), problems.end());
+      })) {}
+
+void ReplicaRecovery::start() {
+  is_started_ = true;
+  checkpoint_thread_.start([this] {
+    checkpoints_.save(copies_.replicas().checkpoints());
+    return kCheckpointInterval;
+  });
+  election_thread_.start([this] { return elections_.step(); });
+  salvage_thread_.start([this] {
+    salvage_.step();
+    return kSalvageInterval;
+  });
+}
+
+void ReplicaRecovery::stop() {
+  election_thread_.stop();
+  salvage_thread_.stop();
+  checkpoint_thread_.stop();
+  if (std::exchange(is_started_, false)) checkpoints_.save(copies_.replicas().checkpoints());
+}
+
+}  // namespace lynxdb::node

@@ -1,0 +1,29 @@
+// Appends the batches of a salvage file to their partition again.
+#pragma once
+
+#include <functional>
+#include <vector>
+
+#include "consensus/metadata/state.h"
+#include "platform/base/result.h"
+#include "storage/store/salvage_files.h"
+#include "storage/store/store.h"
+
+namespace lynxdb::node {
+
+struct SalvageTarget {
+  // Waits until each request is decided, and returns the outcomes in their order.
+  std::function<std::vector<Result<storage::Appended>>(std::vector<storage::AppendRequest>)> append;
+  // The batches below this offset of the file are stored.
+  std::function<Result<>(metadata::Offset)> save_progress;
+};
+
+// Skips the batches below `from`. A batch keeps its client's id, so one that the client has sent
+// again is not stored twice within the deduplication window. Events that a pending delete in
+// `state` would have erased are left out, so it refuses to start while one can be undone. After an
+// error, call it again from the saved progress.
+Result<> restore_salvage(const storage::SalvageFiles& files, const storage::SalvageFile& file,
+                         metadata::Offset from, const metadata::State& state,
+                         const SalvageTarget& target);
+
+}  // namespace lynxdb::node

@@ -1,0 +1,168 @@
+// Salvaged events stay and are reported until an operator decides, and a restore stores each once.
+#include "node/cluster/salvage.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <map>
+#include <memory>
+
+#include "consensus/metadata/deletes.h"
+#include "consensus/metadata/local_metadata.h"
+#include "consensus/replication/testing.h"
+#include "data/event/batch_codec.h"
+#include "platform/io/fault_file.h"
+#include "storage/store/testing.h"
+
+namespace lynxdb::node {
+namespace {
+
+class Salvaging : public ::testing::Test {
+ protected:
+  using Decision = SalvageRecord::Decision;
+  static constexpr metadata::PartitionId kForked{0};
+
+  Salvaging() {
+    EXPECT_TRUE(metadata_->propose(metadata::CreateCluster{"c", 1, 3, 2}));
+    EXPECT_TRUE(metadata_->propose(metadata::RaiseFeatureLevel{base::FeatureLevel::kLevel9}));
+    EXPECT_TRUE(metadata_->propose(replication::testing::registration(1, 0)));
+  }
+
+  // The event at offset N has the id "eN", and its batch the id "bN".
+  static Result<std::vector<replication::Batch>> read(metadata::OffsetRange offsets) {
+    const std::string number = std::to_string(offsets.begin);
+    const std::string batch_id = "b" + number;
+    std::string payload;
+    event::encode(storage::testing::events({"e" + number}), payload);
+    storage::WalBatch batch;
+    batch.base_offset = offsets.begin;
+    batch.count = 1;
+    batch.batch_id = batch_id;
+    batch.appended_ns = static_cast<std::int64_t>(offsets.begin);
+    batch.payload = payload;
+    auto record = std::make_shared<std::string>();
+    encode(batch, *record);
+    return std::vector<replication::Batch>{{offsets.begin, 1, 2, record}};
+  }
+
+  Result<storage::Appended> append(const storage::AppendRequest& request) {
+    if (stored_.size() >= room_) return Error{ErrorCode::kUnavailable, "no leader"};
+    if (request.batch_id == taken_id_) return Error{ErrorCode::kConflict, "other content"};
+    storage::testing::add_ids(request.batch, stored_);
+    return storage::Appended();
+  }
+
+  std::unique_ptr<Salvage> start() {
+    return std::make_unique<Salvage>(Salvage::Parts{
+        .files = disk_,
+        .data_directory = "data",
+        .node_name = "n1",
+        .metadata = *metadata_,
+        .replicas = [this] { return replicas_; },
+        .read_log = [](auto, auto, metadata::OffsetRange offsets) { return read(offsets); },
+        .salvaged = [this](metadata::PartitionId id, auto) { replicas_[id].salvage.reset(); },
+        .append =
+            [this](const std::vector<storage::AppendRequest>& requests) {
+              std::vector<Result<storage::Appended>> outcomes;
+              for (const auto& request : requests) outcomes.push_back(append(request));
+              return outcomes;
+            },
+        .log = [](base::Severity, std::string_view) {}});
+  }
+
+  void quarantine(metadata::OffsetRange offsets) {
+    replicas_[kForked].salvage = offsets;
+    salvage_->step();
+  }
+  server::ClusterPlan decide(Decision decision, bool dry_run = false) {
+    const auto plan = decide_salvage(*metadata_, *metadata_->state(), decision, dry_run);
+    salvage_->step();
+    return plan.value();
+  }
+  std::vector<std::string> causes() const {
+    std::vector<std::string> found;
+    for (const base::Problem& problem : salvage_->problems()) found.push_back(problem.cause);
+    return found;
+  }
+
+  io::FaultFileSystem metadata_disk_;
+  io::FaultFileSystem disk_;
+  std::unique_ptr<metadata::LocalMetadata> metadata_ =
+      *metadata::LocalMetadata::open(metadata_disk_, {"meta"});
+  std::map<metadata::PartitionId, replication::ReplicaStatus> replicas_;
+  std::vector<std::string> stored_;
+  std::size_t room_ = 1000;
+  std::string taken_id_;
+  std::unique_ptr<Salvage> salvage_ = start();
+};
+
+TEST_F(Salvaging, EventsAreKeptAndReportedUntilTheyAreRestored) {
+  quarantine({2, 4});
+  EXPECT_FALSE(replicas_[kForked].salvage);
+  disk_.crash();
+  salvage_ = start();
+  EXPECT_EQ(decide(Decision::kRestore, true).salvage->at(0).events, 2U);
+  EXPECT_THAT(causes(), ::testing::ElementsAre("salvaged_events"));
+  EXPECT_FALSE(salvage_->check_empty());
+  EXPECT_TRUE(stored_.empty());
+  taken_id_ = "b3";
+  decide(Decision::kRestore);
+  EXPECT_THAT(stored_, ::testing::ElementsAre("e2", "e3"));
+  EXPECT_TRUE(causes().empty());
+  EXPECT_TRUE(salvage_->check_empty());
+  EXPECT_TRUE(decide(Decision::kNone).salvage->empty());
+}
+
+TEST_F(Salvaging, TheLogKeepsItsRecordsWhileTheyCannotBeSaved) {
+  disk_.set_free_bytes(0);
+  quarantine({0, 4});
+  EXPECT_TRUE(replicas_[kForked].salvage);
+  EXPECT_THAT(causes(), ::testing::ElementsAre("salvage_fails"));
+  disk_.set_free_bytes(1'000'000);
+  salvage_->step();
+  EXPECT_FALSE(replicas_[kForked].salvage);
+}
+
+// The stand-in for the partition does not deduplicate, as after the window has passed.
+TEST_F(Salvaging, AnInterruptedRestoreResumesWhereItStopped) {
+  quarantine({0, 150});
+  room_ = 128;
+  decide(Decision::kRestore);
+  EXPECT_THAT(causes(), ::testing::ElementsAre("salvaged_events", "salvage_fails"));
+  room_ = 1000;
+  salvage_ = start();
+  salvage_->step();
+  ASSERT_EQ(stored_.size(), 150U);
+  for (std::size_t i = 0; i < stored_.size(); ++i) EXPECT_EQ(stored_[i], "e" + std::to_string(i));
+}
+
+TEST_F(Salvaging, ADiscardStoresNothing) {
+  quarantine({0, 4});
+  decide(Decision::kDiscard);
+  EXPECT_TRUE(stored_.empty());
+  EXPECT_TRUE(salvage_->check_empty());
+}
+
+TEST_F(Salvaging, ARestoreLeavesOutWhatWasDeletedSince) {
+  quarantine({0, 4});
+  metadata::Delete of_main{
+      .id = "1",
+      .filter = {.index = "main", .text = "| search e1 OR e3", .now_ns = 2, .ends = {0}}};
+  const metadata::Delete of_other{
+      .id = "2",
+      .filter = {.index = "other", .text = "| search *", .now_ns = 9, .ends = {0}},
+      .phase = metadata::DeletePhase::kPurging};
+  ASSERT_TRUE(change_records(*metadata_, {put_delete(of_main), put_delete(of_other)}));
+  decide(Decision::kRestore);
+  EXPECT_TRUE(stored_.empty());
+  EXPECT_THAT(salvage_->problems().at(1).message, ::testing::HasSubstr("can still be undone"));
+  of_main = *metadata::find_delete(*metadata_->state(), "1");
+  of_main.phase = metadata::DeletePhase::kRewriting;
+  ASSERT_TRUE(change_records(*metadata_, {put_delete(of_main)}));
+  salvage_->step();
+  // e3 arrived after the delete.
+  EXPECT_THAT(stored_, ::testing::ElementsAre("e0", "e2", "e3"));
+}
+
+}  // namespace
+}  // namespace lynxdb::node

@@ -1,0 +1,99 @@
+#include "node/cluster/start_checks.h"
+
+#include <fmt/format.h>
+
+#include <chrono>
+#include <string_view>
+
+#include "cluster/membership/waiting.h"
+#include "consensus/metadata/replication_policy.h"
+#include "node/feature_levels.h"
+#include "node/object_place.h"
+#include "storage/store/manifest/manifest.h"
+#include "storage/store/replicated_log.h"
+
+namespace lynxdb::node {
+namespace {
+
+using std::chrono::milliseconds;
+
+constexpr milliseconds kReadTimeout{2000};
+constexpr milliseconds kSeedTimeout{250};
+
+// Logs are trimmed up to what the metadata says is flushed, never beyond.
+Result<> check_logs(storage::ReplicatedLog& logs, const metadata::State& newest) {
+  for (const auto& [id, log] : logs.restored()) {
+    const auto row = newest.partitions.find(id);
+    if (row == newest.partitions.end() || log.log_start <= row->second.flushed_offset) continue;
+    return storage::metadata_set_back(
+        fmt::format("partition {} is flushed up to {}, and its log begins at {}", id.value(),
+                    row->second.flushed_offset, log.log_start));
+  }
+  return {};
+}
+
+}  // namespace
+
+void warn_of_strangers(const config::ServerConfig& config, cluster::MetadataEngine& metadata,
+                       const metadata::State& state, const NodeLog& log) {
+  for (const config::Address& seed : config.cluster.seeds) {
+    const std::string address = config::address_text(seed);
+    const auto answer = metadata.links().hello(address, {}, cluster::in(kSeedTimeout));
+    if (!answer || answer->cluster_id.empty() || answer->cluster_id == state.cluster_id) continue;
+    log.fail(fmt::format(
+        "seed {} belongs to cluster {}, and this node's data_dir to {}: to join that one, start "
+        "this node with an empty data_dir",
+        address, answer->cluster_id, state.cluster_id));
+  }
+}
+
+void warn_of_fixed(const config::ServerConfig& config, const metadata::State& state,
+                   const NodeLog& log) {
+  const auto compare = [&](std::string_view key, std::uint64_t wanted, std::uint64_t real) {
+    if (wanted == real) return;
+    log.warn(
+        fmt::format("{} is {} since the cluster was created: {} in the configuration has no effect",
+                    key, real, wanted));
+  };
+  if (config.cluster.partition_count_is_set)
+    compare("cluster.partition_count", config.cluster.partition_count, state.partitions.size());
+  const metadata::ReplicationPolicy actual = metadata::target_replication_policy(state);
+  const bool differs = actual.replication_factor != config.cluster.replication_factor ||
+                       actual.min_isr != config.cluster.min_isr;
+  if (differs && !metadata::stored_replication_policy(state))
+    log.warn(fmt::format(
+        "the cluster has replication factor {} and min_isr {}: cluster.replication_factor and "
+        "cluster.min_isr apply only to a new cluster; change them with `lynxdb cluster "
+        "replication`",
+        actual.replication_factor, actual.min_isr));
+  if (const std::string late = late_hold(state, config.cluster.feature_level_max); !late.empty())
+    log.warn(late);
+}
+
+Result<> check_objects(io::ObjectStore& objects, const ObjectStoreCheck& check,
+                       cluster::MetadataEngine& metadata, Copies& copies, Peers& peers,
+                       const NodeLog& log) {
+  // One that says nothing would hold up the start for minutes.
+  const auto silence = check.await_answer();
+  const auto manifests =  // Before the state.
+      silence ? Result<std::vector<storage::ManifestInfo>>(silence->error)
+              : storage::list_manifests(objects);
+  const auto newest = metadata.read_state(cluster::in(kReadTimeout));
+  const metadata::StatePtr state = newest ? *newest : metadata.state();
+  if (newest) TRY(check_logs(copies.store().replicated(), *state));
+  if (!manifests) {
+    log.warn(fmt::format("{} was not compared with what the cluster knows: {}", check.name(),
+                         manifests.error().message));
+    return {};
+  }
+  if (newest) TRY(storage::check_not_set_back(*manifests, *state));
+  TRY(peers.compare_stores(*state, copies.calls()));
+  const auto has_some = has_segments(objects, *state);
+  if (!has_some || *has_some || !newest) return {};
+  return Error{ErrorCode::kInvalidArgument,
+               "the object store of this node has none of the cluster's segments",
+               "give all nodes the same storage.s3_bucket, storage.s3_prefix and "
+               "storage.object_store"};
+}
+
+}  // namespace lynxdb::node

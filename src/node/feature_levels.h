@@ -1,0 +1,71 @@
+// When the cluster's feature level may rise (base/feature_level.h), and who holds it back.
+#pragma once
+
+#include <chrono>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "cluster/membership/metadata_engine.h"
+#include "node/cluster/cluster_reports.h"
+#include "platform/base/periodic_thread.h"
+#include "server/metrics/feature_level_status.h"
+
+namespace lynxdb::node {
+
+// `cluster.feature_level_max`, 0 for none, as a level.
+base::FeatureLevel wanted_level(std::uint64_t feature_level_max);
+
+// A warning when that setting came too late to hold `state` back, else "".
+std::string late_hold(const metadata::State& state, std::uint64_t feature_level_max);
+
+struct LevelOutlook {
+  // That all nodes know and want: at least the one that the cluster has.
+  base::FeatureLevel reachable = base::FeatureLevel::kFirst;
+  std::vector<std::string> held_by;  // A sentence for each node that does not go up to the newest.
+};
+LevelOutlook look_ahead(const metadata::State& state, const ReportsByNode& reports,
+                        const std::vector<std::string>& unregistered_members);
+
+server::FeatureLevelStatus level_status(const metadata::State& state, LevelOutlook outlook);
+
+// A node that is alone: only its own setting holds it back.
+LevelOutlook look_ahead_alone(const metadata::State& state);
+// `upgraded_ns`: see metadata::RaiseFeatureLevel. Errors: those of propose().
+Result<> raise_level_alone(metadata::MetadataStore& metadata, base::FeatureLevel wanted,
+                           std::int64_t upgraded_ns = 0);
+
+// Raises the level while this node leads the metadata. All must outlive it.
+class FeatureLevels {
+ public:
+  // Whoever upgrades, or goes back, may have nodes of two versions take turns.
+  static constexpr std::chrono::seconds kSettled{5};
+
+  FeatureLevels(cluster::MetadataEngine& metadata, const ClusterReports& reports,
+                cluster::DataCalls& calls, std::function<void(std::string_view)> log);
+
+  // Waits a few seconds at most for a new cluster to get the newest level, so that its first events
+  // are read like all later ones. Returns at once in other clusters.
+  void await_new_cluster() const;
+
+  // Idempotent.
+  void stop() { thread_.stop(); }
+
+ private:
+  ReportsByNode fresh_reports(const metadata::State& state) const;
+  bool raise_new_cluster();
+  void look();
+
+  cluster::MetadataEngine& metadata_;
+  const ClusterReports& reports_;
+  cluster::DataCalls& calls_;
+  const std::function<void(std::string_view)> log_;
+  const std::chrono::steady_clock::time_point started_ = std::chrono::steady_clock::now();
+  // The thread's: since when a level has been reachable.
+  std::optional<std::pair<base::FeatureLevel, std::chrono::steady_clock::time_point>> since_;
+  base::PeriodicThread thread_;
+};
+
+}  // namespace lynxdb::node

@@ -1,0 +1,48 @@
+// How many indexes there may be: each has segments of its own, so a client that makes up a name for
+// every request must not fill the manifest with them.
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <functional>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "data/event/event_batch.h"
+#include "platform/base/clock.h"
+#include "platform/base/mutex.h"
+#include "platform/base/result.h"
+
+namespace lynxdb::node {
+
+// Thread-safe.
+class IndexLimit {
+ public:
+  static constexpr std::size_t kIndexesMax = 1000;
+
+  // `stored`: names of the indexes that hold events; asked for when the limit seems to be reached,
+  // at most once a second.
+  IndexLimit(std::function<std::vector<std::string>()> stored, const base::Clock& clock)
+      : stored_(std::move(stored)), clock_(clock) {}
+
+  using Names = std::set<std::string, std::less<>>;
+
+  // Counts the indexes of `batch` as used, in their order, as long as there is room. The others are
+  // returned: their events must not be stored.
+  Names admit(const event::EventBatch& batch) EXCLUDES(mutex_);
+  // Why an event of that index is not stored: kOutOfBudget.
+  static Error refusal(const std::string& index);
+
+ private:
+  void read_stored() REQUIRES(mutex_);
+
+  const std::function<std::vector<std::string>()> stored_;
+  const base::Clock& clock_;
+  base::Mutex mutex_;
+  Names names_ GUARDED_BY(mutex_);  // Perhaps more than are stored.
+  std::optional<base::Clock::Monotonic> read_ GUARDED_BY(mutex_);
+};
+
+}  // namespace lynxdb::node

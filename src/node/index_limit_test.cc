@@ -1,0 +1,56 @@
+// A thousand indexes are taken, one more is not until one of them is empty again.
+#include "node/index_limit.h"
+
+#include <gtest/gtest.h>
+
+#include <string>
+#include <vector>
+
+namespace lynxdb::node {
+namespace {
+
+event::EventBatch events_of(const std::string& index) {
+  event::EventBatch batch(1);
+  batch.set(event::kIndex, event::Column::constant(event::Value::string(index), 1));
+  return batch;
+}
+
+TEST(IndexLimit, RefusesOneIndexTooMany) {
+  std::vector<std::string> stored = {"a", "b"};
+  base::ManualClock clock(0);
+  IndexLimit limit([&] { return stored; }, clock);
+  for (std::size_t i = 0; i < IndexLimit::kIndexesMax - stored.size(); ++i)
+    ASSERT_TRUE(limit.admit(events_of("i" + std::to_string(i))).empty()) << i;
+  // Those that were only admitted, and never stored, are forgotten when room is needed.
+  EXPECT_EQ(limit.admit(events_of("more")), IndexLimit::Names{"more"});
+  EXPECT_TRUE(limit.admit(events_of("a")).empty());
+  EXPECT_TRUE(limit.admit(events_of("i7")).empty());
+  clock.advance(std::chrono::seconds(2));
+  EXPECT_TRUE(limit.admit(events_of("more")).empty());
+}
+
+TEST(IndexLimit, RefusesOnlyThoseBeyondIt) {
+  std::vector<std::string> stored;
+  for (std::size_t i = 0; i + 1 < IndexLimit::kIndexesMax; ++i)
+    stored.push_back("i" + std::to_string(i));
+  base::ManualClock clock(0);
+  IndexLimit limit([&] { return stored; }, clock);
+  event::ColumnBuilder indexes;
+  for (const char* index : {"z", "n2", "i3", "z", "n1"}) indexes.append_string(index);
+  event::EventBatch batch(5);
+  batch.set(event::kIndex, indexes.finish());
+  EXPECT_EQ(limit.admit(batch), (IndexLimit::Names{"n1", "n2"}));
+}
+
+TEST(IndexLimit, CountsWhatIsStoredAtTheStart) {
+  std::vector<std::string> stored;
+  for (std::size_t i = 0; i < IndexLimit::kIndexesMax; ++i)
+    stored.push_back("i" + std::to_string(i));
+  base::ManualClock clock(0);
+  IndexLimit limit([&] { return stored; }, clock);
+  EXPECT_TRUE(limit.admit(events_of("i0")).empty());
+  EXPECT_EQ(limit.admit(event::EventBatch(1)), IndexLimit::Names{"main"});
+}
+
+}  // namespace
+}  // namespace lynxdb::node

@@ -1,0 +1,57 @@
+#include "node/node_context.h"
+
+#include <unistd.h>
+
+#include <array>
+#include <future>
+#include <thread>
+#include <utility>
+
+namespace lynxdb::node {
+
+std::string host_name() {
+  std::array<char, 256> name{};
+  return ::gethostname(name.data(), name.size() - 1) == 0 ? name.data() : "localhost";
+}
+
+Result<> drop_segments(metadata::MetadataStore& metadata,
+                       const std::vector<std::string>& object_keys, const Log& log) {
+  for (const std::string& key : object_keys) {
+    metadata::DropSegments command;
+    std::uint64_t events = 0;
+    for (const auto& [id, segment] : metadata.state()->segments) {
+      if (segment->object_key != key) continue;
+      command.removed.push_back(id);
+      events += segment->rows;
+    }
+    if (command.removed.empty())
+      return Error{ErrorCode::kNotFound, "there is no segment " + key,
+                   "leave --drop-damaged-segment out: it may have been dropped already"};
+    TRY(metadata.propose(command));
+    log(Severity::kWarning,
+        "dropped the segment " + key + ", and its " + std::to_string(events) + " events");
+  }
+  return {};
+}
+
+Result<> flush_in_time(storage::Store& store, io::ObjectStore& objects, config::Duration limit) {
+  std::promise<void> flushed;
+  std::thread watch([&, is_flushed = flushed.get_future()] {
+    if (is_flushed.wait_for(limit) == std::future_status::timeout) objects.cancel();
+  });
+  Result<> result = store.flush_now();
+  if (result) result = store.mirror_now();
+  flushed.set_value();
+  watch.join();
+  return result;
+}
+
+void release_lease(storage::Store& store, io::ObjectStore& objects, const Log& log) {
+  auto releasing = std::async(std::launch::async, [&] { return store.release_lease(); });
+  if (releasing.wait_for(std::chrono::seconds(3)) == std::future_status::timeout) objects.cancel();
+  if (!releasing.get())
+    log(Severity::kWarning,
+        "could not release the lease in the object store; it expires within a minute");
+}
+
+}  // namespace lynxdb::node

@@ -1,0 +1,19 @@
+// Asks partitions what they stored of a request below feature level 8 (ingest/core/store_once.h).
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <vector>
+
+#include "ingest/core/rules.h"
+#include "node/store_sink.h"
+
+namespace lynxdb::node {
+
+// `probes`: at least one, each with AppendRequest::is_probe. Adds the answers to `earlier`, then
+// calls `done`, on any thread. Errors: kUnavailable.
+void send_probes(const AppendParts& append, std::vector<storage::AppendRequest> probes,
+                 std::shared_ptr<ingest::EarlierAttempt> earlier,
+                 std::function<void(const Result<>&)> done);
+
+}  // namespace lynxdb::node

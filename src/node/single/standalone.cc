@@ -1,0 +1,213 @@
+#include "node/single/standalone.h"
+
+#include <utility>
+
+#include "cluster/rpc/rpc_log.h"
+#include "node/feature_levels.h"
+#include "node/flush_worker.h"
+#include "node/foreign_data.h"
+#include "node/node_context.h"
+#include "node/object_access.h"
+#include "node/object_place.h"
+#include "node/object_store_check.h"
+#include "node/single/store_reader.h"
+#include "node/start_stages.h"
+#include "node/storage_options.h"
+#include "node/store_monitor.h"
+#include "node/store_retention.h"
+#include "node/store_sink.h"
+#include "platform/base/periodic_thread.h"
+#include "platform/base/problems.h"
+#include "services/deletes/eraser.h"
+#include "storage/store/data_directory.h"
+#include "storage/store/last_run.h"
+
+namespace lynxdb::node {
+namespace {
+
+// Members stand in the order in which they are made; they go in the reverse order.
+class Standalone final : public Instance {
+ public:
+  explicit Standalone(Log log) : log_(std::move(log)) {}
+  ~Standalone() override {
+    (void)stop();
+    cluster::set_rpc_log({});
+  }
+
+  Result<> open(config::ServerConfig config, StartOptions start);
+
+  const server::Server& http() const override { return *server_; }
+  Result<> reload(const config::ServerConfig& config) override;
+  Result<> stop() override;
+
+ private:
+  Result<> settle_level(const config::ServerConfig& config);
+
+  const Log log_;
+  base::Problems problems_;
+  config::Duration shutdown_timeout_{};
+  std::unique_ptr<storage::DataDirectory> data_;
+  std::unique_ptr<ObjectStoreCheck> objects_check_;  // Null: they are in the data directory.
+  std::unique_ptr<ForeignData> foreign_data_;
+  std::unique_ptr<ObjectAccess> access_;
+  std::optional<indexes::RetentionManager> retention_;
+  std::unique_ptr<storage::Store> store_;
+  std::unique_ptr<scan::SegmentOpener> segments_;
+  std::unique_ptr<StoreSink> sink_;
+  std::unique_ptr<FlushWorker> flush_;
+  std::unique_ptr<StoreReader> reader_;
+  std::unique_ptr<StoreMonitor> monitor_;
+  std::unique_ptr<deletes::Eraser> eraser_;
+  std::unique_ptr<server::Server> server_;
+  base::PeriodicThread problem_clock_;  // Dates problems while nobody asks for them.
+  bool stopped_ = false;
+};
+
+Result<> Standalone::open(config::ServerConfig config, StartOptions start) {
+  shutdown_timeout_ = config.http.shutdown_timeout;
+  std::unique_ptr<io::ObjectStore> objects = TRY(open_objects(config));
+  data_ =
+      TRY(storage::DataDirectory::open(config.data_dir, base::real_clock(), std::move(objects)));
+  const auto progress = std::make_shared<server::StartProgress>();
+  if (config.otlp.grpc_listen)
+    cluster::set_rpc_log([this](std::string_view line) { log_(Severity::kWarning, line); });
+  auto listener = TRY(server::Listener::start(config, progress));
+  if (!data_->mended().empty())
+    log_(Severity::kWarning, "the metadata was damaged: " + data_->mended());
+  if (config.query.spill_dir.empty()) config.query.spill_dir = "/tmp";
+  TRY(io::posix().create_directories(config.query.spill_dir));
+  access_ = TRY(ObjectAccess::open(config, data_->files(), data_->objects()));
+  storage::StoreOptions options = storage_options(config);
+  options.log = log_;
+  options.accept_log_damage = start.accept_log_damage;
+  TRY(drop_segments(data_->metadata(), start.dropped_segments, log_));
+  if (!data_->in_memory())
+    TRY(check_object_place(data_->files(), data_->objects(), config, *data_->metadata().state()));
+  options.log_read = log_stage(progress);
+  retention_.emplace(indexes::RetentionManager::Options{
+      .metadata = data_->metadata(),
+      .clock = base::real_clock(),
+      .rules = config.retention,
+      .grace = config.storage.deletion_grace,
+      .log = log_,
+      .last_run_ns = storage::last_run_ns(data_->files(), config.data_dir)});
+  use_retention(options, *retention_);
+  store_ = TRY(data_->open_store(std::move(options)));
+  // Not before all has been found in order: an older version may have to look at it.
+  TRY(settle_level(config));
+  detect_new_store(*store_, *retention_);
+  retention_->start();
+  segments_ = std::make_unique<scan::SegmentOpener>(
+      [this](const metadata::SegmentEntry& entry) { return access_->open_bytes(entry); },
+      [this](std::string_view object_key) { return access_->forget(object_key); },
+      base::real_clock(), access_->remote());
+  sink_ = std::make_unique<StoreSink>(*store_, append_to(*store_));
+  flush_ = std::make_unique<FlushWorker>(*store_, data_->metadata(), [] { return true; });
+  const auto flush = std::bind_front(&FlushWorker::flush_alone, flush_.get());
+  reader_ = std::make_unique<StoreReader>(*store_, *segments_);
+  if (const std::string name = objects_name(config.storage); !name.empty()) {
+    objects_check_ = std::make_unique<ObjectStoreCheck>(data_->objects(), name, log_);
+    objects_check_->serve();
+    access_->set_check(*objects_check_);
+  }
+  StoreMonitor::Sources sources{
+      .disk = {},
+      .objects = config.storage.s3_bucket.empty() ? nullptr : &data_->objects(),
+      .objects_check = objects_check_.get(),
+      .cache = access_->cache(),
+      .segments = segments_.get(),
+      .retention = &*retention_,
+      .problems = &problems_,
+      .metadata = &data_->metadata(),
+      .node_name = host_name()};
+  if (!data_->in_memory())
+    sources.disk = [directory = config.data_dir] { return io::disk_space(directory); };
+  monitor_ = std::make_unique<StoreMonitor>(*store_, std::move(sources));
+
+  eraser_ = std::make_unique<deletes::Eraser>(deletes::EraserParts{.store = *store_,
+                                                                   .metadata = data_->metadata(),
+                                                                   .segments = *segments_,
+                                                                   .clock = *start.clock,
+                                                                   .log = log_});
+  foreign_data_ = std::make_unique<ForeignData>(
+      data_->objects(), data_->metadata().state()->cluster_id, problems_, log_);
+  foreign_data_->start();
+  const auto share_store = std::bind_front(&ForeignData::accept, foreign_data_.get());
+  server::ServerInfo info{.version = std::move(start.version),
+                          .cluster_id = data_->metadata().state()->cluster_id,
+                          .node_name = host_name(),
+                          .log = log_,
+                          .root_key = std::move(start.root_key)};
+  server_ = TRY(server::Server::start(config,
+                                      {.sink = *sink_,
+                                       .reader = *reader_,
+                                       .monitor = *monitor_,
+                                       .metadata = data_->metadata(),
+                                       .objects = &data_->objects(),
+                                       .clock = *start.clock,
+                                       .flush = std::bind_front(flush, false),
+                                       .flush_and_mirror = std::bind_front(flush, true),
+                                       .retention = &*retention_,
+                                       .eraser = eraser_.get(),
+                                       .problems = &problems_,
+                                       .share_store = share_store},
+                                      std::move(info), std::move(listener)));
+  problem_clock_.start([this] {
+    problems_.current();
+    return std::chrono::seconds(5);
+  });
+  return {};
+}
+
+// Up to what the configuration allows.
+Result<> Standalone::settle_level(const config::ServerConfig& config) {
+  const std::uint64_t level_max = config.cluster.feature_level_max;
+  if (const std::string late = late_hold(*data_->metadata().state(), level_max); !late.empty())
+    log_(Severity::kWarning, late);
+  bool is_new = store_->feature_level() == base::FeatureLevel::kFirst;
+  for (const storage::PartitionStatus& partition : store_->partitions())
+    is_new = is_new && partition.log_end == 0;
+  return raise_level_alone(data_->metadata(), wanted_level(level_max),
+                           is_new ? 0 : base::real_clock().wall_ns());
+}
+
+Result<> Standalone::reload(const config::ServerConfig& config) {
+  TRY(server_->reload(config));
+  TRY(settle_level(config));
+  store_->set_takeover_grace(storage_options(config).bucket.takeover_grace);
+  retention_->configure(config.retention, config.storage.deletion_grace);
+  store_->set_compaction_rate_limit(config.storage.compaction_rate_limit_mb << 20U);
+  return {};
+}
+
+Result<> Standalone::stop() {
+  if (stopped_ || store_ == nullptr) return {};
+  stopped_ = true;
+  problem_clock_.stop();
+  retention_->stop();
+  if (eraser_ != nullptr) eraser_->begin_stop();
+  if (flush_ != nullptr) flush_->begin_stop();
+  if (server_ != nullptr) server_->stop(shutdown_timeout_);
+  const Result<> flushed = !data_->in_memory()
+                               ? flush_in_time(*store_, data_->objects(), shutdown_timeout_)
+                               : Result<>();
+  release_lease(*store_, data_->objects(), log_);
+  data_->objects().cancel();
+  if (eraser_ != nullptr) eraser_->stop();
+  if (flush_ != nullptr) flush_->stop();
+  if (objects_check_ != nullptr) objects_check_->stop();
+  if (foreign_data_ != nullptr) foreign_data_->stop();
+  store_->stop();
+  return flushed;
+}
+
+}  // namespace
+
+Result<std::unique_ptr<Instance>> start_standalone(const config::ServerConfig& config,
+                                                   StartOptions options, Log log) {
+  auto instance = std::make_unique<Standalone>(std::move(log));
+  TRY(instance->open(config, std::move(options)));
+  return std::unique_ptr<Instance>(std::move(instance));
+}
+
+}  // namespace lynxdb::node

@@ -1,0 +1,54 @@
+#include "node/single/store_reader.h"
+
+#include <utility>
+
+#include "consensus/metadata/safety_records.h"
+#include "query/scan/cached_source.h"
+#include "query/scan/store_parts.h"
+#include "query/scan/store_source.h"
+
+namespace lynxdb::node {
+namespace {
+
+class StoreView final : public server::QueryView {
+ public:
+  StoreView(storage::ReadView view, scan::SegmentOpener& segments, query::CacheUse cache)
+      : view_(std::move(view)), segments_(segments), cache_(cache) {}
+
+  Result<query::SourcePtr> open(const std::vector<spl2::SourceName>& names,
+                                const query::ScanRequest& request,
+                                query::Execution& execution) override {
+    return scan::open_cached_source(view_, segments_,
+                                    scan::select_indexes(view_, names, execution.hints), request,
+                                    execution, counters_, cache_);
+  }
+
+  const event::ScanCounters& counters() const override { return counters_; }
+
+  std::vector<std::string> indexes() const override { return scan::known_indexes(view_); }
+  query::LogPosition log_end() const override { return scan::log_end(view_); }
+  std::vector<query::SegmentSize> segments(const std::vector<spl2::SourceName>& names,
+                                           const query::ScanRequest& request) const override {
+    query::Hints ignored;
+    return scan::sizes_of(
+        scan::wanted_segments(view_, scan::select_indexes(view_, names, ignored), request));
+  }
+
+ private:
+  const storage::ReadView view_;
+  scan::SegmentOpener& segments_;
+  const query::CacheUse cache_;
+  event::ScanCounters counters_;
+};
+
+}  // namespace
+
+Result<std::shared_ptr<server::QueryView>> StoreReader::view_with(
+    const server::ViewOptions& options) {
+  storage::ReadView view = store_.read_view();
+  TRY(metadata::check_hiding_records(view.state()));
+  return std::shared_ptr<server::QueryView>(
+      std::make_shared<StoreView>(std::move(view), segments_, options.cache));
+}
+
+}  // namespace lynxdb::node

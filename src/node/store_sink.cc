@@ -1,0 +1,397 @@
+#include "node/store_sink.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <iterator>
+#include <map>
+#include <optional>
+#include <string_view>
+#include <utility>
+
+#include "data/event/attached_fields.h"
+#include "ingest/core/expiry.h"
+#include "node/retry_probe.h"
+#include "platform/base/mutex.h"
+#include "platform/base/random_id.h"
+#include "storage/store/append_check.h"
+#include "storage/store/dedup_window.h"
+
+namespace lynxdb::node {
+namespace {
+
+using event::EventBatch;
+
+// Rows of a request that go to one partition in one append.
+struct Part {
+  storage::PartitionId partition;
+  std::vector<std::uint32_t> rows;  // Ascending.
+  std::uint32_t number = 0;         // Among those of its partition.
+  // All of them have expired: it is only asked whether they are stored.
+  bool is_question = false;
+};
+
+// In memory a row takes more than it does encoded: half of the store's limit is safe.
+constexpr std::size_t kPartBytesMax = storage::kAppendBytesMax / 2;
+
+const EventBatch& as_received(const ingest::IngestBatch& request) {
+  return request.received ? *request.received : request.batch;
+}
+
+// The log holds a hash of the client's id, which may contain what a pipeline masks. That must not
+// depend on the pipelines, or a retry could miss its first attempt.
+std::string logged_batch_id(const ingest::IngestBatch& batch) {
+  if (batch.batch_id.empty() || batch.rules.is_legacy() || base::parse_generated_id(batch.batch_id))
+    return batch.batch_id;
+  const storage::DedupKey hash = storage::batch_key(batch.batch_id, 0);
+  return fmt::format("{:016x}{:016x}", hash.high, hash.low);
+}
+
+// Events go to the partition of their host. Those without one are spread by the id that the client
+// gave them: it is known in that partition alone, whatever other request brings the event again.
+// What has neither is spread by its request's id: the same again on a retry.
+storage::PartitionId partition_of(const ingest::IngestBatch& request, const event::ColumnPtr* hosts,
+                                  std::uint32_t row, const storage::Store& store) {
+  const event::ValueView host = hosts == nullptr ? event::ValueView() : (*hosts)->view(row);
+  if (host.type() == event::Type::kString) return store.partition_of(host.as_string());
+  if (!host.is_null()) return store.partition_of(event::text(host));
+  const bool has_id = !request.event_ids.empty() && !request.event_ids[row].empty();
+  return store.partition_of(has_id ? request.event_ids[row] : request.batch_id);
+}
+
+// The same of all rows, asked once for each host where these are codes.
+std::vector<storage::PartitionId> partitions_of(const ingest::IngestBatch& request,
+                                                const storage::Store& store) {
+  const event::ColumnPtr* hosts = as_received(request).find(event::kHost);
+  const bool has_codes = hosts != nullptr && (*hosts)->kind() == event::Kind::kDictionary;
+  std::vector<std::optional<storage::PartitionId>> of_code(
+      has_codes ? (*hosts)->dictionary()->size() : 0);
+  std::optional<storage::PartitionId> of_request;
+  std::vector<storage::PartitionId> partitions;
+  partitions.reserve(request.batch.rows());
+  for (std::uint32_t row = 0; row < request.batch.rows(); ++row) {
+    const bool has_host = hosts != nullptr && !(*hosts)->is_null(row);
+    std::optional<storage::PartitionId> of_row;
+    auto& known = has_host ? (has_codes ? of_code[(*hosts)->codes()[row]] : of_row)
+                           : (request.event_ids.empty() ? of_request : of_row);
+    if (!known) known = partition_of(request, hosts, row, store);
+    partitions.push_back(*known);
+  }
+  return partitions;
+}
+
+// An event that was stored under its legacy host goes there again, to be found a duplicate.
+void follow_earlier_attempt(const ingest::IngestBatch& request,
+                            std::vector<storage::PartitionId>& partitions) {
+  if (request.rules.earlier == nullptr || request.rules.is_legacy()) return;
+  const auto& stored = request.rules.earlier->partition_of_event;
+  for (std::size_t row = 0; row < request.event_ids.size(); ++row)
+    if (const auto found = stored.find(request.event_ids[row]); found != stored.end())
+      partitions[row] = storage::PartitionId(found->second);
+}
+
+// Without the column that depends on the clock: a retry must be cut into the same parts.
+std::size_t stable_bytes(const EventBatch& batch) {
+  if (batch.find(ingest::kOriginalTime) == nullptr) return batch.memory_bytes();
+  EventBatch stable = batch;
+  stable.remove(ingest::kOriginalTime);
+  return stable.memory_bytes();
+}
+
+// Those that have expired are cut, too: a retry must have the same parts, whenever it comes.
+std::vector<Part> split(const ingest::IngestBatch& request, const storage::Store& store) {
+  const EventBatch& batch = as_received(request);
+  const std::size_t row_bytes =
+      std::max<std::size_t>(stable_bytes(batch) / std::max<std::size_t>(batch.rows(), 1), 1);
+  const std::size_t rows_max =
+      std::clamp<std::size_t>(kPartBytesMax / row_bytes, 1, storage::kAppendRowsMax);
+  std::vector<storage::PartitionId> partitions = partitions_of(request, store);
+  follow_earlier_attempt(request, partitions);
+  std::vector<Part> parts;
+  std::map<storage::PartitionId, std::size_t> open;  // The part that a partition's rows go to.
+  // Each partition knows the ids of its own: so the parts of others, which a retry at another node
+  // may cut differently (an index that is one too many), do not matter.
+  std::map<storage::PartitionId, std::uint32_t> parts_of;
+  for (std::uint32_t row = 0; row < batch.rows(); ++row) {
+    const storage::PartitionId partition = partitions[row];
+    const auto [part, is_new] = open.try_emplace(partition);
+    if (is_new || parts[part->second].rows.size() == rows_max) {
+      part->second = parts.size();
+      parts.push_back({.partition = partition, .rows = {}, .number = parts_of[partition]++});
+    }
+    parts[part->second].rows.push_back(row);
+  }
+  return parts;
+}
+
+// What is left of the parts without the rows that have expired.
+std::vector<Part> leave_out(const std::vector<std::uint32_t>& expired, bool may_be_known,
+                            std::vector<Part> parts) {
+  if (expired.empty()) return parts;
+  for (Part& part : parts) {
+    std::vector<std::uint32_t> fresh;
+    std::ranges::set_difference(part.rows, expired, std::back_inserter(fresh));
+    part.is_question = fresh.empty();
+    if (!part.is_question) part.rows = std::move(fresh);
+  }
+  if (!may_be_known) std::erase_if(parts, [](const Part& part) { return part.is_question; });
+  return parts;
+}
+
+// A few fresh events must not keep the text of many others in memory.
+bool is_mostly_left_out(const ingest::IngestBatch& request) {
+  if (request.expired.empty()) return false;
+  const event::ColumnPtr* raw = request.batch.find(event::kRaw);
+  if (raw == nullptr || (*raw)->kind() != event::Kind::kString) return true;
+  const std::span<const std::string_view> texts = (*raw)->string_values();
+  std::size_t bytes = 0;
+  std::size_t left_out = 0;
+  for (const std::string_view text : texts) bytes += text.size();
+  for (const std::uint32_t row : request.expired) left_out += texts[row].size();
+  return 2 * left_out >= bytes;
+}
+
+EventBatch rows_of(const ingest::IngestBatch& request, const Part& part, bool copies_text) {
+  if (part.rows.size() == request.batch.rows()) return request.batch;
+  EventBatch rows = request.batch.take(part.rows);
+  return copies_text ? event::compact(rows) : rows;
+}
+
+// Without its rows.
+storage::AppendRequest request_for(const ingest::IngestBatch& batch, const Part& part) {
+  storage::AppendRequest request;
+  request.partition = part.partition;
+  request.batch_id = logged_batch_id(batch);
+  request.part = part.number;
+  // The checksum tells a probe under which rules a batch id was stored.
+  request.content_crc = batch.rules.is_legacy() ? batch.content_crc : ~batch.content_crc;
+  request.is_probe = batch.rules.is_probe();
+  if (batch.continues) request.room = Result<>();
+  if (!batch.event_ids.empty())
+    for (const std::uint32_t row : part.rows) request.event_ids.push_back(batch.event_ids[row]);
+  return request;
+}
+
+// Collects the outcomes of all parts, and answers once.
+class Pending {
+ public:
+  Pending(std::vector<Part> parts, std::string batch_id, ingest::IngestDone done)
+      : parts_(std::move(parts)),
+        batch_id_(std::move(batch_id)),
+        left_(parts_.size()),
+        done_(std::move(done)) {}
+
+  const std::vector<Part>& parts() const { return parts_; }
+
+  void finished(std::size_t part, Result<storage::Appended> outcome) EXCLUDES(mutex_) {
+    {
+      base::MutexLock lock(mutex_);
+      if (is_unknown(parts_[part], outcome)) {
+        // They never were stored.
+      } else if (!outcome) {
+        if (!error_) error_ = outcome.error();
+        // AppendRequest::is_legacy: the client's retry is read at the new level.
+        if (error_->code == ErrorCode::kCancelled) error_->code = ErrorCode::kUnavailable;
+      } else {
+        has_stored_ = true;
+        all_retries_ = all_retries_ && outcome->duplicate;
+        stored_ += outcome->offsets.size();
+        for (const std::uint32_t row : outcome->duplicate_rows)
+          duplicate_rows_.push_back(parts_[part].rows[row]);
+      }
+      if (--left_ > 0) return;
+    }
+    answer();
+  }
+
+ private:
+  // Nodes of 0.2.0 know no questions: kInvalidArgument.
+  static bool is_unknown(const Part& part, const Result<storage::Appended>& outcome) {
+    return part.is_question && !outcome &&
+           (outcome.error().code == ErrorCode::kNotFound ||
+            outcome.error().code == ErrorCode::kInvalidArgument);
+  }
+
+  // Nobody else is left to change anything.
+  void answer() EXCLUDES(mutex_) {
+    base::MutexLock lock(mutex_);
+    // The store knows only the hash of the id.
+    if (error_ && error_->code == ErrorCode::kConflict &&
+        error_->message.find("batch id '") != std::string::npos)
+      error_->message = "batch id '" + batch_id_ + "' was used for other content";
+    if (error_) return done_(*error_);
+    std::sort(duplicate_rows_.begin(), duplicate_rows_.end());
+    done_(ingest::Ingested{.is_retry = has_stored_ && all_retries_,
+                           .stored = stored_,
+                           .duplicate_rows = std::move(duplicate_rows_),
+                           .refused = {}});
+  }
+
+  const std::vector<Part> parts_;
+  const std::string batch_id_;
+  base::Mutex mutex_;
+  std::size_t left_ GUARDED_BY(mutex_);
+  bool has_stored_ GUARDED_BY(mutex_) = false;
+  bool all_retries_ GUARDED_BY(mutex_) = true;
+  std::uint64_t stored_ GUARDED_BY(mutex_) = 0;
+  std::vector<std::uint32_t> duplicate_rows_ GUARDED_BY(mutex_);
+  std::optional<Error> error_ GUARDED_BY(mutex_);
+  const ingest::IngestDone done_;
+};
+
+// Nodes that do not know them could read neither the log nor the segments.
+void drop_fraction_digits(EventBatch& batch) {
+  std::vector<event::Field> fields(batch.fields().begin(), batch.fields().end());
+  for (event::Field& field : fields) field.column = without_fraction_digits(field.column);
+  batch.replace_fields(std::move(fields));
+}
+
+struct Sorted {
+  std::vector<std::uint32_t> kept;
+  std::vector<std::uint32_t> expired;  // In `kept`.
+  std::vector<ingest::RefusedRows> refused;
+};
+
+Sorted sort_out(const ingest::IngestBatch& request, const IndexLimit::Names& refused) {
+  Sorted sorted;
+  std::map<std::string_view, std::size_t> places;  // In `refused`.
+  const EventBatch& batch = request.batch;
+  const event::ColumnPtr* indexes = batch.find(event::kIndex);
+  for (std::uint32_t row = 0; row < batch.rows(); ++row) {
+    if (std::ranges::binary_search(request.expired, row)) {
+      sorted.expired.push_back(static_cast<std::uint32_t>(sorted.kept.size()));
+      sorted.kept.push_back(row);
+      continue;
+    }
+    const event::ValueView value = indexes == nullptr ? event::ValueView() : (*indexes)->view(row);
+    const auto index = refused.find(value.type() == event::Type::kString ? value.as_string()
+                                                                         : storage::kDefaultIndex);
+    if (index == refused.end()) {
+      sorted.kept.push_back(row);
+      continue;
+    }
+    const auto [place, is_new] = places.try_emplace(*index, sorted.refused.size());
+    if (is_new) sorted.refused.push_back({IndexLimit::refusal(*index).message, {}});
+    sorted.refused[place->second].rows.push_back(row);
+  }
+  return sorted;
+}
+
+// Older nodes would show the column and not index its fields. An empty one tells a batch without
+// attached fields from a batch that was stored before they were recorded.
+void record_attached_fields(base::FeatureLevel level, event::EventBatch& batch) {
+  if (level < base::FeatureLevel::kShipperEvents)
+    batch.remove(event::kAttachedNames);
+  else if (batch.find(event::kAttachedNames) == nullptr)
+    batch.set(event::kAttachedNames, event::Column::nulls(batch.rows()));
+}
+
+}  // namespace
+
+ingest::UpgradeStatus StoreSink::upgrade_status() const {
+  if (store_.feature_level() < base::FeatureLevel::kShipperEvents) return {.is_pending = true};
+  return {.upgraded_ns = store_.upgraded_ns()};
+}
+
+// Answers as if the batch were stored, so that the request's further parts are probed too.
+void StoreSink::probe(ingest::IngestBatch batch, ingest::IngestDone done) {
+  ingest::Ingested as_stored;
+  as_stored.stored = batch.batch.rows() - batch.expired.size();
+  if (batch.batch_id.empty() && batch.event_ids.empty()) return done(as_stored);
+  if (batch.batch_id.empty()) batch.batch_id = base::random_id();
+  std::vector<storage::AppendRequest> probes;
+  for (const Part& part : split(batch, store_)) probes.push_back(request_for(batch, part));
+  send_probes(append_, std::move(probes), batch.rules.earlier,
+              [as_stored, done = std::move(done)](const Result<>& probed) {
+                if (!probed) return done(probed.error());
+                done(as_stored);
+              });
+}
+
+void StoreSink::append(ingest::IngestBatch batch, ingest::IngestDone done) {
+  if (batch.rules.is_probe()) return probe(std::move(batch), std::move(done));
+  const bool has_fresh = batch.batch.rows() > batch.expired.size();
+  if (!has_fresh && batch.batch_id.empty()) return done(ingest::Ingested{});
+  if (store_.feature_level() < base::FeatureLevel::kReadableLogs) drop_fraction_digits(batch.batch);
+  record_attached_fields(store_.feature_level(), batch.batch);
+  if (batch.received) record_attached_fields(store_.feature_level(), *batch.received);
+  const IndexLimit::Names refused = has_fresh ? admit(batch) : IndexLimit::Names();
+  if (refused.empty()) return store(std::move(batch), std::move(done));
+  store_others(batch, refused, std::move(done));
+}
+
+IndexLimit::Names StoreSink::admit(const ingest::IngestBatch& batch) {
+  const event::ColumnPtr* names = batch.batch.find(event::kIndex);
+  if (batch.expired.empty() || names == nullptr) return indexes_.admit(batch.batch);
+  const std::vector<std::uint32_t> rows = ingest::fresh_rows(batch);
+  EventBatch fresh(rows.size());
+  fresh.set(event::kIndex, event::flatten(event::take(*names, rows)));
+  return indexes_.admit(fresh);
+}
+
+void StoreSink::store_others(const ingest::IngestBatch& batch, const IndexLimit::Names& refused,
+                             ingest::IngestDone done) {
+  Sorted sorted = sort_out(batch, refused);
+  if (sorted.kept.size() == sorted.expired.size()) {
+    // Of a request that is stored in part, this part has failed, not the request.
+    if (!batch.continues) return done(IndexLimit::refusal(*refused.begin()));
+    return done(ingest::Ingested{.duplicate_rows = {}, .refused = std::move(sorted.refused)});
+  }
+  ingest::IngestBatch others = batch;
+  others.batch = batch.batch.take(sorted.kept);
+  if (batch.received) others.received = batch.received->take(sorted.kept);
+  others.expired = sorted.expired;
+  others.event_ids.clear();
+  if (!batch.event_ids.empty())
+    for (const std::uint32_t row : sorted.kept) others.event_ids.push_back(batch.event_ids[row]);
+  store(std::move(others),
+        [sorted = std::move(sorted), done = std::move(done)](Result<ingest::Ingested> stored) {
+          if (stored) {
+            for (std::uint32_t& row : stored->duplicate_rows) row = sorted.kept[row];
+            stored->refused = sorted.refused;
+          }
+          done(std::move(stored));
+        });
+}
+
+void StoreSink::store(ingest::IngestBatch batch, ingest::IngestDone done) {
+  const bool may_be_known = !batch.batch_id.empty();
+  if (makes_batch_ids_ && !may_be_known) {
+    base::IdGenerator::Lease id = ids_.next();
+    batch.batch_id = *id;
+    done = [id = std::move(id), answer = std::move(done)](Result<ingest::Ingested> stored) mutable {
+      id.reset();
+      answer(std::move(stored));
+    };
+  }
+  auto pending =
+      std::make_shared<Pending>(leave_out(batch.expired, may_be_known, split(batch, store_)),
+                                batch.batch_id, std::move(done));
+  const bool copies_text = is_mostly_left_out(batch);
+  std::vector<storage::AppendRequest> requests;
+  requests.reserve(pending->parts().size());
+  for (const Part& part : pending->parts()) {
+    storage::AppendRequest& request = requests.emplace_back(request_for(batch, part));
+    if (!part.is_question) request.batch = rows_of(batch, part, copies_text);
+    request.is_legacy = batch.rules.kind == ingest::Rules::Kind::kLegacy &&
+                        (may_be_known || !batch.event_ids.empty());
+  }
+  append_(std::move(requests), [pending](std::size_t part, Result<storage::Appended> outcome) {
+    pending->finished(part, std::move(outcome));
+  });
+}
+
+AppendParts append_to(storage::Store& store) {
+  return [&store](std::vector<storage::AppendRequest> parts, const auto& done) {
+    if (parts.size() > 1 && !parts.front().room) {
+      const Result<> room = store.takes_events();
+      for (storage::AppendRequest& part : parts) part.room = room;
+    }
+    for (std::size_t i = 0; i < parts.size(); ++i) {
+      store.append(std::move(parts[i]),
+                   [done, i](Result<storage::Appended> outcome) { done(i, std::move(outcome)); });
+    }
+  };
+}
+
+}  // namespace lynxdb::node

@@ -1,0 +1,13 @@
+#include "platform/base/check.h"
+
+#include <cstdio>
+#include <cstdlib>
+
+namespace lynxdb::base {
+
+void check_failed(const char* file, int line, const char* what) {
+  std::fprintf(stderr, "%s:%d: check failed: %s\n", file, line, what);
+  std::abort();
+}
+
+}  // namespace lynxdb::base

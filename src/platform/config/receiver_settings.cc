@@ -1,0 +1,236 @@
+#include "platform/config/receiver_settings.h"
+
+#include <algorithm>
+#include <array>
+#include <filesystem>
+#include <set>
+#include <utility>
+
+#include "platform/base/ascii.h"
+#include "platform/base/suggest.h"
+#include "platform/config/receiver_values.h"
+#include "platform/config/setting_keys.h"
+#include "platform/config/values.h"
+
+namespace lynxdb::config {
+namespace {
+
+constexpr std::size_t kReceiversMax = 100;  // Each has a thread.
+constexpr std::size_t kReceiverNameMax = 64;
+
+// In the order of ReceiverType.
+constexpr std::array<std::string_view, 8> kReceiverTypes = {
+    "webhook", "alertmanager", "email", "slack", "teams", "pagerduty", "discord", "telegram"};
+
+constexpr std::array<std::string_view, 18> kReceiverSettings = {
+    "type",       "url",         "url_file",         "urls",      "token",
+    "token_file", "routing_key", "routing_key_file", "bot_token", "bot_token_file",
+    "username",   "password",    "password_file",    "ca_file",   "chat_id",
+    "from",       "to",          "require_tls"};
+
+// Reads one receiver, and notes which of its settings its type has used.
+class ReceiverReader {
+ public:
+  ReceiverReader(const Settings& settings, const std::string& name)
+      : settings_(settings), prefix_(std::string(kReceiverPrefix) + name + ".") {
+    receiver_.name = name;
+  }
+
+  Result<ReceiverConfig> read() {
+    TRY(read_type());
+    TRY(read_urls());
+    TRY(read_details());
+    if (const std::string file = take("ca_file"); !file.empty()) receiver_.ca_file = located(file);
+    for (const std::string_view setting : kReceiverSettings)
+      if (find(setting) != nullptr && !used_.contains(setting))
+        return invalid(setting, "does not apply to type " + take("type"), "remove it");
+    return receiver_;
+  }
+
+ private:
+  const Settings::Value* find(std::string_view setting) const {
+    return settings_.find(prefix_ + std::string(setting));
+  }
+
+  std::string take(const std::string& setting) {
+    used_.insert(setting);
+    return settings_.text(prefix_ + setting, "");
+  }
+
+  // A missing setting is reported at another line of the same receiver.
+  Error invalid(std::string_view setting, const std::string& why, std::string remedy = "") const {
+    const Settings::Value* value = find(setting);
+    if (value == nullptr) value = &settings_.all().lower_bound(prefix_)->second;
+    return Error{ErrorCode::kInvalidArgument, prefix_ + std::string(setting) + " " + why,
+                 std::move(remedy)}
+        .in(value->origin);
+  }
+
+  std::string located(const std::string& path) const {
+    return std::filesystem::path(settings_.config_path()).parent_path() / path;
+  }
+
+  // `setting`, or the contents of `setting`_file.
+  Result<std::string> secret(const std::string& setting, bool is_required) {
+    const std::string text = take(setting);
+    const std::string file = take(setting + "_file");
+    if (!text.empty() && !file.empty())
+      return invalid(setting, "conflicts with " + setting + "_file", "keep one of them");
+    if (text.empty() && file.empty() && is_required)
+      return invalid(setting, "is missing", "set " + setting + " or " + setting + "_file");
+    if (text.find_first_of("\r\n") != std::string::npos)
+      return invalid(setting, "must be a single line");
+    if (file.empty()) return text;
+    Result<std::string> contents = read_secret_file(located(file));
+    if (contents) return contents;
+    receiver_.error = setting + "_file: " + contents.error().message;
+    return std::string();
+  }
+
+  Result<> read_type() {
+    const std::string type = take("type");
+    const auto* const found = std::ranges::find(kReceiverTypes, type);
+    if (found != kReceiverTypes.end()) {
+      receiver_.type = static_cast<ReceiverType>(found - kReceiverTypes.begin());
+      return {};
+    }
+    std::string remedy = "expected one of:";
+    for (const std::string_view known : kReceiverTypes) remedy += " " + std::string(known);
+    return invalid("type", type.empty() ? "is missing" : "is not a type of receiver", remedy);
+  }
+
+  std::string_view default_url() const {
+    if (receiver_.type == ReceiverType::kPagerDuty)
+      return "https://events.pagerduty.com/v2/enqueue";
+    return receiver_.type == ReceiverType::kTelegram ? "https://api.telegram.org" : "";
+  }
+
+  Result<> read_urls() {
+    std::vector<std::string>& urls = receiver_.urls;
+    if (receiver_.type == ReceiverType::kAlertmanager) urls = split_list(take("urls"));
+    const std::string setting = urls.empty() ? "url" : "urls";
+    const std::string url = TRY(secret("url", urls.empty() && default_url().empty()));
+    const bool is_from_file = !take("url_file").empty();
+    if (!urls.empty() && (is_from_file || !url.empty()))
+      return invalid("urls", "conflicts with url and url_file", "keep one of them");
+    if (!receiver_.error.empty()) return {};
+    if (urls.empty()) urls.emplace_back(url.empty() ? default_url() : url);
+    const std::string scheme = receiver_.type == ReceiverType::kEmail ? "smtp" : "http";
+    if (std::ranges::all_of(urls, [&](const auto& one) { return is_url_of(scheme, one); }))
+      return {};
+    const std::string expected =
+        "a URL that starts with " + scheme + ":// or " + scheme + "s:// and has no spaces";
+    if (!is_from_file) return invalid(setting, "must be " + expected);
+    receiver_.error = "url_file: " + located(take("url_file")) + " must contain " + expected;
+    return {};
+  }
+
+  Result<> read_details() {
+    switch (receiver_.type) {
+      case ReceiverType::kWebhook:
+      case ReceiverType::kAlertmanager:
+        receiver_.token = TRY(secret("token", false));
+        TRY(read_login());
+        if (receiver_.token.empty() || receiver_.username.empty()) return {};
+        return invalid("username", "conflicts with token", "keep one of them");
+      case ReceiverType::kEmail:
+        TRY(read_login());
+        return read_mail();
+      case ReceiverType::kPagerDuty:
+        receiver_.token = TRY(secret("routing_key", true));
+        return {};
+      case ReceiverType::kTelegram:
+        receiver_.token = TRY(secret("bot_token", true));
+        receiver_.chat_id = take("chat_id");
+        if (!receiver_.chat_id.empty()) return {};
+        return invalid("chat_id", "is missing", "set it to the chat's number or @name");
+      default:
+        return {};
+    }
+  }
+
+  Result<> read_login() {
+    receiver_.username = take("username");
+    receiver_.password = TRY(secret("password", !receiver_.username.empty()));
+    if (receiver_.password.empty() || !receiver_.username.empty()) return {};
+    return invalid("username", "is missing", "a password needs a username");
+  }
+
+  Result<> read_mail() {
+    const std::string example = "expected a value such as ops@example.com";
+    receiver_.from = take("from");
+    if (!parse_mailbox(receiver_.from)) return invalid("from", "must be a mail address", example);
+    receiver_.to = split_list(take("to"));
+    const auto is_mailbox = [](const auto& text) { return parse_mailbox(text).has_value(); };
+    if (receiver_.to.empty() || !std::ranges::all_of(receiver_.to, is_mailbox))
+      return invalid("to", "must be a mail address or a list of them", example);
+    const std::string text = take("require_tls");
+    const std::optional<bool> requires_tls = text.empty() ? true : parse_bool(text);
+    if (!requires_tls) return invalid("require_tls", "must be true or false");
+    receiver_.requires_tls = *requires_tls;
+    return {};
+  }
+
+  const Settings& settings_;
+  const std::string prefix_;
+  ReceiverConfig receiver_;
+  std::set<std::string, std::less<>> used_;
+};
+
+}  // namespace
+
+std::string_view to_string(ReceiverType type) {
+  return kReceiverTypes.at(static_cast<std::size_t>(type));
+}
+
+Result<> check_receiver_key(std::string_view key) {
+  const std::string_view rest = key.substr(kReceiverPrefix.size());
+  const std::size_t dot = rest.rfind('.');
+  const std::string name(rest.substr(0, dot));
+  if (dot == std::string_view::npos)
+    return Error{ErrorCode::kInvalidArgument, std::string(key) + " must be a map of settings",
+                 "write, for example, " + name + ": {type: slack, url_file: slack.url}"};
+  const auto is_allowed = [](char c) { return base::is_alphanumeric(c) || c == '_' || c == '-'; };
+  if (name.empty() || name.size() > kReceiverNameMax || !std::ranges::all_of(name, is_allowed))
+    return Error{ErrorCode::kInvalidArgument, "invalid receiver name '" + name + "'",
+                 "use up to 64 letters, digits, - and _"};
+  const std::string_view setting = rest.substr(dot + 1);
+  if (std::ranges::find(kReceiverSettings, setting) != kReceiverSettings.end()) return {};
+  const auto nearest = base::suggest(
+      setting, std::vector<std::string_view>(kReceiverSettings.begin(), kReceiverSettings.end()));
+  return Error{ErrorCode::kInvalidArgument, "unknown key '" + std::string(key) + "'",
+               nearest ? "did you mean " + *nearest + "?" : ""};
+}
+
+Result<std::vector<ReceiverConfig>> read_receivers(const Settings& settings) {
+  std::set<std::string> names;
+  for (const auto& [key, value] : settings.all()) {
+    if (!key.starts_with(kReceiverPrefix)) continue;
+    names.insert(key.substr(kReceiverPrefix.size(), key.rfind('.') - kReceiverPrefix.size()));
+    if (names.size() > kReceiversMax)
+      return Error{ErrorCode::kInvalidArgument, "alerts.receivers has more than 100 receivers",
+                   "send alerts to an Alertmanager and route them there"}
+          .in(value.origin);
+  }
+  std::vector<ReceiverConfig> receivers;
+  receivers.reserve(names.size());
+  for (const std::string& name : names)
+    receivers.push_back(TRY(ReceiverReader(settings, name).read()));
+  return receivers;
+}
+
+Result<> check_alert_urls(const AlertsConfig& alerts, const Settings& settings) {
+  const auto invalid = [&](const std::string& key, const std::string& why) {
+    return Error{ErrorCode::kInvalidArgument, key + " must be an http:// or https:// URL" + why}.in(
+        settings.find(key)->origin);
+  };
+  if (!alerts.heartbeat_url.empty() && !is_url_of("http", alerts.heartbeat_url))
+    return invalid("alerts.heartbeat_url", "");
+  const std::string& url = alerts.external_url;
+  if (!url.empty() && (!is_url_of("http", url) || url.find_first_of("?#@") != std::string::npos))
+    return invalid("http.external_url",
+                   " without a query or login, such as https://logs.example.com");
+  return {};
+}
+
+}  // namespace lynxdb::config

@@ -1,0 +1,25 @@
+// The settings alerts.receivers.NAME.*. Errors never quote a URL or a secret.
+#pragma once
+
+#include <string_view>
+#include <vector>
+
+#include "platform/base/result.h"
+#include "platform/config/alerts_config.h"
+#include "platform/config/settings.h"
+
+namespace lynxdb::config {
+
+inline constexpr std::string_view kReceiverPrefix = "alerts.receivers.";
+
+// Whether `key`, which starts with kReceiverPrefix, names a receiver and one of its settings.
+Result<> check_receiver_key(std::string_view key);
+
+// Reads the *_file settings, relative to the configuration file. An unusable file is no error here,
+// so that it cannot keep a server from starting: see ReceiverConfig::error.
+Result<std::vector<ReceiverConfig>> read_receivers(const Settings& settings);
+
+// alerts.heartbeat_url and http.external_url.
+Result<> check_alert_urls(const AlertsConfig& alerts, const Settings& settings);
+
+}  // namespace lynxdb::config

@@ -1,0 +1,67 @@
+#include "platform/io/directory_lock.h"
+
+#include <fcntl.h>
+#include <sys/file.h>
+#include <unistd.h>
+
+#include <array>
+#include <cerrno>
+#include <string_view>
+#include <system_error>
+#include <utility>
+
+namespace lynxdb::io {
+namespace {
+
+Error errno_error(const std::string& what) {
+  const int code = errno;
+  return Error{ErrorCode::kIo, what + ": " + std::generic_category().message(code)};
+}
+
+// The holder's process id, as it wrote it; "?" when it did not get to it.
+std::string holder(int descriptor) {
+  std::array<char, 32> text{};
+  const ssize_t size = ::pread(descriptor, text.data(), text.size(), 0);
+  std::string_view line(text.data(), size > 0 ? static_cast<std::size_t>(size) : 0);
+  line = line.substr(0, line.find('\n'));
+  return line.empty() ? "?" : std::string(line);
+}
+
+Error in_use(const std::string& directory, int descriptor) {
+  return Error{ErrorCode::kConflict, directory + " is in use by process " + holder(descriptor),
+               "stop that process, or give this one another data directory"};
+}
+
+}  // namespace
+
+Result<DirectoryLock> DirectoryLock::acquire(const std::string& directory) {
+  const std::string path = directory + "/lynxdb.pid";
+  constexpr mode_t kOwnerAndGroup = 0640;
+  const int descriptor = ::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, kOwnerAndGroup);
+  if (descriptor < 0) return errno_error("open " + path);
+  DirectoryLock lock(descriptor);
+  if (::flock(descriptor, LOCK_EX | LOCK_NB) != 0) {
+    if (errno == EWOULDBLOCK) return in_use(directory, descriptor);
+    return errno_error("lock " + path);
+  }
+  const std::string text = std::to_string(::getpid()) + "\n";
+  const bool written =
+      ::ftruncate(descriptor, 0) == 0 &&
+      ::pwrite(descriptor, text.data(), text.size(), 0) == static_cast<ssize_t>(text.size());
+  if (!written) return errno_error("write " + path);
+  return lock;
+}
+
+DirectoryLock::DirectoryLock(DirectoryLock&& other) noexcept
+    : descriptor_(std::exchange(other.descriptor_, -1)) {}
+
+DirectoryLock& DirectoryLock::operator=(DirectoryLock&& other) noexcept {
+  std::swap(descriptor_, other.descriptor_);
+  return *this;
+}
+
+DirectoryLock::~DirectoryLock() {
+  if (descriptor_ >= 0) ::close(descriptor_);
+}
+
+}  // namespace lynxdb::io

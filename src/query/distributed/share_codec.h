@@ -1,0 +1,67 @@
+// What nodes say to each other about a part of a query: the request, and the frames of its answer.
+// Versioned and checksummed; docs/formats/query-share.md gives the bytes.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "consensus/metadata/state.h"
+#include "data/event/read_stats.h"
+#include "platform/base/result.h"
+#include "query/execution/cache_use.h"
+#include "query/execution/scan_request.h"
+#include "storage/store/read_view.h"
+
+namespace lynxdb::distributed {
+
+// Which rows, and what becomes of them: with a shard_text groups, else the rows that pass the
+// filters, newest first, with the columns that say where they stand.
+struct ShareRequest {
+  std::int64_t now_ns = 0;
+  // `filters` do not travel: filter_text does.
+  query::ScanRequest scan;
+  std::vector<std::string> indexes;  // Selected; sorted.
+  storage::RetentionBorder border{};
+  std::vector<metadata::SegmentPtr> segments;
+  std::uint64_t memory_bytes = 0;                 // That the query may use on one node.
+  query::CacheUse cache = query::CacheUse::kOff;  // Sent from level 8 on, and not with a window.
+};
+
+// Of a share that ran to its end.
+struct ShareReport {
+  std::uint64_t rows_read = 0;
+  std::uint64_t bytes_read = 0;
+  std::uint64_t segments_skipped[event::kSkips] = {};
+  std::uint64_t row_groups_skipped[event::kSkips] = {};
+  std::vector<std::string> hints;
+  // As in event::ScanCounters; from FeatureLevel::kExactCounts on.
+  std::uint64_t fetch_requests = 0;
+  std::uint64_t fetch_bytes = 0;
+  std::uint64_t fetch_cache_hits = 0;
+  std::uint64_t fetch_wait_us = 0;
+  std::uint64_t segments_cached = 0;  // Sent unless it is 0.
+};
+
+enum class FrameKind : std::uint8_t { kRows = 1, kGroups = 2, kEnd = 3 };
+
+struct Frame {
+  FrameKind kind = FrameKind::kEnd;
+  std::string_view payload;  // Of the bytes that were read.
+};
+
+std::string encode(const ShareRequest& request);
+// Takes any bytes. Errors: kCorruption.
+Result<ShareRequest> decode_share_request(std::string_view bytes);
+
+std::string encode_frame(FrameKind kind, std::string_view payload);
+// Takes any bytes. Errors: kCorruption.
+Result<Frame> decode_frame(std::string_view bytes);
+
+// `level`: of the request.
+std::string encode(const ShareReport& report, base::FeatureLevel level);
+Result<ShareReport> decode_share_report(std::string_view bytes);
+
+}  // namespace lynxdb::distributed

@@ -1,0 +1,138 @@
+#include "query/elastic/mapping.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <vector>
+
+#include "data/event/time/timestamp.h"
+#include "query/elastic/answers/document.h"
+#include "query/spl2/level_scale.h"
+
+namespace lynxdb::elastic {
+namespace {
+
+// What the values of one field are.
+struct ValueKinds {
+  std::size_t all = 0;
+  std::size_t ints = 0;
+  std::size_t floats = 0;
+  std::size_t bools = 0;
+  std::size_t dates = 0;
+
+  void add(std::string_view name, event::ValueView value) {
+    if (value.type() == event::Type::kList) value = value.list_at(0);
+    ++all;
+    if (is_date(name, value))
+      ++dates;
+    else if (value.type() == event::Type::kInt)
+      ++ints;
+    else if (value.type() == event::Type::kFloat)
+      ++floats;
+    else if (value.type() == event::Type::kBool)
+      ++bools;
+  }
+
+  static bool is_date(std::string_view name, event::ValueView value) {
+    if (value.type() == event::Type::kTimestamp) return true;
+    const bool may_be = is_name_of_event_time(name) || (value.type() == event::Type::kString &&
+                                                        looks_like_date(value.as_string()));
+    return may_be && event::parse_timestamp(event::text(value), {}).has_value();
+  }
+
+  // A `-` among numbers must not hide a field from those who want its average.
+  std::string_view type() const {
+    if (2 * dates > all) return "date";
+    if (2 * (ints + floats) > all) return floats > 0 ? "double" : "long";
+    return bools == all ? "boolean" : "keyword";
+  }
+};
+
+bool is_text_field(std::string_view name) {
+  const Result<Field> field = Field::named(name);
+  return field && field->kind == Field::Kind::kText;
+}
+
+bool fits_any(std::string_view patterns, std::string_view name) {
+  while (!patterns.empty()) {
+    const std::size_t end = std::min(patterns.find(','), patterns.size());
+    if (fits_pattern(patterns.substr(0, end), name)) return true;
+    patterns.remove_prefix(std::min(end + 1, patterns.size()));
+  }
+  return false;
+}
+
+}  // namespace
+
+Result<Mapping> Mapping::of(const IndexPattern& pattern, bool may_be_missing, Events& events) {
+  std::map<std::string, ValueKinds, std::less<>> kinds;
+  std::size_t bytes = 0;
+  bool has_enough = false;
+  const auto take = [&](const event::EventBatch& batch) -> Result<> {
+    for (std::size_t row = 0; row < batch.rows(); ++row) {
+      for (const auto& [name, value] : document_of(batch, row))
+        if (kinds.size() < kFieldsMax || kinds.contains(name)) kinds[name].add(name, value);
+      if (const auto raw = cell(batch, event::kRaw, row); raw.type() == event::Type::kString)
+        bytes += raw.as_string().size();
+    }
+    has_enough = bytes >= kSampledBytes;
+    return has_enough ? Result<>(Error{ErrorCode::kCancelled, "enough"}) : Result<>();
+  };
+  const Result<> read =
+      Selection(pattern.from_clause, pattern.condition)
+          .run(events, fmt::format("| head {} {}", kSampledEvents, document_commands()), take);
+  if (!read && !has_enough) return read.error();
+  if (kinds.empty() && !pattern.has_wildcard && !may_be_missing)
+    return Error{ErrorCode::kNotFound, fmt::format("no such index [{}]", pattern.text),
+                 "name an index or a source that has events, or write *"};
+  Mapping mapping;
+  mapping.name_ = pattern.text;
+  for (const auto& [name, kind] : kinds)
+    mapping.types_[name] = is_text_field(name) ? "text" : kind.type();
+  mapping.types_[std::string(kTimestampField)] = "date";
+  mapping.types_[std::string(kMessageField)] = "text";
+  mapping.types_[std::string(kShownLevelField)] = "keyword";
+  mapping.types_[std::string(spl2::kLevelField)] = "keyword";
+  return mapping;
+}
+
+std::string Mapping::mapping_json() const {
+  std::vector<std::string_view> names;
+  std::vector<std::string_view> types;
+  for (const auto& [name, type] : types_) {
+    names.push_back(name);
+    types.push_back(type);
+  }
+  std::string text;
+  event::JsonWriter out(text);
+  const auto write_type = [&](std::size_t i) {
+    out.begin_object().member("type", types[i]);
+    if (types[i] == "text") out.name("fields").raw(R"({"keyword":{"type":"keyword"}})");
+    out.end_object();
+  };
+  out.begin_object().name(name_).begin_object().name("mappings").begin_object();
+  write_nested(out.name("properties").begin_object(), names, write_type, "properties");
+  out.end_object().end_object().end_object().end_object();
+  return text;
+}
+
+std::string Mapping::field_caps_json(std::string_view patterns) const {
+  std::string text;
+  event::JsonWriter out(text);
+  const auto add = [&](const std::string& name, std::string_view type) {
+    if (!fits_any(patterns, name)) return;
+    out.name(name).begin_object().name(type).begin_object().member("type", type);
+    out.member("metadata_field", false).member("searchable", true);
+    out.member("aggregatable", type != "text").end_object().end_object();
+  };
+  out.begin_object().name("indices").begin_array().string(name_).end_array();
+  out.name("fields").begin_object();
+  for (const auto& [name, type] : types_) {
+    add(name, type);
+    if (type == "text" && !types_.contains(name + ".keyword")) add(name + ".keyword", "keyword");
+  }
+  out.end_object().end_object();
+  return text;
+}
+
+}  // namespace lynxdb::elastic

@@ -1,0 +1,24 @@
+// Rewrites the shard part of a query so that its result depends on nothing but the events.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "query/execution/scan_request.h"
+
+namespace lynxdb::query {
+
+struct CacheableShard {
+  // The shard text without time bounds, so that a moving range still hits, and with the span of a
+  // timechart resolved. It includes the caller's source restrictions.
+  std::string text;
+  // For events with from <= _time < to, `text` gives the same groups as the original.
+  std::int64_t from_ns = 0;
+  std::int64_t to_ns = 0;
+};
+
+// Nullopt if the scan has no shard text, or its result may depend on the clock or on other state.
+std::optional<CacheableShard> cacheable_shard(const ScanRequest& scan, std::int64_t now_ns);
+
+}  // namespace lynxdb::query

@@ -1,0 +1,137 @@
+#include "query/engine/engine.h"
+
+#include "data/event/attached_fields.h"
+#include "query/engine/run/lookup_session.h"
+#include "query/engine/run/pipeline_builder.h"
+#include "query/engine/stages/timechart_span.h"
+#include "query/spl2/expansion.h"
+#include "query/spl2/traits.h"
+
+namespace lynxdb::query {
+
+namespace {
+
+// The place of an error in what was written, before macros were expanded.
+template <typename T>
+Result<T> at_written_place(Result<T> result, const spl2::Expansion* expansion) {
+  if (result.has_value() || expansion == nullptr) return result;
+  if (auto& span = result.error().span) span = expansion->written_span(*span);
+  return result;
+}
+
+}  // namespace
+
+struct RunningQuery::Impl {
+  Impl(std::shared_ptr<const spl2::Query> query, QueryOptions query_options, OpenSource open)
+      : expansion(query->expansion),
+        options(std::move(query_options)),
+        spill(options.spill_directory, options.spill_bytes_max),
+        execution(options.memory_limit_bytes, spill, options.cancellation, options.memory_pool),
+        writes(spl2::first_write(*query) != nullptr),
+        lookups(options.tables, writes ? options.writer : nullptr, execution),
+        builder(std::move(query), options, std::move(open), execution) {
+    execution.now_ns = options.now_ns;
+    execution.threads = options.threads;
+    execution.cpu = options.cpu;
+    if (options.timeout)
+      execution.cancellation.set_deadline(std::chrono::steady_clock::now() + *options.timeout);
+  }
+
+  const std::shared_ptr<const spl2::Expansion> expansion;
+  const QueryOptions options;
+  SpillSpace spill;
+  Execution execution;
+  const bool writes;
+  LookupSession lookups;
+  PipelineBuilder builder;
+  OperatorPtr rows;  // Last: its workers use everything above.
+  bool finished = false;
+};
+
+RunningQuery::RunningQuery(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
+
+RunningQuery::~RunningQuery() { impl_->execution.cancellation.cancel(); }
+
+Result<std::optional<event::EventBatch>> RunningQuery::next() {
+  if (impl_->finished) return std::optional<event::EventBatch>();
+  Result<std::optional<event::EventBatch>> batch = impl_->rows->next();
+  if (batch && *batch) (*batch)->remove(event::kAttachedValues);
+  if (batch) impl_->builder.see_result(*batch);
+  if (!batch || !*batch) impl_->finished = true;
+  return at_written_place(std::move(batch), impl_->expansion.get());
+}
+
+void RunningQuery::cancel() { impl_->execution.cancellation.cancel(); }
+
+Source::Progress RunningQuery::progress() const { return impl_->builder.progress(); }
+
+std::vector<std::string> RunningQuery::hints() const {
+  std::vector<std::string> hints = impl_->execution.hints.list();
+  for (std::string& hint : impl_->builder.hints()) hints.push_back(std::move(hint));
+  impl_->builder.add_format_hints(hints);
+  return hints;
+}
+
+std::string RunningQuery::fitted_span() const {
+  for (const spl2::TimeSpan& span : timechart_spans())
+    if (span.ns == impl_->execution.fitted_span_ns) return span.text;
+  return "";
+}
+
+std::uint64_t RunningQuery::spilled_bytes() const { return impl_->spill.spilled_bytes(); }
+std::size_t RunningQuery::memory_peak_bytes() const { return impl_->execution.memory.peak_bytes(); }
+ResultType RunningQuery::result_type() const { return impl_->builder.main_shape().type; }
+std::optional<std::vector<std::string>> RunningQuery::columns() const {
+  return impl_->builder.main_shape().columns;
+}
+std::vector<StepProfile> RunningQuery::profile() const { return impl_->builder.profile(); }
+
+Result<> check(std::shared_ptr<const spl2::Query> query, const QueryOptions& options) {
+  // Nothing is opened, so nothing of this is used.
+  SpillSpace spill("", 0);
+  Execution execution(1, spill);
+  const auto expansion = query->expansion;
+  return at_written_place(PipelineBuilder(std::move(query), options, nullptr, execution).check(),
+                          expansion.get());
+}
+
+Result<std::unique_ptr<RunningQuery>> start(std::shared_ptr<const spl2::Query> query,
+                                            QueryOptions options, OpenSource open) {
+  auto impl =
+      std::make_unique<RunningQuery::Impl>(std::move(query), std::move(options), std::move(open));
+  TRY(at_written_place(impl->builder.check(), impl->expansion.get()));
+  impl->rows = TRY(at_written_place(impl->builder.open_main(), impl->expansion.get()));
+  if (impl->writes) impl->rows = impl->lookups.commit_before(std::move(impl->rows));
+  return std::make_unique<RunningQuery>(std::move(impl));
+}
+
+namespace {
+
+std::size_t stored_scans(const spl2::Pipeline& pipeline, std::size_t default_scans) {
+  std::size_t scans = 0;
+  const bool makes_rows = !pipeline.commands.empty() && spl2::makes_rows(pipeline.commands.front());
+  if (!makes_rows && !pipeline.continues) {
+    if (pipeline.sources.empty()) scans = default_scans;
+    for (const spl2::SourceName& source : pipeline.sources) scans += source.cte ? 0 : 1;
+  }
+  const std::size_t inherited = pipeline.sources.empty() ? default_scans : scans;
+  for (const spl2::Command& command : pipeline.commands) {
+    if (rereads(command)) scans += 2;
+    // Its search runs once for each row.
+    if (const auto* map = std::get_if<spl2::MapCommand>(&command.node))
+      scans += stored_scans(*map->sample, inherited);
+    for (const spl2::PipelinePtr& sub : spl2::subsearches_of(command))
+      scans += stored_scans(*sub, inherited);
+  }
+  return scans;
+}
+
+}  // namespace
+
+std::size_t stored_scans(const spl2::Query& query) {
+  std::size_t scans = stored_scans(*query.main, 1);
+  for (const spl2::Cte& cte : query.ctes) scans += stored_scans(*cte.pipeline, 1);
+  return scans;
+}
+
+}  // namespace lynxdb::query

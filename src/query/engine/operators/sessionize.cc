@@ -1,0 +1,122 @@
+// sessionize: a walk in order of time numbers the sessions, and eventstats adds their ends and
+// sizes.
+#include <utility>
+
+#include "query/engine/operators/operators.h"
+#include "query/engine/operators/sorted_walk.h"
+#include "query/engine/rows/ordinal.h"
+#include "query/engine/rows/row_spool.h"
+#include "query/engine/transforms/transforms.h"
+#include "query/expression/nodes/field.h"
+#include "query/expression/nodes/time_value.h"
+#include "query/groups/compile_spec.h"
+
+namespace lynxdb::query {
+namespace {
+
+// Ids are not unique enough to group by: a null key and an empty one print alike.
+const std::string kSessionNumber = "session" + std::string(250, '_');
+
+class SessionWalk final : public SortedWalk {
+ public:
+  explicit SessionWalk(spl2::SessionizeCommand command) : command_(std::move(command)) {}
+
+  event::EventBatch project(const event::EventBatch& rows) const override {
+    const std::vector<event::ColumnPtr> columns = resolve_fields(rows, command_.by);
+    event::ColumnBuilder keys;
+    event::ColumnBuilder labels;
+    std::string text;
+    for (std::size_t row = 0; row < rows.rows(); ++row) {
+      row_key(columns, row, text);
+      keys.append_string("k" + text);  // Never a number, so it sorts by its bytes.
+      text.clear();
+      for (const event::ColumnPtr& column : columns) {
+        event::append_text(column->view(row), text);
+        text += ',';
+      }
+      text.back() = '@';
+      labels.append_string(text);
+    }
+    event::EventBatch projection(rows.rows());
+    projection.set("key", keys.finish());
+    projection.set("label", labels.finish());
+    projection.set("time", timestamps_of(resolve_field(rows, event::kTime)));
+    return projection;
+  }
+
+  Result<> visit(const event::EventBatch& sorted, OrderedResults& results) override {
+    const event::Column& keys = **sorted.find("key");
+    const event::Column& labels = **sorted.find("label");
+    const event::ColumnPtr times = resolve_field(sorted, "time");
+    event::ColumnBuilder ids;
+    event::ColumnBuilder starts;
+    event::ColumnBuilder ones;
+    event::ColumnBuilder numbers;
+    for (std::size_t row = 0; row < sorted.rows(); ++row) {
+      if (times->is_null(row)) {
+        for (event::ColumnBuilder* column : {&ids, &starts, &ones, &numbers}) column->append_null();
+        continue;
+      }
+      advance(keys.view(row).as_string(), labels.view(row).as_string(), times->view(row).as_int());
+      ids.append_string(id_);
+      starts.append_timestamp(start_ns_);
+      ones.append_int(1);
+      numbers.append_int(number_);
+    }
+    const std::span<const std::int64_t> ordinals = (*sorted.find(kOrdinalField))->int_values();
+    return results.add({ordinals.begin(), ordinals.end()},
+                       {ids.finish(), starts.finish(), times, ones.finish(), numbers.finish()});
+  }
+
+ private:
+  static bool is_further_apart(std::int64_t early_ns, std::int64_t late_ns, std::int64_t limit_ns) {
+    return static_cast<std::uint64_t>(late_ns) - static_cast<std::uint64_t>(early_ns) >
+           static_cast<std::uint64_t>(limit_ns);
+  }
+
+  void advance(std::string_view key, std::string_view label, std::int64_t ns) {
+    if (key != key_ || is_further_apart(last_ns_, ns, command_.maxpause_ns) ||
+        (command_.maxspan_ns && is_further_apart(start_ns_, ns, *command_.maxspan_ns))) {
+      key_ = key;
+      id_ = label;
+      event::append_timestamp(ns, id_);
+      start_ns_ = ns;
+      ++number_;
+    }
+    last_ns_ = ns;
+  }
+
+  const spl2::SessionizeCommand command_;
+  // The open session.
+  std::string key_;
+  std::string id_;
+  std::int64_t start_ns_ = 0;
+  std::int64_t last_ns_ = 0;
+  std::int64_t number_ = 0;
+};
+
+}  // namespace
+
+Result<OperatorPtr> make_sessionize(OperatorPtr input, const spl2::SessionizeCommand& command,
+                                    Execution& execution) {
+  SortedWalkSpec spec{
+      "sessionize", {{"key", false, {}}, {"time", false, {}}}, spl2::SessionizeCommand::outputs()};
+  spec.outputs.push_back(kSessionNumber);
+  OperatorPtr rows = make_sorted_walk(std::move(input), std::make_unique<SessionWalk>(command),
+                                      std::move(spec), execution);
+
+  // So far, each row has its own time as the end, and counts itself.
+  spl2::EventstatsCommand totals;
+  totals.aggregates = {TRY(field_call("max", "session_end", "session_end")).aggregate,
+                       TRY(field_call("sum", "session_events", "session_events")).aggregate};
+  totals.by = {{std::make_shared<const spl2::Expr>(
+                    spl2::Expr{.kind = spl2::ExprKind::kField, .name = kSessionNumber}),
+                kSessionNumber,
+                {}}};
+  rows = TRY(make_eventstats(std::move(rows), totals, {}, execution));
+  return make_transform_operator(
+      std::move(rows), {make_fields({.remove = true, .fields = {{kSessionNumber, false, {}}}})},
+      execution);
+}
+
+}  // namespace lynxdb::query

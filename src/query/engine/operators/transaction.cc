@@ -1,0 +1,267 @@
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "query/engine/operators/operators.h"
+#include "query/engine/operators/transaction_keys.h"
+#include "query/engine/operators/transaction_rows.h"
+#include "query/engine/rows/external_sort.h"
+#include "query/engine/rows/ordinal.h"
+#include "query/engine/transforms/search.h"
+#include "query/execution/budget_error.h"
+#include "query/expression/compile.h"
+#include "query/expression/nodes/field.h"
+#include "query/expression/nodes/time_value.h"
+
+namespace lynxdb::query {
+namespace {
+
+constexpr std::string_view kTransactionCommand = "transaction";
+// Half of the memory to bring the events into order, a quarter for the rows, the rest for the one
+// transaction that is open.
+constexpr std::size_t kEventShare = 2;
+constexpr std::size_t kRowShare = 4;
+constexpr std::size_t kBuiltBytesMax = 1U << 20U;
+
+// startswith or endswith. Immutable.
+class EventCondition {
+ public:
+  static Result<std::optional<EventCondition>> compile_from(
+      const std::optional<spl2::TransactionCommand::Condition>& condition,
+      const CompileContext& context) {
+    if (!condition) return std::optional<EventCondition>();
+    EventCondition compiled;
+    if (condition->search != nullptr)
+      compiled.matcher_ = make_matcher(*condition->search, context.now_ns);
+    else
+      compiled.expression_ =
+          TRY(compile(*condition->expr, context.now_ns, context.upstream_columns));
+    return std::optional(std::move(compiled));
+  }
+
+  RowMask rows_of(const event::EventBatch& batch) const {
+    if (matcher_ != nullptr) {
+      RowMask mask(batch.rows(), true);
+      matcher_->filter(batch, mask);
+      return mask;
+    }
+    RowMask mask(batch.rows(), false);
+    for (const std::uint32_t row : matching_rows(*expression_, batch)) mask.set(row);
+    return mask;
+  }
+
+ private:
+  SearchMatcherPtr matcher_;
+  ExpressionPtr expression_;
+};
+
+// Sorts the events by key and time, so that only one transaction is open at a time; sorts the rows
+// by time at the end.
+class TransactionOperator final : public Operator {
+ public:
+  TransactionOperator(OperatorPtr input, const spl2::TransactionCommand& command,
+                      std::optional<EventCondition> starts, std::optional<EventCondition> ends,
+                      bool newest_first, Execution& execution)
+      : input_(std::move(input)),
+        command_(command),
+        starts_(std::move(starts)),
+        ends_(std::move(ends)),
+        execution_(execution),
+        events_(event_order(newest_first), execution, std::string(kTransactionCommand),
+                kEventShare),
+        rows_(command_),
+        results_({{std::string(event::kTime), false, {}}, {kOrdinalField, false, {}}}, execution,
+                 std::string(kTransactionCommand), kRowShare),
+        open_memory_(execution.memory) {}
+
+  Result<std::optional<event::EventBatch>> next() override {
+    if (input_ != nullptr) {
+      TRY(sort_events());
+      TRY(group_events());
+      TRY(results_.finish());
+    }
+    const std::optional<event::EventBatch> batch = TRY(results_.next());
+    if (!batch) return batch;
+    return std::optional(rows_.in_print_order(*batch));
+  }
+
+ private:
+  // Of events of one time the later one comes first where all come newest first.
+  static std::vector<spl2::SortKey> event_order(bool newest_first) {
+    std::vector<spl2::SortKey> keys = {{kSecondOrdinalField, false, {}},
+                                       {kThirdOrdinalField, false, {}},
+                                       {std::string(event::kTime), false, {}}};
+    if (newest_first) keys.push_back({kOrdinalField, true, {}});
+    return keys;
+  }
+
+  Result<> sort_events() {
+    std::int64_t row = 0;
+    TransactionKeys keys(execution_);
+    while (std::optional<event::EventBatch> batch = TRY(input_->next())) {
+      leave_out_keyless(*batch);
+      if (batch->rows() == 0) continue;
+      set_ordinals(*batch, kOrdinalField, row);
+      row += static_cast<std::int64_t>(batch->rows());
+      const std::array<event::ColumnPtr, 2> words = keys.of(key_columns(*batch), batch->rows());
+      batch->set(kSecondOrdinalField, words[0]);
+      batch->set(kThirdOrdinalField, words[1]);
+      // rename, rex and stats leave numbers and text there.
+      if (const event::ColumnPtr* times = batch->find(event::kTime))
+        batch->set(event::kTime, timestamps_of(*times));
+      TRY(events_.add(*std::move(batch)));
+    }
+    input_.reset();
+    return events_.finish();
+  }
+
+  std::vector<event::ColumnPtr> key_columns(const event::EventBatch& batch) const {
+    std::vector<event::ColumnPtr> columns;
+    for (const std::string& field : command_.fields) columns.push_back(resolve_field(batch, field));
+    return columns;
+  }
+
+  // Events that have none of the fields have nothing in common.
+  void leave_out_keyless(event::EventBatch& batch) const {
+    const std::vector<event::ColumnPtr> columns = key_columns(batch);
+    if (!std::ranges::all_of(columns, &event::Column::has_nulls)) return;
+    std::vector<std::uint32_t> rows;
+    for (std::uint32_t row = 0; row < batch.rows(); ++row)
+      if (std::ranges::any_of(columns, [&](const auto& column) { return !column->is_null(row); }))
+        rows.push_back(row);
+    if (rows.size() == batch.rows()) return;
+    execution_.hints.add(fmt::format("transaction leaves out events without {}",
+                                     fmt::join(command_.fields, " and ")));
+    batch = batch.take(rows);
+  }
+
+  Result<> group_events() {
+    while (std::optional<event::EventBatch> batch = TRY(events_.next())) {
+      TRY(execution_.cancellation.check());
+      TRY(group_batch(std::make_shared<const event::EventBatch>(*std::move(batch))));
+    }
+    if (!open_.empty()) TRY(close(!ends_));
+    return flush_rows();
+  }
+
+  Result<> group_batch(const std::shared_ptr<const event::EventBatch>& batch) {
+    const std::optional<RowMask> starts =
+        starts_ ? std::optional(starts_->rows_of(*batch)) : std::nullopt;
+    const std::optional<RowMask> ends =
+        ends_ ? std::optional(ends_->rows_of(*batch)) : std::nullopt;
+    const std::span<const std::int64_t> highs = (*batch->find(kSecondOrdinalField))->int_values();
+    const std::span<const std::int64_t> lows = (*batch->find(kThirdOrdinalField))->int_values();
+    const event::ColumnPtr times = resolve_field(*batch, event::kTime);
+    for (std::uint32_t row = 0; row < batch->rows(); ++row) {
+      const std::pair key(highs[row], lows[row]);
+      const std::optional<std::int64_t> ns = time_of(*times, row);
+      const bool begins = starts && starts->test(row);
+      const bool is_left_out = starts && !begins && !command_.keeps_unstarted;
+      if (!open_.empty() && (key != open_key_ || begins || is_full(ns))) {
+        const bool goes_on = key == open_key_;
+        TRY(close(!ends_));
+        if (!goes_on && is_left_out) continue;
+      } else if (open_.empty() && is_left_out) {
+        continue;
+      }
+      if (open_.empty()) {
+        open_key_ = key;
+        lacks_start_ = command_.keeps_unstarted && !begins;
+      }
+      add_event(batch, row, ns);
+      if (ends && ends->test(row)) TRY(close(true));
+    }
+    return hold_open_events();
+  }
+
+  static std::optional<std::int64_t> time_of(const event::Column& times, std::uint32_t row) {
+    const event::ValueView time = times.view(row);
+    if (time.type() != event::Type::kTimestamp) return std::nullopt;
+    return time.as_int();
+  }
+
+  // Whether an event at that time must begin a transaction of its own.
+  bool is_full(std::optional<std::int64_t> ns) const {
+    if (summary_.events >= command_.maxevents) return true;
+    if (!ns || !summary_.first_ns) return false;
+    return exceeds(*summary_.first_ns, *ns, command_.maxspan_ns) ||
+           exceeds(*summary_.last_ns, *ns, command_.maxpause_ns);
+  }
+
+  static bool exceeds(std::int64_t from_ns, std::int64_t to_ns,
+                      std::optional<std::int64_t> limit_ns) {
+    std::int64_t distance = 0;
+    if (!limit_ns) return false;
+    return __builtin_sub_overflow(to_ns, from_ns, &distance) || distance > *limit_ns;
+  }
+
+  void add_event(const std::shared_ptr<const event::EventBatch>& batch, std::uint32_t row,
+                 std::optional<std::int64_t> ns) {
+    if (!open_.empty() && open_.back().batch == batch && open_.back().end == row)
+      ++open_.back().end;
+    else
+      open_.push_back({batch, row, row + 1});
+    if (!summary_.first_ns) summary_.first_ns = ns;
+    if (ns) summary_.last_ns = ns;
+    ++summary_.events;
+  }
+
+  Result<> close(bool closed) {
+    summary_.closed = closed && !lacks_start_;
+    rows_.add(open_, summary_);
+    open_.clear();
+    summary_ = {};
+    open_memory_.clear();
+    if (rows_.rows() >= kBatchRows || rows_.memory_bytes() >= kBuiltBytesMax) return flush_rows();
+    return {};
+  }
+
+  Result<> flush_rows() {
+    if (rows_.rows() == 0) return {};
+    return results_.add(rows_.take());
+  }
+
+  // The open transaction goes on in the next batch: its events stay, but not the whole batch.
+  Result<> hold_open_events() {
+    if (open_.empty()) return {};
+    EventRange& last = open_.back();
+    auto kept = std::make_shared<const event::EventBatch>(
+        event::compact(last.batch->slice(last.begin, last.end - last.begin)));
+    last = {kept, 0, static_cast<std::uint32_t>(kept->rows())};
+    if (!open_memory_.resize(open_memory_.bytes() + kept->memory_bytes()))
+      return out_of_memory(execution_.memory, kTransactionCommand);
+    return {};
+  }
+
+  OperatorPtr input_;
+  const spl2::TransactionCommand command_;
+  const std::optional<EventCondition> starts_;
+  const std::optional<EventCondition> ends_;
+  Execution& execution_;
+
+  ExternalSort events_;
+  TransactionRows rows_;
+  ExternalSort results_;
+
+  // The open transaction; none when there are no events.
+  std::vector<EventRange> open_;
+  std::pair<std::int64_t, std::int64_t> open_key_;
+  bool lacks_start_ = false;
+  TransactionSummary summary_;
+  base::MemoryReservation open_memory_;
+};
+
+}  // namespace
+
+Result<OperatorPtr> make_transaction(OperatorPtr input, const spl2::TransactionCommand& command,
+                                     const CompileContext& context, Execution& execution) {
+  auto starts = TRY(EventCondition::compile_from(command.startswith, context));
+  auto ends = TRY(EventCondition::compile_from(command.endswith, context));
+  return OperatorPtr(std::make_unique<TransactionOperator>(std::move(input), command,
+                                                           std::move(starts), std::move(ends),
+                                                           context.newest_first, execution));
+}
+
+}  // namespace lynxdb::query

@@ -1,0 +1,145 @@
+#include "query/engine/plan/plan.h"
+
+#include <algorithm>
+#include <array>
+#include <string_view>
+#include <utility>
+
+#include "platform/base/shortcuts.h"
+#include "query/engine/plan/like_case.h"
+#include "query/engine/plan/unpacked_fields.h"
+#include "query/spl2/traits.h"
+
+namespace lynxdb::query {
+
+bool is_aggregating(const spl2::Command& command) { return spl2::traits_of(command).aggregates(); }
+
+bool rereads(const spl2::Command& command) {
+  if (const auto* facets = std::get_if<spl2::FacetsCommand>(&command.node))
+    return facets->mode == spl2::SpotlightMode::kOnset;
+  const auto* patterns = std::get_if<spl2::PatternsCommand>(&command.node);
+  return (patterns != nullptr && patterns->previous_ns != 0) ||
+         std::holds_alternative<spl2::CompareCommand>(command.node) ||
+         std::holds_alternative<spl2::ContextCommand>(command.node);
+}
+
+bool reverses_ties(const Plan& plan, std::size_t sort, bool newest_first) {
+  if (plan.sources.empty() || std::ranges::any_of(plan.sources, &spl2::SourceName::cte))
+    return false;
+  for (std::size_t i = 0; i < sort; ++i) {
+    const spl2::Command& command = plan.commands[i].command;
+    const spl2::Traits traits = spl2::traits_of(command);
+    const bool picks_rows = traits.keeps_order() && traits.count == spl2::Traits::Count::kFewer;
+    if (std::holds_alternative<spl2::ContextCommand>(command.node))
+      newest_first = true;
+    else if (!picks_rows && !keeps_row_count(command))
+      return false;
+  }
+  const spl2::SortKey& last =
+      std::get<spl2::SortCommand>(plan.commands[sort].command.node).keys.back();
+  return last.field == event::kTime && last.descending != newest_first;
+}
+
+namespace {
+
+// Aggregates whose result says nothing about the order of rows.
+bool ignores_order(const spl2::Aggregate& aggregate) {
+  static constexpr std::array<std::string_view, 13> kNames{
+      "avg",   "count", "dc",     "estdc", "max", "min", "perc",
+      "range", "stdev", "stdevp", "sum",   "var", "varp"};
+  if (aggregate.function.starts_with("per_")) return true;
+  // Older nodes have never sent the states of these.
+  static constexpr std::array<std::string_view, 3> kFromLevel6{"mode", "sumsq", "values"};
+  return std::ranges::count(kNames, aggregate.function) > 0 ||
+         (aggregate.level >= base::FeatureLevel::kExactCounts &&
+          std::ranges::count(kFromLevel6, aggregate.function) > 0);
+}
+
+bool all_ignore_order(const std::vector<spl2::Aggregate>& aggregates) {
+  return std::ranges::all_of(aggregates, ignores_order);
+}
+
+// Whether the command may get its rows in any order. `behind`: those behind it may.
+bool takes_any_order(const spl2::Command& command, bool behind) {
+  if (const auto* stats = std::get_if<spl2::StatsCommand>(&command.node))
+    return all_ignore_order(stats->aggregates);
+  if (const auto* timechart = std::get_if<spl2::TimechartCommand>(&command.node))
+    return all_ignore_order(timechart->aggregates);
+  if (const auto* eventstats = std::get_if<spl2::EventstatsCommand>(&command.node))
+    return behind && all_ignore_order(eventstats->aggregates);
+  if (is_transform(command) || std::holds_alternative<spl2::JoinCommand>(command.node))
+    return behind;
+  // Counts, ordered by their values.
+  return is_aggregating(command);
+}
+
+// Gives whether the source's rows may come in any order.
+bool allow_any_order(PlannedCommands& commands, bool any_order) {
+  for (std::size_t i = commands.size(); i-- > 0;) {
+    const spl2::Command& command = commands[i].command;
+    const bool of_input = takes_any_order(command, any_order);
+    if (std::holds_alternative<spl2::StatsCommand>(command.node))
+      commands[i].any_order = any_order;
+    else if (!is_transform(command) && !is_aggregating(command))
+      commands[i].any_order = of_input;
+    any_order = of_input;
+  }
+  return any_order;
+}
+
+}  // namespace
+
+FieldSet fields_of_sub(const spl2::Command& command, const FieldSet& needed) {
+  FieldSet fields = needed;
+  if (std::holds_alternative<spl2::JoinCommand>(command.node))
+    return fields_before(command, std::move(fields));
+  return fields;
+}
+
+std::vector<spl2::SourceName> sources_of(const spl2::Pipeline& pipeline,
+                                         const std::vector<spl2::SourceName>& default_sources) {
+  if (!pipeline.commands.empty() && spl2::makes_rows(pipeline.commands.front())) return {};
+  if (!pipeline.sources.empty()) return pipeline.sources;
+  if (!default_sources.empty()) return default_sources;
+  return {{"main", false, false, {}}};
+}
+
+Plan make_plan(const spl2::Pipeline& pipeline, const FieldSet& needed,
+               const std::vector<spl2::SourceName>& default_sources, std::int64_t now_ns,
+               const ShapeOfCte& cte, bool any_order) {
+  Plan plan;
+  for (const spl2::Command& command : pipeline.commands)
+    plan.commands.push_back({.command = command});
+  plan.sources = sources_of(pipeline, default_sources);
+
+  if (base::is_enabled(base::Shortcut::kFoldConditions)) fold_conditions(plan.commands, now_ns);
+  if (base::is_enabled(base::Shortcut::kFilterPushdown)) push_down_filters(plan.commands);
+  if (base::is_enabled(base::Shortcut::kLikeCase) &&
+      std::ranges::none_of(plan.sources, &spl2::SourceName::cte))
+    ignore_case_instead_of_changing_it(plan.commands);
+  if (base::is_enabled(base::Shortcut::kSortLimit)) limit_sorts(plan.commands);
+  if (base::is_enabled(base::Shortcut::kDeadEvals)) drop_dead_evals(plan.commands, needed);
+  narrow_unpacks(plan.commands, needed);
+  any_order =
+      base::is_enabled(base::Shortcut::kAnyOrder) && allow_any_order(plan.commands, any_order);
+  if (any_order) base::note_taken(base::Shortcut::kAnyOrder);
+  plan.scan = scan_request(plan.commands, needed, now_ns);
+
+  spl2::Pipeline start = pipeline;
+  start.commands.clear();
+  start.sources = plan.sources;
+  plan.shapes.push_back(shape_of(start, cte));
+  for (const PlannedCommand& planned : plan.commands)
+    plan.shapes.push_back(shape_after(planned.command, plan.shapes.back(), cte));
+
+  if (plan.sources.empty()) return plan;
+  while (plan.transforms < plan.commands.size() &&
+         is_transform(plan.commands[plan.transforms].command))
+    ++plan.transforms;
+  plan.partial_aggregation = plan.transforms < plan.commands.size() &&
+                             is_aggregating(plan.commands[plan.transforms].command);
+  plan.scan.any_order = any_order;
+  return plan;
+}
+
+}  // namespace lynxdb::query

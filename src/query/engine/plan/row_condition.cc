@@ -1,0 +1,190 @@
+#include "query/engine/plan/row_condition.h"
+
+#include <algorithm>
+#include <sstream>
+#include <utility>
+
+#include "data/patterns/message.h"
+#include "query/engine/plan/matched_fields.h"
+#include "query/engine/plan/scan_filters.h"
+#include "query/engine/transforms/mask_kernels.h"
+#include "query/engine/transforms/scalar_condition.h"
+#include "query/expression/compile.h"
+
+namespace lynxdb::query {
+namespace {
+
+using Join = RowCondition::Join;
+
+std::vector<std::string> stored_list(const FieldSet& read) {
+  const std::set<std::string> stored = stored_fields(read);
+  return {stored.begin(), stored.end()};
+}
+
+// --- search
+
+// Of literals with several lines the first one counts, a set for each line.
+std::vector<std::vector<std::string>> literal_sets(std::vector<std::string> required) {
+  const auto is_choice = [](const std::string& literal) {
+    return literal.find('\n') != std::string::npos;
+  };
+  const auto choice = std::ranges::find_if(required, is_choice);
+  if (required.empty()) return {};
+  if (choice == required.end()) return {required};
+  std::vector<std::vector<std::string>> sets;
+  std::istringstream forms(*choice);
+  for (std::string form; std::getline(forms, form);) sets.push_back({form});
+  return sets;
+}
+
+void describe_term(const spl2::SearchExpr& expr, RowCondition& condition) {
+  const std::vector<std::string>& pieces = expr.values.front().pieces;
+  // A line end in the term itself would be taken for one between its forms.
+  const auto has_line_end = [](const auto& piece) { return piece.find('\n') != piece.npos; };
+  const bool has_lines = std::ranges::any_of(pieces, has_line_end);
+  if (has_lines && !expr.finds_escaped) return;
+  condition.subject = event::kRaw;
+  condition.literals = literal_sets(required_literals(expr));
+  condition.literals_decide =
+      expr.kind == spl2::SearchKind::kText && pieces.size() == 1 && !has_lines;
+}
+
+void describe_values(const spl2::SearchExpr& expr, std::int64_t now_ns, RowCondition& condition) {
+  condition.subject = expr.field;
+  if (std::ranges::none_of(expr.values, &spl2::SearchPattern::has_wildcard)) {
+    condition.texts.emplace();
+    condition.ints.emplace();
+    for (const spl2::SearchPattern& value : expr.values) {
+      condition.texts->push_back(value.pieces.empty() ? "" : value.pieces.front());
+      const IntRange same = *equals_condition(value, now_ns)->ints();
+      if (same.low == same.high) condition.ints->push_back(same.low);
+    }
+    return;
+  }
+  // *word*
+  const std::vector<std::string>& pieces = expr.values.front().pieces;
+  if (expr.values.size() == 1 && pieces.size() == 3 && pieces[0].empty() && !pieces[1].empty() &&
+      pieces[2].empty()) {
+    condition.literals = {{pieces[1]}};
+    condition.literals_decide = true;
+  }
+}
+
+void describe_failing(const spl2::SearchExpr& expr, RowCondition& condition) {
+  if (std::ranges::any_of(expr.values, &spl2::SearchPattern::has_wildcard)) return;
+  condition.subject = expr.field;
+  condition.failing_texts.emplace();
+  for (const spl2::SearchPattern& value : expr.values)
+    condition.failing_texts->push_back(value.pieces.empty() ? "" : value.pieces.front());
+}
+
+// --- where
+
+class ExpressionMatcher final : public SearchMatcher {
+ public:
+  explicit ExpressionMatcher(ExpressionPtr condition) : condition_(std::move(condition)) {}
+
+  void filter(const event::EventBatch& batch, RowMask& mask) const override {
+    const event::ColumnPtr values = condition_->evaluate(batch);
+    keep_present(*values, mask);
+    if (values->kind() == event::Kind::kBool) return keep_bits(values->bool_values(), 0xff, mask);
+    mask.filter([&](std::size_t row) { return truth(values->view(row)) == true; });
+  }
+
+ private:
+  ExpressionPtr condition_;
+};
+
+// Of `field = literal` and `field IN (literals)`. Texts and numbers may equal each other in many
+// spellings, so nothing is known unless all literals are of the column's type.
+template <typename T>
+std::optional<std::vector<T>> literals_of(std::span<const spl2::ExprPtr> args) {
+  std::vector<T> values;
+  for (const spl2::ExprPtr& arg : args) {
+    const T* value =
+        arg->kind == spl2::ExprKind::kLiteral ? std::get_if<T>(&arg->literal) : nullptr;
+    if (value == nullptr) return std::nullopt;
+    values.push_back(*value);
+  }
+  return values;
+}
+
+void describe_values(const spl2::Expr& expr, RowCondition& condition) {
+  const bool is_comparison = expr.kind == spl2::ExprKind::kCompare;
+  if (is_comparison ? expr.op != spl2::Op::kEq && expr.op != spl2::Op::kNe
+                    : expr.kind != spl2::ExprKind::kIn)
+    return;
+  std::vector<spl2::ExprPtr> args = expr.args;
+  if (is_comparison && args[0]->kind != spl2::ExprKind::kField) std::swap(args[0], args[1]);
+  if (args[0]->kind != spl2::ExprKind::kField) return;
+  condition.subject = args[0]->name;
+  if (is_comparison ? expr.op == spl2::Op::kNe : expr.negated) {
+    condition.failing_texts = literals_of<std::string>(std::span(args).subspan(1));
+    return;
+  }
+  condition.texts = literals_of<std::string>(std::span(args).subspan(1));
+  condition.ints = literals_of<std::int64_t>(std::span(args).subspan(1));
+}
+
+// Lets the text index skip what lacks the words of haspattern(_raw, "...").
+void describe_pattern_words(const spl2::Expr& expr, RowCondition& condition) {
+  if (expr.kind != spl2::ExprKind::kCall || expr.name != "haspattern" || expr.args.size() != 2 ||
+      expr.args[0]->kind != spl2::ExprKind::kField || expr.args[0]->name != event::kRaw)
+    return;
+  const auto pattern = literals_of<std::string>(std::span(expr.args).subspan(1));
+  std::vector<std::string> words;
+  if (pattern) words = patterns::required_words(pattern->front());
+  if (words.empty()) return;
+  condition.subject = event::kRaw;
+  condition.literals.push_back(std::move(words));
+}
+
+}  // namespace
+
+// Nesting is bounded by the parser.
+RowCondition row_condition(const spl2::SearchExpr& expr, std::int64_t now_ns) {
+  using enum spl2::SearchKind;
+  RowCondition condition;
+  if (expr.kind == kAnd || expr.kind == kOr || expr.kind == kNot) {
+    condition.join = expr.kind == kAnd ? Join::kAll : expr.kind == kOr ? Join::kAny : Join::kNot;
+    for (const spl2::SearchPtr& arg : expr.args)
+      condition.parts.push_back(row_condition(*arg, now_ns));
+    return condition;
+  }
+  condition.test = make_matcher(expr, now_ns);
+  condition.fields = stored_list(fields_of(expr));
+  condition.is_word = expr.kind == kText || expr.kind == kTerm || expr.kind == kCase;
+  if (condition.is_word) describe_term(expr, condition);
+  if ((expr.kind == kCompare && expr.op == spl2::Op::kEq) || (expr.kind == kIn && !expr.negated))
+    describe_values(expr, now_ns, condition);
+  if (expr.kind == kCompare && expr.op == spl2::Op::kNe) describe_failing(expr, condition);
+  return condition;
+}
+
+// NOT stays whole: it does not turn null into true.
+std::optional<RowCondition> row_condition(const spl2::Expr& expr, std::int64_t now_ns) {
+  RowCondition condition;
+  if (expr.kind == spl2::ExprKind::kAnd || expr.kind == spl2::ExprKind::kOr) {
+    condition.join = expr.kind == spl2::ExprKind::kAnd ? Join::kAll : Join::kAny;
+    for (const spl2::ExprPtr& arg : expr.args) {
+      std::optional<RowCondition> part = row_condition(*arg, now_ns);
+      if (!part) return std::nullopt;
+      condition.parts.push_back(*std::move(part));
+    }
+    return condition;
+  }
+  Result<ExpressionPtr> compiled = compile(expr, now_ns);
+  if (!compiled) return std::nullopt;
+  condition.test = std::make_shared<ExpressionMatcher>(std::move(*compiled));
+  condition.fields = stored_list(fields_of(expr));
+  describe_values(expr, condition);
+  describe_pattern_words(expr, condition);
+  for (std::string& text : raw_landmarks(expr)) {
+    condition.subject = event::kRaw;
+    condition.literals.push_back({std::move(text)});
+    condition.has_pattern = true;
+  }
+  return condition;
+}
+
+}  // namespace lynxdb::query

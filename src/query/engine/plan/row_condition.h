@@ -1,0 +1,46 @@
+// A filter taken apart, so that a store can answer each part in its own way: by an index, on
+// encoded text, or on columns that it decodes for the rows still in question.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "query/engine/transforms/search.h"
+#include "query/spl2/ast.h"
+
+namespace lynxdb::query {
+
+// Immutable once built, thread-safe. A row meets it or does not; there is no third.
+struct RowCondition {
+  enum class Join : std::uint8_t { kNone, kAll, kAny, kNot };
+  Join join = Join::kNone;
+  std::vector<RowCondition> parts{};
+
+  // --- Where it has no parts.
+
+  SearchMatcherPtr test{};
+  std::vector<std::string> fields{};  // The stored fields that `test` can read.
+  // A word or phrase: a row also passes if one of its attached fields would as its `_raw`.
+  bool is_word = false;
+
+  // What follows is about this field, and true where the others of `fields` are null.
+  std::string subject{};
+  // A string that passes is one of these, ASCII case ignored; so for an int. Nullopt: not known.
+  std::optional<std::vector<std::string>> texts{};
+  std::optional<std::vector<std::int64_t>> ints{};
+  // A string that fails is one of these, ASCII case ignored.
+  std::optional<std::vector<std::string>> failing_texts{};
+  // A string that passes holds all literals of one of these sets, ASCII case ignored; so does any
+  // `_raw`. Empty: not known.
+  std::vector<std::vector<std::string>> literals{};
+  bool literals_decide = false;  // And one that does so passes.
+  bool has_pattern = false;      // They are parts of a pattern (ScanFilter::matched).
+};
+
+RowCondition row_condition(const spl2::SearchExpr& expr, std::int64_t now_ns);
+// Nullopt when it cannot be compiled.
+std::optional<RowCondition> row_condition(const spl2::Expr& expr, std::int64_t now_ns);
+
+}  // namespace lynxdb::query

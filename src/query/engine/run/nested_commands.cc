@@ -1,0 +1,77 @@
+// The part of PipelineBuilder for commands that run other commands: see operators/nested.h.
+#include <fmt/format.h>
+
+#include "query/engine/operators/nested.h"
+#include "query/engine/run/pipeline_builder.h"
+#include "query/execution/error_place.h"
+
+namespace lynxdb::query {
+namespace {
+
+// The query's range, narrowed by the search's earliest= and latest=.
+spl2::TimeBounds searched_range(const Plan& plan, const QueryOptions& options) {
+  spl2::TimeBounds range;
+  const std::int64_t from_ns = std::max(plan.scan.from_ns, options.from_ns.value_or(INT64_MIN));
+  const std::int64_t to_ns = std::min(plan.scan.to_ns, options.to_ns.value_or(INT64_MAX));
+  if (from_ns != INT64_MIN) range.from_ns = from_ns;
+  if (to_ns != INT64_MAX) range.to_ns = to_ns;
+  return range;
+}
+
+}  // namespace
+
+bool runs_nested_commands(const spl2::Command& command) {
+  return std::holds_alternative<spl2::DeferredCommand>(command.node) ||
+         std::holds_alternative<spl2::AppendpipeCommand>(command.node) ||
+         std::holds_alternative<spl2::MapCommand>(command.node);
+}
+
+OperatorPtr PipelineBuilder::add_nested(const Plan& plan, std::size_t place, OperatorPtr input,
+                                        const FieldSet& needed) {
+  const spl2::Command& command = plan.commands[place].command;
+  if (std::holds_alternative<spl2::MapCommand>(command.node)) {
+    const auto open = [this, needed, sources = plan.sources](const spl2::PipelinePtr& search) {
+      return open_pipeline(*search, {needed}, sources);
+    };
+    return make_map(std::move(input), command, open, execution_);
+  }
+  ContinuePipeline run = [this, plan, place, needed](OperatorPtr rows, const auto& commands) {
+    return continue_pipeline(plan, place, std::move(rows), commands, needed);
+  };
+  if (const auto* appendpipe = std::get_if<spl2::AppendpipeCommand>(&command.node))
+    return make_appendpipe(std::move(input), *appendpipe, std::move(run), execution_);
+  return make_deferred_command(std::move(input), command, searched_range(plan, options_),
+                               std::move(run), execution_);
+}
+
+Result<OperatorPtr> PipelineBuilder::continue_pipeline(Plan plan, std::size_t place,
+                                                       OperatorPtr rows,
+                                                       const std::vector<spl2::Command>& commands,
+                                                       const FieldSet& needed) {
+  spl2::Pipeline written;
+  written.commands = commands;
+  Plan added;
+  const spl2::Pipeline* bound = TRY(with_subsearch_results(written, plan.sources));
+  for (const spl2::Command& command : bound->commands) {
+    if (rereads(command))
+      return placed(Error{ErrorCode::kInvalidArgument,
+                          fmt::format("{} cannot run inside appendpipe or foreach", command.name)},
+                    command.span);
+    added.commands.push_back({.command = command});
+  }
+  TRY(bind_tables(added, needed));
+  plan.commands.resize(place);
+  plan.shapes.resize(place + 1);
+  for (PlannedCommand& planned : added.commands) {
+    plan.shapes.push_back(shape_after(planned.command, plan.shapes.back(), ctes_.lookup()));
+    plan.commands.push_back(std::move(planned));
+  }
+  std::vector<FieldSet> needed_behind(plan.commands.size() + 1, needed);
+  for (std::size_t i = plan.commands.size(); i-- > place;)
+    needed_behind[i] = fields_before(plan.commands[i].command, needed_behind[i + 1]);
+  for (std::size_t i = place; i < plan.commands.size(); ++i)
+    rows = TRY(add_operator(plan, i, std::move(rows), needed_behind[i + 1], nullptr));
+  return rows;
+}
+
+}  // namespace lynxdb::query

@@ -1,0 +1,626 @@
+#include "query/engine/run/pipeline_builder.h"
+
+#include <algorithm>
+
+#include "platform/base/shortcuts.h"
+#include "query/engine/operators/eventstats.h"
+#include "query/engine/operators/format.h"
+#include "query/engine/operators/join_ahead.h"
+#include "query/engine/operators/natural_join.h"
+#include "query/engine/operators/operators.h"
+#include "query/engine/plan/attached_values.h"
+#include "query/engine/plan/dedup_ahead.h"
+#include "query/engine/plan/store_shortcuts.h"
+#include "query/engine/run/command_compiler.h"
+#include "query/engine/run/lookup_session.h"
+#include "query/engine/run/misread_values.h"
+#include "query/engine/run/onset_window.h"
+#include "query/engine/run/parallel.h"
+#include "query/engine/run/rows_behind.h"
+#include "query/engine/run/series_first.h"
+#include "query/engine/run/shard_text.h"
+#include "query/engine/stages/messages.h"
+#include "query/engine/transforms/transforms.h"
+#include "query/execution/error_place.h"
+#include "query/groups/remote_groups.h"
+#include "query/spl2/printer.h"
+#include "query/spl2/traits.h"
+
+namespace lynxdb::query {
+namespace {
+
+using event::EventBatch;
+
+// A stored source narrowed to the query's time range.
+class TimeRangeSource final : public Source {
+ public:
+  TimeRangeSource(SourcePtr source, TransformPtr range)
+      : source_(std::move(source)), range_(std::move(range)) {}
+
+  Result<std::optional<EventBatch>> next() override {
+    std::optional<EventBatch> batch = TRY(source_->next());
+    if (!batch) return batch;
+    const std::uint64_t sequence = batch->sequence();
+    const std::uint64_t next_sequence = batch->next_sequence();
+    EventBatch rows = TRY(range_->apply(std::move(*batch)));
+    rows.set_sequence(sequence, next_sequence);
+    return std::optional<EventBatch>(std::move(rows));
+  }
+  void stop() override { source_->stop(); }
+  Progress progress() const override { return source_->progress(); }
+  std::vector<std::string> known_fields() const override { return source_->known_fields(); }
+
+ private:
+  SourcePtr source_;
+  TransformPtr range_;
+};
+
+// All nodes must make the same templates, and those below level 8 ignore exceptions.
+Result<StagePtr> stage_at_level(base::FeatureLevel level, const spl2::Command& command,
+                                const CompileContext& context) {
+  const auto* patterns = std::get_if<spl2::PatternsCommand>(&command.node);
+  if (patterns == nullptr || level < base::FeatureLevel::kShipperEvents)
+    return compile_stage(command, context);
+  return make_patterns_stage(*patterns, context, true);
+}
+
+}  // namespace
+
+PipelineBuilder::PipelineBuilder(std::shared_ptr<const spl2::Query> query,
+                                 const QueryOptions& options, OpenSource open, Execution& execution)
+    : query_(std::move(query)),
+      ctes_(*query_),
+      searches_other_scans_(searches_other_scans(*query_)),
+      options_(options),
+      open_(std::move(open)),
+      execution_(execution) {}
+
+Shape PipelineBuilder::main_shape() const { return shape_of(*query_->main, ctes_.lookup()); }
+
+CompileContext PipelineBuilder::context(const spl2::Command& command, const Shape& before) const {
+  // Files end where their events end, not now. Readings that are compared need the same span.
+  const bool fits_events = std::holds_alternative<spl2::TimechartCommand>(command.node) &&
+                           !options_.newest_first && !options_.to_ns && !is_reading_;
+  return {.now_ns = options_.now_ns,
+          .upstream_columns = before.made,
+          .from_ns = fits_events ? std::nullopt : options_.from_ns,
+          .to_ns = options_.to_ns,
+          .newest_first = options_.newest_first,
+          .command_span = command.span,
+          .lookups = execution_.lookups};
+}
+
+CompileContext PipelineBuilder::context(const Plan& plan, std::size_t place) const {
+  CompileContext result = context(plan.commands[place].command, plan.shapes[place]);
+  result.any_order = plan.commands[place].any_order;
+  if (std::holds_alternative<spl2::TimechartCommand>(plan.commands[place].command.node)) {
+    const ScanRequest all;
+    result.searched_from_ns = options_.from_ns;
+    result.searched_to_ns = options_.to_ns;
+    if (plan.scan.from_ns > std::max(all.from_ns, options_.from_ns.value_or(all.from_ns)))
+      result.searched_from_ns = plan.scan.from_ns;
+    if (plan.scan.to_ns < std::min(all.to_ns, options_.to_ns.value_or(all.to_ns)))
+      result.searched_to_ns = plan.scan.to_ns;
+  }
+  if (series_ && !series_->empty()) result.series = series_;
+  result.first_rows = first_rows_behind(plan, place, [&](std::size_t i) {
+    const spl2::Command& command = plan.commands[i].command;
+    return compile_transform(command, context(command, plan.shapes[i]));
+  });
+  return result;
+}
+
+StepCountersPtr PipelineBuilder::step(const spl2::Command& command, std::string where,
+                                      StepCountersPtr input) {
+  auto counters = std::make_shared<StepCounters>();
+  counters->text = spl2::to_text(command);
+  counters->where = std::move(where);
+  counters->input = std::move(input);
+  steps_.push_back(counters);
+  return counters;
+}
+
+Result<OperatorPtr> PipelineBuilder::open_main() {
+  const Shape shape = main_shape();
+  FieldSet printed = FieldSet::everything();
+  if (shape.columns) {
+    printed = FieldSet();
+    for (const std::string& name : *shape.columns) printed.add(name);
+  }
+  return open_pipeline(*query_->main, {printed}, {});
+}
+
+// --- Checking
+// ------------------------------------------------------------------------------------------
+
+Result<> PipelineBuilder::check() {
+  for (const spl2::Cte& cte : query_->ctes) TRY(check_pipeline(*cte.pipeline, {}));
+  return check_pipeline(*query_->main, {});
+}
+
+Result<> PipelineBuilder::check_pipeline(const spl2::Pipeline& pipeline,
+                                         const Sources& default_sources, const Shape& input) {
+  TRY(check_single_writes(pipeline));
+  const Sources sources = sources_of(pipeline, default_sources);
+  std::vector<Shape> shapes = shapes_along(pipeline, sources, ctes_.lookup());
+  for (std::size_t i = 0; pipeline.continues && i < shapes.size(); ++i)
+    shapes[i] =
+        i == 0 ? input : shape_after(pipeline.commands[i - 1], shapes[i - 1], ctes_.lookup());
+  for (std::size_t i = 0; i < pipeline.commands.size(); ++i) {
+    const spl2::Command& command = pipeline.commands[i];
+    const Shape& shape = shapes[i];
+    TRY(check_command(command, context(command, shape), execution_));
+    for (std::string& hint : missing_column_hints(command, shape))
+      execution_.hints.add(std::move(hint));
+    hint_at_reversed_range(command, options_.now_ns, execution_.hints);
+    if (!options_.newest_first && &command == &pipeline.commands.back() &&
+        std::holds_alternative<spl2::ContextCommand>(command.node))
+      execution_.hints.add(
+          "context returns the newest event first: add | reverse to read in file order");
+    // The placeholder columns of a deferred command must not cause hints.
+    Shape passed = shape;
+    if (std::holds_alternative<spl2::DeferredCommand>(command.node)) passed.columns.reset();
+    for (const spl2::PipelinePtr& sub : spl2::subsearches_of(command))
+      TRY(check_pipeline(*sub, sources, passed));
+  }
+  return {};
+}
+
+// --- Sources
+// -------------------------------------------------------------------------------------------
+
+Result<SourcePtr> PipelineBuilder::open_stored(const Sources& names, const ScanRequest& request) {
+  ScanRequest narrowed = request;
+  const bool ranged = options_.from_ns || options_.to_ns;
+  if (ranged) {
+    narrowed.from_ns = std::max(narrowed.from_ns, options_.from_ns.value_or(narrowed.from_ns));
+    narrowed.to_ns = std::min(narrowed.to_ns, options_.to_ns.value_or(narrowed.to_ns));
+    narrowed.rows_wanted = 0;  // Rows outside the range do not count.
+    const std::string time(event::kTime);
+    std::erase(narrowed.only_filtered_by, time);
+    if (!narrowed.all_fields &&
+        std::find(narrowed.fields.begin(), narrowed.fields.end(), time) == narrowed.fields.end())
+      narrowed.fields.push_back(time);
+  }
+  SourcePtr source = TRY(open_(names, narrowed, execution_));
+  remote_groups_ = source->remote_groups();
+  {
+    const base::MutexLock lock(mutex_);
+    opened_.push_back(source);
+  }
+  auto counters = std::make_shared<StepCounters>();
+  counters->text = "scan";
+  for (const spl2::SourceName& name : names) counters->text += ' ' + name.name;
+  counters->where = "scan";
+  steps_.push_back(counters);
+  source = profiled(std::move(source), std::move(counters));
+  if (!ranged) return source;
+  const TransformPtr range =
+      make_time_range(options_.from_ns.value_or(std::numeric_limits<std::int64_t>::min()),
+                      options_.to_ns.value_or(std::numeric_limits<std::int64_t>::max()));
+  return SourcePtr(std::make_shared<TimeRangeSource>(std::move(source), range));
+}
+
+Result<SourcePtr> PipelineBuilder::open_cte(const std::string& name) {
+  if (const auto known = stores_.find(name); known != stores_.end())
+    return BatchStore::open(known->second);
+  for (const spl2::Cte& cte : query_->ctes) {
+    if (cte.name != name) continue;
+    const OperatorPtr rows = TRY(open_pipeline(*cte.pipeline, {}, {}));
+    auto store = std::make_shared<BatchStore>(execution_);
+    TRY(store->fill(*rows));
+    stores_.emplace(name, store);
+    return BatchStore::open(store);
+  }
+  // The parser knows the names, so this is no text of a user.
+  return Error{ErrorCode::kInvalidArgument, "unknown $" + name};
+}
+
+Result<SourcePtr> PipelineBuilder::open_source(const Plan& plan) {
+  std::vector<SourcePtr> sources;
+  Sources stored;  // Neighbours are opened together: one index set, one order.
+  for (const spl2::SourceName& name : plan.sources) {
+    if (!name.cte) {
+      stored.push_back(name);
+      continue;
+    }
+    if (!stored.empty()) sources.push_back(TRY(open_stored(stored, plan.scan)));
+    stored.clear();
+    sources.push_back(TRY(open_cte(name.name)));
+  }
+  if (!stored.empty()) sources.push_back(TRY(open_stored(stored, plan.scan)));
+  return concat_sources(std::move(sources));
+}
+
+// --- Operators
+// -----------------------------------------------------------------------------------------
+
+Result<OpenShard> PipelineBuilder::open_shard(const Plan& plan) {
+  OpenShard shard;
+  remote_groups_ = nullptr;
+  shard.source = TRY(open_source(plan));
+  // With CTEs among the sources nothing was told to them (describe_shard).
+  shard.remote = std::exchange(remote_groups_, nullptr);
+  for (std::size_t i = 0; i < plan.transforms; ++i) {
+    const spl2::Command& command = plan.commands[i].command;
+    TransformPtr transform =
+        unquoted_.watch(command, TRY(compile_transform(command, context(command, plan.shapes[i]))));
+    if (i < plan.scan.whole_filters)
+      transform = unless_filtered(std::move(transform), i + 1 == plan.scan.whole_filters);
+    shard.transforms.push_back(profiled(std::move(transform), step(command, "shard")));
+  }
+  if (TransformPtr drop = searches_other_scans_ ? nullptr : drop_attached_values(plan))
+    shard.transforms.push_back(std::move(drop));
+  if (!plan.partial_aggregation) return shard;
+  shard.stage = TRY(stage_at_level(query_->level, plan.commands[plan.transforms].command,
+                                   context(plan, plan.transforms)));
+  return shard;
+}
+
+Result<OpenShard> PipelineBuilder::open_main_shard() {
+  Plan plan = make_plan(*query_->main, FieldSet::everything(), {}, options_.now_ns, ctes_.lookup());
+  if (options_.newest_first) plan_store_shortcuts(plan, FieldSet::everything(), options_.now_ns);
+  request_attached_values(plan, false);
+  return open_shard(plan);
+}
+
+Result<OperatorPtr> PipelineBuilder::open_pipeline(const spl2::Pipeline& written,
+                                                   const Reader& reader,
+                                                   const Sources& default_sources) {
+  const spl2::Pipeline& pipeline = *TRY(with_subsearch_results(written, default_sources));
+  const FieldSet& needed = reader.needed;
+  Plan plan = make_plan(pipeline, needed, default_sources, options_.now_ns, ctes_.lookup(),
+                        reader.any_order);
+  plan.scan.level = query_->level;
+  TRY(bind_tables(plan, needed));
+  if (options_.newest_first) plan_store_shortcuts(plan, needed, options_.now_ns);
+  request_attached_values(plan, searches_other_scans_);
+  if (options_.describes_shards) describe_shard(plan, options_);
+  // A reading may have a filter that other nodes are not told of.
+  if (options_.describes_shards && !is_reading_) describe_limit(plan);
+  // Fields that are read behind each command: what subsearches must deliver.
+  std::vector<FieldSet> needed_behind(plan.commands.size() + 1, needed);
+  for (std::size_t i = plan.commands.size(); i-- > 0;)
+    needed_behind[i] = fields_before(plan.commands[i].command, needed_behind[i + 1]);
+
+  OperatorPtr rows;
+  std::shared_ptr<JoinAhead> join;
+  std::size_t next = plan.commands.size();
+  while (next > 0 && !rereads(plan.commands[next - 1].command)) --next;
+  if (next > 0) {
+    rows = TRY(add_rereading(plan, next - 1, needed_behind[next - 1]));
+  } else if (!plan.sources.empty()) {
+    OpenShard shard = TRY(open_shard(plan));
+    if (&written == query_->main.get()) watch_found_events(plan, shard);
+    watch_fields(pipeline, plan, shard);
+    Opened opened = TRY(open_parallel(plan, plan.transforms, std::move(shard), reader.filter));
+    rows = std::move(opened.rows);
+    next = opened.commands;
+    join = std::move(opened.join);
+  }
+  for (; next < plan.commands.size(); ++next)
+    rows = TRY(add_operator(plan, next, std::move(rows), needed_behind[next + 1],
+                            std::exchange(join, nullptr)));
+  return rows;
+}
+
+Result<PipelineBuilder::Opened> PipelineBuilder::open_parallel(const Plan& plan, std::size_t next,
+                                                               OpenShard shard,
+                                                               const TransformPtr& filter) {
+  if (shard.stage != nullptr) return Opened{aggregate(plan, next, std::move(shard)), next + 1};
+  const bool is_all = next == plan.commands.size();
+  if (!is_all && std::holds_alternative<spl2::EventstatsCommand>(plan.commands[next].command.node))
+    return open_parallel_eventstats(plan, next, std::move(shard), filter);
+  if (is_all && filter != nullptr) shard.transforms.push_back(filter);
+  std::shared_ptr<JoinAhead> join;
+  if (!is_all && std::holds_alternative<spl2::JoinCommand>(plan.commands[next].command.node) &&
+      !std::get<spl2::JoinCommand>(plan.commands[next].command.node).fields.empty() &&
+      base::is_enabled(base::Shortcut::kJoinAhead))
+    shard.transforms.push_back(join = std::make_shared<JoinAhead>());
+  if (const auto thinning =
+          dedup_ahead(plan, next, options_.newest_first, base::Shortcut::kDedupAhead))
+    shard.transforms.push_back(thinning->keep);
+  // The filter of a join learns its keys behind the first rows, and workers should not run ahead.
+  const bool wants_few =
+      (is_all && filter != nullptr) || (plan.scan.limit && plan.scan.limit->order.empty());
+  return Opened{make_parallel_scan(std::move(shard.source), std::move(shard.transforms), execution_,
+                                   wants_few),
+                next, std::move(join)};
+}
+
+// Its completed rows are the source of the commands behind it.
+Result<PipelineBuilder::Opened> PipelineBuilder::open_parallel_eventstats(
+    const Plan& plan, std::size_t place, OpenShard shard, const TransformPtr& filter) {
+  const PlannedCommand& planned = plan.commands[place];
+  const EventstatsSteps steps = TRY(make_eventstats_steps(
+      std::get<spl2::EventstatsCommand>(planned.command.node), context(plan, place), execution_));
+  const StepCountersPtr counters = step(planned.command, "coordinator");
+  std::vector<TransformPtr> in_order;
+  (planned.any_order ? shard.transforms : in_order).push_back(profiled(steps.keep, counters));
+  OperatorPtr keeping = make_transform_operator(
+      make_parallel_scan(std::move(shard.source), std::move(shard.transforms), execution_),
+      std::move(in_order), execution_);
+
+  OpenShard behind;
+  behind.source = profiled(steps.rows, counters);
+  std::size_t next = place + 1;
+  for (; next < plan.commands.size() && is_transform(plan.commands[next].command); ++next) {
+    const spl2::Command& command = plan.commands[next].command;
+    TransformPtr transform = TRY(compile_transform(command, context(command, plan.shapes[next])));
+    behind.transforms.push_back(
+        profiled(unquoted_.watch(command, std::move(transform)), step(command, "coordinator")));
+  }
+  if (next < plan.commands.size() && is_aggregating(plan.commands[next].command))
+    behind.stage =
+        TRY(stage_at_level(query_->level, plan.commands[next].command, context(plan, next)));
+  Opened opened = TRY(open_parallel(plan, next, std::move(behind), filter));
+  opened.rows = make_after(std::move(keeping), std::move(opened.rows));
+  return opened;
+}
+
+OperatorPtr PipelineBuilder::aggregate(const Plan& plan, std::size_t place, OpenShard shard) {
+  const spl2::Command& command = plan.commands[place].command;
+  const auto watch =
+      options_.newest_first && !series_ ? watch_series(plan, options_.now_ns) : nullptr;
+  if (watch != nullptr) shard.transforms.push_back(watch);
+  OperatorPtr rows = make_parallel_aggregation(std::move(shard.source), std::move(shard.transforms),
+                                               std::move(shard.stage), execution_, shard.remote);
+  if (watch != nullptr)
+    rows = with_series_first(std::move(rows), watch, command,
+                             rereading(plan, place, FieldSet::everything()));
+  return profiled(std::move(rows),
+                  step(command, place == plan.transforms ? "shard + coordinator" : "coordinator"));
+}
+
+Rereading PipelineBuilder::rereading(const Plan& plan, std::size_t place, const FieldSet& needed) {
+  Rereading parts{
+      {{}, {options_.from_ns.value_or(INT64_MIN), options_.to_ns.value_or(INT64_MAX)}, needed},
+      std::bind_front(&PipelineBuilder::open_reading, this, plan.sources),
+      options_,
+      execution_};
+  for (std::size_t before = 0; before < place; ++before)
+    parts.before.commands.push_back(plan.commands[before].command);
+  return parts;
+}
+
+Result<OperatorPtr> PipelineBuilder::add_rereading(const Plan& plan, std::size_t i,
+                                                   const FieldSet& needed) {
+  const spl2::Command& command = plan.commands[i].command;
+  if (std::holds_alternative<spl2::ContextCommand>(command.node) &&
+      std::ranges::any_of(plan.sources, &spl2::SourceName::cte))
+    return placed(Error{ErrorCode::kInvalidArgument,
+                        "context reads an index, not the rows of another pipeline"},
+                  command.span);
+  const auto open = [command, parts = rereading(plan, i, needed)] {
+    if (const auto* context = std::get_if<spl2::ContextCommand>(&command.node))
+      return open_rereading(*context, parts);
+    if (const auto* spotlight = std::get_if<spl2::FacetsCommand>(&command.node))
+      return placed(open_onset(*spotlight, parts), command.span);
+    const auto* compare = std::get_if<spl2::CompareCommand>(&command.node);
+    return placed(compare != nullptr
+                      ? open_rereading(*compare, parts)
+                      : open_rereading(std::get<spl2::PatternsCommand>(command.node), parts),
+                  command.span);
+  };
+  return profiled(make_deferred(open, execution_), step(command, "coordinator"));
+}
+
+Result<OperatorPtr> PipelineBuilder::open_reading(const Sources& sources, const Reading& reading) {
+  QueryOptions options = options_;
+  options.from_ns =
+      reading.range.from_ns == INT64_MIN ? std::nullopt : std::optional(reading.range.from_ns);
+  options.to_ns =
+      reading.range.to_ns == INT64_MAX ? std::nullopt : std::optional(reading.range.to_ns);
+  const auto open = [this, filter = reading.filter](const Sources& names, ScanRequest request,
+                                                    Execution& execution) {
+    if (filter) request.filters.push_back(*filter);
+    Result<SourcePtr> source = open_(names, request, execution);
+    const base::MutexLock lock(mutex_);
+    if (source) opened_.push_back(*source);
+    return source;
+  };
+  readings_.push_back(std::make_unique<PipelineBuilder>(query_, options, open, execution_));
+  readings_.back()->is_reading_ = true;
+  readings_.back()->series_ = reading.series;
+  return readings_.back()->open_pipeline({sources, true, reading.commands, {}}, {reading.needed},
+                                         {});
+}
+
+// Rows of a CTE have the fields that the query made.
+void PipelineBuilder::watch_fields(const spl2::Pipeline& pipeline, const Plan& plan,
+                                   OpenShard& shard) {
+  if (std::ranges::any_of(plan.sources, &spl2::SourceName::cte)) return;
+  if (TransformPtr values = watch_misread_values(pipeline, execution_.hints))
+    shard.transforms.insert(shard.transforms.begin(), std::move(values));
+  const ShapeOfCte cte = ctes_.lookup();
+  MissingFields missing(pipeline, Shape(), cte);
+  // Other nodes may have what this one lacks.
+  if (shard.remote != nullptr && !shard.remote->is_on_this_node()) {
+    if (&pipeline == query_->main.get()) unwatched_ = std::move(missing);
+    return;
+  }
+  TransformPtr watch = missing.watch();
+  if (watch == nullptr) return;
+  shard.transforms.insert(shard.transforms.begin(), std::move(watch));
+  missing_.push_back(std::move(missing));
+}
+
+void PipelineBuilder::watch_found_events(const Plan& plan, OpenShard& shard) {
+  const std::size_t filters = FoundEvents::filters_of(plan);
+  if (filters == plan.commands.size()) return;
+  spl2::Pipeline behind;
+  for (std::size_t i = filters; i < plan.commands.size(); ++i)
+    behind.commands.push_back(plan.commands[i].command);
+  found_.emplace(plan, MissingFields(behind, plan.shapes[filters], ctes_.lookup()).names(),
+                 shard.remote != nullptr);
+  if (const Shape shape = main_shape(); shape.columns) found_->expect_columns(*shape.columns);
+  shard.transforms.insert(shard.transforms.begin() + static_cast<std::ptrdiff_t>(filters),
+                          found_->watch());
+}
+
+Result<OperatorPtr> PipelineBuilder::add_operator(const Plan& plan, std::size_t i,
+                                                  OperatorPtr input, const FieldSet& needed_behind,
+                                                  std::shared_ptr<JoinAhead> ahead) {
+  const Sources& sources = plan.sources;
+  const PlannedCommand& planned = plan.commands[i];
+  const spl2::Command& command = planned.command;
+  const CompileContext compile_context = context(plan, i);
+  const StepCountersPtr counters = step(command, "coordinator");
+  if (input != nullptr) {
+    // Rows that go in are counted at the input.
+    auto below = std::make_shared<StepCounters>();
+    counters->input = below;
+    input = profiled(std::move(input), std::move(below));
+  }
+  const FieldSet needed = fields_of_sub(command, needed_behind);
+  const auto open_sub = [&](const spl2::PipelinePtr& sub) {
+    return OpenPipeline(
+        [this, sources, needed, sub] { return open_pipeline(*sub, {needed}, sources); });
+  };
+
+  OperatorPtr made;
+  if (is_transform(command)) {
+    TransformPtr transform = TRY(compile_transform(command, compile_context));
+    made = make_transform_operator(std::move(input),
+                                   {unquoted_.watch(command, std::move(transform))}, execution_);
+  } else if (is_aggregating(command)) {
+    made = make_aggregation(
+        std::move(input), TRY(stage_at_level(query_->level, command, compile_context)), execution_);
+  } else if (const auto* head = std::get_if<spl2::HeadCommand>(&command.node)) {
+    made = make_head(std::move(input), head->count);
+  } else if (const auto* tail = std::get_if<spl2::TailCommand>(&command.node)) {
+    made = make_tail(std::move(input), tail->count, execution_);
+  } else if (const auto* sort = std::get_if<spl2::SortCommand>(&command.node)) {
+    made = make_sort(
+        std::move(input), sort->keys, planned.row_limit, execution_,
+        reverses_ties(plan, i, options_.newest_first) ? Ties::kReversed : Ties::kAsTheyCame);
+  } else if (const auto* dedup = std::get_if<spl2::DedupCommand>(&command.node)) {
+    made = make_dedup(std::move(input), *dedup, execution_);
+  } else if (const auto* fillnull = std::get_if<spl2::FillnullCommand>(&command.node)) {
+    made = make_fillnull_all(std::move(input), *fillnull, execution_);
+  } else if (std::holds_alternative<spl2::ReverseCommand>(command.node)) {
+    if (planned.row_limit) input = make_tail(std::move(input), *planned.row_limit, execution_);
+    made = make_reverse(std::move(input), execution_);
+  } else if (const auto* eventstats = std::get_if<spl2::EventstatsCommand>(&command.node)) {
+    made = TRY(make_eventstats(std::move(input), *eventstats, compile_context, execution_));
+  } else if (const auto* streamstats = std::get_if<spl2::StreamstatsCommand>(&command.node)) {
+    made = TRY(make_streamstats(std::move(input), *streamstats, compile_context, execution_));
+  } else if (const auto* join = std::get_if<spl2::JoinCommand>(&command.node)) {
+    const auto open_right = [&](TransformPtr filter) {
+      return open_pipeline(*join->sub, {needed, planned.any_order, std::move(filter)}, sources);
+    };
+    if (join->fields.empty())
+      made = make_natural_join(std::move(input), open_sub(join->sub), *join, execution_);
+    else
+      made = TRY(make_join(std::move(input), open_right, *join, execution_,
+                           {std::move(ahead), planned.any_order}));
+  } else if (const auto* format = std::get_if<spl2::FormatCommand>(&command.node)) {
+    made = make_format(std::move(input), *format, execution_);
+  } else if (const auto* append = std::get_if<spl2::AppendCommand>(&command.node)) {
+    made = make_append(std::move(input), open_sub(append->sub), execution_);
+  } else if (const auto* multi = std::get_if<spl2::MultisearchCommand>(&command.node)) {
+    std::vector<OpenPipeline> subs;
+    for (const spl2::PipelinePtr& sub : multi->subs) subs.push_back(open_sub(sub));
+    made = make_multisearch(std::move(subs), execution_);
+  } else if (runs_nested_commands(command)) {
+    made = add_nested(plan, i, std::move(input), needed_behind);
+  } else if (const auto* results = std::get_if<spl2::MakeresultsCommand>(&command.node)) {
+    made = make_makeresults(results->count, execution_);
+  } else if (const auto* trendline = std::get_if<spl2::TrendlineCommand>(&command.node)) {
+    made = make_trendline(std::move(input), *trendline, execution_);
+  } else if (const auto* table = std::get_if<spl2::InputLookupCommand>(&command.node)) {
+    made = TRY(execution_.lookups->read(*table, needed_behind, command.span));
+  } else if (spl2::traits_of(command).writes()) {
+    made = TRY(execution_.lookups->write(command, std::move(input), plan.shapes[i].columns));
+  } else if (const auto* transaction = std::get_if<spl2::TransactionCommand>(&command.node)) {
+    made = TRY(make_transaction(std::move(input), *transaction, compile_context, execution_));
+  } else if (const auto* sessions = std::get_if<spl2::SessionizeCommand>(&command.node)) {
+    made = TRY(make_sessionize(std::move(input), *sessions, execution_));
+  } else if (const auto* trace = std::get_if<spl2::TraceCommand>(&command.node)) {
+    made = make_trace(std::move(input), *trace, compile_context, execution_);
+  } else if (const auto* xyseries = std::get_if<spl2::XyseriesCommand>(&command.node)) {
+    made = make_xyseries(std::move(input), *xyseries, execution_);
+  }
+  LYNXDB_CHECK(made != nullptr);
+  return profiled(std::move(made), counters);
+}
+
+// --- Reports
+// -------------------------------------------------------------------------------------------
+
+Source::Progress PipelineBuilder::progress() const {
+  const base::MutexLock lock(mutex_);
+  Source::Progress sum;
+  for (const SourcePtr& source : opened_) {
+    const Source::Progress one = source->progress();
+    // Each reading of files goes over the same events.
+    sum.events = options_.newest_first ? sum.events + one.events : std::max(sum.events, one.events);
+    sum.bytes += one.bytes;
+    sum.bytes_total += one.bytes_total;
+    sum.has_ended = sum.has_ended || one.has_ended;
+  }
+  return sum;
+}
+
+void PipelineBuilder::see_result(const std::optional<EventBatch>& batch) {
+  if (unwatched_ && batch) result_.see(*batch);
+  if (found_ && batch) found_->see_result(*batch);
+  if (found_ && !batch) found_->end_result();
+  has_rows_ = has_rows_ || batch.has_value();
+  if (!has_rows_)
+    for (const std::string& hint : query_->hints_if_empty) execution_.hints.add(hint);
+}
+
+std::set<std::string> PipelineBuilder::known_fields() const {
+  std::set<std::string> known;
+  const base::MutexLock lock(mutex_);
+  for (const SourcePtr& source : opened_)
+    for (std::string& name : source->known_fields()) known.insert(std::move(name));
+  return known;
+}
+
+std::vector<std::string> PipelineBuilder::hints() const {
+  std::vector<std::string> hints = unquoted_.hints();
+  const bool lacks_quotes = !hints.empty();
+  // A reading that was begun and given up has seen less than the last one.
+  if (!readings_.empty())
+    for (std::string& hint :
+         (readings_.back()->series_ ? readings_.back() : readings_.front())->hints())
+      if (std::ranges::find(hints, hint) == hints.end()) hints.push_back(std::move(hint));
+  std::set<std::string> known;
+  const auto has_unseen = [](const MissingFields& fields) { return !fields.missing({}).empty(); };
+  if (std::ranges::any_of(missing_, has_unseen)) known = known_fields();
+  std::set<std::string> told;
+  // Behind `head 0`, or in an empty file, nothing shows which fields there are.
+  const bool has_read = options_.newest_first || progress().events > 0;
+  for (const MissingFields& missing : missing_) {
+    if (!has_read) break;
+    std::vector<std::string> advice = missing.hints(known, !options_.newest_first, !lacks_quotes);
+    if (!advice.empty()) told.merge(missing.missing(known));
+    for (std::string& hint : advice)
+      if (std::ranges::find(hints, hint) == hints.end()) hints.push_back(std::move(hint));
+  }
+  if (found_) found_->add_hints(told, hints);
+  return hints;
+}
+
+void PipelineBuilder::add_format_hints(std::vector<std::string>& hints) const {
+  std::set<std::string> suspects;
+  if (unwatched_ && result_.is_blank() && !unwatched_->names().empty())
+    suspects = unwatched_->missing(known_fields());
+  const FormatHints formats(*query_, hints, std::move(suspects));
+  if (!formats.wants_sample()) return;
+  if (options_.newest_first) return formats.add(formats.read_sample(options_, open_), hints);
+  const base::MutexLock lock(mutex_);
+  if (!opened_.empty()) formats.add(opened_.front()->first_events(), hints);
+}
+
+std::vector<StepProfile> PipelineBuilder::profile() const {
+  std::vector<StepProfile> profiles;
+  for (const auto& reading : readings_)
+    std::ranges::move(reading->profile(), std::back_inserter(profiles));
+  for (const StepCountersPtr& counters : steps_) profiles.push_back(read_profile(*counters));
+  return profiles;
+}
+
+}  // namespace lynxdb::query

@@ -1,0 +1,36 @@
+// Commands that read the events more than once: compare, patterns with `previous`, and context.
+// Each reading is a query of its own, and so is pruned and spread over nodes like any other.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "query/engine/operators/neighbourhoods.h"
+#include "query/engine/plan/field_usage.h"
+#include "query/engine/run/query_options.h"
+
+namespace lynxdb::query {
+
+struct Reading {
+  std::vector<spl2::Command> commands;
+  Stretch range;
+  FieldSet needed = FieldSet::everything();
+  std::optional<ScanFilter> filter{};                // For the source, which may ignore it.
+  std::optional<std::vector<std::string>> series{};  // Of a timechart's last reading; empty: any.
+};
+
+struct Rereading {
+  Reading before;  // The command's input, as the query has it.
+  std::function<Result<OperatorPtr>(const Reading&)> open;
+  const QueryOptions& options;
+  Execution& execution;
+};
+
+// These do most of the work before they return.
+Result<OperatorPtr> open_rereading(const spl2::CompareCommand& command, const Rereading& parts);
+Result<OperatorPtr> open_rereading(const spl2::PatternsCommand& command, const Rereading& parts);
+Result<OperatorPtr> open_rereading(const spl2::ContextCommand& command, const Rereading& parts);
+
+}  // namespace lynxdb::query

@@ -1,0 +1,59 @@
+// patterns: workers count the messages' templates; these become patterns once all counts are
+// together.
+#include <utility>
+
+#include "query/engine/operators/pattern_rows.h"
+#include "query/engine/rows/row_spool.h"
+#include "query/engine/stages/messages.h"
+#include "query/engine/stages/stage.h"
+#include "query/groups/compile_spec.h"
+
+namespace lynxdb::query {
+namespace {
+
+using event::EventBatch;
+
+// Names that no event has.
+const std::string kMessageField = "message" + std::string(250, '_');
+const std::string kTemplateField = "template" + kMessageField;
+
+}  // namespace
+
+Result<StagePtr> make_stage(const spl2::PatternsCommand& command, const CompileContext& context) {
+  return make_patterns_stage(command, context, false);
+}
+
+Result<StagePtr> make_patterns_stage(const spl2::PatternsCommand& command,
+                                     const CompileContext& context, bool splits) {
+  AggregationSpec spec;
+  spec.command = "patterns";
+  const std::vector<std::string> columns = command.columns();
+  for (const std::string& field : command.by) {
+    if (std::ranges::count(columns, field) > 1)
+      return Error{ErrorCode::kInvalidArgument,
+                   "patterns: the result has a column '" + field + "' of its own",
+                   "rename " + field + " AS another_name"};
+    spec.keys.push_back(TRY(field_key(field, context)));
+  }
+  spec.keys_by_text = command.by.size();
+  spec.keys.push_back({TRY(field_key(kTemplateField, context)).expr, "pattern"});
+  spec.calls = {TRY(field_call("count", "", "count")),
+                TRY(field_call("min", "_time", "first_seen")),
+                TRY(field_call("max", "_time", "last_seen")),
+                TRY(field_call("newest", kMessageField, "sample"))};
+  spec.prepare = [fields = command.text_fields(), splits](EventBatch batch) {
+    const std::vector<event::ColumnPtr> texts = resolve_fields(batch, fields);
+    const event::ColumnPtr messages = messages_of(texts);
+    const event::ColumnPtr templates = templates_of(messages);
+    batch.set(kMessageField, messages);
+    batch.set(kTemplateField, splits ? with_root_exceptions(templates, texts) : templates);
+    return std::vector{std::move(batch)};
+  };
+  return make_finishing_stage(
+      std::move(spec),
+      [command](const OpenPipeline& groups, Execution& execution) -> Result<OperatorPtr> {
+        return std::move(TRY(join_templates({groups}, command, execution)).front());
+      });
+}
+
+}  // namespace lynxdb::query

@@ -1,0 +1,138 @@
+// What a pipeline needs from its source. The optimiser fills it in; a source uses what it can.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <limits>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "platform/base/feature_level.h"
+#include "platform/base/match_automaton.h"
+#include "query/execution/int_range.h"
+#include "query/execution/operator.h"
+#include "query/execution/store_part.h"
+
+namespace lynxdb::query {
+
+struct RowCondition;  // query/engine/plan/row_condition.h
+
+// A stored field whose texts are matched with patterns, and read in no other way. A source may give
+// any part of a text in which these have the same matches.
+struct MatchedField {
+  std::string field;
+  // Null: only the length is read, and any text of as many characters will do.
+  std::shared_ptr<const base::MatchAutomaton> automaton;
+  bool only_presence = false;  // Not even the length is read, and any text will do.
+};
+
+// A condition that every event must meet to come out of the pipeline.
+struct ScanFilter {
+  // Stored fields that it can read; it sees no other.
+  std::vector<std::string> fields{};
+  // Drops the rows that do not meet it.
+  TransformPtr keep{};
+  // It asks of its one field to be an int in this range, where the field is an int.
+  std::optional<IntRange> ints{};
+  // As the query says it, canonical.
+  std::string text{};
+  // Those of `fields` in which it only matches patterns.
+  std::vector<MatchedField> matched{};
+  // The same in parts; null: there is only `keep`.
+  std::shared_ptr<const RowCondition> condition{};
+};
+
+// Of the events that pass the filters only the first few matter.
+struct ScanLimit {
+  struct Key {
+    std::string field;
+    bool descending = false;
+    bool of_levels = false;
+  };
+
+  std::uint64_t rows = 0;
+  // First by these keys of a sort, then as the events come, or the other way round.
+  std::vector<Key> order{};
+  bool reverses_ties = false;
+  // Where `eval` or `rex` make the keys: these commands, and the stored fields that the keys are
+  // made of, some of which may only be matched.
+  std::vector<TransformPtr> steps{};
+  std::vector<std::string> step_fields{};
+  std::vector<MatchedField> step_matched{};
+  std::vector<std::string> first_key_fields{};  // Those of step_fields that the first key needs.
+};
+
+// Only the least, or the greatest, value of a field matters.
+struct ScanExtreme {
+  std::string field;
+  bool is_max = false;
+};
+
+// A field without values, by which a batch says that all of its rows pass ScanRequest::filters.
+// The name is no UTF-8, so no event has it.
+inline constexpr std::string_view kFilteredField = "\x01\xffpassed";
+
+// Everything here is permission, not duty: the pipeline filters every batch without kFilteredField,
+// so a source that ignores all of it is slower but right.
+struct ScanRequest {
+  // Stored fields that are read; all of them when `all_fields`.
+  bool all_fields = true;
+  std::vector<std::string> fields;
+  // Every event that can pass has a `_raw` that contains each of these (ASCII case ignored); of one
+  // with several lines, one of them.
+  std::vector<std::string> raw_contains;
+  // All must hold.
+  std::vector<ScanFilter> filters;
+  // So many commands at the start ask nothing but what is in `filters`. If there are any, batches
+  // may have kFilteredField; these commands then let them through, and such batches may lack those
+  // of `fields` that nobody else reads.
+  std::size_t whole_filters = 0;
+  std::vector<std::string> only_filtered_by{};
+  // For a source that applies the filters and the time range exactly.
+  std::optional<ScanLimit> limit{};
+  // Likewise. Of any rows that pass the filters, in their order, only those matter that it keeps.
+  std::optional<ScanFilter> thinning{};
+  // Likewise. If there are any, nothing else is asked of the events.
+  std::vector<ScanExtreme> extremes{};
+  // Those of `fields` in which the whole pipeline only matches patterns.
+  std::vector<MatchedField> matched;
+  // `_raw`, the largest field by far, is not read of events that have one of these.
+  std::vector<std::string> instead_of_raw{};
+  // Events outside from <= _time < to cannot pass.
+  std::int64_t from_ns = std::numeric_limits<std::int64_t>::min();
+  std::int64_t to_ns = std::numeric_limits<std::int64_t>::max();
+  // The pipeline stops after about this many events (head); 0 = reads all.
+  std::uint64_t rows_wanted = 0;
+  // The pipeline stops after this many events that pass the filters it begins with; 0 = reads all.
+  std::uint64_t passing_wanted = 0;
+  // Nobody can see in what order events come.
+  bool any_order = false;
+  // For sources that let others read a part of the rows (QueryOptions::describes_shards): the
+  // commands that `filters` come from, with those that a `limit` with an order comes from, and
+  // everything up to the groups of an aggregation whose shares may be merged in any order;
+  // canonical, "" when there is nothing of that kind.
+  std::string filter_text{};
+  std::string shard_text{};
+  base::FeatureLevel level = base::kNewestFeatureLevel;  // Whose rules these texts follow.
+  // With shard_text: the bounds that the query was given, which its commands may look at.
+  std::optional<std::int64_t> query_from_ns{};
+  std::optional<std::int64_t> query_to_ns{};
+  // These two are duties, and only given to stores. With a window, events of one time come in the
+  // same order wherever they are stored.
+  std::optional<LogWindow> window{};
+  // Ids, ascending: only the events of these segments, and exactly those in the time range. Empty:
+  // only those that are in none yet.
+  std::optional<std::vector<std::uint64_t>> segments{};
+
+  bool wants_segment(std::uint64_t id) const {
+    return !segments || std::ranges::binary_search(*segments, id);
+  }
+  bool wants_unflushed() const { return !segments || segments->empty(); }
+  // Only the number of events matters: no field is read at all.
+  bool count_only() const { return !all_fields && fields.empty(); }
+};
+
+}  // namespace lynxdb::query

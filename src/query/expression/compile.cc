@@ -1,0 +1,177 @@
+#include "query/expression/compile.h"
+
+#include <algorithm>
+#include <string_view>
+#include <utility>
+
+#include "platform/base/suggest.h"
+#include "query/execution/error_place.h"
+#include "query/expression/functions/function.h"
+#include "query/expression/nodes/columns.h"
+#include "query/expression/nodes/field.h"
+#include "query/expression/nodes/nodes.h"
+#include "query/spl2/parser.h"
+
+namespace lynxdb::query {
+
+using event::Column;
+using event::ColumnPtr;
+using event::EventBatch;
+using event::Kind;
+using event::Type;
+using event::Value;
+using event::ValueView;
+using spl2::Expr;
+using spl2::ExprKind;
+using spl2::Op;
+
+namespace {
+
+// Operator chains (`a + a + ...`) nest without parentheses, so the parser's limit does not bound
+// them; this does, far above what anyone writes.
+constexpr int kDepthMax = 1200;
+
+Value literal_value(const spl2::Literal& literal) {
+  struct Visitor {
+    Value operator()(std::monostate) const { return {}; }
+    Value operator()(bool v) const { return Value::boolean(v); }
+    Value operator()(std::int64_t v) const { return Value::integer(v); }
+    Value operator()(double v) const { return Value::floating(v); }
+    Value operator()(const std::string& v) const { return Value::string(v); }
+  };
+  return std::visit(Visitor{}, literal);
+}
+
+// Names of aggregates, p99 and perc99.9 included.
+bool is_aggregate_name(std::string_view name) {
+  const std::vector<std::string_view> names = spl2::aggregate_names();
+  if (std::find(names.begin(), names.end(), name) != names.end()) return true;
+  for (const std::string_view prefix : {"perc", "p"})
+    if (name.starts_with(prefix) && name.size() > prefix.size())
+      return name.find_first_not_of("0123456789.", prefix.size()) == std::string_view::npos;
+  return false;
+}
+
+Error unknown_function(const Expr& call) {
+  if (is_aggregate_name(call.name))
+    return {ErrorCode::kInvalidArgument,
+            call.name + "() is an aggregate and cannot be computed row by row",
+            "stats " + call.call_text + " AS x, or eventstats " + call.call_text +
+                " AS x to keep the rows, then x"};
+  return {ErrorCode::kInvalidArgument, "unknown function '" + call.name + "'",
+          base::suggest(call.name, scalar_function_names()).value_or("")};
+}
+
+Error wrong_count(const Function& function, std::size_t given) {
+  std::string expected = std::to_string(function.arguments_min);
+  if (function.arguments_max >= kManyArguments)
+    expected = "at least " + expected;
+  else if (function.arguments_max != function.arguments_min)
+    expected += " to " + std::to_string(function.arguments_max);
+  return {ErrorCode::kInvalidArgument, std::string(function.name) + "() takes " + expected +
+                                           " argument" + (expected == "1" ? "" : "s") + ", not " +
+                                           std::to_string(given)};
+}
+
+class Compiler {
+ public:
+  Compiler(std::int64_t now_ns, const std::set<std::string>& upstream_columns)
+      : now_ns_(now_ns), upstream_columns_(upstream_columns) {}
+
+  Result<ExpressionPtr> compile(const Expr& expr, int depth) const {
+    if (depth > kDepthMax)
+      return placed(Error{ErrorCode::kInvalidArgument, "expression is nested too deeply"},
+                    expr.span);
+    if (expr.kind == ExprKind::kLiteral) return make_literal(literal_value(expr.literal));
+    if (expr.kind == ExprKind::kField) return make_field(expr.name);
+    if (expr.kind == ExprKind::kCall && upstream_columns_.contains(expr.call_text))
+      return make_field(expr.call_text);
+
+    std::vector<ExpressionPtr> args;
+    args.reserve(expr.args.size());
+    bool constant = expr.name != "random";
+    for (const spl2::ExprPtr& arg : expr.args) {
+      args.push_back(TRY(compile(*arg, depth + 1)));
+      constant = constant && dynamic_cast<const Literal*>(args.back().get()) != nullptr;
+    }
+    ExpressionPtr node = TRY(placed(build(expr, std::move(args)), expr.span));
+    if (!constant) return node;
+    return make_literal(node->evaluate(EventBatch(1))->value(0));
+  }
+
+ private:
+  Result<ExpressionPtr> build(const Expr& expr, std::vector<ExpressionPtr> args) const {
+    switch (expr.kind) {
+      case ExprKind::kCall:
+        return call(expr, std::move(args));
+      case ExprKind::kAnd:
+        return any_constant(args, false) ? make_literal(Value::boolean(false))
+                                         : make_and(std::move(args));
+      case ExprKind::kOr:
+        return any_constant(args, true) ? make_literal(Value::boolean(true))
+                                        : make_or(std::move(args));
+      case ExprKind::kNot:
+        return make_not(std::move(args[0]));
+      case ExprKind::kNegate:
+        return make_negate(std::move(args[0]));
+      case ExprKind::kCompare:
+        return make_compare(expr.op, std::move(args[0]), std::move(args[1]), now_ns_);
+      case ExprKind::kArithmetic:
+        return expr.op == Op::kConcat ? make_concat(std::move(args[0]), std::move(args[1]))
+                                      : make_arithmetic(expr.op, args[0], args[1]);
+      case ExprKind::kCoalesce:
+        return make_coalesce(std::move(args));
+      case ExprKind::kIn:
+        return make_in(std::move(args), expr.negated, now_ns_);
+      case ExprKind::kBetween:
+        return make_between(std::move(args), expr.negated, now_ns_);
+      case ExprKind::kLike:
+      case ExprKind::kILike:
+        return make_like(std::move(args[0]), std::move(args[1]), expr.kind == ExprKind::kILike,
+                         expr.negated);
+      case ExprKind::kIsNull:
+        return make_is_null(std::move(args[0]), expr.negated);
+      case ExprKind::kRegex:
+        return placed(make_regex_match(std::move(args[0]), std::move(args[1]),
+                                       {.negated = expr.negated, .ascii_words = expr.ascii_words}),
+                      expr.args[1]->span);
+      case ExprKind::kLiteral:
+      case ExprKind::kField:
+        break;
+    }
+    return Error{ErrorCode::kInvalidArgument, "unknown kind of expression"};
+  }
+
+  // A false operand decides an AND, a true one an OR, whatever the others are.
+  static bool any_constant(const std::vector<ExpressionPtr>& args, bool wanted) {
+    return std::any_of(args.begin(), args.end(), [&](const ExpressionPtr& arg) {
+      const auto* literal = dynamic_cast<const Literal*>(arg.get());
+      return literal != nullptr && truth(literal->value()) == wanted;
+    });
+  }
+
+  Result<ExpressionPtr> call(const Expr& expr, std::vector<ExpressionPtr> args) const {
+    const Function* function = find_function(expr.name);
+    // Where one argument does not mean the aggregate, the parser has added a second.
+    const bool is_aggregate = (expr.name == "sum" || expr.name == "avg") && args.size() == 1;
+    if (function == nullptr || is_aggregate) return unknown_function(expr);
+    if (args.size() < function->arguments_min || args.size() > function->arguments_max)
+      return wrong_count(*function, args.size());
+    return function->build(std::move(args), {.now_ns = now_ns_,
+                                             .ascii_words = expr.ascii_words,
+                                             .text_is_largest = expr.text_is_largest,
+                                             .written = expr.args});
+  }
+
+  std::int64_t now_ns_;
+  const std::set<std::string>& upstream_columns_;
+};
+
+}  // namespace
+
+Result<ExpressionPtr> compile(const Expr& expr, std::int64_t now_ns,
+                              const std::set<std::string>& upstream_columns) {
+  return Compiler(now_ns, upstream_columns).compile(expr, 0);
+}
+
+}  // namespace lynxdb::query

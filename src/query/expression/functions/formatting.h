@@ -1,0 +1,25 @@
+// Values as text for people: what tostring(x, style), printf() and urldecode() do with one row.
+#pragma once
+
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "data/event/value.h"
+
+namespace lynxdb::query {
+
+// nullopt: no number, no such style, or a number that the style cannot show.
+std::optional<std::string> styled_number(event::ValueView value, std::string_view style);
+
+// nullopt: a conversion is unknown, has no value, or one of the wrong type.
+std::optional<std::string> printed(std::string_view format,
+                                   std::span<const event::ValueView> values);
+
+// A `%` without two hex digits stays, and so does `+`.
+std::string url_decoded(std::string_view text);
+// All but the unreserved characters of RFC 3986.
+std::string url_encoded(std::string_view text);
+
+}  // namespace lynxdb::query

@@ -1,0 +1,196 @@
+// cidrmatch, ipmask.
+#include <arpa/inet.h>
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <utility>
+
+#include "platform/base/text_words.h"
+#include "query/execution/interrupted.h"
+#include "query/expression/functions/call.h"
+#include "query/expression/functions/function.h"
+#include "query/expression/nodes/nodes.h"
+#include "query/expression/nodes/values.h"
+
+namespace lynxdb::query {
+
+using event::ColumnBuilder;
+using event::ValueView;
+
+namespace {
+
+using Arguments = std::span<const ValueView>;
+
+__extension__ using UInt128 = unsigned __int128;
+
+constexpr std::size_t kComparedNetworksMax = 4;
+
+struct Address {
+  UInt128 number = 0;  // Its first bit is the highest.
+  int bits = 0;        // 32 or 128; 0 = no address.
+};
+
+// As inet_pton(), which takes several times as long: four numbers without zeros in front.
+std::optional<std::uint32_t> parse_ipv4(std::string_view text) {
+  std::uint32_t address = 0;
+  const auto digit_at = [&](std::size_t i) {
+    return i < text.size() ? static_cast<unsigned char>(text[i]) - unsigned{'0'} : 10;
+  };
+  std::size_t at = 0;
+  for (int part = 0; part < 4; ++part) {
+    if (part > 0 && (at == text.size() || text[at++] != '.')) return std::nullopt;
+    unsigned number = digit_at(at++);
+    if (number > 9) return std::nullopt;
+    while (number != 0 && number <= 255 && digit_at(at) <= 9) number = number * 10 + digit_at(at++);
+    if (number > 255) return std::nullopt;
+    address = address << 8U | number;
+  }
+  return at == text.size() ? std::optional(address) : std::nullopt;
+}
+
+Address parse_address(std::string_view text) {
+  if (const std::optional<std::uint32_t> number = parse_ipv4(text))
+    return {UInt128{*number} << 96U, 32};
+  Address address;
+  std::array<char, INET6_ADDRSTRLEN> terminated{};
+  if (text.empty() || text.size() >= terminated.size()) return address;
+  std::copy(text.begin(), text.end(), terminated.begin());
+  if (text.find('\0') != std::string_view::npos) return address;
+  std::array<unsigned char, 16> bytes{};
+  if (::inet_pton(AF_INET6, terminated.data(), bytes.data()) != 1) return address;
+  for (const unsigned char byte : bytes) address.number = address.number << 8U | byte;
+  address.bits = 128;
+  return address;
+}
+
+// 10.0.0.0/8, 2001:db8::/32; an address alone is a network of one.
+struct Network {
+  Address address;
+  int prefix_bits = 0;
+  std::string leading{};  // What all of its addresses begin with: "10.1." of 10.1.16.0/20.
+
+  bool contains(const Address& other) const {
+    return other.bits == address.bits &&
+           (prefix_bits == 0 || (other.number ^ address.number) >> (128 - prefix_bits) == 0);
+  }
+};
+
+std::optional<Network> parse_network(std::string_view text) {
+  const std::size_t slash = text.find('/');
+  Network network{.address = parse_address(text.substr(0, slash))};
+  if (network.address.bits == 0) return std::nullopt;
+  network.prefix_bits = network.address.bits;
+  if (slash == std::string_view::npos) return network;
+  const std::string_view prefix = text.substr(slash + 1);
+  const char* end = prefix.data() + prefix.size();
+  const auto [stop, error] = std::from_chars(prefix.data(), end, network.prefix_bits);
+  if (error != std::errc{} || stop != end || network.prefix_bits < 0 ||
+      network.prefix_bits > network.address.bits)
+    return std::nullopt;
+  std::size_t leading = 0;
+  if (network.address.bits == 32)
+    for (int bits = 8; bits <= std::min(network.prefix_bits, 24); bits += 8)
+      leading = text.find('.', leading) + 1;
+  network.leading = text.substr(0, leading);
+  return network;
+}
+
+// f(text) for the value, or for each element of a list.
+template <typename F>
+void for_each_text(ValueView value, F&& f) {
+  std::string scratch;
+  if (value.type() != event::Type::kList) return f(text_of(value, scratch));
+  for (std::size_t i = 0; i < value.list_size(); ++i) f(text_of(value.list_at(i), scratch));
+}
+
+std::vector<std::string_view> parts_between_commas(std::string_view text) {
+  std::vector<std::string_view> parts;
+  for (std::size_t at = 0; at <= text.size();) {
+    parts.push_back(text.substr(at, text.find(',', at) - at));
+    at += parts.back().size() + 1;
+    while (at < text.size() && text[at] == ' ') ++at;
+  }
+  return parts;
+}
+
+// The first argument: one network, or a list of them, in which text that is none does not count.
+std::vector<Network> parse_networks(ValueView value) {
+  std::vector<Network> networks;
+  for_each_text(value, [&](std::string_view text) {
+    for (const std::string_view part : parts_between_commas(text))
+      if (const auto network = parse_network(part)) networks.push_back(*network);
+  });
+  return networks;
+}
+
+bool is_in_any(std::span<const Network> networks, std::string_view text) {
+  // An IPv4 address has only one spelling, and comparing it is much faster than parsing it.
+  const auto may_contain = [&](const Network& each) {
+    return base::same_text(text.substr(0, each.leading.size()), each.leading);
+  };
+  if (networks.size() <= kComparedNetworksMax && std::ranges::none_of(networks, may_contain))
+    return false;
+  const Address address = parse_address(text);
+  return std::ranges::any_of(networks, [&](const Network& each) { return each.contains(address); });
+}
+
+ExpressionPtr match_networks(const std::vector<Network>& networks, ExpressionPtr addresses) {
+  const auto row = [networks](Arguments values, ColumnBuilder& out) {
+    std::string scratch;
+    out.append_bool(is_in_any(networks, text_of(values[0], scratch)));
+  };
+  const auto whole = [networks](const event::Column& column) -> event::ColumnPtr {
+    if (column.kind() != event::Kind::kString) return nullptr;
+    std::vector<std::uint8_t> result(column.size());
+    for (std::size_t i = 0; i < result.size() && (i % 16 != 0 || !interrupted()); ++i)
+      result[i] = is_in_any(networks, column.string_values()[i]) ? 1 : 0;
+    return event::Column::bools(std::move(result), column.null_bitmap());
+  };
+  return make_call({std::move(addresses)}, {.row = row, .whole = whole, .lists = ListMode::kAny});
+}
+
+Result<ExpressionPtr> build_cidrmatch(FunctionArguments arguments, const FunctionContext& context) {
+  if (const auto value = constant_argument(arguments, 0); value && !value->is_null()) {
+    const std::vector<Network> literal = parse_networks(*value);
+    const bool lacks_one = value->type() == event::Type::kString &&
+                           parts_between_commas(value->as_string()).size() > literal.size();
+    if (literal.empty() || lacks_one)
+      return context.at_argument(0, {ErrorCode::kInvalidArgument,
+                                     "cidrmatch(): '" + event::text(*value) + "' is not a network",
+                                     "cidrmatch(\"10.0.0.0/8\", client_ip)"});
+    return match_networks(literal, std::move(arguments[1]));
+  }
+  const auto row = [](Arguments values, ColumnBuilder& out) {
+    const std::vector<Network> networks = parse_networks(values[0]);
+    if (networks.empty()) return out.append_null();
+    std::string scratch;
+    out.append_bool(is_in_any(networks, text_of(values[1], scratch)));
+  };
+  return make_call(std::move(arguments), {.row = row, .lists = ListMode::kAny, .list_argument = 1});
+}
+
+Result<ExpressionPtr> build_ipmask(FunctionArguments arguments, const FunctionContext& context) {
+  if (const auto mask = constant_argument(arguments, 0); mask && !parse_ipv4(event::text(*mask)))
+    return context.at_argument(0, {ErrorCode::kInvalidArgument, "ipmask(): invalid IPv4 mask",
+                                   "ipmask(\"255.255.255.0\", client_ip)"});
+  const auto row = [](Arguments values, ColumnBuilder& out) {
+    const std::optional<std::uint32_t> mask = parse_ipv4(event::text(values[0]));
+    const std::optional<std::uint32_t> address = parse_ipv4(event::text(values[1]));
+    if (!mask || !address) return out.append_null();
+    const std::uint32_t bits = *mask & *address;
+    out.append_string(fmt::format("{}.{}.{}.{}", bits >> 24U, bits >> 16U & 255U, bits >> 8U & 255U,
+                                  bits & 255U));
+  };
+  return make_call(std::move(arguments), {.row = row, .list_argument = 1});
+}
+
+constexpr std::array kNetworkFunctions = {Function{"cidrmatch", 2, 2, build_cidrmatch},
+                                          Function{"ipmask", 2, 2, build_ipmask}};
+
+}  // namespace
+
+std::span<const Function> network_functions() { return kNetworkFunctions; }
+
+}  // namespace lynxdb::query

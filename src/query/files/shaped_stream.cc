@@ -1,0 +1,159 @@
+#include "query/files/shaped_stream.h"
+
+#include <algorithm>
+#include <optional>
+#include <span>
+#include <utility>
+#include <vector>
+
+#include "data/input/encoding.h"
+
+namespace lynxdb::query {
+namespace {
+
+// An input whose beginning was read, made into lines if it needs that.
+class ShapedStream final : public ByteStream {
+ public:
+  ShapedStream(Beginning beginning, std::unique_ptr<ByteStream> input, ShapeOptions options)
+      : options_(std::move(options)),
+        input_(std::move(input)),
+        converter_(beginning.shape.is_plain() ? nullptr : input::make_converter(beginning.shape)),
+        made_(std::move(beginning.text)),
+        has_ended_(beginning.is_all) {
+    if (converter_ == nullptr) return;
+    const std::string text = std::exchange(made_, {});
+    converter_->take(text, made_);
+    if (has_ended_) converter_->end(made_);
+  }
+
+  Result<std::size_t> read(std::span<char> out) override {
+    while (given_ == made_.size()) {
+      if (has_ended_) {
+        TRY(tell_trouble());
+        return std::size_t{0};
+      }
+      if (converter_ == nullptr) {
+        std::string().swap(made_);
+        given_ = 0;
+        return input_->read(out);
+      }
+      TRY(make_more());
+    }
+    const std::size_t n = made_.copy(out.data(), out.size(), given_);
+    given_ += n;
+    return n;
+  }
+  bool ready() const override { return given_ < made_.size() || has_ended_ || input_->ready(); }
+  std::uint64_t input_bytes() const override { return input_->input_bytes(); }
+
+ private:
+  Result<> make_more() {
+    constexpr std::size_t kPieceBytes = std::size_t{256} << 10U;
+    piece_.resize(kPieceBytes);
+    const std::size_t n = TRY(input_->read(piece_));
+    made_.clear();
+    given_ = 0;
+    has_ended_ = n == 0;
+    if (has_ended_)
+      converter_->end(made_);
+    else
+      converter_->take(std::string_view(piece_).substr(0, n), made_);
+    return options_.tell ? Result<>() : tell_trouble();
+  }
+
+  Result<> tell_trouble() {
+    const input::Trouble trouble = converter_ == nullptr ? input::Trouble() : converter_->trouble();
+    if (trouble.places == 0) return {};
+    if (!options_.tell) return Error{ErrorCode::kParse, trouble.first};
+    const auto tell = std::exchange(options_.tell, [](const std::string&) {});
+    tell(options_.name + ": " + trouble.first +
+         (trouble.places > 1 ? " (the first of " + std::to_string(trouble.places) + ")" : ""));
+    return {};
+  }
+
+  ShapeOptions options_;
+  std::unique_ptr<ByteStream> input_;
+  std::unique_ptr<input::Converter> converter_;  // None: the bytes are lines.
+  std::string piece_;
+  std::string made_;       // Lines...
+  std::size_t given_ = 0;  // ...and how much of them was read.
+  bool has_ended_;
+};
+
+Result<input::Shape> look_at(std::string_view start, bool is_all, const ShapeOptions& options) {
+  Result<input::Shape> shape =
+      input::look_at({.text = start,
+                      .is_all = is_all,
+                      .is_named_table = options.expects_table || input::names_table(options.name),
+                      .kinds = options.kinds});
+  if (shape.has_value()) return shape;
+  Error error = std::move(shape.error()).in(options.name);
+  error.code = ErrorCode::kIo;
+  return error;
+}
+
+}  // namespace
+
+input::Kinds kinds_of(event::Format format) {
+  if (format == event::Format::kAuto) return input::Kinds::kAll;
+  return format == event::Format::kJson ? input::Kinds::kJson : input::Kinds::kLines;
+}
+
+Result<Beginning> read_beginning(ByteStream& input, const ShapeOptions& options) {
+  Beginning beginning{.text = std::string(input::kBeginningBytes, '\0')};
+  std::string& text = beginning.text;
+  std::size_t size = 0;
+  do {
+    const std::size_t n = TRY(input.read(std::span(text).subspan(size)));
+    size += n;
+    beginning.is_all = n == 0;
+    // What is there counts as a whole, however its writer cut it.
+    if (!beginning.is_all && size < text.size() && input.ready()) continue;
+    beginning.shape =
+        TRY(look_at(std::string_view(text).substr(0, size), beginning.is_all, options));
+    if (!beginning.shape.more_could_tell) break;
+  } while (!beginning.is_all);
+  text.resize(size);
+  return beginning;
+}
+
+std::unique_ptr<ByteStream> convert_lines(Beginning beginning, std::unique_ptr<ByteStream> input,
+                                          ShapeOptions options) {
+  return std::make_unique<ShapedStream>(std::move(beginning), std::move(input), std::move(options));
+}
+
+Result<std::unique_ptr<ByteStream>> open_lines_of(std::unique_ptr<ByteStream> input,
+                                                  ShapeOptions options) {
+  Beginning beginning = TRY(read_beginning(*input, options));
+  return convert_lines(std::move(beginning), std::move(input), std::move(options));
+}
+
+Result<LineBytes> open_line_bytes(std::shared_ptr<InputFile> file, ShapeOptions options,
+                                  const Cancellation& cancellation) {
+  if (file->seekable()) {
+    std::vector<char> start(std::min<std::uint64_t>(input::kBeginningBytes, file->size_bytes()));
+    start.resize(TRY(file->read_at(0, start)));
+    const auto magic = std::span<const char>(start).first(std::min(start.size(), kMagicBytes));
+    if (guess_compression(magic).compression == Compression::kNone) {
+      const bool is_all = start.size() == file->size_bytes();
+      const input::Shape shape = TRY(look_at({start.data(), start.size()}, is_all, options));
+      if (shape.is_plain()) return LineBytes{.file = std::move(file)};
+      return LineBytes{.stream = convert_lines({.shape = shape},
+                                               TRY(open_stream(std::move(file), cancellation)),
+                                               std::move(options))};
+    }
+  }
+  return LineBytes{.stream = TRY(open_lines_of(TRY(open_stream(std::move(file), cancellation)),
+                                               std::move(options)))};
+}
+
+TextChunk in_utf8(TextChunk chunk) {
+  std::optional<std::string> converted = input::lines_in_utf8(chunk.lines);
+  if (!converted) return chunk;
+  const std::size_t size = converted->size();
+  converted->append(event::EventParser::kPaddingBytes, '\0');
+  const auto text = std::make_shared<std::string>(std::move(*converted));
+  return {.owner = text, .lines = std::string_view(*text).substr(0, size)};
+}
+
+}  // namespace lynxdb::query

@@ -1,0 +1,57 @@
+// The lines of an input, whatever form its bytes have (data/input/shape.h).
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "data/event/parse/event_parser.h"
+#include "data/input/shape.h"
+#include "query/files/byte_stream.h"
+#include "query/files/chunk_buffer.h"
+#include "query/files/input_file.h"
+
+namespace lynxdb::query {
+
+struct ShapeOptions {
+  input::Kinds kinds = input::Kinds::kAll;
+  std::string name;            // For errors; a path says what to expect, too.
+  bool expects_table = false;  // Whatever the name says.
+  // What the input held that its form does not allow, once, at its end. Without it that is an
+  // error, kParse.
+  std::function<void(std::string)> tell{};
+};
+
+// What may be found in input of which the user says that it has this format.
+input::Kinds kinds_of(event::Format format);
+
+// What was read of an input to see what it is.
+struct Beginning {
+  std::string text{};
+  bool is_all = false;
+  input::Shape shape{};
+};
+
+// Waits for as much of `input`, which is not compressed, as it takes to tell what it is: of a log,
+// one line. Errors: kIo for files without text.
+Result<Beginning> read_beginning(ByteStream& input, const ShapeOptions& options);
+
+// Lines of `input`, of which `beginning` was read.
+std::unique_ptr<ByteStream> convert_lines(Beginning beginning, std::unique_ptr<ByteStream> input,
+                                          ShapeOptions options);
+
+// Both.
+Result<std::unique_ptr<ByteStream>> open_lines_of(std::unique_ptr<ByteStream> input,
+                                                  ShapeOptions options);
+
+struct LineBytes {
+  std::shared_ptr<InputFile> file{};     // Its bytes are lines, wherever it is cut; or
+  std::unique_ptr<ByteStream> stream{};  // lines that come one after the other.
+};
+Result<LineBytes> open_line_bytes(std::shared_ptr<InputFile> file, ShapeOptions options,
+                                  const Cancellation& cancellation);
+
+// Lines of Windows-1252 among them in UTF-8 (data/input/encoding.h).
+TextChunk in_utf8(TextChunk chunk);
+
+}  // namespace lynxdb::query

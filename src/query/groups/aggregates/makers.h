@@ -1,0 +1,43 @@
+// The families of aggregates, one file each; aggregate.cc picks by name.
+#pragma once
+
+#include <memory>
+
+#include "query/groups/aggregates/aggregate.h"
+
+namespace lynxdb::query {
+
+using StatesPtr = std::unique_ptr<AggregateStates>;
+
+enum class CountWhat { kRows, kValues, kTrue };
+enum class Variance { kStdev, kStdevPopulation, kVariance, kVariancePopulation };
+
+StatesPtr make_count_states(CountWhat what);
+StatesPtr make_sum_states();
+StatesPtr make_avg_states();
+StatesPtr make_sumsq_states();
+// `wide`: squares beyond the range of a float count, too; states are encoded in another way.
+StatesPtr make_variance_states(Variance variance, bool wide);
+// `of_levels`: see spl2::Aggregate.
+StatesPtr make_min_states(bool of_levels);
+// `text_counts`: text that is no number is larger than everything else. Otherwise it counts only
+// where there is nothing else.
+StatesPtr make_max_states(bool text_counts, bool of_levels);
+StatesPtr make_range_states();
+// Exact up to `exact_max` values of a group. With `hints` the user is told of estimates.
+StatesPtr make_dc_states(std::size_t exact_max, bool hints);
+StatesPtr make_values_states();
+StatesPtr make_mode_states();
+StatesPtr make_list_states();
+StatesPtr make_percentile_states(double percentile);
+// `owner`: of make_percentile_states().
+StatesPtr make_other_percentile_states(double percentile, const AggregateStates& owner);
+StatesPtr make_first_states();
+StatesPtr make_last_states();
+StatesPtr make_earliest_states();
+StatesPtr make_latest_states();
+// The sample of `patterns`: as latest, but of one time the greatest text, so that the order of rows
+// does not matter.
+StatesPtr make_newest_states();
+
+}  // namespace lynxdb::query

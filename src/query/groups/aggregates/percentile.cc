@@ -1,0 +1,235 @@
+// perc: linear interpolation between ranks (n-1)*N/100; exact up to 10,000 values per group, then a
+// sketch (quantile_sketch.h).
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+
+#include "query/execution/interrupted.h"
+#include "query/groups/aggregates/makers.h"
+#include "query/groups/aggregates/quantile_sketch.h"
+#include "query/groups/aggregates/states_base.h"
+#include "query/groups/aggregates/visit.h"
+#include "query/groups/keys/byte_codec.h"
+
+namespace lynxdb::query {
+namespace {
+
+using event::Value;
+
+// The values of one group; those that came since the last look at the sketch wait in a buffer, so
+// that the cells of one group are visited many at a time while they are in the cache.
+class Distribution {
+ public:
+  // False, with nothing done, where memory may grow.
+  bool add_in_place(double v) {
+    if (values_.size() == values_.capacity()) return false;
+    values_.push_back(v);
+    return true;
+  }
+
+  void add(double v) {
+    if (!is_exact()) flush();
+    values_.push_back(v);
+  }
+
+  void merge(const Distribution& other) {
+    const bool exact =
+        !sketch_ && !other.sketch_ && values_.size() + other.values_.size() <= kGroupValuesMax;
+    values_.insert(values_.end(), other.values_.begin(), other.values_.end());
+    if (exact) return;
+    flush();
+    if (other.sketch_) sketch_->merge(*other.sketch_);
+  }
+
+  Value percentile(double p) const {
+    if (!is_exact()) flush();
+    const std::uint64_t count = sketch_ ? sketch_->count() : values_.size();
+    if (count == 0) return {};
+    const double rank = static_cast<double>(count - 1) * p / 100;
+    return Value::floating(sketch_ ? sketch_->at_rank(rank) : exact_at(rank));
+  }
+
+  double relative_error() const {
+    if (!is_exact()) flush();
+    return sketch_ ? sketch_->relative_error() : 0;
+  }
+
+  void encode(std::string& out) const {
+    if (!is_exact()) flush();
+    put_varint(sketch_ ? 0 : values_.size() + 1, out);
+    if (sketch_) return sketch_->encode(out);
+    for (const double v : values_) put_float(v, out);
+  }
+
+  Result<> decode(std::string_view& bytes) {
+    const std::uint64_t size = TRY(get_varint(bytes));
+    if (size == 0) {
+      sketch_ = std::make_unique<QuantileSketch>();
+      return sketch_->decode(bytes);
+    }
+    if (size - 1 > kGroupValuesMax) return corrupt_state();
+    for (std::uint64_t i = 1; i < size; ++i) values_.push_back(TRY(get_float(bytes)));
+    return {};
+  }
+
+  std::size_t heap_bytes() const {
+    return values_.capacity() * sizeof(double) + (sketch_ ? sketch_->memory_bytes() : 0);
+  }
+
+ private:
+  static constexpr std::size_t kBufferedMax = 4096;
+
+  bool is_exact() const { return !sketch_ && values_.size() <= kGroupValuesMax; }
+
+  double exact_at(double rank) const {
+    if (values_.size() == 1) return values_[0];
+    std::vector<double>& values = values_;
+    const auto below = static_cast<std::ptrdiff_t>(rank);
+    std::nth_element(values.begin(), values.begin() + below, values.end());
+    const double low = values[static_cast<std::size_t>(below)];
+    const double fraction = rank - static_cast<double>(below);
+    if (fraction == 0) return low;
+    const double high = *std::min_element(values.begin() + below + 1, values.end());
+    return low + (high - low) * fraction;
+  }
+
+  // Brings all values into the sketch, which exists afterwards.
+  void flush() const {
+    const bool first = !sketch_;
+    if (first) sketch_ = std::make_unique<QuantileSketch>();
+    sketch_->add(values_);
+    values_.clear();
+    if (!first) return;
+    values_.shrink_to_fit();
+    values_.reserve(kBufferedMax);
+  }
+
+  // Where values are kept is no part of the state: looking at it may move them.
+  mutable std::vector<double> values_;
+  mutable std::unique_ptr<QuantileSketch> sketch_;
+};
+
+void hint_at_percentile_error(double relative_error, Hints& hints) {
+  if (relative_error == 0) return;
+  hints.add(fmt::format(
+      "percentiles of more than {} values are estimates, within {} % of the exact value",
+      kGroupValuesMax, std::ceil(relative_error * 1000) / 10));
+}
+
+class PercentileStates final : public ScalarStates {
+ public:
+  explicit PercentileStates(double percentile) : percentile_(percentile) {}
+
+  void resize(std::size_t groups) override { states_.resize(groups); }
+
+  void update(std::span<const std::uint32_t> groups, const event::Column* argument,
+              const RowOrigin& origin) override {
+    const StatesAhead ahead(states_, groups);
+    const auto add = [&, states = states_.data(), groups](std::size_t i, auto v)
+                         __attribute__((always_inline)) {
+                           ahead.at(i);
+                           Distribution& state = states[groups[i]];
+                           const double value = static_cast<double>(v) + 0.0;
+                           if (!state.add_in_place(value)) [[unlikely]]
+                             add_and_account(state, value);
+                         };
+    visit_numbers(*argument, origin.first, groups.size(), skips_names(), add, add);
+  }
+
+  void merge(const AggregateStates& other, std::span<const std::uint32_t> mapping) override {
+    const auto& from = static_cast<const PercentileStates&>(other);
+    for (std::size_t g = 0; g < from.states_.size() && !interrupted(); ++g) {
+      Distribution& state = states_[mapping[g]];
+      const std::size_t before = state.heap_bytes();
+      state.merge(from.states_[g]);
+      heap_bytes_ += state.heap_bytes() - before;
+    }
+  }
+
+  Value at(std::size_t group, double p) const { return states_[group].percentile(p); }
+  Value current(std::size_t group) const override { return at(group, percentile_); }
+  void hint_at_estimate(std::size_t group, Hints& hints) const override {
+    hint_at_percentile_error(states_[group].relative_error(), hints);
+  }
+
+  using AggregateStates::finish;
+  event::ColumnPtr finish(std::span<const std::uint32_t> groups, Hints& hints) const override {
+    hint_at_estimates(groups, hints);
+    return ScalarStates::finish(groups, hints);
+  }
+  void hint_at_estimates(std::span<const std::uint32_t> groups, Hints& hints) const {
+    double error = 0;
+    for (const std::uint32_t group : groups)
+      error = std::max(error, states_[group].relative_error());
+    hint_at_percentile_error(error, hints);
+  }
+
+  void encode(std::size_t group, std::string& out) const override { states_[group].encode(out); }
+  Result<> decode_append(std::string_view& bytes) override {
+    Distribution state;
+    TRY(state.decode(bytes));
+    heap_bytes_ += state.heap_bytes();
+    states_.push_back(std::move(state));
+    return {};
+  }
+
+  std::size_t groups() const override { return states_.size(); }
+  std::size_t memory_bytes() const override {
+    return states_.capacity() * sizeof(Distribution) + heap_bytes_;
+  }
+
+ private:
+  __attribute__((noinline)) void add_and_account(Distribution& state, double value) {
+    const std::size_t before = state.heap_bytes();
+    state.add(value);
+    heap_bytes_ += state.heap_bytes() - before;
+  }
+
+  const double percentile_;
+  std::vector<Distribution> states_;
+  std::size_t heap_bytes_ = 0;  // Of all states; wraps harmlessly when one shrinks.
+};
+
+// Another percentile of the same values. It is encoded as if it had states of its own.
+class OtherPercentileStates final : public ScalarStates {
+ public:
+  OtherPercentileStates(double percentile, const PercentileStates& owner)
+      : percentile_(percentile), owner_(owner) {}
+
+  void resize(std::size_t) override {}
+  void update(std::span<const std::uint32_t>, const event::Column*, const RowOrigin&) override {}
+  void merge(const AggregateStates&, std::span<const std::uint32_t>) override {}
+
+  Value current(std::size_t group) const override { return owner_.at(group, percentile_); }
+  void hint_at_estimate(std::size_t group, Hints& hints) const override {
+    owner_.hint_at_estimate(group, hints);
+  }
+  using AggregateStates::finish;
+  event::ColumnPtr finish(std::span<const std::uint32_t> groups, Hints& hints) const override {
+    owner_.hint_at_estimates(groups, hints);
+    return ScalarStates::finish(groups, hints);
+  }
+
+  void encode(std::size_t group, std::string& out) const override { owner_.encode(group, out); }
+  Result<> decode_append(std::string_view& bytes) override { return Distribution().decode(bytes); }
+  std::size_t groups() const override { return owner_.groups(); }
+  std::size_t memory_bytes() const override { return 0; }
+
+ private:
+  const double percentile_;
+  const PercentileStates& owner_;
+};
+
+}  // namespace
+
+StatesPtr make_other_percentile_states(double percentile, const AggregateStates& owner) {
+  return std::make_unique<OtherPercentileStates>(percentile,
+                                                 static_cast<const PercentileStates&>(owner));
+}
+
+StatesPtr make_percentile_states(double percentile) {
+  return std::make_unique<PercentileStates>(percentile);
+}
+
+}  // namespace lynxdb::query

@@ -1,0 +1,40 @@
+// The keys and arguments of a group-by, computed for the rows of one batch.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "data/event/event_batch.h"
+#include "query/groups/aggregation.h"
+
+namespace lynxdb::query {
+
+// An event with lists in its keys has one row for each combination of their elements.
+struct GroupRows {
+  GroupRows() = default;
+  GroupRows(const AggregationSpec& spec, const event::EventBatch& batch);
+
+  // Row i of the result is row rows[i].
+  GroupRows take(std::span<const std::uint32_t> rows) const;
+  // Of the values alone. A text that several rows share counts for each.
+  std::size_t memory_bytes() const;
+
+  // For this process alone. What is decoded borrows the bytes. Error: kCorruption.
+  void encode(const AggregationSpec& spec, std::string& out) const;
+  static Result<GroupRows> decode(const AggregationSpec& spec, std::string_view bytes);
+
+  std::size_t size = 0;
+  std::vector<event::ColumnPtr> keys;       // Without lists.
+  std::vector<event::ColumnPtr> arguments;  // Of each call; null where it has none.
+  event::ColumnPtr time;                    // Null if no call needs it.
+  std::uint64_t sequence = 0;
+  std::vector<std::uint32_t> batch_rows;  // Empty: 0, 1, 2...
+};
+
+std::vector<event::ColumnPtr> key_columns(const AggregationSpec& spec,
+                                          const event::EventBatch& batch);
+
+}  // namespace lynxdb::query

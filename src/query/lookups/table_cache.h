@@ -1,0 +1,47 @@
+// Keeps what was built from stored tables, so that live tails, alert rules and dashboards do not
+// load them for every query. Keys contain a table's version, so an entry is never stale.
+#pragma once
+
+#include <cstddef>
+#include <list>
+#include <map>
+#include <memory>
+#include <string>
+
+#include "platform/base/mutex.h"
+
+namespace lynxdb::lookups {
+
+// Thread-safe. At its capacity it evicts the least recently used entry.
+class TableCache {
+ public:
+  // Shared by the node's own queries and the fragments that it runs for others.
+  static TableCache& of_process();
+
+  void set_capacity(std::size_t bytes) EXCLUDES(mutex_);
+  // Null if there is none. The key determines the type.
+  template <typename T>
+  std::shared_ptr<const T> find(const std::string& key) {
+    return std::static_pointer_cast<const T>(find_any(key));
+  }
+  void add(const std::string& key, std::shared_ptr<const void> value, std::size_t bytes)
+      EXCLUDES(mutex_);
+
+ private:
+  struct Entry {
+    std::string key;
+    std::shared_ptr<const void> value;
+    std::size_t bytes = 0;
+  };
+
+  std::shared_ptr<const void> find_any(const std::string& key) EXCLUDES(mutex_);
+  void evict() REQUIRES(mutex_);
+
+  base::Mutex mutex_;
+  std::size_t capacity_bytes_ GUARDED_BY(mutex_) = 0;
+  std::size_t used_bytes_ GUARDED_BY(mutex_) = 0;
+  std::list<Entry> entries_ GUARDED_BY(mutex_);  // The most recently used first.
+  std::map<std::string, std::list<Entry>::iterator> by_key_ GUARDED_BY(mutex_);
+};
+
+}  // namespace lynxdb::lookups

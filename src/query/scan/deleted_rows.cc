@@ -1,0 +1,155 @@
+#include "query/scan/deleted_rows.h"
+
+#include <algorithm>
+#include <atomic>
+#include <limits>
+#include <utility>
+
+#include "query/engine/plan/delete_filter.h"
+#include "query/execution/spill.h"
+#include "query/scan/unit_filter.h"
+#include "query/scan/unit_reader.h"
+#include "query/scan/unit_scan.h"
+#include "storage/store/memtable.h"
+
+namespace lynxdb::scan {
+namespace {
+
+// Then the rows' log positions need not be read.
+bool lies_within_window(const segment::Footer& footer, const query::LogWindow& window) {
+  return !footer.sources.empty() &&
+         std::ranges::all_of(footer.sources, [&](const segment::OffsetRange& source) {
+           return window.has(source.partition, source.end - 1);
+         });
+}
+
+bool lies_beyond_window(const segment::Footer& footer, const query::LogWindow& window) {
+  return !footer.sources.empty() &&
+         std::ranges::none_of(footer.sources, [&](const segment::OffsetRange& source) {
+           return window.has(source.partition, source.begin);
+         });
+}
+
+}  // namespace
+
+Result<DeleteMatcher> DeleteMatcher::compile(const metadata::DeleteFilter& filter) {
+  DeleteMatcher matcher;
+  matcher.index_ = filter.index;
+  matcher.request_ = TRY(query::plan_delete_filter(filter.text, filter.level, filter.now_ns));
+  const std::int64_t to_ns = std::min(filter.to_ns, matcher.request_.to_ns);
+  if (to_ns == std::numeric_limits<std::int64_t>::min())
+    matcher.time_ = {0, -1};
+  else
+    matcher.time_ = {std::max(filter.from_ns, matcher.request_.from_ns),
+                     to_ns == std::numeric_limits<std::int64_t>::max() ? to_ns : to_ns - 1};
+  matcher.below_ends_ = matcher.request_;
+  matcher.below_ends_.window = {query::LogPosition(filter.ends.size()), filter.ends};
+  return matcher;
+}
+
+Result<> DeleteMatcher::keep_matches(const Unit& unit, query::Execution& execution,
+                                     query::RowMask& mask) const {
+  const segment::Footer& footer = unit.reader->footer();
+  const segment::RowGroup& group = footer.row_groups[unit.row_group];
+  if (footer.index != index_ || overlap(time_, {group.time_min_ns, group.time_max_ns}).is_empty() ||
+      lies_beyond_window(footer, *below_ends_.window) || skip_row_group(footer, group, request_)) {
+    mask.keep_stretch(0, 0);
+    return {};
+  }
+  // A reader of its own, because the query's may hold only parts of texts.
+  static const storage::ReadView no_view(nullptr, {}, {}, {0, {}}, nullptr);
+  event::ScanCounters uncounted;
+  FindingsRoom room;
+  UnitFindings findings;
+  const std::atomic<bool> stopped{false};
+  const UnitScan scan{
+      .request = lies_within_window(footer, *below_ends_.window) ? request_ : below_ends_,
+      .indexes = {},
+      .view = no_view,
+      .execution = execution,
+      .counters = uncounted,
+      .findings_room = room,
+      .stopped = stopped};
+  const std::unique_ptr<UnitReader> reader = open_row_group_reader(unit, scan, findings);
+  TRY(rule_out_rows(*reader, scan, mask));
+  if (mask.any()) TRY(reader->keep_within(time_, mask));
+  return filter_rows(*reader, scan, mask);
+}
+
+Result<segment::RowIds> DeleteMatcher::matches(
+    const std::shared_ptr<const segment::SegmentReader>& reader, std::size_t row_group,
+    query::Execution& execution) const {
+  const segment::RowGroup& group = reader->footer().row_groups[row_group];
+  const Unit unit{.time = {group.time_min_ns, group.time_max_ns},
+                  .rows = group.rows,
+                  .reader = reader,
+                  .row_group = row_group};
+  query::RowMask mask(group.rows, true);
+  TRY(keep_matches(unit, execution, mask));
+  return mask.selected();
+}
+
+Result<event::EventBatch> DeleteMatcher::without_matches(event::EventBatch events) const {
+  constexpr std::size_t kMemoryBytes = std::size_t{1} << 30U;
+  const event::ColumnPtr* indexes = events.find(event::kIndex);
+  if (events.rows() == 0 || indexes == nullptr) return events;
+  const auto times = (*events.find(event::kTime))->int_values();
+  query::RowMask matched(events.rows(), true);
+  matched.filter([&](std::size_t row) {
+    return (*indexes)->view(row).as_string() == index_ && time_.covers({times[row], times[row]});
+  });
+  const Unit unit{
+      .rows = events.rows(),
+      .tail = storage::make_tail_batch({}, 0, std::make_shared<event::EventBatch>(events))};
+  static const storage::ReadView no_view(nullptr, {}, {}, {0, {}}, nullptr);
+  query::SpillSpace no_spill("", 0);
+  query::Execution execution(kMemoryBytes, no_spill);
+  event::ScanCounters uncounted;
+  FindingsRoom room;
+  UnitFindings findings;
+  const std::atomic<bool> stopped{false};
+  const UnitScan scan{.request = request_,
+                      .indexes = {},
+                      .view = no_view,
+                      .execution = execution,
+                      .counters = uncounted,
+                      .findings_room = room,
+                      .stopped = stopped};
+  const std::unique_ptr<UnitReader> reader = TRY(open_tail_reader(unit, scan, findings));
+  TRY(filter_rows(*reader, scan, matched));
+  query::RowMask kept(events.rows(), true);
+  kept.subtract(matched);
+  // Compacted, or the text of the matches would be encoded with the others.
+  return matched.any() ? event::compact(events.take(kept.selected())) : events;
+}
+
+Result<bool> PendingDeletes::prepare(const metadata::SegmentEntry& segment) {
+  bool is_covered = false;
+  for (std::size_t i = 0; i < filters_.size(); ++i) {
+    if (!filters_[i].may_cover(segment)) continue;
+    is_covered = true;
+    if (std::ranges::count(compiled_, i) > 0) continue;
+    Result<DeleteMatcher> matcher = DeleteMatcher::compile(filters_[i]);
+    // The reason could quote the filter, which only administrators may see.
+    if (!matcher)
+      return Error{ErrorCode::kUnavailable,
+                   "a pending delete in the index '" + segment.index + "' cannot be applied",
+                   "see `lynxdb deletes`"};
+    compiled_.push_back(i);
+    matchers_.push_back(*std::move(matcher));
+  }
+  return is_covered;
+}
+
+Result<> PendingDeletes::hide(const Unit& unit, query::Execution& execution,
+                              query::RowMask& mask) const {
+  for (const DeleteMatcher& matcher : matchers_) {
+    if (!mask.any()) break;
+    query::RowMask deleted = mask;
+    TRY(matcher.keep_matches(unit, execution, deleted));
+    mask.subtract(deleted);
+  }
+  return {};
+}
+
+}  // namespace lynxdb::scan

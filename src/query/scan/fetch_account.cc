@@ -1,0 +1,60 @@
+#include "query/scan/fetch_account.h"
+
+#include <utility>
+
+#include "query/execution/cpu_turns.h"
+
+namespace lynxdb::scan {
+namespace {
+
+thread_local FetchScope* current_fetch_scope = nullptr;
+
+}  // namespace
+
+bool FetchAccount::is_new(std::string_view key, std::uint64_t offset) {
+  const auto block = static_cast<std::size_t>(offset / io::RangeCache::kBlockBytes);
+  const base::MutexLock lock(mutex_);
+  auto known = met_.find(key);
+  if (known == met_.end()) known = met_.try_emplace(std::string(key)).first;
+  std::vector<bool>& blocks = known->second;
+  if (block >= blocks.size()) blocks.resize(block + 1);
+  if (blocks[block]) return false;
+  blocks[block] = true;
+  return true;
+}
+
+void FetchAccount::set_waiting(bool is_waiting) {
+  const base::MutexLock lock(mutex_);
+  const auto now = std::chrono::steady_clock::now();
+  const auto waited = std::chrono::duration_cast<std::chrono::microseconds>(
+      now - std::exchange(waiting_since_, now));
+  if (waiting_ > 0) counters_.fetch_wait_us += static_cast<std::uint64_t>(waited.count());
+  waiting_ = is_waiting ? waiting_ + 1 : waiting_ - 1;
+}
+
+FetchScope::FetchScope(FetchAccount& account, Reader reader)
+    : account_(account), reader_(reader), outer_(std::exchange(current_fetch_scope, this)) {}
+
+FetchScope::~FetchScope() { current_fetch_scope = outer_; }
+
+FetchScope* FetchScope::current() { return current_fetch_scope; }
+
+void FetchScope::found(std::string_view key, std::uint64_t offset) {
+  if (account_.is_new(key, offset)) ++account_.counters_.fetch_cache_hits;
+}
+
+void FetchScope::requested(std::string_view key, io::ByteRange range) {
+  ++account_.counters_.fetch_requests;
+  for (std::uint64_t at = 0; at < range.size; at += io::RangeCache::kBlockBytes)
+    account_.is_new(key, range.offset + at);
+}
+
+void FetchScope::received(std::uint64_t bytes) { account_.counters_.fetch_bytes += bytes; }
+
+void FetchScope::set_waiting(bool is_waiting) {
+  if (reader_ != Reader::kWorker) return;
+  query::TurnScope::leave();
+  account_.set_waiting(is_waiting);
+}
+
+}  // namespace lynxdb::scan

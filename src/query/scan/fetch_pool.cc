@@ -1,0 +1,75 @@
+#include "query/scan/fetch_pool.h"
+
+#include <utility>
+
+#include "platform/base/stop_scope.h"
+
+namespace lynxdb::scan {
+
+FetchPool::~FetchPool() {
+  std::vector<std::thread> threads;
+  {
+    const base::MutexLock lock(mutex_);
+    stopping_ = true;
+    threads.swap(threads_);
+    ready_.notify_all();
+  }
+  for (std::thread& thread : threads) thread.join();
+}
+
+// One is enough: who takes a job calls the next.
+void FetchPool::call_worker() {
+  if (idle_ == 0 && threads_.size() < threads_max_) {
+    ++idle_;
+    threads_.emplace_back([this] { work(); });
+  }
+  ready_.notify_one();
+}
+
+void FetchPool::work() {
+  Fetches* fetches = nullptr;
+  while (true) {
+    Fetches::Job job;
+    {
+      const base::MutexLock lock(mutex_);
+      if (fetches != nullptr) {
+        ++idle_;
+        if (--fetches->running_ == 0) fetches->done_.notify_all();
+      }
+      while (turns_.empty() && !stopping_) ready_.wait(mutex_);
+      if (stopping_) return;
+      --idle_;
+      fetches = turns_.front();
+      turns_.pop_front();
+      job = std::move(fetches->jobs_.front());
+      fetches->jobs_.pop_front();
+      ++fetches->running_;
+      if (!fetches->jobs_.empty()) turns_.push_back(fetches);
+      if (!turns_.empty()) call_worker();
+    }
+    fetches->run(job);
+  }
+}
+
+Fetches::~Fetches() {
+  has_ended_ = true;
+  const base::MutexLock lock(pool_.mutex_);
+  std::erase(pool_.turns_, this);
+  jobs_.clear();
+  while (running_ > 0) done_.wait(pool_.mutex_);
+}
+
+void Fetches::add(Job job) {
+  const base::MutexLock lock(pool_.mutex_);
+  if (jobs_.empty()) pool_.turns_.push_back(this);
+  jobs_.push_back(std::move(job));
+  pool_.call_worker();
+}
+
+void Fetches::run(const Job& job) {
+  const auto asks = [this] { return has_ended_ || must_stop_(); };
+  const base::StopScope scope(asks);
+  if (!has_failed_ && !asks() && !job()) has_failed_ = true;
+}
+
+}  // namespace lynxdb::scan

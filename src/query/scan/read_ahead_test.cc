@@ -1,0 +1,263 @@
+// Queries over segments in an object store give what they give over local ones, with many requests
+// at a time but few for each segment, fetch little that they do not need, and count what they did.
+#include "query/scan/read_ahead.h"
+
+#include <fmt/format.h>
+#include <gtest/gtest.h>
+
+#include <random>
+
+#include "data/event/parse/event_parser.h"
+#include "platform/base/stop_scope.h"
+#include "platform/io/local_object_store.h"
+#include "platform/io/memory_file.h"
+#include "platform/io/testing.h"
+#include "query/engine/engine.h"
+#include "query/scan/store_source.h"
+#include "query/spl2/parser.h"
+#include "storage/segment/segment_writer.h"
+
+namespace lynxdb::scan {
+namespace {
+
+constexpr std::size_t kThreadsAhead = 6;
+
+// Can hold requests until so many are under way, or nobody waits for them.
+class HoldingStore final : public io::testing::ForwardingObjectStore {
+ public:
+  using ForwardingObjectStore::ForwardingObjectStore;
+
+  void hold_until(std::size_t at_once, std::function<void()> then = nullptr) {
+    const base::MutexLock lock(mutex_);
+    wanted_ = at_once;
+    then_ = std::move(then);
+    most_ = 0;
+  }
+  std::size_t most_at_once() {
+    const base::MutexLock lock(mutex_);
+    return most_;
+  }
+
+ private:
+  Result<> reading() override {
+    const auto deadline = std::chrono::steady_clock::now() + std::chrono::minutes(1);
+    const base::MutexLock lock(mutex_);
+    most_ = std::max(most_, ++held_);
+    if (most_ >= wanted_ && then_) then_();
+    changed_.notify_all();
+    while ((most_ < wanted_ || then_) && !base::must_stop() &&
+           changed_.wait_until(mutex_, deadline)) {
+    }
+    if (std::chrono::steady_clock::now() >= deadline) wanted_ = 0;
+    --held_;
+    if (base::must_stop()) return Error{ErrorCode::kTimeout, "no answer in time"};
+    return {};
+  }
+
+  base::Mutex mutex_;
+  base::CondVar changed_;
+  std::function<void()> then_ GUARDED_BY(mutex_);
+  std::size_t wanted_ GUARDED_BY(mutex_) = 0;
+  std::size_t held_ GUARDED_BY(mutex_) = 0;
+  std::size_t most_ GUARDED_BY(mutex_) = 0;
+};
+
+class Remote : public ::testing::Test {
+ protected:
+  Remote() { restart(); }
+
+  // With an empty cache.
+  void restart(std::uint64_t cache_bytes = 1U << 30U) {
+    opener_.reset();
+    remote_.reset();
+    cache_ = *io::RangeCache::open(files_, "/cache", store_, {cache_bytes, 0});
+    remote_.emplace(*cache_, kThreadsAhead);
+    opener_.emplace([this](const auto& entry) { return remote_->bytes_of(entry); }, ForgetBytes(),
+                    base::real_clock(), &*remote_);
+  }
+
+  // Newest first, `step` seconds apart; `noise` letters make the rows large.
+  event::EventBatch events(int newest, int step, int rows, std::size_t noise = 0) {
+    auto text = std::make_shared<std::string>();
+    for (int row = 0; row < rows; ++row, ++number_) {
+      *text += fmt::format(R"({{"_time":{},"n":{},"k":"k{}","noise":")",
+                           1'768'000'000 + newest - row * step, number_, number_ % 7);
+      for (std::size_t i = 0; i < noise; ++i) *text += static_cast<char>('a' + random_() % 16);
+      *text += "\"}\n";
+    }
+    const std::size_t size = text->size();
+    text->append(event::EventParser::kPaddingBytes, '\n');
+    event::EventParser parser({});
+    return parser.parse(std::string_view(*text).substr(0, size), text).batch;
+  }
+
+  void flushed(const event::EventBatch& batch, std::size_t row_group_rows, int copies = 1) {
+    segment::StringSink sink;
+    segment::SegmentWriter writer(
+        sink, {.segment_id = "s", .index = "main", .row_group_rows = row_group_rows});
+    ASSERT_TRUE(writer.add(batch));
+    const auto info = *writer.finish({{0, end_, end_ + batch.rows(), batch.rows()}});
+    end_ += batch.rows();
+    const std::string bytes = sink.take();
+    for (int copy = 0; copy < copies; ++copy) {
+      auto entry = std::make_shared<metadata::SegmentEntry>();
+      entry->id = metadata::SegmentId(state_.segments.size() + 1);
+      entry->object_key = fmt::format("segment{}", entry->id.value());
+      entry->size_bytes = info.size_bytes;
+      entry->rows = info.rows;
+      entry->index = "main";
+      entry->time_min_ns = info.time_min_ns;
+      entry->time_max_ns = info.time_max_ns;
+      ASSERT_TRUE(objects_->put(entry->object_key, bytes));
+      state_.segments.put(entry);
+    }
+  }
+
+  void unflushed(const event::EventBatch& batch) {
+    const event::ColumnPtr times = *batch.find(event::kTime);
+    tail_.push_back(std::make_shared<storage::TailBatch>(
+        storage::TailBatch{.partition = {},
+                           .base_offset = std::exchange(end_, end_ + batch.rows()),
+                           .rows = batch.rows(),
+                           .time_min_ns = times->view(batch.rows() - 1).as_int(),
+                           .time_max_ns = times->view(0).as_int(),
+                           .events = std::make_shared<event::EventBatch>(batch)}));
+  }
+
+  // The values of all rows as text.
+  Result<std::string> ask(const std::string& text, SegmentOpener& opener, std::size_t threads = 1) {
+    counters_.emplace();
+    const io::ObjectStoreStats before = store_.stats();
+    query::QueryOptions options;
+    options.threads = threads;
+    options.newest_first = true;
+    options.cancellation = &cancellation_;
+    const storage::ReadView view(std::make_shared<metadata::State>(state_), {}, tail_,
+                                 {INT64_MIN, {}}, nullptr);
+    auto running = TRY(query::start(
+        std::make_shared<spl2::Query>(std::get<spl2::Query>(spl2::parse(text))), options,
+        [&](const auto& names, const auto& request, query::Execution& execution) {
+          return open_store_source(view, opener, names, request, execution, *counters_);
+        }));
+    std::string rows;
+    while (const auto batch = TRY(running->next()))
+      for (std::size_t row = 0; row < batch->rows(); ++row)
+        for (const std::size_t field : event::print_order(*batch))
+          rows += event::text(batch->fields()[field].column->view(row)) + " ";
+    running.reset();
+    requests_ = store_.stats().requests - before.requests;
+    bytes_ = store_.stats().bytes_received - before.bytes_received;
+    return rows;
+  }
+  std::string ask(const std::string& text, std::size_t threads = 1) {
+    const auto rows = ask(text, *opener_, threads);
+    EXPECT_TRUE(rows) << rows.error().message;
+    return rows ? *rows : "";
+  }
+
+  io::MemoryFileSystem files_{base::real_clock()};
+  std::unique_ptr<io::ObjectStore> objects_ =
+      *io::LocalObjectStore::open(files_, "/objects", base::real_clock());
+  HoldingStore store_{*objects_};
+  std::unique_ptr<io::RangeCache> cache_;
+  std::optional<RemoteSegments> remote_;
+  std::optional<SegmentOpener> opener_;
+  SegmentOpener local_{[this](const auto& entry) -> Result<std::shared_ptr<segment::ByteSource>> {
+    return std::shared_ptr<segment::ByteSource>(std::make_shared<segment::MemoryByteSource>(
+        TRY(objects_->get(entry.object_key, {0, entry.size_bytes}))));
+  }};
+  metadata::State state_;
+  std::vector<storage::TailBatchPtr> tail_;
+  metadata::Offset end_ = 0;
+  int number_ = 0;
+  std::mt19937 random_{1};
+  query::Cancellation cancellation_;
+  // Of the last query.
+  std::optional<event::ScanCounters> counters_;
+  std::uint64_t requests_ = 0;
+  std::uint64_t bytes_ = 0;
+};
+
+TEST_F(Remote, GivesWhatLocalSegmentsGive) {
+  // They overlap, and many events have the same time, also at the borders of waves.
+  for (int i = 0; i < 66; ++i) flushed(events(i / 2 * 10, i % 5 * 5, 12), 5);
+  unflushed(events(400, 10, 50));
+  for (const char* query :
+       {"| table n", "| head 30 | table n", "k=k3 | head 40", "k3 | table n", "n=5 | head 1",
+        "| stats count, sum(n) by k | sort k", "| dedup k | table n", "absent | head 1",
+        "| where _time > 1768000100 | tail 9 | table n", "| stats first(n), last(n), count",
+        "| sort -k, n | head 50", "k!=k1 | sort k | head 20 | table n"}) {
+    SCOPED_TRACE(query);
+    const std::string expected = *ask(query, local_);
+    const std::uint64_t segments = counters_->segments_scanned();
+    for (const std::size_t threads : {1, 4}) {
+      restart(threads == 1 ? 1U << 30U : 20'000);
+      EXPECT_EQ(ask(query, threads), expected);
+      EXPECT_EQ(counters_->segments_scanned(), segments);
+      EXPECT_EQ(ask(query, threads), expected);
+    }
+  }
+}
+
+TEST_F(Remote, OpensFewSegmentsForTheNewestRows) {
+  for (int i = 0; i < 20; ++i) flushed(events(i * 100, 1, 20), 100);
+  ask("| head 10");
+  EXPECT_EQ(requests_, 4U);
+  ask("| head 10");
+  EXPECT_EQ(requests_, 0U);
+  unflushed(events(5'000, 1, 2'000));
+  EXPECT_EQ(ask("n=0 | head 1 | table n"), "0 ");
+  EXPECT_EQ(requests_, 16U);
+}
+
+TEST_F(Remote, HasManyRequestsUnderWayForOneWorkerAndCountsThem) {
+  constexpr int kSegments = 12;
+  flushed(events(1'000, 1, 450, 2'500), 1'000, kSegments);
+  ASSERT_GT(state_.segments.begin()->second->size_bytes, 2 * io::RangeCache::kBlockBytes);
+  // First footers, then columns: one request for each segment.
+  for (const char* query : {"| stats count", "| stats max(noise), sum(n) by k"}) {
+    SCOPED_TRACE(query);
+    store_.hold_until(kThreadsAhead);
+    ask(query);
+    EXPECT_GE(store_.most_at_once(), kThreadsAhead);
+    EXPECT_LE(store_.most_at_once(), kThreadsAhead + 1);
+    EXPECT_GE(requests_, kSegments);
+    EXPECT_LE(requests_, 2 * kSegments);
+    EXPECT_EQ(counters_->fetch_requests, requests_);
+    EXPECT_EQ(counters_->fetch_bytes, bytes_);
+    EXPECT_LE(counters_->fetch_cache_hits, 2 * kSegments);
+  }
+  ask("| stats max(noise), sum(n) by k");
+  EXPECT_EQ(requests_, 0U);
+  EXPECT_EQ(counters_->fetch_wait_us, 0U);
+  EXPECT_GE(counters_->fetch_cache_hits, kSegments);
+
+  restart();
+  const std::uint64_t stored_bytes = kSegments * state_.segments.begin()->second->size_bytes;
+  EXPECT_EQ(ask("\"zyx wvu tsr\" | stats count"), "0 ");
+  EXPECT_LE(bytes_, stored_bytes - kSegments * io::RangeCache::kBlockBytes);
+  EXPECT_EQ(counters_->fetch_cache_hits, 0U);
+}
+
+TEST_F(Remote, EndsItsRequestsWithTheQuery) {
+  flushed(events(1'000, 1, 10), 100, 30);
+  store_.hold_until(kThreadsAhead, [this] { cancellation_.cancel(); });
+  EXPECT_FALSE(ask("| stats sum(n)", *opener_));
+  EXPECT_LE(counters_->fetch_requests, kThreadsAhead + 1);
+}
+
+TEST_F(Remote, FailsOnlyWhereAMissingSegmentIsNeeded) {
+  for (int i = 0; i < 10; ++i) flushed(events(i * 100, 1, 20), 100);
+  const std::string oldest = "segment1";
+  ASSERT_TRUE(objects_->remove({&oldest, 1}));
+  EXPECT_EQ(ask("| head 1 | table n"), "180 ");
+  for (const char* query : {"| table n", "| stats sum(n)"}) {
+    restart();
+    const auto rows = ask(query, *opener_, 4);
+    ASSERT_FALSE(rows);
+    EXPECT_EQ(rows.error().code, ErrorCode::kCorruption);
+  }
+}
+
+}  // namespace
+}  // namespace lynxdb::scan

@@ -1,0 +1,47 @@
+#include "query/scan/remote_segments.h"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include "query/scan/fetch_account.h"
+#include "storage/store/object_source.h"
+
+namespace lynxdb::scan {
+namespace {
+
+class CachedBytes final : public segment::ByteSource {
+ public:
+  CachedBytes(io::RangeCache& cache, std::string key, std::uint64_t size_bytes)
+      : cache_(cache), key_(std::move(key)), size_bytes_(size_bytes) {}
+
+  std::uint64_t size() const override { return size_bytes_; }
+  Result<segment::SharedBytes> read(std::uint64_t offset, std::uint64_t size) override {
+    auto bytes =
+        cache_.read(key_, size_bytes_, {.offset = offset, .size = size}, FetchScope::current());
+    if (!bytes) return storage::object_read_error(std::move(bytes).error(), key_);
+    return segment::SharedBytes::of(*std::move(bytes));
+  }
+  // Whole blocks are fetched anyway.
+  std::uint64_t gap_bytes() const override { return io::RangeCache::kBlockBytes; }
+
+ private:
+  io::RangeCache& cache_;
+  const std::string key_;
+  const std::uint64_t size_bytes_;
+};
+
+}  // namespace
+
+std::shared_ptr<segment::ByteSource> RemoteSegments::bytes_of(const metadata::SegmentEntry& entry) {
+  return std::make_shared<CachedBytes>(cache_, entry.object_key, entry.size_bytes);
+}
+
+std::uint64_t RemoteSegments::ahead_bytes_max() const {
+  constexpr std::uint64_t kScans = 16;
+  constexpr std::uint64_t kEnoughBytes = std::uint64_t{256} << 20U;
+  const io::RangeCache::Limits& limits = cache_.limits();
+  return std::min(kEnoughBytes, std::max(limits.memory_bytes, limits.disk_bytes) / kScans);
+}
+
+}  // namespace lynxdb::scan

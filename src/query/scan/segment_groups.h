@@ -1,0 +1,65 @@
+// The groups of segments for one scan: read from the result cache, or computed and stored.
+#pragma once
+
+#include <atomic>
+#include <chrono>
+#include <set>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "data/event/read_stats.h"
+#include "platform/base/mutex.h"
+#include "query/engine/cache/result_cache.h"
+#include "query/execution/cache_use.h"
+#include "query/groups/remote_groups.h"
+#include "query/scan/segment_opener.h"
+#include "query/scan/segment_piece.h"
+
+namespace lynxdb::scan {
+
+// Belongs to the thread that pulls the query.
+class SegmentGroups final : public query::RemoteGroups {
+ public:
+  struct Parts {
+    SegmentOpener& opener;
+    query::Execution& execution;
+    event::ScanCounters& counters;
+    std::string shard_text;  // Of query::cacheable_shard().
+    base::FeatureLevel level;
+  };
+
+  explicit SegmentGroups(Parts parts);
+
+  // Takes on the segments that are cached or worth caching, and returns the others.
+  std::vector<metadata::SegmentPtr> take(const std::vector<SegmentCut>& cuts, query::CacheUse use);
+
+  Result<query::AggregationParts> collect(std::shared_ptr<const query::AggregationSpec> spec,
+                                          const Aggregate& aggregate) override;
+  bool is_on_this_node() const override { return true; }
+
+  // After collect(): see Source::known_fields().
+  std::vector<std::string> known_fields() const;
+
+ private:
+  using Pieces = std::span<const SegmentPiece>;
+  struct Filling;
+
+  Result<> fill(query::PartialAggregation& merged);
+  Result<> fill_next(Filling& filling, std::size_t threads);
+  Result<> scan_unfilled(Filling& filling);
+  // Computes the groups of one piece, or of several whole segments together, and merges them.
+  Result<query::SegmentResult> compute(Pieces pieces, std::size_t threads, Filling& filling);
+  void note(const query::SegmentResult& result) EXCLUDES(mutex_);
+
+  const Parts parts_;
+  const std::string query_key_;
+  std::vector<query::SegmentResultPtr> hits_;
+  std::vector<SegmentPiece> misses_;  // Of the smallest segments first.
+  std::vector<SegmentPiece> edges_;
+  std::vector<metadata::SegmentPtr> sample_;  // For known_fields().
+  mutable base::Mutex mutex_;
+  std::set<std::string> fields_ GUARDED_BY(mutex_);
+};
+
+}  // namespace lynxdb::scan

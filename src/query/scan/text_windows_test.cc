@@ -1,0 +1,290 @@
+// Patterns have the same matches, with the same groups, in the windows of stored texts as in the
+// whole texts: random templates, random values in them, patterns of all kinds.
+#include <fmt/format.h>
+#include <gtest/gtest.h>
+
+#include <random>
+
+#include "platform/base/sanitized_testing.h"
+#include "query/expression/patterns/like_pattern.h"
+#include "query/expression/patterns/match_automata.h"
+#include "query/expression/patterns/regex.h"
+#include "storage/segment/row_group_encoder.h"
+#include "storage/segment/row_group_windows.h"
+
+namespace lynxdb::scan {
+namespace {
+
+class WindowLines {
+ public:
+  explicit WindowLines(unsigned seed) : random_(seed) {}
+
+  // A message that refers to the columns "user" and "took", with pieces of the patterns below in
+  // unlikely places; and a line that refers to all three.
+  event::EventBatch batch(std::size_t rows) {
+    const std::vector<std::string> shapes = some_shapes();
+    const std::string frame =
+        pick({R"({"u":"~u","m":"~j","n":~n})", "~i h~n app: ~M", "~M", "~M ~m"});
+    std::array<event::ColumnBuilder, 4> columns;
+    for (std::size_t i = 0; i < rows; ++i) {
+      if (!repeats_ || i % 3 == 0) {
+        user_ = word();
+        ms_ = static_cast<double>(below(90'000)) / 10;
+        message_ = text(shapes[below(shapes.size())]);
+      }
+      columns[0].append_string(user_);
+      columns[1].append_float(ms_);
+      for (const std::size_t column : {2, 3}) {
+        if (nulls_ && below(10) == 0)
+          columns[column].append_null();
+        else
+          columns[column].append_string(column == 2 ? message_ : text(frame));
+      }
+    }
+    event::EventBatch batch(rows);
+    std::size_t column = 0;
+    for (const char* name : {"user", "took", "message", "_raw"})
+      batch.set(name, columns[column++].finish());
+    return batch;
+  }
+
+  std::string regex() {
+    return pick({"shard=([0-9]+)",
+                 "shard=([0-9]*)",
+                 "id=([0-9a-f]+)",
+                 "by ([^ ]+)",
+                 "by (\\S+) in ([0-9.]+)",
+                 "in ([0-9]+)",
+                 "(?:GET|PUT) (\\S*)by",
+                 "=(\\d+)/(\\d+)",
+                 "d=(\\w+)",
+                 "at ([^,]*),",
+                 "([a-z]+)=7",
+                 " ([^=]*)",
+                 "= (\\w+)",
+                 "shard=([^x]+)x",
+                 "a([0-9]+)",
+                 "é(.+)",
+                 "(?i)REQUEST ([a-z])",
+                 "^(\\w+) ",
+                 "(\\d+)$",
+                 "(?m)^tax (.)",
+                 "\\b(ax|ard|\\d\\d)\\b",
+                 "\\Bx (\\d)",
+                 "(\\d+\\.){3}\\d",
+                 "(.)(.) bob",
+                 "^a|7$|x{2}",
+                 "\\\\\"(q)",
+                 "([0-9a-f]{4})-([0-9a-f]{4})",
+                 "(ms |é )+[a-z]",
+                 "pool.*?(\\d)/",
+                 "SKU-([A-C])",
+                 "(anna|bob)1\\d?",
+                 "m\":\"(\\w)",
+                 "(?i)k(.)",
+                 "x\\.y\\d{3}\\b"});
+  }
+
+  std::string like() {
+    return pick({"%shard=1%", "by %", "%7", "%in%ms%", "%é _nna%", "%_ _ob%", "a_", "%TAX 1_%",
+                 "%=%=%", "request%1", "%\"q%", "%__ é%"});
+  }
+
+  std::size_t below(std::size_t end) { return random_() % end; }
+
+ private:
+  std::string pick(const std::vector<std::string>& from) { return from[below(from.size())]; }
+
+  std::vector<std::string> some_shapes() {
+    nulls_ = below(2) == 0;
+    risky_ = below(3) == 0;
+    repeats_ = below(4) == 0;
+    std::vector<std::string> shapes;
+    for (std::size_t shape = 1 + below(4); shape > 0; --shape) {
+      std::string parts;
+      for (std::size_t part = 1 + below(7); part > 0; --part)
+        parts += pick({"request GET ~u", "by ~u ",      "in ~m ms ", "shard=~n ",
+                       "id=~x ",         "pool=~n/~n ", "at ~i, ",   "= ~w",
+                       "shard=",         "é ~w é",      "a~n",       " ",
+                       "shard= ",        "tax ~n",      "id=~w",     "~x=~n ",
+                       "shard~w=~n",     "~w shard=~n", "\n",        "SKU-~s ",
+                       "cart ~U ",       "id=~X ",      "SKU-~X"});
+      shapes.push_back(parts);
+    }
+    return shapes;
+  }
+
+  std::string word() {
+    if (risky_ && below(20) == 0)
+      return pick(
+          {"shard=5", "shar", "d=", "=7", "by x", "é", "\xff", "", "a=7 b", "\"q\"", "\u212a"});
+    return pick({"anna", "bob", "c/d", "x.y"}) + std::to_string(below(1000));
+  }
+
+  std::string letters(std::string_view form, std::string_view alphabet) {
+    std::string text;
+    for (const char c : form) text += c == '-' ? c : alphabet[below(alphabet.size())];
+    return text;
+  }
+
+  std::string value(char kind) {
+    constexpr std::string_view kHex = "0123456789abcdef";
+    std::string json;
+    switch (kind) {
+      case 'u':
+        return user_;
+      case 'm':
+        return event::text(event::ValueView::floating(ms_));
+      case 'M':
+        return message_;
+      case 'n':
+        return std::to_string(below(300));
+      case 'i':
+        return fmt::format("10.0.{}.7", below(256));
+      case 'w':
+        return word();
+      case 'x':
+        return letters("xxxxxxxxxxxxxxxx", kHex);
+      case 'X':
+        return letters("xxxxxxxxxxxxxxxx", "0123456789ABCDEF");
+      case 'U':
+        return letters("xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx", kHex);
+      case 's':
+        return letters("xxxxxx", "ABCDEFGHJK2345");
+      default:
+        event::append_json_string(message_, json);
+        return json.substr(1, json.size() - 2);
+    }
+  }
+
+  std::string text(const std::string& shape) {
+    std::string text;
+    for (std::size_t i = 0; i < shape.size(); ++i)
+      text += shape[i] == '~' ? value(shape[++i]) : shape.substr(i, 1);
+    return text;
+  }
+
+  std::mt19937 random_;
+  bool nulls_ = false;
+  bool risky_ = false;
+  bool repeats_ = false;
+  std::string user_;
+  double ms_ = 0;
+  std::string message_;
+};
+
+// A regular expression, and maybe a LIKE pattern beside it.
+class WindowReader {
+ public:
+  explicit WindowReader(WindowLines& lines)
+      : name_(lines.regex()), regex_(*query::Regex::compile(name_)) {
+    std::vector<query::RegexTree> trees = {query::parse_regex(name_, false).value()};
+    if (lines.below(3) == 0) {
+      const std::string pattern = lines.like();
+      name_ += " and " + pattern;
+      trees.push_back(like_.emplace(pattern, lines.below(2) == 0).tree().value());
+    }
+    automaton_ = query::match_automaton(trees);
+  }
+
+  const std::string& name() const { return name_; }
+  const base::MatchAutomaton& automaton() const { return *automaton_; }
+
+  // All matches with their groups.
+  std::string seen_in(event::ValueView value) const {
+    if (value.is_null()) return "null";
+    const std::string_view text = value.as_string();
+    std::string seen = like_ && like_->matches(text) ? "like" : "";
+    std::vector<std::string_view> groups(regex_->group_count() + 1);
+    for (std::size_t at = 0; regex_->find(text, groups, at);
+         at = query::Regex::after(text, groups[0]))
+      for (const std::string_view group : groups)
+        seen += group.data() == nullptr ? "-" : "<" + std::string(group) + ">";
+    return seen;
+  }
+
+ private:
+  std::string name_;
+  query::RegexPtr regex_;
+  std::optional<query::LikePattern> like_;
+  std::shared_ptr<const base::MatchAutomaton> automaton_;
+};
+
+struct StoredLines {
+  explicit StoredLines(const event::EventBatch& batch) {
+    const segment::FieldOptions options{.compression = segment::Compression::kLz4,
+                                        .version_max = segment::ChunkVersion::kUpperHex};
+    for (segment::EncodedField& field : segment::encode_fields(batch, options, [] {}))
+      chunks.push_back(std::move(field.chunk));
+    for (std::size_t i = 0; i < chunks.size(); ++i)
+      named.push_back({batch.fields()[i].name, chunks[i].bytes});
+  }
+
+  std::vector<segment::EncodedChunk> chunks;
+  std::vector<segment::NamedChunk> named;
+};
+
+TEST(TextWindows, HaveTheMatchesOfTheWholeTexts) {
+  constexpr unsigned kSeeds = base::testing::kIsSanitized ? 20 : 80;
+  std::size_t shorter = 0;
+  std::size_t found = 0;
+  for (unsigned seed = 0; seed < kSeeds; ++seed) {
+    WindowLines lines(seed);
+    const event::EventBatch batch = lines.batch(400);
+    const StoredLines stored(batch);
+    for (int i = 0; i < 8; ++i) {
+      const WindowReader reader(lines);
+      const std::string field = i % 2 == 0 ? "message" : "_raw";
+      SCOPED_TRACE(fmt::format("seed {}: {} in {}", seed, reader.name(), field));
+      const auto windows =
+          segment::decode_windows(stored.named, field, reader.automaton(), nullptr);
+      ASSERT_TRUE(windows) << windows.error().message;
+      for (std::size_t row = 0; *windows != nullptr && row < batch.rows(); ++row) {
+        const event::ValueView whole = (*batch.find(field))->view(row);
+        const event::ValueView window = (*windows)->view(row);
+        const std::string expected = reader.seen_in(whole);
+        ASSERT_EQ(reader.seen_in(window), expected) << event::text(whole) << "\n"
+                                                    << event::text(window);
+        if (whole.is_null()) continue;
+        found += expected.empty() ? 0 : 1;
+        shorter += window.as_string().size() < whole.as_string().size() ? 1 : 0;
+      }
+    }
+  }
+  EXPECT_GT(found, 200U * kSeeds);
+  EXPECT_GT(shorter, 800U * kSeeds);
+}
+
+TEST(TextWindows, AreFewAndShortWhereRandomIdsSurroundTheMatch) {
+  std::mt19937_64 random(1);
+  event::ColumnBuilder messages;
+  event::ColumnBuilder lines;
+  for (int i = 0; i < 2000; ++i) {
+    std::string code;
+    while (code.size() < 7) code += "ABCDEFGHJKLMNPQ2345"[random() % 19];
+    const std::string message =
+        i % 2 == 0
+            ? fmt::format("item P-{} in bay {} since {}", code, i % 10, random() % 1000)
+            : fmt::format("cart {:08x}-{:04x}-4{:03x}-a{:03x}-{:012x} is full", random() >> 32U,
+                          random() >> 48U, random() >> 52U, random() >> 52U, random() >> 16U);
+    messages.append_string(message);
+    lines.append_string(fmt::format("pid {}: {}", random() % 100'000, message));
+  }
+  event::EventBatch batch(2000);
+  batch.set("message", messages.finish());
+  batch.set("_raw", lines.finish());
+  const StoredLines stored(batch);
+  const auto automaton =
+      query::match_automaton(std::array{*query::parse_regex("bay (\\d+)", false)});
+  for (const char* field : {"message", "_raw"}) {
+    const event::ColumnPtr windows =
+        *segment::decode_windows(stored.named, field, *automaton, nullptr);
+    ASSERT_NE(windows, nullptr) << field;
+    EXPECT_EQ(windows->view(4).as_string(), "bay 4");
+    EXPECT_EQ(windows->view(5).as_string(), "");
+    EXPECT_LT(windows->dictionary()->size(), 100U);
+  }
+}
+
+}  // namespace
+}  // namespace lynxdb::scan

@@ -1,0 +1,184 @@
+#include "query/scan/unit_filter.h"
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+#include "query/execution/expression_memory.h"
+#include "query/scan/attached_scan.h"
+
+namespace lynxdb::scan {
+namespace {
+
+using Join = query::RowCondition::Join;
+
+// Where a row stands among those that a filter is asked about.
+constexpr std::string_view kPlaceColumn = "\x01place";
+// With fewer rows than one of so many in question, these are decoded alone.
+constexpr std::size_t kSparseRows = 16;
+
+class RowFilter {
+ public:
+  RowFilter(UnitReader& reader, const UnitScan& scan) : reader_(reader), scan_(scan) {}
+
+  Result<> apply(const query::ScanFilter& filter, query::RowMask& mask) {
+    query::ExpressionMemory made(scan_.execution);
+    filter_ = &filter;
+    if (filter.condition == nullptr)
+      TRY(transform(filter, mask));
+    else if (filter.condition->join == Join::kNone)
+      TRY(test(*filter.condition, mask));
+    else
+      TRY(keep(*filter.condition, mask));
+    for (const std::string& field : std::exchange(lent_, {})) reader_.drop_windows(field);
+    return made.check(filter.keep->command());
+  }
+
+ private:
+  // Nesting is bounded by the parser.
+  Result<> keep(const query::RowCondition& condition, query::RowMask& mask) {
+    if (!mask.any()) return {};
+    if (condition.join == Join::kNone) {
+      TRY(reader_.rule_out(condition, mask));
+      return test(condition, mask);
+    }
+    if (condition.join == Join::kAll) {
+      for (const query::RowCondition& part : condition.parts) TRY(keep(part, mask));
+      return {};
+    }
+    query::RowMask failing = mask;
+    for (const query::RowCondition& part : condition.parts) {
+      query::RowMask passing = failing;
+      TRY(keep(part, passing));
+      failing.subtract(passing);
+    }
+    if (condition.join == Join::kNot)
+      mask = std::move(failing);
+    else
+      mask.subtract(failing);
+    return {};
+  }
+
+  Result<> test(const query::RowCondition& condition, query::RowMask& mask) {
+    if (!condition.is_word || !reader_.has_attached()) return test_fields(condition, mask);
+    query::RowMask rest = mask;
+    TRY(test_fields(condition, mask));
+    rest.subtract(mask);
+    return rest.any() ? find_attached(condition, std::move(rest), mask) : Result<>();
+  }
+
+  // Column by column, so that a dictionary is searched once and not for each row.
+  Result<> find_attached(const query::RowCondition& word, query::RowMask rest,
+                         query::RowMask& found) {
+    if (!attached_) {
+      const std::vector<std::string> names{std::string(event::kAttachedNames)};
+      const event::EventBatch batch = TRY(reader_.read_all(names));
+      attached_.emplace(*batch.fields().front().column);
+    }
+    const event::AttachedFields& attached = *attached_;
+    rest.filter([&](std::size_t row) { return !attached.of(row).empty(); });
+    for (std::uint32_t field = 0; field < attached.names().size() && rest.any(); ++field) {
+      query::RowMask hits = rest;
+      TRY(test_fields(word_in_field(word, attached.names()[field]), hits));
+      hits.filter([&](std::size_t row) { return std::ranges::count(attached.of(row), field) > 0; });
+      found.unite(hits);
+      rest.subtract(hits);
+    }
+    return {};
+  }
+
+  // `rows`: null for all.
+  Result<event::EventBatch> read(std::span<const std::string> fields, const segment::RowIds* rows) {
+    event::EventBatch batch =
+        TRY(rows == nullptr ? reader_.read_all(fields) : reader_.read(fields, *rows));
+    if (!names_attached_values(fields) || !reader_.has_attached()) return batch;
+    // The parts of a long OR mostly ask about the same rows.
+    segment::RowIds wanted = rows == nullptr ? segment::RowIds() : *rows;
+    if (values_ == nullptr || wanted != values_rows_) {
+      TRY(add_attached_values(reader_, rows, batch));
+      values_ = *batch.find(event::kAttachedValues);
+      values_rows_ = std::move(wanted);
+    }
+    batch.set(event::kAttachedValues, values_);
+    return batch;
+  }
+
+  Result<> test_fields(const query::RowCondition& condition, query::RowMask& mask) {
+    TRY(scan_.execution.cancellation.check());
+    query::RowMask passing(mask.rows(), false);
+    TRY(reader_.settle(condition, mask, passing));
+    const std::size_t count = mask.count();
+    if (count > 0) TRY(use_windows(condition.fields, count));
+    if (count == mask.rows() ||
+        (count * kSparseRows > mask.rows() && reader_.is_cheap(condition.fields))) {
+      condition.test->filter(TRY(read(condition.fields, nullptr)), mask);
+    } else if (count > 0) {
+      const segment::RowIds rows = reader_.in_order(mask);
+      query::RowMask kept(rows.size(), true);
+      condition.test->filter(TRY(read(condition.fields, &rows)), kept);
+      mask.keep_stretch(0, 0);
+      for (const std::uint32_t place : kept.selected()) mask.set(rows[place]);
+    }
+    mask.unite(passing);
+    return {};
+  }
+
+  Result<> transform(const query::ScanFilter& filter, query::RowMask& mask) {
+    const segment::RowIds rows = reader_.in_order(mask);
+    TRY(use_windows(filter.fields, rows.size()));
+    event::EventBatch batch = TRY(read(filter.fields, &rows));
+    batch.set(kPlaceColumn, event::Column::ints({rows.begin(), rows.end()}));
+    batch = TRY(filter.keep->apply(std::move(batch)));
+    mask.keep_stretch(0, 0);
+    if (batch.rows() == 0) return {};
+    const event::ColumnPtr* places = batch.find(kPlaceColumn);
+    LYNXDB_CHECK(places != nullptr);
+    for (const std::int64_t row : (*places)->int_values()) mask.set(static_cast<std::size_t>(row));
+    return {};
+  }
+
+  // Those that will do for the whole pipeline stay; others are for this filter alone.
+  Result<> use_windows(std::span<const std::string> fields, std::size_t rows) {
+    const auto& of_pipeline = scan_.request.matched;
+    for (const std::string& field : fields) {
+      const auto lasting = std::ranges::find(of_pipeline, field, &query::MatchedField::field);
+      const auto own = std::ranges::find(filter_->matched, field, &query::MatchedField::field);
+      if (lasting != of_pipeline.end())
+        TRY(reader_.use_windows(*lasting, rows));
+      else if (own != filter_->matched.end() && TRY(reader_.use_windows(*own, rows)))
+        lent_.push_back(field);
+    }
+    return {};
+  }
+
+  UnitReader& reader_;
+  const UnitScan& scan_;
+  const query::ScanFilter* filter_ = nullptr;  // That is being applied.
+  std::vector<std::string> lent_;              // Fields that are windows for it.
+  std::optional<event::AttachedFields> attached_;
+  event::ColumnPtr values_;  // The attached values built last, and their rows (none: all).
+  segment::RowIds values_rows_;
+};
+
+}  // namespace
+
+Result<> rule_out_rows(UnitReader& reader, const UnitScan& scan, query::RowMask& mask) {
+  for (const query::ScanFilter& filter : scan.request.filters)
+    if (filter.condition != nullptr && filter.condition->join == Join::kNone && mask.any())
+      TRY(reader.rule_out(*filter.condition, mask));
+  return {};
+}
+
+Result<> filter_rows(UnitReader& reader, const UnitScan& scan, query::RowMask& mask) {
+  scan.counters.rows_read += mask.count();
+  RowFilter filter(reader, scan);
+  for (const query::ScanFilter* each : filters_by_cost(scan.request))
+    if (mask.any()) TRY(filter.apply(*each, mask));
+  return {};
+}
+
+Result<> thin_rows(UnitReader& reader, const UnitScan& scan, query::RowMask& mask) {
+  return RowFilter(reader, scan).apply(*scan.request.thinning, mask);
+}
+
+}  // namespace lynxdb::scan

@@ -1,0 +1,99 @@
+#include "query/scan/unit_ranges.h"
+
+#include <algorithm>
+#include <string>
+
+#include "query/scan/attached_scan.h"
+#include "query/scan/row_group_lookup.h"
+#include "query/scan/unit_scan.h"
+#include "storage/segment/log_positions.h"
+#include "storage/segment/stripes.h"
+
+namespace lynxdb::scan {
+namespace {
+
+const segment::RowGroup& row_group_of(const Unit& unit) {
+  return unit.reader->footer().row_groups[unit.row_group];
+}
+
+bool has_instead_of_raw(const Unit& unit, const query::ScanRequest& request) {
+  return std::ranges::any_of(request.instead_of_raw, [&](const std::string& field) {
+    const segment::ColumnChunk* chunk = chunk_of(unit, field);
+    return chunk != nullptr && chunk->null_count == 0;
+  });
+}
+
+std::vector<std::string> fields_of_rest(const Unit& unit, const query::ScanRequest& request) {
+  std::vector<std::string> fields = request.fields;
+  if (request.all_fields) {
+    fields = unit.reader->field_names(unit.row_group);
+    std::erase_if(fields, is_hidden);
+  }
+  if (has_instead_of_raw(unit, request)) std::erase(fields, event::kRaw);
+  return fields;
+}
+
+// As rule_out_rows() goes by it.
+bool asks_indexes(const query::ScanFilter& filter) {
+  return filter.condition != nullptr && filter.condition->join == query::RowCondition::Join::kNone;
+}
+
+}  // namespace
+
+bool picks_rows(const query::ScanRequest& request) {
+  return !request.filters.empty() || request.limit.has_value();
+}
+
+std::vector<io::ByteRange> index_ranges(const Unit& unit, const query::ScanRequest& request) {
+  std::vector<io::ByteRange> ranges;
+  for (const query::ScanFilter& filter : request.filters) {
+    if (!asks_indexes(filter)) continue;
+    const query::RowCondition& condition = *filter.condition;
+    const segment::ColumnChunk* chunk = chunk_of(unit, condition.subject);
+    segment::ByteRange index;
+    if (condition.subject == event::kRaw && !condition.literals.empty())
+      index = row_group_of(unit).text_index;
+    else if (chunk != nullptr && (condition.texts || condition.ints))
+      index = chunk->value_index;
+    if (index.size > 0) ranges.push_back({index.offset, index.size});
+  }
+  return ranges;
+}
+
+Result<bool> indexes_leave_rows(const Unit& unit, const query::ScanRequest& request) {
+  query::RowMask rows(unit.rows, true);
+  for (const query::ScanFilter& filter : request.filters)
+    if (asks_indexes(filter) && rows.any()) TRY(rule_out_by_indexes(unit, *filter.condition, rows));
+  return rows.any();
+}
+
+std::vector<io::ByteRange> column_ranges(const Unit& unit, const query::ScanRequest& request,
+                                         bool with_rest) {
+  std::vector<std::string> fields;
+  if (with_rest) fields = fields_of_rest(unit, request);
+  // Which fields are attached is unknown until their names are read.
+  if (names_attached_values(request.fields) && chunk_of(unit, event::kAttachedNames) != nullptr)
+    fields = unit.reader->field_names(unit.row_group);
+  for (const query::ScanFilter& filter : request.filters)
+    fields.insert(fields.end(), filter.fields.begin(), filter.fields.end());
+  if (request.limit) {
+    for (const query::ScanLimit::Key& key : request.limit->order) fields.push_back(key.field);
+    fields.insert(fields.end(), request.limit->step_fields.begin(),
+                  request.limit->step_fields.end());
+  }
+  const segment::RowGroup& group = row_group_of(unit);
+  const bool is_ordered = request.limit || (with_rest && !request.any_order);
+  if (is_ordered || !unit.time.covers({group.time_min_ns, group.time_max_ns}))
+    fields.emplace_back(event::kTime);
+  if (is_ordered) fields.emplace_back(segment::kTieBreak);
+  if (request.window) {
+    fields.emplace_back(segment::kLogPartition);
+    fields.emplace_back(segment::kLogOffset);
+  }
+  std::vector<io::ByteRange> ranges;
+  for (const segment::ByteRange& range : unit.reader->ranges(unit.row_group, fields))
+    ranges.push_back({range.offset, range.size});
+  return ranges;
+}
+
+}  // namespace lynxdb::scan

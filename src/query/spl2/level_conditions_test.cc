@@ -1,0 +1,42 @@
+// Conditions on levels become lists that every node understands, and all nodes of a cluster follow
+// one rule. The answers are in tests/query/data_level_order.test.
+#include <gtest/gtest.h>
+
+#include "query/spl2/test_parsing.h"
+
+namespace lynxdb::spl2 {
+namespace {
+
+TEST(LevelConditions, AreSpelledOutOnceAtEveryFeatureLevel) {
+  const std::pair<const char*, const char*> cases[] = {
+      {"_level>=warn", "search _level IN (warn, error, fatal)"},
+      {"_level>fatal", "search NOT *"},
+      {"_level=WARN", "search _level=WARN"},
+      {"_level!=warning", "search _level NOT IN (warning, warn)"},
+      {"where \"debug\">=_level", R"(where _level IN ("trace", "debug"))"},
+      {"where _level NOT BETWEEN info AND warn", R"(where _level NOT IN ("info", "warn"))"},
+  };
+  for (const auto& [query, list] : cases) {
+    EXPECT_EQ(to_text(std::get<Query>(parse(query, {.level = base::FeatureLevel::kKeys}))), list);
+    EXPECT_EQ(canonical(list), list);
+  }
+}
+
+TEST(LevelConditions, WhatAnOlderNodeAsksIsReadAsItMeantIt) {
+  for (const char* text : {"search _level>=warn | search earliest=-1h", "search _time>12:30",
+                           R"(where _level = "WARN")"})
+    EXPECT_EQ(to_text(std::get<Query>(parse(text, {.is_from_node = true}))), text);
+}
+
+TEST(LevelConditions, MaxChangesWithTheFeatureLevel) {
+  for (const auto level : {base::FeatureLevel::kKeys, base::FeatureLevel::kSavedSearches}) {
+    const Query query = std::get<Query>(
+        parse("stats max(_level), sum(max(a, b))", {.level = level, .is_from_node = true}));
+    const auto& aggregates = std::get<StatsCommand>(query.main->commands[0].node).aggregates;
+    EXPECT_EQ(aggregates[0].of_levels, level != base::FeatureLevel::kKeys);
+    EXPECT_EQ(aggregates[1].argument->text_is_largest, level == base::FeatureLevel::kKeys);
+  }
+}
+
+}  // namespace
+}  // namespace lynxdb::spl2

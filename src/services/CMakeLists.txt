@@ -1,0 +1,10 @@
+# What a running node does besides storing events. No HTTP here.
+add_subdirectory(auth)
+add_subdirectory(signin)
+add_subdirectory(deletes)
+add_subdirectory(notify)
+add_subdirectory(dashboards)
+add_subdirectory(mcp)
+add_subdirectory(alerts)
+add_subdirectory(catalog)
+add_subdirectory(indexes)

@@ -1,0 +1,25 @@
+// The messages of a rule that wait for delivery.
+//
+// Only a receiver's oldest notice is ever sent, and only after it was committed as the oldest. That
+// one changes only by redaction, so a repeat after a failover has the same id and the same counts.
+// Later ones cannot have been sent, which makes it safe to merge them when a receiver falls behind.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <vector>
+
+#include "services/alerts/state.h"
+
+namespace lynxdb::alerts {
+
+inline constexpr std::size_t kNoticesUntilMerging = 8;  // Per receiver.
+
+// Adds a notice for each of `state.receivers`, unless `alerts` is empty.
+void enqueue(Notice::Kind kind, const std::vector<Alert>& alerts, std::int64_t now_ns,
+             State& state);
+
+// The oldest notice of each receiver.
+std::vector<const Notice*> sendable(const State& state);
+
+}  // namespace lynxdb::alerts

@@ -1,0 +1,230 @@
+#include "services/alerts/queries.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+#include "query/engine/engine.h"
+#include "query/engine/parse_query.h"
+
+namespace lynxdb::alerts {
+namespace {
+
+using event::EventBatch;
+using event::Type;
+using event::ValueView;
+
+constexpr std::size_t kColumnBytesMax = 1024;
+constexpr std::size_t kSampleBytesMax = 4096;
+constexpr std::string_view kTotals =
+    "\n| stats count AS _matches, min(_time) AS _first, max(_time) AS _last";
+
+ValueView cell(const EventBatch& batch, std::string_view name, std::size_t row) {
+  const event::ColumnPtr* column = batch.find(name);
+  if (column == nullptr)
+    if (const auto target = event::alias_target(name)) column = batch.find(*target);
+  return column == nullptr ? ValueView() : (*column)->view(row);
+}
+
+// A query may drop or replace `_time`.
+Row totals_of(const EventBatch& batch, std::size_t row, std::int64_t default_ns) {
+  const auto time = [&](std::string_view name) {
+    const ValueView value = cell(batch, name, row);
+    return value.type() == Type::kTimestamp ? value.as_int() : default_ns;
+  };
+  return {.count = static_cast<std::uint64_t>(cell(batch, "_matches", row).as_int()),
+          .times = {time("_first"), time("_last")}};
+}
+
+std::string first_number(const Rule& rule, const EventBatch& batch, std::size_t row) {
+  for (const std::size_t at : event::print_order(batch)) {
+    const event::Field& field = batch.fields()[at];
+    const ValueView value = field.column->view(row);
+    if ((value.type() == Type::kInt || value.type() == Type::kFloat) &&
+        std::ranges::find(rule.query.keys, field.name) == rule.query.keys.end())
+      return event::text(value);
+  }
+  return {};
+}
+
+// Turns result rows into Rows, with bounded memory.
+class RowCollector {
+ public:
+  RowCollector(const Rule& rule, const std::set<Labels>& known)
+      : rule_(rule), known_(known), columns_(template_columns(rule)) {}
+
+  void add(const EventBatch& batch, std::size_t at, std::int64_t tick_ns) {
+    const bool counts = rule_.is_event_rule();
+    Row row = counts ? totals_of(batch, at, tick_ns) : Row{.count = 1};
+    if (row.count == 0) return;
+    for (const std::string& key : rule_.query.keys)
+      if (const ValueView value = cell(batch, key, at); value.type() != Type::kTimestamp)
+        if (const std::string text = event::text(value); !text.empty())
+          row.keys[key] = key_text(text);
+    if (const auto same = places_.find(row.keys); same != places_.end())
+      return add_matches(row, result_.rows[same->second]);
+    if (!known_.contains(row.keys) && others_++ >= rule_.limit)
+      return add_matches(row, result_.overflow);
+    for (const std::string& name : columns_)
+      row.columns[name] =
+          shortened(event::text(cell(batch, counts ? "_row_" + name : name, at)), kColumnBytesMax);
+    if (!counts) row.value = first_number(rule_, batch, at);
+    places_[row.keys] = result_.rows.size();
+    result_.rows.push_back(std::move(row));
+  }
+
+  Rows take() {
+    places_.clear();
+    others_ = 0;
+    return std::exchange(result_, {});
+  }
+
+ private:
+  const Rule& rule_;
+  const std::set<Labels>& known_;
+  const std::set<std::string> columns_;
+  std::map<Labels, std::size_t> places_;
+  std::size_t others_ = 0;
+  Rows result_;
+};
+
+// The `stats` command that summarises an event rule's matches.
+std::string match_totals(const Rule& rule, std::vector<std::string> keys) {
+  std::string text(kTotals);
+  for (const std::string& name : template_columns(rule))
+    text += fmt::format(", first({}) AS {}", field_text(name), field_text("_row_" + name));
+  keys.insert(keys.end(), rule.query.keys.begin(), rule.query.keys.end());
+  for (const std::string& key : keys)
+    text += (&key == keys.data() ? " by " : ", ") + field_text(key);
+  return text;
+}
+
+std::string bin_by_tick(const Rule& rule) {
+  return fmt::format("\n| bin _time span={}s AS _tick", rule.interval_ns / kSecondNs);
+}
+
+}  // namespace
+
+std::set<std::string> template_columns(const Rule& rule) {
+  std::set<std::string> names;
+  for (const auto* templates : {&rule.labels, &rule.annotations})
+    for (const auto& [name, text] : *templates)
+      for (const Template::Part& part : text.parts)
+        if (part.source == Template::Part::Source::kRow) names.insert(part.text);
+  return names;
+}
+
+Result<> Runner::run(const Scan& scan, const RowVisitor& visit) const {
+  auto parsed = query::parse_query(scan.text, parsing);
+  if (const auto* errors = std::get_if<std::vector<spl2::ParseError>>(&parsed))
+    return Error{ErrorCode::kInvalidArgument, errors->front().message, errors->front().suggestion};
+  query::QueryOptions bounded = options;
+  bounded.now_ns = scan.now_ns;
+  bounded.from_ns = scan.from_ns;
+  bounded.to_ns = scan.to_ns;
+  const auto running = TRY(query::start(
+      std::make_shared<const spl2::Query>(std::get<spl2::Query>(std::move(parsed))), bounded,
+      [&](const auto& names, query::ScanRequest request, query::Execution& execution) {
+        request.window = scan.log;
+        return open(names, request, execution);
+      }));
+  while (const std::optional<EventBatch> batch = TRY(running->next()))
+    for (std::size_t row = 0; row < batch->rows(); ++row) visit(*batch, row);
+  return {};
+}
+
+Result<Rows> read_window(const Runner& runner, const Rule& rule, std::int64_t tick_ns,
+                         const std::set<Labels>& known) {
+  RowCollector rows(rule, known);
+  TRY(runner.run({rule.query.text, tick_ns, tick_ns - rule.window_ns, tick_ns},
+                 [&](const EventBatch& batch, std::size_t row) { rows.add(batch, row, tick_ns); }));
+  return rows.take();
+}
+
+Result<Rows> read_matches(const Runner& runner, const Rule& rule, std::int64_t tick_ns,
+                          query::LogWindow log, const std::set<Labels>& known) {
+  RowCollector rows(rule, known);
+  if (log.from == log.to) return rows.take();
+  TRY(runner.run({.text = rule.query.inputs + match_totals(rule, {}),
+                  .now_ns = tick_ns,
+                  .log = std::move(log)},
+                 [&](const EventBatch& batch, std::size_t row) { rows.add(batch, row, tick_ns); }));
+  return rows.take();
+}
+
+Result<Rows> read_matches_between(const Runner& runner, const Rule& rule, std::int64_t from_ns,
+                                  std::int64_t to_ns, const std::set<Labels>& known) {
+  RowCollector rows(rule, known);
+  TRY(runner.run({rule.query.inputs + match_totals(rule, {}), to_ns, from_ns, to_ns},
+                 [&](const EventBatch& batch, std::size_t row) { rows.add(batch, row, to_ns); }));
+  return rows.take();
+}
+
+Result<std::map<std::int64_t, Rows>> read_past_matches(const Runner& runner, const Rule& rule,
+                                                       TimeRange times, std::size_t rows_max,
+                                                       bool& is_truncated) {
+  const std::set<Labels> none;
+  RowCollector rows(rule, none);
+  std::map<std::int64_t, Rows> ticks;
+  std::optional<std::int64_t> current;
+  std::size_t kept = 0;
+  const auto close_tick = [&] {
+    if (current) kept += (ticks[*current] = rows.take()).rows.size();
+    for (; kept > rows_max; ticks.erase(ticks.begin())) {
+      kept -= ticks.begin()->second.rows.size();
+      is_truncated = true;
+    }
+  };
+  // The groups come sorted by their first key.
+  TRY(runner.run({rule.query.inputs + bin_by_tick(rule) + match_totals(rule, {"_tick"}),
+                  times.last_ns, times.first_ns, times.last_ns + 1},
+                 [&](const EventBatch& batch, std::size_t row) {
+                   const std::int64_t tick_ns =
+                       rule.tick_after(totals_of(batch, row, times.last_ns).times.first_ns);
+                   if (current != tick_ns) close_tick();
+                   current = tick_ns;
+                   rows.add(batch, row, tick_ns);
+                 }));
+  close_tick();
+  return ticks;
+}
+
+Result<std::vector<TimeRange>> read_event_times(const Runner& runner, const Rule& rule, Scan scan) {
+  std::vector<TimeRange> times;
+  scan.text += bin_by_tick(rule) + std::string(kTotals) + " by _tick";
+  TRY(runner.run(scan, [&](const EventBatch& batch, std::size_t row) {
+    times.push_back(totals_of(batch, row, scan.now_ns).times);
+  }));
+  return times;
+}
+
+Result<Row> read_totals(const Runner& runner, Scan scan) {
+  Row totals;
+  scan.text += kTotals;
+  TRY(runner.run(scan, [&](const EventBatch& batch, std::size_t row) {
+    totals = totals_of(batch, row, scan.now_ns);
+  }));
+  return totals;
+}
+
+Result<std::vector<std::string>> read_samples(const Runner& runner, const Rule& rule,
+                                              const Alert& alert) {
+  std::vector<std::string> lines;
+  const std::string text =
+      fmt::format("{}\n| head {}", evidence_search(rule.query, alert.keys), rule.samples);
+  TRY(runner.run({text, alert.seen_ns, alert.from_ns, alert.to_ns}, [&](const EventBatch& batch,
+                                                                        std::size_t row) {
+    std::string line = event::text(cell(batch, rule.query.evidence_column, row));
+    // The query chose other fields.
+    if (line.empty())
+      for (const event::Field& field : batch.fields())
+        if (const ValueView value = field.column->view(row); !value.is_null())
+          line += fmt::format("{}{}={}", line.empty() ? "" : " ", field.name, event::text(value));
+    lines.push_back(shortened(line, kSampleBytesMax));
+  }));
+  return lines;
+}
+
+}  // namespace lynxdb::alerts

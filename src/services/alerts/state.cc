@@ -1,0 +1,78 @@
+#include "services/alerts/state.h"
+
+#include <zstd.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "platform/base/random_id.h"
+#include "services/alerts/codec.h"
+
+namespace lynxdb::alerts {
+namespace {
+
+constexpr char kStateVersion = 1;
+constexpr std::size_t kStateBytesMax = std::size_t{64} << 20U;
+
+}  // namespace
+
+static void fields(auto& io, RecordOf<Alert> auto& alert) {
+  io(alert.keys, alert.labels, alert.annotations, alert.value, alert.count, alert.active_ns,
+     alert.fired_ns, alert.seen_ns, alert.absent_ns, alert.notified_ns, alert.ended_ns,
+     alert.from_ns, alert.to_ns);
+}
+
+static void fields(auto& io, RecordOf<Notice> auto& notice) {
+  io(notice.id, notice.receiver, notice.kind, notice.created_ns, notice.alerts);
+}
+
+static void fields(auto& io, RecordOf<TimeRange> auto& range) { io(range.first_ns, range.last_ns); }
+
+static void fields(auto& io, RecordOf<ReportedPeriod> auto& period) {
+  io(period.keys_hash, period.ticks);
+}
+
+static void fields(auto& io, RecordOf<State> auto& state) {
+  io(state.id_prefix, state.notices_made, state.is_event_rule, state.was_evaluated, state.tick_ns,
+     state.cursor, state.alerts, state.outbox, state.receivers, state.stale_ticks, state.replaying,
+     state.reported, state.last_fired_ns, state.late_events, state.failures, state.broken_ns,
+     state.error, state.delivery_errors);
+}
+
+State initial_state(const Rule& rule, std::int64_t now_ns, query::LogPosition log_end) {
+  return {.id_prefix = base::random_id().substr(0, 16),
+          .is_event_rule = rule.is_event_rule(),
+          .tick_ns = rule.due_tick(now_ns) - rule.interval_ns,
+          .cursor = std::move(log_end)};
+}
+
+// Compressed, because the alerts of one rule and their copies in the outbox are nearly alike.
+std::string encode_state(const State& state) {
+  FieldWriter writer;
+  writer(state);
+  std::string bytes(1 + ZSTD_compressBound(writer.out.size()), kStateVersion);
+  const std::size_t size =
+      ZSTD_compress(&bytes[1], bytes.size() - 1, writer.out.data(), writer.out.size(), 1);
+  LYNXDB_CHECK(ZSTD_isError(size) == 0);
+  return bytes.substr(0, 1 + size);
+}
+
+Result<State> decode_state(std::string_view bytes) {
+  const Error damaged{ErrorCode::kCorruption, "the stored state of an alert rule is damaged"};
+  if (bytes.empty()) return damaged;
+  if (bytes.front() != kStateVersion) return base::too_new("the stored state of an alert rule");
+  bytes.remove_prefix(1);
+  const auto size = ZSTD_getFrameContentSize(bytes.data(), bytes.size());
+  if (size > kStateBytesMax) return damaged;
+  std::string plain(size, '\0');
+  if (ZSTD_decompress(plain.data(), plain.size(), bytes.data(), bytes.size()) != size)
+    return damaged;
+  FieldReader reader{base::ByteReader(plain)};
+  State state;
+  reader(state);
+  const auto is_unknown = [](const Notice& notice) { return notice.kind > Notice::Kind::kBroken; };
+  if (reader.in.failed() || std::ranges::any_of(state.outbox, is_unknown)) return damaged;
+  return state;
+}
+
+}  // namespace lynxdb::alerts

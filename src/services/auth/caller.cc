@@ -1,0 +1,136 @@
+#include "services/auth/caller.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include "services/auth/person.h"
+
+namespace lynxdb::auth {
+namespace {
+
+// Of texts that anybody can choose.
+constexpr std::size_t kShownBytesMax = 200;
+
+}  // namespace
+
+AuditRecord Caller::record(std::string_view action) const {
+  const metadata::ApiKeyPtr& key = request_.key;
+  return {.fields = {{"action", std::string(action)},
+                     {"key", key == nullptr ? "" : key->name},
+                     {"key_id", key == nullptr ? "" : key->id},
+                     {"person", key != nullptr && is_person(*key) ? key->name : ""},
+                     {"client", request_.client},
+                     {"user_agent", request_.user_agent.substr(0, kShownBytesMax)},
+                     {"route", request_.route},
+                     {"target", target_}}};
+}
+
+Result<> Caller::refuse(Error why, bool is_enforced) const {
+  if (!has_refusal_.exchange(true)) {
+    AuditRecord refusal = record("refused");
+    refusal.fields.emplace_back("wanted", to_string(request_.needs));
+    refusal.fields.emplace_back("reason", why.message);
+    refusal.fields.emplace_back("mode", is_enforced ? "enforce" : "observe");
+    audit_->add_refusal(std::move(refusal));
+  }
+  if (is_enforced) return why;
+  return {};
+}
+
+Result<> Caller::deny(Error why) {
+  is_denied_ = true;
+  is_let_in_ = request_.only_observes && request_.needs < Permission::kAudit;
+  return refuse(std::move(why), !is_let_in_);
+}
+
+bool Caller::may(Permission permission) const {
+  return (request_.only_observes && permission < Permission::kAudit) ||
+         (key() != nullptr && check_permission(*key(), permission));
+}
+
+Result<> Caller::require(Permission permission) const {
+  const Result<> allowed = key() != nullptr
+                               ? check_permission(*key(), permission)
+                               : Error{ErrorCode::kForbidden, "the request has no valid API key"};
+  return allowed ? allowed : refuse(allowed.error(), !may(permission));
+}
+
+void Caller::audit_change(std::string_view action, AuditRecord details) const {
+  AuditRecord all = record(action);
+  std::ranges::move(details.fields, std::back_inserter(all.fields));
+  audit_->add_change(all);
+}
+
+Result<> Caller::check_bound(std::string_view what, std::string_view name,
+                             std::span<const std::string> patterns, std::string_view remedy) const {
+  if (covers(patterns, name)) return {};
+  return refuse({ErrorCode::kForbidden,
+                 fmt::format("the {} '{}' may not {} '{}'", kind_of(*key()), key()->name, what,
+                             name.substr(0, kShownBytesMax)),
+                 fmt::format("it is bound to {}; {}", fmt::join(patterns, ", "), remedy)},
+                !request_.only_observes);
+}
+
+Result<> Caller::check_write(std::string_view index, std::string_view source) const {
+  if (index == kAuditIndex || index == kAlertsIndex || index == kUsageIndex)
+    return refuse(
+        {ErrorCode::kForbidden, fmt::format("only the server writes to the index '{}'", index),
+         "use another index"},
+        true);
+  if (key() == nullptr) return {};
+  TRY(check_bound("write to the index", index, key()->indexes,
+                  "name the index with --index or the header X-Index"));
+  return check_bound("write events of the source", source, key()->sources,
+                     "name the source with --source or the header X-Source");
+}
+
+Result<> Caller::check_read(std::string_view index) const {
+  if (index == kAuditIndex) {
+    if (key() == nullptr)
+      return refuse({ErrorCode::kForbidden, "the audit log cannot be read without a key",
+                     "use a key with the scope admin"},
+                    true);
+    const Result<> allowed = check_permission(*key(), Permission::kAudit);
+    return allowed ? allowed : refuse(allowed.error(), true);
+  }
+  if (key() == nullptr) return {};
+  if (index == kAlertsIndex && is_bound())
+    return refuse({ErrorCode::kForbidden, "a restricted key cannot read the index '_alerts'",
+                   "use `lynxdb alerts history`"},
+                  true);
+  if (index == kUsageIndex && is_bound())
+    return refuse({ErrorCode::kForbidden, "a restricted key cannot read the index '_usage'",
+                   "use a key that is not bound to indexes or sources"},
+                  true);
+  return check_bound("read the index", index, key()->indexes,
+                     "begin the query with FROM * to read these");
+}
+
+bool Caller::sees(std::string_view index) const {
+  return index != kAuditIndex && index != kAlertsIndex &&
+         (!is_bound() || covers(key()->indexes, index));
+}
+
+std::span<const std::string> Caller::sources() const {
+  return is_bound() ? key()->sources : std::span<const std::string>();
+}
+
+bool Caller::is_audited() const {
+  return is_let_in_ &&
+         (request_.needs == Permission::kQuery || request_.needs == Permission::kAlerts ||
+          request_.needs >= Permission::kCluster);
+}
+
+void Caller::audit(AuditRecord details, bool is_change) const {
+  AuditRecord all = record(to_string(request_.needs));
+  std::ranges::move(details.fields, std::back_inserter(all.fields));
+  all.status = details.status;
+  if (is_change && request_.needs != Permission::kQuery) return audit_->add_change(all);
+  audit_->add(all);
+}
+
+}  // namespace lynxdb::auth

@@ -1,0 +1,79 @@
+// Who one request comes from, and which events it may touch.
+#pragma once
+
+#include <atomic>
+#include <memory>
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "consensus/metadata/api_key.h"
+#include "platform/base/result.h"
+#include "services/auth/audit_log.h"
+#include "services/auth/permission.h"
+
+namespace lynxdb::auth {
+
+// Thread-safe. While keys are only observed, what would be refused is recorded and allowed; but
+// keys and the audit log are never open to all.
+class Caller {
+ public:
+  struct Request {
+    metadata::ApiKeyPtr key;  // Null: none that is known.
+    Permission needs = Permission::kKeys;
+    bool only_observes = false;
+    std::string client;  // Its address.
+    std::string user_agent;
+    std::string route;  // "POST /api/v1/query"
+  };
+
+  Caller(Request request, std::shared_ptr<AuditLog> audit)
+      : request_(std::move(request)), audit_(std::move(audit)) {}
+
+  // Null without a valid key.
+  const metadata::ApiKey* key() const { return is_denied_ ? nullptr : request_.key.get(); }
+  // Also one that was denied, to say who was refused. It grants nothing.
+  const metadata::ApiKeyPtr& presented_key() const { return request_.key; }
+  bool only_observes() const { return request_.only_observes; }
+
+  // Before the request is handled: it must not come in. Gives `why` back unless that is only
+  // observed.
+  Result<> deny(Error why);
+
+  // For routes whose permission depends on the request. require() records a refusal: kForbidden.
+  bool may(Permission permission) const;
+  Result<> require(Permission permission) const;
+  // Records one of several changes that the request made.
+  void audit_change(std::string_view action, AuditRecord details) const;
+
+  // Errors of both: kForbidden.
+  Result<> check_write(std::string_view index, std::string_view source) const;
+  Result<> check_read(std::string_view index) const;
+  // For patterns and lists of indexes, in which the audit log never is.
+  bool sees(std::string_view index) const;
+  // Patterns of the sources that it may read; none: all.
+  std::span<const std::string> sources() const;
+  // Whether events of others are hidden from it.
+  bool is_bound() const { return !request_.only_observes && key() != nullptr && key()->is_bound(); }
+
+  // Whether audit() is wanted: of reads and changes that were let in.
+  bool is_audited() const;
+  void audit(AuditRecord details, bool is_change) const;
+  // What the request was about, where its address does not say. Before audit(), on its thread.
+  void set_target(std::string target) { target_ = std::move(target); }
+
+ private:
+  Result<> refuse(Error why, bool is_enforced) const;
+  Result<> check_bound(std::string_view what, std::string_view name,
+                       std::span<const std::string> patterns, std::string_view remedy) const;
+  AuditRecord record(std::string_view action) const;
+
+  const Request request_;
+  const std::shared_ptr<AuditLog> audit_;
+  bool is_denied_ = false;
+  bool is_let_in_ = true;
+  std::string target_;
+  mutable std::atomic<bool> has_refusal_{false};  // One is recorded for each request.
+};
+
+}  // namespace lynxdb::auth

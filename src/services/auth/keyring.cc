@@ -1,0 +1,242 @@
+#include "services/auth/keyring.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <chrono>
+#include <tuple>
+#include <utility>
+
+#include "platform/base/index_name.h"
+#include "platform/base/random_id.h"
+#include "services/auth/permission.h"
+#include "services/auth/person.h"
+#include "services/auth/token.h"
+
+namespace lynxdb::auth {
+namespace {
+
+using metadata::ApiKey;
+using metadata::ApiKeyPtr;
+
+constexpr std::size_t kTextBytesMax = 256;
+constexpr std::size_t kPatternsMax = 64;
+constexpr std::size_t kIdDigits = 12;
+
+Error invalid(std::string message, std::string suggestion = "") {
+  return {ErrorCode::kInvalidArgument, std::move(message), std::move(suggestion)};
+}
+
+Result<> check_text(std::string_view what, std::string_view text) {
+  if (text.empty() || text.size() > kTextBytesMax)
+    return invalid(fmt::format("{} must have 1 to {} bytes", what, kTextBytesMax));
+  if (std::ranges::any_of(text, [](unsigned char c) { return c < ' ' || c == 0x7f; }))
+    return invalid(fmt::format("{} must not contain control characters", what));
+  if (holds_token(text)) return invalid(fmt::format("{} must not contain a key", what));
+  return {};
+}
+
+Result<> check_bounds(const ApiKey& key) {
+  if (std::max(key.indexes.size(), key.sources.size()) > kPatternsMax)
+    return invalid(fmt::format("a key names at most {} indexes and as many sources", kPatternsMax),
+                   "use a pattern such as web-*");
+  for (const std::string& source : key.sources) TRY(check_text("a source", source));
+  for (const std::string& index : key.indexes) {
+    TRY(check_text("an index", index));
+    std::string example = index;
+    std::ranges::replace(example, '*', 'x');
+    if (!base::is_index_name(example))
+      return invalid(fmt::format("'{}' is not the name of an index", index),
+                     "use letters, digits, '_', '.', '-' and '*', and give each index by itself");
+  }
+  return {};
+}
+
+Result<> check_wanted(const ApiKey& key, std::int64_t now_ns) {
+  TRY(check_text("the name", key.name));
+  if (!key.description.empty()) TRY(check_text("the description", key.description));
+  if (key.has_expired(now_ns)) return invalid("the key's expiry date is in the past");
+  // It could give itself a key without these limits, and the last one must not run out.
+  if (key.is_root &&
+      (key.is_bound() || key.expires_ns != 0 || key.scope != metadata::KeyScope::kFull))
+    return invalid("a root key cannot be limited by scope, indexes, sources or an expiry date");
+  return check_bounds(key);
+}
+
+std::vector<ApiKeyPtr> oldest_first(const metadata::State& state,
+                                    bool (*is_wanted)(const ApiKey&)) {
+  std::vector<ApiKeyPtr> keys;
+  for (const auto& [hash, key] : state.keys)
+    if (is_wanted(*key)) keys.push_back(key);
+  std::ranges::sort(keys, {},
+                    [](const ApiKeyPtr& key) { return std::tie(key->created_ns, key->id); });
+  return keys;
+}
+
+bool is_full(const metadata::State& state) {
+  return state.keys.size() >= metadata::kApiKeysMax &&
+         std::none_of(state.keys.begin(), state.keys.end(),
+                      [](const auto& entry) { return entry.second->is_revoked(); });
+}
+
+}  // namespace
+
+std::string describe(const ApiKey& key) {
+  std::string text =
+      fmt::format("{} '{}' ({}", key.id, key.name, key.is_root ? "root" : to_string(key.scope));
+  if (!key.indexes.empty()) text += fmt::format("; indexes {}", fmt::join(key.indexes, ", "));
+  if (!key.sources.empty()) text += fmt::format("; sources {}", fmt::join(key.sources, ", "));
+  return text + ")";
+}
+
+ApiKeyPtr Keyring::find(std::string_view token) const {
+  const metadata::StatePtr state = metadata_.state();
+  const auto found = state->keys.find(token_hash(token));
+  return found == state->keys.end() ? nullptr : found->second;
+}
+
+std::vector<ApiKeyPtr> Keyring::list() const {
+  return oldest_first(*metadata_.state(), [](const ApiKey& key) { return !is_session(key); });
+}
+
+bool Keyring::is_available() const {
+  return metadata_.state()->feature_level >= base::FeatureLevel::kKeys;
+}
+
+IssuedKey Keyring::issue(ApiKey key, std::string_view id_mark) const {
+  constexpr std::int64_t kMillisecondNs = 1'000'000;
+  std::string token = make_token();
+  key.hash = token_hash(token);
+  key.id = std::string(id_mark) + base::random_id().substr(0, kIdDigits);
+  key.prefix = token_prefix(token);
+  key.created_ns = clock_.wall_ns() / kMillisecondNs * kMillisecondNs;
+  return {std::move(key), std::move(token)};
+}
+
+Result<> Keyring::propose(const metadata::Command& command) {
+  // An older node would stop at a command that it does not know.
+  if (!is_available()) return Error{ErrorCode::kUnavailable, "API keys need feature level 4"};
+  Result<metadata::StatePtr> done = metadata_.propose(command);
+  if (done) return {};
+  Error error = std::move(done).error();
+  if (error.code == ErrorCode::kConflict) return error;
+  error.code = ErrorCode::kUnavailable;
+  return std::move(error).in("keys cannot be changed now");
+}
+
+Result<> Keyring::store(const metadata::CreateKey& command) {
+  if (command.key.scope == metadata::KeyScope::kAlerts &&
+      metadata_.state()->feature_level < base::FeatureLevel::kShipperEvents)
+    return Error{ErrorCode::kUnavailable, "the scope alerts needs feature level 8",
+                 "upgrade all nodes; `lynxdb cluster status` shows what is blocking that level"};
+  if (is_full(*metadata_.state()))
+    if (const std::vector<ApiKeyPtr> open = sessions(); !open.empty()) TRY(end(*open.front()));
+  return propose(command);
+}
+
+Result<IssuedKey> Keyring::create(ApiKey wanted) {
+  TRY(check_wanted(wanted, clock_.wall_ns()));
+  IssuedKey issued = issue(std::move(wanted));
+  TRY(store({.key = issued.key}));
+  return issued;
+}
+
+Result<ApiKeyPtr> Keyring::revoke(std::string_view id) {
+  for (const ApiKeyPtr& key : list()) {
+    if (key->id != id) continue;
+    TRY(propose(metadata::RevokeKey{.hash = key->hash, .time_ns = clock_.wall_ns()}));
+    return key;
+  }
+  return Error{ErrorCode::kNotFound, fmt::format("no key has the id '{}'", id),
+               "lynxdb keys list shows the ids"};
+}
+
+std::vector<ApiKeyPtr> Keyring::sessions() const {
+  return oldest_first(*metadata_.state(),
+                      [](const ApiKey& key) { return is_session(key) && !key.is_revoked(); });
+}
+
+// At the earliest time there is: what was revoked first is forgotten first, and ended sessions must
+// not push revoked keys out.
+Result<> Keyring::end(const ApiKey& session) {
+  return propose(metadata::RevokeKey{.hash = session.hash, .time_ns = 1});
+}
+
+Result<> Keyring::end_surplus_sessions(std::string_view newcomer) {
+  // More than one, so that they go faster than they come; few, as somebody is waiting.
+  std::size_t expired_to_end = 2;
+  std::vector<ApiKeyPtr> staying;
+  for (const ApiKeyPtr& session : sessions()) {
+    if (!session->has_expired(clock_.wall_ns())) {
+      staying.push_back(session);
+    } else if (expired_to_end > 0) {
+      --expired_to_end;
+      TRY(end(*session));
+    }
+  }
+  std::size_t of_all = staying.size();
+  auto own = static_cast<std::size_t>(std::ranges::count(staying, newcomer, &ApiKey::name));
+  for (const ApiKeyPtr& session : staying) {
+    if (own < kSessionsOfPersonMax || session->name != newcomer) continue;
+    TRY(end(*session));
+    --own;
+    --of_all;
+  }
+  for (const ApiKeyPtr& session : staying) {
+    if (of_all-- < kSessionsMax) break;
+    TRY(end(*session));
+  }
+  return {};
+}
+
+Result<IssuedKey> Keyring::open_session(ApiKey rights, std::chrono::nanoseconds duration) {
+  // The first key must be the root key, or there would never be one.
+  if (metadata_.state()->keys.empty())
+    return Error{ErrorCode::kUnavailable, "the server has not created its first key yet"};
+  rights.expires_ns = clock_.wall_ns() + duration.count();
+  TRY(check_wanted(rights, clock_.wall_ns()));
+  TRY(end_surplus_sessions(rights.name));
+  IssuedKey issued = issue(std::move(rights), kSessionMark);
+  TRY(store({.key = issued.key}));
+  return issued;
+}
+
+Result<ApiKeyPtr> Keyring::end_session(std::string_view id) {
+  for (const ApiKeyPtr& session : sessions()) {
+    if (session->id != id) continue;
+    TRY(end(*session));
+    return session;
+  }
+  return Error{ErrorCode::kNotFound, fmt::format("no session has the id '{}'", id),
+               "lynxdb keys sessions shows the ids"};
+}
+
+IssuedKey Keyring::draft_root() const { return issue({.name = "root", .is_root = true}); }
+
+Result<bool> Keyring::store_root(const ApiKey& key, bool only_as_first) {
+  const metadata::StatePtr state = metadata_.state();
+  if (state->keys.contains(key.hash)) return true;
+  if (only_as_first && !state->keys.empty()) return false;
+  TRY(store({.key = key, .only_as_first = only_as_first}));
+  return true;
+}
+
+void Keyring::note_use(const ApiKey& key, std::int64_t now_ns) {
+  if (std::chrono::nanoseconds(now_ns - key.last_used_ns) < std::chrono::hours(1)) return;
+  const base::MutexLock lock(mutex_);
+  used_.insert(key.hash);
+}
+
+void Keyring::save_uses() {
+  metadata::NoteKeyUse command{.time_ns = clock_.wall_ns()};
+  {
+    const base::MutexLock lock(mutex_);
+    command.hashes.assign(used_.begin(), used_.end());
+    used_.clear();
+  }
+  // After a failure the key's next request notes it again.
+  if (!command.hashes.empty()) (void)propose(command);
+}
+
+}  // namespace lynxdb::auth

@@ -1,0 +1,109 @@
+#include "services/auth/permission.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+
+#include "services/auth/person.h"
+
+namespace lynxdb::auth {
+namespace {
+
+using metadata::KeyScope;
+
+constexpr std::array<std::string_view, 5> kScopeNames = {"ingest", "query", "admin", "full",
+                                                         "alerts"};
+
+struct Rule {
+  std::string_view name;
+  std::string_view activity{};
+  KeyScope scope = KeyScope::kAdmin;  // Beside admin and full.
+};
+
+Rule rule_of(Permission permission) {
+  switch (permission) {
+    case Permission::kNone:
+    case Permission::kAnyKey:
+      return {"connect"};
+    case Permission::kIngest:
+      return {"ingest", "send events", KeyScope::kIngest};
+    case Permission::kQuery:
+      return {"query", "read events", KeyScope::kQuery};
+    case Permission::kAlerts:
+      return {"alerts", "change alert rules or silences", KeyScope::kAlerts};
+    case Permission::kMonitor:
+    case Permission::kMetrics:
+      return {"monitor", "see the state of the server", KeyScope::kQuery};
+    case Permission::kCluster:
+      return {"cluster", "change the cluster"};
+    case Permission::kAudit:
+      return {"audit", "read the audit log"};
+    case Permission::kBackup:
+      return {"backup", "back up or repair stored data"};
+    case Permission::kSessions:
+      return {"sessions", "see and end the sessions of others"};
+    case Permission::kKeys:
+      break;
+  }
+  return {"keys", "manage keys"};
+}
+
+}  // namespace
+
+std::string_view to_string(Permission permission) { return rule_of(permission).name; }
+
+Result<> check_permission(const metadata::ApiKey& key, Permission permission) {
+  if (permission <= Permission::kAnyKey || key.is_root) return {};
+  const Rule rule = rule_of(permission);
+  const auto refusal = [&](std::string_view why, std::string remedy) {
+    return Error{
+        ErrorCode::kForbidden,
+        fmt::format("the {} '{}' may not {}: {}", kind_of(key), key.name, rule.activity, why),
+        is_person(key) && permission != Permission::kKeys
+            ? "auth.groups says which groups may do what"
+            : std::move(remedy)};
+  };
+  if (permission == Permission::kKeys) return refusal("it is not a root key", "use a root key");
+  const bool is_granted = key.scope == KeyScope::kAdmin || key.scope == KeyScope::kFull ||
+                          key.scope == rule.scope ||
+                          (key.scope == KeyScope::kAlerts && rule.scope == KeyScope::kQuery);
+  if (!is_granted)
+    return refusal(fmt::format("its scope is {}", to_string(key.scope)),
+                   fmt::format("use a key with the scope {}", to_string(rule.scope)));
+  if (permission >= Permission::kMonitor && key.is_bound())
+    return refusal("it is bound to indexes or sources", "use a key that is not bound");
+  return {};
+}
+
+std::string_view to_string(KeyScope scope) {
+  return kScopeNames[static_cast<std::size_t>(scope) - 1];
+}
+
+Result<KeyScope> scope_named(std::string_view name) {
+  const auto* found = std::ranges::find(kScopeNames, name);
+  if (found != kScopeNames.end()) return static_cast<KeyScope>(found - kScopeNames.begin() + 1);
+  return Error{ErrorCode::kInvalidArgument, fmt::format("unknown scope '{}'", name),
+               "use ingest, query, alerts, admin or full"};
+}
+
+bool matches_pattern(std::string_view pattern, std::string_view name) {
+  std::size_t star = pattern.find('*');
+  if (star == std::string_view::npos) return name == pattern;
+  if (!name.starts_with(pattern.substr(0, star))) return false;
+  for (std::size_t at = 0; at != std::string_view::npos; at = name.find(pattern.substr(0, star))) {
+    name.remove_prefix(at + star);
+    pattern.remove_prefix(star + 1);
+    star = pattern.find('*');
+    if (star == std::string_view::npos) return name.ends_with(pattern);
+  }
+  return false;
+}
+
+bool covers(std::span<const std::string> patterns, std::string_view name) {
+  return patterns.empty() || std::ranges::any_of(patterns, [name](const std::string& pattern) {
+           return matches_pattern(pattern, name);
+         });
+}
+
+}  // namespace lynxdb::auth

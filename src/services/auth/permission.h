@@ -1,0 +1,45 @@
+// What a request needs, and which keys have it.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "consensus/metadata/api_key.h"
+#include "platform/base/result.h"
+
+namespace lynxdb::auth {
+
+enum class Permission : std::uint8_t {
+  kNone,    // Not even a key.
+  kAnyKey,  // What clients ask before they begin.
+  kIngest,
+  kQuery,
+  kAlerts,  // Change rules and silences.
+  // The rest is about the whole server, so no key has it that is bound to indexes or sources.
+  kMonitor,
+  kMetrics,  // As kMonitor, unless the configuration makes them public.
+  kCluster,
+  kAudit,
+  kBackup,
+  kSessions,
+  kKeys,
+};
+
+// "ingest", "query", "cluster" ...: the `action` of the audit log.
+std::string_view to_string(Permission permission);
+
+// Errors: kForbidden, with the kind of key that would do.
+Result<> check_permission(const metadata::ApiKey& key, Permission permission);
+
+std::string_view to_string(metadata::KeyScope scope);
+// Errors: kInvalidArgument.
+Result<metadata::KeyScope> scope_named(std::string_view name);
+
+// Whether all of `name` fits: * stands for any text, and case counts.
+bool matches_pattern(std::string_view pattern, std::string_view name);
+// Of a key's indexes or sources: no pattern means all names.
+bool covers(std::span<const std::string> patterns, std::string_view name);
+
+}  // namespace lynxdb::auth

@@ -1,0 +1,101 @@
+#include "services/auth/person.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <optional>
+#include <set>
+
+#include "platform/base/utf8.h"
+#include "services/auth/permission.h"
+#include "services/auth/token.h"
+
+namespace lynxdb::auth {
+namespace {
+
+constexpr std::size_t kPersonNameBytesMax = 256;
+constexpr std::size_t kGroupsShownMax = 10;
+
+bool is_fit_as_name(std::string_view text) {
+  return !text.empty() && text.size() <= kPersonNameBytesMax && base::is_utf8(text) &&
+         !holds_token(text) &&
+         std::ranges::none_of(text, [](unsigned char c) { return c < ' ' || c == 0x7f; });
+}
+
+// Only addresses ignore case: other names, such as `sub`, may differ in nothing else. Only ASCII is
+// folded, so that no look-alike letter matches.
+bool matches_user(std::string pattern, std::string name) {
+  if (pattern.find('@') != std::string::npos)
+    for (std::string* text : {&pattern, &name})
+      for (char& c : *text)
+        if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
+  return matches_pattern(pattern, name);
+}
+
+bool fits(const config::GroupRule& rule, std::string_view name,
+          std::span<const std::string> groups) {
+  if (rule.is_person) return matches_user(rule.pattern, std::string(name));
+  return rule.pattern == "*" || std::ranges::any_of(groups, [&](const std::string& group) {
+           return matches_pattern(rule.pattern, group);
+         });
+}
+
+// The alerts scope lies between query and admin.
+int rank_of(metadata::KeyScope scope) {
+  return scope == metadata::KeyScope::kAlerts ? rank_of(metadata::KeyScope::kQuery) + 1
+                                              : 2 * static_cast<int>(scope);
+}
+
+Error too_many_groups(std::string_view name) {
+  return {ErrorCode::kForbidden,
+          fmt::format(
+              "the account '{}' is in too many groups for the provider to send them (_claim_names)",
+              name),
+          "have the provider send only the groups assigned to this application, or set "
+          "auth.oidc.groups_claim to roles"};
+}
+
+Error not_let_in(std::string_view name, std::span<const std::string> groups,
+                 std::span<const config::GroupRule> rules) {
+  const bool has_user_rules = std::ranges::any_of(rules, &config::GroupRule::is_person);
+  std::vector<std::string_view> shown;
+  for (const std::string& group : groups)
+    if (shown.size() < kGroupsShownMax && is_fit_as_name(group)) shown.emplace_back(group);
+  if (shown.size() < groups.size()) shown.emplace_back("...");
+  return {ErrorCode::kForbidden,
+          fmt::format("the account '{}' is in no group that may use LynxDB ({}){}", name,
+                      groups.empty() ? "no groups were sent"
+                                     : fmt::format("its groups: {}", fmt::join(shown, ", ")),
+                      has_user_rules ? " and matches no user: rule" : ""),
+          "ask whoever runs this server to add you or one of your groups to auth.groups"};
+}
+
+}  // namespace
+
+Result<metadata::ApiKey> rights_of(std::string_view name, std::span<const std::string> groups,
+                                   std::span<const config::GroupRule> rules, bool omits_groups) {
+  if (!is_fit_as_name(name))
+    return Error{ErrorCode::kForbidden,
+                 "a person's name must be 1 to 256 bytes of UTF-8 without control characters"};
+  std::optional<metadata::KeyScope> best;
+  std::set<std::string> indexes;
+  bool has_all = false;
+  for (const config::GroupRule& rule : rules) {
+    const metadata::KeyScope scope = TRY(scope_named(rule.scope));
+    if ((best && rank_of(scope) < rank_of(*best)) || !fits(rule, name, groups)) continue;
+    if (scope != best) {
+      indexes.clear();
+      has_all = false;
+    }
+    best = scope;
+    has_all |= rule.indexes.empty();
+    indexes.insert(rule.indexes.begin(), rule.indexes.end());
+  }
+  if (!best) return omits_groups ? too_many_groups(name) : not_let_in(name, groups, rules);
+  if (has_all) indexes.clear();
+  return metadata::ApiKey{
+      .name = std::string(name), .scope = *best, .indexes = {indexes.begin(), indexes.end()}};
+}
+
+}  // namespace lynxdb::auth

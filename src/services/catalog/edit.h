@@ -1,0 +1,61 @@
+// Plans changes to stored definitions, and commits them in one metadata command.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "consensus/metadata/metadata_store.h"
+#include "services/catalog/definition.h"
+
+namespace lynxdb::catalog {
+
+struct Change {
+  enum class Action : std::uint8_t { kCreate, kUpdate, kDelete, kUnchanged };
+
+  Action action = Action::kUnchanged;
+  const Kind* kind = nullptr;
+  std::string name{};
+  metadata::RecordPtr before{};  // Null if it did not exist.
+  std::string text{};
+  std::uint64_t revision = 0;  // As stored when edit() returns; 0 if it does not exist.
+};
+
+std::string_view to_string(Change::Action action);
+
+struct Plan {
+  std::vector<Change> changes;
+  std::vector<std::string> warnings;
+  std::vector<std::string> notes;
+  bool is_destructive = false;
+  bool is_stale = false;  // The precondition failed, and nothing was changed.
+
+  // The same for a dry run and a later edit only if they change the same revisions.
+  std::string fingerprint() const;
+};
+
+// The caller has checked the permissions.
+struct Edit {
+  std::string audience{};
+  std::vector<Definition> puts{};
+  std::vector<Definition> deletes{};  // Without text.
+  // Also deletes definitions of these kinds that came from apply and are not in `puts`.
+  std::vector<const Kind*> pruned{};
+  bool from_apply = false;
+  bool dry_run = false;
+  // The command commits only if the revisions that this saw are still current.
+  std::function<bool(const Plan&)> precondition{};
+  ReadLogEnd log_end{};  // For Proposal.
+};
+
+// Blocks, and plans again after a concurrent change. `catch_up` brings the store's state up to
+// date. Errors: kNotFound (of a delete), kConflict (quota), kUnavailable, and those of
+// Kind::preview.
+Result<Plan> edit(metadata::MetadataStore& store, const std::function<Result<>()>& catch_up,
+                  const Edit& request, const config::ServerConfig& config, std::int64_t now_ns);
+
+Error missing_definition(const Kind& kind, std::string_view name);
+
+}  // namespace lynxdb::catalog

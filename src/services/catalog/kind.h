@@ -1,0 +1,62 @@
+// How a kind of definition is declared. A kind is one file in kinds/ and one line in kinds.cc; the
+// catalog supplies its storage, routes, commands, permissions and audit records.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "consensus/metadata/state.h"
+#include "platform/base/result.h"
+#include "services/auth/permission.h"
+#include "services/catalog/document.h"
+
+namespace lynxdb::config {
+struct ServerConfig;
+}  // namespace lynxdb::config
+
+namespace lynxdb::catalog {
+
+// The next offset of each partition: what is acknowledged later lies beyond it.
+using ReadLogEnd = std::function<Result<std::vector<std::uint64_t>>()>;
+
+// A proposed change, with all definitions of the request applied together.
+struct Proposal {
+  const metadata::State& state;  // Before the change.
+  const metadata::Records& after;
+  const config::ServerConfig& config;  // As last reloaded.
+  std::int64_t now_ns = 0;
+  ReadLogEnd log_end{};  // Empty in a dry run.
+};
+
+struct Effects {
+  std::vector<std::string> notes{};  // Sentences for the user, such as what would be lost.
+  bool is_destructive = false;       // `lynxdb apply` asks first.
+  // Changes of internal records, committed atomically with the definitions.
+  std::vector<metadata::RecordChange> records{};
+};
+
+struct Kind {
+  // Also the top-level key that names a definition, as in `index: web-*`.
+  std::string_view name;
+  // If `write` is open to restricted keys, each audience has its own definitions.
+  auth::Permission read = auth::Permission::kMonitor;
+  auth::Permission write = auth::Permission::kCluster;
+  // Validates a document, including its name, without a server. Appends any warnings.
+  Result<> (*check)(const Node& document, std::vector<std::string>& warnings) = nullptr;
+  // Optional. Runs on the server whenever definitions of this kind would change, dry runs included,
+  // and must have no side effects. An error refuses the whole request.
+  Result<Effects> (*preview)(const Proposal& proposal) = nullptr;
+  // Optional: a top-level key that lists definitions, each with a `name`, as Prometheus' `groups`
+  // does. Each item is checked and stored as a document whose list has only that item.
+  std::string_view list_key{};
+};
+
+using Kinds = std::span<const Kind>;
+
+Kinds builtin_kinds();
+
+}  // namespace lynxdb::catalog

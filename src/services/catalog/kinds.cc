@@ -1,0 +1,18 @@
+// The registry of kinds.
+#include "services/catalog/kind.h"
+#include "services/catalog/kinds/alerts.h"
+#include "services/catalog/kinds/dashboard.h"
+#include "services/catalog/kinds/index.h"
+#include "services/catalog/kinds/macros.h"
+#include "services/catalog/kinds/pipeline.h"
+#include "services/catalog/kinds/quota.h"
+
+namespace lynxdb::catalog {
+
+Kinds builtin_kinds() {
+  static const std::vector<Kind> kinds = {kAlertsKind, kDashboardKind, kEventTypeKind, kIndexKind,
+                                          kKeyKind,    kMacroKind,     kPipelineKind,  kTagKind};
+  return kinds;
+}
+
+}  // namespace lynxdb::catalog

@@ -1,0 +1,89 @@
+// Rule files are split into groups without losing text, and mistakes get a line and a remedy.
+#include "services/catalog/kinds/alerts.h"
+
+#include <gmock/gmock.h>
+
+namespace lynxdb::catalog {
+namespace {
+
+using ::testing::HasSubstr;
+using ::testing::StartsWith;
+
+CheckedFiles check_rule_file(const std::string& text) {
+  return check_files(builtin_kinds(), std::vector{SourceFile{"f.yaml", text}});
+}
+
+TEST(AlertRules, EachGroupOfAPrometheusFileKeepsItsText) {
+  const std::string first = "# Top\ngroups:\n- name: a\n  rules:\n  - {alert: A, expr: x}\n\n";
+  const std::string second = "# About b\n- name: b\n  rules:\n  - {alert: B, expr: y}\n";
+  const CheckedFiles checked = check_rule_file(first + second);
+  ASSERT_EQ(checked.definitions.size(), 2U);
+  EXPECT_EQ(checked.definitions[0].text, first);
+  EXPECT_EQ(checked.definitions[1].text, "groups:\n" + second);
+  EXPECT_THAT(checked.definitions[1].warnings.at(0), StartsWith("f.yaml:10: rule B: no `notify`"));
+}
+
+TEST(AlertRules, AMisspeltColumnGetsAWarning) {
+  const CheckedFiles checked = check_rule_file(
+      "alerts: a\nnotify: [ops]\nrules:\n- {alert: A, expr: 'x | stats count | where cuont > "
+      "1'}\n");
+  ASSERT_EQ(checked.definitions.size(), 1U);
+  EXPECT_THAT(checked.definitions[0].warnings.at(0), HasSubstr("no column 'cuont'"));
+}
+
+TEST(AlertRules, GroupsMayShareAnchorsOrUseFlowStyle) {
+  for (
+      const char* text :
+      {"groups:\n- name: a\n  rules: &r [{alert: A, expr: x}]\n- name: b\n  rules: *r\n",
+       R"({"groups":[{"name":"a","rules":[]},{"name":"b","rules":[{"alert":"A","expr":"x"}]}]})"}) {
+    const CheckedFiles checked = check_rule_file(text);
+    ASSERT_EQ(checked.definitions.size(), 2U) << text;
+    EXPECT_EQ(read_rules(checked.definitions[1].text).value().at(0).group, "b");
+  }
+}
+
+TEST(AlertRules, AFileMayBeLargerThanOneDefinition) {
+  std::string text = "groups:\n";
+  for (int group = 0; group < 100; ++group)
+    text +=
+        "  - name: g" + std::to_string(group) + "\n    rules: [] #" + std::string(1000, '.') + "\n";
+  EXPECT_EQ(check_rule_file(text).definitions.size(), 100U);
+}
+
+TEST(AlertRules, RulesInheritFromTheirGroup) {
+  const auto rules =
+      read_rules(
+          "alerts: g\ninterval: 30s\nwindow: 2m\nlabels: {team: a, severity: info}\nrules:\n"
+          "- {alert: A, expr: '| stats count', labels: {severity: page}}\n- {alert: B, expr: x}\n")
+          .value();
+  EXPECT_EQ(rules[0].window_ns, 2 * alerts::kMinuteNs);
+  EXPECT_EQ(rules[0].repeat_ns, 4 * alerts::kHourNs);
+  EXPECT_EQ(rules[0].labels.at("team").text + rules[0].labels.at("severity").text, "apage");
+  EXPECT_EQ(rules[1].interval_ns, 30 * alerts::kSecondNs);
+  EXPECT_EQ(rules[1].repeat_ns, 5 * alerts::kMinuteNs);
+}
+
+TEST(AlertRules, MistakesHaveALineAndARemedy) {
+  const std::vector<std::pair<std::string, std::string>> cases = {
+      {"{alert: B, expr: x | staats count}", "unknown command"},
+      {"{alert: B, expr: x, for: 5m}", "event rule"},
+      {"{alert: B, expr: x | stats count, window: 5}", "invalid window"},
+      {"{alert: B, expr: x, limit: -1}", "invalid limit"},
+      {"{alert: B, expr: x, by: 'a, b'}", "invalid name"},
+      {"{alert: B, expr: x, annotations: {summary: '{{ if 1 }}'}}", "unsupported template"},
+      {"{alert: B}", "needs `alert` and `expr`"},
+      {"{record: B, expr: x}", "recording rules"},
+      {"{alert: A, expr: x}", "already has a rule"}};
+  for (const auto& [rule, message] : cases) {
+    const CheckedFiles checked = check_rule_file(
+        "groups:\n- {name: a, rules: []}\n- name: b\n  rules:\n  - {alert: A, expr: x}\n  - " +
+        rule);
+    ASSERT_EQ(checked.errors.size(), 1U) << rule;
+    EXPECT_THAT(checked.errors[0].message, StartsWith("f.yaml:6: "));
+    EXPECT_THAT(checked.errors[0].message, HasSubstr(message));
+    EXPECT_NE(checked.errors[0].suggestion, "") << rule;
+  }
+}
+
+}  // namespace
+}  // namespace lynxdb::catalog

@@ -1,0 +1,24 @@
+// Index settings: `index: web-*`, with any of `retention`, `max_size` and `group_by`.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "platform/retention/rules.h"
+#include "services/catalog/kind.h"
+
+namespace lynxdb::catalog {
+
+extern const Kind kIndexKind;
+
+// The per-index entries of all stored definitions.
+retention::Rules index_rules(const metadata::Records& records);
+
+// The fields of the most specific `group_by` for this index. Empty for `none`; nullopt for `auto`,
+// which is the default.
+std::optional<std::vector<std::string>> index_group_by(const metadata::Records& records,
+                                                       std::string_view index);
+
+}  // namespace lynxdb::catalog

@@ -1,0 +1,122 @@
+// Writes a dashboard the way people do, so that edits in the browser give small diffs. yaml-cpp's
+// emitter would put most queries in double quotes and escape the quotes inside them.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "platform/base/ascii.h"
+#include "services/dashboards/dashboard.h"
+
+namespace lynxdb::dashboards {
+namespace {
+
+bool is_yaml_control(char c) { return static_cast<unsigned char>(c) < ' ' || c == '\x7f'; }
+
+// `in_list`: between [ and ].
+bool is_plain_yaml(std::string_view text, bool in_list) {
+  constexpr std::string_view kIndicators = " -?:,[]{}#&*!|>'\"%@`~\xEF";  // The last begins a BOM.
+  if (text.empty() || kIndicators.find(text.front()) != std::string_view::npos) return false;
+  if (text == "null" || text == "Null" || text == "NULL") return false;
+  if (in_list && text.find_first_of(",[]{}:?") != std::string_view::npos) return false;
+  return !text.ends_with(' ') && !text.ends_with(':') &&
+         text.find(": ") == std::string_view::npos && text.find(" #") == std::string_view::npos;
+}
+
+std::string yaml_scalar(std::string_view text, bool in_list = false) {
+  std::string quoted;
+  if (std::ranges::none_of(text, is_yaml_control)) {
+    if (is_plain_yaml(text, in_list)) return std::string(text);
+    for (const char c : text) quoted.append(c == '\'' ? 2 : 1, c);
+    return "'" + quoted + "'";
+  }
+  for (const char c : text) {
+    if (c == '"' || c == '\\') quoted += '\\';
+    quoted += is_yaml_control(c) ? fmt::format("\\x{:02x}", +c) : std::string(1, c);
+  }
+  return '"' + quoted + '"';
+}
+
+// Each line of `text` behind `prefix`. Empty lines get no trailing space.
+std::string prefixed_lines(std::string_view text, std::string_view prefix) {
+  std::string lines;
+  while (!text.empty()) {
+    const std::string_view line = text.substr(0, text.find('\n'));
+    lines += line.empty() ? prefix.substr(0, prefix.find_last_not_of(' ') + 1) : prefix;
+    lines.append(line).append("\n");
+    text.remove_prefix(std::min(line.size() + 1, text.size()));
+  }
+  return lines;
+}
+
+bool fits_yaml_block(std::string_view text) {
+  return text.find('\n') != std::string_view::npos && !base::is_space(text.front()) &&
+         !text.ends_with("\n\n") && text.find(" \n") == std::string_view::npos &&
+         !text.ends_with(' ') &&
+         std::ranges::none_of(text, [](char c) { return c != '\n' && is_yaml_control(c); });
+}
+
+std::string yaml_member(std::string_view indent, std::string_view key, std::string_view text) {
+  if (!fits_yaml_block(text)) return fmt::format("{}{}: {}\n", indent, key, yaml_scalar(text));
+  return fmt::format("{}{}: |{}\n", indent, key, text.ends_with('\n') ? "" : "-") +
+         prefixed_lines(text, std::string(indent) + "  ");
+}
+
+std::string optional_member(std::string_view indent, std::string_view key, std::string_view text,
+                            std::string_view usual = "") {
+  return text == usual ? "" : yaml_member(indent, key, text);
+}
+
+std::string yaml_value(const spl2::Literal& value, bool in_list) {
+  const auto* text = std::get_if<std::string>(&value);
+  return text != nullptr ? yaml_scalar(*text, in_list) : value_json(value);
+}
+
+std::string variable_yaml(const Variable& variable) {
+  const std::string key = "  " + yaml_scalar(variable.name);
+  const std::string value = yaml_value(variable.value, false);
+  if (variable.values.empty() && variable.label.empty()) return key + ": " + value + "\n";
+  std::string yaml = key + ":\n    default: " + value + "\n";
+  std::vector<std::string> choices;
+  choices.reserve(variable.values.size());
+  for (const spl2::Literal& choice : variable.values) choices.push_back(yaml_value(choice, true));
+  if (!choices.empty()) yaml += fmt::format("    values: [{}]\n", fmt::join(choices, ", "));
+  return yaml + optional_member("    ", "label", variable.label);
+}
+
+std::string panel_yaml(const Panel& panel) {
+  constexpr std::string_view kIndent = "    ";
+  std::string yaml = optional_member(kIndent, "title", panel.title);
+  yaml += optional_member(kIndent, "description", panel.description);
+  yaml += panel.is_text() ? yaml_member(kIndent, "text", panel.text)
+                          : yaml_member(kIndent, "query", panel.query) +
+                                optional_member(kIndent, "type", panel.type);
+  yaml += optional_member(kIndent, "unit", panel.unit);
+  if (panel.width != kColumns) yaml += fmt::format("{}width: {}\n", kIndent, panel.width);
+  if (panel.height != kDefaultHeight) yaml += fmt::format("{}height: {}\n", kIndent, panel.height);
+  yaml[2] = '-';
+  return prefixed_lines(panel.comment, "  # ") + yaml;
+}
+
+}  // namespace
+
+std::string to_yaml(const Dashboard& dashboard) {
+  std::string yaml = prefixed_lines(dashboard.comment, "# ");
+  yaml += yaml_member("", "dashboard", dashboard.name);
+  yaml += optional_member("", "title", dashboard.title, dashboard.name);
+  yaml += optional_member("", "description", dashboard.description);
+  yaml += optional_member("", "since", dashboard.since, kDefaultSince);
+  yaml += optional_member("", "refresh", dashboard.refresh, "off");
+  if (dashboard.dialect != spl2::Dialect::kLynx)
+    yaml.append("dialect: ").append(spl2::dialect_name(dashboard.dialect)).append("\n");
+  std::vector<std::string> filters;
+  filters.reserve(dashboard.filters.size());
+  for (const std::string& field : dashboard.filters) filters.push_back(yaml_scalar(field, true));
+  if (!filters.empty()) yaml += fmt::format("filters: [{}]\n", fmt::join(filters, ", "));
+  if (!dashboard.variables.empty()) yaml += "variables:\n";
+  for (const Variable& variable : dashboard.variables) yaml += variable_yaml(variable);
+  if (!dashboard.panels.empty()) yaml += "panels:\n";
+  for (const Panel& panel : dashboard.panels) yaml += panel_yaml(panel);
+  return yaml;
+}
+
+}  // namespace lynxdb::dashboards

@@ -1,0 +1,153 @@
+#include <algorithm>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "platform/base/stop_scope.h"
+#include "services/deletes/steps.h"
+#include "storage/backup/restore.h"
+#include "storage/store/store.h"
+
+namespace lynxdb::deletes {
+namespace {
+
+using metadata::DeletePhase;
+
+// After this long, progress is stored and the next delete gets its turn.
+constexpr std::chrono::seconds kRewriteTurn{2};
+
+std::string driver_step_name(const metadata::Delete& entry) { return "delete " + entry.id; }
+
+}  // namespace
+
+Pace DeleteDriver::step() {
+  const std::vector<metadata::Delete> deletes = pending_deletes(*parts_.metadata.state());
+  std::erase_if(sweeps_, [&](const auto& sweep) {
+    return std::ranges::count(deletes, sweep.first, &metadata::Delete::revision) == 0;
+  });
+  Pace pace = Pace::kIdle;
+  std::set<std::string> driven;
+  for (const metadata::Delete& entry : deletes) {
+    if (!parts_.store.erasure().is_in_charge()) break;
+    const Result<Pace> advanced = advance(entry);
+    if (base::must_stop()) break;
+    driven.insert(driver_step_name(entry));
+    track_stall(entry, advanced);
+    if (advanced) pace = std::max(pace, *advanced);
+    // A merge, an undo or another leader was faster, and the next step starts from its result.
+    if (!advanced && advanced.error().code == ErrorCode::kConflict &&
+        entry.phase != DeletePhase::kRewriting)
+      continue;
+    report(entry, advanced ? Result<>() : Result<>(advanced.error()));
+  }
+  stalls_.keep_only(driven);
+  return pace;
+}
+
+// A running node that is blocked reports that itself.
+void DeleteDriver::track_stall(const metadata::Delete& entry, const Result<Pace>& outcome) {
+  const std::string step = driver_step_name(entry);
+  if (!outcome) return stalls_.block(step, outcome.error());
+  if (entry.needs_nodes())
+    for (const metadata::UncleanNode& node : unclean_nodes(*parts_.metadata.state(), entry))
+      if (node.is_down)
+        return stalls_.block(step, {ErrorCode::kUnavailable, "node " + node.name + " is down",
+                                    "start it, or remove it from the cluster"});
+  stalls_.unblock(step);
+}
+
+Result<Pace> DeleteDriver::advance(metadata::Delete entry) {
+  if (entry.needs_nodes()) return sweep(std::move(entry));
+  if (entry.phase == DeletePhase::kRewriting) return rewrite_some(std::move(entry));
+  if (parts_.store.erasure().now().earliest_ns() < entry.erase_at_ns) return Pace::kIdle;
+  if (backup::is_expiry_paused(*parts_.metadata.state()))
+    return Error{ErrorCode::kUnavailable, "nothing is erased while a restore is unfinished",
+                 "run `lynxdb restore --finish`"};
+  entry.phase = DeletePhase::kRewriting;
+  return store(entry);
+}
+
+// Segments are checked in the order of their ids. A merge gives its output a higher id than any
+// before, so events that it moves are met again.
+Result<Pace> DeleteDriver::rewrite_some(metadata::Delete entry) {
+  const auto until = std::chrono::steady_clock::now() + kRewriteTurn;
+  const auto segments = unchecked_segments(*parts_.metadata.state(), entry);
+  RowSelector selector(TRY(scan::DeleteMatcher::compile(entry.filter)));
+  for (const metadata::SegmentPtr& segment : segments) {
+    metadata::Delete next = entry;
+    next.next_segment = segment->id.next();
+    const Result<bool> was_rewritten =
+        parts_.store.erasure().rewrite(*segment, selector.match(), [&](std::uint64_t rows) {
+          next.erased_events += rows;
+          ++next.rewritten_segments;
+          next.rewritten_bytes += segment->size_bytes;
+          return put_delete(next);
+        });
+    if (!was_rewritten) {
+      const bool is_gone = !parts_.metadata.state()->segments.contains(segment->id);
+      return is_gone ? Result<Pace>(Pace::kAtOnce) : was_rewritten.error();
+    }
+    entry = std::move(next);
+    if (*was_rewritten) {
+      const std::optional<metadata::Delete> stored =
+          find_delete(*parts_.metadata.state(), entry.id);
+      if (!stored || stored->next_segment != entry.next_segment ||
+          stored->phase != DeletePhase::kRewriting)
+        return Pace::kAtOnce;
+      entry = *stored;
+    }
+    if (std::chrono::steady_clock::now() >= until) return store(entry);
+  }
+  // Only a state whose segments were all clean proves that later merges are, too.
+  if (unchecked_segments(*parts_.metadata.state(), entry).empty())
+    entry.phase = DeletePhase::kPurging;
+  return store(entry);
+}
+
+// The shared leftovers go as soon as the live nodes are clean. They are looked for again when an
+// absent node is back, because it may have finished an old upload.
+Result<Pace> DeleteDriver::sweep(metadata::Delete entry) {
+  const metadata::StatePtr state = parts_.metadata.state();
+  Sweep& sweep = sweeps_.try_emplace(entry.revision, Sweep{state->version}).first->second;
+  const std::vector<metadata::UncleanNode> unclean = unclean_nodes(*state, entry);
+  if (!std::ranges::all_of(unclean, &metadata::UncleanNode::is_down)) return Pace::kWaiting;
+  if (!unclean.empty() && sweep.was_done_early) return Pace::kIdle;
+  TRY(remove_shared_leftovers(entry, sweep.since));
+  sweep.was_done_early = true;
+  if (!unclean.empty()) return Pace::kIdle;
+  if (entry.phase == DeletePhase::kPurging) {
+    entry.forget_filter();
+    return store(entry);
+  }
+  TRY(change_records(parts_.metadata, finish_delete(*state, entry, parts_.clock.wall_ns())));
+  hooks_.on_finished(entry);
+  return Pace::kIdle;
+}
+
+Result<> DeleteDriver::remove_shared_leftovers(const metadata::Delete& entry,
+                                               metadata::Version since) {
+  const storage::Erasure& erasure = parts_.store.erasure();
+  if (entry.phase == DeletePhase::kPurging) {
+    RowSelector selector(TRY(scan::DeleteMatcher::compile(entry.filter)));
+    return erasure.remove_unlisted(entry.filter.index, selector.match(), since);
+  }
+  TRY(parts_.metadata.forget_history(metadata::History::kShared));
+  return erasure.forget_manifests(entry.cluster_id != parts_.metadata.state()->cluster_id);
+}
+
+Result<Pace> DeleteDriver::store(const metadata::Delete& entry) {
+  TRY(change_records(parts_.metadata, {put_delete(entry)}));
+  return Pace::kAtOnce;
+}
+
+void DeleteDriver::report(const metadata::Delete& entry, const Result<>& outcome) {
+  const metadata::StatePtr state = parts_.metadata.state();
+  const metadata::DeleteNote note{.problem = problem_text(outcome)};
+  if (note == delete_note(*state, entry.id) ||
+      state->records.find(metadata::kDeletesKind, entry.id) == nullptr)
+    return;
+  if (!change_records(parts_.metadata, {put_delete_note(entry.id, note)}) || outcome) return;
+  parts_.log(base::Severity::kWarning, "delete " + entry.id + " is waiting: " + note.problem);
+}
+
+}  // namespace lynxdb::deletes

@@ -1,0 +1,90 @@
+#include "services/deletes/eraser.h"
+
+#include <atomic>
+#include <utility>
+
+#include "platform/base/periodic_thread.h"
+#include "platform/base/stop_scope.h"
+#include "services/deletes/steps.h"
+
+namespace lynxdb::deletes {
+
+storage::MatchRows RowSelector::match() {
+  return [this](const storage::SegmentReaderPtr& reader,
+                std::size_t row_group) -> Result<segment::RowIds> {
+    Result<segment::RowIds> rows = matcher_.matches(reader, row_group, execution_);
+    // A filter that was interrupted may have selected any rows.
+    if (base::must_stop()) return Error{ErrorCode::kCancelled, "it was cancelled"};
+    TRY(reader->check_source());
+    return rows;
+  };
+}
+
+std::string problem_text(const Result<>& outcome) {
+  constexpr std::size_t kProblemBytesMax = 1000;
+  if (outcome) return "";
+  const Error& error = outcome.error();
+  return (error.message + (error.suggestion.empty() ? "" : "; " + error.suggestion))
+      .substr(0, kProblemBytesMax);
+}
+
+std::vector<metadata::Offset> flushed_offsets(const metadata::State& state) {
+  std::vector<metadata::Offset> offsets;
+  for (const auto& [id, partition] : state.partitions) offsets.push_back(partition.flushed_offset);
+  return offsets;
+}
+
+struct Eraser::Impl {
+  explicit Impl(EraserParts given) : parts(std::move(given)) {}
+
+  template <typename Loop>
+  void run(base::PeriodicThread& thread, Loop& loop) {
+    thread.start([this, &loop] {
+      const auto must_stop = [this] { return is_stopping.load(); };
+      const base::StopScope scope(must_stop);
+      const Pace pace = is_stopping ? Pace::kIdle : loop.step();
+      return std::chrono::milliseconds(pace == Pace::kAtOnce    ? 0
+                                       : pace == Pace::kWaiting ? 200
+                                                                : 1000);
+    });
+  }
+
+  const EraserParts parts;
+  EraserHooks hooks;
+  std::atomic<bool> is_stopping{false};
+  NodeCleanup cleanup{parts, hooks};
+  DeleteDriver driver{parts, hooks};
+  base::PeriodicThread cleanup_thread;
+  base::PeriodicThread driver_thread;
+};
+
+Eraser::Eraser(EraserParts parts) : impl_(std::make_unique<Impl>(std::move(parts))) {}
+
+Eraser::~Eraser() { stop(); }
+
+void Eraser::start(EraserHooks hooks) {
+  impl_->hooks = std::move(hooks);
+  impl_->run(impl_->cleanup_thread, impl_->cleanup);
+  impl_->run(impl_->driver_thread, impl_->driver);
+}
+
+void Eraser::begin_stop() { impl_->is_stopping = true; }
+
+void Eraser::stop() {
+  begin_stop();
+  impl_->driver_thread.stop();
+  impl_->cleanup_thread.stop();
+}
+
+void Eraser::check(std::vector<base::Problem>& out) const {
+  impl_->driver.stalls().report(out);
+  impl_->cleanup.stalls().report(out);
+}
+
+Result<RewriteEstimate> Eraser::estimate(metadata::DeleteFilter filter,
+                                         const std::function<bool()>& must_stop) const {
+  const base::StopScope scope(must_stop);
+  return estimate_rewrite(impl_->parts, std::move(filter));
+}
+
+}  // namespace lynxdb::deletes

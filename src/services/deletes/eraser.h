@@ -1,0 +1,86 @@
+// A node's part in erasing deleted events (docs/decisions/033-deletes.md). Every node cleans up its
+// own files; the one that maintains the segments also moves each delete through its phases.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "consensus/metadata/deletes.h"
+#include "consensus/metadata/metadata_store.h"
+#include "platform/base/clock.h"
+#include "platform/base/log.h"
+#include "platform/base/problems.h"
+#include "services/deletes/hidden_matches.h"
+
+namespace lynxdb::scan {
+class SegmentOpener;
+}  // namespace lynxdb::scan
+namespace lynxdb::storage {
+class Store;
+}  // namespace lynxdb::storage
+
+namespace lynxdb::deletes {
+
+// All of it must outlive the eraser.
+struct EraserParts {
+  storage::Store& store;
+  metadata::MetadataStore& metadata;
+  scan::SegmentOpener& segments;
+  const base::Clock& clock;
+  std::string node_name{};  // Empty on a single server.
+  base::Log log = [](base::Severity, std::string_view) {};
+  // Fails while the node keeps events outside its log and the segments.
+  std::function<Result<>()> check_no_salvage = [] { return Result<>(); };
+};
+
+// What the server does for the eraser. Called on the eraser's threads.
+struct EraserHooks {
+  // Discards stored results that may show deleted events. Called before each cleanup step.
+  std::function<void()> withdraw_results;
+  // Fails with the reason while alert states or queued messages may quote erased events.
+  std::function<Result<>()> check_alerts;
+  std::function<Result<>()> flush;  // The whole cluster.
+  std::function<void(const metadata::Delete&)> on_finished;
+};
+
+struct RewriteEstimate {
+  std::uint64_t segments = 0;
+  std::uint64_t bytes = 0;
+  HiddenMatches hidden{};
+};
+
+// Thread-safe.
+class Eraser {
+ public:
+  explicit Eraser(EraserParts parts);
+  ~Eraser();
+  Eraser(const Eraser&) = delete;
+  Eraser& operator=(const Eraser&) = delete;
+
+  void start(EraserHooks hooks);
+  // Abandons the current step, which is repeated after a restart.
+  void begin_stop();
+  // Also waits for its threads, so cancel the object store first. Idempotent.
+  void stop();
+
+  // Reports the steps of this node that have been blocked for a while. Never waits.
+  void check(std::vector<base::Problem>& out) const;
+
+  // The committed segments with matches, including expired and dropped ones.
+  // Errors: those of reading them; kCancelled once `must_stop` says so.
+  Result<RewriteEstimate> estimate(metadata::DeleteFilter filter,
+                                   const std::function<bool()>& must_stop) const;
+
+ private:
+  struct Impl;
+  const std::unique_ptr<Impl> impl_;
+};
+
+// The flushed offset of each partition.
+std::vector<metadata::Offset> flushed_offsets(const metadata::State& state);
+
+}  // namespace lynxdb::deletes

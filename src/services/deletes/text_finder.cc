@@ -1,0 +1,192 @@
+#include "services/deletes/text_finder.h"
+
+#include <algorithm>
+#include <span>
+#include <utility>
+
+#include "consensus/metadata/records.h"
+#include "data/event/batch_codec.h"
+#include "platform/base/bytes.h"
+#include "platform/io/record_log.h"
+#include "platform/io/record_log_format.h"
+#include "services/deletes/compressed_text.h"
+#include "storage/segment/segment_reader.h"
+#include "storage/store/object_source.h"
+#include "storage/store/wal/wal_record.h"
+
+namespace lynxdb::deletes {
+namespace {
+
+using BytesPtr = std::shared_ptr<segment::ByteSource>;
+
+constexpr std::string_view kBatchMagic = "LXB";
+constexpr std::string_view kCacheBlockMagic = "xBlk";
+constexpr std::string_view kLookupTableEnd = "LXT\1";
+
+bool contains_text(std::string_view bytes, std::string_view text) {
+  return bytes.find(text) != std::string_view::npos;
+}
+
+bool batch_has_text(const event::EventBatch& batch, std::string_view text) {
+  std::string value;
+  for (const event::Field& field : batch.fields()) {
+    if (contains_text(field.name, text)) return true;
+    for (std::size_t row = 0; row < batch.rows(); ++row) {
+      value.clear();
+      event::append_text(field.column->view(row), value);
+      if (contains_text(value, text)) return true;
+    }
+  }
+  return false;
+}
+
+Result<bool> raw_bytes_have_text(segment::ByteSource& bytes, std::string_view text) {
+  constexpr std::uint64_t kStepBytes = std::uint64_t{8} << 20U;
+  for (std::uint64_t at = 0; at < bytes.size(); at += kStepBytes) {
+    const auto piece = TRY(bytes.read(at, std::min(kStepBytes + text.size(), bytes.size() - at)));
+    if (contains_text(piece.view, text)) return true;
+  }
+  return false;
+}
+
+Result<bool> metadata_records_have_text(segment::ByteSource& bytes, std::string_view text) {
+  constexpr std::uint64_t kStepBytes = std::uint64_t{8} << 20U;
+  for (std::uint64_t at = 0; at < bytes.size(); at += kStepBytes) {
+    const auto piece =
+        TRY(bytes.read(at, std::min<std::uint64_t>(kStepBytes + metadata::kRecordBodyBytesMax,
+                                                   bytes.size() - at)));
+    if (embedded_frames_have_text(piece.view, text)) return true;
+  }
+  return false;
+}
+
+Result<bool> segment_has_text(const BytesPtr& bytes, std::string_view text) {
+  const auto reader = TRY(segment::SegmentReader::open(bytes));
+  for (std::size_t group = 0; group < reader->footer().row_groups.size(); ++group)
+    if (batch_has_text(TRY(reader->read(group, reader->field_names(group))), text)) return true;
+  return false;
+}
+
+Result<bool> wal_has_text(io::FileSystem& files, const std::string& path, std::string_view text) {
+  auto log = TRY(io::RecordLogReader::open(files, path, io::LogKind::kWal));
+  while (const auto record = TRY(log.next())) {
+    if (record->type != storage::kBatchRecord) continue;
+    const storage::WalBatch batch = TRY(storage::decode_wal_batch(record->payload));
+    if (batch_has_text(TRY(event::decode(batch.payload, nullptr)), text)) return true;
+  }
+  return false;
+}
+
+// Batches carry no length: one ends at the first later magic where its checksum fits.
+Result<bool> batches_have_text(std::string_view bytes, std::string_view text) {
+  for (std::size_t end = 0; !bytes.empty();) {
+    end = std::min(bytes.find(kBatchMagic, end + 1), bytes.size());
+    const auto batch = event::decode(bytes.substr(0, end), nullptr);
+    if (!batch && end == bytes.size()) return batch.error();
+    if (!batch) continue;
+    if (batch_has_text(*batch, text)) return true;
+    bytes.remove_prefix(std::exchange(end, 0));
+  }
+  return false;
+}
+
+// A table is batches, then a footer with uncompressed names (docs/formats/lookup-table.md).
+Result<bool> lookup_table_has_text(std::string_view bytes, std::string_view text) {
+  constexpr std::size_t kTableTrailerBytes = 12;
+  const std::size_t trailer = bytes.size() - std::min(bytes.size(), kTableTrailerBytes);
+  const auto footer_bytes = base::ByteReader(bytes.substr(trailer)).fixed<std::uint32_t>();
+  if (footer_bytes >= trailer) return Error{ErrorCode::kCorruption, "lookup table: bad footer"};
+  return batches_have_text(bytes.substr(0, trailer - footer_bytes), text);
+}
+
+// Only a block that holds a whole segment can be decoded.
+Result<bool> cache_block_has_text(std::string_view bytes, std::string_view text) {
+  base::ByteReader in(bytes);
+  in.take(3 * sizeof(std::uint32_t));
+  const std::string key(in.string());
+  in.take(sizeof(std::uint64_t));
+  Result<bool> found = segment_has_text(
+      std::make_shared<segment::MemoryByteSource>(std::string(in.take(in.remaining()))), text);
+  if (found) return found;
+  return Error{ErrorCode::kCorruption, "it caches only a part of " + key};
+}
+
+// `files` is null for objects, which are never logs.
+Result<FileFinding> search_stored_bytes(const std::string& name, const BytesPtr& bytes,
+                                        io::FileSystem* files, std::string_view text) {
+  FileFinding finding{
+      .name = name, .format = "bytes", .has_text = TRY(raw_bytes_have_text(*bytes, text))};
+  if (bytes->size() < segment::kSegmentMagic.size()) return finding;
+  const segment::SharedBytes head = TRY(bytes->read(0, segment::kSegmentMagic.size()));
+  Result<bool> decoded = false;
+  if (head.view == segment::kSegmentMagic) {
+    finding.format = "segment";
+    decoded = segment_has_text(bytes, text);
+  } else if (files != nullptr && head.view.starts_with(io::kLogMagic)) {
+    finding.format = "log";
+    const bool is_wal = head.view[io::kLogMagic.size() + 1] == static_cast<char>(io::LogKind::kWal);
+    decoded = is_wal ? wal_has_text(*files, name, text) : metadata_records_have_text(*bytes, text);
+  } else if (head.view.starts_with(kBatchMagic)) {
+    const segment::SharedBytes whole = TRY(bytes->read(0, bytes->size()));
+    const bool is_table = whole.view.ends_with(kLookupTableEnd);
+    finding.format = is_table ? "lookup" : "parked";
+    decoded =
+        is_table ? lookup_table_has_text(whole.view, text) : batches_have_text(whole.view, text);
+  } else if (head.view.starts_with(kCacheBlockMagic)) {
+    finding.format = "cache";
+    decoded = cache_block_has_text(TRY(bytes->read(0, bytes->size())).view, text);
+  } else {
+    decoded = metadata_records_have_text(*bytes, text);
+  }
+  if (decoded) {
+    finding.has_text = finding.has_text || *decoded;
+  } else if (decoded.error().code == ErrorCode::kCorruption) {
+    finding.undecoded = decoded.error().message;
+  } else {
+    return decoded.error();
+  }
+  return finding;
+}
+
+Result<> search_path(io::FileSystem& files, const std::string& path, std::string_view text,
+                     const OnFile& report) {
+  if (!TRY(files.status(path)).is_directory) {
+    const BytesPtr bytes = TRY(segment::LocalByteSource::open(files, path));
+    report(TRY(search_stored_bytes(path, bytes, &files, text)));
+    return {};
+  }
+  for (const std::string& name : TRY(files.list(path))) {
+    Result<> searched = search_path(files, path + "/" + name, text, report);
+    if (!searched && searched.error().code != ErrorCode::kNotFound) return searched;
+  }
+  return {};
+}
+
+}  // namespace
+
+Result<> find_text_in_path(io::FileSystem& files, const std::string& path, std::string_view text,
+                           const OnFile& report) {
+  return search_path(files, path, text, report);
+}
+
+Result<> find_text_in_objects(io::ObjectStore& objects, std::string_view text,
+                              const OnFile& report) {
+  for (std::string after;;) {
+    const io::ObjectPage page = TRY(objects.list("", after));
+    for (const io::ObjectInfo& object : page.objects) {
+      metadata::SegmentEntry entry;
+      entry.object_key = object.key;
+      entry.size_bytes = object.size_bytes;
+      const Result<FileFinding> finding =
+          search_stored_bytes(object.key, storage::object_source(objects, entry), nullptr, text);
+      if (finding)
+        report(*finding);
+      else if (!storage::is_missing_object(finding.error()))
+        return finding.error();
+    }
+    if (!page.more || page.objects.empty()) return {};
+    after = page.objects.back().key;
+  }
+}
+
+}  // namespace lynxdb::deletes

@@ -1,0 +1,30 @@
+// Searches stored files for a text, decoding the formats in which grep would miss it.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "platform/base/result.h"
+#include "platform/io/file.h"
+#include "platform/io/object_store.h"
+
+namespace lynxdb::deletes {
+
+struct FileFinding {
+  std::string name;
+  std::string_view format;  // "segment", "log", "parked", "lookup", "cache" or "bytes".
+  bool has_text = false;
+  std::string undecoded{};  // Why only its raw bytes could be searched; usually empty.
+};
+using OnFile = std::function<void(const FileFinding&)>;
+
+// Case-sensitive, in raw bytes, field names and values. Files that vanish meanwhile are skipped.
+// Memory: one row group, log record, parked file or lookup table. Errors: those of reading.
+Result<> find_text_in_path(io::FileSystem& files, const std::string& path, std::string_view text,
+                           const OnFile& report);
+Result<> find_text_in_objects(io::ObjectStore& objects, std::string_view text,
+                              const OnFile& report);
+
+}  // namespace lynxdb::deletes

@@ -1,0 +1,52 @@
+// Messages that the official clients never send get the errors that the specification names.
+#include "services/mcp/protocol.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace lynxdb::mcp {
+namespace {
+
+void expect_reply(const Message& message, int status, const std::string& part) {
+  ASSERT_TRUE(std::holds_alternative<Reply>(message)) << part;
+  EXPECT_EQ(std::get<Reply>(message).http_status, status) << part;
+  EXPECT_THAT(std::get<Reply>(message).json, ::testing::HasSubstr(part));
+}
+
+Message stateless(const std::string& method, const std::string& version, HttpHeaders headers) {
+  return read_message(R"({"jsonrpc":"2.0","id":"a","method":")" + method +
+                          R"(","params":{"name":"query","_meta":{)"
+                          R"("io.modelcontextprotocol/clientCapabilities":{},)"
+                          R"("io.modelcontextprotocol/protocolVersion":")" +
+                          version + "\"}}}",
+                      "1", &headers);
+}
+
+TEST(McpProtocol, RefusesMalformedMessages) {
+  expect_reply(read_message("{", "1"), 400, "-32700");
+  expect_reply(read_message("[]", "1"), 400, "-32600");
+  expect_reply(read_message(R"({"id":1,"method":"ping"})", "1"), 400, "-32600");
+  expect_reply(read_message(R"({"jsonrpc":"2.0","id":{},"method":"ping"})", "1"), 400, "-32600");
+  expect_reply(read_message(R"({"jsonrpc":"2.0","id":1,"method":"x"})", "1"), 200, "-32601");
+}
+
+TEST(McpProtocol, NegotiatesTheHandshakeVersion) {
+  const std::string start =
+      R"({"jsonrpc":"2.0","id":0,"method":"initialize","params":{"protocolVersion":)";
+  expect_reply(read_message(start + R"("2024-11-05"}})", "1"), 200, "2024-11-05");
+  expect_reply(read_message(start + R"("1999-01-01"}})", "1"), 200, "2025-11-25");
+}
+
+TEST(McpProtocol, ChecksTheHeadersAndVersionOfStatelessRequests) {
+  const std::string version(kStatelessVersion);
+  for (const char* name : {"query", "=?base64?cXVlcnk=?="})
+    EXPECT_TRUE(std::holds_alternative<ToolCall>(
+        stateless("tools/call", version, {version, "tools/call", name})));
+  expect_reply(stateless("tools/call", version, {version, "tools/call", "fields"}), 400, "-32020");
+  expect_reply(stateless("tools/list", version, {}), 400, "-32020");
+  expect_reply(stateless("tools/list", "2099", {"2099", "tools/list", ""}), 400, "-32022");
+  expect_reply(stateless("ping", version, {version, "ping", ""}), 404, "-32601");
+}
+
+}  // namespace
+}  // namespace lynxdb::mcp

@@ -1,0 +1,55 @@
+// A Discord webhook: one embed, with the alerts in code blocks and mentions disabled.
+#include <absl/strings/str_cat.h>
+#include <absl/strings/str_replace.h>
+
+#include "services/notify/digest.h"
+#include "services/notify/encoders/encoder.h"
+#include "services/notify/text.h"
+
+namespace lynxdb::notify {
+namespace {
+
+constexpr std::size_t kDiscordDescriptionBytesMax = 4096;
+
+std::string markdown_escaped(std::string_view text) {
+  std::string escaped;
+  for (const char c : text) {
+    if (std::string_view("\\*_~`|<>").find(c) != std::string_view::npos) escaped += '\\';
+    escaped += c;
+  }
+  return escaped;
+}
+
+// A code block has no escapes, so backticks are kept from forming a fence.
+std::string code_block(const std::string& text) {
+  const std::string backtick = "`" + std::string(kZeroWidthSpace);
+  return absl::StrCat("```\n", absl::StrReplaceAll(text, {{"`", backtick}}), "\n```");
+}
+
+int embed_color(Tone tone) {
+  if (tone == Tone::kGood) return 0x2e9e5b;
+  return tone == Tone::kWarning ? 0xe0a020 : 0xd03030;
+}
+
+}  // namespace
+
+Bodies encode_discord(const Envelope& envelope) {
+  Digest chosen;
+  const std::string description =
+      render_within(envelope.message, kDiscordDescriptionBytesMax, [&](const Digest& digest) {
+        chosen = digest;
+        return code_block(entries_text(digest));
+      });
+  std::string body;
+  event::JsonWriter out(body);
+  out.begin_object().name("allowed_mentions").begin_object();
+  out.name("parse").begin_array().end_array().end_object();
+  out.name("embeds").begin_array().begin_object().member("title", markdown_escaped(chosen.title));
+  if (!chosen.link.empty()) out.member("url", chosen.link);
+  out.member("color", embed_color(chosen.tone)).member("description", description);
+  write_labels(out, "footer", {{"text", chosen.footer}});
+  out.end_object().end_array().end_object();
+  return {body};
+}
+
+}  // namespace lynxdb::notify

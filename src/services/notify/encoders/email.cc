@@ -1,0 +1,101 @@
+// A plain-text mail (RFC 5322). The body is Base64, and so is any header text that is not plainly
+// safe (RFC 2047), so log text can neither add a header nor end the message.
+#include <absl/strings/escaping.h>
+#include <absl/strings/str_cat.h>
+#include <absl/strings/str_join.h>
+#include <absl/strings/str_replace.h>
+
+#include <algorithm>
+#include <array>
+#include <ctime>
+
+#include "platform/base/ascii.h"
+#include "platform/base/utf8.h"
+#include "platform/config/receiver_values.h"
+#include "services/notify/digest.h"
+#include "services/notify/encoders/encoder.h"
+#include "services/notify/text.h"
+
+namespace lynxdb::notify {
+namespace {
+
+constexpr DigestLimits kMailLimits{.alerts = 100, .alerts_with_samples = 20, .line_bytes = 4096};
+constexpr std::size_t kSubjectBytesMax = 200;
+
+// Lines that hold encoded words may have 76 characters.
+std::string encoded_words(std::string_view text) {
+  constexpr std::size_t kWordBytesMax = 39;
+  std::vector<std::string> words;
+  while (!text.empty()) {
+    std::size_t size = std::min(text.size(), kWordBytesMax);
+    while (size < text.size() && base::is_continuation(text[size])) --size;
+    words.push_back("=?UTF-8?B?" + absl::Base64Escape(std::string(text.substr(0, size))) + "?=");
+    text.remove_prefix(size);
+  }
+  return absl::StrJoin(words, "\r\n ");
+}
+
+std::string subject_of(const Digest& digest) {
+  const std::string headline = digest.entries.empty() ? "" : ": " + digest.entries.front().headline;
+  const std::string text = one_line(digest.title + headline, kSubjectBytesMax);
+  const bool is_plain = text.find("=?") == std::string::npos &&
+                        std::ranges::all_of(text, [](char c) { return c >= ' ' && c <= '~'; });
+  return is_plain ? text : encoded_words(text);
+}
+
+std::string mailbox_text(const std::string& setting) {
+  const config::Mailbox mailbox = config::parse_mailbox(setting).value_or(config::Mailbox{});
+  if (mailbox.name.empty()) return mailbox.address;
+  const std::string name = one_line(mailbox.name, kSubjectBytesMax);
+  const bool is_plain =
+      std::ranges::all_of(name, [](char c) { return base::is_alphanumeric(c) || c == ' '; });
+  return absl::StrCat(is_plain ? name : encoded_words(name), " <", mailbox.address, ">");
+}
+
+// The program never leaves the C locale, so the names are English.
+std::string mail_date(std::int64_t ns) {
+  const std::time_t seconds = ns / 1'000'000'000;
+  std::tm parts{};
+  ::gmtime_r(&seconds, &parts);
+  std::array<char, 64> text{};
+  return {text.data(), std::strftime(text.data(), text.size(), "%a, %d %b %Y %T +0000", &parts)};
+}
+
+std::string base64_lines(const std::string& text) {
+  constexpr std::size_t kLineLength = 76;
+  const std::string encoded = absl::Base64Escape(absl::StrReplaceAll(text, {{"\n", "\r\n"}}));
+  std::string lines;
+  for (std::size_t at = 0; at < encoded.size(); at += kLineLength)
+    absl::StrAppend(&lines, encoded.substr(at, kLineLength), "\r\n");
+  return lines;
+}
+
+}  // namespace
+
+Bodies encode_email(const Envelope& envelope) {
+  const config::ReceiverConfig& receiver = envelope.receiver;
+  const Digest digest = make_digest(envelope.message, kMailLimits);
+  std::vector<std::string> recipients(receiver.to.size());
+  std::ranges::transform(receiver.to, recipients.begin(), mailbox_text);
+  const std::string sender =
+      config::parse_mailbox(receiver.from).value_or(config::Mailbox{}).address;
+  std::string mail;
+  const auto header = [&](const char* name, const std::string& value) {
+    absl::StrAppend(&mail, name, ": ", value, "\r\n");
+  };
+  header("From", mailbox_text(receiver.from));
+  header("To", absl::StrJoin(recipients, ",\r\n "));
+  header("Subject", subject_of(digest));
+  header("Date", mail_date(envelope.message.created_ns));
+  header("Message-ID", absl::StrCat("<", stable_hash(envelope.message.id), ".", receiver.name, "@",
+                                    sender.substr(sender.find('@') + 1), ">"));
+  header("Auto-Submitted", "auto-generated");
+  header("MIME-Version", "1.0");
+  header("Content-Type", "text/plain; charset=utf-8");
+  header("Content-Transfer-Encoding", "base64");
+  const std::string link = digest.link.empty() ? "" : "Open the search: " + digest.link + "\n\n";
+  return {mail + "\r\n" +
+          base64_lines(absl::StrCat(entries_text(digest), "\n\n", link, digest.footer, "\n"))};
+}
+
+}  // namespace lynxdb::notify

@@ -1,0 +1,199 @@
+// Backups are complete or absent, copy only what is new, and never pass damaged bytes on.
+#include <gtest/gtest.h>
+
+#include <array>
+
+#include "consensus/metadata/local_metadata.h"
+#include "consensus/metadata/testing.h"
+#include "platform/base/hash.h"
+#include "platform/io/local_object_store.h"
+#include "platform/io/memory_file.h"
+#include "storage/backup/restore.h"
+#include "storage/backup/snapshots.h"
+
+namespace lynxdb::backup {
+namespace {
+
+using metadata::SegmentId;
+
+class BackupTest : public ::testing::Test {
+ protected:
+  BackupTest() {
+    metadata_->propose(metadata::CreateCluster{"c", 1}).value();
+    metadata_->propose(metadata::RaiseFeatureLevel{base::FeatureLevel::kShipperEvents}).value();
+  }
+
+  std::unique_ptr<io::ObjectStore> open_store(const std::string& path) {
+    return io::LocalObjectStore::open(files_, path, clock_).value();
+  }
+
+  void add_segments(const std::vector<std::string>& contents) {
+    const std::uint64_t first = count_;
+    std::vector<metadata::SegmentEntry> segments;
+    for (const std::string& bytes : contents) {
+      ++count_;
+      auto segment = metadata::segment_of("segments/" + std::to_string(count_), count_ - 1, count_);
+      segment.size_bytes = bytes.size();
+      segment.crc32c = base::crc32c(bytes);
+      objects_->put(segment.object_key, bytes).value();
+      segments.push_back(segment);
+    }
+    metadata_->propose(metadata::flush_of(first, count_, segments)).value();
+  }
+
+  Result<BackupInfo> back_up() {
+    clock_.advance(std::chrono::seconds(1));
+    Progress progress;
+    auto info = repository_.add(
+        {clock_.wall_ns(), *metadata_->state()},
+        [this](const Object& object) { return chunks_of(*objects_, object.key); }, progress);
+    copied_bytes_ = progress.bytes_done;
+    return info;
+  }
+
+  base::ManualClock clock_{1'800'000'000'000'000'000};
+  io::MemoryFileSystem files_{clock_};
+  std::unique_ptr<io::ObjectStore> objects_ = open_store("live");
+  std::unique_ptr<io::ObjectStore> location_ = open_store("location");
+  std::unique_ptr<metadata::LocalMetadata> metadata_ =
+      metadata::LocalMetadata::open(files_, {"meta"}).value();
+  Repository repository_ = Repository::open_or_create(*location_, clock_).value();
+  LiveStore live_{*objects_, *metadata_};
+  Progress progress_;
+  std::uint64_t count_ = 0;
+  std::uint64_t copied_bytes_ = 0;
+};
+
+TEST_F(BackupTest, DamageInAnEarlyChunkIsNotCopiedAndCanBeRepairedInParts) {
+  const std::string bytes = std::string(kChunkBytes, 'a') + "end";
+  add_segments({bytes});
+  objects_->put("segments/1", "b" + bytes.substr(1)).value();
+  EXPECT_EQ(back_up().error().code, ErrorCode::kCorruption);
+  EXPECT_FALSE(location_->head("data/segments/1"));
+  EXPECT_TRUE(repository_.list()->empty());
+
+  const SegmentId id(1);
+  EXPECT_FALSE(put_repair_part(live_, id, 2, "end"));
+  ASSERT_TRUE(put_repair_part(live_, id, 0, bytes.substr(0, kChunkBytes)));
+  ASSERT_TRUE(put_repair_part(live_, id, 1, "bad"));
+  EXPECT_EQ(repair_segment(live_, id).error().code, ErrorCode::kInvalidArgument);
+  ASSERT_TRUE(put_repair_part(live_, id, 1, "end"));
+  ASSERT_TRUE(repair_segment(live_, id));
+  ASSERT_TRUE(back_up());
+  const std::string key = "data/" + objects_of(*metadata_->state()).at(0).key;
+  EXPECT_TRUE(location_->get(key, {0, bytes.size()}).value() == bytes);
+}
+
+TEST_F(BackupTest, CopiesOnlyNewObjectsAndThoseThatVerifyFoundDamaged) {
+  add_segments({"one", "second"});
+  const std::array ids = {back_up()->id};
+  location_->put("data/segments/1", "eno").value();
+  EXPECT_EQ(repository_.verify(ids, progress_)->at(0).fault, Fault::kWrongChecksum);
+  add_segments({"3"});
+  ASSERT_TRUE(back_up());
+  EXPECT_EQ(copied_bytes_, 4U);
+  EXPECT_TRUE(repository_.verify(ids, progress_)->empty());
+}
+
+TEST_F(BackupTest, PruningKeepsSharedObjectsAndWaitsForLiveLocks) {
+  add_segments({"one", "second"});
+  const std::array old = {back_up()->id};
+  metadata_->propose(metadata::DropSegments{{SegmentId(1)}}).value();
+  const std::array kept = {back_up()->id};
+  location_->put("locks/shared-of-a-killed-process", "").value();
+  EXPECT_EQ(repository_.remove(old, false).error().code, ErrorCode::kConflict);
+  clock_.advance(2 * RepositoryLock::kExpiry);
+  EXPECT_EQ(repository_.remove(old, false).value(), 3U);
+  EXPECT_FALSE(location_->head("data/segments/1"));
+  EXPECT_TRUE(repository_.verify(kept, progress_)->empty());
+}
+
+TEST_F(BackupTest, ASuspendedProcessLosesItsLock) {
+  const auto lock = repository_.lock_for_reading().value();
+  EXPECT_TRUE(lock->check());
+  clock_.advance(RepositoryLock::kExpiry);
+  EXPECT_FALSE(lock->check());
+}
+
+TEST_F(BackupTest, AnUnreadableManifestProtectsAllObjects) {
+  add_segments({"one"});
+  location_->put("backups/" + back_up()->id, "garbage").value();
+  EXPECT_FALSE(repository_.remove({}, false));
+  EXPECT_TRUE(location_->head("data/segments/1"));
+  EXPECT_FALSE(repository_.latest_id());
+}
+
+TEST_F(BackupTest, KeepCountsOnlyBackupsOfTheSameCluster) {
+  const std::vector<BackupInfo> all = {{"1", "a", 1}, {"2", "b", 2}, {"3", "b", 3}, {"4", "b", 4}};
+  EXPECT_EQ(backups_to_prune(all, all.back(), 2), std::vector<std::string>{"2"});
+  EXPECT_TRUE(backups_to_prune(all, all.back(), 9).empty());
+}
+
+TEST_F(BackupTest, EveryDamagedOrTruncatedManifestIsRefused) {
+  add_segments({"one"});
+  const std::string bytes = encode_manifest({7, *metadata_->state()});
+  EXPECT_EQ(decode_manifest(bytes)->created_ns, 7);
+  for (std::size_t i = 0; i < bytes.size(); ++i) {
+    std::string damaged = bytes;
+    damaged[i] ^= 1;
+    EXPECT_FALSE(decode_manifest(damaged)) << i;
+    EXPECT_FALSE(decode_manifest(bytes.substr(0, i))) << i;
+  }
+}
+
+TEST_F(BackupTest, ARestoreResumesButNeverSharesItsTarget) {
+  add_segments({"one", "second"});
+  const std::string id = back_up()->id;
+  const metadata::State state = plan_restore(*metadata_->state(), {}, 4).value();
+  EXPECT_EQ(metadata::find_fault(state), "");
+  EXPECT_EQ(objects_to_restore(state, *objects_).error().code, ErrorCode::kConflict);
+  const auto target = open_store("target");
+  location_->put("data/segments/2", "short").value();
+  EXPECT_EQ(restore_objects(repository_, id, state, *target, progress_)->size(), 1U);
+  EXPECT_EQ(objects_to_restore(state, *target)->size(), 1U);
+  location_->put("data/segments/2", "second").value();
+  EXPECT_TRUE(restore_objects(repository_, id, state, *target, progress_)->empty());
+  target->put("clusters/started-too-early", "").value();
+  EXPECT_FALSE(commit_restore(state, *target, [] { return Result<>(); }));
+}
+
+TEST_F(BackupTest, PinsAreLimitedAndExpireUnlessRenewed) {
+  const std::int64_t lifetime_ns = std::chrono::nanoseconds(kPinLifetime).count();
+  for (std::size_t i = 0; i < kPinsMax; ++i)
+    ASSERT_TRUE(pin_snapshot(*metadata_, std::to_string(i), 0));
+  EXPECT_FALSE(pin_snapshot(*metadata_, "more", 0));
+  EXPECT_TRUE(renew_pin(*metadata_, "0", lifetime_ns - 1));
+  EXPECT_FALSE(renew_pin(*metadata_, "1", lifetime_ns));
+  EXPECT_TRUE(pin_snapshot(*metadata_, "more", lifetime_ns));
+  EXPECT_TRUE(check_pin(*metadata_->state(), "0", lifetime_ns));
+}
+
+TEST_F(BackupTest, FindingsSpanPagesAndClearWhenResolved) {
+  add_segments(std::vector<std::string>(501, "abc"));
+  objects_->remove(std::array<std::string, 1>{"segments/2"}).value();
+  objects_->put("segments/501", "abd").value();
+  EXPECT_EQ(verify_segments(live_, {.quick = true})->faults.size(), 1U);
+  const VerifyPage first = verify_segments(live_, {}).value();
+  EXPECT_EQ(first.remaining_segments, 1U);
+  EXPECT_EQ(verify_segments(live_, {.after = first.last_id})->faults.size(), 1U);
+  EXPECT_EQ(damaged_segment_count(*metadata_->state()), 2U);
+
+  objects_->put("segments/2", "abc").value();
+  EXPECT_EQ(drop_damaged_segment(live_, SegmentId(2)).error().code, ErrorCode::kConflict);
+  EXPECT_EQ(verify_segments(live_, {.quick = true})->faults.size(), 1U);
+  ASSERT_TRUE(drop_damaged_segment(live_, SegmentId(501)));
+  EXPECT_FALSE(damage_report(*metadata_->state()));
+}
+
+TEST_F(BackupTest, ASegmentThatExpiresDuringTheCheckIsNotMissing) {
+  add_segments({"one"});
+  objects_->remove(std::array<std::string, 1>{"segments/1"}).value();
+  live_.catch_up = [this, calls = 0]() mutable -> Result<> {
+    if (++calls == 2) TRY(metadata_->propose(metadata::DropSegments{{SegmentId(1)}}));
+    return {};
+  };
+  EXPECT_TRUE(verify_segments(live_, {})->faults.empty());
+}
+
+}  // namespace
+}  // namespace lynxdb::backup

@@ -1,0 +1,212 @@
+#include "storage/backup/integrity.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <span>
+#include <utility>
+
+#include "consensus/metadata/arrival.h"
+#include "platform/base/bytes.h"
+#include "platform/base/random_id.h"
+#include "platform/base/stop_scope.h"
+#include "storage/backup/manifest.h"
+
+namespace lynxdb::backup {
+namespace {
+
+constexpr const char* kFindingsKind = "_damage";
+constexpr const char* kFindingsName = "segments";
+constexpr std::size_t kPageSegmentsMax = 500;
+constexpr std::uint64_t kPageBytes = std::uint64_t{512} << 20U;
+
+using Findings = std::map<metadata::SegmentId, Fault>;
+
+// Leaves out segments that have since been replaced, dropped or expired.
+Findings read_findings(const metadata::State& state) {
+  Findings findings;
+  const metadata::RecordPtr record = state.records.find(kFindingsKind, kFindingsName);
+  if (record == nullptr) return findings;
+  for (base::ByteReader in(record->body); in.remaining() > 0;) {
+    const metadata::SegmentId id(in.varint());
+    const auto fault = static_cast<Fault>(in.fixed<std::uint8_t>());
+    if (!in.failed() && state.segments.contains(id)) findings[id] = fault;
+  }
+  return findings;
+}
+
+Result<> update_findings(metadata::MetadataStore& store, std::span<const SegmentFault> checked) {
+  const metadata::StatePtr state = store.state();
+  const Findings before = read_findings(*state);
+  Findings findings = before;
+  for (const auto& [segment, fault] : checked) {
+    findings.erase(segment->id);
+    if (fault != Fault::kNone && findings.size() < kFindingsMax) findings[segment->id] = fault;
+  }
+  if (findings == before || state->feature_level < base::FeatureLevel::kShipperEvents) return {};
+  const metadata::RecordPtr old = state->records.find(kFindingsKind, kFindingsName);
+  metadata::RecordChange change{
+      .record = {.kind = kFindingsKind, .name = kFindingsName, .is_transient = true},
+      .expected = old == nullptr ? 0 : old->revision};
+  for (const auto& [id, fault] : findings) {
+    base::put_varint(id.value(), change.record.body);
+    base::put_fixed(static_cast<std::uint8_t>(fault), change.record.body);
+  }
+  const auto changed = metadata::change_records(store, {change});
+  if (changed) return {};
+  return Error{ErrorCode::kUnavailable, "cannot record the findings: " + changed.error().message};
+}
+
+using ExpectedSizes = std::map<std::string_view, std::uint64_t>;
+
+// The segments that a listing does not show with the right size.
+Result<ExpectedSizes> unlisted_segments(io::ObjectStore& objects, const metadata::State& state) {
+  ExpectedSizes expected;
+  for (const auto& [id, segment] : state.segments)
+    expected[segment->object_key] = segment->size_bytes;
+  if (expected.empty()) return expected;
+  TRY(for_each_object(objects, kSegmentPrefix, [&](const io::ObjectInfo& object) -> Result<> {
+    const auto found = expected.find(object.key);
+    if (found != expected.end() && found->second == object.size_bytes) expected.erase(found);
+    return {};
+  }));
+  return expected;
+}
+
+// Its faults are candidates: those marked kNone still have to be read.
+Result<VerifyPage> plan_page(const LiveStore& store, const VerifyRequest& request) {
+  const metadata::StatePtr state = store.metadata.state();
+  const Findings findings = read_findings(*state);
+  ExpectedSizes unlisted;
+  if (request.quick) unlisted = TRY(unlisted_segments(store.objects, *state));
+  VerifyPage page;
+  for (const auto& [id, segment] : state->segments) {
+    if (id.value() <= request.after || (!request.index.empty() && segment->index != request.index))
+      continue;
+    if (page.faults.size() >= kPageSegmentsMax ||
+        (!request.quick && page.size_bytes >= kPageBytes && page.segments >= kTransferThreads)) {
+      ++page.remaining_segments;
+      page.remaining_bytes += segment->size_bytes;
+      continue;
+    }
+    ++page.segments;
+    page.size_bytes += segment->size_bytes;
+    page.last_id = id.value();
+    if (!request.quick || unlisted.contains(segment->object_key)) {
+      page.faults.push_back({segment});
+    } else if (const auto known = findings.find(id); known != findings.end()) {
+      // An object that has reappeared is read once. A wrong checksum stands until a full check.
+      const bool stands = known->second == Fault::kWrongChecksum;
+      page.faults.push_back({segment, stands ? known->second : Fault::kNone});
+    }
+  }
+  return page;
+}
+
+Result<Fault> check_segment(const LiveStore& store, const metadata::SegmentEntry& segment) {
+  if (store.is_cancelled()) return Error{ErrorCode::kCancelled, "the check was cancelled"};
+  const base::StopScope scope(store.is_cancelled);
+  Progress unused;
+  return check_object(object_of(segment), store.objects, segment.object_key, unused);
+}
+
+Result<metadata::SegmentPtr> find_segment(const LiveStore& store, metadata::SegmentId id) {
+  TRY(store.catch_up());
+  const metadata::StatePtr state = store.metadata.state();
+  if (state->segments.contains(id)) return state->segments.at(id);
+  return Error{ErrorCode::kNotFound, fmt::format("there is no segment {}", id.value()),
+               "it may have been repaired, dropped or expired; run `lynxdb verify` again"};
+}
+
+Result<metadata::SegmentPtr> find_damaged_segment(const LiveStore& store, metadata::SegmentId id) {
+  metadata::SegmentPtr segment = TRY(find_segment(store, id));
+  if (TRY(check_segment(store, *segment)) != Fault::kNone) return segment;
+  return Error{ErrorCode::kConflict, "segment " + segment->object_key + " is intact",
+               "run `lynxdb verify` again"};
+}
+
+std::string repair_part_key(const metadata::SegmentEntry& segment, std::uint64_t part) {
+  return fmt::format("{}.part{}", segment.object_key, part);
+}
+
+}  // namespace
+
+Result<VerifyPage> verify_segments(const LiveStore& store, const VerifyRequest& request) {
+  TRY(store.catch_up());
+  VerifyPage page = TRY(plan_page(store, request));
+  TRY(run_parallel(page.faults.size(), [&](std::size_t i) -> Result<> {
+    SegmentFault& candidate = page.faults[i];
+    if (candidate.fault == Fault::kNone)
+      candidate.fault = TRY(check_segment(store, *candidate.segment));
+    return {};
+  }));
+  // Compaction or retention may have deleted a segment in the meantime.
+  TRY(store.catch_up());
+  const metadata::StatePtr state = store.metadata.state();
+  std::erase_if(page.faults, [&](const SegmentFault& checked) {
+    return !state->segments.contains(checked.segment->id);
+  });
+  TRY(update_findings(store.metadata, page.faults));
+  std::erase_if(page.faults, [](const SegmentFault& each) { return each.fault == Fault::kNone; });
+  return page;
+}
+
+std::size_t damaged_segment_count(const metadata::State& state) {
+  return read_findings(state).size();
+}
+
+std::optional<Error> damage_report(const metadata::State& state) {
+  const std::size_t count = damaged_segment_count(state);
+  if (count == 0) return std::nullopt;
+  return Error{ErrorCode::kCorruption,
+               fmt::format("{}{} {} missing or damaged", count >= kFindingsMax ? "at least " : "",
+                           count, count == 1 ? "segment is" : "segments are"),
+               "run `lynxdb verify` for details and repair options"};
+}
+
+Result<> put_repair_part(const LiveStore& store, metadata::SegmentId id, std::uint64_t part,
+                         std::string_view bytes) {
+  const metadata::SegmentPtr segment = TRY(find_segment(store, id));
+  if (part > (segment->size_bytes - 1) / kChunkBytes ||
+      bytes.size() != std::min(kChunkBytes, segment->size_bytes - part * kChunkBytes))
+    return Error{ErrorCode::kInvalidArgument,
+                 fmt::format("invalid part {} of {} bytes", part, bytes.size()),
+                 fmt::format("send the segment's {} bytes in parts of {}, numbered from 0",
+                             segment->size_bytes, kChunkBytes)};
+  return store.objects.put(repair_part_key(*segment, part), bytes);
+}
+
+Result<metadata::SegmentPtr> repair_segment(const LiveStore& store, metadata::SegmentId id) {
+  metadata::SegmentPtr damaged = TRY(find_damaged_segment(store, id));
+  // With a new key and id, no node reuses cached blocks or readers of the damaged object.
+  const std::string key = fmt::format(
+      "{}/l{}-{}{}", damaged->object_key.substr(0, damaged->object_key.rfind('/')), damaged->level,
+      base::random_id(), metadata::segment_key_suffix(arrival_of(*damaged)));
+  std::vector<std::string> parts;
+  const ReadChunk read = [&](io::ByteRange range) {
+    parts.push_back(repair_part_key(*damaged, range.offset / kChunkBytes));
+    return store.objects.get(parts.back(), {.offset = 0, .size = range.size});
+  };
+  Progress unused;
+  if (auto copied = copy_object(object_of(*damaged), read, store.objects, key, unused); !copied) {
+    const ErrorCode code = copied.error().code;
+    if (code != ErrorCode::kNotFound && code != ErrorCode::kCorruption) return copied.error();
+    return Error{ErrorCode::kInvalidArgument, "invalid replacement: " + copied.error().message,
+                 "upload every part of an intact copy first"};
+  }
+  metadata::SegmentEntry repaired = *TRY(find_segment(store, id));
+  repaired.id = {};
+  repaired.object_key = key;
+  TRY(store.metadata.propose(metadata::ReplaceSegments{{id}, {repaired}}));
+  (void)store.objects.remove(parts);
+  return damaged;
+}
+
+Result<metadata::SegmentPtr> drop_damaged_segment(const LiveStore& store, metadata::SegmentId id) {
+  metadata::SegmentPtr damaged = TRY(find_damaged_segment(store, id));
+  TRY(store.metadata.propose(metadata::DropSegments{{id}}));
+  return damaged;
+}
+
+}  // namespace lynxdb::backup

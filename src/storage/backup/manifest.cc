@@ -1,0 +1,49 @@
+#include "storage/backup/manifest.h"
+
+#include "consensus/metadata/lookup_tables.h"
+#include "platform/base/bytes.h"
+#include "platform/base/hash.h"
+
+namespace lynxdb::backup {
+namespace {
+
+constexpr std::string_view kManifestMagic = "LYNXBACK";
+constexpr std::uint32_t kManifestVersion = 1;
+
+}  // namespace
+
+std::string encode_manifest(const Manifest& manifest) {
+  std::string header(kManifestMagic);
+  base::put_fixed(kManifestVersion, header);
+  base::put_fixed(manifest.created_ns, header);
+  base::put_fixed(base::crc32c(header), header);
+  std::string bytes;
+  metadata::encode(manifest.state, bytes);
+  bytes.insert(0, header);
+  return bytes;
+}
+
+Result<Manifest> decode_manifest(std::string_view bytes) {
+  base::ByteReader in(bytes);
+  const std::string_view magic = in.take(kManifestMagic.size());
+  const auto version = in.fixed<std::uint32_t>();
+  const auto created_ns = in.fixed<std::int64_t>();
+  const std::uint32_t crc = base::crc32c(bytes.substr(0, bytes.size() - in.remaining()));
+  if (in.fixed<std::uint32_t>() != crc || in.failed() || magic != kManifestMagic)
+    return Error{ErrorCode::kCorruption, "invalid backup manifest"};
+  if (version != kManifestVersion) return base::too_new("the backup");
+  return Manifest{created_ns, TRY(metadata::decode_state(in.take(in.remaining())))};
+}
+
+std::vector<Object> objects_of(const metadata::State& state) {
+  std::vector<Object> objects;
+  objects.reserve(state.segments.size());
+  for (const auto& [id, segment] : state.segments) objects.push_back(object_of(*segment));
+  for (const metadata::LookupTable& table : metadata::lookup_tables(state.records))
+    objects.push_back({table.object_key, table.size_bytes, table.crc32c});
+  return objects;
+}
+
+bool is_data_key(std::string_view key) { return key.starts_with(kSegmentPrefix); }
+
+}  // namespace lynxdb::backup

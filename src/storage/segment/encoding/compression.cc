@@ -1,0 +1,106 @@
+#include "storage/segment/encoding/compression.h"
+
+#include <lz4.h>
+#include <zstd.h>
+
+#include <cstring>
+#include <memory>
+
+#include "platform/base/check.h"
+#include "storage/segment/encoding/limits.h"
+
+namespace lynxdb::segment {
+namespace {
+
+// Level 1 is three times as fast as the default and gives away a tenth of the size on logs.
+constexpr int kZstdLevel = 1;
+
+struct FreeContext {
+  void operator()(ZSTD_CCtx* context) const { ZSTD_freeCCtx(context); }
+  void operator()(ZSTD_DCtx* context) const { ZSTD_freeDCtx(context); }
+};
+
+// A context is costly to make: one for each thread, kept.
+ZSTD_CCtx* compressor() {
+  thread_local const std::unique_ptr<ZSTD_CCtx, FreeContext> context(ZSTD_createCCtx());
+  LYNXDB_CHECK(context != nullptr);
+  return context.get();
+}
+
+ZSTD_DCtx* decompressor() {
+  thread_local const std::unique_ptr<ZSTD_DCtx, FreeContext> context(ZSTD_createDCtx());
+  LYNXDB_CHECK(context != nullptr);
+  return context.get();
+}
+
+// Empty when it does not get smaller.
+std::string compressed(std::string_view bytes, Compression method) {
+  std::string out;
+  if (method == Compression::kLz4 && bytes.size() <= LZ4_MAX_INPUT_SIZE) {
+    const int size = static_cast<int>(bytes.size());
+    out.resize(static_cast<std::size_t>(LZ4_compressBound(size)));
+    const int written =
+        LZ4_compress_default(bytes.data(), out.data(), size, static_cast<int>(out.size()));
+    out.resize(static_cast<std::size_t>(written));
+  } else if (method == Compression::kZstd) {
+    out.resize(ZSTD_compressBound(bytes.size()));
+    const std::size_t written = ZSTD_compressCCtx(compressor(), out.data(), out.size(),
+                                                  bytes.data(), bytes.size(), kZstdLevel);
+    out.resize(ZSTD_isError(written) != 0 ? 0 : written);
+  }
+  if (out.size() >= bytes.size()) out.clear();
+  return out;
+}
+
+}  // namespace
+
+void put_compressed(std::string_view bytes, Compression method, std::string& out) {
+  const std::string smaller = bytes.empty() ? std::string() : compressed(bytes, method);
+  const bool stored = smaller.empty();
+  base::put_fixed(static_cast<std::uint8_t>(stored ? Compression::kNone : method), out);
+  base::put_varint(bytes.size(), out);
+  base::put_string(stored ? bytes : std::string_view(smaller), out);
+}
+
+Result<CompressedBlock> take_compressed(base::ByteReader& in, std::size_t size_max) {
+  CompressedBlock block;
+  const auto method = in.fixed<std::uint8_t>();
+  const std::uint64_t size = in.varint();
+  block.stored = in.string();
+  if (in.failed()) return corrupt("a compressed block ends early");
+  if (method > static_cast<std::uint8_t>(Compression::kZstd)) {
+    return corrupt("unknown compression");
+  }
+  if (size > size_max) return corrupt("a compressed block of impossible size");
+  block.method = static_cast<Compression>(method);
+  block.size = static_cast<std::size_t>(size);
+  if (block.method == Compression::kNone && block.size != block.stored.size()) {
+    return corrupt("a stored block of the wrong size");
+  }
+  return block;
+}
+
+Result<void> decompress(const CompressedBlock& block, char* out) {
+  const std::string_view from = block.stored;
+  switch (block.method) {
+    case Compression::kNone:
+      if (!from.empty()) std::memcpy(out, from.data(), from.size());
+      return {};
+    case Compression::kLz4: {
+      if (from.size() > LZ4_MAX_INPUT_SIZE || block.size > LZ4_MAX_INPUT_SIZE) break;
+      const int size = LZ4_decompress_safe(from.data(), out, static_cast<int>(from.size()),
+                                           static_cast<int>(block.size));
+      if (size >= 0 && static_cast<std::size_t>(size) == block.size) return {};
+      break;
+    }
+    case Compression::kZstd: {
+      const std::size_t size =
+          ZSTD_decompressDCtx(decompressor(), out, block.size, from.data(), from.size());
+      if (ZSTD_isError(size) == 0 && size == block.size) return {};
+      break;
+    }
+  }
+  return corrupt("a damaged compressed block");
+}
+
+}  // namespace lynxdb::segment

@@ -1,0 +1,98 @@
+#include "storage/segment/encoding/template_layout.h"
+
+#include <algorithm>
+#include <array>
+#include <cstring>
+
+#include "storage/segment/encoding/limits.h"
+
+namespace lynxdb::segment {
+
+namespace {
+
+// So many slots are copied for each row, whether it has them or not: a branch on their number would
+// often go wrong.
+constexpr std::size_t kSlotsAtOnce = 8;
+
+void count_row_by_row(const SlotLists& lists, std::span<const std::uint32_t> codes,
+                      TemplateLayout::Counts& counts) {
+  constexpr std::size_t kRowsAtOnce = 64;
+  // NOLINTNEXTLINE(*-member-init): only what was written is read.
+  std::array<std::uint16_t, kRowsAtOnce * kSlotsAtOnce> used;
+  for (std::size_t first = 0; first < codes.size(); first += kRowsAtOnce) {
+    std::size_t count = 0;
+    for (const std::uint32_t code :
+         codes.subspan(first, std::min(kRowsAtOnce, codes.size() - first))) {
+      const std::span<const std::uint16_t> slots = lists.of(code);
+      if (slots.size() > kSlotsAtOnce) {
+        for (const std::uint16_t slot : slots) ++counts[slot];
+        continue;
+      }
+      std::memcpy(&used[count], slots.data(), kSlotsAtOnce * sizeof(std::uint16_t));
+      count += slots.size();
+    }
+    for (std::size_t i = 0; i < count; ++i) ++counts[used[i]];
+  }
+}
+
+}  // namespace
+
+SlotLists TemplateLayout::slots_among(std::span<const std::uint8_t> wanted) const {
+  std::vector<std::uint8_t> takes{0};  // By TemplatePart::slot.
+  takes.insert(takes.end(), wanted.begin(), wanted.end());
+  SlotLists lists{std::vector<std::uint16_t>(parts.size() + kSlotsAtOnce),
+                  std::vector<std::uint32_t>(templates.size() + 1)};
+  std::vector<std::uint32_t> before(parts.size() + 1);
+  std::uint32_t count = 0;
+  for (std::size_t i = 0; i < parts.size(); ++i) {
+    lists.slots[count] = static_cast<std::uint16_t>(parts[i].slot - 1);
+    count += takes[parts[i].slot] != 0 ? 1 : 0;
+    before[i + 1] = count;
+  }
+  std::size_t end = 0;
+  for (std::size_t code = 0; code < templates.size(); ++code)
+    lists.borders[code + 1] = before[end += templates[code].size()];
+  return lists;
+}
+
+// Many rows are counted by template first: looking up the slots of each would cost more than all
+// else when one row in thousands is wanted.
+void TemplateLayout::count_values(std::span<const std::uint32_t> of_codes, Counts& counts) const {
+  constexpr std::size_t kRowsPerTemplate = 4;
+  if (of_codes.size() <= kRowsPerTemplate * templates.size())
+    return count_row_by_row(stored_slots, of_codes, counts);
+  if (templates.size() == 1) {
+    for (const std::uint16_t slot : stored_slots.of(0)) counts[slot] += of_codes.size();
+    return;
+  }
+  // Neighbours mostly have the same template, and a counter can be raised once in a few cycles.
+  Counts even(templates.size());
+  Counts odd(templates.size());
+  for (std::size_t i = 0; i + 1 < of_codes.size(); i += 2) {
+    ++even[of_codes[i]];
+    ++odd[of_codes[i + 1]];
+  }
+  if (of_codes.size() % 2 != 0) ++even[of_codes.back()];
+  for (std::size_t code = 0; code < even.size(); ++code) {
+    for (const std::uint16_t slot : stored_slots.of(code)) counts[slot] += even[code] + odd[code];
+  }
+}
+
+Result<void> TemplateLayout::check_counts(const Counts& used) const {
+  for (std::size_t slot = 0; slot < specs.size(); ++slot) {
+    if (values[slot] && values[slot]->size() != used[slot]) {
+      return corrupt("a slot with another number of values than its templates use");
+    }
+  }
+  return {};
+}
+
+Result<std::vector<std::uint32_t>> TemplateLayout::checked_codes() const {
+  std::vector<std::uint32_t> all = TRY(codes.all());
+  Counts used(specs.size());
+  count_values(all, used);
+  TRY(check_counts(used));
+  return all;
+}
+
+}  // namespace lynxdb::segment

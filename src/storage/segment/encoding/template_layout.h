@@ -1,0 +1,50 @@
+// Encoded templates (templates.h) after parsing, for the several ways in which they are read.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "platform/base/result.h"
+#include "storage/segment/encoding/codes.h"
+#include "storage/segment/encoding/slot_values.h"
+#include "storage/segment/encoding/template_format.h"
+
+namespace lynxdb::segment {
+
+// Some slots of each template.
+struct SlotLists {
+  std::vector<std::uint16_t> slots;
+  std::vector<std::uint32_t> borders{0};
+
+  std::span<const std::uint16_t> of(std::size_t code) const {
+    return std::span(slots).subspan(borders[code], borders[code + 1] - borders[code]);
+  }
+};
+
+struct TemplateLayout {
+  using Counts = std::vector<std::size_t>;  // Of values, for each slot.
+
+  std::string literals;  // What the parts borrow from, and kRenderSlack bytes more.
+  TemplateParts parts;   // Of all templates.
+  std::vector<TemplateView> templates;
+  std::vector<SlotSpec> specs;
+  std::vector<std::optional<SlotValues>> values;  // Of slots that are no references.
+  Codes codes;
+  std::size_t text_bytes = 0;
+  SlotLists stored_slots{};  // Those that are no references.
+
+  // The slots of each template for which `wanted` is not 0.
+  SlotLists slots_among(std::span<const std::uint8_t> wanted) const;
+  // Adds the stored values that rows of these templates use.
+  void count_values(std::span<const std::uint32_t> of_codes, Counts& counts) const;
+  // Errors: kCorruption unless each slot has as many values as all rows use.
+  Result<void> check_counts(const Counts& used) const;
+  // The template of each row, after that check.
+  Result<std::vector<std::uint32_t>> checked_codes() const;
+};
+
+}  // namespace lynxdb::segment

@@ -1,0 +1,190 @@
+#include "storage/segment/encoding/templates.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "storage/segment/encoding/codes.h"
+#include "storage/segment/encoding/limits.h"
+#include "storage/segment/encoding/slot_values.h"
+#include "storage/segment/encoding/template_hits.h"
+#include "storage/segment/encoding/template_layout.h"
+#include "storage/segment/encoding/template_renderer.h"
+
+namespace lynxdb::segment {
+namespace {
+
+Result<> take_templates(std::string_view bytes, std::size_t count, TemplateLayout& layout) {
+  base::ByteReader in(bytes);
+  std::vector<std::size_t> ends;
+  ends.reserve(std::min(count, bytes.size()));
+  constexpr std::size_t kUsualParts = 6;
+  layout.parts.reserve(std::min(count * kUsualParts, bytes.size()));
+  while (ends.size() < count) {
+    const std::uint64_t parts = in.varint();
+    if (in.failed() || parts > kTemplatePartsMax) return corrupt("a template of too many parts");
+    for (std::uint64_t i = 0; i < parts; ++i) {
+      const std::string_view literal = in.string();
+      const std::uint64_t slot = in.varint();
+      if (in.failed() || slot > layout.specs.size())
+        return corrupt("a template with an unknown slot");
+      TemplatePart& part = layout.parts.emplace_back();
+      part.literal = literal;
+      part.slot = static_cast<std::uint32_t>(slot);
+    }
+    ends.push_back(layout.parts.size());
+  }
+  layout.templates.resize(count);
+  for (std::size_t i = 0, begin = 0; i < count; begin = ends[i++])
+    layout.templates[i] = TemplateView(layout.parts).subspan(begin, ends[i] - begin);
+  return {};
+}
+
+Result<std::vector<SlotSpec>> take_specs(base::ByteReader& in, std::size_t siblings) {
+  const std::uint64_t count = in.varint();
+  if (in.failed() || count > kSlotsMax) return corrupt("too many slots");
+  std::vector<SlotSpec> specs;
+  for (std::uint64_t i = 0; i < count; ++i) {
+    SlotSpec spec;
+    spec.kind = static_cast<SlotKind>(in.fixed<std::uint8_t>());
+    spec.size = in.fixed<std::uint8_t>();
+    const std::uint64_t sibling = is_reference(spec.kind) ? in.varint() : 0;
+    spec.sibling = static_cast<std::uint32_t>(std::min<std::uint64_t>(sibling, UINT32_MAX));
+    if (in.failed() || !is_possible(spec, siblings)) return corrupt("an impossible slot");
+    specs.push_back(spec);
+  }
+  return specs;
+}
+
+}  // namespace
+
+class Templates::Impl {
+ public:
+  static Result<std::shared_ptr<const Impl>> parse(base::ByteReader& in, std::size_t count,
+                                                   bool inner_dictionary, std::size_t siblings);
+
+  Result<TextValues> all(const Siblings& siblings) const;
+  Result<TextValues> at(std::span<const std::uint32_t> rows, const Siblings& siblings) const;
+
+  const TemplateLayout& layout() const { return layout_; }
+
+ private:
+  using Counts = TemplateLayout::Counts;
+
+  explicit Impl(Codes codes) : layout_{{}, {}, {}, {}, {}, std::move(codes)} {}
+  Result<std::vector<SlotData>> slots_at(std::span<const std::uint32_t> rows,
+                                         std::span<const std::uint32_t> templates) const;
+
+  TemplateLayout layout_;
+};
+
+// --- Parsing -------------------------------------------------------------------------------------
+
+Result<std::shared_ptr<const Templates::Impl>> Templates::Impl::parse(base::ByteReader& in,
+                                                                      std::size_t count,
+                                                                      bool inner_dictionary,
+                                                                      std::size_t siblings) {
+  const std::uint64_t text_bytes = in.varint();
+  if (in.failed() || text_bytes > kTextBytesMax) return corrupt("too much text");
+  std::vector<SlotSpec> specs = TRY(take_specs(in, siblings));
+  const std::uint64_t templates = in.varint();
+  if (in.failed() || templates > kTemplatesMax) return corrupt("too many templates");
+  const CompressedBlock block = TRY(take_compressed(in, kTemplateBytesMax));
+  Codes codes = TRY(Codes::parse(in, count, templates));
+  const std::shared_ptr<Impl> impl(new Impl(std::move(codes)));
+  TemplateLayout& layout = impl->layout_;
+  layout.text_bytes = static_cast<std::size_t>(text_bytes);
+  layout.specs = std::move(specs);
+  layout.literals.resize(block.size + kRenderSlack);
+  TRY(decompress(block, layout.literals.data()));
+  TRY(take_templates({layout.literals.data(), block.size}, templates, layout));
+  layout.values.resize(layout.specs.size());
+  std::vector<std::uint8_t> is_stored(layout.specs.size());
+  for (std::size_t slot = 0; slot < layout.specs.size(); ++slot) {
+    if (is_reference(layout.specs[slot].kind)) continue;
+    is_stored[slot] = 1;
+    layout.values[slot] = TRY(SlotValues::parse(in, layout.specs[slot], inner_dictionary));
+  }
+  layout.stored_slots = layout.slots_among(is_stored);
+  return std::shared_ptr<const Impl>(impl);
+}
+
+// --- Rendering -----------------------------------------------------------------------------------
+
+Result<TextValues> Templates::Impl::all(const Siblings& siblings) const {
+  const std::vector<std::uint32_t> codes = TRY(layout_.checked_codes());
+  std::vector<SlotData> slots(layout_.specs.size());
+  for (std::size_t slot = 0; slot < layout_.specs.size(); ++slot) {
+    if (layout_.values[slot]) slots[slot] = TRY(layout_.values[slot]->all());
+  }
+  return render_templates(layout_, layout_.templates, codes, slots, siblings);
+}
+
+// The values that `rows`, of these `templates`, use: those before them are counted, not decoded.
+Result<std::vector<SlotData>> Templates::Impl::slots_at(
+    std::span<const std::uint32_t> rows, std::span<const std::uint32_t> templates) const {
+  const bool is_one = layout_.templates.size() == 1;
+  std::vector<std::uint32_t> codes;
+  if (!is_one && !rows.empty()) codes = TRY(layout_.codes.first(rows.back()));
+  std::vector<std::vector<std::uint32_t>> positions(layout_.specs.size());
+  Counts next(layout_.specs.size());
+  std::size_t row = 0;
+  for (std::size_t i = 0; i < rows.size(); row = std::size_t{rows[i++]} + 1) {
+    const std::span<const std::uint16_t> used = layout_.stored_slots.of(templates[i]);
+    if (is_one) {
+      for (const std::uint16_t slot : used) next[slot] += rows[i] - row;
+    } else if (rows[i] > row) {
+      layout_.count_values(std::span(codes).subspan(row, rows[i] - row), next);
+    }
+    for (const std::uint16_t slot : used) {
+      const std::size_t position = next[slot]++;
+      if (position >= layout_.values[slot]->size())
+        return corrupt("a slot with fewer values than its templates use");
+      positions[slot].push_back(static_cast<std::uint32_t>(position));
+    }
+  }
+  std::vector<SlotData> slots(layout_.specs.size());
+  for (std::size_t slot = 0; slot < layout_.specs.size(); ++slot)
+    if (!positions[slot].empty()) slots[slot] = TRY(layout_.values[slot]->at(positions[slot]));
+  return slots;
+}
+
+Result<TextValues> Templates::Impl::at(std::span<const std::uint32_t> rows,
+                                       const Siblings& siblings) const {
+  std::vector<std::uint32_t> codes = TRY(layout_.codes.at(rows));
+  const std::vector<SlotData> slots = TRY(slots_at(rows, codes));
+  // Only the templates of these rows are prepared for rendering.
+  std::vector<TemplateView> used;
+  std::vector<std::uint32_t> number_of(layout_.templates.size(), event::kNoRow);
+  for (std::uint32_t& code : codes) {
+    if (number_of[code] == event::kNoRow) {
+      number_of[code] = static_cast<std::uint32_t>(used.size());
+      used.push_back(layout_.templates[code]);
+    }
+    code = number_of[code];
+  }
+  return render_templates(layout_, used, codes, slots, siblings);
+}
+
+// --- Templates -----------------------------------------------------------------------------------
+
+Result<Templates> Templates::parse(base::ByteReader& in, std::size_t count, bool inner_dictionary,
+                                   std::size_t siblings) {
+  return Templates(TRY(Impl::parse(in, count, inner_dictionary, siblings)));
+}
+
+Result<TextValues> Templates::all(const Siblings& siblings) const { return impl_->all(siblings); }
+
+Result<TextValues> Templates::at(std::span<const std::uint32_t> rows,
+                                 const Siblings& siblings) const {
+  return impl_->at(rows, siblings);
+}
+
+const TemplateLayout& Templates::layout() const { return impl_->layout(); }
+
+Result<TextHits> Templates::hits(const LiteralQuery& query, Stretch stretch,
+                                 std::span<const TextHits* const> siblings,
+                                 std::span<const std::uint32_t> rows) const {
+  return template_hits(layout(), query, stretch, siblings, rows);
+}
+
+}  // namespace lynxdb::segment

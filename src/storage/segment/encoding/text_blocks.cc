@@ -1,0 +1,169 @@
+#include "storage/segment/encoding/text_blocks.h"
+
+#include <algorithm>
+#include <numeric>
+#include <utility>
+
+#include "platform/base/stop_scope.h"
+#include "storage/segment/encoding/limits.h"
+#include "storage/segment/encoding/prefetch.h"
+#include "storage/segment/encoding/text_room.h"
+
+namespace lynxdb::segment {
+namespace {
+
+constexpr std::size_t kBlockBytes = std::size_t{64} << 10U;
+// Reading one string cuts its whole block, so blocks of short strings end sooner.
+constexpr std::size_t kBlockStrings = 1024;
+constexpr std::size_t kBlockBytesMin = std::size_t{8} << 10U;
+
+// Cuts `text` into the strings of one block. False when they are not as long as the block.
+bool cut(const char* text, std::size_t size, std::span<const std::int64_t> lengths,
+         std::string_view* out) {
+  std::size_t at = 0;
+  for (const std::int64_t length : lengths) {
+    if (static_cast<std::size_t>(length) > size - at) return false;
+    *out++ = std::string_view(text + at, static_cast<std::size_t>(length));
+    at += static_cast<std::size_t>(length);
+  }
+  return at == size;
+}
+
+std::shared_ptr<char[]> room_for(std::size_t bytes) {
+  return std::make_shared_for_overwrite<char[]>(bytes + kRenderSlack);
+}
+
+}  // namespace
+
+void put_text_blocks(std::span<const std::string_view> values, Compression compression,
+                     std::string& out) {
+  std::vector<std::int64_t> lengths;
+  std::vector<std::int64_t> block_rows;
+  std::vector<std::string> blocks;  // One string would be copied each time it grows.
+  std::size_t blocks_bytes = 0;
+  std::string text;
+  lengths.reserve(values.size());
+  std::size_t first = 0;
+  for (std::size_t i = 0; i < values.size(); ++i) {
+    lengths.push_back(static_cast<std::int64_t>(values[i].size()));
+    prefetch_text(values, i);
+    text += values[i];
+    const bool is_full =
+        text.size() >= (i + 1 - first >= kBlockStrings ? kBlockBytesMin : kBlockBytes);
+    if (!is_full && i + 1 < values.size()) continue;
+    put_compressed(text, compression, blocks.emplace_back());
+    blocks_bytes += blocks.back().size();
+    text.clear();
+    block_rows.push_back(static_cast<std::int64_t>(i + 1 - first));
+    first = i + 1;
+  }
+  put_integers(lengths, out);
+  base::put_varint(block_rows.size(), out);
+  put_integers(block_rows, out);
+  out.reserve(out.size() + blocks_bytes);
+  for (const std::string& block : blocks) out += block;
+}
+
+Result<TextBlocks> TextBlocks::parse(base::ByteReader& in, std::size_t count) {
+  TextBlocks result(TRY(Integers::parse(in, count)));
+  const std::uint64_t blocks = in.varint();
+  if (in.failed() || blocks > in.remaining() || blocks > count) {
+    return corrupt("an impossible number of text blocks");
+  }
+  result.block_rows_.resize(static_cast<std::size_t>(blocks));
+  TRY(TRY(Integers::parse(in, result.block_rows_.size())).decode(result.block_rows_));
+  std::size_t text_bytes = 0;
+  std::uint64_t rows = 0;
+  for (const std::int64_t block_rows : result.block_rows_) {
+    if (block_rows <= 0 || static_cast<std::uint64_t>(block_rows) > count - rows) {
+      return corrupt("a text block with an impossible number of rows");
+    }
+    rows += static_cast<std::uint64_t>(block_rows);
+    result.blocks_.push_back(TRY(take_compressed(in, kTextBytesMax - text_bytes)));
+    text_bytes += result.blocks_.back().size;
+  }
+  if (rows != count) return corrupt("text blocks that do not cover all rows");
+  return result;
+}
+
+Result<std::vector<std::int64_t>> TextBlocks::checked_lengths() const {
+  std::vector<std::int64_t> lengths(lengths_.size());
+  TRY(lengths_.decode(lengths));
+  for (const std::int64_t length : lengths) {
+    if (length < 0) return corrupt("a string of negative length");
+  }
+  return lengths;
+}
+
+std::size_t TextBlocks::text_bytes() const {
+  std::size_t bytes = 0;
+  for (const CompressedBlock& block : blocks_) bytes += block.size;
+  return bytes;
+}
+
+Result<TextValues> TextBlocks::all(const Visit& visit) const {
+  const std::vector<std::int64_t> lengths = TRY(checked_lengths());
+  const std::shared_ptr<char[]> room = room_for(text_bytes());
+  TextValues result{std::vector<std::string_view>(lengths.size()), room};
+  char* text = room.get();
+  std::size_t row = 0;
+  for (std::size_t i = 0; i < blocks_.size(); ++i) {
+    if (base::must_stop()) return stopped_decoding();
+    TRY(decompress(blocks_[i], text));
+    const auto rows = static_cast<std::size_t>(block_rows_[i]);
+    if (!cut(text, blocks_[i].size, std::span(lengths).subspan(row, rows),
+             result.values.data() + row)) {
+      return corrupt("strings that do not fill their block");
+    }
+    if (visit) visit(std::span(result.values).subspan(row, rows), row);
+    text += blocks_[i].size;
+    row += rows;
+  }
+  return result;
+}
+
+Result<TextValues> TextBlocks::at(std::span<const std::uint32_t> rows) const {
+  if (rows.size() > size() / 2) return TRY(all()).at(rows);
+  const std::size_t bytes_max = text_bytes();
+  std::size_t bytes = 0;
+  for (const std::int64_t length : TRY(lengths_.at(rows))) {
+    if (static_cast<std::size_t>(length) > bytes_max - bytes)
+      return corrupt("strings that do not fill their block");
+    bytes += static_cast<std::size_t>(length);
+  }
+  const std::shared_ptr<char[]> room = room_for(bytes);
+  TextValues result{std::vector<std::string_view>(rows.size()), room};
+  char* out = room.get();
+  std::shared_ptr<char[]> text;  // Of a block.
+  std::size_t text_room = 0;
+  std::vector<std::string_view> strings;
+  std::size_t first = 0;
+  std::size_t i = 0;
+  for (std::size_t block = 0; block < blocks_.size() && i < rows.size(); ++block) {
+    const auto count = static_cast<std::size_t>(block_rows_[block]);
+    if (rows[i] < first + count) {
+      if (text == nullptr || text_room < blocks_[block].size)
+        text = room_for(text_room = blocks_[block].size);
+      TRY(decompress(blocks_[block], text.get()));
+      strings.resize(count);
+      std::vector<std::uint32_t> of_block(count);
+      std::iota(of_block.begin(), of_block.end(), static_cast<std::uint32_t>(first));
+      // Negative ones are too long for their block.
+      const std::vector<std::int64_t> lengths = TRY(lengths_.at(of_block));
+      if (!cut(text.get(), blocks_[block].size, lengths, strings.data())) {
+        return corrupt("strings that do not fill their block");
+      }
+      for (; i < rows.size() && rows[i] < first + count; ++i) {
+        const std::string_view value = strings[rows[i] - first];
+        if (value.size() > bytes) return corrupt("strings that do not fill their block");
+        bytes -= value.size();
+        result.values[i] = {out, value.size()};
+        out = std::ranges::copy(value, out).out;
+      }
+    }
+    first += count;
+  }
+  return result;
+}
+
+}  // namespace lynxdb::segment

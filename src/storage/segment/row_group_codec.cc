@@ -1,0 +1,184 @@
+#include "storage/segment/row_group_codec.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <utility>
+
+#include "platform/base/check.h"
+#include "platform/base/stop_scope.h"
+#include "storage/segment/encoding/limits.h"
+#include "storage/segment/encoding/text_hits.h"
+
+namespace lynxdb::segment {
+namespace {
+
+using event::Column;
+using event::ColumnPtr;
+using event::EventBatch;
+using Wanted = std::optional<std::span<const std::uint32_t>>;
+
+// Chains of references are as long as texts are nested in texts: a few.
+constexpr std::size_t kDepthMax = 64;
+
+// Decodes columns and those that they need, each once.
+class Decoding {
+ public:
+  Decoding(Column::Owner owner, Wanted wanted) : owner_(std::move(owner)), wanted_(wanted) {}
+
+  Result<void> add(const NamedChunk& chunk) {
+    Result<ChunkReader> reader = open_chunk(chunk, owner_);
+    if (!reader) return std::move(reader).error().in(chunk.name);
+    if (!rows_) rows_ = reader->rows();
+    if (*rows_ != reader->rows()) {
+      return corrupt("the chunks of a row group have different numbers of rows");
+    }
+    entries_.insert_or_assign(std::string(chunk.name), Entry{std::move(*reader), nullptr});
+    return {};
+  }
+
+  std::size_t rows() const { return wanted_ ? wanted_->size() : rows_.value_or(0); }
+  std::size_t stored_rows() const { return rows_.value_or(0); }
+  bool has(const std::string& name) const { return entries_.contains(name); }
+
+  Result<ColumnPtr> column(const std::string& name, std::size_t depth = 0) {
+    const auto found = entries_.find(name);
+    if (found == entries_.end()) return corrupt("the column " + name + " is not there");
+    Entry& entry = found->second;
+    if (entry.column != nullptr) return entry.column;
+    if (depth > kDepthMax) return corrupt("columns refer to each other in a circle");
+    if (base::must_stop()) return stopped_decoding();
+    EventBatch siblings(rows());
+    for (const std::string& needed : TRY(entry.reader.needs())) {
+      siblings.set(needed, TRY(column(needed, depth + 1)));
+    }
+    Result<ColumnPtr> column =
+        wanted_ ? entry.reader.rows_at(*wanted_, &siblings) : entry.reader.column(&siblings);
+    if (!column) return std::move(column).error().in(name);
+    entry.column = *column;
+    return column;
+  }
+
+ private:
+  struct Entry {
+    ChunkReader reader;
+    ColumnPtr column;
+  };
+
+  Column::Owner owner_;
+  Wanted wanted_;
+  std::optional<std::size_t> rows_;
+  std::map<std::string, Entry, std::less<>> entries_;
+};
+
+// Where a literal may be, in a column and those that it needs, each once.
+class Searching {
+ public:
+  // In these rows.
+  Searching(std::span<const NamedChunk> chunks, Column::Owner owner, Stretch rows)
+      : chunks_(chunks), owner_(std::move(owner)), stretch_(rows) {}
+
+  Result<TextHits> hits(const std::string& name, const LiteralQuery& query) {
+    found_.clear();
+    return *TRY(find(name, query, 0));
+  }
+  bool has(std::string_view name) const { return chunk(name) != nullptr; }
+
+ private:
+  const NamedChunk* chunk(std::string_view name) const {
+    const auto found = std::ranges::find(chunks_, name, &NamedChunk::name);
+    return found == chunks_.end() ? nullptr : &*found;
+  }
+
+  Result<const TextHits*> find(const std::string& name, const LiteralQuery& query,
+                               std::size_t depth) {
+    if (const auto known = found_.find(name); known != found_.end()) return &known->second;
+    const NamedChunk* at = chunk(name);
+    if (at == nullptr) return corrupt("the column " + name + " is not there");
+    if (depth > kDepthMax) return corrupt("columns refer to each other in a circle");
+    if (base::must_stop()) return stopped_decoding();
+    const ChunkReader& reader = *TRY(opened(*at));
+    std::vector<const TextHits*> siblings;
+    for (const std::string& needed : TRY(reader.needs())) {
+      siblings.push_back(TRY(find(needed, query, depth + 1)));
+    }
+    return &found_.insert_or_assign(name, TRY(reader.text_hits(query, stretch_, siblings)))
+                .first->second;
+  }
+
+  // Once for all literals: most of what it costs is the checksum.
+  Result<const ChunkReader*> opened(const NamedChunk& chunk) {
+    if (const auto known = readers_.find(chunk.name); known != readers_.end())
+      return &known->second;
+    ChunkReader reader = TRY(open_chunk(chunk, owner_));
+    if (rows_.value_or(reader.rows()) != reader.rows()) {
+      return corrupt("the chunks of a row group have different numbers of rows");
+    }
+    rows_ = reader.rows();
+    if (stretch_.end > *rows_) return corrupt("a column has fewer rows than its group");
+    return &readers_.emplace(chunk.name, std::move(reader)).first->second;
+  }
+
+  std::span<const NamedChunk> chunks_;
+  const Column::Owner owner_;
+  const Stretch stretch_;
+  std::optional<std::size_t> rows_;
+  std::map<std::string_view, ChunkReader> readers_;
+  std::map<std::string, TextHits> found_;
+};
+
+Result<EventBatch> decode(std::span<const NamedChunk> chunks, std::span<const std::string> wanted,
+                          const Column::Owner& owner, Wanted rows) {
+  Decoding decoding(owner, rows);
+  for (const NamedChunk& chunk : chunks) TRY(decoding.add(chunk));
+  if (rows && !rows->empty()) LYNXDB_CHECK(rows->back() < decoding.stored_rows());
+  EventBatch batch(decoding.rows());
+  for (const std::string& name : wanted) {
+    if (!decoding.has(name)) continue;
+    batch.set(name, TRY(decoding.column(name)));
+  }
+  return batch;
+}
+
+}  // namespace
+
+Result<ChunkReader> open_chunk(const NamedChunk& chunk, Column::Owner owner) {
+  const bool checked = chunk.mark != nullptr && chunk.mark->is_good();
+  Result<ChunkReader> reader =
+      ChunkReader::open(chunk.bytes, std::move(owner), checked, chunk.parsed);
+  if (reader && !checked && chunk.mark != nullptr) chunk.mark->set();
+  return reader;
+}
+
+Result<EventBatch> decode_row_group(std::span<const NamedChunk> chunks,
+                                    std::span<const std::string> wanted,
+                                    const Column::Owner& owner) {
+  return decode(chunks, wanted, owner, std::nullopt);
+}
+
+Result<EventBatch> decode_row_group(std::span<const NamedChunk> chunks,
+                                    std::span<const std::string> wanted, const Column::Owner& owner,
+                                    std::span<const std::uint32_t> rows) {
+  return decode(chunks, wanted, owner, rows);
+}
+
+Result<std::vector<std::uint8_t>> literal_hits(std::span<const NamedChunk> chunks,
+                                               const std::string& name,
+                                               std::span<const std::string> literals,
+                                               std::size_t begin, std::size_t end,
+                                               const Column::Owner& owner,
+                                               std::span<const std::uint32_t> only) {
+  Searching searching(chunks, owner, {begin, end, only});
+  if (!searching.has(name)) return std::vector<std::uint8_t>();
+  const std::string first = literals.empty() ? std::string() : literals[0];
+  TextHits left = TRY(searching.hits(name, LiteralQuery(first)));
+  for (std::size_t i = 1; i < literals.size() && left.any(); ++i) {
+    const TextHits hits = TRY(searching.hits(name, LiteralQuery(literals[i])));
+    if (!hits.any()) return std::vector<std::uint8_t>();
+    for (std::size_t row = 0; row < left.text.size(); ++row) left.text[row] &= hits.text[row];
+  }
+  return std::move(left.text);
+}
+
+}  // namespace lynxdb::segment

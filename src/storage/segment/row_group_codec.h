@@ -1,0 +1,55 @@
+// The chunks of one row group, encoded and decoded together: which columns are stored by reference
+// to which others, and in what order they must be read.
+#pragma once
+
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "data/event/event_batch.h"
+#include "platform/base/result.h"
+#include "storage/segment/check_mark.h"
+#include "storage/segment/chunk_codec.h"
+
+namespace lynxdb::segment {
+
+// One chunk for each field of `batch`, in their order. Texts may refer to other columns; `_raw` of
+// JSON events mostly consists of references. A chunk's `needs` never lead back to itself.
+std::vector<EncodedChunk> encode_row_group(const event::EventBatch& batch, Compression compression);
+
+struct NamedChunk {
+  std::string_view name;
+  std::string_view bytes;
+  // Whether its checksum was compared before; set when it is. Null: it is compared each time.
+  CheckMark* mark = nullptr;
+  ParsedChunk* parsed = nullptr;  // Null: it is parsed each time.
+};
+
+// Compares its checksum, unless its mark says that this was done. Errors: kCorruption.
+Result<ChunkReader> open_chunk(const NamedChunk& chunk, event::Column::Owner owner);
+
+// The columns `wanted`, in their order. `chunks` holds theirs and all that these need, directly or
+// not. With `rows` (each above the one before): only these.
+// A wanted name without a chunk is left out. Errors: kCorruption, also when chunks disagree about
+// the number of rows, need each other in a circle, or need one that is not there.
+Result<event::EventBatch> decode_row_group(std::span<const NamedChunk> chunks,
+                                           std::span<const std::string> wanted,
+                                           const event::Column::Owner& owner);
+Result<event::EventBatch> decode_row_group(std::span<const NamedChunk> chunks,
+                                           std::span<const std::string> wanted,
+                                           const event::Column::Owner& owner,
+                                           std::span<const std::uint32_t> rows);
+
+// For each row of [begin, end) whether the text form of the column `name` holds every one of
+// `literals` (ASCII case ignored): 0, kMayHold or kHolds (encoding/text_hits.h). Empty: none does,
+// or the column is not there. Looks at dictionaries, templates and digits, and builds no text.
+// `only`: as in Stretch. Errors: as decode_row_group.
+Result<std::vector<std::uint8_t>> literal_hits(std::span<const NamedChunk> chunks,
+                                               const std::string& name,
+                                               std::span<const std::string> literals,
+                                               std::size_t begin, std::size_t end,
+                                               const event::Column::Owner& owner = nullptr,
+                                               std::span<const std::uint32_t> only = {});
+
+}  // namespace lynxdb::segment

@@ -1,0 +1,304 @@
+#include "storage/segment/segment_reader.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <bit>
+#include <iterator>
+#include <unordered_map>
+#include <utility>
+
+#include "platform/base/check.h"
+#include "platform/base/text_search.h"
+#include "storage/segment/encoding/dictionary_search.h"
+#include "storage/segment/encoding/text_hits.h"
+#include "storage/segment/range_reader.h"
+#include "storage/segment/row_group_codec.h"
+#include "storage/segment/row_group_lengths.h"
+#include "storage/segment/row_group_windows.h"
+#include "storage/segment/text_index.h"
+#include "storage/segment/value_index.h"
+
+namespace lynxdb::segment {
+
+using event::ColumnPtr;
+using event::EventBatch;
+
+namespace {
+
+// What `open` reads at once: the footers of most segments fit.
+constexpr std::uint64_t kFirstReadBytes = 64U << 10U;
+
+// The chunk of each field, or null. Searches only the row group's names: with ids as keys, the
+// segment has hundreds of times as many.
+std::vector<const ColumnChunk*> chunks_by_name(const Footer& footer, const RowGroup& group,
+                                               std::span<const std::string> fields) {
+  constexpr std::size_t kLinearSearchFieldsMax = 32;
+  const auto name_of = [&](const ColumnChunk& chunk) -> std::string_view {
+    return footer.columns[chunk.column];
+  };
+  std::vector<const ColumnChunk*> chunks;
+  chunks.reserve(fields.size());
+  if (fields.size() <= kLinearSearchFieldsMax) {
+    for (const std::string_view field : fields) {
+      const auto found = std::ranges::find(group.columns, field, name_of);
+      chunks.push_back(found == group.columns.end() ? nullptr : &*found);
+    }
+    return chunks;
+  }
+  std::unordered_map<std::string_view, const ColumnChunk*> wanted(fields.size());
+  for (const std::string& field : fields) wanted.emplace(field, nullptr);
+  for (const ColumnChunk& chunk : group.columns)
+    if (const auto found = wanted.find(name_of(chunk)); found != wanted.end())
+      found->second = &chunk;
+  for (const std::string& field : fields) chunks.push_back(wanted[field]);
+  return chunks;
+}
+
+// The chunks of the columns named, and of those that they need, directly or not. Each once.
+std::vector<const ColumnChunk*> chunks_for(const Footer& footer, const RowGroup& group,
+                                           std::span<const std::string> fields) {
+  std::vector<bool> taken(group.columns.size());
+  std::vector<const ColumnChunk*> chunks;
+  const auto take = [&](const ColumnChunk* chunk) {
+    if (chunk == nullptr) return;
+    const auto position = static_cast<std::size_t>(chunk - group.columns.data());
+    if (taken[position]) return;
+    taken[position] = true;
+    chunks.push_back(chunk);
+  };
+  for (const ColumnChunk* chunk : chunks_by_name(footer, group, fields)) take(chunk);
+  std::size_t seen = 0;  // What is taken may need more.
+  while (seen < chunks.size())
+    for (const std::uint32_t need : chunks[seen++]->needs) take(group.find(need));
+  return chunks;
+}
+
+std::vector<ByteRange> ranges_of(std::span<const ColumnChunk* const> chunks) {
+  std::vector<ByteRange> ranges;
+  ranges.reserve(chunks.size());
+  for (const ColumnChunk* chunk : chunks) ranges.push_back(chunk->bytes);
+  return ranges;
+}
+
+// The rows of `found`, one by one; nullopt when they are all of them.
+std::optional<RowIds> row_ids(RowsFound found, std::size_t row_count) {
+  if (found.rows) return std::move(found.rows);
+  RowIds rows;
+  rows.reserve(std::min(row_count, kBlockRows * std::popcount(found.blocks)));
+  for (; found.blocks != 0; found.blocks &= found.blocks - 1) {
+    const std::size_t begin = kBlockRows * std::countr_zero(found.blocks);
+    for (std::size_t row = begin; row < std::min(begin + kBlockRows, row_count); ++row)
+      rows.push_back(static_cast<std::uint32_t>(row));
+  }
+  if (rows.size() == row_count) return std::nullopt;
+  return rows;
+}
+
+// The rows of a column of text that hold all literals.
+RowIds places_that_hold(const event::Column& raw, std::span<const std::string> literals) {
+  std::vector<base::SubstringFinder> finders;
+  for (const std::string& literal : literals)
+    finders.emplace_back(literal, base::LetterCase::kIgnoreAscii);
+  RowIds holding;
+  std::string other;
+  for (std::size_t i = 0; i < raw.size(); ++i) {
+    const event::ValueView value = raw.view(i);
+    if (value.is_null()) continue;
+    std::string_view text;
+    if (value.type() == event::Type::kString) {
+      text = value.as_string();
+    } else {
+      other = event::text(value);
+      text = other;
+    }
+    const auto stands = [&](const base::SubstringFinder& finder) { return finder.contains(text); };
+    if (std::ranges::all_of(finders, stands)) holding.push_back(static_cast<std::uint32_t>(i));
+  }
+  return holding;
+}
+
+}  // namespace
+
+Result<std::shared_ptr<const SegmentReader>> SegmentReader::open(
+    std::shared_ptr<ByteSource> source) {
+  const std::uint64_t size = source->size();
+  if (size < kSegmentMagic.size() + kTrailerBytes)
+    return Error{ErrorCode::kCorruption, "not a segment"};
+  SharedBytes end =
+      TRY(source->read(size - std::min(size, kFirstReadBytes), std::min(size, kFirstReadBytes)));
+  const std::string_view trailer = end.view.substr(end.view.size() - kTrailerBytes);
+  const std::uint64_t bytes = TRY(footer_bytes(trailer, size));
+  if (bytes > end.view.size()) end = TRY(source->read(size - bytes, bytes));
+  Footer footer =
+      TRY(decode_footer(end.view.substr(end.view.size() - static_cast<std::size_t>(bytes)), size));
+  return std::shared_ptr<const SegmentReader>(
+      new SegmentReader(std::move(source), std::move(footer)));
+}
+
+SegmentReader::SegmentReader(std::shared_ptr<ByteSource> source, Footer footer)
+    : source_(std::move(source)), footer_(std::move(footer)) {
+  for (const RowGroup& group : footer_.row_groups)
+    marks_.push_back(std::make_unique<CheckMark[]>(group.columns.size()));
+}
+
+const RowGroup& SegmentReader::group_at(std::size_t row_group) const {
+  LYNXDB_CHECK(row_group < footer_.row_groups.size());
+  return footer_.row_groups[row_group];
+}
+
+Result<SegmentReader::Chunks> SegmentReader::read_chunks(std::size_t row_group,
+                                                         std::span<const std::string> fields,
+                                                         ParsedChunks* parsed) const {
+  const RowGroup& group = group_at(row_group);
+  const std::vector<const ColumnChunk*> chunks = chunks_for(footer_, group, fields);
+  CheckMark* const marks = source_->stays() ? marks_[row_group].get() : nullptr;
+  auto own = marks != nullptr ? nullptr : std::make_unique<CheckMark[]>(chunks.size());
+  auto parts = std::make_shared<const std::vector<SharedBytes>>(
+      TRY(read_ranges(*source_, ranges_of(chunks))));
+  Chunks result;
+  for (std::size_t i = 0; i < chunks.size(); ++i) {
+    CheckMark* const mark = own != nullptr ? &own[i] : marks + (chunks[i] - group.columns.data());
+    const bool keeps = parsed != nullptr && chunks[i]->type == event::Type::kString;
+    result.named.push_back({footer_.columns[chunks[i]->column], (*parts)[i].view, mark,
+                            keeps ? &(*parsed)[chunks[i]->column] : nullptr});
+  }
+  result.own_marks = std::move(own);
+  result.owner = std::move(parts);
+  return result;
+}
+
+Result<EventBatch> SegmentReader::decode(std::size_t row_group, const Chunks& chunks,
+                                         std::span<const std::string> fields,
+                                         const RowIds* rows) const {
+  const RowGroup& group = group_at(row_group);
+  if (chunks.named.empty()) return EventBatch(rows != nullptr ? rows->size() : group.rows);
+  Result<EventBatch> batch = rows != nullptr
+                                 ? decode_row_group(chunks.named, fields, chunks.owner, *rows)
+                                 : decode_row_group(chunks.named, fields, chunks.owner);
+  TRY(source_->check());
+  if (batch && batch->rows() != (rows != nullptr ? rows->size() : group.rows))
+    batch = Error{ErrorCode::kCorruption, "a column has another number of rows than its group"};
+  if (!batch) return std::move(batch).error().in(fmt::format("row group {}", row_group));
+  return batch;
+}
+
+Result<EventBatch> SegmentReader::read(std::size_t row_group, std::span<const std::string> fields,
+                                       ParsedChunks* parsed) const {
+  return decode(row_group, TRY(read_chunks(row_group, fields, parsed)), fields, nullptr);
+}
+
+Result<EventBatch> SegmentReader::read_rows(std::size_t row_group,
+                                            std::span<const std::string> fields, const RowIds& rows,
+                                            ParsedChunks* parsed) const {
+  if (!rows.empty()) LYNXDB_CHECK(rows.back() < group_at(row_group).rows);
+  return decode(row_group, TRY(read_chunks(row_group, fields, parsed)), fields, &rows);
+}
+
+std::vector<ByteRange> SegmentReader::ranges(std::size_t row_group,
+                                             std::span<const std::string> fields) const {
+  return ranges_of(chunks_for(footer_, group_at(row_group), fields));
+}
+
+Result<ColumnPtr> SegmentReader::read_windows(std::size_t row_group, const std::string& field,
+                                              const base::MatchAutomaton* automaton,
+                                              ParsedChunks* parsed) const {
+  const Chunks chunks = TRY(read_chunks(row_group, std::span(&field, 1), parsed));
+  Result<ColumnPtr> column = automaton != nullptr
+                                 ? decode_windows(chunks.named, field, *automaton, chunks.owner)
+                                 : decode_blanks(chunks.named, field, chunks.owner);
+  TRY(source_->check());
+  if (column && *column != nullptr && (*column)->size() != group_at(row_group).rows)
+    column = Error{ErrorCode::kCorruption, "a column has another number of rows than its group"};
+  if (!column) return std::move(column).error().in(fmt::format("row group {}", row_group));
+  return column;
+}
+
+Result<event::NullBitmap> SegmentReader::null_texts(std::size_t row_group,
+                                                    const std::string& field) const {
+  const Chunks chunks = TRY(read_chunks(row_group, std::span(&field, 1)));
+  Result<event::NullBitmap> nulls =
+      decode_null_texts(chunks.named, field, group_at(row_group).rows, chunks.owner);
+  TRY(source_->check());
+  if (!nulls) return std::move(nulls).error().in(fmt::format("row group {}", row_group));
+  return nulls;
+}
+
+std::vector<std::string> SegmentReader::field_names(std::size_t row_group) const {
+  std::vector<std::string> names;
+  for (const ColumnChunk& chunk : group_at(row_group).columns)
+    names.push_back(footer_.columns[chunk.column]);
+  return names;
+}
+
+Result<std::optional<RowIds>> SegmentReader::candidates(
+    std::size_t row_group, std::span<const std::string> literals) const {
+  const RowGroup& group = group_at(row_group);
+  if (group.text_index.size == 0) return std::optional<RowIds>();
+  Result<RowsFound> found = find_in_text_index(*source_, group.text_index, group.rows, literals);
+  TRY(source_->check());
+  if (!found) return std::move(found).error().in(fmt::format("row group {}", row_group));
+  return row_ids(std::move(*found), group.rows);
+}
+
+Result<std::vector<std::uint8_t>> SegmentReader::literal_hits(
+    std::size_t row_group, const std::string& field, std::span<const std::string> literals,
+    std::size_t begin, std::size_t end, ParsedChunks* parsed,
+    std::span<const std::uint32_t> only) const {
+  const Chunks chunks = TRY(read_chunks(row_group, std::span(&field, 1), parsed));
+  auto hits = segment::literal_hits(chunks.named, field, literals, begin, end, chunks.owner, only);
+  TRY(source_->check());
+  if (!hits) return std::move(hits).error().in(fmt::format("row group {}", row_group));
+  return hits;
+}
+
+Result<RowIds> SegmentReader::rows_containing(std::size_t row_group,
+                                              std::span<const std::string> literals) const {
+  const std::optional<RowIds> rows = TRY(candidates(row_group, literals));
+  if (rows && rows->empty()) return RowIds();
+  const std::uint32_t begin = rows ? rows->front() : 0;
+  const std::size_t end = rows ? rows->back() + std::size_t{1} : group_at(row_group).rows;
+  const std::string raw_name(event::kRaw);
+  const std::vector<std::uint8_t> hits =
+      TRY(literal_hits(row_group, raw_name, literals, begin, end));
+  RowIds holding;
+  RowIds in_doubt;
+  for (std::uint32_t i = 0; i < hits.size(); ++i)
+    if (hits[i] != 0) (hits[i] == kHolds ? holding : in_doubt).push_back(begin + i);
+  if (in_doubt.empty()) return holding;
+  const EventBatch batch = TRY(read_rows(row_group, std::span(&raw_name, 1), in_doubt));
+  if (const ColumnPtr* raw = batch.find(event::kRaw))
+    for (const std::uint32_t place : places_that_hold(**raw, literals))
+      holding.push_back(in_doubt[place]);
+  std::ranges::sort(holding);
+  return holding;
+}
+
+Result<std::uint32_t> SegmentReader::blocks_with_values(
+    std::size_t row_group, const ColumnChunk& chunk, std::span<const std::uint64_t> hashes) const {
+  Result<std::uint32_t> blocks = find_in_value_index(*source_, chunk.value_index, hashes);
+  TRY(source_->check());
+  if (!blocks) return std::move(blocks).error().in(fmt::format("row group {}", row_group));
+  return blocks;
+}
+
+Result<std::optional<RowIds>> SegmentReader::rows_with_texts(std::size_t row_group,
+                                                             const std::string& field,
+                                                             std::span<const std::string> texts,
+                                                             ParsedChunks* parsed) const {
+  const Chunks chunks = TRY(read_chunks(row_group, std::span(&field, 1), parsed));
+  const auto chunk = std::ranges::find(chunks.named, field, &NamedChunk::name);
+  if (chunk == chunks.named.end()) return std::optional(RowIds());
+  const auto search = [&]() -> Result<std::optional<RowIds>> {
+    const ChunkReader reader = TRY(open_chunk(*chunk, chunks.owner));
+    if (reader.rows() != group_at(row_group).rows)
+      return Error{ErrorCode::kCorruption, "a column has another number of rows than its group"};
+    return search_dictionary(TRY(reader.stored_texts()), texts);
+  };
+  Result<std::optional<RowIds>> rows = search();
+  TRY(source_->check());
+  if (!rows) return std::move(rows).error().in(field).in(fmt::format("row group {}", row_group));
+  return rows;
+}
+
+}  // namespace lynxdb::segment

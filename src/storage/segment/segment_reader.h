@@ -1,0 +1,114 @@
+// Reads a segment by ranges: the footer first, then only the columns and rows asked for.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "data/event/event_batch.h"
+#include "platform/base/match_automaton.h"
+#include "platform/base/result.h"
+#include "storage/segment/byte_source.h"
+#include "storage/segment/footer.h"
+#include "storage/segment/row_group_codec.h"
+
+namespace lynxdb::segment {
+
+// Rows of a row group, ascending.
+using RowIds = std::vector<std::uint32_t>;
+
+// What one thread keeps of one row group while it reads it several times, by the column's number.
+using ParsedChunks = std::map<std::uint32_t, ParsedChunk>;
+
+// Thread-safe; keeps the footer, and which chunks' checksums it compared lately. Columns it gives
+// out stand on their own and may outlive it. Errors: kCorruption (of this segment's bytes), those
+// of the source, and kCancelled for columns and full text when base::must_stop().
+class SegmentReader {
+ public:
+  // One read of the last 64 KB, a second one for a longer footer.
+  static Result<std::shared_ptr<const SegmentReader>> open(std::shared_ptr<ByteSource> source);
+
+  const Footer& footer() const { return footer_; }
+  std::uint64_t size_bytes() const { return source_->size(); }
+  // Errors: kIo once its bytes turned out not to be readable; a new reader may have more luck.
+  Result<> check_source() const { return source_->check(); }
+
+  // --- Columns of one row group (0 <= row_group < footer().row_groups.size()).
+
+  // The fields named, in that order, of all rows; names that the row group lacks are left out.
+  // Reads the chunks named (and those they need), joined where they lie close.
+  Result<event::EventBatch> read(std::size_t row_group, std::span<const std::string> fields,
+                                 ParsedChunks* parsed = nullptr) const;
+  // The same of the rows named (ascending).
+  Result<event::EventBatch> read_rows(std::size_t row_group, std::span<const std::string> fields,
+                                      const RowIds& rows, ParsedChunks* parsed = nullptr) const;
+  // Where the chunks lie that these two read.
+  std::vector<ByteRange> ranges(std::size_t row_group, std::span<const std::string> fields) const;
+  // One field of all rows for a reader that only matches patterns in it, or without `automaton`
+  // only asks for lengths: as decode_windows and decode_blanks, so null where `read` does no worse.
+  Result<event::ColumnPtr> read_windows(std::size_t row_group, const std::string& field,
+                                        const base::MatchAutomaton* automaton,
+                                        ParsedChunks* parsed = nullptr) const;
+  // Of a field that the row group has, with strings alone: its null rows, without decoding any.
+  Result<event::NullBitmap> null_texts(std::size_t row_group, const std::string& field) const;
+  // Names of the columns that the row group has, built-in and others, in the footer's order.
+  std::vector<std::string> field_names(std::size_t row_group) const;
+
+  // --- Full text. Literals are looked for in `_raw` as substrings, ASCII case ignored.
+
+  // Rows that may hold every one of `literals`: rows left out do not. Asks the text index alone, so
+  // the answer mostly comes in whole blocks of rows (kBlockRows). nullopt: nothing is known,
+  // every row may hold them.
+  Result<std::optional<RowIds>> candidates(std::size_t row_group,
+                                           std::span<const std::string> literals) const;
+  // For each row of [begin, end) whether the text of `field` holds every one of `literals`, as far
+  // as its encoded form tells: literal_hits() of row_group_codec.h.
+  Result<std::vector<std::uint8_t>> literal_hits(std::size_t row_group, const std::string& field,
+                                                 std::span<const std::string> literals,
+                                                 std::size_t begin, std::size_t end,
+                                                 ParsedChunks* parsed = nullptr,
+                                                 std::span<const std::uint32_t> only = {}) const;
+  // Exactly the rows that hold every one of `literals`; asks the index first, then looks at the
+  // encoded text, and builds the text of what is left in doubt.
+  Result<RowIds> rows_containing(std::size_t row_group,
+                                 std::span<const std::string> literals) const;
+
+  // --- Ids.
+
+  // find_in_value_index() for a chunk of the row group that has an index.
+  Result<std::uint32_t> blocks_with_values(std::size_t row_group, const ColumnChunk& chunk,
+                                           std::span<const std::uint64_t> hashes) const;
+  // search_dictionary() in the column `field`.
+  Result<std::optional<RowIds>> rows_with_texts(std::size_t row_group, const std::string& field,
+                                                std::span<const std::string> texts,
+                                                ParsedChunks* parsed = nullptr) const;
+
+ private:
+  SegmentReader(std::shared_ptr<ByteSource> source, Footer footer);
+
+  struct Chunks {
+    std::vector<NamedChunk> named;
+    event::Column::Owner owner;                // Of their bytes.
+    std::unique_ptr<CheckMark[]> own_marks{};  // For these very bytes, where no others are kept.
+  };
+
+  const RowGroup& group_at(std::size_t row_group) const;
+  // The chunks of these fields and of those that they need.
+  Result<Chunks> read_chunks(std::size_t row_group, std::span<const std::string> fields,
+                             ParsedChunks* parsed = nullptr) const;
+  // `rows`: null for all.
+  Result<event::EventBatch> decode(std::size_t row_group, const Chunks& chunks,
+                                   std::span<const std::string> fields, const RowIds* rows) const;
+
+  std::shared_ptr<ByteSource> source_;
+  Footer footer_;
+  // Of the chunks of each row group, where the source's bytes stay.
+  std::vector<std::unique_ptr<CheckMark[]>> marks_;
+};
+
+}  // namespace lynxdb::segment

@@ -1,0 +1,199 @@
+#include "storage/store/compaction/garbage.h"
+
+#include <algorithm>
+#include <iterator>
+#include <unordered_set>
+#include <utility>
+
+#include "consensus/metadata/lookup_tables.h"
+#include "consensus/metadata/safety_records.h"
+#include "consensus/metadata/snapshot_pins.h"
+#include "platform/base/check.h"
+
+namespace lynxdb::storage {
+namespace {
+
+constexpr std::chrono::hours kListInterval{1};
+
+}  // namespace
+
+// The keys of all segments that were in the metadata during one listing.
+class Garbage::KnownKeys {
+ public:
+  void catch_up(const metadata::State& state) {
+    for (auto at = state.segments.lower_bound(next_); at != state.segments.end(); ++at) {
+      segments_.push_back(at->second);
+      keys_.insert(at->second->object_key);
+    }
+    next_ = state.next_segment_id;
+  }
+  bool contains(std::string_view key) const { return keys_.contains(key); }
+
+ private:
+  metadata::SegmentId next_{0};
+  std::vector<metadata::SegmentPtr> segments_;  // Own the keys.
+  std::unordered_set<std::string_view> keys_;
+};
+
+void Garbage::add(metadata::Version removed_in, std::vector<std::string> keys) {
+  const base::MutexLock lock(mutex_);
+  removed_.push_back({removed_in, std::move(keys), context_.options.clock->monotonic()});
+}
+
+void Garbage::add_replaced_tables() {
+  const metadata::StatePtr state = metadata_.state();
+  if (!metadata::check_lookup_tables(*state)) return;  // remove() reports it.
+  std::set<std::string> current;
+  for (const metadata::LookupTable& table : metadata::lookup_tables(state->records))
+    current.insert(table.object_key);
+  std::vector<std::string> replaced;
+  {
+    const base::MutexLock lock(mutex_);
+    std::ranges::set_difference(table_keys_, current, std::back_inserter(replaced));
+    table_keys_ = std::move(current);
+  }
+  if (!replaced.empty()) add(state->version, std::move(replaced));
+}
+
+Result<std::optional<metadata::Version>> Garbage::oldest_snapshot() const {
+  // In this order, because pins move forward together with trusted time.
+  const retention::Now now = context_.options.now();
+  const metadata::StatePtr state = metadata_.state();
+  std::optional<metadata::Version> oldest;
+  for (const metadata::SnapshotPin& pin : TRY(metadata::snapshot_pins(*state)))
+    if (!now.is_known || pin.expires_ns > now.trusted_ns)
+      oldest = std::min(oldest.value_or(pin.version), pin.version);
+  return oldest;
+}
+
+std::optional<Error> Garbage::failure() const {
+  const base::MutexLock lock(mutex_);
+  return failure_;
+}
+
+void Garbage::set_failure(std::optional<Error> failure) {
+  const base::MutexLock lock(mutex_);
+  failure_ = std::move(failure);
+}
+
+Result<> Garbage::collect() {
+  Removed due;
+  {
+    const auto view = pins_.oldest();
+    const auto snapshot = TRY(oldest_snapshot());
+    const base::MutexLock lock(mutex_);
+    due.added = context_.options.clock->monotonic() - context_.options.garbage_delay;
+    std::erase_if(removed_, [&](const Removed& removed) {
+      // A view of version v may read what is removed in any later one.
+      if (removed.added > due.added || (view && *view < removed.version) ||
+          (snapshot && *snapshot < removed.version))
+        return false;
+      due.version = std::max(due.version, removed.version);
+      due.keys.insert(due.keys.end(), removed.keys.begin(), removed.keys.end());
+      return true;
+    });
+  }
+  auto done = remove(due.keys);
+  const base::MutexLock lock(mutex_);
+  if (!done) removed_.push_front(std::move(due));
+  return done;
+}
+
+Result<> Garbage::collect_orphans() {
+  // A snapshot's segments look like orphans to a node that did not remove them itself.
+  if (TRY(oldest_snapshot())) return {};
+  const auto now = context_.options.clock->monotonic();
+  {
+    const base::MutexLock lock(mutex_);
+    const bool grace_ended = listed_in_grace_ && !lease_.is_in_grace();
+    if (listed_ && now - *listed_ < kListInterval && !grace_ended) return {};
+  }
+  const DeletionPermit permit = TRY(lease_.permit_deletion());
+  const bool is_in_grace = lease_.is_in_grace();
+  KnownKeys known;
+  Orphans found;
+  TRY(collect_orphans_of(permit.cluster_id, known, found));
+  if (!permit.is_in_grace)
+    for (const std::string& id : permit.predecessors) TRY(collect_orphans_of(id, known, found));
+  const base::MutexLock lock(mutex_);
+  listed_ = now;
+  listed_in_grace_ = is_in_grace;
+  orphans_ = std::move(found);
+  return {};
+}
+
+Result<> Garbage::collect_orphans_of(const std::string& cluster_id, KnownKeys& known,
+                                     Orphans& found) {
+  const std::string prefix = context_.options.object_prefix + "/" + cluster_id + "/";
+  for (std::string after;;) {
+    const io::ObjectPage page = TRY(context_.objects.list(prefix, after));
+    TRY(remove(old_enough(orphans_in(page, known), found)));
+    if (!page.more || page.objects.empty()) return {};
+    after = page.objects.back().key;
+  }
+}
+
+std::vector<std::string> Garbage::old_enough(std::vector<std::string> orphans, Orphans& found) {
+  const auto now = context_.options.clock->monotonic();
+  std::vector<std::string> old;
+  const base::MutexLock lock(mutex_);
+  for (std::string& key : orphans) {
+    const auto before = orphans_.find(key);
+    const auto since = before == orphans_.end() ? now : before->second;
+    if (now - since >= context_.options.garbage_delay) {
+      old.push_back(std::move(key));
+    } else {
+      found.emplace(std::move(key), since);
+    }
+  }
+  return old;
+}
+
+std::vector<std::string> Garbage::orphans_in(const io::ObjectPage& page, KnownKeys& known) {
+  // In this order: what is neither listed as live nor in the state that is read afterwards was
+  // given up before.
+  const std::set<std::string> live = context_.uploads.keys();
+  known.catch_up(*metadata_.state());
+  const std::int64_t border_ns = context_.options.now().earliest_ns() -
+                                 std::chrono::nanoseconds(context_.options.orphan_age).count();
+  const std::set<std::string> waiting = waiting_keys();  // Some view may still read them.
+  std::vector<std::string> orphans;
+  for (const io::ObjectInfo& object : page.objects) {
+    // A repair also uploads under a predecessor's prefix.
+    const bool may_be_pending = object.modified_ns >= border_ns;
+    const bool needed = may_be_pending || live.contains(object.key) || known.contains(object.key) ||
+                        waiting.contains(object.key);
+    if (!needed) orphans.push_back(object.key);
+  }
+  return orphans;
+}
+
+std::set<std::string> Garbage::waiting_keys() {
+  std::set<std::string> keys;
+  for (const metadata::LookupTable& table : metadata::lookup_tables(metadata_.state()->records))
+    keys.insert(table.object_key);
+  const base::MutexLock lock(mutex_);
+  keys.insert(table_keys_.begin(), table_keys_.end());
+  for (const Removed& removed : removed_) keys.insert(removed.keys.begin(), removed.keys.end());
+  return keys;
+}
+
+Result<> Garbage::remove(std::vector<std::string> keys) {
+  if (keys.empty()) return {};
+  TRY(metadata::check_lookup_tables(*metadata_.state()));
+  const DeletionPermit permit = TRY(lease_.permit_deletion());
+  // What is protected now is found as an orphan later.
+  std::erase_if(keys, [&](const std::string& key) { return !permit.allows(key); });
+  if (keys.empty()) return {};
+#ifdef LYNXDB_DEBUG
+  // I10: no referenced object is ever deleted. Keys are never used again, so asking now is enough.
+  KnownKeys known;
+  known.catch_up(*metadata_.state());
+  for (const std::string& key : keys) LYNXDB_CHECK(!known.contains(key));
+#endif
+  TRY(context_.objects.remove(keys));
+  deleted_ += keys.size();
+  return {};
+}
+
+}  // namespace lynxdb::storage

@@ -1,0 +1,87 @@
+// The store's steps in erasing deleted events (docs/decisions/033-deletes.md). Each can be
+// repeated. The erasure module decides when they run and which rows they concern.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "consensus/metadata/metadata_store.h"
+#include "platform/retention/now.h"
+#include "storage/segment/segment_reader.h"
+
+namespace lynxdb::storage {
+
+class BucketLease;
+class Garbage;
+class ManifestMirror;
+class Parking;
+class Pins;
+class RateLimit;
+class Replicator;
+class Tail;
+class Uploader;
+class Wal;
+struct SegmentContext;
+
+using SegmentReaderPtr = std::shared_ptr<const segment::SegmentReader>;
+// The rows of a row group that are to be erased, ascending.
+using MatchRows =
+    std::function<Result<segment::RowIds>(const SegmentReaderPtr& reader, std::size_t row_group)>;
+
+Result<bool> has_matching_rows(const SegmentReaderPtr& reader, const MatchRows& match);
+
+// Thread-safe. A step that has to wait fails with kUnavailable and says for what. Steps end early
+// on base::must_stop().
+class Erasure {
+ public:
+  struct Parts {
+    const SegmentContext& context;
+    metadata::MetadataStore& metadata;
+    Pins& pins;
+    Garbage& garbage;
+    ManifestMirror& manifest;
+    BucketLease& lease;
+    RateLimit& rate;
+    Uploader& uploader;
+    Tail& tail;
+    Wal& wal;
+    const Parking& parking;
+    Replicator& replicator;
+  };
+  explicit Erasure(const Parts& parts) : parts_(parts) {}
+
+  // --- On the node that maintains the segments
+
+  bool is_in_charge() const;
+  retention::Now now() const;
+  // Gives the record change that is committed together with a rewrite.
+  using Progress = std::function<metadata::RecordChange(std::uint64_t erased_rows)>;
+  // Replaces the segment with one that lacks the matching rows, in a merge's bounded memory.
+  // False: it has none. Errors: kConflict if a merge or expiry took the segment first.
+  Result<bool> rewrite(const metadata::SegmentEntry& segment, const MatchRows& match,
+                       const Progress& progress) const;
+  // Removes the index's objects that have matching rows. No segment of version `since` or later may
+  // have any, so these objects can never be committed, however new they are.
+  Result<> remove_unlisted(const std::string& index, const MatchRows& match,
+                           metadata::Version since) const;
+  // Leaves only a snapshot of the current metadata in the object store.
+  Result<> forget_manifests(bool includes_predecessors) const;
+
+  // --- On every node
+
+  // Waits for the reads and merges of this node that use a version before `since`.
+  Result<> check_no_readers_before(metadata::Version since) const;
+  // Starts a new log file once the local replicas have everything that `state` has flushed.
+  // Gives that file's number.
+  Result<std::uint64_t> seal_log(const metadata::State& state) const;
+  // Removes the log files before it. Waits until all their events are flushed.
+  Result<> purge_log(const metadata::State& state, std::uint64_t sealed_at) const;
+
+ private:
+  const Parts parts_;
+};
+
+}  // namespace lynxdb::storage

@@ -1,0 +1,158 @@
+// Removes what still holds erased events once no segment does: objects, manifests and log files.
+#include <algorithm>
+#include <string_view>
+#include <unordered_set>
+#include <utility>
+#include <vector>
+
+#include "storage/store/compaction/garbage.h"
+#include "storage/store/erasure/erasure.h"
+#include "storage/store/manifest/manifest.h"
+#include "storage/store/manifest/manifest_mirror.h"
+#include "storage/store/object_source.h"
+#include "storage/store/replicated_log.h"
+#include "storage/store/tail.h"
+#include "storage/store/uploader.h"
+#include "storage/store/wal/wal.h"
+
+namespace lynxdb::storage {
+namespace {
+
+Error erasure_waits(std::string reason, std::string advice = {}) {
+  return Error{ErrorCode::kUnavailable, std::move(reason), std::move(advice)};
+}
+
+Error erasure_waits_for_grace() {
+  return erasure_waits(
+      "objects from before the last rebuild are kept until storage.deletion_grace has passed",
+      "if the previous cluster is gone for good, lower that setting and reload");
+}
+
+Result<bool> holds_erased_rows(const SegmentContext& context, const io::ObjectInfo& object,
+                               const MatchRows& match) {
+  metadata::SegmentEntry entry;
+  entry.object_key = object.key;
+  entry.size_bytes = object.size_bytes;
+  const auto reader = segment::SegmentReader::open(object_source(context.objects, entry));
+  Result<bool> found = reader ? has_matching_rows(*reader, match) : Result<bool>(reader.error());
+  if (found || found.error().code != ErrorCode::kCorruption) return found;
+  if (is_missing_object(found.error())) return false;
+  // An unreadable object may hold anything, and can go once no upload can be committing it.
+  const std::chrono::nanoseconds age(context.options.now().earliest_ns() - object.modified_ns);
+  if (age > context.options.orphan_age) return true;
+  return erasure_waits("the unused object " + object.key + " is unreadable, and too new to remove");
+}
+
+// Appends the objects below `prefix` that have matching rows and are not among `listed`.
+Result<> find_unlisted_matches(const SegmentContext& context, const std::string& prefix,
+                               const std::unordered_set<std::string_view>& listed,
+                               const MatchRows& match, std::vector<std::string>& keys) {
+  for (std::string after;;) {
+    const io::ObjectPage page = TRY(context.objects.list(prefix, after));
+    for (const io::ObjectInfo& object : page.objects)
+      if (!listed.contains(object.key) && TRY(holds_erased_rows(context, object, match)))
+        keys.push_back(object.key);
+    if (!page.more || page.objects.empty()) return {};
+    after = page.objects.back().key;
+  }
+}
+
+Result<bool> has_predecessor_manifests(io::ObjectStore& objects, const DeletionPermit& permit) {
+  for (const std::string& id : permit.predecessors)
+    if (!TRY(manifest_objects(objects, id)).empty()) return true;
+  return false;
+}
+
+std::unordered_set<std::string_view> listed_object_keys(const metadata::State& state,
+                                                        const std::string& index) {
+  std::unordered_set<std::string_view> keys;
+  const auto found = state.segments.indexes().find(index);
+  if (found == state.segments.indexes().end()) return keys;
+  for (const auto& [time, segment] : found->second.by_end) keys.insert(segment->object_key);
+  return keys;
+}
+
+}  // namespace
+
+retention::Now Erasure::now() const { return parts_.context.options.now(); }
+
+bool Erasure::is_in_charge() const {
+  const StoreOptions& options = parts_.context.options;
+  return !options.keeps_house || options.keeps_house();
+}
+
+Result<> Erasure::remove_unlisted(const std::string& index, const MatchRows& match,
+                                  metadata::Version since) const {
+  if (const auto snapshot = TRY(parts_.garbage.oldest_snapshot()); snapshot && *snapshot < since)
+    return Error{ErrorCode::kOverloaded, "a backup that began earlier is still running",
+                 "an interrupted backup counts for 10 minutes"};
+  // As for any garbage: a rebuild must not find a manifest that lists a removed object.
+  TRY(parts_.metadata.health());
+  TRY(parts_.manifest.update());
+  const DeletionPermit owners = TRY(parts_.lease.permit_deletion());
+  std::vector<std::string> writers = owners.predecessors;
+  writers.push_back(owners.cluster_id);
+  std::vector<std::string> keys;
+  const metadata::StatePtr before = parts_.metadata.state();
+  const auto listed = listed_object_keys(*before, index);
+  for (const std::string& writer : writers) {
+    const std::string prefix =
+        parts_.context.options.object_prefix + "/" + writer + "/" + index + "/";
+    TRY(find_unlisted_matches(parts_.context, prefix, listed, match, keys));
+  }
+  if (keys.empty()) return {};
+
+  const metadata::StatePtr now = parts_.metadata.state();
+  const auto listed_now = listed_object_keys(*now, index);
+  std::erase_if(keys, [&](const std::string& key) { return listed_now.contains(key); });
+  DeletionPermit permit = TRY(parts_.lease.permit_deletion());
+  // After a restore into a new bucket there is no previous owner that could come back.
+  if (permit.is_in_grace && !TRY(has_predecessor_manifests(parts_.context.objects, permit)))
+    permit.is_in_grace = false;
+  const std::size_t kept =
+      std::erase_if(keys, [&](const std::string& key) { return !permit.allows(key); });
+  TRY(parts_.context.objects.remove(keys));
+  if (kept > 0) return erasure_waits_for_grace();
+  return {};
+}
+
+Result<> Erasure::forget_manifests(bool includes_predecessors) const {
+  TRY(parts_.metadata.health());
+  TRY(parts_.manifest.forget_history());
+  if (!includes_predecessors) return {};
+  const DeletionPermit permit = TRY(parts_.lease.permit_deletion());
+  for (const std::string& id : permit.predecessors) {
+    const std::vector<std::string> keys = TRY(manifest_objects(parts_.context.objects, id));
+    if (keys.empty()) continue;
+    if (permit.is_in_grace) return erasure_waits_for_grace();
+    TRY(parts_.context.objects.remove(keys));
+  }
+  return {};
+}
+
+Result<> Erasure::check_no_readers_before(metadata::Version since) const {
+  if (parts_.pins.oldest().value_or(since) >= since) return {};
+  return Error{ErrorCode::kOverloaded, "a query or merge that began earlier is still running"};
+}
+
+Result<std::uint64_t> Erasure::seal_log(const metadata::State& state) const {
+  // A replica that is behind would copy the erased events into the new file.
+  for (const auto& [partition, offset] : parts_.replicator.trimmable())
+    if (offset < state.partitions.at(partition).flushed_offset)
+      return erasure_waits("its replicas are still catching up");
+  TRY(parts_.wal.rotate());
+  return parts_.wal.newest_file_number();
+}
+
+Result<> Erasure::purge_log(const metadata::State& state, std::uint64_t sealed_at) const {
+  TRY(parts_.uploader.trim_log_now());
+  if (parts_.wal.oldest_file_number() < sealed_at || parts_.parking.size_bytes() > 0)
+    return erasure_waits("the write-ahead log is waiting for a flush");
+  for (const StagedFlushPtr& flush : parts_.tail.staged())
+    for (const auto& advance : flush->command().partitions)
+      if (advance.expected_offset < state.partitions.at(advance.partition).flushed_offset)
+        return erasure_waits("an earlier flush is still staged");
+  return {};
+}
+
+}  // namespace lynxdb::storage

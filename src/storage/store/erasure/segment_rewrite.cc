@@ -1,0 +1,229 @@
+// Rewrites one segment without some of its rows, as a merge with a single input.
+#include <algorithm>
+#include <map>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "consensus/metadata/arrival.h"
+#include "platform/base/stop_scope.h"
+#include "storage/segment/attached_index.h"
+#include "storage/segment/log_positions.h"
+#include "storage/store/compaction/garbage.h"
+#include "storage/store/compaction/rate_limit.h"
+#include "storage/store/compaction/segment_merge.h"
+#include "storage/store/erasure/erasure.h"
+#include "storage/store/manifest/manifest_mirror.h"
+#include "storage/store/object_source.h"
+#include "storage/store/segment_builder.h"
+#include "storage/store/time_bucket.h"
+
+namespace lynxdb::storage {
+namespace {
+
+using SegmentParts = std::vector<metadata::SegmentPart>;
+
+segment::RowIds rows_other_than(const segment::RowIds& erased, std::uint64_t rows) {
+  segment::RowIds kept;
+  kept.reserve(rows - erased.size());
+  auto next = erased.begin();
+  for (std::uint32_t row = 0; row < rows; ++row) {
+    if (next != erased.end() && *next == row)
+      ++next;
+    else
+      kept.push_back(row);
+  }
+  return kept;
+}
+
+// What remains of a segment. The writer needs these totals before the first row.
+struct SegmentRemainder {
+  std::vector<bool> has_matches;  // By row group.
+  std::uint64_t rows = 0;
+  std::uint64_t raw_bytes = 0;
+  std::map<std::int64_t, std::uint64_t> by_partition;  // Without rows that have no log position.
+
+  Result<> add(const segment::SegmentReader& reader, std::size_t row_group,
+               const segment::RowIds& erased) {
+    has_matches.push_back(!erased.empty());
+    const segment::RowIds kept =
+        rows_other_than(erased, reader.footer().row_groups[row_group].rows);
+    rows += kept.size();
+    const std::vector<std::string> partition{std::string(segment::kLogPartition)};
+    const event::EventBatch positions = TRY(reader.read(row_group, partition));
+    for (const event::Field& field : positions.fields())
+      for (const std::uint32_t row : kept)
+        if (const auto value = field.column->view(row); value.type() == event::Type::kInt)
+          ++by_partition[value.as_int()];
+    if (erased.empty()) return {};
+    const std::vector<std::string> raw{std::string(event::kRaw)};
+    const event::EventBatch texts = TRY(reader.read_rows(row_group, raw, erased));
+    for (const event::Field& field : texts.fields())
+      for (std::size_t row = 0; row < texts.rows(); ++row)
+        if (const auto text = field.column->view(row); text.type() == event::Type::kString)
+          raw_bytes -= std::min<std::uint64_t>(raw_bytes, text.as_string().size());
+    return {};
+  }
+
+  // Rows without a log position count towards any partition that had them to spare.
+  SegmentParts parts(const segment::Footer& footer) const {
+    SegmentParts all;
+    std::uint64_t unplaced = rows;
+    for (const auto& [partition, count] : by_partition) unplaced -= count;
+    for (const segment::OffsetRange& source : footer.sources) {
+      const auto found = by_partition.find(source.partition);
+      const std::uint64_t placed =
+          found == by_partition.end() ? 0 : std::min(found->second, source.rows);
+      const std::uint64_t extra = std::min(unplaced, source.rows - placed);
+      unplaced -= extra;
+      if (placed + extra > 0)
+        all.push_back(
+            {metadata::PartitionId(source.partition), {source.begin, source.end}, placed + extra});
+    }
+    return all;
+  }
+};
+
+// The entry of a summarized segment lists fewer rows than its footer.
+SegmentParts remaining_entry_parts(SegmentParts listed, const segment::Footer& before,
+                                   const SegmentParts& after) {
+  std::map<std::uint32_t, std::uint64_t> erased;
+  for (const segment::OffsetRange& source : before.sources) erased[source.partition] += source.rows;
+  for (const metadata::SegmentPart& part : after) erased[part.partition.value()] -= part.rows;
+  for (metadata::SegmentPart& part : listed)
+    part.rows -= std::min(part.rows, erased[part.partition.value()]);
+  std::erase_if(listed, [](const metadata::SegmentPart& part) { return part.rows == 0; });
+  return listed;
+}
+
+class ErasingSink final : public MergeSink {
+ public:
+  struct Input {
+    const metadata::SegmentEntry& entry;
+    segment::ByteSource& bytes;
+    const SegmentReaderPtr& reader;
+    const MatchRows& match;
+    const SegmentRemainder& remainder;
+  };
+  ErasingSink(const Input& input, SegmentBuilder& builder, RateLimit& rate)
+      : input_(input), builder_(builder), rate_(rate) {}
+
+  Result<std::optional<segment::RowIds>> kept_rows(std::size_t /*input*/,
+                                                   std::size_t row_group) override {
+    if (!input_.remainder.has_matches[row_group]) return std::optional<segment::RowIds>();
+    return std::optional(
+        rows_other_than(TRY(input_.match(input_.reader, row_group)), rows_of(row_group)));
+  }
+  Result<> add(const event::EventBatch& batch) override {
+    TRY(pace(batch.rows()));
+    // Not even the name of a field may remain of the erased rows.
+    std::vector<event::Field> fields;
+    for (const event::Field& field : batch.fields())
+      if (field.column->null_count() < batch.rows()) fields.push_back(field);
+    event::EventBatch kept(batch.rows());
+    kept.replace_fields(std::move(fields));
+    return builder_.add(kept);
+  }
+  Result<> cut() override { return builder_.cut(); }
+  Result<> begin_stripe() override { return builder_.writer().begin_stripe(); }
+  Result<> end_stripe() override { return builder_.writer().end_stripe(); }
+  Result<> copy(std::size_t /*input*/, std::size_t row_group) override {
+    TRY(pace(rows_of(row_group)));
+    return builder_.writer().copy_row_group(input_.bytes, input_.reader->footer(), row_group);
+  }
+
+ private:
+  std::uint64_t rows_of(std::size_t row_group) const {
+    return input_.reader->footer().row_groups[row_group].rows;
+  }
+  Result<> pace(std::uint64_t rows) {
+    if (!base::must_stop() && rate_.wait(input_.entry.size_bytes * rows / input_.entry.rows))
+      return {};
+    return Error{ErrorCode::kCancelled, "the store is stopping"};
+  }
+
+  const Input input_;
+  SegmentBuilder& builder_;
+  RateLimit& rate_;
+};
+
+Result<UploadedSegment> upload_remainder(const Erasure::Parts& parts,
+                                         const ErasingSink::Input& input) {
+  const segment::Footer& footer = input.reader->footer();
+  const FlushOptions& flush = parts.context.options.flush;
+  const auto builder = TRY(SegmentBuilder::create(
+      parts.context,
+      {.index = input.entry.index,
+       .bucket = bucket_name(bucket_of(input.entry.time_min_ns, flush.bucket), flush.bucket),
+       .level = input.entry.level,
+       .parts = input.remainder.parts(footer),
+       .feature_level = parts.metadata.state()->feature_level,
+       .raw_bytes = input.remainder.raw_bytes,
+       .records_attached = segment::records_attached_fields(footer),
+       .arrival = metadata::arrival_in_key(input.entry)}));
+  ErasingSink sink(input, *builder, parts.rate);
+  TRY(merge_segments(
+      {&input.reader, 1}, flush.row_group_rows, sink,
+      merge_grouping(parts.context.options, *parts.metadata.state(), input.entry.index)));
+  // A stop can leave columns empty without an error.
+  if (base::must_stop()) return Error{ErrorCode::kCancelled, "the store is stopping"};
+  UploadedSegment uploaded = TRY(builder->upload());
+  if (uploaded.entry.rows != input.remainder.rows)
+    return Error{ErrorCode::kCorruption, "the rewritten segment has the wrong number of events"};
+  return uploaded;
+}
+
+Result<bool> rewrite_without_matches(const Erasure::Parts& parts,
+                                     const metadata::SegmentEntry& entry, const MatchRows& match,
+                                     const Erasure::Progress& progress) {
+  const auto bytes = object_source(parts.context.objects, entry);
+  const SegmentReaderPtr reader = TRY(segment::SegmentReader::open(bytes));
+  if (!TRY(has_matching_rows(reader, match))) return false;
+  SegmentRemainder remainder;
+  remainder.raw_bytes = reader->footer().raw_bytes;
+  for (std::size_t group = 0; group < reader->footer().row_groups.size(); ++group)
+    TRY(remainder.add(*reader, group, TRY(match(reader, group))));
+
+  metadata::EraseRows command{.segment = entry.id,
+                              .object_key = entry.object_key,
+                              .changes = {progress(entry.rows - remainder.rows)}};
+  UploadedSegment uploaded;
+  if (remainder.rows > 0) {
+    uploaded = TRY(upload_remainder(parts, {entry, *bytes, reader, match, remainder}));
+    // It may have been summarized meanwhile.
+    const metadata::StatePtr state = parts.metadata.state();
+    const auto now = state->segments.find(entry.id);
+    command.rest = uploaded.entry;
+    command.rest->parts =
+        remaining_entry_parts(now == state->segments.end() ? entry.parts : now->second->parts,
+                              reader->footer(), uploaded.entry.parts);
+  }
+  if (base::must_stop()) return Error{ErrorCode::kCancelled, "the store is stopping"};
+  const metadata::StatePtr after = TRY(parts.metadata.propose(command));
+  parts.garbage.add(after->version, {entry.object_key});
+  return true;
+}
+
+}  // namespace
+
+Result<bool> has_matching_rows(const SegmentReaderPtr& reader, const MatchRows& match) {
+  for (std::size_t group = 0; group < reader->footer().row_groups.size(); ++group)
+    if (!TRY(match(reader, group)).empty()) return true;
+  return false;
+}
+
+Result<bool> Erasure::rewrite(const metadata::SegmentEntry& segment, const MatchRows& match,
+                              const Progress& progress) const {
+  if (auto fenced = parts_.lease.takeover()) return *std::move(fenced);
+  TRY(parts_.manifest.ready());
+  // These keep the old object from being collected, as garbage or as an orphan.
+  const auto pin = parts_.pins.pin(parts_.metadata.state()->version);
+  const auto guard = parts_.context.uploads.begin(segment.object_key);
+  Result<bool> done = rewrite_without_matches(parts_, segment, match, progress);
+  if (done) return done;
+  if (!parts_.metadata.state()->segments.contains(segment.id))
+    return Error{ErrorCode::kConflict, "the segment is gone"};
+  return segment_error(std::move(done).error(), segment.object_key);
+}
+
+}  // namespace lynxdb::storage

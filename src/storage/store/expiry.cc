@@ -1,0 +1,75 @@
+// Applies the retention policy to the store: what reads leave out, and what is deleted.
+#include <algorithm>
+#include <span>
+#include <utility>
+
+#include "consensus/metadata/expiry_plan.h"
+#include "storage/store/store_impl.h"
+
+namespace lynxdb::storage {
+
+retention::PolicyPtr StoreImpl::retention_policy() const {
+  if (options_.current_retention) return options_.current_retention();
+  const base::MutexLock lock(mutex_);
+  return retention::fixed_policy(retention_);
+}
+
+RetentionBorder StoreImpl::retention_border() const {
+  const retention::PolicyPtr policy = retention_policy();
+  const std::int64_t now_ns = options_.now().earliest_ns();
+  RetentionBorder border{metadata::expiry_border_ns(policy->enforced.all, now_ns), {}};
+  for (const auto& [index, period] : policy->enforced.by_index)
+    border.by_index[index] = metadata::expiry_border_ns(period, now_ns);
+  return border;
+}
+
+ReadView StoreImpl::without_dropped(ReadView view) {
+  if (metadata::StatePtr visible = visible_.filter(view.state()))
+    view.restrict_to(std::move(visible));
+  view.hide(metadata::hiding_filters(view.state()));
+  return view;
+}
+
+Result<> StoreImpl::drop_expired() {
+  const metadata::StatePtr state = metadata_.state();
+  const metadata::IndexDrops drops = TRY(metadata::index_drops(*state));
+  for (std::size_t i = 0; i < drops.size(); ++i)
+    if (drops[i].is_final)
+      TRY(delete_segments(metadata::dropped_segments(*state, drops, i), metadata::kByDrop));
+
+  const retention::Now now = options_.now();
+  if (!now.is_known || (options_.may_expire && !options_.may_expire())) return {};
+  // Hidden segments must not push live ones over a size limit.
+  const metadata::ExpiryPlan plan = metadata::plan_expiry(
+      visible_.of(state)->segments, retention_policy()->enforced, now.earliest_ns());
+  for (const metadata::ExpiredSegments& group : plan.expired)
+    TRY(delete_segments(group.segments, group.reason));
+  return {};
+}
+
+Result<> StoreImpl::delete_segments(std::span<const metadata::SegmentPtr> segments,
+                                    std::string_view reason) {
+  constexpr std::size_t kSegmentsPerCommand = 10'000;
+  while (!segments.empty() && !stopping_) {
+    const auto some = segments.first(std::min(segments.size(), kSegmentsPerCommand));
+    segments = segments.subspan(some.size());
+    metadata::DropSegments command;
+    std::vector<std::string> keys;
+    metadata::Loss loss{some.front()->index, reason};
+    for (const metadata::SegmentPtr& segment : some) {
+      command.removed.push_back(segment->id);
+      keys.push_back(segment->object_key);
+      loss.add(*segment);
+    }
+    // A proposal that timed out may still commit, so the logged error says what it was about.
+    auto after = metadata_.propose(command);
+    if (!after) return std::move(after).error().in("deleting " + loss_text(loss));
+    counters_.dropped_segments += some.size();
+    garbage_.add((*after)->version, std::move(keys));
+    options_.on_deletion(
+        {loss.index, reason, some.size(), loss.events, loss.bytes, loss.first_ns, loss.last_ns});
+  }
+  return {};
+}
+
+}  // namespace lynxdb::storage

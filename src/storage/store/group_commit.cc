@@ -1,0 +1,207 @@
+#include "storage/store/group_commit.h"
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+#include "storage/store/write_scope.h"
+
+namespace lynxdb::storage {
+namespace {
+
+// A group is written and copied at once: large enough for every disk, small enough for memory.
+constexpr std::size_t kGroupBytesMax = std::size_t{8} << 20U;
+
+// A group that cannot be written now (the disk is full) is tried again after this.
+constexpr std::chrono::milliseconds kWriteRetry{100};
+
+// A write ends this wait.
+constexpr std::chrono::seconds kIdleSyncCheck{2};
+
+metadata::OffsetRange offsets_of(const LogStep& step) {
+  if (const auto* batch = std::get_if<PlacedBatch>(&step)) {
+    return {batch->base_offset, batch->base_offset + batch->entry.count};
+  }
+  if (const auto* cut = std::get_if<replication::TruncateLog>(&step)) return {cut->end, cut->end};
+  return {};
+}
+
+std::size_t bytes_of(std::span<const LogEntry> group) {
+  std::size_t bytes = 0;
+  for (const LogEntry& entry : group) bytes += entry.queued_bytes();
+  return bytes;
+}
+
+}  // namespace
+
+GroupCommit::GroupCommit(Wal& wal, const WalOptions& options, const base::Clock& clock,
+                         Handlers handlers)
+    : wal_(wal), options_(options), clock_(clock), handlers_(std::move(handlers)) {
+  thread_ = std::thread([this] { run(); });
+  if (options_.sync_mode == SyncMode::kWrite) {
+    sync_thread_ = std::thread([this] { run_interval_sync(); });
+  }
+}
+
+bool GroupCommit::enqueue(LogEntry& entry) {
+  {
+    const base::MutexLock lock(mutex_);
+    if (stopping_) return false;
+    queued_bytes_ += entry.queued_bytes();
+    queue_.push_back(std::move(entry));
+  }
+  WriteScope::defer(this, [this] { ready_.notify_one(); });
+  return true;
+}
+
+void GroupCommit::drain_to(std::vector<LogEntry>& entries) {
+  const base::MutexLock lock(mutex_);
+  for (LogEntry& entry : queue_) {
+    queued_bytes_ -= entry.queued_bytes();
+    entries.push_back(std::move(entry));
+  }
+  queue_.clear();
+}
+
+void GroupCommit::stop() {
+  {
+    const base::MutexLock lock(mutex_);
+    if (stopping_) return;
+    stopping_ = true;
+    ready_.notify_all();
+    paused_.notify_all();
+    sync_due_.notify_all();
+  }
+  thread_.join();
+  if (sync_thread_.joinable()) sync_thread_.join();
+}
+
+SyncStats GroupCommit::sync_stats() const {
+  const base::MutexLock lock(stats_mutex_);
+  SyncStats stats = stats_;
+  stats.time_max = std::max(stats.time_max, sync_timer_.running_for());
+  if (wal_.unsynced_bytes() > 0) stats.unsynced_age = clock_.monotonic() - synced_until_;
+  return stats;
+}
+
+std::chrono::nanoseconds GroupCommit::writing_for() const {
+  if (options_.sync_mode != SyncMode::kFsync) return write_timer_.running_for();
+  return std::max(write_timer_.running_for(), sync_timer_.running_for());
+}
+
+// --- The commit thread ---------------------------------------------------------------------------
+
+void GroupCommit::run() {
+  for (;;) {
+    std::vector<LogEntry> group = next_group();
+    if (group.empty() || !commit(std::move(group))) break;
+  }
+  // Nothing waits for this one: what was acknowledged is as safe as its mode says without it.
+  if (!wal_.broken()) (void)wal_.sync();
+}
+
+// Empty at the end.
+std::vector<LogEntry> GroupCommit::next_group() {
+  const base::MutexLock lock(mutex_);
+  while (queue_.empty() && !stopping_) ready_.wait(mutex_);
+  std::vector<LogEntry> group;
+  group.reserve(queue_.size());
+  std::size_t bytes = 0;
+  while (!queue_.empty() && bytes < kGroupBytesMax) {
+    bytes += queue_.front().queued_bytes();
+    group.push_back(std::move(queue_.front()));
+    queue_.pop_front();
+  }
+  return group;
+}
+
+// False when the log ends without the group: then nothing may follow it, or offsets would be
+// missing in between.
+bool GroupCommit::commit(std::vector<LogEntry> group) {
+  const std::size_t bytes = bytes_of(group);
+  for (;;) {
+    const auto written = try_commit(group);
+    if (written) break;
+    const bool again = handlers_.failed(group, written.error()) && !wal_.broken();
+    if (!again) break;
+    if (!pause()) return false;
+  }
+  committed(bytes);
+  return true;
+}
+
+Result<> GroupCommit::try_commit(std::span<const LogEntry> group) {
+  auto written = write(group);
+  if (written) handlers_.written(group);
+  return written;
+}
+
+bool GroupCommit::has_enough_to_sync() const {
+  return options_.sync_bytes != 0 && wal_.unsynced_bytes() >= options_.sync_bytes;
+}
+
+void GroupCommit::committed(std::size_t bytes) {
+  queued_bytes_ -= bytes;
+  if (sync_is_idle_ || has_enough_to_sync()) {
+    const base::MutexLock lock(mutex_);
+    sync_due_.notify_one();
+  }
+}
+
+bool GroupCommit::pause() {
+  const auto until = std::chrono::steady_clock::now() + kWriteRetry;
+  const base::MutexLock lock(mutex_);
+  while (!stopping_ && paused_.wait_until(mutex_, until)) {
+  }
+  return !stopping_;
+}
+
+Result<> GroupCommit::write(std::span<const LogEntry> group) {
+  std::vector<WalWrite> records;
+  records.reserve(group.size());
+  for (const LogEntry& entry : group) {
+    records.push_back({entry.type, entry.partition, offsets_of(entry.step), *entry.record});
+  }
+  if (wal_.unsynced_bytes() == 0) {
+    const base::MutexLock lock(stats_mutex_);
+    synced_until_ = clock_.monotonic();
+  }
+  TRY(write_timer_.time([&] { return wal_.append(records); }));
+  if (options_.sync_mode == SyncMode::kFsync) TRY(timed_sync(&Wal::sync));
+  return {};
+}
+
+// --- Syncing at intervals ------------------------------------------------------------------------
+
+void GroupCommit::run_interval_sync() {
+  for (;;) {
+    {
+      const base::MutexLock lock(mutex_);
+      if (stopping_) return;
+      // Set before the log is read: a later write sees the flag.
+      sync_is_idle_ = true;
+      const bool was_idle = wal_.unsynced_bytes() == 0;
+      if (was_idle) sync_due_.wait_until(mutex_, std::chrono::steady_clock::now() + kIdleSyncCheck);
+      sync_is_idle_ = false;
+      if (!stopping_ && !(was_idle && has_enough_to_sync()))
+        sync_due_.wait_until(mutex_, std::chrono::steady_clock::now() + options_.sync_interval);
+      if (stopping_) return;
+    }
+    if (wal_.unsynced_bytes() == 0 || wal_.broken()) continue;
+    if (auto synced = timed_sync(&Wal::sync_aside); !synced) handlers_.broken(synced.error());
+  }
+}
+
+Result<> GroupCommit::timed_sync(Result<> (Wal::*sync)()) {
+  const auto begin = clock_.monotonic();
+  auto synced = sync_timer_.time([&] { return (wal_.*sync)(); });
+  const auto time = clock_.monotonic() - begin;
+  const base::MutexLock lock(stats_mutex_);
+  if (synced) synced_until_ = std::max(synced_until_, begin);
+  ++stats_.syncs;
+  stats_.time += time;
+  stats_.time_max = std::max(stats_.time_max, std::chrono::nanoseconds(time));
+  return synced;
+}
+
+}  // namespace lynxdb::storage

@@ -1,0 +1,131 @@
+#include "storage/store/manifest/manifest_mirror.h"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+#include <vector>
+
+#include "consensus/metadata/state_delta.h"
+#include "storage/store/manifest/manifest.h"
+
+namespace lynxdb::storage {
+namespace {
+
+// A delta costs a reader one request, so it counts as at least this much. That bounds the length of
+// a chain, and smaller manifests are always written whole.
+constexpr std::uint64_t kDeltaCostBytesMin = std::uint64_t{32} << 10U;
+constexpr int kPrunesPerHistory = 6;
+
+bool allows_deltas(const metadata::State& state) {
+  return state.feature_level >= base::FeatureLevel::kShipperEvents;
+}
+
+}  // namespace
+
+Result<> ManifestMirror::update() {
+  const base::MutexLock lock(mutex_);
+  TRY(begin_once());
+  const metadata::StatePtr state = metadata_.state();
+  if (written_ == nullptr || !metadata::rebuilds_alike(*written_, *state)) {
+    if (!TRY(put_delta(*state))) TRY(put_snapshot(*state));
+    written_ = state;
+    TRY(prune(*state));
+  }
+  // Only now can the cluster be rebuilt without the order that founded it.
+  if (!is_order_removed_) TRY(remove_order(objects_, state->cluster_id));
+  is_order_removed_ = true;
+  return {};
+}
+
+Result<> ManifestMirror::forget_history() {
+  TRY(update());
+  const base::MutexLock lock(mutex_);
+  const metadata::StatePtr state = metadata_.state();
+  TRY(put_snapshot(*state));
+  written_ = state;
+  std::vector<std::string> keys = TRY(manifest_objects(objects_, state->cluster_id));
+  const std::string kept = snapshot_key_;
+  const std::string folder = kept.substr(0, kept.rfind('/') + 1);
+  // Later keys are a successor's, if this node has just lost its leadership.
+  std::erase_if(keys, [&](const std::string& key) {
+    if (key == latest_key(state->cluster_id)) return history_.count() > 0;
+    return key.starts_with(folder) && key >= kept;
+  });
+  return objects_.remove(keys);
+}
+
+Result<bool> ManifestMirror::put_delta(const metadata::State& state) {
+  if (written_ == nullptr || !allows_deltas(*written_)) return false;
+  const std::string bytes = metadata::encode_delta(*written_, state);
+  const std::uint64_t cost = std::max<std::uint64_t>(bytes.size(), kDeltaCostBytesMin);
+  if (cost > delta_budget_bytes_) return false;
+  // A lifecycle rule may have removed the snapshot that the chain depends on.
+  const auto base = objects_.head(snapshot_key_);
+  if (!base && base.error().code == ErrorCode::kNotFound) return false;
+  TRY(base);
+  TRY(put(delta_key(state.cluster_id, state.version, written_->version), bytes));
+  delta_budget_bytes_ -= cost;
+  return true;
+}
+
+Result<> ManifestMirror::put_snapshot(const metadata::State& state) {
+  std::string bytes;
+  metadata::encode(state, bytes);
+  std::string key = manifest_key(state.cluster_id, state.version);
+  TRY(put(key, bytes));
+  if (allows_deltas(state) && history_.count() > 0) TRY(put(latest_key(state.cluster_id), bytes));
+  snapshot_key_ = std::move(key);
+  delta_budget_bytes_ = bytes.size();
+  return {};
+}
+
+Result<> ManifestMirror::put(const std::string& key, const std::string& bytes) {
+  TRY(objects_.put(key, bytes));
+  written_bytes_ = bytes.size();
+  total_bytes_ += bytes.size();
+  return {};
+}
+
+Result<> ManifestMirror::prune(const metadata::State& state) {
+  // Without deltas, a history would be thousands of full snapshots.
+  const std::chrono::seconds history = allows_deltas(state) ? history_ : std::chrono::seconds(0);
+  const auto now = std::chrono::steady_clock::now();
+  if (now < next_prune_) return {};
+  next_prune_ = now + history / kPrunesPerHistory;
+  return prune_manifests(objects_, state.cluster_id, state.version, history);
+}
+
+void ManifestMirror::leave_to_others() {
+  const base::MutexLock lock(mutex_);
+  // What looked set back may have been behind, and cut off.
+  set_back_.reset();
+  begun_ = false;
+  written_.reset();
+}
+
+Result<> ManifestMirror::ready() {
+  const base::MutexLock lock(mutex_);
+  return begin_once();
+}
+
+Result<> ManifestMirror::begin_once() {
+  if (set_back_) return *set_back_;
+  return begun_ ? Result<>() : begin();
+}
+
+// Others may have kept it before.
+Result<> ManifestMirror::begin() {
+  const std::vector<ManifestInfo> manifests = TRY(list_manifests(objects_));
+  metadata::StatePtr state = metadata_.state();
+  const auto until = std::chrono::steady_clock::now() + patience_;
+  while (!check_not_set_back(manifests, *state) && std::chrono::steady_clock::now() < until)
+    state = metadata_.wait_beyond(state->version, std::chrono::seconds(1));
+  if (auto is_newest = check_not_set_back(manifests, *state); !is_newest) {
+    set_back_ = is_newest.error();
+    return is_newest;
+  }
+  begun_ = true;
+  return {};
+}
+
+}  // namespace lynxdb::storage

@@ -1,0 +1,54 @@
+// A replica refuses a log that it cannot make sense of, and --accept-log-damage always lets it
+// start.
+#include "storage/store/recovery.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "storage/store/replicated_testing.h"
+
+namespace lynxdb::storage::testing {
+namespace {
+
+class DamagedReplica : public ::testing::Test {
+ protected:
+  DamagedReplica() {
+    node_.close();
+    node_.options.wal.file_bytes_max = 1;
+    node_.open();
+    node_.lead(2);
+    for (const char* id : {"a", "b", "c", "d"}) node_.append_and_commit({id});
+    node_.store.reset();
+  }
+
+  std::vector<std::string> files() { return node_.disk.list("data/wal").value(); }
+
+  void expect_refusal_then_empty_log() {
+    const std::size_t file_count = files().size();
+    const auto refused = recover(node_.options, node_.disk, *node_.metadata);
+    ASSERT_FALSE(refused);
+    EXPECT_THAT(refused.error().suggestion, ::testing::HasSubstr("--accept-log-damage"));
+    node_.options.accept_log_damage = true;
+    EXPECT_TRUE(recover(node_.options, node_.disk, *node_.metadata).value().partitions.empty());
+    const auto is_kept = [](const std::string& name) { return name.ends_with(".damaged"); };
+    EXPECT_EQ(static_cast<std::size_t>(std::ranges::count_if(files(), is_kept)), file_count);
+    node_.options.accept_log_damage = false;
+    EXPECT_TRUE(recover(node_.options, node_.disk, *node_.metadata));
+  }
+
+  ClusterNode node_;
+};
+
+TEST_F(DamagedReplica, AFileIsMissingInTheMiddle) {
+  ASSERT_GE(files().size(), 4U);
+  ASSERT_TRUE(node_.disk.remove("data/wal/" + files()[2]));
+  expect_refusal_then_empty_log();
+}
+
+TEST_F(DamagedReplica, TheSnapshotOfBatchIdsIsGarbage) {
+  node_.disk.set_contents("data/wal/dedup", "garbage");
+  expect_refusal_then_empty_log();
+}
+
+}  // namespace
+}  // namespace lynxdb::storage::testing

@@ -1,0 +1,174 @@
+#include "storage/store/uploader.h"
+
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "storage/store/dedup_snapshot.h"
+#include "storage/store/recovery.h"
+
+namespace lynxdb::storage {
+namespace {
+
+// A log file that holds this much is closed after a flush, so that it can be removed after one.
+constexpr std::uint64_t kRotateBytes = std::uint64_t{16} << 20U;
+
+// Every trim rewrites the snapshot of retry ids. A large one waits until the trim frees twice its
+// size, so that it adds at most half to what the log writes.
+bool is_worth_trimming(const std::vector<WalFile>& files, std::uint64_t snapshot_bytes) {
+  constexpr std::uint64_t kSmallSnapshotBytes = std::uint64_t{1} << 20U;
+  std::uint64_t bytes = 0;
+  for (const WalFile& file : files) bytes += file.size_bytes;
+  return snapshot_bytes < kSmallSnapshotBytes || bytes >= 2 * snapshot_bytes;
+}
+
+bool is_filling_up(const DiskOptions& disk) {
+  if (!disk.measure) return false;
+  const auto space = disk.measure();
+  return space && space->free_bytes < space->total_bytes / 100 * (100 - disk.resume_percent);
+}
+
+}  // namespace
+
+Result<> Uploader::upload_staged() {
+  const base::MutexLock lock(mutex_);
+  for (const StagedFlushPtr& flush : tail_.staged()) {
+    auto done = ready_();
+    if (done) done = is_replicated() ? commit_in_cluster(*flush) : commit(*flush);
+    report(done);
+    if (!done) return std::move(done).error().in("upload");
+    trim_log();
+  }
+  if (is_replicated()) trim_log();  // Others flush, too.
+  return {};
+}
+
+Result<> Uploader::commit(const StagedFlush& flush) {
+  TRY(upload(flush));
+  const metadata::StatePtr state = TRY(metadata_.propose(flush.command()));
+  tail_.flushed(state);
+  end(flush, true);
+  return {};
+}
+
+// Offsets and epochs only grow: once they are not as the flush expects, it is in the manifest, or
+// never will be, however often and late it was proposed.
+Result<> Uploader::commit_in_cluster(const StagedFlush& flush) {
+  if (flush.is_open_in(*metadata_.state())) {
+    TRY(upload(flush));
+    auto proposed = metadata_.propose(flush.command());
+    if (!proposed && proposed.error().code != ErrorCode::kConflict &&
+        flush.is_open_in(*metadata_.state())) {
+      return std::move(proposed).error();
+    }
+  }
+  const metadata::StatePtr state = metadata_.state();
+  const bool is_committed = flush.has_segments_in(*state);
+  if (!is_committed && flush.is_open_in(*state))
+    return Error{ErrorCode::kConflict, "the metadata refuses a flush, and not for its offsets"};
+  tail_.flushed(state);
+  tail_.drop_staged();
+  end(flush, is_committed);
+  return {};
+}
+
+void Uploader::end(const StagedFlush& flush, bool is_committed) {
+  uploaded_ = 0;
+  // After a crash in here the next start sees that the flush is committed.
+  if (!flush.manifest_path().empty())
+    (void)context_.files.remove(flush.manifest_path()).has_value();
+  for (const StagedSegmentPtr& segment : flush.segments()) segment->set_disposable();
+  if (!is_committed) {
+    context_.options.log(Severity::kInfo, "a flush was dropped: partitions changed their leader");
+    return;
+  }
+  ++flushes_;
+  context_.options.log(Severity::kInfo,
+                       fmt::format("flushed {} events into {} segments, {} bytes", flush.rows(),
+                                   flush.segments().size(), flush.size_bytes()));
+}
+
+// A repeated upload replaces an object by the same bytes.
+Result<> Uploader::upload(const StagedFlush& flush) {
+  const auto now = context_.options.clock->monotonic();
+  // Other nodes know nothing of this flush, and take old objects that nobody names for orphans.
+  if (is_replicated() && now - upload_began_ >= context_.options.orphan_age / 2) uploaded_ = 0;
+  if (uploaded_ == 0) upload_began_ = now;
+  for (; uploaded_ < flush.segments().size(); ++uploaded_) {
+    if (stopped_) return Error{ErrorCode::kCancelled, "the store is stopping"};
+    const StagedSegment& segment = *flush.segments()[uploaded_];
+    const auto file = TRY(context_.files.open(segment.path(), io::OpenMode::kRead));
+    // It may have lain here for long, and the store can only be asked for what it was given.
+    auto checked = check_staged_file(*file, segment.entry());
+    if (!checked) {
+      Error damage = std::move(checked).error().in(segment.path());
+      damage.suggestion = "check the disk, then start the server again: it reads the log instead";
+      return damage;
+    }
+    TRY(context_.objects.put_file(segment.entry().object_key, *file));
+  }
+  return {};
+}
+
+void Uploader::report(const Result<>& done) {
+  bool was_failing = false;
+  {
+    const base::MutexLock lock(problem_mutex_);
+    was_failing = problem_.has_value();
+    problem_.reset();
+    if (!done) problem_ = done.error();
+  }
+  if (!done) {
+    ++failures_;
+    context_.options.log(Severity::kError, "upload: " + done.error().message);
+  } else if (was_failing) {
+    context_.options.log(Severity::kInfo, "uploads resumed");
+  }
+}
+
+std::optional<Error> Uploader::problem() const {
+  const base::MutexLock lock(problem_mutex_);
+  return problem_;
+}
+
+// --- Trimming ------------------------------------------------------------------------------------
+
+void Uploader::trim_log() {
+  auto trimmed = try_trim_log();
+  // The log is longer than it needs to be until the next flush.
+  if (!trimmed)
+    context_.options.log(Severity::kWarning, "trim of the log: " + trimmed.error().message);
+}
+
+Result<> Uploader::trim_log_now() {
+  const base::MutexLock lock(mutex_);
+  return try_trim_log(/*is_forced=*/true);
+}
+
+Result<> Uploader::try_trim_log(bool is_forced) {
+  // Without room for a new file the old ones can go all the same.
+  Result<> rotated;
+  if (wal_.current_file_bytes() >= kRotateBytes) rotated = wal_.rotate();
+  const std::vector<WalFile> files = wal_.flushed_files(replicator_.trimmable());
+  if (files.empty()) return rotated;
+  if (!is_forced && !is_worth_trimming(files, snapshot_bytes_) &&
+      !is_filling_up(context_.options.disk))
+    return rotated;
+  const OffsetEnds starts = wal_.starts_without(files);
+  const DedupSnapshots snapshots = tail_.snapshots(starts);
+  TRY(write_dedup_snapshot(context_.files, wal_directory(context_.options), snapshots));
+  snapshot_bytes_ = 0;
+  for (const auto& [partition, snapshot] : snapshots)
+    snapshot_bytes_ += snapshot.batches.size() + snapshot.events.size();
+  auto removed = wal_.remove(files);
+  // When a file stays, too: others may be gone, and the next snapshot must say so. Events in front
+  // of a log's start do no harm.
+  for (const auto& [partition, start] : starts) {
+    tail_.trimmed(partition, start);
+    replicator_.trimmed(partition, start);
+  }
+  TRY(std::move(removed));
+  return rotated;
+}
+
+}  // namespace lynxdb::storage

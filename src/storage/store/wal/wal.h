@@ -1,0 +1,148 @@
+// The write-ahead log of a node: batches of all its partitions, in the order in which they were
+// taken, in files of about `file_bytes_max` (docs/formats/wal.md).
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "consensus/replication/types.h"
+#include "platform/base/mutex.h"
+#include "platform/base/result.h"
+#include "platform/io/file.h"
+#include "platform/io/record_log.h"
+#include "storage/store/options.h"
+#include "storage/store/wal/log_index.h"
+#include "storage/store/wal/log_reader.h"
+#include "storage/store/wal/wal_record.h"
+
+namespace lynxdb::storage {
+
+// A record on its way into the log, and what it does to the log of its partition.
+struct WalWrite {
+  std::uint8_t type = kBatchRecord;
+  metadata::PartitionId partition;
+  metadata::OffsetRange offsets;  // A batch's; where a truncated log ends.
+  std::string_view bytes;
+};
+
+struct WalFile {
+  std::string path;
+  std::uint64_t number = 0;  // Of its first record.
+  std::uint64_t size_bytes = 0;
+};
+
+// What sees the log when it is read at the start, oldest record first.
+struct WalVisitor {
+  // An error ends the replay.
+  std::function<Result<>(const WalRecord&)> visit;
+  // Files are missing between those that were read and those that come: these were removed, and a
+  // power loss has brought them back. True: forget what they said. Empty: they count.
+  std::function<bool()> gap = {};
+  // Every now and then: bytes that were read, and all there are. Empty: nobody asks.
+  std::function<void(std::uint64_t, std::uint64_t)> progress = {};
+};
+
+// Thread-safe, but append and rotate wait for each other.
+class Wal {
+ public:
+  // Reads the log, then goes on behind it: a torn tail is cut off. Errors: kCorruption for damage
+  // before an intact record (unless accept_damage: then the log is cut there, and what follows kept
+  // aside under names that end in .damaged), kIo, the visitor's.
+  static Result<std::unique_ptr<Wal>> open(io::FileSystem& files, std::string directory,
+                                           const WalOptions& options, bool accept_damage,
+                                           const Log& log, const WalVisitor& visitor);
+
+  // Given to the operating system: survives the process. On failure none of `records` is in the
+  // log, and it may be tried again unless broken().
+  Result<> append(std::span<const WalWrite> records) EXCLUDES(mutex_);
+  // Survives power loss, all that was appended before the call. Failure breaks the log.
+  Result<> sync() EXCLUDES(mutex_);
+  // The same without keeping appends waiting.
+  Result<> sync_aside() EXCLUDES(aside_mutex_, mutex_);
+  // Goes on in a new file; the old one is synced. Appends wait for that sync, but not for one that
+  // was running already.
+  Result<> rotate() EXCLUDES(aside_mutex_, mutex_);
+
+  // Whole batches of a partition's log, from `offsets.begin` up to `offsets.end`, about
+  // `bytes_max`, or the end of the reader's window; at least one. kNotFound: the first of them is
+  // not in the log (any more). kCorruption, kIo.
+  Result<std::vector<replication::Batch>> read(metadata::PartitionId partition,
+                                               metadata::OffsetRange offsets,
+                                               std::size_t bytes_max) const EXCLUDES(mutex_);
+  // Of the run that holds `offset`.
+  std::optional<LogPosition> position(metadata::PartitionId partition,
+                                      metadata::Offset offset) const EXCLUDES(mutex_);
+  // What the log holds of a partition.
+  std::optional<metadata::OffsetRange> offsets(metadata::PartitionId partition) const
+      EXCLUDES(mutex_);
+
+  // The oldest files, as long as they hold nothing but batches below `flushed`; never the one that
+  // is written.
+  std::vector<WalFile> flushed_files(const OffsetEnds& flushed) const EXCLUDES(mutex_);
+  // Where logs will start without these files: of partitions that lose batches.
+  OffsetEnds starts_without(std::span<const WalFile> files) const EXCLUDES(mutex_);
+  // Removes files that flushed_files named.
+  Result<> remove(std::span<const WalFile> files) EXCLUDES(mutex_);
+
+  // Nothing can be appended until the process starts again.
+  bool broken() const { return broken_.load(); }
+  // Since this process began.
+  std::uint64_t written_bytes() const { return written_total_.load(); }
+  std::uint64_t synced_bytes() const { return synced_total_.load(); }
+  std::uint64_t unsynced_bytes() const {
+    const std::uint64_t synced = synced_total_.load();  // First: it never passes the other.
+    return written_total_.load() - synced;
+  }
+  std::uint64_t current_file_bytes() const EXCLUDES(mutex_);
+  // These two never wait for the disk.
+  std::uint64_t size_bytes() const { return size_bytes_; }
+  std::size_t file_count() const { return file_count_; }
+  // As WalFile::number.
+  std::uint64_t oldest_file_number() const EXCLUDES(mutex_);
+  std::uint64_t newest_file_number() const EXCLUDES(mutex_);
+
+ private:
+  Wal(io::FileSystem& files, std::string directory, const WalOptions& options,
+      std::vector<WalFile> closed, WalFile current, LogIndex index, io::RecordLogWriter writer,
+      std::shared_ptr<io::File> sync_handle);
+
+  void publish_size() REQUIRES(mutex_);
+  Result<> rotate_locked() REQUIRES(mutex_);
+  Result<> begin_file(const std::string& path, std::uint64_t number) REQUIRES(mutex_);
+  Result<> open_window(const LogRun& run) const REQUIRES(reader_mutex_) EXCLUDES(index_mutex_);
+  void note(std::span<const WalWrite> records, std::uint64_t begin_bytes) REQUIRES(mutex_)
+      EXCLUDES(index_mutex_);
+
+  io::FileSystem& files_;
+  const std::string directory_;
+  const WalOptions options_;
+  std::atomic<bool> broken_{false};
+  // Of this process; both only grow.
+  std::atomic<std::uint64_t> written_total_{0};
+  std::atomic<std::uint64_t> synced_total_{0};
+  std::atomic<std::uint64_t> size_bytes_{0};
+  std::atomic<std::size_t> file_count_{0};
+
+  // The system tells only one of two syncs through the same handle that they failed.
+  base::Mutex aside_mutex_;
+  mutable base::Mutex mutex_;  // Held during writes, and during syncs but for sync_aside.
+  std::vector<WalFile> closed_ GUARDED_BY(mutex_);
+  WalFile current_ GUARDED_BY(mutex_);
+  io::RecordLogWriter writer_ GUARDED_BY(mutex_);
+  // The current file, opened again: a sync of it does not disturb the writer.
+  std::shared_ptr<io::File> sync_handle_ GUARDED_BY(mutex_);
+
+  mutable base::Mutex index_mutex_;  // Readers do not wait for syncs.
+  LogIndex index_ GUARDED_BY(index_mutex_);
+  // Held while files are read: only readers wait for each other.
+  mutable base::Mutex reader_mutex_;
+  mutable LogReader reader_ GUARDED_BY(reader_mutex_);
+};
+
+}  // namespace lynxdb::storage

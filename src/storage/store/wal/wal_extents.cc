@@ -1,0 +1,58 @@
+#include "storage/store/wal/wal_extents.h"
+
+#include <algorithm>
+#include <variant>
+
+#include "platform/io/record_log.h"
+#include "storage/store/dedup_snapshot.h"
+#include "storage/store/wal/wal_record.h"
+
+namespace lynxdb::storage {
+namespace {
+
+void extend_by_record(const WalRecord& record, WalExtents& extents) {
+  metadata::OffsetRange& log = extents.partitions[partition_of(record)];
+  if (const auto* batch = std::get_if<WalBatch>(&record)) {
+    log = {batch->base_offset == log.end ? log.begin : batch->base_offset, batch->end_offset()};
+  } else if (const auto* truncated = std::get_if<WalTruncated>(&record)) {
+    log = {std::min(log.begin, truncated->end), truncated->end};
+  } else if (const auto* reset = std::get_if<WalReset>(&record)) {
+    log = {reset->start, reset->start};
+  } else if (std::holds_alternative<WalRemoved>(record)) {
+    extents.partitions.erase(partition_of(record));
+  }
+}
+
+Result<> extend_by_file(io::FileSystem& files, const std::string& path, WalExtents& extents) {
+  auto log = TRY(io::RecordLogReader::open(files, path, io::LogKind::kWal));
+  if (log.is_unfinished()) return {};
+  while (const auto record = TRY(log.next()))
+    extend_by_record(TRY(decode_wal_record(record->type, record->payload)), extents);
+  return {};
+}
+
+Result<> extend_by_directory(io::FileSystem& files, const std::string& directory,
+                             WalExtents& extents) {
+  for (const std::string& name : TRY(files.list(directory)))
+    if (name.starts_with("wal-") && name.find('.') == std::string::npos)
+      TRY(extend_by_file(files, directory + "/" + name, extents));
+  for (const auto& [id, trimmed] : TRY(read_dedup_snapshot(files, directory))) {
+    metadata::OffsetRange& log = extents.partitions[id];
+    log.begin = std::max(log.begin, trimmed.log_start.value_or(0));
+    log.end = std::max(log.end, log.begin);
+  }
+  return {};
+}
+
+}  // namespace
+
+Result<WalExtents> read_wal_extents(io::FileSystem& files, const std::string& directory) {
+  WalExtents extents;
+  const auto read = extend_by_directory(files, directory, extents);
+  if (read || read.error().code == ErrorCode::kNotFound) return extents;
+  if (read.error().code != ErrorCode::kCorruption) return read.error();
+  extents.damage = read.error().message;
+  return extents;
+}
+
+}  // namespace lynxdb::storage
