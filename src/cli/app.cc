@@ -10,12 +10,12 @@
 #include <utility>
 
 #include "cli/alerts/alert_actions.h"
+#include "cli/arguments/file_words.h"
 #include "cli/backup/location.h"
 #include "cli/command.h"
 #include "cli/definitions/definition_files.h"
 #include "cli/exit_code.h"
-#include "cli/file_words.h"
-#include "cli/pipe_input.h"
+#include "cli/query/pipe_input.h"
 #include "platform/base/suggest.h"
 #include "query/output/writer.h"
 

@@ -4,9 +4,9 @@
 #include <chrono>
 #include <string>
 
-#include "cli/arguments.h"
-#include "cli/console.h"
-#include "cli/terminal.h"
+#include "cli/arguments/arguments.h"
+#include "cli/terminal/console.h"
+#include "cli/terminal/terminal.h"
 #include "platform/config/settings.h"
 
 namespace lynxdb::cli {

@@ -3,7 +3,7 @@
 #include <cmath>
 #include <map>
 
-#include "query/spl2/level_scale.h"
+#include "query/spl2/expressions/level_scale.h"
 
 namespace lynxdb::oracle {
 namespace {

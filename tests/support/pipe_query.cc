@@ -8,7 +8,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "cli/pipe_input.h"
+#include "cli/query/pipe_input.h"
 #include "query/engine/parse_query.h"
 
 namespace lynxdb::tests {

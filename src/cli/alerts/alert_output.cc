@@ -2,7 +2,7 @@
 
 #include "cli/alerts/alert_actions.h"
 #include "cli/exit_code.h"
-#include "cli/server_call.h"
+#include "cli/remote/server_call.h"
 #include "query/output/terminal_text.h"
 
 namespace lynxdb::cli {

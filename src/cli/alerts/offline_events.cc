@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "cli/pipe_input.h"
+#include "cli/query/pipe_input.h"
 #include "data/event/column.h"
 #include "query/engine/engine.h"
 

@@ -1,7 +1,7 @@
 // lynxdb alerts receivers and test-receiver.
 #include "cli/alerts/alert_actions.h"
 #include "cli/exit_code.h"
-#include "cli/server_call.h"
+#include "cli/remote/server_call.h"
 #include "data/event/json_writer.h"
 #include "platform/client/address.h"
 

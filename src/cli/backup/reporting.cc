@@ -5,7 +5,7 @@
 #include <array>
 #include <utility>
 
-#include "cli/server_failure.h"
+#include "cli/remote/server_failure.h"
 
 namespace lynxdb::cli {
 

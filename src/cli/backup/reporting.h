@@ -4,8 +4,8 @@
 #include <cstdint>
 #include <string>
 
-#include "cli/progress_line.h"
 #include "cli/session.h"
+#include "cli/terminal/progress_line.h"
 #include "platform/base/periodic_thread.h"
 #include "storage/backup/transfer.h"
 

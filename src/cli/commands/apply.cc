@@ -10,7 +10,7 @@
 #include "cli/command.h"
 #include "cli/definitions/definition_files.h"
 #include "cli/exit_code.h"
-#include "cli/server_call.h"
+#include "cli/remote/server_call.h"
 #include "data/event/json_writer.h"
 #include "query/output/terminal_text.h"
 

@@ -12,7 +12,7 @@
 
 #include "cli/command.h"
 #include "cli/exit_code.h"
-#include "cli/query_setup.h"
+#include "cli/query/query_setup.h"
 #include "query/engine/engine.h"
 #include "query/files/line_source.h"
 #include "query/output/byte_sink.h"

@@ -1,6 +1,6 @@
 // lynxdb cache: shows or empties a node's result cache.
 #include "cli/command.h"
-#include "cli/server_call.h"
+#include "cli/remote/server_call.h"
 
 namespace lynxdb::cli {
 namespace {

@@ -3,13 +3,13 @@
 #include <algorithm>
 #include <array>
 
-#include "cli/cluster_rebuild.h"
-#include "cli/cluster_recover.h"
-#include "cli/cluster_salvage.h"
+#include "cli/cluster/cluster_rebuild.h"
+#include "cli/cluster/cluster_recover.h"
+#include "cli/cluster/cluster_salvage.h"
+#include "cli/cluster/drain_wait.h"
 #include "cli/command.h"
-#include "cli/drain_wait.h"
 #include "cli/exit_code.h"
-#include "cli/server_call.h"
+#include "cli/remote/server_call.h"
 #include "cli/status/overview.h"
 #include "data/event/value.h"
 #include "platform/base/suggest.h"

@@ -1,6 +1,6 @@
 // lynxdb count: how many events there are, or pass a filter.
 #include "cli/command.h"
-#include "cli/run_query.h"
+#include "cli/query/run_query.h"
 
 namespace lynxdb::cli {
 namespace {

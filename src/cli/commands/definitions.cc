@@ -7,7 +7,7 @@
 #include "cli/command.h"
 #include "cli/definitions/definition_files.h"
 #include "cli/exit_code.h"
-#include "cli/server_call.h"
+#include "cli/remote/server_call.h"
 #include "cli/user_files.h"
 #include "data/event/json_writer.h"
 #include "platform/base/hash.h"

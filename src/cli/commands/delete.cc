@@ -7,9 +7,9 @@
 #include "cli/command.h"
 #include "cli/deletes/delete_output.h"
 #include "cli/exit_code.h"
-#include "cli/result_output.h"
-#include "cli/server_call.h"
+#include "cli/remote/server_call.h"
 #include "cli/status/readable.h"
+#include "cli/terminal/result_output.h"
 #include "data/event/json_writer.h"
 #include "platform/client/address.h"
 

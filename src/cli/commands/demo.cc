@@ -15,9 +15,9 @@
 #include "cli/demo/sender.h"
 #include "cli/demo/servers.h"
 #include "cli/exit_code.h"
-#include "cli/query_watch.h"
-#include "cli/server_failure.h"
-#include "cli/server_target.h"
+#include "cli/query/query_watch.h"
+#include "cli/remote/server_failure.h"
+#include "cli/remote/server_target.h"
 #include "query/output/number_text.h"
 #include "server/ui/page.h"
 

@@ -6,14 +6,14 @@
 #include <utility>
 #include <variant>
 
+#include "cli/arguments/time_range.h"
 #include "cli/command.h"
 #include "cli/diff/compared_rows.h"
 #include "cli/diff/written_range.h"
 #include "cli/exit_code.h"
-#include "cli/query_setup.h"
-#include "cli/run_query.h"
-#include "cli/server_call.h"
-#include "cli/time_range.h"
+#include "cli/query/query_setup.h"
+#include "cli/query/run_query.h"
+#include "cli/remote/server_call.h"
 #include "data/event/value.h"
 #include "platform/base/clock.h"
 #include "platform/base/units.h"

@@ -2,10 +2,10 @@
 #include <unistd.h>
 
 #include "cli/command.h"
-#include "cli/explain_query.h"
-#include "cli/pipe_input.h"
-#include "cli/remote_query.h"
-#include "cli/run_query.h"
+#include "cli/query/explain_query.h"
+#include "cli/query/pipe_input.h"
+#include "cli/query/remote_query.h"
+#include "cli/query/run_query.h"
 
 namespace lynxdb::cli {
 namespace {

@@ -4,11 +4,11 @@
 
 #include "cli/command.h"
 #include "cli/exit_code.h"
-#include "cli/field_name_match.h"
-#include "cli/field_rows.h"
-#include "cli/pipe_input.h"
-#include "cli/remote_fields.h"
-#include "cli/run_query.h"
+#include "cli/query/field_name_match.h"
+#include "cli/query/field_rows.h"
+#include "cli/query/pipe_input.h"
+#include "cli/query/remote_fields.h"
+#include "cli/query/run_query.h"
 #include "query/engine/field_summary.h"
 
 namespace lynxdb::cli {

@@ -8,8 +8,8 @@
 
 #include "cli/command.h"
 #include "cli/exit_code.h"
-#include "cli/pipe_input.h"
-#include "cli/server_failure.h"
+#include "cli/query/pipe_input.h"
+#include "cli/remote/server_failure.h"
 #include "platform/base/clock.h"
 #include "query/files/shaped_stream.h"
 

@@ -3,9 +3,9 @@
 
 #include "cli/command.h"
 #include "cli/exit_code.h"
-#include "cli/server_call.h"
-#include "cli/server_failure.h"
-#include "cli/server_target.h"
+#include "cli/remote/server_call.h"
+#include "cli/remote/server_failure.h"
+#include "cli/remote/server_target.h"
 #include "platform/base/units.h"
 
 namespace lynxdb::cli {

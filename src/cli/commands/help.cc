@@ -1,7 +1,7 @@
 // lynxdb help: all commands, or one.
+#include "cli/arguments/man_page.h"
 #include "cli/command.h"
 #include "cli/exit_code.h"
-#include "cli/man_page.h"
 #include "platform/base/suggest.h"
 
 namespace lynxdb::cli {

@@ -1,7 +1,7 @@
 // lynxdb ingest: lines of files or of standard input to a server, as they are.
 #include "cli/command.h"
 #include "cli/follow/follow_files.h"
-#include "cli/send_files.h"
+#include "cli/ingest/send_files.h"
 
 namespace lynxdb::cli {
 namespace {

@@ -6,11 +6,11 @@
 #include <thread>
 
 #include "cli/command.h"
-#include "cli/remote_range.h"
-#include "cli/screen.h"
-#include "cli/server_call.h"
-#include "cli/server_failure.h"
-#include "cli/server_target.h"
+#include "cli/query/remote_range.h"
+#include "cli/remote/server_call.h"
+#include "cli/remote/server_failure.h"
+#include "cli/remote/server_target.h"
+#include "cli/terminal/screen.h"
 #include "data/event/json_writer.h"
 #include "platform/base/units.h"
 #include "platform/client/address.h"

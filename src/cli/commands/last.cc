@@ -3,8 +3,8 @@
 
 #include "cli/command.h"
 #include "cli/exit_code.h"
-#include "cli/last_query.h"
-#include "cli/run_query.h"
+#include "cli/query/last_query.h"
+#include "cli/query/run_query.h"
 
 namespace lynxdb::cli {
 namespace {

@@ -9,9 +9,9 @@
 
 #include "cli/command.h"
 #include "cli/keys/saved_logins.h"
-#include "cli/server_call.h"
-#include "cli/server_failure.h"
-#include "cli/server_target.h"
+#include "cli/remote/server_call.h"
+#include "cli/remote/server_failure.h"
+#include "cli/remote/server_target.h"
 #include "platform/client/certificate.h"
 
 namespace lynxdb::cli {

@@ -3,9 +3,9 @@
 #include <string>
 
 #include "cli/command.h"
-#include "cli/last_query.h"
-#include "cli/pipe_input.h"
-#include "cli/run_query.h"
+#include "cli/query/last_query.h"
+#include "cli/query/pipe_input.h"
+#include "cli/query/run_query.h"
 
 namespace lynxdb::cli {
 namespace {

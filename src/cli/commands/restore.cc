@@ -7,7 +7,7 @@
 #include "cli/backup/reporting.h"
 #include "cli/command.h"
 #include "cli/exit_code.h"
-#include "cli/server_call.h"
+#include "cli/remote/server_call.h"
 #include "consensus/metadata/index_drops.h"
 #include "node/restore_target.h"
 #include "query/output/number_text.h"

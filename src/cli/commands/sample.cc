@@ -6,8 +6,8 @@
 #include <string>
 
 #include "cli/command.h"
-#include "cli/pipe_input.h"
-#include "cli/run_query.h"
+#include "cli/query/pipe_input.h"
+#include "cli/query/run_query.h"
 
 namespace lynxdb::cli {
 namespace {

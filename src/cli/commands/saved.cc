@@ -7,8 +7,8 @@
 
 #include "cli/command.h"
 #include "cli/exit_code.h"
-#include "cli/run_query.h"
-#include "cli/server_call.h"
+#include "cli/query/run_query.h"
+#include "cli/remote/server_call.h"
 #include "data/event/json_writer.h"
 #include "data/event/time/time_expression.h"
 #include "platform/client/address.h"

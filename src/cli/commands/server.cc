@@ -15,7 +15,7 @@
 #include "cli/command.h"
 #include "cli/exit_code.h"
 #include "cli/keys/root_key_output.h"
-#include "cli/server_log.h"
+#include "cli/terminal/server_log.h"
 #include "node/instance.h"
 #include "platform/config/server_config.h"
 #include "platform/config/setting_keys.h"

@@ -9,8 +9,8 @@
 
 #include "cli/command.h"
 #include "cli/exit_code.h"
-#include "cli/last_query.h"
-#include "cli/run_query.h"
+#include "cli/query/last_query.h"
+#include "cli/query/run_query.h"
 #include "cli/shell/command_syntax.h"
 #include "cli/shell/history_file.h"
 #include "cli/shell/known_fields.h"

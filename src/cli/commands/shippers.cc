@@ -6,7 +6,7 @@
 
 #include "cli/command.h"
 #include "cli/exit_code.h"
-#include "cli/server_call.h"
+#include "cli/remote/server_call.h"
 #include "data/event/json_writer.h"
 #include "data/event/time/timestamp.h"
 #include "platform/base/clock.h"

@@ -1,7 +1,7 @@
 // lynxdb status: how a server is.
 #include "cli/command.h"
 #include "cli/exit_code.h"
-#include "cli/server_call.h"
+#include "cli/remote/server_call.h"
 #include "cli/status/overview.h"
 
 namespace lynxdb::cli {

@@ -3,15 +3,15 @@
 #include <thread>
 #include <variant>
 
+#include "cli/arguments/file_words.h"
 #include "cli/command.h"
-#include "cli/file_words.h"
-#include "cli/json_rows.h"
-#include "cli/log_line_writer.h"
-#include "cli/query_setup.h"
-#include "cli/remote_range.h"
-#include "cli/server_call.h"
-#include "cli/server_failure.h"
-#include "cli/server_target.h"
+#include "cli/query/query_setup.h"
+#include "cli/query/remote_range.h"
+#include "cli/remote/server_call.h"
+#include "cli/remote/server_failure.h"
+#include "cli/remote/server_target.h"
+#include "cli/terminal/json_rows.h"
+#include "cli/terminal/log_line_writer.h"
 #include "platform/base/random_id.h"
 #include "platform/client/address.h"
 #include "platform/client/event_source.h"

@@ -5,8 +5,8 @@
 
 #include "cli/command.h"
 #include "cli/exit_code.h"
-#include "cli/query_setup.h"
-#include "cli/server_call.h"
+#include "cli/query/query_setup.h"
+#include "cli/remote/server_call.h"
 #include "cli/status/readable.h"
 #include "data/event/json_object.h"
 #include "data/event/json_writer.h"

@@ -11,10 +11,10 @@
 
 #include "cli/command.h"
 #include "cli/exit_code.h"
-#include "cli/query_setup.h"
-#include "cli/query_watch.h"
-#include "cli/run_query.h"
-#include "cli/screen.h"
+#include "cli/query/query_setup.h"
+#include "cli/query/query_watch.h"
+#include "cli/query/run_query.h"
+#include "cli/terminal/screen.h"
 #include "data/event/time/time_format.h"
 #include "platform/base/mutex.h"
 

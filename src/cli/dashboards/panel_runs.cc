@@ -7,11 +7,11 @@
 #include <utility>
 
 #include "cli/exit_code.h"
-#include "cli/query_setup.h"
-#include "cli/remote_range.h"
-#include "cli/server_call.h"
-#include "cli/server_failure.h"
-#include "cli/server_target.h"
+#include "cli/query/query_setup.h"
+#include "cli/query/remote_range.h"
+#include "cli/remote/server_call.h"
+#include "cli/remote/server_failure.h"
+#include "cli/remote/server_target.h"
 #include "data/event/json_writer.h"
 #include "platform/client/server_error.h"
 #include "query/engine/parse_query.h"

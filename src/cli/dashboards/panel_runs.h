@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "cli/pipe_input.h"
+#include "cli/query/pipe_input.h"
 #include "cli/session.h"
 #include "services/dashboards/dashboard.h"
 #include "services/dashboards/filters.h"

@@ -9,12 +9,12 @@
 #include <optional>
 #include <vector>
 
-#include "cli/server_call.h"
+#include "cli/remote/server_call.h"
 #include "data/event/json_writer.h"
 #include "query/output/number_text.h"
 #include "query/output/terminal_text.h"
 #include "query/output/utf8.h"
-#include "query/spl2/variables.h"
+#include "query/spl2/expansion/variables.h"
 
 namespace lynxdb::cli {
 namespace {

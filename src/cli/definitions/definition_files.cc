@@ -9,7 +9,7 @@
 #include <system_error>
 #include <utility>
 
-#include "cli/file_words.h"
+#include "cli/arguments/file_words.h"
 #include "services/catalog/splunk_conf.h"
 
 namespace lynxdb::cli {

@@ -9,8 +9,8 @@
 #include <utility>
 
 #include "cli/exit_code.h"
-#include "cli/result_output.h"
 #include "cli/status/readable.h"
+#include "cli/terminal/result_output.h"
 #include "data/event/json_object.h"
 #include "platform/base/clock.h"
 

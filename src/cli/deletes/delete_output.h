@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "cli/server_call.h"
+#include "cli/remote/server_call.h"
 #include "cli/session.h"
 
 namespace lynxdb::cli {

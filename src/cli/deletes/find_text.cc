@@ -8,7 +8,7 @@
 #include "cli/backup/location.h"
 #include "cli/command.h"
 #include "cli/exit_code.h"
-#include "cli/server_call.h"
+#include "cli/remote/server_call.h"
 #include "data/event/json_writer.h"
 #include "services/deletes/text_finder.h"
 

@@ -6,8 +6,8 @@
 #include <cstdint>
 #include <functional>
 
-#include "cli/batch_sender.h"
 #include "cli/demo/logs.h"
+#include "cli/ingest/batch_sender.h"
 #include "platform/base/mutex.h"
 #include "platform/base/result.h"
 #include "platform/client/http_client.h"

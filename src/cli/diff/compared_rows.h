@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "cli/local_times.h"
+#include "cli/terminal/local_times.h"
 #include "platform/base/result.h"
 #include "query/spl2/ast.h"
 

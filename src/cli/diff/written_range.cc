@@ -7,7 +7,7 @@
 #include "data/event/event_batch.h"
 #include "data/event/time/time_expression.h"
 #include "query/engine/plan/rewrite.h"
-#include "query/spl2/expansion.h"
+#include "query/spl2/expansion/expansion.h"
 
 namespace lynxdb::cli {
 namespace {

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <string>
 
-#include "cli/time_range.h"
+#include "cli/arguments/time_range.h"
 #include "query/spl2/ast.h"
 
 namespace lynxdb::cli {

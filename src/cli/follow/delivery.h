@@ -7,7 +7,7 @@
 #include <optional>
 #include <string>
 
-#include "cli/batch_sender.h"
+#include "cli/ingest/batch_sender.h"
 #include "ingest/follow/state.h"
 #include "platform/client/http_client.h"
 

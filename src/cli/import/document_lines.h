@@ -6,7 +6,7 @@
 #include <string>
 
 #include "cli/import/converted_stream.h"
-#include "cli/send_files.h"
+#include "cli/ingest/send_files.h"
 
 namespace lynxdb::cli {
 

@@ -8,9 +8,9 @@
 #include "query/engine/plan/rewrite.h"
 #include "query/engine/run/command_compiler.h"
 #include "query/output/writer.h"
-#include "query/spl2/ascii_case.h"
 #include "query/spl2/command_table.h"
 #include "query/spl2/parser.h"
+#include "query/spl2/syntax/ascii_case.h"
 
 namespace lynxdb::cli {
 namespace {

@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "cli/keys/saved_logins.h"
-#include "cli/server_call.h"
-#include "cli/server_failure.h"
+#include "cli/remote/server_call.h"
+#include "cli/remote/server_failure.h"
 #include "cli/user_files.h"
 #include "data/event/json_writer.h"
 #include "platform/base/index_name.h"

@@ -3,7 +3,7 @@
 
 #include <string_view>
 
-#include "cli/server_log.h"
+#include "cli/terminal/server_log.h"
 #include "platform/config/server_config.h"
 
 namespace lynxdb::cli {

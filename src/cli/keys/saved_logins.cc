@@ -4,7 +4,7 @@
 #include <fstream>
 #include <utility>
 
-#include "cli/server_call.h"
+#include "cli/remote/server_call.h"
 #include "cli/user_files.h"
 #include "data/event/json_writer.h"
 

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <vector>
 
-#include "query/spl2/ascii_case.h"
 #include "query/spl2/command_table.h"
+#include "query/spl2/syntax/ascii_case.h"
 
 namespace lynxdb::cli {
 

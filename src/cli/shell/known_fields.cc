@@ -6,11 +6,11 @@
 #include <utility>
 
 #include "cli/exit_code.h"
-#include "cli/pipe_input.h"
-#include "cli/query_setup.h"
-#include "cli/remote_range.h"
-#include "cli/run_query.h"
-#include "cli/server_call.h"
+#include "cli/query/pipe_input.h"
+#include "cli/query/query_setup.h"
+#include "cli/query/remote_range.h"
+#include "cli/query/run_query.h"
+#include "cli/remote/server_call.h"
 #include "platform/client/address.h"
 
 namespace lynxdb::cli {

@@ -8,12 +8,12 @@
 #include <vector>
 
 #include "cli/exit_code.h"
-#include "cli/result_output.h"
-#include "cli/server_call.h"
+#include "cli/remote/server_call.h"
 #include "cli/status/attention.h"
 #include "cli/status/node_table.h"
 #include "cli/status/readable.h"
-#include "cli/terminal.h"
+#include "cli/terminal/result_output.h"
+#include "cli/terminal/terminal.h"
 #include "platform/base/clock.h"
 
 namespace lynxdb::cli {

@@ -8,7 +8,7 @@
 #include <cstdlib>
 #include <ctime>
 
-#include "cli/server_call.h"
+#include "cli/remote/server_call.h"
 #include "query/output/number_text.h"
 #include "query/output/terminal_text.h"
 #include "query/output/utf8.h"

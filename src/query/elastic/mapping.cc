@@ -7,7 +7,7 @@
 
 #include "data/event/time/timestamp.h"
 #include "query/elastic/answers/document.h"
-#include "query/spl2/level_scale.h"
+#include "query/spl2/expressions/level_scale.h"
 
 namespace lynxdb::elastic {
 namespace {

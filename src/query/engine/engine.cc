@@ -4,7 +4,7 @@
 #include "query/engine/run/lookup_session.h"
 #include "query/engine/run/pipeline_builder.h"
 #include "query/engine/stages/timechart_span.h"
-#include "query/spl2/expansion.h"
+#include "query/spl2/expansion/expansion.h"
 #include "query/spl2/traits.h"
 
 namespace lynxdb::query {

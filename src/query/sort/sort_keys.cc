@@ -10,7 +10,7 @@
 #include "query/expression/nodes/columns.h"
 #include "query/expression/nodes/field.h"
 #include "query/sort/radix_sort.h"
-#include "query/spl2/level_scale.h"
+#include "query/spl2/expressions/level_scale.h"
 
 namespace lynxdb::query {
 namespace {

@@ -1,24 +1,39 @@
 lynxdb_module(spl2 NO_TSAN
-  SOURCES ast.cc aggregate_parser.cc call_parser.cc call_text.cc combine_commands.cc command_printer.cc command_table.cc
-          comparison_parser.cc context.cc duration.cc error_rendering.cc expression_nodes.cc expression_parser.cc
-          expression_printer.cc field_commands.cc field_list_parser.cc filter_commands.cc functions.cc
-          group_commands.cc index_source.cc lexer.cc meant_command.cc name_printer.cc option_parser.cc parser.cc
-          pipeline_parser.cc pipeline_printer.cc regex_scan.cc row_commands.cc search_parser.cc search_pattern.cc
-          search_printer.cc time_bound.cc variables.cc log_commands.cc
-          bin_command.cc dedup_options.cc event_types.cc expansion.cc format_commands.cc join_command.cc
-          loose_names.cc macro_call.cc search_terms.cc search_text.cc splunk_expressions.cc splunk_meaning.cc
-          subsearch_binding.cc subsearch_text.cc subsearches.cc
-          habit_hints.cc level_conditions.cc level_scale.cc made_fields.cc
-          iplocation_command.cc lookup_commands.cc lookup_syntax.cc write_commands.cc
-          aggregate_argument.cc aggregate_results.cc aggregate_terms.cc annotate_commands.cc append_commands.cc
-          convert_command.cc deferred.cc foreach_command.cc generated.cc globs.cc inline_rows.cc map_search.cc
-          name_patterns.cc regex_rewrites.cc rename_command.cc reshape_commands.cc sed_script.cc source_commands.cc
-          stats_commands.cc substitution.cc text_commands.cc transaction_command.cc
-          chart_command.cc eval_commands.cc rewriter.cc table_commands.cc top_command.cc traits.cc
-          flow_analysis.cc flow_clauses.cc flow_commands.cc flow_rankings.cc flow_summaries.cc flow_syntax.cc
-          call_rewrites.cc searchmatch.cc unpack_commands.cc
-  TESTS   command_parser_test.cc duration_test.cc expression_parser_test.cc parse_errors_test.cc pipeline_parser_test.cc
-          printer_test.cc robustness_test.cc search_parser_test.cc habit_hints_test.cc level_conditions_test.cc
+  SOURCES ast.cc command_table.cc error_rendering.cc functions.cc parser.cc traits.cc
+          commands/aggregate_argument.cc commands/aggregate_parser.cc commands/aggregate_results.cc
+          commands/aggregate_terms.cc commands/annotate_commands.cc commands/append_commands.cc
+          commands/bin_command.cc commands/chart_command.cc commands/combine_commands.cc commands/convert_command.cc
+          commands/dedup_options.cc commands/eval_commands.cc commands/field_commands.cc commands/filter_commands.cc
+          commands/foreach_command.cc commands/format_commands.cc commands/group_commands.cc commands/inline_rows.cc
+          commands/iplocation_command.cc commands/join_command.cc commands/log_commands.cc
+          commands/lookup_commands.cc commands/lookup_syntax.cc commands/rename_command.cc
+          commands/reshape_commands.cc commands/row_commands.cc commands/sed_script.cc commands/source_commands.cc
+          commands/stats_commands.cc commands/table_commands.cc commands/text_commands.cc commands/top_command.cc
+          commands/transaction_command.cc commands/unpack_commands.cc commands/write_commands.cc
+          expansion/deferred.cc expansion/event_types.cc expansion/expansion.cc expansion/generated.cc
+          expansion/macro_call.cc expansion/made_fields.cc expansion/map_search.cc expansion/rewriter.cc
+          expansion/subsearch_binding.cc expansion/subsearch_text.cc expansion/subsearches.cc
+          expansion/substitution.cc expansion/variables.cc
+          expressions/call_parser.cc expressions/call_rewrites.cc expressions/call_text.cc
+          expressions/comparison_parser.cc expressions/expression_nodes.cc expressions/expression_parser.cc
+          expressions/level_conditions.cc expressions/level_scale.cc expressions/regex_rewrites.cc
+          expressions/regex_scan.cc expressions/searchmatch.cc expressions/splunk_expressions.cc
+          flow/flow_analysis.cc flow/flow_clauses.cc flow/flow_commands.cc flow/flow_rankings.cc
+          flow/flow_summaries.cc flow/flow_syntax.cc
+          hints/habit_hints.cc hints/meant_command.cc hints/splunk_meaning.cc
+          printing/command_printer.cc printing/expression_printer.cc printing/name_printer.cc
+          printing/pipeline_printer.cc printing/search_printer.cc
+          search/search_parser.cc search/search_pattern.cc search/search_terms.cc search/search_text.cc
+          syntax/context.cc syntax/duration.cc syntax/field_list_parser.cc syntax/globs.cc syntax/index_source.cc
+          syntax/lexer.cc syntax/loose_names.cc syntax/name_patterns.cc syntax/option_parser.cc
+          syntax/pipeline_parser.cc syntax/time_bound.cc
+  TESTS   parse_errors_test.cc robustness_test.cc
+          commands/command_parser_test.cc
+          expressions/expression_parser_test.cc expressions/level_conditions_test.cc
+          hints/habit_hints_test.cc
+          printing/printer_test.cc
+          search/search_parser_test.cc
+          syntax/duration_test.cc syntax/pipeline_parser_test.cc
   DEPS    base event formats)
 
-lynxdb_compile_apart(call_parser.cc command_table.cc expression_parser.cc search_printer.cc)
+lynxdb_compile_apart(expressions/call_parser.cc command_table.cc expressions/expression_parser.cc printing/search_printer.cc)

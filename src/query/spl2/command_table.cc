@@ -6,12 +6,12 @@
 #include <array>
 
 #include "platform/base/suggest.h"
-#include "query/spl2/ascii_case.h"
-#include "query/spl2/command_parsers.h"
-#include "query/spl2/flow_parsers.h"
-#include "query/spl2/option_parser.h"
+#include "query/spl2/commands/command_parsers.h"
+#include "query/spl2/commands/unpack_commands.h"
+#include "query/spl2/flow/flow_parsers.h"
 #include "query/spl2/parser.h"
-#include "query/spl2/unpack_commands.h"
+#include "query/spl2/syntax/ascii_case.h"
+#include "query/spl2/syntax/option_parser.h"
 
 namespace lynxdb::spl2 {
 namespace {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "query/spl2/ast.h"
-#include "query/spl2/context.h"
+#include "query/spl2/syntax/context.h"
 
 namespace lynxdb::spl2 {
 

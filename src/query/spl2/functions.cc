@@ -7,8 +7,8 @@
 #include <cstdlib>
 #include <span>
 
-#include "query/spl2/ascii_case.h"
 #include "query/spl2/parser.h"
+#include "query/spl2/syntax/ascii_case.h"
 
 namespace lynxdb::spl2 {
 namespace {

@@ -5,10 +5,10 @@
 #include <algorithm>
 #include <utility>
 
-#include "query/spl2/context.h"
-#include "query/spl2/expansion.h"
-#include "query/spl2/pipeline_parser.h"
-#include "query/spl2/variables.h"
+#include "query/spl2/expansion/expansion.h"
+#include "query/spl2/expansion/variables.h"
+#include "query/spl2/syntax/context.h"
+#include "query/spl2/syntax/pipeline_parser.h"
 
 namespace lynxdb::spl2 {
 namespace {

@@ -5,8 +5,8 @@
 #include <variant>
 
 #include "platform/base/check.h"
-#include "query/spl2/call_rewrites.h"
 #include "query/spl2/command_table.h"
+#include "query/spl2/expressions/call_rewrites.h"
 #include "query/spl2/parser.h"
 
 namespace lynxdb::spl2 {

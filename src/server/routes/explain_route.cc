@@ -6,7 +6,7 @@
 #include "query/engine/parse_query.h"
 #include "query/engine/run/pipeline_builder.h"
 #include "query/execution/spill.h"
-#include "query/spl2/expansion.h"
+#include "query/spl2/expansion/expansion.h"
 #include "query/spl2/parser.h"
 #include "server/query/query_request.h"
 #include "server/routes/routes.h"

@@ -11,7 +11,7 @@
 #include "platform/base/utf8.h"
 #include "query/engine/engine.h"
 #include "query/engine/parse_query.h"
-#include "query/spl2/expansion.h"
+#include "query/spl2/expansion/expansion.h"
 #include "query/spl2/printer.h"
 #include "query/spl2/traits.h"
 

@@ -1,8 +1,8 @@
 #include "services/dashboards/dashboard.h"
 
 #include "data/event/json_writer.h"
-#include "query/spl2/lexer.h"
-#include "query/spl2/name_printer.h"
+#include "query/spl2/printing/name_printer.h"
+#include "query/spl2/syntax/lexer.h"
 
 namespace lynxdb::dashboards {
 namespace {

@@ -7,9 +7,9 @@
 #include <utility>
 
 #include "query/engine/plan/plan.h"
-#include "query/spl2/expansion.h"
-#include "query/spl2/name_printer.h"
+#include "query/spl2/expansion/expansion.h"
 #include "query/spl2/printer.h"
+#include "query/spl2/printing/name_printer.h"
 
 namespace lynxdb::dashboards {
 namespace {

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "query/elastic/query/query_dsl.h"
-#include "query/spl2/name_printer.h"
+#include "query/spl2/printing/name_printer.h"
 
 namespace lynxdb::elastic {
 namespace {

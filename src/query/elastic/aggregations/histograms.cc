@@ -7,7 +7,7 @@
 
 #include "query/elastic/aggregations/aggregation.h"
 #include "query/expression/buckets/time_bucket.h"
-#include "query/spl2/name_printer.h"
+#include "query/spl2/printing/name_printer.h"
 
 namespace lynxdb::elastic {
 namespace {

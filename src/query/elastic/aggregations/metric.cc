@@ -8,7 +8,7 @@
 
 #include "query/elastic/query/dates.h"
 #include "query/elastic/query/sort_keys.h"
-#include "query/spl2/name_printer.h"
+#include "query/spl2/printing/name_printer.h"
 
 namespace lynxdb::elastic {
 namespace {

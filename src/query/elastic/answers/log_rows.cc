@@ -1,7 +1,7 @@
 #include "query/elastic/answers/log_rows.h"
 
 #include "query/elastic/query/fields.h"
-#include "query/spl2/level_scale.h"
+#include "query/spl2/expressions/level_scale.h"
 
 namespace lynxdb::elastic {
 namespace {

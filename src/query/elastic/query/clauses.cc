@@ -8,8 +8,8 @@
 #include "data/event/attached_fields.h"
 #include "query/elastic/json.h"
 #include "query/expression/patterns/regex.h"
-#include "query/spl2/level_scale.h"
-#include "query/spl2/name_printer.h"
+#include "query/spl2/expressions/level_scale.h"
+#include "query/spl2/printing/name_printer.h"
 
 namespace lynxdb::elastic {
 namespace {

@@ -6,7 +6,7 @@
 #include <array>
 
 #include "query/elastic/json.h"
-#include "query/spl2/name_printer.h"
+#include "query/spl2/printing/name_printer.h"
 
 namespace lynxdb::elastic {
 namespace {

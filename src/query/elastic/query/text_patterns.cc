@@ -9,7 +9,7 @@
 
 #include "platform/base/ascii.h"
 #include "query/elastic/query/regex_pieces.h"
-#include "query/spl2/name_printer.h"
+#include "query/spl2/printing/name_printer.h"
 
 namespace lynxdb::elastic {
 namespace {

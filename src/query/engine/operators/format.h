@@ -4,7 +4,7 @@
 #include "platform/base/result.h"
 #include "query/execution/execution.h"
 #include "query/execution/operator.h"
-#include "query/spl2/subsearch_text.h"
+#include "query/spl2/expansion/subsearch_text.h"
 
 namespace lynxdb::query {
 

@@ -7,7 +7,7 @@
 #include "query/execution/budget_error.h"
 #include "query/execution/error_place.h"
 #include "query/expression/nodes/field.h"
-#include "query/spl2/map_search.h"
+#include "query/spl2/expansion/map_search.h"
 
 namespace lynxdb::query {
 namespace {

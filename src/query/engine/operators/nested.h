@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "query/engine/operators/operators.h"
-#include "query/spl2/deferred.h"
+#include "query/spl2/expansion/deferred.h"
 
 namespace lynxdb::query {
 

@@ -7,7 +7,7 @@
 #include "query/engine/operators/ranked_rows.h"
 #include "query/expression/nodes/field.h"
 #include "query/groups/aggregates/aggregate.h"
-#include "query/spl2/globs.h"
+#include "query/spl2/syntax/globs.h"
 
 namespace lynxdb::query {
 

@@ -13,7 +13,7 @@
 #include "query/engine/run/missing_fields.h"
 #include "query/engine/run/usual_names.h"
 #include "query/expression/nodes/field.h"
-#include "query/spl2/lexer.h"
+#include "query/spl2/syntax/lexer.h"
 #include "query/spl2/traits.h"
 
 namespace lynxdb::query {

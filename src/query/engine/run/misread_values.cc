@@ -14,8 +14,8 @@
 #include "query/engine/plan/rewrite.h"
 #include "query/expression/nodes/field.h"
 #include "query/expression/nodes/json_path.h"
-#include "query/spl2/ascii_case.h"
-#include "query/spl2/name_printer.h"
+#include "query/spl2/printing/name_printer.h"
+#include "query/spl2/syntax/ascii_case.h"
 
 namespace lynxdb::query {
 namespace {

@@ -15,8 +15,8 @@
 #include "query/engine/plan/field_usage.h"
 #include "query/engine/run/usual_names.h"
 #include "query/expression/nodes/field.h"
-#include "query/spl2/ascii_case.h"
-#include "query/spl2/name_printer.h"
+#include "query/spl2/printing/name_printer.h"
+#include "query/spl2/syntax/ascii_case.h"
 #include "query/spl2/traits.h"
 
 namespace lynxdb::query {

@@ -6,7 +6,7 @@
 #include "query/engine/operators/format.h"
 #include "query/engine/run/pipeline_builder.h"
 #include "query/execution/error_place.h"
-#include "query/spl2/subsearches.h"
+#include "query/spl2/expansion/subsearches.h"
 
 namespace lynxdb::query {
 

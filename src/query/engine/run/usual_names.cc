@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "query/spl2/ascii_case.h"
+#include "query/spl2/syntax/ascii_case.h"
 
 namespace lynxdb::query {
 namespace {

@@ -6,7 +6,7 @@
 #include "query/engine/transforms/transforms.h"
 #include "query/execution/expression_memory.h"
 #include "query/expression/nodes/columns.h"
-#include "query/spl2/globs.h"
+#include "query/spl2/syntax/globs.h"
 
 namespace lynxdb::query {
 namespace {

@@ -7,7 +7,7 @@
 
 #include "data/event/time/civil.h"
 #include "platform/base/check.h"
-#include "query/spl2/duration.h"
+#include "query/spl2/syntax/duration.h"
 
 namespace lynxdb::query {
 namespace {

@@ -8,7 +8,7 @@
 #include "query/expression/functions/function.h"
 #include "query/expression/nodes/values.h"
 #include "query/expression/patterns/regex.h"
-#include "query/spl2/sed_script.h"
+#include "query/spl2/commands/sed_script.h"
 
 namespace lynxdb::query {
 namespace {

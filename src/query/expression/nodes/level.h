@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "data/event/event_batch.h"
-#include "query/spl2/level_scale.h"
+#include "query/spl2/expressions/level_scale.h"
 
 namespace lynxdb::query {
 

@@ -10,7 +10,7 @@
 #include "query/groups/aggregates/states_base.h"
 #include "query/groups/aggregates/visit.h"
 #include "query/groups/keys/byte_codec.h"
-#include "query/spl2/level_scale.h"
+#include "query/spl2/expressions/level_scale.h"
 
 namespace lynxdb::query {
 namespace {

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "platform/base/units.h"
-#include "query/spl2/expansion.h"
+#include "query/spl2/expansion/expansion.h"
 #include "services/alerts/rule_hints.h"
 #include "services/catalog/kinds/alerts.h"
 

@@ -13,7 +13,7 @@
 #include "platform/base/utf8.h"
 #include "query/engine/engine.h"
 #include "query/engine/parse_query.h"
-#include "query/spl2/expansion.h"
+#include "query/spl2/expansion/expansion.h"
 #include "query/spl2/traits.h"
 #include "services/catalog/kinds/macros.h"
 #include "services/dashboards/filters.h"

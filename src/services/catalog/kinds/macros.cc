@@ -9,8 +9,8 @@
 #include <variant>
 #include <vector>
 
-#include "query/spl2/expansion.h"
-#include "query/spl2/search_parser.h"
+#include "query/spl2/expansion/expansion.h"
+#include "query/spl2/search/search_parser.h"
 #include "services/catalog/kinds/alerts.h"
 
 namespace lynxdb::catalog {

@@ -1,0 +1,240 @@
+#include "cli/cluster/cluster_rebuild.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <vector>
+
+#include "cli/exit_code.h"
+#include "cli/remote/server_call.h"
+#include "data/event/json_writer.h"
+#include "data/event/value.h"
+#include "node/cluster/rebuild.h"
+#include "node/feature_levels.h"
+#include "node/storage_options.h"
+#include "platform/config/server_config.h"
+
+namespace lynxdb::cli {
+namespace {
+
+using node::RebuildSource;
+
+int failed(const Session& session, const Error& error) {
+  session.console.error(error.message, error.suggestion);
+  return kExitFailure;
+}
+
+void warn_of_rebuild(const Session& session, const std::string& text) {
+  session.console.print("warning: " + text);
+}
+
+std::string rebuild_time_text(std::int64_t time_ns) {
+  std::string text;
+  event::append_timestamp(time_ns, text);
+  return text;
+}
+
+std::string holders_of(const RebuildSource& source) {
+  return fmt::format("{}", fmt::join(source.lease_holders, ", "));
+}
+
+std::string row_of(const RebuildSource& source) {
+  std::string row;
+  event::JsonWriter out(row);
+  out.begin_object().member("cluster_id", source.manifest.cluster_id);
+  out.member("manifest_version", source.manifest.version);
+  out.member("written", rebuild_time_text(source.manifest.written_ns));
+  out.member("partitions", source.state.partitions.size());
+  out.member("segments", source.state.segments.size());
+  out.member("events", source.events).member("bytes", source.size_bytes);
+  out.member("missing_objects", source.missing.size());
+  out.member("lost_events", source.unlisted_events);
+  out.member("goes_on_as", source.goes_on_as);
+  out.member("lease_held_by", holders_of(source)).end_object();
+  return row;
+}
+
+int show(const Session& session, const std::vector<RebuildSource>& sources) {
+  std::vector<std::string> rows;
+  rows.reserve(sources.size());
+  for (const RebuildSource& source : sources) rows.push_back(row_of(source));
+  return print_rows(session, rows);
+}
+
+Result<RebuildSource> choose(std::vector<RebuildSource> sources, const std::string& cluster_id) {
+  if (cluster_id.empty()) {
+    std::erase_if(sources, [](const RebuildSource& source) { return !source.goes_on_as.empty(); });
+    // Nodes that started too early form a cluster without events, which may have been provisioned.
+    const auto is_empty = [](const RebuildSource& source) {
+      return source.state.segments.empty() && !source.is_outdated();
+    };
+    if (!std::ranges::all_of(sources, is_empty)) std::erase_if(sources, is_empty);
+    if (sources.size() == 1) return sources.front();
+    if (sources.empty())
+      return Error{ErrorCode::kNotFound, "the object store holds no cluster to rebuild",
+                   "check storage.s3_bucket and storage.s3_prefix; `lynxdb cluster rebuild "
+                   "--dry-run` lists what is there"};
+    std::string ids;
+    for (const RebuildSource& source : sources)
+      ids += (ids.empty() ? "" : ", ") + source.manifest.cluster_id;
+    return Error{ErrorCode::kInvalidArgument, "the object store holds several clusters: " + ids,
+                 "name one: `lynxdb cluster rebuild --dry-run` lists them"};
+  }
+  const auto found = std::find_if(sources.begin(), sources.end(), [&](const RebuildSource& source) {
+    return source.manifest.cluster_id == cluster_id;
+  });
+  if (found == sources.end())
+    return Error{ErrorCode::kNotFound, "the object store holds no cluster " + cluster_id,
+                 "`lynxdb cluster rebuild --dry-run` lists what is there"};
+  return *found;
+}
+
+void list_manifest_damage(const Session& session, const RebuildSource& source) {
+  const std::string& id = source.manifest.cluster_id;
+  for (const std::string& damage : source.damaged)
+    warn_of_rebuild(session, "passed over the damaged manifest object " + damage);
+  if (!source.is_readable)
+    return warn_of_rebuild(session, "no manifest of cluster " + id + " is intact");
+  if (!source.is_outdated()) return;
+  warn_of_rebuild(
+      session,
+      fmt::format("the newest manifest of cluster {} is damaged, missing or was never written: "
+                  "version {} from {} lacks {} events that were flushed later, and any later "
+                  "deletes, drops and changes to definitions",
+                  id, source.manifest.version, rebuild_time_text(source.manifest.written_ns),
+                  source.unlisted_events));
+}
+
+void list_missing(const Session& session, const RebuildSource& source) {
+  if (!source.goes_on_as.empty()) return;
+  list_manifest_damage(session, source);
+  for (const metadata::SegmentPtr& segment : source.missing)
+    warn_of_rebuild(session,
+                    fmt::format("missing or truncated: {} (index {}, {} events from {} to {})",
+                                segment->object_key, segment->index, segment->rows,
+                                rebuild_time_text(segment->time_min_ns),
+                                rebuild_time_text(segment->time_max_ns)));
+}
+
+Result<> check(const RebuildSource& source, bool accept_loss) {
+  if (!source.goes_on_as.empty())
+    return Error{ErrorCode::kConflict,
+                 "cluster " + source.manifest.cluster_id + " was rebuilt and continues as " +
+                     source.goes_on_as,
+                 "rebuild that one: two clusters with the same segments would delete each other's"};
+  if (!source.is_readable)
+    return Error{ErrorCode::kCorruption,
+                 "manifests/" + source.manifest.cluster_id + "/ holds no intact snapshot",
+                 "copy one back, or use `lynxdb restore` with a backup"};
+  // A crash can always fall between a flush and its manifest, so then a warning is enough.
+  const bool is_damaged = source.manifest.has_gap || (source.is_outdated() && !source.left_leases);
+  if (is_damaged && !accept_loss)
+    return Error{ErrorCode::kCorruption,
+                 fmt::format("the manifest is incomplete: the change after version {} is damaged "
+                             "or missing in manifests/{}/",
+                             source.manifest.version, source.manifest.cluster_id),
+                 "copy it back, or give up the events flushed since then with --accept-loss"};
+  if (source.missing.empty() || accept_loss) return {};
+  return Error{ErrorCode::kCorruption,
+               fmt::format("{} of {} segments are not in the object store", source.missing.size(),
+                           source.state.segments.size()),
+               "copy them back from a backup, or give up their events with --accept-loss"};
+}
+
+void report_keys(const Session& session, const RebuildSource& source) {
+  if (source.state.keys.empty()) return;
+  if (!session.arguments.with_keys)
+    return session.console.note(
+        "API keys are not restored; to keep them, run this again with --with-keys before starting "
+        "the nodes");
+  warn_of_rebuild(session, fmt::format("API keys are restored as of {}: a key revoked after that "
+                                       "works again, so check `lynxdb keys "
+                                       "list`",
+                                       rebuild_time_text(source.manifest.written_ns)));
+}
+
+Result<> take_over(const Session& session, const config::ServerConfig& config,
+                   io::ObjectStore& objects, const RebuildSource& source) {
+  const storage::FoundingOptions options{
+      .with_keys = session.arguments.with_keys,
+      .bytes_max = node::storage_options(config).bucket.manifest_bytes_max,
+      .level_max = node::wanted_level(config.cluster.feature_level_max)};
+  if (session.arguments.dry_run) {
+    TRY(storage::encode_seed(source.state, options));
+    return {};
+  }
+  const std::string& previous = source.manifest.cluster_id;
+  if (!session.arguments.force) TRY(node::check_stopped(config, objects, previous));
+  const node::RebuildResult ordered = TRY(node::order_rebuild(objects, source, options));
+  if (session.arguments.force && !source.lease_holders.empty())
+    warn_of_rebuild(
+        session,
+        fmt::format(
+            "took the lease from cluster {} (nodes: {}); its unflushed events are not taken over",
+            previous, holders_of(source)));
+  session.console.note(
+      fmt::format("cluster {0} is fenced, and its objects are kept for storage.deletion_grace; "
+                  "`lynxdb cluster reclaim {0}` undoes this",
+                  previous));
+  report_keys(session, source);
+  session.console.note(
+      fmt::format("the next cluster created with this object store is {}: it has the {} events "
+                  "of {}; start the nodes, with empty data directories",
+                  ordered.cluster_id, ordered.events, previous));
+  return {};
+}
+
+Result<std::unique_ptr<io::ObjectStore>> configured_objects(const config::ServerConfig& config) {
+  auto objects = TRY(node::open_objects(config));
+  if (objects == nullptr)
+    return Error{ErrorCode::kInvalidArgument, "no object store is configured",
+                 "--config FILE names the configuration of a node"};
+  return objects;
+}
+
+}  // namespace
+
+int rebuild_cluster(const Session& session, const std::string& cluster_id) {
+  const auto config = config::make_server_config(session.settings, config::this_machine());
+  if (!config) return failed(session, config.error());
+  const auto objects = configured_objects(*config);
+  if (!objects) return failed(session, objects.error());
+  auto sources = node::rebuild_sources(**objects);
+  if (!sources) return failed(session, sources.error());
+  if (session.arguments.dry_run && cluster_id.empty()) {
+    for (const RebuildSource& source : *sources) list_missing(session, source);
+    return show(session, *sources);
+  }
+  const auto source = choose(*std::move(sources), cluster_id);
+  if (!source) return failed(session, source.error());
+  list_missing(session, *source);
+  if (!source->missing.empty() && !source->lease_holders.empty())
+    warn_of_rebuild(session, "the cluster may still be running (nodes: " + holders_of(*source) +
+                                 "), so this list may be out of date");
+  auto done = check(*source, session.arguments.accept_loss);
+  if (done) done = take_over(session, *config, **objects, *source);
+  return done ? show(session, {*source}) : failed(session, done.error());
+}
+
+int reclaim_cluster(const Session& session, const std::string& cluster_id) {
+  const auto config = config::make_server_config(session.settings, config::this_machine());
+  if (!config) return failed(session, config.error());
+  const auto objects = configured_objects(*config);
+  if (!objects) return failed(session, objects.error());
+  const Arguments& flags = session.arguments;
+  const auto fenced = node::reclaim_cluster(
+      **objects, cluster_id,
+      {.dry_run = flags.dry_run, .force = flags.force, .accept_loss = flags.accept_loss});
+  if (!fenced) return failed(session, fenced.error());
+  warn_of_rebuild(
+      session,
+      fmt::format("events that only cluster {} received {} deleted after storage.deletion_grace; "
+                  "export them first if you need them",
+                  *fenced, flags.dry_run ? "would be" : "will be"));
+  std::string row;
+  event::JsonWriter out(row);
+  out.begin_object().member("owner", cluster_id).member("fenced", *fenced).end_object();
+  return print_rows(session, std::vector<std::string>{row});
+}
+
+}  // namespace lynxdb::cli

@@ -1,0 +1,107 @@
+#include "cli/query/last_query.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <simdjson.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <filesystem>
+#include <fstream>
+#include <sstream>
+#include <system_error>
+
+#include "cli/user_files.h"
+#include "data/event/value.h"
+
+namespace lynxdb::cli {
+namespace {
+
+namespace fs = std::filesystem;
+
+// "" when there is no home.
+std::string state_path() {
+  const char* data = std::getenv("XDG_DATA_HOME");
+  if (data != nullptr && *data != '\0') return std::string(data) + "/lynxdb/last";
+  const char* home = std::getenv("HOME");
+  if (home == nullptr || *home == '\0') return "";
+  return std::string(home) + "/.local/share/lynxdb/last";
+}
+
+void add_member(std::string& json, std::string_view name, const std::optional<std::string>& value) {
+  if (!value) return;
+  json += ",\"" + std::string(name) + "\":";
+  event::append_json_string(*value, json);
+}
+
+std::string to_json(const std::string& text, const Arguments& arguments) {
+  std::string json = "{\"query\":";
+  event::append_json_string(text, json);
+  add_member(json, "since", arguments.since);
+  add_member(json, "from", arguments.from);
+  add_member(json, "to", arguments.to);
+  add_member(json, "server", arguments.server);
+  add_member(json, "profile", arguments.profile);
+  add_member(json, "tz", arguments.zone);
+  add_member(json, "dialect", arguments.dialect);
+  add_member(json, "source", arguments.source);
+  add_member(json, "sourcetype", arguments.sourcetype);
+  if (!arguments.time_fields.empty())
+    add_member(json, "time_fields", fmt::format("{}", fmt::join(arguments.time_fields, ",")));
+  if (arguments.lines) json += ",\"lines\":true";
+  json += ",\"files\":[";
+  for (std::size_t i = 0; i < arguments.files.size(); ++i) {
+    std::error_code ignored;
+    if (i > 0) json += ',';
+    event::append_json_string(fs::absolute(arguments.files[i], ignored).string(), json);
+  }
+  return json + "]}\n";
+}
+
+std::optional<std::string> member(simdjson::dom::element object, const char* name) {
+  std::string_view text;
+  if (object[name].get(text) != simdjson::SUCCESS) return std::nullopt;
+  return std::string(text);
+}
+
+}  // namespace
+
+void remember_query(const std::string& text, const Arguments& arguments) {
+  const std::string path = state_path();
+  if (path.empty() || std::ranges::find(arguments.files, "-") != arguments.files.end()) return;
+  // Queries may hold what is nobody else's business. None fails because it cannot be remembered.
+  (void)write_private_file(path, to_json(text, arguments));
+}
+
+Result<LastQuery> remembered_query() {
+  const std::string path = state_path();
+  std::ifstream file(path);
+  if (path.empty() || !file) return Error{ErrorCode::kNotFound, "no query was run yet"};
+  std::ostringstream content;
+  content << file.rdbuf();
+  simdjson::dom::parser parser;
+  simdjson::dom::element root;
+  LastQuery last;
+  if (parser.parse(simdjson::padded_string(content.str())).get(root) != simdjson::SUCCESS ||
+      !member(root, "query"))
+    return Error{ErrorCode::kCorruption, path + " cannot be read"};
+  last.text = *member(root, "query");
+  last.since = member(root, "since");
+  last.from = member(root, "from");
+  last.server = member(root, "server");
+  last.profile = member(root, "profile");
+  last.to = member(root, "to");
+  last.zone = member(root, "tz");
+  last.dialect = member(root, "dialect");
+  last.source = member(root, "source");
+  last.sourcetype = member(root, "sourcetype");
+  if (const auto names = member(root, "time_fields")) last.time_fields = {*names};
+  last.lines = root["lines"].error() == simdjson::SUCCESS;
+  simdjson::dom::array files;
+  if (root["files"].get(files) == simdjson::SUCCESS)
+    for (const simdjson::dom::element name : files)
+      if (std::string_view text; name.get(text) == simdjson::SUCCESS) last.files.emplace_back(text);
+  return last;
+}
+
+}  // namespace lynxdb::cli

@@ -1,0 +1,26 @@
+// Runs one query, from its text to the exit code: what query, count, sample, fields and explain
+// --analyze have in common.
+#pragma once
+
+#include <string>
+
+#include "cli/session.h"
+#include "cli/terminal/result_output.h"
+
+namespace lynxdb::cli {
+
+struct RunOptions {
+  MakeWriter make = output::make_writer;
+  bool analysis_is_data = false;  // --analyze goes to standard output, not standard error.
+  // The writer says itself why there are no rows.
+  bool explains_no_rows = false;
+  // Only for commands that run the user's query once, as it was written.
+  bool allows_writes = false;
+};
+
+// Over files or standard input, or on a server (remote_query.h; `run` is for the former only). Rows
+// go to the output that the arguments name, everything else to standard error. Handles --explain
+// and --analyze, too. Returns the exit code; errors were reported.
+int run_query(const Session& session, const std::string& text, const RunOptions& run = {});
+
+}  // namespace lynxdb::cli

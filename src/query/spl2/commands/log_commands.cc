@@ -1,0 +1,214 @@
+// patterns, facets, spotlight, compare and context.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <functional>
+#include <set>
+#include <utility>
+
+#include "query/spl2/commands/command_parsers.h"
+#include "query/spl2/expressions/expression_parser.h"
+#include "query/spl2/syntax/field_list_parser.h"
+#include "query/spl2/syntax/option_parser.h"
+
+namespace lynxdb::spl2 {
+namespace {
+
+bool read_number_into(Context& context, std::uint64_t& number, std::uint64_t max) {
+  const Span span = context.token_span();
+  const std::optional<std::uint64_t> read = read_count(context);
+  if (read > max) return context.fail(span, fmt::format("the number must be at most {}", max));
+  number = read.value_or(0);
+  return read.has_value();
+}
+
+bool read_duration_into(Context& context, std::int64_t& ns) {
+  const Span span = context.token_span();
+  const std::optional<std::int64_t> read = read_duration(context);
+  if (read == 0) return context.fail(span, "the duration must be more than 0");
+  ns = read.value_or(0);
+  return read.has_value();
+}
+
+// Each of these commands runs all before it several times, so a chain of them would never end.
+bool allows_rereading(Context& context) {
+  constexpr std::size_t kRereadsMax = 4;
+  if (++context.rereads <= kRereadsMax) return true;
+  return context.fail(
+      context.token_span(),
+      fmt::format("a query can use compare and context at most {} times", kRereadsMax));
+}
+
+// Options, and one list of names, which stands behind `keyword` if there is one.
+bool read_options_and_names(Context& context, std::string_view command,
+                            std::initializer_list<std::string_view> options,
+                            const std::function<bool(const std::string&)>& read_option,
+                            std::string_view keyword, std::vector<std::string>& names) {
+  while (!context.at_command_end()) {
+    if (at_option(context)) {
+      const std::optional<std::string> name = read_option_name(context, command, options);
+      if (!name || !read_option(*name)) return false;
+    } else if (!names.empty() || (!keyword.empty() && !context.cursor.accept_keyword(keyword))) {
+      return context.fail_here(
+          fmt::format("unexpected text in {}", command),
+          names.empty() ? fmt::format("{}=... or by field", *options.begin()) : "");
+    } else if (!parse_names(context, command, "by", names)) {
+      return false;
+    }
+  }
+  std::set<std::string> seen;
+  std::erase_if(names, [&](const std::string& name) { return !seen.insert(name).second; });
+  context.needs = std::max(context.needs, base::FeatureLevel::kKeys);
+  return true;
+}
+
+// That of the last time buckets among `before`, or else the query's.
+std::string zone_of_days(const Context& context, const std::vector<Command>& before) {
+  std::string zone = context.options.zone;
+  for (const Command& command : before) {
+    if (const auto* chart = std::get_if<TimechartCommand>(&command.node)) zone = chart->zone;
+    if (const auto* bin = std::get_if<BinCommand>(&command.node); bin != nullptr && bin->time_span)
+      zone = bin->zone;
+  }
+  return zone;
+}
+
+bool set_spotlight_mode(Context& context, Span span, bool is_ranked, bool is_onset,
+                        const std::string& since, FacetsCommand& command) {
+  if (is_ranked && is_onset) return context.fail(span, "use either rank or onset");
+  if (!is_onset && !since.empty()) return context.fail(span, "since needs onset=true");
+  if (is_onset && command.fields.size() > 1)
+    return context.fail(span, "onset takes at most one field, which holds the message");
+  if (!is_ranked && !is_onset) return true;
+  if (is_onset && !allows_rereading(context)) return false;
+  context.needs = std::max(context.needs, base::FeatureLevel::kShipperEvents);
+  command.mode = is_onset ? SpotlightMode::kOnset : SpotlightMode::kRanked;
+  command.since = since;
+  command.zone = context.options.zone;
+  return true;
+}
+
+}  // namespace
+
+std::vector<std::string> PatternsCommand::text_fields() const {
+  if (!field.empty()) return {field};
+  std::vector<std::string> names = {"message", "msg", "log", "MESSAGE", "Message"};
+  if (reads_body) names.insert(names.end(), {"body", "Body"});
+  names.emplace_back("_raw");
+  return names;
+}
+
+std::vector<std::string> PatternsCommand::columns() const {
+  std::vector<std::string> names = by;
+  names.insert(names.end(), {"pattern", "count", "percent", "first_seen", "last_seen", "sample"});
+  return names;
+}
+
+std::vector<std::string> FacetsCommand::columns() const {
+  if (mode == SpotlightMode::kOnset)
+    return {"phase", "time",     "state", "sample",  "details", "host",
+            "count", "previous", "hosts", "pattern", "field",   "onset"};
+  if (mode == SpotlightMode::kRanked)
+    return {"field", "value", "selected", "others", "diff", "count", "group"};
+  if (condition) return {"field", "value", "selected", "others", "diff"};
+  return {"field", "value", "count", "percent"};
+}
+
+bool parse_patterns_command(Context& context, std::string_view word,
+                            std::vector<Command>& commands) {
+  PatternsCommand command;
+  command.zone = zone_of_days(context, commands);
+  command.reads_body = context.options.level >= base::FeatureLevel::kSavedSearches;
+  const auto read_option = [&](const std::string& name) {
+    if (name == "similar") return read_number_into(context, command.similar, 1'000'000);
+    if (name == "previous")
+      return allows_rereading(context) && read_duration_into(context, command.previous_ns);
+    const std::optional<FieldName> field = parse_field_name(context, false);
+    if (field) command.field = field->name;
+    return field.has_value();
+  };
+  if (!read_options_and_names(context, word, {"field", "similar", "previous"}, read_option, "by",
+                              command.by))
+    return false;
+  commands.push_back({.node = std::move(command), .name = std::string(word)});
+  return true;
+}
+
+bool parse_facets_command(Context& context, std::string_view word, std::vector<Command>& commands) {
+  constexpr std::uint64_t kValuesMax = 1'000'000;
+  FacetsCommand command;
+  if (word == "spotlight") {
+    command.limit = 20;
+    command.condition = parse_expression(context);
+    if (!command.condition) return false;
+  } else if (is_digit(context.cursor.peek()) &&
+             !read_number_into(context, command.limit, kValuesMax)) {
+    return false;
+  }
+  const Span span = context.token_span();
+  bool is_ranked = false;
+  bool is_onset = false;
+  std::string since;
+  const auto read_option = [&](const std::string& name) {
+    if (name == "rank" || name == "onset")
+      return read_bool(context, name == "rank" ? is_ranked : is_onset);
+    if (name == "since") return read_text(context, since);
+    return read_number_into(context, name == "limit" ? command.limit : command.max_values,
+                            kValuesMax);
+  };
+  const auto read_rest = [&](std::initializer_list<std::string_view> options) {
+    return read_options_and_names(context, word, options, read_option, "", command.fields);
+  };
+  if (!(command.condition ? read_rest({"limit", "max_values", "rank", "onset", "since"})
+                          : read_rest({"limit", "max_values"})) ||
+      !set_spotlight_mode(context, span, is_ranked, is_onset, since, command))
+    return false;
+  command.has_templates = command.condition && command.fields.empty() &&
+                          context.options.level >= base::FeatureLevel::kSavedSearches;
+  commands.push_back({.node = std::move(command), .name = std::string(word)});
+  return true;
+}
+
+bool parse_compare_command(Context& context, std::string_view word,
+                           std::vector<Command>& commands) {
+  CompareCommand command;
+  command.zone = zone_of_days(context, commands);
+  if (context.cursor.accept_keyword("previous")) context.cursor.accept('=');
+  if (context.at_command_end())
+    return context.fail_here("expected how far to look back", "compare 1d");
+  if (!allows_rereading(context) || !read_duration_into(context, command.shift_ns)) return false;
+  if (!context.at_command_end() && context.cursor.accept_keyword("by") &&
+      !parse_names(context, word, "", command.by))
+    return false;
+  // Both times must be counted by one set of patterns.
+  auto* patterns = commands.empty() ? nullptr : std::get_if<PatternsCommand>(&commands.back().node);
+  if (patterns != nullptr && patterns->previous_ns == 0 && command.by.empty())
+    patterns->previous_ns = command.shift_ns;
+  else
+    commands.push_back({.node = std::move(command), .name = std::string(word)});
+  return true;
+}
+
+bool parse_context_command(Context& context, std::string_view word,
+                           std::vector<Command>& commands) {
+  constexpr std::uint64_t kNeighboursMax = 1000;
+  for (const Command& before : commands)
+    if (before.name != "search" && before.name != "where" && before.name != "regex")
+      return context.fail(before.span, "only search, where and regex can come before context",
+                          fmt::format("| context | {} ...", before.name));
+  ContextCommand command;
+  const auto read_option = [&](const std::string& name) {
+    if (name == "within") return read_duration_into(context, command.within_ns);
+    return read_number_into(context, name == "before" ? command.before : command.after,
+                            kNeighboursMax);
+  };
+  if (!allows_rereading(context) ||
+      !read_options_and_names(context, word, {"before", "after", "within"}, read_option, "by",
+                              command.by))
+    return false;
+  if (command.by.empty()) command.by = {"_index", "_source", "host"};
+  commands.push_back({.node = std::move(command), .name = std::string(word)});
+  return true;
+}
+
+}  // namespace lynxdb::spl2

@@ -1,0 +1,146 @@
+// stats, eventstats and streamstats.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "query/spl2/commands/aggregate_results.h"
+#include "query/spl2/commands/command_parsers.h"
+#include "query/spl2/expansion/generated.h"
+#include "query/spl2/expansion/rewriter.h"
+#include "query/spl2/expressions/expression_parser.h"
+#include "query/spl2/syntax/option_parser.h"
+
+namespace lynxdb::spl2 {
+namespace {
+
+bool read_allnum(Context& context) {
+  const Span span = context.token_span();
+  bool is_set = false;
+  if (!read_bool(context, is_set)) return false;
+  if (is_set) context.hint(span, "allnum is ignored: aggregates skip values that are not numbers");
+  return true;
+}
+
+// Splunk's `by _time span=1h` bins the key.
+bool add_key_span(Context& context, AggregateClause& clause) {
+  if (std::ranges::count(clause.by, "_time", &ByKey::output) == 0)
+    return context.fail_here("span= needs the key _time", "by _time span=1h");
+  BinCommand bin;
+  bin.field = bin.output = "_time";
+  bin.time_span = read_time_span(context);
+  complete_zone(context, bin.zone);
+  if (bin.time_span) clause.before.push_back({.node = bin, .name = "bin"});
+  return bin.time_span.has_value();
+}
+
+// `"("a > 1")"` as Splunk's manual has it, `"a > 1"` or `(a > 1)`.
+bool read_reset_condition(Context& context, ExprPtr& condition) {
+  constexpr std::string_view kOpen = R"~("(")~";
+  constexpr std::string_view kClose = R"~(")")~";
+  Cursor& cursor = context.cursor;
+  if (cursor.peek() != '"') return (condition = parse_expression(context)) != nullptr;
+  const std::size_t start = cursor.position();
+  const std::string_view rest = cursor.text().substr(start);
+  std::size_t close = rest.starts_with(kOpen) ? rest.find(kClose, kOpen.size()) : std::string::npos;
+  // In `\"x\")")"` the first match is an escaped quote.
+  while (close != std::string::npos && rest[close - 1] == '\\')
+    close = rest.find(kClose, close + 1);
+  std::string text;
+  if (close != std::string::npos) {
+    text = unescape(rest.substr(kOpen.size(), close - kOpen.size()));
+    cursor.seek(start + close + kClose.size());
+  } else if (!read_text(context, text)) {
+    return false;
+  }
+  const Span span = cursor.span_from(start);
+  std::vector<Command> parsed;
+  if (!add_generated(context, span, "where " + text, parsed, context.dialect)) return false;
+  const auto* where = parsed.size() == 1 ? std::get_if<WhereCommand>(&parsed[0].node) : nullptr;
+  if (where == nullptr || !parsed[0].inner.empty())
+    return context.fail(span, "expected one condition");
+  condition = where->expr;
+  return true;
+}
+
+bool read_running_option(Context& context, StreamstatsCommand& command) {
+  const std::optional<std::string> name =
+      read_option_name(context, "streamstats",
+                       {"window", "current", "global", "time_window", "reset_on_change",
+                        "reset_before", "reset_after", "allnum"});
+  if (!name) return false;
+  if (*name == "current") return read_bool(context, command.current);
+  if (*name == "global") return read_bool(context, command.is_global);
+  if (*name == "reset_on_change") return read_bool(context, command.reset_on_change);
+  if (*name == "reset_before") return read_reset_condition(context, command.reset_before);
+  if (*name == "reset_after") return read_reset_condition(context, command.reset_after);
+  if (*name == "allnum") return read_allnum(context);
+  if (*name == "time_window") {
+    constexpr std::int64_t kMonthNs = std::int64_t{30} * 86'400 * 1'000'000'000;
+    constexpr std::int32_t kMonthsMax = 1200;
+    const std::optional<TimeSpan> span = read_time_span(context);
+    if (span) command.time_window_ns = span->ns + std::min(span->months, kMonthsMax) * kMonthNs;
+    return span.has_value();
+  }
+  const std::optional<std::uint64_t> window = read_count(context);
+  command.window = window.value_or(0);
+  return window.has_value();
+}
+
+}  // namespace
+
+bool parse_stats_command(Context& context, std::string_view, std::vector<Command>& commands) {
+  AggregateClause clause;
+  clause.input = &commands;
+  std::optional<std::string> delimiter;
+  const auto read_option = [&] {
+    const auto name = read_option_name(
+        context, "stats", {"span", "delim", "allnum", "partitions", "dedup_splitvals"});
+    if (!name) return false;
+    if (*name == "span") return add_key_span(context, clause);
+    if (*name == "delim") return read_text(context, delimiter.emplace());
+    return *name == "allnum" ? read_allnum(context) : read_value(context).has_value();
+  };
+  if (!parse_aggregate_clause(context, "stats", clause, read_option)) return false;
+  if (delimiter)
+    for (const std::string& name : clause.outputs) context.list_delimiters[name] = *delimiter;
+  add_stats(context, clause, commands);
+  return true;
+}
+
+bool parse_eventstats_command(Context& context, std::string_view word,
+                              std::vector<Command>& commands) {
+  AggregateClause clause;
+  clause.input = &commands;
+  const auto read_option = [&] {
+    return read_option_name(context, word, {"allnum"}) && read_allnum(context);
+  };
+  if (!parse_aggregate_clause(context, word, clause, read_option)) return false;
+  commands.push_back(
+      {.node = EventstatsCommand{clause.aggregates, clause.by}, .name = "eventstats"});
+  add_computed_fields(context, clause, commands);
+  return true;
+}
+
+bool parse_streamstats_command(Context& context, std::string_view word,
+                               std::vector<Command>& commands) {
+  StreamstatsCommand command;
+  command.is_global = context.splunk();
+  AggregateClause clause;
+  clause.input = &commands;
+  const auto read_option = [&] { return read_running_option(context, command); };
+  if (!parse_aggregate_clause(context, word, clause, read_option)) return false;
+  command.aggregates = clause.aggregates;
+  command.by = clause.by;
+  if (!context.splunk() && !context.options.is_from_node && word == "streamstats" &&
+      command.window > 0 && !command.by.empty() &&
+      std::ranges::count(context.seen_options, "global") == 0)
+    context.hint(clause.by.front().span,
+                 "each group has its own window; global=true shares one, as Splunk does");
+  command.is_global = command.is_global && command.window > 0 && !command.by.empty();
+  commands.push_back({.node = std::move(command), .name = "streamstats"});
+  add_computed_fields(context, clause, commands);
+  return true;
+}
+
+}  // namespace lynxdb::spl2

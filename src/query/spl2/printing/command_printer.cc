@@ -1,0 +1,341 @@
+#include <fmt/format.h>
+
+#include "platform/base/units.h"
+#include "query/spl2/commands/lookup_syntax.h"
+#include "query/spl2/expressions/call_text.h"
+#include "query/spl2/parser.h"
+#include "query/spl2/printer.h"
+#include "query/spl2/printing/name_printer.h"
+#include "query/spl2/syntax/duration.h"
+
+namespace lynxdb::spl2 {
+namespace {
+
+template <typename List, typename Print>
+std::string join_items(const List& items, Print print) {
+  std::string result;
+  for (const auto& item : items) {
+    if (!result.empty()) result += ", ";
+    result += print(item);
+  }
+  return result;
+}
+
+std::string clause_text(const std::vector<Aggregate>& aggregates, const std::vector<ByKey>& by) {
+  std::string text = join_items(aggregates, [](const Aggregate& a) { return to_text(a); });
+  if (!by.empty()) text += " by " + join_items(by, [](const ByKey& key) { return to_text(key); });
+  return text;
+}
+
+std::string with_alias(std::string text, const std::string& output) {
+  return call_text(text) == output ? text : fmt::format("{} AS {}", text, list_name(output));
+}
+
+std::string subsearch_text(const PipelinePtr& sub) { return "[" + to_text(*sub) + "]"; }
+
+std::string field_text(const FieldName& field) {
+  return field.glob ? glob_text(field.name) : list_name(field.name);
+}
+
+std::string condition_text(const TransactionCommand::Condition& condition) {
+  if (condition.expr) return fmt::format("eval({})", to_text(*condition.expr));
+  return fmt::format("({})", to_text(*condition.search));
+}
+
+std::string_view join_type(JoinCommand::Type type) {
+  switch (type) {
+    case JoinCommand::Type::kInner:
+      return "";
+    case JoinCommand::Type::kLeft:
+      return " type=left";
+    case JoinCommand::Type::kFull:
+      return " type=full";
+  }
+  return "";
+}
+
+std::string text(const SearchCommand& c) { return "search " + to_text(*c.expr); }
+std::string text(const WhereCommand& c) { return "where " + to_text(*c.expr); }
+std::string text(const HeadCommand& c) { return fmt::format("head {}", c.count); }
+std::string text(const TailCommand& c) { return fmt::format("tail {}", c.count); }
+std::string text(const ReverseCommand&) { return "reverse"; }
+std::string text(const UnrollCommand& c) { return "unroll " + list_name(c.field); }
+std::string text(const AppendCommand& c) { return "append " + subsearch_text(c.sub); }
+std::string text(const StatsCommand& c) { return "stats " + clause_text(c.aggregates, c.by); }
+std::string text(const EventstatsCommand& c) {
+  return "eventstats " + clause_text(c.aggregates, c.by);
+}
+
+std::string text(const EvalCommand& c) {
+  return "eval " + join_items(c.assignments, [](const EvalCommand::Assignment& a) {
+           return fmt::format("{} = {}", list_name(a.field), to_text(*a.expr));
+         });
+}
+
+std::string text(const FieldsCommand& c) {
+  const std::string_view word = c.table ? "table " : c.remove ? "fields - " : "fields ";
+  return std::string(word) + join_items(c.fields, field_text);
+}
+
+std::string text(const RenameCommand& c) {
+  return "rename " + join_items(c.pairs, [](const RenameCommand::Pair& pair) {
+           return fmt::format("{} AS {}", list_name(pair.from), list_name(pair.to));
+         });
+}
+
+std::string text(const GlobRenameCommand& c) {
+  return fmt::format("rename {} AS {}", in_quotes(c.from), in_quotes(c.to));
+}
+
+std::string text(const SetFieldCommand& c) {
+  return fmt::format("eval {} = {}", c.name, to_text(*c.value));
+}
+
+std::string text(const MakeresultsCommand& c) {
+  return fmt::format("makeresults count={}", c.count);
+}
+
+std::string text(const TrendlineCommand& c) {
+  return fmt::format("trendline {}{}({}) AS {}", c.kind, c.period, list_name(c.field),
+                     list_name(c.output));
+}
+
+std::string text(const AppendpipeCommand& c) { return "appendpipe " + subsearch_text(c.sub); }
+
+// Text that is parsed only at run time has to keep its dialect.
+std::string dialect_prefix(const ParseOptions& options) {
+  return options.dialect == Dialect::kSplunk ? "splunk " : "";
+}
+
+std::string text(const MapCommand& c) {
+  return fmt::format("{}map maxsearches={} search={}", dialect_prefix(*c.options), c.max_searches,
+                     in_quotes(c.search));
+}
+
+std::string text(const DeferredCommand& c) {
+  const bool may_end_in_comment =
+      c.text.find("--") != std::string::npos || c.text.find('#') != std::string::npos;
+  return dialect_prefix(*c.options) + c.text + (may_end_in_comment ? "\n" : "");
+}
+
+std::string text(const SortCommand& c) {
+  return "sort " + join_items(c.keys, [](const SortKey& key) {
+           return (key.descending ? "-" : "") + list_name(key.field);
+         });
+}
+
+std::string text(const DedupCommand& c) {
+  return fmt::format("dedup {}{}", c.count == 1 ? "" : fmt::format("{} ", c.count),
+                     join_names(c.fields));
+}
+
+std::string text(const StreamstatsCommand& c) {
+  std::string options;
+  if (c.window != 0) options += fmt::format("window={} ", c.window);
+  if (!c.current) options += "current=false ";
+  if (c.is_global) options += "global=true ";
+  if (c.time_window_ns > 0) options += "time_window=" + base::duration_text(c.time_window_ns) + " ";
+  if (c.reset_on_change) options += "reset_on_change=true ";
+  if (c.reset_before) options += "reset_before=" + in_quotes(to_text(*c.reset_before)) + " ";
+  if (c.reset_after) options += "reset_after=" + in_quotes(to_text(*c.reset_after)) + " ";
+  return "streamstats " + options + clause_text(c.aggregates, c.by);
+}
+
+std::string text(const TimechartCommand& c) {
+  std::string options;
+  if (c.span) options += fmt::format("span={} ", c.span->text);
+  if (!c.zone.empty()) options += fmt::format("tz={} ", in_quotes(c.zone));
+  if (c.limit != 10) options += fmt::format("limit={} ", c.limit);
+  if (c.null_name != "NULL") options += fmt::format("nullstr={} ", in_quotes(c.null_name));
+  if (c.other_name != "OTHER") options += fmt::format("otherstr={} ", in_quotes(c.other_name));
+  if (!c.use_other) options += "useother=false ";
+  if (!c.use_null) options += "usenull=false ";
+  if (!c.fill) options += "cont=false ";
+  if (c.long_format) options += "format=long ";
+  if (c.bins != 0) options += fmt::format("bins={} ", c.bins);
+  if (c.span_min_ns != 0) options += "minspan=" + base::duration_text(c.span_min_ns) + " ";
+  if (c.fills_range) options += "fixedrange=true ";
+  if (!c.keeps_partial) options += "partial=false ";
+  return "timechart " + options +
+         clause_text(c.aggregates, c.by ? std::vector<ByKey>{*c.by} : std::vector<ByKey>{});
+}
+
+std::string text(const BinCommand& c) {
+  std::string result = "bin " + list_name(c.field);
+  if (c.time_span) result += " span=" + c.time_span->text;
+  if (c.number_span)
+    result += " span=" + (c.number_span_is_int
+                              ? fmt::format("{}", static_cast<std::int64_t>(*c.number_span))
+                              : number_text(*c.number_span));
+  if (!c.zone.empty()) result += " tz=" + in_quotes(c.zone);
+  return c.output == c.field ? result : fmt::format("{} AS {}", result, list_name(c.output));
+}
+
+std::string text(const TopCommand& c) {
+  std::string result =
+      fmt::format("{} {} {}", c.rare ? "rare" : "top", c.limit, list_name(c.field));
+  return c.by.empty() ? result : result + " by " + join_names(c.by);
+}
+
+std::string text(const RexCommand& c) {
+  std::string result = "rex ";
+  if (c.field != "_raw") result += fmt::format("field={} ", list_name(c.field));
+  result += in_quotes(c.regex);
+  return c.max_match == 1 ? result : result + fmt::format(" max_match={}", c.max_match);
+}
+
+std::string text(const UnpackCommand& c) {
+  std::string result = "unpack_" + c.format;
+  if (c.field != "_raw") result += " field=" + list_name(c.field);
+  if (!c.fields.empty()) result += " fields=" + join_names(c.fields);
+  if (!c.prefix.empty()) result += " prefix=" + in_quotes(c.prefix);
+  if (c.keep_original) result += " keep_original=true";
+  for (const auto& [name, value] : c.options)
+    result += fmt::format(" {}={}", name, in_quotes(value));
+  return c.zone.empty() ? result : result + " tz=" + in_quotes(c.zone);
+}
+
+std::string text(const PackCommand& c) {
+  return fmt::format("pack_json {}{}into {}", join_items(c.fields, field_text),
+                     c.fields.empty() ? "" : " ", list_name(c.target));
+}
+
+std::string text(const RegexCommand& c) {
+  return fmt::format("regex {}{}{}", list_name(c.field), c.negated ? "!=" : "=",
+                     in_quotes(c.regex));
+}
+
+std::string text(const FillnullCommand& c) {
+  const std::string result = "fillnull value=" + literal_text(c.value);
+  return c.fields.empty() ? result : result + " " + join_names(c.fields);
+}
+
+std::string text(const JoinCommand& c) {
+  std::string result = fmt::format("join{}", join_type(c.type));
+  if (c.matches_max != 0) result += fmt::format(" max={}", c.matches_max);
+  if (c.overwrite) result += " overwrite=true";
+  if (!c.fields.empty()) result += " " + join_names(c.fields);
+  return result + " " + subsearch_text(c.sub);
+}
+
+std::string text(const FormatCommand& c) {
+  if (!c.returned.empty())
+    return fmt::format("return {} {}", c.rows_max, join_items(c.returned, [](const auto& each) {
+                         if (each.name.empty()) return "$" + list_name(each.field);
+                         if (each.name == each.field) return list_name(each.field);
+                         return list_name(each.name) + "=" + list_name(each.field);
+                       }));
+  const FormatCommand plain;
+  std::string result = "format";
+  if (c.rows_max != 0) result += fmt::format(" maxresults={}", c.rows_max);
+  if (c.list_separator != plain.list_separator) result += " mvsep=" + in_quotes(c.list_separator);
+  if (c.if_empty != plain.if_empty) result += " emptystr=" + in_quotes(c.if_empty);
+  for (const std::string& mark : c.marks)
+    if (c.marks != plain.marks) result += " " + in_quotes(mark);
+  return result;
+}
+
+std::string text(const LookupCommand& c) { return command_text(c); }
+std::string text(const InputLookupCommand& c) { return command_text(c); }
+std::string text(const OutputLookupCommand& c) { return command_text(c); }
+std::string text(const CollectCommand& c) { return command_text(c); }
+std::string text(const IplocationCommand& c) { return command_text(c); }
+
+std::string text(const MultisearchCommand& c) {
+  std::string result = "multisearch";
+  for (const PipelinePtr& sub : c.subs) result += " " + subsearch_text(sub);
+  return result;
+}
+
+std::string text(const TransactionCommand& c) {
+  std::string result = "transaction " + join_names(c.fields);
+  if (c.maxspan_ns) result += " maxspan=" + base::duration_text(*c.maxspan_ns);
+  if (c.maxpause_ns) result += " maxpause=" + base::duration_text(*c.maxpause_ns);
+  if (c.maxevents != 1000) result += fmt::format(" maxevents={}", c.maxevents);
+  if (c.keeps_unstarted) result += " keepevicted=true";
+  if (c.lists_all) result += " mvlist=true";
+  if (!c.listed.empty()) result += " mvlist=" + join_items(c.listed, in_quotes);
+  if (c.null_text != "NULL") result += " nullstr=" + in_quotes(c.null_text);
+  if (c.startswith) result += " startswith=" + condition_text(*c.startswith);
+  if (c.endswith) result += " endswith=" + condition_text(*c.endswith);
+  return result;
+}
+
+std::string text(const XyseriesCommand& c) {
+  return fmt::format("xyseries {} {} {}", list_name(c.x), list_name(c.y), list_name(c.value));
+}
+
+std::string by_text(const std::vector<std::string>& by) {
+  return by.empty() ? "" : " by " + join_names(by);
+}
+
+std::string text(const ExplodeCommand& c) { return "explode " + join_names(c.fields); }
+
+std::string text(const DescribeCommand& c) {
+  return c.fields.empty() ? "describe" : "describe " + join_names(c.fields);
+}
+
+std::string text(const TraceCommand& c) {
+  return fmt::format("trace trace_id={} span_id={}{}", list_name(c.trace_id), list_name(c.span_id),
+                     c.parent_id.empty() ? "" : " parent_id=" + list_name(c.parent_id));
+}
+
+std::string text(const SessionizeCommand& c) {
+  return fmt::format("sessionize maxpause={}{}{}", base::duration_text(c.maxpause_ns),
+                     c.maxspan_ns ? " maxspan=" + base::duration_text(*c.maxspan_ns) : "",
+                     by_text(c.by));
+}
+
+std::string text(const PatternsCommand& c) {
+  std::string result = "patterns";
+  if (!c.field.empty()) result += " field=" + list_name(c.field);
+  result += fmt::format(" similar={}", c.similar);
+  if (c.previous_ns != 0) result += " previous=" + base::duration_text(c.previous_ns);
+  return result + by_text(c.by);
+}
+
+std::string text(const FacetsCommand& c) {
+  std::string mode;
+  if (c.mode != SpotlightMode::kPlain)
+    mode = c.mode == SpotlightMode::kRanked ? " rank=true" : " onset=true";
+  if (!c.since.empty()) mode += " since=" + to_text(Expr{.literal = c.since});
+  return fmt::format("{} limit={} max_values={}{}{}{}",
+                     c.condition ? "spotlight (" + to_text(*c.condition) + ")" : "facets", c.limit,
+                     c.max_values, mode, c.fields.empty() ? "" : " ", join_names(c.fields));
+}
+
+std::string text(const CompareCommand& c) {
+  return "compare " + base::duration_text(c.shift_ns) + by_text(c.by);
+}
+
+std::string text(const ContextCommand& c) {
+  return fmt::format("context before={} after={} within={}{}", c.before, c.after,
+                     base::duration_text(c.within_ns), by_text(c.by));
+}
+
+std::string aggregate_call(const Aggregate& aggregate) {
+  if (!aggregate.argument) return aggregate.function;
+  const std::string argument = to_text(*aggregate.argument);
+  if (aggregate.counts_condition) return fmt::format("{}(eval({}))", aggregate.function, argument);
+  if (aggregate.function == "perc")
+    return fmt::format("perc({}, {})", argument, number_text(aggregate.percentile));
+  return fmt::format("{}({})", aggregate.function, argument);
+}
+
+}  // namespace
+
+std::string to_text(const Aggregate& aggregate) {
+  return with_alias(aggregate_call(aggregate), aggregate.output);
+}
+
+std::string to_text(const ByKey& key) {
+  if (key.expr->kind != ExprKind::kField) return with_alias(to_text(*key.expr), key.output);
+  const std::string name = list_name(key.expr->name);
+  return key.output == key.expr->name ? name : fmt::format("{} AS {}", name, list_name(key.output));
+}
+
+std::string to_text(const Command& command) {
+  return std::visit([](const auto& node) { return text(node); }, command.node);
+}
+
+}  // namespace lynxdb::spl2
