@@ -2,6 +2,7 @@
 checked by later ones. The expected answers are computed here."""
 
 import collections
+import glob
 import json
 import os
 import subprocess
@@ -111,9 +112,14 @@ def check_pipeline_and_erasure(binary: str, server: Any, made: dict[str, Any], d
     [event] = server.query("FROM shop", PATIENCE)
     assert "hunter2" not in json.dumps(event), event
     path = "/deletes/" + made["delete"]
+    # What a kill during an upload leaves, and this test's own kill only sometimes does.
+    for uploads in glob.glob(os.path.join(directory, "**", "objects", ".uploads"), recursive=True):
+        with open(os.path.join(uploads, "cut-short"), "w") as file:
+            file.write(SECRET)
     call(server, "POST", path + "/erase", allowed=(409,))
     c.await_true("the erasure", lambda: data(server, "GET", path)["status"] == "erased", PATIENCE)
     assert data(server, "GET", path)["erased_events"] == len(LOGINS) - len(KEPT)
     check(server, made)
     stores = [os.path.join(directory, name) for name in ("data", "objects")]
-    assert not find_text(binary, SECRET, *filter(os.path.exists, stores))
+    found = find_text(binary, SECRET, *filter(os.path.exists, stores))
+    assert not found, found

@@ -112,14 +112,25 @@ Result<std::unique_ptr<LocalObjectStore>> LocalObjectStore::open(FileSystem& fil
 // Others may be writing there now: only what is old is nobody's.
 Result<> LocalObjectStore::remove_old_uploads(const base::Clock& clock) {
   const std::chrono::nanoseconds kept = std::chrono::hours(24);
-  const std::string uploads = directory_ + std::string(kUploads);
-  for (const std::string& name : TRY(file_system_.list(uploads))) {
-    const std::string path = uploads + "/" + name;
-    const auto status = file_system_.status(path);
-    if (!status || status->is_directory) continue;
-    if (status->modified_ns < clock.wall_ns() - kept.count()) (void)file_system_.remove(path);
-  }
+  for (const ObjectInfo& upload : TRY(unfinished_uploads()))
+    if (upload.modified_ns < clock.wall_ns() - kept.count()) (void)abort_upload(upload.key);
   return {};
+}
+
+Result<std::vector<ObjectInfo>> LocalObjectStore::unfinished_uploads() {
+  const std::string directory = directory_ + std::string(kUploads);
+  std::vector<ObjectInfo> uploads;
+  for (const std::string& name : TRY(finish(kUploads.substr(1), file_system_.list(directory)))) {
+    const auto status = file_system_.status(directory + "/" + name);
+    if (status && !status->is_directory)
+      uploads.push_back({name, status->size_bytes, status->modified_ns});
+  }
+  return uploads;
+}
+
+Result<> LocalObjectStore::abort_upload(std::string_view name) {
+  auto removed = file_system_.remove(directory_ + std::string(kUploads) + "/" + std::string(name));
+  return !removed && removed.error().code == ErrorCode::kNotFound ? Result<>() : removed;
 }
 
 Result<> LocalObjectStore::begin(std::string_view key) {

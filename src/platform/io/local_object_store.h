@@ -40,6 +40,8 @@ class LocalObjectStore final : public ObjectStore {
   Result<ObjectPage> list(std::string_view prefix, std::string_view after,
                           std::size_t limit) override;
   Result<> remove(std::span<const std::string> keys) override;
+  Result<std::vector<ObjectInfo>> unfinished_uploads() override;
+  Result<> abort_upload(std::string_view name) override;
   void cancel() override { cancelled_.store(true); }
   ObjectStoreStats stats() const override;
 

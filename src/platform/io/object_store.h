@@ -80,6 +80,12 @@ class ObjectStore {
   // Any number of keys; those that do not exist are fine. On failure some of them may be gone.
   virtual Result<> remove(std::span<const std::string> keys) = 0;
 
+  // Uploads that are under way or were cut short by a crash, under names of the store's own. Empty
+  // if the store does not track them.
+  virtual Result<std::vector<ObjectInfo>> unfinished_uploads() { return std::vector<ObjectInfo>(); }
+  // Discards one of those. If it was still under way, it fails.
+  virtual Result<> abort_upload(std::string_view /*name*/) { return {}; }
+
   // What is under way and everything later fails with kCancelled, soon. For shutting down.
   virtual void cancel() = 0;
 

@@ -53,6 +53,13 @@ class ForwardingObjectStore : public ObjectStore {
     TRY(reading());
     return real_.list(prefix, after, limit);
   }
+  Result<std::vector<ObjectInfo>> unfinished_uploads() override {
+    TRY(reading());
+    return real_.unfinished_uploads();
+  }
+  Result<> abort_upload(std::string_view name) override {
+    return changing([&] { return real_.abort_upload(name); });
+  }
   void cancel() override { real_.cancel(); }
   ObjectStoreStats stats() const override { return real_.stats(); }
 

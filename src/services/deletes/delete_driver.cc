@@ -112,6 +112,9 @@ Result<Pace> DeleteDriver::sweep(metadata::Delete entry) {
   const std::vector<metadata::UncleanNode> unclean = unclean_nodes(*state, entry);
   if (!std::ranges::all_of(unclean, &metadata::UncleanNode::is_down)) return Pace::kWaiting;
   if (!unclean.empty() && sweep.was_done_early) return Pace::kIdle;
+  // First, because an upload that completes becomes a leftover.
+  if (!TRY(sweep.uploads.step(parts_.store.erasure().objects(), parts_.clock)))
+    return Pace::kWaiting;
   TRY(remove_shared_leftovers(entry, sweep.since));
   sweep.was_done_early = true;
   if (!unclean.empty()) return Pace::kIdle;

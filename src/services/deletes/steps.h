@@ -10,6 +10,7 @@
 #include "query/scan/deleted_rows.h"
 #include "services/deletes/eraser.h"
 #include "services/deletes/stalls.h"
+#include "services/deletes/upload_sweep.h"
 #include "storage/store/erasure/erasure.h"
 
 namespace lynxdb::deletes {
@@ -76,6 +77,7 @@ class DeleteDriver {
   struct Sweep {
     metadata::Version since = 0;  // At which this node first saw it there.
     bool was_done_early = false;
+    UploadSweep uploads{};
   };
 
   Result<Pace> advance(metadata::Delete entry);

@@ -9,6 +9,7 @@
 #include <string>
 
 #include "consensus/metadata/metadata_store.h"
+#include "platform/io/object_store.h"
 #include "platform/retention/now.h"
 #include "storage/segment/segment_reader.h"
 
@@ -57,6 +58,7 @@ class Erasure {
 
   bool is_in_charge() const;
   retention::Now now() const;
+  io::ObjectStore& objects() const;
   // Gives the record change that is committed together with a rewrite.
   using Progress = std::function<metadata::RecordChange(std::uint64_t erased_rows)>;
   // Replaces the segment with one that lacks the matching rows, in a merge's bounded memory.

@@ -76,6 +76,8 @@ std::unordered_set<std::string_view> listed_object_keys(const metadata::State& s
 
 retention::Now Erasure::now() const { return parts_.context.options.now(); }
 
+io::ObjectStore& Erasure::objects() const { return parts_.context.objects; }
+
 bool Erasure::is_in_charge() const {
   const StoreOptions& options = parts_.context.options;
   return !options.keeps_house || options.keeps_house();
