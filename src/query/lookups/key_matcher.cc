@@ -20,9 +20,12 @@ using PartKind = FixedPart::Kind;
 // Bounds the number of probes for one event.
 constexpr std::size_t kFixedPartBytesMax = 24;
 
-// The position of the first pattern column, or the number of columns.
-std::size_t first_pattern(std::span<const MatchMode> modes) {
-  return static_cast<std::size_t>(std::ranges::find_if(modes, is_pattern) - modes.begin());
+// The pattern column that is hashed, or the number of columns. CIDR comes first, because only that
+// column can rank the matches.
+std::size_t driving_pattern(std::span<const MatchMode> modes) {
+  auto found = std::ranges::find(modes, MatchMode::kCidr);
+  if (found == modes.end()) found = std::ranges::find(modes, MatchMode::kWildcard);
+  return static_cast<std::size_t>(found - modes.begin());
 }
 
 // Appends the hashed columns of a row, whose values are `value(i)`. False if any is null.
@@ -107,7 +110,7 @@ class RowProbe {
       : matcher_(matcher),
         columns_(columns),
         max_(max),
-        driver_(first_pattern(matcher.modes)),
+        driver_(driving_pattern(matcher.modes)),
         values_(columns.size()) {}
 
   void find(std::size_t row, std::vector<std::uint32_t>& rows) {
@@ -160,7 +163,7 @@ class RowProbe {
   }
 
   bool fits_patterns(std::uint32_t row) {
-    for (std::size_t i = driver_; i < columns_.size(); ++i) {
+    for (std::size_t i = 0; i < columns_.size(); ++i) {
       const bool is_cidr = matcher_.modes[i] == MatchMode::kCidr;
       if (!is_pattern(matcher_.modes[i]) || (is_cidr && i == driver_)) continue;
       const std::string_view cell = query::text_of(matcher_.patterns[i]->view(row), cell_text_);
@@ -222,7 +225,7 @@ bool holds_lists(const ColumnPtr& column) {
 KeyBlock encode_keys(std::span<const MatchMode> modes, std::span<const ColumnPtr> columns,
                      std::set<FixedPart>& parts) {
   KeyBlock block{.words = {}, .rows = columns.front()->size()};
-  const std::size_t driver = first_pattern(modes);
+  const std::size_t driver = driving_pattern(modes);
   std::string key;
   std::string scratch;
   for (std::size_t row = 0; row < block.rows; ++row) {

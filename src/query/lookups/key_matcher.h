@@ -1,8 +1,9 @@
 // Finds the rows of a table whose key columns match the values of an event.
 //
-// Exact and NOCASE columns form a hash key. The first WILDCARD or CIDR column adds its fixed part:
-// a pattern's beginning or end, or a network's address. An event is probed once for each kind and
-// length of fixed part in the table, and the rows found are checked against all patterns.
+// Exact and NOCASE columns form a hash key. The first CIDR column, or else the first WILDCARD
+// column, adds its fixed part: a network's address, or a pattern's beginning or end. An event is
+// probed once for each kind and length of fixed part in the table, and the rows found are checked
+// against all patterns.
 #pragma once
 
 #include <compare>
