@@ -154,7 +154,8 @@ std::string_view unescaped_cell(const TableCell& cell, std::string& scratch) {
 
 void append_csv_header(std::span<const std::string> names, std::string& out) {
   for (const std::string& name : names) {
-    append_csv_cell(name, "\",;|=\t\r\n", out);
+    // Readers trim a name that has no quotes.
+    append_csv_cell(name, name.ends_with(' ') ? " " : "\",;|=\t\r\n", out);
     out += &name == &names.back() ? '\n' : ',';
   }
 }
