@@ -326,7 +326,8 @@ Result<> RaftDisk::drop_log() {
   TRY(std::move(started));
   // What an earlier process had received of a snapshot.
   if (incoming_ == nullptr) (void)files_.remove(incoming_path(options_.directory));
-  return remove_files_below(std::numeric_limits<raft::Index>::max());
+  TRY(remove_files_below(std::numeric_limits<raft::Index>::max()));
+  return files_.sync_directory(options_.directory);
 }
 
 Result<> RaftDisk::remove_files_below(raft::Index first_kept) {

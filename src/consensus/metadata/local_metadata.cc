@@ -78,8 +78,10 @@ Result<> LocalMetadata::forget_history(History which) {
   const StatePtr current = state();
   // An empty log follows a snapshot of this version, and a new one would have its name.
   if (log_.size_bytes() <= io::kLogHeaderBytes)
-    return remove_before(files_, options_.directory, current->version);
-  return snapshot(*current);
+    TRY(remove_before(files_, options_.directory, current->version));
+  else
+    TRY(snapshot(*current));
+  return files_.sync_directory(options_.directory);
 }
 
 void LocalMetadata::publish(StatePtr state) {

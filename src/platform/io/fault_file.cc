@@ -167,6 +167,13 @@ Result<> FaultFileSystem::remove(const std::string& path) {
   return {};
 }
 
+Result<> FaultFileSystem::sync_directory(const std::string& path) {
+  const base::MutexLock lock(mutex_);
+  TRY(begin_change());
+  sync_names_of(path);
+  return {};
+}
+
 Result<> FaultFileSystem::create_directories(const std::string& path) {
   const base::MutexLock lock(mutex_);
   for (std::string directory = path; !always_exists(directory); directory = parent_of(directory)) {

@@ -188,6 +188,8 @@ class PosixFileSystem final : public FileSystem {
     return {};
   }
 
+  Result<> sync_directory(const std::string& path) override { return io::sync_directory(path); }
+
   Result<> create_directories(const std::string& path) override {
     std::filesystem::path directory;
     for (const auto& part : std::filesystem::path(path)) {

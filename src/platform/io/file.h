@@ -56,8 +56,10 @@ class FileSystem {
   // Gives `file` the new name `path`, too, and makes it as young as a copy would be. False when
   // that can't be done, as on another disk; then nothing has changed.
   virtual bool link(File& /*file*/, const std::string& /*path*/) { return false; }
-  // Power loss may bring the file back. kNotFound.
+  // Power loss may bring the file back, until its directory is synced. kNotFound.
   virtual Result<> remove(const std::string& path) = 0;
+  // Makes the removals so far in an existing directory survive power loss.
+  virtual Result<> sync_directory(const std::string& /*path*/) { return {}; }
   // With all parents; fine when it exists. Survives power loss.
   virtual Result<> create_directories(const std::string& path) = 0;
   // Names of files and directories in it, sorted. kNotFound.

@@ -150,6 +150,12 @@ TEST_P(FileSystems, KeepARemovedFileForThoseWhoHaveItOpen) {
   EXPECT_EQ(*file->size(), 10U);
 }
 
+TEST_P(FileSystems, SyncADirectoryAfterARemoval) {
+  write("a", "text");
+  ASSERT_TRUE(disk().remove(path("a")));
+  EXPECT_TRUE(disk().sync_directory(path("")));
+}
+
 TEST_P(FileSystems, ListNamesInOrder) {
   EXPECT_TRUE(disk().create_directories(path("d/e")));
   EXPECT_TRUE(disk().create_directories(path("d/e")));

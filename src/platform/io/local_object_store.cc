@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <random>
+#include <set>
 #include <utility>
 
 #include "platform/base/hash.h"
@@ -247,6 +248,7 @@ Result<ObjectPage> LocalObjectStore::list(std::string_view prefix, std::string_v
 }
 
 Result<> LocalObjectStore::remove(std::span<const std::string> keys) {
+  std::set<std::string> directories;
   for (const std::string& key : keys) {
     TRY(begin(key));
     auto removed = file_system_.remove(path_of(key));
@@ -256,7 +258,11 @@ Result<> LocalObjectStore::remove(std::span<const std::string> keys) {
     if (!removed && !status && status.error().code == ErrorCode::kNotFound) continue;
     if (!removed && status && status->is_directory) continue;
     TRY(finish(key, std::move(removed)));
+    const std::string path = path_of(key);
+    directories.insert(path.substr(0, path.rfind('/')));
   }
+  // As in S3, what is removed stays removed: it may hold erased events.
+  for (const std::string& directory : directories) TRY(file_system_.sync_directory(directory));
   return {};
 }
 

@@ -10,7 +10,9 @@
 #include "storage/store/manifest/manifest.h"
 #include "storage/store/manifest/manifest_mirror.h"
 #include "storage/store/object_source.h"
+#include "storage/store/recovery.h"
 #include "storage/store/replicated_log.h"
+#include "storage/store/staging.h"
 #include "storage/store/tail.h"
 #include "storage/store/uploader.h"
 #include "storage/store/wal/wal.h"
@@ -154,7 +156,10 @@ Result<> Erasure::purge_log(const metadata::State& state, std::uint64_t sealed_a
     for (const auto& advance : flush->command().partitions)
       if (advance.expected_offset < state.partitions.at(advance.partition).flushed_offset)
         return erasure_waits("an earlier flush is still staged");
-  return {};
+  // Or a power loss could bring the removed files back.
+  const SegmentContext& context = parts_.context;
+  TRY(context.files.sync_directory(wal_directory(context.options)));
+  return context.files.sync_directory(staging_directory(context.options));
 }
 
 }  // namespace lynxdb::storage
