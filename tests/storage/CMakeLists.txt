@@ -2,6 +2,7 @@
 lynxdb_test(storage_crash_test SOURCES concurrency_test.cc crash_test.cc crash_run.cc disk_faults_test.cc steps_test.cc
   LIBS lynxdb_storage)
 target_include_directories(storage_crash_test PRIVATE "${CMAKE_SOURCE_DIR}")
+lynxdb_test(unreadable_records_test NO_TSAN SOURCES unreadable_records_test.cc LIBS lynxdb_node)
 
 add_test(NAME storage_grouping COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/grouping.py" $<TARGET_FILE:lynxdb> single)
 set_tests_properties(storage_grouping PROPERTIES TIMEOUT 600)

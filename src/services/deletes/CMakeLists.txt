@@ -3,6 +3,6 @@ lynxdb_module(deletes NO_TSAN
   COMPILE cold
   SOURCES compressed_text.cc delete_driver.cc eraser.cc estimate.cc node_cleanup.cc stalls.cc
           text_finder.cc upload_sweep.cc
-  TESTS   compressed_text_test.cc stalls_test.cc upload_sweep_test.cc
+  TESTS   compressed_text_test.cc estimate_test.cc stalls_test.cc steps_test.cc text_finder_test.cc upload_sweep_test.cc
   DEPS    base io event segment metadata backup storage execution query scan
   LIBS    PkgConfig::ZSTD)

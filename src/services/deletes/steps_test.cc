@@ -1,0 +1,393 @@
+// Whatever fails or races with it, a delete ends with its text in no file and every other event
+// stored once. It never ends while something may still hold the text.
+#include "services/deletes/steps.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <functional>
+#include <utility>
+
+#include "platform/base/sanitized_testing.h"
+#include "platform/base/stop_scope.h"
+#include "query/scan/stored_testing.h"
+#include "services/deletes/testing.h"
+#include "storage/backup/restore.h"
+#include "storage/backup/snapshots.h"
+
+namespace lynxdb::deletes {
+namespace {
+
+using namespace std::chrono_literals;
+using Phase = metadata::DeletePhase;
+using ::testing::ElementsAre;
+using testing::ErasingNode;
+using ::testing::HasSubstr;
+using ::testing::IsEmpty;
+
+// Segments with some, only and no matches. The log also has an event that is not flushed.
+struct NodeWithDelete : ErasingNode {
+  explicit NodeWithDelete(std::chrono::seconds undo_time = {}) : ErasingNode(stored_events()) {
+    request_delete(filter_for(), undo_time);
+  }
+
+  // Written once, because that takes longer than the delete.
+  static const Files& stored_events() {
+    static const Files files = [] {
+      ErasingNode node;
+      node.flush({"a", "b", "hunter2-1", "c", "hunter2-2"});
+      node.flush({"hunter2-3"});
+      node.flush({"d"});
+      node.append({"e"});
+      return node.files();
+    }();
+    return files;
+  }
+
+  void expect_erased() {
+    ASSERT_TRUE(run_until(Phase::kDone)) << problems();
+    EXPECT_THAT(files_with(), IsEmpty());
+    EXPECT_THAT(ids(), ElementsAre("a", "b", "c", "d", "e"));
+    EXPECT_EQ(entry().erased_events, 3U);
+  }
+
+  // What `lynxdb deletes` would say.
+  std::string problems() const {
+    return delete_note(*metadata->state(), "d").problem +
+           delete_note(*metadata->state(), metadata::node_note_name("")).problem;
+  }
+  // What `lynxdb status` would say.
+  std::string stalls() const {
+    std::vector<base::Problem> found;
+    driver->stalls().report(found);
+    cleanup->stalls().report(found);
+    return found.empty() ? "" : found.front().message;
+  }
+  std::vector<std::string> visible() {
+    event::ScanCounters counters;
+    const auto open = [&](const auto& names, const auto& request, query::Execution& execution) {
+      return scan::open_store_source(store->read_view(), *segments, names, request, execution,
+                                     counters);
+    };
+    return scan::stored_testing::ask("FROM main | stats count", open).rows;
+  }
+  void undo() {
+    metadata::Delete undone = entry();
+    undone.is_undone = true;
+    undone.forget_filter();
+    commit(put_delete(undone));
+  }
+};
+
+TEST(DeleteSteps, HideTheEventsInEveryPhaseAndEndWithAReceipt) {
+  NodeWithDelete node(1h);
+  EXPECT_THAT(node.files_with(), ::testing::IsSupersetOf({HasSubstr("wal/"), HasSubstr("meta/"),
+                                                          HasSubstr("segments/")}));
+  node.pass(1h - 1s);
+  EXPECT_EQ(node.driver->step(), Pace::kIdle);
+  EXPECT_EQ(node.cleanup->step(), Pace::kIdle);
+  node.pass(1s);
+  for (const Phase phase :
+       {Phase::kHidden, Phase::kRewriting, Phase::kPurging, Phase::kScrubbing, Phase::kDone}) {
+    ASSERT_TRUE(node.run_until(phase)) << node.problems();
+    EXPECT_THAT(node.visible(), ElementsAre("count=5 "));
+    EXPECT_EQ(node.ids().size(), phase < Phase::kPurging ? 8U : 5U);
+  }
+  node.expect_erased();
+  EXPECT_EQ(node.entry().rewritten_segments, 2U);
+  EXPECT_THAT(node.finished, ElementsAre("d"));
+  EXPECT_THAT(pending_deletes(*node.metadata->state()), IsEmpty());
+  EXPECT_THAT(node.logged, IsEmpty());
+}
+
+TEST(DeleteSteps, EraseOnlyEarlierEventsOfTheIndexAndTimeRange) {
+  ErasingNode node;
+  node.flush({"hunter2-early", "hunter2-first", "hunter2-last", "hunter2-late"});
+  node.flush({"hunter2-other-index"}, testing::kNow + testing::kSecond, "other");
+  metadata::DeleteFilter filter = node.filter_for();
+  filter.from_ns = testing::kNow + testing::kSecond;
+  filter.to_ns = testing::kNow + (3 * testing::kSecond);
+  node.request_delete(filter);
+  node.flush({"hunter2-new"}, filter.from_ns);
+  node.flush({"a"});
+  ASSERT_TRUE(node.store->maintain_now());  // Puts old and new events into one segment.
+  ASSERT_EQ(node.metadata->state()->segments.size(), 2U);
+  ASSERT_TRUE(node.run_until(Phase::kDone));
+  EXPECT_THAT(node.ids(), ElementsAre("a", "hunter2-early", "hunter2-late", "hunter2-new",
+                                      "hunter2-other-index"));
+}
+
+TEST(DeleteSteps, AnUndoneDeleteKeepsItsEventsAndForgetsItsFilter) {
+  NodeWithDelete node(1h);
+  node.step();
+  node.undo();
+  ASSERT_TRUE(node.run_until(Phase::kDone));
+  EXPECT_THAT(node.visible(), ElementsAre("count=8 "));
+  EXPECT_EQ(node.entry().erased_events, 0U);
+  EXPECT_THAT(node.files_with("search hunter2"), IsEmpty());
+}
+
+TEST(DeleteSteps, AnUndoAtTheLastMomentWinsOverTheDriver) {
+  NodeWithDelete node;
+  // The driver asks this after it has read the delete, and before it stores the next phase.
+  bool is_undone = false;
+  node.stop();
+  node.options.keeps_house = [&] {
+    if (node.driver && !std::exchange(is_undone, true)) node.undo();
+    return true;
+  };
+  node.start();
+  node.driver->step();
+  EXPECT_EQ(node.problems(), "");
+  ASSERT_TRUE(node.run_until(Phase::kDone));
+  EXPECT_EQ(node.ids().size(), 8U);
+}
+
+TEST(DeleteSteps, OverlappingDeletesCountEachEventOnce) {
+  NodeWithDelete node;
+  node.request_delete(node.filter_for("hunter2-1 OR id=b"), {}, "second");
+  ASSERT_TRUE(node.run_until(Phase::kDone));
+  ASSERT_TRUE(node.run_until(Phase::kDone, "second"));
+  EXPECT_EQ(node.entry().erased_events + node.entry("second").erased_events, 4U);
+  EXPECT_THAT(node.ids(), ElementsAre("a", "c", "d", "e"));
+  EXPECT_THAT(node.files_with(), IsEmpty());
+}
+
+TEST(DeleteSteps, SurviveACrashAtEveryWrite) {
+  for (std::uint64_t at = 0;; at += base::testing::kIsSanitized ? 7 : 1) {
+    SCOPED_TRACE(at);
+    NodeWithDelete node;
+    node.disk.stop_after(at);
+    const std::uint64_t last = node.disk.changes() + at;
+    for (int i = 0; i < 25 && node.disk.changes() < last; ++i) node.step();
+    const bool was_done = node.entry().phase == Phase::kDone;
+    node.step();
+    node.stop();
+    at % 2 == 0 ? node.disk.crash_torn(at) : node.disk.kill_process();
+    node.start();
+    EXPECT_THAT(node.visible(), ElementsAre("count=5 "));
+    if (was_done) EXPECT_EQ(node.entry().phase, Phase::kDone);
+    node.expect_erased();
+    if (was_done || HasFailure()) break;
+  }
+}
+
+TEST(DeleteSteps, APowerLossAfterTheReceiptBringsNothingBack) {
+  for (std::uint64_t seed = 0; seed < 6; ++seed) {
+    NodeWithDelete node;
+    ASSERT_TRUE(node.run_until(Phase::kDone));
+    node.stop();
+    node.disk.crash_torn(seed);
+    EXPECT_THAT(node.files_with(), IsEmpty()) << seed;
+  }
+}
+
+TEST(DeleteSteps, SurviveAFailureOfEveryAppendSyncAndRemoval) {
+  using Fault = void (*)(io::FaultFileSystem&, std::uint64_t);
+  const std::pair<const char*, Fault> faults[] = {
+      {"append", [](io::FaultFileSystem& disk, std::uint64_t at) { disk.fail_append(at, 3); }},
+      {"sync", [](io::FaultFileSystem& disk, std::uint64_t at) { disk.fail_sync(at); }},
+      {"removal", [](io::FaultFileSystem& disk, std::uint64_t at) { disk.fail_removal(at); }}};
+  for (const auto& [name, fail] : faults) {
+    for (std::uint64_t at = 0;; at += base::testing::kIsSanitized ? 5 : 1) {
+      SCOPED_TRACE(std::string(name) + " " + std::to_string(at));
+      NodeWithDelete node;
+      fail(node.disk, at);
+      if (!node.run_until(Phase::kDone)) {
+        // Only a store that asks for a restart may need one.
+        EXPECT_FALSE(node.store->health()) << node.problems();
+        node.stop();
+        node.disk.kill_process();
+        node.start();
+      }
+      node.expect_erased();
+      // A fault that is still to come means that every operation has had its turn.
+      const auto probe = node.disk.open("probe", io::OpenMode::kCreate);
+      if (!(*probe)->append("probe") || !(*probe)->sync() || !node.disk.remove("probe")) break;
+      if (HasFailure()) return;
+    }
+  }
+}
+
+TEST(DeleteSteps, WaitForWhateverMayStillHoldTheText) {
+  struct Obstacle {
+    std::string problem;
+    Phase stops_in;
+    bool ends_by_itself;  // Then it is not worth a problem in the status yet.
+    std::function<void(NodeWithDelete&, bool is_there)> set;
+  };
+  const auto failing = [](bool fails, const char* why) {
+    return [=] { return fails ? Result<>(Error{ErrorCode::kUnavailable, why}) : Result<>(); };
+  };
+  std::optional<storage::ReadView> query;
+  const Obstacle obstacles[] = {
+      {"restore is unfinished", Phase::kHidden, false,
+       [](NodeWithDelete& node, bool is_there) {
+         if (is_there) return node.commit({.record = {.kind = "_restore", .name = "paused"}});
+         backup::resume_expiry(*node.metadata).value();
+       }},
+      {"503", Phase::kRewriting, false,
+       [](NodeWithDelete& node, bool is_there) { node.outage.is_down = is_there; }},
+      {"403", Phase::kPurging, false,
+       [](NodeWithDelete& node, bool is_there) { node.outage.refuses_deletions = is_there; }},
+      {"query or merge", Phase::kPurging, true,
+       [&](NodeWithDelete& node, bool is_there) {
+         query = is_there ? std::optional(node.store->read_view()) : std::nullopt;
+       }},
+      {"backup", Phase::kPurging, true,
+       [](NodeWithDelete& node, bool is_there) {
+         if (!is_there) return node.pass(backup::kPinLifetime);
+         backup::pin_snapshot(*node.metadata, "b", node.clock.wall_ns()).value();
+       }},
+      {"alerts", Phase::kPurging, false,
+       [&](NodeWithDelete& node, bool is_there) {
+         node.hooks.check_alerts = failing(is_there, "alerts");
+       }},
+      {"salvage", Phase::kPurging, false,
+       [&](NodeWithDelete& node, bool is_there) {
+         node.parts->check_no_salvage = failing(is_there, "salvage");
+       }},
+      {"no flush", Phase::kPurging, false, [&](NodeWithDelete& node, bool is_there) {
+         node.hooks.flush = failing(is_there, "no flush");
+         if (!is_there) node.store->flush_now().value();
+       }}};
+  for (const Obstacle& obstacle : obstacles) {
+    SCOPED_TRACE(obstacle.problem);
+    NodeWithDelete node;
+    obstacle.set(node, true);
+    EXPECT_FALSE(node.run_until(Phase::kDone));
+    EXPECT_EQ(node.entry().phase, obstacle.stops_in);
+    EXPECT_THAT(node.problems(), HasSubstr(obstacle.problem));
+    EXPECT_EQ(node.stalls().empty(), obstacle.ends_by_itself);
+    EXPECT_LE(node.logged.size(), 1U);
+    obstacle.set(node, false);
+    node.expect_erased();
+    EXPECT_EQ(node.problems() + node.stalls(), "");
+  }
+}
+
+TEST(DeleteSteps, ADownNodeHoldsUpTheReceiptButNotTheObjectStore) {
+  NodeWithDelete node;
+  for (const char* name : {"up", "down"}) {
+    metadata::RegisterNode command;
+    command.name = command.cluster_address = name;
+    command.roles = metadata::kAllRoles;
+    ASSERT_TRUE(node.metadata->propose(command));
+  }
+  const auto unfence = [&](const char* name) {
+    const metadata::NodeEntry entry = *find_node(*node.metadata->state(), name);
+    node.metadata->propose(metadata::UnfenceNode{entry.id, entry.epoch}).value();
+  };
+  unfence("up");
+  node.parts->node_name = "up";
+  EXPECT_FALSE(node.run_until(Phase::kScrubbing));
+  EXPECT_THAT(node.stalls(), HasSubstr("node down is down"));
+  EXPECT_THAT(node.files_with(), ::testing::Not(::testing::Contains(HasSubstr("segments/"))));
+
+  // It comes back and completes an upload that it had begun.
+  ErasingNode old;
+  old.flush({"hunter2-1"});
+  const std::string key = old.metadata->state()->segments.begin()->second->object_key;
+  ASSERT_TRUE(node.objects->put("segments/" + node.metadata->state()->cluster_id + "/main/late",
+                                old.disk.contents("data/objects/" + key)));
+  unfence("down");
+  EXPECT_EQ(node.driver->step(), Pace::kWaiting);
+  EraserParts parts = *node.parts;
+  parts.node_name = "down";
+  NodeCleanup returned(parts, node.hooks);
+  for (int i = 0; i < 4; ++i) {
+    returned.step();
+    node.step();
+  }
+  node.expect_erased();
+}
+
+TEST(DeleteSteps, OnlyTheNodeInChargeAdvancesADelete) {
+  NodeWithDelete node;
+  node.is_in_charge = false;
+  EXPECT_FALSE(node.run_until(Phase::kRewriting));
+  node.is_in_charge = true;
+  node.expect_erased();
+}
+
+TEST(DeleteSteps, AMergeAndARewriteMayOvertakeEachOther) {
+  for (const bool merge_wins : {true, false}) {
+    SCOPED_TRACE(merge_wins);
+    NodeWithDelete node;
+    ASSERT_TRUE(node.run_until(Phase::kRewriting));
+    const auto merge = [&] { (void)node.store->maintain_now(); };
+    const auto rewrite = [&] { node.driver->step(); };
+    bool has_raced = false;
+    node.outage.before_put = [&] {
+      if (!std::exchange(has_raced, true)) merge_wins ? merge() : rewrite();
+    };
+    merge_wins ? rewrite() : merge();
+    ASSERT_TRUE(has_raced);
+    EXPECT_EQ(node.metadata->state()->segments.size(), merge_wins ? 1U : 2U);
+    EXPECT_THAT(node.visible(), ElementsAre("count=5 "));
+    node.expect_erased();
+    EXPECT_THAT(node.logged, IsEmpty());
+  }
+}
+
+TEST(DeleteSteps, RemoveAbandonedUploadsAndUnreadableOrphans) {
+  NodeWithDelete node;
+  node.disk.set_contents("data/objects/.uploads/dead", "event hunter2-1");
+  ASSERT_TRUE(node.objects->put("segments/" + node.metadata->state()->cluster_id + "/main/torn",
+                                "event hunter2-2"));
+  EXPECT_FALSE(node.run_until(Phase::kScrubbing));
+  EXPECT_THAT(node.problems(), HasSubstr("too new to remove"));
+  node.pass(node.options.orphan_age);
+  node.expect_erased();
+}
+
+TEST(DeleteSteps, ADamagedSegmentOrFilterStopsTheDeleteAndSaysWhy) {
+  NodeWithDelete node;
+  node.request_delete(node.filter_for("a | stats count"), {}, "invalid");
+  const std::string key = node.metadata->state()->segments.begin()->second->object_key;
+  const std::string intact = node.disk.contents("data/objects/" + key);
+  node.disk.flip_bit("data/objects/" + key, (8 * intact.size()) - 1);
+  EXPECT_FALSE(node.run_until(Phase::kPurging));
+  EXPECT_THAT(node.problems(), HasSubstr(key));
+  EXPECT_THAT(delete_note(*node.metadata->state(), "invalid").problem, HasSubstr("only search"));
+  node.disk.set_contents("data/objects/" + key, intact);
+  node.expect_erased();
+  EXPECT_EQ(node.entry("invalid").phase, Phase::kRewriting);
+}
+
+TEST(DeleteSteps, AStopInTheMiddleLosesNoEvent) {
+  for (int checks = 0;; checks += base::testing::kIsSanitized ? 7 : 2) {
+    SCOPED_TRACE(checks);
+    NodeWithDelete node;
+    int left = checks;
+    {
+      const auto must_stop = [&] { return --left < 0; };
+      const base::StopScope scope(must_stop);
+      for (int i = 0; i < 25 && left >= 0 && node.entry().phase != Phase::kDone; ++i) node.step();
+    }
+    EXPECT_EQ(node.problems(), "");
+    node.expect_erased();
+    if (left >= 0 || HasFailure()) break;
+  }
+}
+
+TEST(Eraser, RunsBothLoopsOnItsOwnThreads) {
+  NodeWithDelete node;
+  ASSERT_TRUE(node.run_until(Phase::kScrubbing));
+  Eraser eraser(*node.parts);
+  eraser.start(node.hooks);
+  for (auto state = node.metadata->state(); !pending_deletes(*state).empty();) {
+    const metadata::Version seen = state->version;
+    state = node.metadata->wait_beyond(seen, 60s);
+    ASSERT_GT(state->version, seen);
+  }
+  eraser.stop();
+  std::vector<base::Problem> problems;
+  eraser.check(problems);
+  EXPECT_THAT(problems, IsEmpty());
+  EXPECT_THAT(node.finished, ElementsAre("d"));
+  node.expect_erased();
+}
+
+}  // namespace
+}  // namespace lynxdb::deletes
