@@ -7,7 +7,7 @@ lynxdb_module(catalog NO_TSAN
           kinds.cc kinds/index.cc
           list_items.cc kinds/alerts.cc kinds/alert_rules.cc
           kinds/pipeline.cc kinds/quota.cc
-  TESTS   definition_test.cc kinds/alerts_test.cc
-  DEPS    alerts auth base config dashboards event metadata query retention spl2
+  TESTS   definition_test.cc edit_test.cc kinds_test.cc kinds/alerts_test.cc kinds/dashboard_test.cc
+  DEPS    alerts auth base config dashboards event io metadata query retention spl2
           pipelines usage
   LIBS    yaml-cpp)

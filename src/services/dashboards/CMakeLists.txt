@@ -2,4 +2,5 @@
 lynxdb_module(dashboards NO_TSAN
   COMPILE cold
   SOURCES builtins.cc dashboard.cc dashboard_yaml.cc filters.cc panel_result.cc
-  DEPS    base event spl2 query)
+  TESTS   filters_test.cc panel_result_test.cc
+  DEPS    base event spl2 execution query)
