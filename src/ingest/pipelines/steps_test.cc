@@ -1,0 +1,97 @@
+// Each step changes only the events that it selects, pipelines run in the order of their names, and
+// steps that could lose or multiply events are refused.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "ingest/pipelines/preview.h"
+#include "ingest/pipelines/program.h"
+#include "platform/base/result_testing.h"
+
+namespace lynxdb::pipelines {
+namespace {
+
+using enum StepSpec::Kind;
+
+// For each event its outcome and the new values of the fields that changed.
+std::vector<std::string> changes_by(std::vector<Spec> specs, std::string lines) {
+  const ProgramPtr program = Program::compile(std::move(specs), {}).value();
+  std::vector<std::string> changes;
+  Counts counts;
+  preview(*program, parse_as_ingest(std::move(lines), {}, {})->front(), counts,
+          [&](const EventPreview& event) {
+            std::string& text = changes.emplace_back(event.outcome());
+            if (event.is_dropped) return;
+            for (const std::string_view name : event.changed_fields())
+              text += " " + std::string(name) + "=" +
+                      event::text(field_value(event.after, name, event.row));
+          });
+  return changes;
+}
+
+TEST(PipelineSteps, ChangeOnlyTheEventsThatTheySelect) {
+  const std::string lines =
+      R"({"app":"shop","body":"{\n \"ms\": 7,\n \"time\":\"2020-01-02T03:04:05Z\"}"})"
+      "\n"
+      R"({"app":"shop","body":"user=amy\n  at line=2"})"
+      "\n"
+      R"({"app":"shop","body":5})"
+      "\n"
+      R"({"app":"mail","body":"user=bob"})";
+  const std::pair<StepSpec, std::vector<std::string>> cases[] = {
+      {{.kind = kParse, .text = "body"},
+       {"changed _time=2020-01-02T03:04:05Z ms=7 time=2020-01-02T03:04:05Z", "changed user=amy",
+        "unchanged"}},
+      {{.kind = kRun, .text = "rename app AS service | eval _time=60", .when = "body=5"},
+       {"unchanged", "unchanged", "changed _time=1970-01-01T00:01:00Z app= service=shop"}},
+      {{.kind = kRoute, .text = "users", .when = "user"},
+       {"unchanged", "changed _index=users", "unchanged"}},
+      {{.kind = kDrop, .when = "NOT user"}, {"dropped", "unchanged", "dropped"}}};
+  for (auto [step, expected] : cases) {
+    expected.emplace_back("unchanged");
+    EXPECT_EQ(changes_by({{.name = "p", .match = "app=shop", .steps = {step}}}, lines), expected);
+  }
+}
+
+TEST(PipelineSteps, LaterPipelinesSeeWhatEarlierOnesDid) {
+  const std::vector<Spec> specs = {
+      {.name = "2-tag", .match = "index=slow", .steps = {{.kind = kRun, .text = "eval seen=true"}}},
+      {.name = "1-route",
+       .match = "index=main",
+       .steps = {{.kind = kDrop, .when = "ms=0"},
+                 {.kind = kRoute, .text = "slow", .when = "NOT ms=1"}}}};
+  const std::string lines = "ms=0\nms=1\nms=9\n";
+  EXPECT_THAT(changes_by(specs, lines),
+              ::testing::ElementsAre("dropped", "unchanged", "changed _index=slow seen=true"));
+
+  const ProgramPtr program = Program::compile(specs, {}).value();
+  for (const bool only_removes : {false, true}) {
+    ingest::IngestBatch batch;
+    batch.batch = parse_as_ingest(lines, {}, {})->front();
+    std::string counted;
+    for (const StepCounts& step : program->run(batch, only_removes))
+      counted += std::to_string(step.matched) + "/" + std::to_string(step.events) + " ";
+    EXPECT_EQ(counted, only_removes ? "1/3 0/0 0/0 " : "1/3 1/2 1/1 ");
+  }
+}
+
+TEST(PipelineSteps, RefuseWhatCouldLoseMultiplyOrMisplaceEvents) {
+  const std::pair<StepSpec, const char*> cases[] = {
+      {{.kind = kRun, .text = "where ms > 1"}, "removes events"},
+      {{.kind = kRun, .text = "mvexpand tags"}, "exactly one event"},
+      {{.kind = kRun, .text = "sort ms"}, "exactly one event"},
+      {{.kind = kRun, .text = "outputlookup t"}, "exactly one event"},
+      {{.kind = kRun, .text = "eval _index=\"a\""}, "cannot assign _index"},
+      {{.kind = kRoute, .text = "_audit"}, "cannot route"},
+      {{.kind = kRoute, .text = "web-*"}, "cannot route"},
+      {{.kind = kParse, .text = "*"}, "one field"}};
+  for (const auto& [step, expected] : cases)
+    EXPECT_THAT(base::testing::outcome_of(make_step(step, {})), ::testing::HasSubstr(expected))
+        << step.text;
+  for (const char* when : {"a | head 1", "[FROM b | fields host]", "(a"})
+    EXPECT_THAT(base::testing::outcome_of(Program::compile(
+                    {{.name = "p", .steps = {{.kind = kDrop, .when = when}}}}, {})),
+                ::testing::StartsWith("invalid_argument: pipeline 'p': "));
+}
+
+}  // namespace
+}  // namespace lynxdb::pipelines
