@@ -1,5 +1,6 @@
 # From a shipper's bytes to stored events.
 add_subdirectory(core)
+add_subdirectory(sink)
 add_subdirectory(protocols)
 add_subdirectory(pipelines)
 add_subdirectory(usage)

@@ -9,9 +9,9 @@
 #include <gtest/gtest.h>
 
 #include "consensus/metadata/local_metadata.h"
+#include "ingest/sink/store_sink.h"
 #include "node/single/store_reader.h"
 #include "node/store_monitor.h"
-#include "node/store_sink.h"
 #include "platform/io/local_object_store.h"
 #include "platform/io/memory_file.h"
 #include "server/server.h"
@@ -42,7 +42,7 @@ class StoreServer {
     options.retention.all = std::chrono::seconds(0);
     options.wal.file_bytes_max = 20'000;
     store_ = *storage::Store::open(options, files_, objects_, metadata_);
-    sink_ = std::make_unique<node::StoreSink>(*store_, node::append_to(*store_));
+    sink_ = std::make_unique<ingest::StoreSink>(*store_, ingest::append_to(*store_));
     reader_ = std::make_unique<node::StoreReader>(*store_, segments_);
     monitor_ = std::make_unique<node::StoreMonitor>(*store_, node::StoreMonitor::Sources());
 
@@ -102,7 +102,7 @@ class StoreServer {
         return std::shared_ptr<segment::ByteSource>(
             std::make_shared<GatedBytes>(storage::object_source(*real_objects_, entry), gate_));
       }};
-  std::unique_ptr<node::StoreSink> sink_;
+  std::unique_ptr<ingest::StoreSink> sink_;
   std::unique_ptr<node::StoreReader> reader_;
   std::unique_ptr<node::StoreMonitor> monitor_;
   std::unique_ptr<server::Server> server_;

@@ -10,7 +10,7 @@
 namespace lynxdb::node {
 namespace {
 
-AppendParts append_to_leaders(cluster::WriteRouter& router) {
+ingest::AppendParts append_to_leaders(cluster::WriteRouter& router) {
   return [&router](std::vector<storage::AppendRequest> parts, const auto& done) {
     router.append(std::move(parts), [done](cluster::AppendOutcomes outcomes) {
       for (std::size_t i = 0; i < outcomes.size(); ++i) done(i, std::move(outcomes[i]));

@@ -4,6 +4,7 @@
 
 #include <memory>
 
+#include "ingest/sink/store_sink.h"
 #include "node/cluster/certificate_watch.h"
 #include "node/cluster/cluster_admin.h"
 #include "node/cluster/cluster_flush.h"
@@ -16,7 +17,6 @@
 #include "node/cluster/salvage.h"
 #include "node/foreign_data.h"
 #include "node/store_monitor.h"
-#include "node/store_sink.h"
 #include "platform/config/server_config.h"
 #include "server/server.h"
 #include "services/deletes/eraser.h"
@@ -54,7 +54,7 @@ class ClusterApi {
   explicit ClusterApi(const Node& node);
 
   ClusterFlush flush_;
-  StoreSink sink_;
+  ingest::StoreSink sink_;
   ClusterMonitor monitor_;
   ClusterAdmin admin_;
   deletes::Eraser eraser_;

@@ -56,7 +56,7 @@ ClusterFlush::ClusterFlush(const config::ServerConfig& config, cluster::Metadata
       reader_(reader),
       worker_(copies.store(), metadata, [&metadata] { return metadata.leads(); }) {}
 
-AppendParts ClusterFlush::pausable(AppendParts append) {
+ingest::AppendParts ClusterFlush::pausable(ingest::AppendParts append) {
   return [this, append = std::move(append)](std::vector<storage::AppendRequest> parts,
                                             const auto& done) {
     writes_ += parts.size();  // First, so that a pause either sees the write or refuses it.

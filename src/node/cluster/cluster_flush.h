@@ -14,9 +14,9 @@
 #include <string>
 
 #include "cluster/route/cluster_reader.h"
+#include "ingest/sink/store_sink.h"
 #include "node/cluster/copies.h"
 #include "node/cluster/flush_protocol.h"
-#include "node/store_sink.h"
 
 namespace lynxdb::node {
 
@@ -27,7 +27,7 @@ class ClusterFlush {
                const Peers& peers, Copies& copies, cluster::ClusterReader& reader);
 
   // Wraps this node's writes, so that a stopping node can pause them.
-  AppendParts pausable(AppendParts append);
+  ingest::AppendParts pausable(ingest::AppendParts append);
   FlushReply answer(const FlushRequest& request) EXCLUDES(mutex_);
 
   // Implements server::FlushAll.

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "cluster/rpc/rpc_log.h"
+#include "ingest/sink/store_sink.h"
 #include "node/feature_levels.h"
 #include "node/flush_worker.h"
 #include "node/foreign_data.h"
@@ -15,7 +16,6 @@
 #include "node/storage_options.h"
 #include "node/store_monitor.h"
 #include "node/store_retention.h"
-#include "node/store_sink.h"
 #include "platform/base/periodic_thread.h"
 #include "platform/base/problems.h"
 #include "services/deletes/eraser.h"
@@ -53,7 +53,7 @@ class Standalone final : public Instance {
   std::optional<indexes::RetentionManager> retention_;
   std::unique_ptr<storage::Store> store_;
   std::unique_ptr<scan::SegmentOpener> segments_;
-  std::unique_ptr<StoreSink> sink_;
+  std::unique_ptr<ingest::StoreSink> sink_;
   std::unique_ptr<FlushWorker> flush_;
   std::unique_ptr<StoreReader> reader_;
   std::unique_ptr<StoreMonitor> monitor_;
@@ -101,7 +101,7 @@ Result<> Standalone::open(config::ServerConfig config, StartOptions start) {
       [this](const metadata::SegmentEntry& entry) { return access_->open_bytes(entry); },
       [this](std::string_view object_key) { return access_->forget(object_key); },
       base::real_clock(), access_->remote());
-  sink_ = std::make_unique<StoreSink>(*store_, append_to(*store_));
+  sink_ = std::make_unique<ingest::StoreSink>(*store_, ingest::append_to(*store_));
   flush_ = std::make_unique<FlushWorker>(*store_, data_->metadata(), [] { return true; });
   const auto flush = std::bind_front(&FlushWorker::flush_alone, flush_.get());
   reader_ = std::make_unique<StoreReader>(*store_, *segments_);

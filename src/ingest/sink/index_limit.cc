@@ -1,11 +1,11 @@
-#include "node/index_limit.h"
+#include "ingest/sink/index_limit.h"
 
 #include <string_view>
 #include <utility>
 
 #include "storage/store/append_check.h"
 
-namespace lynxdb::node {
+namespace lynxdb::ingest {
 namespace {
 
 // The indexes of a batch, each perhaps several times: rows of one mostly come one after the other.
@@ -69,4 +69,4 @@ void IndexLimit::read_stored() {
   for (std::string& name : stored_()) names_.insert(std::move(name));
 }
 
-}  // namespace lynxdb::node
+}  // namespace lynxdb::ingest

@@ -15,7 +15,7 @@
 #include "platform/base/mutex.h"
 #include "platform/base/result.h"
 
-namespace lynxdb::node {
+namespace lynxdb::ingest {
 
 // Thread-safe.
 class IndexLimit {
@@ -45,4 +45,4 @@ class IndexLimit {
   std::optional<base::Clock::Monotonic> read_ GUARDED_BY(mutex_);
 };
 
-}  // namespace lynxdb::node
+}  // namespace lynxdb::ingest

@@ -1,6 +1,6 @@
 // A request whose first attempt was cut short, or is still under way, when the feature level rises
 // to 8 is stored once.
-#include "node/retry_probe.h"
+#include "ingest/sink/retry_probe.h"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>
@@ -9,10 +9,9 @@
 
 #include "ingest/core/lines.h"
 #include "ingest/core/store_once.h"
-#include "node/feature_levels.h"
 #include "storage/store/testing.h"
 
-namespace lynxdb::node {
+namespace lynxdb::ingest {
 namespace {
 
 class RetryProbeTest : public ::testing::Test {
@@ -31,28 +30,28 @@ class RetryProbeTest : public ::testing::Test {
       append_to (*node_.store)(std::move(parts), done);
     };
     sink_ = std::make_unique<StoreSink>(*node_.store, append, true);
-    ingester_ = std::make_unique<ingest::Ingester>(*sink_, clock_, ingest::IngestLimits{}, 1);
+    ingester_ = std::make_unique<Ingester>(*sink_, clock_, IngestLimits{}, 1);
   }
 
   void raise_level() {
-    EXPECT_TRUE(
-        raise_level_alone(*node_.metadata, base::FeatureLevel::kShipperEvents, clock_.wall_ns()));
+    EXPECT_TRUE(node_.metadata->propose(
+        metadata::RaiseFeatureLevel{base::FeatureLevel::kShipperEvents, clock_.wall_ns()}));
   }
 
-  ingest::LinesOutcome send(std::size_t delivered = kEvents) {
+  LinesOutcome send(std::size_t delivered = kEvents) {
     delivered_ = delivered;
     std::string body;
     for (std::size_t i = 0; i < kEvents; ++i)
       body += fmt::format(R"({{"host":"app-{0}","kubernetes":{{"host":"node-{0}"}}}})", i) + '\n';
-    const auto told = std::make_shared<std::promise<ingest::LinesOutcome>>();
+    const auto told = std::make_shared<std::promise<LinesOutcome>>();
     auto outcome = told->get_future();
-    ingest::store_once<ingest::LinesOutcome>(
+    store_once<LinesOutcome>(
         *ingester_, {.batch_id = "b"}, false,
-        [this, body](ingest::Origin origin, ingest::LinesDone done) {
-          store_lines(*ingester_, {.body = ingest::make_body(body), .origin = std::move(origin)},
+        [this, body](Origin origin, LinesDone done) {
+          store_lines(*ingester_, {.body = make_body(body), .origin = std::move(origin)},
                       std::move(done));
         },
-        [told](const ingest::LinesOutcome& result) { told->set_value(result); });
+        [told](const LinesOutcome& result) { told->set_value(result); });
     return outcome.get();
   }
 
@@ -67,7 +66,7 @@ class RetryProbeTest : public ::testing::Test {
   std::size_t delivered_ = 0;
   std::vector<storage::AppendRequest> delayed_;
   std::unique_ptr<StoreSink> sink_;
-  std::unique_ptr<ingest::Ingester> ingester_;
+  std::unique_ptr<Ingester> ingester_;
 };
 
 TEST_F(RetryProbeTest, APartlyStoredRequestIsCompletedUnderTheLegacyRules) {
@@ -109,4 +108,4 @@ TEST_F(RetryProbeTest, ProbesEndWithTheWindowAndRetriesAreStillRecognised) {
 }
 
 }  // namespace
-}  // namespace lynxdb::node
+}  // namespace lynxdb::ingest

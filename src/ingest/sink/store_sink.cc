@@ -1,4 +1,4 @@
-#include "node/store_sink.h"
+#include "ingest/sink/store_sink.h"
 
 #include <fmt/format.h>
 
@@ -11,13 +11,13 @@
 
 #include "data/event/attached_fields.h"
 #include "ingest/core/expiry.h"
-#include "node/retry_probe.h"
+#include "ingest/sink/retry_probe.h"
 #include "platform/base/mutex.h"
 #include "platform/base/random_id.h"
 #include "storage/store/append_check.h"
 #include "storage/store/dedup_window.h"
 
-namespace lynxdb::node {
+namespace lynxdb::ingest {
 namespace {
 
 using event::EventBatch;
@@ -34,13 +34,13 @@ struct Part {
 // In memory a row takes more than it does encoded: half of the store's limit is safe.
 constexpr std::size_t kPartBytesMax = storage::kAppendBytesMax / 2;
 
-const EventBatch& as_received(const ingest::IngestBatch& request) {
+const EventBatch& as_received(const IngestBatch& request) {
   return request.received ? *request.received : request.batch;
 }
 
 // The log holds a hash of the client's id, which may contain what a pipeline masks. That must not
 // depend on the pipelines, or a retry could miss its first attempt.
-std::string logged_batch_id(const ingest::IngestBatch& batch) {
+std::string logged_batch_id(const IngestBatch& batch) {
   if (batch.batch_id.empty() || batch.rules.is_legacy() || base::parse_generated_id(batch.batch_id))
     return batch.batch_id;
   const storage::DedupKey hash = storage::batch_key(batch.batch_id, 0);
@@ -50,7 +50,7 @@ std::string logged_batch_id(const ingest::IngestBatch& batch) {
 // Events go to the partition of their host. Those without one are spread by the id that the client
 // gave them: it is known in that partition alone, whatever other request brings the event again.
 // What has neither is spread by its request's id: the same again on a retry.
-storage::PartitionId partition_of(const ingest::IngestBatch& request, const event::ColumnPtr* hosts,
+storage::PartitionId partition_of(const IngestBatch& request, const event::ColumnPtr* hosts,
                                   std::uint32_t row, const storage::Store& store) {
   const event::ValueView host = hosts == nullptr ? event::ValueView() : (*hosts)->view(row);
   if (host.type() == event::Type::kString) return store.partition_of(host.as_string());
@@ -60,7 +60,7 @@ storage::PartitionId partition_of(const ingest::IngestBatch& request, const even
 }
 
 // The same of all rows, asked once for each host where these are codes.
-std::vector<storage::PartitionId> partitions_of(const ingest::IngestBatch& request,
+std::vector<storage::PartitionId> partitions_of(const IngestBatch& request,
                                                 const storage::Store& store) {
   const event::ColumnPtr* hosts = as_received(request).find(event::kHost);
   const bool has_codes = hosts != nullptr && (*hosts)->kind() == event::Kind::kDictionary;
@@ -81,7 +81,7 @@ std::vector<storage::PartitionId> partitions_of(const ingest::IngestBatch& reque
 }
 
 // An event that was stored under its legacy host goes there again, to be found a duplicate.
-void follow_earlier_attempt(const ingest::IngestBatch& request,
+void follow_earlier_attempt(const IngestBatch& request,
                             std::vector<storage::PartitionId>& partitions) {
   if (request.rules.earlier == nullptr || request.rules.is_legacy()) return;
   const auto& stored = request.rules.earlier->partition_of_event;
@@ -92,14 +92,14 @@ void follow_earlier_attempt(const ingest::IngestBatch& request,
 
 // Without the column that depends on the clock: a retry must be cut into the same parts.
 std::size_t stable_bytes(const EventBatch& batch) {
-  if (batch.find(ingest::kOriginalTime) == nullptr) return batch.memory_bytes();
+  if (batch.find(kOriginalTime) == nullptr) return batch.memory_bytes();
   EventBatch stable = batch;
-  stable.remove(ingest::kOriginalTime);
+  stable.remove(kOriginalTime);
   return stable.memory_bytes();
 }
 
 // Those that have expired are cut, too: a retry must have the same parts, whenever it comes.
-std::vector<Part> split(const ingest::IngestBatch& request, const storage::Store& store) {
+std::vector<Part> split(const IngestBatch& request, const storage::Store& store) {
   const EventBatch& batch = as_received(request);
   const std::size_t row_bytes =
       std::max<std::size_t>(stable_bytes(batch) / std::max<std::size_t>(batch.rows(), 1), 1);
@@ -139,7 +139,7 @@ std::vector<Part> leave_out(const std::vector<std::uint32_t>& expired, bool may_
 }
 
 // A few fresh events must not keep the text of many others in memory.
-bool is_mostly_left_out(const ingest::IngestBatch& request) {
+bool is_mostly_left_out(const IngestBatch& request) {
   if (request.expired.empty()) return false;
   const event::ColumnPtr* raw = request.batch.find(event::kRaw);
   if (raw == nullptr || (*raw)->kind() != event::Kind::kString) return true;
@@ -151,14 +151,14 @@ bool is_mostly_left_out(const ingest::IngestBatch& request) {
   return 2 * left_out >= bytes;
 }
 
-EventBatch rows_of(const ingest::IngestBatch& request, const Part& part, bool copies_text) {
+EventBatch rows_of(const IngestBatch& request, const Part& part, bool copies_text) {
   if (part.rows.size() == request.batch.rows()) return request.batch;
   EventBatch rows = request.batch.take(part.rows);
   return copies_text ? event::compact(rows) : rows;
 }
 
 // Without its rows.
-storage::AppendRequest request_for(const ingest::IngestBatch& batch, const Part& part) {
+storage::AppendRequest request_for(const IngestBatch& batch, const Part& part) {
   storage::AppendRequest request;
   request.partition = part.partition;
   request.batch_id = logged_batch_id(batch);
@@ -175,7 +175,7 @@ storage::AppendRequest request_for(const ingest::IngestBatch& batch, const Part&
 // Collects the outcomes of all parts, and answers once.
 class Pending {
  public:
-  Pending(std::vector<Part> parts, std::string batch_id, ingest::IngestDone done)
+  Pending(std::vector<Part> parts, std::string batch_id, IngestDone done)
       : parts_(std::move(parts)),
         batch_id_(std::move(batch_id)),
         left_(parts_.size()),
@@ -221,10 +221,10 @@ class Pending {
       error_->message = "batch id '" + batch_id_ + "' was used for other content";
     if (error_) return done_(*error_);
     std::sort(duplicate_rows_.begin(), duplicate_rows_.end());
-    done_(ingest::Ingested{.is_retry = has_stored_ && all_retries_,
-                           .stored = stored_,
-                           .duplicate_rows = std::move(duplicate_rows_),
-                           .refused = {}});
+    done_(Ingested{.is_retry = has_stored_ && all_retries_,
+                   .stored = stored_,
+                   .duplicate_rows = std::move(duplicate_rows_),
+                   .refused = {}});
   }
 
   const std::vector<Part> parts_;
@@ -236,7 +236,7 @@ class Pending {
   std::uint64_t stored_ GUARDED_BY(mutex_) = 0;
   std::vector<std::uint32_t> duplicate_rows_ GUARDED_BY(mutex_);
   std::optional<Error> error_ GUARDED_BY(mutex_);
-  const ingest::IngestDone done_;
+  const IngestDone done_;
 };
 
 // Nodes that do not know them could read neither the log nor the segments.
@@ -249,10 +249,10 @@ void drop_fraction_digits(EventBatch& batch) {
 struct Sorted {
   std::vector<std::uint32_t> kept;
   std::vector<std::uint32_t> expired;  // In `kept`.
-  std::vector<ingest::RefusedRows> refused;
+  std::vector<RefusedRows> refused;
 };
 
-Sorted sort_out(const ingest::IngestBatch& request, const IndexLimit::Names& refused) {
+Sorted sort_out(const IngestBatch& request, const IndexLimit::Names& refused) {
   Sorted sorted;
   std::map<std::string_view, std::size_t> places;  // In `refused`.
   const EventBatch& batch = request.batch;
@@ -288,14 +288,14 @@ void record_attached_fields(base::FeatureLevel level, event::EventBatch& batch) 
 
 }  // namespace
 
-ingest::UpgradeStatus StoreSink::upgrade_status() const {
+UpgradeStatus StoreSink::upgrade_status() const {
   if (store_.feature_level() < base::FeatureLevel::kShipperEvents) return {.is_pending = true};
   return {.upgraded_ns = store_.upgraded_ns()};
 }
 
 // Answers as if the batch were stored, so that the request's further parts are probed too.
-void StoreSink::probe(ingest::IngestBatch batch, ingest::IngestDone done) {
-  ingest::Ingested as_stored;
+void StoreSink::probe(IngestBatch batch, IngestDone done) {
+  Ingested as_stored;
   as_stored.stored = batch.batch.rows() - batch.expired.size();
   if (batch.batch_id.empty() && batch.event_ids.empty()) return done(as_stored);
   if (batch.batch_id.empty()) batch.batch_id = base::random_id();
@@ -308,10 +308,10 @@ void StoreSink::probe(ingest::IngestBatch batch, ingest::IngestDone done) {
               });
 }
 
-void StoreSink::append(ingest::IngestBatch batch, ingest::IngestDone done) {
+void StoreSink::append(IngestBatch batch, IngestDone done) {
   if (batch.rules.is_probe()) return probe(std::move(batch), std::move(done));
   const bool has_fresh = batch.batch.rows() > batch.expired.size();
-  if (!has_fresh && batch.batch_id.empty()) return done(ingest::Ingested{});
+  if (!has_fresh && batch.batch_id.empty()) return done(Ingested{});
   if (store_.feature_level() < base::FeatureLevel::kReadableLogs) drop_fraction_digits(batch.batch);
   record_attached_fields(store_.feature_level(), batch.batch);
   if (batch.received) record_attached_fields(store_.feature_level(), *batch.received);
@@ -320,24 +320,24 @@ void StoreSink::append(ingest::IngestBatch batch, ingest::IngestDone done) {
   store_others(batch, refused, std::move(done));
 }
 
-IndexLimit::Names StoreSink::admit(const ingest::IngestBatch& batch) {
+IndexLimit::Names StoreSink::admit(const IngestBatch& batch) {
   const event::ColumnPtr* names = batch.batch.find(event::kIndex);
   if (batch.expired.empty() || names == nullptr) return indexes_.admit(batch.batch);
-  const std::vector<std::uint32_t> rows = ingest::fresh_rows(batch);
+  const std::vector<std::uint32_t> rows = fresh_rows(batch);
   EventBatch fresh(rows.size());
   fresh.set(event::kIndex, event::flatten(event::take(*names, rows)));
   return indexes_.admit(fresh);
 }
 
-void StoreSink::store_others(const ingest::IngestBatch& batch, const IndexLimit::Names& refused,
-                             ingest::IngestDone done) {
+void StoreSink::store_others(const IngestBatch& batch, const IndexLimit::Names& refused,
+                             IngestDone done) {
   Sorted sorted = sort_out(batch, refused);
   if (sorted.kept.size() == sorted.expired.size()) {
     // Of a request that is stored in part, this part has failed, not the request.
     if (!batch.continues) return done(IndexLimit::refusal(*refused.begin()));
-    return done(ingest::Ingested{.duplicate_rows = {}, .refused = std::move(sorted.refused)});
+    return done(Ingested{.duplicate_rows = {}, .refused = std::move(sorted.refused)});
   }
-  ingest::IngestBatch others = batch;
+  IngestBatch others = batch;
   others.batch = batch.batch.take(sorted.kept);
   if (batch.received) others.received = batch.received->take(sorted.kept);
   others.expired = sorted.expired;
@@ -345,7 +345,7 @@ void StoreSink::store_others(const ingest::IngestBatch& batch, const IndexLimit:
   if (!batch.event_ids.empty())
     for (const std::uint32_t row : sorted.kept) others.event_ids.push_back(batch.event_ids[row]);
   store(std::move(others),
-        [sorted = std::move(sorted), done = std::move(done)](Result<ingest::Ingested> stored) {
+        [sorted = std::move(sorted), done = std::move(done)](Result<Ingested> stored) {
           if (stored) {
             for (std::uint32_t& row : stored->duplicate_rows) row = sorted.kept[row];
             stored->refused = sorted.refused;
@@ -354,12 +354,12 @@ void StoreSink::store_others(const ingest::IngestBatch& batch, const IndexLimit:
         });
 }
 
-void StoreSink::store(ingest::IngestBatch batch, ingest::IngestDone done) {
+void StoreSink::store(IngestBatch batch, IngestDone done) {
   const bool may_be_known = !batch.batch_id.empty();
   if (makes_batch_ids_ && !may_be_known) {
     base::IdGenerator::Lease id = ids_.next();
     batch.batch_id = *id;
-    done = [id = std::move(id), answer = std::move(done)](Result<ingest::Ingested> stored) mutable {
+    done = [id = std::move(id), answer = std::move(done)](Result<Ingested> stored) mutable {
       id.reset();
       answer(std::move(stored));
     };
@@ -373,8 +373,8 @@ void StoreSink::store(ingest::IngestBatch batch, ingest::IngestDone done) {
   for (const Part& part : pending->parts()) {
     storage::AppendRequest& request = requests.emplace_back(request_for(batch, part));
     if (!part.is_question) request.batch = rows_of(batch, part, copies_text);
-    request.is_legacy = batch.rules.kind == ingest::Rules::Kind::kLegacy &&
-                        (may_be_known || !batch.event_ids.empty());
+    request.is_legacy =
+        batch.rules.kind == Rules::Kind::kLegacy && (may_be_known || !batch.event_ids.empty());
   }
   append_(std::move(requests), [pending](std::size_t part, Result<storage::Appended> outcome) {
     pending->finished(part, std::move(outcome));
@@ -394,4 +394,4 @@ AppendParts append_to(storage::Store& store) {
   };
 }
 
-}  // namespace lynxdb::node
+}  // namespace lynxdb::ingest

@@ -6,14 +6,14 @@
 #include <vector>
 
 #include "ingest/core/rules.h"
-#include "node/store_sink.h"
+#include "ingest/sink/store_sink.h"
 
-namespace lynxdb::node {
+namespace lynxdb::ingest {
 
 // `probes`: at least one, each with AppendRequest::is_probe. Adds the answers to `earlier`, then
 // calls `done`, on any thread. Errors: kUnavailable.
 void send_probes(const AppendParts& append, std::vector<storage::AppendRequest> probes,
-                 std::shared_ptr<ingest::EarlierAttempt> earlier,
+                 std::shared_ptr<EarlierAttempt> earlier,
                  std::function<void(const Result<>&)> done);
 
-}  // namespace lynxdb::node
+}  // namespace lynxdb::ingest

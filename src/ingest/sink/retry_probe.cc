@@ -1,15 +1,15 @@
-#include "node/retry_probe.h"
+#include "ingest/sink/retry_probe.h"
 
 #include <atomic>
 #include <span>
 #include <utility>
 
-namespace lynxdb::node {
+namespace lynxdb::ingest {
 namespace {
 
 Result<> merge_probe_answers(std::span<const storage::AppendRequest> probes,
                              std::span<const Result<storage::Appended>> answers,
-                             ingest::EarlierAttempt& earlier) {
+                             EarlierAttempt& earlier) {
   for (std::size_t i = 0; i < probes.size(); ++i) {
     const Result<storage::Appended>& answer = answers[i];
     if (!answer)
@@ -25,7 +25,7 @@ Result<> merge_probe_answers(std::span<const storage::AppendRequest> probes,
 }  // namespace
 
 void send_probes(const AppendParts& append, std::vector<storage::AppendRequest> probes,
-                 std::shared_ptr<ingest::EarlierAttempt> earlier,
+                 std::shared_ptr<EarlierAttempt> earlier,
                  std::function<void(const Result<>&)> done) {
   struct Round {
     std::vector<storage::AppendRequest> probes;
@@ -43,4 +43,4 @@ void send_probes(const AppendParts& append, std::vector<storage::AppendRequest> 
   });
 }
 
-}  // namespace lynxdb::node
+}  // namespace lynxdb::ingest

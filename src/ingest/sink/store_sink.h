@@ -6,12 +6,12 @@
 #include <vector>
 
 #include "ingest/core/event_sink.h"
-#include "node/index_limit.h"
+#include "ingest/sink/index_limit.h"
 #include "platform/base/generated_id.h"
 #include "query/scan/store_source.h"
 #include "storage/store/store.h"
 
-namespace lynxdb::node {
+namespace lynxdb::ingest {
 
 // Takes the parts of a request, in their order, each of one partition; calls `done` once for each.
 using AppendParts =
@@ -22,7 +22,7 @@ using AppendParts =
 AppendParts append_to(storage::Store& store);
 
 // Thread-safe. The store outlives it.
-class StoreSink final : public ingest::EventSink {
+class StoreSink final : public EventSink {
  public:
   // `makes_batch_ids`: requests without one get one, for what is behind `append` may try again.
   StoreSink(storage::Store& store, AppendParts append, bool makes_batch_ids = false)
@@ -31,17 +31,16 @@ class StoreSink final : public ingest::EventSink {
         makes_batch_ids_(makes_batch_ids),
         indexes_([&store] { return scan::known_indexes(store.read_view()); }, base::real_clock()) {}
 
-  void append(ingest::IngestBatch batch, ingest::IngestDone done) override;
+  void append(IngestBatch batch, IngestDone done) override;
   std::chrono::seconds retry_after() const override { return store_.retry_after(); }
-  ingest::UpgradeStatus upgrade_status() const override;
+  UpgradeStatus upgrade_status() const override;
 
  private:
-  void probe(ingest::IngestBatch batch, ingest::IngestDone done);
-  IndexLimit::Names admit(const ingest::IngestBatch& batch);
-  void store(ingest::IngestBatch batch, ingest::IngestDone done);
+  void probe(IngestBatch batch, IngestDone done);
+  IndexLimit::Names admit(const IngestBatch& batch);
+  void store(IngestBatch batch, IngestDone done);
   // Without the events of these indexes.
-  void store_others(const ingest::IngestBatch& batch, const IndexLimit::Names& refused,
-                    ingest::IngestDone done);
+  void store_others(const IngestBatch& batch, const IndexLimit::Names& refused, IngestDone done);
 
   storage::Store& store_;
   const AppendParts append_;
@@ -50,4 +49,4 @@ class StoreSink final : public ingest::EventSink {
   IndexLimit indexes_;
 };
 
-}  // namespace lynxdb::node
+}  // namespace lynxdb::ingest

@@ -1,16 +1,15 @@
 // An event is stored once, whichever partition of a cluster it belongs to and however often its
 // client sends it.
-#include "node/store_sink.h"
+#include "ingest/sink/store_sink.h"
 
 #include <future>
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "node/feature_levels.h"
 #include "storage/store/testing.h"
 
-namespace lynxdb::node {
+namespace lynxdb::ingest {
 namespace {
 
 using storage::testing::TestNode;
@@ -26,26 +25,26 @@ class StoreSinkTest : public ::testing::Test {
   }
 
   // What a bulk request is: each event has the id that its client gave it.
-  ingest::Ingested send(const std::vector<std::string>& ids) {
-    std::promise<Result<ingest::Ingested>> stored;
+  Ingested send(const std::vector<std::string>& ids) {
+    std::promise<Result<Ingested>> stored;
     sink_->append({.batch = storage::testing::events(ids), .batch_id = {}, .event_ids = ids},
-                  [&](Result<ingest::Ingested> outcome) { stored.set_value(std::move(outcome)); });
+                  [&](Result<Ingested> outcome) { stored.set_value(std::move(outcome)); });
     const auto outcome = stored.get_future().get();
     EXPECT_TRUE(outcome) << outcome.error().message;
-    return outcome ? *outcome : ingest::Ingested{};
+    return outcome ? *outcome : Ingested{};
   }
 
   // The first `expired` events are too old by now.
-  ingest::Ingested send(const event::EventBatch& events, std::uint32_t expired,
-                        const std::string& batch_id) {
-    ingest::IngestBatch batch{.batch = events, .batch_id = batch_id, .event_ids = {}};
+  Ingested send(const event::EventBatch& events, std::uint32_t expired,
+                const std::string& batch_id) {
+    IngestBatch batch{.batch = events, .batch_id = batch_id, .event_ids = {}};
     for (std::uint32_t row = 0; row < expired; ++row) batch.expired.push_back(row);
-    std::promise<Result<ingest::Ingested>> stored;
+    std::promise<Result<Ingested>> stored;
     sink_->append(std::move(batch),
-                  [&](Result<ingest::Ingested> outcome) { stored.set_value(std::move(outcome)); });
+                  [&](Result<Ingested> outcome) { stored.set_value(std::move(outcome)); });
     const auto outcome = stored.get_future().get();
     EXPECT_TRUE(outcome) << outcome.error().message;
-    return outcome ? *outcome : ingest::Ingested{};
+    return outcome ? *outcome : Ingested{};
   }
 
   TestNode node_;
@@ -60,12 +59,11 @@ TEST_F(StoreSinkTest, AnIndexTooManyDoesNotHoldUpOtherEvents) {
     indexes.append_string(i == IndexLimit::kIndexesMax ? "i0" : "i" + std::to_string(i));
     ids.push_back("e" + std::to_string(i));
   }
-  ingest::IngestBatch batch{
-      .batch = storage::testing::events(ids), .batch_id = {}, .event_ids = {}};
+  IngestBatch batch{.batch = storage::testing::events(ids), .batch_id = {}, .event_ids = {}};
   batch.batch.set(event::kIndex, indexes.finish());
-  std::promise<Result<ingest::Ingested>> stored;
+  std::promise<Result<Ingested>> stored;
   sink_->append(std::move(batch),
-                [&](Result<ingest::Ingested> outcome) { stored.set_value(std::move(outcome)); });
+                [&](Result<Ingested> outcome) { stored.set_value(std::move(outcome)); });
   const auto outcome = stored.get_future().get();
   ASSERT_TRUE(outcome) << outcome.error().message;
   ASSERT_THAT(outcome->refused, ::testing::SizeIs(1));
@@ -94,10 +92,10 @@ TEST_F(StoreSinkTest, ARetryWithoutSomeOfItsEventsDoublesNoneOfTheOthers) {
   event::EventBatch events = storage::testing::events(ids);
   events.set(event::kHost, hosts.finish());
   for (const std::size_t left_out : {0U, 1U, 5U, 12U, 0U}) {
-    std::promise<Result<ingest::Ingested>> stored;
+    std::promise<Result<Ingested>> stored;
     sink_->append(
         {.batch = events.slice(left_out, ids.size() - left_out), .batch_id = "b", .event_ids = {}},
-        [&](Result<ingest::Ingested> outcome) { stored.set_value(std::move(outcome)); });
+        [&](Result<Ingested> outcome) { stored.set_value(std::move(outcome)); });
     const auto outcome = stored.get_future().get();
     ASSERT_TRUE(outcome) << outcome.error().message;
     if (left_out == 0) EXPECT_EQ(outcome->stored, 20U);
@@ -115,7 +113,7 @@ TEST_F(StoreSinkTest, ARetryIsAnsweredAsTheFirstTimeHoweverManyOfItsEventsHaveEx
   event::EventBatch events = storage::testing::events(ids);
   events.set(event::kHost, hosts.finish());
   for (const std::uint32_t expired : {0U, 1U, 12U, 20U}) {
-    const ingest::Ingested outcome = send(events, expired, "b");
+    const Ingested outcome = send(events, expired, "b");
     EXPECT_EQ(outcome.stored, 20U);
     EXPECT_EQ(outcome.is_retry, expired > 0);
     EXPECT_THAT(node_.ids(), ::testing::SizeIs(20));
@@ -155,9 +153,9 @@ TEST_F(StoreSinkTest, DecimalsKeepTheirDigitsFromTheLevelOnThatKnowsThem) {
   const auto stored_digits = [&](const std::string& id) {
     event::EventBatch events = storage::testing::events({id});
     events.set("version", event::Column::constant(event::Value::floating(3.1, 2), 1));
-    std::promise<Result<ingest::Ingested>> stored;
+    std::promise<Result<Ingested>> stored;
     sink_->append({.batch = std::move(events), .batch_id = {}, .event_ids = {}},
-                  [&](Result<ingest::Ingested> outcome) { stored.set_value(std::move(outcome)); });
+                  [&](Result<Ingested> outcome) { stored.set_value(std::move(outcome)); });
     EXPECT_TRUE(stored.get_future().get());
     const storage::ReadView view = node_.store->read_view();
     for (const storage::TailBatchPtr& batch : view.tail()) {
@@ -167,11 +165,12 @@ TEST_F(StoreSinkTest, DecimalsKeepTheirDigitsFromTheLevelOnThatKnowsThem) {
     }
     return std::string("not found");
   };
-  EXPECT_TRUE(raise_level_alone(*node_.metadata, base::FeatureLevel::kLevels));
+  EXPECT_TRUE(node_.metadata->propose(metadata::RaiseFeatureLevel{base::FeatureLevel::kLevels}));
   EXPECT_EQ(stored_digits("a"), "3.1");
-  EXPECT_TRUE(raise_level_alone(*node_.metadata, base::FeatureLevel::kReadableLogs));
+  EXPECT_TRUE(
+      node_.metadata->propose(metadata::RaiseFeatureLevel{base::FeatureLevel::kReadableLogs}));
   EXPECT_EQ(stored_digits("b"), "3.10");
 }
 
 }  // namespace
-}  // namespace lynxdb::node
+}  // namespace lynxdb::ingest

@@ -1,12 +1,12 @@
 // A thousand indexes are taken, one more is not until one of them is empty again.
-#include "node/index_limit.h"
+#include "ingest/sink/index_limit.h"
 
 #include <gtest/gtest.h>
 
 #include <string>
 #include <vector>
 
-namespace lynxdb::node {
+namespace lynxdb::ingest {
 namespace {
 
 event::EventBatch events_of(const std::string& index) {
@@ -53,4 +53,4 @@ TEST(IndexLimit, CountsWhatIsStoredAtTheStart) {
 }
 
 }  // namespace
-}  // namespace lynxdb::node
+}  // namespace lynxdb::ingest
