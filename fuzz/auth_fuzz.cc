@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "platform/base/check.h"
-#include "server/auth/key_json.h"
+#include "services/auth/key_json.h"
 #include "services/auth/token.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
@@ -13,7 +13,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   LYNXDB_CHECK(auth::read_authorization(text).token.size() <= size);
   const std::string masked = auth::redacted(std::string(text));
   LYNXDB_CHECK(masked.size() == size && !auth::holds_token(masked));
-  const auto key = server::read_key_request(text, 1'768'473'000'000'000'000);
+  const auto key = auth::read_key_request(text, 1'768'473'000'000'000'000);
   if (!key) return 0;
   std::string bytes;
   metadata::put_api_key(*key, bytes);

@@ -1,4 +1,4 @@
-// Any bytes as a Last-Event-ID, as another node's question about jobs or report of shippers, as a
+// Any bytes as a Last-Event-ID, as a message or reply of another node's services, as a
 // filter_path, as server-sent events, and as an MCP message.
 #include <cstdint>
 #include <string>
@@ -7,12 +7,16 @@
 #include "data/event/json_object.h"
 #include "platform/base/check.h"
 #include "platform/client/event_source.h"
-#include "server/activity/inquiry.h"
 #include "server/es/filter_path.h"
-#include "server/live/tail_cursor.h"
-#include "server/shippers/summary.h"
+#include "services/alerting/rule_lists.h"
 #include "services/mcp/protocol.h"
 #include "services/mcp/tools.h"
+#include "services/metering/usage_messages.h"
+#include "services/queries/activity_messages.h"
+#include "services/queries/key_slots.h"
+#include "services/rollout/pipeline_messages.h"
+#include "services/shippers/summary.h"
+#include "services/tails/tail_cursor.h"
 
 namespace {
 
@@ -53,19 +57,29 @@ void check_mcp_reply(std::string_view text) {
   LYNXDB_CHECK(read_json_object(json, lynxdb::event::RepeatedMember::kRefused).has_value());
 }
 
+template <typename... Messages>
+void check_round_trip(std::string_view bytes) {
+  const auto check = [](const auto& decoded) {
+    if (decoded)
+      LYNXDB_CHECK(decoded->decode(decoded->encode()).value().encode() == decoded->encode());
+  };
+  (check(Messages::decode(bytes)), ...);
+}
+
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  using namespace lynxdb::server;
+  using namespace lynxdb;
   const std::string_view text(reinterpret_cast<const char*>(data), size);
-  if (const auto cursor = read_tail_cursor(text))
-    LYNXDB_CHECK(read_tail_cursor(cursor->id()).value().id() == cursor->id());
-  if (const auto inquiry = decode_inquiry(text))
-    LYNXDB_CHECK(decode_inquiry(encode(*inquiry)).value().id == inquiry->id);
+  if (const auto cursor = tails::read_tail_cursor(text))
+    LYNXDB_CHECK(tails::read_tail_cursor(cursor->id()).value().id() == cursor->id());
+  check_round_trip<queries::GetActivity, queries::ActivityLines, queries::CountKeyQueries::Reply,
+                   alerting::RuleList, rollout::StepReport, metering::QuotaNews>(
+      text.substr(size > 0 ? 1 : 0));
   if (const auto report = shippers::decode_report(text))
     for (const shippers::Summary& summary : shippers::merge({*report, *report}))
       LYNXDB_CHECK(summary_json(summary).ends_with("]}"));
-  LYNXDB_CHECK(!filter_keeps(std::string(text) + ",-items", "items.index.error.type"));
+  LYNXDB_CHECK(!server::filter_keeps(std::string(text) + ",-items", "items.index.error.type"));
   LYNXDB_CHECK(events_in(text, 1) == events_in(text, size));
   check_mcp_reply(text);
   return 0;

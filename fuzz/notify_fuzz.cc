@@ -4,7 +4,7 @@
 
 #include "platform/base/check.h"
 #include "platform/base/utf8.h"
-#include "server/receivers/receiver_report.h"
+#include "services/alerting/receiver_report.h"
 #include "services/notify/encoders/encoder.h"
 #include "services/notify/normalize.h"
 #include "services/notify/verdict.h"
@@ -22,8 +22,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     LYNXDB_CHECK(base::is_utf8(verdict.error) && verdict.error.find('\n') == std::string::npos);
     LYNXDB_CHECK(verdict.retry_after.count() >= 0 && verdict.retry_after <= std::chrono::hours(1));
   }
-  if (const auto report = server::decode_receiver_report(text))
-    server::summarize_receivers({*report});
+  if (const auto report = alerting::decode_receiver_report(text))
+    alerting::summarize_receivers({*report});
 
   const notify::Alert alert{
       .labels = {{text, text}}, .annotations = {{"summary", text}}, .samples = {text}};

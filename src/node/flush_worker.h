@@ -33,7 +33,7 @@ class FlushWorker {
   // Starts the task unless one is running, so callers repeat it until they see its effect.
   Progress request(Task task) EXCLUDES(mutex_);
 
-  // Implements server::FlushAll for a single server.
+  // Implements services::FlushAll for a single server.
   Result<metadata::StatePtr> flush_alone(bool mirrors, std::chrono::milliseconds timeout);
   // Makes flush_alone() give up.
   void begin_stop() { is_stopping_ = true; }

@@ -38,7 +38,7 @@ double in_seconds(std::chrono::nanoseconds time) {
   return std::chrono::duration<double>(time).count();
 }
 
-void write_object_store(server::MetricsText& out, const io::ObjectStoreStats& stats) {
+void write_object_store(metrics::MetricsText& out, const io::ObjectStoreStats& stats) {
   out.counter("s3_requests_total", "Requests to the object store, including retries.",
               stats.requests)
       .counter("s3_retries_total", "Requests that were retried.", stats.retries)
@@ -48,7 +48,7 @@ void write_object_store(server::MetricsText& out, const io::ObjectStoreStats& st
 }
 
 // Counted in blocks of io::RangeCache::kBlockBytes.
-void write_cache(server::MetricsText& out, const io::RangeCacheStats& stats) {
+void write_cache(metrics::MetricsText& out, const io::RangeCacheStats& stats) {
   out.family("cache_hits_total", "counter", "Blocks of objects that were cached.");
   out.sample(stats.memory_hits, {{"tier", "memory"}});
   out.sample(stats.disk_hits, {{"tier", "disk"}});
@@ -59,7 +59,7 @@ void write_cache(server::MetricsText& out, const io::RangeCacheStats& stats) {
   out.sample(stats.disk_bytes, {{"tier", "disk"}});
 }
 
-void write_pending_deletes(server::MetricsText& out, const metadata::State& state,
+void write_pending_deletes(metrics::MetricsText& out, const metadata::State& state,
                            std::int64_t now_ns) {
   const std::vector<metadata::Delete> pending = pending_deletes(state);
   std::int64_t due_ns = now_ns;
@@ -284,7 +284,7 @@ std::string StoreMonitor::retention_disagreement() const {
   return sources_.retention->disagreement();
 }
 
-void StoreMonitor::write_metrics(server::MetricsText& out) const {
+void StoreMonitor::write_metrics(metrics::MetricsText& out) const {
   const storage::StoreStats stats = store_.stats();
   out.counter("store_appended_batches_total", "Batches written to the log.", stats.appended_batches)
       .counter("store_appended_events_total", "Events written to the log.", stats.appended_events)

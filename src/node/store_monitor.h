@@ -57,7 +57,7 @@ class StoreMonitor final : public server::StoreMonitor {
   std::vector<base::Problem> node_problems() const { return problems_.current(); }
   std::optional<storage::Trouble> trouble() const { return store_.trouble(); }
   storage::DiskHealth disk_health() const { return store_.disk_health(); }
-  void write_metrics(server::MetricsText& out) const override;
+  void write_metrics(metrics::MetricsText& out) const override;
 
  private:
   // The lasting problems of the store, on a single server and in a cluster.

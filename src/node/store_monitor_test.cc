@@ -58,7 +58,7 @@ TEST_F(StoreMonitorTest, TellsOfAnObjectStoreThatIsAwayBeforeAnybodyNeedsIt) {
             "no access to bucket logs (503 SlowDown), so queries that need segments from it fail, "
             "and uploads wait: events are still accepted; first: check the "
             "`storage` settings and the network");
-  server::MetricsText metrics;
+  metrics::MetricsText metrics;
   monitor.write_metrics(metrics);
   EXPECT_THAT(metrics.text(), HasSubstr("\nlynxdb_object_store_answers 0\n"));
   await([&] { return has_told(1); });

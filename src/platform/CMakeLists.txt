@@ -1,5 +1,6 @@
 # Files, object stores, settings and other building blocks that know nothing of events.
 add_subdirectory(base)
+add_subdirectory(metrics)
 add_subdirectory(retention)
 add_subdirectory(config)
 add_subdirectory(curl)

@@ -1,49 +1,57 @@
-# The HTTP API: http/ is the protocol, routes/ one file per family of routes, the rest what they do.
+# HTTP and the other listeners: http/ is the protocol, the rest are routes in front of the services.
 lynxdb_module(server
   SOURCES connection_limit.cc http_options.cc listener.cc server.cc starting.cc
-          auth/cross_site.cc auth/exposure.cc auth/gate.cc auth/key_json.cc auth/people.cc auth/restricted_view.cc
+          alerts/alert_query_routes.cc alerts/alert_routes.cc alerts/silence_routes.cc
+          auth/cross_site.cc auth/exposure.cc auth/gate.cc auth/people.cc
           backup/backup_api.cc backup/backup_routes.cc
-          http/body_stream.cc http/chunked_decoder.cc http/client_address.cc http/compression.cc http/errors.cc http/exchange.cc
-          http/connection.cc http/front.cc http/http_server.cc http/known_parameters.cc http/message.cc
-          http/request_framing.cc http/response_head.cc http/router.cc http/tls_context.cc
-          ingest/ingest_request.cc doors/http_door.cc
-          doors/loki_routes.cc doors/grpc_acceptor.cc doors/otlp_grpc.cc doors/otlp_grpc_call.cc doors/otlp_routes.cc
-          http/upload_pump.cc doors/datadog_routes.cc doors/hec_routes.cc doors/journal_route.cc
-          es/es_ingest.cc es/es_response.cc es/es_search.cc es/filter_path.cc es/probes.cc
-          exact/exact_export.cc exact/exact_import.cc routes/mcp_route.cc
-          metrics/cluster_status.cc metrics/metrics_text.cc metrics/store_status.cc
-          query/internal_query.cc query/query_pool.cc query/query_request.cc query/query_result.cc
-          query/query_service.cc query/batch_request.cc query/batch_route.cc query/cache_routes.cc query/json_values.cc
-          deletes/delete_api.cc deletes/delete_json.cc deletes/delete_request.cc
+          cluster/flush_route.cc cluster/share_store_route.cc
           dashboards/dashboard_routes.cc
-          routes/cluster_admin_routes.cc routes/cluster_routes.cc routes/es_routes.cc routes/explain_route.cc routes/field_routes.cc routes/histogram_route.cc
-          routes/index_routes.cc routes/ingest_routes.cc routes/list_response.cc routes/metrics_route.cc routes/query_routes.cc routes/source_routes.cc
-          routes/readiness.cc routes/status_routes.cc routes/auth_routes.cc routes/sign_in_routes.cc routes/event_route.cc routes/job_routes.cc routes/tail_route.cc
-          query/cut_values.cc query/histogram_query.cc
-          definitions/query_definitions.cc
-          cluster/flush_route.cc cluster/share_store_route.cc definitions/definition_json.cc definitions/definition_routes.cc
-          activity/activities.cc activity/activity.cc activity/inquiry.cc activity/job.cc
-          live/event_streams.cc live/shared_views.cc live/tail_cursor.cc live/tail_query.cc live/tail_session.cc
-          metrics/rate_history.cc routes/language_route.cc routes/openapi_route.cc routes/search_routes.cc searches/search_json.cc searches/search_shelf.cc ui/page.cc
-          ingest/data_control.cc pipelines/pipeline_routes.cc pipelines/pipeline_service.cc query/key_slots.cc
-          usage/usage_reader.cc usage/usage_route.cc usage/usage_service.cc
+          definitions/definition_json.cc definitions/definition_routes.cc
+          deletes/delete_api.cc deletes/delete_json.cc deletes/delete_request.cc
+          doors/datadog_routes.cc doors/grpc_acceptor.cc doors/hec_routes.cc doors/http_door.cc
+          doors/journal_route.cc doors/loki_routes.cc doors/otlp_grpc.cc doors/otlp_grpc_call.cc
+          doors/otlp_routes.cc
+          es/es_ingest.cc es/es_response.cc es/es_search.cc es/filter_path.cc es/probes.cc
+          exact/exact_export.cc exact/exact_import.cc
+          http/body_stream.cc http/chunked_decoder.cc http/client_address.cc http/compression.cc http/connection.cc
+          http/errors.cc http/exchange.cc http/front.cc http/http_server.cc http/known_parameters.cc http/message.cc
+          http/request_framing.cc http/response_head.cc http/router.cc http/tls_context.cc http/upload_pump.cc
+          ingest/ingest_request.cc
+          live/event_streams.cc live/tail_request.cc
+          lookups/lookup_routes.cc lookups/query_writer.cc
+          metrics/cluster_status.cc metrics/store_status.cc
+          pipelines/pipeline_routes.cc
+          query/batch_request.cc query/batch_route.cc query/cache_routes.cc query/histogram_query.cc
+          query/http_queries.cc query/internal_query.cc query/json_values.cc query/query_request.cc
+          receivers/receiver_routes.cc
+          routes/auth_routes.cc routes/cluster_admin_routes.cc routes/cluster_routes.cc routes/es_routes.cc
+          routes/event_route.cc routes/explain_route.cc routes/field_routes.cc routes/histogram_route.cc
+          routes/index_routes.cc routes/ingest_routes.cc routes/job_routes.cc routes/language_route.cc
+          routes/list_response.cc routes/mcp_route.cc routes/metrics_route.cc routes/openapi_route.cc
+          routes/query_routes.cc routes/readiness.cc routes/search_routes.cc routes/sign_in_routes.cc
+          routes/source_routes.cc routes/status_routes.cc routes/tail_route.cc
+          searches/search_json.cc
+          shippers/delivery.cc shippers/shippers_route.cc
+          ui/page.cc
+          usage/usage_route.cc
   TESTS   http/http_server_test.cc http/chunked_decoder_test.cc http/client_address_test.cc http/compression_test.cc http/known_parameters_test.cc http/router_test.cc
-          connection_limit_test.cc query/query_pool_test.cc
+          connection_limit_test.cc
   DEPS    base retention indexes config io event ingest protocols metadata backup auth signin spl2 execution expression lookups query output notify mcp dashboards alerts catalog elastic
-          deletes
-          pipelines usage
+          deletes pipelines usage metrics messages queries tables tails rollout metering shippers alerting host
   LIBS    lynxdb_openapi lynxdb_page Boost::headers gRPC::grpc++ OpenSSL::SSL OpenSSL::Crypto ZLIB::ZLIB PkgConfig::DEFLATE PkgConfig::ZSTD simdjson::simdjson)
 
 lynxdb_test(server_api_test
-  SOURCES ../ingest/core/testing/memory_sink.cc testing/memory_store.cc routes/es_routes_test.cc routes/http_guide_test.cc routes/ingest_routes_test.cc
-          routes/query_routes_test.cc routes/readiness_test.cc server_test.cc starting_test.cc auth/gate_test.cc auth/people_test.cc auth/restricted_view_test.cc
+  SOURCES ../ingest/core/testing/memory_sink.cc ../services/queries/testing/memory_events.cc
+          testing/memory_store.cc routes/es_routes_test.cc routes/http_guide_test.cc routes/ingest_routes_test.cc
+          routes/query_routes_test.cc routes/readiness_test.cc starting_test.cc auth/gate_test.cc auth/people_test.cc auth/restricted_view_test.cc
           routes/auth_routes_test.cc routes/live_routes_test.cc routes/openapi_route_test.cc
           definitions/definition_routes_test.cc
           routes/page_routes_test.cc routes/search_routes_test.cc ui/page_test.cc
   LIBS    lynxdb_server yaml-cpp)
 
 lynxdb_test(server_doors_test
-  SOURCES ../ingest/core/testing/memory_sink.cc testing/memory_store.cc
+  SOURCES ../ingest/core/testing/memory_sink.cc ../services/queries/testing/memory_events.cc
+          testing/memory_store.cc
           doors/otlp_grpc_test.cc doors/otlp_loki_test.cc
           doors/datadog_routes_test.cc doors/hec_routes_test.cc doors/journal_route_test.cc http/upload_test.cc
           doors/http_door_test.cc
@@ -54,10 +62,6 @@ if(LYNXDB_SANITIZE MATCHES thread)
   set_tests_properties(server_doors_test PROPERTIES ENVIRONMENT
     "TSAN_OPTIONS=ignore_noninstrumented_modules=1:suppressions=${CMAKE_SOURCE_DIR}/scripts/tsan.supp")
 endif()
-add_subdirectory(alerts)
-add_subdirectory(lookups)
-add_subdirectory(receivers)
-add_subdirectory(shippers)
 add_subdirectory(sockets)
 
 lynxdb_compile_apart(http/message.cc routes/cluster_admin_routes.cc routes/explain_route.cc

@@ -27,7 +27,7 @@ Response health_response(const StartStage& stage) {
 
 // Who gets no answer takes the server for dead.
 Response metrics_while_starting(const StartStage& stage) {
-  MetricsText out;
+  metrics::MetricsText out;
   write_health(out, "starting");
   out.family("start_progress", "gauge", "Startup progress of the server, from 0 to 1.");
   out.sample(stage.done.value_or(0), {{"waits_for", stage.waits_for}});

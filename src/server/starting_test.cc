@@ -65,11 +65,8 @@ TEST_F(Starting, ClientsThatTakeAnyAnswerForASuccessGetNone) {
 TEST_F(Starting, ThenItServesAtTheSamePort) {
   testing::RawClient early(port_);
   EXPECT_EQ(early.ask(testing::get("/health")).status, 503);
-  auto started = Server::start(
-      config_, {.sink = store_, .reader = store_, .monitor = store_, .metadata = *metadata_},
-      {.version = "1", .cluster_id = "c", .node_name = "n"}, std::move(listener_));
-  ASSERT_TRUE(started);
-  EXPECT_EQ((*started)->port(), port_);
+  start(std::move(listener_));
+  EXPECT_EQ(server().port(), port_);
   EXPECT_EQ(early.ask(testing::get("/health")).status, 200);
   EXPECT_EQ(ask_early(testing::get("/health")).status, 200);
 }

@@ -10,11 +10,11 @@
 
 #include "consensus/metadata/local_metadata.h"
 #include "ingest/sink/store_sink.h"
+#include "node/frontend.h"
 #include "node/single/store_reader.h"
 #include "node/store_monitor.h"
 #include "platform/io/local_object_store.h"
 #include "platform/io/memory_file.h"
-#include "server/server.h"
 #include "server/testing/raw_client.h"
 #include "storage/store/object_source.h"
 #include "tests/server/gated_bytes.h"
@@ -54,17 +54,18 @@ class StoreServer {
     config->retention = {};
     config->query.sync_timeout = std::chrono::minutes(5);
     config->http.shutdown_timeout = std::chrono::seconds(1);
-    server_ = *server::Server::start(*config,
-                                     {.sink = *sink_,
-                                      .reader = *reader_,
-                                      .monitor = *monitor_,
-                                      .metadata = metadata_,
-                                      .clock = clock_},
-                                     {.version = "test", .cluster_id = "c", .node_name = "n"});
+    frontend_ = *node::Frontend::start(*config,
+                                       {.sink = *sink_,
+                                        .reader = *reader_,
+                                        .metadata = metadata_,
+                                        .clock = clock_,
+                                        .node_name = "n"},
+                                       {.monitor = *monitor_, .version = "test", .cluster_id = "c"},
+                                       nullptr);
   }
   ~StoreServer() {
     gate_.open();
-    server_.reset();
+    frontend_.reset();
   }
   StoreServer(const StoreServer&) = delete;
   StoreServer& operator=(const StoreServer&) = delete;
@@ -75,10 +76,12 @@ class StoreServer {
   base::ManualClock& clock() { return clock_; }
   // Between queries and the segments that they read.
   Gate& gate() { return gate_; }
-  server::testing::RawClient client() { return server::testing::RawClient(server_->port()); }
-  std::uint16_t port() const { return server_->port(); }
+  server::testing::RawClient client() {
+    return server::testing::RawClient(frontend_->server().port());
+  }
+  std::uint16_t port() const { return frontend_->server().port(); }
 
-  void stop(std::chrono::nanoseconds grace) { server_->stop(grace); }
+  void stop(std::chrono::nanoseconds grace) { frontend_->server().stop(grace); }
 
   std::int64_t metric(const std::string& name) {
     return value_on_page(client().ask(server::testing::get("/metrics")).body, "lynxdb_" + name);
@@ -105,7 +108,7 @@ class StoreServer {
   std::unique_ptr<ingest::StoreSink> sink_;
   std::unique_ptr<node::StoreReader> reader_;
   std::unique_ptr<node::StoreMonitor> monitor_;
-  std::unique_ptr<server::Server> server_;
+  std::unique_ptr<node::Frontend> frontend_;
 };
 
 }  // namespace lynxdb::tests

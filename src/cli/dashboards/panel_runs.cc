@@ -126,17 +126,17 @@ Result<std::string> run_panel_on_files(const Session& session, const PipeInput& 
                                        const PanelParameters& parameters) {
   const auto query = TRY(parse_panel_query(session, text, parameters));
   const auto running = TRY(query::start(query, options, open_pipe_input(input)));
-  const server::RowPage page = TRY(server::read_page(*running, 0, kPanelRowsMax));
+  const queries::RowPage page = TRY(queries::read_page(*running, 0, kPanelRowsMax));
   std::string interval = running->fitted_span();
   if (interval.empty())
-    interval = server::timechart_interval(*query, *running, {options.from_ns, options.to_ns},
-                                          options.now_ns);
+    interval = queries::timechart_interval(*query, *running, {options.from_ns, options.to_ns},
+                                           options.now_ns);
   std::string line;
   event::JsonWriter out(line);
   TRY(server::write_panel_result(out.begin_object(), *query, running->result_type(), page,
                                  interval));
   out.name("meta").begin_object().name("hints").begin_array();
-  for (const std::string& hint : server::all_hints(*query, *running)) out.string(hint);
+  for (const std::string& hint : queries::all_hints(*query, *running)) out.string(hint);
   out.end_array().end_object().end_object();
   return line;
 }

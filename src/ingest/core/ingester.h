@@ -60,6 +60,9 @@ class Ingester {
   // the store must not be kept with.
   void run_soon(const std::function<void()>& task);
 
+  // Finishes the submitted tasks, and refuses further ones. Idempotent.
+  void stop() { workers_.stop(); }
+
   // Appends rows that have their ids; counts them when they are stored. A success is told on a
   // thread of the store: `done` must be quick.
   void append(IngestBatch batch, IngestDone done);

@@ -8,18 +8,19 @@ WorkQueue::WorkQueue(std::size_t threads, std::size_t waiting_max) : waiting_max
   for (std::size_t i = 0; i < threads; ++i) threads_.emplace_back([this] { work(); });
 }
 
-WorkQueue::~WorkQueue() {
+void WorkQueue::stop() {
   {
     const base::MutexLock lock(mutex_);
     stopping_ = true;
     ready_.notify_all();
   }
   for (std::thread& thread : threads_) thread.join();
+  threads_.clear();
 }
 
 bool WorkQueue::try_submit(std::function<void()> task) {
   const base::MutexLock lock(mutex_);
-  if (tasks_.size() >= waiting_max_) return false;
+  if (stopping_ || tasks_.size() >= waiting_max_) return false;
   tasks_.push_back(std::move(task));
   ready_.notify_one();
   return true;

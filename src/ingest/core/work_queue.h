@@ -15,13 +15,15 @@ namespace lynxdb::ingest {
 class WorkQueue {
  public:
   WorkQueue(std::size_t threads, std::size_t waiting_max);
-  ~WorkQueue();
+  ~WorkQueue() { stop(); }
   WorkQueue(const WorkQueue&) = delete;
   WorkQueue& operator=(const WorkQueue&) = delete;
 
-  // False, and nothing happens, when `waiting_max` tasks wait already.
+  // False, and nothing happens, when `waiting_max` tasks wait already, or after stop().
   bool try_submit(std::function<void()> task) EXCLUDES(mutex_);
   std::size_t waiting() EXCLUDES(mutex_);
+  // Finishes what was accepted, and ends the threads. Idempotent; for one thread at a time.
+  void stop() EXCLUDES(mutex_);
 
  private:
   void work() EXCLUDES(mutex_);

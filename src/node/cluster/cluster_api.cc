@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "node/storage_options.h"
-#include "server/activity/activity.h"
 
 namespace lynxdb::node {
 namespace {
@@ -27,29 +26,28 @@ std::vector<std::string> seeds_of(const config::ServerConfig& config) {
 
 // A node that the cluster has given up may only be stalled, and still have its jobs. It is asked
 // about one of them, but a list does not wait for it.
-std::vector<server::NodeAnswer> ask_nodes(const ClusterApi::Node& node,
-                                          const server::Inquiry& inquiry) {
+std::vector<messages::NodeReply<std::string>> send_to_nodes(const ClusterApi::Node& node,
+                                                            const std::string& bytes,
+                                                            const messages::IsOwner& is_owner) {
+  using NodeReply = messages::NodeReply<std::string>;
   const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(3);
-  const std::string question = server::encode(inquiry);
   const metadata::StatePtr state = node.membership.metadata().state();
-  const auto made_id = [&](const auto& entry) {
-    return server::is_activity_of(inquiry.id, entry.second.name);
-  };
-  const bool knows_maker = std::ranges::any_of(state->nodes, made_id);
-  std::vector<std::future<server::NodeAnswer>> asked;
-  std::vector<server::NodeAnswer> answers;
-  for (const auto& entry : state->nodes) {
-    const auto& [id, other] = entry;
+  const bool knows_owner = is_owner && std::ranges::any_of(state->nodes, [&](const auto& entry) {
+                             return is_owner(entry.second.name);
+                           });
+  std::vector<std::future<NodeReply>> asked;
+  std::vector<NodeReply> replies;
+  for (const auto& [id, other] : state->nodes) {
     if (other.name == node.config.cluster.node_id) continue;
-    if (knows_maker ? made_id(entry) : !other.fenced)
+    if (knows_owner ? is_owner(other.name) : !other.fenced)
       asked.push_back(std::async(std::launch::async, [&, at = id, name = other.name] {
-        return server::NodeAnswer{name, node.copies.calls().inquire(at, question, deadline)};
+        return NodeReply{name, node.copies.calls().inquire(at, bytes, deadline)};
       }));
-    else if (inquiry.id.empty())
-      answers.push_back({other.name, Error{ErrorCode::kUnavailable, "it is fenced"}});
+    else if (!is_owner)
+      replies.push_back({other.name, Error{ErrorCode::kUnavailable, "it is fenced"}});
   }
-  for (auto& answer : asked) answers.push_back(answer.get());
-  return answers;
+  for (auto& reply : asked) replies.push_back(reply.get());
+  return replies;
 }
 
 }  // namespace
@@ -75,11 +73,6 @@ Result<std::unique_ptr<ClusterApi>> ClusterApi::start(const Node& node, std::str
                                                       auth::RootKeyOptions root_key,
                                                       std::unique_ptr<server::Listener> listener) {
   std::unique_ptr<ClusterApi> api(new ClusterApi(node));
-  server::ServerInfo info{.version = std::move(version),
-                          .cluster_id = node.membership.metadata().state()->cluster_id,
-                          .node_name = node.config.cluster.node_id,
-                          .log = node.log.all(),
-                          .root_key = std::move(root_key)};
   cluster::MetadataEngine& metadata = node.membership.metadata();
   const auto catch_up = [&metadata] {
     return metadata.read_state(std::chrono::steady_clock::now() + std::chrono::seconds(1))
@@ -87,28 +80,34 @@ Result<std::unique_ptr<ClusterApi>> ClusterApi::start(const Node& node, std::str
   };
   const auto flush = std::bind_front(&ClusterFlush::flush, &api->flush_);
   const auto share_store = std::bind_front(&ForeignData::accept, &node.foreign_data);
-  api->server_ = TRY(server::Server::start(node.config,
-                                           {.sink = api->sink_,
-                                            .reader = node.queries.reader(),
-                                            .monitor = api->monitor_,
-                                            .metadata = metadata,
-                                            .objects = &node.objects,
-                                            .clock = node.peers.clock(),
-                                            .cluster = &api->admin_,
-                                            .catch_up = catch_up,
-                                            .ask_nodes = std::bind_front(ask_nodes, node),
-                                            .flush = std::bind_front(flush, false),
-                                            .flush_and_mirror = std::bind_front(flush, true),
-                                            .retention = &node.peers.retention(),
-                                            .eraser = &api->eraser_,
-                                            .problems = &node.log.problems(),
-                                            .share_store = share_store},
-                                           std::move(info), std::move(listener)));
+  api->frontend_ = TRY(Frontend::start(node.config,
+                                       {.sink = api->sink_,
+                                        .reader = node.queries.reader(),
+                                        .metadata = metadata,
+                                        .clock = node.peers.clock(),
+                                        .node_name = node.config.cluster.node_id,
+                                        .log = node.log.all(),
+                                        .root_key = std::move(root_key),
+                                        .objects = &node.objects,
+                                        .flush = std::bind_front(flush, false),
+                                        .retention = &node.peers.retention(),
+                                        .eraser = &api->eraser_,
+                                        .problems = &node.log.problems(),
+                                        .catch_up = catch_up,
+                                        .leads_metadata = [&metadata] { return metadata.leads(); },
+                                        .transport = std::bind_front(send_to_nodes, node)},
+                                       {.monitor = api->monitor_,
+                                        .version = std::move(version),
+                                        .cluster_id = metadata.state()->cluster_id,
+                                        .cluster = &api->admin_,
+                                        .flush_and_mirror = std::bind_front(flush, true),
+                                        .share_store = share_store},
+                                       std::move(listener)));
   node.copies.leaders().set_inquiries(
       [self = api.get()](std::string_view question) -> Result<std::string> {
         if (const auto request = FlushRequest::decode(question))
           return self->flush_.answer(*request).encode();
-        return self->server_->inquire(question);
+        return self->frontend_->receive(question);
       });
   return api;
 }

@@ -16,9 +16,9 @@
 #include "node/cluster/queries.h"
 #include "node/cluster/salvage.h"
 #include "node/foreign_data.h"
+#include "node/frontend.h"
 #include "node/store_monitor.h"
 #include "platform/config/server_config.h"
-#include "server/server.h"
 #include "services/deletes/eraser.h"
 
 namespace lynxdb::node {
@@ -46,7 +46,7 @@ class ClusterApi {
                                                    auth::RootKeyOptions root_key,
                                                    std::unique_ptr<server::Listener> listener);
 
-  server::Server& server() { return *server_; }
+  Frontend& frontend() { return *frontend_; }
   ClusterFlush& flush() { return flush_; }
   deletes::Eraser& eraser() { return eraser_; }
 
@@ -58,7 +58,7 @@ class ClusterApi {
   ClusterMonitor monitor_;
   ClusterAdmin admin_;
   deletes::Eraser eraser_;
-  std::unique_ptr<server::Server> server_;
+  std::unique_ptr<Frontend> frontend_;
 };
 
 }  // namespace lynxdb::node

@@ -30,7 +30,7 @@ class ClusterFlush {
   ingest::AppendParts pausable(ingest::AppendParts append);
   FlushReply answer(const FlushRequest& request) EXCLUDES(mutex_);
 
-  // Implements server::FlushAll.
+  // Implements services::FlushAll.
   Result<metadata::StatePtr> flush(bool mirrors, std::chrono::milliseconds timeout);
 
   // Before the node drains its requests. Makes flush() give up.

@@ -48,7 +48,7 @@ class Clustered final : public Instance {
 
   Result<> open(config::ServerConfig config, StartOptions start);
 
-  const server::Server& http() const override { return api_->server(); }
+  const server::Server& http() const override { return api_->frontend().server(); }
   Result<> reload(const config::ServerConfig& config) override;
   Result<> stop() override;
 
@@ -263,7 +263,7 @@ void Clustered::watch_peers(const std::string& version) {
 }
 
 Result<> Clustered::reload(const config::ServerConfig& config) {
-  TRY(api_->server().reload(config));
+  TRY(api_->frontend().reload(config));
   certificates_->read_files();
   copies_->store().set_takeover_grace(storage_options(config).bucket.takeover_grace);
   peers_->retention().configure(config.retention, config.storage.deletion_grace);
@@ -285,7 +285,7 @@ Result<> Clustered::stop() {
   if (api_ != nullptr) {
     api_->flush().begin_stop();
     api_->eraser().begin_stop();
-    api_->server().stop(config_.http.shutdown_timeout);
+    api_->frontend().stop(config_.http.shutdown_timeout);
     flushed = api_->flush().flush_before_leaving(in_ms(config_.http.shutdown_timeout));
   }
   membership_->leave();

@@ -269,7 +269,7 @@ std::vector<server::ClusterProblem> ClusterMonitor::problems() const {
   return find_problems(view_of(*state));
 }
 
-void ClusterMonitor::write_metrics(server::MetricsText& out) const {
+void ClusterMonitor::write_metrics(metrics::MetricsText& out) const {
   store_.write_metrics(out);
   server::write_metrics(out, *cluster());
 }

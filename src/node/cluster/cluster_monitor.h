@@ -35,7 +35,7 @@ class ClusterMonitor final : public server::StoreMonitor {
   server::StoreStatus status() const override;
   server::Health health() const override;
   std::vector<server::ClusterProblem> problems() const override;
-  void write_metrics(server::MetricsText& out) const override;
+  void write_metrics(metrics::MetricsText& out) const override;
   std::optional<server::ClusterStatus> cluster() const override;
 
  private:

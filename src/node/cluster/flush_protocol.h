@@ -11,7 +11,7 @@
 
 namespace lynxdb::node {
 
-// Requests share an RPC with server::Inquiry, which never uses this verb.
+// Requests share an RPC with the services' messages, none of which has this type.
 inline constexpr std::uint8_t kFlushVerb = 127;
 
 enum class StopPhase : std::uint8_t { kRunning, kStopping, kFinished };

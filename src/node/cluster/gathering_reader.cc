@@ -15,7 +15,7 @@ namespace {
 using std::chrono::milliseconds;
 using Steady = std::chrono::steady_clock;
 
-class GatheredView final : public server::QueryView {
+class GatheredView final : public queries::QueryView {
  public:
   explicit GatheredView(std::shared_ptr<distributed::Picture> picture)
       : picture_(std::move(picture)) {}
@@ -57,8 +57,8 @@ GatheringReader::GatheringReader(cluster::ClusterReader& reader, storage::Store&
       own_name_(config.cluster.node_id),
       timeout_(in_ms(config.cluster.shard_query_timeout)) {}
 
-Result<std::shared_ptr<server::QueryView>> GatheringReader::view_with(
-    const server::ViewOptions& options) {
+Result<std::shared_ptr<queries::QueryView>> GatheringReader::view_with(
+    const queries::ViewOptions& options) {
   const auto now = Steady::now();
   milliseconds timeout = timeout_;
   if (options.deadline != Steady::time_point::max()) {
@@ -76,7 +76,7 @@ Result<std::shared_ptr<server::QueryView>> GatheringReader::view_with(
                                   .partial = options.partial_results,
                                   .lost_leader_timeout = timeout,
                                   .cache = options.cache};
-  return std::shared_ptr<server::QueryView>(
+  return std::shared_ptr<queries::QueryView>(
       std::make_shared<GatheredView>(std::make_shared<distributed::Picture>(
           std::move(picture), std::move(local), nodes_, segments_, std::move(how))));
 }

@@ -8,19 +8,20 @@
 #include "platform/config/server_config.h"
 #include "query/distributed/nodes.h"
 #include "query/scan/segment_opener.h"
-#include "server/query/event_reader.h"
+#include "services/queries/event_reader.h"
 #include "storage/store/store.h"
 
 namespace lynxdb::node {
 
 // Thread-safe. All must outlive it.
-class GatheringReader final : public server::EventReader {
+class GatheringReader final : public queries::EventReader {
  public:
   GatheringReader(cluster::ClusterReader& reader, storage::Store& store,
                   scan::SegmentOpener& segments, const config::ServerConfig& config);
 
-  Result<std::shared_ptr<server::QueryView>> view() override { return view_with({}); }
-  Result<std::shared_ptr<server::QueryView>> view_with(const server::ViewOptions& options) override;
+  Result<std::shared_ptr<queries::QueryView>> view() override { return view_with({}); }
+  Result<std::shared_ptr<queries::QueryView>> view_with(
+      const queries::ViewOptions& options) override;
   base::FeatureLevel feature_level() const override { return store_.feature_level(); }
   query::ResultCache* result_cache() override { return &segments_.results(); }
 

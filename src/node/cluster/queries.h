@@ -20,7 +20,7 @@ class Queries {
   Queries(const config::ServerConfig& config, ObjectAccess& objects,
           cluster::ClusterMetadata& metadata, Copies& copies);
 
-  server::EventReader& reader() { return reader_; }
+  queries::EventReader& reader() { return reader_; }
   cluster::ClusterReader& cluster_reader() { return pictures_; }
   scan::SegmentOpener& segments() { return segments_; }
 

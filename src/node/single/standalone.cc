@@ -7,6 +7,7 @@
 #include "node/feature_levels.h"
 #include "node/flush_worker.h"
 #include "node/foreign_data.h"
+#include "node/frontend.h"
 #include "node/node_context.h"
 #include "node/object_access.h"
 #include "node/object_place.h"
@@ -36,7 +37,7 @@ class Standalone final : public Instance {
 
   Result<> open(config::ServerConfig config, StartOptions start);
 
-  const server::Server& http() const override { return *server_; }
+  const server::Server& http() const override { return frontend_->server(); }
   Result<> reload(const config::ServerConfig& config) override;
   Result<> stop() override;
 
@@ -58,7 +59,7 @@ class Standalone final : public Instance {
   std::unique_ptr<StoreReader> reader_;
   std::unique_ptr<StoreMonitor> monitor_;
   std::unique_ptr<deletes::Eraser> eraser_;
-  std::unique_ptr<server::Server> server_;
+  std::unique_ptr<Frontend> frontend_;
   base::PeriodicThread problem_clock_;  // Dates problems while nobody asks for them.
   bool stopped_ = false;
 };
@@ -133,25 +134,25 @@ Result<> Standalone::open(config::ServerConfig config, StartOptions start) {
       data_->objects(), data_->metadata().state()->cluster_id, problems_, log_);
   foreign_data_->start();
   const auto share_store = std::bind_front(&ForeignData::accept, foreign_data_.get());
-  server::ServerInfo info{.version = std::move(start.version),
-                          .cluster_id = data_->metadata().state()->cluster_id,
-                          .node_name = host_name(),
-                          .log = log_,
-                          .root_key = std::move(start.root_key)};
-  server_ = TRY(server::Server::start(config,
-                                      {.sink = *sink_,
-                                       .reader = *reader_,
-                                       .monitor = *monitor_,
-                                       .metadata = data_->metadata(),
-                                       .objects = &data_->objects(),
-                                       .clock = *start.clock,
-                                       .flush = std::bind_front(flush, false),
-                                       .flush_and_mirror = std::bind_front(flush, true),
-                                       .retention = &*retention_,
-                                       .eraser = eraser_.get(),
-                                       .problems = &problems_,
-                                       .share_store = share_store},
-                                      std::move(info), std::move(listener)));
+  frontend_ = TRY(Frontend::start(config,
+                                  {.sink = *sink_,
+                                   .reader = *reader_,
+                                   .metadata = data_->metadata(),
+                                   .clock = *start.clock,
+                                   .node_name = host_name(),
+                                   .log = log_,
+                                   .root_key = std::move(start.root_key),
+                                   .objects = &data_->objects(),
+                                   .flush = std::bind_front(flush, false),
+                                   .retention = &*retention_,
+                                   .eraser = eraser_.get(),
+                                   .problems = &problems_},
+                                  {.monitor = *monitor_,
+                                   .version = std::move(start.version),
+                                   .cluster_id = data_->metadata().state()->cluster_id,
+                                   .flush_and_mirror = std::bind_front(flush, true),
+                                   .share_store = share_store},
+                                  std::move(listener)));
   problem_clock_.start([this] {
     problems_.current();
     return std::chrono::seconds(5);
@@ -172,7 +173,7 @@ Result<> Standalone::settle_level(const config::ServerConfig& config) {
 }
 
 Result<> Standalone::reload(const config::ServerConfig& config) {
-  TRY(server_->reload(config));
+  TRY(frontend_->reload(config));
   TRY(settle_level(config));
   store_->set_takeover_grace(storage_options(config).bucket.takeover_grace);
   retention_->configure(config.retention, config.storage.deletion_grace);
@@ -187,7 +188,7 @@ Result<> Standalone::stop() {
   retention_->stop();
   if (eraser_ != nullptr) eraser_->begin_stop();
   if (flush_ != nullptr) flush_->begin_stop();
-  if (server_ != nullptr) server_->stop(shutdown_timeout_);
+  if (frontend_ != nullptr) frontend_->stop(shutdown_timeout_);
   const Result<> flushed = !data_->in_memory()
                                ? flush_in_time(*store_, data_->objects(), shutdown_timeout_)
                                : Result<>();

@@ -10,7 +10,7 @@
 namespace lynxdb::node {
 namespace {
 
-class StoreView final : public server::QueryView {
+class StoreView final : public queries::QueryView {
  public:
   StoreView(storage::ReadView view, scan::SegmentOpener& segments, query::CacheUse cache)
       : view_(std::move(view)), segments_(segments), cache_(cache) {}
@@ -43,11 +43,11 @@ class StoreView final : public server::QueryView {
 
 }  // namespace
 
-Result<std::shared_ptr<server::QueryView>> StoreReader::view_with(
-    const server::ViewOptions& options) {
+Result<std::shared_ptr<queries::QueryView>> StoreReader::view_with(
+    const queries::ViewOptions& options) {
   storage::ReadView view = store_.read_view();
   TRY(metadata::check_hiding_records(view.state()));
-  return std::shared_ptr<server::QueryView>(
+  return std::shared_ptr<queries::QueryView>(
       std::make_shared<StoreView>(std::move(view), segments_, options.cache));
 }
 

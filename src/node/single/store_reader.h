@@ -2,19 +2,20 @@
 #pragma once
 
 #include "query/scan/segment_opener.h"
-#include "server/query/event_reader.h"
+#include "services/queries/event_reader.h"
 #include "storage/store/store.h"
 
 namespace lynxdb::node {
 
 // Thread-safe. Store and segments outlive it and the views it gave.
-class StoreReader final : public server::EventReader {
+class StoreReader final : public queries::EventReader {
  public:
   StoreReader(storage::Store& store, scan::SegmentOpener& segments)
       : store_(store), segments_(segments) {}
 
-  Result<std::shared_ptr<server::QueryView>> view() override { return view_with({}); }
-  Result<std::shared_ptr<server::QueryView>> view_with(const server::ViewOptions& options) override;
+  Result<std::shared_ptr<queries::QueryView>> view() override { return view_with({}); }
+  Result<std::shared_ptr<queries::QueryView>> view_with(
+      const queries::ViewOptions& options) override;
   query::ResultCache* result_cache() override { return &segments_.results(); }
   base::FeatureLevel feature_level() const override { return store_.feature_level(); }
 

@@ -13,7 +13,7 @@
 // 200. The problem ends when the function stops reporting it.
 //
 // The registry is NodeLog::problems() in a cluster, Standalone::problems_ on a single server, and
-// ServerParts::problems inside the server. Problems of the store need no registration: add them to
+// ServiceParts::problems in the services. Problems of the store need no registration: add them to
 // StoreMonitor::check(), which both kinds of node use. List each cause in docs/guide/monitoring.md.
 #pragma once
 

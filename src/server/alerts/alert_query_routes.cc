@@ -49,20 +49,20 @@ Result<alerts::Labels> read_test_request(std::string_view body) {
 
 }  // namespace
 
-Result<Response> AlertRoutes::history(const Request& request, QueryContext& context) {
+Result<Response> AlertRoutes::history(const Request& request, queries::QueryContext& context) {
   const std::string_view from = request.query.get("from");
-  const TimeBounds bounds =
+  const queries::TimeBounds bounds =
       TRY(context.time_bounds(from.empty() ? "-7d" : from, request.query.get("to")));
   const std::string audience = TRY(alert_audience(request, request.query.get("audience")));
   std::string query = fmt::format("FROM {}", auth::kAlertsIndex);
-  if (!audience.empty()) query += " | where audience = " + spl2_string(audience);
+  if (!audience.empty()) query += " | where audience = " + queries::spl2_string(audience);
   for (const char* name : {"rule", "group"})
     if (const std::string_view wanted = request.query.get(name); !wanted.empty())
-      query += fmt::format(" | where `{}` = {}", name, spl2_string(wanted));
+      query += fmt::format(" | where `{}` = {}", name, queries::spl2_string(wanted));
   query +=
       fmt::format(" | head {} | table _raw", TRY(count_parameter(request, "limit", 100, 1000)));
   // The caller's own view may not include the index; the audience takes its place.
-  const std::shared_ptr<QueryView> view = TRY(parts_.queries.reader().view());
+  const std::shared_ptr<queries::QueryView> view = TRY(parts_.reader.view());
   std::string text;
   event::JsonWriter out(text);
   out.begin_object().name("history").begin_array();
@@ -76,12 +76,12 @@ Result<Response> AlertRoutes::history(const Request& request, QueryContext& cont
   return data_response(text);
 }
 
-Result<Response> AlertRoutes::test(const Request& request, QueryContext& context) {
+Result<Response> AlertRoutes::test(const Request& request, queries::QueryContext& context) {
   alerts::Labels wanted = TRY(read_test_request(request.body_view()));
   const catalog::SourceFile file{"rules", wanted["rules"]};
   const std::vector<alerts::Rule> rules =
       TRY(catalog::read_rule_files({&file, 1}, context.parse_options().definitions));
-  const TimeBounds bounds = TRY(context.time_bounds(wanted["from"], wanted["to"]));
+  const queries::TimeBounds bounds = TRY(context.time_bounds(wanted["from"], wanted["to"]));
   alerts::TestLimits limits{kRuleTestTime, kRuleTestListedMax, [&] { return context.cancelled(); }};
   if (wanted.contains("timeout"))
     limits.time = TRY(base::parse_duration_setting(wanted["timeout"]));

@@ -2,71 +2,27 @@
 
 #include <utility>
 
-#include "server/alerts/alert_report.h"
+#include "data/event/json_writer.h"
 #include "server/routes/routes.h"
-#include "server/searches/search_shelf.h"
-#include "services/alerts/codec.h"
+#include "services/auth/audience.h"
 #include "services/auth/caller.h"
 #include "services/catalog/edit.h"
 #include "services/catalog/kinds/alerts.h"
 #include "services/catalog/list_items.h"
 
 namespace lynxdb::server {
-namespace {
-
-struct RuleList {
-  std::string evaluator{};
-  std::vector<std::string> problems{};
-  std::string rules{};
-};
-
-// Quiet ticks are not committed, so only the evaluator has the latest values and times.
-void adopt_evaluator_list(const std::vector<NodeAnswer>& answers, RuleList& list) {
-  for (const NodeAnswer& answer : answers) {
-    if (!answer.answer) continue;
-    alerts::FieldReader reader{base::ByteReader(*answer.answer)};
-    RuleList theirs{.evaluator = answer.node};
-    reader(theirs.problems, theirs.rules);
-    if (!reader.in.failed()) list = std::move(theirs);
-  }
-}
-
-}  // namespace
 
 Result<std::string> alert_audience(const Request& request, std::string_view named) {
-  std::string own = audience_of(request.caller.get());
+  std::string own = auth::audience_of(request.caller.get());
   if (named.empty() || named == own) return own;
   if (own.empty()) return std::string(named);
   return Error{ErrorCode::kForbidden, "a restricted key can only use its own audience",
                "leave out the audience"};
 }
 
-std::string AlertRoutes::answer(const Inquiry& inquiry) {
-  bool is_active = false;
-  parts_.evaluator.inspect(false, [&](const EvaluatorStatus& now) { is_active = now.is_active; });
-  if (!is_active) return {};
-  catch_up();
-  alerts::FieldWriter writer;
-  parts_.evaluator.inspect(true, [&](const EvaluatorStatus& now) {
-    writer(alert_problems(now, inquiry.owner), rules_json(now, inquiry.owner));
-  });
-  return writer.out;
-}
-
 Result<Response> AlertRoutes::list(const Request& request) {
-  const std::string audience = audience_of(request.caller.get());
-  catch_up();
-  RuleList list;
-  bool is_active = false;
-  parts_.evaluator.inspect(true, [&](const EvaluatorStatus& now) {
-    list = {now.evaluator, alert_problems(now, audience), rules_json(now, audience)};
-    is_active = now.is_active;
-  });
-  if (parts_.ask_nodes && !is_active && list.rules != "[]") {
-    adopt_evaluator_list(parts_.ask_nodes({.verb = Inquiry::Verb::kAlerts, .owner = audience}),
-                         list);
-    catch_up();  // So that this node's status and metrics, which cannot wait, agree with the list.
-  }
+  const std::string audience = auth::audience_of(request.caller.get());
+  const alerting::RuleList list = parts_.rule_lists.list(audience);
   std::string text;
   event::JsonWriter out(text);
   out.begin_object().member(
@@ -119,15 +75,15 @@ void AlertRoutes::add_to(Router& router, ingest::WorkQueue& work) {
             Error{ErrorCode::kOverloaded, "too many requests about alerts are waiting"}));
     };
   };
-  const auto as_query =
-      [this](Result<Response> (AlertRoutes::*handle)(const Request&, QueryContext&)) {
-        return [this, handle](const ExchangePtr& exchange) {
-          parts_.queries.submit(exchange, {}, [this, handle, exchange](QueryContext& context) {
-            Result<Response> response = (this->*handle)(exchange->request(), context);
-            return response ? *std::move(response) : request_failure(response.error());
-          });
-        };
-      };
+  const auto as_query = [this](Result<Response> (AlertRoutes::*handle)(const Request&,
+                                                                       queries::QueryContext&)) {
+    return [this, handle](const ExchangePtr& exchange) {
+      parts_.queries.submit(exchange, {}, [this, handle, exchange](queries::QueryContext& context) {
+        Result<Response> response = (this->*handle)(exchange->request(), context);
+        return response ? *std::move(response) : request_failure(response.error());
+      });
+    };
+  };
   constexpr auto kRead = auth::Permission::kQuery;
   constexpr auto kChange = auth::Permission::kAlerts;
   add(Method::kGet, "/alerts", kRead, queued(&AlertRoutes::list), {});

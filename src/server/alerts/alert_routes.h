@@ -3,9 +3,10 @@
 
 #include <string>
 
-#include "server/activity/inquiry.h"
-#include "server/alerts/evaluator.h"
 #include "server/http/router.h"
+#include "server/query/http_queries.h"
+#include "services/alerting/evaluator.h"
+#include "services/alerting/rule_lists.h"
 
 namespace lynxdb::server {
 
@@ -13,29 +14,28 @@ namespace lynxdb::server {
 class AlertRoutes {
  public:
   struct Parts {
-    Evaluator& evaluator;
-    QueryService& queries;
+    alerting::Evaluator& evaluator;
+    alerting::RuleLists& rule_lists;
+    HttpQueries& queries;
+    queries::EventReader& reader;
     notify::Dispatcher& dispatcher;
     metadata::MetadataStore& metadata;
     const base::Clock& clock;
-    std::function<bool()> catch_up;  // Both are empty on a single server.
-    AskNodes ask_nodes;
+    std::function<bool()> catch_up;  // Empty on a single server.
   };
 
   explicit AlertRoutes(Parts parts) : parts_(std::move(parts)) {}
 
   // `work` must stop before this is destroyed.
   void add_to(Router& router, ingest::WorkQueue& work);
-  // For another node's GET /alerts (docs/formats/alerts.md).
-  std::string answer(const Inquiry& inquiry);
 
  private:
   Result<Response> list(const Request& request);
   Result<Response> group(const Request& request);
 
   // alert_query_routes.cc
-  Result<Response> history(const Request& request, QueryContext& context);
-  Result<Response> test(const Request& request, QueryContext& context);
+  Result<Response> history(const Request& request, queries::QueryContext& context);
+  Result<Response> test(const Request& request, queries::QueryContext& context);
 
   // silence_routes.cc
   Result<Response> list_silences(const Request& request);

@@ -11,8 +11,8 @@
 #include "server/alerts/alert_routes.h"
 #include "server/query/internal_query.h"
 #include "server/routes/routes.h"
-#include "server/searches/search_shelf.h"
 #include "services/alerts/test_report.h"
+#include "services/auth/audience.h"
 #include "services/auth/caller.h"
 
 namespace lynxdb::server {
@@ -60,7 +60,7 @@ Result<Silence> read_silence(std::string_view body, std::int64_t now_ns) {
 }
 
 // A mistyped name would mute nothing, and the user would find out at night.
-Result<> check_silenced_rule(const RuleTable& table, const Silence& silence) {
+Result<> check_silenced_rule(const alerting::RuleTable& table, const Silence& silence) {
   std::vector<std::string_view> names;
   for (const auto& [key, slot] : table.slots()) {
     if (slot->is_deleted) continue;
@@ -76,7 +76,7 @@ Result<> check_silenced_rule(const RuleTable& table, const Silence& silence) {
                                                    : "`lynxdb alerts` lists the rules"};
 }
 
-std::string silence_json(const RuleTable& table, const Silence& silence) {
+std::string silence_json(const alerting::RuleTable& table, const Silence& silence) {
   std::size_t matches = 0;
   for (const auto& [key, slot] : table.slots())
     if (slot->state && silence.covers(slot->audience, *slot->rule))
@@ -113,12 +113,12 @@ void audit_silence(const Request& request, const char* change, const std::string
 }  // namespace
 
 Result<Response> AlertRoutes::list_silences(const Request& request) {
-  const std::string audience = audience_of(request.caller.get());
+  const std::string audience = auth::audience_of(request.caller.get());
   catch_up();
   std::string text;
   event::JsonWriter out(text);
   out.begin_object().name("silences").begin_array();
-  parts_.evaluator.inspect(true, [&](const EvaluatorStatus& now) {
+  parts_.evaluator.inspect(true, [&](const alerting::EvaluatorStatus& now) {
     std::vector<Silence> silences = now.table.silences();
     std::ranges::sort(silences, {}, &Silence::ends_ns);
     for (const Silence& silence : silences)
@@ -141,7 +141,7 @@ Result<Response> AlertRoutes::add_silence(const Request& request) {
   Result<> is_known;
   std::string json;
   std::vector<metadata::RecordChange> changes{silence_change(Action::kPut, silence)};
-  parts_.evaluator.inspect(true, [&](const EvaluatorStatus& now) {
+  parts_.evaluator.inspect(true, [&](const alerting::EvaluatorStatus& now) {
     is_known = check_silenced_rule(now.table, silence);
     json = silence_json(now.table, silence);
     for (const Silence& old : now.table.silences())
@@ -157,12 +157,12 @@ Result<Response> AlertRoutes::add_silence(const Request& request) {
 }
 
 Result<Response> AlertRoutes::remove_silence(const Request& request) {
-  const std::string audience = audience_of(request.caller.get());
+  const std::string audience = auth::audience_of(request.caller.get());
   const std::string_view id = request.path_parameters.get("id");
   catch_up();
   std::string json;
   std::vector<metadata::RecordChange> changes;
-  parts_.evaluator.inspect(true, [&](const EvaluatorStatus& now) {
+  parts_.evaluator.inspect(true, [&](const alerting::EvaluatorStatus& now) {
     for (const Silence& silence : now.table.silences()) {
       if (silence.id != id || (!audience.empty() && audience != silence.audience)) continue;
       json = silence_json(now.table, silence);

@@ -90,10 +90,10 @@ void add_question(const Request& request, auth::AuditRecord& record) {
 
 }  // namespace
 
-Gate::Gate(auth::Authority::Options options, std::vector<std::string> cors_origins)
-    : log_(options.log),
+Gate::Gate(auth::Authority& authority, base::Log log, std::vector<std::string> cors_origins)
+    : log_(std::move(log)),
       cors_origins_(std::move(cors_origins)),
-      authority_(std::move(options)),
+      authority_(authority),
       people_(std::make_unique<People>(authority_.clock(), log_)) {}
 
 Gate::~Gate() = default;
@@ -101,9 +101,6 @@ Gate::~Gate() = default;
 void Gate::configure(const config::ServerConfig& config, const std::vector<std::string>& urls) {
   has_public_metrics_ = config.auth.public_metrics;
   people_->configure(config.auth.enabled ? config.auth.sign_in : config::SignInConfig());
-  authority_.set_mode(!config.auth.enabled                             ? auth::Mode::kOff
-                      : config.auth.mode == config::AuthMode::kObserve ? auth::Mode::kObserve
-                                                                       : auth::Mode::kEnforce);
   std::vector<std::string> now = exposure_warnings(config, urls);
   const std::vector<std::string> before = warnings();
   for (const std::string& warning : now)
@@ -117,10 +114,7 @@ std::vector<std::string> Gate::warnings() const {
   return warnings_;
 }
 
-void Gate::stop(std::chrono::nanoseconds patience) {
-  people_->stop();
-  authority_.stop(patience);
-}
+void Gate::stop() { people_->stop(); }
 
 Result<> Gate::check_own_site(const Request& request) const {
   return check_site(request.headers, true, cors_origins_);

@@ -21,7 +21,8 @@ class People;  // people.h
 // Thread-safe, but configure() is for one thread at a time.
 class Gate {
  public:
-  Gate(auth::Authority::Options options, std::vector<std::string> cors_origins);
+  // `authority` must outlive it.
+  Gate(auth::Authority& authority, base::Log log, std::vector<std::string> cors_origins);
   ~Gate();
 
   // `urls`: where the server listens. Logs the warnings that are new.
@@ -39,7 +40,7 @@ class Gate {
   // For routes that are open to all, but not to other pages. Errors: kForbidden.
   Result<> check_own_site(const Request& request) const;
   // Once no more requests come. Idempotent.
-  void stop(std::chrono::nanoseconds patience);
+  void stop();
 
   auth::Authority& authority() { return authority_; }
   People& people() { return *people_; }
@@ -64,7 +65,7 @@ class Gate {
   std::atomic<std::uint64_t> refused_{0};
   mutable base::Mutex mutex_;
   std::vector<std::string> warnings_ GUARDED_BY(mutex_);
-  auth::Authority authority_;
+  auth::Authority& authority_;
   const std::unique_ptr<People> people_;  // Last: its threads use the authority.
 };
 

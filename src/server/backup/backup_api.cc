@@ -13,25 +13,18 @@ namespace {
 
 constexpr std::size_t kBackupThreads = backup::kTransferThreads + 2;
 constexpr std::size_t kBackupRequestsWaitingMax = 64;
-constexpr std::chrono::minutes kMissingSegmentsInterval{10};
 
 }  // namespace
 
-BackupApi::BackupApi(Api& api, ServerParts parts, base::Log log)
-    : parts_(std::move(parts)), log_(std::move(log)) {
+BackupApi::BackupApi(Api& api, const services::ServiceParts& parts) : parts_(parts) {
   api.backups = this;
   add_routes(api.front.router());
   if (parts_.objects == nullptr) return;
   work_.emplace(kBackupThreads, kBackupRequestsWaitingMax);
-  checker_.start([this, is_first = true]() mutable {
-    if (!std::exchange(is_first, false)) check_for_missing_segments();
-    return kMissingSegmentsInterval;
-  });
 }
 
 void BackupApi::stop() {
   stopping_ = true;
-  checker_.stop();
   work_.reset();
 }
 
@@ -65,25 +58,9 @@ void BackupApi::submit(Action action, const ExchangePtr& exchange) {
         error_response(Error{ErrorCode::kOverloaded, "too many backup requests are waiting"}));
 }
 
-// One node checks for the whole cluster. An unreachable store is reported elsewhere.
-void BackupApi::check_for_missing_segments() {
-  if (const auto cluster = parts_.monitor.cluster();
-      cluster && cluster->meta_leader != cluster->node)
-    return;
-  const backup::LiveStore store = live_store(nullptr);
-  const base::StopScope scope(store.is_cancelled);
-  if (!backup::verify_segments(store, {.quick = true})) return;
-  if (const auto found = damage())
-    log_(base::Severity::kError, found->message + "; " + found->suggestion);
-}
-
 void BackupApi::audit(const Request& request, const std::string& change) {
-  log_(base::Severity::kWarning, change + ", requested by " + request.client);
+  parts_.log(base::Severity::kWarning, change + ", requested by " + request.client);
   if (request.caller != nullptr) request.caller->set_target(change);
-}
-
-std::optional<Error> BackupApi::damage() const {
-  return backup::damage_report(*parts_.metadata.state());
 }
 
 void BackupApi::write_status(event::JsonWriter& out) const {
@@ -94,7 +71,7 @@ void BackupApi::write_status(event::JsonWriter& out) const {
     out.member("restore", "expiry is paused until you run `lynxdb restore --finish`");
 }
 
-void BackupApi::write_metrics(MetricsText& out) const {
+void BackupApi::write_metrics(metrics::MetricsText& out) const {
   const metadata::StatePtr state = parts_.metadata.state();
   out.family("backup_age_seconds", "gauge", "Age of the last successful backup's snapshot.");
   if (const auto last_ns = backup::last_backup_ns(*state))

@@ -1,5 +1,4 @@
-// The server's side of `lynxdb backup`, `restore --finish` and `verify`, and the periodic check
-// for missing segments.
+// The server's side of `lynxdb backup`, `restore --finish` and `verify`.
 #pragma once
 
 #include <atomic>
@@ -7,9 +6,8 @@
 
 #include "data/event/json_writer.h"
 #include "ingest/core/work_queue.h"
-#include "platform/base/periodic_thread.h"
 #include "server/routes/routes.h"
-#include "server/server.h"
+#include "services/host/service_parts.h"
 #include "storage/backup/integrity.h"
 
 namespace lynxdb::server {
@@ -18,15 +16,14 @@ namespace lynxdb::server {
 class BackupApi {
  public:
   // Adds its routes to the router of `api`, and sets `api.backups`.
-  BackupApi(Api& api, ServerParts parts, base::Log log);
+  BackupApi(Api& api, const services::ServiceParts& parts);
   ~BackupApi() { stop(); }
 
   // Cancels running work. Call it once no more requests arrive. Idempotent.
   void stop();
 
-  std::optional<Error> damage() const;
   void write_status(event::JsonWriter& out) const;
-  void write_metrics(MetricsText& out) const;
+  void write_metrics(metrics::MetricsText& out) const;
 
  private:
   using Action = Result<Response> (BackupApi::*)(const Request&, const backup::LiveStore&);
@@ -34,7 +31,6 @@ class BackupApi {
   void add_routes(Router& router);
   void submit(Action action, const ExchangePtr& exchange);
   backup::LiveStore live_store(const Exchange* exchange) const;
-  void check_for_missing_segments();
   void audit(const Request& request, const std::string& change);
 
   Result<Response> create_snapshot(const Request& request, const backup::LiveStore& store);
@@ -47,11 +43,9 @@ class BackupApi {
   Result<Response> repair(const Request& request, const backup::LiveStore& store);
   Result<Response> drop(const Request& request, const backup::LiveStore& store);
 
-  const ServerParts parts_;
-  const base::Log log_;
+  const services::ServiceParts& parts_;
   std::atomic<bool> stopping_{false};
   std::optional<ingest::WorkQueue> work_;
-  base::PeriodicThread checker_;
 };
 
 }  // namespace lynxdb::server

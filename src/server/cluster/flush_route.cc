@@ -11,7 +11,7 @@
 namespace lynxdb::server {
 namespace {
 
-Result<Response> flush_response(const FlushAll& flush, const Request& request) {
+Result<Response> flush_response(const services::FlushAll& flush, const Request& request) {
   std::chrono::nanoseconds timeout = std::chrono::seconds(30);
   if (const std::string* text = request.query.find("timeout"))
     timeout = TRY(base::parse_duration_setting(*text));
@@ -26,7 +26,7 @@ Result<Response> flush_response(const FlushAll& flush, const Request& request) {
 
 }  // namespace
 
-void add_flush_route(Router& router, const FlushAll& flush, ingest::WorkQueue& work) {
+void add_flush_route(Router& router, const services::FlushAll& flush, ingest::WorkQueue& work) {
   const auto handler = [flush, &work](const ExchangePtr& exchange) {
     const bool is_queued = work.try_submit([flush, exchange] {
       if (exchange->cancelled()) return;

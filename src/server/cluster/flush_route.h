@@ -2,12 +2,12 @@
 #pragma once
 
 #include "ingest/core/work_queue.h"
-#include "server/cluster/flush.h"
 #include "server/http/router.h"
+#include "services/host/flush.h"
 
 namespace lynxdb::server {
 
 // Requests wait for their flush on `work`.
-void add_flush_route(Router& router, const FlushAll& flush, ingest::WorkQueue& work);
+void add_flush_route(Router& router, const services::FlushAll& flush, ingest::WorkQueue& work);
 
 }  // namespace lynxdb::server

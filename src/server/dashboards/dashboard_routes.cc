@@ -9,7 +9,7 @@
 #include "data/event/json_writer.h"
 #include "data/event/time/civil.h"
 #include "server/query/internal_query.h"
-#include "server/searches/search_shelf.h"
+#include "services/auth/audience.h"
 #include "services/catalog/kinds/dashboard.h"
 #include "services/dashboards/builtins.h"
 #include "services/dashboards/filters.h"
@@ -80,8 +80,8 @@ Response dashboard_failure(const Error& error) {
 }
 
 // Looks at the day before the newest event, which bounds the cost of a field that nothing has.
-dashboards::Builtin::HasRows probe_recent_events(QueryContext& context) {
-  const auto first_row = [&context](const std::string& query, const TimeBounds& bounds) {
+dashboards::Builtin::HasRows probe_recent_events(queries::QueryContext& context) {
+  const auto first_row = [&context](const std::string& query, const queries::TimeBounds& bounds) {
     const auto running = context.start_text(query, bounds);
     if (!running) return std::optional<event::EventBatch>();
     auto batch = (*running)->next();
@@ -112,21 +112,23 @@ class DashboardRoutes {
       return Error{ErrorCode::kInvalidArgument, "builtin must be true, false or all"};
     if (store_.catch_up) store_.catch_up();  // Without a quorum, reads use this node's state.
     std::vector<metadata::RecordPtr> stored;
-    const std::string audience = audience_of(request.caller.get());
+    const std::string audience = auth::audience_of(request.caller.get());
     const metadata::StatePtr state = store_.metadata.state();
     for (const metadata::RecordPtr& record : state->records.list(kDashboardKind.name))
       if (record->audience == audience) stored.push_back(record);
     if (builtin == "false" || builtin == "all")
       return std::optional(
           list_response(stored, [&](const std::string& /*query*/) { return builtin == "all"; }));
-    api_.query.submit(
-        exchange, api_.query.limits().sync_timeout, [stored, audience](QueryContext& context) {
-          const auto has_rows = probe_recent_events(context);
-          // Asking for _usage would put a refusal in the audit log of a restricted key.
-          return list_response(stored, [&](const std::string& query) {
-            return (audience.empty() || !query.starts_with("FROM _usage")) && has_rows(query);
-          });
-        });
+    api_.query.submit(exchange, api_.query.limits().sync_timeout,
+                      [stored, audience](queries::QueryContext& context) {
+                        const auto has_rows = probe_recent_events(context);
+                        // Asking for _usage would put a refusal in the audit log of a restricted
+                        // key.
+                        return list_response(stored, [&](const std::string& query) {
+                          return (audience.empty() || !query.starts_with("FROM _usage")) &&
+                                 has_rows(query);
+                        });
+                      });
     return std::optional<Response>();
   }
 
@@ -140,7 +142,7 @@ class DashboardRoutes {
     if (builtin == nullptr)
       return Error{ErrorCode::kNotFound, fmt::format("no dashboard is named '{}'", name),
                    "`lynxdb dashboards` lists them"};
-    const auto answer = [exchange, builtin](QueryContext& context) {
+    const auto answer = [exchange, builtin](queries::QueryContext& context) {
       const auto text = builtin->variants.size() > 1
                             ? builtin->fitting_text(probe_recent_events(context))
                             : std::nullopt;
@@ -203,7 +205,7 @@ class DashboardRoutes {
     if (store_.catch_up) store_.catch_up();
     return store_.metadata.state()->records.find(kDashboardKind.name,
                                                  request.path_parameters.get("name"),
-                                                 audience_of(request.caller.get()));
+                                                 auth::audience_of(request.caller.get()));
   }
 
   static Request as_definition(Request request, const std::string& text) {

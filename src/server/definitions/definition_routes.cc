@@ -10,7 +10,7 @@
 #include "server/query/internal_query.h"
 #include "server/routes/list_response.h"
 #include "server/routes/routes.h"
-#include "server/searches/search_shelf.h"
+#include "services/auth/audience.h"
 #include "services/auth/caller.h"
 
 namespace lynxdb::server {
@@ -28,7 +28,7 @@ Result<> require_of_caller(const Request& request, auth::Permission permission) 
 
 // The caller's own audience. Unrestricted keys can name another.
 Result<std::string> addressed_audience(const Request& request) {
-  std::string own = audience_of(request.caller.get());
+  std::string own = auth::audience_of(request.caller.get());
   const std::string* named = request.query.find("audience");
   if (named == nullptr || *named == own) return own;
   if (own.empty()) return *named;
@@ -127,7 +127,8 @@ Result<Response> DefinitionRoutes::put(const Request& request) {
                              definition.kind->name, definition.name, kind->name, name),
                  "use the same kind and name in both"};
   // Only its own keys create definitions for an audience, so a mistyped one cannot hide any.
-  if (TRY(addressed_audience(request)) != audience_of(request.caller.get())) TRY(get(request));
+  if (TRY(addressed_audience(request)) != auth::audience_of(request.caller.get()))
+    TRY(get(request));
   return commit(request, {.puts = {std::move(definition)},
                           .precondition = std::bind_front(meets_conditions, std::cref(request))});
 }

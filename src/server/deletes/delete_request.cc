@@ -14,12 +14,12 @@
 #include "query/engine/plan/delete_filter.h"
 #include "query/engine/run/shard_text.h"
 #include "server/deletes/delete_json.h"
-#include "server/query/cut_values.h"
 #include "server/query/query_request.h"
-#include "server/query/query_result.h"
 #include "services/alerts/message_template.h"
 #include "services/auth/audit_log.h"
 #include "services/deletes/eraser.h"
+#include "services/queries/cut_values.h"
+#include "services/queries/query_result.h"
 
 namespace lynxdb::server {
 namespace {
@@ -47,7 +47,7 @@ Result<> set_delete_member(const event::JsonMember& member, DeleteRequest& out) 
   return {};
 }
 
-Result<> check_delete_index(QueryContext& context, const std::string& index,
+Result<> check_delete_index(queries::QueryContext& context, const std::string& index,
                             const metadata::State& state) {
   const std::vector<std::string> visible = TRY(context.view())->indexes();
   // A dropped index is not visible, but its segments are still there.
@@ -58,7 +58,7 @@ Result<> check_delete_index(QueryContext& context, const std::string& index,
 
 // Runs the stored text, so that the preview shows what reads will hide.
 Result<std::unique_ptr<query::RunningQuery>> start_over_matches(
-    QueryContext& context, const metadata::DeleteFilter& filter, std::string_view command,
+    queries::QueryContext& context, const metadata::DeleteFilter& filter, std::string_view command,
     const std::vector<std::string>& indexes) {
   spl2::Query query =
       TRY(query::read_shard_text(filter.text + " | " + std::string(command), filter.level));
@@ -66,7 +66,7 @@ Result<std::unique_ptr<query::RunningQuery>> start_over_matches(
   pipeline->sources.clear();
   for (const std::string& index : indexes) pipeline->sources.push_back({.name = index, .span = {}});
   query.main = std::move(pipeline);
-  TimeBounds bounds;
+  queries::TimeBounds bounds;
   if (filter.from_ns != std::numeric_limits<std::int64_t>::min()) bounds.from_ns = filter.from_ns;
   if (filter.to_ns != std::numeric_limits<std::int64_t>::max()) bounds.to_ns = filter.to_ns;
   auto running = context.start(std::make_shared<const spl2::Query>(std::move(query)), bounds);
@@ -74,7 +74,7 @@ Result<std::unique_ptr<query::RunningQuery>> start_over_matches(
   return running;
 }
 
-Result<std::string> count_in_other_indexes(QueryContext& context,
+Result<std::string> count_in_other_indexes(queries::QueryContext& context,
                                            const metadata::DeleteFilter& filter) {
   std::vector<std::string> others = TRY(context.view())->indexes();
   std::erase_if(others, [&](const std::string& index) {
@@ -127,7 +127,7 @@ Result<DeleteRequest> read_delete_request(std::string_view body) {
   return request;
 }
 
-std::variant<metadata::DeleteFilter, ApiError> fix_delete_filter(QueryContext& context,
+std::variant<metadata::DeleteFilter, ApiError> fix_delete_filter(queries::QueryContext& context,
                                                                  const DeleteRequest& request,
                                                                  const metadata::State& state) {
   context.set_partial_results(false);
@@ -148,7 +148,8 @@ std::variant<metadata::DeleteFilter, ApiError> fix_delete_filter(QueryContext& c
   if (text->size() > metadata::kDeleteFilterBytesMax)
     return query_error({ErrorCode::kInvalidArgument, "the filter is longer than 32 KB",
                         "split it into several deletes"});
-  const Result<TimeBounds> bounds = context.time_bounds(request.from, request.to, request.zone);
+  const Result<queries::TimeBounds> bounds =
+      context.time_bounds(request.from, request.to, request.zone);
   if (!bounds) return api_error(bounds.error());
   if (const Result<> found = check_delete_index(context, request.index, state); !found)
     return api_error(found.error());
@@ -159,7 +160,7 @@ std::variant<metadata::DeleteFilter, ApiError> fix_delete_filter(QueryContext& c
   return filter;
 }
 
-Result<std::uint64_t> count_delete_matches(QueryContext& context,
+Result<std::uint64_t> count_delete_matches(queries::QueryContext& context,
                                            const metadata::DeleteFilter& filter) {
   const auto running = TRY(start_over_matches(context, filter, "stats count", {filter.index}));
   std::uint64_t count = 0;
@@ -170,12 +171,14 @@ Result<std::uint64_t> count_delete_matches(QueryContext& context,
 }
 
 // Trouble in another index must not stop the delete.
-std::string matches_in_other_indexes(QueryContext& context, const metadata::DeleteFilter& filter) {
+std::string matches_in_other_indexes(queries::QueryContext& context,
+                                     const metadata::DeleteFilter& filter) {
   Result<std::string> counts = count_in_other_indexes(context, filter);
   return counts ? *std::move(counts) : "null";
 }
 
-Result<std::string> preview_delete(QueryContext& context, const metadata::DeleteFilter& filter,
+Result<std::string> preview_delete(queries::QueryContext& context,
+                                   const metadata::DeleteFilter& filter,
                                    const deletes::Eraser& eraser) {
   std::string json;
   event::JsonWriter out(json);
@@ -194,8 +197,9 @@ Result<std::string> preview_delete(QueryContext& context, const metadata::Delete
   out.name("samples").begin_array();
   while (const std::optional<event::EventBatch> batch = TRY(samples->next())) {
     for (std::size_t row = 0; row < batch->rows(); ++row) {
-      const event::EventBatch sample = cut_values(batch->slice(row, 1), kDeleteSampleValueBytes);
-      const std::string line = TRY(rows_json({&sample, 1}));
+      const event::EventBatch sample =
+          queries::cut_values(batch->slice(row, 1), kDeleteSampleValueBytes);
+      const std::string line = TRY(queries::rows_json({&sample, 1}));
       out.raw(std::string_view(line).substr(0, line.size() - 1));
     }
   }

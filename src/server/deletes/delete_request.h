@@ -7,7 +7,7 @@
 #include <variant>
 
 #include "consensus/metadata/deletes.h"
-#include "server/query/query_service.h"
+#include "server/query/http_queries.h"
 
 namespace lynxdb::deletes {
 class Eraser;
@@ -30,17 +30,19 @@ struct DeleteRequest {
 Result<DeleteRequest> read_delete_request(std::string_view body);
 
 // All of the filter but its offsets, or the refusal.
-std::variant<metadata::DeleteFilter, ApiError> fix_delete_filter(QueryContext& context,
+std::variant<metadata::DeleteFilter, ApiError> fix_delete_filter(queries::QueryContext& context,
                                                                  const DeleteRequest& request,
                                                                  const metadata::State& state);
 
 // Of the events that are visible now. Errors of both: those of queries.
-Result<std::uint64_t> count_delete_matches(QueryContext& context,
+Result<std::uint64_t> count_delete_matches(queries::QueryContext& context,
                                            const metadata::DeleteFilter& filter);
 // A JSON array of the other indexes with matches, or `null` if they could not be searched.
-std::string matches_in_other_indexes(QueryContext& context, const metadata::DeleteFilter& filter);
+std::string matches_in_other_indexes(queries::QueryContext& context,
+                                     const metadata::DeleteFilter& filter);
 // A JSON object with those counts, samples, and what would be rewritten.
-Result<std::string> preview_delete(QueryContext& context, const metadata::DeleteFilter& filter,
+Result<std::string> preview_delete(queries::QueryContext& context,
+                                   const metadata::DeleteFilter& filter,
                                    const deletes::Eraser& eraser);
 
 }  // namespace lynxdb::server

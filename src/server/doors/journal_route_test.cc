@@ -85,14 +85,7 @@ TEST_F(JournalRoute, WaitsForAServerThatIsStarting) {
   EXPECT_EQ(docker.ask(get("/services/collector/event/1.0").replace(0, 3, "OPTIONS")).status, 200);
   EXPECT_THAT(docker.ask(post("/services/collector", "{}")).body,
               ::testing::HasSubstr("\"code\":9"));
-  const auto started =
-      Server::start(config_,
-                    {.sink = store_,
-                     .reader = store_,
-                     .monitor = store_,
-                     .metadata = *metadata_,
-                     .clock = clock_},
-                    {.version = "1", .cluster_id = "c", .node_name = "n"}, std::move(listener));
+  start(std::move(listener));
   EXPECT_EQ(sender.read_response().status, 202);
   EXPECT_EQ(store_.events(), 2U);
 }

@@ -19,11 +19,11 @@ constexpr std::size_t kFieldPatternsBytesMax = 16U << 10U;
 
 class ContextEvents final : public elastic::Events {
  public:
-  explicit ContextEvents(QueryContext& context) : context_(context) {}
+  explicit ContextEvents(queries::QueryContext& context) : context_(context) {}
 
   Result<> run(const std::string& text, const elastic::TimeRange& range,
                const Take& take) override {
-    TimeBounds bounds;
+    queries::TimeBounds bounds;
     if (range.from_ns > 0) bounds.from_ns = range.from_ns;
     if (range.to_ns != elastic::TimeRange::kNoEnd) bounds.to_ns = range.to_ns;
     const auto running = TRY(context_.start_text(text, bounds));
@@ -33,11 +33,11 @@ class ContextEvents final : public elastic::Events {
   }
 
  private:
-  QueryContext& context_;
+  queries::QueryContext& context_;
 };
 
 // Grafana shows the reason and nothing else, so the remedy is a part of it.
-ingest::EsFailure search_failure(QueryService& service, const Error& error) {
+ingest::EsFailure search_failure(HttpQueries& service, const Error& error) {
   service.count_failure(error);
   ApiError api = query_error(error);
   if (error.code == ErrorCode::kTimeout)
@@ -49,7 +49,8 @@ ingest::EsFailure search_failure(QueryService& service, const Error& error) {
   return failure;
 }
 
-elastic::SearchRequest search_request(const Request& request, const QueryContext& context) {
+elastic::SearchRequest search_request(const Request& request,
+                                      const queries::QueryContext& context) {
   return {std::string(request.path_parameters.get("index")),
           request.body_view(),
           request.query.all(),
@@ -58,13 +59,13 @@ elastic::SearchRequest search_request(const Request& request, const QueryContext
           context.limits().es_matches_words};
 }
 
-using EsAnswer = Result<std::string> (*)(QueryService&, QueryContext&, const Request&);
+using EsAnswer = Result<std::string> (*)(HttpQueries&, queries::QueryContext&, const Request&);
 
-void submit_es(QueryService& service, const ExchangePtr& exchange, EsAnswer answer,
+void submit_es(HttpQueries& service, const ExchangePtr& exchange, EsAnswer answer,
                bool is_cat = false) {
   const Request& request = exchange->request();
   const std::string body(request.body_view().substr(0, kShownBodyBytes));
-  const auto work = [&service, exchange, answer, is_cat](QueryContext& context) {
+  const auto work = [&service, exchange, answer, is_cat](queries::QueryContext& context) {
     const Request& asked = exchange->request();
     Result<std::string> json = answer(service, context, asked);
     if (json && is_cat) return cat_response(asked, *std::move(json));
@@ -76,7 +77,7 @@ void submit_es(QueryService& service, const ExchangePtr& exchange, EsAnswer answ
                  body.empty() ? request.path : request.path + " " + body, es_error_response);
 }
 
-Result<std::string> one_search(QueryService& /*service*/, QueryContext& context,
+Result<std::string> one_search(HttpQueries& /*service*/, queries::QueryContext& context,
                                const Request& request) {
   ContextEvents events(context);
   const std::string members = TRY(elastic::answer_search(search_request(request, context), events));
@@ -85,7 +86,7 @@ Result<std::string> one_search(QueryService& /*service*/, QueryContext& context,
 
 // A search that fails has its error in the place of its answer: of a request that fails as a whole,
 // Grafana shows the status only.
-Result<std::string> many_searches(QueryService& service, QueryContext& context,
+Result<std::string> many_searches(HttpQueries& service, queries::QueryContext& context,
                                   const Request& request) {
   ContextEvents events(context);
   std::string answers;
@@ -111,25 +112,25 @@ Result<std::string> many_searches(QueryService& service, QueryContext& context,
   return fmt::format(R"({{"took":{},"responses":[{}]}})", context.took_ms(), answers);
 }
 
-Result<std::string> count_of(QueryService& /*service*/, QueryContext& context,
+Result<std::string> count_of(HttpQueries& /*service*/, queries::QueryContext& context,
                              const Request& request) {
   ContextEvents events(context);
   return elastic::answer_count(search_request(request, context), events);
 }
 
-Result<elastic::Mapping> sampled_mapping(QueryContext& context, const Request& request) {
+Result<elastic::Mapping> sampled_mapping(queries::QueryContext& context, const Request& request) {
   ContextEvents events(context);
   return elastic::Mapping::of(
       TRY(elastic::IndexPattern::read(request.path_parameters.get("index"))),
       request.query.get("ignore_unavailable") == "true", events);
 }
 
-Result<std::string> mapping_of(QueryService& /*service*/, QueryContext& context,
+Result<std::string> mapping_of(HttpQueries& /*service*/, queries::QueryContext& context,
                                const Request& request) {
   return TRY(sampled_mapping(context, request)).mapping_json();
 }
 
-Result<std::string> field_caps_of(QueryService& /*service*/, QueryContext& context,
+Result<std::string> field_caps_of(HttpQueries& /*service*/, queries::QueryContext& context,
                                   const Request& request) {
   std::string patterns(request.query.get("fields"));
   if (request.body_bytes > 0) {
@@ -143,17 +144,17 @@ Result<std::string> field_caps_of(QueryService& /*service*/, QueryContext& conte
   return TRY(sampled_mapping(context, request)).field_caps_json(patterns);
 }
 
-Result<elastic::IndexList> index_list(QueryContext& context, const Request& request) {
+Result<elastic::IndexList> index_list(queries::QueryContext& context, const Request& request) {
   ContextEvents events(context);
   return elastic::IndexList::of(request.path_parameters.get("index"), events);
 }
 
-Result<std::string> resolved_indexes(QueryService& /*service*/, QueryContext& context,
+Result<std::string> resolved_indexes(HttpQueries& /*service*/, queries::QueryContext& context,
                                      const Request& request) {
   return TRY(index_list(context, request)).resolve_json();
 }
 
-Result<std::string> cat_indexes(QueryService& /*service*/, QueryContext& context,
+Result<std::string> cat_indexes(HttpQueries& /*service*/, queries::QueryContext& context,
                                 const Request& request) {
   const elastic::IndexList list = TRY(index_list(context, request));
   const std::string_view columns = request.query.get("h");
@@ -163,11 +164,11 @@ Result<std::string> cat_indexes(QueryService& /*service*/, QueryContext& context
 
 }  // namespace
 
-void es_resolve_index(QueryService& service, const ExchangePtr& exchange) {
+void es_resolve_index(HttpQueries& service, const ExchangePtr& exchange) {
   submit_es(service, exchange, resolved_indexes);
 }
 
-void es_cat_indices(QueryService& service, const ExchangePtr& exchange) {
+void es_cat_indices(HttpQueries& service, const ExchangePtr& exchange) {
   const Request& request = exchange->request();
   const metadata::ApiKey* key = request.caller == nullptr ? nullptr : request.caller->key();
   if (key != nullptr && !auth::check_permission(*key, auth::Permission::kQuery))
@@ -175,23 +176,23 @@ void es_cat_indices(QueryService& service, const ExchangePtr& exchange) {
   submit_es(service, exchange, cat_indexes, true);
 }
 
-void es_search(QueryService& service, const ExchangePtr& exchange) {
+void es_search(HttpQueries& service, const ExchangePtr& exchange) {
   submit_es(service, exchange, one_search);
 }
 
-void es_multi_search(QueryService& service, const ExchangePtr& exchange) {
+void es_multi_search(HttpQueries& service, const ExchangePtr& exchange) {
   submit_es(service, exchange, many_searches);
 }
 
-void es_count(QueryService& service, const ExchangePtr& exchange) {
+void es_count(HttpQueries& service, const ExchangePtr& exchange) {
   submit_es(service, exchange, count_of);
 }
 
-void es_mapping(QueryService& service, const ExchangePtr& exchange) {
+void es_mapping(HttpQueries& service, const ExchangePtr& exchange) {
   submit_es(service, exchange, mapping_of);
 }
 
-void es_field_caps(QueryService& service, const ExchangePtr& exchange) {
+void es_field_caps(HttpQueries& service, const ExchangePtr& exchange) {
   submit_es(service, exchange, field_caps_of);
 }
 

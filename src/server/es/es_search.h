@@ -3,17 +3,17 @@
 #pragma once
 
 #include "server/http/exchange.h"
-#include "server/query/query_service.h"
+#include "server/query/http_queries.h"
 
 namespace lynxdb::server {
 
-void es_search(QueryService& service, const ExchangePtr& exchange);
-void es_multi_search(QueryService& service, const ExchangePtr& exchange);
-void es_count(QueryService& service, const ExchangePtr& exchange);
-void es_mapping(QueryService& service, const ExchangePtr& exchange);
-void es_field_caps(QueryService& service, const ExchangePtr& exchange);
-void es_resolve_index(QueryService& service, const ExchangePtr& exchange);
+void es_search(HttpQueries& service, const ExchangePtr& exchange);
+void es_multi_search(HttpQueries& service, const ExchangePtr& exchange);
+void es_count(HttpQueries& service, const ExchangePtr& exchange);
+void es_mapping(HttpQueries& service, const ExchangePtr& exchange);
+void es_field_caps(HttpQueries& service, const ExchangePtr& exchange);
+void es_resolve_index(HttpQueries& service, const ExchangePtr& exchange);
 // Any key may ask; one that may not read events gets an empty list.
-void es_cat_indices(QueryService& service, const ExchangePtr& exchange);
+void es_cat_indices(HttpQueries& service, const ExchangePtr& exchange);
 
 }  // namespace lynxdb::server

@@ -5,7 +5,7 @@
 
 namespace lynxdb::server {
 
-query::OpenSource with_attached_names(QueryContext& context) {
+query::OpenSource with_attached_names(queries::QueryContext& context) {
   return [&context](const std::vector<spl2::SourceName>& names, query::ScanRequest request,
                     query::Execution& execution) -> Result<query::SourcePtr> {
     if (request.all_fields) request.fields.emplace_back(event::kAttachedNames);

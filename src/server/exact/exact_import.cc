@@ -57,13 +57,13 @@ std::string id_range_filter(const event::Column& ids) {
 }
 
 // The rows that are neither stored nor repeat an earlier row; ascending.
-Result<std::vector<std::uint32_t>> rows_not_stored(QueryContext& context,
+Result<std::vector<std::uint32_t>> rows_not_stored(queries::QueryContext& context,
                                                    const event::EventBatch& batch) {
   std::unordered_map<std::string, std::uint32_t> missing;
   std::set<std::string> indexes;
   std::uint32_t next = 0;
   for (std::string& identity : event_identities(batch)) {
-    indexes.insert(spl2_string((*batch.find(event::kIndex))->view(next).as_string()));
+    indexes.insert(queries::spl2_string((*batch.find(event::kIndex))->view(next).as_string()));
     missing.emplace(std::move(identity), next++);
   }
   const auto [first_ns, last_ns] = std::ranges::minmax((*batch.find(event::kTime))->int_values());
@@ -95,7 +95,7 @@ class ExactImport : public std::enable_shared_from_this<ExactImport> {
     ingest::observe(origin_.observer, done_);
   }
 
-  void run(QueryContext& context) {
+  void run(queries::QueryContext& context) {
     const auto body = unpacked(*exchange_, limits_.body_bytes_max, ingester_.counters());
     if (const auto* refusal = std::get_if<ApiError>(&body))
       return exchange_->respond(error_response(*refusal));
@@ -199,7 +199,7 @@ void import_exact_events(Api& api, const ExchangePtr& exchange, ingest::LinesDon
     return exchange->respond(error_response(api_error(*refusal)));
   api.query.submit_streaming(exchange, std::chrono::nanoseconds(0),
                              [work = std::make_shared<ExactImport>(api, exchange, std::move(done))](
-                                 QueryContext& context) { work->run(context); });
+                                 queries::QueryContext& context) { work->run(context); });
 }
 
 }  // namespace lynxdb::server

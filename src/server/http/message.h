@@ -17,9 +17,7 @@ class Caller;
 
 namespace lynxdb::server {
 
-namespace shippers {
-class Delivery;
-}
+class Delivery;   // shippers/delivery.h
 struct ApiError;  // errors.h
 
 enum class Method : std::uint8_t { kGet, kHead, kPost, kPut, kPatch, kDelete, kOptions, kOther };
@@ -78,7 +76,7 @@ struct Request {
   std::size_t body_bytes = 0;
   bool too_large = false;  // Larger than the route takes: only to be refused in detail.
   bool is_grpc = false;
-  std::shared_ptr<shippers::Delivery> delivery;  // Null unless shippers use its route.
+  std::shared_ptr<Delivery> delivery;  // Null unless shippers use its route.
 
   std::string_view body_view() const { return std::string_view(*body).substr(0, body_bytes); }
 };

@@ -9,11 +9,11 @@
 #include "query/lookups/csv_text.h"
 #include "server/http/body_stream.h"
 #include "server/ingest/ingest_request.h"
-#include "server/lookups/lookup_store.h"
 #include "server/query/internal_query.h"
 #include "server/routes/list_response.h"
-#include "server/searches/search_shelf.h"
+#include "services/auth/audience.h"
 #include "services/auth/caller.h"
+#include "services/tables/lookup_store.h"
 
 namespace lynxdb::server {
 namespace {
@@ -43,7 +43,7 @@ Response table_change_response(const std::optional<LookupTable>& before,
 
 // The caller's own. Unrestricted keys can name another.
 Result<std::string> table_audience(const Request& request) {
-  std::string own = audience_of(request.caller.get());
+  std::string own = auth::audience_of(request.caller.get());
   const std::string* named = request.query.find("audience");
   if (named == nullptr || *named == own) return own;
   if (own.empty()) return *named;
@@ -53,25 +53,26 @@ Result<std::string> table_audience(const Request& request) {
 
 Result<LookupTable> addressed_table(Api& api, const Request& request) {
   const std::string name = TRY(lookups::table_name(request.path_parameters.get("name")));
-  auto table = LookupStore::visible(api.lookups->current(), name, TRY(table_audience(request)));
+  auto table =
+      tables::LookupStore::visible(api.lookups.current(), name, TRY(table_audience(request)));
   if (table) return *std::move(table);
   return Error{ErrorCode::kNotFound, fmt::format("no lookup table '{}'", name),
                "see lynxdb lookups list"};
 }
 
-Result<Author> table_author(const Request& request) {
+Result<tables::Author> table_author(const Request& request) {
   if (request.caller != nullptr && !request.caller->require(auth::Permission::kIngest))
     return Error{ErrorCode::kForbidden, "this key may not change lookup tables",
                  "use a key with the scope full or admin"};
-  return Author{request.caller, request.client, request.id};
+  return tables::Author{request.caller, request.client, request.id};
 }
 
 Result<Response> list_lookup_tables(Api& api, Exchange& exchange) {
   const Request& request = exchange.request();
   const ListPage page = TRY(read_list_page(request));
-  const std::string audience = audience_of(request.caller.get());
+  const std::string audience = auth::audience_of(request.caller.get());
   const bool lists_all = TRY(flag_parameter(request, "all")) && audience.empty();
-  const metadata::Records records = api.lookups->current();
+  const metadata::Records records = api.lookups.current();
   std::vector<std::string> items;
   for (const LookupTable& table : metadata::lookup_tables(records))
     if (lists_all || table.audience == audience ||
@@ -82,14 +83,14 @@ Result<Response> list_lookup_tables(Api& api, Exchange& exchange) {
 
 Result<Response> put_lookup_table(Api& api, Exchange& exchange) {
   const Request& request = exchange.request();
-  const Author author = TRY(table_author(request));
+  const tables::Author author = TRY(table_author(request));
   const bool is_dry_run = TRY(flag_parameter(request, "dry_run"));
   LookupTable table{.name = TRY(lookups::table_name(request.path_parameters.get("name"))),
-                    .audience = audience_of(request.caller.get()),
+                    .audience = auth::audience_of(request.caller.get()),
                     .is_shared = TRY(flag_parameter(request, "shared"))};
   if (table.is_shared && !table.audience.empty())
     return Error{ErrorCode::kForbidden, "a restricted key cannot share a table"};
-  const std::uint64_t bytes_max = api.lookups->config().table_bytes_max;
+  const std::uint64_t bytes_max = api.lookups.config().table_bytes_max;
   ingest::IngestCounters uncounted;
   auto body = unpacked(exchange, bytes_max, uncounted);
   if (auto* refusal = std::get_if<ApiError>(&body)) {
@@ -105,22 +106,22 @@ Result<Response> put_lookup_table(Api& api, Exchange& exchange) {
   TRY(lookups::copy_table(*csv, builder, query::Cancellation()));
   const std::string_view object = TRY(builder.finish());
   const auto before =
-      metadata::find_lookup_table(api.lookups->current(), table.name, table.audience);
-  TRY(api.lookups->describe(builder, object, author, table));
-  if (!is_dry_run) TRY(api.lookups->publish(table, object, std::nullopt, author));
+      metadata::find_lookup_table(api.lookups.current(), table.name, table.audience);
+  TRY(api.lookups.describe(builder, object, author, table));
+  if (!is_dry_run) TRY(api.lookups.publish(table, object, std::nullopt, author));
   return table_change_response(before, table, is_dry_run);
 }
 
 Result<Response> delete_lookup_table(Api& api, Exchange& exchange) {
   const Request& request = exchange.request();
-  const Author author = TRY(table_author(request));
+  const tables::Author author = TRY(table_author(request));
   const bool is_dry_run = TRY(flag_parameter(request, "dry_run"));
   const LookupTable table = TRY(addressed_table(api, request));
   if (table.audience != TRY(table_audience(request)))
     return Error{ErrorCode::kForbidden,
                  fmt::format("the table '{}' is only shared with this audience", table.name),
                  "delete it with an unrestricted key"};
-  if (!is_dry_run) TRY(api.lookups->remove(table, author));
+  if (!is_dry_run) TRY(api.lookups.remove(table, author));
   return table_change_response(table, std::nullopt, is_dry_run);
 }
 
@@ -144,10 +145,10 @@ class CsvStreamSink final : public lookups::TableSink {
 };
 
 // Errors come before the response has begun.
-Result<> send_lookup_table(Api& api, QueryContext& context, Exchange& exchange) {
+Result<> send_lookup_table(Api& api, queries::QueryContext& context, Exchange& exchange) {
   TRY(context.view());  // Keeps the version from being deleted.
   const LookupTable stored = TRY(addressed_table(api, exchange.request()));
-  const lookups::TablePtr table = TRY(api.lookups->open(stored));
+  const lookups::TablePtr table = TRY(api.lookups.open(stored));
   const auto stream = std::make_shared<BodyStream>();
   Response response;
   response.content_type = "text/csv; charset=utf-8";
@@ -163,7 +164,7 @@ Result<> send_lookup_table(Api& api, QueryContext& context, Exchange& exchange) 
 
 void get_lookup_table(Api& api, const ExchangePtr& exchange) {
   api.query.submit_streaming(
-      exchange, std::chrono::nanoseconds(0), [&api, exchange](QueryContext& context) {
+      exchange, std::chrono::nanoseconds(0), [&api, exchange](queries::QueryContext& context) {
         if (const Result<> sent = send_lookup_table(api, context, *exchange); !sent)
           exchange->respond(error_response(sent.error()));
       });
@@ -200,7 +201,7 @@ void add_lookup_routes(Router& router, Api& api, ingest::WorkQueue& work) {
                 .pattern = "/api/v1/lookups" + path,
                 .needs = auth::Permission::kQuery,  // Changes also need kIngest.
                 .handler = std::move(handler),
-                .body_bytes_max = is_upload ? api.lookups->config().table_bytes_max : 0,
+                .body_bytes_max = is_upload ? api.lookups.config().table_bytes_max : 0,
                 .cancellable = method == Method::kGet,
                 .parameters = std::move(parameters),
                 .body_setting = is_upload ? "lookups.max_table_size" : ""});

@@ -1,5 +1,5 @@
-// Lets one request run outputlookup and collect. A query without such a writer cannot write, so a
-// route is read-only unless it calls QueryContext::allow_writes().
+// Lets one request run outputlookup and collect. A route is read-only unless it passes this writer
+// to QueryContext::allow_writes().
 #pragma once
 
 #include <memory>

@@ -87,7 +87,7 @@ void write_problems(event::JsonWriter& out, const std::vector<ClusterProblem>& p
   out.end_array();
 }
 
-void write_problem_gauge(MetricsText& out, std::string_view name,
+void write_problem_gauge(metrics::MetricsText& out, std::string_view name,
                          const std::vector<ClusterProblem>& problems) {
   out.family(name, "gauge", "1 for each current problem; see /api/v1/cluster/status for details.");
   std::set<std::pair<std::string_view, std::string_view>> written;
@@ -134,7 +134,7 @@ void write_json(event::JsonWriter& out, const std::vector<ClusterPartitionStatus
   out.end_array();
 }
 
-void write_metrics(MetricsText& out, const ClusterStatus& status) {
+void write_metrics(metrics::MetricsText& out, const ClusterStatus& status) {
   std::uint64_t alive = 0;
   std::uint64_t lag = 0;
   for (const ClusterNodeStatus& node : status.nodes) {

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "data/event/json_writer.h"
+#include "platform/metrics/metrics_text.h"
 #include "server/metrics/feature_level_status.h"
-#include "server/metrics/metrics_text.h"
 
 namespace lynxdb::server {
 
@@ -102,9 +102,9 @@ void write_members(event::JsonWriter& out, const FeatureLevelStatus& status);
 void write_members(event::JsonWriter& out, const ClusterStatus& status);
 void write_problems(event::JsonWriter& out, const std::vector<ClusterProblem>& problems);
 // The gauge `name`, with one sample for each node and cause.
-void write_problem_gauge(MetricsText& out, std::string_view name,
+void write_problem_gauge(metrics::MetricsText& out, std::string_view name,
                          const std::vector<ClusterProblem>& problems);
 void write_json(event::JsonWriter& out, const std::vector<ClusterPartitionStatus>& partitions);
-void write_metrics(MetricsText& out, const ClusterStatus& status);
+void write_metrics(metrics::MetricsText& out, const ClusterStatus& status);
 
 }  // namespace lynxdb::server

@@ -14,7 +14,7 @@ std::string_view to_string(HealthState state) {
   return "unhealthy";
 }
 
-void write_health(MetricsText& out, std::string_view state) {
+void write_health(metrics::MetricsText& out, std::string_view state) {
   out.family("health", "gauge", "1 for the current server state, as reported by /health.");
   for (const std::string_view each : {"healthy", "degraded", "unhealthy", "starting"})
     out.sample(state == each ? 1 : 0, {{"state", each}});

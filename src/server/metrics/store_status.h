@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "platform/base/result.h"
+#include "platform/metrics/metrics_text.h"
 #include "server/metrics/cluster_status.h"
-#include "server/metrics/metrics_text.h"
 
 namespace lynxdb::server {
 
@@ -52,7 +52,7 @@ enum class HealthState : std::uint8_t { kHealthy, kDegraded, kUnhealthy };
 std::string_view to_string(HealthState state);
 
 // The gauge `health`; `state`: as above, or "starting".
-void write_health(MetricsText& out, std::string_view state);
+void write_health(metrics::MetricsText& out, std::string_view state);
 
 struct Health {
   HealthState state = HealthState::kHealthy;
@@ -70,7 +70,7 @@ class StoreMonitor {
   // Where this node is one of a cluster.
   virtual std::optional<ClusterStatus> cluster() const { return std::nullopt; }
   // Further metrics of its own.
-  virtual void write_metrics(MetricsText& out) const = 0;
+  virtual void write_metrics(metrics::MetricsText& out) const = 0;
 };
 
 }  // namespace lynxdb::server

@@ -16,8 +16,8 @@ namespace {
 constexpr std::int64_t kTestedEventsMax = 1000;
 constexpr std::size_t kTestedBytesMax = std::size_t{32} << 20U;
 
-Result<Response> list_pipeline_steps(PipelineService& service) {
-  const PipelineService::Status status = TRY(service.status());
+Result<Response> list_pipeline_steps(rollout::PipelineService& service) {
+  const rollout::PipelineService::Status status = TRY(service.status());
   std::string data;
   event::JsonWriter out(data);
   out.begin_object().name("steps");
@@ -69,7 +69,7 @@ Result<PipelineTest> read_pipeline_test(std::string_view body) {
 }
 
 Result<pipelines::ProgramPtr> compile_tested(const std::string& text,
-                                             const PipelineService& service) {
+                                             const rollout::PipelineService& service) {
   const catalog::SourceFile file{"definitions", text};
   const catalog::CheckedFiles checked = check_files(catalog::builtin_kinds(), {&file, 1});
   if (!checked.errors.empty()) return checked.errors.front();
@@ -84,12 +84,13 @@ Result<pipelines::ProgramPtr> compile_tested(const std::string& text,
 }
 
 Result<std::vector<event::EventBatch>> recent_events_to_test(const PipelineTest& test,
-                                                             QueryContext& context) {
-  std::string text = "FROM " + (test.origin.index.empty() ? "*" : spl2_string(test.origin.index));
+                                                             queries::QueryContext& context) {
+  std::string text =
+      "FROM " + (test.origin.index.empty() ? "*" : queries::spl2_string(test.origin.index));
   for (const auto& [field, value] : {std::pair(event::kSource, test.origin.source),
                                      std::pair(event::kSourcetype, test.origin.sourcetype),
                                      std::pair(event::kHost, test.origin.host)})
-    if (!value.empty()) text += fmt::format(" | search {}={}", field, spl2_string(value));
+    if (!value.empty()) text += fmt::format(" | search {}={}", field, queries::spl2_string(value));
   const auto running = TRY(context.start_text(fmt::format("{} | head {}", text, test.limit), {}));
   std::vector<event::EventBatch> batches;
   while (const std::optional<event::EventBatch> batch = TRY(running->next()))
@@ -98,8 +99,9 @@ Result<std::vector<event::EventBatch>> recent_events_to_test(const PipelineTest&
   return batches;
 }
 
-Result<Response> test_pipelines(const Request& request, Api& api, const PipelineService& service,
-                                QueryContext& context) {
+Result<Response> test_pipelines(const Request& request, Api& api,
+                                const rollout::PipelineService& service,
+                                queries::QueryContext& context) {
   PipelineTest test = TRY(read_pipeline_test(request.body_view()));
   const pipelines::ProgramPtr program = TRY(compile_tested(test.definitions, service));
   const std::vector<event::EventBatch> batches =
@@ -120,7 +122,7 @@ Result<Response> test_pipelines(const Request& request, Api& api, const Pipeline
 
 }  // namespace
 
-void add_pipeline_routes(Router& router, Api& api, PipelineService& service) {
+void add_pipeline_routes(Router& router, Api& api, rollout::PipelineService& service) {
   const auto list = [&api, &service](const ExchangePtr& exchange) {
     const bool is_queued = api.inquiries.try_submit([&service, exchange] {
       Result<Response> response = list_pipeline_steps(service);
@@ -132,7 +134,7 @@ void add_pipeline_routes(Router& router, Api& api, PipelineService& service) {
   };
   const auto test = [&api, &service](const ExchangePtr& exchange) {
     api.query.submit(exchange, api.query.limits().sync_timeout,
-                     [&api, &service, exchange](QueryContext& context) {
+                     [&api, &service, exchange](queries::QueryContext& context) {
                        Result<Response> response =
                            test_pipelines(exchange->request(), api, service, context);
                        return response ? *std::move(response) : request_failure(response.error());

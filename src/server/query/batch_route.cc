@@ -38,8 +38,8 @@ std::string batch_error_line(const std::string& id, const ApiError& error) {
 // One batch, from the head of its response to the last line. The context's view is open.
 class BatchRun {
  public:
-  BatchRun(QueryService& service, QueryContext& context, const BatchRequest& batch,
-           const TimeBounds& bounds)
+  BatchRun(HttpQueries& service, queries::QueryContext& context, const BatchRequest& batch,
+           const queries::TimeBounds& bounds)
       : service_(service), context_(context), batch_(batch), bounds_(bounds) {}
 
   void answer(Exchange& exchange) EXCLUDES(mutex_) {
@@ -126,11 +126,12 @@ class BatchRun {
                    "a batch cannot run '" + write->name + "', which writes data",
                    "use POST /api/v1/query", write->span};
     const std::int64_t began_ms = context_.took_ms();
-    const QueryLimits& limits = context_.limits();
+    const queries::QueryLimits& limits = context_.limits();
     const std::uint64_t limit =
         std::min(each.request.limit.value_or(limits.rows_default), limits.rows_max);
-    const auto running = TRY(context_.start(limited(context_, query, 0, limit), bounds_));
-    const RowPage page = TRY(read_page(*running, 0, limit, each.request.value_bytes_max));
+    const auto running = TRY(context_.start(queries::limited(context_, query, 0, limit), bounds_));
+    const queries::RowPage page =
+        TRY(queries::read_page(*running, 0, limit, each.request.value_bytes_max));
     {
       const base::MutexLock lock(mutex_);
       context_.finished(*running);
@@ -138,29 +139,31 @@ class BatchRun {
     std::string line;
     event::JsonWriter out(line);
     out.begin_object().member("id", each.id);
-    TRY(write_panel_result(out, *query, running->result_type(), page,
-                           timechart_interval(*query, *running, bounds_, context_.now_ns())));
+    TRY(write_panel_result(
+        out, *query, running->result_type(), page,
+        queries::timechart_interval(*query, *running, bounds_, context_.now_ns())));
     out.name("meta").begin_object().member("took_ms", context_.took_ms() - began_ms);
     out.name("hints").begin_array();
-    for (const std::string& hint : all_hints(*query, *running, page.hints)) out.string(hint);
+    for (const std::string& hint : queries::all_hints(*query, *running, page.hints))
+      out.string(hint);
     out.end_array().end_object().end_object();
     return line;
   }
 
-  QueryService& service_;
-  QueryContext& context_;
+  HttpQueries& service_;
+  queries::QueryContext& context_;
   const BatchRequest& batch_;
-  const TimeBounds bounds_;
+  const queries::TimeBounds bounds_;
   const std::shared_ptr<BodyStream> stream_ = std::make_shared<BodyStream>();
   std::atomic<std::size_t> next_{0};
   base::Mutex mutex_;
   std::unique_ptr<GzipStream> gzip_ GUARDED_BY(mutex_);
 };
 
-Result<> run_batch(QueryService& service, QueryContext& context, const BatchRequest& batch,
+Result<> run_batch(HttpQueries& service, queries::QueryContext& context, const BatchRequest& batch,
                    Exchange& exchange) {
   const QueryRequest& shared = batch.shared;
-  const TimeBounds bounds = TRY(context.time_bounds(shared.from, shared.to, shared.zone));
+  const queries::TimeBounds bounds = TRY(context.time_bounds(shared.from, shared.to, shared.zone));
   context.set_cache_use(query::CacheUse::kAtOnce);
   prepare_context(context, shared);
   TRY(context.view());
@@ -168,15 +171,15 @@ Result<> run_batch(QueryService& service, QueryContext& context, const BatchRequ
   return {};
 }
 
-void submit_batch(QueryService& service, const ExchangePtr& exchange) {
+void submit_batch(HttpQueries& service, const ExchangePtr& exchange) {
   Result<BatchRequest> batch = read_batch_request(exchange->request().body_view());
   if (!batch) return exchange->respond(request_failure(batch.error()));
   const std::string text =
       fmt::format("batch of {}: {}", batch->queries.size(), batch->queries.front().request.text);
   service.submit_streaming(
       exchange, std::chrono::nanoseconds(0),
-      [&service, exchange,
-       batch = std::make_shared<const BatchRequest>(*std::move(batch))](QueryContext& context) {
+      [&service, exchange, batch = std::make_shared<const BatchRequest>(*std::move(batch))](
+          queries::QueryContext& context) {
         if (const Result<> done = run_batch(service, context, *batch, *exchange); !done)
           exchange->respond(service.failure(done.error()));
       },
@@ -186,10 +189,10 @@ void submit_batch(QueryService& service, const ExchangePtr& exchange) {
 }  // namespace
 
 Result<> write_panel_result(event::JsonWriter& out, const spl2::Query& query,
-                            query::ResultType type, const RowPage& page,
+                            query::ResultType type, const queries::RowPage& page,
                             std::string_view interval) {
   out.member("panel_type", dashboards::panel_type_of(query, type, page.columns, page.batches));
-  out.name("data").raw(TRY(page_json(page, type, interval)));
+  out.name("data").raw(TRY(queries::page_json(page, type, interval)));
   const std::optional<dashboards::Drill> drill = dashboards::drill_of(query, page.columns);
   if (!drill) return {};
   out.name("drill").begin_object().member("query", drill->query).name("keys").begin_array();

@@ -1,8 +1,8 @@
 #include "server/query/cache_routes.h"
 
 #include "data/event/json_writer.h"
+#include "platform/metrics/metrics_text.h"
 #include "query/engine/cache/result_cache.h"
-#include "server/metrics/metrics_text.h"
 
 namespace lynxdb::server {
 namespace {
@@ -10,7 +10,7 @@ namespace {
 using ResultCacheStats = query::ResultCache::Stats;
 
 ResultCacheStats result_cache_stats(const Api& api) {
-  const query::ResultCache* const cache = api.query.reader().result_cache();
+  const query::ResultCache* const cache = api.queries.reader().result_cache();
   return cache != nullptr ? cache->stats() : ResultCacheStats();
 }
 
@@ -26,7 +26,7 @@ Response cache_stats_response(const Api& api) {
 }
 
 Response clear_cache_response(const Api& api) {
-  query::ResultCache* const cache = api.query.reader().result_cache();
+  query::ResultCache* const cache = api.queries.reader().result_cache();
   const ResultCacheStats before = cache != nullptr ? cache->clear() : ResultCacheStats();
   std::string json;
   event::JsonWriter out(json);
@@ -50,7 +50,7 @@ void add_cache_routes(Router& router, Api& api) {
   add(Method::kDelete, "/api/v1/cache", auth::Permission::kCluster, clear_cache_response);
 }
 
-void write_cache_metrics(MetricsText& out, const Api& api) {
+void write_cache_metrics(metrics::MetricsText& out, const Api& api) {
   const ResultCacheStats stats = result_cache_stats(api);
   out.gauge("result_cache_bytes", "Memory used by the result cache.", stats.bytes);
   out.gauge("result_cache_entries", "Segment results in the cache.", stats.entries);

@@ -6,6 +6,6 @@
 namespace lynxdb::server {
 
 void add_cache_routes(Router& router, Api& api);
-void write_cache_metrics(MetricsText& out, const Api& api);
+void write_cache_metrics(metrics::MetricsText& out, const Api& api);
 
 }  // namespace lynxdb::server

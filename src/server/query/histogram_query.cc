@@ -65,7 +65,7 @@ class CountingPipeline {
   Result<spl2::Pipeline> finish() {
     TRY(carry_series());
     if (carries_time_) TRY(add_text("| eval _time = `#1`"));
-    if (!shape_.index.empty()) TRY(add_text("FROM " + spl2_string(shape_.index)));
+    if (!shape_.index.empty()) TRY(add_text("FROM " + queries::spl2_string(shape_.index)));
     TRY(add_text(shape_.by.empty()
                      ? fmt::format("| bin _time span={} | stats count by _time", shape_.span)
                      : fmt::format("| timechart cont=false span={} limit={} count by `#2`",
@@ -77,7 +77,7 @@ class CountingPipeline {
   // Of a list, the first element: the series of a bucket add up to its events.
   Result<> carry_series() {
     if (shape_.by.empty() || !std::exchange(series_may_be_new_, false)) return {};
-    const std::string value = "mvindex(" + TRY(spl2_field(shape_.by)) + ", 0)";
+    const std::string value = "mvindex(" + TRY(queries::spl2_field(shape_.by)) + ", 0)";
     return add_text("| eval `#2` = " + (std::exchange(carries_series_, true)
                                             ? "coalesce(" + value + ", `#2`)"
                                             : value));

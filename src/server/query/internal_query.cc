@@ -7,29 +7,14 @@
 
 namespace lynxdb::server {
 
-std::string spl2_string(std::string_view text) {
-  std::string out = "\"";
-  for (const char c : text) {
-    if (c == '"' || c == '\\') out += '\\';
-    out += c;
-  }
-  return out + "\"";
-}
-
-Result<std::string> spl2_field(std::string_view name) {
-  if (name.empty() || name.find('`') != std::string_view::npos)
-    return Error{ErrorCode::kInvalidArgument, "invalid field name: '" + std::string(name) + "'"};
-  return "`" + std::string(name) + "`";
-}
-
 Result<std::string> from_clause(const Request& request, std::string_view source_parameter) {
   const std::string_view index = request.query.get("index");
   if (!index.empty() && !base::is_index_name(index))
     return Error{ErrorCode::kInvalidArgument,
                  "'" + std::string(index) + "' is not a valid index name"};
-  std::string text = "FROM " + (index.empty() ? "*" : spl2_string(index));
+  std::string text = "FROM " + (index.empty() ? "*" : queries::spl2_string(index));
   const std::string_view source = request.query.get(source_parameter);
-  if (!source.empty()) text += " | search _source=" + spl2_string(source);
+  if (!source.empty()) text += " | search _source=" + queries::spl2_string(source);
   return text;
 }
 

@@ -6,13 +6,9 @@
 
 #include "platform/base/result.h"
 #include "server/http/message.h"
+#include "services/queries/query_text.h"
 
 namespace lynxdb::server {
-
-// "a\"b" in quotes.
-std::string spl2_string(std::string_view text);
-// `a b` in backticks. Errors: kInvalidArgument for a name with a backtick.
-Result<std::string> spl2_field(std::string_view name);
 
 // "FROM idx | search source=..." by the parameters `index` (default: all indexes) and `source`.
 // Errors: kInvalidArgument.

@@ -92,11 +92,11 @@ Result<bool> read_flag(const Field& field) {
   return wrong(field, "true or false");
 }
 
-Result<ResultFormat> read_format(const Field& field) {
+Result<queries::ResultFormat> read_format(const Field& field) {
   constexpr std::array<std::string_view, 5> kFormats = {"json", "ndjson", "csv", "tsv", "raw"};
   const std::string name = text_of(field);
   for (std::size_t i = 0; i < kFormats.size(); ++i)
-    if (name == kFormats[i]) return static_cast<ResultFormat>(i);
+    if (name == kFormats[i]) return static_cast<queries::ResultFormat>(i);
   Error error = wrong(field, "one of: json, ndjson, csv, tsv, raw");
   if (const auto nearest = base::suggest(name, kFormats))
     error.suggestion = "did you mean " + *nearest + "?";
@@ -207,7 +207,7 @@ Result<QueryRequest> read_query_request(const Request& request, QueryRoute route
                  "send {\"q\": \"level=error | stats count\"}"};
   if (!out.has_format &&
       request.headers.get("Accept").find("application/x-ndjson") != std::string_view::npos)
-    out.format = ResultFormat::kNdjson;
+    out.format = queries::ResultFormat::kNdjson;
   return out;
 }
 
@@ -223,7 +223,7 @@ spl2::ParseOptions with_request(spl2::ParseOptions options, const QueryRequest& 
   return options;
 }
 
-void prepare_context(QueryContext& context, const QueryRequest& request) {
+void prepare_context(queries::QueryContext& context, const QueryRequest& request) {
   context.set_partial_results(request.partial_results.value_or(context.limits().partial_results));
   if (!request.uses_cache) context.set_cache_use(query::CacheUse::kOff);
 }
@@ -234,6 +234,22 @@ Result<> set_query_member(event::JsonMember member, QueryRequest& request) {
     return Error{ErrorCode::kInvalidArgument, member.name + " must be a single value"};
   return set_field({std::move(member.name), std::move(member.value), false, std::move(member.json)},
                    QueryRoute::kQuery, request);
+}
+
+std::string_view content_type_of(queries::ResultFormat format) {
+  switch (format) {
+    case queries::ResultFormat::kJson:
+      return kJson;
+    case queries::ResultFormat::kNdjson:
+      return kNdjson;
+    case queries::ResultFormat::kCsv:
+      return "text/csv; charset=utf-8";
+    case queries::ResultFormat::kTsv:
+      return "text/tab-separated-values; charset=utf-8";
+    case queries::ResultFormat::kRaw:
+      break;
+  }
+  return kPlainText;
 }
 
 }  // namespace lynxdb::server

@@ -11,11 +11,10 @@
 #include "data/event/json_object.h"
 #include "platform/base/result.h"
 #include "server/http/message.h"
-#include "server/query/query_service.h"
+#include "server/query/http_queries.h"
+#include "services/queries/query_result.h"
 
 namespace lynxdb::server {
-
-enum class ResultFormat : std::uint8_t { kJson, kNdjson, kCsv, kTsv, kRaw };
 
 struct QueryRequest {
   std::string text;
@@ -26,7 +25,7 @@ struct QueryRequest {
   std::uint64_t offset = 0;
   std::uint64_t value_bytes_max = 0;  // 0 = values stay whole.
   std::optional<std::chrono::nanoseconds> wait;
-  ResultFormat format = ResultFormat::kJson;
+  queries::ResultFormat format = queries::ResultFormat::kJson;
   bool has_format = false;
   bool exact = false;  // Of a stream: the lines of an exact export.
   std::optional<bool> partial_results;
@@ -50,7 +49,9 @@ Result<spl2::Dialect> read_dialect(std::string_view name);
 // Applies the request's zone, variables and dialect.
 spl2::ParseOptions with_request(spl2::ParseOptions options, const QueryRequest& request);
 // Applies its choices about partial results and the cache.
-void prepare_context(QueryContext& context, const QueryRequest& request);
+void prepare_context(queries::QueryContext& context, const QueryRequest& request);
+
+std::string_view content_type_of(queries::ResultFormat format);
 
 // Sets one member of a body, as POST /query does. Errors: kInvalidArgument.
 Result<> set_query_member(event::JsonMember member, QueryRequest& request);

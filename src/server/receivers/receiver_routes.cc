@@ -1,7 +1,7 @@
-// GET /receivers and POST /receivers/{name}/test.
+#include "server/receivers/receiver_routes.h"
+
 #include "server/http/exchange.h"
-#include "server/receivers/receivers.h"
-#include "server/routes/routes.h"
+#include "services/alerting/receivers.h"
 
 namespace lynxdb::server {
 namespace {
@@ -20,10 +20,7 @@ void write_receiver(event::JsonWriter& out, const notify::ReceiverStatus& receiv
   out.end_object();
 }
 
-}  // namespace
-
-Response Receivers::list() const {
-  const ReceiverOverview all = overview();
+Response receiver_list(const alerting::ReceiverOverview& all) {
   std::string text;
   event::JsonWriter out(text);
   out.begin_object().name("receivers").begin_array();
@@ -35,27 +32,35 @@ Response Receivers::list() const {
 }
 
 // A refusal by the receiver is a result, not an error: clients and proxies would repeat a 5xx.
-Response Receivers::test(const Request& request) {
-  const std::string name(request.path_parameters.get("name"));
-  const Result<notify::Outcome> outcome = dispatcher_.test(name);
+Response test_response(const std::string& name, const std::string& node,
+                       const Result<notify::Outcome>& outcome) {
   if (!outcome) return error_response(outcome.error());
   std::string text;
   event::JsonWriter out(text);
-  out.begin_object().member("receiver", name).member("node", node_name_);
+  out.begin_object().member("receiver", name).member("node", node);
   out.member("delivered", outcome->is_delivered);
   if (!outcome->error.empty()) out.member("error", outcome->error);
   out.end_object();
   return data_response(text);
 }
 
-void Receivers::add_routes(Router& router) {
+}  // namespace
+
+void add_receiver_routes(Router& router, Api& api) {
   router.add({.method = Method::kGet,
               .pattern = "/api/v1/receivers",
               .needs = auth::Permission::kMonitor,
-              .handler = [this](const ExchangePtr& exchange) { exchange->respond(list()); },
+              .handler =
+                  [&api](const ExchangePtr& exchange) {
+                    exchange->respond(receiver_list(api.receivers.overview()));
+                  },
               .parameters = std::vector<std::string_view>()});
-  const auto submit_test = [this](const ExchangePtr& exchange) {
-    if (!tests_->try_submit([this, exchange] { exchange->respond(test(exchange->request())); }))
+  const auto submit_test = [&api](const ExchangePtr& exchange) {
+    const std::string name(exchange->request().path_parameters.get("name"));
+    const auto respond = [&api, name, exchange](const Result<notify::Outcome>& outcome) {
+      exchange->respond(test_response(name, api.node_name, outcome));
+    };
+    if (!api.receivers.try_test(name, respond))
       exchange->respond(
           error_response(Error{ErrorCode::kOverloaded, "too many receiver tests are running"}));
   };

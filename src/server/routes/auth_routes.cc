@@ -3,23 +3,24 @@
 
 #include "data/event/json_writer.h"
 #include "server/auth/gate.h"
-#include "server/auth/key_json.h"
 #include "server/routes/list_response.h"
 #include "server/routes/routes.h"
 #include "services/auth/caller.h"
+#include "services/auth/key_json.h"
 #include "services/auth/person.h"
 
 namespace lynxdb::server {
 namespace {
 
 Response issued_response(Api& api, const auth::IssuedKey& issued, std::string_view meta = {}) {
-  Response response = data_response(key_json(issued.key, api.clock.wall_ns(), issued.token), meta);
+  Response response =
+      data_response(auth::key_json(issued.key, api.clock.wall_ns(), issued.token), meta);
   response.status = 201;
   return response;
 }
 
 Result<Response> create_key(Api& api, const Request& request) {
-  auto wanted = read_key_request(request.body_view(), api.clock.wall_ns());
+  auto wanted = auth::read_key_request(request.body_view(), api.clock.wall_ns());
   if (!wanted && wanted.error().code == ErrorCode::kParse)
     return error_response(ApiError{.code = "INVALID_JSON", .message = wanted.error().message});
   if (!wanted) return wanted.error();
@@ -74,7 +75,8 @@ void list_keys(Api& api, const ExchangePtr& exchange) {
   const bool with_revoked = exchange->request().query.get("all") == "true";
   std::vector<std::string> items;
   for (const metadata::ApiKeyPtr& key : api.gate.authority().keys().list())
-    if (with_revoked || !key->is_revoked()) items.push_back(key_json(*key, api.clock.wall_ns()));
+    if (with_revoked || !key->is_revoked())
+      items.push_back(auth::key_json(*key, api.clock.wall_ns()));
   exchange->respond(list_response(*page, "keys", items, "", ""));
 }
 
@@ -84,14 +86,16 @@ void auth_status(Api& api, const ExchangePtr& exchange) {
   event::JsonWriter out(text);
   out.begin_object().member("mode", to_string(api.gate.authority().mode()));
   if (key != nullptr && auth::is_person(*key)) out.member("person", key->name);
-  out.name("key").raw(key == nullptr ? "null" : key_json(*key, api.clock.wall_ns())).end_object();
+  out.name("key")
+      .raw(key == nullptr ? "null" : auth::key_json(*key, api.clock.wall_ns()))
+      .end_object();
   exchange->respond(data_response(text));
 }
 
-Result<Response> find_refusals(QueryContext& context, const Request& request) {
+Result<Response> find_refusals(queries::QueryContext& context, const Request& request) {
   const ListPage page = TRY(read_list_page(request));
   const std::string_view from = request.query.get("from");
-  const TimeBounds bounds =
+  const queries::TimeBounds bounds =
       TRY(context.time_bounds(from.empty() ? "-24h" : from, request.query.get("to")));
   const auto running = TRY(context.start_text(
       R"(FROM _audit | where action="refused" | fillnull value="" client, user_agent, key, wanted, mode)"
@@ -122,7 +126,7 @@ void list_refusals(Api& api, const ExchangePtr& exchange) {
               "the index _audit is not accepting records, so the list would be incomplete",
               "look for audit: in the server's log; there may be 1000 indexes already"}));
   api.query.submit(exchange, api.query.limits().sync_timeout,
-                   [&api, exchange](QueryContext& context) {
+                   [&api, exchange](queries::QueryContext& context) {
                      Result<Response> response = find_refusals(context, exchange->request());
                      return response ? *std::move(response) : api.query.failure(response.error());
                    });

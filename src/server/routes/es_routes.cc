@@ -71,7 +71,7 @@ std::string cluster_health_json(const Api& api) {
   return text;
 }
 
-void refuse_esql(QueryService& /*service*/, const ExchangePtr& exchange) {
+void refuse_esql(HttpQueries& /*service*/, const ExchangePtr& exchange) {
   exchange->respond(es_error_response(
       exchange->request(),
       {.message = "ES|QL is not supported; use a Lucene query, or SPL2 at /api/v1/query"}));
@@ -174,7 +174,7 @@ class EsRoutes {
   }
 
   void add_search(Method method, std::string pattern,
-                  void (*answer)(QueryService&, const ExchangePtr&)) {
+                  void (*answer)(HttpQueries&, const ExchangePtr&)) {
     router_.add({.method = method,
                  .pattern = std::move(pattern),
                  .needs = auth::Permission::kQuery,

@@ -3,10 +3,10 @@
 #include <string>
 #include <utility>
 
-#include "server/query/cut_values.h"
 #include "server/query/internal_query.h"
-#include "server/query/query_result.h"
 #include "server/routes/routes.h"
+#include "services/queries/cut_values.h"
+#include "services/queries/query_result.h"
 
 namespace lynxdb::server {
 namespace {
@@ -18,12 +18,12 @@ bool has_label(const event::EventBatch& batch, std::size_t row, std::string_view
   return label.empty() || (column != nullptr && event::text((*column)->value(row)) == label);
 }
 
-Result<event::EventBatch> find_event(QueryContext& context, const Request& request) {
+Result<event::EventBatch> find_event(queries::QueryContext& context, const Request& request) {
   const std::string_view id = request.path_parameters.get("id");
-  TimeBounds bounds = TRY(context.time_bounds(request.query.get("time"), ""));
+  queries::TimeBounds bounds = TRY(context.time_bounds(request.query.get("time"), ""));
   if (bounds.from_ns && *bounds.from_ns < INT64_MAX) bounds.to_ns = *bounds.from_ns + 1;
   const auto running = TRY(context.start_text(
-      TRY(from_clause(request, "")) + " | where _id=" + spl2_string(id), bounds));
+      TRY(from_clause(request, "")) + " | where _id=" + queries::spl2_string(id), bounds));
   std::optional<event::EventBatch> found;
   while (const std::optional<event::EventBatch> batch = TRY(running->next())) {
     for (std::size_t row = 0; row < batch->rows(); ++row) {
@@ -42,7 +42,7 @@ Result<event::EventBatch> find_event(QueryContext& context, const Request& reque
                "it may be older than the retention"};
 }
 
-Result<Response> show_event(QueryContext& context, const Request& request) {
+Result<Response> show_event(queries::QueryContext& context, const Request& request) {
   const std::uint64_t bytes_max =
       TRY(count_parameter(request, "max_value_bytes", 0, UINT32_MAX, 0));
   event::EventBatch event = TRY(find_event(context, request));
@@ -52,8 +52,8 @@ Result<Response> show_event(QueryContext& context, const Request& request) {
       return Error{ErrorCode::kNotFound, "the event has no field '" + *field + "'"};
     event.replace_fields({event.fields()[*place]});
   }
-  event = cut_values(std::move(event), bytes_max);
-  std::string json = TRY(rows_json({&event, 1}));
+  event = queries::cut_values(std::move(event), bytes_max);
+  std::string json = TRY(queries::rows_json({&event, 1}));
   json.pop_back();
   return data_response(json, context.meta_json({}));
 }
@@ -63,7 +63,7 @@ Result<Response> show_event(QueryContext& context, const Request& request) {
 void add_event_route(Router& router, Api& api) {
   const auto handle = [&api](const ExchangePtr& exchange) {
     api.query.submit(exchange, api.query.limits().sync_timeout,
-                     [&api, exchange](QueryContext& context) {
+                     [&api, exchange](queries::QueryContext& context) {
                        Result<Response> response = show_event(context, exchange->request());
                        return response ? *std::move(response) : api.query.failure(response.error());
                      });

@@ -87,8 +87,9 @@ void write_errors(event::JsonWriter& out, const std::vector<spl2::ParseError>& e
 }
 
 // Runs the query, its rows thrown away.
-Result<> execute(event::JsonWriter& out, QueryContext& context,
-                 const std::shared_ptr<const spl2::Query>& query, const TimeBounds& bounds) {
+Result<> execute(event::JsonWriter& out, queries::QueryContext& context,
+                 const std::shared_ptr<const spl2::Query>& query,
+                 const queries::TimeBounds& bounds) {
   const auto running = TRY(context.start(query, bounds));
   std::uint64_t rows = 0;
   while (const std::optional<event::EventBatch> batch = TRY(running->next())) rows += batch->rows();
@@ -105,8 +106,8 @@ Result<> execute(event::JsonWriter& out, QueryContext& context,
 }
 
 // A plan that cannot be made is an error of the query, as one that does not parse.
-Result<> plan_check(QueryContext& context, const std::shared_ptr<const spl2::Query>& query,
-                    const TimeBounds& bounds) {
+Result<> plan_check(queries::QueryContext& context, const std::shared_ptr<const spl2::Query>& query,
+                    const queries::TimeBounds& bounds) {
   query::QueryOptions options;
   options.now_ns = context.now_ns();
   options.from_ns = bounds.from_ns;
@@ -117,9 +118,10 @@ Result<> plan_check(QueryContext& context, const std::shared_ptr<const spl2::Que
   return query::PipelineBuilder(query, options, nullptr, execution).check();
 }
 
-Result<Response> explain_parsed(QueryContext& context, const QueryRequest& request, bool analyze,
-                                const std::shared_ptr<const spl2::Query>& query) {
-  const TimeBounds bounds = TRY(context.time_bounds(request.from, request.to, request.zone));
+Result<Response> explain_parsed(queries::QueryContext& context, const QueryRequest& request,
+                                bool analyze, const std::shared_ptr<const spl2::Query>& query) {
+  const queries::TimeBounds bounds =
+      TRY(context.time_bounds(request.from, request.to, request.zone));
   std::string text;
   event::JsonWriter out(text);
   out.begin_object();
@@ -164,7 +166,7 @@ void explain(Api& api, const ExchangePtr& exchange) {
     return exchange->respond(validation_error("analyze must be true or false"));
   api.query.submit(
       exchange, api.query.limits().sync_timeout,
-      [&api, runs, request = std::move(*request)](QueryContext& context) {
+      [&api, runs, request = std::move(*request)](queries::QueryContext& context) {
         auto parsed =
             query::parse_query(request.text, with_request(context.parse_options(), request));
         if (const auto* errors = std::get_if<std::vector<spl2::ParseError>>(&parsed))

@@ -67,11 +67,11 @@ Result<Question> read_question(const Request& request) {
 }
 
 // Runs `last` on the events that are asked about. `filter`: the question's query, or null.
-Result<std::unique_ptr<query::RunningQuery>> start_on_events(QueryContext& context,
+Result<std::unique_ptr<query::RunningQuery>> start_on_events(queries::QueryContext& context,
                                                              const Question& question,
                                                              const spl2::Query* filter,
                                                              const std::string& last,
-                                                             const TimeBounds& bounds) {
+                                                             const queries::TimeBounds& bounds) {
   const std::string text = question.from_clause + " | " + last;
   if (filter == nullptr) return context.start_text(text, bounds);
   const auto parsed = spl2::parse(text, context.parse_options());
@@ -94,8 +94,8 @@ Result<std::unique_ptr<query::RunningQuery>> start_on_events(QueryContext& conte
   return context.start(std::move(query), bounds);
 }
 
-Result<std::uint64_t> count_events(QueryContext& context, const Question& question,
-                                   const spl2::Query* filter, const TimeBounds& bounds) {
+Result<std::uint64_t> count_events(queries::QueryContext& context, const Question& question,
+                                   const spl2::Query* filter, const queries::TimeBounds& bounds) {
   const auto running = TRY(start_on_events(context, question, filter, "stats count", bounds));
   std::uint64_t count = 0;
   while (const std::optional<event::EventBatch> batch = TRY(running->next()))
@@ -151,8 +151,8 @@ struct FieldSample {
   bool ended_early = false;
 };
 
-Result<FieldSample> take_sample(QueryContext& context, const Question& question,
-                                const spl2::Query* filter, const TimeBounds& bounds) {
+Result<FieldSample> take_sample(queries::QueryContext& context, const Question& question,
+                                const spl2::Query* filter, const queries::TimeBounds& bounds) {
   const std::uint64_t wanted = question.sample > 0 ? question.sample : kSampledEvents;
   const auto running =
       TRY(start_on_events(context, question, filter, "head " + std::to_string(wanted), bounds));
@@ -170,9 +170,10 @@ Result<FieldSample> take_sample(QueryContext& context, const Question& question,
   return sample;
 }
 
-Result<Response> summarise_fields(QueryContext& context, const Question& question,
+Result<Response> summarise_fields(queries::QueryContext& context, const Question& question,
                                   const spl2::Query* filter) {
-  const TimeBounds bounds = TRY(context.time_bounds(question.from, question.to, question.zone));
+  const queries::TimeBounds bounds =
+      TRY(context.time_bounds(question.from, question.to, question.zone));
   const std::uint64_t events =
       question.sample > 0 ? 0 : TRY(count_events(context, question, filter, bounds));
   const bool is_scaled = events > kSampledEvents;
@@ -197,7 +198,7 @@ Result<Response> summarise_fields(QueryContext& context, const Question& questio
   return list_response(question.page, "fields", items, more, context.meta_json(hints));
 }
 
-Result<Response> list_fields(QueryContext& context, const Question& question) {
+Result<Response> list_fields(queries::QueryContext& context, const Question& question) {
   if (question.text.empty()) return summarise_fields(context, question, nullptr);
   spl2::ParseOptions options = context.parse_options(question.zone);
   options.dialect = question.dialect;
@@ -284,9 +285,9 @@ std::string values_json(const ValueCounts& counts, const std::string& name) {
   return text;
 }
 
-Result<Response> list_values(QueryContext& context, const Question& question) {
-  const TimeBounds bounds = TRY(context.time_bounds(question.from, question.to));
-  const std::string field = TRY(spl2_field(question.name));
+Result<Response> list_values(queries::QueryContext& context, const Question& question) {
+  const queries::TimeBounds bounds = TRY(context.time_bounds(question.from, question.to));
+  const std::string field = TRY(queries::spl2_field(question.name));
   const auto running =
       TRY(context.start_text(fmt::format("{} | stats count AS {} by {}", question.from_clause,
                                          ValueCounts::counts_name(question.name), field),
@@ -300,11 +301,11 @@ Result<Response> list_values(QueryContext& context, const Question& question) {
 }
 
 void answer(Api& api, const ExchangePtr& exchange,
-            Result<Response> (*make)(QueryContext&, const Question&)) {
+            Result<Response> (*make)(queries::QueryContext&, const Question&)) {
   auto question = read_question(exchange->request());
   if (!question.has_value()) return exchange->respond(error_response(question.error()));
   api.query.submit(exchange, api.query.limits().sync_timeout,
-                   [&api, make, question = std::move(*question)](QueryContext& context) {
+                   [&api, make, question = std::move(*question)](queries::QueryContext& context) {
                      context.set_partial_results(question.takes_partial);
                      Result<Response> response = make(context, question);
                      return response.has_value() ? std::move(*response)
@@ -316,7 +317,7 @@ void answer(Api& api, const ExchangePtr& exchange,
 
 void add_field_routes(Router& router, Api& api) {
   const auto add = [&](std::string pattern,
-                       Result<Response> (*make)(QueryContext&, const Question&),
+                       Result<Response> (*make)(queries::QueryContext&, const Question&),
                        std::vector<std::string_view> parameters) {
     router.add(
         {.method = Method::kGet,

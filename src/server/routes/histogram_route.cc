@@ -8,11 +8,11 @@
 #include "platform/base/index_name.h"
 #include "query/engine/parse_query.h"
 #include "query/expression/buckets/time_bucket.h"
-#include "server/activity/job.h"
 #include "server/query/histogram_query.h"
 #include "server/query/internal_query.h"
 #include "server/query/query_request.h"
 #include "server/routes/routes.h"
+#include "services/queries/job.h"
 
 namespace lynxdb::server {
 namespace {
@@ -47,7 +47,7 @@ Result<Question> read_question(const Request& request) {
   TRY(query::zone_named(question.zone));
   question.dialect = TRY(read_dialect(request.query.get("dialect")));
   question.by = request.query.get("by");
-  if (!question.by.empty()) TRY(spl2_field(question.by));
+  if (!question.by.empty()) TRY(queries::spl2_field(question.by));
   question.series = TRY(count_parameter(request, "limit", 10, 100));
   question.takes_partial = TRY(flag_parameter(request, "partial_results"));
   question.is_job = request.query.find("wait") != nullptr;
@@ -98,7 +98,7 @@ Result<Counts> count_buckets(query::RunningQuery& running) {
   return counts;
 }
 
-std::string histogram_json(Counts counts, bool has_series, const TimeBounds& bounds,
+std::string histogram_json(Counts counts, bool has_series, const queries::TimeBounds& bounds,
                            const spl2::TimeSpan& span, const event::TimeZone& zone) {
   std::string text;
   event::JsonWriter out(text);
@@ -128,27 +128,31 @@ std::string histogram_json(Counts counts, bool has_series, const TimeBounds& bou
   return text;
 }
 
-Result<JobWork> work_of(QueryContext& context, const Question& question, const spl2::Query& query) {
+Result<queries::JobWork> work_of(queries::QueryContext& context, const Question& question,
+                                 const spl2::Query& query) {
   context.set_partial_results(question.takes_partial);
-  const TimeBounds bounds = TRY(context.time_bounds(question.from, question.to, question.zone));
+  const queries::TimeBounds bounds =
+      TRY(context.time_bounds(question.from, question.to, question.zone));
   const event::TimeZone zone = TRY(query::zone_named(question.zone));
   const spl2::TimeSpan span = TRY(interval_for(*bounds.from_ns, *bounds.to_ns, question.buckets));
   const auto read = [bounds, span, zone, has_series = !question.by.empty()](
-                        query::RunningQuery& running, bool /*is_partial*/) -> Result<KeptResult> {
+                        query::RunningQuery& running,
+                        bool /*is_partial*/) -> Result<queries::KeptResult> {
     const std::string json =
         histogram_json(TRY(count_buckets(running)), has_series, bounds, span, zone);
-    return KeptResult{[json](std::uint64_t, std::uint64_t) { return Result<std::string>(json); },
-                      json.size()};
+    return queries::KeptResult{
+        [json](std::uint64_t, std::uint64_t) { return Result<std::string>(json); }, json.size()};
   };
   const HistogramShape shape{question.index, span.text, question.zone, question.by,
                              question.series};
-  return JobWork{TRY(histogram_query(query, shape)), bounds, read, reword_histogram_hint};
+  return queries::JobWork{TRY(histogram_query(query, shape)), bounds, read, reword_histogram_hint};
 }
 
-Result<Response> run(QueryContext& context, const Question& question, const spl2::Query& query) {
-  const JobWork work = TRY(work_of(context, question, query));
+Result<Response> run(queries::QueryContext& context, const Question& question,
+                     const spl2::Query& query) {
+  const queries::JobWork work = TRY(work_of(context, question, query));
   const auto running = TRY(context.start(work.query, work.bounds));
-  const KeptResult result = TRY(work.read(*running, false));
+  const queries::KeptResult result = TRY(work.read(*running, false));
   context.finished(*running);
   return data_response(*result.json(0, 0), context.meta_json(work.hints(*running)));
 }
@@ -158,7 +162,7 @@ void histogram(Api& api, const ExchangePtr& exchange) {
   if (!question.has_value()) return exchange->respond(error_response(question.error()));
   const bool is_all = question->text.find_first_not_of(" \t\r\n") == std::string::npos;
   spl2::ParseOptions options =
-      api.query.parse_options(question->zone, exchange->request().caller.get());
+      api.queries.parse_options(question->zone, exchange->request().caller.get());
   options.dialect = question->dialect;
   const auto parsed = query::parse_query(is_all ? "*" : question->text, options);
   const auto* query = std::get_if<spl2::Query>(&parsed);
@@ -169,10 +173,10 @@ void histogram(Api& api, const ExchangePtr& exchange) {
   if (question->is_job)
     return api.query.submit_job(
         exchange, {"job", text, question->from, question->to},
-        [question = *question, query = *query](QueryContext& context) -> Result<> {
-          return run_job(context, TRY(work_of(context, question, query)));
+        [question = *question, query = *query](queries::QueryContext& context) -> Result<> {
+          return queries::run_job(context, TRY(work_of(context, question, query)));
         });
-  const auto answer = [&api, question = *question, query = *query](QueryContext& context) {
+  const auto answer = [&api, question = *question, query = *query](queries::QueryContext& context) {
     Result<Response> response = run(context, question, query);
     return response.has_value() ? std::move(*response) : api.query.failure(response.error());
   };

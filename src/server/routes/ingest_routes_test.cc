@@ -177,7 +177,7 @@ TEST_F(IngestTest, StoresOldEventsOnceWhenTheyComeAgainAfterTheRetentionWasRaise
   const std::string old = "{\"_time\":\"2026-01-14T10:29:59Z\"}\n";
   ingest(old);
   config_.retention.all = std::chrono::hours(48);
-  ASSERT_TRUE(server().reload(config_));
+  ASSERT_TRUE(reload_with(config_));
   EXPECT_EQ(ingest(old).body, "{\"data\":{\"accepted\":1,\"failed\":0}}\n");
   EXPECT_EQ(store_.events(), 1U);
 }

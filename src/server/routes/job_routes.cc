@@ -8,25 +8,15 @@
 #include "data/event/json_writer.h"
 #include "server/auth/gate.h"
 #include "server/live/event_streams.h"
-#include "server/metrics/rate_history.h"
 #include "server/routes/list_response.h"
 #include "server/routes/routes.h"
 #include "services/auth/caller.h"
+#include "services/metering/rate_history.h"
 
 namespace lynxdb::server {
 namespace {
 
-using Verb = Inquiry::Verb;
-
-// A key sees its own; one that may read the audit log sees all.
-Inquiry inquiry_of(Verb verb, const Request& request) {
-  const metadata::ApiKey* key = request.caller == nullptr ? nullptr : request.caller->key();
-  return {.verb = verb,
-          .sees_all = request.caller == nullptr ||
-                      (key != nullptr && auth::check_permission(*key, auth::Permission::kAudit)),
-          .owner = key == nullptr ? "" : key->id,
-          .id = std::string(request.path_parameters.get("id"))};
-}
+enum class JobRoute : std::uint8_t { kListRunning, kListJobs, kListSlow, kGet, kCancel, kRates };
 
 // Their JSON by their names.
 std::map<std::string, std::string> members_of(const std::string& activity) {
@@ -47,25 +37,29 @@ Result<std::string> wanted_status(const Request& request) {
                "status must be running, complete, failed or cancelled"};
 }
 
-void write_silent(event::JsonWriter& out, const Activities::Findings& found) {
+void write_silent(event::JsonWriter& out, const std::vector<std::string>& nodes) {
   out.name("silent_nodes").begin_array();
-  for (const std::string& node : found.silent) out.string(node);
+  for (const std::string& node : nodes) out.string(node);
   out.end_array();
 }
 
 Result<Response> list_rates(Api& api) {
-  const Activities::Findings found = TRY(api.activities.ask({.verb = Verb::kRates}));
+  const metering::RateHistory::Lines found = api.rates.collect();
   std::string meta;
   event::JsonWriter out(meta);
-  write_silent(out.begin_object(), found);
+  write_silent(out.begin_object(), found.silent_nodes);
   out.end_object();
-  return data_response(rates_json(found.items, api.clock.wall_ns()), meta);
+  return data_response(metering::rates_json(found.lines, api.clock.wall_ns()), meta);
 }
 
-Result<Response> list_activities(Api& api, Verb verb, const Request& request) {
+Result<Response> list_activities(Api& api, JobRoute route, const Request& request) {
   const ListPage page = TRY(read_list_page(request));
   const std::string status = TRY(wanted_status(request));
-  Activities::Findings found = TRY(api.activities.ask(inquiry_of(verb, request)));
+  const auth::Viewer viewer = auth::viewer_of(request.caller.get());
+  queries::Activities::Findings found =
+      TRY(route == JobRoute::kListRunning ? api.activities.ask(queries::ListRunning{viewer})
+          : route == JobRoute::kListJobs  ? api.activities.ask(queries::ListJobs{viewer})
+                                          : api.activities.ask(queries::ListSlowQueries{viewer}));
   std::multimap<std::string, std::string> by_age;
   std::size_t active = 0;
   for (std::string& item : found.items) {
@@ -76,39 +70,41 @@ Result<Response> list_activities(Api& api, Verb verb, const Request& request) {
   }
   std::vector<std::string> items;
   for (auto& [created, item] : by_age) items.push_back(std::move(item));
-  if (verb == Verb::kListSlow) {
+  if (route == JobRoute::kListSlow) {
     std::ranges::reverse(items);
-    items.resize(std::min(items.size(), Activities::kSlowMax));
+    items.resize(std::min(items.size(), queries::Activities::kSlowMax));
   }
   std::string meta;
   event::JsonWriter out(meta);
   out.begin_object()
       .member("max_concurrent", api.query.limits().running_max)
       .member("active", active);
-  write_silent(out, found);
+  write_silent(out, found.silent);
   out.end_object();
-  return list_response(page, verb == Verb::kListJobs ? "jobs" : "queries", items, "", meta);
+  return list_response(page, route == JobRoute::kListJobs ? "jobs" : "queries", items, "", meta);
 }
 
-std::variant<std::string, ApiError> find_activity(Api& api, Verb verb, const Request& request) {
+std::variant<std::string, ApiError> find_activity(Api& api, JobRoute route,
+                                                  const Request& request) {
   const auto page = read_list_page(request);
   if (!page) return api_error(page.error());
-  Inquiry inquiry = inquiry_of(verb, request);
-  inquiry.offset = page->offset;
-  if (verb == Verb::kGet)
-    inquiry.limit =
-        request.query.find("limit") == nullptr ? api.query.limits().rows_default : page->limit;
-  auto found = api.activities.ask(inquiry);
+  const auth::Viewer viewer = auth::viewer_of(request.caller.get());
+  const std::string id(request.path_parameters.get("id"));
+  const std::uint64_t limit =
+      request.query.find("limit") == nullptr ? api.query.limits().rows_default : page->limit;
+  auto found = route == JobRoute::kGet
+                   ? api.activities.ask(queries::GetActivity{viewer, id, page->offset, limit})
+                   : api.activities.ask(queries::CancelActivity{viewer, id});
   if (!found) return api_error(found.error());
   if (found->items.empty() && !found->silent.empty())
     return api_error(
         {ErrorCode::kUnavailable,
-         found->silent.front() + " does not answer, and may be the node that has " + inquiry.id,
+         found->silent.front() + " does not answer, and may be the node that has " + id,
          "try again; if that node has stopped, the job is lost: start it again"});
   if (found->items.empty())
-    return api_error({ErrorCode::kNotFound, "no query or job has the id " + inquiry.id,
+    return api_error({ErrorCode::kNotFound, "no query or job has the id " + id,
                       "a job is lost when the node running it stops: start it again"});
-  if (found->items.front() == kExpiredJob)
+  if (found->items.front() == queries::kExpiredJob)
     return ApiError{.status = 410,
                     .code = "JOB_EXPIRED",
                     .message = "the result of this job is no longer kept",
@@ -118,13 +114,13 @@ std::variant<std::string, ApiError> find_activity(Api& api, Verb verb, const Req
   return std::move(found->items.front());
 }
 
-Response answer_inquiry(Api& api, Verb verb, const Request& request) {
-  if (verb != Verb::kGet && verb != Verb::kCancel) {
+Response answer_inquiry(Api& api, JobRoute route, const Request& request) {
+  if (route != JobRoute::kGet && route != JobRoute::kCancel) {
     Result<Response> list =
-        verb == Verb::kRates ? list_rates(api) : list_activities(api, verb, request);
+        route == JobRoute::kRates ? list_rates(api) : list_activities(api, route, request);
     return list ? *std::move(list) : error_response(list.error());
   }
-  const auto found = find_activity(api, verb, request);
+  const auto found = find_activity(api, route, request);
   const auto* json = std::get_if<std::string>(&found);
   return json != nullptr ? data_response(*json) : error_response(std::get<ApiError>(found));
 }
@@ -135,7 +131,7 @@ Result<> follow_job(Api& api, EventStream& stream) {
   std::string shown;
   // Most jobs are done within moments.
   for (milliseconds pause(10);; pause = std::min(milliseconds(500), pause * 3 / 2)) {
-    const auto found = find_activity(api, Verb::kGet, stream.request());
+    const auto found = find_activity(api, JobRoute::kGet, stream.request());
     if (const auto* error = std::get_if<ApiError>(&found)) {
       stream.stop(*error);
       return {};
@@ -164,11 +160,11 @@ void add_job_routes(Router& router, Api& api) {
                 .parameters = std::move(parameters)});
   };
   // Not on the pool of queries: these are needed most when that is full.
-  const auto inquire = [&api](Verb verb) {
-    return [&api, verb](const ExchangePtr& exchange) {
-      const bool is_taken = api.inquiries.try_submit([&api, verb, exchange] {
+  const auto inquire = [&api](JobRoute route) {
+    return [&api, route](const ExchangePtr& exchange) {
+      const bool is_taken = api.inquiries.try_submit([&api, route, exchange] {
         if (!exchange->cancelled())
-          exchange->respond(answer_inquiry(api, verb, exchange->request()));
+          exchange->respond(answer_inquiry(api, route, exchange->request()));
       });
       if (!is_taken)
         exchange->respond(error_response(
@@ -179,17 +175,17 @@ void add_job_routes(Router& router, Api& api) {
     api.job_streams.start(exchange, api.gate.watch(exchange->request()),
                           [&api](const EventStreamPtr& events) { (void)follow_job(api, *events); });
   };
-  add(Method::kGet, "/running", inquire(Verb::kListRunning), {"limit", "offset"});
-  add(Method::kGet, "/slow", inquire(Verb::kListSlow), {"limit", "offset"});
-  add(Method::kDelete, "/running/{id}", inquire(Verb::kCancel), {});
-  add(Method::kGet, "/jobs", inquire(Verb::kListJobs), {"status", "limit", "offset"});
-  add(Method::kGet, "/jobs/{id}", inquire(Verb::kGet), {"limit", "offset"});
-  add(Method::kDelete, "/jobs/{id}", inquire(Verb::kCancel), {});
+  add(Method::kGet, "/running", inquire(JobRoute::kListRunning), {"limit", "offset"});
+  add(Method::kGet, "/slow", inquire(JobRoute::kListSlow), {"limit", "offset"});
+  add(Method::kDelete, "/running/{id}", inquire(JobRoute::kCancel), {});
+  add(Method::kGet, "/jobs", inquire(JobRoute::kListJobs), {"status", "limit", "offset"});
+  add(Method::kGet, "/jobs/{id}", inquire(JobRoute::kGet), {"limit", "offset"});
+  add(Method::kDelete, "/jobs/{id}", inquire(JobRoute::kCancel), {});
   add(Method::kGet, "/jobs/{id}/stream", stream, {"limit"});
   router.add({.method = Method::kGet,
               .pattern = "/api/v1/cluster/rates",
               .needs = auth::Permission::kMonitor,
-              .handler = inquire(Verb::kRates),
+              .handler = inquire(JobRoute::kRates),
               .parameters = std::vector<std::string_view>()});
 }
 

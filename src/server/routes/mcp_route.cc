@@ -8,19 +8,19 @@
 #include "query/engine/field_summary.h"
 #include "query/engine/parse_query.h"
 #include "server/es/es_response.h"
-#include "server/query/cut_values.h"
 #include "server/query/query_request.h"
-#include "server/query/query_result.h"
 #include "services/auth/token.h"
 #include "services/mcp/protocol.h"
 #include "services/mcp/tools.h"
+#include "services/queries/cut_values.h"
+#include "services/queries/query_result.h"
 
 namespace lynxdb::server {
 namespace {
 
 class McpBackend final : public mcp::Backend {
  public:
-  explicit McpBackend(QueryContext& context) : context_(context) {}
+  explicit McpBackend(queries::QueryContext& context) : context_(context) {}
 
   std::int64_t now_ns() const override { return context_.now_ns(); }
 
@@ -30,19 +30,19 @@ class McpBackend final : public mcp::Backend {
     const auto parsed = TRY(parse_search(search));
     const std::uint64_t limit =
         std::min<std::uint64_t>(search.rows_max, context_.limits().rows_max);
-    const auto running =
-        TRY(context_.start(limited(context_, parsed, 0, limit), {search.from_ns, search.to_ns}));
-    RowPage page = TRY(read_page(*running, 0, limit, search.value_bytes_max));
+    const auto running = TRY(context_.start(queries::limited(context_, parsed, 0, limit),
+                                            {search.from_ns, search.to_ns}));
+    queries::RowPage page = TRY(queries::read_page(*running, 0, limit, search.value_bytes_max));
     context_.finished(*running);
     return mcp::Rows{std::move(page.batches), page.has_more, page.total,
-                     all_hints(*parsed, *running)};
+                     queries::all_hints(*parsed, *running)};
   }
 
   Result<mcp::Rows> fields(const mcp::Search& search, const std::string& prefix) override {
     constexpr std::size_t kSampleRows = 10'000;
     const auto parsed = TRY(parse_search(search));
-    const auto running = TRY(
-        context_.start(limited(context_, parsed, 0, kSampleRows), {search.from_ns, search.to_ns}));
+    const auto running = TRY(context_.start(queries::limited(context_, parsed, 0, kSampleRows),
+                                            {search.from_ns, search.to_ns}));
     query::FieldSummary summary;
     std::size_t seen = 0;
     while (const std::optional<event::EventBatch> batch = TRY(running->next())) {
@@ -55,7 +55,7 @@ class McpBackend final : public mcp::Backend {
     if (seen > kSampleRows)
       rows.hints.push_back(
           fmt::format("TRUNCATED sample: only the newest {} events were examined", kSampleRows));
-    rows.hints = all_hints(*parsed, *running, std::move(rows.hints));
+    rows.hints = queries::all_hints(*parsed, *running, std::move(rows.hints));
     return rows;
   }
 
@@ -92,10 +92,13 @@ class McpBackend final : public mcp::Backend {
     }
     for (const std::string_view name : {"avg", "p50", "p99", "top_values"}) shown.remove(name);
     shown.set("examples", examples.finish());
-    return {{cut_values(shown, search.value_bytes_max)}, shown.rows() < all.rows(), all.rows(), {}};
+    return {{queries::cut_values(shown, search.value_bytes_max)},
+            shown.rows() < all.rows(),
+            all.rows(),
+            {}};
   }
 
-  QueryContext& context_;
+  queries::QueryContext& context_;
 };
 
 Response mcp_response(int status, std::string json) {
@@ -127,7 +130,7 @@ void answer_mcp(Api& api, const ExchangePtr& exchange) {
   if (std::holds_alternative<mcp::Notification>(message))
     return exchange->respond(mcp_response(202, ""));
   const auto& call = std::get<mcp::ToolCall>(message);
-  const auto work = [&api, call](QueryContext& context) {
+  const auto work = [&api, call](queries::QueryContext& context) {
     McpBackend backend(context);
     context.set_partial_results(false);
     const Result<std::string> text = mcp::run_tool(call.name, call.arguments, backend);

@@ -1,20 +1,21 @@
 // GET /metrics: everything that is counted, for Prometheus.
 #include "platform/base/shortcuts.h"
-#include "server/alerts/alert_report.h"
+#include "platform/metrics/metrics_text.h"
 #include "server/auth/gate.h"
 #include "server/backup/backup_api.h"
-#include "server/ingest/data_control.h"
 #include "server/live/event_streams.h"
-#include "server/metrics/metrics_text.h"
 #include "server/query/cache_routes.h"
-#include "server/receivers/receivers.h"
 #include "server/routes/metrics_page.h"
 #include "server/routes/routes.h"
+#include "services/alerting/alert_report.h"
+#include "services/alerting/receivers.h"
+#include "services/metering/usage_service.h"
+#include "services/rollout/pipeline_service.h"
 
 namespace lynxdb::server {
 namespace {
 
-void write_http(MetricsText& out, const HttpCounters& http) {
+void write_http(metrics::MetricsText& out, const HttpCounters& http) {
   out.gauge("http_connections", "Open connections.", http.connections_active.load());
   out.counter("http_connections_total", "Connections accepted.", http.connections_total.load());
   out.counter("http_connections_refused_total", "Connections refused at the connection limit.",
@@ -29,7 +30,7 @@ void write_http(MetricsText& out, const HttpCounters& http) {
   out.counter("http_sent_bytes_total", "Bytes sent.", http.bytes_sent.load());
 }
 
-void write_ingest(MetricsText& out, const ingest::IngestCounters& ingest) {
+void write_ingest(metrics::MetricsText& out, const ingest::IngestCounters& ingest) {
   out.counter("ingest_requests_total", "Ingest requests.", ingest.requests.load());
   out.counter("ingest_events_total", "Events stored.", ingest.events.load());
   out.counter("ingest_errors_total", "Events that could not be stored.",
@@ -41,8 +42,8 @@ void write_ingest(MetricsText& out, const ingest::IngestCounters& ingest) {
   out.counter("ingest_refused_total", "Requests answered with 429 or 503.", ingest.refused.load());
 }
 
-void write_queries(MetricsText& out, QueryService& query) {
-  const QueryCounters& counters = query.counters();
+void write_queries(metrics::MetricsText& out, queries::QueryService& query) {
+  const queries::QueryCounters& counters = query.counters();
   out.counter("queries_total", "Queries started.", counters.started.load());
   out.family("query_failures_total", "counter", "Queries without a result, by reason.");
   out.sample(counters.failed.load(), {{"reason", "error"}});
@@ -59,7 +60,7 @@ void write_queries(MetricsText& out, QueryService& query) {
   out.histogram("query_duration_seconds", "How long queries took.", counters.latency);
 }
 
-void write_store(MetricsText& out, const StoreStatus& store) {
+void write_store(metrics::MetricsText& out, const StoreStatus& store) {
   out.gauge("events", "Events stored.", store.events);
   out.gauge("storage_bytes", "Bytes of segments.", store.storage_bytes);
   out.gauge("wal_bytes", "Bytes of the write-ahead log.", store.wal_bytes);
@@ -74,7 +75,7 @@ void write_store(MetricsText& out, const StoreStatus& store) {
 }  // namespace
 
 Response metrics_response(Api& api) {
-  MetricsText out;
+  metrics::MetricsText out;
   out.family("build_info", "gauge", "The running version.").sample(1, {{"version", api.version}});
   out.gauge("uptime_seconds", "Seconds since the start.",
             std::chrono::duration<double>(std::chrono::steady_clock::now() - api.started).count());
@@ -88,11 +89,14 @@ Response metrics_response(Api& api) {
               api.gate.refused());
   write_ingest(out, api.ingest.counters());
   api.write_door_metrics(out);
-  api.control->write_metrics(out);
+  api.pipelines.write_metrics(out);
+  api.usage.write_metrics(out);
   api.backups->write_metrics(out);
-  api.alerts->inspect(false, [&](const EvaluatorStatus& now) { write_alert_metrics(now, out); });
-  api.receivers->write_metrics(out);
-  write_queries(out, api.query);
+  api.alerts.inspect(false, [&](const alerting::EvaluatorStatus& now) {
+    alerting::write_alert_metrics(now, out);
+  });
+  api.receivers.write_metrics(out);
+  write_queries(out, api.queries);
   write_cache_metrics(out, api);
   out.family("query_shortcuts_total", "counter", "Times that a query optimisation was applied.");
   for (const base::Shortcut shortcut : base::all_shortcuts())
@@ -103,7 +107,7 @@ Response metrics_response(Api& api) {
   return metrics_page(out);
 }
 
-Response metrics_page(const MetricsText& text) {
+Response metrics_page(const metrics::MetricsText& text) {
   Response response;
   response.content_type = "text/plain; version=0.0.4; charset=utf-8";
   response.body = text.text();

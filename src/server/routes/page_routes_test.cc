@@ -1,6 +1,5 @@
 // What the web page asks beside queries: names to complete, the fields of a search, and how the
 // server has been doing.
-#include "server/metrics/rate_history.h"
 #include "server/testing/keys_fixture.h"
 
 namespace lynxdb::server {
@@ -50,29 +49,15 @@ TEST_F(PageRoutes, ASampleOfFieldsIsOfTheNewestEventsAndNotScaled) {
 }
 
 TEST_F(PageRoutes, RatesSayWhatCameInEachStep) {
-  clock_.advance(RateHistory::kStep - std::chrono::nanoseconds(testing::kNow) % RateHistory::kStep);
+  clock_.advance(metering::RateHistory::kStep -
+                 std::chrono::nanoseconds(testing::kNow) % metering::RateHistory::kStep);
   fill(20);
   rows("| stats count");
   ask_get("/api/v1/cluster/rates");
-  clock_.advance(RateHistory::kStep);
+  clock_.advance(metering::RateHistory::kStep);
   EXPECT_THAT(ask_get("/api/v1/cluster/rates").body,
               ::testing::ContainsRegex(R"("events":2,"queries":0.1\},\{"time":"[^"]+","events":0,)"
                                        R"("queries":0\}\]\},"meta":\{"silent_nodes":\[\])"));
-}
-
-TEST_F(PageRoutes, RatesOfNodesAreAddedAndKeptForAnHour) {
-  using std::chrono::seconds;
-  base::ManualClock clock(0);
-  std::atomic<std::uint64_t> events = 0;
-  RateHistory history(clock, [&] { return RateHistory::Counts{events, 0}; });
-  events = 7;
-  EXPECT_EQ(history.line(), "0 7 0\n");
-  clock.advance(seconds(7200));
-  EXPECT_EQ(std::ranges::count(history.line(), ' '), 2 * RateHistory::kSteps);
-  const std::string lines[] = {"1 10 20 4 0 99 99", "1 30 0", "damaged"};
-  EXPECT_EQ(rates_json(lines, std::chrono::nanoseconds(seconds(22)).count()),
-            R"({"interval_seconds":10,"points":[{"time":"1970-01-01T00:00:10Z","events":4,)"
-            R"("queries":2},{"time":"1970-01-01T00:00:20Z","events":2,"queries":0}]})");
 }
 
 class SlowQueries : public testing::KeysTest {};

@@ -5,15 +5,15 @@
 #include "query/engine/parse_query.h"
 #include "query/output/output_buffer.h"
 #include "query/output/writer.h"
-#include "server/activity/job.h"
 #include "server/exact/exact_export.h"
 #include "server/http/body_stream.h"
 #include "server/http/compression.h"
 #include "server/lookups/query_writer.h"
-#include "server/query/cut_values.h"
 #include "server/query/query_request.h"
-#include "server/query/query_result.h"
 #include "server/routes/routes.h"
+#include "services/queries/cut_values.h"
+#include "services/queries/job.h"
+#include "services/queries/query_result.h"
 
 namespace lynxdb::server {
 namespace {
@@ -22,8 +22,8 @@ using QueryPtr = std::shared_ptr<const spl2::Query>;
 using RunningPtr = std::unique_ptr<query::RunningQuery>;
 
 // The parsed query, or null and `failure` is set.
-QueryPtr parse(const QueryRequest& request, const QueryService& service, const auth::Caller* caller,
-               Response& failure) {
+QueryPtr parse(const QueryRequest& request, const queries::QueryService& service,
+               const auth::Caller* caller, Response& failure) {
   const std::string& text = request.text;
   const std::size_t bytes_max = service.limits().text_bytes_max;
   if (text.size() > bytes_max) {
@@ -41,72 +41,80 @@ QueryPtr parse(const QueryRequest& request, const QueryService& service, const a
   return nullptr;
 }
 
-Result<Response> run_query(QueryContext& context, const QueryRequest& request,
+Result<Response> run_query(queries::QueryContext& context, const QueryRequest& request,
                            const QueryPtr& query) {
-  const QueryLimits& limits = context.limits();
-  const TimeBounds bounds = TRY(context.time_bounds(request.from, request.to, request.zone));
+  const queries::QueryLimits& limits = context.limits();
+  const queries::TimeBounds bounds =
+      TRY(context.time_bounds(request.from, request.to, request.zone));
   const std::uint64_t limit =
       std::min(request.limit.value_or(limits.rows_default), limits.rows_max);
   const RunningPtr running =
-      TRY(context.start(limited(context, query, request.offset, limit), bounds));
-  const RowPage page = TRY(read_page(*running, request.offset, limit, request.value_bytes_max));
+      TRY(context.start(queries::limited(context, query, request.offset, limit), bounds));
+  const queries::RowPage page =
+      TRY(queries::read_page(*running, request.offset, limit, request.value_bytes_max));
   context.finished(*running);
-  if (request.format == ResultFormat::kJson) {
-    const std::string data =
-        TRY(page_json(page, running->result_type(),
-                      timechart_interval(*query, *running, bounds, context.now_ns())));
-    return data_response(data, context.meta_json(all_hints(*query, *running, page.hints)));
+  if (request.format == queries::ResultFormat::kJson) {
+    const std::string data = TRY(queries::page_json(
+        page, running->result_type(),
+        queries::timechart_interval(*query, *running, bounds, context.now_ns())));
+    return data_response(data, context.meta_json(queries::all_hints(*query, *running, page.hints)));
   }
   Response response;
   response.content_type = content_type_of(request.format);
-  response.body = TRY(page_text(page, *running, request.format, limits));
+  response.body = TRY(queries::page_text(page, *running, request.format, limits));
   if (page.has_more) response.headers.add("X-Has-More", "true");
   if (context.lacks_events()) response.headers.add("X-Partial-Results", "true");
   return response;
 }
 
-Result<> run_query_job(QueryContext& context, const QueryRequest& request, const QueryPtr& query) {
-  const QueryLimits& limits = context.limits();
+Result<> run_query_job(queries::QueryContext& context, const QueryRequest& request,
+                       const QueryPtr& query) {
+  const queries::QueryLimits& limits = context.limits();
   context.set_partial_results(request.partial_results.value_or(limits.partial_results));
-  const TimeBounds bounds = TRY(context.time_bounds(request.from, request.to, request.zone));
+  const queries::TimeBounds bounds =
+      TRY(context.time_bounds(request.from, request.to, request.zone));
   const std::uint64_t limit = std::min(request.limit.value_or(limits.rows_max), limits.rows_max);
   std::uint64_t rows_shown = 0;
-  const auto read = [&](query::RunningQuery& running, bool is_partial) -> Result<KeptResult> {
+  const auto read = [&](query::RunningQuery& running,
+                        bool is_partial) -> Result<queries::KeptResult> {
     const query::ResultType type = running.result_type();
-    const auto grew = [&](RowPage& page) {
+    const auto grew = [&](queries::RowPage& page) {
       // Else it would keep all the row groups alive that its texts are of.
       page.batches.back() = event::compact(page.batches.back());
       if (type != query::ResultType::kEvents || page.rows <= rows_shown + rows_shown / 10) return;
       rows_shown = page.rows;
-      RowPage so_far = page;
+      queries::RowPage so_far = page;
       so_far.has_more = true;
-      context.activity().show(keep_page(std::move(so_far), type, ""));
+      context.activity().show(queries::keep_page(std::move(so_far), type, ""));
     };
-    RowPage page = TRY(read_page(running, request.offset, limit, request.value_bytes_max, grew));
+    queries::RowPage page =
+        TRY(queries::read_page(running, request.offset, limit, request.value_bytes_max, grew));
     const bool is_full = type == query::ResultType::kEvents && page.has_more && page.rows == limit;
     rows_shown = page.rows;
     if (is_partial && type == query::ResultType::kEvents) {
       page.total.reset();
       page.has_more = true;
     }
-    KeptResult kept = keep_page(std::move(page), type,
-                                timechart_interval(*query, running, bounds, context.now_ns()));
+    queries::KeptResult kept =
+        queries::keep_page(std::move(page), type,
+                           queries::timechart_interval(*query, running, bounds, context.now_ns()));
     kept.is_full = is_full;
     return kept;
   };
-  return run_job(context, {limited(context, query, request.offset, limit), bounds, read});
+  return queries::run_job(context,
+                          {queries::limited(context, query, request.offset, limit), bounds, read});
 }
 
 void start_job(Api& api, const ExchangePtr& exchange, const QueryRequest& request) {
-  if (request.has_format && request.format != ResultFormat::kJson)
+  if (request.has_format && request.format != queries::ResultFormat::kJson)
     return exchange->respond(
         validation_error("the result of a job is always JSON", "leave format out"));
   Response failure;
-  const QueryPtr query = parse(request, api.query, exchange->request().caller.get(), failure);
+  const QueryPtr query = parse(request, api.queries, exchange->request().caller.get(), failure);
   if (query == nullptr) return exchange->respond(std::move(failure));
   api.query.submit_job(exchange, {"job", request.text, request.from, request.to},
                        [request, query, writer = make_query_writer(api, exchange->request())](
-                           QueryContext& context) {
+                           queries::QueryContext& context) {
                          context.allow_writes(*query, writer);
                          return run_query_job(context, request, query);
                        });
@@ -147,13 +155,13 @@ Result<std::uint64_t> write_rows(query::RunningQuery& running, std::size_t value
   std::uint64_t rows = 0;
   while (const std::optional<event::EventBatch> batch = TRY(running.next())) {
     rows += batch->rows();
-    TRY(writer->write(cut_values(*batch, value_bytes_max)));
+    TRY(writer->write(queries::cut_values(*batch, value_bytes_max)));
     TRY(out.flush());  // The next batch may be long in coming.
   }
   return rows;
 }
 
-std::string last_line(QueryContext& context, const Result<std::uint64_t>& rows,
+std::string last_line(queries::QueryContext& context, const Result<std::uint64_t>& rows,
                       const std::vector<std::string>& hints) {
   std::string line;
   event::JsonWriter out(line);
@@ -179,8 +187,8 @@ std::string last_line(QueryContext& context, const Result<std::uint64_t>& rows,
 }
 
 // Answers with the head of the stream, then feeds it to the end.
-void feed(Api& api, QueryContext& context, const ExchangePtr& exchange, const QueryPtr& query,
-          query::RunningQuery& running, const QueryRequest& request) {
+void feed(Api& api, queries::QueryContext& context, const ExchangePtr& exchange,
+          const QueryPtr& query, query::RunningQuery& running, const QueryRequest& request) {
   const bool packs = accepts_gzip(exchange->request().headers.get("Accept-Encoding"));
   const auto stream = std::make_shared<BodyStream>();
   Response response;
@@ -201,22 +209,24 @@ void feed(Api& api, QueryContext& context, const ExchangePtr& exchange, const Qu
     return stream->abort();
   }
   if (!rows.has_value()) api.query.count_failure(rows.error());
-  out.append(last_line(context, rows, all_hints(*query, running, {})));
+  out.append(last_line(context, rows, queries::all_hints(*query, running, {})));
   if (!out.flush().has_value() || !sink.commit().has_value()) stream->abort();
 }
 
 void stream(Api& api, const ExchangePtr& exchange) {
   auto request = read_query_request(exchange->request(), QueryRoute::kStream);
   if (!request.has_value()) return exchange->respond(request_failure(request.error()));
-  if (request->format != ResultFormat::kJson && request->format != ResultFormat::kNdjson)
+  if (request->format != queries::ResultFormat::kJson &&
+      request->format != queries::ResultFormat::kNdjson)
     return exchange->respond(validation_error("a stream is always NDJSON", "leave format out"));
   if (request->exact && request->value_bytes_max > 0)
     return exchange->respond(validation_error("exact cannot be combined with max_value_bytes"));
   api.query.submit_streaming(
       exchange, std::chrono::nanoseconds(0),
-      [&api, exchange, request = *request](QueryContext& context) {
+      [&api, exchange, request = *request](queries::QueryContext& context) {
         Response failure;
-        const QueryPtr query = parse(request, api.query, exchange->request().caller.get(), failure);
+        const QueryPtr query =
+            parse(request, api.queries, exchange->request().caller.get(), failure);
         if (query == nullptr) return exchange->respond(std::move(failure));
         const auto bounds = context.time_bounds(request.from, request.to, request.zone);
         if (!bounds.has_value()) return exchange->respond(api.query.failure(bounds.error()));
@@ -238,9 +248,9 @@ void answer_query(Api& api, const ExchangePtr& exchange, const QueryRequest& req
   api.query.submit(
       exchange, timeout,
       [&api, request, caller = exchange->request().caller,
-       writer = make_query_writer(api, exchange->request())](QueryContext& context) {
+       writer = make_query_writer(api, exchange->request())](queries::QueryContext& context) {
         Response failure;
-        const QueryPtr query = parse(request, api.query, caller.get(), failure);
+        const QueryPtr query = parse(request, api.queries, caller.get(), failure);
         if (query == nullptr) return failure;
         prepare_context(context, request);
         context.allow_writes(*query, writer);

@@ -298,7 +298,7 @@ TEST_F(QueryTest, StopsWithQueriesRunning) {
   client.send(testing::post("/api/v1/query", R"({"q":"x","wait":60})"));
   ASSERT_TRUE(wait_until([&] { return store_.open_sources() == 1; }));
   const auto start = std::chrono::steady_clock::now();
-  server().stop(100ms);
+  stop(100ms);
   EXPECT_LT(std::chrono::steady_clock::now() - start, 2s);
   EXPECT_EQ(store_.open_sources(), 0);
 }
@@ -490,7 +490,7 @@ TEST_F(QueryTest, TakesNewLimitsWhileItRuns) {
   fill(10);
   config::ServerConfig fresh = config_;
   fresh.query.default_result_limit = 1;
-  ASSERT_TRUE(server().reload(fresh).has_value());
+  ASSERT_TRUE(reload_with(fresh).has_value());
   EXPECT_EQ(rows("| fields n"), "{\"n\":9}\n");
 }
 

@@ -10,27 +10,42 @@
 #include <string_view>
 
 #include "ingest/core/ingester.h"
-#include "server/cluster/flush.h"
 #include "server/http/front.h"
 #include "server/metrics/store_status.h"
-#include "server/query/query_service.h"
+#include "server/query/http_queries.h"
+#include "services/host/flush.h"
 
+namespace lynxdb::alerting {
+class Evaluator;
+class Receivers;
+}  // namespace lynxdb::alerting
+namespace lynxdb::catalog {
+class SearchShelf;
+}  // namespace lynxdb::catalog
 namespace lynxdb::indexes {
 class RetentionManager;
 }  // namespace lynxdb::indexes
+namespace lynxdb::metering {
+class RateHistory;
+class UsageService;
+}  // namespace lynxdb::metering
+namespace lynxdb::rollout {
+class PipelineService;
+}  // namespace lynxdb::rollout
+namespace lynxdb::tables {
+class LookupStore;
+}  // namespace lynxdb::tables
+namespace lynxdb::tails {
+class SharedViews;
+}  // namespace lynxdb::tails
 
 namespace lynxdb::server {
 
 class BackupApi;        // server/backup/backup_api.h
 class ClusterAdmin;     // server/cluster/cluster_admin.h
 class ConnectionLimit;  // server/connection_limit.h
-class DataControl;      // server/ingest/data_control.h
-class Evaluator;        // server/alerts/evaluator.h
 class EventStreams;     // server/live/event_streams.h
 class Gate;             // server/auth/gate.h
-class MetricsText;      // server/metrics/metrics_text.h
-class Receivers;        // server/receivers/receivers.h
-class SearchShelf;      // server/searches/search_shelf.h
 struct QueryRequest;    // server/query/query_request.h
 
 // What routes have to work with.
@@ -38,12 +53,20 @@ struct Api {
   Front& front;
   Gate& gate;
   ingest::Ingester& ingest;
-  QueryService& query;
-  Activities& activities;
+  HttpQueries& query;
+  queries::QueryService& queries;
+  queries::Activities& activities;
+  tails::SharedViews& tail_views;
+  tables::LookupStore& lookups;
+  rollout::PipelineService& pipelines;
+  metering::UsageService& usage;
+  metering::RateHistory& rates;
+  alerting::Receivers& receivers;
+  alerting::Evaluator& alerts;
   ingest::WorkQueue& inquiries;  // Waits for what other nodes say of their activities.
   EventStreams& tails;
   EventStreams& job_streams;
-  SearchShelf& searches;
+  catalog::SearchShelf& searches;
   ingest::WorkQueue& search_work;  // Waits for the metadata.
   StoreMonitor& store;
   const base::Clock& clock;
@@ -54,13 +77,9 @@ struct Api {
   // Of the certificate that HTTPS shows; negative: it ran out. Nothing without HTTPS.
   std::function<std::optional<double>()> certificate_days_left;
   const BackupApi* backups = nullptr;
-  LookupStore* lookups = nullptr;
-  Receivers* receivers = nullptr;
-  Evaluator* alerts = nullptr;
-  DataControl* control = nullptr;
-  std::function<void(MetricsText&)> write_door_metrics{};  // Of the ports beside HTTP.
+  std::function<void(metrics::MetricsText&)> write_door_metrics{};  // Of the ports beside HTTP.
   const ConnectionLimit* connection_limit = nullptr;
-  FlushAll flush{};
+  services::FlushAll flush{};
   indexes::RetentionManager* retention = nullptr;
   std::chrono::steady_clock::time_point started = std::chrono::steady_clock::now();
 };

@@ -7,16 +7,17 @@
 #include "server/routes/list_response.h"
 #include "server/routes/routes.h"
 #include "server/searches/search_json.h"
-#include "server/searches/search_shelf.h"
+#include "services/auth/audience.h"
 #include "services/auth/caller.h"
+#include "services/catalog/search_shelf.h"
 
 namespace lynxdb::server {
 namespace {
 
 // For the audit log, too.
 Result<metadata::SavedSearchPtr> addressed_search(Api& api, const Request& request) {
-  metadata::SavedSearchPtr search =
-      TRY(api.searches.find(audience_of(request.caller.get()), request.path_parameters.get("id")));
+  metadata::SavedSearchPtr search = TRY(api.searches.find(auth::audience_of(request.caller.get()),
+                                                          request.path_parameters.get("id")));
   if (request.caller != nullptr)
     request.caller->set_target("saved search '" + search->name + "': " + search->query);
   return search;
@@ -26,7 +27,7 @@ Result<Response> store_search(Api& api, const Request& request, metadata::SavedS
                               int status) {
   metadata::SavedSearch search =
       TRY(read_search_request(request.body_view(), std::move(before), api.clock.wall_ns()));
-  spl2::ParseOptions options = api.query.parse_options("", request.caller.get());
+  spl2::ParseOptions options = api.queries.parse_options("", request.caller.get());
   options.dialect = TRY(read_dialect(search.dialect));
   const auto parsed = query::parse_query(search.query, options);
   if (const auto* errors = std::get_if<std::vector<spl2::ParseError>>(&parsed)) {
@@ -42,13 +43,13 @@ Result<Response> store_search(Api& api, const Request& request, metadata::SavedS
 Result<Response> list_searches(Api& api, const Request& request) {
   const ListPage page = TRY(read_list_page(request));
   std::vector<std::string> items;
-  for (const auto& search : api.searches.list(audience_of(request.caller.get())))
+  for (const auto& search : api.searches.list(auth::audience_of(request.caller.get())))
     items.push_back(search_json(*search));
   return list_response(page, "queries", items, "", "");
 }
 
 Result<Response> create_search(Api& api, const Request& request) {
-  return store_search(api, request, {.audience = audience_of(request.caller.get())}, 201);
+  return store_search(api, request, {.audience = auth::audience_of(request.caller.get())}, 201);
 }
 
 Result<Response> show_search(Api& api, const Request& request) {

@@ -6,11 +6,11 @@
 #include "data/event/json_object.h"
 #include "data/event/json_writer.h"
 #include "server/auth/gate.h"
-#include "server/auth/key_json.h"
 #include "server/auth/people.h"
 #include "server/routes/list_response.h"
 #include "server/routes/routes.h"
 #include "services/auth/caller.h"
+#include "services/auth/key_json.h"
 #include "services/auth/person.h"
 
 namespace lynxdb::server {
@@ -125,7 +125,7 @@ Response finish_sign_in(Api& api, const SignInSetup& setup, const Request& reque
   std::string meta;
   event::JsonWriter(meta).begin_object().member("sign_out_url", person->sign_out_url).end_object();
   Response response =
-      data_response(key_json(session->key, api.clock.wall_ns(), session->token), meta);
+      data_response(auth::key_json(session->key, api.clock.wall_ns(), session->token), meta);
   response.status = 201;
   return response;
 }
@@ -183,7 +183,7 @@ void list_sessions(Api& api, const ExchangePtr& exchange) {
   const std::int64_t now_ns = api.clock.wall_ns();
   std::vector<std::string> items;
   for (const metadata::ApiKeyPtr& session : api.gate.authority().keys().sessions())
-    if (!session->has_expired(now_ns)) items.push_back(key_json(*session, now_ns));
+    if (!session->has_expired(now_ns)) items.push_back(auth::key_json(*session, now_ns));
   exchange->respond(list_response(*page, "sessions", items, "", ""));
 }
 

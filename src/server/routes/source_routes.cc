@@ -2,7 +2,6 @@
 #include <cmath>
 
 #include "data/event/json_writer.h"
-#include "server/auth/restricted_view.h"
 #include "server/query/internal_query.h"
 #include "server/routes/list_response.h"
 #include "server/routes/routes.h"
@@ -38,7 +37,7 @@ Result<SourceQuestion> read_source_question(const Request& request) {
   return SourceQuestion{TRY(from_clause(request, "pattern")), TRY(read_list_page(request))};
 }
 
-Result<Response> list_sources(const StoreStatus& store, QueryContext& context,
+Result<Response> list_sources(const StoreStatus& store, queries::QueryContext& context,
                               const SourceQuestion& question) {
   const auto running = TRY(context.start_text(
       question.from_clause + " | stats count, min(_time) AS first, max(_time) AS last by _source",
@@ -58,13 +57,13 @@ Result<Response> list_sources(const StoreStatus& store, QueryContext& context,
 void sources(Api& api, const ExchangePtr& exchange) {
   auto question = read_source_question(exchange->request());
   if (!question.has_value()) return exchange->respond(error_response(question.error()));
-  api.query.submit(exchange, api.query.limits().sync_timeout,
-                   [&api, exchange, question = std::move(*question)](QueryContext& context) {
-                     Result<Response> response =
-                         list_sources(store_status(api, exchange->request()), context, question);
-                     return response.has_value() ? std::move(*response)
-                                                 : api.query.failure(response.error());
-                   });
+  api.query.submit(
+      exchange, api.query.limits().sync_timeout,
+      [&api, exchange, question = std::move(*question)](queries::QueryContext& context) {
+        Result<Response> response =
+            list_sources(store_status(api, exchange->request()), context, question);
+        return response.has_value() ? std::move(*response) : api.query.failure(response.error());
+      });
 }
 
 void write_time(event::JsonWriter& out, std::string_view name,
@@ -107,6 +106,24 @@ void indexes(Api& api, const ExchangePtr& exchange) {
     items.push_back(index_json(index, index.retention.empty() ? store.retention : index.retention,
                                sees_all_sources));
   exchange->respond(list_response(*page, "indexes", items, "", ""));
+}
+
+// The caller's indexes and their totals. Figures are not kept by source, so they are all zero for a
+// caller who is bound to sources.
+StoreStatus restricted_status(StoreStatus all, const auth::Caller& caller) {
+  StoreStatus visible;
+  visible.retention = std::move(all.retention);
+  for (IndexStatus& index : all.indexes) {
+    if (!caller.sees(index.name)) continue;
+    if (!caller.sources().empty()) {
+      index.events = index.storage_bytes = 0;
+      index.first_ns = index.last_ns = std::nullopt;
+    }
+    visible.events += index.events;
+    visible.storage_bytes += index.storage_bytes;
+    visible.indexes.push_back(std::move(index));
+  }
+  return visible;
 }
 
 }  // namespace

@@ -3,16 +3,16 @@
 #include <memory>
 
 #include "data/event/json_writer.h"
-#include "server/alerts/alert_report.h"
 #include "server/auth/gate.h"
 #include "server/backup/backup_api.h"
 #include "server/connection_limit.h"
 #include "server/live/event_streams.h"
-#include "server/receivers/receivers.h"
 #include "server/routes/index_routes.h"
 #include "server/routes/metrics_page.h"
 #include "server/routes/readiness.h"
 #include "server/routes/routes.h"
+#include "services/alerting/alert_report.h"
+#include "services/alerting/receivers.h"
 
 namespace lynxdb::server {
 namespace {
@@ -78,7 +78,7 @@ Health readiness_of(const Api& api, std::atomic<bool>& has_caught_up) {
 // --- /stats
 // ----------------------------------------------------------------------------------------
 
-Result<std::string> source_counts(QueryContext& context) {
+Result<std::string> source_counts(queries::QueryContext& context) {
   const auto running = TRY(context.start_text("FROM * | stats count by _source", {}));
   std::string text;
   event::JsonWriter out(text);
@@ -120,24 +120,25 @@ void stats(Api& api, const ExchangePtr& exchange) {
   const std::string_view accept = exchange->request().headers.get("Accept");
   if (accept.starts_with("text/plain") || accept.find("openmetrics") != std::string_view::npos)
     return exchange->respond(metrics_response(api));
-  api.query.submit(exchange, api.query.limits().sync_timeout, [&api](QueryContext& context) {
-    const Result<std::string> sources = source_counts(context);
-    if (!sources.has_value()) return api.query.failure(sources.error());
-    return data_response(stats_json(api, *sources));
-  });
+  api.query.submit(exchange, api.query.limits().sync_timeout,
+                   [&api](queries::QueryContext& context) {
+                     const Result<std::string> sources = source_counts(context);
+                     if (!sources.has_value()) return api.query.failure(sources.error());
+                     return data_response(stats_json(api, *sources));
+                   });
 }
 
 // --- /status
 // ---------------------------------------------------------------------------------------
 
 void write_queries(event::JsonWriter& out, Api& api) {
-  const LatencyHistogram& latency = api.query.counters().latency;
+  const metrics::LatencyHistogram& latency = api.queries.counters().latency;
   const double average_ms =
       latency.count() == 0 ? 0
                            : latency.sum_seconds() * 1000 / static_cast<double>(latency.count());
-  out.name("queries").begin_object().member("active", api.query.running());
+  out.name("queries").begin_object().member("active", api.queries.running());
   out.member("avg_duration_ms", average_ms).name("jobs").begin_object();
-  out.member("running", api.query.running()).member("queued", api.query.waiting());
+  out.member("running", api.queries.running()).member("queued", api.queries.waiting());
   out.member("max_concurrent", api.query.limits().running_max).end_object().end_object();
 }
 
@@ -186,8 +187,9 @@ void status(Api& api, const ExchangePtr& exchange) {
   write_problems(out, api.store.problems());
   if (const auto days = api.certificate_days_left()) out.member("certificate_days_left", *days);
   api.backups->write_status(out);
-  api.alerts->inspect(false, [&](const EvaluatorStatus& now) { write_alert_status(now, out); });
-  api.receivers->write_status(out);
+  api.alerts.inspect(
+      false, [&](const alerting::EvaluatorStatus& now) { alerting::write_alert_status(now, out); });
+  api.receivers.write_status(out);
   write_auth(out, api.gate);
   out.name("storage").begin_object().member("used_bytes", store.storage_bytes + store.wal_bytes);
   out.member("total_bytes", store.disk_total_bytes).member("usage_percent", usage).end_object();

@@ -3,9 +3,10 @@
 #include <utility>
 
 #include "data/event/json_object.h"
+#include "server/http/errors.h"
 #include "services/auth/caller.h"
 
-namespace lynxdb::server::shippers {
+namespace lynxdb::server {
 namespace {
 
 std::string_view first_label(const event::EventBatch& batch, std::string_view name) {
@@ -14,10 +15,10 @@ std::string_view first_label(const event::EventBatch& batch, std::string_view na
   return value.type() == event::Type::kString ? value.as_string() : "";
 }
 
-Identity sender_of(const Request& request, std::string_view protocol) {
-  return identify(request.is_grpc ? "otlp-grpc" : protocol, request.client,
-                  request.headers.get("User-Agent"),
-                  request.caller == nullptr ? nullptr : request.caller->presented_key().get());
+shippers::Identity sender_of(const Request& request, std::string_view protocol) {
+  return shippers::identify(
+      request.is_grpc ? "otlp-grpc" : protocol, request.client, request.headers.get("User-Agent"),
+      request.caller == nullptr ? nullptr : request.caller->presented_key().get());
 }
 
 // For protocols that word an error themselves: the texts of a JSON body, or else the body.
@@ -38,8 +39,32 @@ std::string_view remedy_for(const Request& request, const ApiError& error) {
   return "";  // The response's advice is for people at a terminal.
 }
 
-Failure whole_request(const Request& request, const ApiError& error) {
-  return {.cause = cause_of(error),
+shippers::Cause cause_of_response(const ApiError& error) {
+  if (error.code == "TLS_FAILED") return shippers::Cause::kTls;
+  if (error.code == "RATE_LIMITED") return shippers::Cause::kRateLimited;
+  switch (error.status) {
+    case 401:
+      return shippers::Cause::kAuthentication;
+    case 403:
+      return shippers::Cause::kForbidden;
+    case 404:
+    case 405:
+      return shippers::Cause::kUnknownPath;
+    case 408:
+      return shippers::Cause::kInterrupted;
+    case 413:
+      return shippers::Cause::kTooLarge;
+    case 415:
+      return shippers::Cause::kUnsupported;
+    case 429:
+      return shippers::Cause::kOverloaded;
+    default:
+      return error.status >= 500 ? shippers::Cause::kUnavailable : shippers::Cause::kMalformed;
+  }
+}
+
+shippers::Failure whole_request(const Request& request, const ApiError& error) {
+  return {.cause = cause_of_response(error),
           .message = error.message,
           .remedy = remedy_for(request, error),
           .is_whole_request = true};
@@ -57,7 +82,8 @@ std::string without_secrets(std::string_view path) {
   return shown;
 }
 
-void begin_delivery(const std::shared_ptr<Registry>& registry, Request& head, const Route* route) {
+void begin_delivery(const std::shared_ptr<shippers::Registry>& registry, Request& head,
+                    const Route* route) {
   if (route != nullptr) {
     const std::string_view protocol = protocol_of(*route);
     if (!protocol.empty())
@@ -67,19 +93,19 @@ void begin_delivery(const std::shared_ptr<Registry>& registry, Request& head, co
         "no route for " + head.method_text + " " + without_secrets(head.path);
     registry->add_failure(
         sender_of(head, "http"),
-        {.cause = Cause::kUnknownPath, .message = message, .is_whole_request = true});
+        {.cause = shippers::Cause::kUnknownPath, .message = message, .is_whole_request = true});
   }
 }
 
 }  // namespace
 
-Delivery::Delivery(std::shared_ptr<Registry> registry, Identity shipper)
+Delivery::Delivery(std::shared_ptr<shippers::Registry> registry, shippers::Identity shipper)
     : registry_(std::move(registry)), shipper_(std::move(shipper)) {}
 
 Delivery::~Delivery() {
   if (has_outcome_) return;
   registry_->add_failure(shipper_,
-                         {.cause = Cause::kInterrupted,
+                         {.cause = shippers::Cause::kInterrupted,
                           .message = "the request ended before its body was read completely",
                           .is_whole_request = true});
 }
@@ -110,8 +136,8 @@ void Delivery::on_events_refused(ingest::Reason reason, std::uint64_t events,
                                  std::string_view example) {
   const base::MutexLock lock(mutex_);
   has_outcome_ = has_refused_events_ = true;
-  registry_->add_failure(shipper_,
-                         {.cause = cause_of(reason), .message = example, .events = events});
+  registry_->add_failure(
+      shipper_, {.cause = shippers::cause_of(reason), .message = example, .events = events});
 }
 
 void Delivery::on_request_refused(const ingest::Refusal& refusal) {
@@ -119,7 +145,7 @@ void Delivery::on_request_refused(const ingest::Refusal& refusal) {
   const std::uint64_t events = std::exchange(pending_events_, 0);
   has_outcome_ = true;
   if (std::exchange(is_refused_, true)) return;  // The server's own retry of an upload.
-  registry_->add_failure(shipper_, {.cause = cause_of(refusal.reason),
+  registry_->add_failure(shipper_, {.cause = shippers::cause_of(refusal.reason),
                                     .message = refusal.error.message,
                                     .remedy = refusal.error.suggestion,
                                     .events = events,
@@ -158,7 +184,7 @@ std::string_view protocol_of(const Route& route) {
   return "elasticsearch";
 }
 
-Front::Tracker track_deliveries(const std::shared_ptr<Registry>& registry) {
+Front::Tracker track_deliveries(const std::shared_ptr<shippers::Registry>& registry) {
   return {.begin = [registry](Request& head,
                               const Route* route) { begin_delivery(registry, head, route); },
           .end = [](const Request& request,
@@ -169,4 +195,4 @@ Front::Tracker track_deliveries(const std::shared_ptr<Registry>& registry) {
               }};
 }
 
-}  // namespace lynxdb::server::shippers
+}  // namespace lynxdb::server

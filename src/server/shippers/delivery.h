@@ -9,14 +9,14 @@
 #include "ingest/core/observer.h"
 #include "platform/base/mutex.h"
 #include "server/http/front.h"
-#include "server/shippers/registry.h"
+#include "services/shippers/registry.h"
 
-namespace lynxdb::server::shippers {
+namespace lynxdb::server {
 
 // Thread-safe. Outcomes are recorded as they come, because a journal upload can last for days.
 class Delivery final : public ingest::Observer {
  public:
-  Delivery(std::shared_ptr<Registry> registry, Identity shipper);
+  Delivery(std::shared_ptr<shippers::Registry> registry, shippers::Identity shipper);
   // A request that had neither an outcome nor a response counts as interrupted.
   ~Delivery() override;
   Delivery(const Delivery&) = delete;
@@ -36,8 +36,8 @@ class Delivery final : public ingest::Observer {
   void warn_of_ignored_pipeline();
 
  private:
-  const std::shared_ptr<Registry> registry_;
-  const Identity shipper_;
+  const std::shared_ptr<shippers::Registry> registry_;
+  const shippers::Identity shipper_;
   base::Mutex mutex_;
   std::string index_ GUARDED_BY(mutex_);
   std::string source_ GUARDED_BY(mutex_);
@@ -51,6 +51,6 @@ class Delivery final : public ingest::Observer {
 std::string_view protocol_of(const Route& route);
 
 // Gives each request of a shipper its Request::delivery.
-Front::Tracker track_deliveries(const std::shared_ptr<Registry>& registry);
+Front::Tracker track_deliveries(const std::shared_ptr<shippers::Registry>& registry);
 
-}  // namespace lynxdb::server::shippers
+}  // namespace lynxdb::server

@@ -2,11 +2,13 @@
 #pragma once
 
 #include "server/routes/routes.h"
-#include "server/shippers/registry.h"
+#include "services/messages/messenger.h"
+#include "services/shippers/registry.h"
 
-namespace lynxdb::server::shippers {
+namespace lynxdb::server {
 
-// `registry` must outlive the server. `ask_nodes` is empty on a single server.
-void add_shippers_route(Router& router, Api& api, const Registry& registry, AskNodes ask_nodes);
+// `registry` and `messenger` must outlive the server.
+void add_shippers_route(Router& router, Api& api, const shippers::Registry& registry,
+                        const messages::Messenger& messenger);
 
-}  // namespace lynxdb::server::shippers
+}  // namespace lynxdb::server

@@ -9,8 +9,8 @@
 
 #include "platform/base/log.h"
 #include "platform/base/result.h"
-#include "server/shippers/batch_senders.h"
 #include "server/sockets/event_loop.h"
+#include "services/shippers/batch_senders.h"
 
 namespace lynxdb::server::sockets {
 

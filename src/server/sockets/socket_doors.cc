@@ -194,7 +194,7 @@ void SocketDoors::stop(std::chrono::nanoseconds grace) {
   for (const auto& port : impl_->ports) port->stop(deadline);
 }
 
-void SocketDoors::write_metrics(MetricsText& out) const {
+void SocketDoors::write_metrics(metrics::MetricsText& out) const {
   for (const sockets::PortMetric& metric : sockets::kPortMetrics) {
     out.family(metric.name, metric.name.ends_with("_total") ? "counter" : "gauge", metric.help);
     for (const auto& port : impl_->ports)

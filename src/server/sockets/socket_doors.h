@@ -9,9 +9,9 @@
 #include "platform/base/log.h"
 #include "platform/base/result.h"
 #include "platform/config/server_config.h"
+#include "platform/metrics/metrics_text.h"
 #include "server/connection_limit.h"
-#include "server/metrics/metrics_text.h"
-#include "server/shippers/registry.h"
+#include "services/shippers/registry.h"
 
 namespace lynxdb::server {
 
@@ -35,7 +35,7 @@ class SocketDoors {
   // Stores what was read, within `grace`. Idempotent.
   void stop(std::chrono::nanoseconds grace);
 
-  void write_metrics(MetricsText& out) const;
+  void write_metrics(metrics::MetricsText& out) const;
 
  private:
   struct Impl;

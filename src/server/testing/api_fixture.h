@@ -16,6 +16,7 @@
 #include "server/server.h"
 #include "server/testing/memory_store.h"
 #include "server/testing/raw_client.h"
+#include "services/host/services.h"
 
 namespace lynxdb::server::testing {
 
@@ -33,22 +34,32 @@ class ApiTest : public ::testing::Test {
   }
 
   Server& server() {
-    if (server_ == nullptr) {
-      auto started =
-          Server::start(config_,
-                        {.sink = store_,
-                         .reader = store_,
-                         .monitor = store_,
-                         .metadata = *metadata_,
-                         .clock = clock_},
-                        {.version = "1.2.3",
-                         .cluster_id = "c-1",
-                         .node_name = "test",
-                         .root_key = {.tell = [this](std::string_view token) { root_ = token; }}});
-      LYNXDB_CHECK(started.has_value());
-      server_ = std::move(*started);
-    }
+    if (server_ == nullptr) start();
     return *server_;
+  }
+  void start(std::unique_ptr<Listener> listener = nullptr) {
+    services_ = std::make_unique<services::Services>(
+        config_, services::ServiceParts{
+                     .sink = store_,
+                     .reader = store_,
+                     .metadata = *metadata_,
+                     .clock = clock_,
+                     .node_name = "test",
+                     .root_key = {.tell = [this](std::string_view token) { root_ = token; }}});
+    services_->start(config_);
+    server_ = Server::start(config_, *services_,
+                            {.monitor = store_, .version = "1.2.3", .cluster_id = "c-1"},
+                            std::move(listener))
+                  .value();
+  }
+  Result<> reload_with(const config::ServerConfig& config) {
+    TRY(server().reload(config));
+    services_->reload(config);
+    return {};
+  }
+  void stop(std::chrono::nanoseconds grace) {
+    server().stop(grace);
+    services_->stop(grace);
   }
   RawClient client() { return RawClient(server().port()); }
 
@@ -94,7 +105,8 @@ class ApiTest : public ::testing::Test {
   io::MemoryFileSystem files_{clock_};
   std::unique_ptr<metadata::LocalMetadata> metadata_ =
       metadata::LocalMetadata::open(files_, {.directory = "metadata"}).value();
-  std::string root_;                // The first key, once the server has made it.
+  std::string root_;  // The first key, once the server has made it.
+  std::unique_ptr<services::Services> services_;
   std::unique_ptr<Server> server_;  // Last: it uses the store.
 };
 

@@ -18,7 +18,7 @@ class KeysTest : public ApiTest {
     server();
   }
 
-  void reload() { LYNXDB_CHECK(server().reload(config_).has_value()); }
+  void reload() { LYNXDB_CHECK(reload_with(config_).has_value()); }
   static std::string bearer(std::string_view token) {
     return token.empty() ? "" : "Authorization: Bearer " + std::string(token) + "\r\n";
   }
@@ -51,7 +51,7 @@ class KeysTest : public ApiTest {
   }
   // After which all that happened is in the audit log.
   void restart() {
-    server().stop(std::chrono::minutes(1));
+    stop(std::chrono::minutes(1));
     server_.reset();
     server();
   }

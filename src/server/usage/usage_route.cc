@@ -82,11 +82,11 @@ void write_quota_status(const usage::QuotaStatus& status, event::JsonWriter& out
   out.member("over_limit", limit.drops ? "drop" : "refuse").end_object();
 }
 
-std::map<usage::Series, usage::Counts> grouped_usage(const ClusterUsage& all,
+std::map<usage::Series, usage::Counts> grouped_usage(const metering::ClusterUsage& all,
                                                      const Request& request,
                                                      const UsageRequest& asked) {
   std::map<usage::Series, usage::Counts> groups;
-  for (const ClusterUsage::Node& node : all.nodes) {
+  for (const metering::ClusterUsage::Node& node : all.nodes) {
     for (const usage::Row& row : node.rows) {
       const auto is_wanted = [&](const usage::Dimension& dimension) {
         const std::string_view pattern = request.query.get(dimension.name);
@@ -102,9 +102,9 @@ std::map<usage::Series, usage::Counts> grouped_usage(const ClusterUsage& all,
   return groups;
 }
 
-Response usage_by_labels(const Request& request, const UsageRequest& asked, UsageService& service,
-                         std::int64_t now_s) {
-  const ClusterUsage all =
+Response usage_by_labels(const Request& request, const UsageRequest& asked,
+                         metering::UsageService& service, std::int64_t now_s) {
+  const metering::ClusterUsage all =
       service.collect(usage::History::interval_start(asked.from_ns / kUsageNsPerSecond, now_s),
                       (asked.to_ns.value_or(INT64_MAX) / 1000 + 999'999) / 1'000'000);
   const auto groups = grouped_usage(all, request, asked);
@@ -144,7 +144,7 @@ Response usage_by_labels(const Request& request, const UsageRequest& asked, Usag
 // Patterns come from the stored events: ingest pays nothing for them, and they keep no text that
 // retention or a delete has removed.
 Result<Response> usage_by_pattern(const Request& request, const UsageRequest& asked,
-                                  QueryContext& context) {
+                                  queries::QueryContext& context) {
   const std::string text = fmt::format("{} {} | head {}", TRY(from_clause(request, "source")),
                                        dashboards::kPatternBytesQuery, asked.limit);
   const auto running = TRY(context.start_text(text, {asked.from_ns, asked.to_ns}));
@@ -164,15 +164,16 @@ Result<Response> usage_by_pattern(const Request& request, const UsageRequest& as
   return data_response(data, context.meta_json({}));
 }
 
-void answer_usage(Api& api, UsageService& service, const ExchangePtr& exchange) {
+void answer_usage(Api& api, metering::UsageService& service, const ExchangePtr& exchange) {
   const std::int64_t now_ns = api.clock.wall_ns();
   const Result<UsageRequest> read = read_usage_request(exchange->request(), now_ns);
   if (!read) return exchange->respond(error_response(read.error()));
   if (read->by_pattern)
-    return api.query.submit(exchange, {}, [&api, exchange, asked = *read](QueryContext& context) {
-      Result<Response> response = usage_by_pattern(exchange->request(), asked, context);
-      return response ? *std::move(response) : api.query.failure(response.error());
-    });
+    return api.query.submit(
+        exchange, {}, [&api, exchange, asked = *read](queries::QueryContext& context) {
+          Result<Response> response = usage_by_pattern(exchange->request(), asked, context);
+          return response ? *std::move(response) : api.query.failure(response.error());
+        });
   // Not on the query pool: usage matters most when that is full.
   const bool is_queued = api.inquiries.try_submit([&service, exchange, asked = *read, now_ns] {
     if (!exchange->cancelled())
@@ -186,7 +187,7 @@ void answer_usage(Api& api, UsageService& service, const ExchangePtr& exchange) 
 
 }  // namespace
 
-void add_usage_route(Router& router, Api& api, UsageService& service) {
+void add_usage_route(Router& router, Api& api, metering::UsageService& service) {
   router.add({.method = Method::kGet,
               .pattern = "/api/v1/usage",
               .needs = auth::Permission::kMonitor,

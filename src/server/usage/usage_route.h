@@ -2,10 +2,10 @@
 #pragma once
 
 #include "server/routes/routes.h"
-#include "server/usage/usage_service.h"
+#include "services/metering/usage_service.h"
 
 namespace lynxdb::server {
 
-void add_usage_route(Router& router, Api& api, UsageService& service);
+void add_usage_route(Router& router, Api& api, metering::UsageService& service);
 
 }  // namespace lynxdb::server

@@ -1,7 +1,7 @@
 # API keys, what they allow, and the audit log. Nothing here knows how requests come and go.
 lynxdb_module(auth
   COMPILE cold
-  SOURCES audit_log.cc authority.cc caller.cc keyring.cc permission.cc person.cc token.cc
+  SOURCES audience.cc audit_log.cc authority.cc caller.cc key_json.cc keyring.cc permission.cc person.cc token.cc
   TESTS   ../../ingest/core/testing/memory_sink.cc audit_log_test.cc keyring_test.cc permission_test.cc person_test.cc token_test.cc
   DEPS    base config event ingest metadata
-  LIBS    OpenSSL::Crypto absl::strings)
+  LIBS    OpenSSL::Crypto absl::strings simdjson::simdjson)

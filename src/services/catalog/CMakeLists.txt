@@ -1,7 +1,7 @@
 # Stored definitions: their kinds, validation and atomic changes.
 lynxdb_module(catalog NO_TSAN
   COMPILE cold
-  SOURCES definition.cc document.cc edit.cc
+  SOURCES definition.cc document.cc edit.cc search_shelf.cc
           kinds/dashboard.cc
           kinds/macros.cc splunk_conf.cc
           kinds.cc kinds/index.cc

@@ -1,0 +1,71 @@
+#include "server/live/tail_request.h"
+
+#include <string>
+#include <vector>
+
+#include "data/event/json_writer.h"
+#include "data/event/time/time_zone.h"
+#include "query/engine/parse_query.h"
+#include "server/query/internal_query.h"
+#include "server/query/query_request.h"
+
+namespace lynxdb::server {
+namespace {
+
+Result<> read_tail_parameters(const Request& request, tails::TailQuery& tail,
+                              std::uint64_t& count) {
+  constexpr std::uint64_t kCountMax = 10'000;
+  tail.text = request.query.get("q");
+  if (tail.text.find_first_not_of(" \t\r\n") == std::string::npos) tail.text = "*";
+  tail.from = request.query.get("from").empty() ? "-1h" : request.query.get("from");
+  tail.zone = request.query.get("tz");
+  if (!tail.zone.empty()) TRY(event::TimeZone::named(tail.zone));
+  count = TRY(count_parameter(request, "count", 100, kCountMax, 0));
+  tail.value_bytes_max = TRY(count_parameter(request, "max_value_bytes", 0, UINT32_MAX, 0));
+  const std::string_view batch = request.query.get("batch");
+  tail.has_batches = batch == "true" || batch == "1";
+  if (!tail.has_batches && !batch.empty() && batch != "false" && batch != "0")
+    return Error{ErrorCode::kInvalidArgument, "batch must be true or false"};
+  // A browser sends the header when it comes back, to the address that it began with.
+  const std::string_view id =
+      request.headers.find("Last-Event-ID").value_or(request.query.get("last_event_id"));
+  if (!id.empty()) tail.resume = TRY(tails::read_tail_cursor(id));
+  return {};
+}
+
+ApiError unsupported_error(const std::vector<std::string>& names) {
+  ApiError error{
+      .status = 422,
+      .code = "UNSUPPORTED_COMMAND",
+      .message = "a live tail cannot run " + names.front(),
+      .suggestion = "it supports commands that work row by row; lynxdb watch repeats any query",
+      .more = "\"details\":"};
+  event::JsonWriter out(error.more);
+  out.begin_object().name("unsupported").begin_array();
+  for (const std::string& name : names) out.string(name);
+  out.end_array().end_object();
+  return error;
+}
+
+}  // namespace
+
+std::variant<tails::TailQuery, ApiError> read_tail_query(const Request& request,
+                                                         const queries::QueryService& service) {
+  tails::TailQuery tail;
+  std::uint64_t count = 0;
+  if (const Result<> read = read_tail_parameters(request, tail, count); !read)
+    return api_error(read.error());
+  const Result<spl2::Dialect> dialect = read_dialect(request.query.get("dialect"));
+  if (!dialect) return api_error(dialect.error());
+  spl2::ParseOptions options = service.parse_options(tail.zone, request.caller.get());
+  options.dialect = *dialect;
+  const auto parsed = query::parse_query(tail.text, options);
+  const auto* query = std::get_if<spl2::Query>(&parsed);
+  if (query == nullptr)
+    return parse_failure(tail.text, std::get<std::vector<spl2::ParseError>>(parsed));
+  const std::vector<std::string> unsupported = plan_tail(*query, count, tail);
+  if (!unsupported.empty()) return unsupported_error(unsupported);
+  return tail;
+}
+
+}  // namespace lynxdb::server

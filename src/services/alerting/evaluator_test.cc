@@ -1,0 +1,177 @@
+// One node evaluates the rules, and its successor goes on without losing or repeating a match.
+#include "services/alerting/evaluator.h"
+
+#include "services/alerting/receivers.h"
+#include "services/alerting/rule_lists.h"
+#include "services/notify/testing.h"
+#include "services/queries/testing/service_fixture.h"
+
+namespace lynxdb::alerting {
+namespace {
+
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
+
+class EvaluatorTest : public queries::testing::ServiceTest {
+ protected:
+  struct Node {
+    Node(EvaluatorTest& test, const std::string& name)
+        : entry(test.register_node(name)),
+          messenger(test.network_.add(name)),
+          receivers(
+              {messenger, test.clock_, test.log_, name, [this] { return evaluator.may_send(); }},
+              {}),
+          evaluator({*test.metadata_, test.queries_, receivers.dispatcher(), test.events_,
+                     test.audit_, test.clock_, name, [this] { return has_quorum; }, test.log_}),
+          lists(evaluator, messenger, {}) {}
+
+    bool has_quorum = true;
+    metadata::NodeEntry entry;
+    messages::Messenger& messenger;
+    Receivers receivers;
+    Evaluator evaluator;
+    RuleLists lists;
+  };
+
+  EvaluatorTest() {
+    config_.alerts.receivers = {{.name = "ops", .urls = {webhook_.url()}}};
+    webhook_.answer({"200 OK"});
+    a_.receivers.reload(config_);
+    b_.receivers.reload(config_);
+  }
+
+  void define_rule(const std::string& rule) {
+    define("alerts", "g",
+           "alerts: g\nnotify: [ops]\nquery_offset: 0s\nrules:\n- alert: A\n" + rule);
+  }
+  // Enough steps to evaluate, commit, deliver and record the delivery.
+  static void settle(Node& node, bool awaits_delivery = true) {
+    for (int step = 0; step < 5; ++step) {
+      node.evaluator.step();
+      ASSERT_TRUE(notify::eventually([&] {
+        return node.evaluator.is_idle() &&
+               (!awaits_delivery || node.receivers.dispatcher().status().at(0).queued == 0);
+      }));
+    }
+  }
+  void pass_minutes(int minutes, Node& node) {
+    for (int i = 0; i < minutes; ++i) {
+      clock_.advance(std::chrono::minutes(1));
+      settle(node);
+    }
+  }
+  alerts::State committed() const {
+    return alerts::decode_state(metadata_->state()->records.list(alerts::kStateKind).front()->body)
+        .value();
+  }
+  // The receiver's thread reports a delivery a moment after its queue is empty.
+  void await_empty_outbox(Node& node) {
+    ASSERT_TRUE(notify::eventually([&] {
+      node.evaluator.step();
+      return committed().outbox.empty();
+    }));
+  }
+
+  const std::string errors_ = "  expr: refused | stats count | where count >= 2\n  window: 3m\n";
+  notify::ScriptedServer webhook_;
+  queries::QueryService queries_{{events_, activities_, clock_, log_}, {}, std::size_t{1} << 30U};
+  Node a_{*this, "a"};
+  Node b_{*this, "b"};
+};
+
+TEST_F(EvaluatorTest, AWindowRuleFiresAfterItsDelayAndResolves) {
+  define_rule(errors_ + "  for: 1m\n");
+  settle(a_);
+  add_events("refused 1\nrefused 2\naccepted");
+  pass_minutes(1, a_);
+  EXPECT_EQ(committed().alerts.at(0).value, "2");
+  EXPECT_TRUE(webhook_.requests().empty());
+  pass_minutes(1, a_);
+  ASSERT_EQ(webhook_.requests().size(), 1U);
+  EXPECT_THAT(webhook_.requests()[0].body, HasSubstr("firing"));
+  await_empty_outbox(a_);
+  pass_minutes(8, a_);
+  ASSERT_EQ(webhook_.requests().size(), 2U);
+  EXPECT_THAT(webhook_.requests()[1].body, HasSubstr("resolved"));
+}
+
+TEST_F(EvaluatorTest, TheSuccessorDoesNotRepeatADeliveredMessage) {
+  define_rule(errors_);
+  settle(a_);
+  add_events("refused 1\nrefused 2");
+  pass_minutes(1, b_);
+  EXPECT_TRUE(webhook_.requests().empty());
+  settle(a_);
+  await_empty_outbox(a_);
+  EXPECT_EQ(webhook_.requests().size(), 1U);
+  EXPECT_EQ(b_.lists.list("").evaluator, "a");
+
+  ASSERT_TRUE(metadata_->propose(metadata::FenceNode{a_.entry.id, a_.entry.epoch}));
+  pass_minutes(1, b_);
+  settle(a_);
+  EXPECT_EQ(webhook_.requests().size(), 1U);
+  const RuleList list = a_.lists.list("");
+  EXPECT_EQ(list.evaluator, "b");
+  EXPECT_EQ(list.rules, b_.lists.list("").rules);
+  EXPECT_THAT(list.rules, HasSubstr("firing"));
+}
+
+TEST_F(EvaluatorTest, TheSuccessorSendsAMessageThatWasCommittedButNotDelivered) {
+  define_rule(errors_);
+  settle(a_);
+  add_events("refused 1\nrefused 2");
+  webhook_.answer({notify::ScriptedServer::kHang, "200 OK"});
+  clock_.advance(std::chrono::minutes(1));
+  settle(a_, false);
+  ASSERT_TRUE(webhook_.await_requests(1));
+  const std::string id = committed().outbox.at(0).id;
+
+  ASSERT_TRUE(metadata_->propose(metadata::FenceNode{a_.entry.id, a_.entry.epoch}));
+  settle(a_, false);
+  await_empty_outbox(b_);
+  ASSERT_EQ(webhook_.requests().size(), 2U);
+  EXPECT_THAT(webhook_.requests()[1].head + webhook_.requests()[1].body, HasSubstr(id));
+}
+
+TEST_F(EvaluatorTest, ANodeThatIsCutOffStopsSendingAndThenEvaluating) {
+  define_rule(errors_);
+  settle(a_);
+  EXPECT_TRUE(a_.evaluator.may_send());
+  a_.has_quorum = false;
+  clock_.advance(std::chrono::seconds(4));
+  settle(a_);
+  EXPECT_FALSE(a_.evaluator.may_send());
+  add_events("refused 1\nrefused 2");
+  pass_minutes(1, a_);
+  EXPECT_TRUE(committed().alerts.empty());
+  EXPECT_THAT(a_.lists.list("").problems, ::testing::Contains(HasSubstr("unreachable")));
+  a_.has_quorum = true;
+  settle(a_);
+  EXPECT_EQ(webhook_.requests().size(), 1U);
+}
+
+TEST_F(EvaluatorTest, AGroupThatCannotBeReadIsAProblemAndNoObstacleToOthers) {
+  define("alerts", "bad", "alerts: bad\nsetting_of_a_later_version: 1\n");
+  define_rule(errors_);
+  settle(a_);
+  add_events("refused 1\nrefused 2");
+  pass_minutes(1, a_);
+  EXPECT_EQ(webhook_.requests().size(), 1U);
+  EXPECT_THAT(b_.lists.list("").problems, ElementsAre(HasSubstr("bad")));
+}
+
+TEST_F(EvaluatorTest, EveryNodeReportsAReceiverThatFailsOnTheEvaluator) {
+  define_rule(errors_);
+  settle(a_);
+  add_events("refused 1\nrefused 2");
+  webhook_.answer({"400 Bad Request"});
+  pass_minutes(1, a_);
+  await_empty_outbox(a_);
+  EXPECT_TRUE(committed().delivery_errors.contains("ops"));
+  EXPECT_TRUE(b_.receivers.overview().problems.empty());
+  b_.receivers.ask_other_nodes();
+  EXPECT_THAT(b_.receivers.overview().problems, ElementsAre(HasSubstr("400")));
+}
+
+}  // namespace
+}  // namespace lynxdb::alerting

@@ -1,0 +1,102 @@
+#include "services/alerting/receiver_report.h"
+
+#include <algorithm>
+#include <map>
+
+#include "platform/base/bytes.h"
+
+namespace lynxdb::alerting {
+namespace {
+
+void add_receiver_counts(notify::ReceiverStatus& total, const notify::ReceiverStatus& one) {
+  total.name = one.name;
+  total.type = one.type;
+  total.queued += one.queued;
+  total.delivered += one.delivered;
+  total.failed += one.failed;
+  total.failed_attempts += one.failed_attempts;
+  total.last_success_ns = std::max(total.last_success_ns, one.last_success_ns);
+  total.last_failure_ns = std::max(total.last_failure_ns, one.last_failure_ns);
+}
+
+// "" if they agree.
+std::string receiver_disagreement(const std::vector<ReceiverReport>& reports) {
+  std::map<std::string, std::string> nodes;  // By fingerprint.
+  for (const ReceiverReport& report : reports) {
+    if (report.fingerprint.empty()) continue;
+    std::string& names = nodes[report.fingerprint];
+    names += (names.empty() ? "" : ", ") + report.node;
+  }
+  if (nodes.size() < 2) return "";
+  std::string groups;
+  for (const auto& [fingerprint, names] : nodes)
+    groups += (groups.empty() ? "[" : " and [") + names + "]";
+  return "alerts.receivers differs between the nodes " + groups +
+         ": give every query node the same receivers and reload it";
+}
+
+}  // namespace
+
+std::string encode_receiver_report(const ReceiverReport& report) {
+  std::string out;
+  for (const std::string* text : {&report.node, &report.fingerprint, &report.heartbeat_error})
+    base::put_string(*text, out);
+  base::put_varint(report.receivers.size(), out);
+  for (const notify::ReceiverStatus& one : report.receivers) {
+    for (const std::string* text : {&one.name, &one.type, &one.error}) base::put_string(*text, out);
+    for (const std::uint64_t number :
+         {std::uint64_t{one.queued}, one.delivered, one.failed, one.failed_attempts,
+          static_cast<std::uint64_t>(one.last_success_ns),
+          static_cast<std::uint64_t>(one.last_failure_ns)})
+      base::put_varint(number, out);
+  }
+  return out;
+}
+
+Result<ReceiverReport> decode_receiver_report(std::string_view bytes) {
+  base::ByteReader in(bytes);
+  ReceiverReport report;
+  for (std::string* text : {&report.node, &report.fingerprint, &report.heartbeat_error})
+    *text = in.string();
+  for (std::uint64_t left = in.varint(); left > 0 && !in.failed(); --left) {
+    notify::ReceiverStatus& one = report.receivers.emplace_back();
+    for (std::string* text : {&one.name, &one.type, &one.error}) *text = in.string();
+    one.queued = in.varint();
+    for (std::uint64_t* count : {&one.delivered, &one.failed, &one.failed_attempts})
+      *count = in.varint();
+    one.last_success_ns = static_cast<std::int64_t>(in.varint());
+    one.last_failure_ns = static_cast<std::int64_t>(in.varint());
+  }
+  if (in.failed()) return Error{ErrorCode::kCorruption, "malformed receiver report"};
+  return report;
+}
+
+ReceiverOverview summarize_receivers(const std::vector<ReceiverReport>& reports) {
+  std::map<std::string, notify::ReceiverStatus> totals;
+  for (const ReceiverReport& report : reports)
+    for (const auto& one : report.receivers) add_receiver_counts(totals[one.name], one);
+  ReceiverOverview overview;
+  for (const ReceiverReport& report : reports) {
+    const std::string place = reports.size() > 1 ? " on " + report.node : "";
+    for (const notify::ReceiverStatus& one : report.receivers) {
+      notify::ReceiverStatus& total = totals[one.name];
+      // An error without an attempt is one of that node's configuration.
+      const bool is_outdated = one.last_failure_ns != 0 &&
+                               one.last_failure_ns < total.last_success_ns &&
+                               one.last_success_ns < total.last_success_ns;
+      if (one.error.empty() || is_outdated) continue;
+      total.error = one.error;
+      overview.problems.push_back("receiver " + one.name + " is failing" + place + ": " +
+                                  one.error);
+    }
+    if (!report.heartbeat_error.empty())
+      overview.problems.push_back("alerts.heartbeat_url is failing" + place + ": " +
+                                  report.heartbeat_error);
+  }
+  if (std::string problem = receiver_disagreement(reports); !problem.empty())
+    overview.problems.push_back(std::move(problem));
+  for (auto& [name, total] : totals) overview.receivers.push_back(std::move(total));
+  return overview;
+}
+
+}  // namespace lynxdb::alerting

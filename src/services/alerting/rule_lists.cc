@@ -1,0 +1,73 @@
+#include "services/alerting/rule_lists.h"
+
+#include <utility>
+
+#include "services/alerting/alert_report.h"
+#include "services/alerts/codec.h"
+#include "services/messages/fixed_frame.h"
+
+namespace lynxdb::alerting {
+
+std::string RuleList::encode() const {
+  alerts::FieldWriter writer;
+  if (!rules.empty()) writer(problems, rules);
+  return writer.out;
+}
+
+Result<RuleList> RuleList::decode(std::string_view bytes) {
+  RuleList list;
+  if (bytes.empty()) return list;
+  alerts::FieldReader reader{base::ByteReader(bytes)};
+  reader(list.problems, list.rules);
+  if (reader.in.failed()) return Error{ErrorCode::kCorruption, "malformed list of rules"};
+  return list;
+}
+
+std::string ListRules::encode() const { return messages::FixedFrame{.text = audience}.encode(); }
+
+Result<ListRules> ListRules::decode(std::string_view bytes) {
+  return ListRules{TRY(messages::FixedFrame::decode(bytes)).text};
+}
+
+RuleLists::RuleLists(Evaluator& evaluator, messages::Messenger& messenger,
+                     std::function<bool()> catch_up)
+    : evaluator_(evaluator), messenger_(messenger), catch_up_(std::move(catch_up)) {
+  messenger.handle<ListRules>(std::bind_front(&RuleLists::answer, this));
+}
+
+void RuleLists::catch_up() const {
+  if (catch_up_) catch_up_();
+}
+
+RuleList RuleLists::answer(const ListRules& message) {
+  bool is_active = false;
+  evaluator_.inspect(false, [&](const EvaluatorStatus& now) { is_active = now.is_active; });
+  RuleList own;
+  if (!is_active) return own;
+  catch_up();
+  evaluator_.inspect(true, [&](const EvaluatorStatus& now) {
+    own.problems = alert_problems(now, message.audience);
+    own.rules = rules_json(now, message.audience);
+  });
+  return own;
+}
+
+RuleList RuleLists::list(const std::string& audience) {
+  catch_up();
+  RuleList newest;
+  bool is_active = false;
+  evaluator_.inspect(true, [&](const EvaluatorStatus& now) {
+    newest = {now.evaluator, alert_problems(now, audience), rules_json(now, audience)};
+    is_active = now.is_active;
+  });
+  if (!messenger_.is_in_cluster() || is_active || newest.rules == "[]") return newest;
+  for (auto& [node, reply] : messenger_.ask_others(ListRules{audience})) {
+    if (!reply || reply->rules.empty()) continue;
+    newest = *std::move(reply);
+    newest.evaluator = node;
+  }
+  catch_up();  // So that this node's status and metrics, which cannot wait, agree with the list.
+  return newest;
+}
+
+}  // namespace lynxdb::alerting

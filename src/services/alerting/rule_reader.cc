@@ -1,0 +1,136 @@
+#include "services/alerting/rule_reader.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "services/auth/caller.h"
+#include "services/auth/key_json.h"
+#include "services/queries/restricted_view.h"
+
+namespace lynxdb::alerting {
+namespace {
+
+constexpr std::chrono::seconds kRuleViewTimeout{10};
+constexpr std::chrono::seconds kRuleViewLifetime{5};
+constexpr std::uint64_t kEventsPerEvaluationMax = std::uint64_t{1} << 24U;
+
+// After a long outage an event rule reads the log in parts, and smaller ones if they fail.
+query::LogPosition next_cursor(const TickRequest& request, query::LogPosition end) {
+  const std::uint64_t events_max =
+      kEventsPerEvaluationMax >> std::min<std::uint64_t>(request.failures, 8);
+  std::uint64_t events = 0;
+  for (std::size_t i = 0; i < end.size(); ++i) events += end[i] - request.cursor[i];
+  const std::uint64_t parts = (events / events_max) + 1;
+  for (std::size_t i = 0; i < end.size(); ++i)
+    end[i] = request.cursor[i] + ((end[i] - request.cursor[i] + parts - 1) / parts);
+  return end;
+}
+
+}  // namespace
+
+Result<RuleReader::ViewPtr> RuleReader::view(Steady::time_point not_before) {
+  const base::MutexLock opening(opening_);
+  TRY(stopping_.check());
+  const Steady::time_point began = Steady::now();
+  {
+    const base::MutexLock lock(mutex_);
+    if (view_ && began_ >= not_before && began < expires_) return *view_;
+  }
+  const auto open = [&]() -> Result<ViewPtr> {
+    const auto view = std::make_shared<View>();
+    view->taken_ns = clock_.wall_ns();
+    view->events = TRY(queries_.open_view({.deadline = began + kRuleViewTimeout}));
+    view->log_end = view->events->log_end();
+    return view;
+  };
+  Result<ViewPtr> view = open();
+  release_view();
+  const base::MutexLock lock(mutex_);
+  view_ = view;
+  began_ = began;
+  expires_ = Steady::now() + kRuleViewLifetime;
+  return view;
+}
+
+void RuleReader::release_view() {
+  std::optional<Result<ViewPtr>> last;  // Destroyed without the lock.
+  const base::MutexLock lock(mutex_);
+  last.swap(view_);
+}
+
+alerts::Runner RuleReader::runner(queries::QueryView& events,
+                                  std::chrono::milliseconds timeout) const {
+  alerts::Runner runner{queries_.parse_options(""), queries_.tail_options(events),
+                        std::bind_front(&queries::QueryView::open, &events)};
+  runner.options.cancellation = &stopping_;
+  runner.options.timeout = timeout;
+  return runner;
+}
+
+Result<alerts::Runner> RuleReader::runner(const View& view, const std::string& audience,
+                                          std::chrono::milliseconds timeout) const {
+  metadata::ApiKey key =
+      audience.empty() ? metadata::ApiKey() : TRY(auth::read_key_request(audience, 0));
+  key.name = "alert rule";
+  key.scope = metadata::KeyScope::kQuery;
+  auth::Caller::Request request;
+  request.key = std::make_shared<const metadata::ApiKey>(std::move(key));
+  request.needs = auth::Permission::kQuery;
+  const auto caller = std::make_shared<const auth::Caller>(std::move(request), audit_);
+  const std::shared_ptr<queries::QueryView> visible =
+      queries::restricted_view(view.events, *caller);
+  alerts::Runner restricted = runner(*visible, timeout);
+  restricted.open = [caller, visible](const auto& names, const auto& scan, auto& execution) {
+    return visible->open(names, scan, execution);
+  };
+  return restricted;
+}
+
+// Usually no event is late, and this one query says so for all rules.
+Result<std::optional<std::int64_t>> RuleReader::find_oldest_late(View& view,
+                                                                 const TickRequest& request) const {
+  const auto key = std::pair(request.cursor, request.previous_tick_ns);
+  const base::MutexLock lock(view.mutex);
+  if (const auto found = view.oldest_late.find(key); found != view.oldest_late.end())
+    return found->second;
+  const alerts::Row late =
+      TRY(read_totals(runner(*view.events, std::chrono::minutes(1)),
+                      {.text = "FROM *",
+                       .now_ns = request.tick_ns,
+                       .to_ns = request.previous_tick_ns,
+                       .log = query::LogWindow{request.cursor, view.log_end}}));
+  return view.oldest_late[key] =
+             late.count == 0 ? std::nullopt : std::optional(late.times.first_ns);
+}
+
+Result<TickResult> RuleReader::read_tick(View& view, const alerts::Runner& rule_runner,
+                                         const alerts::Rule& rule, TickRequest request) const {
+  TickResult result{.cursor = view.log_end};
+  request.cursor.resize(view.log_end.size());
+  for (std::size_t i = 0; i < request.cursor.size(); ++i) {
+    if (request.cursor[i] > view.log_end[i]) result.lost_events = true;
+    request.cursor[i] = std::min(request.cursor[i], view.log_end[i]);
+  }
+  if (rule.is_event_rule()) {
+    result.cursor = next_cursor(request, view.log_end);
+    result.is_behind = result.cursor != view.log_end;
+    result.rows = TRY(read_matches(rule_runner, rule, request.tick_ns,
+                                   {request.cursor, result.cursor}, request.known));
+    return result;
+  }
+  result.rows = TRY(read_window(rule_runner, rule, request.tick_ns, request.known));
+  if (request.cursor == view.log_end) return result;
+  const std::optional<std::int64_t> oldest_ns = TRY(find_oldest_late(view, request));
+  if (!oldest_ns) return result;
+  const std::int64_t horizon_ns =
+      std::min(request.tick_ns - rule.late_ns - rule.window_ns, request.previous_tick_ns);
+  alerts::Scan late{rule.query.inputs, request.tick_ns, horizon_ns, request.previous_tick_ns,
+                    query::LogWindow{request.cursor, view.log_end}};
+  result.late_times = TRY(read_event_times(rule_runner, rule, late));
+  if (*oldest_ns >= horizon_ns) return result;
+  late.to_ns = std::exchange(late.from_ns, std::nullopt);
+  result.too_late = TRY(read_totals(rule_runner, late)).count;
+  return result;
+}
+
+}  // namespace lynxdb::alerting

@@ -1,0 +1,111 @@
+#include "services/auth/key_json.h"
+
+#include <simdjson.h>
+
+#include <algorithm>
+#include <array>
+#include <vector>
+
+#include "data/event/json_object.h"
+#include "data/event/json_writer.h"
+#include "data/event/time/time_expression.h"
+#include "services/auth/permission.h"
+
+namespace lynxdb::auth {
+namespace {
+
+Error must_be(const event::JsonMember& member, std::string_view what) {
+  return {ErrorCode::kInvalidArgument, member.name + " must be " + std::string(what)};
+}
+
+Result<std::string> key_text(const event::JsonMember& member) {
+  if (member.value.type() != event::Type::kString) return must_be(member, "text");
+  return std::string(member.value.as_string());
+}
+
+Result<std::vector<std::string>> key_patterns(const event::JsonMember& member) {
+  simdjson::dom::parser parser;
+  simdjson::dom::array array;
+  if (parser.parse(member.json).get(array) != simdjson::SUCCESS)
+    return must_be(member, "a list of names");
+  std::vector<std::string> patterns;
+  for (const simdjson::dom::element element : array) {
+    std::string_view pattern;
+    if (element.get(pattern) != simdjson::SUCCESS) return must_be(member, "a list of names");
+    patterns.emplace_back(pattern);
+  }
+  return patterns;
+}
+
+Result<std::int64_t> key_end(const event::JsonMember& member, std::int64_t now_ns) {
+  const bool is_duration = member.name == "expires_in";
+  const auto end =
+      event::try_time_expression((is_duration ? "+" : "") + TRY(key_text(member)), now_ns);
+  if (!end)
+    return must_be(member, is_duration ? "a duration such as 90d" : "a time such as 2030-01-31");
+  return std::max<std::int64_t>(*end, 1);  // 0 would be never.
+}
+
+Result<> read_key_member(const event::JsonMember& member, std::int64_t now_ns,
+                         metadata::ApiKey& key) {
+  if (member.name == "name") key.name = TRY(key_text(member));
+  if (member.name == "description") key.description = TRY(key_text(member));
+  if (member.name == "indexes") key.indexes = TRY(key_patterns(member));
+  if (member.name == "sources") key.sources = TRY(key_patterns(member));
+  if (member.name == "scope") {
+    const std::string name = TRY(key_text(member));
+    key.scope = TRY(scope_named(name));
+  }
+  if (member.name == "root") {
+    if (member.value.type() != event::Type::kBool) return must_be(member, "true or false");
+    key.is_root = member.value.as_bool();
+  }
+  if (member.name.starts_with("expires_")) {
+    if (key.expires_ns != 0)
+      return Error{ErrorCode::kInvalidArgument, "expires_in cannot be combined with expires_at"};
+    key.expires_ns = TRY(key_end(member, now_ns));
+  }
+  return {};
+}
+
+}  // namespace
+
+Result<metadata::ApiKey> read_key_request(std::string_view body, std::int64_t now_ns) {
+  constexpr auto kKeyMembers = std::to_array<std::string_view>(
+      {"name", "description", "scope", "root", "indexes", "sources", "expires_in", "expires_at"});
+  const auto members = TRY(event::read_json_object(body, event::RepeatedMember::kRefused));
+  TRY(event::check_known(members, kKeyMembers));
+  metadata::ApiKey key;
+  for (const event::JsonMember& member : members)
+    if (member.json != "null") TRY(read_key_member(member, now_ns, key));
+  return key;
+}
+
+std::string key_json(const metadata::ApiKey& key, std::int64_t now_ns, std::string_view token) {
+  constexpr std::int64_t kSecondNs = 1'000'000'000;
+  std::string text;
+  event::JsonWriter out(text);
+  out.begin_object().member("id", key.id).member("name", key.name).member("prefix", key.prefix);
+  out.member("scope", to_string(key.scope)).member("root", key.is_root);
+  out.member("state", key.is_revoked()          ? "revoked"
+                      : key.has_expired(now_ns) ? "expired"
+                                                : "active");
+  for (const auto& [name, patterns] :
+       {std::pair("indexes", &key.indexes), {"sources", &key.sources}}) {
+    out.name(name).begin_array();
+    for (const std::string& pattern : *patterns) out.string(pattern);
+    out.end_array();
+  }
+  for (const auto& [name, ns] : {std::pair("created_at", key.created_ns),
+                                 {"expires_at", key.expires_ns},
+                                 {"last_used_at", key.last_used_ns},
+                                 {"revoked_at", key.revoked_ns}})
+    out.member(name,
+               ns == 0 ? event::ValueView() : event::ValueView::timestamp(ns - ns % kSecondNs));
+  out.member("description", key.description);
+  if (!token.empty()) out.member("token", token);
+  out.end_object();
+  return text;
+}
+
+}  // namespace lynxdb::auth

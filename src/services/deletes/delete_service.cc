@@ -1,0 +1,166 @@
+#include "services/deletes/delete_service.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "consensus/metadata/safety_records.h"
+#include "platform/base/random_id.h"
+
+namespace lynxdb::deletes {
+namespace {
+
+constexpr std::chrono::seconds kDeleteFlushTimeout{25};
+constexpr std::size_t kDeleteIdDigits = 12;
+
+Error delete_is_past_undo(const metadata::Delete& entry) {
+  return Error{
+      ErrorCode::kConflict,
+      "delete " + entry.id +
+          (entry.is_undone ? " was undone" : " can no longer be undone: erasure has begun")};
+}
+
+}  // namespace
+
+DeleteService::DeleteService(Parts parts) : parts_(std::move(parts)) {
+  parts_.messenger.handle<ApplyDeletes>([this](const ApplyDeletes&) -> Result<messages::Ack> {
+    if (!catch_up())
+      return Error{ErrorCode::kUnavailable, "this node cannot reach the metadata leader"};
+    withdraw_results();
+    return messages::Ack();
+  });
+}
+
+DeleteService::~DeleteService() {
+  if (parts_.eraser != nullptr) parts_.eraser->stop();
+}
+
+void DeleteService::start() {
+  if (parts_.eraser == nullptr) return;
+  if (parts_.problems != nullptr)
+    problem_check_ = parts_.problems->add_scoped(std::bind_front(&Eraser::check, parts_.eraser));
+  parts_.eraser->start({.withdraw_results = [this] { withdraw_results(); },
+                        .check_alerts = parts_.check_alerts,
+                        .flush = [this]() -> Result<> {
+                          TRY(parts_.flush(kDeleteFlushTimeout));
+                          return {};
+                        },
+                        .on_finished = std::bind_front(&DeleteService::report_finished, this)});
+}
+
+void DeleteService::stop() {
+  problem_check_.reset();
+  if (parts_.eraser != nullptr) parts_.eraser->begin_stop();
+}
+
+Result<metadata::StatePtr> DeleteService::check_allowed() const {
+  catch_up();
+  metadata::StatePtr state = parts_.metadata.state();
+  if (state->feature_level < base::FeatureLevel::kShipperEvents)
+    return Error{ErrorCode::kUnavailable, "deleting events needs feature level 8",
+                 "finish upgrading all nodes; `lynxdb cluster status` shows what is blocking it"};
+  if (state->records.list(metadata::kDeletesKind).size() >= metadata::kPendingDeletesMax)
+    return Error{ErrorCode::kConflict,
+                 fmt::format("at most {} deletes can be pending", metadata::kPendingDeletesMax),
+                 "wait for one to finish, and combine filters, as in user_id IN (42, 43)"};
+  return state;
+}
+
+// A deadline that has passed by both the wall clock and trusted time.
+std::int64_t DeleteService::due_now_ns(std::int64_t at_most_ns) const {
+  const retention::Now now = parts_.now();
+  return std::min({at_most_ns, now.wall_ns, now.trusted_ns});
+}
+
+// After the flush, the offsets can never be given to other events, whatever is lost or restored.
+Result<metadata::Delete> DeleteService::add(Request request) {
+  auto flushed = parts_.flush(kDeleteFlushTimeout);
+  if (!flushed) return std::move(flushed).error().in("nothing was deleted");
+  metadata::Delete entry{.id = "del_" + base::random_id().substr(0, kDeleteIdDigits),
+                         .filter = std::move(request.filter),
+                         .requested_by = std::move(request.requested_by),
+                         .cluster_id = (*flushed)->cluster_id,
+                         .matched_events = request.matched_events};
+  entry.filter.ends = flushed_offsets(**flushed);
+  entry.erase_at_ns =
+      request.is_immediate
+          ? due_now_ns(entry.filter.now_ns)
+          : parts_.now().latest_ns() + std::chrono::nanoseconds(metadata::kDeleteUndoTime).count();
+  auto stored = change_records(parts_.metadata, {put_delete(entry)});
+  if (stored) return entry;
+  Error error = std::move(stored).error();
+  error.suggestion = "check with `lynxdb deletes` whether " + entry.id + " was recorded";
+  return error;
+}
+
+Result<std::vector<metadata::Delete>> DeleteService::list() const {
+  catch_up();
+  const metadata::StatePtr state = parts_.metadata.state();
+  TRY(metadata::check_pending_deletes(*state));
+  TRY(metadata::check_delete_receipts(*state));
+  std::vector<metadata::Delete> all = delete_receipts(*state);
+  for (metadata::Delete& entry : pending_deletes(*state)) all.push_back(std::move(entry));
+  std::ranges::reverse(all);
+  return all;
+}
+
+Result<metadata::Delete> DeleteService::find(const std::string& id) const {
+  catch_up();  // Compare-and-set keeps a change safe even if this fails.
+  const metadata::StatePtr state = parts_.metadata.state();
+  if (auto entry = find_delete(*state, id)) return *std::move(entry);
+  TRY(metadata::check_pending_deletes(*state));
+  TRY(metadata::check_delete_receipts(*state));
+  return Error{ErrorCode::kNotFound, "no delete has the id '" + id + "'",
+               "list them with `lynxdb deletes`"};
+}
+
+Result<DeleteService::Change> DeleteService::undo(const std::string& id) {
+  metadata::Delete entry = TRY(find(id));
+  if (entry.is_undone) return Change{entry, false};
+  if (entry.phase != metadata::DeletePhase::kHidden) return delete_is_past_undo(entry);
+  entry.is_undone = true;
+  entry.forget_filter();
+  const auto stored = change_records(parts_.metadata, {put_delete(entry)});
+  if (stored) return Change{entry, true};
+  if (stored.error().code != ErrorCode::kConflict) return stored.error();
+  return Error{ErrorCode::kConflict, "delete " + entry.id + " has just changed", "try again"};
+}
+
+Result<DeleteService::Change> DeleteService::erase_now(const std::string& id) {
+  metadata::Delete entry = TRY(find(id));
+  if (entry.is_undone) return delete_is_past_undo(entry);
+  if (entry.phase != metadata::DeletePhase::kHidden) return Change{entry, false};
+  entry.erase_at_ns = due_now_ns(entry.erase_at_ns);
+  TRY(change_records(parts_.metadata, {put_delete(entry)}));
+  return Change{entry, true};
+}
+
+std::vector<std::string> DeleteService::announce() {
+  withdraw_results();
+  std::vector<std::string> silent_nodes;
+  for (const auto& [node, reply] : parts_.messenger.ask_others(ApplyDeletes()))
+    if (!reply) silent_nodes.push_back(node);
+  return silent_nodes;
+}
+
+void DeleteService::withdraw_results() {
+  const base::MutexLock lock(mutex_);
+  std::set<std::string> pending;
+  for (const metadata::Delete& entry : pending_deletes(*parts_.metadata.state())) {
+    if (!entry.is_undone && !withdrawn_for_.contains(entry.id))
+      parts_.withdraw_results(entry.filter.index);
+    pending.insert(entry.id);
+  }
+  withdrawn_for_ = std::move(pending);
+}
+
+void DeleteService::report_finished(const metadata::Delete& entry) const {
+  if (entry.is_undone) return;
+  parts_.log(base::Severity::kInfo, fmt::format("delete {} has erased {} events of the index {}",
+                                                entry.id, entry.erased_events, entry.filter.index));
+  parts_.audit_erasure(entry);
+}
+
+}  // namespace lynxdb::deletes

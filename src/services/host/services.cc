@@ -1,0 +1,146 @@
+#include "services/host/services.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "platform/base/machine_limits.h"
+#include "services/host/limits.h"
+#include "services/indexes/retention_manager.h"
+#include "services/metering/usage_reader.h"
+#include "services/shippers/cluster_reports.h"
+
+namespace lynxdb::services {
+namespace {
+
+constexpr std::chrono::seconds kAuditGraceMax{2};
+
+auth::Mode auth_mode(const config::ServerConfig& config) {
+  if (!config.auth.enabled) return auth::Mode::kOff;
+  return config.auth.mode == config::AuthMode::kObserve ? auth::Mode::kObserve
+                                                        : auth::Mode::kEnforce;
+}
+
+auth::AuditRecord erasure_record(const metadata::Delete& entry) {
+  return {.fields = {{"action", "erase"},
+                     {"target", entry.id},
+                     {"parameters", "index=" + entry.filter.index},
+                     {"events", std::to_string(entry.erased_events)}}};
+}
+
+}  // namespace
+
+retention::Now ServiceParts::now() const {
+  return retention == nullptr ? retention::trust(clock.wall_ns()) : retention->now();
+}
+
+Services::Services(const config::ServerConfig& config, ServiceParts its_parts)
+    : parts(std::move(its_parts)),
+      messenger(parts.transport),
+      authority({.metadata = parts.metadata,
+                 .sink = parts.sink,
+                 .clock = parts.clock,
+                 .node_name = parts.node_name,
+                 .log = parts.log,
+                 .root_key = parts.root_key,
+                 .catch_up = parts.catch_up}),
+      lookups({parts.metadata, parts.objects, parts.clock, parts.catch_up, parts.log}, config),
+      pipelines({parts.metadata, lookups, messenger, parts.clock, parts.log, parts.catch_up},
+                config),
+      usage({parts.metadata, messenger, parts.clock, parts.node_name, io::posix(), config.data_dir,
+             parts.log}),
+      shippers(std::make_shared<shippers::Registry>(parts.clock, parts.node_name, parts.log)),
+      ingest_control(pipelines, usage),
+      ingester(parts.sink, parts.clock, ingest_limits(config, parts.retention),
+               base::usable_cores()),
+      searches(parts.metadata, parts.clock, parts.catch_up),
+      query_definitions(parts.metadata),
+      key_slots(std::bind_front(&metering::UsageService::queries_max, &usage), messenger),
+      activities(parts.clock, messenger,
+                 {parts.node_name, config.query.job_ttl, config.query.job_gc_interval}),
+      queries(
+          {.reader = parts.reader,
+           .activities = activities,
+           .clock = parts.clock,
+           .log = parts.log,
+           .definitions = &query_definitions,
+           .key_slots = &key_slots,
+           .open_tables = std::bind_front(&tables::LookupStore::tables, &lookups),
+           .wrap_view =
+               [this](auto view) { return metering::with_usage_index(std::move(view), usage); }},
+          query_limits(config), config.query.global_query_pool_bytes),
+      tail_views(parts.reader),
+      rates(parts.clock, messenger,
+            [this] {
+              return metering::RateHistory::Counts{ingester.counters().events,
+                                                   queries.counters().started};
+            }),
+      receivers({messenger, parts.clock, parts.log, parts.node_name,
+                 [this] { return evaluator.may_send(); }},
+                config.cluster),
+      evaluator({parts.metadata, queries, receivers.dispatcher(), parts.sink, authority.audit(),
+                 parts.clock, parts.node_name, parts.catch_up, parts.log}),
+      rule_lists(evaluator, messenger, parts.catch_up),
+      deletes(
+          {.metadata = parts.metadata,
+           .messenger = messenger,
+           .log = parts.log,
+           .now = [this] { return parts.now(); },
+           .flush = parts.flush,
+           .withdraw_results = std::bind_front(&queries::Activities::withdraw_results, &activities),
+           .check_alerts = [this] { return evaluator.check_redacted(); },
+           .audit_erasure = [this](const metadata::Delete& entry) { audit(erasure_record(entry)); },
+           .catch_up = parts.catch_up,
+           .eraser = parts.eraser,
+           .problems = parts.problems}),
+      segment_check(
+          {parts.metadata, parts.objects, parts.log, parts.catch_up, parts.leads_metadata}) {
+  ingester.set_control(&ingest_control);
+  authority.audit()->set_masker(pipelines.message_masker());
+  shippers->set_masker(pipelines.message_masker());
+  shippers::serve_reports(*shippers, messenger);
+}
+
+void Services::start(const config::ServerConfig& config) {
+  const auto run = [this](auto& service) {
+    service.start();
+    stops_.emplace_back([&service] { service.stop(); });
+  };
+  authority.set_mode(auth_mode(config));
+  stops_.emplace_back([this] { authority.stop(audit_grace_); });
+  if (parts.retention != nullptr) {
+    parts.retention->set_audit([this](const auto& fields) { audit({.fields = fields}); });
+    stops_.emplace_back([this] { parts.retention->set_audit({}); });
+  }
+  run(usage);
+  run(pipelines);
+  // These two have workers that wait for requests, and nothing to start.
+  stops_.emplace_back([this] { ingester.stop(); });
+  stops_.emplace_back([this] { queries.stop(); });
+  run(activities);
+  run(rates);
+  receivers.reload(config);
+  run(receivers);
+  run(evaluator);
+  run(deletes);
+  run(segment_check);
+}
+
+void Services::reload(const config::ServerConfig& config) {
+  authority.set_mode(auth_mode(config));
+  lookups.reload(config);
+  pipelines.reload(config);
+  ingester.set_limits(ingest_limits(config, parts.retention));
+  queries.set_limits(query_limits(config));
+  receivers.reload(config);
+}
+
+void Services::stop(std::chrono::nanoseconds grace) {
+  audit_grace_ = std::min<std::chrono::nanoseconds>(grace, kAuditGraceMax);
+  for (; !stops_.empty(); stops_.pop_back()) stops_.back()();
+}
+
+void Services::audit(const auth::AuditRecord& record) const {
+  if (authority.mode() != auth::Mode::kOff) authority.audit()->add(record);
+}
+
+}  // namespace lynxdb::services

@@ -1,0 +1,78 @@
+// All services of one node. This is the only place that constructs, starts and stops them.
+//
+// A constructor only stores references and registers message handlers. Background work begins in
+// start(), when everything is wired, and ends in the reverse order.
+#pragma once
+
+#include <chrono>
+#include <functional>
+#include <memory>
+#include <vector>
+
+#include "ingest/core/ingester.h"
+#include "platform/config/server_config.h"
+#include "services/alerting/evaluator.h"
+#include "services/alerting/receivers.h"
+#include "services/alerting/rule_lists.h"
+#include "services/auth/authority.h"
+#include "services/catalog/search_shelf.h"
+#include "services/deletes/delete_service.h"
+#include "services/host/ingest_control.h"
+#include "services/host/service_parts.h"
+#include "services/indexes/segment_check.h"
+#include "services/metering/rate_history.h"
+#include "services/queries/key_slots.h"
+#include "services/queries/query_definitions.h"
+#include "services/queries/query_service.h"
+#include "services/shippers/registry.h"
+#include "services/tables/lookup_store.h"
+#include "services/tails/shared_views.h"
+
+namespace lynxdb::services {
+
+// The services are thread-safe. start(), reload() and stop() are for one thread at a time.
+class Services {
+ public:
+  Services(const config::ServerConfig& config, ServiceParts its_parts);
+  ~Services() { stop(std::chrono::nanoseconds(0)); }
+  Services(const Services&) = delete;
+  Services& operator=(const Services&) = delete;
+
+  // Once, before the first request.
+  void start(const config::ServerConfig& config);
+  void reload(const config::ServerConfig& config);
+  // After the last request. The audit log gets up to `grace` to store its records. Other nodes may
+  // go on sending messages. Idempotent.
+  void stop(std::chrono::nanoseconds grace);
+
+  // In the order of construction.
+  const ServiceParts parts;
+  messages::Messenger messenger;
+  auth::Authority authority;
+  tables::LookupStore lookups;
+  rollout::PipelineService pipelines;
+  metering::UsageService usage;
+  const std::shared_ptr<shippers::Registry> shippers;  // Requests may outlive the services.
+  IngestControl ingest_control;
+  ingest::Ingester ingester;
+  catalog::SearchShelf searches;
+  queries::QueryDefinitions query_definitions;
+  queries::KeySlots key_slots;
+  queries::Activities activities;
+  queries::QueryService queries;
+  tails::SharedViews tail_views;
+  metering::RateHistory rates;
+  alerting::Receivers receivers;
+  alerting::Evaluator evaluator;
+  alerting::RuleLists rule_lists;
+  deletes::DeleteService deletes;
+  indexes::SegmentCheck segment_check;
+
+ private:
+  void audit(const auth::AuditRecord& record) const;
+
+  std::vector<std::function<void()>> stops_;  // Of what has been started, in that order.
+  std::chrono::nanoseconds audit_grace_{0};
+};
+
+}  // namespace lynxdb::services

@@ -1,0 +1,172 @@
+#include "services/queries/activities.h"
+
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+namespace lynxdb::queries {
+
+Activities::Activities(const base::Clock& clock, messages::Messenger& messenger, Options options)
+    : clock_(clock), messenger_(messenger), options_(std::move(options)) {
+  const auto handler = [this](const auto& message) { return answer(message); };
+  messenger.handle<ListRunning>(handler);
+  messenger.handle<ListJobs>(handler);
+  messenger.handle<ListSlowQueries>(handler);
+  messenger.handle<GetActivity>(handler);
+  messenger.handle<CancelActivity>(handler);
+}
+
+void Activities::start() {
+  collector_.start([this] {
+    drop_expired();
+    return std::chrono::ceil<std::chrono::milliseconds>(options_.gc_interval);
+  });
+}
+
+ActivityPtr Activities::add(Activity::About about, const Client& client) {
+  auto activity = std::make_shared<Activity>(std::move(about), client, options_.node, clock_);
+  if (activity->is_job()) drop_expired();
+  const base::MutexLock lock(mutex_);
+  std::erase_if(others_, [](const auto& other) { return other.expired(); });
+  if (activity->is_job())
+    jobs_.push_back(activity);
+  else
+    others_.push_back(activity);
+  return activity;
+}
+
+void Activities::withdraw_results(const std::string& index) {
+  {
+    const base::MutexLock lock(mutex_);
+    for (const ActivityPtr& job : jobs_) job->note_delete(index);
+  }
+  drop_expired();
+}
+
+void Activities::cancel_withdrawn() {
+  std::vector<ActivityPtr> withdrawn;
+  {
+    const base::MutexLock lock(mutex_);
+    for (const ActivityPtr& job : jobs_)
+      if (job->may_show_deleted()) withdrawn.push_back(job);
+  }
+  for (const ActivityPtr& job : withdrawn) job->cancel();
+}
+
+void Activities::drop_expired() {
+  cancel_withdrawn();
+  const std::int64_t now_ns = clock_.wall_ns();
+  const base::MutexLock lock(mutex_);
+  std::size_t jobs = 0;
+  std::size_t bytes = 0;
+  for (auto job = jobs_.rbegin(); job != jobs_.rend(); ++job) {
+    const std::optional<std::int64_t> ended_ns = (*job)->ended_ns();
+    if (!ended_ns) continue;
+    bytes += (*job)->kept_bytes();
+    if (++jobs <= kJobsMax && bytes <= kKeptBytesMax && !(*job)->may_show_deleted() &&
+        now_ns - *ended_ns < options_.job_ttl.count())
+      continue;
+    expired_.push_back((*job)->id());
+    if (expired_.size() > 10 * kJobsMax) expired_.pop_front();
+    job->reset();
+  }
+  std::erase(jobs_, nullptr);
+}
+
+void Activities::note_slow(const Activity& activity) {
+  Slow slow{activity.owner(), *activity.json(options_.job_ttl.count())};
+  const base::MutexLock lock(mutex_);
+  slow_.push_back(std::move(slow));
+  if (slow_.size() > kSlowMax) slow_.pop_front();
+}
+
+std::vector<ActivityPtr> Activities::visible_to(const auth::Viewer& viewer) {
+  drop_expired();
+  std::vector<ActivityPtr> all;
+  {
+    const base::MutexLock lock(mutex_);
+    all = jobs_;
+    for (const auto& other : others_)
+      if (ActivityPtr activity = other.lock()) all.push_back(std::move(activity));
+  }
+  std::erase_if(all, [&](const ActivityPtr& activity) { return !viewer.sees(activity->owner()); });
+  return all;
+}
+
+Result<ActivityLines> Activities::list(const auth::Viewer& viewer,
+                                       bool (*is_wanted)(const Activity&)) {
+  ActivityLines lines;
+  for (const ActivityPtr& activity : visible_to(viewer))
+    if (is_wanted(*activity)) lines.items.push_back(TRY(activity->json(options_.job_ttl.count())));
+  return lines;
+}
+
+Result<ActivityLines> Activities::find(const GetActivity& wanted, bool cancels) {
+  ActivityLines lines;
+  for (const ActivityPtr& activity : visible_to(wanted.viewer)) {
+    if (activity->id() != wanted.id) continue;
+    if (cancels) activity->cancel();
+    lines.items.push_back(
+        TRY(activity->json(options_.job_ttl.count(), wanted.offset, wanted.limit)));
+  }
+  const base::MutexLock lock(mutex_);
+  if (std::ranges::find(expired_, wanted.id) != expired_.end())
+    lines.items = {std::string(kExpiredJob)};
+  return lines;
+}
+
+Result<ActivityLines> Activities::answer(const ListRunning& message) {
+  return list(message.viewer, [](const Activity& activity) { return !activity.ended_ns(); });
+}
+
+Result<ActivityLines> Activities::answer(const ListJobs& message) {
+  return list(message.viewer, [](const Activity& activity) { return activity.is_job(); });
+}
+
+Result<ActivityLines> Activities::answer(const ListSlowQueries& message) {
+  ActivityLines lines;
+  const base::MutexLock lock(mutex_);
+  for (const Slow& slow : slow_)
+    if (message.viewer.sees(slow.owner)) lines.items.push_back(slow.json);
+  return lines;
+}
+
+Result<ActivityLines> Activities::answer(const GetActivity& message) {
+  return find(message, false);
+}
+
+Result<ActivityLines> Activities::answer(const CancelActivity& message) {
+  return find({message.viewer, message.id}, true);
+}
+
+template <typename Message>
+Result<Activities::Findings> Activities::gather(const Message& message,
+                                                const messages::IsOwner& is_owner) {
+  Findings findings{TRY(answer(message)).items, {}};
+  if (is_owner && !findings.items.empty()) return findings;
+  for (auto& [node, reply] : messenger_.ask_others(message, is_owner)) {
+    if (reply)
+      std::ranges::move(reply->items, std::back_inserter(findings.items));
+    else
+      findings.silent.push_back(node);
+  }
+  return findings;
+}
+
+Result<Activities::Findings> Activities::ask(const ListRunning& message) { return gather(message); }
+
+Result<Activities::Findings> Activities::ask(const ListJobs& message) { return gather(message); }
+
+Result<Activities::Findings> Activities::ask(const ListSlowQueries& message) {
+  return gather(message);
+}
+
+Result<Activities::Findings> Activities::ask(const GetActivity& message) {
+  return gather(message, std::bind_front(is_activity_of, message.id));
+}
+
+Result<Activities::Findings> Activities::ask(const CancelActivity& message) {
+  return gather(message, std::bind_front(is_activity_of, message.id));
+}
+
+}  // namespace lynxdb::queries

@@ -1,0 +1,88 @@
+// What this node runs for its clients, and the jobs whose results it keeps.
+#pragma once
+
+#include <chrono>
+#include <deque>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "platform/base/periodic_thread.h"
+#include "services/messages/messenger.h"
+#include "services/queries/activity.h"
+#include "services/queries/activity_messages.h"
+
+namespace lynxdb::queries {
+
+// Thread-safe.
+class Activities {
+ public:
+  // Beyond these the oldest jobs that have ended expire early.
+  static constexpr std::size_t kJobsMax = 1000;
+  static constexpr std::size_t kKeptBytesMax = std::size_t{256} << 20U;
+  static constexpr std::size_t kSlowMax = 100;
+
+  struct Options {
+    std::string node;
+    std::chrono::nanoseconds job_ttl;
+    std::chrono::nanoseconds gc_interval;
+  };
+
+  // `clock` must outlive it and its activities.
+  Activities(const base::Clock& clock, messages::Messenger& messenger, Options options);
+
+  // Calls drop_expired() regularly.
+  void start();
+  void stop() { collector_.stop(); }
+
+  // A job is known until it expires, anything else as long as the caller keeps it.
+  ActivityPtr add(Activity::About about, const Client& client) EXCLUDES(mutex_);
+  void drop_expired() EXCLUDES(mutex_);
+  // The jobs that exist now and read this index are cancelled, and expire.
+  void withdraw_results(const std::string& index) EXCLUDES(mutex_);
+  // Of one that has ended. The last kSlowMax are kept, without their results.
+  void note_slow(const Activity& activity) EXCLUDES(mutex_);
+
+  struct Findings {
+    std::vector<std::string> items;   // JSON.
+    std::vector<std::string> silent;  // Nodes that gave no answer.
+  };
+  // These ask all nodes, or the one that has the activity, and block.
+  // Errors: those of Activity::json().
+  Result<Findings> ask(const ListRunning& message);
+  Result<Findings> ask(const ListJobs& message);
+  Result<Findings> ask(const ListSlowQueries& message);
+  Result<Findings> ask(const GetActivity& message);
+  Result<Findings> ask(const CancelActivity& message);
+
+ private:
+  struct Slow {
+    std::string owner;
+    std::string json;
+  };
+
+  void cancel_withdrawn() EXCLUDES(mutex_);
+  std::vector<ActivityPtr> visible_to(const auth::Viewer& viewer) EXCLUDES(mutex_);
+  Result<ActivityLines> list(const auth::Viewer& viewer, bool (*is_wanted)(const Activity&));
+  Result<ActivityLines> find(const GetActivity& wanted, bool cancels) EXCLUDES(mutex_);
+  // For this node alone.
+  Result<ActivityLines> answer(const ListRunning& message);
+  Result<ActivityLines> answer(const ListJobs& message);
+  Result<ActivityLines> answer(const ListSlowQueries& message) EXCLUDES(mutex_);
+  Result<ActivityLines> answer(const GetActivity& message);
+  Result<ActivityLines> answer(const CancelActivity& message);
+  template <typename Message>
+  Result<Findings> gather(const Message& message, const messages::IsOwner& is_owner = {});
+
+  const base::Clock& clock_;
+  const messages::Messenger& messenger_;
+  const Options options_;
+  base::Mutex mutex_;
+  std::vector<std::weak_ptr<Activity>> others_ GUARDED_BY(mutex_);
+  std::vector<ActivityPtr> jobs_ GUARDED_BY(mutex_);    // Oldest first.
+  std::deque<std::string> expired_ GUARDED_BY(mutex_);  // Ids of the last ones.
+  std::deque<Slow> slow_ GUARDED_BY(mutex_);
+  base::PeriodicThread collector_;
+};
+
+}  // namespace lynxdb::queries

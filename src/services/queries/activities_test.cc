@@ -1,0 +1,96 @@
+// Jobs can be found from any node by those who may see them, until they expire.
+#include "services/queries/activities.h"
+
+#include "services/queries/testing/service_fixture.h"
+
+namespace lynxdb::queries {
+namespace {
+
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
+using ::testing::IsEmpty;
+
+class ActivitiesTest : public testing::ServiceTest {
+ protected:
+  static constexpr std::chrono::minutes kTtl{5};
+
+  static ActivityPtr add_job(Activities& node, const auth::Caller* caller = nullptr) {
+    return node.add({.kind = "job", .text = "FROM web"}, {caller});
+  }
+  std::vector<std::string> get(const ActivityPtr& job, const auth::Viewer& viewer = {true}) {
+    return a_.ask(GetActivity{viewer, job->id(), 3, 7}).value().items;
+  }
+
+  Activities a_{clock_, network_.add("a"), {"a", kTtl, kTtl}};
+  Activities b_{clock_, network_.add("b"), {"b", kTtl, kTtl}};
+  Activities c_{clock_, network_.add("c"), {"c", kTtl, kTtl}};
+};
+
+TEST_F(ActivitiesTest, AnotherNodesJobIsPagedUntilItsResultExpires) {
+  const ActivityPtr job = add_job(b_);
+  clock_.advance(2 * kTtl);
+  EXPECT_THAT(get(job), ElementsAre(HasSubstr(R"("status":"running")")));
+  const auto page = [](std::uint64_t offset, std::uint64_t limit) -> Result<std::string> {
+    return "[" + std::to_string(offset) + "," + std::to_string(limit) + "]";
+  };
+  job->complete({page}, "{}");
+  clock_.advance(kTtl - std::chrono::seconds(1));
+  EXPECT_THAT(get(job), ElementsAre(HasSubstr(R"("results":[3,7])")));
+  clock_.advance(std::chrono::seconds(1));
+  EXPECT_THAT(get(job), ElementsAre(kExpiredJob));
+}
+
+TEST_F(ActivitiesTest, AKeySeesAndCancelsOnlyItsOwn) {
+  const auto owner = caller_with({.id = "k1", .name = "ann", .scope = metadata::KeyScope::kQuery});
+  const ActivityPtr job = add_job(b_, owner.get());
+  const auth::Viewer other{.key_id = "k2"};
+  EXPECT_THAT(get(job, other), IsEmpty());
+  EXPECT_THAT(a_.ask(ListJobs{other}).value().items, IsEmpty());
+  EXPECT_THAT(a_.ask(CancelActivity{other, job->id()}).value().items, IsEmpty());
+  EXPECT_FALSE(job->ended_ns());
+
+  const auth::Viewer own = auth::viewer_of(owner.get());
+  EXPECT_FALSE(own.sees_all);
+  EXPECT_THAT(a_.ask(ListRunning{own}).value().items, ElementsAre(HasSubstr(job->id())));
+  EXPECT_THAT(a_.ask(CancelActivity{own, job->id()}).value().items,
+              ElementsAre(HasSubstr(R"("status":"cancelled")")));
+  EXPECT_THAT(a_.ask(ListRunning{own}).value().items, IsEmpty());
+}
+
+TEST_F(ActivitiesTest, ANodeThatIsDownIsNamedOnlyWhereItMatters) {
+  const ActivityPtr on_b = add_job(b_);
+  const ActivityPtr on_c = add_job(c_);
+  network_.down = {"c"};
+  const Activities::Findings jobs = a_.ask(ListJobs{{true}}).value();
+  EXPECT_THAT(jobs.items, ElementsAre(HasSubstr(on_b->id())));
+  EXPECT_THAT(jobs.silent, ElementsAre("c"));
+  EXPECT_THAT(a_.ask(GetActivity{{true}, on_b->id()}).value().silent, IsEmpty());
+  EXPECT_THAT(a_.ask(GetActivity{{true}, on_c->id()}).value().silent, ElementsAre("c"));
+}
+
+TEST_F(ActivitiesTest, TheOldestResultsMakeRoomForNewOnes) {
+  std::vector<ActivityPtr> jobs;
+  for (int i = 0; i < 3; ++i) {
+    jobs.push_back(add_job(a_));
+    jobs.back()->complete({.json = {}, .bytes = Activities::kKeptBytesMax * 2 / 5}, "{}");
+  }
+  EXPECT_THAT(get(jobs[0]), ElementsAre(kExpiredJob));
+  EXPECT_THAT(get(jobs[1]), ElementsAre(HasSubstr("complete")));
+}
+
+TEST_F(ActivitiesTest, ADeleteWithdrawsJobsThatReadItsIndexEvenLater) {
+  const ActivityPtr finished = add_job(a_);
+  const ActivityPtr late = add_job(a_);
+  const ActivityPtr unrelated = add_job(a_);
+  finished->note_read("we*");
+  finished->complete({}, "{}");
+  unrelated->note_read("main");
+  a_.withdraw_results("web");
+  late->note_read("web");
+  EXPECT_THAT(get(finished), ElementsAre(kExpiredJob));
+  EXPECT_THAT(get(late), ElementsAre(kExpiredJob));
+  EXPECT_THAT(get(unrelated), ElementsAre(HasSubstr("running")));
+}
+
+}  // namespace
+}  // namespace lynxdb::queries

@@ -1,0 +1,148 @@
+#include "services/queries/query_service.h"
+
+#include <utility>
+
+#include "platform/base/shortcuts.h"
+#include "query/engine/cache/result_cache.h"
+#include "services/auth/audience.h"
+#include "services/queries/key_slots.h"
+#include "services/queries/query_definitions.h"
+
+namespace lynxdb::queries {
+namespace {
+
+Refusal pool_refusal(QueryJob::Refusal why) {
+  if (why == QueryJob::Refusal::kStopping)
+    return {ErrorCode::kUnavailable, {"SHUTTING_DOWN", "the server is shutting down"}};
+  return {ErrorCode::kOverloaded,
+          {"TOO_MANY_QUERIES", why == QueryJob::Refusal::kQueueFull
+                                   ? "too many queries are running and waiting"
+                                   : "the query timed out while queued"}};
+}
+
+}  // namespace
+
+QueryService::QueryService(Parts parts, const QueryLimits& limits, std::size_t pool_bytes)
+    : parts_(std::move(parts)),
+      memory_(pool_bytes),
+      tail_memory_(pool_bytes / 4),
+      limits_(limits),
+      pool_(limits.running_max, limits.waiting_max,
+            [this] { return memory_.used_bytes() < memory_.limit_bytes() / 2; }) {
+  set_limits(limits);
+}
+
+void QueryService::set_limits(QueryLimits limits) {
+  pool_.set_limits(limits.running_max, limits.waiting_max);
+  base::disable_shortcuts(limits.disabled_shortcuts);
+  if (query::ResultCache* cache = parts_.reader.result_cache())
+    cache->set_capacity(limits.result_cache_bytes);
+  const base::MutexLock lock(mutex_);
+  limits_ = std::move(limits);
+}
+
+QueryLimits QueryService::limits() const {
+  const base::MutexLock lock(mutex_);
+  return limits_;
+}
+
+spl2::ParseOptions QueryService::parse_options(const std::string& zone) const {
+  spl2::ParseOptions options;
+  options.zone = zone;
+  options.log_zone = limits().log_zone;
+  options.level = parts_.reader.feature_level();
+  options.query_bytes_max = limits().text_bytes_max;
+  return options;
+}
+
+spl2::ParseOptions QueryService::parse_options(const std::string& zone,
+                                               const auth::Caller* caller) const {
+  spl2::ParseOptions options = parse_options(zone);
+  if (parts_.definitions != nullptr) parts_.definitions->add_to(caller, options);
+  return options;
+}
+
+Result<std::shared_ptr<QueryView>> QueryService::open_view(const ViewOptions& options) const {
+  std::shared_ptr<QueryView> view = TRY(parts_.reader.view_with(options));
+  return parts_.wrap_view ? parts_.wrap_view(std::move(view)) : view;
+}
+
+query::QueryOptions QueryService::query_options(QueryView& view) {
+  const QueryLimits limits = this->limits();
+  query::QueryOptions options;
+  options.memory_limit_bytes = limits.memory_bytes_max;
+  options.memory_pool = &memory_;
+  options.threads = limits.threads;
+  options.spill_directory = limits.spill_directory;
+  options.spill_bytes_max = limits.spill_bytes_max;
+  options.newest_first = true;
+  options.describes_shards = view.spreads();
+  if (parts_.open_tables)
+    options.tables = parts_.open_tables(auth::audience_of(view.caller()), &view);
+  return options;
+}
+
+std::shared_ptr<lookups::Tables> QueryService::stored_tables(const QueryView& view) const {
+  return parts_.open_tables ? parts_.open_tables(auth::audience_of(view.caller()), nullptr)
+                            : nullptr;
+}
+
+query::QueryOptions QueryService::tail_options(QueryView& view) {
+  query::QueryOptions options = query_options(view);
+  options.memory_pool = &tail_memory_;
+  return options;
+}
+
+QueryJobPtr QueryService::admit(Submission submission) {
+  const auto refuse = [this, tell = submission.refuse](const Refusal& refusal) {
+    ++counters_.refused;
+    tell(refusal);
+  };
+  auto slot =
+      parts_.key_slots == nullptr ? nullptr : parts_.key_slots->slot_for(submission.caller.get());
+  if (slot != nullptr && !slot->may_wait()) {
+    refuse(slot->refusal());
+    return nullptr;
+  }
+  std::chrono::nanoseconds timeout = submission.timeout;
+  const std::chrono::nanoseconds longest = limits().runtime_max;
+  if (timeout.count() == 0 || (longest.count() > 0 && longest < timeout)) timeout = longest;
+  const auto job = std::make_shared<QueryJob>();
+  job->deadline = timeout.count() == 0 ? std::chrono::steady_clock::time_point::max()
+                                       : std::chrono::steady_clock::now() + timeout;
+  job->refused = [refuse](QueryJob::Refusal why) { refuse(pool_refusal(why)); };
+  job->run = [this, activity = submission.activity, refuse, caller = submission.caller, &job = *job,
+              slot = std::move(slot), work = std::move(submission.work)]() mutable {
+    const auto held = std::move(slot);
+    if (held != nullptr && !held->claim()) return refuse(held->refusal());
+    constexpr std::size_t kNearlyAll = 95;
+    if (memory_.used_bytes() / 100 * 100 > memory_.limit_bytes() / 100 * kNearlyAll)
+      return refuse({ErrorCode::kUnavailable,
+                     {"QUERY_POOL_EXHAUSTED", "other queries hold all the memory for queries"}});
+    QueryContext context(*this, job, parts_.clock.wall_ns(), *activity, caller);
+    work(context);
+  };
+  submission.activity->on_cancel([tell = std::move(submission.refuse), weak = std::weak_ptr(job)] {
+    tell({ErrorCode::kConflict, {"CANCELLED", "the query was cancelled"}});
+    if (const auto running = weak.lock()) running->cancellation.cancel();
+  });
+  return job;
+}
+
+void QueryService::count_failure(const Error& error) {
+  const ErrorCode code = error.code;
+  const bool is_stores = code == ErrorCode::kCorruption || code == ErrorCode::kIo;
+  if (is_stores)
+    parts_.log(
+        base::Severity::kError,
+        "query: " + error.message + (error.suggestion.empty() ? "" : "; " + error.suggestion));
+  if (code == ErrorCode::kTimeout) {
+    ++counters_.timed_out;
+  } else if (code == ErrorCode::kCancelled) {
+    ++counters_.cancelled;
+  } else {
+    ++counters_.failed;
+  }
+}
+
+}  // namespace lynxdb::queries

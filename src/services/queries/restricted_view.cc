@@ -1,0 +1,134 @@
+#include "services/queries/restricted_view.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cctype>
+#include <utility>
+
+#include "query/engine/filtered_scan.h"
+#include "query/engine/transforms/field_names.h"
+#include "services/queries/query_text.h"
+
+namespace lynxdb::queries {
+namespace {
+
+// A regular expression, because searches ignore case and `=` takes "07" for 7.
+std::string source_filter(std::span<const std::string> patterns) {
+  std::string choices;
+  for (const std::string& pattern : patterns) {
+    if (!choices.empty()) choices += '|';
+    for (const char c : pattern) {
+      const auto byte = static_cast<unsigned char>(c);
+      if (c == '*')
+        choices += ".*";
+      else if (byte >= 0x80 || std::isalnum(byte) != 0)
+        choices += c;
+      else
+        choices += fmt::format("\\x{:02x}", byte);
+    }
+  }
+  return "| where match(_source, " + spl2_string("(?s)\\A(?:" + choices + ")\\z") + ")";
+}
+
+// Events share their batches with those of other callers. Once their rows are filtered out, their
+// fields remain as empty columns, whose names commands such as `table *` would show.
+class VisibleFieldsSource final : public query::Source {
+ public:
+  explicit VisibleFieldsSource(query::SourcePtr source) : source_(std::move(source)) {}
+
+  Result<std::optional<event::EventBatch>> next() override {
+    std::optional<event::EventBatch> batch = TRY(source_->next());
+    if (!batch) return batch;
+    std::vector<event::Field> fields;
+    for (const event::Field& field : batch->fields())
+      if (field.column->null_count() < batch->rows() || field.name == query::kFilteredField)
+        fields.push_back(field);
+    if (fields.size() < batch->field_count()) batch->replace_fields(std::move(fields));
+    return batch;
+  }
+  void stop() override { source_->stop(); }
+  Progress progress() const override { return source_->progress(); }
+  // A scan knows only the fields of its indexes, and one that is filtered by source knows none.
+  std::vector<std::string> known_fields() const override { return source_->known_fields(); }
+  query::RemoteGroups* remote_groups() override { return source_->remote_groups(); }
+
+ private:
+  const query::SourcePtr source_;
+};
+
+class RestrictedView final : public QueryView {
+ public:
+  RestrictedView(std::shared_ptr<QueryView> view, const auth::Caller& caller)
+      : view_(std::move(view)), caller_(caller) {}
+
+  Result<query::SourcePtr> open(const std::vector<spl2::SourceName>& names,
+                                const query::ScanRequest& request,
+                                query::Execution& execution) override {
+    const std::vector<spl2::SourceName> allowed = TRY(allowed_of(names));
+    const auto open = [&](const query::ScanRequest& scan) {
+      return view_->open(allowed, scan, execution);
+    };
+    if (!caller_.is_bound()) return open(request);
+    query::SourcePtr source =
+        TRY(caller_.sources().empty()
+                ? open(request)
+                : query::open_filtered(source_filter(caller_.sources()),
+                                       std::string(event::kSource), request, open));
+    return query::SourcePtr(std::make_shared<VisibleFieldsSource>(std::move(source)));
+  }
+
+  // How much was read or skipped would tell what the events of others hold.
+  const event::ScanCounters& counters() const override {
+    return caller_.is_bound() ? no_counters_ : view_->counters();
+  }
+  std::map<std::string, event::NodeWork> work() const override {
+    return caller_.is_bound() ? QueryView::work() : view_->work();
+  }
+  std::vector<std::string> indexes() const override {
+    std::vector<std::string> names = view_->indexes();
+    std::erase_if(names, [this](const std::string& name) { return !caller_.sees(name); });
+    return names;
+  }
+  query::LogPosition log_end() const override { return view_->log_end(); }
+  std::vector<query::SegmentSize> segments(const std::vector<spl2::SourceName>& names,
+                                           const query::ScanRequest& request) const override {
+    const auto allowed = allowed_of(names);
+    return allowed ? view_->segments(*allowed, request) : std::vector<query::SegmentSize>();
+  }
+  bool spreads() const override { return view_->spreads(); }
+  const auth::Caller* caller() const override { return &caller_; }
+  std::vector<event::MissingEvents> missing() const override { return view_->missing(); }
+
+ private:
+  Result<std::vector<spl2::SourceName>> allowed_of(
+      const std::vector<spl2::SourceName>& names) const {
+    std::vector<spl2::SourceName> allowed;
+    for (const spl2::SourceName& name : names) {
+      if (!name.glob) TRY(caller_.check_read(name.name));
+      if (!name.glob && !caller_.is_bound()) {
+        allowed.push_back(name);
+        continue;
+      }
+      // Also a plain name: the hint about one without events would name the indexes of others.
+      const query::WildcardPattern glob = query::field_glob(name.name);
+      for (const std::string& index : indexes())
+        if (name.glob ? glob.matches(index) : index == name.name)
+          allowed.push_back({.name = index, .span = name.span});
+    }
+    return allowed;
+  }
+
+  const std::shared_ptr<QueryView> view_;
+  const auth::Caller& caller_;
+  const event::ScanCounters no_counters_;
+};
+
+}  // namespace
+
+std::shared_ptr<QueryView> restricted_view(std::shared_ptr<QueryView> view,
+                                           const auth::Caller& caller) {
+  return std::make_shared<RestrictedView>(std::move(view), caller);
+}
+
+}  // namespace lynxdb::queries

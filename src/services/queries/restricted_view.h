@@ -1,0 +1,17 @@
+// The stored events as one caller may see them. Every scan of every query is opened here, whatever
+// route, subsearch or CTE it comes from.
+#pragma once
+
+#include <memory>
+
+#include "services/auth/caller.h"
+#include "services/queries/event_reader.h"
+
+namespace lynxdb::queries {
+
+// An index that is named and not the caller's is kForbidden; patterns find only those that are.
+// Events of other sources are not there. `caller` must outlive the view.
+std::shared_ptr<QueryView> restricted_view(std::shared_ptr<QueryView> view,
+                                           const auth::Caller& caller);
+
+}  // namespace lynxdb::queries

@@ -1,0 +1,122 @@
+// No event is stored unmasked by a node that may have missed a pipeline or cannot read one.
+#include "services/rollout/pipeline_service.h"
+
+#include "ingest/core/control.h"
+#include "services/queries/testing/service_fixture.h"
+
+namespace lynxdb::rollout {
+namespace {
+
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
+
+class PipelineServiceTest : public queries::testing::ServiceTest {
+ protected:
+  struct Node final : ingest::Control {
+    Node(PipelineServiceTest& test, const std::string& name)
+        : service({*test.metadata_, test.lookups_, test.network_.add(name), test.clock_, test.log_,
+                   [this] {
+                     ++catch_ups;
+                     return has_quorum;
+                   }},
+                  test.config_),
+          ingester(test.events_, test.clock_, {}, 1) {
+      ingester.set_control(this);
+    }
+    std::optional<ingest::Refusal> process(ingest::IngestBatch& batch,
+                                           const ingest::Origin& origin) override {
+      return service.process(batch, origin);
+    }
+    std::optional<ingest::Refusal> admit(ingest::IngestBatch& /*batch*/,
+                                         const ingest::Origin& /*origin*/) override {
+      return std::nullopt;
+    }
+    bool must_pause(std::string_view /*key*/) override { return false; }
+
+    bool has_quorum = true;
+    int catch_ups = 0;
+    PipelineService service;
+    ingest::Ingester ingester;
+  };
+
+  void define_mask(const std::string& field = "password") {
+    define("pipeline", "p", "pipeline: p\nsteps:\n  - mask: {field: " + field + "}\n");
+  }
+  static std::optional<ingest::Refusal> send(Node& node, const std::string& batch_id = "") {
+    return store(node.ingester, "{\"password\":\"hunter2\"}\n{\"n\":1}", {.batch_id = batch_id})
+        .refusal;
+  }
+
+  tables::LookupStore lookups_{{*metadata_, nullptr, clock_, {}, log_}, config_};
+  Node a_{*this, "a"};
+  Node b_{*this, "b"};
+};
+
+TEST_F(PipelineServiceTest, RefusesEventsUntilItHasHeardFromItsClusterOnce) {
+  define_mask();
+  a_.has_quorum = false;
+  a_.service.follow_metadata();
+  EXPECT_EQ(send(a_).value().reason, ingest::Reason::kUnavailable);
+  a_.has_quorum = true;
+  a_.service.follow_metadata();
+  a_.has_quorum = false;
+  clock_.advance(std::chrono::minutes(1));
+  EXPECT_FALSE(send(a_));
+  EXPECT_THAT(events_.values("_raw"),
+              ElementsAre(::testing::Not(HasSubstr("hunter2")), "{\"n\":1}"));
+}
+
+TEST_F(PipelineServiceTest, CatchesUpBeforeTheNextEventOnlyAfterAStall) {
+  for (int i = 0; i < 10; ++i) {
+    a_.service.follow_metadata();
+    clock_.advance(std::chrono::milliseconds(500));
+    EXPECT_FALSE(send(a_));
+  }
+  EXPECT_EQ(a_.catch_ups, 1);
+  clock_.advance(std::chrono::seconds(2));
+  EXPECT_FALSE(send(a_));
+  EXPECT_EQ(a_.catch_ups, 2);
+}
+
+TEST_F(PipelineServiceTest, APipelineThatItCannotReadStopsIngestAndIsLoggedOnce) {
+  define("pipeline", "p", "pipeline: p\nsteps:\n  - step_of_a_later_version: x\n");
+  a_.service.follow_metadata();
+  for (int i = 0; i < 2; ++i)
+    EXPECT_THAT(send(a_).value().error.message, HasSubstr("cannot be masked"));
+  EXPECT_EQ(events_.events(), 0U);
+  EXPECT_EQ(logged().size(), 1U);
+  define_mask();
+  EXPECT_FALSE(send(a_));
+}
+
+TEST_F(PipelineServiceTest, CountsStoredEventsOfTheCurrentRevisionOnAllNodes) {
+  define_mask();
+  for (Node* node : {&a_, &b_}) {
+    node->service.follow_metadata();
+    EXPECT_FALSE(send(*node));
+    EXPECT_FALSE(send(*node, "retried"));
+  }
+  const pipelines::StepCounts counts = a_.service.status().value().counts.at(0);
+  EXPECT_EQ(counts.events, events_.events());
+  EXPECT_EQ(counts.matched, events_.events() / 2);
+  define_mask("token");
+  EXPECT_EQ(a_.service.status().value().counts.at(0).events, 0U);
+  network_.down = {"b"};
+  EXPECT_THAT(a_.service.status().value().silent_nodes, ElementsAre("b"));
+}
+
+TEST_F(PipelineServiceTest, WarnsOfALiveNodeThatDoesNotConfirmButNotOfAFencedOne) {
+  const metadata::NodeEntry b = register_node("b");
+  define_mask();
+  EXPECT_TRUE(a_.service.await_nodes().empty());
+  EXPECT_THAT(b_.service.message_masker()("password=hunter2"),
+              ::testing::Not(HasSubstr("hunter2")));
+  network_.down = {"b"};
+  network_.on_send = [this] { clock_.advance(std::chrono::seconds(6)); };
+  EXPECT_THAT(a_.service.await_nodes(), ElementsAre(HasSubstr("node b has not confirmed")));
+  ASSERT_TRUE(metadata_->propose(metadata::FenceNode{b.id, b.epoch}));
+  EXPECT_TRUE(a_.service.await_nodes().empty());
+}
+
+}  // namespace
+}  // namespace lynxdb::rollout
