@@ -59,7 +59,11 @@ class LocalObjectStore::Upload {
     TRY(file_->sync());
     if (is_copy_) TRY(verify());
     TRY(file_system_->create_directories(path.substr(0, path.rfind('/'))));
-    TRY(file_system_->rename(path_, path));
+    Result<> renamed = file_system_->rename(path_, path);
+    if (!renamed && renamed.error().code == ErrorCode::kNotFound)
+      return Error{ErrorCode::kUnavailable, "the upload was removed before it was complete",
+                   "try again"};
+    TRY(std::move(renamed));
     file_.reset();
     return {};
   }
@@ -130,8 +134,10 @@ Result<std::vector<ObjectInfo>> LocalObjectStore::unfinished_uploads() {
 }
 
 Result<> LocalObjectStore::abort_upload(std::string_view name) {
-  auto removed = file_system_.remove(directory_ + std::string(kUploads) + "/" + std::string(name));
-  return !removed && removed.error().code == ErrorCode::kNotFound ? Result<>() : removed;
+  const std::string directory = directory_ + std::string(kUploads);
+  auto removed = file_system_.remove(directory + "/" + std::string(name));
+  if (!removed && removed.error().code != ErrorCode::kNotFound) return removed;
+  return file_system_.sync_directory(directory);
 }
 
 Result<> LocalObjectStore::begin(std::string_view key) {
@@ -249,6 +255,14 @@ Result<ObjectPage> LocalObjectStore::list(std::string_view prefix, std::string_v
 
 Result<> LocalObjectStore::remove(std::span<const std::string> keys) {
   std::set<std::string> directories;
+  Result<> removed = unlink(keys, directories);
+  // As in S3, what is removed stays removed: it may hold erased events.
+  for (const std::string& directory : directories) TRY(file_system_.sync_directory(directory));
+  return removed;
+}
+
+Result<> LocalObjectStore::unlink(std::span<const std::string> keys,
+                                  std::set<std::string>& directories) {
   for (const std::string& key : keys) {
     TRY(begin(key));
     auto removed = file_system_.remove(path_of(key));
@@ -261,8 +275,6 @@ Result<> LocalObjectStore::remove(std::span<const std::string> keys) {
     const std::string path = path_of(key);
     directories.insert(path.substr(0, path.rfind('/')));
   }
-  // As in S3, what is removed stays removed: it may hold erased events.
-  for (const std::string& directory : directories) TRY(file_system_.sync_directory(directory));
   return {};
 }
 

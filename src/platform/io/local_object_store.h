@@ -9,6 +9,7 @@
 #include <atomic>
 #include <cstdint>
 #include <memory>
+#include <set>
 #include <string>
 
 #include "platform/base/clock.h"
@@ -57,6 +58,7 @@ class LocalObjectStore final : public ObjectStore {
   Result<T> finish(std::string_view key, Result<T> result);
   bool is_away() const;
   std::string path_of(std::string_view key) const;
+  Result<> unlink(std::span<const std::string> keys, std::set<std::string>& directories);
   Result<> copy(File& file, Upload& upload);
   Result<std::string> read(const std::string& path, ByteRange range);
 

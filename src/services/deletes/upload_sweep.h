@@ -14,7 +14,8 @@
 namespace lynxdb::deletes {
 
 // Watches the uploads that were unfinished at its first step. Nothing shows whether their writer
-// still lives, so one that stops growing is aborted; a writer that was only slow retries.
+// still lives, so one that stops growing is aborted; a writer that was only slow is told
+// to try again.
 class UploadSweep {
  public:
   static constexpr std::chrono::seconds kAbandonedAfter{5};

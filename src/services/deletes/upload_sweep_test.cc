@@ -33,6 +33,7 @@ TEST_F(UploadSweepTest, RemovesAnUploadThatStoppedGrowing) {
   EXPECT_FALSE(step_after({}));
   EXPECT_FALSE(step_after(UploadSweep::kAbandonedAfter - std::chrono::seconds(1)));
   EXPECT_TRUE(step_after(std::chrono::seconds(1)));
+  disk_.crash();
   EXPECT_THAT(uploads(), ::testing::IsEmpty());
 }
 
