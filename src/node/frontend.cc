@@ -18,6 +18,7 @@ Result<std::unique_ptr<Frontend>> Frontend::start(const config::ServerConfig& co
   frontend->services_->start(config);
   frontend->server_ =
       TRY(server::Server::start(config, *frontend->services_, server_parts, std::move(listener)));
+  frontend->services_->start_duties();
   return frontend;
 }
 

@@ -90,6 +90,7 @@ class RunningServer final : public Server {
   ~RunningServer() override {
     stop(std::chrono::nanoseconds(0));
     services_.stop(std::chrono::nanoseconds(0));
+    services_.ingester.stop();
   }
 
   Result<> open(const config::ServerConfig& config) {

@@ -51,6 +51,7 @@ class ApiTest : public ::testing::Test {
                             {.monitor = store_, .version = "1.2.3", .cluster_id = "c-1"},
                             std::move(listener))
                   .value();
+    services_->start_duties();
   }
   Result<> reload_with(const config::ServerConfig& config) {
     TRY(server().reload(config));

@@ -100,11 +100,13 @@ Services::Services(const config::ServerConfig& config, ServiceParts its_parts)
   shippers::serve_reports(*shippers, messenger);
 }
 
+template <typename Service>
+void Services::run(Service& service) {
+  service.start();
+  stops_.emplace_back([&service] { service.stop(); });
+}
+
 void Services::start(const config::ServerConfig& config) {
-  const auto run = [this](auto& service) {
-    service.start();
-    stops_.emplace_back([&service] { service.stop(); });
-  };
   authority.set_mode(auth_mode(config));
   stops_.emplace_back([this] { authority.stop(audit_grace_); });
   if (parts.retention != nullptr) {
@@ -113,13 +115,14 @@ void Services::start(const config::ServerConfig& config) {
   }
   run(usage);
   run(pipelines);
-  // These two have workers that wait for requests, and nothing to start.
-  stops_.emplace_back([this] { ingester.stop(); });
-  stops_.emplace_back([this] { queries.stop(); });
+  stops_.emplace_back([this] { queries.stop(); });  // Its workers start with the first query.
   run(activities);
   run(rates);
   receivers.reload(config);
   run(receivers);
+}
+
+void Services::start_duties() {
   run(evaluator);
   run(deletes);
   run(segment_check);

@@ -38,11 +38,14 @@ class Services {
   Services(const Services&) = delete;
   Services& operator=(const Services&) = delete;
 
-  // Once, before the first request.
+  // Starts what requests rely on. Once, before the first one.
   void start(const config::ServerConfig& config);
+  // Starts what sends messages and destroys data: once, when the node's start can no longer fail.
+  void start_duties();
   void reload(const config::ServerConfig& config);
   // After the last request. The audit log gets up to `grace` to store its records. Other nodes may
-  // go on sending messages. Idempotent.
+  // go on sending messages. The ingester's workers are left to finish, since they may be waiting
+  // for the object store until that is cancelled. Idempotent.
   void stop(std::chrono::nanoseconds grace);
 
   // In the order of construction.
@@ -69,6 +72,8 @@ class Services {
   indexes::SegmentCheck segment_check;
 
  private:
+  template <typename Service>
+  void run(Service& service);
   void audit(const auth::AuditRecord& record) const;
 
   std::vector<std::function<void()>> stops_;  // Of what has been started, in that order.

@@ -31,11 +31,12 @@ class ServicesTest : public queries::testing::ServiceTest {
   }
 };
 
-TEST_F(ServicesTest, StoredRulesAreNotEvaluatedBeforeTheStart) {
+TEST_F(ServicesTest, StoredRulesAreNotEvaluatedUntilTheNodeHasStarted) {
   define("alerts", "g", "alerts: g\nrules:\n- alert: A\n  expr: refused\n");
   Services services(config_, parts());
-  EXPECT_FALSE(is_evaluated_within(std::chrono::milliseconds(500)));
   services.start(config_);
+  EXPECT_FALSE(is_evaluated_within(std::chrono::milliseconds(500)));
+  services.start_duties();
   EXPECT_TRUE(is_evaluated_within(std::chrono::seconds(30)));
 }
 
@@ -50,15 +51,13 @@ TEST_F(ServicesTest, PipelinesQuotasAndMacrosAreWiredIn) {
     EXPECT_EQ(run(services.queries, services.activities, text), "{\"count\":1}\n") << text;
 }
 
-TEST_F(ServicesTest, StopRefusesNewWorkAndStoresTheAuditLogLast) {
+TEST_F(ServicesTest, StopRefusesQueriesAndStoresTheAuditLog) {
   config_.auth.enabled = true;
   Services services(config_, parts());
   services.start(config_);
-  ASSERT_FALSE(services.ingester.submit(
-      "client", [&] { services.authority.audit()->add({.fields = {{"action", "last"}}}); }));
+  services.authority.audit()->add({.fields = {{"action", "last"}}});
   services.stop(std::chrono::minutes(1));
   EXPECT_THAT(events_.values("action"), ::testing::Contains("last"));
-  EXPECT_TRUE(services.ingester.submit("client", [] {}));
   EXPECT_EQ(run(services.queries, services.activities, "*"), "refused: SHUTTING_DOWN");
 }
 

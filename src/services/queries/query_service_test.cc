@@ -1,6 +1,8 @@
 // A query is either run for its caller or refused with a reason, within the limits of node and key.
 #include "services/queries/query_service.h"
 
+#include <thread>
+
 #include "services/queries/key_slots.h"
 #include "services/queries/query_definitions.h"
 #include "services/queries/testing/service_fixture.h"
@@ -43,6 +45,7 @@ TEST_F(QueryServiceTest, AKeysLimitCountsItsQueriesOnAllNodesThatAnswer) {
   EXPECT_EQ(sum(caller_with({.name = "unlimited"})), "{\"n\":43}\n");
   network_.down = {"b"};
   EXPECT_EQ(sum(caller), "{\"n\":43}\n");
+  while (service_.running() > 0) std::this_thread::yield();  // Its slot is free only then.
   network_.down.clear();
   elsewhere.reset();
   EXPECT_EQ(sum(caller), "{\"n\":43}\n");
