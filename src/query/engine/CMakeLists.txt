@@ -5,11 +5,14 @@
 #   operators/   commands that are pulled by one thread, in order
 #   stages/      commands that make groups: stats, timechart, top, patterns, facets
 #   plan/        what is read and done where, found before anything runs
+#   commands/    descriptors: each file is a whole command, from its syntax to its operator
 #   run/         plans made into workers and operators
 #   cache/       partial results of segments, and which queries may reuse them
 lynxdb_module(query
   SOURCES engine.cc explain.cc field_summary.cc filtered_scan.cc parse_query.cc rounds.cc shard.cc
           cache/cacheable_shard.cc cache/result_cache.cc
+          commands/describe.cc commands/explode.cc commands/pack.cc commands/registry.cc commands/sessionize.cc
+          commands/trace.cc commands/trendline.cc commands/unpack.cc commands/unpack_aliases.cc
           rows/batch_spool.cc rows/batch_store.cc rows/external_sort.cc rows/ordered_results.cc
           rows/partition_files.cc rows/run_merge.cc rows/top_rows.cc rows/row_spool.cc
           transforms/bin.cc transforms/eval.cc transforms/field_names.cc transforms/fields.cc
@@ -18,7 +21,7 @@ lynxdb_module(query
           transforms/rex.cc transforms/scalar_condition.cc transforms/search.cc
           transforms/search_conditions.cc transforms/search_matcher.cc transforms/text_pattern.cc
           transforms/time_range.cc transforms/unroll.cc transforms/where.cc
-          transforms/pack.cc transforms/unpack.cc plan/unpacked_fields.cc run/format_hints.cc
+          plan/command_descriptor.cc run/format_hints.cc
           operators/append.cc operators/dedup.cc operators/distinct_values.cc operators/eventstats.cc
           operators/eventstats_on_disk.cc operators/eventstats_rows.cc operators/fillnull_all.cc
           operators/format.cc operators/natural_join.cc run/subsearch_results.cc
@@ -29,7 +32,7 @@ lynxdb_module(query
           operators/streamstats_on_disk.cc operators/streamstats_window.cc operators/tail.cc
           operators/transaction.cc operators/transaction_keys.cc operators/transaction_rows.cc
           operators/transform_operator.cc
-          operators/makeresults.cc operators/map.cc operators/spooled_commands.cc operators/trendline.cc
+          operators/makeresults.cc operators/map.cc operators/spooled_commands.cc
           operators/streamstats_shared_window.cc run/nested_commands.cc transforms/computed_names.cc
           operators/xyseries.cc operators/xyseries_on_disk.cc
           operators/compare.cc operators/context.cc operators/facet_rows.cc operators/neighbourhoods.cc
@@ -40,7 +43,7 @@ lynxdb_module(query
           stages/timechart_long_rows.cc
           stages/timechart_rows.cc stages/timechart_series.cc stages/timechart_span.cc stages/top.cc
           stages/top_candidates.cc
-          transforms/explode.cc operators/sessionize.cc operators/sorted_walk.cc operators/trace.cc stages/describe.cc
+          operators/sorted_walk.cc
           plan/like_case.cc plan/field_usage.cc plan/plan.cc plan/rewrite.cc plan/scan_filters.cc plan/shape.cc
           plan/delete_filter.cc
           plan/attached_values.cc plan/dedup_ahead.cc plan/row_condition.cc plan/store_shortcuts.cc transforms/mask_kernels.cc
@@ -64,7 +67,8 @@ target_compile_definitions(query_operator_test PRIVATE
 lynxdb_test(query_cache_test SOURCES cache/cache_test.cc LIBS lynxdb_query)
 
 lynxdb_test(query_plan_test
-  SOURCES plan/matched_fields_test.cc plan/plan_test.cc plan/plan_errors_test.cc run/parallel_test.cc
+  SOURCES commands/descriptors_test.cc
+          plan/matched_fields_test.cc plan/plan_test.cc plan/plan_errors_test.cc run/parallel_test.cc
   LIBS    lynxdb_query)
 
 lynxdb_test(query_stage_test

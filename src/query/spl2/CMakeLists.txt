@@ -1,5 +1,5 @@
 lynxdb_module(spl2 NO_TSAN
-  SOURCES ast.cc command_table.cc error_rendering.cc functions.cc parser.cc traits.cc
+  SOURCES ast.cc command_table.cc descriptor.cc error_rendering.cc functions.cc parser.cc traits.cc
           commands/aggregate_argument.cc commands/aggregate_parser.cc commands/aggregate_results.cc
           commands/aggregate_terms.cc commands/annotate_commands.cc commands/append_commands.cc
           commands/bin_command.cc commands/chart_command.cc commands/combine_commands.cc commands/convert_command.cc
@@ -9,7 +9,7 @@ lynxdb_module(spl2 NO_TSAN
           commands/lookup_commands.cc commands/lookup_syntax.cc commands/rename_command.cc
           commands/reshape_commands.cc commands/row_commands.cc commands/sed_script.cc commands/source_commands.cc
           commands/stats_commands.cc commands/table_commands.cc commands/text_commands.cc commands/top_command.cc
-          commands/transaction_command.cc commands/unpack_commands.cc commands/write_commands.cc
+          commands/transaction_command.cc commands/write_commands.cc
           expansion/deferred.cc expansion/event_types.cc expansion/expansion.cc expansion/generated.cc
           expansion/macro_call.cc expansion/made_fields.cc expansion/map_search.cc expansion/rewriter.cc
           expansion/subsearch_binding.cc expansion/subsearch_text.cc expansion/subsearches.cc
@@ -35,5 +35,11 @@ lynxdb_module(spl2 NO_TSAN
           search/search_parser_test.cc
           syntax/duration_test.cc syntax/pipeline_parser_test.cc
   DEPS    base event formats)
+
+# A descriptor holds both its parser and its operator, so the engine defines registered_words().
+# Every program that uses this module links it, and so parses the whole language. No library or
+# header gains a dependency.
+target_link_libraries(lynxdb_spl2 INTERFACE
+  "$<LINK_ONLY:$<$<STREQUAL:$<TARGET_PROPERTY:TYPE>,EXECUTABLE>:lynxdb_query>>")
 
 lynxdb_compile_apart(expressions/call_parser.cc command_table.cc expressions/expression_parser.cc printing/search_printer.cc)

@@ -181,6 +181,7 @@ struct TimeSpan {
 };
 
 struct ParseOptions;
+class Descriptor;  // descriptor.h
 
 // --- Commands
 // ----------------------------------------------------------------------------------------
@@ -226,12 +227,6 @@ struct SetFieldCommand {
 struct MakeresultsCommand {
   std::uint64_t count = 1;
 };  // First command only.
-struct TrendlineCommand {
-  std::string kind;  // sma, wma or ema.
-  std::uint64_t period = 0;
-  std::string field;
-  std::string output;
-};
 struct AppendpipeCommand {
   PipelinePtr sub;
 };
@@ -330,20 +325,6 @@ struct RexCommand {
   std::uint64_t max_match = 1;
   Span regex_span;
   bool ascii_words = false;  // As Expr::ascii_words.
-};
-// unpack_FORMAT and parse FORMAT(f).
-struct UnpackCommand {
-  std::string format;  // A name of formats/formats.h: "json", "kv", "haproxy" ...
-  std::string field = "_raw";
-  std::vector<std::string> fields{};  // Only these and those nested in them; empty: all.
-  std::string prefix{};
-  bool keep_original = false;
-  std::vector<std::pair<std::string, std::string>> options{};  // The format's own, such as delim.
-  std::string zone{};  // Of timestamps without one; empty: UTC.
-};
-struct PackCommand {
-  std::vector<FieldName> fields;  // Empty: all that do not begin with `_`.
-  std::string target;
 };
 struct FillnullCommand {
   Literal value = std::int64_t{0};
@@ -467,30 +448,6 @@ struct ReverseCommand {};
 struct UnrollCommand {
   std::string field;
 };
-// Unrolls two or more lists side by side.
-struct ExplodeCommand {
-  std::vector<std::string> fields;
-};
-struct DescribeCommand {
-  std::vector<std::string> fields;  // Empty: all.
-
-  static std::vector<std::string> columns();
-};
-struct TraceCommand {
-  std::string trace_id = "trace_id";
-  std::string span_id = "span_id";
-  std::string parent_id;  // Empty: the usual ones.
-
-  // An event's parent is the first of these that it has.
-  std::vector<std::string> parent_fields() const;
-};
-struct SessionizeCommand {
-  std::int64_t maxpause_ns = 1'800'000'000'000;
-  std::optional<std::int64_t> maxspan_ns;
-  std::vector<std::string> by;
-
-  static std::vector<std::string> outputs();
-};
 struct PatternsCommand {
   std::string field;  // Empty: the usual ones.
   std::uint64_t similar = 5;
@@ -527,19 +484,21 @@ struct ContextCommand {
   std::int64_t within_ns = 3'600'000'000'000;
   std::vector<std::string> by;
 };
+// Any command of query/engine/commands/. New commands go there and need no node.
+struct DescriptorCommand {
+  std::shared_ptr<const Descriptor> descriptor;
+};
 
 struct CommandNode
-    : std::variant<SearchCommand, WhereCommand, EvalCommand, FieldsCommand, RenameCommand,
-                   HeadCommand, TailCommand, SortCommand, DedupCommand, StatsCommand,
-                   EventstatsCommand, StreamstatsCommand, TimechartCommand, BinCommand, TopCommand,
-                   UnpackCommand, PackCommand, RexCommand, FillnullCommand, JoinCommand,
-                   AppendCommand, MultisearchCommand, LookupCommand, InputLookupCommand,
-                   OutputLookupCommand, CollectCommand, IplocationCommand, TransactionCommand,
-                   FormatCommand, XyseriesCommand, RegexCommand, ReverseCommand, UnrollCommand,
-                   GlobRenameCommand, SetFieldCommand, MakeresultsCommand, TrendlineCommand,
-                   AppendpipeCommand, MapCommand, DeferredCommand, ExplodeCommand, DescribeCommand,
-                   TraceCommand, SessionizeCommand, PatternsCommand, FacetsCommand, CompareCommand,
-                   ContextCommand> {
+    : std::variant<
+          SearchCommand, WhereCommand, EvalCommand, FieldsCommand, RenameCommand, HeadCommand,
+          TailCommand, SortCommand, DedupCommand, StatsCommand, EventstatsCommand,
+          StreamstatsCommand, TimechartCommand, BinCommand, TopCommand, RexCommand, FillnullCommand,
+          JoinCommand, AppendCommand, MultisearchCommand, LookupCommand, InputLookupCommand,
+          OutputLookupCommand, CollectCommand, IplocationCommand, TransactionCommand, FormatCommand,
+          XyseriesCommand, RegexCommand, ReverseCommand, UnrollCommand, GlobRenameCommand,
+          SetFieldCommand, MakeresultsCommand, AppendpipeCommand, MapCommand, DeferredCommand,
+          PatternsCommand, FacetsCommand, CompareCommand, ContextCommand, DescriptorCommand> {
   using variant::variant;
 
   // Out of line: each expands to code for every alternative.

@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <array>
 
+#include "platform/base/check.h"
 #include "platform/base/suggest.h"
 #include "query/spl2/commands/command_parsers.h"
-#include "query/spl2/commands/unpack_commands.h"
 #include "query/spl2/flow/flow_parsers.h"
 #include "query/spl2/parser.h"
 #include "query/spl2/syntax/ascii_case.h"
@@ -15,8 +15,6 @@
 
 namespace lynxdb::spl2 {
 namespace {
-
-constexpr std::string_view kUnpackArguments = "[field=f] [fields=a,b] [prefix=p] [keep_original]";
 
 // Splunk's commands that only control where a search runs.
 bool parse_noop_command(Context& context, std::string_view, std::vector<Command>&) {
@@ -45,52 +43,6 @@ constexpr CommandEntry kCommands[] = {
      "returns one row per time bucket"},
     {"rex", parse_rex_command, true, "[field=f] \"id=(?<id>[0-9]+)\"", "\"(?<c>a)\"",
      "extracts named groups as fields; mode=sed \"s/a/b/g\" edits text"},
-    {"parse", parse_parse_command, false, "FORMAT(f) [as prefix] [extract (a, ...)] [if_missing]",
-     "json(a)", "extracts the fields of a log format, a regex or a pattern"},
-    {"json", parse_json_command, false, "[field=f] [PATH [AS g], ...]", "field=a",
-     "extracts all members of JSON text, or those at the paths"},
-    {"pack_json", parse_pack_command, true, "[f, ...] into g", "a into c",
-     "writes fields as a JSON object"},
-    {"pack", parse_pack_command, false, "[f, ...] into g", "a into c", "alias of pack_json"},
-    {"unpack_json", parse_unpack_command, true, kUnpackArguments, "", "parses JSON objects"},
-    {"unpack_logfmt", parse_unpack_command, true, kUnpackArguments, "", "parses logfmt lines"},
-    {"unpack_kv", parse_unpack_command, true, "[field=f] [delim=\" \"] [assign=\"=\"]", "",
-     "parses key=value pairs"},
-    {"unpack_pattern", parse_unpack_command, true, "[field=f] pattern=\"%{ip} %{ms:int}ms\"",
-     "pattern=\"%{c}\"", "parses text that fits a pattern"},
-    {"unpack_syslog", parse_unpack_command, true, kUnpackArguments, "", "parses syslog messages"},
-    {"unpack_clf", parse_unpack_command, true, kUnpackArguments, "",
-     "parses Common Log Format lines"},
-    {"unpack_combined", parse_unpack_command, true, kUnpackArguments, "",
-     "parses combined access logs"},
-    {"unpack_ingress_nginx", parse_unpack_command, true, kUnpackArguments, "",
-     "parses ingress-nginx access logs"},
-    {"unpack_traefik", parse_unpack_command, true, kUnpackArguments, "",
-     "parses Traefik access logs"},
-    {"unpack_envoy", parse_unpack_command, true, kUnpackArguments, "",
-     "parses Envoy and Istio access logs"},
-    {"unpack_haproxy", parse_unpack_command, true, kUnpackArguments, "", "parses HAProxy logs"},
-    {"unpack_aws_alb", parse_unpack_command, true, kUnpackArguments, "",
-     "parses AWS load balancer logs"},
-    {"unpack_aws_s3", parse_unpack_command, true, kUnpackArguments, "", "parses S3 access logs"},
-    {"unpack_w3c", parse_unpack_command, true, "[field=f] [header=\"date time c-ip\"]", "",
-     "parses IIS and other W3C logs"},
-    {"unpack_nginx_error", parse_unpack_command, true, kUnpackArguments, "",
-     "parses nginx error logs"},
-    {"unpack_apache_error", parse_unpack_command, true, kUnpackArguments, "",
-     "parses Apache error logs"},
-    {"unpack_postgres", parse_unpack_command, true, kUnpackArguments, "", "parses PostgreSQL logs"},
-    {"unpack_mysql_slow", parse_unpack_command, true, kUnpackArguments, "",
-     "parses MySQL slow query logs"},
-    {"unpack_redis", parse_unpack_command, true, kUnpackArguments, "", "parses Redis logs"},
-    {"unpack_docker", parse_unpack_command, true, kUnpackArguments, "",
-     "parses Docker's JSON lines"},
-    {"unpack_cri", parse_unpack_command, true, kUnpackArguments, "",
-     "parses Kubernetes container logs"},
-    {"unpack_cef", parse_unpack_command, true, kUnpackArguments, "", "parses CEF events"},
-    {"unpack_leef", parse_unpack_command, true, kUnpackArguments, "", "parses LEEF events"},
-    {"unpack_cloudtrail", parse_unpack_command, true, kUnpackArguments, "",
-     "parses CloudTrail records"},
     {"fields", parse_fields_command, true, "[-] f, ...", "a",
      "keeps these fields, or removes them; * is a wildcard"},
     {"table", parse_fields_command, true, "f, ...", "a", "keeps these columns, in this order"},
@@ -132,10 +84,6 @@ constexpr CommandEntry kCommands[] = {
     {"reverse", parse_reverse_command, false, "", "", "reverses the row order"},
     {"unroll", parse_unroll_command, false, "f", "a", "returns one row per element of a list"},
     {"mvexpand", parse_unroll_command, false, "f", "a", "alias of unroll"},
-    {"extract", parse_extract_command, false, "[pairdelim=\";\"] [kvdelim=\":\"]", "a",
-     "extracts key-value pairs; with field names, alias of fields"},
-    {"kv", parse_extract_command, false, "[pairdelim=\";\"] [kvdelim=\":\"]", "",
-     "extracts key-value pairs from _raw"},
     {"patterns", parse_patterns_command, false, "[field=f] [by k, ...]", "",
      "groups messages that differ only in their values"},
     {"facets", parse_facets_command, false, "[N] [f, ...]", "",
@@ -162,8 +110,6 @@ constexpr CommandEntry kCommands[] = {
      "[window=N] [current=false] AGGREGATES [by k, ...]", "count", "alias of streamstats"},
     {"enrich", parse_eventstats_command, false, "AGGREGATES [by k, ...]", "count",
      "alias of eventstats"},
-    {"explode", parse_explode_command, false, "f [AS g], ...", "a",
-     "returns one row per element, taking several lists side by side"},
     {"rank", parse_rank_command, false, "top|bottom N by EXPRESSION", "top 3 by a",
      "keeps the rows with the highest or lowest values"},
     {"topby", parse_topby_command, false, "N f using AGGREGATE [compute AGGREGATES]",
@@ -195,15 +141,6 @@ constexpr CommandEntry kCommands[] = {
     {"outliers", parse_outliers_command, false,
      "f [method=iqr|mad|zscore] [threshold=T] [all=true] [by k, ...]", "a threshold=0.1",
      "keeps the rows with unusually high or low values"},
-    {"sessionize", parse_sessionize_command, false, "[maxpause=30m] [maxspan=D] by k, ...", "by a",
-     "adds a session id, start, end and size to each event"},
-    {"trace", parse_trace_command, false, "[trace_id=f] [span_id=f] [parent_id=f]", "",
-     "orders spans as call trees and adds their depth"},
-    {"describe", parse_describe_command, false, "[f, ...]", "",
-     "summarises each field: types, count, distinct values and range"},
-    {"fieldsummary", parse_describe_command, false, "[f, ...]", "", "alias of describe"},
-    {"glimpse", parse_describe_command, false, "[N]", "",
-     "describes the fields of the first N rows"},
     {"chart", parse_chart_command, false, "[limit=10] AGGREGATES [over x] [by y]",
      "count over a by b", "returns one row per x, one column per y"},
     {"bucket", parse_bin_command, false, "f [span=5m] [tz=ZONE] [AS g]", "a span=5",
@@ -242,8 +179,6 @@ constexpr CommandEntry kCommands[] = {
      "adds the time range of the query to each row"},
     {"autoregress", parse_autoregress_command, false, "f [AS g] [p=1-3]", "a",
      "adds the values of f from earlier rows"},
-    {"trendline", parse_trendline_command, false, "sma5(f) [AS g] ...", "sma2(a)",
-     "adds a moving average: sma, wma or ema"},
     {"metasearch", parse_search_command, false, "SEARCH", "a=1", "alias of search"},
     {"uniq", parse_uniq_command, false, "", "", "drops rows that equal the previous row"},
     {"noop", parse_noop_command, false, "", "", "does nothing"},
@@ -287,8 +222,6 @@ constexpr CommandEntry kCommands[] = {
     {"nomv", parse_nomv_command, false, "f", "a", "joins a list into one string"},
     {"replace", parse_replace_command, false, "old WITH new, ... [IN f, ...]", "x WITH y IN a",
      "replaces whole values; * is a wildcard"},
-    {"spath", parse_spath_command, false, "[input=f] [output=g] PATH", "output=c a",
-     "extracts a value from JSON text"},
     {"strcat", parse_strcat_command, false, "a \"text\" b ... g", "a b c",
      "concatenates fields and strings into g"},
 };
@@ -350,9 +283,20 @@ constexpr std::array kElsewhere{
     Missing{"subsearch", "join or a CTE"},
 };
 
+std::vector<CommandEntry> merge_command_entries() {
+  std::vector<CommandEntry> all(std::begin(kCommands), std::end(kCommands));
+  for (const RegisteredWords& words : registered_words()) {
+    const auto after = std::ranges::find(all, words.after, &CommandEntry::word);
+    LYNXDB_CHECK(after != all.end());
+    all.insert(after + 1, words.entries.begin(), words.entries.end());
+  }
+  return all;
+}
+
 const CommandEntry* find_entry(std::string_view word) {
-  const auto* const entry = std::ranges::find(kCommands, word, &CommandEntry::word);
-  return entry == std::end(kCommands) ? nullptr : entry;
+  const std::span<const CommandEntry> entries = command_entries();
+  const auto entry = std::ranges::find(entries, word, &CommandEntry::word);
+  return entry == entries.end() ? nullptr : &*entry;
 }
 
 template <typename Table>
@@ -366,7 +310,10 @@ bool is_unpack(std::string_view word) { return word.starts_with("unpack_"); }
 
 }  // namespace
 
-std::span<const CommandEntry> command_entries() { return kCommands; }
+std::span<const CommandEntry> command_entries() {
+  static const std::vector<CommandEntry> entries = merge_command_entries();
+  return entries;
+}
 
 CommandParser find_command(std::string_view word) {
   const CommandEntry* entry = find_entry(word);
@@ -406,7 +353,7 @@ Failure fail_unknown_command(Context& context, std::string_view word, Span span)
 
 std::vector<std::string_view> command_names() {
   std::vector<std::string_view> names;
-  for (const CommandEntry& entry : kCommands) names.push_back(entry.word);
+  for (const CommandEntry& entry : command_entries()) names.push_back(entry.word);
   names.emplace_back("from");
   return names;
 }

@@ -24,6 +24,16 @@ struct CommandEntry {
   std::string_view summary;
 };
 
+struct RegisteredWords {
+  std::span<const CommandEntry> entries;
+  std::string_view after;  // The word that they follow in command_entries().
+};
+
+// The words of the commands that are descriptors (descriptor.h). Since those include their
+// operators, the engine defines this function: see query/engine/commands/registry.cc.
+std::vector<RegisteredWords> registered_words();
+
+// All commands, the registered ones included.
 std::span<const CommandEntry> command_entries();
 // Whether the syntax of `word` has a list of aggregates.
 bool takes_aggregates(std::string_view word);

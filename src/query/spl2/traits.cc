@@ -6,6 +6,7 @@
 
 #include "platform/base/check.h"
 #include "query/spl2/command_table.h"
+#include "query/spl2/descriptor.h"
 #include "query/spl2/expressions/call_rewrites.h"
 #include "query/spl2/parser.h"
 
@@ -13,23 +14,8 @@ namespace lynxdb::spl2 {
 namespace {
 
 // There is no fallback: a command without an entry does not compile.
-struct DeclaredTraits {
-  using enum Traits::Input;
-  using enum Traits::Count;
-  using enum Traits::Order;
-  using enum Traits::Output;
-  using enum Traits::Effect;
-
-  static constexpr Traits kFilter{kOneRow, kFewer, kKept, kEvents, kNone};
-  static constexpr Traits kSetsFields{kOneRow, kSame, kKept, kEvents, kNone};
-  static constexpr Traits kAnnotates{kManyRows, kSame, kKept, kEvents, kNone};
-  static constexpr Traits kPicksRows{kManyRows, kFewer, kKept, kEvents, kNone};
-  static constexpr Traits kReorders{kManyRows, kSame, kChanged, kEvents, kNone};
-  static constexpr Traits kAddsEvents{kManyRows, kAny, kChanged, kEvents, kNone};
-  static constexpr Traits kReshapes{kManyRows, kAny, kChanged, kTable, kNone};
-  static constexpr Traits kAggregates{kGroups, kAny, kChanged, kTable, kNone};
-  static constexpr Traits kStoresRows{kManyRows, kSame, kKept, kEvents, kWrites};
-
+struct DeclaredTraits : UsualTraits {
+  Traits operator()(const DescriptorCommand& command) const { return command.descriptor->traits(); }
   Traits operator()(const SearchCommand& /*unused*/) const { return kFilter; }
   // The planner moves filters and may apply them twice, which would change a random sample.
   Traits operator()(const WhereCommand& where) const {
@@ -40,7 +26,6 @@ struct DeclaredTraits {
   Traits operator()(const RenameCommand& /*unused*/) const { return kSetsFields; }
   Traits operator()(const GlobRenameCommand& /*unused*/) const { return kSetsFields; }
   Traits operator()(const SetFieldCommand& /*unused*/) const { return kSetsFields; }
-  Traits operator()(const TrendlineCommand& /*unused*/) const { return kAnnotates; }
   Traits operator()(const MakeresultsCommand& /*unused*/) const { return kReshapes; }
   Traits operator()(const AppendpipeCommand& /*unused*/) const { return kReshapes; }
   Traits operator()(const MapCommand& /*unused*/) const { return kReshapes; }
@@ -55,8 +40,6 @@ struct DeclaredTraits {
     return all;
   }
   Traits operator()(const RexCommand& /*unused*/) const { return kSetsFields; }
-  Traits operator()(const UnpackCommand& /*unused*/) const { return kSetsFields; }
-  Traits operator()(const PackCommand& /*unused*/) const { return kSetsFields; }
   Traits operator()(const BinCommand& /*unused*/) const { return kSetsFields; }
   Traits operator()(const FieldsCommand& fields) const {
     return {kOneRow, kSame, kKept, fields.remove ? kEvents : kTable, kNone};
@@ -65,15 +48,7 @@ struct DeclaredTraits {
   Traits operator()(const FillnullCommand& fillnull) const {
     return fillnull.fields.empty() ? kAnnotates : kSetsFields;
   }
-  Traits operator()(const UnrollCommand& /*unused*/) const {
-    return {kOneRow, kAny, kKept, kEvents, kNone};
-  }
-  Traits operator()(const ExplodeCommand& /*unused*/) const {
-    return {kOneRow, kAny, kKept, kEvents, kNone};
-  }
-  Traits operator()(const SessionizeCommand& /*unused*/) const { return kAnnotates; }
-  Traits operator()(const TraceCommand& /*unused*/) const { return kReorders; }
-  Traits operator()(const DescribeCommand& /*unused*/) const { return kAggregates; }
+  Traits operator()(const UnrollCommand& /*unused*/) const { return kMultipliesRows; }
   Traits operator()(const EventstatsCommand& /*unused*/) const { return kAnnotates; }
   Traits operator()(const StreamstatsCommand& /*unused*/) const { return kAnnotates; }
   Traits operator()(const HeadCommand& /*unused*/) const { return kPicksRows; }
@@ -131,7 +106,7 @@ Traits traits_of_word(std::string_view word) {
   auto parsed = parse(text, {.allows_undefined = true});
   // Some commands need known columns.
   if (!std::holds_alternative<Query>(parsed)) parsed = parse("| table a, b " + text);
-  Traits all = DeclaredTraits::kSetsFields;
+  Traits all = UsualTraits::kSetsFields;
   for (const Command& command : std::get<Query>(parsed).main->commands) {
     const Traits each = traits_of(command);
     all = {std::max(all.input, each.input), std::max(all.count, each.count),

@@ -40,6 +40,26 @@ struct Traits {
   bool writes() const { return effect == Effect::kWrites; }
 };
 
+// The common combinations.
+struct UsualTraits {
+  using enum Traits::Input;
+  using enum Traits::Count;
+  using enum Traits::Order;
+  using enum Traits::Output;
+  using enum Traits::Effect;
+
+  static constexpr Traits kFilter{kOneRow, kFewer, kKept, kEvents, kNone};
+  static constexpr Traits kSetsFields{kOneRow, kSame, kKept, kEvents, kNone};
+  static constexpr Traits kMultipliesRows{kOneRow, kAny, kKept, kEvents, kNone};
+  static constexpr Traits kAnnotates{kManyRows, kSame, kKept, kEvents, kNone};
+  static constexpr Traits kPicksRows{kManyRows, kFewer, kKept, kEvents, kNone};
+  static constexpr Traits kReorders{kManyRows, kSame, kChanged, kEvents, kNone};
+  static constexpr Traits kAddsEvents{kManyRows, kAny, kChanged, kEvents, kNone};
+  static constexpr Traits kReshapes{kManyRows, kAny, kChanged, kTable, kNone};
+  static constexpr Traits kAggregates{kGroups, kAny, kChanged, kTable, kNone};
+  static constexpr Traits kStoresRows{kManyRows, kSame, kKept, kEvents, kWrites};
+};
+
 Traits traits_of(const Command& command);
 // Of a command word in its usual form. Requires is_command(word).
 Traits traits_of_word(std::string_view word);

@@ -5,6 +5,7 @@
 
 #include "data/event/event_batch.h"
 #include "data/event/time/time_expression.h"
+#include "query/engine/plan/command_descriptor.h"
 #include "query/engine/plan/rewrite.h"
 #include "query/engine/run/shard_text.h"
 #include "query/engine/stages/timechart_span.h"
@@ -24,14 +25,13 @@ struct IsRepeatable {
   bool operator()(const spl2::FieldsCommand& /*command*/) const { return true; }
   bool operator()(const spl2::RenameCommand& /*command*/) const { return true; }
   bool operator()(const spl2::RexCommand& /*command*/) const { return true; }
-  bool operator()(const spl2::UnpackCommand& /*command*/) const { return has_stored_time; }
-  bool operator()(const spl2::PackCommand& /*command*/) const { return true; }
   bool operator()(const spl2::RegexCommand& /*command*/) const { return true; }
   bool operator()(const spl2::BinCommand& /*command*/) const { return true; }
   bool operator()(const spl2::FillnullCommand& /*command*/) const { return true; }
   bool operator()(const spl2::UnrollCommand& /*command*/) const { return true; }
-  bool operator()(const spl2::ExplodeCommand& /*command*/) const { return true; }
-  bool operator()(const spl2::DescribeCommand& /*command*/) const { return true; }
+  bool operator()(const spl2::DescriptorCommand& command) const {
+    return descriptor_of(command).is_repeatable(has_stored_time);
+  }
   bool operator()(const spl2::TopCommand& /*command*/) const { return true; }
   bool operator()(const spl2::PatternsCommand& /*command*/) const { return true; }
   bool operator()(const spl2::FacetsCommand& command) const { return holds(command.condition); }

@@ -57,15 +57,9 @@ OperatorPtr make_context(OperatorPtr input, std::vector<TransformPtr> filters,
                          const spl2::ContextCommand& command, Execution& execution);
 Result<OperatorPtr> make_transaction(OperatorPtr input, const spl2::TransactionCommand& command,
                                      const CompileContext& context, Execution& execution);
-Result<OperatorPtr> make_sessionize(OperatorPtr input, const spl2::SessionizeCommand& command,
-                                    Execution& execution);
-OperatorPtr make_trace(OperatorPtr input, const spl2::TraceCommand& command,
-                       const CompileContext& context, Execution& execution);
 OperatorPtr make_xyseries(OperatorPtr input, const spl2::XyseriesCommand& command,
                           Execution& execution);
 OperatorPtr make_makeresults(std::uint64_t count, Execution& execution);
-OperatorPtr make_trendline(OperatorPtr input, const spl2::TrendlineCommand& command,
-                           Execution& execution);
 // What make_streamstats() gives if command.shares_window().
 Result<OperatorPtr> make_shared_window_streamstats(OperatorPtr input,
                                                    const spl2::StreamstatsCommand& command,

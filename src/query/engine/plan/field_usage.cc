@@ -7,6 +7,7 @@
 #include "query/engine/operators/ranked_rows.h"
 #include "query/expression/nodes/field.h"
 #include "query/groups/aggregates/aggregate.h"
+#include "query/spl2/descriptor.h"
 #include "query/spl2/syntax/globs.h"
 
 namespace lynxdb::query {
@@ -67,6 +68,16 @@ void add_keys(const std::vector<spl2::ByKey>& keys, FieldSet& fields) {
 struct Before {
   FieldSet needed;
 
+  FieldSet operator()(const spl2::DescriptorCommand& command) {
+    using enum spl2::FieldUse::Output;
+    const spl2::FieldUse use = command.descriptor->fields();
+    if (!use.reads) return FieldSet::everything();
+    if (use.output == kFixed) needed = FieldSet();
+    if (use.output == kAdds)
+      for (const std::string& field : use.writes) needed.erase(field);
+    for (const std::string& field : *use.reads) needed.add(field);
+    return needed;
+  }
   FieldSet operator()(const spl2::SearchCommand& command) {
     needed.add(fields_of(*command.expr));
     return needed;
@@ -114,11 +125,6 @@ struct Before {
   FieldSet operator()(const spl2::SetFieldCommand& command) {
     needed.add(fields_of(*command.name_expr));
     needed.add(fields_of(*command.value));
-    return needed;
-  }
-  FieldSet operator()(const spl2::TrendlineCommand& command) {
-    needed.erase(command.output);
-    needed.add(command.field);
     return needed;
   }
   FieldSet operator()(const spl2::MakeresultsCommand&) { return {}; }
@@ -208,29 +214,6 @@ struct Before {
     for (const std::string_view field : kServiceFields) before.add(field);
     return before;
   }
-  FieldSet operator()(const spl2::DescribeCommand& command) {
-    FieldSet before = command.fields.empty() ? FieldSet::everything() : FieldSet();
-    for (const std::string& field : command.fields) before.add(field);
-    return before;
-  }
-  FieldSet operator()(const spl2::SessionizeCommand& command) {
-    for (const std::string& made : spl2::SessionizeCommand::outputs()) needed.erase(made);
-    needed.add(event::kTime);
-    for (const std::string& field : command.by) needed.add(field);
-    return needed;
-  }
-  FieldSet operator()(const spl2::TraceCommand& command) {
-    needed.erase("depth");
-    needed.add(event::kTime);
-    needed.add(command.trace_id);
-    needed.add(command.span_id);
-    for (const std::string& field : command.parent_fields()) needed.add(field);
-    return needed;
-  }
-  FieldSet operator()(const spl2::ExplodeCommand& command) {
-    for (const std::string& field : command.fields) needed.add(field);
-    return needed;
-  }
   FieldSet operator()(const spl2::CompareCommand&) { return FieldSet::everything(); }
   FieldSet operator()(const spl2::ContextCommand& command) {
     needed.add(event::kTime);
@@ -241,18 +224,6 @@ struct Before {
   }
   FieldSet operator()(const spl2::RexCommand& command) {
     needed.add(command.field);
-    return needed;
-  }
-  FieldSet operator()(const spl2::UnpackCommand& command) {
-    needed.add(command.field);
-    needed.add(event::kTime);  // Completes timestamps without a year.
-    return needed;
-  }
-  FieldSet operator()(const spl2::PackCommand& command) {
-    if (command.fields.empty() || std::ranges::any_of(command.fields, &spl2::FieldName::glob))
-      return FieldSet::everything();
-    needed.erase(command.target);
-    for (const spl2::FieldName& field : command.fields) needed.add(field.name);
     return needed;
   }
   FieldSet operator()(const spl2::RegexCommand& command) {

@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "platform/base/shortcuts.h"
+#include "query/engine/plan/command_descriptor.h"
 #include "query/engine/plan/like_case.h"
-#include "query/engine/plan/unpacked_fields.h"
 #include "query/spl2/traits.h"
 
 namespace lynxdb::query {
@@ -69,6 +69,8 @@ bool takes_any_order(const spl2::Command& command, bool behind) {
     return behind && all_ignore_order(eventstats->aggregates);
   if (is_transform(command) || std::holds_alternative<spl2::JoinCommand>(command.node))
     return behind;
+  if (const CommandDescriptor* descriptor = find_descriptor(command))
+    return is_aggregating(command) && descriptor->ignores_row_order();
   // Counts, ordered by their values.
   return is_aggregating(command);
 }
@@ -119,7 +121,7 @@ Plan make_plan(const spl2::Pipeline& pipeline, const FieldSet& needed,
     ignore_case_instead_of_changing_it(plan.commands);
   if (base::is_enabled(base::Shortcut::kSortLimit)) limit_sorts(plan.commands);
   if (base::is_enabled(base::Shortcut::kDeadEvals)) drop_dead_evals(plan.commands, needed);
-  narrow_unpacks(plan.commands, needed);
+  narrow_descriptors(plan.commands, needed);
   any_order =
       base::is_enabled(base::Shortcut::kAnyOrder) && allow_any_order(plan.commands, any_order);
   if (any_order) base::note_taken(base::Shortcut::kAnyOrder);

@@ -6,9 +6,9 @@
 #include "data/event/event_batch.h"
 #include "data/event/time/timestamp.h"
 #include "platform/base/shortcuts.h"
+#include "query/engine/plan/command_descriptor.h"
 #include "query/engine/plan/matched_fields.h"
 #include "query/engine/plan/scan_filters.h"
-#include "query/engine/plan/unpacked_fields.h"
 #include "query/engine/transforms/scalar_condition.h"
 #include "query/engine/transforms/search.h"
 #include "query/expression/compile.h"
@@ -48,8 +48,8 @@ bool commutes(const FieldSet& read, const spl2::Command& command) {
     return reads_none_of(read, made);
   }
   if (const auto* rex = as<spl2::RexCommand>(command)) return reads_none_of(read, rex->groups);
-  if (const auto* unpack = as<spl2::UnpackCommand>(command)) return !may_unpack(*unpack, read);
-  if (const auto* pack = as<spl2::PackCommand>(command)) return !read.may_read(pack->target);
+  if (const CommandDescriptor* descriptor = find_descriptor(command))
+    return keeps_row_count(command) && !descriptor->may_change(read);
   if (const auto* lookup = as<spl2::LookupCommand>(command))
     return !lookup->has_globs() && reads_none_of(read, lookup->fields());
   if (const auto* location = as<spl2::IplocationCommand>(command))
@@ -59,7 +59,7 @@ bool commutes(const FieldSet& read, const spl2::Command& command) {
   if (const auto* fillnull = as<spl2::FillnullCommand>(command))
     return !fillnull->fields.empty() && reads_none_of(read, fillnull->fields);
   if (const auto* fields = as<spl2::FieldsCommand>(command)) {
-    if (fields->remove) return false;
+    if (fields->remove || read.all()) return false;
     return std::all_of(read.names().begin(), read.names().end(), [&](const std::string& name) {
       return std::any_of(
           fields->fields.begin(), fields->fields.end(),
@@ -145,6 +145,23 @@ void drop_dead_evals(PlannedCommands& commands, const FieldSet& needed) {
     const auto* eval = as<spl2::EvalCommand>(planned.command);
     return eval != nullptr && eval->assignments.empty();
   });
+}
+
+void narrow_descriptors(PlannedCommands& commands, const FieldSet& needed) {
+  FieldSet after = needed;
+  for (std::size_t i = commands.size(); i-- > 0;) {
+    const CommandDescriptor* descriptor = find_descriptor(commands[i].command);
+    if (descriptor != nullptr && !after.all()) {
+      const CommandDescriptor::Narrowed narrowed = descriptor->narrowed_to(after);
+      if (narrowed.is_unused) {
+        commands.erase(commands.begin() + static_cast<std::ptrdiff_t>(i));
+        continue;
+      }
+      if (narrowed.replacement != nullptr)
+        commands[i].command.node = spl2::DescriptorCommand{narrowed.replacement};
+    }
+    after = fields_before(commands[i].command, std::move(after));
+  }
 }
 
 // --- Time bounds from conditions

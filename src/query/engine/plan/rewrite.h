@@ -41,6 +41,8 @@ void push_down_filters(PlannedCommands& commands);
 void limit_sorts(PlannedCommands& commands);
 // Removes assignments of eval that nobody reads. `needed`: fields read behind the last command.
 void drop_dead_evals(PlannedCommands& commands, const FieldSet& needed);
+// Lets each descriptor leave out the work whose result is not read after it.
+void narrow_descriptors(PlannedCommands& commands, const FieldSet& needed);
 
 // What the source must deliver for these commands: fields, literals that `_raw` must contain, time
 // bounds, row limit.

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "query/spl2/descriptor.h"
+
 namespace lynxdb::query {
 namespace {
 
@@ -41,6 +43,14 @@ struct After {
   template <typename T>
   void operator()(const T&) {}  // Filters and orders leave the shape alone.
 
+  void operator()(const spl2::DescriptorCommand& command) {
+    using enum spl2::FieldUse::Output;
+    const spl2::FieldUse use = command.descriptor->fields();
+    if (!command.descriptor->traits().keeps_events()) shape.type = ResultType::kAggregate;
+    if (use.output == kUnknown) shape.columns.reset();
+    if (use.output == kFixed) fixed(shape.type);
+    for (const std::string& name : use.writes) add_column(shape, name);
+  }
   void operator()(const spl2::EvalCommand& command) {
     for (const auto& assignment : command.assignments) add_column(shape, assignment.field);
   }
@@ -86,7 +96,6 @@ struct After {
   }
   void operator()(const spl2::GlobRenameCommand&) { shape.columns.reset(); }
   void operator()(const spl2::SetFieldCommand&) { shape.columns.reset(); }
-  void operator()(const spl2::TrendlineCommand& command) { add_column(shape, command.output); }
   void operator()(const spl2::MakeresultsCommand&) {
     fixed(ResultType::kAggregate);
     add_column(shape, "_time");
@@ -133,15 +142,6 @@ struct After {
     fixed(ResultType::kAggregate);
     for (const std::string& name : command.columns()) add_column(shape, name);
   }
-  void operator()(const spl2::DescribeCommand&) {
-    fixed(ResultType::kAggregate);
-    for (const std::string& name : spl2::DescribeCommand::columns()) add_column(shape, name);
-  }
-  void operator()(const spl2::SessionizeCommand&) {
-    for (const std::string& name : spl2::SessionizeCommand::outputs()) add_column(shape, name);
-  }
-  void operator()(const spl2::TraceCommand&) { add_column(shape, "depth"); }
-  void operator()(const spl2::ExplodeCommand&) { shape.columns.reset(); }
   void operator()(const spl2::CompareCommand&) {
     shape.columns.reset();
     if (shape.type == ResultType::kEvents) shape.type = ResultType::kAggregate;
@@ -159,8 +159,6 @@ struct After {
   void operator()(const spl2::RexCommand& command) {
     for (const std::string& group : command.groups) add_column(shape, group);
   }
-  void operator()(const spl2::UnpackCommand&) { shape.columns.reset(); }
-  void operator()(const spl2::PackCommand& command) { add_column(shape, command.target); }
   void operator()(const spl2::FillnullCommand& command) {
     for (const std::string& field : command.fields) add_column(shape, field);
   }

@@ -2,6 +2,7 @@
 
 #include "platform/base/check.h"
 #include "query/engine/operators/operators.h"
+#include "query/engine/plan/command_descriptor.h"
 #include "query/engine/rows/batch_store.h"
 #include "query/engine/run/lookup_session.h"
 #include "query/engine/transforms/transforms.h"
@@ -53,11 +54,8 @@ struct ToTransform {
   Result<TransformPtr> operator()(const spl2::RexCommand& command) const {
     return make_rex(command);
   }
-  Result<TransformPtr> operator()(const spl2::UnpackCommand& command) const {
-    return make_unpack(command, context.now_ns);
-  }
-  Result<TransformPtr> operator()(const spl2::PackCommand& command) const {
-    return make_pack(command);
+  Result<TransformPtr> operator()(const spl2::DescriptorCommand& command) const {
+    return descriptor_of(command).build_transform(context);
   }
   Result<TransformPtr> operator()(const spl2::LookupCommand& command) const {
     return make_lookup(command, context.lookups, context.command_span);
@@ -73,9 +71,6 @@ struct ToTransform {
   }
   Result<TransformPtr> operator()(const spl2::FillnullCommand& command) const {
     return make_fillnull(command);
-  }
-  Result<TransformPtr> operator()(const spl2::ExplodeCommand& command) const {
-    return make_explode(command);
   }
   Result<TransformPtr> operator()(const spl2::UnrollCommand& command) const {
     return make_unroll(command);
@@ -101,8 +96,8 @@ struct ToStage {
   Result<StagePtr> operator()(const spl2::FacetsCommand& command) const {
     return make_stage(command, context);
   }
-  Result<StagePtr> operator()(const spl2::DescribeCommand& command) const {
-    return make_stage(command, context);
+  Result<StagePtr> operator()(const spl2::DescriptorCommand& command) const {
+    return descriptor_of(command).build_stage(context);
   }
   Result<StagePtr> operator()(const spl2::TopCommand& command) const {
     return make_stage(command, context);
@@ -122,6 +117,11 @@ struct Check {
 
   template <typename T>
   Result<> operator()(const T&) const {
+    return {};
+  }
+  Result<> operator()(const spl2::DescriptorCommand& command) const {
+    if (command.descriptor->traits().input != spl2::Traits::Input::kManyRows) return {};
+    TRY(descriptor_of(command).build_operator(std::make_unique<NoRows>(), context, execution));
     return {};
   }
   Result<> operator()(const spl2::EventstatsCommand& command) const {

@@ -9,6 +9,7 @@
 #include "query/engine/plan/rewrite.h"
 #include "query/engine/run/rereading.h"
 #include "query/expression/buckets/time_bucket.h"
+#include "query/spl2/descriptor.h"
 
 namespace lynxdb::query {
 namespace {
@@ -88,7 +89,11 @@ struct PairingAfter {
     (*this)(spl2::TopCommand{.field = "pattern", .by = command.by});
   }
   void operator()(const spl2::FacetsCommand&) const { pairing = {{"field", "value"}, {"count"}}; }
-  void operator()(const spl2::DescribeCommand&) const { pairing = {{"field"}, {"count"}}; }
+  void operator()(const spl2::DescriptorCommand& command) const {
+    const spl2::FieldUse use = command.descriptor->fields();
+    if (use.output == spl2::FieldUse::Output::kFixed)
+      pairing = {use.keys, std::set<std::string>(use.counts.begin(), use.counts.end())};
+  }
   void operator()(const spl2::XyseriesCommand& command) const { pairing = {{command.x}}; }
   void operator()(const spl2::RenameCommand& command) const {
     for (const auto& pair : command.pairs) {

@@ -12,6 +12,7 @@
 
 #include "data/event/attached_fields.h"
 #include "platform/base/suggest.h"
+#include "query/engine/plan/command_descriptor.h"
 #include "query/engine/plan/field_usage.h"
 #include "query/engine/run/usual_names.h"
 #include "query/expression/nodes/field.h"
@@ -66,15 +67,15 @@ std::set<std::string> names_in(const spl2::Command& command) {
   if (std::holds_alternative<spl2::FillnullCommand>(command.node)) return {};
   FieldSet read = fields_before(command, FieldSet());
   read.erase(std::string(event::kAttachedValues));
-  if (const auto* unpack = std::get_if<spl2::UnpackCommand>(&command.node)) return {unpack->field};
+  if (const CommandDescriptor* descriptor = find_descriptor(command)) {
+    const spl2::FieldUse use = descriptor->fields();
+    for (const std::string& name : use.optional_reads) read.erase(name);
+  }
   if (const auto* patterns = std::get_if<spl2::PatternsCommand>(&command.node)) {
     read.erase(std::string(event::kTime));
     if (patterns->field.empty())
       for (const std::string& usual : patterns->text_fields()) read.erase(usual);
   }
-  if (const auto* trace = std::get_if<spl2::TraceCommand>(&command.node);
-      trace != nullptr && trace->parent_id.empty())
-    for (const std::string& usual : trace->parent_fields()) read.erase(usual);
   if (const auto* facets = std::get_if<spl2::FacetsCommand>(&command.node)) {
     // Ranking also reads service names, which events need not have.
     spl2::FacetsCommand plain = *facets;
@@ -97,9 +98,10 @@ std::set<std::string> fields_read(const spl2::Pipeline& pipeline, Shape shape,
     const auto* lookup = std::get_if<spl2::LookupCommand>(&command.node);
     if (lookup != nullptr && lookup->has_globs()) break;
     // They bring fields that nobody knows here.
+    const CommandDescriptor* descriptor = find_descriptor(command);
+    if (descriptor != nullptr && descriptor->fields().output == spl2::FieldUse::Output::kUnknown)
+      break;
     if (std::holds_alternative<spl2::UnrollCommand>(command.node) ||
-        std::holds_alternative<spl2::ExplodeCommand>(command.node) ||
-        std::holds_alternative<spl2::UnpackCommand>(command.node) ||
         std::holds_alternative<spl2::GlobRenameCommand>(command.node) ||
         std::holds_alternative<spl2::SetFieldCommand>(command.node) ||
         std::holds_alternative<spl2::DeferredCommand>(command.node) ||

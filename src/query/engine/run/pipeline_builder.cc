@@ -9,6 +9,7 @@
 #include "query/engine/operators/natural_join.h"
 #include "query/engine/operators/operators.h"
 #include "query/engine/plan/attached_values.h"
+#include "query/engine/plan/command_descriptor.h"
 #include "query/engine/plan/dedup_ahead.h"
 #include "query/engine/plan/store_shortcuts.h"
 #include "query/engine/run/command_compiler.h"
@@ -486,6 +487,8 @@ Result<OperatorPtr> PipelineBuilder::add_operator(const Plan& plan, std::size_t 
   } else if (is_aggregating(command)) {
     made = make_aggregation(
         std::move(input), TRY(stage_at_level(query_->level, command, compile_context)), execution_);
+  } else if (const CommandDescriptor* descriptor = find_descriptor(command)) {
+    made = TRY(descriptor->build_operator(std::move(input), compile_context, execution_));
   } else if (const auto* head = std::get_if<spl2::HeadCommand>(&command.node)) {
     made = make_head(std::move(input), head->count);
   } else if (const auto* tail = std::get_if<spl2::TailCommand>(&command.node)) {
@@ -526,18 +529,12 @@ Result<OperatorPtr> PipelineBuilder::add_operator(const Plan& plan, std::size_t 
     made = add_nested(plan, i, std::move(input), needed_behind);
   } else if (const auto* results = std::get_if<spl2::MakeresultsCommand>(&command.node)) {
     made = make_makeresults(results->count, execution_);
-  } else if (const auto* trendline = std::get_if<spl2::TrendlineCommand>(&command.node)) {
-    made = make_trendline(std::move(input), *trendline, execution_);
   } else if (const auto* table = std::get_if<spl2::InputLookupCommand>(&command.node)) {
     made = TRY(execution_.lookups->read(*table, needed_behind, command.span));
   } else if (spl2::traits_of(command).writes()) {
     made = TRY(execution_.lookups->write(command, std::move(input), plan.shapes[i].columns));
   } else if (const auto* transaction = std::get_if<spl2::TransactionCommand>(&command.node)) {
     made = TRY(make_transaction(std::move(input), *transaction, compile_context, execution_));
-  } else if (const auto* sessions = std::get_if<spl2::SessionizeCommand>(&command.node)) {
-    made = TRY(make_sessionize(std::move(input), *sessions, execution_));
-  } else if (const auto* trace = std::get_if<spl2::TraceCommand>(&command.node)) {
-    made = make_trace(std::move(input), *trace, compile_context, execution_);
   } else if (const auto* xyseries = std::get_if<spl2::XyseriesCommand>(&command.node)) {
     made = make_xyseries(std::move(input), *xyseries, execution_);
   }

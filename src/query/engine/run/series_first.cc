@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "platform/base/shortcuts.h"
+#include "query/engine/plan/command_descriptor.h"
 #include "query/engine/rows/lists.h"
 #include "query/expression/compile.h"
 #include "query/groups/keys/group_table_interner.h"
@@ -147,8 +148,9 @@ bool is_cheap(const spl2::Command& command) {
   if (const auto* eval = std::get_if<spl2::EvalCommand>(&command.node))
     return std::ranges::all_of(eval->assignments,
                                [](const auto& each) { return is_cheap(*each.expr); });
+  if (const CommandDescriptor* descriptor = find_descriptor(command))
+    return !descriptor->is_costly();
   return !std::holds_alternative<spl2::RexCommand>(command.node) &&
-         !std::holds_alternative<spl2::UnpackCommand>(command.node) &&
          !std::holds_alternative<spl2::RegexCommand>(command.node);
 }
 

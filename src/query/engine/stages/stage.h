@@ -31,7 +31,6 @@ Result<StagePtr> make_stage(const spl2::TimechartCommand& command, const Compile
 Result<StagePtr> make_stage(const spl2::TopCommand& command, const CompileContext& context);
 Result<StagePtr> make_stage(const spl2::PatternsCommand& command, const CompileContext& context);
 Result<StagePtr> make_stage(const spl2::FacetsCommand& command, const CompileContext& context);
-Result<StagePtr> make_stage(const spl2::DescribeCommand& command, const CompileContext& context);
 
 // As stats, with a step behind it that turns its rows into the command's.
 using FinishRows = std::function<Result<OperatorPtr>(const OpenPipeline& groups, Execution&)>;

@@ -28,16 +28,10 @@ TransformPtr make_rename(const spl2::RenameCommand& command);
 TransformPtr make_glob_rename(const spl2::GlobRenameCommand& command);
 TransformPtr make_set_field(ExpressionPtr name, ExpressionPtr value);
 Result<TransformPtr> make_rex(const spl2::RexCommand& command);
-// `now_ns` completes timestamps without a year in rows without `_time`.
-Result<TransformPtr> make_unpack(const spl2::UnpackCommand& command, std::int64_t now_ns);
-// False for the fields that unpack_* never changes, such as `_time`.
-bool can_be_unpacked(std::string_view name);
-TransformPtr make_pack(const spl2::PackCommand& command);
 Result<TransformPtr> make_regex(const spl2::RegexCommand& command);
 Result<TransformPtr> make_bin(const spl2::BinCommand& command);
 TransformPtr make_fillnull(const spl2::FillnullCommand& command);  // With named fields.
 TransformPtr make_unroll(const spl2::UnrollCommand& command);
-TransformPtr make_explode(const spl2::ExplodeCommand& command);
 // Keeps from_ns <= _time < to_ns; events without `_time` are dropped.
 TransformPtr make_time_range(std::int64_t from_ns, std::int64_t to_ns);
 

@@ -1,9 +1,7 @@
-// Splunk's commands that add a few fields: addinfo, autoregress, trendline, rangemap, gauge and
-// fieldformat.
+// Splunk's commands that add a few fields: addinfo, autoregress, rangemap, gauge and fieldformat.
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
 #include "data/event/value.h"
@@ -11,7 +9,6 @@
 #include "query/spl2/expansion/deferred.h"
 #include "query/spl2/expansion/rewriter.h"
 #include "query/spl2/expressions/expression_parser.h"
-#include "query/spl2/syntax/ascii_case.h"
 #include "query/spl2/syntax/field_list_parser.h"
 #include "query/spl2/syntax/option_parser.h"
 
@@ -110,33 +107,6 @@ bool parse_autoregress_command(Context& context, std::string_view word,
     add_earlier_value(out, name, *first + i,
                       alias.empty() ? fmt::format("{}_p{}", name, *first + i) : alias);
   out.remove({"_earlier", "_rows"});
-  return true;
-}
-
-bool parse_trendline_command(Context& context, std::string_view, std::vector<Command>& commands) {
-  constexpr std::uint64_t kPeriodMax = 10'000;
-  Cursor& cursor = context.cursor;
-  do {
-    const Span span = context.token_span();
-    const std::string word = to_lower(cursor.peek_word());
-    TrendlineCommand command;
-    command.kind = word.substr(0, 3);
-    const char* const end = word.data() + word.size();
-    const bool has_period =
-        std::from_chars(word.data() + command.kind.size(), end, command.period).ptr == end;
-    if ((command.kind != "sma" && command.kind != "wma" && command.kind != "ema") || !has_period ||
-        command.period < 2 || command.period > kPeriodMax)
-      return context.fail(span, "expected sma, wma or ema with a period from 2 to 10000",
-                          "trendline sma5(field)");
-    cursor.seek(cursor.position() + word.size());
-    if (!cursor.accept('(')) return context.fail_here("expected '('");
-    if (!read_field(context, command.field)) return false;
-    if (!cursor.accept(')')) return context.fail_here("expected ')'");
-    command.output = fmt::format("{}({})", word, command.field);
-    if (!parse_alias(context, command.output)) return false;
-    commands.push_back({.node = std::move(command), .name = "trendline"});
-    cursor.accept(',');
-  } while (!context.at_command_end());
   return true;
 }
 

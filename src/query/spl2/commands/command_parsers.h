@@ -65,12 +65,10 @@ bool parse_filldown_command(Context& context, std::string_view word,
                             std::vector<Command>& commands);
 
 // convert_command.cc, eval_commands.cc, text_commands.cc
-bool parse_extract_command(Context& context, std::string_view word, std::vector<Command>& commands);
 bool parse_convert_command(Context& context, std::string_view word, std::vector<Command>& commands);
 bool parse_makemv_command(Context& context, std::string_view word, std::vector<Command>& commands);
 bool parse_nomv_command(Context& context, std::string_view word, std::vector<Command>& commands);
 bool parse_replace_command(Context& context, std::string_view word, std::vector<Command>& commands);
-bool parse_spath_command(Context& context, std::string_view word, std::vector<Command>& commands);
 bool parse_strcat_command(Context& context, std::string_view word, std::vector<Command>& commands);
 // `rex` holds the script of mode=sed in place of a regex.
 bool add_sed_command(Context& context, const RexCommand& rex, std::vector<Command>& commands);
@@ -102,8 +100,6 @@ bool parse_tojson_command(Context& context, std::string_view word, std::vector<C
 bool parse_addinfo_command(Context& context, std::string_view word, std::vector<Command>& commands);
 bool parse_autoregress_command(Context& context, std::string_view word,
                                std::vector<Command>& commands);
-bool parse_trendline_command(Context& context, std::string_view word,
-                             std::vector<Command>& commands);
 bool parse_rangemap_command(Context& context, std::string_view word,
                             std::vector<Command>& commands);
 bool parse_gauge_command(Context& context, std::string_view word, std::vector<Command>& commands);

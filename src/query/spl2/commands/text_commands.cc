@@ -1,4 +1,4 @@
-// Commands that split or edit text: makemv, nomv, spath, extract and rex mode=sed.
+// Commands that split or edit text: makemv, nomv and rex mode=sed.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -14,22 +14,6 @@
 
 namespace lynxdb::spl2 {
 namespace {
-
-// items{}.sku is items[*].sku.
-std::string spath_as_json_path(std::string_view path) {
-  std::string result;
-  for (const char c : path) {
-    if (c == '}' && result.ends_with('[')) result += '*';
-    result += c == '{' ? '[' : c == '}' ? ']' : c;
-  }
-  return result;
-}
-
-void add_unpack(Context& context, Rewriter& out, UnpackCommand command) {
-  context.needs = std::max(context.needs, base::FeatureLevel::kShipperEvents);
-  const std::string name = "unpack_" + command.format;
-  out.add(name, std::move(command));
-}
 
 bool add_tokenized(Context& context, Rewriter& out, const std::string& name,
                    const OptionValue& tokenizer) {
@@ -96,61 +80,6 @@ bool parse_nomv_command(Context& context, std::string_view, std::vector<Command>
   const auto known = context.list_delimiters.find(name);
   const std::string delimiter = known == context.list_delimiters.end() ? "\n" : known->second;
   out.eval(name, out.call("mvjoin", {out.field(name), out.value(delimiter)}));
-  return true;
-}
-
-bool parse_spath_command(Context& context, std::string_view word, std::vector<Command>& commands) {
-  Rewriter out(context, commands);
-  std::string input = "_raw";
-  std::string output;
-  std::string path;
-  while (!context.at_command_end() && (path.empty() || at_option(context))) {
-    std::optional<std::string> name = "path";
-    if (at_option(context)) name = read_option_name(context, word, {"input", "output", "path"});
-    if (!name) return false;
-    std::string& value = *name == "path" ? path : *name == "input" ? input : output;
-    if (!(*name == "path" ? read_text(context, value) : read_field(context, value))) return false;
-    context.cursor.accept(',');
-  }
-  if (path.find("{@") != std::string::npos)
-    return context.fail(out.span(), "spath reads JSON, not XML",
-                        R"re(rex "name=\"(?<name>[^\"]*)")re");
-  if (path.empty() && input == "_raw" && !context.made_fields.contains(input)) {
-    context.hint(out.span(), "spath is not needed: the members of JSON events are fields already");
-  } else if (path.empty()) {
-    add_unpack(context, out, {.format = "json", .field = input});
-  } else {
-    const std::string& target = output.empty() ? path : output;
-    ExprPtr value =
-        out.call("json_extract", {out.field(input), out.value(spath_as_json_path(path))});
-    // Splunk leaves the field alone where the path is missing.
-    if (context.splunk()) value = out.call("coalesce", {value, out.field(target)});
-    out.eval(target, std::move(value));
-  }
-  return true;
-}
-
-bool parse_extract_command(Context& context, std::string_view word,
-                           std::vector<Command>& commands) {
-  if (!context.at_command_end() && !at_option(context)) {
-    if (word == "extract" && !context.splunk())
-      return parse_fields_command(context, word, commands);
-    return context.fail(context.token_span(), "named extractions are not supported",
-                        "rex, or an unpack_* command");
-  }
-  Rewriter out(context, commands);
-  UnpackCommand command{.format = "kv"};
-  while (at_option(context)) {
-    const auto name = read_option_name(context, word,
-                                       {"pairdelim", "kvdelim", "auto", "clean_keys", "limit",
-                                        "maxchars", "mv_add", "reload", "segment"});
-    std::string value;
-    if (!name || !read_text(context, value)) return false;
-    if (name->ends_with("delim")) command.options.emplace_back(*name, std::move(value));
-    if (*name == "mv_add") context.hint(out.span(), "extract ignores mv_add: use rex max_match=0");
-    context.cursor.accept(',');
-  }
-  add_unpack(context, out, std::move(command));
   return true;
 }
 

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <array>
 
+#include "query/spl2/descriptor.h"
 #include "query/spl2/syntax/context.h"
 
 namespace lynxdb::spl2 {
@@ -29,7 +30,11 @@ struct MadeFields {
   void operator()(const RexCommand& command) {
     for (const std::string& group : command.groups) made.emplace_back(group, false);
   }
-  void operator()(const PackCommand& command) { made.emplace_back(command.target, false); }
+  void operator()(const DescriptorCommand& command) {
+    if (command.descriptor->visible_to_parser() != Descriptor::Visible::kAll) return;
+    const FieldUse use = command.descriptor->fields();
+    for (const std::string& field : use.writes) made.emplace_back(field, false);
+  }
   template <typename T>
   void operator()(const T& command) {
     if constexpr (requires { command.aggregates; }) {

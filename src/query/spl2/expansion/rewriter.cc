@@ -4,6 +4,7 @@
 #include <type_traits>
 #include <utility>
 
+#include "query/spl2/descriptor.h"
 #include "query/spl2/expressions/expression_parser.h"
 
 namespace lynxdb::spl2 {
@@ -30,15 +31,20 @@ struct ColumnsAfter {
   }
   void operator()(const EventstatsCommand& command) { add(command.aggregates); }
   void operator()(const StreamstatsCommand& command) { add(command.aggregates); }
-  void operator()(const DescribeCommand& /*command*/) { columns = DescribeCommand::columns(); }
+  void operator()(const DescriptorCommand& command) {
+    const FieldUse use = command.descriptor->fields();
+    if (use.output == FieldUse::Output::kUnknown ||
+        command.descriptor->visible_to_parser() == Descriptor::Visible::kNothing)
+      return columns.reset();
+    if (use.output == FieldUse::Output::kFixed) columns.emplace();
+    for (const std::string& name : use.writes) add(name);
+  }
   void operator()(const FormatCommand&) { columns = Names{"search"}; }
-  void operator()(const TrendlineCommand& command) { add(command.output); }
   void operator()(const MakeresultsCommand&) { columns = Names{"_time"}; }
   void operator()(const BinCommand& command) { add(command.output); }
   void operator()(const RexCommand& command) {
     for (const std::string& name : command.groups) add(name);
   }
-  void operator()(const PackCommand& command) { add(command.target); }
   void operator()(const LookupCommand& command) {
     if (command.has_globs()) columns.reset();
     for (const std::string& name : command.fields()) add(name);

@@ -1,30 +1,15 @@
-// Flow commands that relate rows to each other: baseline, changes, outliers, sessionize, describe
-// and trace.
+// Flow commands that relate rows to each other: baseline, changes and outliers.
 #include <fmt/format.h>
 
-#include <algorithm>
-#include <functional>
-#include <set>
 #include <utility>
 
 #include "query/spl2/flow/flow_clauses.h"
 #include "query/spl2/flow/flow_parsers.h"
 #include "query/spl2/syntax/ascii_case.h"
-#include "query/spl2/syntax/field_list_parser.h"
 #include "query/spl2/syntax/option_parser.h"
 
 namespace lynxdb::spl2 {
 namespace {
-
-bool read_flow_options(Context& context, std::string_view word,
-                       std::initializer_list<std::string_view> known,
-                       const std::function<bool(const std::string&)>& read_option) {
-  while (!context.at_command_end() && at_option(context)) {
-    const std::optional<std::string> name = read_option_name(context, word, known);
-    if (!name || !read_option(*name)) return false;
-  }
-  return true;
-}
 
 void add_earlier_rows(FlowClauses& out, std::vector<Aggregate> aggregates, std::vector<ByKey> by,
                       std::uint64_t window) {
@@ -67,7 +52,7 @@ class OutliersParser {
   static constexpr const char* kSecond = "_outlier_b";
 
   bool read_options() {
-    return read_flow_options(
+    return read_named_options(
         context_, "outliers", {"method", "threshold", "all"}, [&](const std::string& option) {
           if (option == "all") return read_bool(context_, keeps_all_);
           const std::optional<OptionValue> value = read_value(context_);
@@ -130,33 +115,7 @@ class OutliersParser {
   std::vector<ByKey> by_;
 };
 
-void drop_repeated_names(Names& names) {
-  std::set<std::string> seen;
-  std::erase_if(names, [&](const std::string& name) { return !seen.insert(name).second; });
-}
-
-// Splunk's fieldsummary also lists values.
-bool skip_maxvals(Context& context, std::string_view word) {
-  if (word != "fieldsummary") return read_flow_options(context, word, {}, nullptr);
-  return read_flow_options(context, word, {"maxvals"}, [&](const std::string& /*option*/) {
-    context.hint(context.token_span(), "maxvals has no effect: to list values, use | facets");
-    return read_count(context).has_value();
-  });
-}
-
 }  // namespace
-
-std::vector<std::string> DescribeCommand::columns() {
-  return {"field", "types", "count", "percent", "distinct", "min", "max"};
-}
-
-std::vector<std::string> TraceCommand::parent_fields() const {
-  return parent_id.empty() ? Names{"parent_id", "parent_span_id"} : Names{parent_id};
-}
-
-std::vector<std::string> SessionizeCommand::outputs() {
-  return {"session_id", "session_start", "session_end", "session_events"};
-}
 
 bool parse_baseline_command(Context& context, std::string_view word,
                             std::vector<Command>& commands) {
@@ -166,7 +125,7 @@ bool parse_baseline_command(Context& context, std::string_view word,
   std::optional<std::uint64_t> window;
   std::vector<ByKey> by;
   const auto read_options = [&] {
-    return read_flow_options(context, word, {"window"}, [&](const std::string& /*option*/) {
+    return read_named_options(context, word, {"window"}, [&](const std::string& /*option*/) {
       window = read_count(context, 1, "the window");
       return window.has_value();
     });
@@ -202,67 +161,6 @@ bool parse_changes_command(Context& context, std::string_view word,
 bool parse_outliers_command(Context& context, std::string_view word,
                             std::vector<Command>& commands) {
   return OutliersParser(context, word, commands).parse();
-}
-
-bool parse_sessionize_command(Context& context, std::string_view word,
-                              std::vector<Command>& commands) {
-  FlowClauses out(context, word, commands);
-  SessionizeCommand command;
-  const auto read_options = [&] {
-    return read_flow_options(context, word, {"maxpause", "maxspan"},
-                             [&](const std::string& option) {
-                               const std::optional<std::int64_t> ns = read_duration(context);
-                               if (ns && option == "maxpause") command.maxpause_ns = *ns;
-                               if (option == "maxspan") command.maxspan_ns = ns;
-                               return ns.has_value();
-                             });
-  };
-  if (!read_options() || !out.expect("by", "sessionize maxpause=30m by user") ||
-      !parse_names(context, word, "", command.by) || !read_options())
-    return false;
-  context.needs = std::max(context.needs, base::FeatureLevel::kShipperEvents);
-  out.add("sessionize", std::move(command));
-  return true;
-}
-
-// Also glimpse and fieldsummary.
-bool parse_describe_command(Context& context, std::string_view word,
-                            std::vector<Command>& commands) {
-  FlowClauses out(context, word, commands);
-  FieldsCommand named;
-  if (word == "glimpse") {
-    HeadCommand head{1000};
-    if (!out.read_limit(head.count)) return false;
-    out.add("head", head);
-  } else if (!skip_maxvals(context, word) || !parse_field_list(context, true, "", named.fields) ||
-             !skip_maxvals(context, word)) {
-    return false;
-  }
-  DescribeCommand command;
-  if (std::ranges::any_of(named.fields, &FieldName::glob))
-    out.add("fields", std::move(named));
-  else if (named.fields.empty())
-    command.fields = known_columns(commands).value_or(Names());
-  else
-    for (const FieldName& field : named.fields) command.fields.push_back(field.name);
-  drop_repeated_names(command.fields);
-  context.needs = std::max(context.needs, base::FeatureLevel::kShipperEvents);
-  out.add("describe", std::move(command));
-  return true;
-}
-
-bool parse_trace_command(Context& context, std::string_view word, std::vector<Command>& commands) {
-  TraceCommand command;
-  const auto read_option = [&](const std::string& option) {
-    return read_field(context, option == "trace_id"  ? command.trace_id
-                               : option == "span_id" ? command.span_id
-                                                     : command.parent_id);
-  };
-  if (!read_flow_options(context, word, {"trace_id", "span_id", "parent_id"}, read_option))
-    return false;
-  context.needs = std::max(context.needs, base::FeatureLevel::kShipperEvents);
-  commands.push_back({.node = std::move(command), .name = "trace"});
-  return true;
 }
 
 }  // namespace lynxdb::spl2

@@ -1,4 +1,4 @@
-// The core Flow commands: let, omit, select, group, every, order and explode.
+// The core Flow commands: let, omit, select, group, every and order.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -165,31 +165,6 @@ bool parse_order_command(Context& context, std::string_view word, std::vector<Co
   } while (context.cursor.accept(','));
   out.add("sort", std::move(sort));
   out.drop_sort_keys();
-  return true;
-}
-
-bool parse_explode_command(Context& context, std::string_view word,
-                           std::vector<Command>& commands) {
-  FlowClauses out(context, word, commands);
-  Names lists;
-  do {
-    std::string source;
-    if (!out.read_name(source, "explode tags")) return false;
-    const Span span = context.token_span();
-    std::string name = source;
-    if (!parse_alias(context, name)) return false;
-    if (std::ranges::count(lists, name) > 0)
-      return context.fail(span, fmt::format("two columns are named '{}'", name), "AS another_name");
-    if (name != source) out.eval(name, out.field(source));
-    lists.push_back(std::move(name));
-    if (!context.allows_names(lists.size())) return false;
-  } while (context.cursor.accept(','));
-  if (lists.size() == 1) {
-    out.add("unroll", UnrollCommand{lists.front()});
-    return true;
-  }
-  context.needs = std::max(context.needs, base::FeatureLevel::kShipperEvents);
-  out.add("explode", ExplodeCommand{std::move(lists)});
   return true;
 }
 

@@ -16,7 +16,6 @@ bool parse_omit_command(Context& context, std::string_view word, std::vector<Com
 bool parse_select_command(Context& context, std::string_view word, std::vector<Command>& commands);
 bool parse_group_command(Context& context, std::string_view word, std::vector<Command>& commands);
 bool parse_order_command(Context& context, std::string_view word, std::vector<Command>& commands);
-bool parse_explode_command(Context& context, std::string_view word, std::vector<Command>& commands);
 
 // flow_rankings.cc
 bool parse_rank_command(Context& context, std::string_view word, std::vector<Command>& commands);
@@ -44,10 +43,5 @@ bool parse_baseline_command(Context& context, std::string_view word,
 bool parse_changes_command(Context& context, std::string_view word, std::vector<Command>& commands);
 bool parse_outliers_command(Context& context, std::string_view word,
                             std::vector<Command>& commands);
-bool parse_sessionize_command(Context& context, std::string_view word,
-                              std::vector<Command>& commands);
-bool parse_describe_command(Context& context, std::string_view word,
-                            std::vector<Command>& commands);
-bool parse_trace_command(Context& context, std::string_view word, std::vector<Command>& commands);
 
 }  // namespace lynxdb::spl2

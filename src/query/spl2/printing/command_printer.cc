@@ -2,6 +2,7 @@
 
 #include "platform/base/units.h"
 #include "query/spl2/commands/lookup_syntax.h"
+#include "query/spl2/descriptor.h"
 #include "query/spl2/expressions/call_text.h"
 #include "query/spl2/parser.h"
 #include "query/spl2/printer.h"
@@ -95,11 +96,6 @@ std::string text(const MakeresultsCommand& c) {
   return fmt::format("makeresults count={}", c.count);
 }
 
-std::string text(const TrendlineCommand& c) {
-  return fmt::format("trendline {}{}({}) AS {}", c.kind, c.period, list_name(c.field),
-                     list_name(c.output));
-}
-
 std::string text(const AppendpipeCommand& c) { return "appendpipe " + subsearch_text(c.sub); }
 
 // Text that is parsed only at run time has to keep its dialect.
@@ -184,22 +180,6 @@ std::string text(const RexCommand& c) {
   return c.max_match == 1 ? result : result + fmt::format(" max_match={}", c.max_match);
 }
 
-std::string text(const UnpackCommand& c) {
-  std::string result = "unpack_" + c.format;
-  if (c.field != "_raw") result += " field=" + list_name(c.field);
-  if (!c.fields.empty()) result += " fields=" + join_names(c.fields);
-  if (!c.prefix.empty()) result += " prefix=" + in_quotes(c.prefix);
-  if (c.keep_original) result += " keep_original=true";
-  for (const auto& [name, value] : c.options)
-    result += fmt::format(" {}={}", name, in_quotes(value));
-  return c.zone.empty() ? result : result + " tz=" + in_quotes(c.zone);
-}
-
-std::string text(const PackCommand& c) {
-  return fmt::format("pack_json {}{}into {}", join_items(c.fields, field_text),
-                     c.fields.empty() ? "" : " ", list_name(c.target));
-}
-
 std::string text(const RegexCommand& c) {
   return fmt::format("regex {}{}{}", list_name(c.field), c.negated ? "!=" : "=",
                      in_quotes(c.regex));
@@ -269,22 +249,7 @@ std::string by_text(const std::vector<std::string>& by) {
   return by.empty() ? "" : " by " + join_names(by);
 }
 
-std::string text(const ExplodeCommand& c) { return "explode " + join_names(c.fields); }
-
-std::string text(const DescribeCommand& c) {
-  return c.fields.empty() ? "describe" : "describe " + join_names(c.fields);
-}
-
-std::string text(const TraceCommand& c) {
-  return fmt::format("trace trace_id={} span_id={}{}", list_name(c.trace_id), list_name(c.span_id),
-                     c.parent_id.empty() ? "" : " parent_id=" + list_name(c.parent_id));
-}
-
-std::string text(const SessionizeCommand& c) {
-  return fmt::format("sessionize maxpause={}{}{}", base::duration_text(c.maxpause_ns),
-                     c.maxspan_ns ? " maxspan=" + base::duration_text(*c.maxspan_ns) : "",
-                     by_text(c.by));
-}
+std::string text(const DescriptorCommand& c) { return c.descriptor->text(); }
 
 std::string text(const PatternsCommand& c) {
   std::string result = "patterns";

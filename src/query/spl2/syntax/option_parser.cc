@@ -158,4 +158,14 @@ std::optional<TimeSpan> read_time_span(Context& context) {
   return span;
 }
 
+bool read_named_options(Context& context, std::string_view command,
+                        std::initializer_list<std::string_view> known,
+                        const std::function<bool(const std::string&)>& read_option) {
+  while (!context.at_command_end() && at_option(context)) {
+    const std::optional<std::string> name = read_option_name(context, command, known);
+    if (!name || !read_option(*name)) return false;
+  }
+  return true;
+}
+
 }  // namespace lynxdb::spl2

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <initializer_list>
 #include <optional>
 #include <string>
@@ -22,6 +23,11 @@ bool at_option(Context& context);
 // option or has it already.
 std::optional<std::string> read_option_name(Context& context, std::string_view command,
                                             std::initializer_list<std::string_view> known);
+
+// Reads all options at the cursor. `read_option` gets the name of each, and reads its value.
+bool read_named_options(Context& context, std::string_view command,
+                        std::initializer_list<std::string_view> known,
+                        const std::function<bool(const std::string&)>& read_option);
 
 struct OptionValue {
   std::string text;

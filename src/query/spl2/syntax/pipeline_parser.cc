@@ -6,10 +6,10 @@
 #include <span>
 #include <utility>
 
+#include "data/formats/formats.h"
 #include "platform/base/suggest.h"
 #include "query/spl2/command_table.h"
 #include "query/spl2/commands/command_parsers.h"
-#include "query/spl2/commands/unpack_commands.h"
 #include "query/spl2/expansion/deferred.h"
 #include "query/spl2/expansion/expansion.h"
 #include "query/spl2/expansion/macro_call.h"
@@ -34,6 +34,13 @@ constexpr std::string_view kSplunkPrefix = "splunk";
 bool is_source_char(char c) {
   constexpr std::string_view kOthers = "*-.:/@";
   return is_name_char(c) || (c != '\0' && kOthers.find(c) != std::string_view::npos);
+}
+
+// Whether `word`, which has just been read, begins `FORMAT(f)`, the short form of `parse
+// FORMAT(f)`.
+bool at_format_call(const Context& context, std::string_view word) {
+  return context.cursor.at(context.cursor.position()) == '(' &&
+         (word == "regex" || formats::find_format(word) != nullptr);
 }
 
 // Moves to the next `|` outside quotes and brackets, or to the end of the pipeline.
@@ -354,7 +361,7 @@ bool PipelineParser::parse_command(std::string_view written) {
   if (command_ == "multisearch" && (!first || pipeline_.explicit_from))
     return context_.fail(span, "multisearch must be the first command", "append [ ... ]");
   const CommandParser parse =
-      at_format_call(context_, command_) ? parse_format_call : find_command(command_);
+      at_format_call(context_, command_) ? find_command("parse") : find_command(command_);
   if (parse == nullptr) return fail_unknown_command(context_, command_, span);
   std::vector<Command>& commands = pipeline_.commands;
   const std::size_t before = commands.size();

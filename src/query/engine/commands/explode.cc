@@ -1,12 +1,22 @@
 // explode with several fields: unrolls each by itself, then lays the results side by side.
-#include <algorithm>
-#include <utility>
+#include <fmt/format.h>
 
+#include <algorithm>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "query/engine/plan/command_descriptor.h"
 #include "query/engine/rows/lists.h"
 #include "query/engine/rows/ordinal.h"
 #include "query/engine/transforms/transforms.h"
 #include "query/execution/expression_memory.h"
 #include "query/expression/nodes/field.h"
+#include "query/spl2/flow/flow_clauses.h"
+#include "query/spl2/printing/name_printer.h"
+#include "query/spl2/syntax/field_list_parser.h"
 
 namespace lynxdb::query {
 namespace {
@@ -103,10 +113,55 @@ class ExplodeTransform final : public Transform {
   std::vector<TransformPtr> unrolls_;
 };
 
+class ExplodeDescriptor final : public CommandDescriptor {
+ public:
+  explicit ExplodeDescriptor(std::vector<std::string> lists) : lists_(std::move(lists)) {}
+
+  std::string text() const override { return "explode " + spl2::join_names(lists_); }
+  base::FeatureLevel level() const override { return base::FeatureLevel::kShipperEvents; }
+  spl2::Traits traits() const override { return spl2::UsualTraits::kMultipliesRows; }
+  // The members of objects become fields, so the output is unknown.
+  spl2::FieldUse fields() const override { return {.reads = lists_}; }
+  bool is_repeatable(bool /*has_stored_time*/) const override { return true; }
+
+  Result<TransformPtr> build_transform(const CompileContext& /*context*/) const override {
+    return TransformPtr(std::make_shared<ExplodeTransform>(lists_));
+  }
+
+ private:
+  const std::vector<std::string> lists_;
+};
+
+bool parse_explode_command(spl2::Context& context, std::string_view word,
+                           std::vector<spl2::Command>& commands) {
+  spl2::FlowClauses out(context, word, commands);
+  spl2::Names lists;
+  do {
+    std::string source;
+    if (!out.read_name(source, "explode tags")) return false;
+    const spl2::Span span = context.token_span();
+    std::string name = source;
+    if (!parse_alias(context, name)) return false;
+    if (std::ranges::count(lists, name) > 0)
+      return context.fail(span, fmt::format("two columns are named '{}'", name), "AS another_name");
+    if (name != source) out.eval(name, out.field(source));
+    lists.push_back(std::move(name));
+    if (!context.allows_names(lists.size())) return false;
+  } while (context.cursor.accept(','));
+  if (lists.size() == 1) {
+    out.add("unroll", spl2::UnrollCommand{lists.front()});
+    return true;
+  }
+  append_descriptor(context, commands, "explode",
+                    std::make_shared<ExplodeDescriptor>(std::move(lists)));
+  return true;
+}
+
 }  // namespace
 
-TransformPtr make_explode(const spl2::ExplodeCommand& command) {
-  return std::make_shared<ExplodeTransform>(command.fields);
-}
+extern constexpr CommandWords kExplodeWords = {
+    {"explode", parse_explode_command, false, "f [AS g], ...", "a",
+     "returns one row per element, taking several lists side by side"},
+};
 
 }  // namespace lynxdb::query

@@ -1,20 +1,42 @@
 // trace: orders events as call trees. The ids of one trace must fit in memory; the rest spills.
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <cstdint>
+#include <memory>
+#include <string>
+#include <string_view>
 #include <unordered_map>
 #include <utility>
+#include <vector>
 
 #include "query/engine/operators/operators.h"
 #include "query/engine/operators/sorted_walk.h"
+#include "query/engine/plan/command_descriptor.h"
 #include "query/engine/rows/ordinal.h"
 #include "query/engine/rows/row_spool.h"
 #include "query/engine/transforms/transforms.h"
 #include "query/execution/budget_error.h"
 #include "query/expression/nodes/field.h"
 #include "query/expression/nodes/time_value.h"
+#include "query/spl2/printing/name_printer.h"
+#include "query/spl2/syntax/field_list_parser.h"
+#include "query/spl2/syntax/option_parser.h"
 
 namespace lynxdb::query {
 namespace {
+
+struct TraceOptions {
+  std::string trace_id = "trace_id";
+  std::string span_id = "span_id";
+  std::string parent_id;  // Empty: the usual ones.
+
+  // An event's parent is the first of these that it has.
+  std::vector<std::string> parent_fields() const {
+    if (parent_id.empty()) return {"parent_id", "parent_span_id"};
+    return {parent_id};
+  }
+};
 
 // Hidden columns: when the row's trace began, and the row's place in the walk over all trees.
 const std::string kTraceStart = "start" + kOrdinalField;
@@ -95,7 +117,7 @@ class SpanTree {
 
 class TraceWalk final : public SortedWalk {
  public:
-  TraceWalk(spl2::TraceCommand command, Execution& execution)
+  TraceWalk(TraceOptions command, Execution& execution)
       : command_(std::move(command)), execution_(execution), memory_(execution.memory) {}
 
   event::EventBatch project(const event::EventBatch& rows) const override {
@@ -170,7 +192,7 @@ class TraceWalk final : public SortedWalk {
                        {depths_.finish(), starts_.finish(), places_.finish()});
   }
 
-  const spl2::TraceCommand command_;
+  const TraceOptions command_;
   Execution& execution_;
   base::MemoryReservation memory_;
   // The open trace.
@@ -185,27 +207,75 @@ class TraceWalk final : public SortedWalk {
   std::int64_t next_place_ = 0;
 };
 
+class TraceDescriptor final : public CommandDescriptor {
+ public:
+  explicit TraceDescriptor(TraceOptions command) : command_(std::move(command)) {}
+
+  std::string text() const override {
+    return fmt::format(
+        "trace trace_id={} span_id={}{}", spl2::list_name(command_.trace_id),
+        spl2::list_name(command_.span_id),
+        command_.parent_id.empty() ? "" : " parent_id=" + spl2::list_name(command_.parent_id));
+  }
+  base::FeatureLevel level() const override { return base::FeatureLevel::kShipperEvents; }
+  spl2::Traits traits() const override { return spl2::UsualTraits::kReorders; }
+  Visible visible_to_parser() const override { return Visible::kNothing; }
+
+  spl2::FieldUse fields() const override {
+    spl2::FieldUse use{.reads = command_.parent_fields(),
+                       .output = spl2::FieldUse::Output::kAdds,
+                       .writes = {"depth"}};
+    if (command_.parent_id.empty()) use.optional_reads = *use.reads;
+    use.reads->insert(use.reads->end(),
+                      {std::string(event::kTime), command_.trace_id, command_.span_id});
+    return use;
+  }
+
+  Result<OperatorPtr> build_operator(OperatorPtr input, const CompileContext& context,
+                                     Execution& execution) const override {
+    // Span ids break ties, so that the order does not depend on where events are stored.
+    SortedWalkSpec spec{"trace",
+                        {{"trace", false, {}},
+                         {"time", false, {}},
+                         {"span", false, {}},
+                         {kOrdinalField, context.newest_first, {}}},
+                        {"depth", kTraceStart, kTracePlace}};
+    OperatorPtr rows =
+        make_sorted_walk(std::move(input), std::make_unique<TraceWalk>(command_, execution),
+                         std::move(spec), execution);
+    rows = make_sort(std::move(rows), {{kTraceStart, false, {}}, {kTracePlace, false, {}}},
+                     std::nullopt, execution);
+    return make_transform_operator(
+        std::move(rows),
+        {make_fields(
+            {.remove = true, .fields = {{kTraceStart, false, {}}, {kTracePlace, false, {}}}})},
+        execution);
+  }
+
+ private:
+  const TraceOptions command_;
+};
+
+bool parse_trace_command(spl2::Context& context, std::string_view word,
+                         std::vector<spl2::Command>& commands) {
+  TraceOptions command;
+  const auto read_option = [&](const std::string& option) {
+    return read_field(context, option == "trace_id"  ? command.trace_id
+                               : option == "span_id" ? command.span_id
+                                                     : command.parent_id);
+  };
+  if (!read_named_options(context, word, {"trace_id", "span_id", "parent_id"}, read_option))
+    return false;
+  append_descriptor(context, commands, "trace",
+                    std::make_shared<TraceDescriptor>(std::move(command)));
+  return true;
+}
+
 }  // namespace
 
-OperatorPtr make_trace(OperatorPtr input, const spl2::TraceCommand& command,
-                       const CompileContext& context, Execution& execution) {
-  // Span ids break ties, so that the order does not depend on where events are stored.
-  SortedWalkSpec spec{"trace",
-                      {{"trace", false, {}},
-                       {"time", false, {}},
-                       {"span", false, {}},
-                       {kOrdinalField, context.newest_first, {}}},
-                      {"depth", kTraceStart, kTracePlace}};
-  OperatorPtr rows =
-      make_sorted_walk(std::move(input), std::make_unique<TraceWalk>(command, execution),
-                       std::move(spec), execution);
-  rows = make_sort(std::move(rows), {{kTraceStart, false, {}}, {kTracePlace, false, {}}},
-                   std::nullopt, execution);
-  return make_transform_operator(
-      std::move(rows),
-      {make_fields(
-          {.remove = true, .fields = {{kTraceStart, false, {}}, {kTracePlace, false, {}}}})},
-      execution);
-}
+extern constexpr CommandWords kTraceWords = {
+    {"trace", parse_trace_command, false, "[trace_id=f] [span_id=f] [parent_id=f]", "",
+     "orders spans as call trees and adds their depth"},
+};
 
 }  // namespace lynxdb::query

@@ -1,0 +1,40 @@
+#include "query/engine/plan/command_descriptor.h"
+
+#include <algorithm>
+#include <string>
+#include <variant>
+
+namespace lynxdb::query {
+
+// The callers check for null, which means that traits() and the override disagree.
+Result<TransformPtr> CommandDescriptor::build_transform(const CompileContext& /*context*/) const {
+  return TransformPtr();
+}
+
+Result<OperatorPtr> CommandDescriptor::build_operator(OperatorPtr /*input*/,
+                                                      const CompileContext& /*context*/,
+                                                      Execution& /*execution*/) const {
+  return OperatorPtr();
+}
+
+Result<StagePtr> CommandDescriptor::build_stage(const CompileContext& /*context*/) const {
+  return StagePtr();
+}
+
+bool CommandDescriptor::may_change(const FieldSet& read) const {
+  const spl2::FieldUse use = fields();
+  return use.output != spl2::FieldUse::Output::kAdds ||
+         std::ranges::any_of(use.writes,
+                             [&](const std::string& name) { return read.may_read(name); });
+}
+
+const CommandDescriptor& descriptor_of(const spl2::DescriptorCommand& command) {
+  return static_cast<const CommandDescriptor&>(*command.descriptor);
+}
+
+const CommandDescriptor* find_descriptor(const spl2::Command& command) {
+  const auto* node = std::get_if<spl2::DescriptorCommand>(&command.node);
+  return node == nullptr ? nullptr : &descriptor_of(*node);
+}
+
+}  // namespace lynxdb::query

@@ -1,0 +1,68 @@
+// A command that describes itself, instead of having a node in ast.h and a case in every visitor.
+//
+// This is the half that the language needs. The half that plans and runs the command is
+// query::CommandDescriptor (query/engine/plan/command_descriptor.h), the only direct subclass.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "platform/base/feature_level.h"
+#include "query/spl2/ast.h"
+#include "query/spl2/traits.h"
+
+namespace lynxdb::spl2 {
+
+struct Context;
+
+// What a command reads and writes. The defaults promise nothing, so they are always correct: they
+// only keep the planner from pruning fields and moving filters.
+struct FieldUse {
+  enum class Output : std::uint8_t {
+    kUnknown,  // It may set any field.
+    kAdds,     // It sets `writes` in every row, and passes all other fields on unchanged.
+    kFixed,    // Its rows have the columns `writes`, in that order, and nothing else.
+  };
+
+  // Nullopt: any field. Include a field that it sets only in some rows, or only if it is null.
+  std::optional<std::vector<std::string>> reads{};
+  // Those of `reads` that events need not have. The others cause a hint when they are missing.
+  std::vector<std::string> optional_reads{};
+  Output output = Output::kUnknown;
+  std::vector<std::string> writes{};
+  // For `compare`, of kFixed: the columns that identify a row, and those that count rows.
+  std::vector<std::string> keys{};
+  std::vector<std::string> counts{};
+};
+
+// One command of one query, with its arguments. Immutable, and shared between threads.
+class Descriptor {
+ public:
+  // What the parser knows of FieldUse::writes when it reads the commands that follow.
+  enum class Visible : std::uint8_t {
+    kAll,
+    kColumns,  // They count for known_columns(), but not as Context::made_fields.
+    kNothing,
+  };
+
+  virtual ~Descriptor() = default;
+
+  // Parses to the same command. Other nodes receive this text, so a released form must not change.
+  virtual std::string text() const = 0;
+  // Nodes below this level cannot parse text().
+  virtual base::FeatureLevel level() const = 0;
+  virtual Traits traits() const = 0;
+  virtual FieldUse fields() const { return {}; }
+  // Only for released commands, where knowing more would change the meaning of existing queries.
+  virtual Visible visible_to_parser() const { return Visible::kAll; }
+};
+
+// For a command's parser: appends the command, and raises the level that the query needs. `name`
+// becomes Command::name.
+void append_descriptor(Context& context, std::vector<Command>& commands, std::string name,
+                       std::shared_ptr<const Descriptor> descriptor);
+
+}  // namespace lynxdb::spl2
