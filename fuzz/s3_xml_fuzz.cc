@@ -10,6 +10,7 @@
 #include "platform/s3/profile_file.h"
 #include "platform/s3/uri.h"
 #include "platform/s3/xml.h"
+#include "platform/base/percent_encoding.h"
 
 namespace lynxdb::s3 {
 namespace {
@@ -47,7 +48,7 @@ void check_delete(std::string_view xml) {
 
 // What is encoded is what comes back.
 void check_uri(std::string_view text) {
-  LYNXDB_CHECK(*percent_decode(percent_encode(text)) == text);
+  LYNXDB_CHECK(*percent_decode(base::percent_encode(text)) == text);
   (void)percent_decode(text);
   const auto url = parse_url(text);
   if (url) LYNXDB_CHECK(parse_url(url->origin() + url->path)->authority() == url->authority());

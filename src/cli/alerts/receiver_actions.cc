@@ -3,7 +3,7 @@
 #include "cli/exit_code.h"
 #include "cli/remote/server_call.h"
 #include "data/event/json_writer.h"
-#include "platform/client/address.h"
+#include "platform/base/percent_encoding.h"
 
 namespace lynxdb::cli {
 namespace {
@@ -35,7 +35,7 @@ int list_receivers(const Session& session, AlertOperands /*operands*/) {
 int test_receiver(const Session& session, AlertOperands operands) {
   const std::string& name = operands[0];
   const CallOutcome answer =
-      ask_server(session, "POST", "/api/v1/receivers/" + client::percent_encoded(name) + "/test");
+      ask_server(session, "POST", "/api/v1/receivers/" + base::percent_encode(name) + "/test");
   if (!answer.data) return answer.exit_code;
   if (session.arguments.format)
     if (const int code = print_object(session, *answer.data); code != kExitOk) return code;

@@ -7,7 +7,7 @@
 #include "cli/exit_code.h"
 #include "cli/remote/server_call.h"
 #include "data/event/json_writer.h"
-#include "platform/client/address.h"
+#include "platform/base/percent_encoding.h"
 
 namespace lynxdb::cli {
 namespace {
@@ -97,7 +97,7 @@ int add_silence(const Session& session, AlertOperands operands) {
 
 int remove_silence(const Session& session, AlertOperands operands) {
   const CallOutcome answer =
-      ask_server(session, "DELETE", "/api/v1/silences/" + client::percent_encoded(operands[0]));
+      ask_server(session, "DELETE", "/api/v1/silences/" + base::percent_encode(operands[0]));
   if (!answer.data) return answer.exit_code;
   session.console.note("ended the silence of " + silence_subject(*answer.data));
   return session.arguments.format ? print_alert_items(session, {*answer.data}, silence_table_row)

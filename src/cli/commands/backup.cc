@@ -11,8 +11,8 @@
 #include "cli/exit_code.h"
 #include "cli/remote/server_call.h"
 #include "cli/remote/server_target.h"
+#include "platform/base/percent_encoding.h"
 #include "platform/base/random_id.h"
-#include "platform/client/address.h"
 #include "query/output/number_text.h"
 #include "server/backup/fault_json.h"
 
@@ -47,7 +47,7 @@ Result<backup::BackupInfo> copy_snapshot(RetryingClient& api, const std::string&
     return std::chrono::minutes(1);
   });
   const auto source = [&](const backup::Object& object) -> backup::ReadChunk {
-    return [&api, &snapshot, key = client::percent_encoded(object.key)](io::ByteRange range) {
+    return [&api, &snapshot, key = base::percent_encode(object.key)](io::ByteRange range) {
       return api.call("GET", fmt::format("{}/object?key={}&offset={}&size={}", snapshot, key,
                                          range.offset, range.size));
     };

@@ -12,9 +12,9 @@
 #include "cli/remote/server_call.h"
 #include "cli/status/overview.h"
 #include "data/event/value.h"
+#include "platform/base/percent_encoding.h"
 #include "platform/base/suggest.h"
 #include "platform/base/units.h"
-#include "platform/client/address.h"
 
 namespace lynxdb::cli {
 namespace {
@@ -107,7 +107,7 @@ int show_replication(const Session& session) {
 int change_replication(const Session& session, const std::string& /*operand*/) {
   std::string query;
   const auto add = [&](const std::string& name, const std::optional<std::string>& value) {
-    if (value) query += (query.empty() ? "?" : "&") + name + "=" + client::percent_encoded(*value);
+    if (value) query += (query.empty() ? "?" : "&") + name + "=" + base::percent_encode(*value);
   };
   add("replication_factor", session.arguments.replication_factor);
   add("min_isr", session.arguments.min_isr);
@@ -121,8 +121,8 @@ int flush_cluster(const Session& session, const std::string& /*operand*/) {
   Session waiting = session;
   if (const auto ns = base::parse_duration_ns(timeout))
     waiting.arguments.timeout = std::to_string(*ns / 1'000'000'000 + 30) + "s";
-  const CallOutcome outcome = ask_server(
-      waiting, "POST", "/api/v1/cluster/flush?timeout=" + client::percent_encoded(timeout));
+  const CallOutcome outcome =
+      ask_server(waiting, "POST", "/api/v1/cluster/flush?timeout=" + base::percent_encode(timeout));
   if (!outcome.data) return outcome.exit_code;
   session.console.note("all acknowledged events are in the object store");
   return session.arguments.format ? print_object(session, *outcome.data) : kExitOk;
@@ -140,7 +140,7 @@ int share_store(const Session& session, const std::string& /*operand*/) {
 }
 
 std::string node_path(const std::string& node) {
-  return "/api/v1/cluster/nodes/" + client::percent_encoded(node);
+  return "/api/v1/cluster/nodes/" + base::percent_encode(node);
 }
 
 int drain(const Session& session, const std::string& node) {
@@ -181,7 +181,7 @@ int recover(const Session& session, const std::string& partition) {
     event::append_json_string(*session.arguments.node, body);
   }
   return change(session, "POST",
-                "/api/v1/cluster/partitions/" + client::percent_encoded(partition) + "/recover",
+                "/api/v1/cluster/partitions/" + base::percent_encode(partition) + "/recover",
                 body + "}");
 }
 

@@ -11,7 +11,7 @@
 #include "cli/remote/server_call.h"
 #include "data/event/json_writer.h"
 #include "platform/base/clock.h"
-#include "platform/client/address.h"
+#include "platform/base/percent_encoding.h"
 #include "services/catalog/kinds/dashboard.h"
 #include "services/dashboards/builtins.h"
 
@@ -72,7 +72,7 @@ DashboardSource find_dashboard(const Session& session, const std::string& name,
     return {.text = text.value_or(builtin->default_text())};
   }
   const CallOutcome found =
-      get_from_server(session, "/api/v1/dashboards/" + client::percent_encoded(name));
+      get_from_server(session, "/api/v1/dashboards/" + base::percent_encode(name));
   if (found.data) return {.text = json_string_member(*found.data, "text")};
   if (input != nullptr)
     session.console.hint(

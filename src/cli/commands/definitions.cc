@@ -11,7 +11,7 @@
 #include "cli/user_files.h"
 #include "data/event/json_writer.h"
 #include "platform/base/hash.h"
-#include "platform/client/address.h"
+#include "platform/base/percent_encoding.h"
 
 namespace lynxdb::cli {
 namespace {
@@ -30,7 +30,7 @@ std::vector<std::string> listed_definitions(const std::string& data) {
 }
 
 int list_definitions(const Session& session, std::span<const std::string> kinds) {
-  const std::string kind = kinds.empty() ? "" : "/" + client::percent_encoded(kinds.front());
+  const std::string kind = kinds.empty() ? "" : "/" + base::percent_encode(kinds.front());
   const CallOutcome outcome = get_from_server(session, "/api/v1/definitions" + kind + "?all=true");
   if (!outcome.data) return outcome.exit_code;
   std::vector<std::string> rows;
@@ -47,7 +47,7 @@ int list_definitions(const Session& session, std::span<const std::string> kinds)
 // One visible path component, whatever the name holds.
 std::string definition_file_name(const std::string& name) {
   constexpr std::size_t kBytesMax = 200;
-  std::string encoded = client::percent_encoded(name);
+  std::string encoded = base::percent_encode(name);
   if (encoded.starts_with('.')) encoded.replace(0, 1, "%2E");
   if (encoded.size() <= kBytesMax) return encoded;
   return fmt::format("{}-{:08x}", encoded.substr(0, kBytesMax), base::crc32c(name));

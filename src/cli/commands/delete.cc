@@ -11,7 +11,7 @@
 #include "cli/status/readable.h"
 #include "cli/terminal/result_output.h"
 #include "data/event/json_writer.h"
-#include "platform/client/address.h"
+#include "platform/base/percent_encoding.h"
 
 namespace lynxdb::cli {
 namespace {
@@ -110,7 +110,7 @@ int run_deletes(const Session& session) {
   if (arguments.undo && arguments.now)
     return wrong_arguments(session, kDeletesCommand, "--undo and --now cannot be combined");
   const std::string path =
-      std::string(kDeletesRoute) + "/" + client::percent_encoded(arguments.positionals.front());
+      std::string(kDeletesRoute) + "/" + base::percent_encode(arguments.positionals.front());
   if (arguments.undo) return show_delete(session, ask_server(session, "POST", path + "/undo"));
   if (!arguments.now) return show_delete(session, get_from_server(session, path));
   if (!arguments.yes) {

@@ -16,6 +16,7 @@
 #include "cli/terminal/result_output.h"
 #include "platform/base/clock.h"
 #include "platform/base/suggest.h"
+#include "platform/base/text.h"
 #include "platform/base/utf8.h"
 #include "platform/config/values.h"
 #include "query/files/shaped_stream.h"
@@ -40,35 +41,29 @@ void declare_import_flags(FlagSet& flags, Arguments& arguments) {
   flags.toggle("--dry-run", arguments.dry_run, "preview and count the events without sending them");
 }
 
-bool has_extension(std::string path, std::initializer_list<std::string_view> extensions) {
-  std::ranges::transform(path, path.begin(), [](char c) {
-    return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-  });
+bool has_extension(std::string_view name, std::initializer_list<std::string_view> extensions) {
+  std::string path = base::lower_case(name);
   for (const std::string_view packed : {".gz", ".zst"})
     if (path.ends_with(packed)) path.resize(path.size() - packed.size());
   return std::ranges::any_of(extensions,
                              [&](std::string_view extension) { return path.ends_with(extension); });
 }
 
-std::string_view trimmed(std::string_view text) {
-  return text.substr(std::min(text.find_first_not_of(" \t\r\n"), text.size()));
-}
-
 bool is_json(std::string_view start) {
-  start = trimmed(start);
+  start = base::trim_start(start, base::kBlanksAndNewlines);
   return start.starts_with('{') || start.starts_with('[');
 }
 
 bool is_exact_export(std::string_view start) {
   if (start.starts_with(base::kByteOrderMark)) start.remove_prefix(base::kByteOrderMark.size());
-  return trimmed(start).starts_with(R"({"lynxdb_export":)");
+  return base::trim_start(start, base::kBlanksAndNewlines).starts_with(R"({"lynxdb_export":)");
 }
 
 // Of a file whose format nobody named: by its name, else by how it begins.
 std::string_view format_of(const Session& session, const std::string& path,
                            std::string_view start) {
   if (has_extension(path, {".csv", ".tsv"})) return "csv";
-  start = trimmed(start);
+  start = base::trim_start(start, base::kBlanksAndNewlines);
   if (DocumentLines::are_in(start.substr(0, start.find('\n')))) return "esbulk";
   return session.arguments.delimiter && !is_json(start) ? "csv" : "auto";
 }
@@ -156,8 +151,9 @@ Result<ConvertedInput> convert(const Session& session, const Conversion& convers
   // begin with `[` and are no array are a log: `[2026-01-15 10:00:00] ...`.
   const bool is_text =
       format == "auto" && beginning.shape.kind == input::Kind::kLines &&
-      (beginning.shape.has_pieces || (!trimmed(beginning.text).starts_with('{') &&
-                                      !has_extension(path, {".json", ".ndjson", ".jsonl"})));
+      (beginning.shape.has_pieces ||
+       (!base::trim_start(beginning.text, base::kBlanksAndNewlines).starts_with('{') &&
+        !has_extension(path, {".json", ".ndjson", ".jsonl"})));
   input = query::convert_lines(std::move(beginning), std::move(input), std::move(options));
   if (format == "esbulk")
     input = std::make_unique<DocumentLines>(std::move(input), source_label(session, path), refuse);

@@ -8,7 +8,7 @@
 #include "cli/exit_code.h"
 #include "cli/remote/server_call.h"
 #include "data/event/json_writer.h"
-#include "platform/client/address.h"
+#include "platform/base/percent_encoding.h"
 
 namespace lynxdb::cli {
 namespace {
@@ -183,7 +183,7 @@ int run_indexes_command(const Session& session) {
     return change_indexes(session, {"POST", "/api/v1/retention/skip-grace"});
 
   const std::string name = words.size() == 2 ? words[1] : "";
-  IndexCall call{.method = "PUT", .path = "/api/v1/indexes/" + client::percent_encoded(name)};
+  IndexCall call{.method = "PUT", .path = "/api/v1/indexes/" + base::percent_encode(name)};
   if (verb == "set" || verb == "unset") {
     call.body = verb == "set" ? index_settings_json(arguments) : std::string(kDefaultIndexSettings);
     call.undo = "restore the previous setting.";

@@ -12,6 +12,7 @@
 #include "cli/remote/server_target.h"
 #include "cli/terminal/screen.h"
 #include "data/event/json_writer.h"
+#include "platform/base/percent_encoding.h"
 #include "platform/base/units.h"
 #include "platform/client/address.h"
 #include "query/output/number_text.h"
@@ -68,8 +69,8 @@ std::string silent_nodes(const CallOutcome& list) {
 int cancel(const Session& session, const Command& command) {
   const std::vector<std::string>& words = session.arguments.positionals;
   if (words.size() != 1) return wrong_arguments(session, command, "--cancel takes one id");
-  const CallOutcome outcome = ask_server(
-      session, "DELETE", "/api/v1/query/running/" + client::percent_encoded(words.front()));
+  const CallOutcome outcome =
+      ask_server(session, "DELETE", "/api/v1/query/running/" + base::percent_encode(words.front()));
   if (outcome.data)
     session.console.note(words.front() + " is " + json_string_member(*outcome.data, "status"));
   return outcome.exit_code;
@@ -117,7 +118,7 @@ CallOutcome await_job(const Session& session, const std::string& id) {
   // --timeout is for the job: a short one must not end the requests about it.
   Session asking = session;
   asking.arguments.timeout.reset();
-  const std::string path = "/api/v1/query/jobs/" + client::percent_encoded(id);
+  const std::string path = "/api/v1/query/jobs/" + base::percent_encode(id);
   const auto start = steady_clock::now();
   for (std::chrono::milliseconds pause{10};; pause = std::min(2 * pause, kPauseMax)) {
     CallOutcome job = get_from_server(asking, path + "?limit=1");

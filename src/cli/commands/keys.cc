@@ -9,6 +9,7 @@
 #include "cli/remote/server_failure.h"
 #include "cli/remote/server_target.h"
 #include "data/event/json_writer.h"
+#include "platform/base/percent_encoding.h"
 #include "platform/base/suggest.h"
 #include "platform/client/address.h"
 #include "platform/config/values.h"
@@ -126,7 +127,7 @@ int revoke(const Session& session, const std::string& which) {
   }
   const std::string id = json_string_member(found.front(), "id");
   const CallOutcome revoked =
-      ask_server(session, "DELETE", "/api/v1/auth/keys/" + client::percent_encoded(id));
+      ask_server(session, "DELETE", "/api/v1/auth/keys/" + base::percent_encode(id));
   if (revoked.data)
     session.console.note("revoked " + id + " '" + json_string_member(found.front(), "name") + "'");
   return revoked.exit_code;
@@ -152,7 +153,7 @@ int sign_out(const Session& session, const std::string& whom) {
     if (id != whom && json_string_member(one, "name") != whom) continue;
     is_found = true;
     const CallOutcome ended =
-        ask_server(session, "DELETE", "/api/v1/auth/sessions/" + client::percent_encoded(id));
+        ask_server(session, "DELETE", "/api/v1/auth/sessions/" + base::percent_encode(id));
     if (!ended.data) return ended.exit_code;
     session.console.note("ended " + id + " of '" + json_string_member(one, "name") + "'");
   }

@@ -10,7 +10,7 @@
 #include "cli/remote/server_call.h"
 #include "cli/remote/server_failure.h"
 #include "cli/remote/server_target.h"
-#include "platform/client/address.h"
+#include "platform/base/percent_encoding.h"
 #include "query/lookups/directory.h"
 
 namespace lynxdb::cli {
@@ -30,8 +30,8 @@ std::string lookup_path(const Session& session, const std::string& name,
                         std::string parameters = "") {
   if (const auto& audience = session.arguments.table_audience)
     parameters +=
-        (parameters.empty() ? "audience=" : "&audience=") + client::percent_encoded(*audience);
-  return "/api/v1/lookups/" + client::percent_encoded(name) + (parameters.empty() ? "" : "?") +
+        (parameters.empty() ? "audience=" : "&audience=") + base::percent_encode(*audience);
+  return "/api/v1/lookups/" + base::percent_encode(name) + (parameters.empty() ? "" : "?") +
          parameters;
 }
 

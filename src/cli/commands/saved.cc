@@ -11,7 +11,7 @@
 #include "cli/remote/server_call.h"
 #include "data/event/json_writer.h"
 #include "data/event/time/time_expression.h"
-#include "platform/client/address.h"
+#include "platform/base/percent_encoding.h"
 
 namespace lynxdb::cli {
 namespace {
@@ -33,7 +33,7 @@ void declare_saved_flags(FlagSet& flags, Arguments& arguments) {
 }
 
 std::string search_path(const std::string& name) {
-  return "/api/v1/queries/" + client::percent_encoded(name);
+  return "/api/v1/queries/" + base::percent_encode(name);
 }
 
 // What fits on a terminal.

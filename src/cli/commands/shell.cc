@@ -15,6 +15,7 @@
 #include "cli/shell/history_file.h"
 #include "cli/shell/known_fields.h"
 #include "cli/shell/line_editor.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::cli {
 namespace {
@@ -30,18 +31,11 @@ constexpr std::string_view kHelp =
     "To search for the word help or exit, put it in quotes: \"exit\".\n"
     "`lynxdb examples` shows example queries.\n";
 
-std::string trimmed(const std::string& text) {
-  constexpr std::string_view kSpaces = " \t\r\n";
-  const std::size_t begin = text.find_first_not_of(kSpaces);
-  if (begin == std::string::npos) return "";
-  return text.substr(begin, text.find_last_not_of(kSpaces) + 1 - begin);
-}
-
 // As SQL shells have it at the end of a query.
 std::string without_semicolon(const std::string& query) {
-  std::string text = trimmed(query);
+  std::string text(base::trim(query, base::kBlanksAndNewlines));
   if (text.ends_with(';')) text.pop_back();
-  return trimmed(text);
+  return std::string(base::trim(text, base::kBlanksAndNewlines));
 }
 
 class Shell {

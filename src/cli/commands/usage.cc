@@ -10,7 +10,7 @@
 #include "cli/status/readable.h"
 #include "data/event/json_object.h"
 #include "data/event/json_writer.h"
-#include "platform/client/address.h"
+#include "platform/base/percent_encoding.h"
 
 namespace lynxdb::cli {
 namespace {
@@ -60,7 +60,7 @@ Result<std::string> usage_path(const Session& session) {
   const auto add = [&path](std::string_view name, const std::optional<std::string>& value) {
     if (value)
       path += fmt::format("{}{}={}", path.ends_with("/usage") ? '?' : '&', name,
-                          client::percent_encoded(*value));
+                          base::percent_encode(*value));
   };
   add("by", arguments.usage_by);
   add("from", arguments.since ? "-" + *arguments.since : arguments.from);

@@ -15,7 +15,7 @@
 #include "cli/remote/server_call.h"
 #include "cli/remote/server_target.h"
 #include "data/event/json_writer.h"
-#include "platform/client/address.h"
+#include "platform/base/percent_encoding.h"
 #include "query/output/number_text.h"
 
 namespace lynxdb::cli {
@@ -38,7 +38,7 @@ struct DamagedSegment {
 Result<std::vector<DamagedSegment>> find_damage(const Session& session, RetryingClient& api) {
   const std::string path =
       fmt::format("/segments/verify?quick={}&index={}&after=", session.arguments.quick,
-                  client::percent_encoded(session.arguments.index.value_or("")));
+                  base::percent_encode(session.arguments.index.value_or("")));
   std::vector<DamagedSegment> damaged;
   backup::Progress progress;
   TransferDisplay display(session, "checked", progress);

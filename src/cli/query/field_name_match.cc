@@ -1,33 +1,25 @@
 #include "cli/query/field_name_match.h"
 
 #include <algorithm>
-#include <cctype>
 #include <string_view>
 
 #include "platform/base/suggest.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::cli {
-namespace {
-
-std::string lower(std::string_view text) {
-  std::string out(text);
-  std::ranges::transform(out, out.begin(), [](unsigned char c) { return std::tolower(c); });
-  return out;
-}
-
-}  // namespace
 
 std::function<bool(const std::string&)> wanted_fields(const Arguments& arguments,
                                                       const std::vector<std::string>& names) {
   const std::string prefix = arguments.prefix.value_or("");
   if (arguments.positionals.empty())
     return [prefix](const std::string& name) { return name.starts_with(prefix); };
-  const std::string asked = lower(arguments.positionals.front());
-  const bool part_of_any = std::ranges::any_of(
-      names, [&](const std::string& name) { return lower(name).find(asked) != std::string::npos; });
+  const std::string asked = base::lower_case(arguments.positionals.front());
+  const bool part_of_any = std::ranges::any_of(names, [&](const std::string& name) {
+    return base::lower_case(name).find(asked) != std::string::npos;
+  });
   if (part_of_any)
     return [prefix, asked](const std::string& name) {
-      return name.starts_with(prefix) && lower(name).find(asked) != std::string::npos;
+      return name.starts_with(prefix) && base::lower_case(name).find(asked) != std::string::npos;
     };
   const std::vector<std::string_view> known(names.begin(), names.end());
   const std::string nearest = base::suggest(asked, known).value_or("");

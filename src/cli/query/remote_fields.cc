@@ -14,6 +14,7 @@
 #include "cli/query/remote_range.h"
 #include "cli/remote/server_call.h"
 #include "cli/remote/server_failure.h"
+#include "platform/base/percent_encoding.h"
 #include "platform/base/suggest.h"
 #include "platform/client/address.h"
 #include "query/spl2/syntax/time_bound.h"
@@ -77,7 +78,7 @@ int print_values(const Session& session, Parameters all) {
   all.emplace_back("limit", "50");
   const CallOutcome outcome = get_from_server(
       session,
-      client::with_parameters("/api/v1/fields/" + client::percent_encoded(name) + "/values", all));
+      client::with_parameters("/api/v1/fields/" + base::percent_encode(name) + "/values", all));
   if (!outcome.data) return outcome.exit_code;
   const auto rows = json_elements(json_member(*outcome.data, "values").value_or("[]"));
   if (rows.empty())

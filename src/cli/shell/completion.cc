@@ -4,6 +4,7 @@
 #include <array>
 #include <cctype>
 
+#include "platform/base/text.h"
 #include "query/spl2/command_table.h"
 #include "query/spl2/parser.h"
 
@@ -17,11 +18,7 @@ bool is_name_char(char c) {
 }
 
 bool begins_with(std::string_view word, std::string_view typed) {
-  return word.size() >= typed.size() &&
-         std::equal(typed.begin(), typed.end(), word.begin(), [](char a, char b) {
-           return std::tolower(static_cast<unsigned char>(a)) ==
-                  std::tolower(static_cast<unsigned char>(b));
-         });
+  return base::equal_ignoring_case(word.substr(0, typed.size()), typed);
 }
 
 struct Place {

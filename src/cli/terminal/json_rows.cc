@@ -7,21 +7,19 @@
 #include <optional>
 #include <utility>
 
+#include "platform/base/text.h"
+
 namespace lynxdb::cli {
 namespace {
 
 namespace ondemand = simdjson::ondemand;
-
-std::string_view trimmed(std::string_view text) {
-  return text.substr(0, text.find_last_not_of(" \t\r\n") + 1);
-}
 
 event::Value text_value(std::string_view text) { return event::Value::string(std::string(text)); }
 
 // Numbers are read as the engine reads them: simdjson refuses integers beyond 64 bits. They print
 // as the server wrote them.
 event::Value number_value(std::string_view token) {
-  token = trimmed(token);
+  token = base::trim_end(token, base::kBlanksAndNewlines);
   const std::optional<event::ValueView> number = event::parse_number(token);
   return number ? event::as_written(*number, token).to_value() : event::Value();
 }
@@ -49,7 +47,7 @@ bool read_scalar(ondemand::value value, ondemand::json_type type, event::Value& 
     case ondemand::json_type::object: {
       std::string_view json;
       if (simdjson::to_json_string(value).get(json) != simdjson::SUCCESS) return false;
-      out = text_value(trimmed(json));
+      out = text_value(base::trim_end(json, base::kBlanksAndNewlines));
       return true;
     }
   }

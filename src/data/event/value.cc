@@ -10,6 +10,7 @@
 #include "data/event/time/civil.h"
 #include "platform/base/ascii.h"
 #include "platform/base/check.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::event {
 
@@ -160,7 +161,6 @@ Value ValueView::to_value() const {
 namespace {
 
 using base::is_digit;
-using base::is_space;
 
 }  // namespace
 
@@ -170,8 +170,7 @@ std::optional<ValueView> parse_number(std::string_view text) {
           text, [&](std::int64_t v) { plain = ValueView::integer(v); },
           [&](double v) { plain = ValueView::floating(v); }))
     return plain;
-  while (!text.empty() && is_space(text.front())) text.remove_prefix(1);
-  while (!text.empty() && is_space(text.back())) text.remove_suffix(1);
+  text = base::trim(text);
   std::string_view digits = text;
   if (!digits.empty() && (digits.front() == '+' || digits.front() == '-')) digits.remove_prefix(1);
   std::size_t i = 0;

@@ -55,12 +55,6 @@ void Fields::set_event_time(std::int64_t ns) {
   time_defaults_.receipt_ns = std::clamp<std::int64_t>(ns, 0, kLatestNs) + kHalfYearNs;
 }
 
-std::string_view trimmed(std::string_view text) {
-  while (!text.empty() && base::is_space(text.front())) text.remove_prefix(1);
-  while (!text.empty() && base::is_space(text.back())) text.remove_suffix(1);
-  return text;
-}
-
 std::string snake_case(std::string_view name) {
   std::string result;
   for (const char c : name) {

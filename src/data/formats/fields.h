@@ -71,7 +71,6 @@ class Fields {
 
 inline bool is_absent(std::string_view text) { return text.empty() || text == "-"; }
 inline bool is_blank(char c) { return c == ' ' || c == '\t'; }
-std::string_view trimmed(std::string_view text);
 // Lower case, with one `_` for each run of other characters: `cs(User-Agent)` is cs_user_agent.
 std::string snake_case(std::string_view name);
 // A number if the text is one, as in key=value pairs; else the text.

@@ -3,6 +3,7 @@
 
 #include "data/formats/layout.h"
 #include "platform/base/ascii.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::formats {
 namespace {
@@ -24,8 +25,8 @@ std::string_view without_escapes(std::string_view text, event::Arena& arena) {
 }
 
 void add_request(std::string_view name, std::string_view request, Fields& fields) {
-  if (trimmed(request) != "- - -") fields.add_text(name, request);
-  request = trimmed(request);
+  if (base::trim(request) != "- - -") fields.add_text(name, request);
+  request = base::trim(request);
   if (std::ranges::count(request, ' ') != 2) return;
   const std::size_t first = request.find(' ');
   const std::size_t last = request.rfind(' ');

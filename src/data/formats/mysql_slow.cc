@@ -5,6 +5,7 @@
 #include "data/event/parse/syslog_scan.h"
 #include "data/formats/layout.h"
 #include "data/formats/readers.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::formats {
 namespace {
@@ -42,7 +43,7 @@ void add_account(std::string_view line, Fields& fields) {
 void add_slow_time(std::string_view text, Fields& fields) {
   constexpr std::size_t kDateBytes = 6;
   if (text.find(' ') != kDateBytes) return fields.add_timestamp("timestamp", text);
-  const std::string_view time = trimmed(text.substr(kDateBytes));
+  const std::string_view time = base::trim(text.substr(kDateBytes));
   std::string iso = "20";
   iso.append(text, 0, 2).append("-").append(text, 2, 2).append("-").append(text, 4, 2);
   iso.append(time.find(':') == 1 ? "T0" : "T").append(time);
@@ -54,9 +55,9 @@ bool read_slow_header(std::string_view line, Fields& fields) {
   constexpr std::string_view kTimestamp = "timestamp=";
   if (line.starts_with("# administrator command:")) return false;
   if (take_prefix(line, "# Time:")) {
-    add_slow_time(trimmed(line), fields);
+    add_slow_time(base::trim(line), fields);
   } else if (take_prefix(line, "# User@Host:")) {
-    add_account(trimmed(line), fields);
+    add_account(base::trim(line), fields);
   } else if (take_prefix(line, "#")) {
     if (!line.starts_with(" explain:")) add_statistics(line, fields);
   } else if (line.ends_with(';') && take_prefix(line, "use ")) {
@@ -82,11 +83,11 @@ bool read_mysql_slow(std::string_view text, Fields& fields) {
   bool is_last_header = false;
   while (!text.empty() && !is_last_header) {
     const std::string_view line = text.substr(0, text.find('\n'));
-    if (!read_slow_header(trimmed(line), fields)) break;
+    if (!read_slow_header(base::trim(line), fields)) break;
     is_last_header = line.starts_with("SET ");
     text.remove_prefix(std::min(line.size() + 1, text.size()));
   }
-  text = trimmed(text);
+  text = base::trim(text);
   if (text.ends_with(';')) text.remove_suffix(1);
   fields.add_text("statement", text);
   return true;

@@ -6,6 +6,7 @@
 
 #include "data/event/parse/key_value.h"
 #include "data/formats/readers.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::formats {
 namespace {
@@ -77,7 +78,7 @@ class PairReader {
     const std::string_view all = rest_;
     while (!rest_.empty() && end.at(rest_) == 0 && syntax_.between.at(rest_) == 0)
       rest_.remove_prefix(1);
-    return trimmed(all.substr(0, all.size() - rest_.size()));
+    return base::trim(all.substr(0, all.size() - rest_.size()));
   }
 
   bool take_quoted(event::KeyValue& pair) {

@@ -5,6 +5,7 @@
 #include "data/event/parse/key_value.h"
 #include "data/event/parse/security_header.h"
 #include "data/formats/readers.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::formats {
 namespace {
@@ -29,7 +30,7 @@ void add_security_header(std::string_view text, std::span<const std::string_view
     }
     ++at;
     if (!fields.wants(name)) continue;
-    const std::string_view kept = fields.arena().copy(trimmed(value));
+    const std::string_view kept = fields.arena().copy(base::trim(value));
     if (name == "severity")
       fields.add_typed(name, kept);
     else

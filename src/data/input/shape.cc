@@ -15,6 +15,7 @@
 #include "data/input/table_lines.h"
 #include "data/input/table_record.h"
 #include "data/input/w3c_lines.h"
+#include "platform/base/text.h"
 #include "platform/base/utf8.h"
 
 namespace lynxdb::input {
@@ -304,9 +305,7 @@ bool names_table(std::string_view path) {
   for (const std::string_view packed : {".gz", ".zst", ".bz2", ".xz"})
     if (path.ends_with(packed)) path.remove_suffix(packed.size());
   if (path.size() < 4) return false;
-  std::string extension(path.substr(path.size() - 4));
-  for (char& c : extension)
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c | 0x20);
+  const std::string extension = base::lower_case(path.substr(path.size() - 4));
   return extension == ".csv" || extension == ".tsv";
 }
 

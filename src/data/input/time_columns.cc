@@ -7,6 +7,7 @@
 #include "data/event/time/timestamp.h"
 #include "data/input/row_writer.h"
 #include "data/input/time_names.h"
+#include "platform/base/ascii.h"
 
 namespace lynxdb::input {
 namespace {
@@ -33,7 +34,7 @@ std::string letters_of(std::string_view name) {
   std::string letters;
   for (const char c : name) {
     if (std::string_view(" _-./()").find(c) != std::string_view::npos) continue;
-    letters += c >= 'A' && c <= 'Z' ? static_cast<char>(c | 0x20) : c;
+    letters += base::to_lower(c);
   }
   return letters;
 }

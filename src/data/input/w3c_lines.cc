@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "platform/base/ascii.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::input {
 namespace {
@@ -12,10 +13,7 @@ namespace {
 std::string_view names_in(std::string_view line) {
   constexpr std::string_view kStart = "#fields";
   if (line.size() <= kStart.size()) return {};
-  for (std::size_t i = 0; i < kStart.size(); ++i) {
-    const char c = line[i];
-    if ((c >= 'A' && c <= 'Z' ? static_cast<char>(c | 0x20) : c) != kStart[i]) return {};
-  }
+  if (!base::equal_ignoring_case(line.substr(0, kStart.size()), kStart)) return {};
   const char behind = line[kStart.size()];
   return behind == ':' || behind == '\t' ? line.substr(kStart.size() + 1) : std::string_view();
 }

@@ -7,7 +7,7 @@
 #include "data/patterns/exceptions.h"
 #include "data/patterns/template.h"
 #include "data/patterns/words.h"
-#include "platform/base/ascii.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::patterns {
 namespace {
@@ -30,14 +30,13 @@ bool word_fits(std::string_view word, std::string_view pattern) {
 
 std::string_view head_of_message(std::string_view text) {
   constexpr std::size_t kCharactersMax = 1024;
-  while (!text.empty() && base::is_space(text.front())) text.remove_prefix(1);
+  text = base::trim_start(text);
   text = text.substr(0, text.find('\n'));
   // Half a word would make a pattern of its own.
   for (std::size_t at = 0, characters = 0; text.size() > kCharactersMax && at < text.size(); ++at)
     if ((static_cast<unsigned char>(text[at]) & 0xc0U) != 0x80U && characters++ == kCharactersMax)
       text = text.substr(0, std::min(at, text.rfind(' ', at)));
-  while (!text.empty() && base::is_space(text.back())) text.remove_suffix(1);
-  return text;
+  return base::trim_end(text);
 }
 
 bool has_pattern(std::string_view message, std::string_view pattern) {

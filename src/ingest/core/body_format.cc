@@ -7,6 +7,7 @@
 
 #include "data/event/parse/json_reader.h"
 #include "platform/base/suggest.h"
+#include "platform/base/text.h"
 #include "platform/base/utf8.h"
 
 namespace lynxdb::ingest {
@@ -21,8 +22,7 @@ bool is_valid_utf8(std::string_view text) {
 
 std::string_view trimmed(std::string_view text) {
   if (text.starts_with(base::kByteOrderMark)) text.remove_prefix(base::kByteOrderMark.size());
-  const std::size_t begin = text.find_first_not_of(" \t\r\n");
-  return begin == std::string_view::npos ? "" : text.substr(begin);
+  return base::trim_start(text, base::kBlanksAndNewlines);
 }
 
 // One JSON value and nothing behind it.

@@ -15,6 +15,7 @@
 #include "data/event/parse/json_reader.h"
 #include "data/event/time/timestamp.h"
 #include "ingest/core/parts.h"
+#include "platform/base/hex.h"
 #include "platform/base/index_name.h"
 #include "platform/base/utf8.h"
 
@@ -63,13 +64,7 @@ void write_exact_value(ValueView value, event::JsonWriter& out) {
     if (value.fraction_digits() > 0) out.member("digits", int{value.fraction_digits()});
     out.end_object();
   } else if (value.type() == Type::kString && !base::is_utf8(value.as_string())) {
-    constexpr std::string_view kNibbles = "0123456789abcdef";
-    std::string hex;
-    for (const char c : value.as_string()) {
-      hex += kNibbles[static_cast<unsigned char>(c) >> 4U];
-      hex += kNibbles[static_cast<unsigned char>(c) & 15U];
-    }
-    out.begin_object().member("hex", hex).end_object();
+    out.begin_object().member("hex", base::to_hex(value.as_string())).end_object();
   } else {
     out.value(value);
   }
@@ -93,14 +88,9 @@ Value tagged_exact_value(std::string_view tag, std::string_view text, std::uint8
     const auto [stop, error] = std::from_chars(text.data(), end, number);
     return error == std::errc() && stop == end ? Value::floating(number, digits) : Value();
   }
-  if (tag != "hex" || text.size() % 2 != 0) return {};
-  std::string bytes;
-  for (const char* at = text.data(); at != end; at += 2) {
-    unsigned byte = 0;
-    if (std::from_chars(at, at + 2, byte, 16).ptr != at + 2) return {};
-    bytes += static_cast<char>(byte);
-  }
-  return Value::string(std::move(bytes));
+  if (tag != "hex") return {};
+  std::optional<std::string> bytes = base::from_hex(text);
+  return bytes ? Value::string(*std::move(bytes)) : Value();
 }
 
 // Names are borrowed from the line or the arena.

@@ -5,6 +5,7 @@
 #include <limits>
 
 #include "platform/base/ascii.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::base {
 namespace {
@@ -52,17 +53,6 @@ std::optional<T> factor_of(const std::array<Unit<T>, N>& units, std::string_view
   return std::nullopt;
 }
 
-std::string_view without_front_spaces(std::string_view text) {
-  while (text.starts_with(' ')) text.remove_prefix(1);
-  return text;
-}
-
-std::string_view without_outer_spaces(std::string_view text) {
-  text = without_front_spaces(text);
-  while (text.ends_with(' ')) text.remove_suffix(1);
-  return text;
-}
-
 // The whole number in front of `text` and the spaces after it. No sign.
 template <typename T>
 std::optional<T> take_number(std::string_view& text) {
@@ -70,7 +60,7 @@ std::optional<T> take_number(std::string_view& text) {
   T number = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
   if (error != std::errc{}) return std::nullopt;
-  text = without_front_spaces(text.substr(static_cast<std::size_t>(end - text.data())));
+  text = trim_start(text.substr(static_cast<std::size_t>(end - text.data())), " ");
   return number;
 }
 
@@ -78,16 +68,8 @@ std::string_view take_unit_name(std::string_view& text) {
   std::size_t length = 0;
   while (length < text.size() && text[length] >= 'a' && text[length] <= 'z') ++length;
   const std::string_view name = text.substr(0, length);
-  text = without_front_spaces(text.substr(length));
+  text = trim_start(text.substr(length), " ");
   return name;
-}
-
-std::string ascii_lower(std::string_view text) {
-  std::string lower(text);
-  for (char& c : lower) {
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-  }
-  return lower;
 }
 
 Error not_a(std::string_view what, std::string_view text, std::string_view examples) {
@@ -99,7 +81,7 @@ Error not_a(std::string_view what, std::string_view text, std::string_view examp
 }  // namespace
 
 std::optional<std::int64_t> parse_duration_ns(std::string_view text) {
-  text = without_outer_spaces(text);
+  text = trim(text, " ");
   if (text.empty()) return std::nullopt;
   std::int64_t total = 0;
   std::int64_t last_factor = std::numeric_limits<std::int64_t>::max();
@@ -128,7 +110,7 @@ std::string duration_text(std::int64_t ns) {
 }
 
 Result<std::chrono::nanoseconds> parse_duration_setting(std::string_view text) {
-  if (without_outer_spaces(text) == "0") return std::chrono::nanoseconds(0);
+  if (trim(text, " ") == "0") return std::chrono::nanoseconds(0);
   const auto ns = parse_duration_ns(text);
   if (!ns) return not_a("duration", text, "500ms, 30s, 5m, 1h30m or 7d");
   return std::chrono::nanoseconds(*ns);
@@ -136,7 +118,7 @@ Result<std::chrono::nanoseconds> parse_duration_setting(std::string_view text) {
 
 Result<std::uint64_t> parse_size_bytes(std::string_view text) {
   constexpr std::string_view kExamples = "512, 64kb, 512mb or 4gb";
-  const std::string lower = ascii_lower(without_outer_spaces(text));
+  const std::string lower = lower_case(trim(text, " "));
   std::string_view rest = lower;
   const auto number = take_number<std::uint64_t>(rest);
   const auto factor = factor_of(kSizeUnits, rest);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "platform/base/percent_encoding.h"
 #include "platform/config/values.h"
 
 namespace lynxdb::client {
@@ -42,11 +43,6 @@ Result<std::string> parse_server(std::string_view text) {
   return url;
 }
 
-bool is_unreserved(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' ||
-         c == '.' || c == '_' || c == '~';
-}
-
 }  // namespace
 
 Result<std::vector<std::string>> parse_servers(std::string_view list) {
@@ -62,26 +58,13 @@ bool is_loopback(std::string_view base_url) {
   return host == "localhost" || host.starts_with("127.") || host == "[::1]";
 }
 
-std::string percent_encoded(std::string_view text) {
-  constexpr std::string_view kHex = "0123456789ABCDEF";
-  std::string out;
-  for (const char c : text) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (is_unreserved(c))
-      out += c;
-    else
-      out += {'%', kHex[byte >> 4U], kHex[byte & 15U]};
-  }
-  return out;
-}
-
 std::string with_parameters(std::string_view path,
                             const std::vector<std::pair<std::string, std::string>>& parameters) {
   std::string out(path);
   char separator = '?';
   for (const auto& [name, value] : parameters) {
     out += separator;
-    out += name + "=" + percent_encoded(value);
+    out += name + "=" + base::percent_encode(value);
     separator = '&';
   }
   return out;

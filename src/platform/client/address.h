@@ -18,10 +18,6 @@ Result<std::vector<std::string>> parse_servers(std::string_view list);
 // localhost, 127.x.y.z, [::1]: no proxy stands before it, and bytes cost nothing.
 bool is_loopback(std::string_view base_url);
 
-// For one segment of a path or one value of a query string: all but letters, digits and -._~
-// escaped.
-std::string percent_encoded(std::string_view text);
-
 // "/api/v1/fields" and {{"prefix", "a b"}} -> "/api/v1/fields?prefix=a%20b".
 std::string with_parameters(std::string_view path,
                             const std::vector<std::pair<std::string, std::string>>& parameters);

@@ -4,16 +4,12 @@
 #include <ranges>
 
 #include "platform/base/index_name.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::config {
 namespace {
 
 constexpr std::string_view kPersonMark = "user:";
-
-std::string without_spaces_around(std::string_view text) {
-  text.remove_prefix(std::min(text.find_first_not_of(' '), text.size()));
-  return std::string(text.substr(0, text.find_last_not_of(' ') + 1));
-}
 
 bool is_index_pattern(std::string pattern) {
   std::ranges::replace(pattern, '*', 'x');
@@ -31,11 +27,11 @@ Result<GroupRule> parse_group_rule(std::string_view text) {
   GroupRule rule;
   rule.is_person = text.starts_with(kPersonMark);
   rule.pattern =
-      without_spaces_around(text.substr(0, equals).substr(rule.is_person ? kPersonMark.size() : 0));
+      base::trim(text.substr(0, equals).substr(rule.is_person ? kPersonMark.size() : 0), " ");
   if (equals == std::string_view::npos || equals + 1 == text.size() || rule.pattern.empty())
     return wrong("is not GROUP=SCOPE", "write a value such as ops=admin or shop=query:web-*");
   for (const auto word : std::views::split(text.substr(equals + 1), ':'))
-    rule.indexes.push_back(without_spaces_around({word.begin(), word.end()}));
+    rule.indexes.emplace_back(base::trim({word.begin(), word.end()}, " "));
   rule.scope = rule.indexes.front();
   rule.indexes.erase(rule.indexes.begin());
   const bool may_be_bound =

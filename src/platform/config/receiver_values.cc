@@ -6,6 +6,7 @@
 #include <fstream>
 
 #include "platform/base/ascii.h"
+#include "platform/base/text.h"
 #include "platform/base/utf8.h"
 
 namespace lynxdb::config {
@@ -15,12 +16,6 @@ constexpr std::size_t kSecretFileBytesMax = 16U << 10U;
 
 bool is_visible_ascii(char c) { return c > ' ' && c <= '~'; }
 bool is_control_byte(char c) { return static_cast<unsigned char>(c) < ' '; }
-
-std::string_view without_outer_space(std::string_view text) {
-  while (!text.empty() && base::is_space(text.front())) text.remove_prefix(1);
-  while (!text.empty() && base::is_space(text.back())) text.remove_suffix(1);
-  return text;
-}
 
 // Windows PowerShell writes UTF-16. Gives nothing for characters beyond ASCII.
 std::optional<std::string> ascii_of_utf16(std::string_view bytes) {
@@ -45,10 +40,10 @@ bool is_url_of(std::string_view scheme, std::string_view text) {
 
 std::optional<Mailbox> parse_mailbox(std::string_view text) {
   if (std::ranges::any_of(text, is_control_byte)) return {};
-  text = without_outer_space(text);
+  text = base::trim(text);
   std::string_view name;
   if (const std::size_t open = text.rfind('<'); open != text.npos && text.ends_with('>')) {
-    name = without_outer_space(text.substr(0, open));
+    name = base::trim(text.substr(0, open));
     text = text.substr(open + 1, text.size() - open - 2);
   }
   if (name.size() >= 2 && name.starts_with('"') && name.ends_with('"'))
@@ -76,7 +71,7 @@ Result<std::string> read_secret_file(const std::string& path) {
     bytes = *ascii;
   }
   if (bytes.starts_with(base::kByteOrderMark)) bytes.erase(0, base::kByteOrderMark.size());
-  const std::string_view line = without_outer_space(bytes);
+  const std::string_view line = base::trim(bytes);
   if (line.empty()) return invalid("is empty");
   if (std::ranges::any_of(line, is_control_byte)) return invalid("must contain a single line");
   return std::string(line);

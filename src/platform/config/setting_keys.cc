@@ -6,6 +6,7 @@
 #include <chrono>
 #include <vector>
 
+#include "platform/base/text.h"
 #include "platform/base/units.h"
 #include "platform/base/zone_file.h"
 #include "platform/config/values.h"
@@ -37,12 +38,6 @@ constexpr FlagName kFlagNames[] = {
     {"spill-dir", "query.spill_dir"},
     {"cluster.role", "cluster.roles"},
 };
-
-std::string lower(std::string_view text) {
-  std::string out(text);
-  for (char& c : out) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-  return out;
-}
 
 std::optional<std::uint64_t> parse_unsigned(std::string_view text) {
   std::uint64_t value = 0;
@@ -215,7 +210,7 @@ Result<> check_setting(const SettingKey& key, std::string_view value) {
 }
 
 std::optional<bool> parse_bool(std::string_view text) {
-  const std::string word = lower(text);
+  const std::string word = base::lower_case(text);
   for (const std::string_view yes : {"true", "1", "yes", "on"})
     if (word == yes) return true;
   for (const std::string_view no : {"false", "0", "no", "off"})
@@ -224,7 +219,7 @@ std::optional<bool> parse_bool(std::string_view text) {
 }
 
 std::optional<std::int32_t> parse_zone_offset(std::string_view text) {
-  const std::string zone = lower(text);
+  const std::string zone = base::lower_case(text);
   if (zone == "utc" || zone == "z" || zone == "gmt") return 0;
   if (zone.empty() || (zone[0] != '+' && zone[0] != '-')) return std::nullopt;
   std::string digits = zone.substr(1);

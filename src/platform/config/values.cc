@@ -2,14 +2,10 @@
 
 #include <charconv>
 
+#include "platform/base/text.h"
+
 namespace lynxdb::config {
 namespace {
-
-std::string_view trimmed(std::string_view text) {
-  while (text.starts_with(' ')) text.remove_prefix(1);
-  while (text.ends_with(' ')) text.remove_suffix(1);
-  return text;
-}
 
 std::optional<std::uint16_t> parse_port(std::string_view text) {
   std::uint16_t port = 0;
@@ -35,7 +31,7 @@ std::vector<std::string> split_list(std::string_view text) {
   std::vector<std::string> words;
   while (!text.empty()) {
     const std::size_t comma = std::min(text.find(','), text.size());
-    const std::string_view word = trimmed(text.substr(0, comma));
+    const std::string_view word = base::trim(text.substr(0, comma), " ");
     if (!word.empty()) words.emplace_back(word);
     text.remove_prefix(std::min(comma + 1, text.size()));
   }

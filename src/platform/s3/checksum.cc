@@ -1,11 +1,13 @@
 #include "platform/s3/checksum.h"
 
+#include "platform/base/hex.h"
+
 namespace lynxdb::s3 {
 
 std::string multipart_etag(std::span<const Md5> parts) {
   std::string digests;
   for (const Md5& part : parts) digests += as_text(part);
-  return to_hex(as_text(md5(digests))) + "-" + std::to_string(parts.size());
+  return base::to_hex(as_text(md5(digests))) + "-" + std::to_string(parts.size());
 }
 
 bool is_encrypted_with_keys(const HttpResponse& response) {

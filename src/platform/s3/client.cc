@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "platform/base/hex.h"
 #include "platform/base/stop_scope.h"
 #include "platform/s3/digest.h"
 #include "platform/s3/iso_time.h"
@@ -115,7 +116,7 @@ HttpRequest S3Client::signed_request(const S3Request& request,
   parts.method = request.method;
   parts.path = request.key ? address_.object_path(*request.key) : address_.bucket_path();
   parts.query = request.query;
-  parts.payload_sha256 = to_hex(as_text(sha256(request.body)));
+  parts.payload_sha256 = base::to_hex(as_text(sha256(request.body)));
   parts.headers = request.headers;
   parts.headers.emplace_back("Host", address_.authority());
   parts.headers.emplace_back("x-amz-content-sha256", parts.payload_sha256);

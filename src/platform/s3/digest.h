@@ -15,8 +15,6 @@ Sha256 sha256(std::string_view bytes);
 Sha256 hmac_sha256(std::string_view key, std::string_view bytes);
 Md5 md5(std::string_view bytes);
 
-// Lower case.
-std::string to_hex(std::string_view bytes);
 std::string to_base64(std::string_view bytes);
 
 template <std::size_t N>

@@ -1,6 +1,7 @@
 // Credentials that the machine is given: by EC2's metadata service, by ECS's and EKS's agents.
 #include <fmt/format.h>
 
+#include "platform/base/percent_encoding.h"
 #include "platform/s3/credential_json.h"
 #include "platform/s3/credential_source.h"
 #include "platform/s3/profile_file.h"
@@ -44,7 +45,7 @@ class InstanceSource final : public CredentialSource {
     if (role.status == 404) return std::optional<Credentials>();  // An instance without a role.
     if (role.status != 200) return bad_status("EC2 metadata", role.status);
     const std::string name = role.body.substr(0, role.body.find_first_of("\r\n"));
-    const HttpResponse found = TRY(get(roles + percent_encode(name), *token));
+    const HttpResponse found = TRY(get(roles + base::percent_encode(name), *token));
     if (found.status != 200) return bad_status("EC2 metadata", found.status);
     return std::optional<Credentials>(TRY(parse_credential_json(found.body)));
   }

@@ -3,22 +3,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "platform/base/text.h"
+
 namespace lynxdb::s3 {
 namespace {
-
-std::string_view trimmed(std::string_view text) {
-  constexpr std::string_view kSpace = " \t\r";
-  text.remove_prefix(std::min(text.find_first_not_of(kSpace), text.size()));
-  return text.substr(0, text.find_last_not_of(kSpace) + 1);
-}
-
-std::string lower(std::string_view text) {
-  std::string result(text);
-  for (char& c : result) {
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-  }
-  return result;
-}
 
 std::string_view next_line(std::string_view& text) {
   const std::size_t end = std::min(text.find('\n'), text.size());
@@ -31,10 +19,10 @@ std::string_view next_line(std::string_view& text) {
 std::optional<std::string> heading(std::string_view line) {
   if (!line.starts_with('[')) return std::nullopt;
   const std::string_view inside =
-      trimmed(line.substr(1, std::min(line.find(']'), line.size()) - 1));
+      base::trim(line.substr(1, std::min(line.find(']'), line.size()) - 1), " \t\r");
   constexpr std::string_view kProfile = "profile ";
   if (!inside.starts_with(kProfile)) return std::string(inside);
-  return std::string(kProfile) + std::string(trimmed(inside.substr(kProfile.size())));
+  return std::string(kProfile) + std::string(base::trim(inside.substr(kProfile.size()), " \t\r"));
 }
 
 // A comment may follow a value only after a blank: "#" and ";" are also letters of secrets.
@@ -42,7 +30,7 @@ std::string_view without_comment(std::string_view value) {
   for (const std::string_view mark : {" #", " ;", "\t#", "\t;"}) {
     value = value.substr(0, value.find(mark));
   }
-  return trimmed(value);
+  return base::trim(value, " \t\r");
 }
 
 Result<std::string> read_if_there(io::FileSystem& file_system, const std::string& path) {
@@ -63,7 +51,7 @@ std::optional<Profile> parse_profile(std::string_view text, std::string_view sec
   bool inside = false;
   while (!text.empty()) {
     const std::string_view raw = next_line(text);
-    const std::string_view line = trimmed(raw);
+    const std::string_view line = base::trim(raw, " \t\r");
     if (line.empty() || line.front() == '#' || line.front() == ';') continue;
     if (const auto name = heading(line)) {
       inside = *name == section;
@@ -75,7 +63,8 @@ std::optional<Profile> parse_profile(std::string_view text, std::string_view sec
     if (!inside || equals == std::string_view::npos || raw.front() == ' ' || raw.front() == '\t') {
       continue;
     }
-    (*profile)[lower(trimmed(line.substr(0, equals)))] = without_comment(line.substr(equals + 1));
+    (*profile)[base::lower_case(base::trim(line.substr(0, equals), " \t\r"))] =
+        without_comment(line.substr(equals + 1));
   }
   return profile;
 }

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "platform/base/hex.h"
 #include "platform/base/stop_scope.h"
 #include "platform/s3/bulk_delete.h"
 #include "platform/s3/checksum.h"
@@ -124,7 +125,7 @@ Result<> S3ObjectStore::put_bytes(const std::string& key, std::string_view bytes
   request.body = bytes;
   const S3Response response = TRY(client_.send(request));
   if (response.http.status != 200) return client_.error_of(response);
-  const std::string etag = to_hex(as_text(digest));
+  const std::string etag = base::to_hex(as_text(digest));
   if (unquoted_etag(response.http.header("etag")) == etag) return {};
   const auto read = [bytes](io::ByteRange range) {
     return Result<std::string>(std::string(bytes.substr(range.offset, range.size)));

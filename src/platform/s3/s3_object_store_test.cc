@@ -10,6 +10,7 @@
 #include <cstdio>
 #include <deque>
 
+#include "platform/base/hex.h"
 #include "platform/base/stop_scope.h"
 #include "platform/io/fault_file.h"
 #include "platform/s3/checksum.h"
@@ -595,7 +596,8 @@ TEST(ETags, OfPartsAreMadeOfTheirChecksums) {
   const std::vector<Md5> parts = {md5("a"), md5("b")};
   EXPECT_EQ(
       multipart_etag(parts),
-      to_hex(as_text(md5(std::string(as_text(md5("a"))) + std::string(as_text(md5("b")))))) + "-2");
+      base::to_hex(as_text(md5(std::string(as_text(md5("a"))) + std::string(as_text(md5("b")))))) +
+          "-2");
 }
 
 }  // namespace

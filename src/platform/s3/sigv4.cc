@@ -5,20 +5,14 @@
 
 #include <fmt/format.h>
 
+#include "platform/base/hex.h"
+#include "platform/base/text.h"
 #include "platform/s3/digest.h"
 
 namespace lynxdb::s3 {
 namespace {
 
 constexpr std::string_view kAlgorithm = "AWS4-HMAC-SHA256";
-
-std::string lower(std::string_view text) {
-  std::string result(text);
-  for (char& c : result) {
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-  }
-  return result;
-}
 
 // Without spaces at both ends; runs of spaces within become one.
 std::string trimmed(std::string_view value) {
@@ -34,7 +28,8 @@ std::string trimmed(std::string_view value) {
 Headers canonical_headers(const Headers& headers) {
   Headers canonical;
   canonical.reserve(headers.size());
-  for (const auto& [name, value] : headers) canonical.emplace_back(lower(name), trimmed(value));
+  for (const auto& [name, value] : headers)
+    canonical.emplace_back(base::lower_case(name), trimmed(value));
   std::sort(canonical.begin(), canonical.end(),
             [](const auto& a, const auto& b) { return a.first < b.first; });
   return canonical;
@@ -61,7 +56,7 @@ std::string signature(const Credentials& credentials, const SigningScope& scope,
         std::string_view("aws4_request")}) {
     key = hmac_sha256(as_text(key), part);
   }
-  return to_hex(as_text(hmac_sha256(as_text(key), to_sign)));
+  return base::to_hex(as_text(hmac_sha256(as_text(key), to_sign)));
 }
 
 }  // namespace
@@ -90,7 +85,7 @@ std::string authorization(const SignedParts& parts, const Credentials& credentia
                           const SigningScope& scope, std::string_view time) {
   const std::string to_sign =
       fmt::format("{}\n{}\n{}\n{}", kAlgorithm, time, scope_text(scope, time),
-                  to_hex(as_text(sha256(canonical_request(parts)))));
+                  base::to_hex(as_text(sha256(canonical_request(parts)))));
   return fmt::format("{} Credential={}/{}, SignedHeaders={}, Signature={}", kAlgorithm,
                      credentials.access_key_id, scope_text(scope, time),
                      signed_names(canonical_headers(parts.headers)),

@@ -5,6 +5,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "platform/base/hex.h"
 #include "platform/s3/digest.h"
 
 namespace lynxdb::s3 {
@@ -37,7 +38,7 @@ std::string sign_of_suite(const SuiteCase& request) {
   parts.headers = request.headers;
   parts.headers.emplace_back("Host", "example.amazonaws.com");
   parts.headers.emplace_back("X-Amz-Date", "20150830T123600Z");
-  parts.payload_sha256 = to_hex(as_text(sha256(request.body)));
+  parts.payload_sha256 = base::to_hex(as_text(sha256(request.body)));
   const Credentials credentials{.access_key_id = "AKIDEXAMPLE",
                                 .secret_access_key = "wJalrXUtnFEMI/K7MDENG+bPxRfiCYEXAMPLEKEY"};
   return authorization(parts, credentials, {.region = "us-east-1", .service = "service"},
@@ -131,7 +132,7 @@ std::string sign_of_s3(const S3Case& request) {
   parts.path = request.path;
   parts.query = request.query;
   parts.headers = request.headers;
-  parts.payload_sha256 = to_hex(as_text(sha256(request.body)));
+  parts.payload_sha256 = base::to_hex(as_text(sha256(request.body)));
   parts.headers.emplace_back("Host", "examplebucket.s3.amazonaws.com");
   parts.headers.emplace_back("x-amz-content-sha256", parts.payload_sha256);
   parts.headers.emplace_back("x-amz-date", "20130524T000000Z");
@@ -201,8 +202,8 @@ TEST(SigV4, WritesTimes) {
 }
 
 TEST(Digest, KnowsItsEncodings) {
-  EXPECT_EQ(to_hex(as_text(md5("abc"))), "900150983cd24fb0d6963f7d28e17f72");
-  EXPECT_EQ(to_hex(as_text(sha256(""))), kEmptySha256);
+  EXPECT_EQ(base::to_hex(as_text(md5("abc"))), "900150983cd24fb0d6963f7d28e17f72");
+  EXPECT_EQ(base::to_hex(as_text(sha256(""))), kEmptySha256);
   EXPECT_EQ(to_base64("any carnal pleas"), "YW55IGNhcm5hbCBwbGVhcw==");
   EXPECT_EQ(to_base64(""), "");
 }

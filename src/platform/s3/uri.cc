@@ -1,45 +1,15 @@
 #include "platform/s3/uri.h"
 
 #include <algorithm>
-#include <optional>
 
 #include "platform/base/ascii.h"
+#include "platform/base/hex.h"
+#include "platform/base/percent_encoding.h"
 
 namespace lynxdb::s3 {
 namespace {
 
 using base::is_digit;
-
-bool is_letter_or_digit(char c) {
-  return is_digit(c) || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
-}
-
-bool is_unreserved(char c) {
-  return is_letter_or_digit(c) || c == '-' || c == '.' || c == '_' || c == '~';
-}
-
-std::string encode(std::string_view text, bool keep_slashes) {
-  constexpr std::string_view kDigits = "0123456789ABCDEF";
-  std::string encoded;
-  for (const char c : text) {
-    if (is_unreserved(c) || (keep_slashes && c == '/')) {
-      encoded.push_back(c);
-      continue;
-    }
-    const auto byte = static_cast<unsigned char>(c);
-    encoded.push_back('%');
-    encoded.push_back(kDigits[byte >> 4U]);
-    encoded.push_back(kDigits[byte & 15U]);
-  }
-  return encoded;
-}
-
-std::optional<unsigned> hex_digit(char c) {
-  if (is_digit(c)) return static_cast<unsigned>(c - '0');
-  if (c >= 'a' && c <= 'f') return static_cast<unsigned>(c - 'a' + 10);
-  if (c >= 'A' && c <= 'F') return static_cast<unsigned>(c - 'A' + 10);
-  return std::nullopt;
-}
 
 bool is_port(std::string_view port) {
   return !port.empty() && port.size() <= 5 && std::all_of(port.begin(), port.end(), is_digit);
@@ -49,17 +19,17 @@ bool is_host(std::string_view host) {
   if (host.empty() || host.size() > 253) return false;
   if (host.front() != '[') {
     return std::all_of(host.begin(), host.end(), [](char c) {
-      return is_letter_or_digit(c) || c == '-' || c == '.' || c == '_';
+      return base::is_alphanumeric(c) || c == '-' || c == '.' || c == '_';
     });
   }
   return host.size() > 2 && host.back() == ']' &&
          std::all_of(host.begin() + 1, host.end() - 1,
-                     [](char c) { return hex_digit(c) || c == ':' || c == '.'; });
+                     [](char c) { return base::is_hex_digit(c) || c == ':' || c == '.'; });
 }
 
 bool is_path(std::string_view path) {
   return std::all_of(path.begin(), path.end(),
-                     [](char c) { return is_unreserved(c) || c == '/' || c == '%'; });
+                     [](char c) { return base::is_unreserved_in_url(c) || c == '/' || c == '%'; });
 }
 
 Error bad_url() {
@@ -69,31 +39,19 @@ Error bad_url() {
 
 }  // namespace
 
-std::string percent_encode(std::string_view text) { return encode(text, false); }
-
-std::string percent_encode_path(std::string_view path) { return encode(path, true); }
+std::string percent_encode_path(std::string_view path) { return base::percent_encode(path, "/"); }
 
 Result<std::string> percent_decode(std::string_view text) {
-  std::string bytes;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    if (text[i] != '%') {
-      bytes.push_back(text[i]);
-      continue;
-    }
-    const auto high = i + 2 < text.size() ? hex_digit(text[i + 1]) : std::nullopt;
-    const auto low = i + 2 < text.size() ? hex_digit(text[i + 2]) : std::nullopt;
-    if (!high || !low) return Error{ErrorCode::kParse, "bad percent encoding"};
-    bytes.push_back(static_cast<char>(*high << 4U | *low));
-    i += 2;
-  }
-  return bytes;
+  if (!base::has_valid_percent_escapes(text))
+    return Error{ErrorCode::kParse, "bad percent encoding"};
+  return base::percent_decode(text);
 }
 
 std::string canonical_query(const Query& query) {
   Query encoded;
   encoded.reserve(query.size());
   for (const auto& [name, value] : query) {
-    encoded.emplace_back(percent_encode(name), percent_encode(value));
+    encoded.emplace_back(base::percent_encode(name), base::percent_encode(value));
   }
   std::sort(encoded.begin(), encoded.end());  // By name: "a" is before "a-b", whatever follows.
   std::string text;

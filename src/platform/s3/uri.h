@@ -10,9 +10,7 @@
 
 namespace lynxdb::s3 {
 
-// Everything but A-Z a-z 0-9 - . _ ~ becomes %XX, as SigV4 wants it.
-std::string percent_encode(std::string_view text);
-// As percent_encode, but slashes stay: for keys in paths.
+// As base::percent_encode, but slashes stay: for keys in paths.
 std::string percent_encode_path(std::string_view path);
 // The bytes that %XX stand for. kParse on a % without two hex digits.
 Result<std::string> percent_decode(std::string_view text);

@@ -3,14 +3,16 @@
 
 #include <gtest/gtest.h>
 
+#include "platform/base/percent_encoding.h"
+
 namespace lynxdb::s3 {
 namespace {
 
 TEST(PercentEncoding, GivesBackWhatWentIn) {
   std::string all;
   for (int c = 0; c < 256; ++c) all.push_back(static_cast<char>(c));
-  EXPECT_EQ(*percent_decode(percent_encode(all)), all);
-  EXPECT_EQ(percent_encode("a/b c+%~\xc3\xa9"), "a%2Fb%20c%2B%25~%C3%A9");
+  EXPECT_EQ(*percent_decode(base::percent_encode(all)), all);
+  EXPECT_EQ(base::percent_encode("a/b c+%~\xc3\xa9"), "a%2Fb%20c%2B%25~%C3%A9");
   EXPECT_EQ(percent_encode_path("a/b c"), "a/b%20c");
 }
 

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "data/event/value.h"
+#include "platform/base/text.h"
 #include "platform/base/utf8.h"
 
 namespace lynxdb::alerts {
@@ -15,20 +16,11 @@ namespace {
 
 using Part = Template::Part;
 
-constexpr std::string_view kSpaces = " \t\r\n";
 constexpr std::size_t kRenderedBytesMax = 2048;
-
-std::string_view trim_start(std::string_view text) {
-  return text.substr(std::min(text.find_first_not_of(kSpaces), text.size()));
-}
-
-std::string_view trim_end(std::string_view text) {
-  return text.substr(0, text.find_last_not_of(kSpaces) + 1);
-}
 
 bool take_word(std::string_view& text, std::string_view word) {
   if (!text.starts_with(word)) return false;
-  text = trim_start(text.substr(word.size()));
+  text = base::trim_start(text.substr(word.size()), base::kBlanksAndNewlines);
   return true;
 }
 
@@ -58,9 +50,10 @@ Result<Part> read_action(std::string_view written) {
   std::string_view text = written;
   bool humanizes = take_word(text, "humanize ");
   if (const std::size_t bar = text.rfind('|');
-      bar != std::string_view::npos && trim_start(text.substr(bar + 1)) == "humanize") {
+      bar != std::string_view::npos &&
+      base::trim_start(text.substr(bar + 1), base::kBlanksAndNewlines) == "humanize") {
     humanizes = true;
-    text = trim_end(text.substr(0, bar));
+    text = base::trim_end(text.substr(0, bar), base::kBlanksAndNewlines);
   }
   std::optional<Part> part = read_reference(text);
   if (!part)
@@ -96,13 +89,13 @@ Result<Template> parse_template(std::string_view text) {
     std::string_view before = text.substr(0, open);
     std::string_view action = text.substr(open + 2, close - open - 2);
     text.remove_prefix(close + 2);
-    if (take_word(action, "- ")) before = trim_end(before);
+    if (take_word(action, "- ")) before = base::trim_end(before, base::kBlanksAndNewlines);
     if (action.ends_with(" -")) {
       action.remove_suffix(2);
-      text = trim_start(text);
+      text = base::trim_start(text, base::kBlanksAndNewlines);
     }
     parsed.parts.push_back({.text = std::string(before)});
-    parsed.parts.push_back(TRY(read_action(trim_start(trim_end(action)))));
+    parsed.parts.push_back(TRY(read_action(base::trim(action, base::kBlanksAndNewlines))));
   }
   parsed.parts.push_back({.text = std::string(text)});
   return parsed;

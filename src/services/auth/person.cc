@@ -7,6 +7,7 @@
 #include <optional>
 #include <set>
 
+#include "platform/base/text.h"
 #include "platform/base/utf8.h"
 #include "services/auth/permission.h"
 #include "services/auth/token.h"
@@ -25,11 +26,9 @@ bool is_fit_as_name(std::string_view text) {
 
 // Only addresses ignore case: other names, such as `sub`, may differ in nothing else. Only ASCII is
 // folded, so that no look-alike letter matches.
-bool matches_user(std::string pattern, std::string name) {
+bool matches_user(std::string_view pattern, std::string_view name) {
   if (pattern.find('@') != std::string::npos)
-    for (std::string* text : {&pattern, &name})
-      for (char& c : *text)
-        if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
+    return matches_pattern(base::lower_case(pattern), base::lower_case(name));
   return matches_pattern(pattern, name);
 }
 

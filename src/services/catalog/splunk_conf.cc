@@ -1,22 +1,17 @@
 #include "services/catalog/splunk_conf.h"
 
 #include <algorithm>
-#include <charconv>
 #include <map>
 
 #include "data/event/value.h"
+#include "platform/base/percent_encoding.h"
+#include "platform/base/text.h"
 #include "platform/base/utf8.h"
 
 namespace lynxdb::catalog {
 namespace {
 
 using Stanza = std::map<std::string, std::string>;
-
-std::string_view conf_trimmed(std::string_view text) {
-  const std::size_t start = text.find_first_not_of(" \t\r");
-  if (start == std::string_view::npos) return {};
-  return text.substr(start, text.find_last_not_of(" \t\r") + 1 - start);
-}
 
 // Takes one line off `text`. A backslash at its end continues it.
 std::string take_conf_line(std::string_view& text) {
@@ -38,13 +33,13 @@ std::map<std::string, Stanza> read_stanzas(std::string_view text) {
   Stanza* stanza = &stanzas["default"];
   while (!text.empty()) {
     const std::string whole = take_conf_line(text);
-    const std::string_view line = conf_trimmed(whole);
+    const std::string_view line = base::trim(whole, " \t\r");
     const std::size_t equals = line.find('=');
     if (line.starts_with('[') && line.ends_with(']'))
       stanza = &stanzas[std::string(line.substr(1, line.size() - 2))];
     else if (!line.starts_with('#') && equals != std::string_view::npos)
-      (*stanza)[std::string(conf_trimmed(line.substr(0, equals)))] =
-          conf_trimmed(line.substr(equals + 1));
+      (*stanza)[std::string(base::trim(line.substr(0, equals), " \t\r"))] =
+          base::trim(line.substr(equals + 1), " \t\r");
   }
   stanzas.erase("default");
   return stanzas;
@@ -62,26 +57,13 @@ std::string conf_member(std::string_view key, std::string_view value) {
   return line + '\n';
 }
 
-// The stanzas of tags.conf are URL-encoded.
-std::string conf_url_decoded(std::string_view text) {
-  std::string decoded;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    unsigned char byte = 0;
-    const char* const digits = text.data() + i + 1;
-    const bool is_escape = text[i] == '%' && i + 2 < text.size() &&
-                           std::from_chars(digits, digits + 2, byte, 16).ptr == digits + 2;
-    decoded += is_escape ? static_cast<char>(byte) : text[i];
-    if (is_escape) i += 2;
-  }
-  return decoded;
-}
-
 std::string tag_documents(const std::map<std::string, Stanza>& stanzas) {
   std::map<std::string, std::string> tags;
   for (const auto& [pair, stanza] : stanzas)
     for (const auto& [tag, state] : stanza) {
       if (state != "enabled") continue;
-      event::append_json_string(conf_url_decoded(pair), tags[tag].append("  - "));
+      // The stanzas of tags.conf are URL-encoded.
+      event::append_json_string(base::percent_decode(pair), tags[tag].append("  - "));
       tags[tag] += '\n';
     }
   std::string documents;

@@ -7,7 +7,7 @@
 #include <cmath>
 #include <iterator>
 
-#include "platform/client/address.h"
+#include "platform/base/percent_encoding.h"
 #include "services/notify/normalize.h"
 #include "services/notify/text.h"
 
@@ -33,7 +33,7 @@ std::string normalized_link(std::string_view link) {
   for (const char c : link) {
     const bool is_safe =
         c > ' ' && c <= '~' && std::string_view("<>|\"\\^`{}").find(c) == link.npos;
-    result += is_safe ? std::string(1, c) : client::percent_encoded({&c, 1});
+    result += is_safe ? std::string(1, c) : base::percent_encode({&c, 1});
   }
   return result.size() <= kLinkBytesMax ? result : "";
 }

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "platform/base/check.h"
+#include "platform/base/percent_encoding.h"
 #include "platform/client/address.h"
 #include "services/signin/json.h"
 #include "services/signin/signature.h"
@@ -122,8 +123,8 @@ Result<Tokens> Provider::redeem(const Endpoints& at, const Arrival& arrival) {
     form.emplace_back("client_id", options_.client_id);
     if (!secret.empty()) form.emplace_back("client_secret", secret);
   } else {
-    call.authorization = "Basic " + absl::Base64Escape(client::percent_encoded(options_.client_id) +
-                                                       ":" + client::percent_encoded(secret));
+    call.authorization = "Basic " + absl::Base64Escape(base::percent_encode(options_.client_id) +
+                                                       ":" + base::percent_encode(secret));
   }
   call.form = form_text(form);
   client::Response response = TRY(transport_.send(call));

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cstddef>
 
+#include "platform/base/ascii.h"
+
 namespace lynxdb::event {
 namespace {
 
@@ -41,8 +43,7 @@ std::uint8_t host_rank_of(std::string_view name) {
   std::array<char, kHostNameBytesMax> letters{};
   std::size_t size = 0;
   for (const char c : name)
-    if (c != '_' && c != '-' && c != ' ')
-      letters[size++] = c >= 'A' && c <= 'Z' ? static_cast<char>(c | 0x20) : c;
+    if (c != '_' && c != '-' && c != ' ') letters[size++] = base::to_lower(c);
   const std::string_view spelling(letters.data(), size);
   return std::find(kOtherHostNames.begin(), kOtherHostNames.end(), spelling) ==
                  kOtherHostNames.end()

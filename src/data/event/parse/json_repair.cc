@@ -7,6 +7,8 @@
 
 #include "data/event/parse/json_reader.h"
 #include "platform/base/ascii.h"
+#include "platform/base/hex.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::event {
 namespace {
@@ -18,15 +20,9 @@ const char* skip_spaces(const char* p, const char* end) {
 
 bool is_one_of(char c, std::string_view chars) { return chars.find(c) != std::string_view::npos; }
 
-bool is_hex(char c) { return base::is_digit(c) || ((c | 0x20) >= 'a' && (c | 0x20) <= 'f'); }
-
-int hex_value(char c) { return base::is_digit(c) ? c - '0' : (c | 0x20) - 'a' + 10; }
-
 // The byte of `\xHH` at the beginning of `text`, or -1.
 int hex_byte(std::string_view text) {
-  if (text.size() < 4 || text[0] != '\\' || text[1] != 'x' || !is_hex(text[2]) || !is_hex(text[3]))
-    return -1;
-  return hex_value(text[2]) * 16 + hex_value(text[3]);
+  return text.starts_with("\\x") ? base::leading_hex<2>(text.substr(2)) : -1;
 }
 
 // The length of the escape at the beginning of `text`, 0 when neither JSON nor a web server writes
@@ -35,7 +31,9 @@ std::size_t known_escape(std::string_view text) {
   if (text.size() < 2) return 0;
   if (text[1] == 'x') return hex_byte(text) < 0 ? 0 : 4;
   if (text[1] != 'u') return is_one_of(text[1], "\"\\/bfnrt'") ? 2 : 0;
-  return text.size() >= 6 && std::all_of(text.begin() + 2, text.begin() + 6, is_hex) ? 6 : 0;
+  return text.size() >= 6 && std::all_of(text.begin() + 2, text.begin() + 6, base::is_hex_digit)
+             ? 6
+             : 0;
 }
 
 // One that knows no escapes wrote `C:\temp\data`: there \t is no tab either.
@@ -52,9 +50,7 @@ bool ends_bare(char c) { return static_cast<unsigned char>(c) <= ' ' || is_one_o
 
 bool is_any_of(std::string_view word, std::initializer_list<std::string_view> lower_case_words) {
   return std::ranges::any_of(lower_case_words, [&](std::string_view known) {
-    return std::ranges::equal(word, known, {}, [](char c) {
-      return c >= 'A' && c <= 'Z' ? static_cast<char>(c | 0x20) : c;
-    });
+    return base::equal_ignoring_case(word, known);
   });
 }
 

@@ -5,6 +5,7 @@
 #include <cstring>
 
 #include "platform/base/ascii.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::event {
 namespace {
@@ -243,7 +244,7 @@ bool KeyValueScanner::read_separated(KeyValue& out) {
   std::string_view item = text_.substr(at_, text_.find(separator, at_) - at_);
   at_ += item.size() + 1;
   while (!item.empty() && !is(item.front(), kKeyStart)) item.remove_prefix(1);
-  while (!item.empty() && base::is_space(item.back())) item.remove_suffix(1);
+  item = base::trim_end(item);
   out.key = item.substr(0, item.find('='));
   if (out.key.size() + 1 >= item.size()) return false;
   out.text = item.substr(out.key.size() + 1);

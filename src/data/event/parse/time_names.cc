@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <array>
 
+#include "platform/base/ascii.h"
+
 namespace lynxdb::event {
 namespace {
 
@@ -113,7 +115,7 @@ std::string_view normalized(std::string_view name, std::array<char, kSpellingByt
   for (const char c : name) {
     if (c == '_' || c == '-') continue;
     if (size == buffer.size()) return {};
-    buffer[size++] = c >= 'A' && c <= 'Z' ? static_cast<char>(c | 0x20) : c;
+    buffer[size++] = base::to_lower(c);
   }
   return {buffer.data(), size};
 }

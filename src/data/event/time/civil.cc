@@ -2,6 +2,8 @@
 
 #include <array>
 
+#include "platform/base/text.h"
+
 namespace lynxdb::event {
 namespace {
 
@@ -16,16 +18,6 @@ constexpr std::array<std::int32_t, 12> kDaysBefore = {0,   31,  59,  90,  120, 1
                                                       181, 212, 243, 273, 304, 334};
 constexpr std::int32_t kYearMax = 2262;  // Where 64 bits of ns end.
 
-char lower(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c | 0x20) : c; }
-
-bool same_word(std::string_view word, std::string_view name) {
-  if (word.size() != name.size()) return false;
-  for (std::size_t i = 0; i < word.size(); ++i) {
-    if (lower(word[i]) != lower(name[i])) return false;
-  }
-  return true;
-}
-
 // Three letters, or the whole name.
 template <std::size_t N>
 std::int32_t index_of_name(std::string_view word, const std::array<std::string_view, N>& names) {
@@ -33,7 +25,8 @@ std::int32_t index_of_name(std::string_view word, const std::array<std::string_v
   for (std::size_t i = 0; i < N; ++i) {
     // Names hold only letters, so one bit is the whole difference of case.
     const auto same_at = [&](std::size_t at) { return (word[at] | 0x20) == (names[i][at] | 0x20); };
-    if (same_at(0) && same_at(1) && same_at(2) && (word.size() == 3 || same_word(word, names[i]))) {
+    if (same_at(0) && same_at(1) && same_at(2) &&
+        (word.size() == 3 || base::equal_ignoring_case(word, names[i]))) {
       return static_cast<std::int32_t>(i);
     }
   }

@@ -7,6 +7,7 @@
 #include "data/event/time/civil.h"
 #include "data/event/time/time_scan.h"
 #include "data/event/time/timestamp.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::event {
 namespace {
@@ -36,10 +37,7 @@ constexpr std::array<Unit, 11> kUnits = {{
 
 const Unit* unit_named(std::string_view name) {
   if (name.empty()) return nullptr;
-  std::string needle = " ";
-  for (const char c : name)
-    needle.push_back(c >= 'A' && c <= 'Z' ? static_cast<char>(c | 0x20) : c);
-  needle.push_back(' ');
+  const std::string needle = " " + base::lower_case(name) + " ";
   for (const Unit& unit : kUnits) {
     if (unit.names.find(needle) != std::string_view::npos) return &unit;
   }
@@ -211,12 +209,6 @@ std::optional<std::int64_t> relative(std::string_view text, std::int64_t now_ns,
   return ns;
 }
 
-std::string_view trimmed(std::string_view text) {
-  while (!text.empty() && is_space(text.front())) text.remove_prefix(1);
-  while (!text.empty() && is_space(text.back())) text.remove_suffix(1);
-  return text;
-}
-
 Error unparsable(std::string_view text) {
   return Error{ErrorCode::kInvalidArgument, "cannot read '" + std::string(text) + "' as a time",
                "use now, -15m, -1d@d, 2026-01-15T10:00:00Z, 2026-01-15 or epoch seconds"};
@@ -235,7 +227,7 @@ std::optional<std::int64_t> time_in_zone(std::string_view text, std::int64_t now
 std::optional<std::int64_t> try_time_expression(std::string_view text, std::int64_t now_ns,
                                                 std::string_view zone) {
   constexpr std::string_view kIn = " in ";
-  text = trimmed(text);
+  text = base::trim(text);
   if (const std::size_t at = text.find(kIn); at != std::string_view::npos) {
     zone = text.substr(at + kIn.size());
     text = text.substr(0, at);
@@ -256,7 +248,7 @@ Result<std::int64_t> parse_time_expression(std::string_view text, std::int64_t n
 
 Result<std::int64_t> parse_since(std::string_view text, std::int64_t now_ns,
                                  std::string_view zone) {
-  Scanner in(trimmed(text));
+  Scanner in(base::trim(text));
   if (is_digit(in.peek())) {
     const std::optional<std::int64_t> ns = offset(in, now_ns, true);
     if (ns && in.empty()) return *ns;

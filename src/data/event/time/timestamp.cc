@@ -13,6 +13,7 @@
 #include "data/event/time/timestamp_formats.h"
 #include "data/event/time/zone_scan.h"
 #include "data/event/url_finder.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::event {
 namespace {
@@ -241,12 +242,6 @@ const char* scan_dotnet_date(const char* p, const char* end, std::int64_t& ns) {
   return end;
 }
 
-std::string_view trimmed(std::string_view text) {
-  while (!text.empty() && is_space(text.front())) text.remove_prefix(1);
-  while (!text.empty() && is_space(text.back())) text.remove_suffix(1);
-  return text;
-}
-
 }  // namespace
 
 std::optional<std::int64_t> timestamp_of_epoch(std::int64_t number) {
@@ -395,7 +390,7 @@ std::optional<FoundTimestamp> find_timestamp(std::string_view line,
 std::optional<std::int64_t> parse_timestamp(std::string_view text,
                                             const TimestampDefaults& defaults) {
   if (const auto ns = plain_utc_time(text)) return ns;
-  text = trimmed(text);
+  text = base::trim(text);
   if (text.empty()) return std::nullopt;
   const TimestampText source = whole(text, defaults);
   constexpr Place kWhole{.is_whole_text = true, .is_line_start = true, .is_first_words = true};

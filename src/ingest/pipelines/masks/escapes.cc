@@ -5,6 +5,8 @@
 #include <cstdint>
 #include <optional>
 
+#include "platform/base/percent_encoding.h"
+
 namespace lynxdb::pipelines {
 namespace {
 
@@ -43,19 +45,10 @@ std::size_t append_unescaped(std::string_view text, std::string& out) {
   return letter == std::string_view::npos ? 1 : 2;
 }
 
-// Of `%XX` at the start of `text`.
-std::optional<char> percent_byte(std::string_view text) {
-  if (text.size() < 3) return std::nullopt;
-  std::uint8_t byte = 0;
-  const auto [end, error] = std::from_chars(text.data() + 1, text.data() + 3, byte, 16);
-  if (error != std::errc() || end != text.data() + 3) return std::nullopt;
-  return static_cast<char>(byte);
-}
-
 std::size_t append_percent_decoded(std::string_view text, std::string& out) {
-  const std::optional<char> byte = percent_byte(text);
-  out += byte.value_or('%');
-  return byte ? 3 : 1;
+  const int byte = base::leading_percent_escape(text);
+  out += byte < 0 ? '%' : static_cast<char>(byte);
+  return byte < 0 ? 1 : 3;
 }
 
 template <typename Append>
@@ -83,7 +76,7 @@ std::string unescaped(std::string_view text, std::vector<std::size_t>* origins) 
 
 bool has_percent_escape(std::string_view text) {
   for (std::size_t at = 0; (at = text.find('%', at)) != std::string_view::npos; ++at)
-    if (percent_byte(text.substr(at))) return true;
+    if (base::leading_percent_escape(text.substr(at)) >= 0) return true;
   return false;
 }
 

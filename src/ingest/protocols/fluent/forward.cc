@@ -6,6 +6,7 @@
 #include <array>
 
 #include "ingest/protocols/fluent/msgpack.h"
+#include "platform/base/hex.h"
 
 namespace lynxdb::protocols::fluent {
 namespace {
@@ -70,7 +71,7 @@ bool has_content_hash_as_id(const Message& message) {
   std::array<unsigned char, SHA512_DIGEST_LENGTH> base64{};
   EVP_EncodeBlock(base64.data(), digest.data(), kIdBytes);
   return message.chunk == reinterpret_cast<const char*>(base64.data()) ||
-         message.chunk == hex_of({reinterpret_cast<const char*>(digest.data()), kIdBytes});
+         message.chunk == base::to_hex({reinterpret_cast<const char*>(digest.data()), kIdBytes});
 }
 
 std::string ack_of(std::string_view chunk) {

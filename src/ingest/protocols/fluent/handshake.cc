@@ -6,6 +6,7 @@
 #include <array>
 
 #include "ingest/protocols/fluent/msgpack.h"
+#include "platform/base/hex.h"
 
 namespace lynxdb::protocols::fluent {
 namespace {
@@ -60,13 +61,7 @@ std::string Handshake::digest(std::string_view host) const {
   const std::string text = salt_ + std::string(host) + nonce_ + shared_key_;
   std::array<unsigned char, SHA512_DIGEST_LENGTH> bytes{};
   ::SHA512(reinterpret_cast<const unsigned char*>(text.data()), text.size(), bytes.data());
-  constexpr std::string_view kDigits = "0123456789abcdef";
-  std::string hex;
-  for (const unsigned char byte : bytes) {
-    hex += kDigits[byte >> 4U];
-    hex += kDigits[byte & 15U];
-  }
-  return hex;
+  return base::to_hex({reinterpret_cast<const char*>(bytes.data()), bytes.size()});
 }
 
 }  // namespace lynxdb::protocols::fluent

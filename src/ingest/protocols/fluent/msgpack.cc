@@ -163,16 +163,6 @@ std::string_view text_member_of(std::string_view map, std::string_view name) {
   return take_text(value);
 }
 
-std::string hex_of(std::string_view bytes) {
-  constexpr std::string_view kDigits = "0123456789abcdef";
-  std::string hex;
-  for (const char c : bytes) {
-    const auto byte = static_cast<unsigned char>(c);
-    hex.append({kDigits[byte >> 4U], kDigits[byte & 15U]});
-  }
-  return hex;
-}
-
 std::optional<std::int64_t> time_ns_of(const Token& token) {
   if (token.kind == Kind::kUnsigned && token.number <= kEpochSecondsMax)
     return static_cast<std::int64_t>(token.number) * kNsPerSecond;

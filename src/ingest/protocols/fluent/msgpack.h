@@ -44,8 +44,6 @@ std::string_view take_text(std::string_view& bytes);
 // The value of the last member of that name; "" if there is none, or `map` is something else.
 std::string_view member_of(std::string_view map, std::string_view name);
 std::string_view text_member_of(std::string_view map, std::string_view name);
-// Of the bytes of a bin, in lower case.
-std::string hex_of(std::string_view bytes);
 
 // Of Fluentd's EventTime, and of seconds since 1970.
 std::optional<std::int64_t> time_ns_of(const Token& token);

@@ -5,6 +5,7 @@
 #include "data/input/json_members.h"
 #include "data/input/otlp_records.h"
 #include "ingest/protocols/fluent/msgpack.h"
+#include "platform/base/hex.h"
 
 namespace lynxdb::protocols::fluent {
 namespace {
@@ -28,7 +29,7 @@ std::uint64_t number_member_of(std::string_view map, std::string_view name) {
 // An id of another length is hexadecimal already.
 std::string id_member_of(std::string_view map, std::string_view name, std::size_t binary_bytes) {
   const std::string_view id = text_member_of(map, name);
-  return id.size() == binary_bytes ? hex_of(id) : std::string(id);
+  return id.size() == binary_bytes ? base::to_hex(id) : std::string(id);
 }
 
 }  // namespace

@@ -4,8 +4,9 @@
 
 #include "data/event/json_writer.h"
 #include "ingest/protocols/json_values.h"
-#include "platform/base/ascii.h"
 #include "platform/base/hash.h"
+#include "platform/base/hex.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::protocols::hec {
 namespace {
@@ -24,14 +25,9 @@ std::optional<std::string> channel_named(std::string_view text) {
   constexpr std::string_view kForm = "xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx";
   if (text.starts_with('{') && text.ends_with('}')) text = text.substr(1, text.size() - 2);
   if (text.size() != kForm.size()) return std::nullopt;
-  std::string channel(text);
-  for (std::size_t i = 0; i < kForm.size(); ++i) {
-    char& c = channel[i];
-    if (c >= 'A' && c <= 'F') c = static_cast<char>(c - 'A' + 'a');
-    const bool is_hex = base::is_digit(c) || (c >= 'a' && c <= 'f');
-    if (kForm[i] == '-' ? c != '-' : !is_hex) return std::nullopt;
-  }
-  return channel;
+  for (std::size_t i = 0; i < kForm.size(); ++i)
+    if (kForm[i] == '-' ? text[i] != '-' : !base::is_hex_digit(text[i])) return std::nullopt;
+  return base::lower_case(text);
 }
 
 std::uint64_t Acks::id_of(std::string_view channel, std::uint32_t serial) const {

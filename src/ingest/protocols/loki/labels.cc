@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "platform/base/ascii.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::protocols::loki {
 namespace {
@@ -133,7 +134,7 @@ std::optional<std::vector<Label>> read_list(std::string_view rest,
 }  // namespace
 
 std::optional<std::vector<Label>> read_labels(std::string_view text) {
-  while (!text.empty() && base::is_space(text.back())) text.remove_suffix(1);
+  text = base::trim_end(text);
   if (!take(text, '{') || !text.ends_with('}')) return std::nullopt;
   text.remove_suffix(1);
   std::optional<std::vector<Label>> labels = read_list(text, take_label);

@@ -11,21 +11,12 @@
 #include "data/input/otlp_records.h"
 #include "ingest/protocols/otlp/record_writer.h"
 #include "ingest/protocols/protobuf_fields.h"
+#include "platform/base/hex.h"
 
 namespace lynxdb::protocols::otlp {
 namespace {
 
 using protozero::pbf_reader;
-
-std::string in_hex(std::string_view bytes) {
-  constexpr std::string_view kDigits = "0123456789abcdef";
-  std::string hex;
-  for (const char c : bytes) {
-    hex += kDigits[static_cast<unsigned char>(c) >> 4U];
-    hex += kDigits[static_cast<unsigned char>(c) & 15U];
-  }
-  return hex;
-}
 
 void append_base64_string(std::string_view bytes, std::string& out) {
   out += '"';
@@ -141,8 +132,8 @@ void read_log_record(std::string_view message, RecordWriter& writer) {
       case bytes_field(5): body = take_bytes(reader); break;
       case varint_field(7): record.dropped_attributes_count = reader.get_uint32(); break;
       case fixed32_field(8): record.flags = reader.get_fixed32(); break;
-      case bytes_field(9): trace_id = in_hex(take_bytes(reader)); break;
-      case bytes_field(10): span_id = in_hex(take_bytes(reader)); break;
+      case bytes_field(9): trace_id = base::to_hex(take_bytes(reader)); break;
+      case bytes_field(10): span_id = base::to_hex(take_bytes(reader)); break;
       case fixed64_field(11): record.observed_time_ns = reader.get_fixed64(); break;
       case bytes_field(12): record.event_name = room.fitting(take_bytes(reader)); break;
       default: reader.skip();

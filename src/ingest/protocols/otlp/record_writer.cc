@@ -8,7 +8,7 @@
 #include "data/input/json_members.h"
 #include "ingest/protocols/json_values.h"
 #include "ingest/protocols/taken_names.h"
-#include "platform/base/ascii.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::protocols::otlp {
 namespace {
@@ -27,17 +27,10 @@ void append_number_field(std::string_view name, std::uint64_t number, std::strin
   out += std::to_string(number);
 }
 
-std::string in_lower_case(std::string_view text) {
-  std::string lower(text);
-  for (char& c : lower)
-    if (base::is_alpha(c)) c = static_cast<char>(c | 0x20);
-  return lower;
-}
-
 std::string level_of(const LogRecord& record) {
   constexpr std::array<std::string_view, 6> kLevels = {"trace", "debug", "info",
                                                        "warn",  "error", "fatal"};
-  if (!record.severity_text.empty()) return in_lower_case(record.severity_text);
+  if (!record.severity_text.empty()) return base::lower_case(record.severity_text);
   const std::uint64_t number = record.severity_number;
   return std::string(number >= 1 && number <= 4 * kLevels.size() ? kLevels[(number - 1) / 4] : "");
 }
@@ -45,7 +38,7 @@ std::string level_of(const LogRecord& record) {
 // Zeros are how some say that there is no trace.
 void append_id_field(std::string_view name, std::string_view hex, std::string& out) {
   if (hex.find_first_not_of('0') == std::string_view::npos) return;
-  append_text_field(name, in_lower_case(hex), out);
+  append_text_field(name, base::lower_case(hex), out);
 }
 
 }  // namespace

@@ -9,16 +9,10 @@
 #include <cstdlib>
 
 #include "platform/base/check.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::s3::testing {
 namespace {
-
-std::string lower(std::string text) {
-  for (char& c : text) {
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-  }
-  return text;
-}
 
 // `head` is without its empty line.
 void parse_head(const std::string& head, Request& request) {
@@ -35,7 +29,7 @@ void parse_head(const std::string& head, Request& request) {
     const std::size_t colon = field.find(':');
     if (colon != std::string::npos) {
       const std::size_t value = field.find_first_not_of(' ', colon + 1);
-      request.headers[lower(field.substr(0, colon))] =
+      request.headers[base::lower_case(field.substr(0, colon))] =
           value == std::string::npos ? "" : field.substr(value);
     }
     at = end + 2;

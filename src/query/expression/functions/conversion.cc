@@ -4,6 +4,7 @@
 #include <cmath>
 #include <utility>
 
+#include "platform/base/percent_encoding.h"
 #include "query/execution/expression_memory.h"
 #include "query/expression/functions/call.h"
 #include "query/expression/functions/formatting.h"
@@ -108,14 +109,14 @@ Result<ExpressionPtr> build_printf(FunctionArguments arguments, const FunctionCo
 
 Result<ExpressionPtr> build_urldecode(FunctionArguments arguments, const FunctionContext&) {
   const auto row = [](Arguments values, ColumnBuilder& out) {
-    append_made(url_decoded(event::text(values[0])), out);
+    append_made(base::percent_decode(event::text(values[0])), out);
   };
   return make_call(std::move(arguments), {.row = row});
 }
 
 Result<ExpressionPtr> build_urlencode(FunctionArguments arguments, const FunctionContext&) {
   const auto row = [](Arguments values, ColumnBuilder& out) {
-    append_made(url_encoded(event::text(values[0])), out);
+    append_made(base::percent_encode(event::text(values[0])), out);
   };
   return make_call(std::move(arguments), {.row = row});
 }

@@ -17,9 +17,4 @@ std::optional<std::string> styled_number(event::ValueView value, std::string_vie
 std::optional<std::string> printed(std::string_view format,
                                    std::span<const event::ValueView> values);
 
-// A `%` without two hex digits stays, and so does `+`.
-std::string url_decoded(std::string_view text);
-// All but the unreserved characters of RFC 3986.
-std::string url_encoded(std::string_view text);
-
 }  // namespace lynxdb::query

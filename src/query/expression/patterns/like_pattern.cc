@@ -2,12 +2,12 @@
 
 #include <algorithm>
 
+#include "platform/base/ascii.h"
+#include "platform/base/text.h"
 #include "platform/base/utf8.h"
 
 namespace lynxdb::query {
 namespace {
-
-char fold(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + ('a' - 'A')) : c; }
 
 // One past the character that begins at `at`.
 std::size_t next_character(std::string_view text, std::size_t at) {
@@ -33,7 +33,7 @@ LikePattern::LikePattern(std::string_view pattern, bool ignore_case) : ignore_ca
     } else {
       const bool escape = c == '\\' && (next == '%' || next == '_' || next == '\\');
       if (escape) ++i;
-      piece.bytes += ignore_case ? fold(pattern[i]) : pattern[i];
+      piece.bytes += ignore_case ? base::to_lower(pattern[i]) : pattern[i];
     }
   }
   for (Piece& piece : pieces_)
@@ -100,9 +100,7 @@ bool LikePattern::matches_folded(std::string_view text) const {
     text = text.substr(0, pieces_[0].bytes.size() + 1);
   if (shape_ == Shape::kSuffix)
     text.remove_prefix(text.size() - std::min(text.size(), pieces_[1].bytes.size()));
-  std::string folded(text);
-  for (char& c : folded) c = fold(c);
-  return matches_shape(folded);
+  return matches_shape(base::lower_case(text));
 }
 
 namespace {

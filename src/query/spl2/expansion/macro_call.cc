@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "platform/base/suggest.h"
+#include "platform/base/text.h"
 #include "query/spl2/search/search_pattern.h"
 
 namespace lynxdb::spl2 {
@@ -13,12 +14,6 @@ namespace {
 
 bool is_macro_name_char(char c) {
   return is_name_char(c) || std::string_view("-.:@/").find(c) != std::string_view::npos;
-}
-
-std::string_view without_outer_space(std::string_view text) {
-  while (!text.empty() && is_space(text.front())) text.remove_prefix(1);
-  while (!text.empty() && is_space(text.back())) text.remove_suffix(1);
-  return text;
 }
 
 // The next `,` or `)` outside of quotes and inner parentheses, or the end of the text.
@@ -63,20 +58,20 @@ std::size_t macro_call_end(std::string_view text, std::size_t position) {
 }
 
 std::optional<MacroCall> read_macro_call(std::string_view text) {
-  text = without_outer_space(text);
+  text = base::trim(text);
   const std::size_t name_end = macro_name_end(text, 0);
   if (name_end == 0) return std::nullopt;
   MacroCall call{std::string(text.substr(0, name_end)), {}, name_end < text.size()};
   // The name of a definition has no slash: `@team/name` is stored as `team.name`.
   if (call.name.starts_with('@')) std::ranges::replace(call.name.erase(0, 1), '/', '.');
   if (!call.has_parentheses) return call;
-  const std::string_view list = without_outer_space(text.substr(name_end));
+  const std::string_view list = base::trim(text.substr(name_end));
   if (!list.starts_with('(')) return std::nullopt;
   std::size_t end = 0;
   while (end < list.size() && list[end] != ')') {
     const std::size_t start = end + 1;
     end = macro_argument_end(list, start);
-    call.arguments.emplace_back(without_outer_space(list.substr(start, end - start)));
+    call.arguments.emplace_back(base::trim(list.substr(start, end - start)));
   }
   if (end + 1 != list.size()) return std::nullopt;
   if (call.arguments.size() == 1 && call.arguments.front().empty()) call.arguments.clear();
@@ -99,10 +94,9 @@ Replacements macro_arguments(const Macro& macro, const MacroCall& call) {
     const std::string_view argument = call.arguments[i];
     by_position.emplace_back(macro.parameters[i], unquoted_argument(argument));
     const std::size_t equals = argument.find('=');
-    const std::string_view name = without_outer_space(argument.substr(0, equals));
+    const std::string_view name = base::trim(argument.substr(0, equals));
     if (equals != std::string_view::npos && std::ranges::count(macro.parameters, name) > 0)
-      by_name.emplace_back(name,
-                           unquoted_argument(without_outer_space(argument.substr(equals + 1))));
+      by_name.emplace_back(name, unquoted_argument(base::trim(argument.substr(equals + 1))));
   }
   return by_name.size() == by_position.size() ? by_name : by_position;
 }

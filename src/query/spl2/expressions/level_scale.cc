@@ -5,6 +5,8 @@
 #include <unordered_map>
 #include <vector>
 
+#include "platform/base/ascii.h"
+
 namespace lynxdb::spl2 {
 namespace {
 
@@ -34,9 +36,7 @@ const std::unordered_map<std::string_view, std::size_t>& level_words() {
 std::optional<std::size_t> level_place(std::string_view word) {
   std::array<char, 16> lower{};
   if (word.size() > lower.size()) return std::nullopt;
-  std::ranges::transform(word, lower.begin(), [](char c) {
-    return c >= 'A' && c <= 'Z' ? static_cast<char>(c | 0x20) : c;
-  });
+  std::ranges::transform(word, lower.begin(), base::to_lower);
   const auto known = level_words().find(std::string_view(lower.data(), word.size()));
   if (known == level_words().end()) return std::nullopt;
   return known->second;

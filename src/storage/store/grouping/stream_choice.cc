@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "platform/base/hash.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::storage {
 namespace {
@@ -38,8 +39,8 @@ std::vector<RowRef> shuffled_sample(std::span<const RowRef> rows) {
 }
 
 // People filter by these fields, so it is worth more to keep their values apart.
-double name_weight(std::string name) {
-  for (char& c : name) c = static_cast<char>(c >= 'A' && c <= 'Z' ? c - 'A' + 'a' : c);
+double name_weight(std::string_view field) {
+  const std::string name = base::lower_case(field);
   const auto has = [&](std::string_view word) { return name.find(word) != std::string::npos; };
   constexpr std::array kPrograms = {"service", "app", "source", "container", "program", "job"};
   constexpr std::array kMachines = {"host", "pod", "instance"};

@@ -1,0 +1,53 @@
+// Trimming and case folding of ASCII text, whatever the locale. Other bytes are left alone.
+// Trimmed views point into the argument.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+
+#include "platform/base/ascii.h"
+
+namespace lynxdb::base {
+
+// White space as JSON and HTTP have it: is_space() without form feed and vertical tab.
+inline constexpr std::string_view kBlanksAndNewlines = " \t\r\n";
+
+// These remove the characters of is_space().
+constexpr std::string_view trim_start(std::string_view text) {
+  while (!text.empty() && is_space(text.front())) text.remove_prefix(1);
+  return text;
+}
+constexpr std::string_view trim_end(std::string_view text) {
+  while (!text.empty() && is_space(text.back())) text.remove_suffix(1);
+  return text;
+}
+constexpr std::string_view trim(std::string_view text) { return trim_end(trim_start(text)); }
+
+// These remove the given characters.
+constexpr std::string_view trim_start(std::string_view text, std::string_view characters) {
+  const std::size_t first = text.find_first_not_of(characters);
+  text.remove_prefix(first == std::string_view::npos ? text.size() : first);
+  return text;
+}
+constexpr std::string_view trim_end(std::string_view text, std::string_view characters) {
+  return {text.data(), text.find_last_not_of(characters) + 1};  // npos + 1 is 0.
+}
+constexpr std::string_view trim(std::string_view text, std::string_view characters) {
+  return trim_end(trim_start(text, characters), characters);
+}
+
+inline std::string lower_case(std::string_view text) {
+  std::string lower(text);
+  for (char& c : lower) c = to_lower(c);
+  return lower;
+}
+
+constexpr bool equal_ignoring_case(std::string_view a, std::string_view b) {
+  if (a.size() != b.size()) return false;
+  for (std::size_t i = 0; i < a.size(); ++i)
+    if (to_lower(a[i]) != to_lower(b[i])) return false;
+  return true;
+}
+
+}  // namespace lynxdb::base
