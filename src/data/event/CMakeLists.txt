@@ -21,7 +21,7 @@ lynxdb_module(event NO_TSAN
           time/time_expression_test.cc time/timestamp_test.cc
           parse/event_parser_test.cc parse/json_document_test.cc parse/key_value_test.cc
           parse/text_test.cc parse/array_lines_test.cc parse/json_layout_test.cc parse/layout_path_test.cc
-          parse/event_starts_test.cc parse/json_repair_test.cc
+          parse/event_starts_test.cc parse/json_repair_test.cc parse/json_syntax_test.cc
           time/date_order_test.cc time/time_zone_test.cc time/clock_lines_test.cc time/log_dates_test.cc
           parse/cri_line_test.cc parse/time_fields_test.cc parse/wrapper_test.cc
           parse/raw_filter_test.cc parse/text_rules_test.cc

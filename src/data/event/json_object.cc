@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "data/event/column.h"
+#include "data/event/parse/json_containers.h"
 #include "data/event/parse/json_reader.h"
 #include "platform/base/suggest.h"
 
@@ -20,27 +21,18 @@ class ObjectReader {
 
   bool read(std::vector<JsonMember>& members) {
     in_.skip_spaces();
-    if (!in_.take('{')) return false;
+    const bool is_object = read_json_members(in_, [&](const JsonString& name) {
+      return read_member(name, members) && members.size() <= kObjectMembersMax;
+    });
     in_.skip_spaces();
-    bool is_first = true;
-    while (!in_.take('}')) {
-      if (!is_first && !in_.take(',')) return false;
-      is_first = false;
-      if (!read_member(members) || members.size() > kObjectMembersMax) return false;
-      in_.skip_spaces();
-    }
-    in_.skip_spaces();
-    return in_.at_end();
+    return is_object && in_.at_end();
   }
 
   // The last name that came twice; "" = none.
   const std::string& repeated() const { return repeated_; }
 
  private:
-  bool read_member(std::vector<JsonMember>& members) {
-    in_.skip_spaces();
-    JsonString name;
-    if (!in_.read_name(name)) return false;
+  bool read_member(const JsonString& name, std::vector<JsonMember>& members) {
     JsonMember member{.name = std::string(unescaped(name, arena_)), .value = {}, .json = {}};
     const char* begin = in_.position();
     if (!read_value(member)) return false;

@@ -6,28 +6,12 @@
 #include <array>
 
 #include "platform/base/utf8.h"
+#include "platform/base/utf8_encoding.h"
 
 namespace lynxdb::input {
 namespace {
 
 constexpr std::uint32_t kReplacement = 0xfffd;
-
-void append_utf8(std::uint32_t code, std::string& out) {
-  const auto add = [&out](std::uint32_t byte) { out += static_cast<char>(byte); };
-  if (code < 0x80) return add(code);
-  if (code < 0x800) {
-    add(0xc0U | code >> 6U);
-  } else {
-    if (code < 0x10000) {
-      add(0xe0U | code >> 12U);
-    } else {
-      add(0xf0U | code >> 18U);
-      add(0x80U | (code >> 12U & 0x3fU));
-    }
-    add(0x80U | (code >> 6U & 0x3fU));
-  }
-  add(0x80U | (code & 0x3fU));
-}
 
 // Bytes 0x80 to 0x9f of Windows-1252; 0: there is no such character. Those above are as in Unicode.
 constexpr std::array<std::uint16_t, 32> kWindows1252 = {
@@ -95,7 +79,7 @@ std::size_t Utf16Converter::take_records(std::string_view text, bool is_end, std
     } else if (code >= 0xd800 && code < 0xe000) {
       code = kReplacement;
     }
-    if (code != 0 || has_begun_) append_utf8(code, out);
+    if (code != 0 || has_begun_) base::append_utf8(code, out);
     has_begun_ = true;
   }
   // Half a character at the end is what a writer that died left.
@@ -123,7 +107,7 @@ std::optional<std::string> lines_in_utf8(std::string_view lines) {
     is_changed = true;
     for (const char c : line) {
       const auto byte = static_cast<unsigned char>(c);
-      append_utf8(byte >= 0x80 && byte < 0xa0 ? kWindows1252[byte - 0x80U] : byte, out);
+      base::append_utf8(byte >= 0x80 && byte < 0xa0 ? kWindows1252[byte - 0x80U] : byte, out);
     }
   }
   if (!is_changed) return std::nullopt;

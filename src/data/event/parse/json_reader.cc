@@ -7,6 +7,7 @@
 #include <charconv>
 #include <cstring>
 
+#include "data/event/parse/json_escapes.h"
 #include "platform/base/ascii.h"
 #include "platform/base/byte_block.h"
 
@@ -28,80 +29,6 @@ LYNXDB_INLINE const char* find_special(const char* p, const char* end) {
   return p;
 }
 
-int hex_digit(char c) {
-  if (is_digit(c)) return c - '0';
-  const int lower = c | 0x20;
-  return lower >= 'a' && lower <= 'f' ? lower - 'a' + 10 : -1;
-}
-
-// Four hex digits, or -1.
-std::int32_t read_hex(const char* p, const char* end) {
-  if (end - p < 4) return -1;
-  std::int32_t value = 0;
-  for (int i = 0; i < 4; ++i) {
-    const int digit = hex_digit(p[i]);
-    if (digit < 0) return -1;
-    value = value * 16 + digit;
-  }
-  return value;
-}
-
-char* put_utf8(std::uint32_t code, char* out) {
-  if (code < 0x80) {
-    *out++ = static_cast<char>(code);
-  } else if (code < 0x800) {
-    *out++ = static_cast<char>(0xc0U | code >> 6U);
-    *out++ = static_cast<char>(0x80U | (code & 0x3fU));
-  } else if (code < 0x10000) {
-    *out++ = static_cast<char>(0xe0U | code >> 12U);
-    *out++ = static_cast<char>(0x80U | (code >> 6U & 0x3fU));
-    *out++ = static_cast<char>(0x80U | (code & 0x3fU));
-  } else {
-    *out++ = static_cast<char>(0xf0U | code >> 18U);
-    *out++ = static_cast<char>(0x80U | (code >> 12U & 0x3fU));
-    *out++ = static_cast<char>(0x80U | (code >> 6U & 0x3fU));
-    *out++ = static_cast<char>(0x80U | (code & 0x3fU));
-  }
-  return out;
-}
-
-// Length of the escape at `p` (which is a backslash), 0 when it is none.
-std::size_t escape_length(const char* p, const char* end) {
-  if (end - p < 2) return 0;
-  if (p[1] == 'u') return read_hex(p + 2, end) >= 0 ? 6 : 0;
-  return std::string_view("\"\\/bfnrt").find(p[1]) != std::string_view::npos ? 2 : 0;
-}
-
-char simple_escape(char c) {
-  switch (c) {
-    case 'b':
-      return '\b';
-    case 'f':
-      return '\f';
-    case 'n':
-      return '\n';
-    case 'r':
-      return '\r';
-    case 't':
-      return '\t';
-    default:
-      return c;
-  }
-}
-
-// Reads `\uXXXX`, with its second half if it is a pair. `p` stands behind it afterwards.
-std::uint32_t unescape_code(const char*& p, const char* end) {
-  constexpr std::uint32_t kReplacement = 0xfffd;
-  const auto first = static_cast<std::uint32_t>(read_hex(p + 2, end));
-  p += 6;
-  if (first < 0xd800 || first > 0xdfff) return first;
-  if (first > 0xdbff || end - p < 6 || p[0] != '\\' || p[1] != 'u') return kReplacement;
-  const auto second = static_cast<std::uint32_t>(read_hex(p + 2, end));
-  if (second < 0xdc00 || second > 0xdfff) return kReplacement;
-  p += 6;
-  return 0x10000 + ((first - 0xd800) << 10U) + (second - 0xdc00);
-}
-
 constexpr std::array<double, 23> kPowersOfTen = {1e0,  1e1,  1e2,  1e3,  1e4,  1e5,  1e6,  1e7,
                                                  1e8,  1e9,  1e10, 1e11, 1e12, 1e13, 1e14, 1e15,
                                                  1e16, 1e17, 1e18, 1e19, 1e20, 1e21, 1e22};
@@ -111,7 +38,7 @@ constexpr std::array<double, 23> kPowersOfTen = {1e0,  1e1,  1e2,  1e3,  1e4,  1
 [[gnu::noinline]] bool finish_escaped_string(const char*& at, const char* begin, const char* end,
                                              JsonString& out) {
   while (at != end && *at == '\\') {
-    const std::size_t length = escape_length(at, end);
+    const std::size_t length = json_escape_length(at, end);
     if (length == 0) return false;
     out.has_escapes = true;
     at = find_special(at + length, end);
@@ -285,11 +212,8 @@ std::string_view unescaped_copy(std::string_view raw, Arena& arena) {
       const char* const plain_end = find_special(p + 1, end);
       out = std::copy(p, plain_end, out);
       p = plain_end;
-    } else if (p[1] == 'u') {
-      out = put_utf8(unescape_code(p, end), out);
     } else {
-      *out++ = simple_escape(p[1]);
-      p += 2;
+      take_json_escape(p, end, [&out](char byte) { *out++ = byte; });
     }
   }
   return {begin, static_cast<std::size_t>(out - begin)};

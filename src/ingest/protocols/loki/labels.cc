@@ -7,6 +7,7 @@
 
 #include "platform/base/ascii.h"
 #include "platform/base/text.h"
+#include "platform/base/utf8_encoding.h"
 
 namespace lynxdb::protocols::loki {
 namespace {
@@ -50,10 +51,7 @@ bool append_byte(std::optional<std::uint32_t> byte, std::string& out) {
 
 bool append_code_point(std::optional<std::uint32_t> point, std::string& out) {
   if (!point || *point > 0x10ffff || (*point >= 0xd800 && *point <= 0xdfff)) return false;
-  if (*point < 0x80) return append_byte(point, out);
-  unsigned following = *point < 0x800 ? 1 : *point < 0x10000 ? 2 : 3;
-  out += static_cast<char>((0xff80U >> following) | (*point >> (6 * following)));
-  while (following-- > 0) out += static_cast<char>(0x80U | ((*point >> (6 * following)) & 0x3fU));
+  base::append_utf8(*point, out);
   return true;
 }
 

@@ -1,6 +1,8 @@
 // What the functions that read and make JSON give.
 #include "query/expression/functions/testing.h"
 
+#include "query/expression/functions/json_text.h"
+
 namespace lynxdb::query::function_tests {
 namespace {
 
@@ -21,6 +23,16 @@ TEST(JsonExtract, FollowsPaths) {
                   {"json_extract(j, missing)", "null"},
                   {"json_extract(j, s)", "null"}},
                  row());
+}
+
+TEST(JsonText, ChecksNumbersAndNestsAtMost512Deep) {
+  for (const char* text : {"0", "-0.50", "12E+3", "1e-999"}) EXPECT_TRUE(json_type(text)) << text;
+  for (const char* text : {"", "-", "01", "+1", "1.", ".5", "1e", "1e+-2"})
+    EXPECT_FALSE(json_type(text)) << text;
+  const std::string deepest = std::string(512, '[') + "1" + std::string(512, ']');
+  EXPECT_TRUE(json_elements(deepest));
+  EXPECT_FALSE(json_elements("[" + deepest + "]"));
+  EXPECT_FALSE(json_type("[" + deepest + "]"));
 }
 
 TEST(JsonFunctions, InspectText) {

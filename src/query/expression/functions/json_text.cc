@@ -4,6 +4,9 @@
 #include <span>
 #include <utility>
 
+#include "data/event/parse/json_containers.h"
+#include "data/event/parse/json_escapes.h"
+#include "data/event/parse/json_reader.h"
 #include "data/event/value.h"
 #include "platform/base/ascii.h"
 
@@ -11,202 +14,71 @@ namespace lynxdb::query {
 namespace {
 
 constexpr int kDepthMax = 512;
-constexpr std::size_t kBad = std::string_view::npos;
 
-using base::is_digit;
-
-int hex_digit(char c) {
-  if (is_digit(c)) return c - '0';
-  if (c >= 'a' && c <= 'f') return c - 'a' + 10;
-  if (c >= 'A' && c <= 'F') return c - 'A' + 10;
-  return -1;
+bool skip_json_digits(event::JsonReader& in) {
+  if (!base::is_digit(in.peek())) return false;
+  while (base::is_digit(in.peek())) in.take(in.peek());
+  return true;
 }
 
-// Finds where values end, checking them on the way. Positions are bytes; kBad = not JSON.
-class Scanner {
- public:
-  explicit Scanner(std::string_view text) : text_(text) {}
+// JsonReader::read_plain() would also convert the number, which takes longer than checking it.
+bool skip_json_number(event::JsonReader& in) {
+  in.take('-');
+  if (!in.take('0') && !skip_json_digits(in)) return false;
+  if (in.take('.') && !skip_json_digits(in)) return false;
+  if (!in.take('e') && !in.take('E')) return true;
+  if (!in.take('+')) in.take('-');
+  return skip_json_digits(in);
+}
 
-  std::size_t skip_spaces(std::size_t at) const {
-    while (at < text_.size() && (text_[at] == ' ' || (text_[at] >= '\t' && text_[at] <= '\r' &&
-                                                      text_[at] != '\v' && text_[at] != '\f')))
-      ++at;
-    return at;
-  }
-
-  // One past the value that begins at `at`.
-  std::size_t skip_value(std::size_t at, int depth) const {
-    if (at >= text_.size() || depth > kDepthMax) return kBad;
-    switch (text_[at]) {
-      case '{':
-      case '[':
-        return skip_container(at, depth);
-      case '"':
-        return skip_string(at);
-      case 't':
-        return skip_word(at, "true");
-      case 'f':
-        return skip_word(at, "false");
-      case 'n':
-        return skip_word(at, "null");
-      default:
-        return skip_number(at);
+// JsonReader::skip_value() with the lower depth limit of these functions.
+bool skip_json_value(event::JsonReader& in, int depth) {
+  if (depth > kDepthMax) return false;
+  const auto skip_inner = [&](const auto&...) { return skip_json_value(in, depth + 1); };
+  switch (in.peek()) {
+    case '{':
+      return event::read_json_members(in, skip_inner);
+    case '[':
+      return event::read_json_elements(in, skip_inner);
+    case '"': {
+      event::JsonString ignored;
+      return in.read_string(ignored);
     }
-  }
-
-  std::size_t skip_string(std::size_t at) const {
-    if (at >= text_.size() || text_[at] != '"') return kBad;
-    for (++at; at < text_.size(); ++at) {
-      const auto byte = static_cast<unsigned char>(text_[at]);
-      if (byte == '"') return at + 1;
-      if (byte < 0x20) return kBad;
-      if (byte != '\\') continue;
-      if (++at >= text_.size()) return kBad;
-      if (text_[at] == 'u') {
-        for (int i = 0; i < 4; ++i) {
-          ++at;
-          if (at >= text_.size() || hex_digit(text_[at]) < 0) return kBad;
-        }
-      } else if (std::string_view("\"\\/bfnrt").find(text_[at]) == std::string_view::npos) {
-        return kBad;
-      }
+    case 't':
+    case 'f':
+    case 'n': {
+      event::ValueView ignored;
+      return in.read_plain(ignored);
     }
-    return kBad;
+    default:
+      return skip_json_number(in);
   }
+}
 
-  // Calls `visit(key, value)` for each member (or element, with an empty key) of the container at
-  // `at`; one past its end.
-  template <typename Visit>
-  std::size_t for_each(std::size_t at, int depth, Visit visit) const {
-    const bool object = text_[at] == '{';
-    const char close = object ? '}' : ']';
-    at = skip_spaces(at + 1);
-    if (at < text_.size() && text_[at] == close) return at + 1;
-    while (true) {
-      std::string_view key;
-      if (object) {
-        const std::size_t end = skip_string(at);
-        if (end == kBad) return kBad;
-        key = text_.substr(at, end - at);
-        at = skip_spaces(end);
-        if (at >= text_.size() || text_[at] != ':') return kBad;
-        at = skip_spaces(at + 1);
-      }
-      const std::size_t end = skip_value(at, depth + 1);
-      if (end == kBad) return kBad;
-      visit(key, text_.substr(at, end - at));
-      at = skip_spaces(end);
-      if (at >= text_.size()) return kBad;
-      if (text_[at] == close) return at + 1;
-      if (text_[at] != ',') return kBad;
-      at = skip_spaces(at + 1);
-    }
-  }
+// Moves past a value and returns its text, which is empty if it is not valid.
+std::string_view take_json_value(event::JsonReader& in, int depth) {
+  const char* const begin = in.position();
+  return skip_json_value(in, depth) ? std::string_view(begin, in.position()) : std::string_view();
+}
 
- private:
-  std::size_t skip_container(std::size_t at, int depth) const {
-    return for_each(at, depth, [](std::string_view, std::string_view) {});
-  }
-
-  std::size_t skip_word(std::size_t at, std::string_view word) const {
-    return text_.substr(at).starts_with(word) ? at + word.size() : kBad;
-  }
-
-  std::size_t skip_digits(std::size_t at) const {
-    const std::size_t begin = at;
-    while (at < text_.size() && is_digit(text_[at])) ++at;
-    return at == begin ? kBad : at;
-  }
-
-  std::size_t skip_number(std::size_t at) const {
-    if (text_[at] == '-') ++at;
-    const bool zero = at < text_.size() && text_[at] == '0';
-    at = zero ? at + 1 : skip_digits(at);
-    if (at != kBad && at < text_.size() && text_[at] == '.') at = skip_digits(at + 1);
-    if (at == kBad || at >= text_.size() || (text_[at] != 'e' && text_[at] != 'E')) return at;
-    ++at;
-    if (at < text_.size() && (text_[at] == '+' || text_[at] == '-')) ++at;
-    return skip_digits(at);
-  }
-
-  std::string_view text_;
-};
+// Whether `read(reader)` succeeds and reads all of `text` but the spaces around it.
+template <typename Read>
+bool read_whole_json(std::string_view text, Read read) {
+  event::JsonReader in(text);
+  in.skip_spaces();
+  if (!read(in)) return false;
+  in.skip_spaces();
+  return in.at_end();
+}
 
 // The one value that `text` holds, without the spaces around it.
 std::optional<std::string_view> only_value(std::string_view text) {
-  const Scanner scanner(text);
-  const std::size_t begin = scanner.skip_spaces(0);
-  const std::size_t end = scanner.skip_value(begin, 0);
-  if (end == kBad || scanner.skip_spaces(end) != text.size()) return std::nullopt;
-  return text.substr(begin, end - begin);
-}
-
-void append_utf8(std::uint32_t c, std::string& out) {
-  const auto tail = [&](std::uint32_t shift) {
-    out += static_cast<char>(0x80U | (c >> shift & 0x3fU));
+  std::string_view value;
+  const auto read = [&](event::JsonReader& in) {
+    value = take_json_value(in, 0);
+    return !value.empty();
   };
-  if (c < 0x80) {
-    out += static_cast<char>(c);
-  } else if (c < 0x800) {
-    out += static_cast<char>(0xc0U | c >> 6U);
-    tail(0);
-  } else if (c < 0x10000) {
-    out += static_cast<char>(0xe0U | c >> 12U);
-    tail(6);
-    tail(0);
-  } else {
-    out += static_cast<char>(0xf0U | c >> 18U);
-    tail(12);
-    tail(6);
-    tail(0);
-  }
-}
-
-// The code unit written as \uXXXX with the `u` at `at`; 0 when there is none.
-std::uint32_t code_unit(std::string_view text, std::size_t at) {
-  if (at + 4 >= text.size() || text[at] != 'u') return 0;
-  std::uint32_t unit = 0;
-  for (std::size_t i = 1; i <= 4; ++i)
-    unit = unit << 4U | static_cast<std::uint32_t>(hex_digit(text[at + i]) & 0xf);
-  return unit;
-}
-
-bool is_high_surrogate(std::uint32_t unit) { return unit >= 0xd800 && unit < 0xdc00; }
-bool is_low_surrogate(std::uint32_t unit) { return unit >= 0xdc00 && unit < 0xe000; }
-
-// Reads \uXXXX (with the `u` at `at`), a pair of surrogates as one character, half of a pair as
-// U+FFFD; one past what was read.
-std::size_t append_escaped_character(std::string_view text, std::size_t at, std::string& out) {
-  constexpr std::uint32_t kReplacement = 0xfffd;
-  const std::uint32_t unit = code_unit(text, at);
-  if (!is_high_surrogate(unit)) {
-    append_utf8(is_low_surrogate(unit) ? kReplacement : unit, out);
-    return at + 5;
-  }
-  const std::uint32_t low = text.substr(at + 5).starts_with('\\') ? code_unit(text, at + 6) : 0;
-  if (!is_low_surrogate(low)) {
-    append_utf8(kReplacement, out);
-    return at + 5;
-  }
-  append_utf8(0x10000 + ((unit - 0xd800) << 10U) + (low - 0xdc00), out);
-  return at + 11;
-}
-
-char unescaped(char c) {
-  switch (c) {
-    case 'b':
-      return '\b';
-    case 'f':
-      return '\f';
-    case 'n':
-      return '\n';
-    case 'r':
-      return '\r';
-    case 't':
-      return '\t';
-    default:
-      return c;
-  }
+  return read_whole_json(text, read) ? std::optional(value) : std::nullopt;
 }
 
 }  // namespace
@@ -254,36 +126,35 @@ std::optional<JsonType> json_type(std::string_view text) {
 }
 
 std::optional<std::vector<JsonMember>> json_members(std::string_view text) {
-  const std::optional<std::string_view> value = only_value(text);
-  if (!value || value->front() != '{') return std::nullopt;
   std::vector<JsonMember> members;
-  Scanner(*value).for_each(0, 0, [&](std::string_view key, std::string_view member) {
-    members.push_back({key, member});
-  });
+  const auto read = [&](event::JsonReader& in) {
+    return event::read_json_members(in, [&](const event::JsonString& name) {
+      const std::string_view quoted(name.raw.data() - 1, name.raw.size() + 2);
+      members.push_back({quoted, take_json_value(in, 1)});
+      return !members.back().value.empty();
+    });
+  };
+  if (!read_whole_json(text, read)) return std::nullopt;
   return members;
 }
 
 std::optional<std::vector<std::string_view>> json_elements(std::string_view text) {
-  const std::optional<std::string_view> value = only_value(text);
-  if (!value || value->front() != '[') return std::nullopt;
   std::vector<std::string_view> elements;
-  Scanner(*value).for_each(
-      0, 0, [&](std::string_view, std::string_view element) { elements.push_back(element); });
+  const auto read = [&](event::JsonReader& in) {
+    return event::read_json_elements(
+        in, [&] { return !elements.emplace_back(take_json_value(in, 1)).empty(); });
+  };
+  if (!read_whole_json(text, read)) return std::nullopt;
   return elements;
 }
 
 std::string json_unquote(std::string_view quoted) {
   std::string out;
-  std::size_t at = 1;
-  while (at + 1 < quoted.size()) {
-    if (quoted[at] != '\\') {
+  for (std::size_t at = 1; at + 1 < quoted.size();) {
+    if (quoted[at] == '\\')
+      at += event::append_json_escape(quoted.substr(at), out);
+    else
       out += quoted[at++];
-    } else if (quoted[at + 1] == 'u') {
-      at = append_escaped_character(quoted, at + 1, out);
-    } else {
-      out += unescaped(quoted[at + 1]);
-      at += 2;
-    }
   }
   return out;
 }
