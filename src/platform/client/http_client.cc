@@ -2,66 +2,32 @@
 
 #include <curl/curl.h>
 
-#include <algorithm>
 #include <array>
+#include <memory>
 #include <optional>
 
 #include "platform/base/check.h"
 #include "platform/client/address.h"
+#include "platform/curl/handles.h"
 
 namespace lynxdb::client {
-namespace {
-
-constexpr std::size_t kHeaderBytesMax = 64U << 10U;
-
-void initialise_curl_once() {
-  static const CURLcode initialised = curl_global_init(CURL_GLOBAL_DEFAULT);
-  LYNXDB_CHECK(initialised == CURLE_OK);
-}
-
-std::string_view trimmed(std::string_view text) {
-  constexpr std::string_view kSpace = " \t\r\n";
-  text.remove_prefix(std::min(text.find_first_not_of(kSpace), text.size()));
-  return text.substr(0, text.find_last_not_of(kSpace) + 1);
-}
-
-class HeaderList {
- public:
-  HeaderList() = default;
-  ~HeaderList() { curl_slist_free_all(list_); }
-  HeaderList(const HeaderList&) = delete;
-  HeaderList& operator=(const HeaderList&) = delete;
-
-  void add(const std::string& line) {
-    curl_slist* longer = curl_slist_append(list_, line.c_str());
-    LYNXDB_CHECK(longer != nullptr);
-    list_ = longer;
-  }
-  curl_slist* get() const { return list_; }
-
- private:
-  curl_slist* list_ = nullptr;
-};
-
-}  // namespace
 
 // What one exchange with one server collects.
 struct HttpClient::Transfer {
-  CURL* easy = nullptr;
+  curl::Easy* easy = nullptr;
   const Request* request = nullptr;
   std::size_t sent_bytes = 0;  // Of a body whose end waits for may_complete.
   const OnBody* on_body = nullptr;
   std::size_t body_bytes_max = 0;
   Response response;
-  std::size_t header_bytes = 0;
+  curl::HeaderCollector collector;
   bool answered = false;         // A byte of the answer came.
   std::optional<Error> refused;  // By on_body, or by a limit.
-  HeaderList headers;
+  curl::List headers;
   std::array<char, CURL_ERROR_SIZE> detail{};
 
   bool streams() {
-    long status = 0;
-    curl_easy_getinfo(easy, CURLINFO_RESPONSE_CODE, &status);
+    const int status = easy->status();
     return *on_body != nullptr && status >= 200 && status < 300;
   }
 
@@ -80,20 +46,9 @@ struct HttpClient::Transfer {
 
   bool take_header(std::string_view line) {
     answered = true;
-    header_bytes += line.size();
-    if (header_bytes > kHeaderBytesMax) {
-      refused = Error{ErrorCode::kOutOfBudget, "the server's response headers are too large"};
-      return false;
-    }
-    // An interim answer (100 Continue) begins anew.
-    if (line.starts_with("HTTP/")) response.headers.clear();
-    const std::size_t colon = line.find(':');
-    if (colon == std::string_view::npos) return true;
-    std::string name(line.substr(0, colon));
-    for (char& c : name)
-      if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-    response.headers.emplace_back(std::move(name), trimmed(line.substr(colon + 1)));
-    return true;
+    if (collector.add(line, response.headers)) return true;
+    refused = Error{ErrorCode::kOutOfBudget, "the server's response headers are too large"};
+    return false;
   }
 
   static std::size_t give_body(char* room, std::size_t one, std::size_t count, void* user) {
@@ -121,7 +76,7 @@ struct HttpClient::Transfer {
   Error error(CURLcode code, const std::string& server) const {
     const std::string why = detail[0] != '\0' ? detail.data() : curl_easy_strerror(code);
     double connected_s = 0;
-    curl_easy_getinfo(easy, CURLINFO_PRETRANSFER_TIME, &connected_s);
+    curl_easy_getinfo(easy->get(), CURLINFO_PRETRANSFER_TIME, &connected_s);
     if (answered)
       return {code == CURLE_OPERATION_TIMEDOUT ? ErrorCode::kTimeout : ErrorCode::kIo,
               "the response from " + server + " broke off: " + why};
@@ -139,39 +94,29 @@ struct HttpClient::Transfer {
 
 namespace {
 
-template <typename T>
-void set(CURL* easy, CURLoption option, T value) {
-  LYNXDB_CHECK(curl_easy_setopt(easy, option, value) == CURLE_OK);
-}
-
-void set_connection(CURL* easy, const std::string& server, bool skip_verify) {
-  set(easy, CURLOPT_NOSIGNAL, 1L);
-  set(easy, CURLOPT_PROTOCOLS_STR, "http,https");
-  set(easy, CURLOPT_HTTP_VERSION, static_cast<long>(CURL_HTTP_VERSION_1_1));
-  set(easy, CURLOPT_TCP_NODELAY, 1L);
-  set(easy, CURLOPT_TCP_KEEPALIVE, 1L);
-  set(easy, CURLOPT_BUFFERSIZE, 256L << 10U);
-  set(easy, CURLOPT_UPLOAD_BUFFERSIZE, 256L << 10U);
-  if (is_loopback(server)) set(easy, CURLOPT_PROXY, "");
+void set_connection(curl::Easy& easy, const std::string& server, bool skip_verify) {
+  easy.set(CURLOPT_BUFFERSIZE, 256L << 10U);
+  easy.set(CURLOPT_UPLOAD_BUFFERSIZE, 256L << 10U);
+  if (is_loopback(server)) easy.set(CURLOPT_PROXY, "");
   if (!skip_verify) return;
-  set(easy, CURLOPT_SSL_VERIFYPEER, 0L);
-  set(easy, CURLOPT_SSL_VERIFYHOST, 0L);
+  easy.set(CURLOPT_SSL_VERIFYPEER, 0L);
+  easy.set(CURLOPT_SSL_VERIFYHOST, 0L);
 }
 
-void set_request(CURL* easy, const Request& request) {
-  set(easy, CURLOPT_CONNECTTIMEOUT_MS, static_cast<long>(request.connect_max.count()));
-  set(easy, CURLOPT_TIMEOUT_MS, static_cast<long>(request.total_max.count()));
-  set(easy, CURLOPT_LOW_SPEED_LIMIT, 1L);
-  set(easy, CURLOPT_LOW_SPEED_TIME, static_cast<long>(request.silence_max.count()));
-  if (request.compressed_answer) set(easy, CURLOPT_ACCEPT_ENCODING, "gzip, deflate");
+void set_request(curl::Easy& easy, const Request& request) {
+  easy.set_timeouts(request.connect_max, request.total_max);
+  easy.set(CURLOPT_LOW_SPEED_LIMIT, 1L);
+  easy.set(CURLOPT_LOW_SPEED_TIME, static_cast<long>(request.silence_max.count()));
+  if (request.compressed_answer) easy.set(CURLOPT_ACCEPT_ENCODING, "gzip, deflate");
   if (request.method == "POST" || request.method == "PUT") {
-    // From our memory, so that curl can send it again when an idle connection turns out dead.
-    set(easy, CURLOPT_POST, 1L);
-    if (!request.may_complete)
-      set(easy, CURLOPT_POSTFIELDS, request.body.data() == nullptr ? "" : request.body.data());
-    set(easy, CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(request.body.size()));
+    if (request.may_complete) {  // The body comes from Transfer::give_body().
+      easy.set(CURLOPT_POST, 1L);
+      easy.set(CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(request.body.size()));
+    } else {
+      easy.set_body(request.body);
+    }
   }
-  set(easy, CURLOPT_CUSTOMREQUEST, request.method.c_str());
+  easy.set(CURLOPT_CUSTOMREQUEST, request.method.c_str());
 }
 
 }  // namespace
@@ -183,21 +128,18 @@ std::string_view Response::header(std::string_view name) const {
 }
 
 HttpClient::HttpClient(Options options)
-    : options_((initialise_curl_once(), std::move(options))),
-      easy_(curl_easy_init()),
-      multi_(curl_multi_init()) {
-  LYNXDB_CHECK(easy_ != nullptr && multi_ != nullptr && !options_.servers.empty());
+    : options_(std::move(options)),
+      easy_(std::make_unique<curl::Easy>()),
+      multi_(std::make_unique<curl::Multi>()) {
+  LYNXDB_CHECK(!options_.servers.empty());
 }
 
-HttpClient::~HttpClient() {
-  curl_multi_cleanup(multi_);
-  curl_easy_cleanup(easy_);
-}
+HttpClient::~HttpClient() = default;
 
 std::string HttpClient::certificate() const {
   constexpr std::string_view kLabel = "Cert:";
   curl_certinfo* chain = nullptr;
-  curl_easy_getinfo(easy_, CURLINFO_CERTINFO, &chain);
+  curl_easy_getinfo(easy_->get(), CURLINFO_CERTINFO, &chain);
   if (chain == nullptr || chain->num_of_certs == 0) return "";
   for (const curl_slist* line = chain->certinfo[0]; line != nullptr; line = line->next)
     if (std::string_view(line->data).starts_with(kLabel)) return line->data + kLabel.size();
@@ -206,7 +148,7 @@ std::string HttpClient::certificate() const {
 
 void HttpClient::cancel() {
   cancelled_.store(true);
-  curl_multi_wakeup(multi_);
+  multi_->wake();
 }
 
 Result<Response> HttpClient::send(const Request& request, const OnBody& on_body) {
@@ -221,69 +163,47 @@ Result<Response> HttpClient::send(const Request& request, const OnBody& on_body)
 }
 
 void HttpClient::prepare(const std::string& server, const Request& request, Transfer& transfer) {
-  CURL* easy = easy_;
-  curl_easy_reset(easy);  // Options only: connections stay.
+  curl::Easy& easy = *easy_;
+  easy.reset_for_http(server + request.path);
   set_connection(easy, server, options_.tls_skip_verify || !options_.tls_pins.empty());
-  if (!options_.tls_pins.empty()) set(easy, CURLOPT_PINNEDPUBLICKEY, options_.tls_pins.c_str());
-  if (!options_.ca_file.empty()) set(easy, CURLOPT_CAINFO, options_.ca_file.c_str());
-  if (request.wants_certificate) set(easy, CURLOPT_CERTINFO, 1L);
+  if (!options_.tls_pins.empty()) easy.set(CURLOPT_PINNEDPUBLICKEY, options_.tls_pins.c_str());
+  if (!options_.ca_file.empty()) easy.set(CURLOPT_CAINFO, options_.ca_file.c_str());
+  if (request.wants_certificate) easy.set(CURLOPT_CERTINFO, 1L);
   set_request(easy, request);
   for (const auto& [name, value] : request.headers) transfer.headers.add(name + ": " + value);
   if (!options_.token.empty()) transfer.headers.add("Authorization: Bearer " + options_.token);
   transfer.headers.add("Expect:");  // No round trip before a body that will be taken anyway.
-  set(easy, CURLOPT_HTTPHEADER, transfer.headers.get());
-  set(easy, CURLOPT_USERAGENT, options_.user_agent.c_str());
-  set(easy, CURLOPT_URL, (server + request.path).c_str());
-  set(easy, CURLOPT_PATH_AS_IS, 1L);
+  easy.set(CURLOPT_HTTPHEADER, transfer.headers.get());
+  easy.set(CURLOPT_USERAGENT, options_.user_agent.c_str());
   if (request.may_complete) {
-    set(easy, CURLOPT_READFUNCTION, &Transfer::give_body);
-    set(easy, CURLOPT_READDATA, &transfer);
-    set(easy, CURLOPT_SEEKFUNCTION, &Transfer::seek_body);
-    set(easy, CURLOPT_SEEKDATA, &transfer);
+    easy.set(CURLOPT_READFUNCTION, &Transfer::give_body);
+    easy.set(CURLOPT_READDATA, &transfer);
+    easy.set(CURLOPT_SEEKFUNCTION, &Transfer::seek_body);
+    easy.set(CURLOPT_SEEKDATA, &transfer);
   }
-  set(easy, CURLOPT_WRITEFUNCTION, &Transfer::on_body_bytes);
-  set(easy, CURLOPT_WRITEDATA, &transfer);
-  set(easy, CURLOPT_HEADERFUNCTION, &Transfer::on_header_line);
-  set(easy, CURLOPT_HEADERDATA, &transfer);
-  set(easy, CURLOPT_ERRORBUFFER, transfer.detail.data());
+  easy.set(CURLOPT_WRITEFUNCTION, &Transfer::on_body_bytes);
+  easy.set(CURLOPT_WRITEDATA, &transfer);
+  easy.set(CURLOPT_HEADERFUNCTION, &Transfer::on_header_line);
+  easy.set(CURLOPT_HEADERDATA, &transfer);
+  easy.set(CURLOPT_ERRORBUFFER, transfer.detail.data());
 }
 
 Result<Response> HttpClient::send_to(const std::string& server, const Request& request,
                                      const OnBody& on_body) {
   Transfer transfer;
-  transfer.easy = easy_;
+  transfer.easy = easy_.get();
   transfer.request = &request;
   transfer.on_body = &on_body;
   transfer.body_bytes_max = request.response_bytes_max;
   prepare(server, request, transfer);
-  const auto code = static_cast<CURLcode>(perform());
-  set(transfer.easy, CURLOPT_ERRORBUFFER, static_cast<char*>(nullptr));
+  const CURLcode code =
+      multi_->perform(*easy_, std::chrono::seconds(1), [this] { return cancelled_.load(); });
+  easy_->set(CURLOPT_ERRORBUFFER, static_cast<char*>(nullptr));
   if (transfer.refused) return *std::move(transfer.refused);
   if (code == CURLE_ABORTED_BY_CALLBACK) return Error{ErrorCode::kCancelled, "interrupted"};
   if (code != CURLE_OK) return transfer.error(code, server);
-  long status = 0;
-  curl_easy_getinfo(transfer.easy, CURLINFO_RESPONSE_CODE, &status);
-  transfer.response.status = static_cast<int>(status);
+  transfer.response.status = easy_->status();
   return std::move(transfer.response);
-}
-
-// Runs the transfer to its end; CURLE_ABORTED_BY_CALLBACK when it was cancelled.
-int HttpClient::perform() {
-  constexpr int kPollMaxMs = 1000;
-  LYNXDB_CHECK(curl_multi_add_handle(multi_, easy_) == CURLM_OK);
-  CURLcode code = CURLE_ABORTED_BY_CALLBACK;
-  int running = 1;
-  while (!cancelled_.load()) {
-    const CURLMcode performed = curl_multi_perform(multi_, &running);
-    if (performed != CURLM_OK) code = CURLE_OUT_OF_MEMORY;
-    if (performed != CURLM_OK || running == 0) break;
-    curl_multi_poll(multi_, nullptr, 0, kPollMaxMs, nullptr);
-  }
-  int left = 0;
-  while (const CURLMsg* message = curl_multi_info_read(multi_, &left))
-    if (message->msg == CURLMSG_DONE) code = message->data.result;
-  curl_multi_remove_handle(multi_, easy_);
-  return code;
 }
 
 }  // namespace lynxdb::client

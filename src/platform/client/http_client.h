@@ -5,12 +5,18 @@
 #include <chrono>
 #include <cstddef>
 #include <functional>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
 #include "platform/base/result.h"
+
+namespace lynxdb::curl {
+class Easy;
+class Multi;
+}  // namespace lynxdb::curl
 
 namespace lynxdb::client {
 
@@ -88,12 +94,11 @@ class HttpClient {
   Result<Response> send_to(const std::string& server, const Request& request,
                            const OnBody& on_body);
   void prepare(const std::string& server, const Request& request, Transfer& transfer);
-  int perform();
 
   const Options options_;
   std::size_t current_ = 0;
-  void* const easy_;   // CURL*
-  void* const multi_;  // CURLM*, for its wake-up.
+  const std::unique_ptr<curl::Easy> easy_;
+  const std::unique_ptr<curl::Multi> multi_;
   std::atomic<bool> cancelled_{false};
 };
 

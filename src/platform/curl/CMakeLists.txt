@@ -1,7 +1,11 @@
 # libcurl, loaded at its first use. Modules that call it depend on this one and do not link libcurl.
-lynxdb_module(curl SOURCES libcurl.cc)
+lynxdb_module(curl
+  SOURCES handles.cc libcurl.cc
+  TESTS   handles_test.cc
+  DEPS    base)
 target_include_directories(lynxdb_curl SYSTEM PUBLIC ${CURL_INCLUDE_DIRS})
 # libcurl calls these functions itself, and must find its own.
+lynxdb_compile_apart(libcurl.cc)
 set_source_files_properties(libcurl.cc PROPERTIES COMPILE_OPTIONS -fvisibility=hidden SKIP_PRECOMPILE_HEADERS ON)
 target_link_libraries(lynxdb_curl PUBLIC ${CMAKE_DL_LIBS})
 

@@ -2,32 +2,26 @@
 
 #include <curl/curl.h>
 
-#include <algorithm>
 #include <array>
 #include <utility>
 
 #include "platform/base/check.h"
 #include "platform/base/stop_scope.h"
+#include "platform/curl/handles.h"
 #include "platform/s3/uri.h"
 
 namespace lynxdb::s3 {
 namespace {
 
-constexpr std::size_t kHeaderBytesMax = 64U << 10U;
 // Who waits for a connection looks so often whether anybody waits for it.
 constexpr std::chrono::milliseconds kLook{100};
-
-void initialise_curl_once() {
-  static const CURLcode initialised = curl_global_init(CURL_GLOBAL_DEFAULT);
-  LYNXDB_CHECK(initialised == CURLE_OK);
-}
 
 // What callbacks of one transfer write to.
 struct Transfer {
   const std::atomic<bool>* cancelled = nullptr;
   HttpResponse response;
   std::size_t body_bytes_max = 0;
-  std::size_t header_bytes = 0;
+  curl::HeaderCollector collector;
   bool too_long = false;
   // curl's own low-speed limit counts an average, and notices silence late.
   std::chrono::milliseconds stall_max{};
@@ -48,31 +42,12 @@ std::size_t on_body(char* data, std::size_t one, std::size_t count, void* user) 
   return size;
 }
 
-std::string_view without_space(std::string_view text) {
-  constexpr std::string_view kSpace = " \t\r\n";
-  const std::size_t begin = std::min(text.find_first_not_of(kSpace), text.size());
-  text.remove_prefix(begin);
-  return text.substr(0, text.find_last_not_of(kSpace) + 1);
-}
-
 std::size_t on_header(char* data, std::size_t one, std::size_t count, void* user) {
   auto& transfer = *static_cast<Transfer*>(user);
   const std::string_view line(data, one * count);
-  transfer.header_bytes += line.size();
-  if (transfer.header_bytes > kHeaderBytesMax) {
-    transfer.too_long = true;
-    return 0;
-  }
-  // An interim answer (100 Continue) or a resent request begins anew.
-  if (line.starts_with("HTTP/")) transfer.response.headers.clear();
-  const std::size_t colon = line.find(':');
-  if (colon == std::string_view::npos) return line.size();
-  std::string name(line.substr(0, colon));
-  for (char& c : name) {
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-  }
-  transfer.response.headers.emplace_back(std::move(name), without_space(line.substr(colon + 1)));
-  return line.size();
+  if (transfer.collector.add(line, transfer.response.headers)) return line.size();
+  transfer.too_long = true;
+  return 0;
 }
 
 // Called at least once a second.
@@ -88,28 +63,13 @@ int on_progress(void* user, curl_off_t, curl_off_t received, curl_off_t, curl_of
   return transfer.stalled || transfer.unwanted || transfer.cancelled->load() ? 1 : 0;
 }
 
-class HeaderList {
- public:
-  explicit HeaderList(const Headers& headers) {
-    for (const auto& [name, value] : headers) {
-      // "name;" is how curl writes a header without a value.
-      add(value.empty() ? name + ";" : name + ": " + value);
-    }
-    add("Expect:");  // curl would wait a second for a "100 Continue" that many servers never send.
-  }
-  ~HeaderList() { curl_slist_free_all(list_); }
-  HeaderList(const HeaderList&) = delete;
-  HeaderList& operator=(const HeaderList&) = delete;
-  curl_slist* get() const { return list_; }
-
- private:
-  void add(const std::string& line) {
-    curl_slist* longer = curl_slist_append(list_, line.c_str());
-    LYNXDB_CHECK(longer != nullptr);
-    list_ = longer;
-  }
-  curl_slist* list_ = nullptr;
-};
+void add_request_headers(const Headers& headers, curl::List& list) {
+  // "name;" is how curl writes a header without a value.
+  for (const auto& [name, value] : headers)
+    list.add(value.empty() ? name + ";" : name + ": " + value);
+  // curl would wait a second for a "100 Continue" that many servers never send.
+  list.add("Expect:");
+}
 
 bool is_certificate_problem(CURLcode code) {
   return code == CURLE_PEER_FAILED_VERIFICATION || code == CURLE_SSL_CACERT_BADFILE ||
@@ -138,87 +98,60 @@ Error error_of(CURLcode code, const Transfer& transfer, std::string_view detail)
 
 class CurlClient::Handle {
  public:
-  Handle() : curl_(curl_easy_init()) { LYNXDB_CHECK(curl_ != nullptr); }
-  ~Handle() { curl_easy_cleanup(curl_); }
-  Handle(const Handle&) = delete;
-  Handle& operator=(const Handle&) = delete;
-
   Result<HttpResponse> send(const HttpRequest& request, const Options& options,
                             const std::atomic<bool>& cancelled) {
     Transfer transfer;
     transfer.cancelled = &cancelled;
     transfer.body_bytes_max = request.response_bytes_max;
     transfer.stall_max = request.stall_max;
-    const HeaderList headers(request.headers);
+    curl::List headers;
+    add_request_headers(request.headers, headers);
     std::array<char, CURL_ERROR_SIZE> detail{};
 
-    curl_easy_reset(curl_);  // Options only: connections and sessions stay.
+    easy_.reset_for_http(request.url);
     set_connection(request, options);
-    set_limits(request);
+    easy_.set_timeouts(request.connect_max, request.total_max);
     set_callbacks(transfer);
     set_request(request);
-    set(CURLOPT_HTTPHEADER, headers.get());
-    set(CURLOPT_ERRORBUFFER, detail.data());
-    const CURLcode code = curl_easy_perform(curl_);
-    set(CURLOPT_ERRORBUFFER, static_cast<char*>(nullptr));
+    easy_.set(CURLOPT_HTTPHEADER, headers.get());
+    easy_.set(CURLOPT_ERRORBUFFER, detail.data());
+    const CURLcode code = curl_easy_perform(easy_.get());
+    easy_.set(CURLOPT_ERRORBUFFER, static_cast<char*>(nullptr));
     if (code != CURLE_OK) return error_of(code, transfer, detail.data());
-    long status = 0;
-    curl_easy_getinfo(curl_, CURLINFO_RESPONSE_CODE, &status);
-    transfer.response.status = static_cast<int>(status);
+    transfer.response.status = easy_.status();
     return std::move(transfer.response);
   }
 
  private:
-  template <typename T>
-  void set(CURLoption option, T value) {
-    LYNXDB_CHECK(curl_easy_setopt(curl_, option, value) == CURLE_OK);
-  }
-
   void set_connection(const HttpRequest& request, const Options& options) {
     constexpr long kConnectionIdleMaxS = 30;  // Servers and balancers close idle ones at will.
-    set(CURLOPT_NOSIGNAL, 1L);
-    set(CURLOPT_PROTOCOLS_STR, "http,https");
-    set(CURLOPT_HTTP_VERSION, static_cast<long>(CURL_HTTP_VERSION_1_1));
-    set(CURLOPT_MAXAGE_CONN, kConnectionIdleMaxS);
-    set(CURLOPT_TCP_NODELAY, 1L);
-    set(CURLOPT_TCP_KEEPALIVE, 1L);
-    set(CURLOPT_USERAGENT, "LynxDB");
-    if (!options.ca_file.empty()) set(CURLOPT_CAINFO, options.ca_file.c_str());
+    easy_.set(CURLOPT_MAXAGE_CONN, kConnectionIdleMaxS);
+    easy_.set(CURLOPT_USERAGENT, "LynxDB");
+    if (!options.ca_file.empty()) easy_.set(CURLOPT_CAINFO, options.ca_file.c_str());
     const auto url = parse_url(request.url.substr(0, request.url.find('?')));
-    if (request.direct || !url || is_loopback(url->host)) set(CURLOPT_PROXY, "");
-  }
-
-  void set_limits(const HttpRequest& request) {
-    set(CURLOPT_CONNECTTIMEOUT_MS, static_cast<long>(request.connect_max.count()));
-    set(CURLOPT_TIMEOUT_MS, static_cast<long>(request.total_max.count()));
+    if (request.direct || !url || is_loopback(url->host)) easy_.set(CURLOPT_PROXY, "");
   }
 
   void set_callbacks(Transfer& transfer) {
-    set(CURLOPT_WRITEFUNCTION, &on_body);
-    set(CURLOPT_WRITEDATA, &transfer);
-    set(CURLOPT_HEADERFUNCTION, &on_header);
-    set(CURLOPT_HEADERDATA, &transfer);
-    set(CURLOPT_XFERINFOFUNCTION, &on_progress);
-    set(CURLOPT_XFERINFODATA, &transfer);
-    set(CURLOPT_NOPROGRESS, 0L);
+    easy_.set(CURLOPT_WRITEFUNCTION, &on_body);
+    easy_.set(CURLOPT_WRITEDATA, &transfer);
+    easy_.set(CURLOPT_HEADERFUNCTION, &on_header);
+    easy_.set(CURLOPT_HEADERDATA, &transfer);
+    easy_.set(CURLOPT_XFERINFOFUNCTION, &on_progress);
+    easy_.set(CURLOPT_XFERINFODATA, &transfer);
+    easy_.set(CURLOPT_NOPROGRESS, 0L);
   }
 
   void set_request(const HttpRequest& request) {
-    set(CURLOPT_URL, request.url.c_str());
-    // Else curl would "resolve" a key with dots, and the signature would not be of that path.
-    set(CURLOPT_PATH_AS_IS, 1L);
     if (request.method == "HEAD") {
-      set(CURLOPT_NOBODY, 1L);
+      easy_.set(CURLOPT_NOBODY, 1L);
     } else if (request.method == "PUT" || request.method == "POST") {
-      // From our memory, so that curl can send it again when an idle connection turns out dead.
-      set(CURLOPT_POST, 1L);
-      set(CURLOPT_POSTFIELDS, request.body.data() == nullptr ? "" : request.body.data());
-      set(CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(request.body.size()));
+      easy_.set_body(request.body);
     }
-    set(CURLOPT_CUSTOMREQUEST, request.method == "HEAD" ? nullptr : request.method.c_str());
+    easy_.set(CURLOPT_CUSTOMREQUEST, request.method == "HEAD" ? nullptr : request.method.c_str());
   }
 
-  CURL* const curl_;
+  curl::Easy easy_;
 };
 
 class CurlClient::Lease {
@@ -238,7 +171,7 @@ class CurlClient::Lease {
 
 CurlClient::CurlClient(Options options) : options_(std::move(options)) {
   LYNXDB_CHECK(options_.connections_max > 0);
-  initialise_curl_once();
+  curl::initialise();
 }
 
 CurlClient::~CurlClient() {

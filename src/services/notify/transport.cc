@@ -1,20 +1,20 @@
 #include "services/notify/transport.h"
 
-#include <absl/strings/ascii.h>
 #include <curl/curl.h>
 
 #include <algorithm>
-#include <memory>
+#include <chrono>
 
-#include "platform/base/check.h"
+#include "platform/base/text.h"
 #include "platform/client/address.h"
 #include "platform/config/receiver_values.h"
+#include "platform/curl/handles.h"
 
 namespace lynxdb::notify {
 namespace {
 
 constexpr std::size_t kReplyBytesMax = 4096;
-constexpr int kCancelPollMs = 100;
+constexpr std::chrono::milliseconds kCancelPoll{100};
 
 std::string failure_text(CURLcode code) {
   switch (code) {
@@ -38,7 +38,6 @@ std::string failure_text(CURLcode code) {
 class CurlTransfer {
  public:
   explicit CurlTransfer(const Transfer& transfer) : transfer_(transfer), unsent_(transfer.body) {
-    LYNXDB_CHECK(easy_ != nullptr && multi_ != nullptr);
     set_common_options();
     if (is_mail()) {
       set_mail_options();
@@ -49,18 +48,8 @@ class CurlTransfer {
 
   Reply run() {
     if (setup_ != CURLE_OK) return {.failure = failure_text(setup_)};
-    LYNXDB_CHECK(curl_multi_add_handle(multi_.get(), easy_.get()) == CURLM_OK);
-    int running = 1;
-    while (!transfer_.is_cancelled() && curl_multi_perform(multi_.get(), &running) == CURLM_OK &&
-           running != 0)
-      curl_multi_poll(multi_.get(), nullptr, 0, kCancelPollMs, nullptr);
-    int left = 0;
-    const CURLMsg* done = curl_multi_info_read(multi_.get(), &left);
-    const CURLcode code = done == nullptr ? CURLE_ABORTED_BY_CALLBACK : done->data.result;
-    long status = 0;
-    curl_easy_getinfo(easy_.get(), CURLINFO_RESPONSE_CODE, &status);
-    curl_multi_remove_handle(multi_.get(), easy_.get());
-    reply_.status = static_cast<int>(status);
+    const CURLcode code = multi_.perform(easy_, kCancelPoll, transfer_.is_cancelled);
+    reply_.status = easy_.status();
     if (code != CURLE_OK) reply_.failure = failure_text(code);
     return reply_;
   }
@@ -70,12 +59,7 @@ class CurlTransfer {
 
   template <typename T>
   void set(CURLoption option, T value) {
-    if (setup_ == CURLE_OK) setup_ = curl_easy_setopt(easy_.get(), option, value);
-  }
-
-  void add_to_list(const std::string& line) {
-    list_.reset(curl_slist_append(list_.release(), line.c_str()));
-    LYNXDB_CHECK(list_ != nullptr);
+    if (setup_ == CURLE_OK) setup_ = easy_.try_set(option, value);
   }
 
   void set_common_options() {
@@ -100,9 +84,9 @@ class CurlTransfer {
   void set_http_options() {
     set(CURLOPT_USERAGENT, "lynxdb");
     if (transfer_.body.empty()) return;
-    for (const std::string& header : transfer_.headers) add_to_list(header);
-    add_to_list("Content-Type: application/json");
-    add_to_list("Expect:");
+    for (const std::string& header : transfer_.headers) list_.add(header);
+    list_.add("Content-Type: application/json");
+    list_.add("Expect:");
     set(CURLOPT_HTTPHEADER, list_.get());
     set(CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(transfer_.body.size()));
     set(CURLOPT_POSTFIELDS, transfer_.body.data());
@@ -117,7 +101,7 @@ class CurlTransfer {
     const curl_usessl optional_tls = receiver.username.empty() ? CURLUSESSL_NONE : CURLUSESSL_TRY;
     set(CURLOPT_USE_SSL, static_cast<long>(receiver.requires_tls ? CURLUSESSL_ALL : optional_tls));
     set(CURLOPT_MAIL_FROM, path(receiver.from).c_str());
-    for (const std::string& recipient : receiver.to) add_to_list(path(recipient));
+    for (const std::string& recipient : receiver.to) list_.add(path(recipient));
     set(CURLOPT_MAIL_RCPT, list_.get());
     set(CURLOPT_MAIL_RCPT_ALLLOWFAILS, 1L);  // One closed mailbox must not silence the others.
     set(CURLOPT_UPLOAD, 1L);
@@ -145,7 +129,7 @@ class CurlTransfer {
     const std::string line(data, std::min(size * count, kReplyBytesMax));
     if (transfer.is_mail() && (line.starts_with('4') || line.starts_with('5')))
       transfer.reply_.body = line;
-    if (absl::AsciiStrToLower(line).starts_with(kRetryAfter))
+    if (base::lower_case(line).starts_with(kRetryAfter))
       transfer.reply_.retry_after = line.substr(kRetryAfter.size());
     return size * count;
   }
@@ -154,18 +138,13 @@ class CurlTransfer {
   std::string_view unsent_;
   Reply reply_;
   CURLcode setup_ = CURLE_OK;
-  std::unique_ptr<curl_slist, decltype(&curl_slist_free_all)> list_{nullptr, curl_slist_free_all};
-  std::unique_ptr<CURL, decltype(&curl_easy_cleanup)> easy_{curl_easy_init(), curl_easy_cleanup};
-  std::unique_ptr<CURLM, decltype(&curl_multi_cleanup)> multi_{curl_multi_init(),
-                                                               curl_multi_cleanup};
+  curl::List list_;
+  curl::Easy easy_;
+  curl::Multi multi_;
 };
 
 }  // namespace
 
-Reply perform(const Transfer& transfer) {
-  static const CURLcode initialised = curl_global_init(CURL_GLOBAL_DEFAULT);
-  LYNXDB_CHECK(initialised == CURLE_OK);
-  return CurlTransfer(transfer).run();
-}
+Reply perform(const Transfer& transfer) { return CurlTransfer(transfer).run(); }
 
 }  // namespace lynxdb::notify

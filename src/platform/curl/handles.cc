@@ -1,0 +1,96 @@
+#include "platform/curl/handles.h"
+
+#include "platform/base/text.h"
+
+namespace lynxdb::curl {
+
+void initialise() {
+  static const CURLcode initialised = curl_global_init(CURL_GLOBAL_DEFAULT);
+  LYNXDB_CHECK(initialised == CURLE_OK);
+}
+
+List::~List() { curl_slist_free_all(list_); }
+
+void List::add(const std::string& line) {
+  list_ = curl_slist_append(list_, line.c_str());
+  LYNXDB_CHECK(list_ != nullptr);
+}
+
+Easy::Easy() {
+  initialise();
+  handle_ = curl_easy_init();
+  LYNXDB_CHECK(handle_ != nullptr);
+}
+
+Easy::~Easy() { curl_easy_cleanup(handle_); }
+
+void Easy::reset_for_http(const std::string& url) {
+  curl_easy_reset(handle_);
+  set(CURLOPT_NOSIGNAL, 1L);
+  set(CURLOPT_PROTOCOLS_STR, "http,https");
+  set(CURLOPT_HTTP_VERSION, static_cast<long>(CURL_HTTP_VERSION_1_1));
+  set(CURLOPT_TCP_NODELAY, 1L);
+  set(CURLOPT_TCP_KEEPALIVE, 1L);
+  set(CURLOPT_URL, url.c_str());
+  // Otherwise libcurl resolves `..` in a name, which would also invalidate an S3 signature.
+  set(CURLOPT_PATH_AS_IS, 1L);
+}
+
+void Easy::set_timeouts(std::chrono::milliseconds connect, std::chrono::milliseconds total) {
+  set(CURLOPT_CONNECTTIMEOUT_MS, static_cast<long>(connect.count()));
+  set(CURLOPT_TIMEOUT_MS, static_cast<long>(total.count()));
+}
+
+void Easy::set_body(std::string_view body) {
+  set(CURLOPT_POST, 1L);
+  // With a null pointer, libcurl would read the body from standard input.
+  set(CURLOPT_POSTFIELDS, body.data() == nullptr ? "" : body.data());
+  set(CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(body.size()));
+}
+
+int Easy::status() const {
+  long status = 0;
+  curl_easy_getinfo(handle_, CURLINFO_RESPONSE_CODE, &status);
+  return static_cast<int>(status);
+}
+
+Multi::Multi() {
+  initialise();
+  handle_ = curl_multi_init();
+  LYNXDB_CHECK(handle_ != nullptr);
+}
+
+Multi::~Multi() { curl_multi_cleanup(handle_); }
+
+CURLcode Multi::perform(Easy& easy, std::chrono::milliseconds poll_interval,
+                        const std::function<bool()>& is_cancelled) {
+  LYNXDB_CHECK(curl_multi_add_handle(handle_, easy.get()) == CURLM_OK);
+  CURLcode code = CURLE_ABORTED_BY_CALLBACK;
+  int running = 1;
+  while (!is_cancelled()) {
+    const CURLMcode performed = curl_multi_perform(handle_, &running);
+    if (performed != CURLM_OK) code = CURLE_OUT_OF_MEMORY;
+    if (performed != CURLM_OK || running == 0) break;
+    curl_multi_poll(handle_, nullptr, 0, static_cast<int>(poll_interval.count()), nullptr);
+  }
+  int left = 0;
+  while (const CURLMsg* message = curl_multi_info_read(handle_, &left))
+    if (message->msg == CURLMSG_DONE) code = message->data.result;
+  curl_multi_remove_handle(handle_, easy.get());
+  return code;
+}
+
+void Multi::wake() { curl_multi_wakeup(handle_); }
+
+bool HeaderCollector::add(std::string_view line,
+                          std::vector<std::pair<std::string, std::string>>& headers) {
+  bytes_ += line.size();
+  if (bytes_ > kBytesMax) return false;
+  if (line.starts_with("HTTP/")) headers.clear();
+  if (const std::size_t colon = line.find(':'); colon != std::string_view::npos)
+    headers.emplace_back(base::lower_case(line.substr(0, colon)),
+                         base::trim(line.substr(colon + 1), base::kBlanksAndNewlines));
+  return true;
+}
+
+}  // namespace lynxdb::curl
