@@ -55,7 +55,8 @@ Result<std::vector<std::string>> parse_servers(std::string_view list) {
 
 bool is_loopback(std::string_view base_url) {
   const std::string_view host = host_of(base_url);
-  return host == "localhost" || host.starts_with("127.") || host == "[::1]";
+  const bool is_numeric = host.find_first_not_of("0123456789.") == std::string_view::npos;
+  return host == "localhost" || (is_numeric && host.starts_with("127.")) || host == "[::1]";
 }
 
 std::string with_parameters(std::string_view path,

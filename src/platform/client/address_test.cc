@@ -31,6 +31,7 @@ TEST(Servers, OnThisMachineAreKnown) {
   EXPECT_TRUE(is_loopback("https://127.0.0.1/x"));
   EXPECT_TRUE(is_loopback("http://[::1]:3100"));
   EXPECT_FALSE(is_loopback("http://localhost.example.com:3100"));
+  EXPECT_FALSE(is_loopback("http://127.example.com:3100"));
   EXPECT_FALSE(is_loopback("http://10.0.0.1:3100"));
 }
 
