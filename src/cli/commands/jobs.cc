@@ -12,6 +12,7 @@
 #include "cli/remote/server_target.h"
 #include "cli/terminal/screen.h"
 #include "data/event/json_writer.h"
+#include "platform/base/backoff.h"
 #include "platform/base/percent_encoding.h"
 #include "platform/base/units.h"
 #include "platform/client/address.h"
@@ -110,7 +111,6 @@ std::vector<std::string> rows_of(const std::string& result) {
 // The job with all its rows, once it has ended or --timeout has passed.
 CallOutcome await_job(const Session& session, const std::string& id) {
   using std::chrono::steady_clock;
-  constexpr std::chrono::milliseconds kPauseMax{500};
   const auto patience = base::parse_duration_setting(session.arguments.timeout.value_or("0s"));
   if (!patience)
     return {std::nullopt, "",
@@ -120,13 +120,14 @@ CallOutcome await_job(const Session& session, const std::string& id) {
   asking.arguments.timeout.reset();
   const std::string path = "/api/v1/query/jobs/" + base::percent_encode(id);
   const auto start = steady_clock::now();
-  for (std::chrono::milliseconds pause{10};; pause = std::min(2 * pause, kPauseMax)) {
+  base::Backoff backoff(std::chrono::milliseconds(10), std::chrono::milliseconds(500));
+  while (true) {
     CallOutcome job = get_from_server(asking, path + "?limit=1");
     if (!job.data) return job;
     if (json_string_member(*job.data, "status") != "running" ||
         (patience->count() != 0 && steady_clock::now() - start >= *patience))
       return get_from_server(asking, fmt::format("{}?limit={}", path, UINT32_MAX));
-    std::this_thread::sleep_for(pause);
+    std::this_thread::sleep_for(backoff.next());
   }
 }
 

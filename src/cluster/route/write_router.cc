@@ -5,6 +5,7 @@
 #include <limits>
 #include <utility>
 
+#include "platform/base/backoff.h"
 #include "storage/store/write_scope.h"
 
 namespace lynxdb::cluster {
@@ -78,7 +79,7 @@ struct WriteRouter::Journey {
   Deadline deadline;
   Done done;
   bool is_first_attempt = true;
-  milliseconds pause = kFirstPause;
+  base::Backoff backoff{kFirstPause, kLongestPause};
   metadata::Version version = 0;    // Whose news it knows.
   std::uint64_t changes_known = 0;  // changes_of() that version.
   std::atomic<std::size_t> legs_left{0};
@@ -344,7 +345,7 @@ bool WriteRouter::has_room(const Crowd& crowd, std::size_t bytes) const {
 bool WriteRouter::wait(Journey& journey) {
   const base::MutexLock lock(mutex_);
   journey.legs.clear();
-  const Deadline again = std::chrono::steady_clock::now() + journey.pause;
+  const Deadline again = std::chrono::steady_clock::now() + journey.backoff.next();
   if (stopping_ || again >= journey.deadline) return false;
   if (!journey.has_place) {
     if (!has_room(waiting_, journey.bytes)) return false;
@@ -352,7 +353,6 @@ bool WriteRouter::wait(Journey& journey) {
     ++waiting_.requests;
     waiting_.bytes += journey.bytes;
   }
-  journey.pause = std::min(2 * journey.pause, kLongestPause);
   journey.again = again;
   return true;
 }
@@ -384,7 +384,7 @@ std::vector<WriteRouter::JourneyPtr> WriteRouter::take_due(const metadata::State
   for (const JourneyPtr& journey : journeys_) {
     if (!journey->again) continue;
     const bool is_news = journey->hears_news(state);
-    if (is_news) journey->pause = kFirstPause;
+    if (is_news) journey->backoff.reset();
     if (!is_news && now < *journey->again) continue;
     journey->again.reset();
     due.push_back(journey);

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <charconv>
 
+#include "platform/base/backoff.h"
+
 namespace lynxdb::client {
 
 std::optional<std::chrono::milliseconds> parse_retry_after(std::string_view text) {
@@ -14,13 +16,10 @@ std::optional<std::chrono::milliseconds> parse_retry_after(std::string_view text
 }
 
 std::chrono::milliseconds Backoff::next(std::optional<std::chrono::milliseconds> retry_after) {
-  constexpr std::int64_t kFirstMs = 100;
-  constexpr std::int64_t kLongestMs = 5'000;
-  constexpr unsigned kDoublingsMax = 10;
-  const std::int64_t most = std::min(kLongestMs, kFirstMs << std::min(failures_, kDoublingsMax));
-  ++failures_;
-  std::uniform_int_distribution<std::int64_t> jitter(most / 2, most);
-  const std::chrono::milliseconds wait(jitter(random_));
+  constexpr std::chrono::milliseconds kFirst{100};
+  constexpr std::chrono::milliseconds kLongest{5'000};
+  const std::chrono::milliseconds wait =
+      base::with_jitter(base::exponential_pause(kFirst, kLongest, failures_++), random_());
   return std::max(wait, retry_after.value_or(wait));
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "platform/base/backoff.h"
 #include "platform/base/stop_scope.h"
 
 namespace lynxdb::s3 {
@@ -17,12 +18,8 @@ constexpr milliseconds kLook{100};
 
 milliseconds Backoff::length(int attempt, milliseconds first, milliseconds longest,
                              std::uint64_t random) {
-  constexpr int kDoublingsMax = 20;
-  const int doublings = std::clamp(attempt - 1, 0, kDoublingsMax);
-  const std::int64_t full = std::min<std::int64_t>(first.count() << doublings, longest.count());
-  const std::int64_t half = full / 2;
-  return milliseconds(
-      half + static_cast<std::int64_t>(random % static_cast<std::uint64_t>(full - half + 1)));
+  const auto doublings = static_cast<std::uint32_t>(std::max(attempt - 1, 0));
+  return base::with_jitter(base::exponential_pause(first, longest, doublings), random);
 }
 
 bool Backoff::pause(int attempt, milliseconds at_least) {

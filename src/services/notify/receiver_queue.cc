@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "platform/base/backoff.h"
 #include "platform/base/random_id.h"
 #include "services/notify/normalize.h"
 
@@ -17,10 +18,9 @@ constexpr std::size_t kResendBatchAlerts = 256;
 
 // Doubles with each failure, and is drawn from a range so that retries do not arrive together.
 milliseconds backoff(const DispatcherOptions& options, std::uint32_t failures) {
-  const milliseconds low = std::min(options.backoff_min * (1L << std::min(failures - 1, 20U)),
-                                    options.backoff_max * 2 / 3);
-  const auto spread = static_cast<std::uint64_t>(low.count() / 2 + 1);
-  return low + milliseconds(base::random_number() % spread);
+  const milliseconds low =
+      base::exponential_pause(options.backoff_min, options.backoff_max * 2 / 3, failures - 1);
+  return base::pause_between(low, low + low / 2, base::random_number());
 }
 
 // False if there were none.

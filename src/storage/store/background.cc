@@ -1,9 +1,10 @@
 // What the store does by itself: stage when it is time, upload what is staged, maintain at
 // intervals.
 #include <algorithm>
-#include <random>
 #include <utility>
 
+#include "platform/base/backoff.h"
+#include "platform/base/random_id.h"
 #include "storage/store/manifest/ownership.h"
 #include "storage/store/store_impl.h"
 
@@ -37,36 +38,32 @@ constexpr std::chrono::seconds kHeldUp{5};
 }  // namespace
 
 void StoreImpl::run_flushes() {
-  std::chrono::milliseconds retry = kRetryMin;
+  base::Backoff retry(kRetryMin, kRetryMax);
   for (bool is_behind = false; std::exchange(is_behind, false) ? pause({}) : await_check();) {
     if (!should_flush()) continue;
     pace_.begin();
     const bool is_staged = stage_now().has_value();
     pace_.end();
     if (is_staged) {
-      retry = kRetryMin;
+      retry.reset();
       wake_workers();
       is_behind = !is_replicated() && tail_.size().bytes >= options_.flush.begin_bytes();
       continue;
     }
-    if (!pause(retry)) return;
-    retry = std::min(2 * retry, kRetryMax);
+    if (!pause(retry.next())) return;
   }
 }
 
 void StoreImpl::run_uploads() {
-  std::minstd_rand random{std::random_device{}()};
-  std::chrono::milliseconds retry = kRetryMin;
+  base::Backoff retry(kRetryMin, kUploadRetryMax);
   while (await_check()) {
     if (options_.may_upload && !options_.may_upload()) continue;
     if (uploader_.upload_staged()) {
-      retry = kRetryMin;
+      retry.reset();
       continue;
     }
     // Nodes that lost the same store do not come back to it in step.
-    std::uniform_int_distribution<std::int64_t> wait(retry.count() / 2, retry.count());
-    if (!pause(std::chrono::milliseconds(wait(random)))) return;
-    retry = std::min(2 * retry, kUploadRetryMax);
+    if (!pause(base::with_jitter(retry.next(), base::random_number()))) return;
   }
 }
 

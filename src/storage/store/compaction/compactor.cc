@@ -156,8 +156,6 @@ bool Compactor::must_wait(const CompactionJob& job) const {
 
 // Only damage stays: what else fails may work at the next tick.
 void Compactor::note(const CompactionJob& job, const Result<>& done) {
-  constexpr std::chrono::seconds kPauseMin{60};
-  constexpr std::chrono::seconds kPauseMax{3600};
   const base::MutexLock lock(mutex_);
   if (done || done.error().code != ErrorCode::kCorruption) {
     failed_.erase(key_of(job));
@@ -165,8 +163,7 @@ void Compactor::note(const CompactionJob& job, const Result<>& done) {
   }
   Failed& failed = failed_[key_of(job)];
   failed.error = done.error();
-  failed.pause = std::clamp(2 * failed.pause, kPauseMin, kPauseMax);
-  failed.retry_at = context_.options.clock->monotonic() + failed.pause;
+  failed.retry_at = context_.options.clock->monotonic() + failed.backoff.next();
 }
 
 std::optional<Error> Compactor::problem() const {

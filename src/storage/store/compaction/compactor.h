@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "consensus/metadata/metadata_store.h"
+#include "platform/base/backoff.h"
 #include "platform/base/clock.h"
 #include "platform/base/mutex.h"
 #include "platform/base/result.h"
@@ -45,7 +46,7 @@ class Compactor {
   using JobKey = std::vector<metadata::SegmentId>;
   struct Failed {
     Error error;
-    std::chrono::seconds pause{0};
+    base::Backoff backoff{std::chrono::minutes(1), std::chrono::hours(1)};
     base::Clock::Monotonic retry_at;
   };
 
