@@ -12,13 +12,14 @@ ThreadPool::ThreadPool(std::size_t threads, std::size_t queue_max) : queue_max_(
   for (std::size_t i = 0; i < count; ++i) threads_.emplace_back([this] { work(); });
 }
 
-ThreadPool::~ThreadPool() {
+void ThreadPool::stop() {
   {
     const MutexLock lock(mutex_);
     stopping_ = true;
   }
   ready_.notify_all();
   for (std::thread& thread : threads_) thread.join();
+  threads_.clear();
 }
 
 void ThreadPool::submit(std::function<void()> task) {
@@ -29,6 +30,19 @@ void ThreadPool::submit(std::function<void()> task) {
     queue_.push_back(std::move(task));
   }
   ready_.notify_one();
+}
+
+bool ThreadPool::try_submit(std::function<void()> task) {
+  const MutexLock lock(mutex_);
+  if (stopping_ || queue_.size() >= queue_max_) return false;
+  queue_.push_back(std::move(task));
+  ready_.notify_one();  // Under the lock: once the task has run, the pool may be destroyed.
+  return true;
+}
+
+std::size_t ThreadPool::waiting() {
+  const MutexLock lock(mutex_);
+  return queue_.size();
 }
 
 void ThreadPool::work() {

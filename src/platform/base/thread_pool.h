@@ -11,17 +11,24 @@
 
 namespace lynxdb::base {
 
-// Thread-safe. `submit` blocks while `queue_max` tasks wait (back-pressure, not growth). The
-// destructor finishes what was submitted. Tasks must not throw, and must not submit to their own
+// Thread-safe. While `queue_max` tasks wait, `submit` blocks and `try_submit` refuses. The
+// destructor finishes what was accepted. Tasks must not throw, and must not submit to their own
 // pool and wait for it.
 class ThreadPool {
  public:
   explicit ThreadPool(std::size_t threads, std::size_t queue_max = 1024);
-  ~ThreadPool();
+  ~ThreadPool() { stop(); }
   ThreadPool(const ThreadPool&) = delete;
   ThreadPool& operator=(const ThreadPool&) = delete;
 
   void submit(std::function<void()> task) EXCLUDES(mutex_);
+  // False, and the task is dropped, if the queue is full or stop() has been called.
+  bool try_submit(std::function<void()> task) EXCLUDES(mutex_);
+  // Tasks that have not started.
+  std::size_t waiting() EXCLUDES(mutex_);
+  // Finishes what was accepted, and ends the threads. Idempotent; for one thread at a time.
+  // submit() must not be called afterwards.
+  void stop() EXCLUDES(mutex_);
   std::size_t size() const { return threads_.size(); }
 
  private:
