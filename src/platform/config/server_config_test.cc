@@ -76,6 +76,39 @@ TEST_F(ServerConfigTest, EveryDefaultIsAValueOfItsKey) {
   }
 }
 
+TEST(SettingMembers, TakeValuesOfEveryType) {
+  ServerConfig c;
+  const auto store = [&c](std::string_view name, const std::string& text) {
+    const SettingKey& key = *find_setting_key(name);
+    EXPECT_TRUE(check_setting(key, text).has_value()) << name;
+    key.store(key, text, c);
+  };
+  store("cluster.etcd.tls.ca_file", "ca.pem");
+  EXPECT_EQ(c.cluster.etcd_tls.ca_file, "ca.pem");
+  store("fluent.tls", "Yes");
+  EXPECT_TRUE(c.fluent.tls);
+  store("storage.max_size", "3kb");
+  EXPECT_EQ(c.retention.total_bytes, 3U * 1024);
+  store("auth.oidc.session_duration", "90m");
+  EXPECT_EQ(c.auth.sign_in.oidc.session_duration, 5400s);
+  store("retention", "2d");
+  EXPECT_EQ(c.retention.all, 48h);
+  store("storage.wal_sync_mode", "fsync");
+  EXPECT_EQ(c.storage.wal_sync_mode, WalSyncMode::kFsync);
+  store("listen", "db");
+  EXPECT_EQ(c.listen, (Address{"db", 3100}));
+  store("gelf.udp", "");
+  EXPECT_FALSE(c.gelf.udp.has_value());
+  store("gelf.udp", "db");
+  EXPECT_EQ(c.gelf.udp, (Address{"db", 12201}));
+  store("cluster.seeds", "a, b:1");
+  EXPECT_THAT(c.cluster.seeds, ElementsAre(Address{"a", 9400}, Address{"b", 1}));
+  store("http.cors_origins", "a, b");
+  EXPECT_THAT(c.http.cors_origins, ElementsAre("a", "b"));
+  store("http.trusted_proxies", "10.0.0.0/8, ::1");
+  EXPECT_EQ(c.http.trusted_proxies.size(), 2U);
+}
+
 TEST_F(ServerConfigTest, FilesOfASmallClusterLoadAsWritten) {
   for (int node = 1; node <= 3; ++node) {
     const std::string id = "node-" + std::to_string(node);

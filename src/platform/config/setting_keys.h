@@ -27,8 +27,12 @@ enum class KeyType : std::uint8_t {
   kZone,      // UTC, an offset such as +02:00, or a name of the system's time zones.
 };
 
+struct ServerConfig;
+
 struct SettingKey {
   std::string_view name;
+  // Puts a value that passed check_setting() into the key's member of `config`.
+  void (*store)(const SettingKey& key, const std::string& text, ServerConfig& config) = nullptr;
   KeyType type = KeyType::kString;
   // The value when nobody sets the key, as it would be written. A few defaults depend on the
   // machine or on other keys; `about` says how (server_config.cc computes them).
