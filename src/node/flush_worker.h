@@ -10,8 +10,8 @@
 #include <string>
 
 #include "consensus/metadata/metadata_store.h"
-#include "ingest/core/work_queue.h"
 #include "platform/base/mutex.h"
+#include "platform/base/thread_pool.h"
 #include "storage/store/store.h"
 
 namespace lynxdb::node {
@@ -52,7 +52,7 @@ class FlushWorker {
   bool is_busy_ GUARDED_BY(mutex_) = false;
   bool is_stopped_ GUARDED_BY(mutex_) = false;
   std::chrono::steady_clock::time_point retry_at_ GUARDED_BY(mutex_);
-  std::optional<ingest::WorkQueue> thread_{std::in_place, 1, 1};
+  std::optional<base::ThreadPool> thread_{std::in_place, 1, 1};
 };
 
 // `unflushed`: how many events are missing; 0 if only the manifest is. `cause` may be empty.

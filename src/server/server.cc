@@ -35,15 +35,15 @@ namespace {
 // For handlers that block on the metadata or on other nodes: threads, and requests that may wait.
 // Each kind has its own, so that none holds up another.
 struct RouteWorkers {
-  ingest::WorkQueue alerts{2, 64};
-  ingest::WorkQueue flushes{1, 16};
-  ingest::WorkQueue indexes{1, 16};
-  ingest::WorkQueue inquiries{4, 256};
-  ingest::WorkQueue lookups{2, 32};
-  ingest::WorkQueue searches{2, 64};
+  base::ThreadPool alerts{2, 64};
+  base::ThreadPool flushes{1, 16};
+  base::ThreadPool indexes{1, 16};
+  base::ThreadPool inquiries{4, 256};
+  base::ThreadPool lookups{2, 32};
+  base::ThreadPool searches{2, 64};
 
   void stop() {
-    for (ingest::WorkQueue* queue : {&alerts, &flushes, &indexes, &inquiries, &lookups, &searches})
+    for (base::ThreadPool* queue : {&alerts, &flushes, &indexes, &inquiries, &lookups, &searches})
       queue->stop();
   }
 };

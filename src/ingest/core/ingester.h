@@ -16,9 +16,9 @@
 #include "ingest/core/limits.h"
 #include "ingest/core/rate_limiter.h"
 #include "ingest/core/refusal.h"
-#include "ingest/core/work_queue.h"
 #include "platform/base/clock.h"
 #include "platform/base/mutex.h"
+#include "platform/base/thread_pool.h"
 
 namespace lynxdb::ingest {
 
@@ -80,7 +80,7 @@ class Ingester {
   RateLimiter rates_;
   mutable base::Mutex mutex_;
   IngestLimits limits_ GUARDED_BY(mutex_);
-  WorkQueue workers_;  // Last: its tasks use all of the above.
+  base::ThreadPool workers_;  // Last: its tasks use all of the above.
 };
 
 }  // namespace lynxdb::ingest

@@ -52,7 +52,7 @@ Result<Response> AlertRoutes::group(const Request& request) {
   return data_response(text);
 }
 
-void AlertRoutes::add_to(Router& router, ingest::WorkQueue& work) {
+void AlertRoutes::add_to(Router& router, base::ThreadPool& work) {
   const auto add = [&](Method method, const std::string& path, auth::Permission needs,
                        Handler handler, std::vector<std::string_view> parameters) {
     router.add({.method = method,

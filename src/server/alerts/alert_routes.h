@@ -27,7 +27,7 @@ class AlertRoutes {
   explicit AlertRoutes(Parts parts) : parts_(std::move(parts)) {}
 
   // `work` must stop before this is destroyed.
-  void add_to(Router& router, ingest::WorkQueue& work);
+  void add_to(Router& router, base::ThreadPool& work);
 
  private:
   Result<Response> list(const Request& request);

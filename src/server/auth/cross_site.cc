@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <string_view>
 
+#include "platform/base/text.h"
+
 namespace lynxdb::server {
 namespace {
 
@@ -15,7 +17,7 @@ bool is_cross_origin(const Headers& headers) {
   if (!origin) return false;
   const std::size_t scheme_end = origin->find("://");
   return scheme_end == std::string_view::npos ||
-         !equals_ignoring_case(origin->substr(scheme_end + 3), headers.get("Host"));
+         !base::equal_ignoring_case(origin->substr(scheme_end + 3), headers.get("Host"));
 }
 
 }  // namespace
@@ -29,7 +31,7 @@ Result<> check_site(const Headers& headers, bool ambient,
                     std::span<const std::string> cors_origins) {
   if (!is_cross_origin(headers)) return {};
   const bool is_named = std::ranges::any_of(cors_origins, [&](const std::string& origin) {
-    return origin != "*" && equals_ignoring_case(origin, headers.get("Origin"));
+    return origin != "*" && base::equal_ignoring_case(origin, headers.get("Origin"));
   });
   if (is_named && !ambient) return {};
   return Error{ErrorCode::kForbidden, "the request comes from a page of another origin",

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "data/event/json_object.h"
+#include "platform/base/percent_encoding.h"
 #include "server/auth/cross_site.h"
 #include "server/auth/exposure.h"
 #include "server/auth/people.h"
@@ -51,7 +52,7 @@ void add_challenge(const Request& head, Response& response) {
 
 // Its body counts with any method, and may be several lines of JSON.
 bool is_elasticsearch_search(std::string_view target) {
-  std::string path = percent_decoded(target, false);
+  std::string path = base::percent_decode(target);
   if (path.ends_with('/')) path.pop_back();
   return path.ends_with("/_search") || path.ends_with("/_msearch") || path.ends_with("/_count");
 }
@@ -61,7 +62,7 @@ void add_question(const Request& request, auth::AuditRecord& record) {
   std::string query;
   std::string parameters;
   // A delete's filter may hold the very secret, under whatever name it was sent by mistake.
-  const bool is_delete = percent_decoded(request.path, false).starts_with("/api/v1/deletes");
+  const bool is_delete = base::percent_decode(request.path).starts_with("/api/v1/deletes");
   const auto add = [&](const std::string& name, std::string_view value) {
     constexpr std::string_view kOfDeletes[] = {"id", "index", "from", "to", "now", "dry_run"};
     if (is_delete && std::ranges::count(kOfDeletes, name) == 0) return;

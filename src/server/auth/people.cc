@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "platform/base/text.h"
 #include "platform/config/values.h"
 #include "services/auth/person.h"
 
@@ -27,7 +28,9 @@ signin::Provider::Options provider_options(const config::SignInConfig::Oidc& oid
 
 // One of two would be the client's own.
 Result<> check_sent_once(const Headers& headers, const std::string& name) {
-  const auto is_it = [&](const auto& field) { return equals_ignoring_case(field.first, name); };
+  const auto is_it = [&](const auto& field) {
+    return base::equal_ignoring_case(field.first, name);
+  };
   if (std::ranges::count_if(headers.all(), is_it) < 2) return {};
   return Error{ErrorCode::kForbidden, "the request has the header " + name + " twice",
                "the proxy must replace that header, not add to it"};
@@ -67,7 +70,7 @@ void People::configure(const config::SignInConfig& config) {
   setup_ = setup;
   if (setup->provider == nullptr) return;
   if (work_ == nullptr)
-    work_ = std::make_unique<ingest::WorkQueue>(kSignInThreads, kSignInsWaitingMax);
+    work_ = std::make_unique<base::ThreadPool>(kSignInThreads, kSignInsWaitingMax);
   work_->try_submit([this, setup] {
     if (const auto tried = setup->provider->begin(); !tried)
       log_(base::Severity::kWarning,
@@ -88,7 +91,7 @@ bool People::submit(std::function<void()> work) {
 
 void People::stop() {
   transport_.stop();
-  std::unique_ptr<ingest::WorkQueue> ending;  // Waited for without the lock.
+  std::unique_ptr<base::ThreadPool> ending;  // Waited for without the lock.
   const base::MutexLock lock(mutex_);
   ending.swap(work_);
 }

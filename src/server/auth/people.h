@@ -8,10 +8,10 @@
 #include <vector>
 
 #include "consensus/metadata/api_key.h"
-#include "ingest/core/work_queue.h"
 #include "platform/base/clock.h"
 #include "platform/base/log.h"
 #include "platform/base/mutex.h"
+#include "platform/base/thread_pool.h"
 #include "platform/config/group_rule.h"
 #include "platform/config/server_config.h"
 #include "server/http/message.h"
@@ -54,7 +54,7 @@ class People {
   signin::HttpTransport transport_;
   mutable base::Mutex mutex_;
   std::shared_ptr<const SignInSetup> setup_ GUARDED_BY(mutex_) = std::make_shared<SignInSetup>();
-  std::unique_ptr<ingest::WorkQueue> work_ GUARDED_BY(mutex_);  // From the first provider on.
+  std::unique_ptr<base::ThreadPool> work_ GUARDED_BY(mutex_);  // From the first provider on.
 };
 
 }  // namespace lynxdb::server

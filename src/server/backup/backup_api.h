@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "data/event/json_writer.h"
-#include "ingest/core/work_queue.h"
+#include "platform/base/thread_pool.h"
 #include "server/routes/routes.h"
 #include "services/host/service_parts.h"
 #include "storage/backup/integrity.h"
@@ -45,7 +45,7 @@ class BackupApi {
 
   const services::ServiceParts& parts_;
   std::atomic<bool> stopping_{false};
-  std::optional<ingest::WorkQueue> work_;
+  std::optional<base::ThreadPool> work_;
 };
 
 }  // namespace lynxdb::server

@@ -26,7 +26,7 @@ Result<Response> flush_response(const services::FlushAll& flush, const Request& 
 
 }  // namespace
 
-void add_flush_route(Router& router, const services::FlushAll& flush, ingest::WorkQueue& work) {
+void add_flush_route(Router& router, const services::FlushAll& flush, base::ThreadPool& work) {
   const auto handler = [flush, &work](const ExchangePtr& exchange) {
     const bool is_queued = work.try_submit([flush, exchange] {
       if (exchange->cancelled()) return;

@@ -1,13 +1,13 @@
 // POST /api/v1/cluster/flush, which a single server has too.
 #pragma once
 
-#include "ingest/core/work_queue.h"
+#include "platform/base/thread_pool.h"
 #include "server/http/router.h"
 #include "services/host/flush.h"
 
 namespace lynxdb::server {
 
 // Requests wait for their flush on `work`.
-void add_flush_route(Router& router, const services::FlushAll& flush, ingest::WorkQueue& work);
+void add_flush_route(Router& router, const services::FlushAll& flush, base::ThreadPool& work);
 
 }  // namespace lynxdb::server

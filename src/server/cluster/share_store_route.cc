@@ -9,7 +9,7 @@
 namespace lynxdb::server {
 
 void add_share_store_route(Router& router, const std::function<Result<bool>()>& accept,
-                           ingest::WorkQueue& work) {
+                           base::ThreadPool& work) {
   const auto handler = [accept, &work](const ExchangePtr& exchange) {
     const bool is_queued = work.try_submit([accept, exchange] {
       const Result<bool> changed = accept ? accept() : Result<bool>(false);

@@ -3,14 +3,14 @@
 
 #include <functional>
 
-#include "ingest/core/work_queue.h"
 #include "platform/base/result.h"
+#include "platform/base/thread_pool.h"
 #include "server/http/router.h"
 
 namespace lynxdb::server {
 
 // `accept` runs on `work`, and returns whether there was anything to accept. It may be empty.
 void add_share_store_route(Router& router, const std::function<Result<bool>()>& accept,
-                           ingest::WorkQueue& work);
+                           base::ThreadPool& work);
 
 }  // namespace lynxdb::server

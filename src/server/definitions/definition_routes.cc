@@ -207,7 +207,7 @@ void DefinitionRoutes::audit(const Request& request, const catalog::Edit& edit,
   }
 }
 
-void DefinitionRoutes::add_to(Router& router, ingest::WorkQueue& work) {
+void DefinitionRoutes::add_to(Router& router, base::ThreadPool& work) {
   const auto add = [&](Method method, const std::string& path,
                        Result<Response> (DefinitionRoutes::*handle)(const Request&),
                        std::vector<std::string_view> parameters) {

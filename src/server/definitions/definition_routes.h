@@ -6,10 +6,10 @@
 #include <memory>
 #include <optional>
 
-#include "ingest/core/work_queue.h"
 #include "platform/base/clock.h"
 #include "platform/base/log.h"
 #include "platform/base/mutex.h"
+#include "platform/base/thread_pool.h"
 #include "server/http/router.h"
 #include "services/catalog/edit.h"
 
@@ -30,7 +30,7 @@ class DefinitionRoutes {
   DefinitionRoutes(Parts parts, const config::ServerConfig& config);
 
   // The handlers run on `work`, which must stop before this is destroyed.
-  void add_to(Router& router, ingest::WorkQueue& work);
+  void add_to(Router& router, base::ThreadPool& work);
   void reload(const config::ServerConfig& config) EXCLUDES(mutex_);
   // `settle` runs before a change of that kind is answered, and returns warnings. It may block. Set
   // before the first request.

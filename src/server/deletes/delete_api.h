@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "consensus/metadata/metadata_store.h"
-#include "ingest/core/work_queue.h"
+#include "platform/base/thread_pool.h"
 #include "server/routes/routes.h"
 #include "services/deletes/delete_service.h"
 
@@ -40,7 +40,7 @@ class DeleteApi {
   deletes::DeleteService& service_;
   const metadata::MetadataStore& metadata_;
   const base::Log log_;
-  ingest::WorkQueue work_;
+  base::ThreadPool work_;
 };
 
 }  // namespace lynxdb::server

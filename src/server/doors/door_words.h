@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "ingest/core/records.h"
+#include "platform/base/text.h"
 #include "server/http/errors.h"
 #include "server/http/message.h"
 
@@ -13,7 +14,7 @@ namespace lynxdb::server {
 // Whether its Content-Type is this, whatever parameters follow.
 inline bool has_media_type(const Request& request, std::string_view type) {
   const std::string_view header = request.headers.get("Content-Type");
-  return equals_ignoring_case(header.substr(0, header.find_first_of("; \t")), type);
+  return base::equal_ignoring_case(header.substr(0, header.find_first_of("; \t")), type);
 }
 
 // For protocols whose errors are one text.

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "ingest/protocols/otlp/answers.h"
+#include "platform/base/percent_encoding.h"
 #include "server/doors/otlp_grpc.h"
 #include "server/http/client_address.h"
 
@@ -21,7 +22,7 @@ constexpr std::string_view kExportMethod =
 // Of "ipv4:10.0.0.7:4711" or "ipv6:%5B::1%5D:4711".
 std::string address_of_peer(std::string_view peer) {
   peer.remove_prefix(peer.find(':') + 1);
-  std::string address = percent_decoded(peer.substr(0, peer.rfind(':')), false);
+  std::string address = base::percent_decode(peer.substr(0, peer.rfind(':')));
   std::erase_if(address, [](char c) { return c == '[' || c == ']'; });
   return address;
 }

@@ -13,6 +13,7 @@
 #include "ingest/core/elasticsearch/bulk_answer.h"
 #include "ingest/core/elasticsearch/bulk_request.h"
 #include "ingest/core/store_once.h"
+#include "platform/base/text.h"
 #include "server/es/es_response.h"
 #include "server/es/filter_path.h"
 #include "server/ingest/ingest_request.h"
@@ -195,7 +196,8 @@ Result<Items> bulk_items(const Request& request, ingest::Body& body) {
 // and no stored item. Unless a retry could help, it gets a bare success.
 bool needs_bare_success(const Request& request, const std::vector<BulkResult>& results) {
   constexpr std::string_view kAgent = "Fluent-Bit";
-  return equals_ignoring_case(request.headers.get("User-Agent").substr(0, kAgent.size()), kAgent) &&
+  return base::equal_ignoring_case(request.headers.get("User-Agent").substr(0, kAgent.size()),
+                                   kAgent) &&
          std::ranges::none_of(results,
                               [](const BulkResult& result) { return result.status >= 429; });
 }

@@ -2,15 +2,10 @@
 
 #include <algorithm>
 
+#include "platform/base/hex.h"
+
 namespace lynxdb::server {
 namespace {
-
-int hex_digit(char c) {
-  if (c >= '0' && c <= '9') return c - '0';
-  if (c >= 'a' && c <= 'f') return c - 'a' + 10;
-  if (c >= 'A' && c <= 'F') return c - 'A' + 10;
-  return -1;
-}
 
 // Neither line ends nor NUL may stand in extensions and trailers.
 bool is_text(char c) { return c == '\t' || static_cast<unsigned char>(c) >= 0x20; }
@@ -40,7 +35,7 @@ ChunkedDecoder::State ChunkedDecoder::feed(std::string_view& in, std::string& ou
 }
 
 void ChunkedDecoder::step_size(char c) {
-  const int digit = hex_digit(c);
+  const int digit = base::hex_digit(c);
   if (digit >= 0) {
     chunk_left_ = chunk_left_ * 16 + static_cast<std::uint64_t>(digit);
     if (++digits_ > kSizeDigitsMax) phase_ = Phase::kBad;

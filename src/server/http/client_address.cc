@@ -4,6 +4,7 @@
 #include <ranges>
 #include <vector>
 
+#include "platform/base/text.h"
 #include "platform/config/values.h"
 
 namespace lynxdb::server {
@@ -29,7 +30,7 @@ std::string client_address(const std::string& peer, const Headers& headers,
   if (!address || !is_trusted(*address)) return client;
   std::vector<std::string> forwarded;
   for (const auto& [name, value] : headers.all())
-    if (equals_ignoring_case(name, "X-Forwarded-For"))
+    if (base::equal_ignoring_case(name, "X-Forwarded-For"))
       std::ranges::move(config::split_list(value), std::back_inserter(forwarded));
   for (const std::string& text : forwarded | std::views::reverse) {
     const std::string next = without_port(text);

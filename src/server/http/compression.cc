@@ -11,6 +11,7 @@
 
 #include "platform/base/check.h"
 #include "platform/base/string_capacity.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::server {
 namespace {
@@ -20,18 +21,6 @@ constexpr int kZlibWindow = 15;
 constexpr int kRawWindow = -15;
 // Fast: answers are made while somebody waits.
 constexpr int kLevel = 1;
-
-std::string_view trimmed(std::string_view text) {
-  while (!text.empty() && (text.front() == ' ' || text.front() == '\t')) text.remove_prefix(1);
-  while (!text.empty() && (text.back() == ' ' || text.back() == '\t')) text.remove_suffix(1);
-  return text;
-}
-
-std::string lower(std::string_view text) {
-  std::string out(text);
-  for (char& c : out) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-  return out;
-}
 
 Bytef* bytes_of(std::string_view text) {
   // zlib's input is const in all but its type.
@@ -162,7 +151,7 @@ Result<std::string> unpack_zstd(std::string_view packed, std::size_t bytes_max,
 }  // namespace
 
 Result<ContentCoding> content_coding(std::string_view header) {
-  const std::string coding = lower(trimmed(header));
+  const std::string coding = base::lower_case(base::trim(header, " \t"));
   if (coding.empty() || coding == "identity") return ContentCoding::kIdentity;
   if (coding == "gzip" || coding == "x-gzip") return ContentCoding::kGzip;
   if (coding == "deflate") return ContentCoding::kDeflate;
@@ -248,7 +237,7 @@ bool accepts_gzip(std::string_view accept_encoding) {
     const std::string_view item = accept_encoding.substr(0, comma);
     accept_encoding.remove_prefix(std::min(comma + 1, accept_encoding.size()));
     const std::size_t semicolon = std::min(item.find(';'), item.size());
-    const std::string name = lower(trimmed(item.substr(0, semicolon)));
+    const std::string name = base::lower_case(base::trim(item.substr(0, semicolon), " \t"));
     if (name != "gzip" && name != "*") continue;
     std::string quality(item.substr(semicolon));
     std::erase(quality, ' ');

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <random>
 
+#include "platform/base/text.h"
 #include "server/http/compression.h"
 #include "server/http/errors.h"
 #include "server/http/known_parameters.h"
@@ -135,7 +136,7 @@ void Front::finish(const Request& request, Response& response) const {
 
 bool Front::allows_origin(std::string_view origin) const {
   return std::ranges::any_of(cors_origins_, [&](const std::string& allowed) {
-    return allowed == "*" || equals_ignoring_case(allowed, origin);
+    return allowed == "*" || base::equal_ignoring_case(allowed, origin);
   });
 }
 

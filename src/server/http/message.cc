@@ -3,18 +3,10 @@
 #include <algorithm>
 #include <array>
 
+#include "platform/base/percent_encoding.h"
+#include "platform/base/text.h"
+
 namespace lynxdb::server {
-namespace {
-
-char lower(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; }
-
-int hex_digit(char c) {
-  if (c >= '0' && c <= '9') return c - '0';
-  const char l = lower(c);
-  return l >= 'a' && l <= 'f' ? l - 'a' + 10 : -1;
-}
-
-}  // namespace
 
 std::string_view to_string(Method method) {
   switch (method) {
@@ -38,13 +30,9 @@ std::string_view to_string(Method method) {
   return "OTHER";
 }
 
-bool equals_ignoring_case(std::string_view a, std::string_view b) {
-  return std::ranges::equal(a, b, [](char x, char y) { return lower(x) == lower(y); });
-}
-
 std::optional<std::string_view> Headers::find(std::string_view name) const {
   for (const auto& [known, value] : fields_)
-    if (equals_ignoring_case(known, name)) return value;
+    if (base::equal_ignoring_case(known, name)) return value;
   return std::nullopt;
 }
 
@@ -59,22 +47,6 @@ std::string_view Parameters::get(std::string_view name) const {
   return value == nullptr ? std::string_view() : *value;
 }
 
-std::string percent_decoded(std::string_view text, bool plus_is_space) {
-  std::string out;
-  out.reserve(text.size());
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    const bool is_escape = text[i] == '%' && i + 2 < text.size() && hex_digit(text[i + 1]) >= 0 &&
-                           hex_digit(text[i + 2]) >= 0;
-    if (is_escape) {
-      out += static_cast<char>(hex_digit(text[i + 1]) * 16 + hex_digit(text[i + 2]));
-      i += 2;
-    } else {
-      out += plus_is_space && text[i] == '+' ? ' ' : text[i];
-    }
-  }
-  return out;
-}
-
 Parameters parse_query_string(std::string_view text) {
   Parameters parameters;
   while (!text.empty()) {
@@ -84,7 +56,8 @@ Parameters parse_query_string(std::string_view text) {
     if (pair.empty()) continue;
     const std::size_t equals = std::min(pair.find('='), pair.size());
     const std::string_view value = equals == pair.size() ? "" : pair.substr(equals + 1);
-    parameters.add(percent_decoded(pair.substr(0, equals), true), percent_decoded(value, true));
+    parameters.add(base::percent_decode(pair.substr(0, equals), base::PlusSign::kSpace),
+                   base::percent_decode(value, base::PlusSign::kSpace));
   }
   return parameters;
 }

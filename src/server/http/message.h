@@ -36,8 +36,6 @@ class Headers {
   std::vector<std::pair<std::string, std::string>> fields_;
 };
 
-bool equals_ignoring_case(std::string_view a, std::string_view b);
-
 // Names and values from the query string, or from a path pattern; decoded.
 class Parameters {
  public:
@@ -53,8 +51,6 @@ class Parameters {
   std::vector<std::pair<std::string, std::string>> values_;
 };
 
-// "%41+b" -> "A b"; a broken escape stays as it is. `plus_is_space` in query strings only.
-std::string percent_decoded(std::string_view text, bool plus_is_space);
 Parameters parse_query_string(std::string_view text);
 
 // The parsers read up to this many bytes beyond a body.

@@ -1,5 +1,6 @@
 #include "server/http/request_framing.h"
 
+#include "platform/base/text.h"
 #include "server/http/errors.h"
 
 namespace lynxdb::server {
@@ -15,9 +16,9 @@ std::optional<Response> check_framing(const HeadParser& parser, const Request& r
   std::size_t head_bytes = parser.get().target().size();
   for (const auto& [name, value] : request.headers.all()) {
     head_bytes += name.size() + value.size() + 4;
-    if (equals_ignoring_case(name, "Host")) ++hosts;
-    if (equals_ignoring_case(name, "Content-Length")) ++lengths;
-    if (equals_ignoring_case(name, "Transfer-Encoding")) ++codings;
+    if (base::equal_ignoring_case(name, "Host")) ++hosts;
+    if (base::equal_ignoring_case(name, "Content-Length")) ++lengths;
+    if (base::equal_ignoring_case(name, "Transfer-Encoding")) ++codings;
   }
   // The parser looks at its limit only while a head is incomplete.
   if (head_bytes > header_bytes_max) return bad_request(431, "the request headers are too large");
@@ -28,7 +29,7 @@ std::optional<Response> check_framing(const HeadParser& parser, const Request& r
   if (codings > 0) {
     const std::string_view coding = request.headers.get("Transfer-Encoding");
     if (http_1_0) return bad_request(400, "HTTP/1.0 has no Transfer-Encoding");
-    if (!equals_ignoring_case(coding, "chunked") || !parser.chunked())
+    if (!base::equal_ignoring_case(coding, "chunked") || !parser.chunked())
       return bad_request(501, "the only supported Transfer-Encoding is chunked");
     framing.chunked = true;
   }
@@ -40,7 +41,7 @@ std::optional<Response> check_framing(const HeadParser& parser, const Request& r
     framing.length = *length;
   }
   const std::string_view expect = request.headers.get("Expect");
-  if (!expect.empty() && !equals_ignoring_case(expect, "100-continue"))
+  if (!expect.empty() && !base::equal_ignoring_case(expect, "100-continue"))
     return bad_request(417, "the only supported expectation is 100-continue");
   return std::nullopt;
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "platform/base/percent_encoding.h"
 #include "platform/base/suggest.h"
 
 namespace lynxdb::server {
@@ -15,7 +16,7 @@ std::vector<std::string> split_path(std::string_view path) {
   std::vector<std::string> segments;
   while (!path.empty()) {
     const std::size_t slash = std::min(path.find('/'), path.size());
-    segments.push_back(percent_decoded(path.substr(0, slash), false));
+    segments.push_back(base::percent_decode(path.substr(0, slash)));
     path.remove_prefix(std::min(slash + 1, path.size()));
   }
   return segments;

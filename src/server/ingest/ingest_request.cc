@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "data/event/parse/event_parser.h"
+#include "platform/base/text.h"
 #include "platform/config/values.h"
 #include "server/http/compression.h"
 #include "server/shippers/delivery.h"
@@ -34,7 +35,7 @@ std::variant<ingest::Body, ApiError> unpacked(Exchange& exchange, std::size_t by
   };
   const std::string_view encoding = request.headers.get("Content-Encoding");
   Result<ContentCoding> coding =
-      content_coding(equals_ignoring_case(encoding, own_encoding) ? "" : encoding);
+      content_coding(base::equal_ignoring_case(encoding, own_encoding) ? "" : encoding);
   if (!coding.has_value()) return refusal(415, "UNSUPPORTED_MEDIA_TYPE", coding.error());
   // A file that somebody sends as it is.
   constexpr std::string_view kGzipMagic = "\x1f\x8b\x08";

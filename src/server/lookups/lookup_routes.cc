@@ -181,7 +181,7 @@ Response lookup_route_failure(const Error& error) {
 
 }  // namespace
 
-void add_lookup_routes(Router& router, Api& api, ingest::WorkQueue& work) {
+void add_lookup_routes(Router& router, Api& api, base::ThreadPool& work) {
   const auto queued = [&api, &work](Result<Response> (*handle)(Api&, Exchange&)) -> Handler {
     return [&api, &work, handle](const ExchangePtr& exchange) {
       const bool is_queued = work.try_submit([&api, handle, exchange] {

@@ -82,7 +82,7 @@ Result<Response> change_index(Api& api, IndexVerb verb, const Request& request) 
 
 }  // namespace
 
-void add_index_routes(Router& router, Api& api, ingest::WorkQueue& work,
+void add_index_routes(Router& router, Api& api, base::ThreadPool& work,
                       const std::function<bool()>& catch_up) {
   const auto add = [&](Method method, std::string pattern, IndexVerb verb,
                        std::vector<std::string_view> parameters) {

@@ -9,7 +9,7 @@
 namespace lynxdb::server {
 
 // `work` runs requests that wait for a flush or the metadata. `catch_up`: see auth::Authority.
-void add_index_routes(Router& router, Api& api, ingest::WorkQueue& work,
+void add_index_routes(Router& router, Api& api, base::ThreadPool& work,
                       const std::function<bool()>& catch_up);
 
 // Members of `retention` in /status.

@@ -5,6 +5,7 @@
 #include "data/event/json_writer.h"
 #include "ingest/core/lines.h"
 #include "ingest/core/store_once.h"
+#include "platform/base/text.h"
 #include "server/exact/exact_import.h"
 #include "server/ingest/ingest_request.h"
 #include "server/routes/routes.h"
@@ -19,9 +20,9 @@ ingest::BodyType body_type(std::string_view content_type) {
   std::string_view type = content_type.substr(0, content_type.find(';'));
   while (type.ends_with(' ')) type.remove_suffix(1);
   while (type.starts_with(' ')) type.remove_prefix(1);
-  if (equals_ignoring_case(type, "application/json")) return ingest::BodyType::kJson;
-  if (equals_ignoring_case(type, "application/x-ndjson")) return ingest::BodyType::kJsonLines;
-  if (equals_ignoring_case(type, "text/plain")) return ingest::BodyType::kText;
+  if (base::equal_ignoring_case(type, "application/json")) return ingest::BodyType::kJson;
+  if (base::equal_ignoring_case(type, "application/x-ndjson")) return ingest::BodyType::kJsonLines;
+  if (base::equal_ignoring_case(type, "text/plain")) return ingest::BodyType::kText;
   return ingest::BodyType::kUnknown;
 }
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "platform/base/text.h"
 #include "query/engine/field_summary.h"
 #include "query/engine/parse_query.h"
 #include "server/es/es_response.h"
@@ -147,7 +148,7 @@ void answer_mcp(Api& api, const ExchangePtr& exchange) {
 bool is_allowed_mcp_origin(const Request& request, const std::vector<std::string>& allowed) {
   const std::optional<std::string_view> origin = request.headers.find("Origin");
   return !origin || std::ranges::any_of(allowed, [&](const std::string& name) {
-    return equals_ignoring_case(name, *origin);
+    return base::equal_ignoring_case(name, *origin);
   });
 }
 

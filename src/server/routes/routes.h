@@ -63,11 +63,11 @@ struct Api {
   metering::RateHistory& rates;
   alerting::Receivers& receivers;
   alerting::Evaluator& alerts;
-  ingest::WorkQueue& inquiries;  // Waits for what other nodes say of their activities.
+  base::ThreadPool& inquiries;  // Waits for what other nodes say of their activities.
   EventStreams& tails;
   EventStreams& job_streams;
   catalog::SearchShelf& searches;
-  ingest::WorkQueue& search_work;  // Waits for the metadata.
+  base::ThreadPool& search_work;  // Waits for the metadata.
   StoreMonitor& store;
   const base::Clock& clock;
   ClusterAdmin* cluster = nullptr;  // Null: no node of a cluster.

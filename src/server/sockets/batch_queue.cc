@@ -15,7 +15,6 @@ constexpr std::size_t kBytesBesideText = 200;  // What an event takes while it i
 constexpr std::size_t kAwaitedMax = 128;
 constexpr std::size_t kClosingBytes = 256U << 20U;
 // However long a quota says to wait, it may be raised at any time.
-constexpr std::chrono::seconds kRetryPauseMax{1};
 
 void credit_sender(const shippers::Sender& sender, ingest::Records& records) {
   records.credit_to(sender.key == nullptr ? std::string_view() : sender.key->name);
@@ -152,8 +151,7 @@ void BatchQueue::settle(const BatchPtr& batch, const ingest::RecordsOutcome& out
   if (refusal && ingest::is_for_now(refusal->reason)) {
     report_.warn(PortReport::Topic::kStore,
                  Error(refusal->error).in("events are waiting to be stored"));
-    loop_->after(batch->pause, [this, batch] { send(batch); });
-    batch->pause = std::min<std::chrono::nanoseconds>(2 * batch->pause, kRetryPauseMax);
+    loop_->after(batch->backoff.next(), [this, batch] { send(batch); });
     return;
   }
   count(*batch, outcome);

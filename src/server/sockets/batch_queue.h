@@ -11,6 +11,7 @@
 #include <string>
 
 #include "ingest/core/records.h"
+#include "platform/base/backoff.h"
 #include "platform/base/generated_id.h"
 #include "server/sockets/event_loop.h"
 #include "server/sockets/port_report.h"
@@ -82,7 +83,7 @@ class BatchQueue {
     ingest::Records records;
     ingest::Origin origin;
     std::optional<std::weak_ptr<Waiter>> waiter{};
-    std::chrono::nanoseconds pause{std::chrono::milliseconds(50)};  // Before the next try.
+    base::Backoff backoff{std::chrono::milliseconds(50), std::chrono::seconds(1)};
     shippers::BatchSenders senders{};
     std::optional<LegacyBatch> legacy{};
     base::IdGenerator::Lease generated_id{};

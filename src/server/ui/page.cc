@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "platform/base/hash.h"
+#include "platform/base/text.h"
 
 namespace lynxdb::server {
 namespace {
@@ -25,7 +26,7 @@ int weight_in(std::string_view header, std::string_view name) {
   std::erase_if(list, [](char c) { return c == ' ' || c == '\t'; });
   for (const auto part : std::views::split(list, ',')) {
     const std::string_view item(part.begin(), part.end());
-    if (!equals_ignoring_case(item.substr(0, item.find(';')), name)) continue;
+    if (!base::equal_ignoring_case(item.substr(0, item.find(';')), name)) continue;
     const std::size_t at = item.find(";q=0");
     if (at == std::string_view::npos) return 1000;
     const std::string digits = std::string(item.substr(std::min(at + 5, item.size()))) + "000";

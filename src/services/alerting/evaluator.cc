@@ -214,7 +214,7 @@ void Evaluator::send_heartbeat() {
   parts_.dispatcher.heartbeat();
 }
 
-void Evaluator::submit(ingest::WorkQueue& queue, const RuleSlotPtr& slot,
+void Evaluator::submit(base::ThreadPool& queue, const RuleSlotPtr& slot,
                        std::function<void(const Job&)> work) {
   ++jobs_;
   LYNXDB_CHECK(

@@ -117,7 +117,7 @@ class Evaluator {
   void await_commit() REQUIRES(mutex_);
   void write_history(const RuleSlot& slot, const alerts::HistoryEntry& entry) REQUIRES(mutex_);
   void send_heartbeat() REQUIRES(mutex_);
-  void submit(ingest::WorkQueue& queue, const RuleSlotPtr& slot,
+  void submit(base::ThreadPool& queue, const RuleSlotPtr& slot,
               std::function<void(const Job&)> work) REQUIRES(mutex_);
   EvaluatorStatus status() const REQUIRES(mutex_);
 
@@ -173,11 +173,11 @@ class Evaluator {
 struct Evaluator::Workers {
   static constexpr std::size_t kWaitingMax = SIZE_MAX;  // The slots limit their own jobs.
 
-  ingest::WorkQueue quick{2, kWaitingMax};
-  ingest::WorkQueue slow{2, kWaitingMax};
-  ingest::WorkQueue replays{1, kWaitingMax};
-  ingest::WorkQueue redactions{2, kWaitingMax};
-  ingest::WorkQueue deliveries{1, kWaitingMax};
+  base::ThreadPool quick{2, kWaitingMax};
+  base::ThreadPool slow{2, kWaitingMax};
+  base::ThreadPool replays{1, kWaitingMax};
+  base::ThreadPool redactions{2, kWaitingMax};
+  base::ThreadPool deliveries{1, kWaitingMax};
 };
 
 }  // namespace lynxdb::alerting

@@ -7,9 +7,9 @@
 #include <vector>
 
 #include "data/event/json_writer.h"
-#include "ingest/core/work_queue.h"
 #include "platform/base/mutex.h"
 #include "platform/base/periodic_thread.h"
+#include "platform/base/thread_pool.h"
 #include "platform/config/server_config.h"
 #include "platform/metrics/metrics_text.h"
 #include "services/alerting/receiver_report.h"
@@ -60,7 +60,7 @@ class Receivers {
   mutable base::Mutex mutex_;
   std::vector<ReceiverReport> others_ GUARDED_BY(mutex_);
   notify::Dispatcher dispatcher_;
-  ingest::WorkQueue tests_;
+  base::ThreadPool tests_;
   base::PeriodicThread asker_;
 };
 

@@ -9,8 +9,8 @@
 #include <optional>
 #include <string>
 
-#include "ingest/core/work_queue.h"
 #include "platform/base/periodic_thread.h"
+#include "platform/base/thread_pool.h"
 #include "services/auth/audit_log.h"
 #include "services/auth/keyring.h"
 #include "services/auth/root_key.h"
@@ -73,7 +73,7 @@ class Authority {
   // Two, as the metadata may keep one waiting.
   base::PeriodicThread key_thread_;
   base::PeriodicThread audit_thread_;
-  std::optional<ingest::WorkQueue> changes_;  // From the first mode with keys until stop().
+  std::optional<base::ThreadPool> changes_;  // From the first mode with keys until stop().
 };
 
 }  // namespace lynxdb::auth
