@@ -17,7 +17,7 @@ Error wrong(std::string_view server, std::string_view what) {
 // What stands between the scheme and the path: "db2:3100".
 std::string_view authority_of(std::string_view url) {
   url.remove_prefix(std::min(url.find("://"), url.size() - 3) + 3);
-  return url.substr(0, url.find('/'));
+  return url.substr(0, url.find_first_of("/?#"));
 }
 
 std::string_view host_of(std::string_view url) {

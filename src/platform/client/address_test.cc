@@ -29,6 +29,7 @@ TEST(Servers, AreRefusedWhenTheyAreNone) {
 TEST(Servers, OnThisMachineAreKnown) {
   EXPECT_TRUE(is_loopback("http://localhost:3100"));
   EXPECT_TRUE(is_loopback("https://127.0.0.1/x"));
+  EXPECT_TRUE(is_loopback("http://127.0.0.1?token=x"));
   EXPECT_TRUE(is_loopback("http://[::1]:3100"));
   EXPECT_FALSE(is_loopback("http://localhost.example.com:3100"));
   EXPECT_FALSE(is_loopback("http://127.example.com:3100"));

@@ -14,7 +14,6 @@ constexpr std::size_t kBytesBesideText = 200;  // What an event takes while it i
 // Half of the queue of the workers, which HTTP uses too.
 constexpr std::size_t kAwaitedMax = 128;
 constexpr std::size_t kClosingBytes = 256U << 20U;
-// However long a quota says to wait, it may be raised at any time.
 
 void credit_sender(const shippers::Sender& sender, ingest::Records& records) {
   records.credit_to(sender.key == nullptr ? std::string_view() : sender.key->name);

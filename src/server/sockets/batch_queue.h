@@ -83,6 +83,7 @@ class BatchQueue {
     ingest::Records records;
     ingest::Origin origin;
     std::optional<std::weak_ptr<Waiter>> waiter{};
+    // However long a quota says to wait, it may be raised at any time.
     base::Backoff backoff{std::chrono::milliseconds(50), std::chrono::seconds(1)};
     shippers::BatchSenders senders{};
     std::optional<LegacyBatch> legacy{};
