@@ -16,6 +16,7 @@ option(LYNXDB_UI "Build the web page into the program, with Node.js" ON)
 option(LYNXDB_FUZZ "Build the fuzz targets with libFuzzer" OFF)
 
 enable_testing()
+set_property(DIRECTORY PROPERTY TEST_INCLUDE_FILES "${CMAKE_SOURCE_DIR}/cmake/TestEnvironment.cmake")
 include(Toolchain)
 include(Units)
 include(Dependencies)

@@ -14,8 +14,9 @@ from pathlib import Path
 from typing import Any
 
 # Repeated queries must measure the engine. A flag can turn the cache on again; unlike a flag, this variable does not
-# stop releases that have no cache.
+# stop releases that have no cache. Invariant checks, which tests turn on, would be measured too.
 WITHOUT_CACHE = {**os.environ, "LYNXDB_QUERY_RESULT_CACHE_BYTES": "0"}
+WITHOUT_CACHE.pop("LYNXDB_CHECK_INVARIANTS", None)
 
 
 def free_port() -> int:

@@ -64,6 +64,12 @@ def free_ports(count):
     return ports
 
 
+def server_environment():
+    """This process's environment without its settings for LynxDB, and with invariant checks on."""
+    inherited = {name: value for name, value in os.environ.items() if not name.startswith("LYNXDB_")}
+    return {**inherited, "LYNXDB_CHECK_INVARIANTS": "1"}
+
+
 def await_true(what, condition, seconds=60):
     """Until `condition()` is true; its value. Fails with `what` when time is over."""
     end = time.monotonic() + seconds
@@ -261,8 +267,7 @@ class Cluster:
     def __init__(self, binary, count=3, spare=0, cluster_settings=()):
         self.binary = binary
         self.directory = tempfile.mkdtemp(prefix="lynxdb-cluster-")
-        self.environment = {key: value for key, value in os.environ.items()
-                            if not key.startswith("LYNXDB_")}
+        self.environment = server_environment()
         ports = free_ports(2 * (count + spare) + 3)
         self.cluster_settings = list(cluster_settings) or ["partition_count: 12"]
         self.storage_settings = shared_store(self.directory) + ['flush_idle_timeout: "1s"']

@@ -148,7 +148,8 @@ class Container:
     def __init__(self, image, host, command, env, mounts=(), user=None, read_only=True):
         """`mounts`: (source, target, whether it is read-only)."""
         self.user = user or image.user
-        self.env = [f"{key}={value}" for key, value in {**image.env, "HOSTNAME": host.name, **env}.items()]
+        env = {**image.env, "HOSTNAME": host.name, "LYNXDB_CHECK_INVARIANTS": "1", **env}
+        self.env = [f"{key}={value}" for key, value in env.items()]
         self.log = WORK / "logs" / host.name
         mounts = [*mounts, *((host.files / name, f"/etc/{name}", True) for name in ("resolv.conf", "hosts")),
                   *((device, device, False) for device in ("/dev/null", "/dev/urandom"))]

@@ -13,7 +13,7 @@ from pathlib import Path
 
 TESTS = Path(__file__).resolve().parent.parent
 sys.path[:0] = [str(TESTS / name) for name in ("shippers", "cluster", "operations", "alerts")]
-from cluster import await_true  # noqa: E402
+from cluster import await_true, server_environment  # noqa: E402
 
 
 @dataclass
@@ -56,7 +56,7 @@ class Place:
 class Files(Place):
     def __init__(self, binary, directory):
         self.binary, self.directory = os.path.abspath(binary), Path(directory)
-        self.environment = {name: value for name, value in os.environ.items() if not name.startswith("LYNXDB_")}
+        self.environment = server_environment()
         self.environment.update(HOME=directory, XDG_CONFIG_HOME=directory, XDG_DATA_HOME=directory)
         (self.directory / "geo.mmdb").write_bytes(geo_database())
         self.load([])

@@ -20,7 +20,7 @@ import time
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "cluster"))
-from cluster import Cluster, Node, await_true, free_ports  # noqa: E402
+from cluster import Cluster, Node, await_true, free_ports, server_environment  # noqa: E402
 
 
 class Server(Node):
@@ -51,7 +51,7 @@ class Deployment(Cluster):
     def __init__(self, binary, count, settings=None, listeners=(), keys=False):
         self.binary = os.path.abspath(binary)
         self.directory = tempfile.mkdtemp(prefix="lynxdb-shippers-")
-        self.environment = {name: value for name, value in os.environ.items() if not name.startswith("LYNXDB_")}
+        self.environment = server_environment()
         self.balancer = self.etcd = None
         self.is_cluster = count > 1
         self.settings = dict(settings or {})

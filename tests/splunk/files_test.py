@@ -60,7 +60,7 @@ values: [host=db-*]
 def lynxdb(*words, environment=None):
     clean = {name: value for name, value in os.environ.items() if not name.startswith("LYNXDB_")}
     return subprocess.run([BINARY, *words], stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=120,
-                          env={**clean, "HOME": os.getcwd(), **(environment or {})})
+                          env={**clean, "LYNXDB_CHECK_INVARIANTS": "1", "HOME": os.getcwd(), **(environment or {})})
 
 
 def run(query, *flags, definitions="macros.yaml"):

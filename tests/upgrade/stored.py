@@ -56,8 +56,7 @@ class Alone:
         self.binary = binary
         self.directory = directory
         self.process = None
-        self.environment = {key: value for key, value in os.environ.items()
-                            if not key.startswith("LYNXDB_")}
+        self.environment = c.server_environment()
 
     def __enter__(self):
         return self

@@ -9,6 +9,7 @@
 #include "consensus/metadata/segment_rules.h"
 #include "consensus/metadata/summaries.h"
 #include "platform/base/check.h"
+#include "platform/base/invariants.h"
 
 namespace lynxdb::metadata {
 namespace {
@@ -214,12 +215,11 @@ Result<State> apply_command(const State& state, const Command& command) {
   enforce_replication_policy(next);
   summarize_old_segments(next);
   ++next.version;
-#ifdef LYNXDB_DEBUG
   // The check visits every segment.
-  const bool is_affordable = next.segments.size() < 10'000;
-  if (const std::string fault = is_affordable ? find_fault(next) : ""; !fault.empty())
-    base::check_failed(__FILE__, __LINE__, fault.c_str());
-#endif
+  if (base::checks_invariants() && next.segments.size() < 10'000) {
+    if (const std::string fault = find_fault(next); !fault.empty())
+      base::check_failed(__FILE__, __LINE__, fault.c_str());
+  }
   return next;
 }
 

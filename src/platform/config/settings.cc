@@ -11,6 +11,7 @@
 #include <map>
 #include <vector>
 
+#include "platform/base/invariants.h"
 #include "platform/base/suggest.h"
 #include "platform/base/units.h"
 #include "platform/config/receiver_settings.h"
@@ -36,8 +37,9 @@ constexpr std::array<ClientKey, 6> kClientKeys = {{{"server", "server"},
 
 constexpr std::string_view kVariablePrefix = "LYNXDB_";
 // Variables that stand for no key of the file.
-constexpr std::array<std::string_view, 5> kOtherVariables = {
-    "LYNXDB_CONFIG", "LYNXDB_SERVER", "LYNXDB_TOKEN", "LYNXDB_PROFILE", "LYNXDB_TLS_SKIP_VERIFY"};
+constexpr std::array<std::string_view, 6> kOtherVariables = {
+    "LYNXDB_CONFIG",  "LYNXDB_SERVER",          "LYNXDB_TOKEN",
+    "LYNXDB_PROFILE", "LYNXDB_TLS_SKIP_VERIFY", base::kCheckInvariantsVariable};
 
 // Also true after an I/O error, which reading then reports. A directory that this user may not
 // search holds somebody else's settings.

@@ -36,6 +36,7 @@ export function launch(program: string, words: string[]): ChildProcess {
   const env = Object.fromEntries(
     Object.entries(process.env).filter(([name]) => !name.startsWith("LYNXDB_")),
   );
+  env["LYNXDB_CHECK_INVARIANTS"] = "1";
   const child = spawn(program, words, { env, stdio: "ignore" });
   children.add(child);
   child.unref();

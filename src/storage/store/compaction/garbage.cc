@@ -9,6 +9,7 @@
 #include "consensus/metadata/safety_records.h"
 #include "consensus/metadata/snapshot_pins.h"
 #include "platform/base/check.h"
+#include "platform/base/invariants.h"
 
 namespace lynxdb::storage {
 namespace {
@@ -185,12 +186,12 @@ Result<> Garbage::remove(std::vector<std::string> keys) {
   // What is protected now is found as an orphan later.
   std::erase_if(keys, [&](const std::string& key) { return !permit.allows(key); });
   if (keys.empty()) return {};
-#ifdef LYNXDB_DEBUG
   // I10: no referenced object is ever deleted. Keys are never used again, so asking now is enough.
-  KnownKeys known;
-  known.catch_up(*metadata_.state());
-  for (const std::string& key : keys) LYNXDB_CHECK(!known.contains(key));
-#endif
+  if (base::checks_invariants()) {
+    KnownKeys known;
+    known.catch_up(*metadata_.state());
+    for (const std::string& key : keys) LYNXDB_CHECK(!known.contains(key));
+  }
   TRY(context_.objects.remove(keys));
   deleted_ += keys.size();
   return {};
