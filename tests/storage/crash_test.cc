@@ -1,11 +1,13 @@
 // Exactly once, whatever breaks when: random histories of the store, each from one seed.
 // LYNXDB_CRASH_SEEDS=first:count runs others.
+#include <cstdint>
 #include <cstdio>
 #include <cstdlib>
 
 #include <gtest/gtest.h>
 
 #include "platform/base/sanitized_testing.h"
+#include "platform/base/simulation_testing.h"
 #include "tests/storage/crash_run.h"
 
 namespace lynxdb::tests {
@@ -22,6 +24,8 @@ TEST(CrashTest, FindsEveryAcknowledgedEventExactlyOnce) {
   for (unsigned long seed = first; seed < first + count; ++seed) {
     ASSERT_EQ(CrashRun(seed).run(), "");
   }
+  const base::testing::SimulationSeeds fresh = base::testing::fresh_seeds(count);
+  for (std::uint64_t i = 0; i < fresh.count; ++i) ASSERT_EQ(CrashRun(fresh.first + i).run(), "");
 }
 
 }  // namespace

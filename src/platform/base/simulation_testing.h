@@ -17,6 +17,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <cstdio>
+#include <cstdlib>
 #include <optional>
 #include <span>
 #include <string>
@@ -31,6 +32,19 @@ struct SimulationSeeds {
   std::uint64_t first = 1;
   std::uint64_t count = 0;
 };
+
+// Seeds to run after the fixed ones, so that each commit explores new histories: an eighth as many,
+// from SIMULATION_SEED on, or none if that is unset. scripts/test derives the variable from the
+// commit; compiling it in would defeat the compiler cache.
+inline SimulationSeeds fresh_seeds(std::uint64_t fixed_count) {
+  const char* text = std::getenv("SIMULATION_SEED");
+  if (text == nullptr) return {};
+  const SimulationSeeds seeds{std::strtoull(text, nullptr, 10), (fixed_count + 7) / 8};
+  fmt::print("{0} fresh seeds from {1}; to replay them, run this test with SIMULATION_SEED={1}\n",
+             seeds.count, seeds.first);
+  std::fflush(stdout);
+  return seeds;
+}
 
 inline void print_count(std::string_view name, std::uint64_t count) {
   fmt::print("  {:<22} {}\n", name, count);

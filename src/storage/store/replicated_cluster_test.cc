@@ -13,6 +13,7 @@
 #include <gtest/gtest.h>
 
 #include "consensus/replication/testing.h"
+#include "platform/base/simulation_testing.h"
 #include "platform/io/local_object_store.h"
 #include "storage/store/replicated_log.h"
 #include "storage/store/testing.h"
@@ -522,8 +523,10 @@ class World {
 TEST(ReplicatedCluster, KeepsEveryAcknowledgedEventExactlyOnce) {
   const char* wish = std::getenv("LYNXDB_STORE_SEEDS");
   const unsigned seeds = wish == nullptr ? 12 : static_cast<unsigned>(std::atoi(wish));
+  const base::testing::SimulationSeeds fresh = base::testing::fresh_seeds(seeds);
   int acked = 0;
-  for (unsigned seed = 1; seed <= seeds && !HasFailure(); ++seed) {
+  for (unsigned i = 0; i < seeds + fresh.count && !HasFailure(); ++i) {
+    const unsigned seed = i < seeds ? i + 1 : static_cast<unsigned>(fresh.first) + (i - seeds);
     SCOPED_TRACE("seed " + std::to_string(seed));
     World world(seed);
     world.run(400);

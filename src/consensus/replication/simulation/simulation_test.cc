@@ -61,7 +61,8 @@ std::uint64_t seeds_wanted() {
 }
 
 TEST(ReplicationSimulation, KeepsEveryPromiseInEveryWorld) {
-  const Counts counts = run_all({1, seeds_wanted()});
+  Counts counts = run_all({1, seeds_wanted()});
+  counts.add(run_all(base::testing::fresh_seeds(seeds_wanted())));
   print(counts);
   // A world in which nothing happens proves nothing.
   EXPECT_GT(counts.acked, 0U);
