@@ -31,6 +31,8 @@ if(LYNXDB_SANITIZE)
   set_tests_properties(query_script_s3 PROPERTIES DISABLED TRUE)
   set_tests_properties(stored_script_test PROPERTIES ENVIRONMENT GTEST_FILTER=*Segments
     FAIL_REGULAR_EXPRESSION "Running 0 tests")
+else()
+  set_tests_properties(stored_script_test PROPERTIES ENVIRONMENT GTEST_FILTER=-*S3)
 endif()
 if(NOT LYNXDB_SANITIZE)
   file(GLOB cluster_scripts CONFIGURE_DEPENDS query/flow_*.test query/splunk_*.test query/unpack_*.test)

@@ -5,6 +5,8 @@ lynxdb_test(object_store_test
           "${CMAKE_SOURCE_DIR}/src/platform/s3/testing/test_server.cc"
   LIBS    lynxdb_s3)
 target_include_directories(object_store_test PRIVATE "${CMAKE_SOURCE_DIR}/tests")
+# These cases need the service.
+set_tests_properties(object_store_test PROPERTIES ENVIRONMENT "GTEST_FILTER=-S3*:BucketCostsOfAService.*")
 
 add_test(NAME s3_service
   COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/radosgw.sh" run $<TARGET_FILE:object_store_test>)

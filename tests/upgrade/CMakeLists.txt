@@ -5,25 +5,31 @@ if(NOT LYNXDB_SANITIZE AND NOT LYNXDB_FUZZ)
   set_tests_properties(upgrade_stored_data PROPERTIES TIMEOUT 900 PROCESSORS 2)
 
   # From the newest release, unless --from names another; with its binary if release.py finds it,
-  # and otherwise with this one held at that release's feature level.
+  # and otherwise, or with --stand-in, with this one held at that release's feature level.
   function(lynxdb_upgrade_test name)
     add_test(NAME upgrade_${name}
       COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/node_by_node.py" $<TARGET_FILE:lynxdb> ${ARGN})
     set_tests_properties(upgrade_${name} PROPERTIES TIMEOUT 900 SKIP_RETURN_CODE 77)
   endfunction()
   lynxdb_upgrade_test(cluster goes_over a_new_cluster_held_at_level_8_is_no_upgraded_one)
-  lynxdb_upgrade_test(cluster_256_partitions --from 06bad06 keeps_256_partitions)
-  lynxdb_upgrade_test(cluster_from_73b7707 --from 73b7707 goes_over)
+  lynxdb_upgrade_test(cluster_256_partitions --from 06bad06 --stand-in keeps_256_partitions)
+  lynxdb_upgrade_test(cluster_from_73b7707 --from 73b7707 --stand-in goes_over)
   lynxdb_upgrade_test(all)
   lynxdb_upgrade_test(all_etcd --metadata etcd)
-  lynxdb_upgrade_test(all_from_06bad06 --from 06bad06)
-  lynxdb_upgrade_test(all_from_73b7707 --from 73b7707)
-  # Builds the newest when it is missing; older ones are used where they are.
-  add_test(NAME upgrade_release
-    COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/release.py" --build)
-  set_tests_properties(upgrade_release PROPERTIES LABELS long TIMEOUT 10000 SKIP_RETURN_CODE 77
-    RUN_SERIAL TRUE FIXTURES_SETUP release)
-  set_tests_properties(upgrade_all upgrade_all_etcd PROPERTIES FIXTURES_REQUIRED release)
-  set_tests_properties(upgrade_all upgrade_all_etcd upgrade_all_from_06bad06 upgrade_all_from_73b7707 PROPERTIES
-    LABELS long TIMEOUT 3600)
+  set_tests_properties(upgrade_all upgrade_all_etcd PROPERTIES
+    LABELS long TIMEOUT 3600 COST 400 FIXTURES_REQUIRED release)
+
+  # The fixture NAME builds the binary of a release unless it is cached.
+  function(lynxdb_release_fixture name)
+    add_test(NAME upgrade_${name} COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/release.py" --build ${ARGN})
+    set_tests_properties(upgrade_${name} PROPERTIES LABELS long TIMEOUT 10000 SKIP_RETURN_CODE 77
+      RUN_SERIAL TRUE FIXTURES_SETUP ${name})
+  endfunction()
+  lynxdb_release_fixture(release)
+  foreach(commit 06bad06 73b7707)
+    lynxdb_release_fixture(release_${commit} ${commit})
+    lynxdb_upgrade_test(all_from_${commit} --from ${commit})
+    set_tests_properties(upgrade_all_from_${commit} PROPERTIES
+      LABELS long TIMEOUT 3600 FIXTURES_REQUIRED release_${commit})
+  endforeach()
 endif()

@@ -1,5 +1,5 @@
 """A cluster of a released binary that goes over to this one and back, node by node, while clients
-write and ask. Run: node_by_node.py BINARY [--from RELEASE] [--metadata etcd] [TEST...]"""
+write and ask. Run: node_by_node.py BINARY [--from RELEASE] [--stand-in] [--metadata etcd] [TEST...]"""
 
 import json
 import sys
@@ -13,7 +13,12 @@ import cluster as c
 from facts import Facts, level_of
 
 origin = release.NEWEST  # What is upgraded; --from names another one.
+uses_stand_in = False
 scratch = tempfile.TemporaryDirectory(prefix="lynxdb-upgrade-")
+
+
+def old_binary(binary: str) -> str:
+    return (origin.stand_in if uses_stand_in else origin.binary_or_stand_in)(binary, scratch.name)
 
 
 def newest_level(binary: str) -> int:
@@ -101,7 +106,7 @@ class Upgrade:
 
     def __init__(self, binary, holds_level=False, partitions=12, writers=SteadyWriters):
         self.make_writers = writers
-        self.old, self.new = origin.binary_or_stand_in(binary, scratch.name), binary
+        self.old, self.new = old_binary(binary), binary
         self.level = newest_level(self.old)  # Of the cluster, as it has to be.
         self.cluster = c.Cluster(self.old, cluster_settings=[f"partition_count: {partitions}"])
         if holds_level:
@@ -256,7 +261,7 @@ def a_new_cluster_held_at_level_8_is_no_upgraded_one(binary):
 
 def one_server_goes_over_and_back(binary):
     """Without a cluster; back as long as the level is held."""
-    old = origin.binary_or_stand_in(binary, scratch.name)
+    old = old_binary(binary)
     old_level, level = newest_level(old), newest_level(binary)
     with tempfile.TemporaryDirectory(prefix="lynxdb-upgrade-") as directory, Alone(old, directory) as server:
         facts = Facts()
@@ -287,6 +292,9 @@ if __name__ == "__main__":
         at = sys.argv.index("--from")
         origin = release.RELEASES[sys.argv[at + 1]]
         del sys.argv[at:at + 2]
+    if "--stand-in" in sys.argv:
+        uses_stand_in = True
+        sys.argv.remove("--stand-in")
     c.run_tests({function.__name__: function for function in [
         one_server_goes_over_and_back,
         a_new_cluster_held_at_level_8_is_no_upgraded_one,

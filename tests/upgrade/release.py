@@ -13,6 +13,7 @@ import json
 import os
 import shlex
 import shutil
+import signal
 import subprocess
 import sys
 import tempfile
@@ -123,11 +124,15 @@ class Release:
         return self.path
 
     def binary_or_stand_in(self, current: str, directory: str) -> str:
-        """Without a cached binary: a script in `directory` that runs `current` at the release's feature level."""
+        """Reports a skip if it has to use the stand-in."""
         if os.path.exists(self.path):
             return self.require()
+        print(f"skipped: the binary of release {self.name} is not cached; using this build at its feature level")
+        return self.stand_in(current, directory)
+
+    def stand_in(self, current: str, directory: str) -> str:
+        """A script in `directory` that runs `current` at the release's feature level."""
         level = COMMITS[self.commit]
-        print(f"skipped: the binary of release {self.name} is not cached; using this build at feature level {level}")
         script = os.path.join(directory, self.name)
         with open(script, "w") as file:
             file.write(f'#!/bin/sh\nLYNXDB_CLUSTER_FEATURE_LEVEL_MAX={level} exec {shlex.quote(current)} "$@"\n')
@@ -140,6 +145,8 @@ NEWEST = next(iter(RELEASES.values()))
 
 
 if __name__ == "__main__":
+    # So that a build that is stopped removes its worktree.
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
     words = sys.argv[1:]
     wants_build = "--build" in words
     names = [word for word in words if word != "--build"]

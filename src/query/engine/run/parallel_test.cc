@@ -140,8 +140,10 @@ class NoAggregates final : public AggregatingStage {
   }
 };
 
-TEST_P(Parallel, TheFirstFailureIsTheOneReported) {
-  if (GetParam() == 1) GTEST_SKIP() << "nobody else could wait";
+// For cases in which one worker waits for another.
+class SeveralWorkers : public Parallel {};
+
+TEST_P(SeveralWorkers, TheFirstFailureIsTheOneReported) {
   for (int attempt = 0; attempt < 20; ++attempt) {
     const auto rows = make_parallel_aggregation(std::make_shared<DamagedSource>(), {},
                                                 std::make_shared<NoAggregates>(), execution_);
@@ -194,6 +196,7 @@ TEST_P(Parallel, AStoreGivesItsRowsToEveryReaderAlsoFromDisk) {
 }
 
 INSTANTIATE_TEST_SUITE_P(Workers, Parallel, ::testing::Values(1, 2, 5));
+INSTANTIATE_TEST_SUITE_P(Workers, SeveralWorkers, ::testing::Values(2, 5));
 
 }  // namespace
 }  // namespace lynxdb::query
