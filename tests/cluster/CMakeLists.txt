@@ -1,3 +1,10 @@
+# The one cluster that also runs under the sanitizers, where it needs the machine to itself.
+add_test(NAME cluster_lifecycle COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/lifecycle.py" $<TARGET_FILE:lynxdb>)
+set_tests_properties(cluster_lifecycle PROPERTIES TIMEOUT 600)
+if(LYNXDB_SANITIZE)
+  set_tests_properties(cluster_lifecycle PROPERTIES RUN_SERIAL TRUE)
+endif()
+
 # Real nodes that are killed, stopped and cut off under real writers. Not in sanitized builds: they
 # are too slow for the times that nodes give each other, and gRPC is not instrumented.
 if(NOT LYNXDB_SANITIZE AND NOT LYNXDB_FUZZ)
@@ -146,6 +153,7 @@ if(NOT LYNXDB_SANITIZE AND NOT LYNXDB_FUZZ)
   set_tests_properties(cluster_slow_disk PROPERTIES TIMEOUT 600)
   set_tests_properties(cluster_slow_disk_all cluster_slow_disk_etcd PROPERTIES
     LABELS long TIMEOUT 1800 SKIP_RETURN_CODE 77)
+  set_tests_properties(cluster_slow_disk_all PROPERTIES FIXTURES_REQUIRED release)
   add_test(NAME cluster_seeing
     COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/seeing.py" $<TARGET_FILE:lynxdb>)
   set_tests_properties(cluster_seeing PROPERTIES TIMEOUT 900)
