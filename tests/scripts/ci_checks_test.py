@@ -1,9 +1,13 @@
 """The checks of CI can fail: planted lint errors and planted skips are caught. Run: ci_checks_test.py [CLASS]"""
 
+import contextlib
+import io
 import json
 import os
+import runpy
 import shutil
 import subprocess
+import sys
 import tempfile
 import unittest
 from pathlib import Path
@@ -50,29 +54,21 @@ class Skips(Project):
         self.assertIn("expected:1: missing reason", line)
 
 
-class TimeLimit(Project):
-    def run_tests(self, sanitized_script):
-        """scripts/test --all with a clock that leaves the sanitizers 5 s, and a test there that takes longer."""
-        for name in ("scripts/test", "scripts/test-report", "scripts/common.sh", "tests/expected_skips.txt"):
-            self.write(name, (ROOT / name).read_text())
-            (self.root / name).chmod(0o755)
-        with (self.root / "scripts/common.sh").open("a") as common:
-            common.write('build_preset() { true; }\nrun_ninja() { true; }\n'
-                         'step() { case $1 in lint) SECONDS=0 ;; asan) SECONDS=55 ;; esac; }\n')
-        self.write("build/release/CTestTestfile.cmake", "add_test(e2e true)\n" + "".join(
-            f"add_test({label} true)\nset_tests_properties({label} PROPERTIES LABELS {label})\n"
-            for label in ("unit", "lint")))
-        self.write("build/fuzz/CTestTestfile.cmake",
-                   f'add_test(quick sh -c "{sanitized_script}")\nadd_test(slow sleep 100)\n')
-        result = self.call("scripts/test", "--all", "--no-install", "--jobs", "2", "--time-limit", "1")
-        return result.returncode, result.stdout
-
-    def test_unfinished_phases_are_skips_and_their_failures_count(self):
-        code, output = self.run_tests("true")
-        self.assertEqual((code, output.splitlines()[-1]), (0, "3 passed, 0 failed, 3 skipped"), output)
-        self.assertIn("asan: not finished within 1 minutes", output)
-        code, output = self.run_tests("false")
-        self.assertEqual((code, output.splitlines()[-1]), (1, "3 passed, 1 failed, 3 skipped"), output)
+class Guard(unittest.TestCase):
+    def test_growth_and_a_missing_baseline_fail(self):
+        sys.path.insert(0, str(ROOT / "bench"))
+        judge = runpy.run_path(str(ROOT / "bench/guard"))["judge"]
+        for counts, before, passes, finding in [
+            ({"a": 104}, {"a": 100}, True, ""),
+            ({"a": 110}, {"a": 100}, True, "GREW"),
+            ({"a": 121}, {"a": 100}, False, "GREW"),
+            ({"a": 100, "b": 1}, {"a": 100}, False, "NO"),
+            ({"a": 100}, {}, False, "NO"),
+            ({}, {"a": 100}, False, "NOT"),
+        ]:
+            with contextlib.redirect_stdout(io.StringIO()) as printed:
+                verdict = judge(counts, before, 20)
+            self.assertEqual((verdict, printed.getvalue().partition(" ")[0]), (passes, finding), counts)
 
 
 class Lint(Project):

@@ -1,0 +1,227 @@
+"""How .ci/run and scripts/test choose, start and stop jobs. Run: test_jobs_test.py [CLASS]
+
+The real scripts and ctest run on a small project, with the compiler left out and a clock that the test can set.
+"""
+
+import os
+import subprocess
+import tempfile
+import time
+import unittest
+from collections import Counter
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+SCRIPTS = (".ci/run", "scripts/test", "scripts/test-jobs", "scripts/test-phases.sh", "scripts/test-report",
+           "scripts/common.sh", "tests/expected_skips.txt")
+LONG_TESTS = "# A comment.\nlong-1 upgrade_release 1\nlong-1 slow ~1\nlong-2 slower 1\nextended slowest 1\n"
+
+
+class Project(unittest.TestCase):
+    def setUp(self):
+        self.root = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="lynxdb-jobs-")), "project")
+        for name in SCRIPTS:
+            self.write(name, (ROOT / name).read_text())
+        self.write("tests/long_tests.txt", LONG_TESTS)
+        self.write("src/main.cc", "")
+
+    def write(self, name, text):
+        (self.root / name).parent.mkdir(parents=True, exist_ok=True)
+        (self.root / name).write_text(text)
+        (self.root / name).chmod(0o755)
+
+    def call(self, *command):
+        environment = {name: value for name, value in os.environ.items() if name != "SIMULATION_SEED"}
+        return subprocess.run(command, cwd=self.root, env=environment, stdin=subprocess.DEVNULL, capture_output=True,
+                              text=True, timeout=120, check=False)
+
+    def output(self, *command):
+        result = self.call(*command)
+        self.assertEqual(result.returncode, 0, result)
+        return result.stdout.strip()
+
+
+class Rotation(Project):
+    def commit(self, number):
+        self.output("env", "GIT_AUTHOR_DATE=2026-01-01T00:00:00Z", "GIT_COMMITTER_DATE=2026-01-01T00:00:00Z",
+                    "git", "-c", "user.name=test", "-c", "user.email=test@localhost", "commit", "--no-gpg-sign",
+                    "--allow-empty", "-m", str(number))
+        return self.output("git", "rev-parse", "HEAD")
+
+    def choice(self):
+        return self.output("scripts/test-jobs", "choose"), self.output("scripts/test-jobs", "seed")
+
+    def test_the_commit_decides_and_every_job_has_its_turn(self):
+        self.output("git", "init")
+        chosen, seeds = Counter(), set()
+        for number in range(48):
+            quotient, remainder = divmod(int(self.commit(number)[:7], 16), 3)
+            job, seed = self.choice()
+            self.assertEqual(job, ["asan", "tsan", f"long-{quotient % 2 + 1}"][remainder])
+            chosen[job] += 1
+            seeds.add(int(seed))
+        self.assertEqual(set(chosen), {"asan", "tsan", "long-1", "long-2"})
+        self.assertEqual(len(seeds), 48)
+        self.assertTrue(all(8000 < seed < 2**31 for seed in seeds), seeds)
+
+    def test_a_shallow_clone_makes_the_same_choice(self):
+        self.output("git", "init")
+        self.output("git", "add", ".")
+        for number in range(2):
+            self.commit(number)
+        expected = self.choice()
+        self.output("git", "clone", "--depth", "1", self.root.as_uri(), "../shallow")
+        self.root = self.root.parent / "shallow"
+        self.assertEqual(self.choice(), expected)
+
+    def test_without_git_the_sources_decide(self):
+        first = self.choice()
+        self.assertEqual(self.choice(), first)
+        self.write("src/main.cc", "int main() {}")
+        self.assertNotEqual(self.choice()[1], first[1])
+
+    def test_a_dry_run_explains_the_choice(self):
+        job = self.choice()[0]
+        result = self.call("bash", ".ci/run", "--dry-run")
+        self.assertIn(f"scripts/test --job gate --then {job} --plan 75 --time-limit 85", result.stdout)
+        self.assertIn(f"is {job}: no commit is known", result.stderr)
+        self.assertIn("--job tsan --time-limit", self.output(".ci/run", "--job", "tsan", "--dry-run"))
+        self.assertIn("--job gate --then long-2 ", self.output(".ci/run", "--then", "long-2", "--dry-run"))
+        self.assertFalse((self.root / "build").exists())
+
+
+class Jobs(Project):
+    def setUp(self):
+        super().setUp()
+        self.write("bench/guard", "#!/bin/sh\necho guard >>ran\n")
+        self.write("tests/upgrade/release.py", "open('release-built', 'w')\n")
+        self.register("release", e2e="", unit="unit", lint="lint", upgrade_release="long", slow="long", slower="long",
+                      slowest="long")
+        self.register("fuzz", asan="", fuzzer="fuzzing")
+        self.register("tsan", tsan="")
+
+    def register(self, preset, **labels):
+        for name in labels:
+            self.script(name, "")
+        self.write(f"build/{preset}/CTestTestfile.cmake", "".join(
+            f'add_test({name} "{self.root}/tests/{name}")\nset_tests_properties({name} PROPERTIES LABELS "{label}")\n'
+            for name, label in labels.items()))
+
+    def script(self, name, text):
+        self.write(f"tests/{name}", f'#!/bin/bash\ncd "{self.root}"\necho {name} >>ran\n{text}\n')
+
+    def run_tests(self, options, clock=None, builds=None, functions=""):
+        """`clock` has the run's age in seconds when a phase begins, and `builds` a command for a preset's build.
+
+        Returns the exit code and the last line. Sets `self.ran` to the tests that started.
+        """
+        steps = "".join(f'"{name}") SECONDS={seconds} ;; ' for name, seconds in (clock or {}).items())
+        commands = "".join(f"{preset}) {command} ;; " for preset, command in (builds or {}).items())
+        self.write("scripts/common.sh", (ROOT / "scripts/common.sh").read_text() + functions +
+                   f"step() {{ case $1 in {steps} esac; }}\nrun_ninja() {{ true; }}\n"
+                   f'build_preset() {{ echo "$1" >>built; case $1 in {commands} esac; }}\n')
+        for name in ("ran", "built"):
+            self.write(name, "")
+        result = self.call("scripts/test", "--no-install", "--jobs", "2", *options.split())
+        self.text = result.stdout + result.stderr
+        self.ran, self.built = (set((self.root / name).read_text().split()) for name in ("ran", "built"))
+        return result.returncode, (result.stdout or result.stderr).splitlines()[-1]
+
+    def assert_ends(self, pid_file):
+        stat = Path(f"/proc/{int((self.root / pid_file).read_text())}/stat")
+        for _ in range(300):
+            try:
+                if stat.read_text().rpartition(")")[2].split()[0] == "Z":
+                    return
+            except OSError:
+                return
+            time.sleep(0.1)
+        self.fail(f"the process in {pid_file} is still running")
+
+    def test_each_job_runs_its_own_tests_and_builds_nothing_else(self):
+        default = {"e2e", "unit"}
+        for options, tests, presets in [
+            ("", default, {"release"}),
+            ("--guard 5", default | {"guard"}, {"release"}),
+            ("--long", default | {"upgrade_release", "slow", "slower", "slowest"}, {"release"}),
+            ("--fuzz-seconds 1", default | {"lint", "asan", "fuzzer", "tsan"}, {"release", "fuzz", "tsan"}),
+            ("--job gate", default | {"lint", "guard"}, {"release"}),
+            ("--job asan --fuzz-seconds 1", {"asan", "fuzzer"}, {"fuzz"}),
+            ("--job tsan", {"tsan"}, {"tsan"}),
+            ("--job long-2", {"slower"}, {"release"}),
+            ("--job extended", {"slowest"}, {"release"}),
+            ("--job gate --then tsan", default | {"lint", "guard", "tsan"}, {"release", "tsan"}),
+        ]:
+            passed = len(tests - {"guard"})
+            self.assertEqual(self.run_tests(options), (0, f"{passed} passed, 0 failed, 0 skipped"), self.text)
+            self.assertEqual((self.ran, self.built), (tests, presets), options)
+        self.assertFalse((self.root / "release-built").exists())
+        self.run_tests("--job long-1")
+        self.assertEqual(self.ran, {"upgrade_release", "slow"})
+        self.assertTrue((self.root / "release-built").exists())
+
+    def test_wrong_options_run_nothing(self):
+        for options in ("--job long-3", "--job asan --all", "--then asan", "--job gate --then extended",
+                        "--job gate --quick", "--plan soon"):
+            self.assertEqual((self.run_tests(options)[0], self.built), (2, set()), options)
+
+    def test_tests_get_the_seed_and_can_be_interrupted(self):
+        self.script("tsan", 'echo "$SIMULATION_SEED" >seed\n[ -z "$(trap -p INT)" ]')
+        self.assertEqual(self.run_tests("--job tsan --time-limit 5")[0], 0, self.text)
+        seed = self.output("scripts/test-jobs", "seed")
+        self.assertEqual((self.root / "seed").read_text().strip(), seed)
+        self.assertIn(f"SIMULATION_SEED={seed}", self.text)
+
+    def test_a_slow_gate_is_not_cut_short_and_runs_alone(self):
+        outcome = self.run_tests("--job gate --then tsan --time-limit 85", clock={"end-to-end": 86 * 60})
+        self.assertEqual(outcome, (0, "3 passed, 0 failed, 1 skipped"), self.text)
+        self.assertEqual(self.ran, {"e2e", "unit", "lint", "guard"})
+        self.assertIn("tsan: not started, so the gate ran alone: the gate took 86 minutes", self.text)
+
+    def test_a_job_starts_only_if_its_budget_fits(self):
+        latest = (75 - int(self.output("scripts/test-jobs", "minutes", "asan"))) * 60
+        for seconds, starts in ((latest - 60, True), (latest, False)):
+            self.assertEqual(self.run_tests("--job gate --then asan", clock={"guard": seconds})[0], 0, self.text)
+            self.assertEqual("asan" in self.ran, starts)
+
+    def test_a_cold_cache_is_warmed_during_the_gate_but_the_job_is_not_started(self):
+        self.script("e2e", "for _ in {1..600}; do [ -s compiler ] && exit; sleep 0.1; done; exit 1")
+        outcome = self.run_tests("--job gate --then tsan --plan 19", clock={"lint": 0, "build tsan": 59},
+                                 builds={"tsan": "sleep 100 & echo $! >compiler; wait"})
+        self.assertEqual(outcome, (0, "3 passed, 0 failed, 1 skipped"), self.text)
+        self.assertIn("compiler cache was too cold", self.text)
+        self.assert_ends("compiler")
+
+    def test_a_job_that_does_not_compile_or_pass_fails_the_run(self):
+        failed = (1, "3 passed, 1 failed, 0 skipped")
+        self.assertEqual(self.run_tests("--job gate --then tsan", builds={"tsan": "false"}), failed, self.text)
+        self.script("tsan", "false")
+        self.assertEqual(self.run_tests("--job gate --then tsan"), failed, self.text)
+
+    def test_no_job_follows_a_failed_gate(self):
+        self.write("bench/guard", "#!/bin/sh\nexit 1\n")
+        self.assertEqual(self.run_tests("--job gate --then tsan"), (1, "3 passed, 1 failed, 1 skipped"), self.text)
+
+    def test_upgrades_do_not_run_without_the_previous_release(self):
+        self.write("tests/upgrade/release.py", "raise SystemExit(77)\n")
+        self.assertEqual(self.run_tests("--job gate --then long-1"), (0, "3 passed, 0 failed, 1 skipped"), self.text)
+        self.assertEqual(self.run_tests("--job long-1"), (1, "0 passed, 1 failed, 0 skipped"), self.text)
+
+    def test_running_out_of_time_fails(self):
+        self.script("tsan", "echo $$ >sleeper; exec sleep 100")
+        # However busy the machine is, the last seconds begin only once the test has started.
+        patience = ('timeout() { for _ in {1..600}; do [ "$1" -gt 3 ] || [ -s sleeper ] || sleep 0.1; done\n'
+                    'command timeout "$@"; }\n')
+        for options in ("--job gate --then tsan", "--job tsan", "--all"):
+            self.write("sleeper", "")
+            code, _ = self.run_tests(options + " --time-limit 85", clock={"tsan": 85 * 60 - 3}, functions=patience)
+            self.assertEqual(code, 1, self.text)
+            self.assertIn("tsan: not finished within 85 minutes", self.text)
+            self.assert_ends("sleeper")
+        for options, clock in (("--all --time-limit 1", {"lint": 60}), ("--guard 1", {"unit": 60})):
+            self.assertEqual(self.run_tests(options, clock)[0], 1, self.text)
+            self.assertFalse(self.ran & {"asan", "tsan", "guard"})
+
+
+if __name__ == "__main__":
+    unittest.main()
