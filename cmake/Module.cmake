@@ -47,19 +47,23 @@ target_compile_definitions(test_working_directory PRIVATE LYNXDB_BUILD_DIR="${CM
 # The checkout, as test programs see it from their working directory.
 cmake_path(RELATIVE_PATH CMAKE_SOURCE_DIR BASE_DIRECTORY "${CMAKE_BINARY_DIR}" OUTPUT_VARIABLE LYNXDB_CHECKOUT)
 
-# lynxdb_test(NAME [NO_TSAN] [END_TO_END] SOURCES ... [LIBS ...] [TIMEOUT seconds])
+# lynxdb_test(NAME [NO_TSAN] [END_TO_END] [PROGRAM_ONLY] SOURCES ... [LIBS ...] [TIMEOUT seconds])
 #
 # One GoogleTest program, one ctest. Its label is `unit`, or `compiled` if it is END_TO_END:
 # scripts/test runs the tests without either label while it still builds these. NO_TSAN is for
-# tests that are not about threads: ThreadSanitizer's build leaves them out.
+# tests that are not about threads: ThreadSanitizer's build leaves them out. PROGRAM_ONLY
+# registers no test, for a program that only runs beside a service.
 function(lynxdb_test name)
-  cmake_parse_arguments(arg "NO_TSAN;END_TO_END" "TIMEOUT" "SOURCES;LIBS" ${ARGN})
+  cmake_parse_arguments(arg "NO_TSAN;END_TO_END;PROGRAM_ONLY" "TIMEOUT" "SOURCES;LIBS" ${ARGN})
   add_executable(${name} ${arg_SOURCES})
   target_link_libraries(${name} PRIVATE lynxdb_options test_working_directory ${arg_LIBS}
     GTest::gtest GTest::gmock GTest::gtest_main)
   lynxdb_compile_as(${name} test)
   # For tests that read what is beside the code: documents, sample files.
   target_compile_definitions(${name} PRIVATE LYNXDB_SOURCE_DIR="${LYNXDB_CHECKOUT}")
+  if(arg_PROGRAM_ONLY)
+    return()
+  endif()
   if(NOT arg_TIMEOUT)
     set(arg_TIMEOUT 300)
   endif()

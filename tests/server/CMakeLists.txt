@@ -23,7 +23,7 @@ lynxdb_test(store_server_test SOURCES query_steps_test.cc query_cancel_test.cc L
 target_include_directories(store_server_test PRIVATE "${CMAKE_SOURCE_DIR}")
 
 # The server whose object store misbehaves; `long` does the same for longer.
-lynxdb_test(object_store_faults_test
+lynxdb_test(object_store_faults_test PROGRAM_ONLY
   SOURCES object_store_faults_test.cc exactly_once.cc server_process.cc
           "${CMAKE_SOURCE_DIR}/tests/s3/fault_proxy.cc"
           "${CMAKE_SOURCE_DIR}/src/platform/s3/testing/test_server.cc"
