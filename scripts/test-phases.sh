@@ -4,7 +4,8 @@
 . "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
 results=$root/build/test-results
-phases=() report_arguments=() process_groups=()
+phases=() report_arguments=()
+declare -A process_groups=()
 has_failed=0
 deadline=0 # In $SECONDS; 0 for none.
 readonly out_of_time=124
@@ -20,22 +21,26 @@ in_background() {
   set -m
   "$@" </dev/null &
   set +m
-  process_groups+=("$!")
+  process_groups[$!]=1
 }
 
 stop_background_work() {
   local group
-  for group in "${process_groups[@]}"; do kill -- "-$group" 2>/dev/null || true; done
+  for group in "${!process_groups[@]}"; do kill -- "-$group" 2>/dev/null || true; done
 }
 
 # await_process PID: its exit code, or $out_of_time after stopping it at the deadline.
 await_process() {
-  local seconds_left=$((deadline - SECONDS))
-  if [ "$deadline" != 0 ] && ! timeout $((seconds_left > 0 ? seconds_left : 1)) tail -s 0.1 --pid="$1" -f /dev/null; then
+  local seconds_left=$((deadline - SECONDS)) code=0
+  if [ "$deadline" != 0 ] &&
+    ! timeout --foreground $((seconds_left > 0 ? seconds_left : 1)) tail -s 0.1 --pid="$1" -f /dev/null; then
     kill -- "-$1" 2>/dev/null
-    return "$out_of_time"
+    code=$out_of_time
+  else
+    wait "$1" || code=$?
   fi
-  wait "$1"
+  unset "process_groups[$1]"
+  return "$code"
 }
 
 before_deadline() {

@@ -197,4 +197,6 @@ if(NOT LYNXDB_SANITIZE AND NOT LYNXDB_FUZZ)
   # mostly wait for clocks.
   set_tests_properties(cluster_failover cluster_restart cluster_s3 cluster_lost_disk cluster_partition cluster_etcd
     cluster_tail cluster_parking PROPERTIES RESOURCE_LOCK cpu COST 100)
+  set_tests_properties(cluster_all cluster_etcd_all cluster_haproxy cluster_outages cluster_partitions
+    cluster_partitions_etcd PROPERTIES RESOURCE_LOCK cpu COST 100)
 endif()
