@@ -210,7 +210,7 @@ class Jobs(Project):
     def test_running_out_of_time_fails(self):
         self.script("tsan", "echo $$ >sleeper; exec sleep 100")
         # However busy the machine is, the last seconds begin only once the test has started.
-        patience = ('timeout() { for _ in {1..600}; do [ "$1" -gt 3 ] || [ -s sleeper ] || sleep 0.1; done\n'
+        patience = ('timeout() { for _ in {1..600}; do [ "$2" -gt 3 ] || [ -s sleeper ] || sleep 0.1; done\n'
                     'command timeout "$@"; }\n')
         for options in ("--job gate --then tsan", "--job tsan", "--all"):
             self.write("sleeper", "")
