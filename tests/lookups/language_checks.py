@@ -108,7 +108,7 @@ def agrees_with_a_nested_loop(place):
                   for mode in modes}
         found = [each for each in table
                  if all(any(cell_matches(mode, each[mode], value) for value in listed[mode]) for mode in modes)]
-        if modes[0] == "CIDR":
+        if "CIDR" in modes:
             found.sort(key=lambda each: -network(each["CIDR"]).prefixlen)
         ids = [each["id"] for each in found[:most]]
         assert row[output] == (ids if len(ids) > 1 else ids[0] if ids else None), (text, event, row[output], ids)
