@@ -81,7 +81,7 @@ class StoreServer {
   }
   std::uint16_t port() const { return frontend_->server().port(); }
 
-  void stop(std::chrono::nanoseconds grace) { frontend_->server().stop(grace); }
+  void stop(std::chrono::nanoseconds grace) { frontend_->stop(grace); }
 
   std::int64_t metric(const std::string& name) {
     return value_on_page(client().ask(server::testing::get("/metrics")).body, "lynxdb_" + name);
