@@ -148,6 +148,7 @@ suite("dashboards", startWithDashboard, (self) => {
       await panelOf(me, "Slow").getByRole("link").click();
       await me.finds(slow);
       await me.page.goBack();
+      await becomes(() => statOf(me, "Slow"), slow);
 
       const plot = panelOf(me, "Traffic").locator(".u-over");
       await drag(me, await centreOf(plot, 0.3), await centreOf(plot, 0.66));
@@ -157,7 +158,7 @@ suite("dashboards", startWithDashboard, (self) => {
       );
       const isInside = ({ time }: Logged) => Date.parse(time) >= from && Date.parse(time) < to;
       const zoomed = countOf((event) => isChosen(event) && isInside(event));
-      assert.ok(zoomed > 0 && zoomed < countOf(isChosen));
+      assert.ok(zoomed > 0 && zoomed < countOf(isChosen), `${zoomed} events in ${address}`);
       await becomes(() => statOf(me, "Total"), zoomed);
       await me.click("Reset time");
       await me.click("Clear filters");

@@ -65,7 +65,7 @@ export function TimeChart(props: TimeChartProps) {
   });
   const onlySeries = series.length === 1 ? series[0]?.name : undefined;
   const halfStep = kind === "bars" ? 0 : stepMs / 2;
-  const bucketUnder = ({ clientX }: PointerEvent) =>
+  const bucketUnder = ({ clientX }: { clientX: number }) =>
     plot
       ? bucketAt(
           data,
@@ -103,7 +103,9 @@ export function TimeChart(props: TimeChartProps) {
     const isDrag = Math.abs(event.clientX - startX) > 4;
     // The readings would cover what has just been chosen.
     setPointing(isDrag ? null : { at });
-    if (isDrag) return onRange?.(rangeOf({ ...pointing, at }), event.shiftKey);
+    // Not from `pointing`, which is stale if the chart has not been rendered since the press.
+    const anchor = bucketUnder({ clientX: startX });
+    if (isDrag) return onRange?.(rangeOf({ at, anchor }), event.shiftKey);
     const { left, top } = plot.over.getBoundingClientRect();
     const ms = plot.posToVal(event.clientX - left, "x");
     const hit = seriesAt(plot, data, kind, at, ms, event.clientY - top);
