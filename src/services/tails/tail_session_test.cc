@@ -15,7 +15,7 @@ class ScriptedClient final : public TailOutput {
   void open() override { is_open = true; }
   Result<std::size_t> send(std::span<const TailEvent> events) override {
     for (const TailEvent& event : events) {
-      seen.push_back(std::string(event.name == "result" ? event.data : event.name));
+      seen.emplace_back(event.name == "result" ? event.data : event.name);
       ids.push_back(event.id);
     }
     return events.size();

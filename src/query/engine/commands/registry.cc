@@ -15,6 +15,7 @@ namespace lynxdb::query {
 // Not in an unnamed namespace, where the declarations would name other variables.
 static std::vector<spl2::RegisteredWords> all_command_words() {
   std::vector<spl2::RegisteredWords> all;
+  // NOLINTBEGIN(readability-identifier-naming): these declare global constants.
   LYNXDB_REGISTER_COMMAND(kParseWords, "rex");
   LYNXDB_REGISTER_COMMAND(kPackWords, "json");
   LYNXDB_REGISTER_COMMAND(kUnpackWords, "pack");
@@ -25,6 +26,7 @@ static std::vector<spl2::RegisteredWords> all_command_words() {
   LYNXDB_REGISTER_COMMAND(kDescribeWords, "trace");
   LYNXDB_REGISTER_COMMAND(kTrendlineWords, "autoregress");
   LYNXDB_REGISTER_COMMAND(kSpathWords, "replace");
+  // NOLINTEND(readability-identifier-naming)
   return all;
 }
 
