@@ -47,6 +47,8 @@ tags:
     description: Snapshots, verification and repair. All require the `admin` scope on an unrestricted key.
   - name: Authentication
     description: API keys and single sign-on. Routes that need a key return 404 if keys are disabled.
+  - name: Loki queries
+    description: Loki's query API, for Grafana and logcli. Requires the `query` scope. A POST may send the parameters as a form.
   - name: Shipper protocols
     description: OTLP, Loki, Splunk HEC, Datadog and the systemd journal. Sending events requires the `ingest` scope.
   - name: Elasticsearch
@@ -476,6 +478,23 @@ paths:
         "429": {$ref: "#/components/responses/TooManyRequests"}
         default: {$ref: "#/components/responses/Error"}
 
+  /loki/api/v1/tail:
+    get:
+      tags: [Queries]
+      operationId: lokiTail
+      summary: Follow a LogQL log query over a WebSocket
+      description: Requires the `query` scope. Pages of other origins are refused.
+      parameters:
+        - {name: query, in: query, required: true, description: A LogQL log query., schema: {type: string}}
+        - {name: start, in: query, description: "How far back to look for earlier lines, by default an hour.", schema: {type: string}}
+        - {name: since, in: query, description: "The same as a duration.", schema: {type: string}}
+        - {name: limit, in: query, description: Number of earlier lines to send first., schema: {type: integer, default: 100}}
+        - {name: delay_for, in: query, description: Seconds to wait for late lines., schema: {type: integer, default: 0, maximum: 5}}
+      responses:
+        "101":
+          description: Text messages with `streams` and `dropped_entries`.
+        default: {$ref: "#/components/responses/Protocol"}
+
   /api/v1/query/jobs:
     get:
       tags: [Jobs]
@@ -627,6 +646,8 @@ paths:
       tags: [Dashboards]
       operationId: getDashboard
       summary: Get a dashboard
+      parameters:
+        - $ref: "#/components/parameters/team"
       responses:
         "200": {$ref: "#/components/responses/Dashboard"}
         default: {$ref: "#/components/responses/Error"}
@@ -635,6 +656,7 @@ paths:
       operationId: putDashboard
       summary: Create or replace a dashboard
       parameters:
+        - $ref: "#/components/parameters/team"
         - $ref: "#/components/parameters/dry_run"
         - $ref: "#/components/parameters/force_dashboard"
         - $ref: "#/components/parameters/If-Match"
@@ -655,6 +677,7 @@ paths:
       operationId: deleteDashboard
       summary: Delete a dashboard
       parameters:
+        - $ref: "#/components/parameters/team"
         - $ref: "#/components/parameters/dry_run"
         - $ref: "#/components/parameters/force_dashboard"
         - $ref: "#/components/parameters/If-Match"
@@ -687,6 +710,7 @@ paths:
       operationId: getAlertGroup
       summary: Get a group of rules as text and as JSON
       parameters:
+        - $ref: "#/components/parameters/team"
         - $ref: "#/components/parameters/path_name"
         - $ref: "#/components/parameters/audience"
       responses:
@@ -708,6 +732,7 @@ paths:
       operationId: listAlertHistory
       summary: List state changes and deliveries
       parameters:
+        - $ref: "#/components/parameters/team"
         - $ref: "#/components/parameters/audience"
         - $ref: "#/components/parameters/from"
         - $ref: "#/components/parameters/to"
@@ -771,6 +796,7 @@ paths:
       operationId: createSilence
       summary: Silence alerts
       parameters:
+        - $ref: "#/components/parameters/team"
         - $ref: "#/components/parameters/dry_run"
       requestBody:
         required: true
@@ -826,6 +852,7 @@ paths:
       operationId: listDefinitions
       summary: List definitions
       parameters:
+        - $ref: "#/components/parameters/team"
         - $ref: "#/components/parameters/all_audiences"
         - $ref: "#/components/parameters/limit"
         - $ref: "#/components/parameters/offset"
@@ -837,8 +864,10 @@ paths:
       operationId: applyDefinitions
       summary: Apply files atomically
       parameters:
+        - $ref: "#/components/parameters/team"
         - $ref: "#/components/parameters/dry_run"
         - $ref: "#/components/parameters/prune"
+        - {name: dialect, in: query, description: For the groups of alert rules that name none., schema: {type: string, enum: [lynxdb, splunk, logql]}}
         - $ref: "#/components/parameters/plan"
       requestBody:
         required: true
@@ -864,6 +893,7 @@ paths:
       operationId: listDefinitionsOfKind
       summary: List the definitions of one kind
       parameters:
+        - $ref: "#/components/parameters/team"
         - $ref: "#/components/parameters/all_audiences"
         - $ref: "#/components/parameters/limit"
         - $ref: "#/components/parameters/offset"
@@ -880,6 +910,7 @@ paths:
       operationId: getDefinition
       summary: Get a definition
       parameters:
+        - $ref: "#/components/parameters/team"
         - $ref: "#/components/parameters/audience"
       responses:
         "200": {$ref: "#/components/responses/Definition"}
@@ -889,6 +920,8 @@ paths:
       operationId: putDefinition
       summary: Create or replace a definition
       parameters:
+        - $ref: "#/components/parameters/team"
+        - $ref: "#/components/parameters/plan"
         - $ref: "#/components/parameters/audience"
         - $ref: "#/components/parameters/dry_run"
         - $ref: "#/components/parameters/If-Match"
@@ -909,12 +942,145 @@ paths:
       operationId: deleteDefinition
       summary: Delete a definition
       parameters:
+        - $ref: "#/components/parameters/team"
+        - $ref: "#/components/parameters/plan"
         - $ref: "#/components/parameters/audience"
         - $ref: "#/components/parameters/dry_run"
         - $ref: "#/components/parameters/If-Match"
       responses:
         "200": {$ref: "#/components/responses/DefinitionPlan"}
         "412": {$ref: "#/components/responses/Error"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /api/v1/definitions/{kind}/{name}/adopt:
+    parameters:
+      - $ref: "#/components/parameters/path_kind"
+      - $ref: "#/components/parameters/path_name"
+    post:
+      tags: [Definitions]
+      operationId: adoptDefinition
+      summary: Become the author of a definition
+      description: Also resumes paused rules.
+      parameters:
+        - $ref: "#/components/parameters/audience"
+        - $ref: "#/components/parameters/team"
+        - $ref: "#/components/parameters/dry_run"
+        - $ref: "#/components/parameters/plan"
+      responses:
+        "200": {$ref: "#/components/responses/DefinitionPlan"}
+        "412": {$ref: "#/components/responses/Error"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /api/v1/definitions/{kind}/{name}/share:
+    parameters:
+      - $ref: "#/components/parameters/path_kind"
+      - $ref: "#/components/parameters/path_name"
+    post:
+      tags: [Definitions]
+      operationId: shareDefinition
+      summary: Let everyone read a dashboard, a group of rules or a macro
+      parameters:
+        - $ref: "#/components/parameters/audience"
+        - $ref: "#/components/parameters/team"
+        - $ref: "#/components/parameters/dry_run"
+        - $ref: "#/components/parameters/plan"
+      responses:
+        "200": {$ref: "#/components/responses/DefinitionPlan"}
+        "412": {$ref: "#/components/responses/Error"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        default: {$ref: "#/components/responses/Error"}
+    delete:
+      tags: [Definitions]
+      operationId: unshareDefinition
+      summary: Stop sharing a definition
+      parameters:
+        - $ref: "#/components/parameters/audience"
+        - $ref: "#/components/parameters/team"
+        - $ref: "#/components/parameters/dry_run"
+        - $ref: "#/components/parameters/plan"
+      responses:
+        "200": {$ref: "#/components/responses/DefinitionPlan"}
+        "412": {$ref: "#/components/responses/Error"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /api/v1/definitions/{kind}/{name}/undo:
+    parameters:
+      - $ref: "#/components/parameters/path_kind"
+      - $ref: "#/components/parameters/path_name"
+    post:
+      tags: [Definitions]
+      operationId: undoDefinition
+      summary: Restore an earlier version
+      parameters:
+        - $ref: "#/components/parameters/audience"
+        - $ref: "#/components/parameters/team"
+        - $ref: "#/components/parameters/dry_run"
+        - $ref: "#/components/parameters/plan"
+        - {name: revision, in: query, description: "The version to restore; by default the newest.", schema: {type: integer}}
+      responses:
+        "200": {$ref: "#/components/responses/DefinitionPlan"}
+        "412": {$ref: "#/components/responses/Error"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /api/v1/definitions/{kind}/{name}/versions:
+    parameters:
+      - $ref: "#/components/parameters/path_kind"
+      - $ref: "#/components/parameters/path_name"
+    get:
+      tags: [Definitions]
+      operationId: listDefinitionVersions
+      summary: List the earlier versions of a definition
+      parameters:
+        - $ref: "#/components/parameters/audience"
+        - $ref: "#/components/parameters/team"
+      responses:
+        "200":
+          description: The versions, newest first.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [data]
+                properties:
+                  data:
+                    type: object
+                    properties:
+                      versions:
+                        type: array
+                        items:
+                          type: object
+                          properties:
+                            revision: {type: integer}
+                            team: {type: string}
+                            author: {type: string}
+                            saved_at: {type: string, format: date-time}
+                            text: {type: string}
+        "404": {$ref: "#/components/responses/NotFound"}
+        default: {$ref: "#/components/responses/Error"}
+    delete:
+      tags: [Definitions]
+      operationId: forgetDefinitionVersions
+      summary: Delete the earlier versions of a definition
+      parameters:
+        - $ref: "#/components/parameters/audience"
+        - $ref: "#/components/parameters/team"
+      responses:
+        "200":
+          description: How many were deleted.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [data]
+                properties:
+                  data:
+                    type: object
+                    properties:
+                      forgotten: {type: integer}
+        "404": {$ref: "#/components/responses/NotFound"}
         default: {$ref: "#/components/responses/Error"}
 
   /api/v1/lookups:
@@ -948,6 +1114,7 @@ paths:
       operationId: getLookup
       summary: Download a lookup table
       parameters:
+        - $ref: "#/components/parameters/team"
         - $ref: "#/components/parameters/audience"
         - $ref: "#/components/parameters/escape_formulas"
       responses:
@@ -961,7 +1128,8 @@ paths:
       operationId: putLookup
       summary: Create or replace a lookup table
       parameters:
-        - {name: shared, in: query, description: "Let restricted keys read it, too.", schema: {type: boolean}}
+        - $ref: "#/components/parameters/team"
+        - {name: shared, in: query, description: "Let everyone read it.", schema: {type: boolean}}
         - $ref: "#/components/parameters/dry_run"
       requestBody:
         required: true
@@ -977,6 +1145,7 @@ paths:
       operationId: deleteLookup
       summary: Delete a lookup table
       parameters:
+        - $ref: "#/components/parameters/team"
         - $ref: "#/components/parameters/audience"
         - $ref: "#/components/parameters/dry_run"
       responses:
@@ -1015,6 +1184,8 @@ paths:
       operationId: createSavedSearch
       summary: Save a search
       description: Requires the `query` scope.
+      parameters:
+        - $ref: "#/components/parameters/team"
       requestBody:
         required: true
         content:
@@ -1034,6 +1205,8 @@ paths:
       operationId: getSavedSearch
       summary: Get a saved search
       description: Requires the `query` scope.
+      parameters:
+        - $ref: "#/components/parameters/team"
       responses:
         "200": {$ref: "#/components/responses/SavedSearch"}
         "404": {$ref: "#/components/responses/NotFound"}
@@ -1043,6 +1216,8 @@ paths:
       operationId: replaceSavedSearch
       summary: Replace a saved search
       description: An omitted name is kept; other omitted fields are cleared. Requires the `query` scope.
+      parameters:
+        - $ref: "#/components/parameters/team"
       requestBody:
         required: true
         content:
@@ -1059,9 +1234,35 @@ paths:
       operationId: deleteSavedSearch
       summary: Delete a saved search
       description: Requires the `query` scope.
+      parameters:
+        - $ref: "#/components/parameters/team"
       responses:
         "204":
           description: Deleted.
+        "404": {$ref: "#/components/responses/NotFound"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /api/v1/queries/{id}/share:
+    parameters:
+      - $ref: "#/components/parameters/path_id"
+    post:
+      tags: [Saved searches]
+      operationId: shareSavedSearch
+      summary: Let everyone read a saved search
+      parameters:
+        - $ref: "#/components/parameters/team"
+      responses:
+        "200": {$ref: "#/components/responses/SavedSearch"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        default: {$ref: "#/components/responses/Error"}
+    delete:
+      tags: [Saved searches]
+      operationId: unshareSavedSearch
+      summary: Stop sharing a saved search
+      parameters:
+        - $ref: "#/components/parameters/team"
+      responses:
+        "200": {$ref: "#/components/responses/SavedSearch"}
         "404": {$ref: "#/components/responses/NotFound"}
         default: {$ref: "#/components/responses/Error"}
 
@@ -1073,6 +1274,8 @@ paths:
       operationId: runSavedSearch
       summary: Run a saved search
       description: Either `from` or `to` replaces the whole saved range. Requires the `query` scope.
+      parameters:
+        - $ref: "#/components/parameters/team"
       requestBody:
         required: false
         content:
@@ -1495,7 +1698,7 @@ paths:
       tags: [Monitoring]
       operationId: getMetrics
       summary: Scrape metrics
-      description: Needs no key unless `auth.public_metrics` is false.
+      description: Needs no key unless `auth.public_metrics` is false. Without a key, `auth.public_metric_names` decides whether series with names are included.
       responses:
         "200":
           description: Prometheus text format.
@@ -2216,6 +2419,52 @@ paths:
                       key: {oneOf: [{$ref: "#/components/schemas/Key"}, {type: "null"}]}
         default: {$ref: "#/components/responses/Error"}
 
+  /api/v1/auth/explain:
+    get:
+      tags: [Authentication]
+      operationId: explainRights
+      summary: List what a key or person may do
+      description: Any valid key can ask about itself. Naming another needs unrestricted admin rights.
+      parameters:
+        - name: name
+          in: query
+          description: The name or id of a key, a session or a person. The default is the caller.
+          schema: {type: string}
+        - name: groups
+          in: query
+          description: Explain the person as if they signed in with these groups, separated by commas.
+          schema: {type: string}
+      responses:
+        "200":
+          description: One entry for each scope or role.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [data]
+                properties:
+                  data:
+                    type: object
+                    required: [grants]
+                    properties:
+                      grants:
+                        type: array
+                        items:
+                          type: object
+                          required: [name, through, can]
+                          properties:
+                            name: {type: string}
+                            id: {type: string}
+                            through: {type: string}
+                            team: {type: string}
+                            can: {type: array, items: {type: string}}
+                            indexes: {type: array, items: {type: string}}
+                            sources: {type: array, items: {type: string}}
+                            where: {type: string}
+                            hide: {type: array, items: {type: string}}
+                            problem: {type: string}
+        default: {$ref: "#/components/responses/Error"}
+
   /api/v1/auth/keys:
     get:
       tags: [Authentication]
@@ -2276,11 +2525,45 @@ paths:
       operationId: revokeKey
       summary: Revoke an API key
       description: Requires a root key.
+      parameters:
+        - {name: reassign, in: query, description: "The id of the key that takes over its alert rules, which are otherwise paused.", schema: {type: string}}
       responses:
         "204":
           description: Revoked.
         "404": {$ref: "#/components/responses/NotFound"}
         "409": {$ref: "#/components/responses/Conflict"}
+        default: {$ref: "#/components/responses/Error"}
+
+  /api/v1/auth/keys/{id}/rules:
+    parameters:
+      - $ref: "#/components/parameters/path_id"
+    get:
+      tags: [Authentication]
+      operationId: listKeyRules
+      summary: List the alert rules that revoking a key would pause
+      description: Requires a root key.
+      responses:
+        "200":
+          description: The groups that the key saved last.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [data]
+                properties:
+                  data:
+                    type: object
+                    properties:
+                      groups:
+                        type: array
+                        items:
+                          type: object
+                          properties:
+                            group: {type: string}
+                            audience: {type: string}
+                            team: {type: string}
+                            text: {type: string}
+        "404": {$ref: "#/components/responses/NotFound"}
         default: {$ref: "#/components/responses/Error"}
 
   /api/v1/auth/rotate-root:
@@ -2496,6 +2779,302 @@ paths:
         content:
           application/json: {}
           application/x-protobuf: {}
+      responses: {default: {$ref: "#/components/responses/Protocol"}}
+
+  /loki/api/v1/query_range:
+    parameters:
+      - $ref: "#/components/parameters/lokiQuery"
+      - $ref: "#/components/parameters/lokiStart"
+      - $ref: "#/components/parameters/lokiEnd"
+      - $ref: "#/components/parameters/lokiSince"
+      - $ref: "#/components/parameters/lokiStep"
+      - $ref: "#/components/parameters/lokiInterval"
+      - $ref: "#/components/parameters/lokiLimit"
+      - $ref: "#/components/parameters/lokiDirection"
+    get:
+      tags: [Loki queries]
+      summary: Run a LogQL log or metric query over a range
+      responses: {default: {$ref: "#/components/responses/Protocol"}}
+    post:
+      tags: [Loki queries]
+      summary: Run a LogQL log or metric query over a range
+      responses: {default: {$ref: "#/components/responses/Protocol"}}
+
+  /loki/api/v1/query:
+    parameters:
+      - $ref: "#/components/parameters/lokiQuery"
+      - $ref: "#/components/parameters/lokiTime"
+    get:
+      tags: [Loki queries]
+      summary: Evaluate a LogQL metric query at one time
+      responses: {default: {$ref: "#/components/responses/Protocol"}}
+    post:
+      tags: [Loki queries]
+      summary: Evaluate a LogQL metric query at one time
+      responses: {default: {$ref: "#/components/responses/Protocol"}}
+
+  /loki/api/v1/format_query:
+    parameters:
+      - $ref: "#/components/parameters/lokiQuery"
+    get:
+      tags: [Loki queries]
+      summary: Print a LogQL query in canonical form
+      responses: {default: {$ref: "#/components/responses/Protocol"}}
+    post:
+      tags: [Loki queries]
+      summary: Print a LogQL query in canonical form
+      responses: {default: {$ref: "#/components/responses/Protocol"}}
+
+  /loki/api/v1/labels:
+    parameters:
+      - $ref: "#/components/parameters/lokiQuery"
+      - $ref: "#/components/parameters/lokiStart"
+      - $ref: "#/components/parameters/lokiEnd"
+      - $ref: "#/components/parameters/lokiSince"
+    get:
+      tags: [Loki queries]
+      summary: List stream labels
+      responses: {default: {$ref: "#/components/responses/Protocol"}}
+    post:
+      tags: [Loki queries]
+      summary: List stream labels
+      responses: {default: {$ref: "#/components/responses/Protocol"}}
+
+  /loki/api/v1/label:
+    parameters:
+      - $ref: "#/components/parameters/lokiQuery"
+      - $ref: "#/components/parameters/lokiStart"
+      - $ref: "#/components/parameters/lokiEnd"
+      - $ref: "#/components/parameters/lokiSince"
+    get:
+      tags: [Loki queries]
+      summary: List stream labels (older path)
+      responses: {default: {$ref: "#/components/responses/Protocol"}}
+    post:
+      tags: [Loki queries]
+      summary: List stream labels (older path)
+      responses: {default: {$ref: "#/components/responses/Protocol"}}
+
+  /loki/api/v1/label/{name}/values:
+    parameters:
+      - {name: name, in: path, required: true, schema: {type: string}}
+      - $ref: "#/components/parameters/lokiQuery"
+      - $ref: "#/components/parameters/lokiStart"
+      - $ref: "#/components/parameters/lokiEnd"
+      - $ref: "#/components/parameters/lokiSince"
+    get:
+      tags: [Loki queries]
+      summary: List the values of a stream label
+      responses: {default: {$ref: "#/components/responses/Protocol"}}
+    post:
+      tags: [Loki queries]
+      summary: List the values of a stream label
+      responses: {default: {$ref: "#/components/responses/Protocol"}}
+
+  /loki/api/v1/series:
+    parameters:
+      - $ref: "#/components/parameters/lokiMatch"
+      - $ref: "#/components/parameters/lokiStart"
+      - $ref: "#/components/parameters/lokiEnd"
+      - $ref: "#/components/parameters/lokiSince"
+    get:
+      tags: [Loki queries]
+      summary: List streams
+      responses: {default: {$ref: "#/components/responses/Protocol"}}
+    post:
+      tags: [Loki queries]
+      summary: List streams
+      responses: {default: {$ref: "#/components/responses/Protocol"}}
+
+  /loki/api/v1/index/stats:
+    parameters:
+      - $ref: "#/components/parameters/lokiQuery"
+      - $ref: "#/components/parameters/lokiStart"
+      - $ref: "#/components/parameters/lokiEnd"
+      - $ref: "#/components/parameters/lokiSince"
+    get:
+      tags: [Loki queries]
+      summary: Count streams, lines and bytes
+      responses: {default: {$ref: "#/components/responses/Protocol"}}
+    post:
+      tags: [Loki queries]
+      summary: Count streams, lines and bytes
+      responses: {default: {$ref: "#/components/responses/Protocol"}}
+
+  /loki/api/v1/index/volume:
+    parameters:
+      - $ref: "#/components/parameters/lokiQuery"
+      - $ref: "#/components/parameters/lokiStart"
+      - $ref: "#/components/parameters/lokiEnd"
+      - $ref: "#/components/parameters/lokiSince"
+      - $ref: "#/components/parameters/lokiLimit"
+      - $ref: "#/components/parameters/lokiTargetLabels"
+      - $ref: "#/components/parameters/lokiAggregateBy"
+    get:
+      tags: [Loki queries]
+      summary: Bytes of lines by label
+      responses: {default: {$ref: "#/components/responses/Protocol"}}
+    post:
+      tags: [Loki queries]
+      summary: Bytes of lines by label
+      responses: {default: {$ref: "#/components/responses/Protocol"}}
+
+  /loki/api/v1/index/volume_range:
+    parameters:
+      - $ref: "#/components/parameters/lokiQuery"
+      - $ref: "#/components/parameters/lokiStart"
+      - $ref: "#/components/parameters/lokiEnd"
+      - $ref: "#/components/parameters/lokiSince"
+      - $ref: "#/components/parameters/lokiStep"
+      - $ref: "#/components/parameters/lokiLimit"
+      - $ref: "#/components/parameters/lokiTargetLabels"
+      - $ref: "#/components/parameters/lokiAggregateBy"
+    get:
+      tags: [Loki queries]
+      summary: Bytes of lines by label over time
+      responses: {default: {$ref: "#/components/responses/Protocol"}}
+    post:
+      tags: [Loki queries]
+      summary: Bytes of lines by label over time
+      responses: {default: {$ref: "#/components/responses/Protocol"}}
+
+  /loki/api/v1/detected_labels:
+    parameters:
+      - $ref: "#/components/parameters/lokiQuery"
+      - $ref: "#/components/parameters/lokiStart"
+      - $ref: "#/components/parameters/lokiEnd"
+      - $ref: "#/components/parameters/lokiSince"
+    get:
+      tags: [Loki queries]
+      summary: List stream labels with their cardinality
+      responses: {default: {$ref: "#/components/responses/Protocol"}}
+    post:
+      tags: [Loki queries]
+      summary: List stream labels with their cardinality
+      responses: {default: {$ref: "#/components/responses/Protocol"}}
+
+  /loki/api/v1/detected_fields:
+    parameters:
+      - $ref: "#/components/parameters/lokiQuery"
+      - $ref: "#/components/parameters/lokiStart"
+      - $ref: "#/components/parameters/lokiEnd"
+      - $ref: "#/components/parameters/lokiSince"
+      - $ref: "#/components/parameters/lokiLimit"
+      - $ref: "#/components/parameters/lokiLineLimit"
+    get:
+      tags: [Loki queries]
+      summary: List the fields of the newest lines
+      responses: {default: {$ref: "#/components/responses/Protocol"}}
+    post:
+      tags: [Loki queries]
+      summary: List the fields of the newest lines
+      responses: {default: {$ref: "#/components/responses/Protocol"}}
+
+  /loki/api/v1/detected_field/{name}/values:
+    parameters:
+      - {name: name, in: path, required: true, schema: {type: string}}
+      - $ref: "#/components/parameters/lokiQuery"
+      - $ref: "#/components/parameters/lokiStart"
+      - $ref: "#/components/parameters/lokiEnd"
+      - $ref: "#/components/parameters/lokiSince"
+      - $ref: "#/components/parameters/lokiLimit"
+      - $ref: "#/components/parameters/lokiLineLimit"
+    get:
+      tags: [Loki queries]
+      summary: List a field's values in the newest lines
+      responses: {default: {$ref: "#/components/responses/Protocol"}}
+    post:
+      tags: [Loki queries]
+      summary: List a field's values in the newest lines
+      responses: {default: {$ref: "#/components/responses/Protocol"}}
+
+  /loki/api/v1/patterns:
+    parameters:
+      - $ref: "#/components/parameters/lokiQuery"
+      - $ref: "#/components/parameters/lokiStart"
+      - $ref: "#/components/parameters/lokiEnd"
+      - $ref: "#/components/parameters/lokiSince"
+      - $ref: "#/components/parameters/lokiStep"
+    get:
+      tags: [Loki queries]
+      summary: Count line patterns over time
+      responses: {default: {$ref: "#/components/responses/Protocol"}}
+    post:
+      tags: [Loki queries]
+      summary: Count line patterns over time
+      responses: {default: {$ref: "#/components/responses/Protocol"}}
+
+  /loki/api/v1/status/buildinfo:
+    get:
+      tags: [Loki queries]
+      summary: The version of Loki whose API this is
+      responses: {default: {$ref: "#/components/responses/Protocol"}}
+    post:
+      tags: [Loki queries]
+      summary: The version of Loki whose API this is
+      responses: {default: {$ref: "#/components/responses/Protocol"}}
+
+  /loki/api/v1/drilldown-limits:
+    get:
+      tags: [Loki queries]
+      summary: Limits for Logs Drilldown
+      responses: {default: {$ref: "#/components/responses/Protocol"}}
+    post:
+      tags: [Loki queries]
+      summary: Limits for Logs Drilldown
+      responses: {default: {$ref: "#/components/responses/Protocol"}}
+
+  /rules:
+    servers: [{url: /loki/api/v1}, {url: /api/prom}]
+    get:
+      tags: [Alerts]
+      summary: List the groups of LogQL rules by namespace, as YAML
+      responses: {default: {$ref: "#/components/responses/Protocol"}}
+
+  /rules/{namespace}:
+    servers: [{url: /loki/api/v1}, {url: /api/prom}]
+    parameters:
+      - {name: namespace, in: path, required: true, schema: {type: string}}
+    get:
+      tags: [Alerts]
+      summary: List a namespace's groups of LogQL rules, as YAML
+      responses: {default: {$ref: "#/components/responses/Protocol"}}
+    post:
+      tags: [Alerts]
+      summary: Create or replace a group of LogQL rules
+      requestBody:
+        content:
+          application/yaml: {}
+      responses: {default: {$ref: "#/components/responses/Protocol"}}
+    delete:
+      tags: [Alerts]
+      summary: Delete a namespace's groups of LogQL rules
+      responses: {default: {$ref: "#/components/responses/Protocol"}}
+
+  /rules/{namespace}/{group}:
+    servers: [{url: /loki/api/v1}, {url: /api/prom}]
+    parameters:
+      - {name: namespace, in: path, required: true, schema: {type: string}}
+      - {name: group, in: path, required: true, schema: {type: string}}
+    get:
+      tags: [Alerts]
+      summary: Get a group of LogQL rules, as YAML
+      responses: {default: {$ref: "#/components/responses/Protocol"}}
+    delete:
+      tags: [Alerts]
+      summary: Delete a group of LogQL rules
+      responses: {default: {$ref: "#/components/responses/Protocol"}}
+
+  /prometheus/api/v1/rules:
+    get:
+      tags: [Alerts]
+      summary: LogQL rules and their states, in Prometheus' format
+      responses: {default: {$ref: "#/components/responses/Protocol"}}
+
+  /prometheus/api/v1/alerts:
+    get:
+      tags: [Alerts]
+      summary: The alerts of LogQL rules, in Prometheus' format
       responses: {default: {$ref: "#/components/responses/Protocol"}}
 
   /ready:
@@ -3072,6 +3651,71 @@ components:
     tokenHeader: {type: apiKey, in: header, name: X-LynxDB-Token}
 
   parameters:
+    lokiQuery:
+      name: query
+      in: query
+      description: LogQL.
+      schema: {type: string}
+    lokiStart:
+      name: start
+      in: query
+      description: RFC 3339, or seconds or nanoseconds since 1970.
+      schema: {type: string}
+    lokiEnd:
+      name: end
+      in: query
+      description: Like `start`. By default now.
+      schema: {type: string}
+    lokiSince:
+      name: since
+      in: query
+      description: A duration that replaces `start`. By default `1h`.
+      schema: {type: string}
+    lokiStep:
+      name: step
+      in: query
+      description: A duration or seconds. By default 1/250 of the range.
+      schema: {type: string}
+    lokiInterval:
+      name: interval
+      in: query
+      description: The least time between two returned lines.
+      schema: {type: string}
+    lokiLimit:
+      name: limit
+      in: query
+      description: The most lines, volumes, fields or values to return.
+      schema: {type: integer}
+    lokiDirection:
+      name: direction
+      in: query
+      description: "`backward` (the default) or `forward`."
+      schema: {type: string}
+    lokiTime:
+      name: time
+      in: query
+      description: Like `start`. By default now.
+      schema: {type: string}
+    lokiMatch:
+      name: "match[]"
+      in: query
+      description: A stream selector; may be repeated.
+      schema: {type: string}
+    lokiTargetLabels:
+      name: targetLabels
+      in: query
+      description: Comma-separated labels to group by. By default those of the selector.
+      schema: {type: string}
+    lokiAggregateBy:
+      name: aggregateBy
+      in: query
+      description: "`series` (the default) or `labels`."
+      schema: {type: string}
+    lokiLineLimit:
+      name: line_limit
+      in: query
+      description: How many of the newest lines to read. By default 100.
+      schema: {type: integer}
     q:
       name: q
       in: query
@@ -3105,8 +3749,8 @@ components:
     dialect:
       name: dialect
       in: query
-      description: "`splunk` gives the query the meaning that it has in Splunk."
-      schema: {type: string, enum: [lynxdb, splunk], default: lynxdb}
+      description: "`splunk` gives the query the meaning that it has in Splunk, and `logql` reads it as LogQL."
+      schema: {type: string, enum: [lynxdb, splunk, logql], default: lynxdb}
     tz:
       name: tz
       in: query
@@ -3180,12 +3824,17 @@ components:
     all_audiences:
       name: all
       in: query
-      description: For unrestricted keys, include the definitions of all audiences.
+      description: Include shared definitions, and for unrestricted keys those of all audiences.
       schema: {type: boolean}
     audience:
       name: audience
       in: query
-      description: For unrestricted keys, the `audience` of a listed definition.
+      description: The `audience` of a listed definition.
+      schema: {type: string}
+    team:
+      name: team
+      in: query
+      description: The team that owns it. By default, the first of the caller's that has the name.
       schema: {type: string}
     prune:
       name: prune
@@ -3205,7 +3854,7 @@ components:
     X-Allow-Writes:
       name: X-Allow-Writes
       in: header
-      description: Whether `outputlookup` and `collect` may run. Browsers must send it; for other clients the default is true.
+      description: Whether `outputlookup` and `collect` may run. Browsers must send it, and so must other clients if the query uses a stored text without an author.
       schema: {type: boolean}
     If-None-Match:
       name: If-None-Match
@@ -3478,6 +4127,7 @@ components:
                 properties:
                   dry_run: {type: boolean}
                   destructive: {type: boolean}
+                  team: {type: string}
                   plan: {type: string}
                   notes: {type: array, items: {type: string}}
                   warnings: {type: array, items: {type: string}}
@@ -3637,6 +4287,8 @@ components:
       type: object
       properties:
         name: {type: string}
+        team: {type: string}
+        author: {type: string}
         rows: {type: integer}
         size_bytes: {type: integer}
         columns: {type: array, items: {type: string}, description: "The first ones, if there are many."}
@@ -3669,7 +4321,7 @@ components:
         tz:
           description: Time zone, such as `Europe/Berlin`. The default is UTC.
           type: string
-        dialect: {type: string, enum: [lynxdb, splunk]}
+        dialect: {type: string, enum: [lynxdb, splunk, logql]}
         variables: {$ref: "#/components/schemas/Variables"}
         cache: {type: boolean, default: true, description: Use the result cache.}
         partial_results:
@@ -3732,7 +4384,7 @@ components:
         from: {type: [string, number]}
         to: {type: [string, number]}
         tz: {type: string}
-        dialect: {type: string, enum: [lynxdb, splunk]}
+        dialect: {type: string, enum: [lynxdb, splunk, logql]}
         filters: {$ref: "#/components/schemas/Filters"}
         variables: {$ref: "#/components/schemas/Variables"}
         cache: {type: boolean, default: true}
@@ -3743,6 +4395,9 @@ components:
       type: object
       properties:
         name: {type: string}
+        team: {type: string}
+        author: {type: string}
+        shared: {type: boolean}
         title: {type: string}
         description: {type: string}
         panels: {type: integer}
@@ -3777,7 +4432,7 @@ components:
         tz:
           description: Time zone, such as `Europe/Berlin`. The default is UTC.
           type: string
-        dialect: {type: string, enum: [lynxdb, splunk]}
+        dialect: {type: string, enum: [lynxdb, splunk, logql]}
         variables: {$ref: "#/components/schemas/Variables"}
         cache: {type: boolean, default: true, description: Use the result cache.}
         partial_results:
@@ -3807,7 +4462,7 @@ components:
         tz:
           description: Time zone, such as `Europe/Berlin`. The default is UTC.
           type: string
-        dialect: {type: string, enum: [lynxdb, splunk]}
+        dialect: {type: string, enum: [lynxdb, splunk, logql]}
         variables: {$ref: "#/components/schemas/Variables"}
         cache: {type: boolean, default: true, description: Use the result cache.}
         partial_results:
@@ -4058,6 +4713,10 @@ components:
       type: object
       properties:
         kind: {type: string}
+        team: {type: string}
+        author: {type: string}
+        shared: {type: boolean}
+        paused: {type: boolean}
         name: {type: string}
         revision: {type: integer}
         from_apply: {type: boolean}
@@ -4080,20 +4739,25 @@ components:
       type: object
       properties:
         group: {type: string}
+        team: {type: string}
+        author: {type: string}
         name: {type: string}
         audience: {type: string}
         from_apply: {type: boolean}
         type: {type: string, enum: [event, window]}
         expr: {type: string}
+        dialect: {type: string, enum: [logql], description: Absent if `expr` is SPL2.}
+        position: {type: integer, description: "In its group's list, from 0."}
         interval: {type: string}
         window: {type: [string, "null"]}
         for: {type: string}
+        keep_firing_for: {type: string}
         repeat: {type: string}
         by: {type: array, items: {type: string}}
         notify: {type: array, items: {type: string}}
         labels: {$ref: "#/components/schemas/AlertLabels"}
         annotations: {$ref: "#/components/schemas/AlertLabels"}
-        state: {type: string, enum: [ok, pending, firing, error]}
+        state: {type: string, enum: [ok, pending, firing, error, paused, hidden]}
         error: {type: string}
         delivery_error: {type: string}
         last_evaluation: {type: [string, "null"], format: date-time}
@@ -4111,11 +4775,14 @@ components:
               state: {type: string, enum: [pending, firing]}
               since: {type: string, format: date-time}
               silenced: {type: boolean}
-              search: {type: object, properties: {query: {type: string}, from: {type: string}, to: {type: string}}}
+              active_since: {type: string, format: date-time, description: When it began to be pending.}
+              search: {type: object, properties: {query: {type: string}, dialect: {type: string}, from: {type: string}, to: {type: string}}}
     AlertGroup:
       type: object
       properties:
         name: {type: string}
+        team: {type: string}
+        author: {type: string}
         revision: {type: integer}
         from_apply: {type: boolean}
         text: {type: string}
@@ -4206,6 +4873,7 @@ components:
       type: object
       properties:
         id: {type: string}
+        hidden: {type: boolean, description: "Its labels and comment are left out, because its rules read more than the caller."}
         rule: {type: string}
         group: {type: string}
         audience: {type: string}
@@ -4223,6 +4891,7 @@ components:
       type: object
       properties:
         kind: {type: string}
+        reason: {type: string, description: What changes besides the text.}
         name: {type: string}
         revision: {type: integer}
         action: {type: string, enum: [create, update, delete, unchanged]}
@@ -4238,7 +4907,7 @@ components:
           type: string
         from: {type: [string, integer]}
         to: {type: [string, integer]}
-        dialect: {type: string, enum: [lynxdb, splunk]}
+        dialect: {type: string, enum: [lynxdb, splunk, logql]}
         view:
           description: Up to 4 KB of client state. The web UI stores its columns here.
           type: string
@@ -4248,12 +4917,16 @@ components:
       required: [id, name, q]
       properties:
         id: {type: string}
+        team: {type: string}
+        author: {type: string}
+        shared: {type: boolean}
+        trusted: {type: boolean, description: "False if someone with other rights saved it, or its author is unknown."}
         name: {type: string}
         q: {type: string}
         from: {type: string}
         to: {type: string}
         view: {type: string}
-        dialect: {type: string, enum: [lynxdb, splunk]}
+        dialect: {type: string, enum: [lynxdb, splunk, logql]}
         created_at: {type: string, format: date-time}
         updated_at: {type: string, format: date-time}
         bound_to:
@@ -4458,6 +5131,21 @@ components:
                 running: {type: integer}
                 queued: {type: integer}
                 max_concurrent: {type: integer}
+        limits:
+          type: object
+          properties:
+            reached:
+              type: array
+              description: Limits that teams reached on this node in the last ten minutes, the most recent first.
+              items:
+                type: object
+                properties:
+                  limit: {type: string}
+                  team: {type: string, description: Empty for unrestricted keys and without keys.}
+                  count: {type: integer}
+                  last_at: {type: string, format: date-time}
+                  message: {type: string}
+            warnings: {type: array, items: {type: string}}
         views: {type: object, properties: {total: {type: integer}}}
         tail:
           type: object
@@ -4568,6 +5256,10 @@ components:
         effect: {type: string}
         node_id: {type: string}
         meta_leader: {type: string}
+        tls:
+          description: How the cluster port of this node is protected. Absent on a single server.
+          type: string
+          enum: [automatic, configured, pending, "off"]
         metadata_hash: {type: string}
         metadata_version: {type: integer}
         replication_factor: {type: integer}
@@ -4692,6 +5384,10 @@ components:
           description: Restrict the key to these sources.
           type: array
           items: {type: string}
+        roles:
+          description: The key's roles. Excludes `scope`, `root`, `indexes` and `sources`.
+          type: array
+          items: {type: string}
         expires_in:
           description: A duration such as `90d`. Excludes `expires_at`.
           type: string
@@ -4709,7 +5405,12 @@ components:
         name: {type: string}
         description: {type: string}
         prefix: {type: string}
-        scope: {type: string, enum: [ingest, query, alerts, admin, full]}
+        scope: {type: string, enum: [ingest, query, alerts, admin, full, none]}
+        roles: {type: array, items: {type: string}}
+        groups:
+          description: The entries of roles' `groups` that a person matched at sign-in.
+          type: array
+          items: {type: string}
         root: {type: boolean}
         state: {type: string, enum: [active, expired, revoked]}
         indexes: {type: array, items: {type: string}}

@@ -5,9 +5,12 @@
 
 #include "platform/base/check.h"
 #include "query/spl2/parser.h"
+#include "services/alerts/evidence.h"
+#include "services/alerts/prometheus_template.h"
 #include "services/alerts/silence.h"
 #include "services/alerts/state.h"
 #include "services/catalog/kinds/alerts.h"
+#include "services/catalog/kinds/loki_groups.h"
 
 namespace {
 
@@ -26,8 +29,13 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (const auto rules = catalog::read_rule_files(std::array{catalog::SourceFile{"f", text}}))
     for (const alerts::Rule& rule : *rules) {
       LYNXDB_CHECK(rule.interval_ns > 0 && rule.limit > 0);
-      evidence_search(rule.query, labels);
+      alerts::search_behind(rule.query, {.keys = labels, .to_ns = rule.window_ns});
     }
+  catalog::LokiPlace place;
+  if (const auto group = catalog::read_ruler_group(text, place))
+    LYNXDB_CHECK(catalog::read_rules(group->text).has_value());
+  if (const auto message = alerts::parse_prometheus_template(text))
+    LYNXDB_CHECK(render(*message, labels, labels, "1.5").size() <= 2048);
   if (const auto message = alerts::parse_template(text))
     LYNXDB_CHECK(render(*message, labels, labels, text).size() <= 2048);
   if (const auto query = alerts::analyze_query(text, {})) evidence_search(*query, labels);

@@ -11,6 +11,7 @@
 #include "platform/base/hash.h"
 #include "storage/segment/chunk_codec.h"
 #include "storage/segment/encoding/dictionary_search.h"
+#include "storage/segment/encoding/text_hits.h"
 
 namespace {
 
@@ -36,7 +37,7 @@ EventBatch siblings_for(const std::vector<std::string>& needs, std::size_t rows)
   EventBatch batch(rows);
   std::size_t kind = 0;
   for (const std::string& name : needs) {
-    switch (kind++ % 4) {
+    switch (name == "_time" ? 3 : kind++ % 5) {
       case 0:
         batch.set(name, Column::constant(lynxdb::event::Value::string("a \"b\""), rows));
         break;
@@ -45,6 +46,9 @@ EventBatch siblings_for(const std::vector<std::string>& needs, std::size_t rows)
         break;
       case 2:
         batch.set(name, Column::floats(std::vector<double>(rows, 1.25)));
+        break;
+      case 4:
+        batch.set(name, Column::nulls(rows));
         break;
       default:
         batch.set(name, Column::timestamps(std::vector<std::int64_t>(rows, 1'000'000)));
@@ -86,6 +90,12 @@ void check(std::string_view bytes) {
     if (const auto some = reader->rows_at(rows, &few)) read_all(**some);
   }
   if (!needs->empty() && reader->rows() > kRowsMax) return;
+  const lynxdb::segment::TextHits no_hits;
+  const std::vector<const lynxdb::segment::TextHits*> of_siblings(needs->size(), &no_hits);
+  (void)reader
+      ->text_hits(lynxdb::segment::LiteralQuery("t 8"), {reader->rows() / 2, reader->rows()},
+                  of_siblings)
+      .has_value();
   const EventBatch siblings = siblings_for(*needs, reader->rows());
   const auto column = reader->column(&siblings);
   if (!column) return;

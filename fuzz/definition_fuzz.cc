@@ -10,6 +10,8 @@
 #include "platform/base/check.h"
 #include "platform/retention/history.h"
 #include "platform/retention/trusted_time.h"
+#include "services/auth/access.h"
+#include "services/auth/reads.h"
 #include "services/catalog/definition.h"
 #include "services/catalog/kinds/macros.h"
 #include "services/catalog/splunk_conf.h"
@@ -40,6 +42,12 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     LYNXDB_CHECK(metadata::Records::decode(again).revision() == next->revision());
     LYNXDB_CHECK(!again.failed());
   }
+
+  const auth::Ownership owner = auth::decode_ownership(text);
+  LYNXDB_CHECK(auth::decode_ownership(encode_ownership(owner)) == owner);
+  if (const auto grants = auth::decode_reads(text))
+    LYNXDB_CHECK(auth::includes_reads(*grants, auth::encode_reads(*grants)));
+  auth::Visibility::decode(text).sees_results(text);
 
   metadata::decode_drops(text);
   (void)metadata::decode_snapshot_pin({.body = std::string(text)});

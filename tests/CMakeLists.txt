@@ -10,6 +10,9 @@ lynxdb_test(query_script_test END_TO_END
   LIBS    test_support)
 target_compile_definitions(query_script_test PRIVATE
   LYNXDB_QUERY_SCRIPTS="${LYNXDB_CHECKOUT}/tests/query")
+lynxdb_test(stored_labels_test NO_TSAN
+  SOURCES query/stored_labels_test.cc
+  LIBS    lynxdb_logql_stored lynxdb_files lynxdb_scan lynxdb_protocols lynxdb_pipelines)
 # The same scripts on a server, whose clock stands still.
 add_executable(lynxdb_clocked_server server/clocked_server.cc)
 target_link_libraries(lynxdb_clocked_server PRIVATE lynxdb_options lynxdb_node)
@@ -55,11 +58,13 @@ add_subdirectory(s3)
 add_subdirectory(server)
 add_subdirectory(clients)
 add_subdirectory(elastic)
+add_subdirectory(loki)
 add_subdirectory(alerts)
 add_subdirectory(cluster)
 add_subdirectory(deploy)
 add_subdirectory(shippers)
 add_subdirectory(operations)
+add_subdirectory(logql)
 add_subdirectory(lookups)
 add_subdirectory(deletes)
 add_subdirectory(receivers)

@@ -25,7 +25,7 @@ lynxdb_module(cli
           commands/server.cc commands/shell.cc commands/shippers.cc commands/status.cc commands/tail.cc
           commands/usage.cc commands/verify.cc commands/version.cc commands/watch.cc
           dashboards/panel_runs.cc dashboards/panel_text.cc
-          definitions/definition_files.cc
+          definitions/change_plan.cc definitions/definition_files.cc
           deletes/delete_output.cc deletes/find_text.cc
           demo/child_process.cc demo/demo_alerts.cc demo/live_view.cc demo/local_cluster.cc demo/logs.cc
           demo/memory_server.cc demo/picture.cc demo/question.cc demo/sender.cc
@@ -59,7 +59,7 @@ lynxdb_module(cli
 add_dependencies(lynxdb_cli lynxdb_build_info)
 
 add_executable(lynxdb main.cc)
-target_link_libraries(lynxdb PRIVATE lynxdb_cli)
+target_link_libraries(lynxdb PRIVATE lynxdb_cli OpenSSL::Crypto)
 set_target_properties(lynxdb PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}")
 if(LYNXDB_STATIC_LIBS)
   target_sources(lynxdb PRIVATE arc4random.cc)

@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "platform/base/thread_pool.h"
 #include "server/alerts/alert_routes.h"
 #include "server/auth/gate.h"
+#include "server/auth/role_warnings.h"
 #include "server/backup/backup_api.h"
 #include "server/cluster/flush_route.h"
 #include "server/cluster/share_store_route.h"
@@ -13,7 +15,10 @@
 #include "server/deletes/delete_api.h"
 #include "server/http/front.h"
 #include "server/live/event_streams.h"
+#include "server/loki/rule_routes.h"
+#include "server/loki/tail_route.h"
 #include "server/lookups/lookup_routes.h"
+#include "server/metrics/metric_names.h"
 #include "server/pipelines/pipeline_routes.h"
 #include "server/query/batch_route.h"
 #include "server/query/cache_routes.h"
@@ -21,6 +26,7 @@
 #include "server/routes/index_routes.h"
 #include "server/routes/mcp_route.h"
 #include "server/routes/openapi_route.h"
+#include "server/routes/route_queue.h"
 #include "server/routes/routes.h"
 #include "server/shippers/delivery.h"
 #include "server/shippers/shippers_route.h"
@@ -35,16 +41,24 @@ namespace {
 // For handlers that block on the metadata or on other nodes: threads, and requests that may wait.
 // Each kind has its own, so that none holds up another.
 struct RouteWorkers {
-  base::ThreadPool alerts{2, 64};
+  explicit RouteWorkers(base::LimitHits& hits)
+      : alerts({"alert_requests", "alerts", 2, 64}, hits),
+        inquiries({"inquiries", "queries and status", 4, 256}, hits),
+        lookups({"lookup_requests", "lookup tables", 2, 32}, hits),
+        searches({"definition_requests", "definitions, dashboards and saved searches", 2, 64},
+                 hits) {}
+
+  RouteQueue alerts;
+  RouteQueue inquiries;
+  RouteQueue lookups;
+  RouteQueue searches;
   base::ThreadPool flushes{1, 16};
   base::ThreadPool indexes{1, 16};
-  base::ThreadPool inquiries{4, 256};
-  base::ThreadPool lookups{2, 32};
-  base::ThreadPool searches{2, 64};
 
   void stop() {
-    for (base::ThreadPool* queue : {&alerts, &flushes, &indexes, &inquiries, &lookups, &searches})
-      queue->stop();
+    for (RouteQueue* queue : {&alerts, &inquiries, &lookups, &searches}) queue->stop();
+    flushes.stop();
+    indexes.stop();
   }
 };
 
@@ -61,17 +75,20 @@ class RunningServer final : public Server {
         node_(services.parts),
         listener_(std::move(listener)),
         gate_(services.authority, node_.log, config.http.cors_origins),
+        metric_names_(gate_, node_.sink),
         socket_doors_(services.ingester, gate_, *services.shippers, node_.log),
         query_(services.queries, services.activities),
-        tails_(node_.clock, config.tail.max_concurrent_sessions, config.tail.max_session_duration),
+        tails_(node_.clock, config.tail.max_concurrent_sessions, config.tail.max_session_duration,
+               "tails", services.limit_hits),
         job_streams_(node_.clock, config.tail.max_concurrent_sessions,
-                     config.tail.max_session_duration),
+                     config.tail.max_session_duration, "job_streams", services.limit_hits),
         definitions_({catalog::builtin_kinds(), node_.metadata, node_.clock, node_.catch_up,
                       node_.log, std::bind_front(read_log_end, std::ref(node_.reader))},
                      config),
         alert_routes_({services.evaluator, services.rule_lists, query_, node_.reader,
                        services.receivers.dispatcher(), node_.metadata, node_.clock,
                        node_.catch_up}),
+        workers_(services.limit_hits),
         api_(make_api(parts)),
         backups_(api_, node_),
         deletes_(api_, services.deletes, node_.metadata, node_.log) {
@@ -79,6 +96,7 @@ class RunningServer final : public Server {
       node_.log(base::Severity::kWarning, warning);
     add_routes(config, parts);
     gate_.configure(config, listener_->urls());
+    metric_names_.configure(config.auth);
     Front& front = listener_->front();
     front.set_tracker(track_deliveries(services.shippers));
     front.set_files(config.no_ui ? Front::Files(disabled_page_response)
@@ -110,6 +128,7 @@ class RunningServer final : public Server {
     TRY(listener_->reload(config));
     TRY(socket_doors_.reload(config));
     gate_.configure(config, listener_->urls());
+    metric_names_.configure(config.auth);
     definitions_.reload(config);
     return {};
   }
@@ -166,17 +185,27 @@ class RunningServer final : public Server {
                 [this](metrics::MetricsText& out) { socket_doors_.write_metrics(out); },
             .connection_limit = &listener_->connection_limit(),
             .flush = node_.flush,
-            .retention = node_.retention};
+            .retention = node_.retention,
+            .limit_hits = &services_.limit_hits,
+            .metric_names = &metric_names_,
+            .metadata = &node_.metadata,
+            .catch_up = node_.catch_up,
+            .sink = &node_.sink};
   }
 
   void add_routes(const config::ServerConfig& config, const ServerParts& parts) {
     Router& router = listener_->front().router();
     alert_routes_.add_to(router, workers_.alerts);
-    add_receiver_routes(router, api_);
+    add_receiver_routes(router, api_, workers_.alerts);
     add_flush_route(router, parts.flush_and_mirror, workers_.flushes);
     add_share_store_route(router, parts.share_store, workers_.flushes);
     definitions_.add_to(router, workers_.searches);
     definitions_.after_changing("pipeline", [this] { return services_.pipelines.await_nodes(); });
+    definitions_.review_with(std::bind_front(role_warnings, std::ref(services_.queries)));
+    add_loki_rule_routes(
+        router,
+        {definitions_, services_.rule_lists, services_.queries, node_.metadata, node_.catch_up},
+        workers_.alerts);
     add_pipeline_routes(router, api_, services_.pipelines);
     add_usage_route(router, api_, services_.usage);
     add_all_routes(router, api_);
@@ -185,6 +214,7 @@ class RunningServer final : public Server {
     add_cache_routes(router, api_);
     add_dashboard_routes(router, api_, {definitions_, node_.metadata, node_.catch_up});
     add_mcp_route(router, api_, config.http.cors_origins);
+    add_loki_tail_route(router, api_);
     add_openapi_route(router);
     add_shippers_route(router, api_, *services_.shippers, services_.messenger);
     add_index_routes(router, api_, workers_.indexes, node_.catch_up);
@@ -204,6 +234,7 @@ class RunningServer final : public Server {
   // Stopped first and destroyed last, since tasks may still hold its requests.
   const std::unique_ptr<Listener> listener_;
   Gate gate_;
+  MetricNames metric_names_;
   SocketDoors socket_doors_;
   HttpQueries query_;
   EventStreams tails_;

@@ -31,7 +31,7 @@ if(NOT LYNXDB_SANITIZE AND NOT LYNXDB_FUZZ)
   add_test(NAME cluster_log_damage COMMAND ${damage} keeps_all_in_every_order_of_registration)
   add_test(NAME cluster_log_damage_etcd COMMAND ${damage} --metadata etcd keeps_all_in_every_order_of_registration)
   add_test(NAME cluster_salvage COMMAND ${damage} waits_for_the_only_intact_replica_and_salvages_it
-    continues_with_two_of_three_unless_a_loss_is_known)
+    salvages_after_an_election_among_torn_logs continues_with_two_of_three_unless_a_loss_is_known)
   foreach(engine raft etcd)
     add_test(NAME cluster_log_damage_all_${engine} COMMAND ${damage} --metadata ${engine}
       keeps_all_with_every_damage_in_every_order keeps_all_through_random_damage)
@@ -54,6 +54,9 @@ if(NOT LYNXDB_SANITIZE AND NOT LYNXDB_FUZZ)
       keeps_all_over_encrypted_connections names_what_is_wrong_with_certificates
       reads_renewed_certificates_without_a_restart keeps_metadata_in_an_etcd_that_wants_certificates
       tells_of_the_certificate_of_https)
+  add_test(NAME cluster_automatic_tls
+    COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/automatic_tls.py" $<TARGET_FILE:lynxdb>)
+  set_tests_properties(cluster_automatic_tls PROPERTIES TIMEOUT 600)
   # Waits for the end of a certificate.
   add_test(NAME cluster_tls_end
     COMMAND python3 "${CMAKE_CURRENT_SOURCE_DIR}/tls.py" $<TARGET_FILE:lynxdb>

@@ -24,6 +24,7 @@ SEED = int(os.environ.get("LYNXDB_DAMAGE_SEED", "1"))
 ROUNDS_PER_CLUSTER = 10
 # A follower learns of a commit within half a second, and saves that within another.
 CHECKPOINT_SECONDS = 2
+LOG_HEADER_BYTES = 24
 
 
 def data_of(node):
@@ -286,6 +287,44 @@ def waits_for_the_only_intact_replica_and_salvages_it(binary):
         assert not list(data_of(intact).glob("salvage/*"))
 
 
+def tear_the_log(node, sizes):
+    """Cuts the log inside the first record that was written after its files had these sizes."""
+    grown = [path for path in log_files(node) if path.stat().st_size > max(sizes.get(path, 0), LOG_HEADER_BYTES)]
+    for path in log_files(node):
+        if path > grown[0]:
+            path.unlink()
+    os.truncate(grown[0], max(sizes.get(grown[0], 0), LOG_HEADER_BYTES) + 40)
+
+
+def salvages_after_an_election_among_torn_logs(binary):
+    with Cluster(binary) as cluster:
+        scene = Scene(cluster)
+        *torn, intact = cluster.nodes
+        scene.send(2)
+        before = set(scene.acknowledged)
+        time.sleep(CHECKPOINT_SECONDS)
+        sizes = [{path: path.stat().st_size for path in log_files(node)} for node in torn]
+        checkpoints = [data_of(node).joinpath("high-watermarks").read_bytes() for node in torn]
+        scene.send(1)
+        scene.kill_all()
+        # With newer checkpoints, the nodes would know of their loss and wait for the third.
+        for node, size, checkpoint in zip(torn, sizes, checkpoints):
+            tear_the_log(node, size)
+            data_of(node).joinpath("high-watermarks").write_bytes(checkpoint)
+            node.start()
+        for node in torn:
+            scene.await_registration(node)
+        scene.send(1, torn[0])
+        lost = scene.acknowledged - scene.found(torn[0]).keys()
+        assert len(lost) == 60 and not lost & before, lost
+
+        intact.start()
+        await_true("all salvaged events", lambda: sum(
+            each["events"] for each in scene.get(torn[0], "/api/v1/cluster/salvage")["salvage"]) == len(lost))
+        scene.lynxdb(torn[0], "cluster", "salvage", "restore")
+        scene.check("after the restore")
+
+
 def continues_with_two_of_three_unless_a_loss_is_known(binary):
     with Cluster(binary) as cluster:
         scene = Scene(cluster)
@@ -322,5 +361,6 @@ if __name__ == "__main__":
         keeps_all_with_every_damage_in_every_order,
         keeps_all_through_random_damage,
         waits_for_the_only_intact_replica_and_salvages_it,
+        salvages_after_an_election_among_torn_logs,
         continues_with_two_of_three_unless_a_loss_is_known,
     ]})

@@ -152,6 +152,7 @@ class SplitCluster(NetworkedCluster):
         self.cut = set()  # Addresses of machines.
         self.proxies = {}
         super().__init__(binary, count)
+        self.cluster_settings.append("tls: {auto: false}")  # The proxies read the methods' names.
         for node in self.nodes:
             self.proxies[node.number] = MetadataProxy(
                 (node.host, node.cluster_port), "10.99.0.254",

@@ -115,7 +115,8 @@ def recovers_everything_from_one_survivor(binary):
         cluster_id = survivor.status()["cluster_id"]
         events = Events()
         events.send(survivor, 1000)
-        call(survivor, "POST", "/cluster/flush")
+        call(survivor, "POST", "/queries", {"name": "in the manifest", "q": "error"})
+        flush_into_manifest(survivor, 1000)
         macro = Path(cluster.directory, "macro.yaml")
         macro.write_text("macro: few\ndefinition: n < 5\n")
         assert cli(survivor, "apply", str(macro)).returncode == 0
@@ -141,6 +142,7 @@ def recovers_everything_from_one_survivor(binary):
         assert "--yes" in unconfirmed.stderr and files_of(survivor) == before
         held = json.loads(preview.stdout)
         assert (held["flushed_events"], held["unflushed_events"], held["pending_deletes"]) == (1000, 500, 1), held
+        assert held["metadata_from"] == "node", held
         assert held["partitions_at_risk"] == [], held
         recover_for_real(survivor)
         recovered = files_of(survivor)

@@ -75,6 +75,8 @@ def check_apply(db):
         assert "defs/sub/more.yml:2: unknown key 'retenton'" in said and "did you mean retention?" in said, said
     write(db, "defs/sub/more.yml", "# nothing\n")
     assert "2 to create" in lynxdb(db, "apply", "defs", "--dry-run")
+    write(db, "upper/OLD.YAML", "[")
+    assert "upper/OLD.YAML is skipped" in lynxdb(db, "definitions", "check", "defs", "upper")
     assert stored(db) == manual
     lynxdb(db, "apply", "defs", "--yes")
     expected = {**manual, "web-*": WEB, "billing": BILLING}

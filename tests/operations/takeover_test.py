@@ -97,6 +97,7 @@ def check_takeover_of_a_live_cluster(binary, count):
         assert f"cluster {old} holds a lease" in refusal and "--force" in refusal, refusal
 
         _, messages = cluster_command(staging, "rebuild", "--force")
+        assert "deletes and changes to roles" in messages, messages
         assert f"took the lease from cluster {old}" in messages, messages
         staging.start()
         ingest(staging)

@@ -64,7 +64,7 @@ void World::harm_disk(Machine& machine, const std::function<void()>& harm) {
   };
   const Disk::Image before = log_files();
   lose_copies(machine, harm);
-  if (log_files() != before) model_.note_bad_disk(machine.bit());
+  if (log_files() != before) model_.note_bad_disk(machine.bit(), in_sync_);
 }
 
 void World::lose_copies(Machine& machine, const std::function<void()>& harm) {
@@ -152,11 +152,17 @@ void World::damage_most_logs(base::Random& random) {
 // has. More than that needs `lynxdb cluster recover`, so disks are lost one at a time, and none
 // tears meanwhile.
 Machine* World::choose_for_metadata_loss(base::Random& random) {
+  // The mark outlasts the repair by a moment, and a restart meanwhile renews the suspicion.
+  const auto has_torn_log = [](Machine* member) {
+    return member->disk().image().contains(std::string(kDataDirectory) + "/raft/cut");
+  };
   const auto is_calm = [this] {
     return !is_changing_members_ && failing_disks_ == 0 && is_settled();
   };
-  await(kNever,
-        [&] { return !has_faults_ || (is_calm() && why_unhealthy().empty() && is_calm()); });
+  await(kNever, [&] {
+    return !has_faults_ || (is_calm() && why_unhealthy().empty() && is_calm() &&
+                            std::ranges::none_of(members_, has_torn_log));
+  });
   if (!has_faults_ || members_.size() < 3 || state_->feature_level < base::FeatureLevel::kLevel9)
     return nullptr;
   is_changing_members_ = true;

@@ -70,10 +70,13 @@ void Model::accept_loss(std::uint32_t partition) {
   for (Event& event : events_) event.is_loss_accepted |= event.partition == partition;
 }
 
-void Model::note_bad_disk(NodeSet node) {
+void Model::note_bad_disk(NodeSet node, const std::vector<NodeSet>& in_sync) {
   for (Event& event : events_) {
     event.id_on_bad_disks |= node & event.written_on;
     event.id_lost_on |= node & event.written_on;
+    // With min_isr 1 it can be the only one that may lead, and the others then take its ids.
+    if (in_sync[event.partition] == node && (node & event.written_on) != 0)
+      event.id_lost_on |= event.written_on;
   }
 }
 

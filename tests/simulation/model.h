@@ -93,7 +93,8 @@ class Model {
   // Replicas that have caught up become as responsible for an event as the first ones.
   void note_in_sync(std::uint32_t partition, NodeSet in_sync);
   void accept_loss(std::uint32_t partition);
-  void note_bad_disk(NodeSet node);
+  // `in_sync` is by partition.
+  void note_bad_disk(NodeSet node, const std::vector<NodeSet>& in_sync);
   // Call it when an attempt to store the event begins, and when one succeeds.
   void note_attempt(EventId id);
   void destroy_copy(EventId id, NodeSet node, Time now);

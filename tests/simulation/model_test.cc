@@ -76,10 +76,22 @@ TEST_F(ModelTest, OnlyARetryAfterBadDisksMayDoubleAFlushedEvent) {
   Event& event = model_.events()[0];
   event.written_on = event.held_on = 0b011;
   event.flushed_at = 2s;
-  model_.note_bad_disk(0b001);
+  model_.note_bad_disk(0b001, {0b011});
   model_.note_attempt(0);
-  model_.note_bad_disk(0b010);
+  model_.note_bad_disk(0b010, {0b011});
   EXPECT_THAT(read_at(4s, {0, 0}).violation, StartsWith("read twice"));
+  model_.note_attempt(0);
+  EXPECT_EQ(read_at(4s, {0, 0}).violation, "");
+}
+
+TEST_F(ModelTest, OneBadDiskMayLoseAnIdIfNoOtherReplicaIsInSync) {
+  Event& event = model_.events()[0];
+  event.written_on = event.held_on = 0b011;
+  event.flushed_at = 2s;
+  model_.note_bad_disk(0b001, {0b010});
+  model_.note_attempt(0);
+  EXPECT_THAT(read_at(4s, {0, 0}).violation, StartsWith("read twice"));
+  model_.note_bad_disk(0b001, {0b001});
   model_.note_attempt(0);
   EXPECT_EQ(read_at(4s, {0, 0}).violation, "");
 }

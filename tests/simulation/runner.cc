@@ -19,7 +19,8 @@
 namespace lynxdb::simulation {
 namespace {
 
-constexpr rlim_t kCpuSecondsMax = base::testing::kIsSanitized ? 600 : 30;
+// Ends a run that spins. The heaviest seeds need about 35 seconds on a 2 GHz Xeon.
+constexpr rlim_t kCpuSecondsMax = base::testing::kIsSanitized ? 600 : 120;
 
 void send_outcome(int pipe, const Outcome& outcome) {
   std::string failure = outcome.failure;

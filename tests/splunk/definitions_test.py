@@ -63,7 +63,7 @@ def check_routes(db):
     body = json.dumps({"q": AMBIGUOUS, "dialect": "splunk", "wait": 0}).encode()
     job = db.nodes[0].request("POST", "/api/v1/query", body)
     path = "/api/v1/query/jobs/" + json.loads(job[1])["data"]["job_id"]
-    alerts.eventually("the job", lambda: b"web-2" in db.nodes[0].request("GET", path)[1])
+    alerts.eventually("the job", lambda: b'"complete"' in db.nodes[0].request("GET", path)[1])
     assert [event["status"] for event in alerts.get(db, path[7:])["results"]["events"]] == [500]
 
     connection = http.client.HTTPConnection(*db.address(), timeout=60)

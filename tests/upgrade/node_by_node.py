@@ -10,6 +10,7 @@ import release
 from stored import PATIENCE, Alone, await_flushed
 
 import cluster as c
+import cluster_port
 from facts import Facts, level_of
 
 origin = release.NEWEST  # What is upgraded; --from names another one.
@@ -137,9 +138,11 @@ class Upgrade:
             self.writers.stop()
         self.cluster.__exit__(*error)
 
-    def restart(self, node, binary):
+    def restart(self, node, binary, wipes=False):
         """Stops it in order and starts `binary` on its data."""
         node.stop(PATIENCE)
+        if wipes:
+            node.wipe()
         self.cluster.binary = self.runs[node] = binary
         node.start()
         self.cluster.await_whole(seconds=PATIENCE)
@@ -160,7 +163,7 @@ class Upgrade:
         words = ["new" if self.runs[node] == self.new else "old" for node in nodes]
         print(f"  {', '.join(words)}; {leader.name} leads the metadata: {count} events", flush=True)
 
-    def go_over(self):
+    def go_over(self, before_last=lambda: None):
         """One after the other, so that old nodes lead new ones and new nodes old ones."""
         first = self.cluster.metadata_follower(0)
         self.restart(first, self.new)
@@ -172,7 +175,17 @@ class Upgrade:
         if self.cluster.metadata_leader() is last:
             self.restart(last, self.old)
         self.check()
+        before_last()
         self.restart(last, self.new)
+
+    def hold_plain_connection(self):
+        """To an upgraded node, which has to accept it as long as an old one runs."""
+        node = next(node for node in self.cluster.nodes if self.runs[node] == self.new)
+        assert node.status()["tls"] == "pending"
+        connection = cluster_port.connect(node)
+        assert connection
+        self.stranger = threading.Thread(target=cluster_port.hold, args=(connection,), daemon=True)
+        self.stranger.start()
 
     def await_level(self):
         c.await_true(f"feature level {self.level} on all nodes", lambda: all(
@@ -182,12 +195,28 @@ class Upgrade:
         """Until the cluster has risen to what the new nodes know."""
         self.level = newest_level(self.new)
         self.await_level()
+        c.await_true("the switch to TLS", lambda: all(
+            (node.status() or {}).get("tls") == "automatic" for node in self.cluster.nodes), PATIENCE)
+        assert not any(cluster_port.is_served(node) for node in self.cluster.nodes)
 
 
 def goes_over(binary):
     with Upgrade(binary) as run:
-        run.go_over()
+        run.go_over(before_last=run.hold_plain_connection)
         run.rise()
+        run.stranger.join(10)
+        assert not run.stranger.is_alive(), "a plain connection has outlived the switch to TLS"
+        run.check()
+
+
+def replaces_nodes_below_level_9(binary):
+    """Either version joins with an empty disk while the cluster port is still open."""
+    with Upgrade(binary) as run:
+        one, other, _ = run.cluster.nodes
+        run.restart(one, run.new, wipes=True)
+        assert one.status()["tls"] == "pending"
+        run.check()
+        run.restart(other, run.old, wipes=True)
         run.check()
 
 
@@ -299,6 +328,7 @@ if __name__ == "__main__":
         one_server_goes_over_and_back,
         a_new_cluster_held_at_level_8_is_no_upgraded_one,
         goes_over,
+        replaces_nodes_below_level_9,
         keeps_256_partitions,
         goes_over_and_restarts,
         goes_back_with_the_level_held,

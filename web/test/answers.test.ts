@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { Visitor } from "./support/browser";
 import { becomes, comesToMatch } from "./support/eventually";
 import { countOf, END_MS, LOGS, startFerryServer, THE_HOUR } from "./support/ferries";
+import { readingsOf } from "./support/readings";
 import { suite } from "./support/suite";
 
 const ERRORS = countOf(({ level }) => level === "error");
@@ -21,7 +22,7 @@ suite(
         const chart = me.page.getByRole("slider", { name: "Result over time" });
         const readings = async () => {
           await chart.press("Home");
-          return (await chart.getAttribute("aria-valuetext"))?.split(", ").slice(1);
+          return readingsOf(chart);
         };
         const reading = (name: string) =>
           `${name} ${countOf(({ service, time }) => service === name && time < minute(10))}`;

@@ -7,7 +7,7 @@ import type { Locator } from "playwright-core";
 import type { Visitor } from "./support/browser";
 import { OPEN, panelOf, putDashboard, startWithDashboard, statOf } from "./support/dashboards";
 import { becomes, comesToMatch } from "./support/eventually";
-import { countOf, LOGS, type Logged } from "./support/ferries";
+import { countOf, END_MS, LOGS, type Logged } from "./support/ferries";
 import { BINARY, scratch } from "./support/server";
 import { suite } from "./support/suite";
 
@@ -151,7 +151,9 @@ suite("dashboards", startWithDashboard, (self) => {
       await becomes(() => statOf(me, "Slow"), slow);
 
       const plot = panelOf(me, "Traffic").locator(".u-over");
-      await drag(me, await centreOf(plot, 0.3), await centreOf(plot, 0.66));
+      // The logs end on a full hour, so their place in the last six hours depends on the clock.
+      const midLogs = 1 - (Date.now() - END_MS + 1_800_000) / (6 * 3_600_000);
+      await drag(me, await centreOf(plot, 0.3), await centreOf(plot, midLogs));
       const address = new URLSearchParams(new URL(me.page.url()).hash.slice(1));
       const [from = 0, to = 0] = ["since", "until"].map((end) =>
         Date.parse(address.get(end) ?? ""),

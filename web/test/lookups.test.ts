@@ -82,4 +82,26 @@ suite("lookups", startWithEvents, (self) => {
     },
     { address: "#", query: "user=* | collect index=copies" },
   );
+
+  self.visit(
+    "a saved search is named to the server until its text is changed",
+    async (me) => {
+      const q = "user=amy | collect index=kept";
+      const { id } = await self.server.call("queries", { name: "Keep amy", q });
+      const nameInWrite = async () => {
+        const [sent] = await Promise.all([
+          me.page.waitForRequest((each) => "x-allow-writes" in each.headers()),
+          me.click("Run and write"),
+        ]);
+        await me.page.getByText("Done: the data is written").waitFor();
+        return sent.headers()["x-saved-search"];
+      };
+      await me.click("Saved");
+      await me.click(/^Keep amy/);
+      assert.equal(await nameInWrite(), id);
+      await me.run("user=bob | collect index=kept");
+      assert.equal(await nameInWrite(), undefined);
+    },
+    { address: "#" },
+  );
 });

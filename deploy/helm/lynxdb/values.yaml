@@ -41,7 +41,7 @@ tls:
   # The Secret's entry with the CA certificate, which the drain job trusts. Empty for a public CA.
   caKey: ca.crt
 clusterTls:
-  # Mutual TLS between nodes: a Secret with tls.crt, tls.key and ca.crt, valid for
+  # Your own certificates instead of automatic TLS between nodes: a Secret with tls.crt, tls.key and ca.crt, valid for
   # *.FULLNAME-headless.NAMESPACE.svc.CLUSTERDOMAIN. Decide before installing: a change needs all pods stopped.
   existingSecret: ""
 
@@ -95,7 +95,7 @@ ingress:
   annotations: {}
   host: ""
   tlsSecret: ""
-# Lets only the nodes themselves reach the cluster port, which API keys do not protect.
+# Lets only the nodes themselves reach the cluster port.
 networkPolicy:
   enabled: true
 # For the Prometheus Operator.

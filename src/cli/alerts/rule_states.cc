@@ -20,6 +20,7 @@ std::string rule_table_row(const std::string& rule) {
   out.begin_object().member("rule", json_string_member(rule, "name"));
   for (const char* name : {"group", "type", "state"})
     out.member(name, json_string_member(rule, name));
+  if (const auto team = json_member(rule, "team")) out.name("team").raw(*team);
   out.member("alerts", alert_items(rule, "alerts").size());
   out.member("notify", fmt::format("{}", fmt::join(alert_strings(rule, "notify"), ", ")));
   const std::string evaluated = alert_time_text(rule, "last_evaluation");
@@ -113,8 +114,8 @@ int show_alert_history(const Session& session, AlertOperands operands) {
     parameters.emplace_back("from", since->starts_with('-') ? *since : "-" + *since);
   if (arguments.from) parameters.emplace_back("from", *arguments.from);
   if (arguments.to) parameters.emplace_back("to", *arguments.to);
-  const CallOutcome answer =
-      get_from_server(session, client::with_parameters("/api/v1/alerts/history", parameters));
+  const CallOutcome answer = get_from_server(
+      session, for_team(session, client::with_parameters("/api/v1/alerts/history", parameters)));
   if (!answer.data) return answer.exit_code;
   const std::vector<std::string> entries = alert_items(*answer.data, "history");
   if (entries.empty())

@@ -81,7 +81,8 @@ int add_silence(const Session& session, AlertOperands operands) {
   }
   const bool is_dry_run = session.arguments.dry_run;
   const CallOutcome answer = ask_server(
-      session, "POST", is_dry_run ? "/api/v1/silences?dry_run=true" : "/api/v1/silences", *body);
+      session, "POST",
+      for_team(session, is_dry_run ? "/api/v1/silences?dry_run=true" : "/api/v1/silences"), *body);
   if (!answer.data) return answer.exit_code;
   const std::string& silence = *answer.data;
   const std::string matches = json_member(silence, "matches").value_or("0");

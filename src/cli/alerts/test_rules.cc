@@ -20,6 +20,7 @@
 #include "services/alerts/rule_hints.h"
 #include "services/alerts/test_report.h"
 #include "services/catalog/kinds/alerts.h"
+#include "services/catalog/kinds/loki_groups.h"
 
 namespace lynxdb::cli {
 namespace {
@@ -29,6 +30,9 @@ using TestRows = std::vector<std::string>;
 using RuleWarnings = std::set<std::pair<std::string, std::string>>;  // A rule's name, and a text.
 
 RuleWarnings warn_of_rule_mistakes(const Session& session, const DefinitionFiles& loaded) {
+  for (const catalog::Definition& definition : loaded.definitions)
+    for (const std::string& text : definition.warnings)
+      if (text.ends_with(catalog::kRecordingRuleWarning)) session.console.print("warning: " + text);
   RuleWarnings warnings;
   const Result<std::vector<alerts::Rule>> rules = catalog::read_rule_files(loaded.files);
   if (!rules) return warnings;
@@ -189,7 +193,7 @@ int test_alert_rules(const Session& given, AlertOperands operands) {
   Session session = given;
   session.arguments.files.assign(operands.begin() + 1, operands.end());
   const std::optional<DefinitionFiles> loaded =
-      load_definitions(session.console, operands.first(1));
+      load_definitions(session.console, operands.first(1), session.arguments.dialect.value_or(""));
   if (!loaded) return kExitUsage;
   const RuleWarnings warnings = warn_of_rule_mistakes(session, *loaded);
   const Result<query::QueryOptions> options = query_options(session);

@@ -44,13 +44,18 @@ void declare_time_field_flag(FlagSet& flags, Arguments& arguments) {
              "take the event time from this field; repeatable");
 }
 
+void declare_team_flag(FlagSet& flags, Arguments& arguments) {
+  flags.value("--team", "NAME", arguments.team, "the team that owns it, if that is not clear");
+}
+
 void declare_zone_flag(FlagSet& flags, Arguments& arguments) {
   flags.value("--tz", "ZONE", arguments.zone,
               "time zone for the query and for zoneless timestamps (Europe/Berlin, +02:00)");
 }
 
 void declare_dialect_flag(FlagSet& flags, Arguments& arguments) {
-  flags.value("--dialect", "NAME", arguments.dialect, "splunk: read the query as Splunk does");
+  flags.value("--dialect", "NAME", arguments.dialect,
+              "splunk: read the query as Splunk does; logql: the query is LogQL");
 }
 
 void declare_language_flags(FlagSet& flags, Arguments& arguments) {
@@ -89,6 +94,7 @@ void declare_query_flags(FlagSet& flags, Arguments& arguments) {
   flags.toggle("--partial-results", arguments.partial_results,
                "in a cluster, skip unavailable partitions with a warning");
   flags.toggle("--no-cache", arguments.no_cache, "do not use the server's result cache");
+  flags.toggle("--yes", arguments.yes, "confirm a write that uses a stored text without an author");
   flags.toggle("--explain", arguments.explain, "show the query plan without running the query");
   flags.choice("--analyze", {"basic", "full", "trace"}, arguments.analyze,
                "run the query and show statistics for each step");

@@ -68,6 +68,10 @@ struct Arguments {
   std::optional<std::string> url;
   std::vector<std::string> indexes;
   std::vector<std::string> sources;
+  std::vector<std::string> key_roles;
+  std::vector<std::string> sign_in_groups;
+  std::optional<std::string> team;
+  std::optional<std::string> reassign;
   bool root = false;
   bool new_root_key = false;
   bool all = false;
@@ -158,6 +162,7 @@ void declare_repeated_query_flags(FlagSet& flags, Arguments& arguments);
 void declare_run_flags(FlagSet& flags, Arguments& arguments);
 // All that `query` and `run` take.
 void declare_query_flags(FlagSet& flags, Arguments& arguments);
+void declare_team_flag(FlagSet& flags, Arguments& arguments);
 void declare_zone_flag(FlagSet& flags, Arguments& arguments);
 void declare_dialect_flag(FlagSet& flags, Arguments& arguments);
 // --dialect and --definitions.

@@ -176,6 +176,12 @@ Result<> take_over(const Session& session, const config::ServerConfig& config,
       fmt::format("cluster {0} is fenced, and its objects are kept for storage.deletion_grace; "
                   "`lynxdb cluster reclaim {0}` undoes this",
                   previous));
+  // The manifest follows a change by a few seconds, so a crash can fall in between.
+  if (source.left_leases)
+    warn_of_rebuild(session,
+                    fmt::format("deletes and changes to roles and other definitions after {} are "
+                                "lost; repeat any that you made just before the cluster stopped",
+                                rebuild_time_text(source.manifest.written_ns)));
   report_keys(session, source);
   session.console.note(
       fmt::format("the next cluster created with this object store is {}: it has the {} events "

@@ -23,20 +23,21 @@ struct AlertAction {
 constexpr std::size_t kAnyOperands = std::numeric_limits<std::size_t>::max();
 constexpr auto kAlertActions = std::to_array<AlertAction>({
     {"list", "[RULE]", 0, 1, "--group ", list_alert_rules},
-    {"history", "[RULE]", 0, 1, "--group --since --from --to --limit ", show_alert_history},
-    {"silence", "RULE [LABEL=VALUE...]", 1, kAnyOperands, "--group --for --comment --dry-run ",
-     add_silence},
+    {"history", "[RULE]", 0, 1, "--group --since --from --to --limit --team ", show_alert_history},
+    {"silence", "RULE [LABEL=VALUE...]", 1, kAnyOperands,
+     "--group --for --comment --dry-run --team ", add_silence},
     {"silences", "", 0, 0, "", list_silences},
     {"unsilence", "ID", 1, 1, "", remove_silence},
     {"receivers", "", 0, 0, "", list_receivers},
     {"test", "RULES [LOG_FILE...]", 1, kAnyOperands,
-     "--since --from --to --expect --sourcetype --tz ", test_alert_rules},
+     "--since --from --to --expect --sourcetype --tz --dialect ", test_alert_rules},
     {"test-receiver", "NAME", 1, 1, "", test_receiver},
 });
 
 void declare_alerts_flags(FlagSet& flags, Arguments& arguments) {
   flags.value("--group", "NAME", arguments.group,
               "list, history, silence: only this group of rules");
+  declare_team_flag(flags, arguments);
   flags.value("--since,-s", "DURATION", arguments.since, "history, test: how far back to look");
   flags.value("--from", "TIME", arguments.from, "history, test: start of the time range");
   flags.value("--to", "TIME", arguments.to, "history, test: end of the time range");
@@ -47,6 +48,7 @@ void declare_alerts_flags(FlagSet& flags, Arguments& arguments) {
   flags.value("--expect", "FILE", arguments.expect,
               "test: fail unless the result equals this file");
   flags.value("--sourcetype", "FORMAT", arguments.sourcetype, "test: format of the log files");
+  flags.value("--dialect", "NAME", arguments.dialect, "test: language of rules that name none");
   declare_zone_flag(flags, arguments);
   flags.value("--timeout", "DURATION", arguments.timeout, "request timeout (default 30s)");
 }

@@ -60,12 +60,13 @@ std::string words_after(const Command& command) {
   if (command.name == "cluster")
     return "status nodes partitions rebalance drain leave remove recover-partition flush recover "
            "salvage share-store rebuild";
-  if (command.name == "definitions") return "list export check";
+  if (command.name == "definitions")
+    return "list export check versions undo forget share unshare adopt";
   if (command.name == "config")
     return "init validate get path reload add-profile list-profiles remove-profile " +
            setting_names();
   if (command.name == "keys")
-    return "create list revoke rotate-root refused status sessions sign-out";
+    return "create list explain revoke rotate-root refused status sessions sign-out";
   return "";
 }
 
@@ -79,6 +80,7 @@ std::string bash_script() {
       "    -F|--format) COMPREPLY=($(compgen -W '" +
       formats() +
       "' -- \"$word\")); return ;;\n"
+      "    --dialect) COMPREPLY=($(compgen -W 'splunk logql lynxdb' -- \"$word\")); return ;;\n"
       "    -f|--file|-o|--output|--config) COMPREPLY=($(compgen -f -- \"$word\")); return ;;\n"
       "  esac\n"
       "  for ((i = 1; i < COMP_CWORD; i++)); do\n"
@@ -124,6 +126,7 @@ std::string zsh_flag(const FlagSet::Flag& flag) {
   if (flag.kind == FlagSet::Kind::kValue || flag.kind == FlagSet::Kind::kList) {
     text += ":" + escaped(flag.placeholder) + ":";
     if (name == "--format") text += "(" + formats() + ")";
+    if (name == "--dialect") text += "(splunk logql lynxdb)";
     if (name == "--file" || name == "--output" || name == "--config") text += "_files";
   }
   return text + "'";
@@ -182,6 +185,8 @@ std::string fish_flag(const Command& command, const FlagSet::Flag& flag) {
     const std::string& name = flag.names.front();
     if (name == "--format")
       text += " -x -a '" + formats() + "'";
+    else if (name == "--dialect")
+      text += " -x -a 'splunk logql lynxdb'";
     else
       text += name == "--file" || name == "--output" || name == "--config" ? " -r -F" : " -x";
   }

@@ -16,8 +16,7 @@ int run_count_command(const Session& session) {
   if (words.size() > 1)
     return wrong_arguments(session, kCountCommand,
                            "a filter is one argument: put quotes around it");
-  // On a line of its own: the filter may end in a comment.
-  return run_query(session, (words.empty() ? "" : words.front() + "\n") + "| stats count");
+  return run_filtered_query(session, words.empty() ? "" : words.front(), "| stats count");
 }
 
 }  // namespace

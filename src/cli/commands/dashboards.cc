@@ -35,6 +35,8 @@ int list_dashboards(const Session& session) {
     out.name("panels").raw(json_member(item, "panels").value_or("0"));
     const char* const origin = json_member(item, "from_apply") == "true" ? "apply" : "saved";
     out.member("origin", json_member(item, "builtin") == "true" ? "built-in" : origin);
+    for (const char* name : {"team", "author"})
+      if (const auto value = json_member(item, name)) out.name(name).raw(*value);
     out.member("description", json_string_member(item, "description")).end_object();
   }
   if (rows.empty())
@@ -71,8 +73,8 @@ DashboardSource find_dashboard(const Session& session, const std::string& name,
     if (!text) session.console.hint("no event has the fields that this dashboard shows");
     return {.text = text.value_or(builtin->default_text())};
   }
-  const CallOutcome found =
-      get_from_server(session, "/api/v1/dashboards/" + base::percent_encode(name));
+  const CallOutcome found = get_from_server(
+      session, for_team(session, "/api/v1/dashboards/" + base::percent_encode(name)));
   if (found.data) return {.text = json_string_member(*found.data, "text")};
   if (input != nullptr)
     session.console.hint(
@@ -164,6 +166,7 @@ void declare_dashboards_flags(FlagSet& flags, Arguments& arguments) {
   flags.list("--filter", "FIELD=VALUE", arguments.filters,
              "show only events with this value; repeatable");
   flags.list("--var", "NAME=VALUE", arguments.variables, "set a dashboard variable; repeatable");
+  declare_team_flag(flags, arguments);
   declare_repeated_query_flags(flags, arguments);
   flags.toggle("--no-cache", arguments.no_cache, "do not use the server's result cache");
 }

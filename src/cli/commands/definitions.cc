@@ -1,10 +1,13 @@
-// lynxdb definitions: lists and exports stored definitions, and checks files offline.
+// lynxdb definitions: lists, exports, deletes, shares and restores stored definitions, and checks
+// files offline.
 #include <fmt/format.h>
 
 #include <filesystem>
+#include <set>
 #include <system_error>
 
 #include "cli/command.h"
+#include "cli/definitions/change_plan.h"
 #include "cli/definitions/definition_files.h"
 #include "cli/exit_code.h"
 #include "cli/remote/server_call.h"
@@ -18,6 +21,12 @@ namespace {
 
 void declare_definitions_flags(FlagSet& flags, Arguments& arguments) {
   flags.toggle("--force", arguments.force, "export: overwrite files that differ");
+  flags.value("--dialect", "NAME", arguments.dialect,
+              "check: language of alert rules that name none");
+  declare_team_flag(flags, arguments);
+  flags.toggle("--dry-run", arguments.dry_run,
+               "delete, undo, share, unshare, adopt: change nothing");
+  flags.toggle("--yes", arguments.yes, "delete, undo: do not ask before deleting anything");
   flags.value("--timeout", "DURATION", arguments.timeout, "request timeout (default 30s)");
 }
 
@@ -31,13 +40,15 @@ std::vector<std::string> listed_definitions(const std::string& data) {
 
 int list_definitions(const Session& session, std::span<const std::string> kinds) {
   const std::string kind = kinds.empty() ? "" : "/" + base::percent_encode(kinds.front());
-  const CallOutcome outcome = get_from_server(session, "/api/v1/definitions" + kind + "?all=true");
+  const CallOutcome outcome =
+      get_from_server(session, for_team(session, "/api/v1/definitions" + kind + "?all=true"));
   if (!outcome.data) return outcome.exit_code;
   std::vector<std::string> rows;
   for (const std::string& definition : listed_definitions(*outcome.data)) {
     event::JsonWriter out(rows.emplace_back());
     out.begin_object();
-    for (const char* name : {"kind", "name", "revision", "from_apply", "audience"})
+    for (const char* name : {"kind", "name", "revision", "from_apply", "audience", "team", "author",
+                             "shared", "paused"})
       if (const auto value = json_member(definition, name)) out.name(name).raw(*value);
     out.end_object();
   }
@@ -56,10 +67,15 @@ std::string definition_file_name(const std::string& name) {
 Result<> write_definitions(const std::vector<std::string>& definitions,
                            const std::filesystem::path& directory, bool overwrites) {
   std::vector<catalog::SourceFile> files;
+  std::set<std::string> paths;
   for (const std::string& definition : definitions) {
     const auto member = std::bind_front(json_string_member, std::string_view(definition));
     const std::string path = directory / definition_file_name(member("kind")) /
                              (definition_file_name(member("name")) + ".yaml");
+    if (!paths.insert(path).second)
+      return Error{ErrorCode::kConflict,
+                   fmt::format("several teams have the {} '{}'", member("kind"), member("name")),
+                   "nothing was written; export one at a time with --team"};
     const Result<std::string> present = read_definition_file(path);
     if (present && *present == member("text")) continue;
     if (std::error_code ignored; !overwrites && std::filesystem::exists(path, ignored))
@@ -72,7 +88,7 @@ Result<> write_definitions(const std::vector<std::string>& definitions,
 }
 
 int export_definitions(const Session& session, const std::string& directory) {
-  const CallOutcome outcome = get_from_server(session, "/api/v1/definitions");
+  const CallOutcome outcome = get_from_server(session, for_team(session, "/api/v1/definitions"));
   if (!outcome.data) return outcome.exit_code;
   const std::vector<std::string> definitions = listed_definitions(*outcome.data);
   const Result<> written = write_definitions(definitions, directory, session.arguments.force);
@@ -85,7 +101,8 @@ int export_definitions(const Session& session, const std::string& directory) {
 }
 
 int check_definitions(const Session& session, std::span<const std::string> paths) {
-  const std::optional<DefinitionFiles> loaded = load_definitions(session.console, paths);
+  const std::optional<DefinitionFiles> loaded =
+      load_definitions(session.console, paths, session.arguments.dialect.value_or(""));
   if (!loaded) return kExitUsage;
   for (const catalog::Definition& definition : loaded->definitions)
     for (const std::string& warning : definition.warnings)
@@ -100,16 +117,63 @@ int check_definitions(const Session& session, std::span<const std::string> paths
   return kExitOk;
 }
 
+// `operands`: the kind and the name.
+std::string definition_path(std::span<const std::string> operands, std::string_view action = "") {
+  return fmt::format("/api/v1/definitions/{}/{}{}{}", base::percent_encode(operands[0]),
+                     base::percent_encode(operands[1]), action.empty() ? "" : "/", action);
+}
+
+int list_definition_versions(const Session& session, std::span<const std::string> operands) {
+  const CallOutcome outcome =
+      get_from_server(session, for_team(session, definition_path(operands, "versions")));
+  if (!outcome.data) return outcome.exit_code;
+  const auto rows = json_elements(json_member(*outcome.data, "versions").value_or("[]"));
+  if (rows.empty()) session.console.hint("no earlier version is kept");
+  return print_rows(session, rows);
+}
+
+int forget_definition_versions(const Session& session, std::span<const std::string> operands) {
+  const CallOutcome outcome =
+      ask_server(session, "DELETE", for_team(session, definition_path(operands, "versions")));
+  if (outcome.data)
+    session.console.note("earlier versions forgotten: " +
+                         json_member(*outcome.data, "forgotten").value_or("0"));
+  return outcome.exit_code;
+}
+
+int change_definition(const Session& session, const std::string& action,
+                      std::span<const std::string> operands) {
+  if (action == "delete") return preview_and_commit(session, "DELETE", definition_path(operands));
+  if (action == "unshare")
+    return preview_and_commit(session, "DELETE", definition_path(operands, "share"));
+  std::string path = definition_path(operands, action);
+  if (operands.size() == 3) path += "?revision=" + base::percent_encode(operands[2]);
+  return preview_and_commit(session, "POST", path);
+}
+
 int run_definitions_command(const Session& session) {
   const std::span<const std::string> words = session.arguments.positionals;
   const std::string action = words.empty() ? "list" : words.front();
   const auto operands = words.subspan(words.empty() ? 0 : 1);
   if (session.arguments.force && action != "export")
     return wrong_arguments(session, kDefinitionsCommand, "--force applies only to export");
+  if (session.arguments.dialect && action != "check")
+    return wrong_arguments(session, kDefinitionsCommand, "--dialect applies only to check");
+  const bool is_change = action == "delete" || action == "undo" || action == "share" ||
+                         action == "unshare" || action == "adopt";
+  if (session.arguments.dry_run && !is_change)
+    return wrong_arguments(session, kDefinitionsCommand, "--dry-run does not apply to " + action);
+  if (is_change && (operands.size() == 2 || (action == "undo" && operands.size() == 3)))
+    return change_definition(session, action, operands);
+  if (action == "versions" && operands.size() == 2)
+    return list_definition_versions(session, operands);
+  if (action == "forget" && operands.size() == 2)
+    return forget_definition_versions(session, operands);
   if (action == "list" && operands.size() <= 1) return list_definitions(session, operands);
   if (action == "export" && operands.size() == 1) return export_definitions(session, operands[0]);
   if (action == "check" && !operands.empty()) return check_definitions(session, operands);
-  const bool is_known = action == "list" || action == "export" || action == "check";
+  const bool is_known = is_change || action == "versions" || action == "forget" ||
+                        action == "list" || action == "export" || action == "check";
   return wrong_arguments(
       session, kDefinitionsCommand,
       is_known ? "wrong number of arguments for " + action : "unknown action '" + action + "'");
@@ -117,12 +181,14 @@ int run_definitions_command(const Session& session) {
 
 }  // namespace
 
-const Command kDefinitionsCommand = {"definitions",
-                                     "",
-                                     "[list [KIND]|export DIR|check DIR|FILE...]",
-                                     "list, export or check definitions",
-                                     declare_definitions_flags,
-                                     run_definitions_command,
-                                     true};
+const Command kDefinitionsCommand = {
+    "definitions",
+    "",
+    "[list [KIND]|export DIR|check PATH...|delete|versions|undo|forget|share|unshare|adopt KIND "
+    "NAME]",
+    "list, export, check, delete, share or restore definitions",
+    declare_definitions_flags,
+    run_definitions_command,
+    true};
 
 }  // namespace lynxdb::cli

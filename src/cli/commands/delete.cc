@@ -22,7 +22,7 @@ void declare_delete_flags(FlagSet& flags, Arguments& arguments) {
   flags.value("--from", "TIME", arguments.from, "only events at or after this time");
   flags.value("--to", "TIME", arguments.to, "only events before this time");
   flags.value("--tz", "ZONE", arguments.zone, "time zone of the filter and the times");
-  declare_dialect_flag(flags, arguments);
+  flags.value("--dialect", "NAME", arguments.dialect, "splunk: read the filter as Splunk does");
   flags.toggle("--dry-run", arguments.dry_run, "show what would be deleted, and change nothing");
   flags.toggle("--yes", arguments.yes, "do not ask for confirmation");
   flags.toggle("--now", arguments.now, "erase at once, without the hour to undo");

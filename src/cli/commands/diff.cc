@@ -122,6 +122,9 @@ int run_diff_command(const Session& given) {
   const std::vector<std::string>& words = given.arguments.positionals;
   if (words.size() != 1)
     return wrong_arguments(given, kDiffCommand, "diff takes one query, in quotes");
+  if (given.arguments.dialect == "logql")
+    return wrong_arguments(given, kDiffCommand,
+                           "diff does not take LogQL: compare with `offset` in a metric query");
   if (given.arguments.files.empty() && given.streams.input == InputKind::kData)
     given.console.hint(
         "diff queries the server and does not read standard input; for a file: lynxdb diff QUERY "

@@ -147,6 +147,16 @@ void check_node_certificates(const std::string& nodes, std::vector<Check>& check
   if (check) checks.push_back(*std::move(check));
 }
 
+Check check_cluster_tls(const std::string& tls) {
+  if (tls == "pending")
+    return {"cluster_tls", Verdict::kWarning,
+            "the cluster port is open to anyone until the switch to TLS at feature level 9"};
+  if (tls == "off")
+    return {"cluster_tls", Verdict::kWarning,
+            "the cluster port is open to anyone, because cluster.tls.auto is false"};
+  return {"cluster_tls", Verdict::kOk, "the cluster port requires mutual TLS"};
+}
+
 void check_cluster(client::HttpClient& client, std::vector<Check>& checks) {
   const auto answer =
       client.send({.path = "/api/v1/cluster/status", .total_max = std::chrono::seconds(5)});
@@ -168,6 +178,8 @@ void check_cluster(client::HttpClient& client, std::vector<Check>& checks) {
         {cause, cause == "slow_disk" ? Verdict::kFailed : Verdict::kWarning,
          json_string_member(problem, "message") + (advice.empty() ? "" : "; ") + advice});
   }
+  if (const std::string tls = json_string_member(*data, "tls"); !tls.empty())
+    checks.push_back(check_cluster_tls(tls));
   check_node_certificates(json_member(*data, "nodes").value_or("[]"), checks);
 }
 
@@ -191,14 +203,17 @@ Check check_keys(client::HttpClient& client) {
               : "none is needed, and the server listens on loopback only"};
 }
 
-void check_server_retention(client::HttpClient& client, std::vector<Check>& checks) {
+void check_server_warnings(client::HttpClient& client, std::vector<Check>& checks) {
   const auto answer = client.send({.path = "/api/v1/status", .total_max = std::chrono::seconds(5)});
-  std::optional<std::string> found = answer ? json_member(answer->body, "data") : std::nullopt;
-  for (const char* name : {"retention", "warnings"})
-    if (found) found = json_member(*found, name);
-  for (const std::string& warning : json_elements(found.value_or("[]")))
-    checks.push_back(
-        {"retention", Verdict::kWarning, json_string_member("{\"text\":" + warning + "}", "text")});
+  const std::optional<std::string> data = answer ? json_member(answer->body, "data") : std::nullopt;
+  for (const char* section : {"retention", "limits"}) {
+    std::optional<std::string> found = data;
+    for (const char* name : {section, "warnings"})
+      if (found) found = json_member(*found, name);
+    for (const std::string& warning : json_elements(found.value_or("[]")))
+      checks.push_back(
+          {section, Verdict::kWarning, json_string_member("{\"text\":" + warning + "}", "text")});
+  }
 }
 
 // The elements of a list in the answer's data; none if the server does not give it to this key.
@@ -276,7 +291,7 @@ void check_server(const Session& session, std::vector<Check>& checks) {
     checks.push_back({"server", Verdict::kOk, client.server() + " takes requests"});
   }
   checks.push_back(check_clock(health->header("date")));
-  check_server_retention(client, checks);
+  check_server_warnings(client, checks);
   check_ingest_warnings(client, checks);
   check_cluster(client, checks);
   checks.push_back(segments);

@@ -119,6 +119,8 @@ int run_fields_command(const Session& given) {
     return wrong_arguments(session, kFieldsCommand, "fields takes at most one name");
   if (session.arguments.values && words.empty())
     return wrong_arguments(session, kFieldsCommand, "--values needs the name of a field");
+  if (session.arguments.dialect == "logql")
+    return wrong_arguments(session, kFieldsCommand, "fields takes no query, and so no LogQL");
   if (choose_mode(session) == Mode::kServer) return run_remote_fields(given);
   if (session.arguments.values) return run_values(session, search, words.front());
   const MakeWriter summary = [&session](

@@ -1,6 +1,8 @@
 // lynxdb keys: makes, lists and revokes the API keys of a server.
 #include <algorithm>
 #include <array>
+#include <chrono>
+#include <optional>
 
 #include "cli/command.h"
 #include "cli/keys/saved_logins.h"
@@ -12,6 +14,7 @@
 #include "platform/base/percent_encoding.h"
 #include "platform/base/suggest.h"
 #include "platform/client/address.h"
+#include "platform/client/server_error.h"
 #include "platform/config/values.h"
 #include "services/auth/token.h"
 
@@ -21,6 +24,10 @@ namespace {
 void declare_keys_flags(FlagSet& flags, Arguments& arguments) {
   flags.value("--scope", "SCOPE", arguments.scope,
               "create: ingest, query, alerts, admin or full (default full)");
+  flags.list("--role", "NAME", arguments.key_roles,
+             "create: give the key these roles instead of a scope");
+  flags.list("--group", "NAME", arguments.sign_in_groups,
+             "explain: assume that the person is in these sign-in groups");
   flags.list("--index", "NAME", arguments.indexes,
              "create: restrict the key to these indexes; * is a wildcard");
   flags.list("--source", "NAME", arguments.sources, "create: restrict the key to these sources");
@@ -30,6 +37,9 @@ void declare_keys_flags(FlagSet& flags, Arguments& arguments) {
               "create: a note on the key's purpose");
   flags.value("--name", "NAME", arguments.name, "create: alternative to the NAME argument");
   flags.toggle("--root", arguments.root, "create: allow the key to manage other keys");
+  flags.value("--reassign", "KEY", arguments.reassign,
+              "revoke: give its alert rules to this key instead of pausing them");
+  flags.toggle("--dry-run", arguments.dry_run, "revoke: only list its alert rules");
   flags.toggle("--all", arguments.all, "list: include revoked keys");
   flags.value("--since,-s", "DURATION", arguments.since,
               "refused: how far back to look (default 24h)");
@@ -46,8 +56,10 @@ std::string request_body(const Arguments& arguments, const std::string& name) {
     out.member(
         arguments.expires->find_first_of("-/.") == std::string::npos ? "expires_in" : "expires_at",
         *arguments.expires);
-  for (const auto& [member, lists] :
-       {std::pair("indexes", &arguments.indexes), {"sources", &arguments.sources}}) {
+  for (const auto& [member, lists] : {std::pair("indexes", &arguments.indexes),
+                                      {"sources", &arguments.sources},
+                                      {"roles", &arguments.key_roles}}) {
+    if (lists == &arguments.key_roles && lists->empty()) continue;  // 0.9.0 does not know it.
     out.name(member).begin_array();
     for (const std::string& list : *lists) {
       const std::vector<std::string> patterns = config::split_list(list);
@@ -63,8 +75,10 @@ std::string request_body(const Arguments& arguments, const std::string& name) {
 
 // The token alone, for `KEY=$(lynxdb keys create ...)`; all of the key with --format.
 int print_new_key(const Session& session, const std::string& key) {
-  session.console.note("created " + json_string_member(key, "id") + " with the scope " +
-                       json_string_member(key, "scope") + "; the key is shown only once");
+  const std::optional<std::string> roles = json_member(key, "roles");
+  session.console.note("created " + json_string_member(key, "id") + " with the " +
+                       (roles ? "roles " + *roles : "scope " + json_string_member(key, "scope")) +
+                       "; the key is shown only once");
   if (session.arguments.expires && session.arguments.expires->ends_with('M'))
     session.console.hint("M means minutes, so the key expires at " +
                          json_string_member(key, "expires_at") + "; months are written as 3mon");
@@ -88,8 +102,8 @@ std::string short_row(const std::string& key) {
   std::string row;
   event::JsonWriter out(row);
   out.begin_object();
-  for (const char* name :
-       {"id", "name", "scope", "state", "indexes", "sources", "expires_at", "last_used_at"}) {
+  for (const char* name : {"id", "name", "scope", "roles", "groups", "state", "indexes", "sources",
+                           "expires_at", "last_used_at"}) {
     const std::string value = json_member(key, name).value_or("null");
     if (value == "null" || value == "[]") continue;
     out.name(name).raw(name == std::string_view("scope") && json_member(key, "root") == "true"
@@ -110,27 +124,85 @@ int list(const Session& session, const std::string& /*operand*/) {
   return print_rows(session, rows);
 }
 
-// By id, name, or the key itself, of which only the id is sent.
-int revoke(const Session& session, const std::string& which) {
-  const CallOutcome keys = get_from_server(session, "/api/v1/auth/keys");
-  if (!keys.data) return keys.exit_code;
-  std::vector<std::string> found = listed(keys, "keys");
-  std::erase_if(found, [&](const std::string& key) {
+// Without a name, the caller's own rights.
+int explain_key(const Session& session, const std::string& name) {
+  std::string path = "/api/v1/auth/explain?name=" + base::percent_encode(name);
+  std::string groups;
+  for (const std::string& group : session.arguments.sign_in_groups)
+    groups += (groups.empty() ? "" : ",") + group;
+  if (!groups.empty()) path += "&groups=" + base::percent_encode(groups);
+  if (auth::holds_token(name))
+    return wrong_arguments(session, kKeysCommand, "keys explain takes a name or an id, not a key");
+  const CallOutcome outcome = get_from_server(session, path);
+  if (!outcome.data) return outcome.exit_code;
+  const std::vector<std::string> rows = listed(outcome, "grants");
+  if (rows.empty()) session.console.hint("no role or scope applies, so nothing is allowed");
+  return print_rows(session, rows);
+}
+
+// By id, name, or the key itself, of which only the id is sent. Nullopt after an error.
+std::optional<std::string> find_active_key(const Session& session, std::vector<std::string> keys,
+                                           const std::string& which) {
+  std::erase_if(keys, [&](const std::string& key) {
     return json_string_member(key, "id") != which && json_string_member(key, "name") != which &&
            json_string_member(key, "prefix") != auth::token_prefix(which);
   });
-  if (found.size() != 1) {
-    session.console.error(
-        (found.empty() ? "no active key matches '" : "several keys match '") + which + "'",
-        "lynxdb keys list --all shows their ids");
-    return kExitFailure;
+  if (keys.size() == 1) return keys.front();
+  session.console.error(
+      (keys.empty() ? "no active key matches '" : "several keys match '") + which + "'",
+      "lynxdb keys list --all shows their ids");
+  return std::nullopt;
+}
+
+// Gives the number of groups. A 0.9.0 server has neither the route nor authors.
+Result<std::size_t> preview_key_rules(const Session& session, const std::string& key_path) {
+  client::HttpClient client(TRY(client_options(session)));
+  const client::Response response =
+      TRY(client.send({.path = key_path + "/rules", .total_max = std::chrono::seconds(30)}));
+  if (response.status == 404) return std::size_t{0};
+  if (!response.ok())
+    return Error{ErrorCode::kUnavailable, client::read_server_error(response).message};
+  const std::vector<std::string> groups = json_elements(
+      json_member(json_member(response.body, "data").value_or("{}"), "groups").value_or("[]"));
+  for (const std::string& group : groups) {
+    const std::string team = json_string_member(group, "team");
+    session.console.print("it wrote the rule group '" + json_string_member(group, "group") +
+                          (team.empty() ? "'" : "' of the team " + team));
   }
-  const std::string id = json_string_member(found.front(), "id");
-  const CallOutcome revoked =
-      ask_server(session, "DELETE", "/api/v1/auth/keys/" + base::percent_encode(id));
-  if (revoked.data)
-    session.console.note("revoked " + id + " '" + json_string_member(found.front(), "name") + "'");
-  return revoked.exit_code;
+  return groups.size();
+}
+
+int revoke(const Session& session, const std::string& which) {
+  const Arguments& arguments = session.arguments;
+  const CallOutcome keys = get_from_server(session, "/api/v1/auth/keys");
+  if (!keys.data) return keys.exit_code;
+  const std::optional<std::string> key = find_active_key(session, listed(keys, "keys"), which);
+  if (!key) return kExitFailure;
+  std::optional<std::string> successor;
+  if (arguments.reassign) {
+    successor = find_active_key(session, listed(keys, "keys"), *arguments.reassign);
+    if (!successor) return kExitFailure;
+  }
+  const std::string id = json_string_member(*key, "id");
+  std::string path = "/api/v1/auth/keys/" + base::percent_encode(id);
+  // A failed preview must not keep a leaked key alive.
+  const Result<std::size_t> groups = preview_key_rules(session, path);
+  if (!groups && arguments.dry_run) return report_failure(session.console, groups.error());
+  if (!groups) session.console.note("its alert rules cannot be listed: " + groups.error().message);
+  if (arguments.dry_run) {
+    session.console.note(*groups == 0 ? "dry run: it wrote no alert rules"
+                                      : "dry run: nothing was changed");
+    return kExitOk;
+  }
+  if (successor) path += "?reassign=" + base::percent_encode(json_string_member(*successor, "id"));
+  const CallOutcome revoked = ask_server(session, "DELETE", path);
+  if (!revoked.data) return revoked.exit_code;
+  session.console.note("revoked " + id + " '" + json_string_member(*key, "name") + "'");
+  if (!groups || *groups == 0) return kExitOk;
+  session.console.note(
+      successor ? "its rules now belong to '" + json_string_member(*successor, "name") + "'"
+                : "its rules are paused; resume them with lynxdb definitions adopt alerts GROUP");
+  return kExitOk;
 }
 
 int sessions(const Session& session, const std::string& /*operand*/) {
@@ -210,6 +282,7 @@ struct Action {
 constexpr auto kActions = std::to_array<Action>({
     {"create", "create-key", "a name", create},
     {"list", "list-keys", "", list},
+    {"explain", "explain", "the name of a key or person", explain_key},
     {"revoke", "revoke-key", "the id or name of a key", revoke},
     {"rotate-root", "rotate-root", "", rotate_root},
     {"refused", "refused", "", refused},
@@ -221,7 +294,11 @@ constexpr auto kActions = std::to_array<Action>({
 int run_keys_command(const Session& session) {
   std::vector<std::string> words = session.arguments.positionals;
   if (words.empty()) return wrong_arguments(session, kKeysCommand, "keys needs an action");
+  if ((session.arguments.dry_run || session.arguments.reassign) &&
+      !words.front().starts_with("revoke"))
+    return wrong_arguments(session, kKeysCommand, "--dry-run and --reassign apply only to revoke");
   if (session.arguments.name) words.push_back(*session.arguments.name);
+  if (words.size() == 1 && words.front() == "explain") return explain_key(session, "");
   std::vector<std::string_view> names;
   for (const Action& action : kActions) {
     names.push_back(action.name);
@@ -243,7 +320,7 @@ int run_keys_command(const Session& session) {
 const Command kKeysCommand = {
     "keys",
     "auth",
-    "create NAME|list|revoke KEY|rotate-root|refused|status|sessions|sign-out WHO",
+    "create NAME|list|explain [NAME]|revoke KEY|rotate-root|refused|status|sessions|sign-out WHO",
     "manage API keys and sign-in sessions",
     declare_keys_flags,
     run_keys_command,

@@ -20,7 +20,8 @@ void declare_lookups_flags(FlagSet& flags, Arguments& arguments) {
   flags.toggle("--all", arguments.all, "list: also show the tables of restricted keys");
   flags.value("--audience", "JSON", arguments.table_audience,
               "get, delete: a table of restricted keys, with the audience that list --all shows");
-  flags.toggle("--shared", arguments.shared, "put: let restricted keys read the table, too");
+  declare_team_flag(flags, arguments);
+  flags.toggle("--shared", arguments.shared, "put: let everyone read the table");
   flags.value("--output,-o", "FILE", arguments.output, "get: write the CSV to a file");
   flags.toggle("--dry-run", arguments.dry_run, "put, delete: show the change without making it");
   flags.toggle("--yes", arguments.yes, "delete: do not ask for confirmation");
@@ -31,8 +32,8 @@ std::string lookup_path(const Session& session, const std::string& name,
   if (const auto& audience = session.arguments.table_audience)
     parameters +=
         (parameters.empty() ? "audience=" : "&audience=") + base::percent_encode(*audience);
-  return "/api/v1/lookups/" + base::percent_encode(name) + (parameters.empty() ? "" : "?") +
-         parameters;
+  return for_team(session, "/api/v1/lookups/" + base::percent_encode(name) +
+                               (parameters.empty() ? "" : "?") + parameters);
 }
 
 std::string lookup_rows_text(const std::string& table) {
@@ -89,8 +90,8 @@ Result<int> put_lookup(const Session& session, const std::string& name, const st
   if (json_member(before, "shared") == "true" && !arguments.shared)
     session.console.hint("the previous version was shared; add --shared to keep it that way");
   const std::string text =
-      fmt::format("{} {} in '{}'{}.\n", arguments.dry_run ? "Would store" : "Stored",
-                  lookup_rows_text(after), json_string_member(after, "name"),
+      fmt::format("{} {} in '{}'{}{}.\n", arguments.dry_run ? "Would store" : "Stored",
+                  lookup_rows_text(after), json_string_member(after, "name"), team_suffix(after),
                   before == "null" ? "" : ", replacing " + lookup_rows_text(before));
   return print_data(session.console, text) ? kExitOk : kExitFailure;
 }

@@ -12,6 +12,7 @@
 #include "node/restore_target.h"
 #include "query/output/number_text.h"
 #include "server/backup/fault_json.h"
+#include "services/auth/role.h"
 
 namespace lynxdb::cli {
 namespace {
@@ -67,6 +68,11 @@ void print_restore_steps(const Session& session, const metadata::State& state, b
                       ? "warning: API keys revoked since the backup work again; check `lynxdb keys "
                         "list` and revoke them"
                       : "warning: API keys were not restored (see --with-keys); create new ones");
+  // Also without keys, since sign-in groups hold roles.
+  if (!state.records.list(auth::kRoleKindName).empty())
+    console.print(
+        "warning: roles narrowed or deleted since the backup grant their old rights again; apply "
+        "the current ones");
   console.note(is_cluster ? "next: start all nodes, with empty data directories"
                           : "next: start the server with this configuration");
   console.note(
@@ -115,10 +121,11 @@ int finish_restore(const Session& session) {
                            "--finish takes no location or other restore flags");
   const CallOutcome outcome = ask_server(session, "POST", "/api/v1/restore/finish");
   if (!outcome.data) return outcome.exit_code;
-  session.console.note(json_member(*outcome.data, "was_paused") == "true"
-                           ? "retention applies again; `lynxdb status` shows what will be deleted "
-                             "after the grace period. Dropped indexes get no new grace period"
-                           : "this server has no unfinished restore");
+  session.console.note(
+      json_member(*outcome.data, "was_paused") == "true"
+          ? "alerts are sent and retention applies again; `lynxdb status` shows what will be "
+            "deleted after the grace period. Dropped indexes get no new grace period"
+          : "this server has no unfinished restore");
   return kExitOk;
 }
 

@@ -40,10 +40,10 @@ int run_sample_command(const Session& session) {
     return wrong_arguments(session, kSampleCommand,
                            "a filter is one argument: put quotes around it");
   // Files are in any order, so the newest must be looked for.
-  const std::string filter = words.empty() ? "" : words.front() + "\n";
-  if (choose_mode(session) == Mode::kServer)
-    return run_query(session, filter + "| head " + count);  // A server gives the newest first.
-  return run_query(session, filter + "| sort -_time | head " + count);
+  const std::string filter = words.empty() ? "" : words.front();
+  if (choose_mode(session) == Mode::kServer)  // It gives the newest first.
+    return run_filtered_query(session, filter, "| head " + count);
+  return run_filtered_query(session, filter, "| sort -_time | head " + count);
 }
 
 }  // namespace

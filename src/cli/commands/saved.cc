@@ -24,16 +24,23 @@ void declare_save_flags(FlagSet& flags, Arguments& arguments) {
   flags.value("--from", "TIME", arguments.from, "only events at or after this time");
   flags.value("--to", "TIME", arguments.to, "only events before this time");
   declare_dialect_flag(flags, arguments);
+  declare_team_flag(flags, arguments);
   flags.value("--timeout", "DURATION", arguments.timeout, "request timeout (default 30s)");
 }
 
-void declare_saved_flags(FlagSet& flags, Arguments& arguments) {
+void declare_run_saved_flags(FlagSet& flags, Arguments& arguments) {
   declare_query_flags(flags, arguments);
+  declare_team_flag(flags, arguments);
+}
+
+void declare_saved_flags(FlagSet& flags, Arguments& arguments) {
+  declare_run_saved_flags(flags, arguments);
   flags.toggle("--force", arguments.force, "delete: do not ask for confirmation");
 }
 
-std::string search_path(const std::string& name) {
-  return "/api/v1/queries/" + base::percent_encode(name);
+std::string search_path(const Session& session, const std::string& name,
+                        const std::string& action = "") {
+  return for_team(session, "/api/v1/queries/" + base::percent_encode(name) + action);
 }
 
 // What fits on a terminal.
@@ -43,6 +50,8 @@ std::string short_search(const std::string& search) {
   out.begin_object();
   for (const char* name : {"name", "q", "from", "to"})
     out.member(name, json_string_member(search, name));
+  for (const char* name : {"team", "author", "shared"})
+    if (const auto value = json_member(search, name)) out.name(name).raw(*value);
   out.end_object();
   return row;
 }
@@ -72,9 +81,10 @@ int create(const Session& session, const Command& command, Operands words) {
   out.begin_object().member("name", words[0]).member("q", words[1]);
   if (arguments.dialect) out.member("dialect", *arguments.dialect);
   out.member("from", from).member("to", arguments.to.value_or("")).end_object();
-  const CallOutcome made = ask_server(session, "POST", "/api/v1/queries", body, words[1]);
+  const CallOutcome made =
+      ask_server(session, "POST", for_team(session, "/api/v1/queries"), body, words[1]);
   if (!made.data) return made.exit_code;
-  session.console.note("saved '" + words[0] + "'");
+  session.console.note("saved '" + words[0] + "'" + team_suffix(*made.data));
   return arguments.format ? print_object(session, *made.data) : kExitOk;
 }
 
@@ -89,14 +99,23 @@ bool is_confirmed(const Session& session, const std::string& name) {
 int remove(const Session& session, Operands words) {
   if (words.size() != 1) return wrong_arguments(session, kSavedCommand, "give one name");
   if (!is_confirmed(session, words[0])) return kExitFailure;
-  const CallOutcome deleted = ask_server(session, "DELETE", search_path(words[0]));
+  const CallOutcome deleted = ask_server(session, "DELETE", search_path(session, words[0]));
   if (deleted.data) session.console.note("deleted '" + words[0] + "'");
   return deleted.exit_code;
 }
 
+int share(const Session& session, Operands words, bool is_shared) {
+  if (words.size() != 1) return wrong_arguments(session, kSavedCommand, "give one name");
+  const CallOutcome changed =
+      ask_server(session, is_shared ? "POST" : "DELETE", search_path(session, words[0], "/share"));
+  if (changed.data)
+    session.console.note("'" + words[0] + (is_shared ? "' is shared" : "' is not shared"));
+  return changed.exit_code;
+}
+
 int run_saved(const Session& given, const Command& command, Operands words) {
   if (words.size() != 1) return wrong_arguments(given, command, "give one name");
-  const CallOutcome found = get_from_server(given, search_path(words[0]));
+  const CallOutcome found = get_from_server(given, search_path(given, words[0]));
   if (!found.data) return found.exit_code;
   Session session = given;
   Arguments& arguments = session.arguments;
@@ -116,7 +135,14 @@ int run_saved(const Session& given, const Command& command, Operands words) {
     arguments.dialect = std::move(dialect);
   const std::string text = json_string_member(*found.data, "q");
   session.console.detail("query: " + text);
-  return run_query(session, text, {.allows_writes = true});
+  // A server decides for itself. On files, outputlookup would write with the user's own rights.
+  const bool allows_writes =
+      arguments.files.empty() || arguments.yes || json_member(*found.data, "trusted") != "false";
+  if (!allows_writes)
+    session.console.detail("someone else saved this search, so it writes files only with --yes");
+  return run_query(
+      session, text,
+      {.allows_writes = allows_writes, .saved_search_id = json_string_member(*found.data, "id")});
 }
 
 int saved(const Session& session) {
@@ -125,7 +151,10 @@ int saved(const Session& session) {
   if (words[0] == "create") return create(session, kSavedCommand, words.subspan(1));
   if (words[0] == "delete") return remove(session, words.subspan(1));
   if (words[0] == "run") return run_saved(session, kSavedCommand, words.subspan(1));
-  return wrong_arguments(session, kSavedCommand, "saved can list, create, delete and run");
+  if (words[0] == "share" || words[0] == "unshare")
+    return share(session, words.subspan(1), words[0] == "share");
+  return wrong_arguments(session, kSavedCommand,
+                         "saved can list, create, delete, run, share and unshare");
 }
 
 int save(const Session& session) {
@@ -140,7 +169,7 @@ int run_saved_command(const Session& session) {
 
 const Command kSavedCommand = {"saved",
                                "",
-                               "[create NAME QUERY|delete NAME|run NAME]",
+                               "[create NAME QUERY|delete NAME|run NAME|share NAME|unshare NAME]",
                                "list and manage saved searches",
                                declare_saved_flags,
                                saved,
@@ -148,6 +177,6 @@ const Command kSavedCommand = {"saved",
 const Command kSaveCommand = {
     "save", "", "NAME QUERY", "save a search on a server", declare_save_flags, save, true};
 const Command kRunCommand = {
-    "run", "", "NAME", "run a saved search", declare_query_flags, run_saved_command, true};
+    "run", "", "NAME", "run a saved search", declare_run_saved_flags, run_saved_command, true};
 
 }  // namespace lynxdb::cli

@@ -80,6 +80,7 @@ int Shell::run() {
 
 void Shell::open_editor() {
   editor_ = std::make_unique<LineEditor>([this](std::string_view before_cursor) {
+    if (session_.arguments.dialect == "logql") return Completion{};  // It knows only SPL2.
     return complete_query(before_ + std::string(before_cursor), fields_);
   });
   for (const std::string& line : remembered_lines()) editor_->remember(line);

@@ -51,7 +51,9 @@ Result<std::unique_ptr<output::Writer>> tail_writer(const Session& session, cons
   if (query != nullptr && !options.columns &&
       (options.format == OutputFormat::kCsv || options.format == OutputFormat::kTsv))
     return Error{ErrorCode::kInvalidArgument, "csv and tsv need their columns before the first row",
-                 "name them: lynxdb tail '| table _time, host, message'"};
+                 session.arguments.dialect == "logql"
+                     ? "LogQL cannot name them; use --format ndjson"
+                     : "name them: lynxdb tail '| table _time, host, message'"};
   return output::make_writer(options, out, spill);
 }
 
@@ -173,7 +175,8 @@ int run_tail_command(const Session& session) {
   if (!words.empty() && names_file(words.front()))
     session.console.hint("this follows a server; for a file: tail -f " + words.front() +
                          " | lynxdb 'QUERY'");
-  const Result<int> code = follow(session, words.empty() ? "*" : words.front());
+  const std::string everything = session.arguments.dialect == "logql" ? "" : "*";
+  const Result<int> code = follow(session, words.empty() ? everything : words.front());
   return code ? *code : report_failure(session.console, code.error());
 }
 

@@ -10,6 +10,8 @@
 #include <utility>
 
 #include "cli/arguments/file_words.h"
+#include "platform/base/text.h"
+#include "query/spl2/dialect.h"
 #include "services/catalog/splunk_conf.h"
 
 namespace lynxdb::cli {
@@ -19,6 +21,10 @@ constexpr std::size_t kDefinitionFilesBytesMax = std::size_t{4} << 20U;
 
 bool has_yaml_extension(std::string_view path) {
   return path.ends_with(".yaml") || path.ends_with(".yml");
+}
+
+bool is_definition_path(const std::string& path) {
+  return has_yaml_extension(path) || path.ends_with(".json") || catalog::is_splunk_conf(path);
 }
 
 Error unreadable_definitions(const std::string& path, const std::error_code& why) {
@@ -34,16 +40,19 @@ Error oversized_definitions(const std::string& path) {
 struct DefinitionFinder {
   std::vector<catalog::SourceFile> files;
   std::set<std::filesystem::path> visited;  // Links can form cycles.
+  std::vector<std::string> in_upper_case;   // Skipped only for the case of their names.
   std::size_t bytes = 0;
 
   Result<> add(const std::string& path, bool is_named) {
     std::error_code failure;
     const std::filesystem::file_status status = std::filesystem::status(path, failure);
     if (failure) return unreadable_definitions(path, failure);
-    const bool is_wanted =
-        is_regular_file(status) &&
-        (has_yaml_extension(path) || path.ends_with(".json") || catalog::is_splunk_conf(path));
-    if (!is_named && !is_wanted && !is_directory(status)) return {};
+    const bool is_wanted = is_regular_file(status) && is_definition_path(path);
+    if (!is_named && !is_wanted && !is_directory(status)) {
+      if (is_regular_file(status) && is_definition_path(base::lower_case(path)))
+        in_upper_case.push_back(path);
+      return {};
+    }
     const std::filesystem::path target = std::filesystem::canonical(path, failure);
     if (!failure && !visited.insert(target).second) return {};
     if (is_directory(status)) return add_directory(path);
@@ -82,7 +91,12 @@ Result<std::string> read_definition_file(const std::string& path) {
 }
 
 std::optional<DefinitionFiles> load_definitions(const Console& console,
-                                                std::span<const std::string> paths) {
+                                                std::span<const std::string> paths,
+                                                const std::string& dialect) {
+  if (!spl2::dialect_named(dialect)) {
+    console.error("--dialect must be logql, splunk or lynxdb");
+    return std::nullopt;
+  }
   DefinitionFinder finder;
   for (const std::string& path : paths) {
     const Result<> added = finder.add(path, true);
@@ -90,8 +104,11 @@ std::optional<DefinitionFiles> load_definitions(const Console& console,
     console.error(added.error());
     return std::nullopt;
   }
+  for (const std::string& path : finder.in_upper_case)
+    console.print("warning: " + path + " is skipped; to include it, rename it in lower case");
   const catalog::ConfReport report = catalog::convert_splunk_confs(finder.files);
   for (const std::string& warning : report.warnings) console.print("warning: " + warning);
+  for (catalog::SourceFile& file : finder.files) file.dialect = dialect;
   catalog::CheckedFiles checked = check_files(catalog::builtin_kinds(), finder.files);
   for (const Error& error : checked.errors) console.error(error);
   if (!checked.errors.empty()) return std::nullopt;

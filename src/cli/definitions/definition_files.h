@@ -19,9 +19,10 @@ struct DefinitionFiles {
 };
 
 // Directories are searched recursively for .yaml, .yml and .json files, skipping hidden entries.
-// Empty after errors, which it prints.
+// Empty after errors, which it prints. `dialect`: as in SourceFile.
 std::optional<DefinitionFiles> load_definitions(const Console& console,
-                                                std::span<const std::string> paths);
+                                                std::span<const std::string> paths,
+                                                const std::string& dialect = "");
 
 // Errors: kInvalidArgument, also for a file that is too large.
 Result<std::string> read_definition_file(const std::string& path);

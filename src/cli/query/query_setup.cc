@@ -1,6 +1,7 @@
 #include "cli/query/query_setup.h"
 
 #include <algorithm>
+#include <charconv>
 #include <chrono>
 #include <optional>
 #include <utility>
@@ -80,7 +81,7 @@ Result<query::QueryOptions> query_options(const Session& session) {
 Result<spl2::Dialect> chosen_dialect(const Session& session) {
   if (const auto dialect = spl2::dialect_named(session.arguments.dialect.value_or("")))
     return *dialect;
-  return Error{ErrorCode::kInvalidArgument, "--dialect must be splunk or lynxdb"};
+  return Error{ErrorCode::kInvalidArgument, "--dialect must be splunk, logql or lynxdb"};
 }
 
 spl2::ParseOptions remote_parse_options(const Session& session) {
@@ -93,6 +94,14 @@ Result<spl2::ParseOptions> parse_options(const Session& session) {
   spl2::ParseOptions options = remote_parse_options(session);
   options.query_bytes_max = static_cast<std::size_t>(
       session.settings.bytes("query.max_query_length", options.query_bytes_max));
+  if (const config::Settings::Value* labels = session.settings.find("loki.labels"))
+    options.logql.labels = config::split_list(labels->text);
+  const std::string series_max = session.settings.text("loki.max_series", "");
+  std::from_chars(series_max.data(), series_max.data() + series_max.size(),
+                  options.logql.series_max);
+  if (options.dialect == spl2::Dialect::kLogql && !session.arguments.definitions.empty())
+    return Error{ErrorCode::kInvalidArgument, "LogQL has no macros or event types",
+                 "leave out --definitions"};
   std::vector<std::string> paths = session.arguments.definitions;
   if (paths.empty()) paths = config::split_list(session.settings.text("query.definitions", ""));
   if (paths.empty()) return options;
@@ -115,7 +124,7 @@ std::shared_ptr<const spl2::Query> parse_or_report(const Session& session, const
     return std::make_shared<const spl2::Query>(std::move(*query));
   for (const spl2::ParseError& error : std::get<std::vector<spl2::ParseError>>(parsed))
     session.console.print(spl2::render_error(text, error));
-  if (std::exchange(options->dialect, spl2::Dialect::kSplunk) != spl2::Dialect::kSplunk &&
+  if (std::exchange(options->dialect, spl2::Dialect::kSplunk) == spl2::Dialect::kLynx &&
       std::holds_alternative<spl2::Query>(query::parse_query(text, *options)))
     session.console.hint("if this search comes from Splunk, add --dialect splunk");
   return nullptr;

@@ -1,7 +1,10 @@
 #include "cli/query/remote_query.h"
 
+#include <unistd.h>
+
 #include <algorithm>
 #include <atomic>
+#include <iostream>
 #include <memory>
 #include <optional>
 #include <set>
@@ -85,7 +88,8 @@ Shape shape_of(const std::string& text, const spl2::ParseOptions& parsing,
   const std::vector<query::PipelineDescription> plan = query::describe(*query, options);
   if (plan.empty()) return shape;
   shape.aggregate = plan.back().result_type != query::ResultType::kEvents || asks_for_table(*query);
-  shape.columns = plan.back().columns;
+  // The server's `loki.labels` may differ from ours.
+  if (parsing.dialect != spl2::Dialect::kLogql) shape.columns = plan.back().columns;
   return shape;
 }
 
@@ -115,9 +119,10 @@ class RemoteQuery {
         spill_(options_.spill_directory, options_.spill_bytes_max),
         client_(std::move(client)) {}
 
-  int run(const std::string& body, bool allows_writes);
+  int run(const std::string& body, const RunOptions& options);
 
  private:
+  bool confirms_write();
   Result<client::StreamEnd> receive(const std::string& body);
   Result<> take_row(std::string_view line);
   Result<> show_rows();
@@ -146,13 +151,29 @@ class RemoteQuery {
   std::unique_ptr<JsonRows> rows_;
   Shape shape_;
   bool has_found_ = false;
-  bool allows_writes_ = false;
+  RunOptions run_;
+  bool is_confirmed_ = false;
   std::optional<client::ServerError> refusal_;
   std::atomic<std::uint64_t> received_{0};
 };
 
-int RemoteQuery::run(const std::string& body, bool allows_writes) {
-  allows_writes_ = allows_writes;
+// After a refusal that a confirmation would lift.
+bool RemoteQuery::confirms_write() {
+  refusal_->suggestion = "check what it would write, then add --yes";
+  if (is_confirmed_ || ::isatty(STDIN_FILENO) != 1 || !session_.streams.error_is_terminal)
+    return false;
+  console_.prompt(text_ + "\n" + refusal_->message + ". Run it? [y/N] ");
+  std::string answer;
+  std::getline(std::cin, answer);
+  is_confirmed_ = answer == "y" || answer == "yes";
+  return is_confirmed_;
+}
+
+int RemoteQuery::run(const std::string& body, const RunOptions& options) {
+  run_ = options;
+  run_.allows_writes = run_.allows_writes && !session_.arguments.analyze;  // That runs it twice.
+  is_confirmed_ = is_confirmed_ || session_.arguments.yes;
+  refusal_.reset();
   Result<std::unique_ptr<output::ByteSink>> sink = open_output(session_);
   if (!sink.has_value()) {
     console_.error(sink.error());
@@ -174,10 +195,18 @@ int RemoteQuery::run(const std::string& body, bool allows_writes) {
   watch->detach();
   if (!end.has_value() && sink_->reader_gone()) return kExitOk;
   if (!end.has_value()) return failure(end.error(), *watch);
+  if (refusal_ && refusal_->code == "CONFIRM_WRITE") {
+    watch.reset();
+    if (confirms_write()) return run(body, options);
+  }
   if (refusal_) {
     // Rows that came before the error stay on standard output, as those of a file would.
     static_cast<void>(buffer_ == nullptr ? Result<>{} : buffer_->flush());
-    return report_refusal(console_, *refusal_, text_);
+    const int code = report_refusal(console_, *refusal_, text_);
+    // They may say why the query reads another index than was meant, as in `index=a b OR c`.
+    if (code == kExitAccess && shape_.names_no_index)
+      for (const std::string& hint : shape_.hints) console_.hint(hint);
+    return code;
   }
   watch.reset();
   report(*end);
@@ -210,7 +239,10 @@ Result<client::StreamEnd> RemoteQuery::receive(const std::string& body) {
   request.method = "POST";
   request.path = "/api/v1/query/stream";
   request.headers = {{"Content-Type", "application/json"}, {"Accept", "application/x-ndjson"}};
-  if (!allows_writes_) request.headers.emplace_back("X-Allow-Writes", "false");
+  if (!run_.allows_writes || is_confirmed_)
+    request.headers.emplace_back("X-Allow-Writes", run_.allows_writes ? "true" : "false");
+  if (!run_.saved_search_id.empty())
+    request.headers.emplace_back("X-Saved-Search", run_.saved_search_id);
   request.body = body;
   request.compressed_answer = false;
   const client::Response response =
@@ -303,14 +335,15 @@ void RemoteQuery::report_statistics(const client::StreamEnd& end) const {
   const std::string time =
       output::duration_text(std::chrono::steady_clock::now() - session_.started);
   if (session_.streams.output_is_terminal)
-    console_.note(results + " | " + events + " scanned | " + client_.server() + " | " + time);
+    console_.note(results + " | " + (end.scanned ? events + " scanned | " : "") + client_.server() +
+                  " | " + time);
   else
-    console_.note("Scanned " + events + " | " + results + " | " + time);
+    console_.note((end.scanned ? "Scanned " + events + " | " : "") + results + " | " + time);
 }
 
 }  // namespace
 
-int run_remote_query(const Session& session, const std::string& text, bool allows_writes) {
+int run_remote_query(const Session& session, const std::string& text, const RunOptions& run) {
   const Result<> flags = refuse_input_flags(session);
   if (!flags.has_value()) return usage_error(session, flags.error());
   if (!session.arguments.definitions.empty())
@@ -325,11 +358,9 @@ int run_remote_query(const Session& session, const std::string& text, bool allow
   if (!writer.has_value()) return usage_error(session, writer.error());
   Result<client::HttpClient::Options> client = client_options(session);
   if (!client.has_value()) return usage_error(session, client.error());
-  // --analyze runs the query a second time.
   const int code =
       RemoteQuery(session, text, *std::move(client), *std::move(options), *std::move(writer))
-          .run(request_body(text, *range, session.arguments),
-               allows_writes && !session.arguments.analyze);
+          .run(request_body(text, *range, session.arguments), run);
   if (code != kExitOk || !session.arguments.analyze) return code;
   return explain_remote_query(session, text, ExplainTo::kMessages);
 }

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <string>
 
+#include "cli/query/run_query.h"
 #include "cli/session.h"
 
 namespace lynxdb::cli {
@@ -11,7 +12,7 @@ namespace lynxdb::cli {
 // Rows go where those of run_query go, as they come. The query stops on the server, too, when it
 // is interrupted, its time is up, or nobody reads its rows. Returns the exit code; errors were
 // reported.
-int run_remote_query(const Session& session, const std::string& text, bool allows_writes);
+int run_remote_query(const Session& session, const std::string& text, const RunOptions& run);
 
 enum class ExplainTo : std::uint8_t {
   kOutput,          // The plan, on standard output.

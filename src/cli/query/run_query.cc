@@ -18,9 +18,11 @@
 #include "cli/terminal/result_output.h"
 #include "query/engine/engine.h"
 #include "query/engine/explain.h"
+#include "query/engine/logql/written_text.h"
 #include "query/engine/run/found_events.h"
 #include "query/lookups/directory.h"
 #include "query/output/number_text.h"
+#include "query/spl2/printer.h"
 
 namespace lynxdb::cli {
 namespace {
@@ -247,7 +249,7 @@ void QueryRun::report_analysis(const spl2::Query& query) const {
 int run_query(const Session& session, const std::string& text, const RunOptions& run) {
   if (choose_mode(session) == Mode::kServer)
     return session.arguments.explain ? explain_remote_query(session, text, ExplainTo::kOutput)
-                                     : run_remote_query(session, text, run.allows_writes);
+                                     : run_remote_query(session, text, run);
   if (session.arguments.explain) return explain_query(session, text);
   Result<query::QueryOptions> options = query_options(session);
   if (!options.has_value()) return usage_error(session, options.error());
@@ -259,6 +261,26 @@ int run_query(const Session& session, const std::string& text, const RunOptions&
   if (query == nullptr) return kExitQuery;
   session.console.debug("config file: " + session.settings.config_path());
   return QueryRun(session, text, run, std::move(*options), std::move(*writer)).run(query);
+}
+
+int run_filtered_query(const Session& session, const std::string& filter,
+                       const std::string& commands) {
+  // On a line of their own: the filter may end in a comment.
+  if (remote_parse_options(session).dialect != spl2::Dialect::kLogql)
+    return run_query(session, (filter.empty() ? "" : filter + "\n") + commands);
+  Session translated = session;
+  translated.arguments.dialect.reset();
+  if (filter.empty()) return run_query(translated, commands);
+  if (choose_mode(session) == Mode::kServer)
+    return usage_error(session,
+                       {ErrorCode::kInvalidArgument, "this command takes LogQL only for files",
+                        "use lynxdb query --dialect logql"});
+  const Result<> logs =
+      query::refuse_logql_metric_query(filter, spl2::Dialect::kLogql, "this command");
+  if (!logs) return usage_error(session, logs.error());
+  const std::shared_ptr<const spl2::Query> query = parse_or_report(session, filter);
+  if (query == nullptr) return kExitQuery;
+  return run_query(translated, spl2::to_text(*query) + "\n" + commands);
 }
 
 }  // namespace lynxdb::cli

@@ -9,6 +9,7 @@
 #include "cli/remote/server_target.h"
 #include "cli/terminal/json_rows.h"
 #include "cli/terminal/result_output.h"
+#include "platform/base/percent_encoding.h"
 #include "platform/base/units.h"
 
 namespace lynxdb::cli {
@@ -26,21 +27,23 @@ Result<milliseconds> time_limit(const Session& session) {
 }
 
 Result<client::Response> send(const Session& session, std::string_view method,
-                              const std::string& path, std::string_view body) {
+                              const std::string& path, std::string_view body,
+                              const std::string& revision) {
   client::Request request;
   request.method = method;
   request.path = path;
   request.body = body;
   if (!body.empty()) request.headers.emplace_back("Content-Type", "application/json");
+  if (!revision.empty()) request.headers.emplace_back("If-Match", '"' + revision + '"');
   request.total_max = TRY(time_limit(session));
   client::HttpClient client(TRY(client_options(session)));
   return client.send(request);
 }
 
 CallOutcome call(const Session& session, std::string_view method, const std::string& path,
-                 std::string_view body, std::string_view query) {
+                 std::string_view body, std::string_view query, const std::string& revision = "") {
   CallOutcome outcome;
-  const Result<client::Response> response = send(session, method, path, body);
+  const Result<client::Response> response = send(session, method, path, body, revision);
   if (!response.has_value()) {
     outcome.exit_code = report_failure(session.console, response.error());
     if (outcome.exit_code == kExitOtherTimeout && !query.empty()) outcome.exit_code = kExitTimeout;
@@ -61,6 +64,22 @@ CallOutcome call(const Session& session, std::string_view method, const std::str
 }
 
 }  // namespace
+
+CallOutcome ask_server_if_unchanged(const Session& session, std::string_view method,
+                                    const std::string& path, const std::string& revision) {
+  return call(session, method, path, "", "", revision);
+}
+
+std::string team_suffix(std::string_view object) {
+  const std::string team = json_string_member(object, "team");
+  return team.empty() ? "" : " for the team " + team;
+}
+
+std::string for_team(const Session& session, const std::string& path) {
+  if (!session.arguments.team) return path;
+  return path + (path.find('?') == std::string::npos ? "?" : "&") +
+         "team=" + base::percent_encode(*session.arguments.team);
+}
 
 CallOutcome get_from_server(const Session& session, const std::string& path,
                             std::string_view query) {

@@ -27,6 +27,15 @@ CallOutcome get_from_server(const Session& session, const std::string& path,
 CallOutcome ask_server(const Session& session, std::string_view method, const std::string& path,
                        std::string_view body = "", std::string_view query = "");
 
+// As ask_server, without a body. The server refuses it unless what it changes has that revision.
+CallOutcome ask_server_if_unchanged(const Session& session, std::string_view method,
+                                    const std::string& path, const std::string& revision);
+
+// " for the team NAME" if the JSON object has a `team`, else empty.
+std::string team_suffix(std::string_view object);
+// `path`, with the parameter for --team if that was given.
+std::string for_team(const Session& session, const std::string& path);
+
 // The JSON text of what stands below `name` in the object, or nullopt.
 std::optional<std::string> json_member(std::string_view object, std::string_view name);
 // The text of the string below `name`; "" when there is none.

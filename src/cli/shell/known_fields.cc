@@ -34,6 +34,7 @@ class NamesWriter final : public output::Writer {
 int find_in_files(const Session& given, std::set<std::string>& names) {
   Session session = given;
   session.arguments.quiet = true;
+  if (session.arguments.dialect == "logql") session.arguments.dialect.reset();
   session.console = Console({.quiet = true, .color = given.streams.color_wanted});
   const MakeWriter make = [&](const output::WriterOptions& /*options*/,
                               output::OutputBuffer& /*out*/,

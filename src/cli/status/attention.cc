@@ -97,6 +97,7 @@ std::vector<std::string> attention_items(const Json& status, std::int64_t now_ns
   add_health(status, items);
   add_texts(status["alerts"]["problems"], "", items);
   add_texts(status["receivers"]["problems"], "", items);
+  add_texts(status["limits"]["warnings"], "", items);
   add_resources(status, items);
   if (const Json warning = status["connections"]["warning"]; warning.exists())
     items.push_back(warning.string());

@@ -68,6 +68,13 @@ std::string partitions_fact(const Json& cluster) {
                 ", ");
 }
 
+std::string tls_fact(const std::string& tls) {
+  if (tls == "automatic") return "mutual TLS, trusted through the object store";
+  if (tls == "configured") return "mutual TLS, with the certificates of cluster.tls";
+  if (tls == "pending") return "open to anyone until the switch to TLS at feature level 9";
+  return tls == "off" ? "open to anyone: cluster.tls.auto is false" : tls;
+}
+
 ScreenLines facts_of(const Json& status, std::int64_t now_ns, std::size_t width) {
   const auto count = [&](std::string_view object, std::string_view name) {
     return readable_count(status[object][name].number());
@@ -101,6 +108,8 @@ ScreenLines facts_of(const Json& status, std::int64_t now_ns, std::size_t width)
              ", "),
       width, lines);
   if (has_peers) add_wrapped("Partitions  ", partitions_fact(cluster), width, lines);
+  if (const std::string tls = cluster["tls"].string(); !tls.empty())
+    add_wrapped("Peer port   ", tls_fact(tls), width, lines);
   if (status["alerts"]["rules"].number() > 0)
     add_wrapped("Alerts      ",
                 fmt::format("{} firing, {} pending, {} rules", count("alerts", "firing"),

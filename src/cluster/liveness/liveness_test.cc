@@ -232,5 +232,60 @@ TEST(NodeSession, WhoseRegistrationGetsNoAnswerStillHasItsWholeLog) {
   }
 }
 
+// The previous process was granted epoch 2, and stopped before it could store that.
+TEST(NodeSession, TrustsItsLogOnlyIfItAskedForTheNewerEpoch) {
+  for (const bool has_asked : {true, false}) {
+    SCOPED_TRACE(has_asked);
+    testing::ScriptedMetadata metadata(1);
+    metadata.assign(0);
+    for (const std::uint32_t node : {3, 2, 1})
+      metadata.apply(metadata::FenceNode{metadata::NodeId(node), 1});
+    NodeSessionOptions options;
+    options.registration.name = "n1";
+    options.registration.incarnation = 1;
+    options.registration.roles = metadata::kAllRoles;
+    options.registration.cluster_address = "127.0.0.1:1";
+    options.registration.log_is_whole = true;
+    options.registration.expected_epoch = 1;
+    metadata.apply(options.registration);
+    options.log_epoch = 1;
+    options.requested_epoch = has_asked ? 2 : 0;
+    std::atomic<metadata::NodeEpoch> requested = 0;
+    options.requesting = [&](metadata::NodeEpoch epoch) { requested = epoch; };
+    const NodeSession session(metadata, options);
+    const Deadline deadline = within(seconds(30));
+    while (!session.has_lease() && std::chrono::steady_clock::now() < deadline)
+      std::this_thread::yield();
+    ASSERT_TRUE(session.has_lease());
+    const metadata::StatePtr state = metadata.state();
+    EXPECT_EQ(state->partitions.at(metadata::PartitionId(0)).copies.leader.has_value(), has_asked);
+    EXPECT_EQ(requested, has_asked ? 3U : 0U);
+  }
+}
+
+// Or a copy of the directory, taken before this process started, would pass as whole afterwards.
+TEST(NodeSession, SkipsAnEpochThatAnEarlierProcessAskedForInVain) {
+  testing::ScriptedMetadata metadata(1);
+  metadata.assign(0);
+  for (const std::uint32_t node : {3, 2, 1})
+    metadata.apply(metadata::FenceNode{metadata::NodeId(node), 1});
+  NodeSessionOptions options;
+  options.registration.name = "n1";
+  options.registration.incarnation = 1;
+  options.registration.roles = metadata::kAllRoles;
+  options.registration.cluster_address = "127.0.0.1:1";
+  options.registration.log_is_whole = true;
+  options.log_epoch = 1;
+  options.requested_epoch = 2;
+  const NodeSession session(metadata, options);
+  const Deadline deadline = within(seconds(30));
+  while (!session.has_lease() && std::chrono::steady_clock::now() < deadline)
+    std::this_thread::yield();
+  ASSERT_TRUE(session.has_lease());
+  EXPECT_EQ(session.life()->epoch, 3U);
+  const metadata::StatePtr state = metadata.state();
+  EXPECT_TRUE(state->partitions.at(metadata::PartitionId(0)).copies.leader.has_value());
+}
+
 }  // namespace
 }  // namespace lynxdb::cluster

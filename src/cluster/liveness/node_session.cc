@@ -89,20 +89,26 @@ Result<> NodeSession::register_node() {
   const metadata::NodeEntry* earlier = metadata::find_node(*before, registration.name);
   registration.expected_epoch = earlier == nullptr ? 0 : earlier->epoch;
   const bool compares_logs = metadata::compares_logs(*before);
+  const metadata::NodeEpoch own_epoch = std::max(options_.log_epoch, options_.requested_epoch);
   if (!came_whole_)
     came_whole_ = (registration.log_is_whole || (options_.lost_power && compares_logs)) &&
-                  options_.log_epoch == registration.expected_epoch;
+                  options_.log_epoch <= registration.expected_epoch &&
+                  registration.expected_epoch <= own_epoch;
   // Later epochs are those of attempts that this process had no answer to, or another's. What it
   // has written since it was first taken in is all there.
-  const bool is_own_epoch = registration.expected_epoch - options_.log_epoch <= attempts_;
+  const bool is_own_epoch = registration.expected_epoch <= own_epoch + attempts_;
   registration.log_is_whole = (*came_whole_ && is_own_epoch) || has_registered_;
   registration.has_restarted = compares_logs && registration.log_is_whole && !has_registered_;
   options_.life_ends();
   ++attempts_;
+  if (registration.log_is_whole) options_.requesting(registration.expected_epoch + 1);
   const auto state = TRY(metadata_.propose(registration));
   const metadata::NodeEntry* entry = metadata::find_node(*state, options_.registration.name);
   if (entry == nullptr || entry->incarnation != options_.registration.incarnation)
     return Error{ErrorCode::kUnavailable, "another node has taken this one's name"};
+  // A copy of the directory may hold the earlier process's request for this epoch, and would pass
+  // as whole in it. So nothing is written in this epoch: the next step registers again.
+  if (entry->epoch == options_.requested_epoch) return {};
   // While it is fenced, so that it gets no replicas in the wrong zone.
   TRY(announce_zone({entry->id, entry->epoch}));
   TRY(metadata_.propose(metadata::UnfenceNode{entry->id, entry->epoch}));

@@ -25,6 +25,11 @@ struct NodeSessionOptions {
   // In which epoch `log_is_whole` was so. When the cluster has seen a later one, the log is an
   // older copy of what the node had.
   metadata::NodeEpoch log_epoch = 0;
+  // The last epoch that an earlier process asked for with this log. It may have been granted. If
+  // not, this process skips it.
+  metadata::NodeEpoch requested_epoch = 0;
+  // Called before a whole log is registered, to store the next process's `requested_epoch`.
+  std::function<void(metadata::NodeEpoch)> requesting = [](metadata::NodeEpoch) {};
   // The log is whole but for what was not synced. Where logs are compared, that is as good as any
   // restart.
   bool lost_power = false;

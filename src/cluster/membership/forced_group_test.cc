@@ -32,6 +32,22 @@ TEST(ForcedGroup, PrefersALogThatIsAheadOfTheManifest) {
   EXPECT_EQ(found->state.segments.size(), 1U);
 }
 
+TEST(ForcedGroup, ComparesSavedSearchesByTheirContents) {
+  for (const std::string_view logged : {"error", "never committed"}) {
+    auto history = testing::three_node_history();
+    history.emplace_back(metadata::RaiseFeatureLevel{base::FeatureLevel::kSavedSearches});
+    history.emplace_back(metadata::SaveSearch{{.id = "1", .name = "early", .query = "error"}});
+    const metadata::State manifest = testing::state_after(history);
+    std::get<metadata::SaveSearch>(history.back()).search.query = logged;
+    history.emplace_back(metadata::SaveSearch{{.id = "2", .name = "late", .query = "warn"}});
+    io::FaultFileSystem files;
+    testing::write_member_files(files, history);
+    const auto found = surviving_in(files, &manifest);
+    EXPECT_EQ(found->was_behind, logged != "error");
+    EXPECT_EQ(found->state.searches.size(), logged == "error" ? 2U : 1U);
+  }
+}
+
 TEST(ForcedGroup, TakesSegmentsFromANewerManifestAndReplicasFromTheLog) {
   io::FaultFileSystem files;
   auto history = testing::three_node_history();

@@ -143,6 +143,19 @@ TEST_F(Healing, AnOldMajorityStopsWhenItMeetsTheSurvivorAndThenRejoins) {
   EXPECT_EQ(generation_of({0, nodes_[1]->view()->last_term}), 1U);
 }
 
+TEST_F(Healing, AnOldLeaderNoticesASurvivorThatIsBackAtOnce) {
+  // Long enough for the leader to have checked who answers at each address.
+  std::this_thread::sleep_for(std::chrono::seconds(3));
+  const std::size_t survivor = (leader() + 1) % 3;
+  stop(survivor);
+  recover_from(survivor);
+  restart(survivor);
+  EXPECT_TRUE(eventually([&] {
+    return has_failed((survivor + 1) % 3, "was recovered") ||
+           has_failed((survivor + 2) % 3, "was recovered");
+  }));
+}
+
 TEST_F(Healing, AnOldMajorityThatCannotReachTheSurvivorLearnsOfItFromTheStore) {
   for (const std::size_t i : {0, 1, 2}) stop(i);
   for (const std::size_t i : {1, 2}) restart(i, std::chrono::milliseconds(1200));

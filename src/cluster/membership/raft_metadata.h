@@ -60,6 +60,11 @@ struct RaftMetadataOptions {
   using Stored = std::function<std::uint64_t(const std::string& cluster_id)>;
   Stored stored_generation = [](const std::string&) { return Generation{0}; };
   Stored stored_version = [](const std::string&) { return metadata::Version{0}; };
+  // Whether a seed that gave no answer is running all the same, and may belong to a cluster. No
+  // group is founded beside it. May block.
+  std::function<bool(const std::string& address)> may_be_member = [](const std::string&) {
+    return false;
+  };
   // How often the generation is read again while a node is fenced.
   std::chrono::milliseconds generation_interval{5000};
   // For each other node, of messages that wait to be sent.
@@ -150,6 +155,7 @@ class RaftMetadata final : public MetadataEngine, private ClusterHandlers {
   void keep_addresses(const metadata::State& state);
   void learn_address(const std::vector<SeedAnswer>& answers) EXCLUDES(mutex_);
   bool misses_somebody(const RaftView& view);
+  bool is_silent(raft::NodeId member) EXCLUDES(mutex_);
   void seek_others(const RaftView& view);
   struct Majority {
     bool is_there = false;
@@ -205,6 +211,8 @@ class RaftMetadata final : public MetadataEngine, private ClusterHandlers {
   std::optional<RaftDisk::Opened> opened_;  // Until the group starts; the tending thread's.
   std::string waiting_for_ GUARDED_BY(mutex_);
   std::optional<Error> given_up_ GUARDED_BY(mutex_);
+  // The last Raft message of each member that is_silent() was asked about.
+  std::map<raft::NodeId, std::chrono::steady_clock::time_point> heard_at_ GUARDED_BY(mutex_);
   std::optional<Error> quorum_problem_ GUARDED_BY(mutex_);
   bool stopping_ GUARDED_BY(mutex_) = false;
   std::atomic<bool> is_joining_{false};

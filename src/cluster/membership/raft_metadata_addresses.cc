@@ -54,6 +54,12 @@ void RaftMetadata::learn_address(const std::vector<SeedAnswer>& answers) {
     options_.log(Severity::kInfo, "metadata: others reach this node at " + address());
 }
 
+bool RaftMetadata::is_silent(raft::NodeId member) {
+  const base::MutexLock lock(mutex_);
+  const auto now = base::steady_now();
+  return now - heard_at_.try_emplace(member, now).first->second > kSeekPause;
+}
+
 // Only those whom it needs now: a follower its leader, a leader everybody. A connection alone
 // proves nothing: when all machines have moved, another member may answer there.
 bool RaftMetadata::misses_somebody(const RaftView& view) {
@@ -64,7 +70,10 @@ bool RaftMetadata::misses_somebody(const RaftView& view) {
   };
   const raft::NodeId own = raft_id();
   if (view.leader != own) return is_missing(view.leader);
-  return std::ranges::any_of(others_in(view.members, own), is_missing);
+  // A node can come back as another member before its connection is missed.
+  return std::ranges::any_of(others_in(view.members, own), [&](raft::NodeId member) {
+    return is_missing(member) || is_silent(member);
+  });
 }
 
 // Whether a majority of the voters can reach each other, as seen from here.

@@ -38,7 +38,14 @@ Result<> RaftMetadata::admit(const std::string& cluster_id) {
 }
 
 void RaftMetadata::receive(raft::Message message) {
-  if (const auto group = this->group()) group->receive(std::move(message));
+  std::shared_ptr<RaftGroup> group;
+  {
+    const base::MutexLock lock(mutex_);
+    group = group_;
+    if (const auto heard = heard_at_.find(message.from); heard != heard_at_.end())
+      heard->second = base::steady_now();
+  }
+  if (group != nullptr) group->receive(std::move(message));
 }
 
 Result<metadata::Version> RaftMetadata::propose(std::string command, Deadline deadline) {

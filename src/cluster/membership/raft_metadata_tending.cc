@@ -60,6 +60,10 @@ void RaftMetadata::form() {
     case FormingDecision::Kind::kWait:
       return note(decision->why);
     case FormingDecision::Kind::kFound:
+      for (const SeedAnswer& answer : answers)
+        if (!answer.introduction && options_.may_be_member(answer.address))
+          return note("waiting for seeds: " + answer.address +
+                      " is running, but there is no TLS connection to it yet");
       done = found_group(*decision);
       break;
     case FormingDecision::Kind::kJoin:

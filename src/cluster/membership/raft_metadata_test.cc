@@ -162,6 +162,28 @@ TEST_F(Cluster, ARestartOfAllBringsEverythingBack) {
   EXPECT_NE(metadata::find_node(**nodes_[1]->read_state(within(seconds(30))), "node-1"), nullptr);
 }
 
+TEST_F(Cluster, NoGroupIsFoundedBesideASeedThatMayBeAMember) {
+  std::atomic<bool> is_running{true};
+  std::atomic<int> asked{0};
+  for (const std::size_t i : {0, 1}) {
+    RaftMetadataOptions wary = options(i);
+    wary.may_be_member = [&](const std::string& address) {
+      if (address != addresses_[2]) return false;
+      ++asked;
+      return is_running.load();
+    };
+    start(i, std::move(wary));
+  }
+  const Deadline deadline = within(seconds(30));
+  while (asked < 4 && std::chrono::steady_clock::now() < deadline)
+    std::this_thread::sleep_for(std::chrono::milliseconds(10));
+  EXPECT_GE(asked, 4);
+  for (const std::size_t i : {0, 1}) EXPECT_FALSE(nodes_[i]->view());
+  is_running = false;
+  formed(0);
+  for (const std::size_t i : {0, 1}) stop(i);
+}
+
 TEST_F(Cluster, ALateSeedJoinsUnderANewIdAndVotes) {
   start(0);
   start(1);

@@ -1,9 +1,13 @@
 // Mutual TLS on the cluster port: what a node shows, and whom it believes.
 #pragma once
 
+#include <atomic>
+#include <chrono>
 #include <cstdint>
 #include <memory>
+#include <set>
 #include <string>
+#include <utility>
 
 #include "platform/base/mutex.h"
 #include "platform/base/result.h"
@@ -29,6 +33,20 @@ struct TlsMaterial {
   std::int64_t valid_until_s = 0;
   std::string first_to_end{};
   std::int64_t lifetime_s = 0;  // Of the node's own certificate.
+
+  // The rest is for automatic TLS, where `authorities` holds the nodes' own certificates.
+  bool is_automatic = false;
+  bool is_published = false;            // Until then, the node presents its certificate to nobody.
+  std::set<std::string> trusted_ids{};  // Of `authorities`; see node_certificate.h.
+  // The cluster has not switched to TLS yet. The port accepts both, and only the addresses in
+  // `switched` are dialled with TLS.
+  bool allows_plain = false;
+  std::set<std::string> switched{};
+  std::chrono::steady_clock::time_point dials_since{};  // When `key` or `switched` last changed.
+
+  bool encrypts_to(const std::string& address) const {
+    return !allows_plain || switched.contains(address);
+  }
 };
 using TlsMaterialPtr = std::shared_ptr<const TlsMaterial>;
 
@@ -38,6 +56,17 @@ class ClusterTls {
  public:
   ClusterTls(ClusterTlsFiles files, TlsMaterialPtr material)
       : files_(std::move(files)), material_(std::move(material)) {}
+  // Automatic TLS: there are no files, and the owner calls set() before any connection is made.
+  ClusterTls() = default;
+
+  bool is_automatic() const { return files_.cert_file.empty(); }
+  void set(TlsMaterialPtr material) EXCLUDES(mutex_) {
+    const base::MutexLock lock(mutex_);
+    material_ = std::move(material);
+  }
+  // Incoming ones, with automatic TLS. Any of them may be from a node that is not known here yet.
+  std::uint64_t handshakes() const { return handshakes_; }
+  void count_handshake() { ++handshakes_; }
 
   TlsMaterialPtr now() const EXCLUDES(mutex_) {
     const base::MutexLock lock(mutex_);
@@ -49,7 +78,8 @@ class ClusterTls {
   const ClusterTlsFiles& files() const { return files_; }
 
  private:
-  const ClusterTlsFiles files_;
+  const ClusterTlsFiles files_{};
+  std::atomic<std::uint64_t> handshakes_{0};
   mutable base::Mutex mutex_;
   TlsMaterialPtr material_ GUARDED_BY(mutex_);
 };

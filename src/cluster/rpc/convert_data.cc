@@ -191,7 +191,7 @@ void put(const NodeReport& from, v1::ReportReply& to) {
     report.set_is_cluster_wide(problem.is_cluster_wide);
     report.set_blocks_restart(problem.blocks_restart);
   }
-  to.set_lost_power(from.lost_power);
+  to.set_end_in_doubt(from.end_in_doubt);
   for (const NodeReport::Copy& copy : from.copies) {
     v1::CopyReport& report = *to.add_copies();
     report.set_partition(copy.partition.value());
@@ -245,7 +245,7 @@ NodeReport read(const v1::ReportReply& from) {
          .is_cluster_wide = report.is_cluster_wide(),
          .blocks_restart = report.blocks_restart()});
   }
-  to.lost_power = from.lost_power();
+  to.end_in_doubt = from.end_in_doubt();
   for (const v1::CopyReport& report : from.copies()) {
     NodeReport::Copy& copy = to.copies.emplace_back();
     copy.partition = metadata::PartitionId(report.partition());

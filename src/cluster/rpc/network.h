@@ -21,7 +21,7 @@
 #include "platform/base/runtime.h"
 
 namespace google::protobuf {
-class MessageLite;
+class MessageLite;  // NOLINT(bugprone-forward-declaration-namespace): GoogleTest declares another.
 }  // namespace google::protobuf
 
 namespace lynxdb::cluster {

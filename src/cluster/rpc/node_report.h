@@ -59,7 +59,7 @@ struct NodeReport {
   std::uint64_t disk_used_bytes = 0;   // Of the file system of its data directory.
   std::uint64_t disk_total_bytes = 0;  // 0: unknown.
   std::vector<Copy> copies;            // By partition.
-  bool lost_power = false;             // Before it started, with writes that were not synced.
+  bool end_in_doubt = false;           // It started after a power loss, or with a torn log.
   std::int64_t wall_ns = 0;            // By its clock, when it answered.
   std::string retention{};             // Of its configuration: the same text for the same times.
   Disk disk{};

@@ -14,6 +14,7 @@
 #include <utility>
 
 #include "cluster/resolve.h"
+#include "cluster/rpc/node_certificate.h"
 
 namespace lynxdb::cluster {
 namespace {
@@ -123,23 +124,31 @@ std::optional<TlsPeer> probe_tls(const std::string& address, const ClusterTls& t
   if (socket.get() < 0) return std::nullopt;
   const TlsContext context = context_of(*tls.now());
   const TlsSession session(SSL_new(context.get()));
-  expect_name(session.get(), resolved.host);
+  expect_name(session.get(), tls.is_automatic() ? kNodeCertificateName : resolved.host);
   SSL_set_fd(session.get(), socket.get());
 
   const int shaken = SSL_connect(session.get());
   TlsPeer peer;
-  if (const X509* certificate = SSL_get0_peer_certificate(session.get())) {
+  if (X509* certificate = SSL_get0_peer_certificate(session.get())) {
     peer.valid_until_s = end_of_certificate(certificate);
     peer.problem = doubt_about(session.get(), peer.valid_until_s);
+    peer.certificate_id = node_certificate_id(certificate);
+    peer.has_certificate = true;
+    peer.is_trusted = peer.problem.empty();
   }
-  if (!peer.problem.empty()) return peer;
+  if (!tls.is_automatic() && !peer.certificate_id.empty()) {
+    peer.valid_until_s = 0;
+    peer.problem = "it uses automatic TLS: cluster.tls.enabled must be the same on all nodes";
+  }
+  if (!tls.is_automatic() && !peer.problem.empty()) return peer;
   // Whether it takes ours shows with the first byte of its HTTP/2.
   constexpr std::string_view kHello("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0", 33);
   char first = 0;
   int result = shaken;
   if (result == 1) result = SSL_write(session.get(), kHello.data(), kHello.size()) > 0 ? 1 : -1;
   if (result == 1) result = SSL_read(session.get(), &first, 1);
-  if (result == 1) return peer;
+  peer.accepts_ours = result == 1;
+  if (peer.accepts_ours) return peer;
   auto refused = refusal(session.get(), result, tls);
   if (!refused) return std::nullopt;
   peer.problem = *std::move(refused);

@@ -16,6 +16,10 @@ struct TlsPeer {
   // Why no connection can be made, in a half-sentence about the other node ("its certificate ...");
   // empty when one can.
   std::string problem{};
+  std::string certificate_id{};  // If it presents an automatic certificate.
+  bool has_certificate = false;
+  bool is_trusted = false;    // By this node.
+  bool accepts_ours = false;  // With automatic TLS, known even if it is not trusted.
 };
 
 // Shakes hands with host:port as a node would. Nothing: nobody answers there, or not in time (for

@@ -3,6 +3,12 @@
 #include "consensus/metadata/segment_codec.h"
 
 namespace lynxdb::metadata {
+namespace {
+
+// Added to the scope, so that 0.9.0 refuses such a key instead of overlooking its roles.
+constexpr unsigned kScopeWithRoles = 0x80;
+
+}  // namespace
 
 void put_strings(const std::vector<std::string>& strings, std::string& out) {
   base::put_varint(strings.size(), out);
@@ -19,26 +25,37 @@ std::vector<std::string> read_strings(base::ByteReader& in) {
 void put_api_key(const ApiKey& key, std::string& out) {
   for (const std::string* text : {&key.hash, &key.id, &key.prefix, &key.name, &key.description})
     base::put_string(*text, out);
-  base::put_fixed(static_cast<std::uint8_t>(key.scope), out);
+  const unsigned flag = key.uses_roles() ? kScopeWithRoles : 0;
+  base::put_fixed(static_cast<std::uint8_t>(static_cast<unsigned>(key.scope) | flag), out);
   base::put_fixed(static_cast<std::uint8_t>(key.is_root), out);
   put_strings(key.indexes, out);
   put_strings(key.sources, out);
   for (const std::int64_t ns : {key.created_ns, key.expires_ns, key.revoked_ns, key.last_used_ns})
     base::put_fixed(ns, out);
+  if (!key.uses_roles()) return;
+  put_strings(key.roles, out);
+  put_strings(key.groups, out);
 }
 
 ApiKey read_api_key(base::ByteReader& in) {
   ApiKey key;
   for (std::string* text : {&key.hash, &key.id, &key.prefix, &key.name, &key.description})
     *text = in.string();
-  key.scope = static_cast<KeyScope>(in.fixed<std::uint8_t>());
+  const unsigned scope = in.fixed<std::uint8_t>();
+  const bool has_roles = (scope & kScopeWithRoles) != 0;
+  key.scope = static_cast<KeyScope>(scope & ~kScopeWithRoles);
   const auto root = in.fixed<std::uint8_t>();
-  if (key.scope < KeyScope::kIngest || key.scope > KeyScope::kAlerts || root > 1) in.fail();
+  if (key.scope < KeyScope::kIngest || key.scope > KeyScope::kNone || root > 1) in.fail();
   key.is_root = root == 1;
   key.indexes = read_strings(in);
   key.sources = read_strings(in);
   for (std::int64_t* ns : {&key.created_ns, &key.expires_ns, &key.revoked_ns, &key.last_used_ns})
     *ns = in.fixed<std::int64_t>();
+  if (has_roles) {
+    key.roles = read_strings(in);
+    key.groups = read_strings(in);
+  }
+  if (has_roles != key.uses_roles()) in.fail();
   return key;
 }
 

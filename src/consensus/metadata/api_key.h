@@ -11,8 +11,16 @@
 
 namespace lynxdb::metadata {
 
-// The numbers are stored. kAlerts needs feature level 8.
-enum class KeyScope : std::uint8_t { kIngest = 1, kQuery = 2, kAdmin = 3, kFull = 4, kAlerts = 5 };
+// The numbers are stored. kAlerts needs feature level 8. kNone, of a key that has only
+// roles, needs level 9.
+enum class KeyScope : std::uint8_t {
+  kIngest = 1,
+  kQuery = 2,
+  kAdmin = 3,
+  kFull = 4,
+  kAlerts = 5,
+  kNone = 6
+};
 
 // Revoked keys count, but the one that was revoked first makes room for a new key.
 inline constexpr std::size_t kApiKeysMax = 4096;
@@ -33,8 +41,13 @@ struct ApiKey {
   std::int64_t expires_ns = 0;
   std::int64_t revoked_ns = 0;
   std::int64_t last_used_ns = 0;
+  // From feature level 9 on. The names of a key's roles; for a person, the entries of roles'
+  // `groups` that matched at sign-in.
+  std::vector<std::string> roles{};
+  std::vector<std::string> groups{};
 
   bool is_bound() const { return !indexes.empty() || !sources.empty(); }
+  bool uses_roles() const { return scope == KeyScope::kNone || !roles.empty() || !groups.empty(); }
   bool is_revoked() const { return revoked_ns != 0; }
   bool has_expired(std::int64_t now_ns) const { return expires_ns != 0 && now_ns >= expires_ns; }
 

@@ -70,5 +70,21 @@ TEST(ApiKeys, AtTheLimitTheOneRevokedFirstMakesRoom) {
   EXPECT_TRUE(state.keys.contains("8"));
 }
 
+TEST(ApiKeys, WithRolesNeedLevel9AndAScopeByteThatOlderVersionsRefuse) {
+  ApiKey key = worked_key();
+  key.scope = KeyScope::kNone;
+  key.roles = {"pay"};
+  key.groups = {"ops-*"};
+  std::string bytes;
+  put_api_key(key, bytes);
+  EXPECT_EQ(bytes[10], '\x86');  // After five strings of one letter.
+  State state = *after(with_root(), CreateKey{worked_key()});
+  key.hash = "other";
+  state.feature_level = base::FeatureLevel::kShipperEvents;
+  EXPECT_FALSE(after(state, CreateKey{key}));
+  state.feature_level = base::FeatureLevel::kLevel9;
+  EXPECT_EQ(*after(state, CreateKey{key}).value().keys.at("other"), key);
+}
+
 }  // namespace
 }  // namespace lynxdb::metadata

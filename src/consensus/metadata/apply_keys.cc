@@ -31,6 +31,8 @@ ApiKey& own_copy(ApiKeyPtr& key) {
 Result<> change(State& state, const CreateKey& command) {
   if (state.feature_level < base::FeatureLevel::kKeys)
     return conflict("API keys need feature level 4");
+  if (command.key.uses_roles() && state.feature_level < base::FeatureLevel::kLevel9)
+    return conflict("roles need feature level 9");
   if (command.only_as_first && !state.keys.empty()) return conflict("there is a key already");
   if (state.keys.contains(command.key.hash)) return conflict("this key already exists");
   if (state.keys.size() >= kApiKeysMax) TRY(forget_oldest_revoked(state.keys));

@@ -33,6 +33,8 @@ Result<> change(State& state, const SaveSearch& command) {
   const SavedSearch& search = command.search;
   if (state.feature_level < base::FeatureLevel::kSavedSearches)
     return conflict("saved searches need feature level 5");
+  if (!search.ownership.empty() && state.feature_level < base::FeatureLevel::kLevel9)
+    return conflict("authors need feature level 9");
   if (state.searches.contains(search.id) != command.replaces)
     return conflict(command.replaces ? "this search was deleted" : "this search already exists");
   state.searches[search.id] = std::make_shared<const SavedSearch>(search);

@@ -11,6 +11,7 @@ namespace {
 std::optional<LookupTable> lookup_table_of(const Record& record) {
   base::ByteReader in(record.body);
   LookupTable table{.name = record.name, .audience = record.audience, .revision = record.revision};
+  table.ownership = record.ownership;
   table.object_key = in.string();
   table.size_bytes = in.varint();
   table.crc32c = in.fixed<std::uint32_t>();
@@ -28,6 +29,7 @@ std::optional<LookupTable> lookup_table_of(const Record& record) {
 Record record_of(const LookupTable& table) {
   Record record{
       .kind = std::string(kLookupTableKind), .name = table.name, .audience = table.audience};
+  record.ownership = table.ownership;
   base::put_string(table.object_key, record.body);
   base::put_varint(table.size_bytes, record.body);
   base::put_fixed(table.crc32c, record.body);

@@ -25,7 +25,8 @@ struct LookupTable {
   std::vector<std::string> first_columns{};  // For lists. The object has all of them.
   std::int64_t updated_ns = 0;
   std::string updated_by{};
-  bool is_shared = false;  // Restricted keys may read it, too.
+  bool is_shared = false;   // Restricted keys may read it, too.
+  std::string ownership{};  // As in Record.
 };
 
 Record record_of(const LookupTable& table);

@@ -31,6 +31,7 @@ namespace {
 constexpr std::size_t kKindBytesMax = 64;
 constexpr std::uint64_t kFromApplyFlag = 1;
 constexpr std::uint64_t kTransientFlag = 2;
+constexpr std::uint64_t kOwnershipFlag = 4;
 
 using RecordKey = std::pair<std::string_view, std::string_view>;
 
@@ -89,15 +90,22 @@ Result<> check_record_changes(const Records& records, std::span<const RecordChan
 void put_record_fields(const Record& record, std::string& out) {
   for (const std::string* text : {&record.name, &record.audience, &record.body})
     base::put_string(*text, out);
-  base::put_varint(
-      (record.from_apply ? kFromApplyFlag : 0) | (record.is_transient ? kTransientFlag : 0), out);
+  base::put_varint((record.from_apply ? kFromApplyFlag : 0) |
+                       (record.is_transient ? kTransientFlag : 0) |
+                       (record.ownership.empty() ? 0 : kOwnershipFlag),
+                   out);
+  if (!record.ownership.empty()) base::put_string(record.ownership, out);
 }
 
 Record read_record_fields(std::string_view kind, base::ByteReader& in) {
   Record record{.kind = std::string(kind)};
   for (std::string* text : {&record.name, &record.audience, &record.body}) *text = in.string();
   const std::uint64_t flags = in.varint();
-  if (flags > (kFromApplyFlag | kTransientFlag)) in.fail();
+  if (flags > (kFromApplyFlag | kTransientFlag | kOwnershipFlag)) in.fail();
+  if ((flags & kOwnershipFlag) != 0) {
+    record.ownership = in.string();
+    if (record.ownership.empty()) in.fail();
+  }
   record.from_apply = (flags & kFromApplyFlag) != 0;
   record.is_transient = (flags & kTransientFlag) != 0;
   return record;
@@ -236,6 +244,9 @@ std::vector<RecordChange> read_record_changes(base::ByteReader& in) {
 Result<> change(State& state, const ChangeRecords& command) {
   if (state.feature_level < base::FeatureLevel::kShipperEvents)
     return conflict("records need feature level 8");
+  if (state.feature_level < base::FeatureLevel::kLevel9)
+    for (const RecordChange& one : command.changes)
+      if (!one.record.ownership.empty()) return conflict("authors need feature level 9");
   state.records = TRY(state.records.with(command.changes));
   return {};
 }

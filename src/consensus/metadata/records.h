@@ -23,6 +23,9 @@ inline constexpr std::size_t kRecordsPerKindMax = 5000;
 inline constexpr std::size_t kRecordBytesPerKindMax = std::size_t{4} << 20U;
 inline constexpr std::size_t kRecordBodyBytesMax = std::size_t{512} << 10U;
 
+// Earlier texts of definitions (services/catalog/versions.h). An erasure removes them all.
+inline constexpr std::string_view kDefinitionVersionKind = "_version";
+
 // Identified by kind, name and audience.
 struct Record {
   // Internal kinds begin with '_'. The catalog never shows or changes them.
@@ -34,6 +37,7 @@ struct Record {
   // Belongs to this cluster only: a rebuild or restore drops it.
   bool is_transient = false;
   std::uint64_t revision = 0;  // Assigned when stored. Never reused, even after a delete.
+  std::string ownership{};     // See services/auth/ownership.h. Empty below feature level 9.
 
   friend bool operator==(const Record&, const Record&) = default;
 };

@@ -25,7 +25,8 @@ struct SavedSearch {
   std::string view{};  // Means something to the client only.
   std::int64_t created_ns = 0;
   std::int64_t updated_ns = 0;
-  std::string dialect{};  // "" for the default. Set only from feature level 8 on.
+  std::string dialect{};    // "" for the default. Set only from feature level 8 on.
+  std::string ownership{};  // As in Record.
 
   friend bool operator==(const SavedSearch&, const SavedSearch&) = default;
 };

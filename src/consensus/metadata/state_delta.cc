@@ -24,7 +24,13 @@ bool have_same_definitions(const State& a, const State& b) {
   const auto same_key = [](const auto& x, const auto& y) {
     return x.first == y.first && x.second->revoked_ns == y.second->revoked_ns;
   };
-  return a.searches == b.searches && a.records.durable_revision() == b.records.durable_revision() &&
+  // States from different sources, such as a log and a manifest, share no pointers.
+  const auto same_search = [](const auto& x, const auto& y) {
+    return x.second == y.second || *x.second == *y.second;
+  };
+  return std::equal(a.searches.begin(), a.searches.end(), b.searches.begin(), b.searches.end(),
+                    same_search) &&
+         a.records.durable_revision() == b.records.durable_revision() &&
          std::equal(a.keys.begin(), a.keys.end(), b.keys.begin(), b.keys.end(), same_key);
 }
 

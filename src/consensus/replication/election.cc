@@ -124,7 +124,7 @@ metadata::ElectLeaders::Election election_of(const metadata::State& state, Parti
       .log_end = logs.at(leader).end};
   for (const auto& [node, log] : logs) {
     election.compared.push_back(node);
-    election.suspects_loss = election.suspects_loss || log.lost_power;
+    election.suspects_loss = election.suspects_loss || log.end_in_doubt;
   }
   const metadata::Replication& copies = state.partitions.at(partition).copies;
   const auto is_absent_witness = [&](NodeId node) {

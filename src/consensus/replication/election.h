@@ -25,7 +25,7 @@ struct LogSummary {
   Offset end = 0;
   Offset known_committed = 0;  // Above `end` if the replica knows that it lost records.
   EpochHistory epochs{};
-  bool lost_power = false;  // It may lack what was acknowledged and not synced.
+  bool end_in_doubt = false;  // A power loss or a torn write may have cut it short.
 };
 
 using LogSummaries = std::map<NodeId, LogSummary>;  // Of running replicas.

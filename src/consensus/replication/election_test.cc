@@ -79,7 +79,7 @@ TEST_F(Election, AfterAPowerLossAnAbsentWitnessKeepsItsWholeTail) {
   cluster_.fence(3);
   for (const std::uint32_t id : {1U, 2U}) cluster_.restart(id);
   LogSummaries logs{{node(1), log_to(5)}, {node(2), log_to(5)}};
-  logs[node(1)].lost_power = true;
+  logs[node(1)].end_in_doubt = true;
   cluster_.apply(
       metadata::ElectLeaders{{election_of(cluster_.state(), kPartition, logs, node(2))}});
   EXPECT_TRUE(cluster_.row().copies.forks.at(node(3)).is_loss);

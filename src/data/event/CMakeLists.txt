@@ -16,6 +16,7 @@ lynxdb_module(event NO_TSAN
           parse/container_lines.cc parse/trace_lines.cc
           parse/guessed_time.cc parse/level_marks.cc parse/security_header.cc
           parse/untimed_log.cc url_finder.cc parse/message_level.cc
+          json_spacing.cc label_fields.cc stream_marks.cc
   TESTS
           batch_codec_test.cc column_test.cc event_batch_test.cc value_test.cc
           time/time_expression_test.cc time/timestamp_test.cc
@@ -24,12 +25,14 @@ lynxdb_module(event NO_TSAN
           parse/event_starts_test.cc parse/json_repair_test.cc parse/json_syntax_test.cc
           time/date_order_test.cc time/time_zone_test.cc time/clock_lines_test.cc time/log_dates_test.cc
           parse/cri_line_test.cc parse/time_fields_test.cc parse/wrapper_test.cc
-          parse/raw_filter_test.cc parse/text_rules_test.cc parse/level_9_rules_test.cc
+          parse/raw_filter_test.cc parse/text_rules_test.cc parse/level_9_rules_test.cc json_spacing_test.cc
   DEPS    base
   LIBS    simdjson::simdjson absl::time)
 
 lynxdb_compile_apart(column_codec.cc parse/json_layout.cc parse/json_repair.cc parse/syslog.cc
   time/clock_lines.cc time/time_expression.cc value_text.cc)
 lynxdb_compile_apart(value_codec.cc)
+lynxdb_compile_apart(json_spacing.cc label_fields.cc stream_marks.cc)
 lynxdb_compile_apart(column_test.cc event_batch_test.cc time/date_order_test.cc)
 lynxdb_compile_apart(time/clock_lines_test.cc)
+lynxdb_compile_apart(json_spacing_test.cc)

@@ -1,8 +1,9 @@
 #include "data/event/attached_fields.h"
 
-#include <algorithm>
 #include <unordered_map>
 #include <utility>
+
+#include "data/event/stream_marks.h"
 
 namespace lynxdb::event {
 namespace {
@@ -20,37 +21,18 @@ void append_as_strings(ValueView value, ColumnBuilder& strings) {
 
 }  // namespace
 
-AttachedFields::AttachedFields(const Column& names) : list_of_row_(names.size()) {
+AttachedFields::AttachedFields(const Column& names) {
+  NameLists distinct(&names, names.size());
+  list_of_row_ = std::move(distinct.list_of_row);
+  lists_.resize(distinct.lists.size());
   std::unordered_map<std::string_view, std::uint32_t> name_numbers;
-  std::unordered_map<std::string_view, std::uint32_t> list_numbers;
-  const auto list_number = [&](std::string_view joined) {
-    const auto [list, is_new] = list_numbers.try_emplace(joined, lists_.size());
-    if (is_new) lists_.emplace_back();
-    while (is_new && !joined.empty()) {
-      const std::string_view name = joined.substr(0, joined.find(kAttachedNameEnd));
-      joined.remove_prefix(std::min(joined.size(), name.size() + 1));
+  for (std::size_t list = 0; list < lists_.size(); ++list) {
+    for_each_entry(distinct.lists[list], [&](std::string_view name) {
+      if (is_mark_entry(name)) return;
       const auto [number, is_first] = name_numbers.try_emplace(name, names_.size());
       if (is_first) names_.emplace_back(name);
-      lists_.back().push_back(number->second);
-    }
-    return list->second;
-  };
-  if (names.kind() == Kind::kDictionary) {
-    std::vector<std::uint32_t> list_of_code(names.dictionary()->size());
-    names.null_bitmap().for_each_present(names.size(), [&](std::size_t row) {
-      std::uint32_t& list = list_of_code[names.codes()[row]];
-      if (list == 0) list = list_number(names.view(row).as_string());
-      list_of_row_[row] = list;
+      lists_[list].push_back(number->second);
     });
-    return;
-  }
-  std::string_view last;
-  std::uint32_t list = 0;
-  for (std::size_t row = 0; row < names.size(); ++row) {
-    const ValueView joined = names.view(row);
-    if (joined.type() != Type::kString) continue;
-    if (std::exchange(last, joined.as_string()) != joined.as_string()) list = list_number(last);
-    list_of_row_[row] = list;
   }
 }
 

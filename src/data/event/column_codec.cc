@@ -132,9 +132,9 @@ Result<ColumnPtr> take_written_floats(base::ByteReader& in, std::size_t rows, Nu
 
 // The lengths packed, then the text of all rows.
 template <typename StringAt>
-void put_strings(std::size_t rows, StringAt string_at, std::string& out) {
-  put_packed(rows, [&](std::size_t row) { return string_at(row).size(); }, out);
-  for (std::size_t row = 0; row < rows; ++row) out.append(string_at(row));
+void put_strings(std::size_t rows, const NullBitmap& nulls, StringAt string_at, std::string& out) {
+  put_packed_present(rows, nulls, [&](std::size_t row) { return string_at(row).size(); }, out);
+  nulls.for_each_present(rows, [&](std::size_t row) { out.append(string_at(row)); });
 }
 
 Result<std::vector<std::string_view>> take_strings(base::ByteReader& in, std::size_t rows) {
@@ -160,7 +160,7 @@ std::vector<Column::Owner> owners(const Column::Owner& owner) {
 void put_dictionary(const Column& column, std::string& out) {
   const auto entries = column.dictionary()->string_values();
   base::put_varint(entries.size(), out);
-  put_strings(entries.size(), [&](std::size_t i) { return entries[i]; }, out);
+  put_strings(entries.size(), NullBitmap(), [&](std::size_t i) { return entries[i]; }, out);
   const auto codes = column.codes();
   put_packed_present(
       codes.size(), column.null_bitmap(), [codes](std::size_t row) { return codes[row]; }, out);
@@ -317,11 +317,8 @@ void put_string_column(const Column& column, std::string& out) {
   const bool has_codes = column.kind() == Kind::kDictionary;
   const auto texts = (has_codes ? *column.dictionary() : column).string_values();
   const auto codes = column.codes();
-  const auto text = [&](std::size_t row) {
-    if (column.is_null(row)) return std::string_view();
-    return texts[has_codes ? codes[row] : row];
-  };
-  put_strings(column.size(), text, out);
+  const auto text = [&](std::size_t row) { return texts[has_codes ? codes[row] : row]; };
+  put_strings(column.size(), column.null_bitmap(), text, out);
 }
 
 BatchVersion put_rows(const Column& column, Layout layout, std::string& out) {

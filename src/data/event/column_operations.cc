@@ -82,8 +82,15 @@ ColumnPtr slice(const ColumnPtr& column, std::size_t begin, std::size_t size) {
   };
   NullBitmap nulls = column->null_bitmap().slice(begin, size);
   switch (column->kind()) {
+    case Kind::kBool:
+      return Column::bools(part(column->bool_values()), std::move(nulls));
     case Kind::kInt:
       return Column::ints(part(column->int_values()), std::move(nulls));
+    case Kind::kFloat: {
+      const auto digits = column->fraction_digits();
+      return Column::floats(part(column->float_values()), std::move(nulls),
+                            digits.empty() ? std::vector<std::uint8_t>() : part(digits));
+    }
     case Kind::kTimestamp:
       return Column::timestamps(part(column->int_values()), std::move(nulls));
     case Kind::kString:
@@ -100,16 +107,25 @@ ColumnPtr slice(const ColumnPtr& column, std::size_t begin, std::size_t size) {
 
 namespace {
 
-// Those of a column that is not mixed, as rows from `begin` on.
-void append_nulls(const Column& column, std::size_t begin, NullBitmap& nulls) {
-  if (column.kind() == Kind::kNull) nulls.set_range(begin, begin + column.size());
-  const std::span<const std::uint64_t> words = column.null_bitmap().words();
-  for (std::size_t i = 0; i < words.size(); ++i) {
-    for (std::uint64_t word = words[i]; word != 0; word &= word - 1) {
-      const std::size_t row = i * 64 + static_cast<std::size_t>(std::countr_zero(word));
-      if (row < column.size()) nulls.set(begin + row);
+// The nulls of columns that are not mixed, which have `total` rows together.
+NullBitmap concat_nulls(std::span<const ColumnPtr> columns, std::size_t total) {
+  std::vector<std::uint64_t> words;
+  std::size_t begin = 0;
+  for (const ColumnPtr& column : columns) {
+    const bool is_all_null = column->kind() == Kind::kNull;
+    const std::size_t rows = is_all_null || column->null_bitmap().any() ? column->size() : 0;
+    for (std::size_t row = 0; row < rows; row += 64) {
+      std::uint64_t bits = is_all_null ? ~std::uint64_t{0} : column->null_bitmap().word_from(row);
+      if (rows - row < 64) bits &= (std::uint64_t{1} << (rows - row)) - 1;
+      if (bits == 0) continue;
+      if (words.empty()) words.resize((total + 63) / 64);
+      const std::size_t to = begin + row;
+      words[to / 64] |= bits << (to % 64);
+      if (const std::uint64_t rest = bits >> 1U >> (63 - to % 64)) words[to / 64 + 1] |= rest;
     }
+    begin += column->size();
   }
+  return words.empty() ? NullBitmap() : NullBitmap(std::move(words));
 }
 
 template <typename T>
@@ -169,7 +185,6 @@ ColumnPtr concat(std::span<const ColumnPtr> columns) {
   if (kind == Kind::kList) return concat_lists(columns);
 
   std::size_t rows = 0;
-  NullBitmap nulls;
   std::vector<std::uint8_t> bools;
   std::vector<std::int64_t> ints;
   std::vector<double> floats;
@@ -181,12 +196,12 @@ ColumnPtr concat(std::span<const ColumnPtr> columns) {
   const bool dictionary = kind == Kind::kString && same_dictionary(columns);
   std::size_t total = 0;
   for (const ColumnPtr& column : columns) total += column->size();
+  NullBitmap nulls = kind == Kind::kMixed ? NullBitmap() : concat_nulls(columns, total);
   if (kind == Kind::kInt || kind == Kind::kTimestamp) ints.reserve(total);
   if (kind == Kind::kFloat) floats.reserve(total);
   if (kind == Kind::kString && !dictionary) strings.reserve(total);
   for (const ColumnPtr& column : columns) {
     const ColumnPtr part = dictionary ? column : flatten(column);
-    if (kind != Kind::kMixed) append_nulls(*part, rows, nulls);
     if (dictionary) {
       append_values(codes, part->codes(), part->size());
     } else {

@@ -84,7 +84,8 @@ TEST(Column, FlagsTheNullsOfEveryKind) {
   using Flags = std::vector<std::uint8_t>;
   EXPECT_EQ(Column::nulls(2)->null_flags(), (Flags{1, 1}));
   EXPECT_EQ(column_of({kNull, Value::integer(1)})->null_flags(), (Flags{1, 0}));
-  EXPECT_EQ(column_of({Value::string("x"), kNull, Value::integer(1)})->null_flags(), (Flags{0, 1, 0}));
+  EXPECT_EQ(column_of({Value::string("x"), kNull, Value::integer(1)})->null_flags(),
+            (Flags{0, 1, 0}));
 }
 
 TEST(ColumnBuilder, KeepsOneTypeTypedAndLeadingNullsNull) {
@@ -212,6 +213,26 @@ TEST(Column, OperationsAgreeWithVectorsOfValues) {
       expected.push_back(none ? Value() : joined[rows.back()]);
     }
     EXPECT_EQ(values_of(take(all, rows)), expected);
+  }
+}
+
+TEST(Column, ConcatKeepsNullsAtEveryDistanceFromAWordBorder) {
+  std::mt19937 random(1);
+  for (int round = 0; round < 200; ++round) {
+    std::vector<ColumnPtr> parts;
+    std::vector<std::uint8_t> expected;
+    for (int part = 0; part < 4; ++part) {
+      ColumnBuilder builder;
+      const auto nulls_in_four = random() % 5;
+      for (auto rows = random() % 140; rows > 0; --rows) {
+        expected.push_back(random() % 4 < nulls_in_four ? 1 : 0);
+        builder.append(expected.back() != 0 ? ValueView() : ValueView::integer(1));
+      }
+      parts.push_back(builder.finish());
+    }
+    const ColumnPtr joined = concat(parts);
+    ASSERT_EQ(joined->null_flags(), expected);
+    ASSERT_EQ(joined->null_count(), static_cast<std::size_t>(std::ranges::count(expected, 1)));
   }
 }
 

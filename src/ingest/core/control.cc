@@ -8,6 +8,7 @@ namespace lynxdb::ingest {
 
 Prepared prepare_batch(Ingester& ingester, IngestBatch& batch, const Origin& origin,
                        std::int64_t receipt_ns) {
+  batch.index_owner = origin.index_owner;
   Control* const control = batch.rules.is_probe() ? nullptr : ingester.control();
   if (control == nullptr) return {.expired = mark_expired(ingester, batch, receipt_ns)};
   Prepared prepared{.refusal = control->process(batch, origin)};

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "data/event/attached_fields.h"
 #include "data/event/parse/label_column.h"
 #include "ingest/core/body.h"
 
@@ -115,6 +116,24 @@ void set_missing_hosts(std::span<const Document> documents, ParsedDocuments& par
   if (event::ColumnPtr column = hosts.finish()) parsed.batch.set(event::kHost, std::move(column));
 }
 
+void add_marks(std::span<const Document> documents, ParsedDocuments& parsed) {
+  if (std::ranges::all_of(documents, [](const Document& one) { return one.marks.empty(); })) return;
+  const event::ColumnPtr* names = parsed.batch.find(event::kAttachedNames);
+  event::LabelColumn lists;
+  std::string list;
+  for (std::size_t row = 0; row < parsed.rows.size(); ++row) {
+    list.clear();
+    if (names != nullptr && !(*names)->is_null(row)) list = (*names)->view(row).as_string();
+    list += documents[parsed.rows[row]].marks;
+    if (list.empty())
+      lists.append_null();
+    else
+      lists.append(list);
+  }
+  if (event::ColumnPtr column = lists.finish())
+    parsed.batch.set(event::kAttachedNames, std::move(column));
+}
+
 }  // namespace
 
 ParsedDocuments parse_documents(std::span<const Document> documents, event::ParserOptions options) {
@@ -129,12 +148,14 @@ ParsedDocuments parse_documents(std::span<const Document> documents, event::Pars
       refuse(parsed.outcomes[i], Reason::kMalformed, "the document is not a JSON object");
   }
   options.format = event::Format::kJson;
+  const bool records_names = options.attached == event::AttachedColumn::kNames;
   DocumentParser parser(documents, std::move(options), parsed);
   parser.parse(wanted);
   if (parsed.rows.empty()) return parsed;
   parsed.batch = parser.batch();
   set_sources(documents, parsed);
   set_missing_hosts(documents, parsed);
+  if (records_names) add_marks(documents, parsed);
   return parsed;
 }
 

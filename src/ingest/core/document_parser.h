@@ -21,6 +21,7 @@ struct Document {
   std::string_view index{};          // Of a document with an id that names its own index.
   std::string_view fallback_host{};  // Its `host` if it names none.
   std::string_view key{};            // In place of Origin::key, where senders share a batch.
+  std::string_view marks{};          // For its kAttachedNames (event/stream_marks.h).
 };
 
 struct DocumentOutcome {

@@ -43,7 +43,7 @@ class DocumentParts : public std::enable_shared_from_this<DocumentParts> {
     documents_.assign(request.documents.begin(), request.documents.end());
     for (Document& one : documents_)
       for (std::string_view* text :
-           {&one.json, &one.source, &one.id, &one.index, &one.fallback_host})
+           {&one.json, &one.source, &one.id, &one.index, &one.fallback_host, &one.marks})
         *text = texts_.copy(*text);
   }
 

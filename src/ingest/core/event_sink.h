@@ -4,14 +4,20 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "data/event/event_batch.h"
+#include "ingest/core/index_owner.h"
 #include "ingest/core/rules.h"
 #include "platform/base/result.h"
+
+namespace lynxdb::base {
+class LimitHits;
+}  // namespace lynxdb::base
 
 namespace lynxdb::ingest {
 
@@ -40,6 +46,8 @@ struct IngestBatch {
   // The same rows as they were parsed, if a pipeline has changed `batch`. They decide partitions
   // and parts, so that a retry finds its first attempt although the pipeline was edited.
   std::optional<event::EventBatch> received{};
+  std::shared_ptr<const IndexOwner> index_owner{};  // Null: the empty tenant.
+  base::LimitHits* limit_hits = nullptr;            // Told during append() if an index is refused.
 
   // The rest is between Control and Ingester; a sink finds `dropped` added to `expired`.
   std::int64_t oldest_ns = 0;  // event::ParserOptions::oldest_ns, for text that a pipeline parses.

@@ -11,10 +11,13 @@
 #include <vector>
 
 #include "data/event/attached_fields.h"
+#include "data/event/json_spacing.h"
 #include "data/event/json_writer.h"
 #include "data/event/parse/json_reader.h"
+#include "data/event/stream_marks.h"
 #include "data/event/time/timestamp.h"
 #include "ingest/core/parts.h"
+#include "platform/base/ascii.h"
 #include "platform/base/hex.h"
 #include "platform/base/index_name.h"
 #include "platform/base/utf8.h"
@@ -33,6 +36,9 @@ constexpr std::size_t kExactColumnsMax = 8192;
 constexpr std::size_t kExactErrorsMax = 100;
 // Built-in fields and marks such as `_truncated` do not count towards the limit on fields.
 constexpr std::size_t kExactBuiltInsMax = 16;
+// In `attached`, this stands for the first byte of a mark, which JSON cannot hold. No exported
+// field begins with it, so releases that know no marks skip them.
+constexpr char kExactMarkBegin = '\x01';
 constexpr std::array kExactRequired = {event::kTime, event::kRaw, event::kId, event::kIndex};
 
 bool is_internal_column(std::string_view name) {
@@ -160,7 +166,7 @@ class ExactLineReader {
       return read_object([this](std::string_view field) { return read_field(field); });
     if (name == "attached")
       return read_items('[', ']', [this] {
-        return attached_.size() < fields_max_ && read_text(attached_.emplace_back());
+        return attached_.size() < 2 * fields_max_ && read_text(attached_.emplace_back());
       });
     std::int64_t version = 0;
     if (name != "lynxdb_export" || !read_integer(version)) return false;
@@ -212,14 +218,26 @@ class ExactLineReader {
     return tagged_exact_value(tag, text, static_cast<std::uint8_t>(digits));
   }
 
+  bool is_valid_mark(std::string_view entry) const {
+    if (entry.size() < 2 || entry.front() != kExactMarkBegin || !base::is_alpha(entry[1]))
+      return false;
+    const std::string_view text = event::text_of_mark(entry);
+    if (!event::is_about_field(event::kind_of_mark(entry)))
+      return text.size() <= event::kSpacingBytesMax;
+    return event_.contains(text) && std::ranges::count(kExactRequired, text) == 0;
+  }
+
   void add_attached_names() {
     // A repeated name would have its value indexed once for each time.
     std::ranges::sort(attached_);
     attached_.erase(std::unique(attached_.begin(), attached_.end()), attached_.end());
     std::string names;
-    for (const std::string_view name : attached_)
+    for (const std::string_view name : attached_) {
       if (event_.contains(name) && std::ranges::count(kExactRequired, name) == 0)
         names.append(name) += event::kAttachedNameEnd;
+      else if (is_valid_mark(name))
+        event::append_mark(event::kind_of_mark(name), event::text_of_mark(name), names);
+    }
     if (!names.empty()) event_.emplace(event::kAttachedNames, Value::string(std::move(names)));
   }
 
@@ -264,13 +282,21 @@ class ExactColumns {
   std::size_t rows_ = 0;
 };
 
-void write_attached_names(const event::AttachedFields& attached, const event::EventBatch& batch,
-                          std::size_t row, event::JsonWriter& out) {
-  std::vector<std::string_view> names;
-  for (const std::uint32_t field : attached.of(row)) {
-    const event::ColumnPtr* column = batch.find(attached.names()[field]);
-    if (column != nullptr && !(*column)->is_null(row)) names.emplace_back(attached.names()[field]);
-  }
+void write_attached_names(std::string_view list, const event::EventBatch& batch, std::size_t row,
+                          event::JsonWriter& out) {
+  const auto is_exported = [&](std::string_view name) {
+    const event::ColumnPtr* column = batch.find(name);
+    return column != nullptr && !(*column)->is_null(row) && !is_internal_column(name);
+  };
+  std::vector<std::string> names;
+  event::for_each_entry(list, [&](std::string_view entry) {
+    if (!event::is_mark_entry(entry)) {
+      if (is_exported(entry)) names.emplace_back(entry);
+    } else if (!event::is_about_field(event::kind_of_mark(entry)) ||
+               is_exported(event::text_of_mark(entry))) {
+      names.emplace_back(entry).front() = kExactMarkBegin;
+    }
+  });
   if (names.empty()) return;
   std::ranges::sort(names);
   out.name("attached").begin_array();
@@ -287,8 +313,7 @@ Result<> write_exact_lines(const event::EventBatch& batch, std::string& out) {
         column == nullptr || (*column)->has_nulls())
       return not_exportable(name);
   const event::ColumnPtr* names = batch.find(event::kAttachedNames);
-  const event::AttachedFields attached(
-      *(names != nullptr ? *names : event::Column::nulls(batch.rows())));
+  const event::NameLists attached(names != nullptr ? names->get() : nullptr, batch.rows());
   const std::vector<std::size_t> order = event::print_order(batch);
   for (std::size_t row = 0; row < batch.rows(); ++row) {
     event::JsonWriter json(out);
@@ -300,7 +325,7 @@ Result<> write_exact_lines(const event::EventBatch& batch, std::string& out) {
       if (!is_valid_exact_field(field.name, value)) return not_exportable(field.name);
       write_exact_value(value, json.name(field.name));
     }
-    write_attached_names(attached, batch, row, json.end_object());
+    write_attached_names(attached.lists[attached.list_of_row[row]], batch, row, json.end_object());
     json.end_object();
     out += '\n';
   }

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "data/event/parse/event_parser.h"
+#include "ingest/core/index_owner.h"
 #include "ingest/core/limits.h"
 #include "ingest/core/rules.h"
 #include "platform/base/result.h"
@@ -46,6 +47,7 @@ struct Origin {
   // Events from an exact export or a query have been through the pipelines, and are only masked or
   // dropped.
   bool is_exact = false;
+  std::shared_ptr<const IndexOwner> index_owner{};  // Null: the empty tenant.
 };
 
 // How its events are parsed. Errors: kInvalidArgument for an index or a batch id that cannot be.

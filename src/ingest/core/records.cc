@@ -216,10 +216,12 @@ bool Records::has_room() {
   constexpr std::size_t kReserveStepBytes = 64U << 10U;
   const std::size_t held_bytes = text_.size() + entries_.size() * kBytesPerRecord;
   is_too_large_ = is_too_large_ || held_bytes + cut_bytes_ > bytes_max_;
-  if (!is_too_large_ && reserve_ && held_bytes >= reserved_bytes_ + kReserveStepBytes) {
-    is_out_of_budget_ = !reserve_(held_bytes - reserved_bytes_);
+  // Marks are bounded by the text, and must not turn away a request that older releases took.
+  const std::size_t all_bytes = held_bytes + marks_.size();
+  if (!is_too_large_ && reserve_ && all_bytes >= reserved_bytes_ + kReserveStepBytes) {
+    is_out_of_budget_ = !reserve_(all_bytes - reserved_bytes_);
     is_too_large_ = is_out_of_budget_;
-    reserved_bytes_ = held_bytes;
+    reserved_bytes_ = all_bytes;
   }
   return !is_too_large_;
 }
@@ -251,6 +253,7 @@ bool Records::add(const Record& given) {
   std::string_view& message = record.message;
   while (message.ends_with('\n') || message.ends_with('\r')) message.remove_suffix(1);
   const std::size_t begin = text_.size();
+  const std::size_t whole_bytes = message.size();
   const bool is_cut = message.size() > line_bytes_max_;
   if (is_cut) message = beginning(message, line_bytes_max_);
   if (record.fields.size() <= line_bytes_max_) append_record(record, is_cut, text_);
@@ -282,7 +285,19 @@ bool Records::add(const Record& given) {
                       .id_bytes = record.id.size(),
                       .host_bytes = record.fallback_host.size()});
   text_.append(source).append(index).append(record.id).append(record.fallback_host);
+  if (!record.marks.empty())
+    add_marks(record.marks, message.size() == whole_bytes ? record.line_marks : "");
   return true;
+}
+
+// Neighbours mostly have the same, and then share them.
+void Records::add_marks(std::string_view marks, std::string_view line_marks) {
+  const std::size_t end = marks_.size();
+  const std::size_t bytes = marks.size() + line_marks.size();
+  marks_.append(marks).append(line_marks);
+  if (end >= bytes && marks_.compare(end - bytes, bytes, marks_, end) == 0) marks_.resize(end);
+  entries_.back().marks_begin = marks_.size() - bytes;
+  entries_.back().marks_bytes = bytes;
 }
 
 void Records::refuse(std::string why) {
@@ -312,6 +327,7 @@ std::vector<Document> Records::documents() const {
     document.index = take(entry.index_bytes);
     document.id = take(entry.id_bytes);
     document.fallback_host = take(entry.host_bytes);
+    document.marks = std::string_view(marks_).substr(entry.marks_begin, entry.marks_bytes);
   }
   std::size_t next = 0;
   for (const auto& [key, end] : keys_)

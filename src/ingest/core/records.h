@@ -37,6 +37,10 @@ struct Record {
   // The host if neither `host` nor the message names one. It decides the partition, so each try of
   // a batch must have the same.
   std::string_view fallback_host{};
+  // Of event/stream_marks.h; those of the line are dropped if it is cut. They are no part of
+  // Records::text(), where a client could forge them.
+  std::string_view marks{};
+  std::string_view line_marks{};
 };
 
 // The records of one request, copied.
@@ -84,17 +88,21 @@ class Records {
     std::size_t index_bytes = 0;
     std::size_t id_bytes = 0;
     std::size_t host_bytes = 0;
+    std::size_t marks_begin = 0;  // In marks_.
+    std::size_t marks_bytes = 0;
     bool is_refused = false;
   };
   // About what storing a record takes beside its text.
   static constexpr std::size_t kBytesPerRecord = 200;
 
   bool has_room();
+  void add_marks(std::string_view marks, std::string_view line_marks);
 
   Rules rules_;
   std::size_t line_bytes_max_;
   std::size_t bytes_max_;
   std::string text_;
+  std::string marks_;
   std::vector<Entry> entries_;
   std::vector<std::pair<std::string, std::size_t>> keys_;  // Each with the end of its records.
   std::size_t cut_bytes_ = 0;  // Of fields. They count, or reading shared ones would have no end.

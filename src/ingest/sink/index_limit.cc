@@ -36,9 +36,11 @@ std::vector<std::string> unknown_of(const event::EventBatch& batch,
   return unknown;
 }
 
+bool is_servers_index(std::string_view name) { return name == "_alerts" || name == "_audit"; }
+
 }  // namespace
 
-IndexLimit::Names IndexLimit::admit(const event::EventBatch& batch) {
+IndexLimit::Names IndexLimit::admit(const event::EventBatch& batch, const IndexOwner& owner) {
   constexpr std::chrono::seconds kReadInterval{1};
   const base::MutexLock lock(mutex_);
   std::vector<std::string> fresh = unknown_of(batch, names_);
@@ -52,9 +54,34 @@ IndexLimit::Names IndexLimit::admit(const event::EventBatch& batch) {
     fresh = unknown_of(batch, names_);
   }
   Names refused;
-  for (std::string& name : fresh)
-    (names_.size() < kIndexesMax ? names_ : refused).insert(std::move(name));
+  std::optional<base::FairShare> share;  // Only needed at the limit.
+  for (std::string& name : fresh) {
+    if (!share && names_.size() >= kIndexesMax) share = share_of(owner);
+    if (share && !share->admits(owner.tenant) && !is_servers_index(name)) {
+      refused.insert(std::move(name));
+      continue;
+    }
+    if (share) share->take(owner.tenant);
+    tenants_[name] = owner.tenant;
+    names_.insert(std::move(name));
+  }
   return refused;
+}
+
+// An index of unknown origin counts for every unbound sender, until a bound one claims it.
+base::FairShare IndexLimit::share_of(const IndexOwner& owner) {
+  std::size_t own = 0;
+  for (const std::string& name : names_) {
+    const bool is_bound = owner.is_bound_to && owner.is_bound_to(name);
+    if (is_bound) tenants_.try_emplace(name, owner.tenant);
+    const auto known = tenants_.find(name);
+    if (is_bound || (known == tenants_.end() ? !owner.is_bound_to : known->second == owner.tenant))
+      ++own;
+  }
+  base::FairShare share(kIndexesMax);
+  share.take(owner.tenant, own);
+  share.take(owner.tenant + " (others)", names_.size() - own);
+  return share;
 }
 
 Error IndexLimit::refusal(const std::string& index) {
@@ -67,6 +94,8 @@ Error IndexLimit::refusal(const std::string& index) {
 void IndexLimit::read_stored() {
   names_.clear();
   for (std::string& name : stored_()) names_.insert(std::move(name));
+  std::erase_if(tenants_,
+                [names = &names_](const auto& entry) { return !names->contains(entry.first); });
 }
 
 }  // namespace lynxdb::ingest

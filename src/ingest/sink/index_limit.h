@@ -1,17 +1,23 @@
 // How many indexes there may be: each has segments of its own, so a client that makes up a name for
 // every request must not fill the manifest with them.
+//
+// Tenants share the limit (base/fair_share.h). Owners are not stored: an index counts for whoever
+// created it through this node, and for every sender that is bound to its name.
 #pragma once
 
 #include <chrono>
 #include <cstddef>
 #include <functional>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "data/event/event_batch.h"
+#include "ingest/core/index_owner.h"
 #include "platform/base/clock.h"
+#include "platform/base/fair_share.h"
 #include "platform/base/mutex.h"
 #include "platform/base/result.h"
 
@@ -20,7 +26,7 @@ namespace lynxdb::ingest {
 // Thread-safe.
 class IndexLimit {
  public:
-  static constexpr std::size_t kIndexesMax = 1000;
+  static constexpr std::size_t kIndexesMax = ingest::kIndexesMax;
 
   // `stored`: names of the indexes that hold events; asked for when the limit seems to be reached,
   // at most once a second.
@@ -30,18 +36,20 @@ class IndexLimit {
   using Names = std::set<std::string, std::less<>>;
 
   // Counts the indexes of `batch` as used, in their order, as long as there is room. The others are
-  // returned: their events must not be stored.
-  Names admit(const event::EventBatch& batch) EXCLUDES(mutex_);
+  // returned: their events must not be stored. The server's own indexes always have room.
+  Names admit(const event::EventBatch& batch, const IndexOwner& owner = {}) EXCLUDES(mutex_);
   // Why an event of that index is not stored: kOutOfBudget.
   static Error refusal(const std::string& index);
 
  private:
   void read_stored() REQUIRES(mutex_);
+  base::FairShare share_of(const IndexOwner& owner) REQUIRES(mutex_);
 
   const std::function<std::vector<std::string>()> stored_;
   const base::Clock& clock_;
   base::Mutex mutex_;
-  Names names_ GUARDED_BY(mutex_);  // Perhaps more than are stored.
+  Names names_ GUARDED_BY(mutex_);                                 // Perhaps more than are stored.
+  std::map<std::string, std::string> tenants_ GUARDED_BY(mutex_);  // By index, where known.
   std::optional<base::Clock::Monotonic> read_ GUARDED_BY(mutex_);
 };
 

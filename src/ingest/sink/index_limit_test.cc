@@ -52,5 +52,35 @@ TEST(IndexLimit, CountsWhatIsStoredAtTheStart) {
   EXPECT_EQ(limit.admit(event::EventBatch(1)), IndexLimit::Names{"main"});
 }
 
+IndexOwner owner_of_prefix(const std::string& prefix) {
+  return {prefix, [prefix](std::string_view index) { return index.starts_with(prefix); }};
+}
+
+std::size_t create_indexes(IndexLimit& limit, const std::string& prefix, const IndexOwner& owner) {
+  std::size_t created = 0;
+  while (limit.admit(events_of(prefix + "new" + std::to_string(created)), owner).empty()) ++created;
+  return created;
+}
+
+TEST(IndexLimit, OneTenantCannotTakeTheIndexesOfOthersOrOfTheServer) {
+  const base::ManualClock clock(0);
+  IndexLimit limit([] { return std::vector<std::string>{"b-old"}; }, clock);
+  EXPECT_EQ(create_indexes(limit, "a-", owner_of_prefix("a-")), 999U);
+  EXPECT_EQ(create_indexes(limit, "b-", owner_of_prefix("b-")), 99U);
+  EXPECT_EQ(create_indexes(limit, "unbound-", {}), 100U);
+  for (const char* index : {"_alerts", "_audit"})
+    EXPECT_TRUE(limit.admit(events_of(index)).empty());
+}
+
+TEST(IndexLimit, ARestartGivesABoundTenantNoNewShare) {
+  std::vector<std::string> stored;
+  for (std::size_t i = 0; i < IndexLimit::kIndexesMax; ++i)
+    stored.push_back("a-" + std::to_string(i));
+  const base::ManualClock clock(0);
+  IndexLimit limit([&] { return stored; }, clock);
+  EXPECT_EQ(create_indexes(limit, "a-", owner_of_prefix("a-")), 0U);
+  EXPECT_EQ(create_indexes(limit, "b-", owner_of_prefix("b-")), 100U);
+}
+
 }  // namespace
 }  // namespace lynxdb::ingest

@@ -14,6 +14,7 @@
 #include "ingest/core/expiry.h"
 #include "ingest/sink/part_encoding.h"
 #include "ingest/sink/retry_probe.h"
+#include "platform/base/limit_hits.h"
 #include "platform/base/mutex.h"
 #include "platform/base/random_id.h"
 #include "storage/store/append_check.h"
@@ -342,16 +343,21 @@ void StoreSink::append(IngestBatch batch, IngestDone done) {
   if (batch.received) record_attached_fields(store_.feature_level(), *batch.received);
   const IndexLimit::Names refused = has_fresh ? admit(batch) : IndexLimit::Names();
   if (refused.empty()) return store(std::move(batch), std::move(done));
+  if (batch.limit_hits != nullptr)
+    batch.limit_hits->note("indexes", batch.index_owner ? batch.index_owner->tenant : "",
+                           IndexLimit::refusal(*refused.begin()).message);
   store_others(batch, refused, std::move(done));
 }
 
 IndexLimit::Names StoreSink::admit(const IngestBatch& batch) {
   const event::ColumnPtr* names = batch.batch.find(event::kIndex);
-  if (batch.expired.empty() || names == nullptr) return indexes_.admit(batch.batch);
+  const IndexOwner nobody;
+  const IndexOwner& owner = batch.index_owner ? *batch.index_owner : nobody;
+  if (batch.expired.empty() || names == nullptr) return indexes_.admit(batch.batch, owner);
   const std::vector<std::uint32_t> rows = fresh_rows(batch);
   EventBatch fresh(rows.size());
   fresh.set(event::kIndex, event::flatten(event::take(*names, rows)));
-  return indexes_.admit(fresh);
+  return indexes_.admit(fresh, owner);
 }
 
 void StoreSink::store_others(const IngestBatch& batch, const IndexLimit::Names& refused,

@@ -25,7 +25,7 @@ namespace lynxdb::node {
 class CertificateWatch {
  public:
   // Begins at once: a node may wait for a cluster that certificates keep it from. All must outlive
-  // it. `tls`: null, there is nothing to watch.
+  // it. `tls`: if null or automatic, there is nothing to watch.
   CertificateWatch(const config::ServerConfig& config, cluster::ClusterTlsPtr tls,
                    const NodeLog& log);
 
@@ -37,6 +37,8 @@ class CertificateWatch {
   std::optional<double> days_left(const metadata::NodeEntry& node) const EXCLUDES(mutex_);
   // Of those that ran out or keep this node from others.
   CertificateFaults faults(const metadata::State& state) const EXCLUDES(mutex_);
+  // As server::ClusterStatus::tls.
+  std::string kind() const;
   // Looks at the files now, not only in a while.
   void read_files() EXCLUDES(mutex_);
   // Idempotent.
@@ -65,6 +67,7 @@ class CertificateWatch {
   std::vector<Node> others() const EXCLUDES(mutex_);
 
   const config::ServerConfig& config_;
+  const cluster::ClusterTlsPtr automatic_;
   const cluster::ClusterTlsPtr tls_;
   const NodeLog& log_;
   const std::string own_address_;

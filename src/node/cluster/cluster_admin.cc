@@ -171,7 +171,8 @@ Result<ClusterPlan> ClusterAdmin::remove(const State& state, const ClusterWish& 
     return Error{
         ErrorCode::kConflict,
         fmt::format("node '{}' has replicas of {} partitions", wish.node, copies_on(state, node)),
-        "if it never comes back, use --force: its replicas are rebuilt elsewhere"};
+        "retry once other nodes have taken them over, which starts after 10 seconds; if none can "
+        "and it never comes back, use --force"};
   std::vector<metadata::Command> commands;
   State after = state;
   const auto take = [&](const metadata::Command& command) -> Result<> {

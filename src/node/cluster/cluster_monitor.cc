@@ -128,6 +128,7 @@ std::optional<server::ClusterStatus> ClusterMonitor::cluster() const {
   const PartitionCounts counts = count_partitions(view);
   take_counts(counts, status);
   status.target_min_isr = metadata::target_replication_policy(*state).min_isr;
+  status.tls = certificates_.kind();
   status.problems = find_problems(view);
   status.effect = effect_of(view, counts);
   status.is_ready_for_restart = is_ready_for_restart(status.problems, counts);

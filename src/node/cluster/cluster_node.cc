@@ -27,8 +27,12 @@ Result<> ClusterNode::start(cluster::ClusterTlsPtr tls, const StartOptions& opti
   objects_check_ =
       std::make_unique<ObjectStoreCheck>(objects_, objects_name(config_.storage), log_.all());
   access_->set_check(*objects_check_);
-  membership_ = std::make_unique<Membership>(config_, environment_, std::move(tls), objects_,
-                                             *objects_check_, log_);
+  if (tls != nullptr && tls->is_automatic()) {
+    progress->set({.waits_for = "object_store", .reason = "reading the certificates of the nodes"});
+    automatic_tls_ = TRY(AutomaticTls::start(config_, environment_.files, objects_, tls, log_));
+  }
+  membership_ = std::make_unique<Membership>(config_, environment_, std::move(tls),
+                                             automatic_tls_.get(), objects_, *objects_check_, log_);
   const auto waits = [&progress](server::StartStage stage) { progress->set(std::move(stage)); };
   waits({.waits_for = "cluster", .reason = "looking for its cluster"});
   const metadata::StatePtr state = TRY(membership_->form(options.must_stop, waits));
@@ -48,6 +52,7 @@ Result<> ClusterNode::start(cluster::ClusterTlsPtr tls, const StartOptions& opti
   warn_of_strangers(config_, membership_->metadata(), *state, log_);
   open_slow_disk_routing();
   join();
+  if (automatic_tls_ != nullptr) automatic_tls_->set_lease_check([this] { return has_lease(); });
   watch_peers(options.version);
   recovery_->start();
   api_ = std::make_unique<ClusterApi>(ClusterApi::Node{.config = config_,
@@ -128,6 +133,10 @@ void ClusterNode::join() {
   cluster::NodeSessionOptions session;
   session.registration.log_is_whole = life_->log_is_whole();
   session.log_epoch = life_->epoch();
+  session.requested_epoch = life_->requested_epoch();
+  session.requesting = [this](metadata::NodeEpoch epoch) {
+    if (auto marked = life_->requesting(epoch); !marked) log_.note(marked.error().message);
+  };
   session.lost_power = lost_power_;
   session.registered = [this](metadata::NodeId node, metadata::NodeEpoch epoch) {
     // Without it the next life is in doubt for nothing.
@@ -168,7 +177,7 @@ void ClusterNode::watch_peers(const std::string& version) {
     own.trouble = trouble();
     own.disk = slow_disks_->report();
     // A kill seldom tears a write, so a torn end may be damage to acknowledged events.
-    own.lost_power = lost_power_ || copies_->store().replicated().had_torn_end();
+    own.end_in_doubt = lost_power_ || copies_->store().replicated().had_torn_end();
     own.version = version;
     own.wants_level = peers_->wants_level();
     own.store_mark = peers_->store_mark();
@@ -219,6 +228,7 @@ Result<> ClusterNode::stop(const std::function<void()>& end_requests) {
   }
   membership_->leave();
   certificates_->stop();
+  if (automatic_tls_ != nullptr) automatic_tls_->stop();
   if (peers_ != nullptr) peers_->stop();
   if (copies_ != nullptr) copies_->stop_requests();
   if (recovery_ != nullptr) recovery_->stop();

@@ -16,6 +16,7 @@
 #include "node/object_access.h"
 #include "node/object_store_check.h"
 #include "node/start_stages.h"
+#include "node/trust/automatic_tls.h"
 
 namespace lynxdb::node {
 
@@ -64,6 +65,7 @@ class ClusterNode {
   std::unique_ptr<ObjectAccess> access_;
   std::unique_ptr<ObjectStoreCheck> objects_check_;
   std::unique_ptr<CertificateWatch> certificates_;
+  std::unique_ptr<AutomaticTls> automatic_tls_;  // Null with cluster.tls, or without any TLS.
   std::unique_ptr<ForeignData> foreign_data_;
   std::unique_ptr<Membership> membership_;
   std::unique_ptr<Peers> peers_;

@@ -89,7 +89,8 @@ replication::LogSummaries reported_logs(const metadata::State& state,
     const auto replica =
         std::ranges::find(replicas, partition, &cluster::NodeReport::Copy::partition);
     if (replica == replicas.end()) continue;
-    replication::LogSummary log{.end = replica->log_end, .lost_power = report->second.lost_power};
+    replication::LogSummary log{.end = replica->log_end,
+                                .end_in_doubt = report->second.end_in_doubt};
     if (replica->at_rest && replica->at_rest->leader_epoch == row.leader_epoch) {
       log.known_committed = replica->at_rest->known_committed;
       log.epochs = replication::EpochHistory(replica->at_rest->epochs);

@@ -11,6 +11,7 @@
 #include "cluster/membership/waiting.h"
 #include "node/cluster/cluster_settings.h"
 #include "node/storage_options.h"
+#include "node/trust/automatic_tls.h"
 #include "platform/base/runtime.h"
 #include "storage/store/manifest/manifest.h"
 #include "storage/store/manifest/recovery_mark.h"
@@ -51,9 +52,12 @@ cluster::RaftMetadataOptions raft_options_with_store(const config::ServerConfig&
 template <typename Engine, typename Options>
 Result<> Membership::start(Options options) {
   options.tls = tls_;
-  options.founding = [this](metadata::CreateCluster create) {
+  options.founding = [this](metadata::CreateCluster create) -> Result<metadata::Command> {
     founds_ = true;
-    return storage::founding_command(objects_, std::move(create));
+    metadata::Command command = TRY(storage::founding_command(objects_, std::move(create)));
+    if (automatic_tls_ != nullptr)
+      TRY(automatic_tls_->prepare_founding(metadata::cluster_id_of(command)));
+    return command;
   };
   options.log = log_.all();
   options.failed = [this](const Error& error) { log_.end(error); };
@@ -65,13 +69,43 @@ Result<> Membership::start(Options options) {
 
 // Whoever founds the cluster looks first at what the object store holds, and the others wait.
 server::StartStage Membership::forming_stage(std::string why) const {
+  const AutomaticTls::Admission admission = automatic_tls_ == nullptr
+                                                ? AutomaticTls::Admission{.is_published = true}
+                                                : automatic_tls_->admission();
   const bool is_being_created = founds_ || !metadata_->leader_address().empty();
-  const auto silence = is_being_created ? objects_check_.silence() : std::nullopt;
+  const auto silence =
+      is_being_created || !admission.is_published ? objects_check_.silence() : std::nullopt;
+  if (!silence && !admission.is_published && admission.store_error) {
+    const Error& error = *admission.store_error;
+    return {.waits_for = "object_store",
+            .reason = fmt::format("this node cannot publish its certificate in {}: {}{}{}",
+                                  objects_check_.name(), error.message,
+                                  error.suggestion.empty() ? "" : "; ", error.suggestion)};
+  }
+  if (!admission.obstacle.empty()) why += "; " + admission.obstacle;
+  if (tls_ == nullptr && !config_.cluster.auto_tls && why.find("no answer") != std::string::npos)
+    why += "; cluster.tls.auto is false here, so nodes that use TLS will not answer";
   if (!silence) return {.waits_for = "cluster", .reason = std::move(why)};
   return {.waits_for = "object_store",
-          .reason = fmt::format("the cluster cannot be created before {} answers: {}; {}",
+          .reason = fmt::format("the cluster cannot be created or joined before {} answers: {}; {}",
                                 objects_check_.name(), silence->error.message,
                                 silence->error.suggestion)};
+}
+
+Result<metadata::StatePtr> Membership::await_admission() {
+  constexpr milliseconds kAdmissionLook{10};
+  const cluster::Deadline deadline = cluster::in(kFormingLook);
+  Result<metadata::StatePtr> state = metadata_->wait_formed(deadline);
+  if (automatic_tls_ == nullptr) return state;
+  if (state) automatic_tls_->set_metadata(*metadata_);
+  while (true) {
+    const AutomaticTls::Admission admission = automatic_tls_->admission();
+    if (admission.refusal) return *admission.refusal;
+    if (!state || admission.is_ready) return state;
+    if (base::steady_now() >= deadline)
+      return Error{ErrorCode::kUnavailable, "exchanging certificates with the other nodes"};
+    base::sleep_for(kAdmissionLook);
+  }
 }
 
 Result<metadata::StatePtr> Membership::form(const std::function<bool()>& must_stop,
@@ -82,11 +116,16 @@ Result<metadata::StatePtr> Membership::form(const std::function<bool()>& must_st
     cluster::RaftMetadataOptions options =
         raft_options_with_store(config_, objects_, objects_check_);
     options.network = &environment_.network;
+    // A member refuses an emptied seed until it has read that one's new certificate.
+    if (automatic_tls_ != nullptr)
+      options.may_be_member = [this](const std::string& address) {
+        return automatic_tls_->may_be_member(address);
+      };
     TRY(start<cluster::RaftMetadata>(std::move(options)));
   }
   cluster::Deadline report = cluster::in(kFormingReport);
   while (true) {
-    auto state = metadata_->wait_formed(cluster::in(kFormingLook));
+    auto state = await_admission();
     if (state || state.error().code != ErrorCode::kUnavailable) return state;
     const server::StartStage stage = forming_stage(state.error().message);
     waits(stage);

@@ -23,23 +23,28 @@
 
 namespace lynxdb::node {
 
+class AutomaticTls;
+
 // It takes part in steps, form() and join(), and retires in steps: leave(), stop_watch(), stop().
 // Those may be called whatever was begun. For one thread, but for what says otherwise.
 class Membership {
  public:
-  // All must outlive it. `tls`: null, nodes talk in the clear.
+  // All must outlive it. `tls`: null, nodes talk in the clear. `automatic_tls` is null unless it
+  // keeps `tls`.
   Membership(const config::ServerConfig& config, const Environment& environment,
-             cluster::ClusterTlsPtr tls, io::ObjectStore& objects,
+             cluster::ClusterTlsPtr tls, AutomaticTls* automatic_tls, io::ObjectStore& objects,
              const ObjectStoreCheck& objects_check, const NodeLog& log)
       : config_(config),
         environment_(environment),
         objects_(objects),
         objects_check_(objects_check),
         log_(log),
-        tls_(std::move(tls)) {}
+        tls_(std::move(tls)),
+        automatic_tls_(automatic_tls) {}
 
   // Waits until the cluster is formed, which may be for ever; `waits` is told for what. Errors:
-  // kCancelled, `must_stop` said so; those of the metadata engine.
+  // kCancelled, `must_stop` said so; kInvalidArgument, the other nodes have another object store;
+  // those of the metadata engine.
   Result<metadata::StatePtr> form(const std::function<bool()>& must_stop,
                                   const std::function<void(server::StartStage)>& waits);
   // From here on the others count on this node. `session` says what the rest of the node knows.
@@ -63,6 +68,8 @@ class Membership {
  private:
   template <typename Engine, typename Options>
   Result<> start(Options options);
+  // Waits a moment. Errors: as form(), and kUnavailable if it has to wait longer.
+  Result<metadata::StatePtr> await_admission();
   // Of a node whose cluster is not there because of `why`.
   server::StartStage forming_stage(std::string why) const;
 
@@ -72,6 +79,7 @@ class Membership {
   const ObjectStoreCheck& objects_check_;
   const NodeLog& log_;
   const cluster::ClusterTlsPtr tls_;
+  AutomaticTls* const automatic_tls_;
   std::unique_ptr<cluster::MetadataEngine> metadata_;
   std::unique_ptr<cluster::NodeSession> session_;
   std::unique_ptr<cluster::NodeWatch> watch_;

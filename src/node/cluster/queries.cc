@@ -29,7 +29,8 @@ Queries::Queries(const config::ServerConfig& config, ObjectAccess& objects,
           base::real_clock(), objects.remote()),
       shares_(segments_, share_runner_options(config, objects.store())),
       pictures_(metadata, copies.calls(), copies.leaders(), config.cluster.node_id),
-      reader_(pictures_, copies.store(), segments_, config) {
+      reader_(pictures_, copies.store(), segments_, config),
+      sweeper_(metadata, segments_, config.storage.cache_ttl) {
   copies.leaders().set_share_runner(
       [this](const auto& tail, const std::string& request, cluster::Deadline deadline,
              const cluster::ShareOutput& out) { return shares_.run(tail, request, deadline, out); },

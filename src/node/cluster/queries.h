@@ -3,6 +3,7 @@
 #pragma once
 
 #include "cluster/route/cluster_reader.h"
+#include "node/cache_sweeper.h"
 #include "node/cluster/copies.h"
 #include "node/cluster/gathering_reader.h"
 #include "node/object_access.h"
@@ -29,6 +30,7 @@ class Queries {
   distributed::ShareRunner shares_;
   cluster::ClusterReader pictures_;
   GatheringReader reader_;
+  CacheSweeper sweeper_;
 };
 
 }  // namespace lynxdb::node

@@ -130,7 +130,9 @@ RecoveryPreview preview_recovery(const RecoveryFindings& found) {
   if (found.metadata.was_behind)
     preview.warnings.emplace_back(
         "this node's metadata is behind the manifest in the object store, which is used instead; "
-        "events that were acknowledged without this node and not flushed are lost");
+        "events that were acknowledged without this node and not flushed are lost, and so are "
+        "the last seconds' changes to keys and definitions: check that revoked keys are still "
+        "revoked");
   if (!found.wal.damage.empty())
     preview.warnings.push_back(
         "the write-ahead log is damaged, and later events are not counted: " + found.wal.damage);

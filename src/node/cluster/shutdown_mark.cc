@@ -2,6 +2,7 @@
 
 #include <charconv>
 #include <string_view>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -14,7 +15,8 @@ namespace {
 constexpr std::uint64_t kMarkBytesMax = 256;
 constexpr std::string_view kInOrder = "stopped in order";
 constexpr std::string_view kInDoubt = "the log may lack events";
-constexpr std::string_view kEpoch = "epoch ";
+constexpr std::string_view kEpoch = "\nepoch ";
+constexpr std::string_view kRequested = "\nrequested ";
 
 // Another one after each start of the machine.
 std::string running() {
@@ -24,11 +26,12 @@ std::string running() {
   return "running since boot " + *boot;
 }
 
-metadata::NodeEpoch epoch_in(std::string_view line) {
+metadata::NodeEpoch epoch_after(std::string_view label, std::string_view note) {
   metadata::NodeEpoch epoch = 0;
-  if (!line.starts_with(kEpoch)) return epoch;
-  line.remove_prefix(kEpoch.size());
-  (void)std::from_chars(line.data(), line.data() + line.size(), epoch);
+  const std::size_t at = note.find(label);
+  if (at == std::string_view::npos) return epoch;
+  note.remove_prefix(at + label.size());
+  (void)std::from_chars(note.data(), note.data() + note.size(), epoch);
   return epoch;
 }
 
@@ -40,7 +43,9 @@ Result<LifeMark> LifeMark::begin(io::FileSystem& files, std::string directory, D
   if (!read && read.error().code != ErrorCode::kNotFound) return read.error();
   const std::string_view before = read ? std::string_view(*read) : std::string_view();
   const std::string_view state = before.substr(0, before.find('\n'));
-  if (state.size() < before.size()) mark.epoch_ = epoch_in(before.substr(state.size() + 1));
+  mark.state_ = state;
+  mark.epoch_ = epoch_after(kEpoch, before);
+  mark.requested_epoch_ = epoch_after(kRequested, before);
   const bool is_known = !state.empty() && state != kInDoubt && !doubts.log_was_cut;
   mark.is_whole_ = is_known && (state == kInOrder || state == running() || doubts.is_synced);
   mark.lost_power_ = is_known && !mark.is_whole_;
@@ -53,10 +58,19 @@ Result<> LifeMark::doubt() {
   return write(kInDoubt);
 }
 
+Result<> LifeMark::requesting(metadata::NodeEpoch epoch) {
+  if (epoch == requested_epoch_) return {};
+  const metadata::NodeEpoch stored = std::exchange(requested_epoch_, epoch);
+  Result<> written = write(state_);
+  if (!written) requested_epoch_ = stored;
+  return written;
+}
+
 Result<> LifeMark::registered(metadata::NodeEpoch epoch) {
   is_whole_ = true;
   lost_power_ = false;
   epoch_ = epoch;
+  requested_epoch_ = 0;
   return write(running());
 }
 
@@ -66,7 +80,10 @@ Result<> LifeMark::end() {
 }
 
 Result<> LifeMark::write(std::string_view state) {
-  return io::replace_file(*files_, path_, fmt::format("{}\n{}{}\n", state, kEpoch, epoch_));
+  state_ = std::string(state);
+  std::string note = fmt::format("{}{}{}", state_, kEpoch, epoch_);
+  if (requested_epoch_ != 0) note += fmt::format("{}{}", kRequested, requested_epoch_);
+  return io::replace_file(*files_, path_, note + "\n");
 }
 
 }  // namespace lynxdb::node

@@ -33,6 +33,12 @@ class LifeMark {
   // The epoch in which the node was registered last, as far as this directory knows.
   metadata::NodeEpoch epoch() const { return epoch_; }
 
+  // The node is about to ask for this epoch. If it stops before registered(), the next process
+  // must not take that epoch for a sign that the directory is an old copy.
+  Result<> requesting(metadata::NodeEpoch epoch);
+  // 0 unless a request is newer than epoch().
+  metadata::NodeEpoch requested_epoch() const { return requested_epoch_; }
+
   // The cluster knows what the log is worth: from now on it is whole, in this epoch.
   Result<> registered(metadata::NodeEpoch epoch);
   // Everything is synced, and nothing more will be written.
@@ -45,9 +51,11 @@ class LifeMark {
 
   io::FileSystem* files_;
   std::string path_;
+  std::string state_;  // The note's first line.
   bool is_whole_ = false;
   bool lost_power_ = false;  // The note then stays as it is, so that later lives see it too.
   metadata::NodeEpoch epoch_ = 0;
+  metadata::NodeEpoch requested_epoch_ = 0;
 };
 
 }  // namespace lynxdb::node

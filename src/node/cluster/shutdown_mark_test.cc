@@ -41,6 +41,18 @@ TEST_F(ShutdownMark, AKilledProcessLosesNothingWhileTheMachineStaysUp) {
   EXPECT_TRUE(begins_whole());
 }
 
+TEST_F(ShutdownMark, ARequestedEpochIsKeptWithThePowerLossUntilItIsGranted) {
+  lose_power();
+  EXPECT_TRUE(begin().requesting(4));
+  LifeMark next = begin();
+  EXPECT_TRUE(next.lost_power());
+  EXPECT_EQ(next.epoch(), 3U);
+  EXPECT_EQ(next.requested_epoch(), 4U);
+  EXPECT_TRUE(next.registered(5));
+  EXPECT_EQ(begin().epoch(), 5U);
+  EXPECT_EQ(begin().requested_epoch(), 0U);
+}
+
 TEST_F(ShutdownMark, APowerLossIsNotForgottenUntilTheClusterKnowsOfIt) {
   lose_power();
   EXPECT_FALSE(begins_whole());

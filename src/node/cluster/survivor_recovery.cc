@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <list>
 #include <map>
 #include <optional>
 #include <utility>
@@ -15,6 +16,7 @@
 #include "cluster/rpc/peer_links.h"
 #include "node/cluster/cluster_settings.h"
 #include "node/storage_options.h"
+#include "node/trust/automatic_tls.h"
 #include "platform/base/random_id.h"
 #include "platform/base/thread.h"
 #include "storage/store/manifest/manifest.h"
@@ -61,14 +63,21 @@ Result<std::optional<metadata::State>> manifest_of_cluster(io::ObjectStore& obje
 }
 
 Result<std::vector<ProbedNode>> probe_other_nodes(const config::ServerConfig& config,
+                                                  io::ObjectStore& objects,
                                                   const RecoveryFindings& found) {
   std::map<std::string, std::string> names;  // By address.
   for (const config::Address& seed : config.cluster.seeds)
     names[config::address_text(seed)] = config::address_text(seed);
   for (const auto& [id, node] : found.metadata.state.nodes) names[node.cluster_address] = node.name;
   names.erase(found.survivor.cluster_address);
-  cluster::PeerLinks links(
-      {.own_address = found.survivor.cluster_address, .tls = TRY(cluster_tls(config))});
+  std::vector<cluster::ClusterTlsPtr> credentials;
+  credentials.push_back(TRY(cluster_tls(config)));
+  if (credentials.front() == nullptr && config.cluster.auto_tls)
+    credentials = offline_credentials(config, io::posix(), objects);
+  std::list<cluster::PeerLinks> links;
+  for (const cluster::ClusterTlsPtr& tls : credentials)
+    links.emplace_back(
+        cluster::PeerLinksOptions{.own_address = found.survivor.cluster_address, .tls = tls});
   std::vector<ProbedNode> nodes(names.size());
   std::vector<base::Thread> probes;
   for (const auto& entry : names)
@@ -77,10 +86,13 @@ Result<std::vector<ProbedNode>> probe_other_nodes(const config::ServerConfig& co
       node.is_stopped =
           cluster::probe_port(entry.first, kSurvivorProbeTimeout) == cluster::PortState::kRefused;
       if (node.is_stopped) return;
-      auto answer = links.hello(entry.first, {}, cluster::in(kSurvivorProbeTimeout));
-      if (!answer) return;
-      node.name = answer->node_name;
-      node.answer = *std::move(answer);
+      for (cluster::PeerLinks& link : links) {
+        auto answer = link.hello(entry.first, {}, cluster::in(kSurvivorProbeTimeout));
+        if (!answer) continue;
+        node.name = answer->node_name;
+        node.answer = *std::move(answer);
+        return;
+      }
     });
   for (base::Thread& probe : probes) probe.join();
   // A node may have both a seed's address and its registered one.
@@ -105,7 +117,7 @@ Result<SurvivorRecovery> SurvivorRecovery::inspect(const config::ServerConfig& c
   recovery.objects_ = TRY(open_objects(config));
   TRY(recovery.read_node(config));
   TRY(recovery.read_object_store());
-  recovery.found_.nodes = TRY(probe_other_nodes(config, recovery.found_));
+  recovery.found_.nodes = TRY(probe_other_nodes(config, *recovery.objects_, recovery.found_));
   return recovery;
 }
 

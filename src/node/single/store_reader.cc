@@ -1,8 +1,14 @@
 #include "node/single/store_reader.h"
 
+#include <iterator>
+#include <optional>
+#include <set>
+#include <string>
 #include <utility>
+#include <vector>
 
 #include "consensus/metadata/safety_records.h"
+#include "platform/base/mutex.h"
 #include "query/scan/cached_source.h"
 #include "query/scan/store_parts.h"
 #include "query/scan/store_source.h"
@@ -19,26 +25,38 @@ class StoreView final : public queries::QueryView {
                                 const query::ScanRequest& request,
                                 query::Execution& execution) override {
     return scan::open_cached_source(view_, segments_,
-                                    scan::select_indexes(view_, names, execution.hints), request,
+                                    scan::select_indexes(known(), names, execution.hints), request,
                                     execution, counters_, cache_);
   }
 
   const event::ScanCounters& counters() const override { return counters_; }
 
-  std::vector<std::string> indexes() const override { return scan::known_indexes(view_); }
+  std::vector<std::string> indexes() const override { return {known().begin(), known().end()}; }
   query::LogPosition log_end() const override { return scan::log_end(view_); }
   std::vector<query::SegmentSize> segments(const std::vector<spl2::SourceName>& names,
                                            const query::ScanRequest& request) const override {
     query::Hints ignored;
     return scan::sizes_of(
-        scan::wanted_segments(view_, scan::select_indexes(view_, names, ignored), request));
+        scan::wanted_segments(view_, scan::select_indexes(known(), names, ignored), request));
   }
 
  private:
+  // Listed once: a restricted query asks twice, and live tails share a view.
+  const std::set<std::string>& known() const EXCLUDES(mutex_) {
+    const base::MutexLock lock(mutex_);
+    if (!known_) {
+      std::vector<std::string> names = scan::known_indexes(view_);
+      known_.emplace(std::make_move_iterator(names.begin()), std::make_move_iterator(names.end()));
+    }
+    return *known_;  // It never changes again.
+  }
+
   const storage::ReadView view_;
   scan::SegmentOpener& segments_;
   const query::CacheUse cache_;
   event::ScanCounters counters_;
+  mutable base::Mutex mutex_;
+  mutable std::optional<std::set<std::string>> known_ GUARDED_BY(mutex_);
 };
 
 }  // namespace

@@ -94,7 +94,8 @@ Result<StreamEnd> RowStream::end() {
   StreamEnd end;
   if (element meta; last["__meta"].get(meta) == simdjson::SUCCESS && meta.is_object()) {
     end.total = count_of(meta, "total");
-    end.scanned = count_of(meta, "scanned");
+    if (meta["scanned_withheld"].error() != simdjson::SUCCESS)
+      end.scanned = count_of(meta, "scanned");
     end.hints = hints_of(meta);
     end.partial = partial_of(meta);
   } else if (element error; last["__error"].get(error) == simdjson::SUCCESS) {

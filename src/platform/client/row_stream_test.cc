@@ -50,6 +50,12 @@ TEST(RowStream, GivesRowsAndTheEndHoweverTheBytesAreCut) {
   }
 }
 
+TEST(RowStream, HasNoScannedCountIfTheServerWithholdsIt) {
+  EXPECT_EQ(read("{\"__meta\":{\"total\":0,\"scanned\":0}}\n", 1).end.scanned, 0U);
+  EXPECT_FALSE(read("{\"__meta\":{\"total\":0,\"scanned\":0,\"scanned_withheld\":true}}\n", 1)
+                   .end.scanned.has_value());
+}
+
 TEST(RowStream, IsCutWhereverItEndsTooEarly) {
   // Without its last LF the last line is whole.
   for (std::size_t size = 0; size + 1 < kWhole.size(); ++size) {

@@ -36,6 +36,7 @@ struct ReceiverConfig {
   std::vector<std::string> to{};  // Email.
   bool requires_tls = true;       // Email.
   std::string error{};            // A *_file is unusable: deliveries wait, and `status` says this.
+  std::vector<std::string> teams{};  // Whose rules may notify it. None: everyone's.
 
   bool operator==(const ReceiverConfig&) const = default;
 };
@@ -44,6 +45,7 @@ struct AlertsConfig {
   std::vector<ReceiverConfig> receivers{};  // By name.
   std::string heartbeat_url{};
   std::string external_url{};  // http.external_url, without a final slash.
+  std::string receiver_tests = "auto";
 
   bool operator==(const AlertsConfig&) const = default;
 };

@@ -22,11 +22,11 @@ constexpr std::size_t kReceiverNameMax = 64;
 constexpr std::array<std::string_view, 8> kReceiverTypes = {
     "webhook", "alertmanager", "email", "slack", "teams", "pagerduty", "discord", "telegram"};
 
-constexpr std::array<std::string_view, 18> kReceiverSettings = {
+constexpr std::array<std::string_view, 19> kReceiverSettings = {
     "type",       "url",         "url_file",         "urls",      "token",
     "token_file", "routing_key", "routing_key_file", "bot_token", "bot_token_file",
     "username",   "password",    "password_file",    "ca_file",   "chat_id",
-    "from",       "to",          "require_tls"};
+    "from",       "to",          "require_tls",      "teams"};
 
 // Reads one receiver, and notes which of its settings its type has used.
 class ReceiverReader {
@@ -40,6 +40,7 @@ class ReceiverReader {
     TRY(read_type());
     TRY(read_urls());
     TRY(read_details());
+    TRY(read_teams());
     if (const std::string file = take("ca_file"); !file.empty()) receiver_.ca_file = located(file);
     for (const std::string_view setting : kReceiverSettings)
       if (find(setting) != nullptr && !used_.contains(setting))
@@ -149,6 +150,20 @@ class ReceiverReader {
     }
   }
 
+  // An empty list must not open the receiver to everyone.
+  Result<> read_teams() {
+    receiver_.teams = split_list(take("teams"));
+    const auto is_team = [](const std::string& name) {
+      return std::ranges::all_of(
+          name, [](char c) { return base::is_alphanumeric(c) || c == '_' || c == '-'; });
+    };
+    if (find("teams") == nullptr ||
+        (!receiver_.teams.empty() && std::ranges::all_of(receiver_.teams, is_team)))
+      return {};
+    return invalid("teams", "must list the names of teams",
+                   "write teams: [payments], or remove it to let every rule notify the receiver");
+  }
+
   Result<> read_login() {
     receiver_.username = take("username");
     receiver_.password = TRY(secret("password", !receiver_.username.empty()));
@@ -200,6 +215,10 @@ Result<> check_receiver_key(std::string_view key) {
       setting, std::vector<std::string_view>(kReceiverSettings.begin(), kReceiverSettings.end()));
   return Error{ErrorCode::kInvalidArgument, "unknown key '" + std::string(key) + "'",
                nearest ? "did you mean " + *nearest + "?" : ""};
+}
+
+bool receiver_key_needs_value(std::string_view key) {
+  return key.starts_with(kReceiverPrefix) && key.substr(kReceiverPrefix.size()).ends_with(".teams");
 }
 
 Result<std::vector<ReceiverConfig>> read_receivers(const Settings& settings) {

@@ -15,6 +15,10 @@ inline constexpr std::string_view kReceiverPrefix = "alerts.receivers.";
 // Whether `key`, which starts with kReceiverPrefix, names a receiver and one of its settings.
 Result<> check_receiver_key(std::string_view key);
 
+// Whether `key` without a value must be refused instead of counting as unset. That holds for a
+// receiver's `teams`: unset, it opens the receiver to everyone.
+bool receiver_key_needs_value(std::string_view key);
+
 // Reads the *_file settings, relative to the configuration file. An unusable file is no error here,
 // so that it cannot keep a server from starting: see ReceiverConfig::error.
 Result<std::vector<ReceiverConfig>> read_receivers(const Settings& settings);

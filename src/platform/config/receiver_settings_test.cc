@@ -43,6 +43,15 @@ TEST_F(ReceiverSettings, ReadFilesBesideTheConfigurationFromAnyEditor) {
     EXPECT_THAT(with_url_file(bytes).urls, testing::ElementsAre(url));
 }
 
+TEST_F(ReceiverSettings, TeamsMustBeNamed) {
+  const std::string receiver = "ops: {type: slack, url: 'http://127.0.0.1/x', teams: ";
+  EXPECT_THAT(read(receiver + "[pay, ops]}")->teams, testing::ElementsAre("pay", "ops"));
+  for (const char* teams : {"[]}", "''}", "[a.b]}", "}"})
+    EXPECT_FALSE(read(receiver + teams)) << teams;
+  // Other keys without a value are unset, and so is a receiver that is itself named `teams`.
+  EXPECT_TRUE(read(receiver + "[pay], ca_file: }\n    teams:"));
+}
+
 TEST_F(ReceiverSettings, AnUnusableFileBreaksOnlyItsReceiver) {
   EXPECT_THAT(read("ops: {type: slack, url_file: none}")->error, testing::HasSubstr("cannot read"));
   EXPECT_THAT(with_url_file("\n").error, testing::EndsWith("is empty"));

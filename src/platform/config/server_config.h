@@ -66,6 +66,7 @@ struct AuthConfig {
   bool enabled = false;
   AuthMode mode{};
   bool public_metrics = true;
+  std::string public_metric_names = "auto";
   std::string root_key_file;
   SignInConfig sign_in;
 };
@@ -126,6 +127,13 @@ struct QueryConfig {
   Duration job_ttl{};
   Duration job_gc_interval{};
   std::uint64_t slow_query_threshold_ms = 0;  // 0 = none.
+};
+
+struct LokiConfig {
+  std::vector<std::string> labels;
+  std::uint64_t max_series = 0;
+  std::uint64_t max_lines = 0;
+  bool scope_by_tenant = false;
 };
 
 struct LookupsConfig {
@@ -224,6 +232,7 @@ struct ClusterConfig {
   TlsConfig etcd_tls;
   Duration max_clock_skew{};
   TlsConfig tls;
+  bool auto_tls = true;  // Applies unless `tls` is enabled.
 };
 
 struct ServerConfig {
@@ -236,6 +245,7 @@ struct ServerConfig {
   AuthConfig auth;
   StorageConfig storage;
   QueryConfig query;
+  LokiConfig loki;
   LookupsConfig lookups;
   IngestConfig ingest;
   HttpConfig http;

@@ -148,11 +148,12 @@ TEST_F(ServerConfigTest, SettingsWithoutEffectAreWarnedOf) {
         << key.name;
     without_effect += key.has_effect ? 0 : 1;
   }
-  EXPECT_EQ(without_effect, 6U);
+  EXPECT_EQ(without_effect, 5U);
   Settings flags;
-  ASSERT_TRUE(flags.set_flag("storage.cache-ttl", "1m").has_value());
+  ASSERT_TRUE(flags.set_flag("views.max-backfill-memory-bytes", "1gb").has_value());
   EXPECT_THAT(flags.warnings(),
-              ElementsAre("--storage.cache-ttl: storage.cache_ttl has no effect in this version"));
+              ElementsAre("--views.max-backfill-memory-bytes: views.max_backfill_memory_bytes has "
+                          "no effect in this version"));
 }
 
 TEST_F(ServerConfigTest, TrustedProxiesAreAddressesAndNetworks) {

@@ -151,6 +151,7 @@ Result<Settings> Settings::load(const std::optional<std::string>& explicit_path,
 Result<> Settings::add_config_file(const std::string& path) {
   config_path_ = path;
   return read_yaml_settings(path, [&](const YamlSetting& setting) -> Result<> {
+    if (setting.is_null && !receiver_key_needs_value(setting.key)) return {};
     const std::string where = path + ":" + std::to_string(setting.line);
     if (!index_of_key(setting.key).empty()) {
       const Result<> checked = check_index_key(setting.key, setting.value);
@@ -174,6 +175,7 @@ Result<> Settings::add_client_file(const std::string& path) {
   std::map<std::string_view, std::size_t> lines;  // Of the settings so far.
   for (const ClientKey& key : kClientKeys) known.push_back(key.name);
   return read_yaml_settings(path, [&](const YamlSetting& setting) -> Result<> {
+    if (setting.is_null) return {};
     const std::string where = path + ":" + std::to_string(setting.line);
     std::string_view name;
     for (const ClientKey& key : kClientKeys)

@@ -75,9 +75,6 @@ Result<> check_sign_in(const AuthConfig& auth, const Settings& settings) {
   if (sign_in.oidc.issuer.empty() && sign_in.proxy.user_header.empty()) return {};
   const std::string key =
       sign_in.oidc.issuer.empty() ? "auth.proxy.user_header" : "auth.oidc.issuer";
-  if (sign_in.groups.empty())
-    return wrong_key(settings, key, "lets nobody in without auth.groups",
-                     "list there who may do what, such as ops=admin");
   if (!auth.enabled && settings.find("auth.enabled") == nullptr)
     return wrong_key(settings, key, "protects nothing while keys are off",
                      "set auth.enabled; shippers then need keys");

@@ -45,7 +45,7 @@ TEST_F(SignInChecks, NameWhatIsMissingOrWrong) {
   EXPECT_THAT(fault(proxy_.networks, {}), HasSubstr("needs auth.proxy.networks"));
   for (const char* all : {"0.0.0.0/0", "::/0"})
     EXPECT_THAT(fault(proxy_.networks, {*parse_network(all)}), HasSubstr("anybody")) << all;
-  EXPECT_THAT(fault(auth_.sign_in.groups, {}), HasSubstr("nobody"));
+  EXPECT_EQ(fault(auth_.sign_in.groups, {}), fault(auth_.sign_in.groups, {"ops=query"}));  // Roles.
   for (const std::string rule : {"ops", "ops=", "=admin", "user:=admin", "ops=root",
                                  "ops=admin:web", "ops=query:", "ops=query:a b", "ops=:"})
     EXPECT_THAT(fault(auth_.sign_in.groups, {rule}), HasSubstr("'" + rule + "' in auth.groups"));

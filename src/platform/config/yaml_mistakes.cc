@@ -30,15 +30,20 @@ constexpr auto kFalseSpaces = std::to_array<Lookalike>({{"\u00A0", "a no-break s
                                                         {"\u2003", "an em space (U+2003)"},
                                                         {"\u2009", "a thin space (U+2009)"},
                                                         {"\u200B", "a zero-width space (U+200B)"},
+                                                        {"\u200C", "a non-joiner (U+200C)"},
+                                                        {"\u200D", "a zero-width joiner (U+200D)"},
+                                                        {"\u200E", "a direction mark (U+200E)"},
+                                                        {"\u200F", "a direction mark (U+200F)"},
+                                                        {"\u2060", "a word joiner (U+2060)"},
+                                                        {"\u00AD", "a soft hyphen (U+00AD)"},
                                                         {"\u3000", "a wide space (U+3000)"},
                                                         {"\uFEFF", "a byte order mark (U+FEFF)"}});
 
 MaybeMistake leading_false_space(std::string_view text) {
-  for (const Lookalike& space : kFalseSpaces)
-    if (text.starts_with(space.bytes))
-      return YamlMistake{"this line has " + std::string(space.name) + ", which YAML takes for text",
-                         "replace it with an ordinary space, or remove it"};
-  return std::nullopt;
+  const std::string_view name = false_space_name(text);
+  if (name.empty()) return std::nullopt;
+  return YamlMistake{"this line has " + std::string(name) + ", which YAML takes for text",
+                     "replace it with an ordinary space, or remove it"};
 }
 
 // A line, without its indentation and the dashes of list items.
@@ -133,6 +138,12 @@ Error explain_yaml_error(const Error& error, std::string_view text, std::string_
               mistake->remedy};
   }
   return error;
+}
+
+std::string_view false_space_name(std::string_view text) {
+  for (const Lookalike& space : kFalseSpaces)
+    if (text.starts_with(space.bytes)) return space.name;
+  return {};
 }
 
 std::string yaml_syntax_remedy(std::string_view message) {

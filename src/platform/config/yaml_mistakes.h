@@ -23,6 +23,10 @@ struct YamlLines {
 Error explain_yaml_error(const Error& error, std::string_view text, std::string_view place,
                          const YamlLines& lines = {});
 
+// Describes the character at the start of `text` if it only looks like a space, or is invisible.
+// Empty otherwise.
+std::string_view false_space_name(std::string_view text);
+
 // What to do about a message of the YAML parser.
 std::string yaml_syntax_remedy(std::string_view message);
 

@@ -53,11 +53,10 @@ class Flattener {
  private:
   Result<> add(const std::string& key, const YAML::Node& value, std::size_t line, int depth) {
     if (value.IsMap()) return add_map(value, key + ".", depth + 1);
-    if (value.IsNull()) return {};  // `storage:` with everything below commented out.
     std::string text;
     if (value.IsScalar()) text = value.Scalar();
     if (value.IsSequence()) text = TRY(joined(value, line));
-    out_.push_back({key, std::move(text), line});
+    out_.push_back({key, std::move(text), line, value.IsNull()});
     return {};
   }
 

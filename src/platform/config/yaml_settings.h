@@ -13,6 +13,7 @@ struct YamlSetting {
   std::string key;       // "storage.compression"
   std::string value;     // Scalars as written; lists joined by commas.
   std::size_t line = 0;  // From 1.
+  bool is_null = false;  // Nothing follows the key, as when all below `storage:` is commented out.
 };
 
 // Passes the settings to `add`, in file order. Errors: kIo (not readable), kInvalidArgument (no

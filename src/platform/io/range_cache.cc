@@ -65,6 +65,7 @@ RangeCache::Block RangeCache::find_any(const BlockId& id) {
     const auto cached = blocks_.find(id);
     if (cached != blocks_.end()) {
       uses_.splice(uses_.begin(), uses_, cached->second.use);
+      cached->second.used_at = now_;
       ++stats_.memory_hits;
       return cached->second.block;
     }
@@ -85,7 +86,7 @@ void RangeCache::keep(const BlockId& id, Block block) {
   }
   stats_.memory_bytes += block->size();
   uses_.push_front(id);
-  blocks_.emplace(id, Cached{std::move(block), uses_.begin()});
+  blocks_.emplace(id, Cached{std::move(block), uses_.begin(), now_});
 }
 
 void RangeCache::drop(std::map<BlockId, Cached>::iterator cached) {
@@ -115,6 +116,23 @@ void RangeCache::forget(std::string_view key) {
   while (cached != blocks_.end() && cached->first.key == key) drop(cached++);
 }
 
+void RangeCache::expire(std::chrono::nanoseconds elapsed, std::chrono::nanoseconds ttl) {
+  std::vector<BlockId> unused;
+  {
+    const base::MutexLock lock(mutex_);
+    now_ += elapsed;
+    for (const auto& [id, cached] : blocks_)
+      if (now_ - cached.used_at > ttl) unused.push_back(id);
+  }
+  // This can wait for a slow disk, which must not hold up reads from memory.
+  std::erase_if(unused, [&](const BlockId& id) { return !files_->has(id); });
+  const base::MutexLock lock(mutex_);
+  for (const BlockId& id : unused) {
+    const auto cached = blocks_.find(id);
+    if (cached != blocks_.end() && now_ - cached->second.used_at > ttl) drop(cached);
+  }
+}
+
 std::set<std::string> RangeCache::keys() const {
   std::set<std::string> keys = files_->keys();
   const base::MutexLock lock(mutex_);
@@ -123,10 +141,13 @@ std::set<std::string> RangeCache::keys() const {
 }
 
 RangeCacheStats RangeCache::stats() const {
+  // These can wait for a slow disk.
+  const auto damaged = files_->damaged();
+  const auto disk_bytes = files_->bytes();
   const base::MutexLock lock(mutex_);
   RangeCacheStats stats = stats_;
-  stats.damaged = files_->damaged();
-  stats.disk_bytes = files_->bytes();
+  stats.damaged = damaged;
+  stats.disk_bytes = disk_bytes;
   return stats;
 }
 

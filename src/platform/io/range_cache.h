@@ -2,6 +2,7 @@
 // fetched once stays right. Cached are aligned blocks, whatever ranges readers join.
 #pragma once
 
+#include <chrono>
 #include <functional>
 #include <list>
 #include <map>
@@ -82,6 +83,9 @@ class RangeCache {
   void add(std::string_view key, std::string_view bytes);
   // An object that was removed.
   void forget(std::string_view key) EXCLUDES(mutex_);
+  // Advances the cache's own time by `elapsed`, and frees the memory of blocks that have been
+  // unused for longer than `ttl`. Those that are not on disk stay.
+  void expire(std::chrono::nanoseconds elapsed, std::chrono::nanoseconds ttl) EXCLUDES(mutex_);
   // The objects of which it holds any block.
   std::set<std::string> keys() const EXCLUDES(mutex_);
 
@@ -93,6 +97,7 @@ class RangeCache {
   struct Cached {
     Block block;
     std::list<BlockId>::iterator use;
+    std::chrono::nanoseconds used_at;
   };
 
   // One request for blocks side by side. What changes is under the mutex until it `has_ended`.
@@ -138,6 +143,7 @@ class RangeCache {
   std::map<BlockId, Cached> blocks_ GUARDED_BY(mutex_);
   std::map<BlockId, FlightPtr> flights_ GUARDED_BY(mutex_);  // By each of their blocks.
   std::list<BlockId> uses_ GUARDED_BY(mutex_);               // The most recent first.
+  std::chrono::nanoseconds now_ GUARDED_BY(mutex_){};
   RangeCacheStats stats_ GUARDED_BY(mutex_);
 };
 

@@ -64,6 +64,26 @@ class Cache : public testing::Test {
   std::unique_ptr<RangeCache> cache_;
 };
 
+TEST_F(Cache, UnusedBlocksLeaveMemoryAndComeBackFromDisk) {
+  constexpr std::chrono::minutes kTtl{4};
+  EXPECT_EQ(misses_of_all(), 4U);
+  cache_->expire(kTtl, kTtl);
+  EXPECT_EQ(cache_->stats().memory_bytes, kSize);
+  read(kBlock, 1);
+  cache_->expire(kTtl / 2, kTtl);
+  EXPECT_EQ(cache_->stats().memory_bytes, kBlock);
+  EXPECT_EQ(misses_of_all(), 0U);
+  EXPECT_EQ(cache_->stats().disk_hits, 3U);
+}
+
+TEST_F(Cache, BlocksThatAreNotOnDiskDoNotExpire) {
+  limits_.disk_bytes = 0;
+  reopen();
+  EXPECT_EQ(misses_of_all(), 4U);
+  cache_->expire(std::chrono::hours(1), std::chrono::minutes(5));
+  EXPECT_EQ(misses_of_all(), 0U);
+}
+
 TEST_F(Cache, FetchesRangesThatLieNearEachOtherWithOneRequest) {
   const std::vector<ByteRange> ranges{{3 * kBlock + 1, 10}, {5, 10}};
   const std::uint64_t before = requests();

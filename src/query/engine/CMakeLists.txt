@@ -6,10 +6,16 @@
 #   stages/      commands that make groups: stats, timechart, top, patterns, facets
 #   plan/        what is read and done where, found before anything runs
 #   commands/    descriptors: each file is a whole command, from its syntax to its operator
+#   logql/       LogQL as SPL2 text, and the descriptors in that text
 #   run/         plans made into workers and operators
 #   cache/       partial results of segments, and which queries may reuse them
+set(logql_sources
+  logql/arguments.cc logql/dialect.cc logql/entry_reader.cc logql/log_commands.cc logql/row_classes.cc
+  logql/sampler.cc logql/samples.cc logql/scan_rows.cc logql/series_commands.cc logql/tenant_command.cc
+  logql/translate.cc)
 lynxdb_module(query
-  SOURCES engine.cc explain.cc field_summary.cc filtered_scan.cc parse_query.cc rounds.cc shard.cc
+  SOURCES engine.cc explain.cc field_summary.cc filtered_scan.cc hidden_fields.cc parse_query.cc
+          restricted_scan.cc rounds.cc shard.cc
           cache/cacheable_shard.cc cache/result_cache.cc
           commands/describe.cc commands/explode.cc commands/pack.cc commands/registry.cc commands/sessionize.cc
           commands/trace.cc commands/trendline.cc commands/unpack.cc commands/unpack_aliases.cc
@@ -53,7 +59,9 @@ lynxdb_module(query
           run/missing_fields.cc run/unquoted_values.cc transforms/written_forms.cc run/usual_names.cc
           run/found_events.cc run/rows_behind.cc run/series_first.cc plan/matched_fields.cc
           operators/transaction_links.cc
-  DEPS    base event patterns formats spl2 execution expression lookups sort groups)
+          ${logql_sources} logql/written_text.cc
+  DEPS    base event patterns formats spl2 execution expression lookups sort groups
+          logql_syntax logql_labels logql_stages logql_series logql_stored)
 
 lynxdb_test(query_operator_test
   SOURCES operators/append_test.cc operators/commands_guide_test.cc operators/dedup_test.cc operators/fillnull_test.cc
@@ -65,10 +73,12 @@ lynxdb_test(query_operator_test
 target_compile_definitions(query_operator_test PRIVATE
   LYNXDB_COMMANDS_GUIDE="${LYNXDB_CHECKOUT}/docs/guide/commands.md")
 
+lynxdb_test(query_logql_test SOURCES logql/translate_test.cc logql/written_text_test.cc LIBS lynxdb_query)
+
 lynxdb_test(query_cache_test SOURCES cache/cache_test.cc LIBS lynxdb_query)
 
 lynxdb_test(query_plan_test
-  SOURCES commands/descriptors_test.cc
+  SOURCES commands/descriptors_test.cc hidden_fields_test.cc restricted_scan_test.cc
           plan/matched_fields_test.cc plan/plan_test.cc plan/plan_errors_test.cc run/parallel_test.cc
   LIBS    lynxdb_query)
 
@@ -82,4 +92,7 @@ lynxdb_compile_apart(operators/eventstats.cc operators/eventstats_on_disk.cc
   run/shard_text.cc stages/timechart_series.cc stages/timechart_span.cc)
 lynxdb_compile_apart(operators/event_sample.cc operators/field_contrast.cc operators/ranked_rows.cc
   stages/spotlight_ranking.cc run/onset_messages.cc run/onset_window.cc)
+lynxdb_compile_apart(${logql_sources})
+lynxdb_compile_apart(logql/written_text.cc)
+lynxdb_compile_apart(logql/written_text_test.cc)
 lynxdb_compile_apart(operators/commands_guide_test.cc operators/dedup_test.cc)

@@ -1,6 +1,10 @@
 #include "query/engine/engine.h"
 
+#include <algorithm>
+
 #include "data/event/attached_fields.h"
+#include "data/event/label_fields.h"
+#include "platform/base/units.h"
 #include "query/engine/run/lookup_session.h"
 #include "query/engine/run/pipeline_builder.h"
 #include "query/engine/stages/timechart_span.h"
@@ -55,7 +59,10 @@ RunningQuery::~RunningQuery() { impl_->execution.cancellation.cancel(); }
 Result<std::optional<event::EventBatch>> RunningQuery::next() {
   if (impl_->finished) return std::optional<event::EventBatch>();
   Result<std::optional<event::EventBatch>> batch = impl_->rows->next();
-  if (batch && *batch) (*batch)->remove(event::kAttachedValues);
+  if (batch && *batch) {
+    (*batch)->remove(event::kAttachedValues);
+    (*batch)->remove(event::kLabelNames);
+  }
   if (batch) impl_->builder.see_result(*batch);
   if (!batch || !*batch) impl_->finished = true;
   return at_written_place(std::move(batch), impl_->expansion.get());
@@ -75,7 +82,8 @@ std::vector<std::string> RunningQuery::hints() const {
 std::string RunningQuery::fitted_span() const {
   for (const spl2::TimeSpan& span : timechart_spans())
     if (span.ns == impl_->execution.fitted_span_ns) return span.text;
-  return "";
+  const std::int64_t span_ns = impl_->execution.fitted_span_ns;
+  return span_ns > 0 ? base::duration_text(span_ns) : "";
 }
 
 std::uint64_t RunningQuery::spilled_bytes() const { return impl_->spill.spilled_bytes(); }
@@ -97,6 +105,9 @@ Result<> check(std::shared_ptr<const spl2::Query> query, const QueryOptions& opt
 
 Result<std::unique_ptr<RunningQuery>> start(std::shared_ptr<const spl2::Query> query,
                                             QueryOptions options, OpenSource open) {
+  if (options.from_ns)
+    options.from_ns =
+        std::max(*options.from_ns, INT64_MIN + query->lookback_ns) - query->lookback_ns;
   auto impl =
       std::make_unique<RunningQuery::Impl>(std::move(query), std::move(options), std::move(open));
   TRY(at_written_place(impl->builder.check(), impl->expansion.get()));

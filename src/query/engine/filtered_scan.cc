@@ -65,7 +65,8 @@ Result<SourcePtr> open_filtered(const std::string& filter, const std::string& fi
     return name != event::kRaw && name != event::kAttachedValues;
   });
   std::erase(request.only_filtered_by, field);
-  request.rows_wanted = 0;  // Rows that do not pass must not count.
+  request.rows_wanted = 0;   // Rows that do not pass must not count.
+  request.extremes.clear();  // The statistics of segments include those rows.
   const std::vector<ScanFilter> filters = scan_filters({{.command = command}}, 0);
   request.filters.insert(request.filters.begin(), filters.begin(), filters.end());
   TRY(put_first(command, request.level, request.filter_text));

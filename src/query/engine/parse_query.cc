@@ -1,5 +1,6 @@
 #include "query/engine/parse_query.h"
 
+#include "query/engine/logql/written_text.h"
 #include "query/expression/patterns/regex.h"
 
 namespace lynxdb::query {
@@ -11,7 +12,10 @@ std::variant<spl2::Query, std::vector<spl2::ParseError>> parse_query(std::string
     if (compiled.has_value()) return std::nullopt;
     return compiled.error().message;
   };
-  return spl2::parse(text, options);
+  if (options.dialect == spl2::Dialect::kLogql) return parse_logql_with_variables(text, options);
+  auto parsed = spl2::parse(text, options);
+  if (text.size() <= options.query_bytes_max) suggest_logql(text, parsed);
+  return parsed;
 }
 
 }  // namespace lynxdb::query

@@ -26,6 +26,9 @@ class CpuShare {
   void make_heavy() { add(2 * kLightMax); }
   // A query on trial pauses from when it becomes heavy until the trial is over.
   void set_on_trial(bool is_on_trial) EXCLUDES(mutex_);
+  // While it is light, its workers go to the head of the lane: for a query whose tenant would
+  // otherwise wait behind the many queries of another.
+  void let_go_first() { goes_first_ = true; }
 
  private:
   friend class TurnScope;
@@ -35,6 +38,7 @@ class CpuShare {
 
   CpuLanes& lanes_;
   std::atomic<std::chrono::nanoseconds::rep> used_ns_{0};
+  std::atomic<bool> goes_first_{false};
   base::Mutex mutex_;
   base::CondVar admitted_;
   bool is_on_trial_ GUARDED_BY(mutex_) = false;

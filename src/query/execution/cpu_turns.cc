@@ -8,6 +8,7 @@
 #include "platform/base/machine_limits.h"
 #include "platform/base/stop_scope.h"
 #include "query/execution/execution.h"
+#include "query/execution/spare_core.h"
 
 namespace lynxdb::query {
 namespace {
@@ -37,6 +38,11 @@ CpuLanes& CpuLanes::of_process() {
   return lanes;
 }
 
+SpareCore& SpareCore::of_process() {
+  static SpareCore spare(base::usable_cores(), kHeavyLease);
+  return spare;
+}
+
 CpuShare::CpuShare() : CpuShare(CpuLanes::of_process()) {}
 
 void CpuShare::set_on_trial(bool is_on_trial) {
@@ -52,7 +58,9 @@ CpuLane* CpuShare::lane() {
     if (base::must_stop()) return nullptr;
     admitted_.wait_until(mutex_, std::chrono::steady_clock::now() + CpuLane::kPoll);
   }
-  return &lanes_.heavy;
+  static const CpuLanes* const process_lanes = &CpuLanes::of_process();
+  SpareCore& spare = SpareCore::of_process();
+  return spare.is_kept() && &lanes_ == process_lanes ? &spare.lane() : &lanes_.heavy;
 }
 
 TurnScope::TurnScope(CpuShare* share) : share_(share), outer_(current_turn_scope) {
@@ -74,9 +82,11 @@ void TurnScope::wait_for_turn() {
   if (quietly_left_lane == &share_->lanes_.light && share_->is_heavy()) hand_over_left_slot();
   CpuLane* const lane = share_->lane();
   if (lane == nullptr) return;
+  if (quietly_left_lane != lane) hand_over_left_slot();
   quietly_left_lane = nullptr;
   const bool may_pass = std::chrono::steady_clock::now() < quantum_end;
-  const std::optional<CpuLane::Turn> turn = lane->take(may_pass);
+  const std::optional<CpuLane::Turn> turn =
+      lane->take(may_pass || (share_->goes_first_ && !share_->is_heavy()));
   if (!turn) return;
   if (!may_pass)
     quantum_end =

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "data/event/attached_fields.h"
+#include "data/event/label_fields.h"
 #include "query/files/byte_stream.h"
 #include "query/files/chunk_buffer.h"
 #include "query/files/event_cuts.h"
@@ -163,6 +164,11 @@ event::ParserOptions options_for(event::ParserOptions options, const ScanRequest
   options.projection = projection_of(request);
   options.raw_contains = request.raw_contains;
   std::erase(options.projection.fields, event::kAttachedValues);
+  std::erase_if(options.projection.fields, event::is_label_request);
+  if (std::ranges::count(request.fields, event::kLabelNames) > 0) {
+    options.projection.fields.emplace_back(event::kLabelNames);
+    options.attached = event::AttachedColumn::kNames;
+  }
   if (std::ranges::count(request.fields, event::kAttachedValues) > 0)
     options.attached = event::AttachedColumn::kValues;
   options.cells_max = kCellsMax;

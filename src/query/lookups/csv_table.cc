@@ -15,6 +15,7 @@ namespace lynxdb::lookups {
 namespace {
 
 constexpr std::size_t kCsvBlockBytes = std::size_t{256} << 10U;
+constexpr std::size_t kCsvCellsPerByteMax = 16;
 
 // The length of the complete records at the start of `text`. Only lines with quotes need parsing.
 std::size_t whole_records(std::string_view text, const input::RecordSyntax& syntax, bool is_end) {
@@ -77,6 +78,7 @@ class CsvTable final : public Table {
     std::vector<input::TableCell> cells;
     std::string scratch;
     std::size_t rows = 0;
+    const std::size_t cells_max = kCsvCellsPerByteMax * std::max(text.size(), kCsvBlockBytes);
     for (std::size_t at = 0, bytes = 0; at < text.size(); at += bytes) {
       bytes = input::read_record(text.substr(at), header_.syntax, true, cells);
       if (bytes == input::kNone)
@@ -87,6 +89,8 @@ class CsvTable final : public Table {
         return row_error(
             starts_[block], text.substr(0, at),
             fmt::format("has {} cells, but the header has {}", cells.size(), header_.names.size()));
+      if (input_.limits_padding && (rows + 1) * header_.names.size() > cells_max)
+        return padding_error(starts_[block], text.substr(0, at));
       cells.resize(header_.names.size());
       for (std::size_t i = 0; i < columns.size(); ++i)
         append_cell(text_of(cells[columns[i]], columns[i], scratch), values[i]);
@@ -119,6 +123,16 @@ class CsvTable final : public Table {
             "put quotes around values that contain the delimiter, and double the quotes in them"};
   }
 
+  Error padding_error(std::uint64_t offset, std::string_view before) const {
+    Error error = row_error(
+        offset, before,
+        fmt::format(
+            "and the rows before it are too short for {} columns: the limit is {} cells per byte",
+            header_.names.size(), kCsvCellsPerByteMax));
+    error.suggestion = "remove unused columns, or write the delimiters of empty cells";
+    return error;
+  }
+
   const CsvInput input_;
   const CsvHeader header_;
   std::vector<std::uint64_t> starts_;  // Of each block, then the end.
@@ -137,7 +151,7 @@ Result<TablePtr> open_csv(CsvInput input) {
 }
 
 Result<TablePtr> open_csv_text(std::string label, std::string_view text,
-                               std::shared_ptr<const void> owner) {
+                               std::shared_ptr<const void> owner, bool limits_padding) {
   if (needs_recoding(text.substr(0, kCsvBlockBytes))) {
     const auto recoded = std::make_shared<const std::string>(recode_csv(text));
     text = *recoded;
@@ -146,7 +160,7 @@ Result<TablePtr> open_csv_text(std::string label, std::string_view text,
   const auto read = [text, owner](std::uint64_t offset, std::size_t size) -> Result<std::string> {
     return std::string(text.substr(offset, size));
   };
-  return open_csv({std::move(label), text.size(), read});
+  return open_csv({std::move(label), text.size(), read, limits_padding});
 }
 
 }  // namespace lynxdb::lookups

@@ -16,6 +16,9 @@ struct CsvInput {
   std::uint64_t size_bytes = 0;
   // Exactly these bytes. Thread-safe.
   std::function<Result<std::string>(std::uint64_t offset, std::size_t size)> read;
+  // Short rows are padded with nulls. This refuses a block of over 16 cells per byte, so that time
+  // and memory stay linear in the input.
+  bool limits_padding = false;
 };
 
 // The text must not need recode_csv(). Errors, also of reading: kInvalidArgument, with the line.
@@ -23,6 +26,7 @@ Result<TablePtr> open_csv(CsvInput input);
 
 // Of any bytes, which `owner` keeps alive (null: the caller does).
 Result<TablePtr> open_csv_text(std::string label, std::string_view text,
-                               std::shared_ptr<const void> owner = nullptr);
+                               std::shared_ptr<const void> owner = nullptr,
+                               bool limits_padding = false);
 
 }  // namespace lynxdb::lookups

@@ -4,6 +4,8 @@
 #include <memory>
 #include <utility>
 
+#include "data/event/label_fields.h"
+
 namespace lynxdb::scan {
 namespace {
 
@@ -33,6 +35,9 @@ std::vector<std::string> all_fields_of(const UnitReader& reader, const UnitScan&
   std::vector<std::string> fields = reader.field_names();
   if (std::ranges::count(scan.fields, event::kAttachedNames) > 0 && reader.has_attached())
     fields.emplace_back(event::kAttachedNames);
+  std::erase_if(fields, event::is_label_request);
+  if (std::ranges::count(scan.fields, event::kLabelNames) > 0)
+    fields.emplace_back(event::kLabelNames);
   return fields;
 }
 

@@ -178,6 +178,36 @@ class Remote : public ::testing::Test {
   std::uint64_t bytes_ = 0;
 };
 
+TEST_F(Remote, RemovedSegmentsLeaveTheCacheOnceNoQueryUsesThem) {
+  using Keys = std::set<std::string>;
+  SegmentOpener opener([this](const auto& entry) { return remote_->bytes_of(entry); },
+                       [this](std::string_view key) {
+                         cache_->forget(key);
+                         return true;
+                       });
+  flushed(events(0, 1, 10), 5, 4);
+  const auto open = [&](std::uint64_t id) {
+    return *opener.open(*state_.segments.at(metadata::SegmentId(id)));
+  };
+  for (std::uint64_t id = 1; id <= 3; ++id) open(id);
+  auto held = open(4);
+  metadata::Segments listed;
+  listed.put(state_.segments.at(metadata::SegmentId(1)));
+
+  opener.release_unlisted(listed);
+  EXPECT_EQ(cache_->keys().size(), 4U);
+  open(3);
+  opener.release_unlisted(listed);
+  EXPECT_EQ(cache_->keys(), (Keys{"segment1", "segment3", "segment4"}));
+
+  const std::weak_ptr<const segment::SegmentReader> watched = held;
+  held.reset();
+  opener.release_unlisted(listed);
+  EXPECT_EQ(cache_->keys(), Keys{"segment1"});
+  EXPECT_TRUE(watched.expired());
+  EXPECT_EQ(*ask("| stats sum(n)", opener), "180 ");  // Still with the older manifest.
+}
+
 TEST_F(Remote, GivesWhatLocalSegmentsGive) {
   // They overlap, and many events have the same time, also at the borders of waves.
   for (int i = 0; i < 66; ++i) flushed(events(i / 2 * 10, i % 5 * 5, 12), 5);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "data/event/label_fields.h"
 #include "query/engine/transforms/mask_kernels.h"
 #include "storage/segment/encoding/dictionary_search.h"
 #include "storage/segment/encoding/text_hits.h"
@@ -21,22 +22,39 @@ constexpr std::uint8_t kSureBit = segment::kHolds ^ segment::kMayHold;
 
 // The chunk that the condition is about; null when it has none, or other fields may stand in.
 const segment::ColumnChunk* subject_of(const Unit& unit, const RowCondition& condition) {
+  if (event::is_spelling_request(condition.subject)) return nullptr;
   for (const std::string& field : condition.fields)
     if (field != condition.subject && (field == event::kIndex || chunk_of(unit, field) != nullptr))
       return nullptr;
   return condition.subject.empty() ? nullptr : chunk_of(unit, condition.subject);
 }
 
+// Null unless exactly one chunk is spelled so. `_index` need not have one.
+const segment::ColumnChunk* only_chunk_spelled_as(const Unit& unit, std::string_view request) {
+  if (event::is_spelled_as(event::kIndex, request)) return nullptr;
+  const segment::Footer& footer = unit.reader->footer();
+  const segment::ColumnChunk* found = nullptr;
+  for (const segment::ColumnChunk& chunk : footer.row_groups[unit.row_group].columns) {
+    if (!event::is_spelled_as(footer.columns[chunk.column], request)) continue;
+    if (found != nullptr) return nullptr;
+    found = &chunk;
+  }
+  return found;
+}
+
 // Of the values that may pass and may be in the chunk; nullopt when they are not known.
 std::optional<std::vector<std::uint64_t>> wanted_hashes(const segment::ColumnChunk& chunk,
                                                         const RowCondition& condition) {
   std::vector<std::uint64_t> hashes;
+  const bool has_bounds = chunk.min.type() == chunk.type && chunk.max.type() == chunk.type;
   if (chunk.type == event::Type::kString && condition.texts) {
-    for (const std::string& text : *condition.texts) hashes.push_back(segment::value_hash(text));
+    for (const std::string& text : *condition.texts)
+      if (!has_bounds ||
+          segment::has_spelling_within(text, chunk.min.as_string(), chunk.max.as_string()))
+        hashes.push_back(segment::value_hash(text));
     return hashes;
   }
   if (chunk.type != event::Type::kInt || !condition.ints) return std::nullopt;
-  const bool has_bounds = chunk.min.type() == chunk.type && chunk.max.type() == chunk.type;
   for (const std::int64_t number : *condition.ints)
     if (!has_bounds || (number >= chunk.min.as_int() && number <= chunk.max.as_int()))
       hashes.push_back(segment::value_hash(number));
@@ -61,7 +79,9 @@ void keep_rows(const segment::RowIds& rows, RowMask& mask) {
 
 Result<> rule_out_by_values(const Unit& unit, const segment::ColumnChunk& chunk,
                             const RowCondition& condition, RowMask& mask) {
-  if (chunk.value_index.size == 0 && chunk.type != event::Type::kInt) return {};
+  // Strings that count upwards have no index, because their bounds do as well.
+  if (chunk.value_index.size == 0 && chunk.type != event::Type::kInt && has_few_values(unit, chunk))
+    return {};
   const auto hashes = wanted_hashes(chunk, condition);
   if (!hashes || (!hashes->empty() && chunk.value_index.size == 0)) return {};
   const std::uint32_t blocks =
@@ -141,7 +161,9 @@ bool has_few_values(const Unit& unit, const segment::ColumnChunk& chunk) {
 }
 
 Result<> rule_out_by_indexes(const Unit& unit, const RowCondition& condition, RowMask& mask) {
-  const segment::ColumnChunk* chunk = subject_of(unit, condition);
+  const segment::ColumnChunk* chunk = event::is_spelling_request(condition.subject)
+                                          ? only_chunk_spelled_as(unit, condition.subject)
+                                          : subject_of(unit, condition);
   if (chunk == nullptr) return {};
   TRY(rule_out_by_values(unit, *chunk, condition, mask));
   if (condition.subject != event::kRaw || condition.literals.empty()) return {};

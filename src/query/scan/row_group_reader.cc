@@ -4,8 +4,10 @@
 #include <unordered_set>
 #include <utility>
 
+#include "data/event/label_fields.h"
 #include "platform/base/shortcuts.h"
 #include "query/scan/attached_scan.h"
+#include "query/scan/label_reader.h"
 #include "query/scan/row_group_lookup.h"
 #include "query/scan/unit_reader.h"
 #include "storage/segment/encoding/integers.h"
@@ -128,6 +130,10 @@ class RowGroupReader final : public UnitReader {
     if (matched.field != event::kRaw && names_attached_values(scan_.request.fields) &&
         has_attached())
       return false;
+    // So do labels.
+    if (matched.field != event::kRaw &&
+        std::ranges::any_of(scan_.request.fields, event::is_label_request))
+      return false;
     if (matched.only_presence) return use_stand_ins(matched.field);
     if (rows_wanted < rows() / kRowsPerWindowed && !base::is_forced(base::Shortcut::kTextWindows))
       return false;
@@ -225,28 +231,36 @@ class RowGroupReader final : public UnitReader {
                  "segment " + footer_.segment_id + " has rows without a time"};
   }
 
-  // The first row for which `is_before` is false. `heads`: the time of each block's first row.
-  template <typename IsBefore>
-  Result<std::size_t> find_row(const Column& heads, const IsBefore& is_before) const {
-    const auto count_before = [&](const Column& times) {
-      return static_cast<std::size_t>(std::ranges::partition_point(times.int_values(), is_before) -
-                                      times.int_values().begin());
-    };
-    const std::size_t blocks = count_before(heads);
-    if (blocks == 0) return std::size_t{0};
-    const std::size_t first = (blocks - 1) * segment::kIntegerBlock;
-    RowIds block(std::min(segment::kIntegerBlock, rows() - first));
-    std::iota(block.begin(), block.end(), static_cast<std::uint32_t>(first));
-    return first + count_before(*TRY(read_times(&block)));
-  }
-
-  // A stream's row group covers hours, so decoding all its times would dominate a short range.
+  // A stream's row group covers hours, so decoding all its times would dominate a short range. The
+  // first time of each block tells in which two blocks the range begins and ends.
   Result<> keep_times_by_blocks(const TimeRange& time, query::RowMask& mask) const {
-    RowIds firsts;
-    for (std::uint32_t row = 0; row < rows(); row += segment::kIntegerBlock) firsts.push_back(row);
-    const ColumnPtr heads = TRY(read_times(&firsts));
-    const std::size_t begin = TRY(find_row(*heads, [&](auto t) { return t > time.high_ns; }));
-    mask.keep_stretch(begin, TRY(find_row(*heads, [&](auto t) { return t >= time.low_ns; })));
+    const auto ends_in = [&](const Column& column) {
+      const std::span<const std::int64_t> times = column.int_values();
+      const auto count = [&](const auto& is_before) {
+        return static_cast<std::size_t>(std::ranges::partition_point(times, is_before) -
+                                        times.begin());
+      };
+      return std::pair(count([&](std::int64_t t) { return t > time.high_ns; }),
+                       count([&](std::int64_t t) { return t >= time.low_ns; }));
+    };
+    RowIds ids;
+    for (std::uint32_t row = 0; row < rows(); row += segment::kIntegerBlock) ids.push_back(row);
+    const auto [blocks_before, blocks_to_end] = ends_in(*TRY(read_times(&ids)));
+    ids.clear();
+    for (const std::size_t blocks : {blocks_before, blocks_to_end}) {
+      if (blocks == 0 || (!ids.empty() && blocks <= blocks_before)) continue;
+      const std::size_t first = (blocks - 1) * segment::kIntegerBlock;
+      const std::size_t count = std::min(segment::kIntegerBlock, rows() - first);
+      ids.resize(ids.size() + count);
+      std::iota(ids.end() - static_cast<std::ptrdiff_t>(count), ids.end(),
+                static_cast<std::uint32_t>(first));
+    }
+    std::pair<std::size_t, std::size_t> ends;
+    if (!ids.empty()) ends = ends_in(*TRY(read_times(&ids)));
+    const auto row_behind = [&](std::size_t count) -> std::size_t {
+      return count == 0 ? 0 : std::size_t{ids[count - 1]} + 1;
+    };
+    mask.keep_stretch(row_behind(ends.first), row_behind(ends.second));
     return {};
   }
 
@@ -315,7 +329,7 @@ class RowGroupReader final : public UnitReader {
 
 std::unique_ptr<UnitReader> open_row_group_reader(const Unit& unit, const UnitScan& scan,
                                                   UnitFindings& findings) {
-  return std::make_unique<RowGroupReader>(unit, scan, findings);
+  return with_label_fields(std::make_unique<RowGroupReader>(unit, scan, findings));
 }
 
 }  // namespace lynxdb::scan

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <iterator>
 #include <utility>
+#include <vector>
 
 #include "storage/store/object_source.h"
 
@@ -23,6 +24,7 @@ std::shared_ptr<const segment::SegmentReader> SegmentOpener::known(
   // Its disk failed it: perhaps it was for a moment.
   if (!found->second->reader->check_source()) return nullptr;
   recent_.splice(recent_.begin(), recent_, found->second);
+  found->second->was_opened = true;
   return found->second->reader;
 }
 
@@ -75,6 +77,22 @@ bool SegmentOpener::is_open(const metadata::SegmentEntry& entry) const {
 void SegmentOpener::close_all() {
   const base::MutexLock lock(mutex_);
   while (!recent_.empty()) drop(recent_.begin());
+}
+
+void SegmentOpener::release_unlisted(const metadata::Segments& listed) {
+  std::vector<Open> released;  // Unmapping and removing files can be slow: not under the lock.
+  {
+    const base::MutexLock lock(mutex_);
+    for (auto next = recent_.begin(); next != recent_.end();) {
+      const auto open = next++;
+      const bool is_used = std::exchange(open->was_opened, false) || open->reader.use_count() > 1;
+      if (is_used || listed.contains(open->id)) continue;
+      released.push_back(*open);
+      drop(open);
+    }
+  }
+  if (!forget_bytes_) return;
+  for (const Open& open : released) forget_bytes_(open.object_key);
 }
 
 bool SegmentOpener::is_overfull() const {

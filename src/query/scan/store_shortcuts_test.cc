@@ -4,10 +4,12 @@
 #include <gtest/gtest.h>
 
 #include <atomic>
+#include <map>
 #include <random>
 
 #include "platform/base/ascii.h"
 #include "platform/base/hash.h"
+#include "platform/base/shortcuts.h"
 #include "query/scan/stored_testing.h"
 
 namespace lynxdb::scan::stored_testing {
@@ -215,6 +217,83 @@ TEST_F(StoreShortcuts, TheLastRowsAndTheFirstOfEachKeyAreThoseOfAllRows) {
                                      "| eval price = n % 11 | sort price | dedup size | table n"})
       EXPECT_EQ(rows_of(stored_, before + behind), rows_of(stored_, before + kBarrier + behind))
           << before << behind;
+  }
+}
+
+TEST_F(StoreShortcuts, TheLatestAndEarliestValuesAreThoseOfAllRows) {
+  for (const std::string before : {"*", "level=error", "_time<1768473200 done"})
+    for (const std::string stats :
+         {"latest(message) by level", "earliest(id), latest(user.mail) by size, paid",
+          "latest(size), earliest(size)", "latest(tenant) by tenant", "latest(code) by level",
+          "latest(n) by code", "latest(body.a) by paid", "earliest(n) by body.a, _level",
+          "latest(missing) by size", "latest(n) by missing", "latest(_raw) by price",
+          "latest(index), earliest(_time) by paid", "latest(n), count by size"})
+      expect_plain_answer(before + " | stats " + stats);
+  event::ScanCounters counters;
+  EXPECT_EQ(ask(stored_, "| stats latest(missing) AS x by paid", counters).hints,
+            ask(stored_, "| stats last(missing) AS x by paid", counters).hints);
+}
+
+// Enough rows for several slices, in a stripe of three streams. Row n is at second n / 3.
+class GroupedStripe : public ::testing::Test {
+ protected:
+  static constexpr std::int64_t kRows = 150'000;
+
+  GroupedStripe() {
+    event::ColumnBuilder times;
+    event::ColumnBuilder numbers;
+    event::ColumnBuilder keys;
+    event::ColumnBuilder values;
+    for (std::int64_t n = 0; n < kRows; ++n) {
+      times.append_timestamp(kStart + (n / 3 * kSecond));
+      numbers.append_int(n);
+      keys.append_int(key_of(n));
+      has_value(n) ? values.append_int(n) : values.append_null();
+    }
+    EventBatch events(kRows);
+    events.set(event::kTime, times.finish());
+    events.set("n", numbers.finish());
+    events.set("key", keys.finish());
+    events.set("value", values.finish());
+    stored_.flushed(events, "main", 3);
+  }
+
+  static std::int64_t key_of(std::int64_t n) { return (n / 20'000) + (n % 2); }
+  static bool has_value(std::int64_t n) { return n % 7 < 3; }
+
+  Stored stored_{segment::kRowGroupRowsMax};
+};
+
+TEST_F(GroupedStripe, LatestAndEarliestNeedFewRows) {
+  std::map<std::int64_t, std::pair<std::int64_t, std::int64_t>> ends;
+  for (std::int64_t n = 0; n < kRows; ++n)
+    if (has_value(n)) ends.try_emplace(key_of(n), n, n).first->second.second = n;
+  std::vector<std::string> expected;
+  for (const auto& [key, values] : ends)
+    expected.push_back(fmt::format("key={} a={} b={} ", key, values.first, values.second));
+  event::ScanCounters counters;
+  const std::uint64_t taken = base::times_taken(base::Shortcut::kScanDedup);
+  EXPECT_EQ(ask(stored_, "| stats earliest(value) AS a, latest(value) AS b by key", counters).rows,
+            expected);
+  EXPECT_GT(counters.slices_total, 1U);
+  // Once for each row group, not for each of its slices.
+  EXPECT_EQ(base::times_taken(base::Shortcut::kScanDedup) - taken, 3U);
+}
+
+TEST_F(GroupedStripe, TimeRangesAreExactAtTheBordersOfBlocks) {
+  constexpr std::int64_t kEnd = kRows / 3;
+  const std::vector<std::int64_t> seconds = {
+      -5, 1, 900, kEnd - 2049, kEnd - 1025, kEnd - 1024, kEnd - 1023, kEnd - 1, kEnd + 5};
+  for (const std::int64_t from : seconds) {
+    for (const std::int64_t to : seconds) {
+      if (to <= from) continue;
+      const std::int64_t first = 3 * std::max<std::int64_t>(from, 0);
+      const std::int64_t end = 3 * std::min(to, kEnd);
+      EXPECT_THAT(
+          rows_of(stored_, fmt::format("earliest={} latest={} | stats count AS c, min(n) AS a",
+                                       (kStart / kSecond) + from, (kStart / kSecond) + to)),
+          ElementsAre(fmt::format("c={} a={} ", end - first, first)));
+    }
   }
 }
 

@@ -70,13 +70,25 @@ std::vector<Unit> newest_first(std::vector<Unit> units) {
   return sorted;
 }
 
+// A scan keeps to its time range exactly, so the filters that the range came from drop nothing.
+query::ScanRequest without_time_filters(query::ScanRequest request) {
+  const bool is_open = request.to_ns == std::numeric_limits<std::int64_t>::max();
+  std::erase_if(request.filters, [&](const query::ScanFilter& filter) {
+    if (filter.condition == nullptr || !filter.condition->times) return false;
+    const query::IntRange& times = *filter.condition->times;
+    return request.from_ns < request.to_ns && times.low <= request.from_ns &&
+           times.high >= request.to_ns - (is_open ? 0 : 1);
+  });
+  return request;
+}
+
 class StoreSource final : public query::Source {
  public:
   StoreSource(storage::ReadView view, query::ScanRequest request, query::Execution& execution,
               event::ScanCounters& counters, KeepOrder keep_order, const TimeRange& wave,
               std::shared_ptr<FetchAccount> account)
       : view_(std::move(view)),
-        request_(std::move(request)),
+        request_(without_time_filters(std::move(request))),
         keeps_order_(keep_order == KeepOrder::kYes),
         wave_(wave),
         account_(std::move(account)),
@@ -417,7 +429,6 @@ Result<> StoreSource::scan_slice(std::size_t number, std::uint64_t rows_max, Sli
         reader.keep_first(rows_max, rows);
         base::note_taken(base::Shortcut::kScanLimit);
       }
-      if (request_.thinning && !request_.window) TRY(thin_rows(reader, scan_, rows));
       if (best) return best->add(i, reader, rows);
       return out.add(units_[i], reader, rows);
     }));

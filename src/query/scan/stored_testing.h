@@ -12,6 +12,7 @@
 #include "query/scan/store_source.h"
 #include "query/spl2/parser.h"
 #include "storage/segment/segment_writer.h"
+#include "storage/segment/stripes.h"
 
 namespace lynxdb::scan::stored_testing {
 
@@ -46,6 +47,21 @@ inline std::vector<std::uint32_t> newest_first(const event::EventBatch& batch) {
   return rows;
 }
 
+inline Result<> add_streams(const event::EventBatch& sorted, std::size_t streams,
+                            segment::SegmentWriter& writer) {
+  TRY(writer.begin_stripe());
+  for (std::size_t stream = 0; stream < streams; ++stream) {
+    std::vector<std::uint32_t> rows;
+    for (std::size_t row = stream; row < sorted.rows(); row += streams)
+      rows.push_back(static_cast<std::uint32_t>(row));
+    event::EventBatch part = sorted.take(rows);
+    part.set(segment::kTieBreak, event::Column::ints({rows.begin(), rows.end()}));
+    TRY(writer.add(part));
+    TRY(writer.cut());
+  }
+  return writer.end_stripe();
+}
+
 // A store put together by hand: stretches of one partition's log, flushed or not.
 class Stored {
  public:
@@ -53,7 +69,9 @@ class Stored {
     state_.cluster_id = "test";
   }
 
-  void flushed(const event::EventBatch& batch, const std::string& index = "main") {
+  // With several `streams`, the rows go to these in turns, as one grouped stripe.
+  void flushed(const event::EventBatch& batch, const std::string& index = "main",
+               std::size_t streams = 1) {
     segment::StringSink sink;
     segment::SegmentWriter writer(
         sink, {.segment_id = "s",
@@ -62,7 +80,9 @@ class Stored {
                .indexes_values = true,
                .chunk_version_max = segment::ChunkVersion::kNewest,
                .records_attached = batch.find(event::kAttachedNames) != nullptr});
-    LYNXDB_CHECK(writer.add(batch.take(newest_first(batch))).has_value());
+    const event::EventBatch sorted = batch.take(newest_first(batch));
+    LYNXDB_CHECK(
+        (streams == 1 ? writer.add(sorted) : add_streams(sorted, streams, writer)).has_value());
     const auto info = writer.finish(
         {{.partition = 0, .begin = end_, .end = end_ + batch.rows(), .rows = batch.rows()}});
     LYNXDB_CHECK(info.has_value());

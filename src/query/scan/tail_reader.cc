@@ -4,6 +4,7 @@
 
 #include "query/engine/transforms/mask_kernels.h"
 #include "query/scan/attached_scan.h"
+#include "query/scan/label_reader.h"
 #include "query/scan/unit_reader.h"
 
 namespace lynxdb::scan {
@@ -155,8 +156,7 @@ Result<std::unique_ptr<UnitReader>> open_tail_reader(const Unit& unit, const Uni
                                                      UnitFindings& findings) {
   storage::EventsPtr events = TRY(findings.events(scan.findings_room, *unit.tail));
   if (events->find(event::kAttachedNames) == nullptr) hint_at_older_events(scan);
-  return std::unique_ptr<UnitReader>(
-      std::make_unique<TailReader>(*unit.tail, std::move(events), scan));
+  return with_label_fields(std::make_unique<TailReader>(*unit.tail, std::move(events), scan));
 }
 
 }  // namespace lynxdb::scan

@@ -103,12 +103,31 @@ class WindowLines {
     for (std::size_t shape = 1 + below(4); shape > 0; --shape) {
       std::string parts;
       for (std::size_t part = 1 + below(7); part > 0; --part)
-        parts += pick({"request GET ~u", "by ~u ",      "in ~m ms ", "shard=~n ",
-                       "id=~x ",         "pool=~n/~n ", "at ~i, ",   "= ~w",
-                       "shard=",         "é ~w é",      "a~n",       " ",
-                       "shard= ",        "tax ~n",      "id=~w",     "~x=~n ",
-                       "shard~w=~n",     "~w shard=~n", "\n",        "SKU-~s ",
-                       "cart ~U ",       "id=~X ",      "SKU-~X"});
+        parts += pick({"request GET ~u",
+                       "by ~u ",
+                       "in ~m ms ",
+                       "shard=~n ",
+                       "id=~x ",
+                       "pool=~n/~n ",
+                       "at ~i, ",
+                       "= ~w",
+                       "shard=",
+                       "é ~w é",
+                       "a~n",
+                       " ",
+                       "shard= ",
+                       "tax ~n",
+                       "id=~w",
+                       "~x=~n ",
+                       "shard~w=~n",
+                       "~w shard=~n",
+                       "\n",
+                       "SKU-~s ",
+                       "cart ~U ",
+                       "id=~X ",
+                       "SKU-~X",
+                       "at ~c, ",
+                       "a long way: shard=7; by bob; tax 12; a; "});
       shapes.push_back(parts);
     }
     return shapes;
@@ -141,6 +160,8 @@ class WindowLines {
         return std::to_string(below(300));
       case 'i':
         return fmt::format("10.0.{}.7", below(256));
+      case 'c':
+        return fmt::format("07:{:02}:{:02}.{:03}", below(60), below(60), below(1000));
       case 'w':
         return word();
       case 'x':
@@ -187,6 +208,11 @@ class WindowReader {
     automaton_ = query::match_automaton(trees);
   }
 
+  explicit WindowReader(const std::string& regex)
+      : name_(regex),
+        regex_(*query::Regex::compile(name_)),
+        automaton_(query::match_automaton(std::array{query::parse_regex(name_, false).value()})) {}
+
   const std::string& name() const { return name_; }
   const base::MatchAutomaton& automaton() const { return *automaton_; }
 
@@ -211,9 +237,10 @@ class WindowReader {
 };
 
 struct StoredLines {
-  explicit StoredLines(const event::EventBatch& batch) {
+  explicit StoredLines(const event::EventBatch& batch,
+                       segment::ChunkVersion version = segment::ChunkVersion::kNewest) {
     const segment::FieldOptions options{.compression = segment::Compression::kLz4,
-                                        .version_max = segment::ChunkVersion::kUpperHex};
+                                        .version_max = version};
     for (segment::EncodedField& field : segment::encode_fields(batch, options, [] {}))
       chunks.push_back(std::move(field.chunk));
     for (std::size_t i = 0; i < chunks.size(); ++i)
@@ -231,7 +258,8 @@ TEST(TextWindows, HaveTheMatchesOfTheWholeTexts) {
   for (unsigned seed = 0; seed < kSeeds; ++seed) {
     WindowLines lines(seed);
     const event::EventBatch batch = lines.batch(400);
-    const StoredLines stored(batch);
+    const StoredLines stored(
+        batch, seed % 4 == 0 ? segment::ChunkVersion::kUpperHex : segment::ChunkVersion::kNewest);
     for (int i = 0; i < 8; ++i) {
       const WindowReader reader(lines);
       const std::string field = i % 2 == 0 ? "message" : "_raw";
@@ -253,6 +281,46 @@ TEST(TextWindows, HaveTheMatchesOfTheWholeTexts) {
   }
   EXPECT_GT(found, 200U * kSeeds);
   EXPECT_GT(shorter, 800U * kSeeds);
+}
+
+TEST(TextWindows, HaveTheMatchesOfLinesThatReferToManyTemplates) {
+  constexpr std::size_t kRows = 3000;
+  std::mt19937_64 random(1);
+  event::ColumnBuilder messages;
+  event::ColumnBuilder lines;
+  std::vector<std::int64_t> times;
+  for (std::size_t row = 0; row < kRows; ++row) {
+    std::string marks;  // Never a slot, so they make many templates.
+    const std::uint64_t kind = random() % 2 == 0 ? random() % 4 : random() % 700;
+    for (std::uint64_t rest = kind; rest > 0; rest /= 6) marks += "!?;|~^"[rest % 6];
+    const std::string message =
+        fmt::format("00:{:02}:{:02} {} \"job\" {} id={:016x}{}", row / 60, row % 60, marks,
+                    kind % 20 == 5 ? fmt::format("took {}", random() % 99) : "is idle", random(),
+                    kind % 50 == 7 ? "\took 5" : "");
+    times.push_back(static_cast<std::int64_t>(row) * 1'000'000'000);
+    messages.append_string(message);
+    std::string line = "{\"m\":";
+    event::append_json_string(message, line);
+    row % 11 == 0 ? lines.append_null() : lines.append_string(line + "}");
+  }
+  event::EventBatch batch(kRows);
+  batch.set("_time", event::Column::timestamps(times));
+  batch.set("message", messages.finish());
+  batch.set("_raw", lines.finish());
+  const StoredLines stored(batch);
+  for (const char* pattern :
+       {"took (\\d+)", "(\\w+) id=", ":(\\d7) ", "(?i)NOWHERE(.)", "^(.{5})"}) {
+    const WindowReader reader(pattern);
+    for (const char* field : {"message", "_raw"}) {
+      const event::ColumnPtr windows =
+          segment::decode_windows(stored.named, field, reader.automaton(), nullptr).value();
+      ASSERT_NE(windows, nullptr);
+      for (std::size_t row = 0; row < kRows; ++row)
+        ASSERT_EQ(reader.seen_in(windows->view(row)),
+                  reader.seen_in((*batch.find(field))->view(row)))
+            << pattern << " in " << field << ' ' << row;
+    }
+  }
 }
 
 TEST(TextWindows, AreFewAndShortWhereRandomIdsSurroundTheMatch) {

@@ -1,8 +1,10 @@
 #include "query/scan/unit_ranges.h"
 
 #include <algorithm>
+#include <iterator>
 #include <string>
 
+#include "data/event/label_fields.h"
 #include "query/scan/attached_scan.h"
 #include "query/scan/row_group_lookup.h"
 #include "query/scan/unit_scan.h"
@@ -28,9 +30,27 @@ std::vector<std::string> fields_of_rest(const Unit& unit, const query::ScanReque
   if (request.all_fields) {
     fields = unit.reader->field_names(unit.row_group);
     std::erase_if(fields, is_hidden);
+    if (std::ranges::count(request.fields, event::kLabelNames) > 0)
+      fields.emplace_back(event::kLabelNames);
   }
   if (has_instead_of_raw(unit, request)) std::erase(fields, event::kRaw);
   return fields;
+}
+
+// Which fields are attached is unknown until their names are read.
+void add_label_fields(const Unit& unit, std::vector<std::string>& fields) {
+  std::vector<std::string> requests;
+  std::ranges::copy_if(fields, std::back_inserter(requests), event::is_label_request);
+  if (requests.empty()) return;
+  const bool has_attached = chunk_of(unit, event::kAttachedNames) != nullptr;
+  for (std::string& name : unit.reader->field_names(unit.row_group)) {
+    const auto asks = [&](const std::string& request) {
+      if (event::is_spelling_request(request)) return event::is_spelled_as(name, request);
+      if (request == event::kLabelNames) return name == event::kAttachedNames;
+      return has_attached && name != event::kRaw && name != event::kId && !is_hidden(name);
+    };
+    if (std::ranges::any_of(requests, asks)) fields.push_back(std::move(name));
+  }
 }
 
 // As rule_out_rows() goes by it.
@@ -81,6 +101,7 @@ std::vector<io::ByteRange> column_ranges(const Unit& unit, const query::ScanRequ
     fields.insert(fields.end(), request.limit->step_fields.begin(),
                   request.limit->step_fields.end());
   }
+  add_label_fields(unit, fields);
   const segment::RowGroup& group = row_group_of(unit);
   const bool is_ordered = request.limit || (with_rest && !request.any_order);
   if (is_ordered || !unit.time.covers({group.time_min_ns, group.time_max_ns}))

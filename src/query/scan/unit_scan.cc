@@ -47,6 +47,12 @@ Result<RowMask> first_passing_rows(UnitReader& reader, const Unit& unit, const T
   return first;
 }
 
+bool has_cheap_keys(const UnitReader& reader, const query::ScanFilter& thinning) {
+  std::vector<std::string> keys = thinning.fields;
+  for (const query::MatchedField& matched : thinning.matched) std::erase(keys, matched.field);
+  return reader.is_cheap(keys);
+}
+
 std::vector<std::string> fields_to_fetch(const UnitReader& reader, const UnitScan& scan,
                                          OrderColumns order) {
   std::vector<std::string> fields =
@@ -88,16 +94,23 @@ bool UnitScan::wants_index(std::string_view name) const {
 Result<RowMask> passing_rows(UnitReader& reader, const Unit& unit, const TimeRange& time,
                              const UnitScan& scan, UnitFindings& findings, std::uint64_t enough) {
   if (enough > 0) return first_passing_rows(reader, unit, time, scan, enough);
-  const auto find = [&](const TimeRange& within) -> Result<RowMask> {
+  const query::ScanRequest& request = scan.request;
+  const auto find = [&](const TimeRange& within, bool thins) -> Result<RowMask> {
     RowMask rows = TRY(candidate_rows(reader, unit, within, scan));
     TRY(filter_rows(reader, scan, rows));
+    if (thins && rows.any()) TRY(thin_rows(reader, scan, rows));
     return rows;
   };
-  if (scan.request.filters.empty() || unit.tail != nullptr || !findings.is_shared())
-    return find(time);
+  const bool thins = request.thinning && !request.window && !request.limit;
+  if (unit.tail != nullptr || !findings.is_shared()) return find(time, thins);
+  // Thinned as a whole, a row group has no rows left for most of its slices.
+  const bool thins_whole = thins && has_cheap_keys(reader, *request.thinning);
+  if (request.filters.empty() && !thins_whole) return find(time, thins);
   // Filters cost about as much for a part of a row group as for all of it.
-  RowMask rows = TRY(findings.passing(scan.findings_room, [&] { return find(unit.time); }));
+  RowMask rows =
+      TRY(findings.passing(scan.findings_room, [&] { return find(unit.time, thins_whole); }));
   if (rows.any()) TRY(reader.keep_within(time, rows));
+  if (thins && !thins_whole && rows.any()) TRY(thin_rows(reader, scan, rows));
   return rows;
 }
 

@@ -571,6 +571,8 @@ struct Query {
   base::FeatureLevel needs = base::FeatureLevel::kFirst;  // Nodes below it cannot read the text.
   // Unless null, the spans in the tree refer to its text, not to what was written.
   std::shared_ptr<const Expansion> expansion{};
+  // It also reads this far before its time range, as the first windows of LogQL do.
+  std::int64_t lookback_ns = 0;
 };
 
 // A mistake in the text; see 3.6 of the user guide's language page.

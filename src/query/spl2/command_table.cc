@@ -286,6 +286,7 @@ constexpr std::array kElsewhere{
 std::vector<CommandEntry> merge_command_entries() {
   std::vector<CommandEntry> all(std::begin(kCommands), std::end(kCommands));
   for (const RegisteredWords& words : registered_words()) {
+    if (words.after.empty()) continue;
     const auto after = std::ranges::find(all, words.after, &CommandEntry::word);
     LYNXDB_CHECK(after != all.end());
     all.insert(after + 1, words.entries.begin(), words.entries.end());
@@ -316,8 +317,12 @@ std::span<const CommandEntry> command_entries() {
 }
 
 CommandParser find_command(std::string_view word) {
-  const CommandEntry* entry = find_entry(word);
-  return entry == nullptr ? nullptr : entry->parse;
+  if (const CommandEntry* entry = find_entry(word)) return entry->parse;
+  // Words without a place in the table are only written by translations.
+  for (const RegisteredWords& words : registered_words())
+    for (const CommandEntry& entry : words.entries)
+      if (entry.word == word) return entry.parse;
+  return nullptr;
 }
 
 bool is_command(std::string_view word) { return find_entry(word) != nullptr; }

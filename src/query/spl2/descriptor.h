@@ -36,6 +36,8 @@ struct FieldUse {
   // For `compare`, of kFixed: the columns that identify a row, and those that count rows.
   std::vector<std::string> keys{};
   std::vector<std::string> counts{};
+  // Its rows are those of a timechart: `_time`, and a column for each series.
+  bool is_timechart = false;
 };
 
 // One command of one query, with its arguments. Immutable, and shared between threads.

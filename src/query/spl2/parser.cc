@@ -93,6 +93,8 @@ std::variant<Query, std::vector<ParseError>> parse(std::string_view text,
   if (text.size() > options.query_bytes_max)
     return std::vector<ParseError>{
         {{}, fmt::format("the query is longer than {} bytes", options.query_bytes_max), ""}};
+  if (options.dialect == Dialect::kLogql)
+    return std::vector<ParseError>{{{}, "LogQL cannot be used here", "write it in SPL2"}};
   if (options.definitions == nullptr && !options.saved_search)
     return parse_expanded(text, options, nullptr);
   auto expanded = expand_macros(text, options);

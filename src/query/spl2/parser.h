@@ -29,6 +29,7 @@ struct ParseOptions {
   std::string log_zone{};
   Variables variables{};
   Dialect dialect = Dialect::kLynx;
+  LogqlOptions logql{};
   std::shared_ptr<const Definitions> definitions{};  // May be null.
   std::function<std::optional<SavedText>(std::string_view name)> saved_search{};
   // For plans that are only shown: `savedsearch` and `use` may name what is not defined.

@@ -3,13 +3,17 @@
 
 #include <algorithm>
 #include <array>
+#include <optional>
+#include <vector>
 
 #include "data/event/json_object.h"
 #include "platform/base/units.h"
 #include "server/alerts/alert_routes.h"
+#include "server/auth/named_audience.h"
 #include "server/query/internal_query.h"
 #include "server/routes/routes.h"
 #include "services/alerts/test_report.h"
+#include "services/auth/audience.h"
 #include "services/catalog/kinds/alerts.h"
 
 namespace lynxdb::server {
@@ -23,6 +27,7 @@ void write_history_line(event::JsonWriter& out, std::string_view line) {
   if (!members) return;
   out.begin_object();
   for (const event::JsonMember& member : *members) {
+    if (member.name == "reads") continue;
     const std::string text = event::text(member.value);
     if (member.name != "labels")
       out.member(member.name == "_time" ? "time" : member.name, text);
@@ -30,6 +35,29 @@ void write_history_line(event::JsonWriter& out, std::string_view line) {
       out.name("labels").raw(text);
   }
   out.end_object();
+}
+
+// Matches nothing if there are no values.
+std::string history_filter(std::string_view field, const std::vector<std::string>& values) {
+  std::string list;
+  for (const std::string& value : values)
+    list += (list.empty() ? "" : ", ") + queries::spl2_string(value);
+  return list.empty() ? "false" : fmt::format("`{}` IN ({})", field, list);
+}
+
+// Entries are left out before the limit applies, which would otherwise count the hidden ones.
+Result<std::string> readable_history(const alerts::Runner& runner, alerts::Scan scan,
+                                     const auth::Access& access) {
+  if (access.sees_all || std::ranges::none_of(access.audiences, auth::is_role_audience))
+    return scan.text;
+  const std::string entries = scan.text;
+  scan.text += " | where isnotnull(reads) | stats count by reads | table reads";
+  std::vector<std::string> readable;
+  TRY(runner.run(scan, [&](const event::EventBatch& batch, std::size_t row) {
+    std::string reads = event::text(batch.fields().front().column->view(row));
+    if (access.sees_results(reads)) readable.push_back(std::move(reads));
+  }));
+  return entries + " | where isnull(reads) OR " + history_filter("reads", readable);
 }
 
 Result<alerts::Labels> read_test_request(std::string_view body) {
@@ -53,25 +81,29 @@ Result<Response> AlertRoutes::history(const Request& request, queries::QueryCont
   const std::string_view from = request.query.get("from");
   const queries::TimeBounds bounds =
       TRY(context.time_bounds(from.empty() ? "-7d" : from, request.query.get("to")));
-  const std::string audience = TRY(alert_audience(request, request.query.get("audience")));
+  const auth::Access access(request.caller.get());
+  const std::string named = TRY(named_audience(request)).value_or("");
+  if (!named.empty() && !access.sees(named)) return foreign_audience(access, named);
   std::string query = fmt::format("FROM {}", auth::kAlertsIndex);
-  if (!audience.empty()) query += " | where audience = " + queries::spl2_string(audience);
+  if (!named.empty() || !access.sees_all)
+    query += " | where " +
+             history_filter("audience", named.empty() ? access.audiences : std::vector{named});
   for (const char* name : {"rule", "group"})
     if (const std::string_view wanted = request.query.get(name); !wanted.empty())
       query += fmt::format(" | where `{}` = {}", name, queries::spl2_string(wanted));
-  query +=
-      fmt::format(" | head {} | table _raw", TRY(count_parameter(request, "limit", 100, 1000)));
+  const std::uint64_t limit = TRY(count_parameter(request, "limit", 100, 1000));
   // The caller's own view may not include the index; the audience takes its place.
   const std::shared_ptr<queries::QueryView> view = TRY(parts_.reader.view());
+  const alerts::Runner runner = parts_.evaluator.reader().runner(*view, std::chrono::seconds(30));
+  alerts::Scan scan{query, context.now_ns(), bounds.from_ns, bounds.to_ns};
+  scan.text =
+      TRY(readable_history(runner, scan, access)) + fmt::format(" | head {} | table _raw", limit);
   std::string text;
   event::JsonWriter out(text);
   out.begin_object().name("history").begin_array();
-  TRY(parts_.evaluator.reader()
-          .runner(*view, std::chrono::seconds(30))
-          .run({query, context.now_ns(), bounds.from_ns, bounds.to_ns},
-               [&](const event::EventBatch& batch, std::size_t row) {
-                 write_history_line(out, event::text(batch.fields().front().column->view(row)));
-               }));
+  TRY(runner.run(scan, [&](const event::EventBatch& batch, std::size_t row) {
+    write_history_line(out, event::text(batch.fields().front().column->view(row)));
+  }));
   out.end_array().end_object();
   return data_response(text);
 }
@@ -79,6 +111,7 @@ Result<Response> AlertRoutes::history(const Request& request, queries::QueryCont
 Result<Response> AlertRoutes::test(const Request& request, queries::QueryContext& context) {
   alerts::Labels wanted = TRY(read_test_request(request.body_view()));
   const catalog::SourceFile file{"rules", wanted["rules"]};
+  catch_up();  // Another node may just have stored a macro that the rules call.
   const std::vector<alerts::Rule> rules =
       TRY(catalog::read_rule_files({&file, 1}, context.parse_options().definitions));
   const queries::TimeBounds bounds = TRY(context.time_bounds(wanted["from"], wanted["to"]));

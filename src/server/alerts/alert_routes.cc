@@ -1,28 +1,24 @@
 #include "server/alerts/alert_routes.h"
 
+#include <optional>
 #include <utility>
 
 #include "data/event/json_writer.h"
+#include "server/auth/named_audience.h"
+#include "server/receivers/receiver_routes.h"
+#include "server/routes/route_queue.h"
 #include "server/routes/routes.h"
-#include "services/auth/audience.h"
 #include "services/auth/caller.h"
 #include "services/catalog/edit.h"
 #include "services/catalog/kinds/alerts.h"
 #include "services/catalog/list_items.h"
+#include "services/catalog/sharing.h"
 
 namespace lynxdb::server {
 
-Result<std::string> alert_audience(const Request& request, std::string_view named) {
-  std::string own = auth::audience_of(request.caller.get());
-  if (named.empty() || named == own) return own;
-  if (own.empty()) return std::string(named);
-  return Error{ErrorCode::kForbidden, "a restricted key can only use its own audience",
-               "leave out the audience"};
-}
-
 Result<Response> AlertRoutes::list(const Request& request) {
-  const std::string audience = auth::audience_of(request.caller.get());
-  const alerting::RuleList list = parts_.rule_lists.list(audience);
+  const auth::Access access(request.caller.get());
+  const alerting::RuleList list = parts_.rule_lists.list(access.encode());
   std::string text;
   event::JsonWriter out(text);
   out.begin_object().member(
@@ -31,28 +27,36 @@ Result<Response> AlertRoutes::list(const Request& request) {
   for (const std::string& problem : list.problems) out.string(problem);
   out.end_array().name("receivers").begin_array();
   for (const notify::ReceiverStatus& receiver : parts_.dispatcher.status())
-    out.begin_object().member("name", receiver.name).member("type", receiver.type).end_object();
+    if (may_notify(access, parts_.dispatcher.teams_of(receiver.name)))
+      out.begin_object().member("name", receiver.name).member("type", receiver.type).end_object();
   out.end_array().name("rules").raw(list.rules).end_object();
   return data_response(text);
 }
 
 Result<Response> AlertRoutes::group(const Request& request) {
-  const std::string audience = TRY(alert_audience(request, request.query.get("audience")));
+  const auth::Access access(request.caller.get());
+  const std::optional<std::string> named = TRY(named_audience(request));
   const std::string_view name = request.path_parameters.get("name");
   catch_up();
+  const metadata::Records records = parts_.metadata.state()->records;
+  const bool is_named = named && !named->empty();
   const metadata::RecordPtr record =
-      parts_.metadata.state()->records.find(catalog::kAlertsKind.name, name, audience);
+      is_named ? records.find(catalog::kAlertsKind.name, name, *named)
+               : catalog::find_visible(records, catalog::kAlertsKind.name, name, access);
+  if (is_named && !access.sees(*named) && !(record && catalog::is_shared(*record)))
+    return foreign_audience(access, *named);
   if (record == nullptr) return missing_definition(catalog::kAlertsKind, name);
   const catalog::Node document = TRY(catalog::parse_document(record->body));
   std::string text;
   event::JsonWriter out(text);
   out.begin_object().member("name", name).member("revision", record->revision);
   out.member("from_apply", record->from_apply).member("text", record->body);
+  auth::write_owner(out, record->audience, auth::decode_ownership(record->ownership));
   out.name("group").raw(to_json(TRY(group_of(document)))).end_object();
   return data_response(text);
 }
 
-void AlertRoutes::add_to(Router& router, base::ThreadPool& work) {
+void AlertRoutes::add_to(Router& router, RouteQueue& work) {
   const auto add = [&](Method method, const std::string& path, auth::Permission needs,
                        Handler handler, std::vector<std::string_view> parameters) {
     router.add({.method = method,
@@ -65,14 +69,10 @@ void AlertRoutes::add_to(Router& router, base::ThreadPool& work) {
   };
   const auto queued = [this, &work](Result<Response> (AlertRoutes::*handle)(const Request&)) {
     return [this, &work, handle](const ExchangePtr& exchange) {
-      const bool is_queued = work.try_submit([this, handle, exchange] {
-        if (exchange->cancelled()) return;
+      work.submit(exchange, [this, handle, exchange] {
         Result<Response> response = (this->*handle)(exchange->request());
         exchange->respond(response ? *std::move(response) : request_failure(response.error()));
       });
-      if (!is_queued)
-        exchange->respond(error_response(
-            Error{ErrorCode::kOverloaded, "too many requests about alerts are waiting"}));
     };
   };
   const auto as_query = [this](Result<Response> (AlertRoutes::*handle)(const Request&,
@@ -87,12 +87,13 @@ void AlertRoutes::add_to(Router& router, base::ThreadPool& work) {
   constexpr auto kRead = auth::Permission::kQuery;
   constexpr auto kChange = auth::Permission::kAlerts;
   add(Method::kGet, "/alerts", kRead, queued(&AlertRoutes::list), {});
-  add(Method::kGet, "/alerts/groups/{name}", kRead, queued(&AlertRoutes::group), {"audience"});
+  add(Method::kGet, "/alerts/groups/{name}", kRead, queued(&AlertRoutes::group),
+      {"audience", "team"});
   add(Method::kGet, "/alerts/history", kRead, as_query(&AlertRoutes::history),
-      {"rule", "group", "audience", "from", "to", "limit"});
+      {"rule", "group", "audience", "team", "from", "to", "limit"});
   add(Method::kPost, "/alerts/test", kRead, as_query(&AlertRoutes::test), {});
   add(Method::kGet, "/silences", kRead, queued(&AlertRoutes::list_silences), {});
-  add(Method::kPost, "/silences", kChange, queued(&AlertRoutes::add_silence), {"dry_run"});
+  add(Method::kPost, "/silences", kChange, queued(&AlertRoutes::add_silence), {"dry_run", "team"});
   add(Method::kDelete, "/silences/{id}", kChange, queued(&AlertRoutes::remove_silence), {});
 }
 

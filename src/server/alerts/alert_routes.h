@@ -10,6 +10,8 @@
 
 namespace lynxdb::server {
 
+class RouteQueue;  // server/routes/route_queue.h
+
 // Thread-safe. The handlers block while they wait for the metadata or other nodes.
 class AlertRoutes {
  public:
@@ -27,7 +29,7 @@ class AlertRoutes {
   explicit AlertRoutes(Parts parts) : parts_(std::move(parts)) {}
 
   // `work` must stop before this is destroyed.
-  void add_to(Router& router, base::ThreadPool& work);
+  void add_to(Router& router, RouteQueue& work);
 
  private:
   Result<Response> list(const Request& request);
@@ -48,8 +50,5 @@ class AlertRoutes {
 
   const Parts parts_;
 };
-
-// The caller's own audience, or the one that an unrestricted caller names. Errors: kForbidden.
-Result<std::string> alert_audience(const Request& request, std::string_view named);
 
 }  // namespace lynxdb::server

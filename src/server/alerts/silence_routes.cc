@@ -3,17 +3,21 @@
 
 #include <algorithm>
 #include <array>
+#include <string>
+#include <vector>
 
 #include "data/event/json_object.h"
 #include "platform/base/random_id.h"
 #include "platform/base/suggest.h"
 #include "platform/base/units.h"
 #include "server/alerts/alert_routes.h"
+#include "server/auth/named_audience.h"
 #include "server/query/internal_query.h"
 #include "server/routes/routes.h"
 #include "services/alerts/test_report.h"
 #include "services/auth/audience.h"
 #include "services/auth/caller.h"
+#include "services/auth/reads.h"
 
 namespace lynxdb::server {
 namespace {
@@ -22,6 +26,7 @@ using alerts::Silence;
 
 constexpr std::int64_t kSilenceMaxNs = alerts::kHourNs * 24 * 365;
 constexpr std::size_t kSilenceBytesMax = 4096;
+constexpr auth::Permission kSilencing = auth::Permission::kAlerts;
 
 Result<std::string> silence_text(const event::JsonMember& member) {
   if (member.value.is_null())
@@ -76,22 +81,56 @@ Result<> check_silenced_rule(const alerting::RuleTable& table, const Silence& si
                                                    : "`lynxdb alerts` lists the rules"};
 }
 
-std::string silence_json(const alerting::RuleTable& table, const Silence& silence) {
+// Unless it names an audience, it goes to the first of the caller's that has such a rule.
+Result<> place_silence(const alerting::RuleTable& table, const auth::Access& access,
+                       Silence& silence) {
+  if (!silence.audience.empty()) return {};
+  silence.audience = TRY(access.place_for(kSilencing, [&](const std::string& audience) {
+    Silence there = silence;
+    there.audience = audience;
+    return check_silenced_rule(table, there).has_value();
+  }));
+  return {};
+}
+
+// A silence outlives its rules, which a member who reads less can delete or take over.
+std::string reads_of_silenced_rules(const alerting::RuleTable& table, const Silence& silence) {
+  if (!auth::is_role_audience(silence.audience)) return "";
+  std::vector<auth::Role> grants;
+  for (const auto& [key, slot] : table.slots()) {
+    if (slot->state_reads().empty() || !silence.covers(slot->audience, *slot->rule)) continue;
+    // A grant without limits stands in for those that this version cannot read.
+    const auto more = auth::decode_reads(slot->state_reads()).value_or(std::vector<auth::Role>(1));
+    grants.insert(grants.end(), more.begin(), more.end());
+  }
+  return grants.empty() ? "" : auth::encode_reads(grants);
+}
+
+// The labels of a silence, and whether any alert has them, tell what its rules have found.
+std::string silence_json(const alerting::RuleTable& table, const auth::Access& viewer,
+                         const Silence& silence) {
   std::size_t matches = 0;
-  for (const auto& [key, slot] : table.slots())
-    if (slot->state && silence.covers(slot->audience, *slot->rule))
-      for (const alerts::Alert& alert : slot->state->alerts)
-        if (silence.matches(alert.labels)) ++matches;
+  bool is_hidden = !viewer.sees_results(silence.reads);
+  for (const auto& [key, slot] : table.slots()) {
+    if (!slot->state || !silence.covers(slot->audience, *slot->rule)) continue;
+    if (!viewer.sees_results(slot->state_reads())) {
+      is_hidden = true;
+      continue;
+    }
+    for (const alerts::Alert& alert : slot->state->alerts)
+      if (silence.matches(alert.labels)) ++matches;
+  }
   std::string text;
   event::JsonWriter out(text);
   out.begin_object().member("id", silence.id).member("rule", silence.rule);
   if (!silence.group.empty()) out.member("group", silence.group);
   if (!silence.audience.empty()) out.member("audience", silence.audience);
-  alerts::write_labels(out.name("labels"), silence.labels);
+  alerts::write_labels(out.name("labels"), is_hidden ? alerts::Labels() : silence.labels);
+  if (is_hidden) out.member("hidden", true);
   alerts::write_time(out, "starts_at", silence.starts_ns);
   alerts::write_time(out, "ends_at", silence.ends_ns);
-  out.member("comment", silence.comment).member("created_by", silence.created_by);
-  out.member("matches", matches).end_object();
+  out.member("comment", is_hidden ? "" : silence.comment).member("created_by", silence.created_by);
+  out.member("matches", is_hidden ? 0 : matches).end_object();
   return text;
 }
 
@@ -102,7 +141,10 @@ metadata::RecordChange silence_change(metadata::RecordChange::Action action,
           .record = {.kind = std::string(alerts::kSilenceKind),
                      .name = silence.id,
                      .audience = silence.audience,
-                     .body = puts ? encode_silence(silence) : ""}};
+                     .body = puts ? encode_silence(silence) : "",
+                     .ownership = puts && !silence.reads.empty()
+                                      ? auth::encode_ownership({.reads = silence.reads})
+                                      : ""}};
 }
 
 void audit_silence(const Request& request, const char* change, const std::string& json) {
@@ -113,7 +155,7 @@ void audit_silence(const Request& request, const char* change, const std::string
 }  // namespace
 
 Result<Response> AlertRoutes::list_silences(const Request& request) {
-  const std::string audience = auth::audience_of(request.caller.get());
+  const auth::Access access(request.caller.get());
   catch_up();
   std::string text;
   event::JsonWriter out(text);
@@ -122,8 +164,8 @@ Result<Response> AlertRoutes::list_silences(const Request& request) {
     std::vector<Silence> silences = now.table.silences();
     std::ranges::sort(silences, {}, &Silence::ends_ns);
     for (const Silence& silence : silences)
-      if (now.now_ns < silence.ends_ns && (audience.empty() || audience == silence.audience))
-        out.raw(silence_json(now.table, silence));
+      if (now.now_ns < silence.ends_ns && access.sees(silence.audience))
+        out.raw(silence_json(now.table, access, silence));
   });
   out.end_array().end_object();
   return data_response(text);
@@ -134,16 +176,25 @@ Result<Response> AlertRoutes::add_silence(const Request& request) {
   using Action = metadata::RecordChange::Action;
   Silence silence = TRY(
       read_silence(request.body_view(), parts_.clock.wall_ns() / kMillisecondNs * kMillisecondNs));
-  silence.audience = TRY(alert_audience(request, silence.audience));
+  const auth::Access access(request.caller.get());
+  if (silence.audience.empty()) silence.audience = TRY(named_audience(request)).value_or("");
+  if (!silence.audience.empty() && !access.sees(silence.audience))
+    return foreign_audience(access, silence.audience);
   const metadata::ApiKey* key = request.caller == nullptr ? nullptr : request.caller->key();
   silence.created_by = key == nullptr ? request.client : key->name;
   catch_up();
   Result<> is_known;
   std::string json;
-  std::vector<metadata::RecordChange> changes{silence_change(Action::kPut, silence)};
+  std::string audited;
+  std::vector<metadata::RecordChange> changes;
   parts_.evaluator.inspect(true, [&](const alerting::EvaluatorStatus& now) {
-    is_known = check_silenced_rule(now.table, silence);
-    json = silence_json(now.table, silence);
+    is_known = place_silence(now.table, access, silence);
+    if (is_known) is_known = require_change_in(request, access, silence.audience, kSilencing);
+    if (is_known) is_known = check_silenced_rule(now.table, silence);
+    silence.reads = reads_of_silenced_rules(now.table, silence);
+    json = silence_json(now.table, access, silence);
+    audited = silence_json(now.table, auth::Access(nullptr), silence);
+    changes.push_back(silence_change(Action::kPut, silence));
     for (const Silence& old : now.table.silences())
       if (old.ends_ns <= now.now_ns) changes.push_back(silence_change(Action::kDelete, old));
   });
@@ -151,29 +202,32 @@ Result<Response> AlertRoutes::add_silence(const Request& request) {
   Response response = data_response(json);
   if (TRY(flag_parameter(request, "dry_run"))) return response;
   TRY(metadata::change_records(parts_.metadata, std::move(changes)));
-  audit_silence(request, "create", json);
+  audit_silence(request, "create", audited);
   response.status = 201;
   return response;
 }
 
 Result<Response> AlertRoutes::remove_silence(const Request& request) {
-  const std::string audience = auth::audience_of(request.caller.get());
+  const auth::Access access(request.caller.get());
   const std::string_view id = request.path_parameters.get("id");
   catch_up();
   std::string json;
+  std::string audited;
   std::vector<metadata::RecordChange> changes;
   parts_.evaluator.inspect(true, [&](const alerting::EvaluatorStatus& now) {
     for (const Silence& silence : now.table.silences()) {
-      if (silence.id != id || (!audience.empty() && audience != silence.audience)) continue;
-      json = silence_json(now.table, silence);
+      if (silence.id != id || !access.sees(silence.audience)) continue;
+      json = silence_json(now.table, access, silence);
+      audited = silence_json(now.table, auth::Access(nullptr), silence);
       changes.push_back(silence_change(metadata::RecordChange::Action::kDelete, silence));
     }
   });
   if (changes.empty())
     return Error{ErrorCode::kNotFound, fmt::format("no silence has the id '{}'", id),
                  "`lynxdb alerts silences` lists them"};
+  TRY(require_change_in(request, access, changes.front().record.audience, kSilencing));
   TRY(metadata::change_records(parts_.metadata, std::move(changes)));
-  audit_silence(request, "delete", json);
+  audit_silence(request, "delete", audited);
   return data_response(json);
 }
 

@@ -89,6 +89,13 @@ void add_question(const Request& request, auth::AuditRecord& record) {
   record.fields.emplace_back("parameters", std::move(parameters));
 }
 
+bool admits_nobody(const SignInSetup& setup, const auth::RoleSet& roles) {
+  const bool has_sign_in = setup.provider != nullptr || !setup.config.proxy.user_header.empty();
+  return has_sign_in && setup.rules.empty() && std::ranges::none_of(roles, [](const auto& entry) {
+           return entry.second.role != nullptr && !entry.second.role->groups.empty();
+         });
+}
+
 }  // namespace
 
 Gate::Gate(auth::Authority& authority, base::Log log, std::vector<std::string> cors_origins)
@@ -111,8 +118,13 @@ void Gate::configure(const config::ServerConfig& config, const std::vector<std::
 }
 
 std::vector<std::string> Gate::warnings() const {
+  const bool is_closed = admits_nobody(*people_->setup(), *authority_.roles());
   const base::MutexLock lock(mutex_);
-  return warnings_;
+  std::vector<std::string> all = warnings_;
+  if (is_closed)
+    all.emplace_back(
+        "sign-in is configured, but nobody can sign in: set auth.groups, or give a role `groups`");
+  return all;
 }
 
 void Gate::stop() { people_->stop(); }
@@ -140,12 +152,16 @@ std::optional<ApiError> Gate::check_key(const metadata::ApiKey* key) {
   return std::nullopt;
 }
 
+auth::RoleSetPtr Gate::roles_for(const metadata::ApiKey* key) const {
+  return key != nullptr && key->uses_roles() ? authority_.roles() : nullptr;
+}
+
 Gate::Claim Gate::claim_of(const Request& head) {
   const auth::Credentials sent = credentials_of(head);
   // A proxy may pass on the password or token that was meant for itself.
   if (!auth::holds_token(sent.token))
     if (const auto setup = people_->setup(); !setup->named_by_proxy(head).empty()) {
-      const Result<metadata::ApiKeyPtr> key = setup->key_by_proxy(head);
+      const Result<metadata::ApiKeyPtr> key = setup->key_by_proxy(head, *authority_.roles());
       if (!key) return {.is_ambient = true, .refusal = api_error(key.error())};
       return {.key = *key, .is_ambient = true};
     }
@@ -166,11 +182,12 @@ std::optional<Response> Gate::admit(Request& head, const Route& route) {
                             .only_observes = mode == auth::Mode::kObserve,
                             .client = head.client,
                             .user_agent = std::string(head.headers.get("User-Agent")),
-                            .route = head.method_text + " " + route.pattern},
+                            .route = head.method_text + " " + route.pattern,
+                            .roles = roles_for(claim.key.get())},
       authority_.audit());
   // First, so that another page does not even learn whether a key is valid.
   Result<> allowed = check_site(head.headers, claim.is_ambient, cors_origins_);
-  if (allowed && !claim.refusal) allowed = auth::check_permission(*claim.key, route.needs);
+  if (allowed && !claim.refusal) allowed = head.caller->rights().check(route.needs);
   const std::optional<ApiError> refusal = allowed ? claim.refusal : api_error(allowed.error());
   if (!refusal) return std::nullopt;
   ++refused_;
@@ -189,11 +206,12 @@ std::function<bool()> Gate::watch(const Request& request) {
   head.headers = request.headers;
   head.peer = request.peer;
   return [this, mode, head,
-          before = has_key ? std::optional(*request.caller->key()) : std::nullopt] {
+          before = has_key ? std::optional(request.caller->rights()) : std::nullopt] {
     if (authority_.mode() != mode) return false;
     if (!before) return true;
     const Claim now = claim_of(head);
-    return !now.refusal && now.key->scope == before->scope && now.key->indexes == before->indexes;
+    return !now.refusal &&
+           before->grants_same(auth::Rights(now.key, roles_for(now.key.get()).get()));
   };
 }
 

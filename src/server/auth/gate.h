@@ -32,7 +32,7 @@ class Gate {
   // The refusal, if any, of a request whose head was read. Sets its caller unless keys are off or
   // the route is open to all.
   std::optional<Response> admit(Request& head, const Route& route);
-  // For a request that was let in and lasts: whether mode and key are still as they were.
+  // For a request that was let in and lasts: whether mode, key and roles are still as they were.
   std::function<bool()> watch(const Request& request);
   // Once a request that has a caller is answered.
   static void audit(const Request& request, const Response& response);
@@ -44,7 +44,7 @@ class Gate {
 
   auth::Authority& authority() { return authority_; }
   People& people() { return *people_; }
-  // How strangers can get in (exposure.h).
+  // How strangers can get in (exposure.h), and whether sign-in admits nobody.
   std::vector<std::string> warnings() const EXCLUDES(mutex_);
   // Requests that admit() refused, or would have.
   std::uint64_t refused() const { return refused_; }
@@ -57,6 +57,7 @@ class Gate {
   };
   // Who the request says it is from, and whether that holds.
   Claim claim_of(const Request& head);
+  auth::RoleSetPtr roles_for(const metadata::ApiKey* key) const;
   std::optional<ApiError> check_key(const metadata::ApiKey* key);
 
   const base::Log log_;

@@ -31,8 +31,12 @@ class GateTest : public testing::KeysTest {
   static bool is_door(const Route& route) {
     return has(route, "/(collector|hec)(/|$)|/v[12]/(logs|input|validate|push)$|^/upload$");
   }
+  static bool is_ruler(const Route& route) {
+    return has(route, "^/(loki/api/v1|api/prom)/rules|^/prometheus/");
+  }
   static bool is_window(const Route& route) {
     if (route.pattern == "/mcp") return true;
+    if (has(route, "^/loki/")) return !has(route, "/push$|/rules");
     return has(route, "/_(m?search|count|field_caps|query)$") ||
            (route.method == Method::kGet && has(route, "/_mapping$|/_resolve/"));
   }
@@ -47,6 +51,9 @@ class GateTest : public testing::KeysTest {
       return {"none", "wrong", "revoked", "expired", "ingest", "query", "admin", "full", "bound"};
     if (has(route, "^/api/v1/auth/(keys|rotate-root)")) return {};
     if (has(route, "^/api/v1/(snapshots|segments|restore)/")) return {"admin", "full"};
+    if (is_ruler(route))
+      return route.method == Method::kGet ? Who{"query", "admin", "full", "bound"}
+                                          : Who{"admin", "full", "bound"};
     if (has(route, "^/api/v1/receivers$")) return {"query", "admin", "full"};
     if (has(route, "^/api/v1/(receivers|silences)") && route.method != Method::kGet)
       return {"admin", "full", "bound"};
@@ -68,7 +75,8 @@ class GateTest : public testing::KeysTest {
             "^/metrics|^/api/v1/(stats|status|cache/stats|cluster/(status|partitions|rates))$"))
       return {"query", "admin", "full"};
     if (has(route, "^/api/v1/(cluster|auth/refused|auth/sessions)")) return {"admin", "full"};
-    EXPECT_TRUE(route.vague || has(route, "/(auth/status|auth/session|language|shippers)$"))
+    EXPECT_TRUE(route.vague ||
+                has(route, "/(auth/status|auth/explain|auth/session|language|shippers)$"))
         << "who may use " << route.pattern << "?";
     if (route.method == Method::kPut || route.method == Method::kPost)
       return {"ingest", "admin", "full", "bound"};
@@ -86,9 +94,12 @@ class GateTest : public testing::KeysTest {
     if (has(route, "/query/batch$")) body = R"({"queries":[{"q":"FROM *"}]})";
     if (has(route, "/queries$")) body = R"({"q":"a","name":")" + make_request_id() + "\"}";
     if (has(route, "/definitions$")) body = R"({"files":{}})";
-    if (route.method == Method::kGet && has(route, "/(query|explain|histogram)$"))
+    if (route.method == Method::kGet && has(route, "/(query|query/explain|histogram)$"))
       target += "?q=FROM+*";
-    if (has(route, "/tail$")) target += "?q=FROM+*|head+0";
+    if (has(route, "^/loki/") && is_window(route))
+      target += "?query=%7Bindex!%3D%22%22%7D&start=0&end=9000000000";  // {index!=""}
+    else if (has(route, "/tail$"))
+      target += "?q=FROM+*|head+0";
     return call(token, to_string(route.method), target, body);
   }
 
@@ -141,7 +152,8 @@ TEST_F(GateTest, EveryRouteWantsAKeyThatFits) {
         continue;
       }
       // Their own tests have the rules and bodies that they want.
-      if (may.contains(who) && has(*route, "^/api/v1/(alerts|silences|receivers|dashboards)")) {
+      if (may.contains(who) &&
+          (is_ruler(*route) || has(*route, "^/api/v1/(alerts|silences|receivers|dashboards)"))) {
         EXPECT_THAT(response.status, ::testing::AnyOf(200, 400, 404));
         continue;
       }
@@ -236,6 +248,11 @@ TEST(Exposure, IsToldForEachOpenWayIn) {
   config.auth.mode = config::AuthMode::kObserve;
   EXPECT_EQ(warnings(":1"), 1U);
   config.cluster.enabled = true;
+  EXPECT_EQ(warnings(":1"), 1U);
+  config.cluster.feature_level_max = 8;
+  EXPECT_EQ(warnings(":1"), 2U);
+  config.cluster.feature_level_max = 0;
+  config.cluster.auto_tls = false;
   EXPECT_EQ(warnings(":1"), 2U);
   config.cluster.tls.enabled = true;
   EXPECT_EQ(warnings(":1"), 1U);

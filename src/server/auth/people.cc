@@ -48,12 +48,14 @@ std::string_view SignInSetup::named_by_proxy(const Request& head) const {
   return is_trusted ? head.headers.get(config.proxy.user_header) : "";
 }
 
-Result<metadata::ApiKeyPtr> SignInSetup::key_by_proxy(const Request& head) const {
+Result<metadata::ApiKeyPtr> SignInSetup::key_by_proxy(const Request& head,
+                                                      const auth::RoleSet& roles) const {
   TRY(check_sent_once(head.headers, config.proxy.user_header));
   TRY(check_sent_once(head.headers, config.proxy.groups_header));
   const std::vector<std::string> groups =
       config::split_list(head.headers.get(config.proxy.groups_header));
-  metadata::ApiKey key = TRY(auth::rights_of(named_by_proxy(head), groups, rules));
+  metadata::ApiKey key =
+      TRY(auth::rights_of(named_by_proxy(head), groups, rules, /*omits_groups=*/false, &roles));
   key.id = std::string(auth::kProxyMark) + key.name;
   return metadata::ApiKeyPtr(std::make_shared<metadata::ApiKey>(std::move(key)));
 }

@@ -15,6 +15,7 @@
 #include "platform/config/group_rule.h"
 #include "platform/config/server_config.h"
 #include "server/http/message.h"
+#include "services/auth/role.h"
 #include "services/signin/provider.h"
 
 namespace lynxdb::server {
@@ -28,7 +29,7 @@ struct SignInSetup {
   // Whom a proxy has named, if the request's peer is a trusted one; else "".
   std::string_view named_by_proxy(const Request& head) const;
   // The key of that person. Errors: kForbidden.
-  Result<metadata::ApiKeyPtr> key_by_proxy(const Request& head) const;
+  Result<metadata::ApiKeyPtr> key_by_proxy(const Request& head, const auth::RoleSet& roles) const;
 };
 
 // Thread-safe, but configure() and stop() are for one thread at a time.

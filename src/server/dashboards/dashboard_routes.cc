@@ -4,13 +4,20 @@
 
 #include <algorithm>
 #include <charconv>
+#include <map>
+#include <set>
 #include <utility>
+#include <vector>
 
 #include "data/event/json_writer.h"
 #include "data/event/time/civil.h"
+#include "server/auth/named_audience.h"
 #include "server/query/internal_query.h"
+#include "server/routes/route_queue.h"
 #include "services/auth/audience.h"
+#include "services/auth/caller.h"
 #include "services/catalog/kinds/dashboard.h"
+#include "services/catalog/sharing.h"
 #include "services/dashboards/builtins.h"
 #include "services/dashboards/filters.h"
 
@@ -25,11 +32,43 @@ struct DashboardText {
   bool from_apply = false;
   bool is_builtin = false;
   std::vector<std::string> warnings{};
+  std::string audience{};
+  auth::Ownership owner{};
 };
+
+DashboardText stored_dashboard(const metadata::Record& record) {
+  return {.text = record.body,
+          .revision = record.revision,
+          .from_apply = record.from_apply,
+          .audience = record.audience,
+          .owner = auth::decode_ownership(record.ownership)};
+}
+
+using NamedDashboards = std::map<std::string, metadata::RecordPtr, std::less<>>;
+
+// Where several have one name, the first keeps it and a team's becomes NAME@TEAM. Another team's
+// cannot take the name of a built-in dashboard.
+NamedDashboards visible_dashboards(const metadata::Records& records, const auth::Access& access) {
+  std::multimap<std::size_t, metadata::RecordPtr> by_rank;
+  for (const metadata::RecordPtr& record : records.list(kDashboardKind.name))
+    if (const auto rank = access.rank(record->audience, catalog::is_shared(*record)))
+      by_rank.emplace(*rank, record);
+  NamedDashboards named;
+  for (const auto& [rank, record] : by_rank) {
+    const std::string_view team = auth::team_of(record->audience);
+    const bool must_yield = !team.empty() && !access.belongs_to(record->audience) &&
+                            dashboards::find_builtin(record->name) != nullptr;
+    if ((must_yield || !named.emplace(record->name, record).second) && !team.empty())
+      named.emplace(fmt::format("{}@{}", record->name, team), record);
+  }
+  return named;
+}
 
 void write_dashboard_origin(event::JsonWriter& out, const DashboardText& source) {
   out.member("revision", source.revision).member("from_apply", source.from_apply);
   out.member("builtin", source.is_builtin);
+  write_owner(out, source.audience, source.owner);
+  if (source.owner.is_shared) out.member("shared", true);
 }
 
 // One that a later version wrote may be unreadable, but can still be found and deleted.
@@ -111,22 +150,18 @@ class DashboardRoutes {
     if (!builtin.empty() && builtin != "true" && builtin != "false" && builtin != "all")
       return Error{ErrorCode::kInvalidArgument, "builtin must be true, false or all"};
     if (store_.catch_up) store_.catch_up();  // Without a quorum, reads use this node's state.
-    std::vector<metadata::RecordPtr> stored;
-    const std::string audience = auth::audience_of(request.caller.get());
-    const metadata::StatePtr state = store_.metadata.state();
-    for (const metadata::RecordPtr& record : state->records.list(kDashboardKind.name))
-      if (record->audience == audience) stored.push_back(record);
+    const auth::Access access(request.caller.get());
+    const NamedDashboards stored = visible_dashboards(store_.metadata.state()->records, access);
     if (builtin == "false" || builtin == "all")
       return std::optional(
           list_response(stored, [&](const std::string& /*query*/) { return builtin == "all"; }));
     api_.query.submit(exchange, api_.query.limits().sync_timeout,
-                      [stored, audience](queries::QueryContext& context) {
+                      [stored, sees_all = access.sees_all](queries::QueryContext& context) {
                         const auto has_rows = probe_recent_events(context);
                         // Asking for _usage would put a refusal in the audit log of a restricted
                         // key.
                         return list_response(stored, [&](const std::string& query) {
-                          return (audience.empty() || !query.starts_with("FROM _usage")) &&
-                                 has_rows(query);
+                          return (sees_all || !query.starts_with("FROM _usage")) && has_rows(query);
                         });
                       });
     return std::optional<Response>();
@@ -134,14 +169,20 @@ class DashboardRoutes {
 
   Answer get(const ExchangePtr& exchange) const {
     const Request& request = exchange->request();
-    if (const metadata::RecordPtr record = find(request))
-      return std::optional(
-          TRY(dashboard_response(request, {record->body, record->revision, record->from_apply})));
+    if (const metadata::RecordPtr record = TRY(find_to_read(request)))
+      return std::optional(TRY(dashboard_response(request, stored_dashboard(*record))));
     const std::string_view name = request.path_parameters.get("name");
     const dashboards::Builtin* const builtin = dashboards::find_builtin(name);
-    if (builtin == nullptr)
+    if (builtin == nullptr) {
+      const metadata::Records records = store_.metadata.state()->records;
+      std::set<std::string> owners;
+      for (const metadata::RecordPtr& other : records.list(kDashboardKind.name))
+        if (other->name == name) owners.insert(other->audience);
+      TRY(point_to_team(auth::Access(request.caller.get()), fmt::format("dashboard '{}'", name),
+                        owners));
       return Error{ErrorCode::kNotFound, fmt::format("no dashboard is named '{}'", name),
                    "`lynxdb dashboards` lists them"};
+    }
     const auto answer = [exchange, builtin](queries::QueryContext& context) {
       const auto text = builtin->variants.size() > 1
                             ? builtin->fitting_text(probe_recent_events(context))
@@ -157,9 +198,12 @@ class DashboardRoutes {
 
   Answer put(const ExchangePtr& exchange) const {
     const Request& request = exchange->request();
+    if (request.caller != nullptr) TRY(request.caller->require(kDashboardKind.write));
     const catalog::Definition definition =
         TRY(catalog::read_definition({&kDashboardKind, 1}, {request.body_view()}));
-    const metadata::RecordPtr before = find(request);
+    const std::string audience =
+        TRY(store_.definitions.audience_to_change(request, kDashboardKind, /*may_create=*/true));
+    const metadata::RecordPtr before = find(request, audience);
     DashboardText saved{.text = definition.text, .warnings = definition.warnings};
     if (request.headers.get("Content-Type").starts_with("application/json")) {
       saved.text = to_yaml(TRY(catalog::read_dashboard(definition.text)));
@@ -173,27 +217,33 @@ class DashboardRoutes {
     if (stored.status != 200) return std::optional(std::move(stored));
     if (const std::string_view tag = stored.headers.get("ETag"); !tag.empty())
       std::from_chars(tag.data() + 1, tag.data() + tag.size(), saved.revision);
+    saved.audience = audience;
+    if (const metadata::RecordPtr after = find(request, audience))
+      saved.owner = auth::decode_ownership(after->ownership);
     saved.from_apply = before && before->from_apply && before->revision == saved.revision;
     return std::optional(TRY(dashboard_response(request, saved)));
   }
 
   Answer remove(const ExchangePtr& exchange) const {
     const Request& request = exchange->request();
-    if (TRY(is_protected(request, find(request)))) return std::optional(managed_by_apply());
+    if (request.caller != nullptr) TRY(request.caller->require(kDashboardKind.write));
+    const std::string audience =
+        TRY(store_.definitions.audience_to_change(request, kDashboardKind, /*may_create=*/false));
+    if (TRY(is_protected(request, find(request, audience))))
+      return std::optional(managed_by_apply());
     return std::optional(TRY(store_.definitions.remove(as_definition(request, ""))));
   }
 
  private:
-  static Response list_response(const std::vector<metadata::RecordPtr>& stored,
+  static Response list_response(const NamedDashboards& stored,
                                 const dashboards::Builtin::HasRows& has_rows) {
     std::string json;
     event::JsonWriter out(json);
     out.begin_object().name("dashboards").begin_array();
-    for (const metadata::RecordPtr& record : stored)
-      write_dashboard_item(out, record->name, {record->body, record->revision, record->from_apply});
+    for (const auto& [name, record] : stored)
+      write_dashboard_item(out, name, stored_dashboard(*record));
     for (const dashboards::Builtin& builtin : dashboards::builtins()) {
-      if (std::ranges::any_of(stored, [&](const auto& each) { return each->name == builtin.name; }))
-        continue;
+      if (stored.contains(builtin.name)) continue;
       if (const std::optional<std::string> text = builtin.fitting_text(has_rows))
         write_dashboard_item(out, builtin.name, {.text = *text, .is_builtin = true});
     }
@@ -201,11 +251,22 @@ class DashboardRoutes {
     return data_response(json);
   }
 
-  metadata::RecordPtr find(const Request& request) const {
-    if (store_.catch_up) store_.catch_up();
+  metadata::RecordPtr find(const Request& request, const std::string& audience) const {
     return store_.metadata.state()->records.find(kDashboardKind.name,
-                                                 request.path_parameters.get("name"),
-                                                 auth::audience_of(request.caller.get()));
+                                                 request.path_parameters.get("name"), audience);
+  }
+
+  Result<metadata::RecordPtr> find_to_read(const Request& request) const {
+    if (store_.catch_up) store_.catch_up();
+    const auth::Access access(request.caller.get());
+    if (const std::optional<std::string> named = TRY(named_audience(request))) {
+      metadata::RecordPtr record = find(request, *named);
+      if (access.sees(*named) || (record && catalog::is_shared(*record))) return record;
+      return foreign_audience(access, *named);
+    }
+    const NamedDashboards all = visible_dashboards(store_.metadata.state()->records, access);
+    const auto found = all.find(request.path_parameters.get("name"));
+    return found == all.end() ? nullptr : found->second;
   }
 
   static Request as_definition(Request request, const std::string& text) {
@@ -246,15 +307,11 @@ void add_dashboard_routes(Router& router, Api& api, DashboardStore store) {
                        DashboardRoutes::Answer (DashboardRoutes::*handle)(const ExchangePtr&) const,
                        std::vector<std::string_view> parameters) {
     const auto handler = [routes, handle, &work = api.search_work](const ExchangePtr& exchange) {
-      const bool is_queued = work.try_submit([routes, handle, exchange] {
-        if (exchange->cancelled()) return;
+      work.submit(exchange, [routes, handle, exchange] {
         DashboardRoutes::Answer answer = ((*routes).*handle)(exchange);
         if (!answer) return exchange->respond(dashboard_failure(answer.error()));
         if (std::optional<Response>& response = *answer) exchange->respond(*std::move(response));
       });
-      if (!is_queued)
-        exchange->respond(error_response(
-            Error{ErrorCode::kOverloaded, "too many requests for dashboards are waiting"}));
     };
     router.add({.method = method,
                 .pattern = "/api/v1/dashboards" + path,
@@ -265,9 +322,9 @@ void add_dashboard_routes(Router& router, Api& api, DashboardStore store) {
                 .parameters = std::move(parameters)});
   };
   add(Method::kGet, "", &DashboardRoutes::list, {"builtin"});
-  add(Method::kGet, "/{name}", &DashboardRoutes::get, {});
-  add(Method::kPut, "/{name}", &DashboardRoutes::put, {"dry_run", "force"});
-  add(Method::kDelete, "/{name}", &DashboardRoutes::remove, {"dry_run", "force"});
+  add(Method::kGet, "/{name}", &DashboardRoutes::get, {"team"});
+  add(Method::kPut, "/{name}", &DashboardRoutes::put, {"dry_run", "force", "team"});
+  add(Method::kDelete, "/{name}", &DashboardRoutes::remove, {"dry_run", "force", "team"});
 }
 
 }  // namespace lynxdb::server

@@ -2,6 +2,8 @@
 
 #include "data/event/json_object.h"
 #include "data/event/json_writer.h"
+#include "services/auth/ownership.h"
+#include "services/catalog/kinds/role.h"
 
 namespace lynxdb::server {
 
@@ -11,15 +13,26 @@ std::string definition_json(const metadata::Record& record) {
   out.begin_object().member("kind", record.kind).member("name", record.name);
   out.member("revision", record.revision).member("from_apply", record.from_apply);
   if (!record.audience.empty()) out.member("audience", record.audience);
+  // Roles have no audience: their text names the team.
+  if (record.kind == auth::kRoleKindName)
+    if (const Result<auth::Role> role = catalog::read_role(record.body);
+        role && !role->team.empty())
+      out.member("team", role->team);
+  const auth::Ownership owner = auth::decode_ownership(record.ownership);
+  write_owner(out, record.audience, owner);
+  if (owner.is_shared) out.member("shared", true);
+  if (owner.is_paused) out.member("paused", true);
   out.member("text", record.body).end_object();
   return text;
 }
 
-std::string definition_plan_json(const catalog::Plan& plan, bool dry_run) {
+std::string definition_plan_json(const catalog::Plan& plan, std::string_view audience,
+                                 bool dry_run) {
   using Action = catalog::Change::Action;
   std::string text;
   event::JsonWriter out(text);
   out.begin_object().member("dry_run", dry_run).member("destructive", plan.is_destructive);
+  auth::write_owner(out, audience, {});
   out.member("plan", plan.fingerprint()).name("notes").begin_array();
   for (const std::string& note : plan.notes) out.string(note);
   out.end_array().name("warnings").begin_array();
@@ -30,6 +43,8 @@ std::string definition_plan_json(const catalog::Plan& plan, bool dry_run) {
     out.member("action", to_string(change.action)).member("revision", change.revision);
     if (change.action != Action::kUnchanged)
       out.member("before", change.before ? change.before->body : "").member("after", change.text);
+    if (change.action == Action::kUpdate && !change.reason.empty())
+      out.member("reason", change.reason);
     out.end_object();
   }
   out.end_array().end_object();

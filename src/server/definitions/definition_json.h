@@ -10,7 +10,8 @@
 namespace lynxdb::server {
 
 std::string definition_json(const metadata::Record& record);
-std::string definition_plan_json(const catalog::Plan& plan, bool dry_run);
+std::string definition_plan_json(const catalog::Plan& plan, std::string_view audience,
+                                 bool dry_run);
 
 // Reads {"files": {PATH: TEXT, ...}}. Errors: kParse, kInvalidArgument.
 Result<std::vector<catalog::SourceFile>> read_definition_files(std::string_view body);

@@ -3,15 +3,22 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
+#include "platform/base/stop_scope.h"
 #include "platform/config/server_config.h"
+#include "server/auth/named_audience.h"
 #include "server/definitions/definition_json.h"
 #include "server/query/internal_query.h"
 #include "server/routes/list_response.h"
+#include "server/routes/long_request.h"
+#include "server/routes/route_queue.h"
 #include "server/routes/routes.h"
 #include "services/auth/audience.h"
 #include "services/auth/caller.h"
+#include "services/catalog/sharing.h"
+#include "services/catalog/versions.h"
 
 namespace lynxdb::server {
 namespace {
@@ -26,14 +33,8 @@ Result<> require_of_caller(const Request& request, auth::Permission permission) 
   return request.caller == nullptr ? Result<>() : request.caller->require(permission);
 }
 
-// The caller's own audience. Unrestricted keys can name another.
-Result<std::string> addressed_audience(const Request& request) {
-  std::string own = auth::audience_of(request.caller.get());
-  const std::string* named = request.query.find("audience");
-  if (named == nullptr || *named == own) return own;
-  if (own.empty()) return *named;
-  return Error{ErrorCode::kForbidden, "a restricted key can only use its own audience",
-               "leave out the audience parameter"};
+const auth::Rights* rights_of_caller(const Request& request) {
+  return request.caller == nullptr ? nullptr : &request.caller->rights();
 }
 
 // Whether a header such as `"3", "4"` has the revision. Proxies that compress add `W/`.
@@ -49,6 +50,37 @@ bool meets_conditions(const Request& request, const catalog::Plan& plan) {
   const auto none_match = request.headers.find("If-None-Match");
   return (!match || lists_revision(*match, revision)) &&
          (!none_match || !lists_revision(*none_match, revision));
+}
+
+// For a change to one definition.
+std::function<bool(const catalog::Plan&)> conditions_of(const Request& request) {
+  return [&request](const catalog::Plan& plan) {
+    const std::string* const seen = request.query.find("plan");
+    return meets_conditions(request, plan) && (seen == nullptr || plan.fingerprint() == *seen);
+  };
+}
+
+catalog::CheckedFiles check_unless_abandoned(catalog::Kinds kinds,
+                                             std::span<const catalog::SourceFile> files,
+                                             Exchange* exchange) {
+  const LongRequest work(exchange);
+  const auto must_stop = [&work] { return !work.proceed(); };
+  const base::StopScope stop(must_stop);
+  return check_files(kinds, files);
+}
+
+std::string_view audited_change_name(const catalog::Edit& edit, const catalog::Change& change) {
+  switch (edit.handover) {
+    case catalog::Edit::Handover::kAdopt:
+      return "adopt";
+    case catalog::Edit::Handover::kShare:
+      return "share";
+    case catalog::Edit::Handover::kUnshare:
+      return "unshare";
+    case catalog::Edit::Handover::kNone:
+      break;
+  }
+  return to_string(change.action);
 }
 
 void add_revision_tag(std::uint64_t revision, Response& response) {
@@ -82,10 +114,88 @@ Result<const catalog::Kind*> DefinitionRoutes::addressed_kind(const Request& req
   return kind;
 }
 
+Result<> DefinitionRoutes::point_to_owner(const Request& request, const catalog::Kind& kind,
+                                          bool with_versions) const {
+  const metadata::Records records = parts_.metadata.state()->records;
+  const std::string_view name = request.path_parameters.get("name");
+  std::set<std::string> owners;
+  for (const metadata::RecordPtr& record : records.list(kind.name))
+    if (record->name == name) owners.insert(record->audience);
+  if (with_versions) owners.merge(catalog::owners_of_versions(records, kind.name, name));
+  return point_to_team(auth::Access(request.caller.get()), fmt::format("{} '{}'", kind.name, name),
+                       owners);
+}
+
+Result<std::string> DefinitionRoutes::audience_to_change(const Request& request,
+                                                         const catalog::Kind& kind,
+                                                         bool may_create) const {
+  return audience_to_change(request, kind, request.path_parameters.get("name"), may_create);
+}
+
+Result<std::string> DefinitionRoutes::audience_to_change(const Request& request,
+                                                         const catalog::Kind& kind,
+                                                         std::string_view name,
+                                                         bool may_create) const {
+  const std::optional<std::string> named = TRY(named_audience(request));
+  if (kind.is_global()) return std::string();
+  TRY(catch_up());
+  const auth::Access access(request.caller.get());
+  const metadata::Records records = parts_.metadata.state()->records;
+  const auto has_it = [&](const std::string& audience) {
+    return records.find(kind.name, name, audience) != nullptr;
+  };
+  std::string audience = named ? *named : TRY(access.place_for(kind.write, has_it));
+  if (!access.sees(audience)) return foreign_audience(access, audience);
+  // So that the refusal says whose it is. A new one is the caller's own copy instead, and an
+  // administrator must name the team.
+  if (!named && !may_create && !has_it(audience))
+    if (const auto other = catalog::find_visible(records, kind.name, name, access);
+        other && !access.may_change(other->audience, kind.write))
+      audience = other->audience;
+  TRY(require_change_in(request, access, audience, kind.write));
+  if (!may_create && !has_it(audience)) TRY(point_to_owner(request, kind, /*with_versions=*/false));
+  if (!may_create || access.belongs_to(audience) || has_it(audience)) return audience;
+  // A mistyped audience must not hide a new definition.
+  if (auth::team_of(audience).empty()) return missing_definition(kind, name);
+  TRY(catalog::check_team_exists(records, audience));
+  return audience;
+}
+
+Result<std::string> DefinitionRoutes::audience_to_apply(const Request& request,
+                                                        const catalog::Edit& edit) const {
+  const auth::Access access(request.caller.get());
+  if (const std::optional<std::string> named = TRY(named_audience(request))) {
+    if (!access.sees(*named)) return foreign_audience(access, *named);
+    TRY(catch_up());
+    TRY(catalog::check_team_exists(parts_.metadata.state()->records, *named));
+    return *named;
+  }
+  std::set<const catalog::Kind*> kinds(edit.pruned.begin(), edit.pruned.end());
+  for (const catalog::Definition& definition : edit.puts) kinds.insert(definition.kind);
+  std::vector<std::string> candidates = access.audiences;
+  std::erase_if(candidates, [&](const std::string& audience) {
+    return std::ranges::none_of(kinds, [&](const catalog::Kind* kind) {
+      return !kind->is_global() && access.may_change(audience, kind->write);
+    });
+  });
+  if (candidates.size() > 1 && !auth::team_of(candidates[0]).empty() &&
+      !auth::team_of(candidates[1]).empty())
+    return Error{ErrorCode::kInvalidArgument, "you can change the definitions of several teams",
+                 fmt::format("name one, as in --team {}", auth::team_of(candidates[0]))};
+  return candidates.empty() ? std::string() : candidates.front();
+}
+
 Result<Response> DefinitionRoutes::list(const Request& request) {
   const ListPage page = TRY(read_list_page(request));
-  const std::string audience = TRY(addressed_audience(request));
-  const bool lists_all = TRY(flag_parameter(request, "all")) && audience.empty();
+  const auth::Access access(request.caller.get());
+  const std::optional<std::string> named = TRY(named_audience(request));
+  if (named && !access.sees(*named)) return foreign_audience(access, *named);
+  const bool lists_all = TRY(flag_parameter(request, "all"));
+  const auto is_listed = [&](const metadata::Record& record) {
+    if (named) return record.audience == *named;
+    return access.belongs_to(record.audience) ||
+           (lists_all && (access.sees_all || catalog::is_shared(record)));
+  };
   catalog::Kinds kinds = parts_.kinds;
   if (request.path_parameters.find("kind") != nullptr)
     kinds = {TRY(addressed_kind(request, false)), 1};
@@ -95,18 +205,30 @@ Result<Response> DefinitionRoutes::list(const Request& request) {
   for (const catalog::Kind& kind : kinds) {
     if (!caller_may(request, kind.read)) continue;
     for (const metadata::RecordPtr& record : state->records.list(kind.name))
-      if (lists_all || record->audience == audience) items.push_back(definition_json(*record));
+      if ((kind.is_global() ? !named : is_listed(*record)) &&
+          kind.is_open_to(rights_of_caller(request), record->body))
+        items.push_back(definition_json(*record));
   }
   return list_response(page, "definitions", items, "", "");
 }
 
 Result<Response> DefinitionRoutes::get(const Request& request) {
   const catalog::Kind* kind = TRY(addressed_kind(request, false));
-  const std::string audience = TRY(addressed_audience(request));
+  const auth::Access access(request.caller.get());
+  std::optional<std::string> named = TRY(named_audience(request));
+  if (kind->is_global()) named = "";
   const std::string_view name = request.path_parameters.get("name");
   if (parts_.catch_up) parts_.catch_up();
-  const auto record = parts_.metadata.state()->records.find(kind->name, name, audience);
-  if (!record) return missing_definition(*kind, name);
+  const metadata::Records records = parts_.metadata.state()->records;
+  const metadata::RecordPtr record = named
+                                         ? records.find(kind->name, name, *named)
+                                         : catalog::find_visible(records, kind->name, name, access);
+  if (named && !kind->is_global() && !access.sees(*named) &&
+      !(record && catalog::is_shared(*record)))
+    return foreign_audience(access, *named);
+  if (!record) TRY(point_to_owner(request, *kind, /*with_versions=*/false));
+  if (!record || !kind->is_open_to(rights_of_caller(request), record->body))
+    return missing_definition(*kind, name);
   Response response = data_response(definition_json(*record));
   if (request.headers.get("Accept").starts_with("application/yaml")) {
     response.content_type = "application/yaml";
@@ -126,39 +248,86 @@ Result<Response> DefinitionRoutes::put(const Request& request) {
                  fmt::format("the body defines {} '{}', but the URL names {} '{}'",
                              definition.kind->name, definition.name, kind->name, name),
                  "use the same kind and name in both"};
-  // Only its own keys create definitions for an audience, so a mistyped one cannot hide any.
-  if (TRY(addressed_audience(request)) != auth::audience_of(request.caller.get()))
-    TRY(get(request));
-  return commit(request, {.puts = {std::move(definition)},
-                          .precondition = std::bind_front(meets_conditions, std::cref(request))});
+  catalog::Edit edit{.audience = TRY(audience_to_change(request, *kind, /*may_create=*/true))};
+  edit.puts.push_back(std::move(definition));
+  return commit(request, std::move(edit));
 }
 
 Result<Response> DefinitionRoutes::remove(const Request& request) {
   const catalog::Kind* kind = TRY(addressed_kind(request, true));
-  return commit(request, {.deletes = {{kind, std::string(request.path_parameters.get("name"))}},
-                          .precondition = std::bind_front(meets_conditions, std::cref(request))});
+  catalog::Edit edit{.audience = TRY(audience_to_change(request, *kind, /*may_create=*/false))};
+  edit.deletes.push_back({kind, std::string(request.path_parameters.get("name"))});
+  return commit(request, std::move(edit));
 }
 
-Result<Response> DefinitionRoutes::apply(const Request& request) {
+Result<Response> DefinitionRoutes::hand_over(const Request& request,
+                                             catalog::Edit::Handover handover) {
+  const catalog::Kind* kind = TRY(addressed_kind(request, true));
+  catalog::Edit edit{.audience = TRY(audience_to_change(request, *kind, /*may_create=*/false)),
+                     .handover = handover};
+  edit.puts.push_back({kind, std::string(request.path_parameters.get("name"))});
+  return commit(request, std::move(edit));
+}
+
+Result<Response> DefinitionRoutes::adopt(const Request& request) {
+  return hand_over(request, catalog::Edit::Handover::kAdopt);
+}
+
+Result<Response> DefinitionRoutes::share(const Request& request) {
+  return hand_over(request, request.method == Method::kDelete ? catalog::Edit::Handover::kUnshare
+                                                              : catalog::Edit::Handover::kShare);
+}
+
+Result<Response> DefinitionRoutes::apply(const Request& request, Exchange* exchange) {
   catalog::Edit edit{.from_apply = true};
+  if (exchange != nullptr) edit.is_abandoned = [exchange] { return exchange->cancelled(); };
   for (const catalog::Kind& kind : parts_.kinds)
     if (caller_may(request, kind.write)) edit.pruned.push_back(&kind);
-  if (edit.pruned.empty()) TRY(require_of_caller(request, auth::Permission::kCluster));
+  if (edit.pruned.empty()) {
+    TRY(require_of_caller(request, auth::Permission::kEdit));
+    TRY(require_of_caller(request, auth::Permission::kCluster));
+  }
   if (!TRY(flag_parameter(request, "prune"))) edit.pruned.clear();
-  catalog::CheckedFiles checked =
-      check_files(parts_.kinds, TRY(read_definition_files(request.body_view())));
+  std::vector<catalog::SourceFile> files = TRY(read_definition_files(request.body_view()));
+  for (catalog::SourceFile& file : files) file.dialect = request.query.get("dialect");
+  catalog::CheckedFiles checked = check_unless_abandoned(parts_.kinds, files, exchange);
   if (!checked.errors.empty()) return checked.errors.front();
   edit.puts = std::move(checked.definitions);
   for (const catalog::Definition& definition : edit.puts)
     TRY(require_of_caller(request, definition.kind->write));
+  edit.audience = TRY(audience_to_apply(request, edit));
+  const auth::Access access(request.caller.get());
+  for (const catalog::Definition& definition : edit.puts)
+    if (!definition.kind->is_global())
+      TRY(require_change_in(request, access, edit.audience, definition.kind->write));
+  // An administrator who applies one team's files must not prune the server's own definitions.
+  std::erase_if(edit.pruned, [&](const catalog::Kind* kind) {
+    return kind->is_global() ? request.query.find("team") != nullptr
+                             : !access.may_change(edit.audience, kind->write);
+  });
   if (const std::string* seen = request.query.find("plan"))
     edit.precondition = [seen](const catalog::Plan& plan) { return plan.fingerprint() == *seen; };
   return commit(request, std::move(edit));
 }
 
 Result<Response> DefinitionRoutes::commit(const Request& request, catalog::Edit edit) {
-  edit.audience = TRY(addressed_audience(request));
+  if (!edit.from_apply) edit.precondition = conditions_of(request);
   edit.dry_run = TRY(flag_parameter(request, "dry_run"));
+  const catalog::Plan plan = TRY(change(request, edit));
+  if (plan.is_stale)
+    return error_response(ApiError{.status = 412,
+                                   .code = "PRECONDITION_FAILED",
+                                   .message = "the stored definitions changed since you read them",
+                                   .suggestion = "review the current version, then try again"});
+  Response response = data_response(definition_plan_json(plan, edit.audience, edit.dry_run));
+  if (!edit.from_apply) add_revision_tag(plan.changes.front().revision, response);
+  return response;
+}
+
+Result<catalog::Plan> DefinitionRoutes::change(const Request& request, catalog::Edit edit) {
+  const auth::Access editor(request.caller.get());
+  edit.editor = &editor;
+  edit.rights = rights_of_caller(request);
   if (!edit.dry_run) edit.log_end = parts_.log_end;
   std::shared_ptr<const config::ServerConfig> config;
   {
@@ -166,13 +335,12 @@ Result<Response> DefinitionRoutes::commit(const Request& request, catalog::Edit 
     config = config_;
   }
   const auto refresh = [this] { return catch_up(); };
-  catalog::Plan plan =
-      TRY(catalog::edit(parts_.metadata, refresh, edit, *config, parts_.clock.wall_ns()));
-  if (plan.is_stale)
-    return error_response(ApiError{.status = 412,
-                                   .code = "PRECONDITION_FAILED",
-                                   .message = "the stored definitions changed since you read them",
-                                   .suggestion = "review the current version, then try again"});
+  Result<catalog::Plan> edited =
+      catalog::edit(parts_.metadata, refresh, edit, *config, parts_.clock.wall_ns());
+  if (!edited && edited.error().code == ErrorCode::kForbidden && request.caller != nullptr)
+    return request.caller->refuse_always(edited.error());
+  catalog::Plan plan = TRY(std::move(edited));
+  if (plan.is_stale) return plan;
   if (!edit.dry_run) audit(request, edit, plan);
   for (const auto& [kind, settle] : settlers_) {
     const auto is_of_kind = [kind](const catalog::Change& change) {
@@ -181,45 +349,42 @@ Result<Response> DefinitionRoutes::commit(const Request& request, catalog::Edit 
     if (!edit.dry_run && std::ranges::any_of(plan.changes, is_of_kind))
       std::ranges::move(settle(), std::back_inserter(plan.warnings));
   }
-  Response response = data_response(definition_plan_json(plan, edit.dry_run));
-  if (!edit.from_apply) add_revision_tag(plan.changes.front().revision, response);
-  return response;
+  if (review_) std::ranges::move(review_(request, plan), std::back_inserter(plan.warnings));
+  return plan;
 }
 
 void DefinitionRoutes::audit(const Request& request, const catalog::Edit& edit,
                              const catalog::Plan& plan) const {
   for (const catalog::Change& change : plan.changes) {
     if (change.action == catalog::Change::Action::kUnchanged) continue;
-    const std::string action(to_string(change.action));
+    const std::string action(audited_change_name(edit, change));
     const std::string target = fmt::format("{} '{}'", change.kind->name, change.name);
     if (request.caller == nullptr) {
       parts_.log(base::Severity::kInfo,
                  fmt::format("definitions: {} {} from {}", action, target, request.client));
       continue;
     }
-    request.caller->audit_change("definition",
-                                 {.fields = {{"change", action},
-                                             {"target", target},
-                                             {"audience", edit.audience},
-                                             {"before", change.before ? change.before->body : ""},
-                                             {"after", change.text},
-                                             {"request_id", request.id}}});
+    request.caller->audit_change(
+        "definition",
+        {.fields = {{"change", action},
+                    {"target", target},
+                    {"reason", std::string(change.reason)},
+                    {"audience", std::string(change.kind->audience_for(edit.audience))},
+                    {"before", change.before ? change.before->body : ""},
+                    {"after", change.text},
+                    {"request_id", request.id}}});
   }
 }
 
-void DefinitionRoutes::add_to(Router& router, base::ThreadPool& work) {
+void DefinitionRoutes::add_to(Router& router, RouteQueue& work) {
   const auto add = [&](Method method, const std::string& path,
                        Result<Response> (DefinitionRoutes::*handle)(const Request&),
                        std::vector<std::string_view> parameters) {
     const auto handler = [this, &work, handle](const ExchangePtr& exchange) {
-      const bool is_queued = work.try_submit([this, handle, exchange] {
-        if (exchange->cancelled()) return;
+      work.submit(exchange, [this, handle, exchange] {
         Result<Response> response = (this->*handle)(exchange->request());
         exchange->respond(response ? *std::move(response) : request_failure(response.error()));
       });
-      if (!is_queued)
-        exchange->respond(error_response(
-            Error{ErrorCode::kOverloaded, "too many requests for definitions are waiting"}));
     };
     router.add({.method = method,
                 .pattern = "/api/v1/definitions" + path,
@@ -230,11 +395,33 @@ void DefinitionRoutes::add_to(Router& router, base::ThreadPool& work) {
                 .parameters = std::move(parameters)});
   };
   for (const char* path : {"", "/{kind}"})
-    add(Method::kGet, path, &DefinitionRoutes::list, {"all", "limit", "offset"});
-  add(Method::kPut, "", &DefinitionRoutes::apply, {"dry_run", "prune", "plan"});
-  add(Method::kGet, "/{kind}/{name}", &DefinitionRoutes::get, {"audience"});
-  add(Method::kPut, "/{kind}/{name}", &DefinitionRoutes::put, {"audience", "dry_run"});
-  add(Method::kDelete, "/{kind}/{name}", &DefinitionRoutes::remove, {"audience", "dry_run"});
+    add(Method::kGet, path, &DefinitionRoutes::list, {"all", "team", "limit", "offset"});
+  const auto apply_files = [this, &work](const ExchangePtr& exchange) {
+    work.submit(exchange, [this, exchange] {
+      Result<Response> response = apply(exchange->request(), exchange.get());
+      exchange->respond(response ? *std::move(response) : request_failure(response.error()));
+    });
+  };
+  router.add({.method = Method::kPut,
+              .pattern = "/api/v1/definitions",
+              .needs = auth::Permission::kQuery,
+              .handler = apply_files,
+              .body_bytes_max = kApplyBodyBytesMax,
+              .cancellable = true,
+              .parameters = {{"dry_run", "prune", "plan", "team", "dialect"}}});
+  const std::string one = "/{kind}/{name}";
+  const std::vector<std::string_view> of_reads = {"audience", "team"};
+  const std::vector<std::string_view> of_changes = {"audience", "team", "dry_run", "plan"};
+  add(Method::kGet, one, &DefinitionRoutes::get, of_reads);
+  add(Method::kPut, one, &DefinitionRoutes::put, of_changes);
+  add(Method::kDelete, one, &DefinitionRoutes::remove, of_changes);
+  add(Method::kPost, one + "/adopt", &DefinitionRoutes::adopt, of_changes);
+  add(Method::kPost, one + "/share", &DefinitionRoutes::share, of_changes);
+  add(Method::kDelete, one + "/share", &DefinitionRoutes::share, of_changes);
+  add(Method::kGet, one + "/versions", &DefinitionRoutes::list_versions, of_reads);
+  add(Method::kDelete, one + "/versions", &DefinitionRoutes::forget_versions, of_reads);
+  add(Method::kPost, one + "/undo", &DefinitionRoutes::undo,
+      {"audience", "team", "dry_run", "plan", "revision"});
 }
 
 }  // namespace lynxdb::server

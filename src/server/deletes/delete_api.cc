@@ -24,8 +24,27 @@ std::string delete_requester(const Request& request) {
   return key == nullptr ? request.client : key->name;
 }
 
+bool may_delete_in(const Request& request, std::string_view index) {
+  return request.caller == nullptr || request.caller->may_delete(index);
+}
+
+Result<> require_delete_in(const Request& request, std::string_view index) {
+  if (may_delete_in(request, index)) return {};
+  return request.caller->refuse_always(
+      {ErrorCode::kForbidden, "none of the caller's roles may delete events in that index",
+       "see `lynxdb keys explain`"});
+}
+
 std::string delete_id(const Request& request) {
   return std::string(request.path_parameters.get("id"));
+}
+
+Result<> require_addressed_delete(deletes::DeleteService& service, const Request& request) {
+  if (request.caller == nullptr ||
+      request.caller->rights().has_unrestricted(auth::Permission::kDelete))
+    return {};
+  const metadata::Delete entry = TRY(service.find(delete_id(request)));
+  return require_delete_in(request, entry.filter.index);
 }
 
 }  // namespace
@@ -43,7 +62,7 @@ DeleteApi::DeleteApi(Api& api, deletes::DeleteService& service,
 void DeleteApi::add_routes(Router& router) {
   router.add({.method = Method::kPost,
               .pattern = std::string(kDeletesPath),
-              .needs = auth::Permission::kCluster,
+              .needs = auth::Permission::kDelete,
               .handler =
                   [this](const ExchangePtr& exchange) {
                     api_.query.submit(exchange, std::chrono::nanoseconds(0),
@@ -58,7 +77,7 @@ void DeleteApi::add_routes(Router& router) {
                        std::vector<std::string_view> parameters = {}) {
     router.add({.method = method,
                 .pattern = std::string(kDeletesPath).append(path),
-                .needs = auth::Permission::kCluster,
+                .needs = auth::Permission::kDelete,
                 .handler = std::bind_front(&DeleteApi::submit, this, action),
                 .parameters = std::move(parameters)});
   };
@@ -81,6 +100,8 @@ void DeleteApi::submit(Action action, const ExchangePtr& exchange) {
 Response DeleteApi::create(queries::QueryContext& context, const Request& request) {
   const Result<DeleteRequest> wanted = read_delete_request(request.body_view());
   if (!wanted) return request_failure(wanted.error());
+  if (const Result<> allowed = require_delete_in(request, wanted->index); !allowed)
+    return error_response(allowed.error());
   if (service_.eraser() == nullptr)
     return error_response(Error{ErrorCode::kConflict, "this server has no segments to erase from"});
   const Result<metadata::StatePtr> state = service_.check_allowed();
@@ -113,20 +134,25 @@ Result<Response> DeleteApi::list(const Request& request) {
   std::vector<std::string> items;
   items.reserve(all.size());
   for (const metadata::Delete& entry : all)
-    items.push_back(delete_json(*state, entry, DeleteDetail::kBrief));
+    if (may_delete_in(request, entry.filter.index))
+      items.push_back(delete_json(*state, entry, DeleteDetail::kBrief));
   return list_response(page, "deletes", items, "", "");
 }
 
 Result<Response> DeleteApi::show(const Request& request) {
-  return describe(TRY(service_.find(delete_id(request))));
+  const metadata::Delete entry = TRY(service_.find(delete_id(request)));
+  TRY(require_delete_in(request, entry.filter.index));
+  return describe(entry);
 }
 
 Result<Response> DeleteApi::undo(const Request& request) {
+  TRY(require_addressed_delete(service_, request));
   const deletes::DeleteService::Change change = TRY(service_.undo(delete_id(request)));
   return change.was_needed ? announce(request, change.entry, "undone") : describe(change.entry);
 }
 
 Result<Response> DeleteApi::erase_now(const Request& request) {
+  TRY(require_addressed_delete(service_, request));
   const deletes::DeleteService::Change change = TRY(service_.erase_now(delete_id(request)));
   return change.was_needed ? announce(request, change.entry, "told to erase now")
                            : describe(change.entry);

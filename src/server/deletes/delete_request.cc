@@ -112,6 +112,9 @@ Result<DeleteRequest> read_delete_request(std::string_view body) {
   TRY(event::check_known(members, kMembers));
   DeleteRequest request;
   for (const event::JsonMember& member : members) TRY(set_delete_member(member, request));
+  if (request.dialect == spl2::Dialect::kLogql)
+    return Error{ErrorCode::kInvalidArgument, "the filter of a delete cannot be LogQL",
+                 "write it in SPL2, where labels are fields: app=web \"text\""};
   if (!base::is_index_name(request.index))
     return Error{ErrorCode::kInvalidArgument, "a delete needs the name of one index",
                  "patterns are not allowed; list the names with `lynxdb indexes`"};
@@ -134,10 +137,14 @@ std::variant<metadata::DeleteFilter, ApiError> fix_delete_filter(queries::QueryC
   context.set_cache_use(query::CacheUse::kOff);  // Its key would hold the filter.
   spl2::ParseOptions options = context.parse_options(request.zone);
   options.dialect = request.dialect;
-  const auto parsed = query::parse_query(request.filter, options);
+  auto parsed = query::parse_query(request.filter, options);
   if (const auto* errors = std::get_if<std::vector<spl2::ParseError>>(&parsed))
     return parse_failure(request.filter, *errors);
-  const auto& query = std::get<spl2::Query>(parsed);
+  auto& query = std::get<spl2::Query>(parsed);
+  if (context.vet(request.filter, options, query) == auth::Trust::kOther)
+    return api_error({ErrorCode::kForbidden,
+                      "the filter depends on a stored text that someone with other rights wrote",
+                      "write out the conditions of its macros, event types and tags"});
   // What is left of a filter that is only a comment, or a macro that expands to nothing.
   if (query.main->commands.empty())
     return query_error({ErrorCode::kInvalidArgument, "the filter has no condition",

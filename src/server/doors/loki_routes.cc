@@ -2,6 +2,7 @@
 #include "ingest/protocols/loki/push.h"
 #include "server/doors/door_words.h"
 #include "server/doors/http_door.h"
+#include "server/loki/read_routes.h"
 #include "server/routes/routes.h"
 
 namespace lynxdb::server {
@@ -58,6 +59,7 @@ void add_loki_routes(Router& router, Api& api) {
               .needs = auth::Permission::kNone,
               .handler = [&api](const ExchangePtr& exchange) { exchange->respond(readiness(api)); },
               .always = true});
+  add_loki_read_routes(router, api);
 }
 
 }  // namespace lynxdb::server

@@ -171,7 +171,7 @@ void es_resolve_index(HttpQueries& service, const ExchangePtr& exchange) {
 void es_cat_indices(HttpQueries& service, const ExchangePtr& exchange) {
   const Request& request = exchange->request();
   const metadata::ApiKey* key = request.caller == nullptr ? nullptr : request.caller->key();
-  if (key != nullptr && !auth::check_permission(*key, auth::Permission::kQuery))
+  if (key != nullptr && !request.caller->rights().check(auth::Permission::kQuery))
     return exchange->respond(cat_response(request, cat_wants_json(request) ? "[]" : ""));
   submit_es(service, exchange, cat_indexes, true);
 }

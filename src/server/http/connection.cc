@@ -6,6 +6,7 @@
 #include <boost/asio/awaitable.hpp>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>
+#include <boost/asio/post.hpp>
 #include <boost/asio/redirect_error.hpp>
 #include <boost/asio/ssl/context.hpp>
 #include <boost/asio/ssl/stream.hpp>
@@ -27,6 +28,8 @@
 #include "server/http/request_framing.h"
 #include "server/http/response_head.h"
 #include "server/http/upload_pump.h"
+#include "server/http/websocket.h"
+#include "server/http/websocket_messages.h"
 
 namespace lynxdb::server {
 namespace {
@@ -89,6 +92,7 @@ beast::tcp_stream& transport(Tls& stream) { return stream.next_layer(); }
 template <typename Stream>
 class Connection final : public ConnectionBase,
                          private UploadWire,
+                         private WebSocketWire,
                          public std::enable_shared_from_this<Connection<Stream>> {
  public:
   Connection(ConnectionContext& server, IoThread& thread, Stream stream, std::string client)
@@ -471,6 +475,42 @@ class Connection final : public ConnectionBase,
     co_return !closing_ && (!error || (ran_out_ && error == asio::error::operation_aborted));
   }
 
+  // --- WebSocket
+
+  asio::awaitable<bool> serve_websocket(const Response& response, Exchange& exchange) {
+    transport(stream_).expires_never();
+    asio::steady_timer ended(*thread_.context, SteadyTime::max());
+    bool is_clean = false;
+    const auto on_end = [&](bool was_clean) {
+      is_clean = was_clean;
+      ended.cancel();
+    };
+    start_websocket({*thread_.context, *this, exchange.request(), response,
+                     server_.options.idle_timeout, on_end});
+    error_code error;
+    co_await ended.async_wait(into(error));
+    exchange.cancel();
+    if (!is_clean && !closing_) co_await linger();
+    co_return false;
+  }
+
+  void read_frames(asio::mutable_buffer room, Done done) override {
+    if (buffer_.size() == 0) return stream_.async_read_some(room, std::move(done));
+    const std::size_t size = asio::buffer_copy(room, buffer_.data());
+    buffer_.consume(size);
+    asio::post(*thread_.context, [size, done = std::move(done)] { done({}, size); });
+  }
+
+  void write_frames(std::array<asio::const_buffer, 2> bytes, Done done) override {
+    stream_.async_write_some(
+        bytes, Done([this, done = std::move(done)](error_code error, std::size_t size) {
+          counters().bytes_sent += size;
+          done(error, size);
+        }));
+  }
+
+  void cut() override { close(); }
+
   // --- Answers
 
   // An answer without a handler. With a body unread, the connection ends.
@@ -556,6 +596,8 @@ class Connection final : public ConnectionBase,
   asio::awaitable<bool> send(bool is_head, Response response, ExchangePtr exchange) {
     const int status_class = std::clamp(response.status / 100, 0, 5);
     ++counters().responses_by_class[status_class];
+    if (response.status == kSwitchingProtocols)
+      co_return co_await serve_websocket(response, *exchange);
     const bool goes_on = keep_alive_ && !response.close && !server_.front.shutting_down() &&
                          !(response.stream != nullptr && http_1_0_);
     const std::string head = head_of(response, http_1_0_, goes_on);

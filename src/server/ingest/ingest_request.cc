@@ -10,6 +10,7 @@
 #include "server/http/compression.h"
 #include "server/shippers/delivery.h"
 #include "services/auth/caller.h"
+#include "services/auth/tenant.h"
 
 namespace lynxdb::server {
 namespace {
@@ -79,7 +80,8 @@ ingest::Origin origin_of(const Request& request) {
           .reading = std::move(reading),
           .check_write = std::move(check_write),
           .observer = request.delivery,
-          .key = key == nullptr ? "" : key->name};
+          .key = key == nullptr ? "" : key->name,
+          .index_owner = auth::index_owner_of(request.caller.get())};
 }
 
 std::string_view format_of(const Request& request) { return label(request, "X-Format", "format"); }

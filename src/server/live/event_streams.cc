@@ -4,6 +4,8 @@
 #include <utility>
 
 #include "data/event/json_writer.h"
+#include "server/http/websocket_messages.h"
+#include "services/auth/tenant.h"
 #include "services/auth/token.h"
 
 namespace lynxdb::server {
@@ -11,6 +13,18 @@ namespace {
 
 ApiError come_back() {
   return {.status = 503, .code = "SHUTTING_DOWN", .message = "the server is shutting down"};
+}
+
+std::string close_message(const std::optional<ApiError>& failure) {
+  std::string record;
+  if (!failure)
+    append_close_message(CloseCode::kGoingAway, "the server ended the stream; connect again",
+                         record);
+  else
+    append_close_message(
+        failure->status >= 500 ? CloseCode::kInternalError : CloseCode::kPolicyViolation,
+        auth::redacted(failure->message), record);
+  return record;
 }
 
 }  // namespace
@@ -30,6 +44,7 @@ void append_event(std::string_view name, std::string_view data, std::string_view
 void EventStream::open() {
   if (is_open_.exchange(true)) return;
   Response response;
+  if (protocol_.is_websocket) response.status = kSwitchingProtocols;
   response.content_type = "text/event-stream; charset=utf-8";
   response.headers.add("Cache-Control", "no-cache");
   response.headers.add("X-Accel-Buffering", "no");
@@ -86,7 +101,7 @@ void EventStream::stop(std::optional<ApiError> why) {
 void EventStream::look_after() {
   // Its thread is in a long query: proxies must not take the silence for the end.
   constexpr std::chrono::seconds kOverdue = kHeartbeat + std::chrono::seconds(4);
-  if (is_open_ && clock_.monotonic() - last_beat_.load() >= kOverdue)
+  if (is_open_ && !protocol_.is_websocket && clock_.monotonic() - last_beat_.load() >= kOverdue)
     body_->offer(heartbeat("", ""));
   // Or it waits for a client that does not read.
   if (cancellation_.cancelled() && std::exchange(was_seen_stopped_, true)) body_->close();
@@ -99,7 +114,10 @@ void EventStream::finish() {
     return failure_;
   }();
   if (!is_open_) {
-    exchange_->respond(error_response(failure.value_or(come_back())));
+    exchange_->respond(
+        refusal_response(protocol_.refusal, request(), failure.value_or(come_back())));
+  } else if (protocol_.is_websocket) {
+    (void)body_->write(close_message(failure));  // Else there is nobody to tell.
   } else if (failure) {
     std::string data;
     event::JsonWriter out(data);
@@ -115,8 +133,14 @@ void EventStream::finish() {
 }
 
 EventStreams::EventStreams(const base::Clock& clock, std::size_t streams_max,
-                           std::chrono::nanoseconds duration_max)
-    : clock_(clock), streams_max_(streams_max), duration_max_(duration_max) {
+                           std::chrono::nanoseconds duration_max, std::string_view limit,
+                           base::LimitHits& hits)
+    : clock_(clock),
+      streams_max_(streams_max),
+      limit_(limit),
+      hits_(hits),
+      duration_max_(duration_max),
+      share_(streams_max) {
   keeper_.start([this] {
     look_after();
     return std::chrono::milliseconds(500);
@@ -124,7 +148,11 @@ EventStreams::EventStreams(const base::Clock& clock, std::size_t streams_max,
 }
 
 void EventStreams::forget_finished() {
-  running_.remove_if([](const Running& each) { return each.stream->is_finished_.load(); });
+  running_.remove_if([share = &share_](const Running& each) {
+    if (!each.stream->is_finished_) return false;
+    share->give_back(each.tenant);
+    return true;
+  });
 }
 
 void EventStreams::look_after() {
@@ -137,28 +165,32 @@ void EventStreams::look_after() {
 }
 
 void EventStreams::start(const ExchangePtr& exchange, std::function<bool()> is_allowed,
-                         std::function<void(const EventStreamPtr&)> work) {
-  const auto stream = std::make_shared<EventStream>(exchange, clock_);
+                         std::function<void(const EventStreamPtr&)> work, StreamProtocol protocol) {
+  const auto stream = std::make_shared<EventStream>(exchange, clock_, protocol);
   exchange->set_on_cancel([weak = std::weak_ptr(stream)] {
     if (const EventStreamPtr left = weak.lock()) left->stop();
   });
+  const std::string tenant = auth::tenant_of({.caller = exchange->request().caller.get()});
   ApiError refusal{
       .status = 429,
       .code = "TOO_MANY_SESSIONS",
       .message = "this node has " + std::to_string(streams_max_) + " such streams already",
-      .suggestion = "close one, or raise tail.max_concurrent_sessions"};
+      .suggestion = "close one of your team's, or raise tail.max_concurrent_sessions"};
   {
     const base::MutexLock lock(mutex_);
     forget_finished();
     if (is_stopped_) refusal = come_back();
-    if (!is_stopped_ && running_.size() < streams_max_)
-      return running_.push_back({stream, std::move(is_allowed), clock_.monotonic(),
+    if (!is_stopped_ && share_.admits(tenant)) {
+      share_.take(tenant);
+      return running_.push_back({stream, tenant, std::move(is_allowed), clock_.monotonic(),
                                  std::jthread([stream, work = std::move(work)] {
                                    work(stream);
                                    stream->finish();
                                  })});
+    }
   }
-  exchange->respond(error_response(refusal));
+  if (refusal.status == 429) hits_.note(limit_, tenant, refusal.message);
+  exchange->respond(refusal_response(protocol.refusal, exchange->request(), refusal));
 }
 
 std::size_t EventStreams::active() {

@@ -1,5 +1,5 @@
-// Answers that are server-sent events and last for hours. Each has a thread of its own, so none
-// takes a query's place or waits for another.
+// Answers that last for hours, as server-sent events or over a WebSocket. Each has a thread of its
+// own, so none takes a query's place or waits for another.
 #pragma once
 
 #include <atomic>
@@ -13,6 +13,8 @@
 #include <thread>
 
 #include "platform/base/clock.h"
+#include "platform/base/fair_share.h"
+#include "platform/base/limit_hits.h"
 #include "platform/base/periodic_thread.h"
 #include "query/execution/execution.h"
 #include "server/http/body_stream.h"
@@ -25,18 +27,29 @@ namespace lynxdb::server {
 void append_event(std::string_view name, std::string_view data, std::string_view id,
                   std::string& out);
 
+// How a stream reaches its client.
+struct StreamProtocol {
+  // Then write() takes the records of http/websocket_messages.h, and the connection sends pings:
+  // send() and beat() are only for server-sent events.
+  bool is_websocket = false;
+  RefusalWords refusal = nullptr;  // For errors before open().
+};
+
 // Its own thread writes; any may stop() it.
 class EventStream {
  public:
   static constexpr std::chrono::seconds kHeartbeat{15};
 
-  EventStream(ExchangePtr exchange, const base::Clock& clock)
-      : exchange_(std::move(exchange)), clock_(clock), last_beat_(clock.monotonic()) {}
+  EventStream(ExchangePtr exchange, const base::Clock& clock, StreamProtocol protocol = {})
+      : exchange_(std::move(exchange)),
+        clock_(clock),
+        protocol_(protocol),
+        last_beat_(clock.monotonic()) {}
 
   const Request& request() const { return exchange_->request(); }
   const query::Cancellation& cancellation() const { return cancellation_; }
 
-  // Answers 200; until then a failure is an answer of its own. Idempotent.
+  // Answers 200 or 101; until then a failure is an answer of its own. Idempotent.
   void open();
   // Whole events. Blocks while the client is behind. Errors: kCancelled, nobody reads any more.
   Result<> write(std::string events);
@@ -57,6 +70,7 @@ class EventStream {
 
   const ExchangePtr exchange_;
   const base::Clock& clock_;
+  const StreamProtocol protocol_;
   const std::shared_ptr<BodyStream> body_ = std::make_shared<BodyStream>();
   query::Cancellation cancellation_;
   std::atomic<base::Clock::Monotonic> last_beat_;
@@ -73,14 +87,17 @@ using EventStreamPtr = std::shared_ptr<EventStream>;
 // Thread-safe.
 class EventStreams {
  public:
-  // `clock` must outlive it.
+  // Tenants share `streams_max` (base/fair_share.h). `limit` is its name in `hits`. The references
+  // must outlive it.
   EventStreams(const base::Clock& clock, std::size_t streams_max,
-               std::chrono::nanoseconds duration_max);
+               std::chrono::nanoseconds duration_max, std::string_view limit,
+               base::LimitHits& hits);
   ~EventStreams() { join(); }
 
   // Runs `work`, or answers 429 or 503. The stream is stopped once `is_allowed` says no.
   void start(const ExchangePtr& exchange, std::function<bool()> is_allowed,
-             std::function<void(const EventStreamPtr&)> work) EXCLUDES(mutex_);
+             std::function<void(const EventStreamPtr&)> work, StreamProtocol protocol = {})
+      EXCLUDES(mutex_);
   std::size_t active() EXCLUDES(mutex_);
 
   // Stops all and takes no more; join() also waits for them. Idempotent.
@@ -90,6 +107,7 @@ class EventStreams {
  private:
   struct Running {
     EventStreamPtr stream;
+    std::string tenant;
     std::function<bool()> is_allowed;
     base::Clock::Monotonic began;
     std::jthread thread;
@@ -100,8 +118,11 @@ class EventStreams {
 
   const base::Clock& clock_;
   const std::size_t streams_max_;
+  const std::string limit_;
+  base::LimitHits& hits_;
   const std::chrono::nanoseconds duration_max_;
   base::Mutex mutex_;
+  base::FairShare share_ GUARDED_BY(mutex_);
   std::list<Running> running_ GUARDED_BY(mutex_);
   bool is_stopped_ GUARDED_BY(mutex_) = false;
   base::PeriodicThread keeper_;

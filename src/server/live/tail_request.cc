@@ -5,6 +5,8 @@
 
 #include "data/event/json_writer.h"
 #include "data/event/time/time_zone.h"
+#include "platform/base/text.h"
+#include "query/engine/logql/written_text.h"
 #include "query/engine/parse_query.h"
 #include "server/query/internal_query.h"
 #include "server/query/query_request.h"
@@ -16,7 +18,6 @@ Result<> read_tail_parameters(const Request& request, tails::TailQuery& tail,
                               std::uint64_t& count) {
   constexpr std::uint64_t kCountMax = 10'000;
   tail.text = request.query.get("q");
-  if (tail.text.find_first_not_of(" \t\r\n") == std::string::npos) tail.text = "*";
   tail.from = request.query.get("from").empty() ? "-1h" : request.query.get("from");
   tail.zone = request.query.get("tz");
   if (!tail.zone.empty()) TRY(event::TimeZone::named(tail.zone));
@@ -58,7 +59,13 @@ std::variant<tails::TailQuery, ApiError> read_tail_query(const Request& request,
   const Result<spl2::Dialect> dialect = read_dialect(request.query.get("dialect"));
   if (!dialect) return api_error(dialect.error());
   spl2::ParseOptions options = service.parse_options(tail.zone, request.caller.get());
-  options.dialect = *dialect;
+  if (base::trim(tail.text).empty())
+    tail.text = "*";
+  else
+    options.dialect = *dialect;
+  if (const auto logs = query::refuse_logql_metric_query(tail.text, options.dialect, "a live tail");
+      !logs)
+    return ApiError{422, "UNSUPPORTED_COMMAND", logs.error().message, logs.error().suggestion};
   const auto parsed = query::parse_query(tail.text, options);
   const auto* query = std::get_if<spl2::Query>(&parsed);
   if (query == nullptr)

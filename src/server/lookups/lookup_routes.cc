@@ -2,18 +2,26 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string_view>
 #include <utility>
 
 #include "data/event/json_writer.h"
 #include "query/lookups/csv_table.h"
 #include "query/lookups/csv_text.h"
 #include "query/output/formula_guard.h"
+#include "server/auth/named_audience.h"
 #include "server/http/body_stream.h"
 #include "server/ingest/ingest_request.h"
 #include "server/query/internal_query.h"
 #include "server/routes/list_response.h"
-#include "services/auth/audience.h"
+#include "server/routes/long_request.h"
+#include "server/routes/route_queue.h"
 #include "services/auth/caller.h"
+#include "services/catalog/sharing.h"
 #include "services/tables/lookup_store.h"
 
 namespace lynxdb::server {
@@ -31,6 +39,7 @@ std::string lookup_table_json(const LookupTable& table) {
   out.member("updated_at", event::ValueView::timestamp(table.updated_ns));
   if (!table.updated_by.empty()) out.member("updated_by", table.updated_by);
   if (!table.audience.empty()) out.member("audience", table.audience);
+  auth::write_owner(out, table.audience, auth::decode_ownership(table.ownership));
   out.end_object();
   return text;
 }
@@ -42,55 +51,96 @@ Response table_change_response(const std::optional<LookupTable>& before,
                                    after ? lookup_table_json(*after) : "null"));
 }
 
-// The caller's own. Unrestricted keys can name another.
-Result<std::string> table_audience(const Request& request) {
-  std::string own = auth::audience_of(request.caller.get());
-  const std::string* named = request.query.find("audience");
-  if (named == nullptr || *named == own) return own;
-  if (own.empty()) return *named;
-  return Error{ErrorCode::kForbidden, "a restricted key can only use its own audience",
-               "leave out the audience parameter"};
-}
-
 Result<LookupTable> addressed_table(Api& api, const Request& request) {
   const std::string name = TRY(lookups::table_name(request.path_parameters.get("name")));
-  auto table =
-      tables::LookupStore::visible(api.lookups.current(), name, TRY(table_audience(request)));
-  if (table) return *std::move(table);
-  return Error{ErrorCode::kNotFound, fmt::format("no lookup table '{}'", name),
-               "see lynxdb lookups list"};
+  const auth::Access access(request.caller.get());
+  const std::optional<std::string> named = TRY(named_audience(request));
+  const metadata::Records records = api.lookups.current();
+  auth::Visibility looked_in = access;
+  if (named) looked_in = {.audiences = {*named}, .takes_from_teams = false};
+  std::optional<LookupTable> table = tables::LookupStore::visible(records, name, looked_in);
+  if (named && !access.sees(*named) && !(table && table->is_shared && table->audience == *named))
+    return foreign_audience(access, *named);
+  if (!table) {
+    std::set<std::string> owners;
+    for (const LookupTable& other : metadata::lookup_tables(records))
+      if (other.name == name && tables::LookupStore::check_readable(other, access))
+        owners.insert(other.audience);
+    TRY(point_to_team(access, fmt::format("the lookup table '{}'", name), owners));
+    return Error{ErrorCode::kNotFound, fmt::format("no lookup table '{}'", name),
+                 "see lynxdb lookups list"};
+  }
+  TRY(tables::LookupStore::check_readable(*table, access));
+  return *std::move(table);
+}
+
+// Without its contents.
+Result<LookupTable> table_to_upload(Api& api, const Request& request) {
+  const auth::Access access(request.caller.get());
+  const metadata::Records records = api.lookups.current();
+  LookupTable table{.name = TRY(lookups::table_name(request.path_parameters.get("name"))),
+                    .is_shared = TRY(flag_parameter(request, "shared"))};
+  const auto has_it = [&](const std::string& audience) {
+    return metadata::find_lookup_table(records, table.name, audience).has_value();
+  };
+  const std::optional<std::string> named = TRY(named_audience(request));
+  table.audience = named ? *named : TRY(access.place_for(auth::Permission::kTables, has_it));
+  TRY(require_change_in(request, access, table.audience, auth::Permission::kTables));
+  if (!access.belongs_to(table.audience)) TRY(catalog::check_team_exists(records, table.audience));
+  if (!table.is_shared || table.audience.empty()) return table;
+  const bool is_taken =
+      std::ranges::any_of(metadata::lookup_tables(records), [&](const LookupTable& other) {
+        return other.is_shared && other.name == table.name && other.audience != table.audience;
+      });
+  // Only a team may share, and there are no teams below that level.
+  TRY(catalog::check_sharing(base::FeatureLevel::kLevel9, table.audience, is_taken));
+  return table;
 }
 
 Result<tables::Author> table_author(const Request& request) {
-  if (request.caller != nullptr && !request.caller->require(auth::Permission::kIngest))
+  if (request.caller != nullptr && !request.caller->require(auth::Permission::kTables))
     return Error{ErrorCode::kForbidden, "this key may not change lookup tables",
-                 "use a key with the scope full or admin"};
+                 "use a key with the scope full or admin, or a role that can edit"};
   return tables::Author{request.caller, request.client, request.id};
 }
 
 Result<Response> list_lookup_tables(Api& api, Exchange& exchange) {
   const Request& request = exchange.request();
   const ListPage page = TRY(read_list_page(request));
-  const std::string audience = auth::audience_of(request.caller.get());
-  const bool lists_all = TRY(flag_parameter(request, "all")) && audience.empty();
+  const auth::Access access(request.caller.get());
+  const bool lists_all = TRY(flag_parameter(request, "all")) && access.sees_all;
   const metadata::Records records = api.lookups.current();
+  const auto is_shadowed = [&](const LookupTable& table) {
+    return std::ranges::any_of(access.audiences, [&](const std::string& own) {
+      return metadata::find_lookup_table(records, table.name, own).has_value();
+    });
+  };
   std::vector<std::string> items;
   for (const LookupTable& table : metadata::lookup_tables(records))
-    if (lists_all || table.audience == audience ||
-        (table.is_shared && !metadata::find_lookup_table(records, table.name, audience)))
+    if ((lists_all || access.belongs_to(table.audience) ||
+         (table.is_shared && !is_shadowed(table))) &&
+        tables::LookupStore::check_readable(table, access))
       items.push_back(lookup_table_json(table));
   return list_response(page, "lookups", items, "", "");
+}
+
+Result<std::string_view> build_table_object(const lookups::Table& csv,
+                                            lookups::TableObjectBuilder& builder,
+                                            Exchange& exchange) {
+  const LongRequest work(&exchange);
+  TRY(builder.begin(csv.columns()));
+  for (std::size_t block = 0; block < csv.blocks(); ++block) {
+    TRY(builder.add(TRY(csv.read(block, csv.all_columns()))));
+    TRY(work.proceed());
+  }
+  return builder.finish();
 }
 
 Result<Response> put_lookup_table(Api& api, Exchange& exchange) {
   const Request& request = exchange.request();
   const tables::Author author = TRY(table_author(request));
   const bool is_dry_run = TRY(flag_parameter(request, "dry_run"));
-  LookupTable table{.name = TRY(lookups::table_name(request.path_parameters.get("name"))),
-                    .audience = auth::audience_of(request.caller.get()),
-                    .is_shared = TRY(flag_parameter(request, "shared"))};
-  if (table.is_shared && !table.audience.empty())
-    return Error{ErrorCode::kForbidden, "a restricted key cannot share a table"};
+  LookupTable table = TRY(table_to_upload(api, request));
   const std::uint64_t bytes_max = api.lookups.config().table_bytes_max;
   ingest::IngestCounters uncounted;
   auto body = unpacked(exchange, bytes_max, uncounted);
@@ -98,17 +148,17 @@ Result<Response> put_lookup_table(Api& api, Exchange& exchange) {
     if (refusal->status == 413) refusal->suggestion = "raise lookups.max_table_size";
     return error_response(*refusal);
   }
-  const lookups::TablePtr csv =
-      TRY(lookups::open_csv_text(table.name, std::get<ingest::Body>(body).view()));
+  const lookups::TablePtr csv = TRY(lookups::open_csv_text(
+      table.name, std::get<ingest::Body>(body).view(), /*owner=*/nullptr, /*limits_padding=*/true));
   if (csv->columns().empty())
     return Error{ErrorCode::kInvalidArgument, "the table is empty", "send CSV with a header row"};
   base::MemoryBudget unlimited(SIZE_MAX / 2);
   lookups::TableObjectBuilder builder(unlimited, bytes_max);
-  TRY(lookups::copy_table(*csv, builder, query::Cancellation()));
-  const std::string_view object = TRY(builder.finish());
+  const std::string_view object = TRY(build_table_object(*csv, builder, exchange));
   const auto before =
       metadata::find_lookup_table(api.lookups.current(), table.name, table.audience);
-  TRY(api.lookups.describe(builder, object, author, table));
+  if (before) TRY(tables::LookupStore::check_readable(*before, auth::Access(request.caller.get())));
+  TRY(api.lookups.describe(builder, object, author, /*is_result=*/false, table));
   if (!is_dry_run) TRY(api.lookups.publish(table, object, std::nullopt, author));
   return table_change_response(before, table, is_dry_run);
 }
@@ -118,10 +168,13 @@ Result<Response> delete_lookup_table(Api& api, Exchange& exchange) {
   const tables::Author author = TRY(table_author(request));
   const bool is_dry_run = TRY(flag_parameter(request, "dry_run"));
   const LookupTable table = TRY(addressed_table(api, request));
-  if (table.audience != TRY(table_audience(request)))
+  const auth::Access access(request.caller.get());
+  const std::optional<std::string> named = TRY(named_audience(request));
+  if (named ? table.audience != *named : !access.belongs_to(table.audience))
     return Error{ErrorCode::kForbidden,
                  fmt::format("the table '{}' is only shared with this audience", table.name),
-                 "delete it with an unrestricted key"};
+                 "delete it with a key of its owners, or name its team with an unrestricted key"};
+  TRY(require_change_in(request, access, table.audience, auth::Permission::kTables));
   if (!is_dry_run) TRY(api.lookups.remove(table, author));
   return table_change_response(table, std::nullopt, is_dry_run);
 }
@@ -193,17 +246,13 @@ Response lookup_route_failure(const Error& error) {
 
 }  // namespace
 
-void add_lookup_routes(Router& router, Api& api, base::ThreadPool& work) {
+void add_lookup_routes(Router& router, Api& api, RouteQueue& work) {
   const auto queued = [&api, &work](Result<Response> (*handle)(Api&, Exchange&)) -> Handler {
     return [&api, &work, handle](const ExchangePtr& exchange) {
-      const bool is_queued = work.try_submit([&api, handle, exchange] {
-        if (exchange->cancelled()) return;
+      work.submit(exchange, [&api, handle, exchange] {
         Result<Response> response = handle(api, *exchange);
         exchange->respond(response ? *std::move(response) : lookup_route_failure(response.error()));
       });
-      if (!is_queued)
-        exchange->respond(error_response(
-            Error{ErrorCode::kOverloaded, "too many requests for lookup tables are waiting"}));
     };
   };
   const auto add = [&](Method method, const std::string& path, Handler handler,
@@ -211,18 +260,18 @@ void add_lookup_routes(Router& router, Api& api, base::ThreadPool& work) {
     const bool is_upload = method == Method::kPut;
     router.add({.method = method,
                 .pattern = "/api/v1/lookups" + path,
-                .needs = auth::Permission::kQuery,  // Changes also need kIngest.
+                .needs = auth::Permission::kQuery,  // Changes also need kTables.
                 .handler = std::move(handler),
                 .body_bytes_max = is_upload ? api.lookups.config().table_bytes_max : 0,
-                .cancellable = method == Method::kGet,
+                .cancellable = method != Method::kDelete,
                 .parameters = std::move(parameters),
                 .body_setting = is_upload ? "lookups.max_table_size" : ""});
   };
   add(Method::kGet, "", queued(list_lookup_tables), {"all", "limit", "offset"});
   add(Method::kGet, "/{name}", std::bind_front(get_lookup_table, std::ref(api)),
-      {"audience", "escape_formulas"});
-  add(Method::kPut, "/{name}", queued(put_lookup_table), {"shared", "dry_run"});
-  add(Method::kDelete, "/{name}", queued(delete_lookup_table), {"audience", "dry_run"});
+      {"audience", "team", "escape_formulas"});
+  add(Method::kPut, "/{name}", queued(put_lookup_table), {"shared", "team", "dry_run"});
+  add(Method::kDelete, "/{name}", queued(delete_lookup_table), {"audience", "team", "dry_run"});
 }
 
 }  // namespace lynxdb::server

@@ -108,6 +108,7 @@ void write_members(event::JsonWriter& out, const ClusterStatus& status) {
   out.member("replication_factor", status.replication_factor).member("min_isr", status.min_isr);
   if (status.target_min_isr > status.min_isr) out.member("pending_min_isr", status.target_min_isr);
   write_members(out, status.feature_level);
+  if (!status.tls.empty()) out.member("tls", status.tls);
   out.name("nodes").begin_array();
   for (const ClusterNodeStatus& node : status.nodes) write_node(out, node);
   out.end_array().name("partitions").begin_object();

@@ -91,6 +91,8 @@ struct ClusterStatus {
   std::string effect{};                    // What they stop.
   // Another node may be restarted: all copies are in sync that the nodes can keep.
   bool is_ready_for_restart = false;
+  // Of this node's cluster port: "automatic", "configured", "pending" or "off"; "" if it has none.
+  std::string tls{};
 };
 
 // "healthy", "degraded" (there is a problem, or a partition lacks copies) or "unavailable" (no

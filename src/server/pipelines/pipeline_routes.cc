@@ -7,6 +7,7 @@
 #include "data/event/json_object.h"
 #include "ingest/pipelines/preview.h"
 #include "server/query/internal_query.h"
+#include "server/routes/route_queue.h"
 #include "services/catalog/definition.h"
 #include "services/catalog/kinds/pipeline.h"
 
@@ -124,13 +125,10 @@ Result<Response> test_pipelines(const Request& request, Api& api,
 
 void add_pipeline_routes(Router& router, Api& api, rollout::PipelineService& service) {
   const auto list = [&api, &service](const ExchangePtr& exchange) {
-    const bool is_queued = api.inquiries.try_submit([&service, exchange] {
+    api.inquiries.submit(exchange, [&service, exchange] {
       Result<Response> response = list_pipeline_steps(service);
       exchange->respond(response ? *std::move(response) : error_response(response.error()));
     });
-    if (!is_queued)
-      exchange->respond(
-          error_response(Error{ErrorCode::kOverloaded, "too many status requests are waiting"}));
   };
   const auto test = [&api, &service](const ExchangePtr& exchange) {
     api.query.submit(exchange, api.query.limits().sync_timeout,

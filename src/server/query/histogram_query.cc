@@ -49,7 +49,9 @@ class CountingPipeline {
   }
 
   Result<> add(spl2::Command command) {
-    if (!query::is_filter(command) && !std::exchange(carries_time_, true))
+    // LogQL's commands keep `_time`, but would drop its copy.
+    const bool keeps_time = query::is_filter(command) || command.name.starts_with("logql_");
+    if (!keeps_time && !std::exchange(carries_time_, true))
       TRY(add_text("| eval `#1` = _time"));
     if (is_one_of<spl2::FieldsCommand, spl2::RenameCommand>(command)) TRY(carry_series());
     auto* fields = std::get_if<spl2::FieldsCommand>(&command.node);

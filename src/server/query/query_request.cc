@@ -216,12 +216,15 @@ Result<QueryRequest> read_query_request(const Request& request, QueryRoute route
       out.format != queries::ResultFormat::kTsv)
     return Error{ErrorCode::kInvalidArgument, "escape_formulas is only for csv and tsv",
                  "set format to csv"};
+  if (out.exact && out.dialect == spl2::Dialect::kLogql)
+    return Error{ErrorCode::kInvalidArgument, "LogQL rewrites events, so its export is not exact",
+                 "select the events in SPL2"};
   return out;
 }
 
 Result<spl2::Dialect> read_dialect(std::string_view name) {
   if (const std::optional<spl2::Dialect> dialect = spl2::dialect_named(name)) return *dialect;
-  return Error{ErrorCode::kInvalidArgument, "dialect must be splunk or lynxdb"};
+  return Error{ErrorCode::kInvalidArgument, "dialect must be splunk, logql or lynxdb"};
 }
 
 spl2::ParseOptions with_request(spl2::ParseOptions options, const QueryRequest& request) {

@@ -33,6 +33,7 @@ struct QueryRequest {
   bool uses_cache = true;
   spl2::Variables variables;
   std::optional<spl2::Dialect> dialect;
+  std::string saved_search_id;  // Where the text comes from, if the client did not send it.
 };
 
 // kSaved: the text is that of a saved search, and the body may be empty.

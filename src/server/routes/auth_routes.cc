@@ -1,13 +1,21 @@
 // /auth/...: keys, whose one a request has, and who was refused.
+#include <algorithm>
+#include <memory>
+#include <string>
 #include <utility>
+#include <vector>
 
 #include "data/event/json_writer.h"
+#include "server/auth/explain_rights.h"
 #include "server/auth/gate.h"
 #include "server/routes/list_response.h"
+#include "server/routes/route_queue.h"
 #include "server/routes/routes.h"
 #include "services/auth/caller.h"
 #include "services/auth/key_json.h"
+#include "services/auth/ownership.h"
 #include "services/auth/person.h"
+#include "services/catalog/rule_authors.h"
 
 namespace lynxdb::server {
 namespace {
@@ -24,20 +32,99 @@ Result<Response> create_key(Api& api, const Request& request) {
   if (!wanted && wanted.error().code == ErrorCode::kParse)
     return error_response(ApiError{.code = "INVALID_JSON", .message = wanted.error().message});
   if (!wanted) return wanted.error();
+  TRY(api.gate.authority().check_defined(wanted->roles));
   const auth::IssuedKey issued = TRY(api.gate.authority().keys().create(*std::move(wanted)));
   request.caller->set_target("created " + auth::describe(issued.key));
   return issued_response(api, issued);
 }
 
+// It may have been revoked.
+Result<metadata::ApiKeyPtr> key_with_id(Api& api, std::string_view id) {
+  if (api.catch_up) api.catch_up();
+  for (const metadata::ApiKeyPtr& key : api.gate.authority().keys().list())
+    if (key->id == id) return key;
+  return Error{ErrorCode::kNotFound, "no key has the id '" + std::string(id) + "'",
+               "lynxdb keys list shows the ids"};
+}
+
+std::vector<metadata::RecordPtr> rules_of_key(Api& api, const metadata::ApiKeyPtr& key) {
+  return catalog::rule_groups_by(api.metadata->state()->records,
+                                 auth::Rights(key, nullptr).identity());
+}
+
+Result<Response> list_key_rules(Api& api, const Request& request) {
+  const metadata::ApiKeyPtr key = TRY(key_with_id(api, request.path_parameters.get("id")));
+  std::vector<std::string> items;
+  for (const metadata::RecordPtr& group : rules_of_key(api, key)) {
+    event::JsonWriter out(items.emplace_back());
+    out.begin_object().member("group", group->name);
+    if (!group->audience.empty()) out.member("audience", group->audience);
+    auth::write_owner(out, group->audience, {});
+    out.member("text", group->body).end_object();
+  }
+  return list_response({}, "groups", items, "", "");
+}
+
+// Without a successor they are paused.
+Result<> hand_over_rules(Api& api, const Request& request, const metadata::ApiKeyPtr& key,
+                         const metadata::ApiKeyPtr& successor) {
+  const std::vector<metadata::RecordPtr> groups = rules_of_key(api, key);
+  const std::string author = auth::Rights(key, nullptr).identity();
+  if (successor == nullptr)
+    TRY(catalog::pause_rules(*api.metadata, author));
+  else
+    TRY(catalog::reassign_rules(*api.metadata, author,
+                                auth::Rights(successor, api.gate.authority().roles().get())));
+  for (const metadata::RecordPtr& group : groups)
+    request.caller->audit_change(
+        "definition",
+        {.fields = {{"change", successor == nullptr ? "pause" : "reassign to " + successor->id},
+                    {"target", "alerts '" + group->name + "'"},
+                    {"audience", group->audience},
+                    {"request_id", request.id}}});
+  return {};
+}
+
+bool is_last_root_key(Api& api, const metadata::ApiKey& key) {
+  const auto is_active_root = [](const metadata::ApiKeyPtr& each) {
+    return each->is_root && !each->is_revoked();
+  };
+  return key.is_root && !key.is_revoked() &&
+         std::ranges::count_if(api.gate.authority().keys().list(), is_active_root) == 1;
+}
+
+Response last_root_key_refusal(std::string_view more = "") {
+  return error_response(
+      ApiError{.status = 409,
+               .code = "LAST_ROOT_KEY",
+               .message = "the last root key cannot be revoked" + std::string(more),
+               .suggestion = "lynxdb keys rotate-root replaces it"});
+}
+
+// Rules are reassigned before the revocation, which would otherwise end their alerts.
+// The evaluator stops a revoked key's rules by itself. Their records say so too, because the key
+// may be forgotten or left out of a restore.
 Result<Response> revoke_key(Api& api, const Request& request) {
-  const auto revoked = api.gate.authority().keys().revoke(request.path_parameters.get("id"));
-  if (!revoked && revoked.error().code == ErrorCode::kConflict)
-    return error_response(ApiError{.status = 409,
-                                   .code = "LAST_ROOT_KEY",
-                                   .message = "the last root key cannot be revoked",
-                                   .suggestion = "lynxdb keys rotate-root replaces it"});
-  if (!revoked) return revoked.error();
+  const metadata::ApiKeyPtr key = TRY(key_with_id(api, request.path_parameters.get("id")));
+  std::string moved;
+  if (const std::string* const id = request.query.find("reassign")) {
+    const metadata::ApiKeyPtr successor = TRY(key_with_id(api, *id));
+    if (successor->id == key->id || successor->is_revoked() ||
+        successor->has_expired(api.clock.wall_ns()))
+      return Error{ErrorCode::kInvalidArgument, "reassign must name another key that is active"};
+    if (is_last_root_key(api, *key)) return last_root_key_refusal();
+    TRY(hand_over_rules(api, request, key, successor));
+    moved = "; its rules already belong to '" + successor->name + "'";
+  }
+  auto revoked = api.gate.authority().keys().revoke(key->id);
+  if (!revoked && revoked.error().code == ErrorCode::kConflict) return last_root_key_refusal(moved);
+  if (!revoked) {
+    revoked.error().message += moved;
+    return std::move(revoked).error();
+  }
   request.caller->set_target("revoked " + auth::describe(**revoked));
+  if (Result<> paused = hand_over_rules(api, request, key, nullptr); !paused)
+    return std::move(paused).error().in("the key is revoked");
   Response response;
   response.status = 204;
   return response;
@@ -49,7 +136,9 @@ Result<Response> rotate_root(Api& api, const Request& request) {
   const metadata::ApiKey& old = *request.caller->key();
   const auth::IssuedKey issued =
       TRY(keys.create({.name = old.name, .description = old.description, .is_root = true}));
-  const bool is_revoked = keys.revoke(old.id).has_value();
+  const bool is_revoked = hand_over_rules(api, request, request.caller->presented_key(),
+                                          std::make_shared<const metadata::ApiKey>(issued.key)) &&
+                          keys.revoke(old.id);
   request.caller->set_target("created " + auth::describe(issued.key) +
                              (is_revoked ? ", revoked " + auth::describe(old) : ""));
   return issued_response(api, issued, is_revoked ? "" : R"({"not_revoked":")" + old.id + "\"}");
@@ -90,6 +179,14 @@ void auth_status(Api& api, const ExchangePtr& exchange) {
       .raw(key == nullptr ? "null" : auth::key_json(*key, api.clock.wall_ns()))
       .end_object();
   exchange->respond(data_response(text));
+}
+
+void explain_caller(Api& api, const ExchangePtr& exchange) {
+  api.search_work.submit(exchange, [&api, exchange] {
+    if (api.catch_up) api.catch_up();  // Another node may just have stored the key or a role.
+    const Result<std::string> grants = explain_rights(api.gate, api.queries, exchange->request());
+    exchange->respond(grants ? data_response(*grants) : error_response(grants.error()));
+  });
 }
 
 Result<Response> find_refusals(queries::QueryContext& context, const Request& request) {
@@ -158,10 +255,12 @@ void add_auth_routes(Router& router, Api& api) {
   };
   add(Method::kPost, "/keys", kKeys, change_keys<create_key>);
   add(Method::kGet, "/keys", kKeys, list_keys, {"all", "limit", "offset"});
-  add(Method::kDelete, "/keys/{id}", kKeys, change_keys<revoke_key>);
+  add(Method::kDelete, "/keys/{id}", kKeys, change_keys<revoke_key>, {"reassign"});
+  add(Method::kGet, "/keys/{id}/rules", kKeys, change_keys<list_key_rules>);
   add(Method::kPost, "/rotate-root", kKeys, change_keys<rotate_root>);
   add(Method::kGet, "/refused", kAudit, list_refusals, {"from", "to", "limit", "offset"});
   add(Method::kGet, "/status", kAnyKey, auth_status);
+  add(Method::kGet, "/explain", kAnyKey, explain_caller, {"name", "groups"});
 }
 
 }  // namespace lynxdb::server

@@ -10,6 +10,7 @@
 #include "query/spl2/parser.h"
 #include "server/query/query_request.h"
 #include "server/routes/routes.h"
+#include "services/auth/caller.h"
 
 namespace lynxdb::server {
 namespace {
@@ -95,8 +96,14 @@ Result<> execute(event::JsonWriter& out, queries::QueryContext& context,
   while (const std::optional<event::EventBatch> batch = TRY(running->next())) rows += batch->rows();
   context.finished(*running);
   out.name("execution").begin_object().member("rows", rows);
-  out.member("memory_peak_bytes", running->memory_peak_bytes()).name("steps").begin_array();
-  for (const query::StepProfile& step : running->profile()) {
+  // Both depend on how hidden rows and values fill the batches.
+  const auth::Caller* const caller = TRY(context.view())->caller();
+  const bool hides_work =
+      caller != nullptr && caller->rights().uses_roles() && caller->is_filtered();
+  out.member("memory_peak_bytes", hides_work ? 0 : running->memory_peak_bytes());
+  out.name("steps").begin_array();
+  for (const query::StepProfile& step :
+       hides_work ? std::vector<query::StepProfile>() : running->profile()) {
     out.begin_object().member("text", step.text).member("where", step.where);
     out.member("rows_in", step.rows_in).member("rows_out", step.rows_out);
     out.member("busy_ms", static_cast<double>(step.busy_ns) / 1e6).end_object();

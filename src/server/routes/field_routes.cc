@@ -7,6 +7,7 @@
 #include "data/event/json_writer.h"
 #include "data/event/time/time_zone.h"
 #include "query/engine/field_summary.h"
+#include "query/engine/logql/written_text.h"
 #include "query/engine/parse_query.h"
 #include "query/spl2/traits.h"
 #include "server/query/histogram_query.h"
@@ -54,6 +55,7 @@ Result<Question> read_question(const Request& request) {
   question.zone = request.query.get("tz");
   if (!question.zone.empty()) TRY(event::TimeZone::named(question.zone));
   question.dialect = TRY(read_dialect(request.query.get("dialect")));
+  TRY(query::refuse_logql_metric_query(question.text, question.dialect, "a list of fields"));
   question.names_index = !request.query.get("index").empty();
   question.takes_partial = TRY(flag_parameter(request, "partial_results"));
   question.sample = TRY(count_parameter(request, "sample", 0, kSampledEvents));

@@ -6,6 +6,7 @@
 
 #include "data/event/json_writer.h"
 #include "platform/base/index_name.h"
+#include "query/engine/logql/written_text.h"
 #include "query/engine/parse_query.h"
 #include "query/expression/buckets/time_bucket.h"
 #include "server/query/histogram_query.h"
@@ -46,6 +47,7 @@ Result<Question> read_question(const Request& request) {
   question.zone = request.query.get("tz");
   TRY(query::zone_named(question.zone));
   question.dialect = TRY(read_dialect(request.query.get("dialect")));
+  TRY(query::refuse_logql_metric_query(question.text, question.dialect, "a histogram"));
   question.by = request.query.get("by");
   if (!question.by.empty()) TRY(queries::spl2_field(question.by));
   question.series = TRY(count_parameter(request, "limit", 10, 100));
@@ -163,7 +165,7 @@ void histogram(Api& api, const ExchangePtr& exchange) {
   const bool is_all = question->text.find_first_not_of(" \t\r\n") == std::string::npos;
   spl2::ParseOptions options =
       api.queries.parse_options(question->zone, exchange->request().caller.get());
-  options.dialect = question->dialect;
+  if (!is_all) options.dialect = question->dialect;
   const auto parsed = query::parse_query(is_all ? "*" : question->text, options);
   const auto* query = std::get_if<spl2::Query>(&parsed);
   if (query == nullptr)

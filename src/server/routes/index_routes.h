@@ -4,6 +4,7 @@
 #include <functional>
 
 #include "data/event/json_writer.h"
+#include "platform/base/thread_pool.h"
 #include "server/routes/routes.h"
 
 namespace lynxdb::server {

@@ -9,6 +9,7 @@
 #include "server/auth/gate.h"
 #include "server/live/event_streams.h"
 #include "server/routes/list_response.h"
+#include "server/routes/route_queue.h"
 #include "server/routes/routes.h"
 #include "services/auth/caller.h"
 #include "services/metering/rate_history.h"
@@ -110,7 +111,8 @@ std::variant<std::string, ApiError> find_activity(Api& api, JobRoute route,
                     .message = "the result of this job is no longer kept",
                     .suggestion =
                         "start it again; query.job_ttl says how long results are kept, "
-                        "and a delete in their index discards them"};
+                        "a delete in their index discards them, and so do over 1,000 newer jobs or "
+                        "256 MB of newer results"};
   return std::move(found->items.front());
 }
 
@@ -162,13 +164,9 @@ void add_job_routes(Router& router, Api& api) {
   // Not on the pool of queries: these are needed most when that is full.
   const auto inquire = [&api](JobRoute route) {
     return [&api, route](const ExchangePtr& exchange) {
-      const bool is_taken = api.inquiries.try_submit([&api, route, exchange] {
-        if (!exchange->cancelled())
-          exchange->respond(answer_inquiry(api, route, exchange->request()));
+      api.inquiries.submit(exchange, [&api, route, exchange] {
+        exchange->respond(answer_inquiry(api, route, exchange->request()));
       });
-      if (!is_taken)
-        exchange->respond(error_response(
-            Error{ErrorCode::kOverloaded, "too many requests about queries are waiting"}));
     };
   };
   const auto stream = [&api](const ExchangePtr& exchange) {

@@ -8,7 +8,8 @@ namespace lynxdb::server {
 
 struct Api;
 
-Response metrics_response(Api& api);
+// Without `shows_names` it leaves out the series that name indexes, sources, keys and pipelines.
+Response metrics_response(Api& api, bool shows_names = true);
 Response metrics_page(const metrics::MetricsText& text);
 
 }  // namespace lynxdb::server

@@ -4,6 +4,7 @@
 #include "server/auth/gate.h"
 #include "server/backup/backup_api.h"
 #include "server/live/event_streams.h"
+#include "server/metrics/metric_names.h"
 #include "server/query/cache_routes.h"
 #include "server/routes/metrics_page.h"
 #include "server/routes/routes.h"
@@ -74,7 +75,7 @@ void write_store(metrics::MetricsText& out, const StoreStatus& store) {
 
 }  // namespace
 
-Response metrics_response(Api& api) {
+Response metrics_response(Api& api, bool shows_names) {
   metrics::MetricsText out;
   out.family("build_info", "gauge", "The running version.").sample(1, {{"version", api.version}});
   out.gauge("uptime_seconds", "Seconds since the start.",
@@ -89,8 +90,10 @@ Response metrics_response(Api& api) {
               api.gate.refused());
   write_ingest(out, api.ingest.counters());
   api.write_door_metrics(out);
-  api.pipelines.write_metrics(out);
-  api.usage.write_metrics(out);
+  if (shows_names) {
+    api.pipelines.write_metrics(out);
+    api.usage.write_metrics(out);
+  }
   api.backups->write_metrics(out);
   api.alerts.inspect(false, [&](const alerting::EvaluatorStatus& now) {
     alerting::write_alert_metrics(now, out);
@@ -104,7 +107,10 @@ Response metrics_response(Api& api) {
   out.gauge("tail_sessions", "Live tails.", api.tails.active());
   write_store(out, store_status(api));
   api.store.write_metrics(out);
-  return metrics_page(out);
+  Response page = metrics_page(out);
+  if (!shows_names)
+    page.body += "# Usage, quota and pipeline series need a key: see auth.public_metric_names.\n";
+  return page;
 }
 
 Response metrics_page(const metrics::MetricsText& text) {
@@ -115,12 +121,15 @@ Response metrics_page(const metrics::MetricsText& text) {
 }
 
 void add_metrics_route(Router& router, Api& api) {
-  router.add(
-      {.method = Method::kGet,
-       .pattern = "/metrics",
-       .needs = auth::Permission::kMetrics,
-       .handler = [&api](const ExchangePtr& exchange) { exchange->respond(metrics_response(api)); },
-       .always = true});
+  router.add({.method = Method::kGet,
+              .pattern = "/metrics",
+              .needs = auth::Permission::kMetrics,
+              .handler =
+                  [&api](const ExchangePtr& exchange) {
+                    exchange->respond(
+                        metrics_response(api, api.metric_names->are_shown_to(exchange->request())));
+                  },
+              .always = true});
 }
 
 }  // namespace lynxdb::server

@@ -12,6 +12,7 @@
 #include "server/lookups/query_writer.h"
 #include "server/query/query_request.h"
 #include "server/routes/routes.h"
+#include "services/auth/caller.h"
 #include "services/queries/cut_values.h"
 #include "services/queries/job.h"
 #include "services/queries/query_result.h"
@@ -122,14 +123,16 @@ void start_job(Api& api, const ExchangePtr& exchange, const QueryRequest& reques
     return exchange->respond(
         validation_error("the result of a job is always JSON", "leave format out"));
   Response failure;
-  const QueryPtr query = parse(request, api.queries, exchange->request().caller.get(), failure);
+  QueryPtr query = parse(request, api.queries, exchange->request().caller.get(), failure);
   if (query == nullptr) return exchange->respond(std::move(failure));
-  api.query.submit_job(exchange, {"job", request.text, request.from, request.to},
-                       [request, query, writer = make_query_writer(api, exchange->request())](
-                           queries::QueryContext& context) {
-                         context.allow_writes(*query, writer);
-                         return run_query_job(context, request, query);
-                       });
+  api.query.submit_job(
+      exchange, {"job", request.text, request.from, request.to},
+      [&api, head = exchange->request(), request, query](queries::QueryContext& context) {
+        QueryPtr vetted = query;
+        const auto writer = make_query_writer(api, head, request, vetted);
+        context.allow_writes(*vetted, writer);
+        return run_query_job(context, request, vetted);
+      });
 }
 
 void query(Api& api, const ExchangePtr& exchange) {
@@ -174,13 +177,16 @@ Result<std::uint64_t> write_rows(query::RunningQuery& running, std::size_t value
 }
 
 std::string last_line(queries::QueryContext& context, const Result<std::uint64_t>& rows,
-                      const std::vector<std::string>& hints) {
+                      const std::vector<std::string>& hints, const auth::Caller* caller) {
   std::string line;
   event::JsonWriter out(line);
   out.begin_object();
   if (rows.has_value()) {
     out.name("__meta").begin_object().member("total", *rows);
     out.member("scanned", context.scanned()).member("took_ms", context.took_ms());
+    // The store's count is hidden from a restricted caller, so its zero does not mean none.
+    if (caller != nullptr && caller->is_bound() && context.scanned() == 0)
+      out.member("scanned_withheld", true);
     if (!hints.empty()) {
       out.name("hints").begin_array();
       for (const std::string& hint : hints) out.string(hint);
@@ -221,7 +227,8 @@ void feed(Api& api, queries::QueryContext& context, const ExchangePtr& exchange,
     return stream->abort();
   }
   if (!rows.has_value()) api.query.count_failure(rows.error());
-  out.append(last_line(context, rows, queries::all_hints(*query, running, {})));
+  out.append(last_line(context, rows, queries::all_hints(*query, running, {}),
+                       exchange->request().caller.get()));
   if (!out.flush().has_value() || !sink.commit().has_value()) stream->abort();
 }
 
@@ -237,13 +244,13 @@ void stream(Api& api, const ExchangePtr& exchange) {
       exchange, std::chrono::nanoseconds(0),
       [&api, exchange, request = *request](queries::QueryContext& context) {
         Response failure;
-        const QueryPtr query =
-            parse(request, api.queries, exchange->request().caller.get(), failure);
+        QueryPtr query = parse(request, api.queries, exchange->request().caller.get(), failure);
         if (query == nullptr) return exchange->respond(std::move(failure));
         const auto bounds = context.time_bounds(request.from, request.to, request.zone);
         if (!bounds.has_value()) return exchange->respond(api.query.failure(bounds.error()));
         prepare_context(context, request);
-        context.allow_writes(*query, make_query_writer(api, exchange->request()));
+        const auto writer = make_query_writer(api, exchange->request(), request, query);
+        context.allow_writes(*query, writer);
         const auto running =
             context.start(query, *bounds, request.exact ? with_attached_names(context) : nullptr);
         if (!running.has_value()) return exchange->respond(api.query.failure(running.error()));
@@ -259,12 +266,12 @@ void answer_query(Api& api, const ExchangePtr& exchange, const QueryRequest& req
   const auto timeout = request.wait.value_or(api.query.limits().sync_timeout);
   api.query.submit(
       exchange, timeout,
-      [&api, request, caller = exchange->request().caller,
-       writer = make_query_writer(api, exchange->request())](queries::QueryContext& context) {
+      [&api, request, exchange](queries::QueryContext& context) {
         Response failure;
-        const QueryPtr query = parse(request, api.queries, caller.get(), failure);
+        QueryPtr query = parse(request, api.queries, exchange->request().caller.get(), failure);
         if (query == nullptr) return failure;
         prepare_context(context, request);
+        const auto writer = make_query_writer(api, exchange->request(), request, query);
         context.allow_writes(*query, writer);
         Result<Response> response = run_query(context, request, query);
         return response.has_value() ? std::move(*response) : api.query.failure(response.error());

@@ -10,6 +10,7 @@
 #include <string_view>
 
 #include "ingest/core/ingester.h"
+#include "platform/base/limit_hits.h"
 #include "server/http/front.h"
 #include "server/metrics/store_status.h"
 #include "server/query/http_queries.h"
@@ -25,6 +26,9 @@ class SearchShelf;
 namespace lynxdb::indexes {
 class RetentionManager;
 }  // namespace lynxdb::indexes
+namespace lynxdb::metadata {
+class MetadataStore;
+}  // namespace lynxdb::metadata
 namespace lynxdb::metering {
 class RateHistory;
 class UsageService;
@@ -46,6 +50,8 @@ class ClusterAdmin;     // server/cluster/cluster_admin.h
 class ConnectionLimit;  // server/connection_limit.h
 class EventStreams;     // server/live/event_streams.h
 class Gate;             // server/auth/gate.h
+class MetricNames;      // server/metrics/metric_names.h
+class RouteQueue;       // server/routes/route_queue.h
 struct QueryRequest;    // server/query/query_request.h
 
 // What routes have to work with.
@@ -63,11 +69,11 @@ struct Api {
   metering::RateHistory& rates;
   alerting::Receivers& receivers;
   alerting::Evaluator& alerts;
-  base::ThreadPool& inquiries;  // Waits for what other nodes say of their activities.
+  RouteQueue& inquiries;  // Waits for what other nodes say of their activities.
   EventStreams& tails;
   EventStreams& job_streams;
   catalog::SearchShelf& searches;
-  base::ThreadPool& search_work;  // Waits for the metadata.
+  RouteQueue& search_work;  // Waits for the metadata.
   StoreMonitor& store;
   const base::Clock& clock;
   ClusterAdmin* cluster = nullptr;  // Null: no node of a cluster.
@@ -81,6 +87,11 @@ struct Api {
   const ConnectionLimit* connection_limit = nullptr;
   services::FlushAll flush{};
   indexes::RetentionManager* retention = nullptr;
+  base::LimitHits* limit_hits = nullptr;
+  const MetricNames* metric_names = nullptr;
+  metadata::MetadataStore* metadata = nullptr;
+  std::function<bool()> catch_up{};  // Empty on a single server.
+  const ingest::EventSink* sink = nullptr;
   std::chrono::steady_clock::time_point started = std::chrono::steady_clock::now();
 };
 

@@ -115,8 +115,10 @@ Response finish_sign_in(Api& api, const SignInSetup& setup, const Request& reque
   if (!arrival) return request_failure(arrival.error());
   const Result<signin::Identity> person = setup.provider->finish(*arrival);
   if (!person) return refuse_sign_in(api, request, "", sign_in_failure(person.error()));
+  if (api.catch_up) api.catch_up();  // The session keeps only the groups that roles list now.
   const Result<metadata::ApiKey> rights =
-      auth::rights_of(person->name, person->groups, setup.rules, person->omits_groups);
+      auth::rights_of(person->name, person->groups, setup.rules, person->omits_groups,
+                      api.gate.authority().roles().get());
   const Result<auth::IssuedKey> session =
       rights ? api.gate.authority().keys().open_session(*rights, setup.config.oidc.session_duration)
              : rights.error();

@@ -101,21 +101,20 @@ void indexes(Api& api, const ExchangePtr& exchange) {
   const StoreStatus store = store_status(api, exchange->request());
   std::vector<std::string> items;
   const auth::Caller* caller = exchange->request().caller.get();
-  const bool sees_all_sources = caller == nullptr || caller->sources().empty();
   for (const IndexStatus& index : store.indexes)
     items.push_back(index_json(index, index.retention.empty() ? store.retention : index.retention,
-                               sees_all_sources));
+                               caller == nullptr || caller->sees_whole(index.name)));
   exchange->respond(list_response(*page, "indexes", items, "", ""));
 }
 
-// The caller's indexes and their totals. Figures are not kept by source, so they are all zero for a
-// caller who is bound to sources.
+// The caller's indexes and their totals. Figures are kept only for whole indexes, so they are zero
+// where rows or fields are hidden.
 StoreStatus restricted_status(StoreStatus all, const auth::Caller& caller) {
   StoreStatus visible;
   visible.retention = std::move(all.retention);
   for (IndexStatus& index : all.indexes) {
     if (!caller.sees(index.name)) continue;
-    if (!caller.sources().empty()) {
+    if (!caller.sees_whole(index.name)) {
       index.events = index.storage_bytes = 0;
       index.first_ns = index.last_ns = std::nullopt;
     }

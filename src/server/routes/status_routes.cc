@@ -7,6 +7,9 @@
 #include "server/backup/backup_api.h"
 #include "server/connection_limit.h"
 #include "server/live/event_streams.h"
+#include "server/metrics/limit_status.h"
+#include "server/metrics/metric_names.h"
+#include "server/receivers/receiver_routes.h"
 #include "server/routes/index_routes.h"
 #include "server/routes/metrics_page.h"
 #include "server/routes/readiness.h"
@@ -159,9 +162,13 @@ void write_connections(event::JsonWriter& out, Api& api) {
   out.end_object();
 }
 
-void write_auth(event::JsonWriter& out, Gate& gate) {
+void write_auth(event::JsonWriter& out, Api& api) {
+  Gate& gate = api.gate;
   out.name("auth").begin_object().member("mode", to_string(gate.authority().mode()));
-  if (const std::vector<std::string> warnings = gate.warnings(); !warnings.empty()) {
+  std::vector<std::string> warnings = gate.warnings();
+  if (auto warning = api.metric_names->warning()) warnings.push_back(*std::move(warning));
+  if (auto warning = receiver_test_warning(api)) warnings.push_back(*std::move(warning));
+  if (!warnings.empty()) {
     out.name("warnings").begin_array();
     for (const std::string& warning : warnings) out.string(warning);
     out.end_array();
@@ -169,8 +176,23 @@ void write_auth(event::JsonWriter& out, Gate& gate) {
   out.end_object();
 }
 
+StoreStatus without_own_indexes(const Api& api, StoreStatus store) {
+  const auto history = std::ranges::find(store.indexes, auth::kAlertsIndex, &IndexStatus::name);
+  if (history != store.indexes.end()) {
+    store.events -= history->events;
+    store.indexes.erase(history);
+  }
+  const auto audit = std::ranges::find(store.indexes, auth::kAuditIndex, &IndexStatus::name);
+  if (audit == store.indexes.end() || api.gate.authority().mode() == auth::Mode::kOff) return store;
+  store.events -= audit->events;
+  store.indexes.erase(audit);
+  return store;
+}
+
 void status(Api& api, const ExchangePtr& exchange) {
-  const StoreStatus store = store_status(api);
+  StoreStatus store = api.store.status();
+  const std::size_t indexes = store.indexes.size();
+  store = without_own_indexes(api, std::move(store));
   const std::int64_t now_ns = api.clock.wall_ns();
   const ingest::EventRate& rate = api.ingest.counters().rate;
   const double usage = store.disk_total_bytes == 0
@@ -190,7 +212,7 @@ void status(Api& api, const ExchangePtr& exchange) {
   api.alerts.inspect(
       false, [&](const alerting::EvaluatorStatus& now) { alerting::write_alert_status(now, out); });
   api.receivers.write_status(out);
-  write_auth(out, api.gate);
+  write_auth(out, api);
   out.name("storage").begin_object().member("used_bytes", store.storage_bytes + store.wal_bytes);
   out.member("total_bytes", store.disk_total_bytes).member("usage_percent", usage).end_object();
   out.name("events").begin_object().member("total", store.events);
@@ -203,6 +225,7 @@ void status(Api& api, const ExchangePtr& exchange) {
   write_uploads(out, store.pending_uploads);
   write_connections(out, api);
   write_queries(out, api);
+  write_limit_status(out, api.limit_hits->recent(), indexes);
   out.name("views").begin_object().member("total", 0).end_object();
   out.name("tail").begin_object().member("active_sessions", api.tails.active()).end_object();
   out.name("retention").begin_object().member("policy", store.retention);
@@ -214,19 +237,7 @@ void status(Api& api, const ExchangePtr& exchange) {
 
 }  // namespace
 
-StoreStatus store_status(const Api& api) {
-  StoreStatus store = api.store.status();
-  const auto history = std::ranges::find(store.indexes, auth::kAlertsIndex, &IndexStatus::name);
-  if (history != store.indexes.end()) {
-    store.events -= history->events;
-    store.indexes.erase(history);
-  }
-  const auto audit = std::ranges::find(store.indexes, auth::kAuditIndex, &IndexStatus::name);
-  if (audit == store.indexes.end() || api.gate.authority().mode() == auth::Mode::kOff) return store;
-  store.events -= audit->events;
-  store.indexes.erase(audit);
-  return store;
-}
+StoreStatus store_status(const Api& api) { return without_own_indexes(api, api.store.status()); }
 
 Health health_of(const Api& api) {
   if (api.front.shutting_down()) return {HealthState::kUnhealthy, "shutting down"};

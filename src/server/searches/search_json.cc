@@ -54,9 +54,10 @@ Result<> check_search_name(std::string_view name) {
 
 Result<SavedSearch> read_search_request(std::string_view body, SavedSearch search,
                                         std::int64_t now_ns) {
-  // The last four are ignored, so that a search can be sent back as it came.
+  // Those after `dialect` are ignored, so that a search can be sent back as it came.
   constexpr auto kTaken = std::to_array<std::string_view>(
-      {"name", "q", "from", "to", "view", "dialect", "id", "created_at", "updated_at", "bound_to"});
+      {"name", "q", "from", "to", "view", "dialect", "id", "created_at", "updated_at", "bound_to",
+       "team", "author", "shared", "trusted"});
   const auto members = TRY(event::read_json_object(body, event::RepeatedMember::kRefused));
   TRY(event::check_known(members, kTaken));
   for (const SearchMember& wanted : kSearchMembers) {
@@ -84,7 +85,7 @@ Result<SavedSearch> read_search_request(std::string_view body, SavedSearch searc
   return search;
 }
 
-std::string search_json(const SavedSearch& search) {
+std::string search_json(const SavedSearch& search, const auth::Access& viewer) {
   std::string text;
   event::JsonWriter out(text);
   out.begin_object().member("id", search.id);
@@ -93,6 +94,10 @@ std::string search_json(const SavedSearch& search) {
   out.member("created_at", event::ValueView::timestamp(search.created_ns));
   out.member("updated_at", event::ValueView::timestamp(search.updated_ns));
   if (!search.audience.empty()) out.name("bound_to").raw(search.audience);
+  const auth::Ownership owner = auth::decode_ownership(search.ownership);
+  write_owner(out, search.audience, owner);
+  if (owner.is_shared) out.member("shared", true);
+  if (viewer.trust(owner) != auth::Trust::kTrusted) out.member("trusted", false);
   out.end_object();
   return text;
 }

@@ -7,6 +7,7 @@
 
 #include "consensus/metadata/saved_search.h"
 #include "platform/base/result.h"
+#include "services/auth/access.h"
 
 namespace lynxdb::server {
 
@@ -16,6 +17,6 @@ Result<metadata::SavedSearch> read_search_request(std::string_view body,
                                                   metadata::SavedSearch search,
                                                   std::int64_t now_ns);
 
-std::string search_json(const metadata::SavedSearch& search);
+std::string search_json(const metadata::SavedSearch& search, const auth::Access& viewer);
 
 }  // namespace lynxdb::server

@@ -4,6 +4,7 @@
 
 #include "data/event/json_writer.h"
 #include "server/routes/list_response.h"
+#include "server/routes/route_queue.h"
 #include "services/auth/caller.h"
 #include "services/shippers/cluster_reports.h"
 
@@ -14,7 +15,7 @@ namespace {
 // shared by a whole fleet, so it does not reveal the fleet's other machines either.
 bool sees_own_client_only(const Request& request) {
   const metadata::ApiKey* key = request.caller == nullptr ? nullptr : request.caller->key();
-  return key != nullptr && !auth::check_permission(*key, auth::Permission::kQuery);
+  return key != nullptr && !request.caller->rights().check(auth::Permission::kQuery);
 }
 
 std::string list_meta(const shippers::ClusterReports& found, bool sees_all, std::size_t total) {
@@ -56,13 +57,9 @@ void add_shippers_route(Router& router, Api& api, const shippers::Registry& regi
                         const messages::Messenger& messenger) {
   // Not on the query or ingest pools: the list matters most when those are full.
   auto handle = [&api, &registry, &messenger](const ExchangePtr& exchange) {
-    const bool is_queued = api.inquiries.try_submit([&registry, &messenger, exchange] {
-      if (!exchange->cancelled())
-        exchange->respond(list_shippers(registry, messenger, exchange->request()));
+    api.inquiries.submit(exchange, [&registry, &messenger, exchange] {
+      exchange->respond(list_shippers(registry, messenger, exchange->request()));
     });
-    if (!is_queued)
-      exchange->respond(
-          error_response(Error{ErrorCode::kOverloaded, "too many status requests are waiting"}));
   };
   router.add({.method = Method::kGet,
               .pattern = "/api/v1/shippers",

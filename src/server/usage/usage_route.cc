@@ -11,6 +11,7 @@
 #include "data/event/time/time_expression.h"
 #include "platform/config/values.h"
 #include "server/query/internal_query.h"
+#include "server/routes/route_queue.h"
 #include "services/auth/permission.h"
 #include "services/dashboards/builtins.h"
 
@@ -175,14 +176,10 @@ void answer_usage(Api& api, metering::UsageService& service, const ExchangePtr& 
           return response ? *std::move(response) : api.query.failure(response.error());
         });
   // Not on the query pool: usage matters most when that is full.
-  const bool is_queued = api.inquiries.try_submit([&service, exchange, asked = *read, now_ns] {
-    if (!exchange->cancelled())
-      exchange->respond(
-          usage_by_labels(exchange->request(), asked, service, now_ns / kUsageNsPerSecond));
-  });
-  if (!is_queued)
+  api.inquiries.submit(exchange, [&service, exchange, asked = *read, now_ns] {
     exchange->respond(
-        error_response(Error{ErrorCode::kOverloaded, "too many status requests are waiting"}));
+        usage_by_labels(exchange->request(), asked, service, now_ns / kUsageNsPerSecond));
+  });
 }
 
 }  // namespace

@@ -4,4 +4,4 @@ lynxdb_module(alerting
   SOURCES alert_messages.cc alert_report.cc evaluator.cc evaluator_delivery.cc evaluator_redaction.cc
           evaluator_ticks.cc receiver_report.cc receivers.cc redaction_record.cc rule_lists.cc rule_reader.cc
           rule_table.cc
-  DEPS    base metrics config event metadata backup ingest auth messages notify alerts catalog queries)
+  DEPS    base metrics config event metadata backup ingest execution auth messages notify alerts catalog queries)

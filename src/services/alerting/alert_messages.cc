@@ -7,6 +7,9 @@
 #include "data/event/value.h"
 #include "platform/base/hash.h"
 #include "platform/base/percent_encoding.h"
+#include "services/alerts/evidence.h"
+#include "services/alerts/logql_rule.h"
+#include "services/auth/audience.h"
 #include "services/notify/normalize.h"
 
 namespace lynxdb::alerting {
@@ -14,12 +17,12 @@ namespace {
 
 using NoticeKind = alerts::Notice::Kind;
 
-std::string search_link(const std::string& base_url, std::string_view search, std::int64_t from_ns,
-                        std::int64_t to_ns) {
-  if (base_url.empty() || search.empty() || to_ns == 0) return {};
-  return fmt::format("{}/#q={}&from={}&to={}", base_url, base::percent_encode(search),
-                     event::text(event::ValueView::timestamp(from_ns)),
-                     event::text(event::ValueView::timestamp(to_ns)));
+std::string search_link(const std::string& base_url, const alerts::EvidenceSearch& search) {
+  if (base_url.empty() || search.text.empty() || search.to_ns == 0) return {};
+  return fmt::format("{}/#q={}&from={}&to={}{}", base_url, base::percent_encode(search.text),
+                     event::text(event::ValueView::timestamp(search.from_ns)),
+                     event::text(event::ValueView::timestamp(search.to_ns)),
+                     search.dialect == spl2::Dialect::kLogql ? "&dialect=logql" : "");
 }
 
 notify::Alert notified_alert(const RuleSlot& slot, NoticeKind kind, const alerts::Alert& alert,
@@ -29,8 +32,7 @@ notify::Alert notified_alert(const RuleSlot& slot, NoticeKind kind, const alerts
                      .is_resolved = alert.ended_ns != 0 && kind != NoticeKind::kLate,
                      .starts_ns = alert.fired_ns,
                      .ends_ns = alert.ended_ns,
-                     .link = search_link(base_url, evidence_search(slot.rule->query, alert.keys),
-                                         alert.from_ns, alert.to_ns)};
+                     .link = search_link(base_url, search_behind(slot.rule->query, alert))};
   if (kind == NoticeKind::kEvent) {
     made.count = alert.count;
     made.starts_ns = alert.from_ns;
@@ -51,6 +53,12 @@ notify::Kind message_kind(const alerts::Notice& notice) {
   return notice.kind == NoticeKind::kBroken ? notify::Kind::kBroken : notify::Kind::kFiring;
 }
 
+// Bindings are too long for a label, and not for everyone who sees the alert.
+std::string owner_name(const std::string& audience) {
+  const std::string_view team = auth::team_of(audience);
+  return team.empty() ? fmt::format("{:08x}", base::crc32c(audience)) : std::string(team);
+}
+
 }  // namespace
 
 notify::Message message_of(const RuleSlot& slot, const alerts::Notice& notice,
@@ -58,11 +66,17 @@ notify::Message message_of(const RuleSlot& slot, const alerts::Notice& notice,
   const alerts::Rule& rule = *slot.rule;
   notify::Message message{.id = notice.id,
                           .rule = rule.name,
-                          .group = slot.audience.empty() ? rule.group
-                                                         : fmt::format("{}@{:08x}", rule.group,
-                                                                       base::crc32c(slot.audience)),
+                          .group = rule.group,
                           .kind = message_kind(notice),
                           .created_ns = notice.created_ns};
+  if (!slot.audience.empty()) {
+    const std::string owner = owner_name(slot.audience);
+    message.group += "@" + owner;
+    message.owner_labels = {{"lynxdb_team", owner}, {"lynxdb_group", rule.group}};
+  }
+  // Or an Alertmanager would take the alerts of two tenants for one.
+  if (rule.query.logql != nullptr && rule.query.logql->tenant)
+    message.owner_labels["lynxdb_tenant"] = *rule.query.logql->tenant;
   std::int64_t from_ns = INT64_MAX;
   std::int64_t to_ns = 0;
   for (const alerts::Alert& alert : notice.alerts) {
@@ -70,7 +84,8 @@ notify::Message message_of(const RuleSlot& slot, const alerts::Notice& notice,
     from_ns = std::min(from_ns, alert.from_ns);
     to_ns = std::max(to_ns, alert.to_ns);
   }
-  message.link = search_link(base_url, rule.query.text, from_ns, to_ns);
+  const auto dialect = rule.query.logql == nullptr ? spl2::Dialect::kLynx : spl2::Dialect::kLogql;
+  message.link = search_link(base_url, {rule.query.text, dialect, from_ns, to_ns});
   return message;
 }
 
@@ -81,7 +96,7 @@ std::string fingerprint_of(const RuleSlot& slot, const alerts::Alert& alert) {
 
 notify::Message firing_set_of(const RuleSlot& slot, const std::string& base_url) {
   alerts::Notice firing;
-  if (slot.state && !slot.is_deleted) {
+  if (slot.state && !slot.is_deleted && !slot.is_paused) {
     for (const alerts::Alert& alert : slot.state->alerts)
       if (!slot.state->is_event_rule && alert.notified_ns != 0) firing.alerts.push_back(alert);
     if (slot.state->broken_ns != 0) firing.alerts.push_back(broken_alert(*slot.rule, *slot.state));

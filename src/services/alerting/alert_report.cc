@@ -3,9 +3,15 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
+#include <set>
 
 #include "platform/base/units.h"
+#include "services/alerts/evidence.h"
 #include "services/alerts/test_report.h"
+#include "services/auth/access.h"
+#include "services/auth/audience.h"
+#include "services/auth/tenant.h"
 
 namespace lynxdb::alerting {
 namespace {
@@ -15,6 +21,7 @@ constexpr std::size_t kAlertProblemsMax = 20;
 struct AlertTotals {
   std::size_t rules = 0;
   std::size_t failing_rules = 0;
+  std::size_t paused_rules = 0;
   std::size_t firing = 0;
   std::size_t pending = 0;
   std::size_t queued = 0;
@@ -23,7 +30,7 @@ struct AlertTotals {
 
 // How long its next tick has been due. Other nodes only see the evaluator's checkpoints.
 std::int64_t rule_lag_ns(const EvaluatorStatus& status, const RuleSlot& slot) {
-  if (!slot.state || slot.is_deleted) return 0;
+  if (!slot.state || slot.is_deleted || slot.is_paused) return 0;
   const std::int64_t due_ns = slot.state->tick_ns + slot.rule->interval_ns + slot.rule->offset_ns +
                               (status.is_active ? 0 : slot.checkpoint_ns());
   return std::max<std::int64_t>(status.now_ns - due_ns, 0);
@@ -33,6 +40,7 @@ AlertTotals alert_totals(const EvaluatorStatus& status) {
   AlertTotals totals;
   for (const auto& [key, slot] : status.table.slots()) {
     if (!slot->is_deleted) ++totals.rules;
+    if (!slot->is_deleted && slot->is_paused) ++totals.paused_rules;
     if (!slot->state) continue;
     if (slot->state->failures > 0) ++totals.failing_rules;
     for (const alerts::Alert& alert : slot->state->alerts)
@@ -57,6 +65,9 @@ std::string delivery_error(const EvaluatorStatus& status, const RuleSlot& slot) 
   for (const std::string& receiver : slot.rule->notify)
     if (status.needs_receivers && !status.dispatcher.has_receiver(receiver))
       return fmt::format("receiver '{}' is not configured; add it to alerts.receivers", receiver);
+  for (const std::string& receiver : slot.rule->notify)
+    if (!auth::is_open_to_audience(status.dispatcher.teams_of(receiver), slot.audience))
+      return fmt::format("receiver '{}' is restricted to other teams; notify another", receiver);
   if (!slot.state) return {};
   for (const auto& [receiver, error] : slot.state->delivery_errors)
     return fmt::format("receiver '{}' did not accept a message: {}", receiver, error);
@@ -64,6 +75,34 @@ std::string delivery_error(const EvaluatorStatus& status, const RuleSlot& slot) 
     if (status.now_ns - notice.created_ns > alerts::kMinuteNs)
       return fmt::format("a message has waited over a minute for receiver '{}'", notice.receiver);
   return {};
+}
+
+// One for each tenant that has backlogged rules.
+void add_waiting_rules(const EvaluatorStatus& status, const auth::Visibility& visibility,
+                       std::vector<std::string>& problems) {
+  std::map<std::string, std::size_t> waiting;
+  for (const auto& [key, slot] : status.table.slots())
+    if (slot->is_backlogged(status.now_ns) && visibility.sees(slot->audience))
+      ++waiting[auth::tenant_of({.rule_audience = slot->audience})];
+  for (const auto& [tenant, rules] : waiting)
+    problems.push_back(fmt::format(
+        "{}{} reached the limit rule_threads, which delays {} of them: make the slow ones cheaper",
+        tenant.empty() ? "unrestricted rules" : "the rules of team ", tenant, rules));
+}
+
+void add_paused_groups(const EvaluatorStatus& status, const auth::Visibility& visibility,
+                       std::vector<std::string>& problems) {
+  std::set<RuleTable::Key> seen;
+  for (const auto& [key, slot] : status.table.slots()) {
+    if (slot->is_deleted || !slot->is_paused || !visibility.sees(slot->audience) ||
+        !seen.emplace(slot->rule->group, slot->audience).second)
+      continue;
+    const std::string_view team = auth::team_of(slot->audience);
+    problems.push_back(
+        fmt::format("rule group {0} is paused because the key '{1}' was revoked: resume it with "
+                    "lynxdb definitions adopt alerts {0}{2}{3}",
+                    slot->rule->group, slot->author, team.empty() ? "" : " --team ", team));
+  }
 }
 
 void write_name_list(event::JsonWriter& out, std::string_view name,
@@ -77,14 +116,18 @@ void write_rule_definition(event::JsonWriter& out, const RuleSlot& slot) {
   const alerts::Rule& rule = *slot.rule;
   out.member("group", rule.group).member("name", rule.name);
   if (!slot.audience.empty()) out.member("audience", slot.audience);
+  auth::write_owner(out, slot.audience, {.author = slot.author});
   out.member("from_apply", slot.from_apply)
       .member("type", rule.is_event_rule() ? "event" : "window");
   out.member("expr", rule.query.text).member("interval", base::duration_text(rule.interval_ns));
+  if (rule.query.logql != nullptr) out.member("dialect", "logql");
+  out.member("position", rule.position);
   if (rule.is_event_rule())
     out.name("window").null();
   else
     out.member("window", base::duration_text(rule.window_ns));
   out.member("for", base::duration_text(rule.for_ns));
+  out.member("keep_firing_for", base::duration_text(rule.keep_firing_ns));
   out.member("repeat", base::duration_text(rule.repeat_ns));
   write_name_list(out, "by", rule.query.keys);
   write_name_list(out, "notify", rule.notify);
@@ -94,6 +137,15 @@ void write_rule_definition(event::JsonWriter& out, const RuleSlot& slot) {
     for (const auto& [key, text] : *templates) out.member(key, text.text);
     out.end_object();
   }
+}
+
+void write_evidence_search(event::JsonWriter& out, const alerts::EvidenceSearch& search) {
+  if (search.text.empty()) return;
+  out.name("search").begin_object().member("query", search.text);
+  if (search.dialect == spl2::Dialect::kLogql) out.member("dialect", "logql");
+  alerts::write_time(out, "from", search.from_ns);
+  alerts::write_time(out, "to", search.to_ns);
+  out.end_object();
 }
 
 void write_active_alerts(event::JsonWriter& out, const EvaluatorStatus& status,
@@ -108,25 +160,27 @@ void write_active_alerts(event::JsonWriter& out, const EvaluatorStatus& status,
     out.member("silenced", std::ranges::any_of(silences, [&](const alerts::Silence& silence) {
                  return silence.matches(alert.labels);
                }));
-    out.name("search").begin_object().member("query",
-                                             evidence_search(slot.rule->query, alert.keys));
-    alerts::write_time(out, "from", alert.from_ns);
-    alerts::write_time(out, "to", alert.to_ns);
-    out.end_object().end_object();
+    alerts::write_time(out, "active_since", alert.active_ns);
+    write_evidence_search(out, search_behind(slot.rule->query, alert));
+    out.end_object();
   }
   out.end_array();
 }
 
-void write_rule_state(event::JsonWriter& out, const EvaluatorStatus& status, const RuleSlot& slot) {
+// Even whether it fires would tell of events that the viewer's roles hide.
+void write_rule_state(event::JsonWriter& out, const EvaluatorStatus& status, const RuleSlot& slot,
+                      bool is_hidden) {
   const alerts::State none;
-  const alerts::State& state = slot.state ? *slot.state : none;
-  const std::string error = rule_error(status, slot);
+  const alerts::State& state = slot.state && !is_hidden ? *slot.state : none;
+  const std::string error = is_hidden ? "" : rule_error(status, slot);
   std::string_view word = state.alerts.empty() ? "ok" : "pending";
   if (std::ranges::any_of(state.alerts, [](const auto& alert) { return alert.fired_ns != 0; }))
     word = "firing";
-  out.member("state", error.empty() ? word : "error");
+  if (!error.empty()) word = "error";
+  if (is_hidden) word = "hidden";
+  out.member("state", slot.is_paused ? "paused" : word);
   if (!error.empty()) out.member("error", error);
-  if (const std::string text = delivery_error(status, slot); !text.empty())
+  if (const std::string text = is_hidden ? "" : delivery_error(status, slot); !text.empty())
     out.member("delivery_error", text);
   alerts::write_time(out, "last_evaluation", state.was_evaluated ? state.tick_ns : 0);
   alerts::write_time(out, "last_fired", state.last_fired_ns);
@@ -141,15 +195,19 @@ bool is_stalled(const EvaluatorStatus& status, const RuleSlot& slot) {
          rule_lag_ns(status, slot) > std::max(slot.rule->interval_ns, alerts::kMinuteNs);
 }
 
-std::vector<std::string> alert_problems(const EvaluatorStatus& status,
-                                        const std::string& audience) {
+std::vector<std::string> alert_problems(const EvaluatorStatus& status, const std::string& viewer) {
+  const auth::Visibility visibility = auth::Visibility::decode(viewer);
   std::vector<std::string> problems;
   if (!status.problem.empty()) problems.push_back(status.problem);
+  add_waiting_rules(status, visibility, problems);
+  add_paused_groups(status, visibility, problems);
   for (const auto& [group, why] : status.table.unreadable_groups())
-    if (audience.empty() || audience == group.second)
+    if (visibility.sees(group.second))
       problems.push_back(fmt::format("rule group {} does not run: {}", group.first, why));
   for (const auto& [key, slot] : status.table.slots()) {
-    if (slot->is_deleted || (!audience.empty() && audience != slot->audience)) continue;
+    if (slot->is_deleted || !visibility.sees(slot->audience) ||
+        !visibility.sees_results(slot->state_reads()))
+      continue;
     if (const std::string error = rule_error(status, *slot); !error.empty())
       problems.push_back(fmt::format("rule {} is failing: {}", key.first, error));
     if (const std::string error = delivery_error(status, *slot); !error.empty())
@@ -162,14 +220,15 @@ std::vector<std::string> alert_problems(const EvaluatorStatus& status,
   return problems;
 }
 
-std::string rules_json(const EvaluatorStatus& status, const std::string& audience) {
+std::string rules_json(const EvaluatorStatus& status, const std::string& viewer) {
+  const auth::Visibility visibility = auth::Visibility::decode(viewer);
   std::string text;
   event::JsonWriter out(text);
   out.begin_array();
   for (const auto& [key, slot] : status.table.slots()) {
-    if (slot->is_deleted || (!audience.empty() && audience != slot->audience)) continue;
+    if (slot->is_deleted || !visibility.sees(slot->audience)) continue;
     write_rule_definition(out.begin_object(), *slot);
-    write_rule_state(out, status, *slot);
+    write_rule_state(out, status, *slot, !visibility.sees_results(slot->state_reads()));
     out.end_object();
   }
   out.end_array();
@@ -180,6 +239,7 @@ void write_alert_status(const EvaluatorStatus& status, event::JsonWriter& out) {
   const AlertTotals totals = alert_totals(status);
   out.name("alerts").begin_object().member("rules", totals.rules).member("firing", totals.firing);
   out.member("pending", totals.pending).member("queued_messages", totals.queued);
+  if (totals.paused_rules > 0) out.member("paused", totals.paused_rules);
   out.member("evaluator", status.evaluator);
   write_name_list(out, "problems", alert_problems(status, ""));
   out.end_object();
@@ -193,6 +253,7 @@ void write_alert_metrics(const EvaluatorStatus& status, metrics::MetricsText& ou
             status.is_active ? 1 : 0);
   out.gauge("alert_rules", "Alert rules.", totals.rules);
   out.gauge("alert_rules_failing", "Rules whose last evaluation failed.", totals.failing_rules);
+  out.gauge("alert_rules_paused", "Rules whose author's key was revoked.", totals.paused_rules);
   out.family("alerts", "gauge", "Alerts, by state.");
   out.sample(totals.pending, {{"state", "pending"}}).sample(totals.firing, {{"state", "firing"}});
   out.gauge("alert_outbox_messages", "Messages that await delivery.", totals.queued);

@@ -13,10 +13,10 @@ namespace lynxdb::alerting {
 // The rule has not run for too long, without an error to explain it.
 bool is_stalled(const EvaluatorStatus& status, const RuleSlot& slot);
 
-// Of one audience's rules, or of all if it is empty.
-std::vector<std::string> alert_problems(const EvaluatorStatus& status, const std::string& audience);
+// `viewer` is an encoded auth::Visibility, and empty for all rules.
+std::vector<std::string> alert_problems(const EvaluatorStatus& status, const std::string& viewer);
 // The `rules` of GET /api/v1/alerts.
-std::string rules_json(const EvaluatorStatus& status, const std::string& audience);
+std::string rules_json(const EvaluatorStatus& status, const std::string& viewer);
 
 // The member `alerts` of GET /api/v1/status.
 void write_alert_status(const EvaluatorStatus& status, event::JsonWriter& out);

@@ -5,6 +5,7 @@
 
 #include "services/alerting/alert_report.h"
 #include "services/alerts/test_report.h"
+#include "services/auth/tenant.h"
 #include "storage/backup/restore.h"
 
 namespace lynxdb::alerting {
@@ -53,6 +54,7 @@ void Evaluator::inspect(bool may_block, const std::function<void(const Evaluator
   const base::MutexLock lock(mutex_);
   const metadata::StatePtr state = parts_.metadata.state();
   if (may_block || table_.has_rules_of(state->records)) table_.sync(state->records);
+  table_.follow_keys(*state);
   read(status());
   if (may_block && parts_.catch_up && table_.has_uncommitted_changes()) await_commit();
 }
@@ -92,6 +94,12 @@ std::string Evaluator::chosen_node(const metadata::State& state) const {
   return {};
 }
 
+Result<alerts::Runner> Evaluator::runner_for(const Job& job, const RuleReader::View& view,
+                                             std::chrono::milliseconds timeout) const {
+  if (!job.reads) return job.reads.error();
+  return reader_.runner(view, job.slot->audience, *job.reads, timeout);
+}
+
 std::chrono::milliseconds Evaluator::step() {
   if (!update_role()) {
     reader_.release_view();  // Or it would hold back erasures and garbage collection for ever.
@@ -108,7 +116,9 @@ std::chrono::milliseconds Evaluator::step() {
   {
     const base::MutexLock lock(mutex_);
     was_idle = jobs_ == 0;
+    find_backlogged_tenants();
     for (const auto& [key, slot] : table_.slots()) {
+      table_.follow_roles(*slot, parts_.clock.wall_ns());
       if (schedule_redaction(slot)) continue;
       if (!is_paused_) offer_notices(slot);
       schedule(slot);
@@ -151,6 +161,7 @@ bool Evaluator::update_role() {
   if (!is_active) commit_error_ = is_chosen ? "the cluster's metadata is unreachable" : "";
   is_active_ = is_active;
   table_.sync(parts_.metadata.state()->records);
+  table_.follow_keys(*state);
   if (table_.withdraw_superseded_offers()) parts_.dispatcher.drop_all();
   if (is_active) follow_deletes(*state, has_new_role);
   if (is_active) send_until_ = quorum_seen_ + kSendingLease;
@@ -191,15 +202,26 @@ void Evaluator::write_history(const RuleSlot& slot, const alerts::HistoryEntry& 
   std::string labels;
   event::JsonWriter out(labels);
   if (!entry.labels.empty()) alerts::write_labels(out, entry.labels);
-  history_->add({.fields = {{"group", slot.rule->group},
-                            {"rule", slot.rule->name},
-                            {"audience", slot.audience},
-                            {"event", std::string(entry.event)},
-                            {"labels", labels},
-                            {"value", entry.value},
-                            {"receiver", entry.receiver},
-                            {"message_id", entry.message_id},
-                            {"detail", entry.detail}}});
+  history_->add(
+      {.fields = {{"group", slot.rule->group},
+                  {"rule", slot.rule->name},
+                  {"audience", slot.audience},
+                  {"event", std::string(entry.event)},
+                  {"labels", labels},
+                  {"value", entry.value},
+                  {"receiver", entry.receiver},
+                  {"message_id", entry.message_id},
+                  {"detail", entry.detail},
+                  {"reads", entry.reads.empty() ? std::string(slot.state_reads()) : entry.reads}}});
+}
+
+void Evaluator::find_backlogged_tenants() {
+  const std::int64_t now_ns = parts_.clock.wall_ns();
+  backlogged_.clear();
+  for (const auto& [key, slot] : table_.slots())
+    if (slot->is_backlogged(now_ns))
+      backlogged_.insert(auth::tenant_of({.rule_audience = slot->audience}));
+  backlogged_.erase("");  // On a server without teams, rules always come before queries.
 }
 
 // The outside monitor hears nothing while rules stall or their states cannot be stored.
@@ -214,12 +236,13 @@ void Evaluator::send_heartbeat() {
   parts_.dispatcher.heartbeat();
 }
 
-void Evaluator::submit(base::ThreadPool& queue, const RuleSlotPtr& slot,
+void Evaluator::submit(base::FairPool& queue, const RuleSlotPtr& slot,
                        std::function<void(const Job&)> work) {
   ++jobs_;
-  LYNXDB_CHECK(
-      queue.try_submit([this, job = Job{slot, slot->rule, slot->generation, slot->offer_epoch},
-                        work = std::move(work)] {
+  const std::string tenant = auth::tenant_of({.rule_audience = slot->audience});
+  LYNXDB_CHECK(queue.try_submit(
+      tenant, [this, job = Job{slot, slot->rule, slot->generation, slot->offer_epoch, slot->reads},
+               work = std::move(work)] {
         work(job);
         const base::MutexLock lock(mutex_);
         --jobs_;

@@ -12,6 +12,7 @@
 #include <string>
 
 #include "consensus/metadata/metadata_store.h"
+#include "platform/base/fair_pool.h"
 #include "platform/base/periodic_thread.h"
 #include "services/alerting/redaction_record.h"
 #include "services/alerting/rule_reader.h"
@@ -96,6 +97,7 @@ class Evaluator {
     RulePtr rule;
     std::uint64_t generation = 0;
     std::uint64_t offer_epoch = 0;
+    Result<std::string> reads{""};
     Steady::time_point queued = Steady::now();
   };
 
@@ -111,14 +113,18 @@ class Evaluator {
 
   // evaluator.cc: the coordinating thread.
   std::string chosen_node(const metadata::State& state) const;
+  // Sees what the job's rule may read.
+  Result<alerts::Runner> runner_for(const Job& job, const RuleReader::View& view,
+                                    std::chrono::milliseconds timeout) const;
   bool update_role() EXCLUDES(mutex_);
   bool commit() EXCLUDES(mutex_);
   void end_round() REQUIRES(mutex_);
   void await_commit() REQUIRES(mutex_);
   void write_history(const RuleSlot& slot, const alerts::HistoryEntry& entry) REQUIRES(mutex_);
+  void find_backlogged_tenants() REQUIRES(mutex_);
   void send_heartbeat() REQUIRES(mutex_);
-  void submit(base::ThreadPool& queue, const RuleSlotPtr& slot,
-              std::function<void(const Job&)> work) REQUIRES(mutex_);
+  void submit(base::FairPool& queue, const RuleSlotPtr& slot, std::function<void(const Job&)> work)
+      REQUIRES(mutex_);
   EvaluatorStatus status() const REQUIRES(mutex_);
 
   // evaluator_ticks.cc
@@ -152,6 +158,8 @@ class Evaluator {
   SeenDeletes deletes_ GUARDED_BY(mutex_);
   std::string evaluator_ GUARDED_BY(mutex_);
   std::string commit_error_ GUARDED_BY(mutex_);
+  // Restricted tenants with more rules than their threads can run. Theirs take turns with queries.
+  std::set<std::string> backlogged_ GUARDED_BY(mutex_);
   bool is_active_ GUARDED_BY(mutex_) = false;
   bool is_paused_ GUARDED_BY(mutex_) = false;  // After a restore.
   bool is_query_node_ GUARDED_BY(mutex_) = true;
@@ -169,15 +177,16 @@ class Evaluator {
   base::PeriodicThread thread_;
 };
 
-// Separate queues, so that slow rules, replays and samples delay no quick rule.
+// Separate queues, so that slow rules, replays and samples delay no quick rule. Each
+// tenant has a fair share of each.
 struct Evaluator::Workers {
   static constexpr std::size_t kWaitingMax = SIZE_MAX;  // The slots limit their own jobs.
 
-  base::ThreadPool quick{2, kWaitingMax};
-  base::ThreadPool slow{2, kWaitingMax};
-  base::ThreadPool replays{1, kWaitingMax};
-  base::ThreadPool redactions{2, kWaitingMax};
-  base::ThreadPool deliveries{1, kWaitingMax};
+  base::FairPool quick{2, kWaitingMax};
+  base::FairPool slow{2, kWaitingMax};
+  base::FairPool replays{1, kWaitingMax};
+  base::FairPool redactions{2, kWaitingMax};
+  base::FairPool deliveries{1, kWaitingMax};
 };
 
 }  // namespace lynxdb::alerting

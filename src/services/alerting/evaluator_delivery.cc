@@ -5,6 +5,7 @@
 #include "services/alerting/alert_messages.h"
 #include "services/alerting/evaluator.h"
 #include "services/alerts/outbox.h"
+#include "services/auth/audience.h"
 
 namespace lynxdb::alerting {
 namespace {
@@ -32,11 +33,17 @@ Result<> add_samples(const alerts::Runner& runner, const alerts::Rule& rule,
 void Evaluator::offer_notices(const RuleSlotPtr& slot) {
   if (!slot->state) return;
   notify::Dispatcher& dispatcher = parts_.dispatcher;
+  // The receiver may have been restricted since the rule was stored.
+  const auto is_closed = [&](const std::string& receiver) {
+    return !auth::is_open_to_audience(dispatcher.teams_of(receiver), slot->audience);
+  };
   // Reminders must not announce what is not committed, but ending them is always safe.
   const bool is_committed = !slot->must_commit && slot->history.empty();
   if (slot->has_new_firing_set && (is_committed || slot->is_deleted)) {
     slot->has_new_firing_set = false;
-    dispatcher.set_firing(slot->state->receivers, firing_set_of(*slot, dispatcher.external_url()));
+    std::vector<std::string> receivers = slot->state->receivers;
+    std::erase_if(receivers, is_closed);
+    dispatcher.set_firing(receivers, firing_set_of(*slot, dispatcher.external_url()));
   }
   if (parts_.clock.monotonic() < slot->offer_at) return;
   for (const alerts::Notice* notice : alerts::sendable(*slot->state)) {
@@ -44,6 +51,9 @@ void Evaluator::offer_notices(const RuleSlotPtr& slot) {
         std::ranges::count(slot->state->outbox, notice->receiver, &alerts::Notice::receiver) > 1)
       dispatcher.hurry(notice->receiver, notice->id);
     if (!slot->sendable.contains(notice->id) || slot->offered.contains(notice->id)) continue;
+    if (is_closed(notice->receiver))
+      return finish_delivery(*slot, std::string(notice->id),
+                             {.error = "it is restricted to other teams"});
     if (dispatcher.has_receiver(notice->receiver)) {
       slot->offered.insert(notice->id);
       submit(
@@ -60,10 +70,12 @@ void Evaluator::offer_notices(const RuleSlotPtr& slot) {
 void Evaluator::deliver(const Job& job, const alerts::Notice& notice, notify::Message message) {
   const auto read = [&]() -> Result<> {
     const RuleReader::ViewPtr view = TRY(reader_.view(job.queued));
-    return add_samples(TRY(reader_.runner(*view, job.slot->audience, kSampleTime)), *job.rule,
-                       notice, message);
+    return add_samples(TRY(runner_for(job, *view, kSampleTime)), *job.rule, notice, message);
   };
-  const bool wants_samples = job.rule->samples > 0 && !job.rule->query.text.empty() &&
+  // A message that waited for a former receiver must not quote what a later author can read.
+  const bool may_quote = !auth::is_role_audience(job.slot->audience) ||
+                         std::ranges::count(job.rule->notify, notice.receiver) > 0;
+  const bool wants_samples = may_quote && job.rule->samples > 0 && !job.rule->query.text.empty() &&
                              notice.kind != alerts::Notice::Kind::kBroken &&
                              message.kind != notify::Kind::kResolved &&
                              Steady::now() - job.queued < kSampleWaitMax;

@@ -89,7 +89,7 @@ void Evaluator::redact(const Job& job, const std::set<alerts::Evidence>& wanted)
   const auto read = [&]() -> Result<> {
     const RuleReader::ViewPtr view = TRY(reader_.view(job.queued));
     return read_survivors(
-        TRY(reader_.runner(*view, job.slot->audience, kRedactionTime)), *job.rule, wanted,
+        TRY(runner_for(job, *view, kRedactionTime)), *job.rule, wanted,
         [&] { return Steady::now() > deadline; }, survivors);
   };
   const Result<> done = read();

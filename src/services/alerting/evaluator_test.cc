@@ -1,8 +1,10 @@
 // One node evaluates the rules, and its successor goes on without losing or repeating a match.
 #include "services/alerting/evaluator.h"
 
+#include "services/alerting/alert_report.h"
 #include "services/alerting/receivers.h"
 #include "services/alerting/rule_lists.h"
+#include "services/auth/ownership.h"
 #include "services/notify/mail_testing.h"
 #include "services/notify/testing.h"
 #include "services/queries/testing/service_fixture.h"
@@ -204,6 +206,54 @@ TEST_F(EvaluatorTest, EveryNodeReportsAReceiverThatFailsOnTheEvaluator) {
   EXPECT_TRUE(b_.receivers.overview().problems.empty());
   b_.receivers.ask_other_nodes();
   EXPECT_THAT(b_.receivers.overview().problems, ElementsAre(HasSubstr("400")));
+}
+
+TEST_F(EvaluatorTest, ARuleStopsWithItsAuthorsKeyEvenBeforeItsRecordSaysSo) {
+  const metadata::ApiKey key{.hash = "h", .id = "key_1", .name = "ana"};
+  ASSERT_TRUE(metadata_->propose(metadata::CreateKey{key}));
+  const std::string rules = "notify: [ops]\nrules: [{alert: A, expr: refused, repeat: 0s}]";
+  ASSERT_TRUE(metadata::change_records(
+      *metadata_, {{.record = {.kind = "alerts", .name = "old", .body = "alerts: old\n" + rules}},
+                   {.record = {.kind = "alerts",
+                               .name = "g",
+                               .body = "alerts: g\n" + rules,
+                               .ownership = auth::encode_ownership({"key:key_1", "ana"})}}}));
+  settle(a_);
+  ASSERT_TRUE(metadata_->propose(metadata::RevokeKey{.hash = "h", .time_ns = 2}));
+  add_events("refused 1");
+  pass_minutes(3, a_);
+  EXPECT_EQ(webhook_.requests().size(), 1U);  // From the rule without an author.
+  EXPECT_THAT(b_.lists.list("").problems, ElementsAre(HasSubstr("rule group g is paused")));
+}
+
+TEST_F(EvaluatorTest, OneTenantsSlowRulesDelayOnlyItsOwnAndItIsTold) {
+  const std::string slow_team = R"({"indexes":["a"],"sources":[]})";
+  const std::string other_team = R"({"indexes":["main"],"sources":[]})";
+  std::string slow = "alerts: g\nrules:\n";
+  for (int i = 0; i < 40; ++i)
+    slow += "- {alert: A" + std::to_string(i) +
+            ", expr: 'FROM a | append [| makeresults count=100000000000 | eval x=random() | stats "
+            "max(x)] | stats count'}\n";
+  const std::string quick =
+      "alerts: g\nnotify: [ops]\nquery_offset: 0s\nrules:\n- alert: B\n" + errors_;
+  add_events("x", {.index = "a"});
+  add_events("refused 1\nrefused 2");
+  clock_.advance(std::chrono::minutes(1));
+  ASSERT_TRUE(metadata::change_records(
+      *metadata_,
+      {{.record = {.kind = "alerts", .name = "g", .audience = slow_team, .body = slow}},
+       {.record = {.kind = "alerts", .name = "g", .audience = other_team, .body = quick}}}));
+  ASSERT_TRUE(notify::eventually([&] {
+    a_.evaluator.step();
+    return webhook_.requests().size() == 1;
+  }));
+  clock_.advance(std::chrono::minutes(2));
+  a_.evaluator.inspect(false, [&](const EvaluatorStatus& status) {
+    const auto names_limit = ::testing::Contains(HasSubstr("rule_threads"));
+    EXPECT_THAT(alert_problems(status, slow_team), names_limit);
+    EXPECT_THAT(alert_problems(status, ""), names_limit);
+    EXPECT_THAT(alert_problems(status, other_team), ::testing::Not(names_limit));
+  });
 }
 
 }  // namespace

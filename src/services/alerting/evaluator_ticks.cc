@@ -2,9 +2,11 @@
 #include <algorithm>
 #include <utility>
 
+#include "query/execution/cpu_share.h"
 #include "services/alerting/evaluator.h"
 #include "services/alerts/late.h"
 #include "services/alerts/replay.h"
+#include "services/auth/tenant.h"
 
 namespace lynxdb::alerting {
 namespace {
@@ -35,17 +37,19 @@ void Evaluator::schedule(const RuleSlotPtr& slot) {
   const alerts::Rule& rule = *slot->rule;
   // A tick from a clock that ran ahead would silence the rule until that time comes.
   const bool is_ahead = slot->state && slot->state->tick_ns > now_ns + kClockErrorNs;
-  if (slot->state && (slot->is_deleted || is_ahead)) {
+  if (slot->state && (slot->is_deleted || slot->is_paused || is_ahead)) {
     alerts::retire(table_.step(*slot, now_ns));
-    slot->state->tick_ns = std::min(slot->state->tick_ns, now_ns - rule.interval_ns);
+    if (!slot->is_paused || is_ahead)
+      slot->state->tick_ns = std::min(slot->state->tick_ns, now_ns - rule.interval_ns);
   }
   // A rule whose state cannot be stored waits, and catches up later.
-  if (slot->is_deleted || slot->history.size() > kUncommittedHistoryMax) return;
+  if (slot->is_deleted || slot->is_paused || slot->history.size() > kUncommittedHistoryMax) return;
   const base::Clock::Monotonic now = parts_.clock.monotonic();
   const bool is_due =
       !slot->state || slot->is_behind || rule.due_tick(now_ns) > slot->state->tick_ns;
   if (is_due && !slot->is_evaluating && now >= slot->retry_at) {
     slot->is_evaluating = true;
+    slot->queued_ns = now_ns;
     submit(slot->is_slow ? workers_->slow : workers_->quick, slot,
            [this, is_slow = slot->is_slow](const Job& job) { evaluate(job, is_slow); });
   }
@@ -60,6 +64,10 @@ void Evaluator::schedule(const RuleSlotPtr& slot) {
 }
 
 void Evaluator::evaluate(const Job& job, bool is_slow) {
+  {
+    const base::MutexLock lock(mutex_);
+    job.slot->queued_ns = 0;
+  }
   const Result<> done = try_evaluate(job, is_slow);
   const base::MutexLock lock(mutex_);
   RuleSlot& slot = *job.slot;
@@ -76,6 +84,8 @@ Result<> Evaluator::try_evaluate(const Job& job, bool is_slow) {
   RuleSlot& slot = *job.slot;
   const RuleReader::ViewPtr view = TRY(reader_.view(job.queued));
   TickRequest request{.tick_ns = rule.due_tick(view->taken_ns)};
+  query::CpuShare cpu;
+  bool takes_turns = false;
   {
     const base::MutexLock lock(mutex_);
     if (slot.generation != job.generation) return {};
@@ -83,15 +93,18 @@ Result<> Evaluator::try_evaluate(const Job& job, bool is_slow) {
       slot.state = initial_state(rule, view->taken_ns, view->log_end);
       slot.must_commit = true;
     }
+    table_.follow_roles(slot, view->taken_ns);
     if (request.tick_ns < slot.state->tick_ns) return {};
+    takes_turns = backlogged_.contains(auth::tenant_of({.rule_audience = slot.audience}));
     request.previous_tick_ns = slot.state->tick_ns;
     request.cursor = slot.state->cursor;
     request.failures = slot.state->failures;
     for (const alerts::Alert& alert : slot.state->alerts) request.known.insert(alert.keys);
   }
   alerts::Runner runner =
-      TRY(reader_.runner(*view, slot.audience, is_slow ? kSlowRuleTimeout : kQuickRuleTimeout));
+      TRY(runner_for(job, *view, is_slow ? kSlowRuleTimeout : kQuickRuleTimeout));
   if (!is_slow) runner.options.threads = 1;
+  if (takes_turns) runner.options.cpu = &cpu;
   const Steady::time_point began = Steady::now();
   TickResult result = TRY(reader_.read_tick(*view, runner, rule, request));
   const Steady::duration took = Steady::now() - began;
@@ -144,7 +157,7 @@ void Evaluator::replay(const Job& job, const std::vector<alerts::TimeRange>& ran
   const Steady::time_point deadline = Steady::now() + kReplayTime;
   const auto read = [&]() -> Result<> {
     const RuleReader::ViewPtr view = TRY(reader_.view(job.queued));
-    alerts::Runner runner = TRY(reader_.runner(*view, job.slot->audience, kSlowRuleTimeout));
+    alerts::Runner runner = TRY(runner_for(job, *view, kSlowRuleTimeout));
     runner.options.threads = 1;
     for (const alerts::TimeRange& range : ranges) {
       const alerts::Replay past =

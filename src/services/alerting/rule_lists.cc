@@ -23,7 +23,7 @@ Result<RuleList> RuleList::decode(std::string_view bytes) {
   return list;
 }
 
-std::string ListRules::encode() const { return messages::FixedFrame{.text = audience}.encode(); }
+std::string ListRules::encode() const { return messages::FixedFrame{.text = viewer}.encode(); }
 
 Result<ListRules> ListRules::decode(std::string_view bytes) {
   return ListRules{TRY(messages::FixedFrame::decode(bytes)).text};
@@ -46,22 +46,22 @@ RuleList RuleLists::answer(const ListRules& message) {
   if (!is_active) return own;
   catch_up();
   evaluator_.inspect(true, [&](const EvaluatorStatus& now) {
-    own.problems = alert_problems(now, message.audience);
-    own.rules = rules_json(now, message.audience);
+    own.problems = alert_problems(now, message.viewer);
+    own.rules = rules_json(now, message.viewer);
   });
   return own;
 }
 
-RuleList RuleLists::list(const std::string& audience) {
+RuleList RuleLists::list(const std::string& viewer) {
   catch_up();
   RuleList newest;
   bool is_active = false;
   evaluator_.inspect(true, [&](const EvaluatorStatus& now) {
-    newest = {now.evaluator, alert_problems(now, audience), rules_json(now, audience)};
+    newest = {now.evaluator, alert_problems(now, viewer), rules_json(now, viewer)};
     is_active = now.is_active;
   });
   if (!messenger_.is_in_cluster() || is_active || newest.rules == "[]") return newest;
-  for (auto& [node, reply] : messenger_.ask_others(ListRules{audience})) {
+  for (auto& [node, reply] : messenger_.ask_others(ListRules{viewer})) {
     if (!reply || reply->rules.empty()) continue;
     newest = *std::move(reply);
     newest.evaluator = node;

@@ -27,7 +27,7 @@ struct ListRules {
   static constexpr std::uint8_t kType = 12;
   using Reply = RuleList;
 
-  std::string audience;
+  std::string viewer;  // An encoded auth::Visibility.
 
   std::string encode() const;
   static Result<ListRules> decode(std::string_view bytes);
@@ -39,9 +39,9 @@ class RuleLists {
   // `catch_up` is empty on a single server.
   RuleLists(Evaluator& evaluator, messages::Messenger& messenger, std::function<bool()> catch_up);
 
-  // Of one audience, or of all if it is empty. Blocks. Without a quorum or an answer from the
+  // `viewer`: as in ListRules. Blocks. Without a quorum or an answer from the
   // evaluator, it gives the committed states that this node knows.
-  RuleList list(const std::string& audience);
+  RuleList list(const std::string& viewer);
 
  private:
   RuleList answer(const ListRules& message);

@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "services/auth/audience.h"
 #include "services/auth/caller.h"
 #include "services/auth/key_json.h"
+#include "services/auth/reads.h"
 #include "services/queries/restricted_view.h"
 
 namespace lynxdb::alerting {
@@ -26,7 +28,37 @@ query::LogPosition next_cursor(const TickRequest& request, query::LogPosition en
   return end;
 }
 
+// A key that can only read, with one role for each of the grants.
+Result<auth::Caller::Request> rule_request(const std::string& audience, const std::string& reads) {
+  auth::Caller::Request request;
+  request.needs = auth::Permission::kQuery;
+  metadata::ApiKey key;
+  if (auth::is_role_audience(audience)) {
+    std::optional<std::vector<auth::Role>> grants = auth::decode_reads(reads);
+    if (!grants) return Error{ErrorCode::kForbidden, "the rule has no roles"};
+    const auto roles = std::make_shared<auth::RoleSet>();
+    for (auth::Role& grant : *grants) {
+      const std::string name = key.roles.emplace_back(std::to_string(key.roles.size()));
+      grant.name = name;
+      (*roles)[name].role = std::make_shared<const auth::Role>(std::move(grant));
+    }
+    key.scope = metadata::KeyScope::kNone;
+    request.roles = roles;
+    request.rule_audience = audience;
+  } else {
+    if (!audience.empty()) key = TRY(auth::read_key_request(audience, 0));
+    key.scope = metadata::KeyScope::kQuery;
+  }
+  key.name = "alert rule";
+  request.key = std::make_shared<const metadata::ApiKey>(std::move(key));
+  return request;
+}
+
 }  // namespace
+
+RuleReader::RuleReader(queries::QueryService& queries, std::shared_ptr<auth::AuditLog> audit,
+                       const base::Clock& clock)
+    : queries_(queries), audit_(std::move(audit)), clock_(clock) {}
 
 Result<RuleReader::ViewPtr> RuleReader::view(Steady::time_point not_before) {
   const base::MutexLock opening(opening_);
@@ -68,14 +100,9 @@ alerts::Runner RuleReader::runner(queries::QueryView& events,
 }
 
 Result<alerts::Runner> RuleReader::runner(const View& view, const std::string& audience,
+                                          const std::string& reads,
                                           std::chrono::milliseconds timeout) const {
-  metadata::ApiKey key =
-      audience.empty() ? metadata::ApiKey() : TRY(auth::read_key_request(audience, 0));
-  key.name = "alert rule";
-  key.scope = metadata::KeyScope::kQuery;
-  auth::Caller::Request request;
-  request.key = std::make_shared<const metadata::ApiKey>(std::move(key));
-  request.needs = auth::Permission::kQuery;
+  auth::Caller::Request request = TRY(rule_request(audience, reads));
   const auto caller = std::make_shared<const auth::Caller>(std::move(request), audit_);
   const std::shared_ptr<queries::QueryView> visible =
       queries::restricted_view(view.events, *caller);
@@ -88,8 +115,9 @@ Result<alerts::Runner> RuleReader::runner(const View& view, const std::string& a
 
 // Usually no event is late, and this one query says so for all rules.
 Result<std::optional<std::int64_t>> RuleReader::find_oldest_late(View& view,
-                                                                 const TickRequest& request) const {
-  const auto key = std::pair(request.cursor, request.previous_tick_ns);
+                                                                 const TickRequest& request,
+                                                                 std::int64_t before_ns) const {
+  const auto key = std::pair(request.cursor, before_ns);
   const base::MutexLock lock(view.mutex);
   if (const auto found = view.oldest_late.find(key); found != view.oldest_late.end())
     return found->second;
@@ -97,7 +125,7 @@ Result<std::optional<std::int64_t>> RuleReader::find_oldest_late(View& view,
       TRY(read_totals(runner(*view.events, std::chrono::minutes(1)),
                       {.text = "FROM *",
                        .now_ns = request.tick_ns,
-                       .to_ns = request.previous_tick_ns,
+                       .to_ns = before_ns,
                        .log = query::LogWindow{request.cursor, view.log_end}}));
   return view.oldest_late[key] =
              late.count == 0 ? std::nullopt : std::optional(late.times.first_ns);
@@ -120,16 +148,17 @@ Result<TickResult> RuleReader::read_tick(View& view, const alerts::Runner& rule_
   }
   result.rows = TRY(read_window(rule_runner, rule, request.tick_ns, request.known));
   if (request.cursor == view.log_end) return result;
-  const std::optional<std::int64_t> oldest_ns = TRY(find_oldest_late(view, request));
+  const std::int64_t seen_to_ns = rule.window_to(request.previous_tick_ns);
+  const std::optional<std::int64_t> oldest_ns = TRY(find_oldest_late(view, request, seen_to_ns));
   if (!oldest_ns) return result;
   const std::int64_t horizon_ns =
-      std::min(request.tick_ns - rule.late_ns - rule.window_ns, request.previous_tick_ns);
-  alerts::Scan late{rule.query.inputs, request.tick_ns, horizon_ns, request.previous_tick_ns,
+      std::min(rule.window_from(request.tick_ns - rule.late_ns), seen_to_ns);
+  alerts::Scan late{"", request.tick_ns, horizon_ns, seen_to_ns,
                     query::LogWindow{request.cursor, view.log_end}};
-  result.late_times = TRY(read_event_times(rule_runner, rule, late));
+  result.late_times = TRY(read_input_times(rule_runner, rule, late));
   if (*oldest_ns >= horizon_ns) return result;
   late.to_ns = std::exchange(late.from_ns, std::nullopt);
-  result.too_late = TRY(read_totals(rule_runner, late)).count;
+  result.too_late = TRY(count_inputs(rule_runner, rule, late));
   return result;
 }
 

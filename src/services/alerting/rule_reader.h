@@ -52,17 +52,16 @@ class RuleReader {
   using ViewPtr = std::shared_ptr<View>;
 
   RuleReader(queries::QueryService& queries, std::shared_ptr<auth::AuditLog> audit,
-             const base::Clock& clock)
-      : queries_(queries), audit_(std::move(audit)), clock_(clock) {}
+             const base::Clock& clock);
 
   // Has everything that was acknowledged before `not_before`. Errors: those of EventReader::view().
   Result<ViewPtr> view(Steady::time_point not_before) EXCLUDES(mutex_);
   // A view keeps flushed events in memory, so an idle evaluator holds none.
   void release_view() EXCLUDES(mutex_);
 
-  // Sees the audience's indexes and sources, whoever wrote the rule.
+  // Sees `reads` (auth/reads.h) if the audience has roles, or else its indexes and sources.
   Result<alerts::Runner> runner(const View& view, const std::string& audience,
-                                std::chrono::milliseconds timeout) const;
+                                const std::string& reads, std::chrono::milliseconds timeout) const;
   // For a view that is already restricted. `events` must outlive the runner.
   alerts::Runner runner(queries::QueryView& events, std::chrono::milliseconds timeout) const;
 
@@ -72,8 +71,8 @@ class RuleReader {
   void cancel_all() { stopping_.cancel(); }
 
  private:
-  Result<std::optional<std::int64_t>> find_oldest_late(View& view,
-                                                       const TickRequest& request) const;
+  Result<std::optional<std::int64_t>> find_oldest_late(View& view, const TickRequest& request,
+                                                       std::int64_t before_ns) const;
 
   queries::QueryService& queries_;
   const std::shared_ptr<auth::AuditLog> audit_;

@@ -3,7 +3,11 @@
 #include <algorithm>
 
 #include "services/alerts/outbox.h"
+#include "services/auth/person.h"
+#include "services/auth/reads.h"
+#include "services/auth/rights.h"
 #include "services/catalog/kinds/alerts.h"
+#include "services/catalog/kinds/role.h"
 
 namespace lynxdb::alerting {
 namespace {
@@ -95,6 +99,11 @@ std::int64_t RuleSlot::checkpoint_ns() const {
   return std::min(5 * alerts::kMinuteNs, kTicksMax * rule->interval_ns);
 }
 
+bool RuleSlot::is_backlogged(std::int64_t now_ns) const {
+  constexpr std::int64_t kPatienceNs = 5 * alerts::kSecondNs;
+  return queued_ns != 0 && now_ns - queued_ns > std::max(rule->interval_ns, kPatienceNs);
+}
+
 void RuleTable::sync(const metadata::Records& records) {
   if (records.revision() < records_.revision()) return;
   const metadata::Records before = std::exchange(records_, records);
@@ -103,16 +112,78 @@ void RuleTable::sync(const metadata::Records& records) {
   };
   const bool has_new_macros =
       catalog::query_definitions_revision(records) != catalog::query_definitions_revision(before);
-  if (has_new_macros) forget_groups_with_other_queries();
+  if (has_new_macros) forget_groups_with_other_queries(before);
   if (has_new_macros || has_changed(catalog::kAlertsKind.name)) sync_rules();
+  if (has_changed(auth::kRoleKindName))
+    roles_ = auth::read_roles(records, catalog::read_role, roles_);
+  if (has_new_macros || has_changed(catalog::kAlertsKind.name) || has_changed(auth::kRoleKindName))
+    sync_owners();
   if (std::exchange(must_reload_, false) || has_new_macros || has_changed(alerts::kStateKind) ||
       has_changed(catalog::kAlertsKind.name))
     sync_states();
   if (!has_changed(alerts::kSilenceKind)) return;
   silences_.clear();
-  for (const metadata::RecordPtr& record : records.list(alerts::kSilenceKind))
-    if (Result<alerts::Silence> silence = alerts::decode_silence(record->body))
-      silences_.push_back(*std::move(silence));
+  for (const metadata::RecordPtr& record : records.list(alerts::kSilenceKind)) {
+    Result<alerts::Silence> silence = alerts::decode_silence(record->body);
+    if (!silence) continue;
+    silence->reads = auth::decode_ownership(record->ownership).reads;
+    silences_.push_back(*std::move(silence));
+  }
+}
+
+void RuleTable::follow_keys(const metadata::State& state) {
+  if (slots_.empty() || std::exchange(keys_version_, state.version) == state.version) return;
+  std::set<std::string> revoked;
+  for (const auto& [hash, key] : state.keys)
+    if (key->is_revoked() && !auth::is_person(*key))
+      revoked.insert(auth::Rights(key, nullptr).identity());
+  if (revoked == revoked_) return;
+  revoked_ = std::move(revoked);
+  sync_owners();
+}
+
+void RuleTable::sync_owners() {
+  const auto is_same = [](const Result<std::string>& a, const Result<std::string>& b) {
+    return a && b ? *a == *b : a.has_value() == b.has_value();
+  };
+  for (const auto& [key, slot] : slots_) {
+    const metadata::RecordPtr group =
+        records_.find(catalog::kAlertsKind.name, slot->rule->group, slot->audience);
+    if (slot->is_deleted || group == nullptr) continue;
+    const auth::Ownership owner = auth::decode_ownership(group->ownership);
+    const bool is_paused = owner.is_paused || revoked_.contains(owner.author_id);
+    Result<std::string> reads = auth::rule_reads(slot->audience, owner, roles_);
+    if (is_paused != slot->is_paused || !is_same(reads, slot->reads)) {
+      ++slot->generation;
+      slot->has_new_firing_set = true;
+      slot->retry_at = {};
+    }
+    slot->author = owner.author;
+    slot->is_paused = is_paused;
+    slot->reads = std::move(reads);
+  }
+}
+
+void RuleTable::follow_roles(RuleSlot& slot, std::int64_t now_ns) const {
+  if (slot.is_deleted || !slot.state) return;
+  // Roles that allow no reading are the narrowest of all.
+  static const std::string reads_nothing = auth::encode_reads({});
+  const std::string& reads = slot.reads ? *slot.reads : reads_nothing;
+  alerts::State& state = *slot.state;
+  if (reads == state.reads) return;
+  const auto grants = auth::decode_reads(reads);
+  if (!grants || !auth::includes_reads(*grants, state.reads)) {
+    alerts::retire(step(slot, now_ns));
+    state.reported.clear();
+    state.last_fired_ns = 0;
+    state.late_events = 0;
+    slot.samples.clear();
+    slot.has_new_firing_set = true;
+  }
+  for (alerts::HistoryEntry& entry : slot.history)
+    if (entry.reads.empty()) entry.reads = state.reads;
+  state.reads = reads;
+  slot.must_commit = true;
 }
 
 bool RuleTable::has_rules_of(const metadata::Records& records) const {
@@ -169,9 +240,11 @@ RuleSlot& RuleTable::slot_for(const Key& key) {
 }
 
 // So that sync_rules() reads them again.
-void RuleTable::forget_groups_with_other_queries() {
+void RuleTable::forget_groups_with_other_queries(const metadata::Records& before) {
   definitions_.clear();
+  const std::set<std::string> changed = catalog::audiences_with_new_macros(before, records_);
   for (const metadata::RecordPtr& group : records_.list(catalog::kAlertsKind.name)) {
+    if (!changed.contains(group->audience)) continue;
     const auto rules = catalog::read_rules(group->body, definitions_of(group->audience));
     const auto is_same = [&](const alerts::Rule& rule) {
       const auto slot = slots_.find({state_name(rule), group->audience});

@@ -11,13 +11,16 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
 #include "consensus/metadata/records.h"
+#include "consensus/metadata/state.h"
 #include "platform/base/clock.h"
 #include "services/alerts/evaluate.h"
 #include "services/alerts/redact.h"
+#include "services/auth/role.h"
 
 namespace lynxdb::alerting {
 
@@ -31,6 +34,9 @@ struct RuleSlot {
   RulePtr rule{};  // Has only its names once it is deleted.
   bool is_deleted = false;
   bool from_apply = false;
+  std::string author{};
+  bool is_paused = false;         // Its author's key was revoked.
+  Result<std::string> reads{""};  // See auth::rule_reads().
 
   std::optional<alerts::State> state{};  // Empty until the rule has a cursor.
   std::uint64_t revision = 0;            // Of the stored state; 0 if there is none.
@@ -57,6 +63,7 @@ struct RuleSlot {
   bool is_slow = false;
   bool is_behind = false;  // An event rule has more of the log to read.
   std::int64_t failed_tick_ns = 0;
+  std::int64_t queued_ns = 0;  // Since when its evaluation has waited for a thread, or 0.
   base::Clock::Monotonic retry_at{};
   base::Clock::Monotonic replay_at{};
   base::Clock::Monotonic redact_at{};
@@ -64,6 +71,10 @@ struct RuleSlot {
 
   // A state without changes is still committed this often, to bound the work after a failover.
   std::int64_t checkpoint_ns() const;
+  // Whether it has waited for a thread for longer than its interval, and not just for a moment.
+  bool is_backlogged(std::int64_t now_ns) const;
+  // What a viewer must be able to read to see its state.
+  std::string_view state_reads() const { return state ? state->reads : std::string_view(); }
 };
 
 using RuleSlotPtr = std::shared_ptr<RuleSlot>;
@@ -86,6 +97,8 @@ class RuleTable {
 
   // Takes over new definitions and silences, and the states that others have written.
   void sync(const metadata::Records& records);
+  // Pauses the rules of revoked keys, whether or not their records say so yet.
+  void follow_keys(const metadata::State& state);
   // True if sync() would not have to parse any rule.
   bool has_rules_of(const metadata::Records& records) const;
   // True if other nodes cannot yet see the latest transition of some rule.
@@ -110,6 +123,9 @@ class RuleTable {
   std::vector<std::pair<RuleSlotPtr, alerts::HistoryEntry>> end_commit(
       Commit commit, const metadata::Records* stored);
 
+  // Keeps the state in step with the rule's roles. Alerts that the new ones would not have shown
+  // are ended, and their recoveries go to the old receivers.
+  void follow_roles(RuleSlot& slot, std::int64_t now_ns) const;
   // For a transition of a slot that has a state.
   alerts::Step step(RuleSlot& slot, std::int64_t now_ns) const;
   std::vector<alerts::Silence> silences_of(const RuleSlot& slot, std::int64_t now_ns) const;
@@ -120,14 +136,18 @@ class RuleTable {
   const std::map<Key, std::string>& unreadable_groups() const { return unreadable_groups_; }
 
  private:
-  void forget_groups_with_other_queries();
+  void forget_groups_with_other_queries(const metadata::Records& before);
   const std::shared_ptr<const spl2::Definitions>& definitions_of(const std::string& audience);
   void sync_rules();
   void sync_group(const metadata::Record& group);
   void sync_states();
+  void sync_owners();
   RuleSlot& slot_for(const Key& key);
 
   metadata::Records records_;
+  auth::RoleSet roles_;
+  std::set<std::string> revoked_;  // Identities.
+  std::optional<metadata::Version> keys_version_;
   bool must_reload_ = false;
   bool has_superseded_offers_ = false;
   alerts::Redaction redaction_ = alerts::Redaction::kAnnotations;

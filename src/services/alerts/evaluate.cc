@@ -22,7 +22,7 @@ std::string default_summary(const Rule& rule, const Alert& alert) {
     keys += fmt::format("{}{}={}", keys.empty() ? " for " : ", ", name, value);
   if (rule.is_event_rule())
     return fmt::format("{} matching event{}{}", alert.value, alert.value == "1" ? "" : "s", keys);
-  return rule.name + keys + (alert.value.empty() ? "" : ": " + alert.value);
+  return rule.alertname() + keys + (alert.value.empty() ? "" : ": " + alert.value);
 }
 
 void describe(const Rule& rule, const Row& row, Alert& alert) {
@@ -31,10 +31,13 @@ void describe(const Rule& rule, const Row& row, Alert& alert) {
     for (const auto& [name, text] : rule.labels)
       if (std::string value = render(text, row.keys, row.columns, alert.value); !value.empty())
         alert.labels[name] = std::move(value);
-    for (const auto& [key, label] : displaced_keys(rule))
+    for (const auto& [key, label] : displaced_keys(rule, row.keys))
       if (const auto value = row.keys.find(key); value != row.keys.end())
         alert.labels[label] = value->second;
-    alert.labels["alertname"] = rule.name;
+    alert.labels["alertname"] = rule.alertname();
+    // That label is an alert's identity, and a rule must not claim that of another team's alert.
+    if (auto claimed = alert.labels.extract("_fingerprint"))
+      alert.labels["exported__fingerprint"] = std::move(claimed.mapped());
   }
   if (row.keys.contains("_overflow")) {
     alert.annotations["summary"] = fmt::format("{} more {}{} beyond the rule's limit of {}",
@@ -132,8 +135,9 @@ std::vector<Alert> advance_window(const Step& step, std::int64_t tick_ns, Rows r
     Alert& alert = step.state.alerts[place];
     const bool is_new = alert.seen_ns == 0;
     alert.value = row.value;
-    alert.from_ns = tick_ns - rule.window_ns;
-    alert.to_ns = alert.seen_ns = tick_ns;
+    alert.from_ns = rule.window_from(tick_ns);
+    alert.to_ns = rule.window_to(tick_ns);
+    alert.seen_ns = tick_ns;
     alert.absent_ns = 0;
     describe(rule, row, alert);
     if (alert.fired_ns == 0 && tick_ns - alert.active_ns >= rule.for_ns) {
@@ -237,8 +241,10 @@ void retire(const Step& step) {
 
 void annotate(const Rule& rule, const Labels& columns, Alert& alert) {
   alert.annotations = {{"summary", default_summary(rule, alert)}};
+  // In Prometheus, `$labels` has only those of the series.
+  const Labels& labels = rule.query.logql == nullptr ? alert.labels : alert.keys;
   for (const auto& [name, text] : rule.annotations)
-    alert.annotations[name] = render(text, alert.labels, columns, alert.value);
+    alert.annotations[name] = render(text, labels, columns, alert.value);
 }
 
 Alert broken_alert(const Rule& rule, const State& state) {

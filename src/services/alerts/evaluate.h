@@ -32,6 +32,7 @@ struct HistoryEntry {
   std::string detail{};
   std::string receiver{};
   std::string message_id{};
+  std::string reads{};  // Set if State::reads has changed since.
 };
 
 // What a transition works on. A transition that adds history must be committed.

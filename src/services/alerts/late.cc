@@ -76,8 +76,9 @@ std::vector<TimeRange> ticks_of_events(const Rule& rule, const std::vector<TimeR
   std::vector<TimeRange> ticks;
   for (const TimeRange& range : times) {
     const TimeRange affected{
-        rule.tick_after(std::max(range.first_ns, within.first_ns - 1)),
-        rule.tick_at_or_before(std::min(range.last_ns + rule.window_ns, within.last_ns))};
+        rule.tick_after(std::max(range.first_ns - rule.window_shift_ns, within.first_ns - 1)),
+        rule.tick_at_or_before(
+            std::min(range.last_ns - rule.window_shift_ns + rule.window_ns, within.last_ns))};
     if (affected.first_ns <= affected.last_ns) ticks.push_back(affected);
   }
   merge_ranges(rule.interval_ns, ticks);
@@ -144,7 +145,7 @@ void finish_replay(const Step& step, std::vector<Alert> periods) {
     remember_period(period, state);
     if (is_known) continue;
     if (period.ended_ns == 0) period.ended_ns = period.seen_ns + step.rule.interval_ns;
-    period.from_ns = period.active_ns - step.rule.window_ns;
+    period.from_ns = step.rule.window_from(period.active_ns);
     const bool is_silenced = step.is_silenced(period.labels);
     step.history.push_back({.event = is_silenced ? "silenced" : "late",
                             .labels = period.labels,

@@ -103,6 +103,7 @@ Result<Template> parse_template(std::string_view text) {
 
 std::string render(const Template& message, const Labels& labels, const Labels& row,
                    std::string_view value) {
+  if (message.program) return shortened(message.program(labels, value), kRenderedBytesMax);
   std::string text;
   for (const Part& part : message.parts) {
     std::string_view piece = part.source == Part::Source::kText ? part.text : value;

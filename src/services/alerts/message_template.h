@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <string>
 #include <string_view>
@@ -23,6 +24,8 @@ struct Template {
 
   std::string text{};  // As written.
   std::vector<Part> parts{};
+  // Set by parse_prometheus_template(). `parts` then only says what it reads.
+  std::function<std::string(const Labels& labels, std::string_view value)> program{};
 };
 
 // Errors: kInvalidArgument, naming the unsupported expression.

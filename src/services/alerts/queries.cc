@@ -8,6 +8,8 @@
 
 #include "query/engine/engine.h"
 #include "query/engine/parse_query.h"
+#include "services/alerts/evidence.h"
+#include "services/alerts/logql_rule.h"
 
 namespace lynxdb::alerts {
 namespace {
@@ -63,16 +65,20 @@ class RowCollector {
       if (const ValueView value = cell(batch, key, at); value.type() != Type::kTimestamp)
         if (const std::string text = event::text(value); !text.empty())
           row.keys[key] = key_text(text);
-    if (const auto same = places_.find(row.keys); same != places_.end())
-      return add_matches(row, result_.rows[same->second]);
-    if (!known_.contains(row.keys) && others_++ >= rule_.limit)
-      return add_matches(row, result_.overflow);
+    if (merges(row)) return;
     for (const std::string& name : columns_)
       row.columns[name] =
           shortened(event::text(cell(batch, counts ? "_row_" + name : name, at)), kColumnBytesMax);
     if (!counts) row.value = first_number(rule_, batch, at);
-    places_[row.keys] = result_.rows.size();
-    result_.rows.push_back(std::move(row));
+    keep(std::move(row));
+  }
+
+  Result<> add_series(const EventBatch& batch, std::size_t at) {
+    Row row{.keys = TRY(series_keys(event::text(cell(batch, query::kLogqlLabels, at)))),
+            .value = event::text(cell(batch, query::kLogqlValue, at)),
+            .count = 1};
+    if (!merges(row)) keep(std::move(row));
+    return {};
   }
 
   Rows take() {
@@ -82,6 +88,20 @@ class RowCollector {
   }
 
  private:
+  // Counts the row with an earlier one or as overflow, unless it needs a place of its own.
+  bool merges(const Row& row) {
+    const auto same = places_.find(row.keys);
+    if (same == places_.end() && (known_.contains(row.keys) || others_++ < rule_.limit))
+      return false;
+    add_matches(row, same == places_.end() ? result_.overflow : result_.rows[same->second]);
+    return true;
+  }
+
+  void keep(Row row) {
+    places_[row.keys] = result_.rows.size();
+    result_.rows.push_back(std::move(row));
+  }
+
   const Rule& rule_;
   const std::set<Labels>& known_;
   const std::set<std::string> columns_;
@@ -103,6 +123,52 @@ std::string match_totals(const Rule& rule, std::vector<std::string> keys) {
 
 std::string bin_by_tick(const Rule& rule) {
   return fmt::format("\n| bin _time span={}s AS _tick", rule.interval_ns / kSecondNs);
+}
+
+Result<std::vector<std::string>> input_searches(const Runner& runner, const Rule& rule) {
+  if (rule.query.logql == nullptr) return std::vector{rule.query.inputs};
+  std::vector<std::string> searches;
+  for (const logql::LogQuery& logs : rule.query.logql->inputs)
+    searches.push_back(
+        TRY(query::logql_events_text(logs, rule.query.logql->scope(runner.parsing))));
+  return searches;
+}
+
+Result<> read_series(const Runner& runner, const LogqlRule& rule, std::int64_t tick_ns,
+                     RowCollector& rows) {
+  const query::LogqlSeriesQuery series =
+      TRY(query::logql_series_query(*rule.expr, {tick_ns, tick_ns}, rule.scope(runner.parsing)));
+  Result<> added;
+  TRY(runner.run({series.text, tick_ns, series.from_ns, series.to_ns},
+                 [&](const EventBatch& batch, std::size_t row) {
+                   if (added) added = rows.add_series(batch, row);
+                 }));
+  return added;
+}
+
+Result<std::vector<std::string>> read_logql_lines(const Runner& runner, const LogqlRule& rule,
+                                                  const LogqlEvidence& evidence,
+                                                  std::size_t count) {
+  const std::string entries =
+      TRY(query::logql_entries_text(evidence.logs, rule.scope(runner.parsing)));
+  std::vector<std::string> lines;
+  TRY(runner.run({fmt::format("{}\n| head {}", entries, count), evidence.to_ns, evidence.from_ns,
+                  evidence.to_ns},
+                 [&](const EventBatch& batch, std::size_t row) {
+                   lines.push_back(
+                       shortened(event::text(cell(batch, "_raw", row)), kSampleBytesMax));
+                 }));
+  return lines;
+}
+
+Result<std::vector<std::string>> read_logql_samples(const Runner& runner, const Rule& rule,
+                                                    const Alert& alert) {
+  std::vector<std::string> lines;
+  for (const LogqlEvidence& evidence :
+       logql_evidence(*rule.query.logql, alert.keys, alert.from_ns, alert.to_ns))
+    if (lines.empty())
+      lines = TRY(read_logql_lines(runner, *rule.query.logql, evidence, rule.samples));
+  return lines;
 }
 
 }  // namespace
@@ -138,6 +204,10 @@ Result<> Runner::run(const Scan& scan, const RowVisitor& visit) const {
 Result<Rows> read_window(const Runner& runner, const Rule& rule, std::int64_t tick_ns,
                          const std::set<Labels>& known) {
   RowCollector rows(rule, known);
+  if (rule.query.logql != nullptr) {
+    TRY(read_series(runner, *rule.query.logql, tick_ns, rows));
+    return rows.take();
+  }
   TRY(runner.run({rule.query.text, tick_ns, tick_ns - rule.window_ns, tick_ns},
                  [&](const EventBatch& batch, std::size_t row) { rows.add(batch, row, tick_ns); }));
   return rows.take();
@@ -191,13 +261,25 @@ Result<std::map<std::int64_t, Rows>> read_past_matches(const Runner& runner, con
   return ticks;
 }
 
-Result<std::vector<TimeRange>> read_event_times(const Runner& runner, const Rule& rule, Scan scan) {
+Result<std::vector<TimeRange>> read_input_times(const Runner& runner, const Rule& rule, Scan scan) {
   std::vector<TimeRange> times;
-  scan.text += bin_by_tick(rule) + std::string(kTotals) + " by _tick";
-  TRY(runner.run(scan, [&](const EventBatch& batch, std::size_t row) {
-    times.push_back(totals_of(batch, row, scan.now_ns).times);
-  }));
+  for (const std::string& search : TRY(input_searches(runner, rule))) {
+    scan.text = search + bin_by_tick(rule) + std::string(kTotals) + " by _tick";
+    TRY(runner.run(scan, [&](const EventBatch& batch, std::size_t row) {
+      times.push_back(totals_of(batch, row, scan.now_ns).times);
+    }));
+  }
   return times;
+}
+
+Result<std::uint64_t> count_inputs(const Runner& runner, const Rule& rule, Scan scan) {
+  std::uint64_t count = 0;
+  for (const std::string& search : TRY(input_searches(runner, rule))) {
+    scan.text = search;
+    const Row totals = TRY(read_totals(runner, scan));
+    count = std::max(count, totals.count);
+  }
+  return count;
 }
 
 Result<Row> read_totals(const Runner& runner, Scan scan) {
@@ -209,8 +291,18 @@ Result<Row> read_totals(const Runner& runner, Scan scan) {
   return totals;
 }
 
+Result<bool> series_keys_occur(const Runner& runner, const Rule& rule, const Labels& keys,
+                               std::int64_t from_ns, std::int64_t to_ns) {
+  for (const LogqlEvidence& evidence : logql_evidence(*rule.query.logql, keys, from_ns, to_ns))
+    if (evidence.has_all_keys &&
+        !TRY(read_logql_lines(runner, *rule.query.logql, evidence, 1)).empty())
+      return true;
+  return false;
+}
+
 Result<std::vector<std::string>> read_samples(const Runner& runner, const Rule& rule,
                                               const Alert& alert) {
+  if (rule.query.logql != nullptr) return read_logql_samples(runner, rule, alert);
   std::vector<std::string> lines;
   const std::string text =
       fmt::format("{}\n| head {}", evidence_search(rule.query, alert.keys), rule.samples);

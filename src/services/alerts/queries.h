@@ -52,11 +52,18 @@ Result<std::map<std::int64_t, Rows>> read_past_matches(const Runner& runner, con
                                                        TimeRange times, std::size_t rows_max,
                                                        bool& is_truncated);
 
-// The timestamps of the events that `scan` finds, in ranges of at most one interval.
-Result<std::vector<TimeRange>> read_event_times(const Runner& runner, const Rule& rule, Scan scan);
+// These two read the events that can affect the rule, within the bounds of `scan`; its text is
+// replaced. Their timestamps come in ranges of at most one interval. For a LogQL rule with several
+// log queries, the count is that of the one that finds most.
+Result<std::vector<TimeRange>> read_input_times(const Runner& runner, const Rule& rule, Scan scan);
+Result<std::uint64_t> count_inputs(const Runner& runner, const Rule& rule, Scan scan);
 
 // The number of events that `scan` finds, and their timestamps.
 Result<Row> read_totals(const Runner& runner, Scan scan);
+
+// Whether a line between these times still has all `keys` of a LogQL rule's alert.
+Result<bool> series_keys_occur(const Runner& runner, const Rule& rule, const Labels& keys,
+                               std::int64_t from_ns, std::int64_t to_ns);
 
 // The newest log lines behind an alert.
 Result<std::vector<std::string>> read_samples(const Runner& runner, const Rule& rule,

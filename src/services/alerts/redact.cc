@@ -33,6 +33,8 @@ void for_each_quoting_alert(AnyState& state, const Visit& visit) {
 
 // A row can fall below its rule's threshold while other events still have its keys.
 Result<bool> keys_still_occur(const Runner& runner, const Rule& rule, const Evidence& evidence) {
+  if (rule.query.logql != nullptr)
+    return series_keys_occur(runner, rule, evidence.keys, evidence.from_ns, evidence.to_ns);
   const auto is_searchable = [&](const auto& key) {
     const auto expression = rule.query.key_expressions.find(key.first);
     return expression != rule.query.key_expressions.end() &&
@@ -56,7 +58,7 @@ Labels redacted_labels(const Rule& rule, const Alert& alert, const Labels& colum
                        bool keys_survive) {
   using Source = Template::Part::Source;
   Labels keys = alert.keys;
-  for (const auto& [key, label] : displaced_keys(rule))
+  for (const auto& [key, label] : displaced_keys(rule, alert.keys))
     if (alert.keys.contains(key)) keys[label] = alert.keys.at(key);
   Labels labels = alert.labels;
   for (auto& [name, value] : labels) {
@@ -111,8 +113,9 @@ Result<> read_survivors(const Runner& runner, const Rule& rule, const std::set<E
   for (auto& [range, keys] : ranges | std::views::reverse) {
     if (is_overdue()) return overdue;
     const auto [to_ns, from_ns] = range;
+    const std::int64_t tick_ns = to_ns - rule.window_shift_ns;
     Rows rows = TRY(rule.is_event_rule() ? read_matches_between(runner, rule, from_ns, to_ns, keys)
-                                         : read_window(runner, rule, to_ns, keys));
+                                         : read_window(runner, rule, tick_ns, keys));
     for (Row& row : rows.rows)
       if (keys.erase(row.keys) > 0) found[{from_ns, to_ns, row.keys}] = std::move(row.columns);
     if (rule.is_event_rule()) continue;

@@ -23,9 +23,9 @@ Result<std::vector<TimeRange>> ticks_with_events(const Runner& runner, const Rul
   if (!rule.query.is_self_contained ||
       ticks.last_ns - ticks.first_ns < kTicksUntilSurvey * rule.interval_ns)
     return std::vector{ticks};
-  const Scan inputs{rule.query.inputs, ticks.last_ns, ticks.first_ns - rule.window_ns,
-                    ticks.last_ns};
-  return ticks_of_events(rule, TRY(read_event_times(runner, rule, inputs)), ticks);
+  const Scan all{"", ticks.last_ns, rule.window_from(ticks.first_ns),
+                 rule.window_to(ticks.last_ns)};
+  return ticks_of_events(rule, TRY(read_input_times(runner, rule, all)), ticks);
 }
 
 Result<TickResults> read_windows(const Runner& runner, const Rule& rule,

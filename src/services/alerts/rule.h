@@ -21,10 +21,13 @@ inline constexpr std::size_t kAlertsPerRuleMax = 1000;
 struct Rule {
   std::string group{};
   std::string name{};
+  std::string shared_name{};  // As written, if an earlier LogQL rule of the group has that name.
+  std::size_t position = 0;   // In its group's list.
   RuleQuery query{};
   std::int64_t interval_ns = kMinuteNs;
   std::int64_t offset_ns = 15 * kSecondNs;  // 0 for event rules.
   std::int64_t window_ns = 0;               // 0 for event rules.
+  std::int64_t window_shift_ns = 0;         // Of LogQL, whose ranges include their end.
   std::int64_t late_ns = kHourNs;
   std::int64_t for_ns = 0;
   std::int64_t keep_firing_ns = 0;
@@ -36,6 +39,10 @@ struct Rule {
   std::map<std::string, Template> annotations{};
 
   bool is_event_rule() const { return query.is_row_wise; }
+  const std::string& alertname() const { return shared_name.empty() ? name : shared_name; }
+  // A tick reads the events with window_from() <= _time < window_to().
+  std::int64_t window_to(std::int64_t tick_ns) const { return tick_ns + window_shift_ns; }
+  std::int64_t window_from(std::int64_t tick_ns) const { return window_to(tick_ns) - window_ns; }
   // Ticks are the multiples of the interval.
   std::int64_t tick_at_or_before(std::int64_t time_ns) const {
     return time_ns - (((time_ns % interval_ns) + interval_ns) % interval_ns);

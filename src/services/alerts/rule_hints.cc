@@ -117,7 +117,7 @@ void add_key_warnings(const Rule& rule, const query::Shape& result,
 }
 
 std::optional<spl2::Query> parsed_rule_query(const Rule& rule) {
-  if (rule.query.text.empty()) return std::nullopt;
+  if (rule.query.text.empty() || rule.query.logql != nullptr) return std::nullopt;
   auto parsed = query::parse_query(rule.query.text);
   auto* const tree = std::get_if<spl2::Query>(&parsed);
   return tree == nullptr ? std::nullopt : std::optional(std::move(*tree));

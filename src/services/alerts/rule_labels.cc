@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 #include <string>
+#include <vector>
 
 namespace lynxdb::alerts {
 namespace {
@@ -20,10 +21,13 @@ bool is_hidden_by_label(const Rule& rule, const std::string& key) {
 
 }  // namespace
 
-Labels displaced_keys(const Rule& rule) {
+Labels displaced_keys(const Rule& rule, const Labels& keys) {
   Labels displaced;
-  std::set<std::string> taken(rule.query.keys.begin(), rule.query.keys.end());
-  for (const std::string& key : rule.query.keys) {
+  std::vector<std::string> names = rule.query.keys;
+  if (rule.query.logql != nullptr)
+    for (const auto& [name, value] : keys) names.push_back(name);
+  std::set<std::string> taken(names.begin(), names.end());
+  for (const std::string& key : names) {
     if (!is_hidden_by_label(rule, key)) continue;
     std::string label = "exported_" + key;
     while (rule.labels.contains(label) || !taken.insert(label).second) label.insert(0, "exported_");

@@ -202,6 +202,12 @@ std::string key_text(std::string_view value) {
   return fmt::format("{}#{:08x}", shortened(value, kKeyBytesMax), base::crc32c(value));
 }
 
+std::optional<std::string_view> start_of_cut_key(std::string_view key) {
+  const std::size_t cut = key.rfind(kCutMark);
+  if (key.size() <= kKeyBytesMax || cut == std::string_view::npos) return std::nullopt;
+  return key.substr(0, cut);
+}
+
 std::string field_text(std::string_view name) {
   return spl2::to_text(spl2::Expr{.kind = spl2::ExprKind::kField, .name = std::string(name)});
 }

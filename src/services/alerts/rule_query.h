@@ -1,6 +1,8 @@
 // What a rule's SPL2 implies: the type of rule, the labels, and the searches behind an alert.
 #pragma once
 
+#include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -10,6 +12,8 @@
 #include "services/alerts/message_template.h"
 
 namespace lynxdb::alerts {
+
+struct LogqlRule;  // logql_rule.h
 
 struct RuleQuery {
   std::string text{};
@@ -23,6 +27,9 @@ struct RuleQuery {
   std::string evidence{};
   Labels key_expressions{};
   std::string evidence_column = "_raw";
+  // Set if `text` is LogQL. Keys, inputs and evidence then come from here, not from the texts
+  // above.
+  std::shared_ptr<const LogqlRule> logql{};
 };
 
 // `by` replaces the keys of the last grouping. The result's texts need neither the dialect nor the
@@ -35,6 +42,8 @@ std::string evidence_search(const RuleQuery& query, const Labels& keys);
 
 // Long values are cut, and end in a hash that keeps them distinct.
 std::string key_text(std::string_view value);
+// What key_text() kept of a value, or nullopt if it was not cut.
+std::optional<std::string_view> start_of_cut_key(std::string_view key);
 
 // A field name as SPL2. It must not contain a backtick.
 std::string field_text(std::string_view name);

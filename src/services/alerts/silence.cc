@@ -19,7 +19,9 @@ static void fields(auto& io, RecordOf<Silence> auto& silence) {
 
 bool Silence::covers(std::string_view rule_audience, const Rule& candidate) const {
   return (audience.empty() || audience == rule_audience) &&
-         (group.empty() || group == candidate.group) && auth::matches_pattern(rule, candidate.name);
+         (group.empty() || group == candidate.group) &&
+         (auth::matches_pattern(rule, candidate.name) ||
+          auth::matches_pattern(rule, candidate.alertname()));
 }
 
 bool Silence::matches(const Labels& alert_labels) const {

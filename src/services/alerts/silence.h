@@ -22,6 +22,7 @@ struct Silence {
   std::int64_t ends_ns = 0;
   std::string comment{};
   std::string created_by{};
+  std::string reads{};  // Of its rules when it was made. Stored in its record's ownership.
 
   bool covers(std::string_view rule_audience, const Rule& candidate) const;
   bool matches(const Labels& alert_labels) const;

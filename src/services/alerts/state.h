@@ -84,6 +84,7 @@ struct State {
   std::int64_t broken_ns = 0;
   std::string error{};
   Labels delivery_errors{};  // By receiver, until it next accepts a message.
+  std::string reads{};  // Of a rule with roles: what its alerts were computed from (auth/reads.h).
 
   friend bool operator==(const State&, const State&) = default;
 };

@@ -51,11 +51,11 @@ void explain_silence(const Runner& runner, const Rule& rule, const Replay& repla
   }
   if (std::string hint = low_count_hint(rule); !hint.empty()) hints.push_back(std::move(hint));
   const std::int64_t reach_ns = rule.is_event_rule() ? rule.interval_ns : rule.window_ns;
-  Scan scan{rule.query.text, replay.ticks.last_ns, replay.ticks.first_ns - reach_ns,
-            replay.ticks.last_ns};
-  if (!add_query_hints(runner, scan, hints)) return;
-  scan.text = rule.query.inputs;
-  if (const Result<Row> totals = read_totals(runner, scan); totals && totals->count == 0)
+  const Scan scan{rule.query.text, replay.ticks.last_ns,
+                  rule.window_to(replay.ticks.first_ns) - reach_ns,
+                  rule.window_to(replay.ticks.last_ns)};
+  if (rule.query.logql == nullptr && !add_query_hints(runner, scan, hints)) return;
+  if (const Result<std::uint64_t> count = count_inputs(runner, rule, scan); count && *count == 0)
     hints.emplace_back("no events in the tested range match its search");
   else if (!rule.is_event_rule() && rule.window_ns < rule.interval_ns)
     hints.emplace_back("`window` is shorter than `interval`, so some events are never examined");
@@ -128,7 +128,7 @@ std::vector<std::string> test_hints(const Runner& runner, const Rule& rule, cons
   hurried.options.timeout = std::min(allowed, runner.options.timeout.value_or(allowed));
   if (replay.messages.empty())
     explain_silence(hurried, rule, replay, found);
-  else
+  else if (rule.query.logql == nullptr)
     explain_merging(hurried, rule, replay, found);
   HintList hints;
   for (std::string& hint : found)

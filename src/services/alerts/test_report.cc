@@ -58,7 +58,9 @@ Result<std::string> test_rules(const Runner& runner, std::span<const Rule> rules
     if (limits.is_cancelled()) return Error{ErrorCode::kCancelled, "the test was cancelled"};
     const Steady::time_point deadline = Steady::now() + (end - Steady::now()) / rules_left--;
     TimeRange range{times.first_ns + 1, times.last_ns};
-    if (is_complete) range.last_ns = rule.tick_after(range.last_ns);
+    if (is_complete)
+      range = {range.first_ns - std::max<std::int64_t>(rule.window_shift_ns, 0),
+               rule.tick_after(range.last_ns - rule.window_shift_ns)};
     if (is_complete && rule.is_event_rule()) range.last_ns += rule.tick_after(rule.repeat_ns);
     Result<Replay> result = replay(
         runner, rule, range, [&] { return Steady::now() > deadline || limits.is_cancelled(); });

@@ -1,35 +1,45 @@
 #include "services/auth/audience.h"
 
-#include <set>
-#include <vector>
+#include <algorithm>
 
 #include "data/event/json_writer.h"
 #include "services/auth/caller.h"
 
 namespace lynxdb::auth {
+namespace {
 
-std::string audience_of(const Caller* caller) {
+constexpr std::string_view kTeamPrefix = R"({"team":")";
+constexpr std::string_view kTeamSuffix = R"("})";
+
+}  // namespace
+
+std::string team_audience(std::string_view team) {
   std::string text;
-  if (caller == nullptr || !caller->is_bound()) return text;
-  event::JsonWriter out(text);
-  const auto write = [&out](std::string_view name, const std::vector<std::string>& patterns) {
-    out.name(name).begin_array();
-    for (const std::string& pattern : std::set(patterns.begin(), patterns.end()))
-      out.string(pattern);
-    out.end_array();
-  };
-  out.begin_object();
-  write("indexes", caller->key()->indexes);
-  write("sources", caller->key()->sources);
-  out.end_object();
+  event::JsonWriter(text).begin_object().member("team", team).end_object();
   return text;
+}
+
+// The name of a team needs no escapes.
+std::string_view team_of(std::string_view audience) {
+  if (!audience.starts_with(kTeamPrefix)) return {};
+  audience.remove_prefix(kTeamPrefix.size());
+  if (!audience.ends_with(kTeamSuffix)) return {};
+  return audience.substr(0, audience.size() - kTeamSuffix.size());
+}
+
+bool is_role_audience(std::string_view audience) {
+  return audience.starts_with(kTeamPrefix) || audience.starts_with(R"({"roles":)");
+}
+
+bool is_open_to_audience(std::span<const std::string> teams, std::string_view audience) {
+  return teams.empty() || audience.empty() || std::ranges::count(teams, team_of(audience)) > 0;
 }
 
 Viewer viewer_of(const Caller* caller) {
   if (caller == nullptr) return {.sees_all = true};
   const metadata::ApiKey* key = caller->key();
   if (key == nullptr) return {};
-  return {.sees_all = check_permission(*key, Permission::kAudit).has_value(), .key_id = key->id};
+  return {.sees_all = caller->rights().check(Permission::kAudit).has_value(), .key_id = key->id};
 }
 
 }  // namespace lynxdb::auth

@@ -1,6 +1,15 @@
-// What a caller shares with other callers, and whose activity it may watch.
+// An audience owns definitions, saved searches and lookup tables, and has its own names for them.
+// It is JSON, as the API shows it:
+//
+//   (empty)                            unrestricted callers
+//   {"indexes":[...],"sources":[...]}  keys and people with these bindings
+//   {"team":"NAME"}                    the holders of that team's roles
+//   {"roles":[...]}                    the holders of exactly these roles without a team
+//
+// access.h says which ones a caller belongs to.
 #pragma once
 
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -8,10 +17,14 @@ namespace lynxdb::auth {
 
 class Caller;
 
-// Keys that are restricted to the same indexes and sources share their saved searches, definitions
-// and tables. The result is JSON, as the API shows it, and empty for an unrestricted or null
-// caller.
-std::string audience_of(const Caller* caller);
+std::string team_audience(std::string_view team);
+// Empty unless the audience is a team. The result points into `audience`.
+std::string_view team_of(std::string_view audience);
+// The last two forms, whose members can differ in what they may read.
+bool is_role_audience(std::string_view audience);
+// Whether something that is restricted to `teams`, such as a receiver, is open to the audience.
+// Without teams it is open to all, and it always is to unrestricted callers.
+bool is_open_to_audience(std::span<const std::string> teams, std::string_view audience);
 
 // Who asks about queries or shippers. A key sees its own; one that may read the audit log sees all.
 struct Viewer {

@@ -20,6 +20,7 @@ std::string_view to_string(Mode mode) {
 Authority::Authority(Options options)
     : options_(std::move(options)),
       keys_(options_.metadata, options_.clock),
+      roles_(options_.metadata, options_.read_role),
       audit_(std::make_shared<AuditLog>(options_.sink, options_.clock, options_.node_name,
                                         options_.log)) {}
 
@@ -60,6 +61,19 @@ void Authority::set_mode(Mode mode) {
 
 bool Authority::awaits_first_key() const {
   return mode_ != Mode::kOff && keys_.is_available() && options_.metadata.state()->keys.empty();
+}
+
+Result<> Authority::check_defined(const std::vector<std::string>& names) const {
+  if (names.empty()) return {};
+  if (options_.catch_up) options_.catch_up();  // Another node may just have stored the role.
+  // Keyring::create() has the better message for this.
+  if (options_.metadata.state()->feature_level < base::FeatureLevel::kLevel9) return {};
+  const RoleSetPtr all = roles();
+  for (const std::string& name : names)
+    if (!all->contains(name))
+      return Error{ErrorCode::kInvalidArgument, "the role '" + name + "' is not defined",
+                   "define it with `lynxdb apply`; `lynxdb definitions list` shows the roles"};
+  return {};
 }
 
 void Authority::maintain() {

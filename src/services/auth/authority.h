@@ -8,11 +8,13 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "platform/base/periodic_thread.h"
 #include "platform/base/thread_pool.h"
 #include "services/auth/audit_log.h"
 #include "services/auth/keyring.h"
+#include "services/auth/role.h"
 #include "services/auth/root_key.h"
 
 namespace lynxdb::auth {
@@ -33,6 +35,7 @@ class Authority {
     RootKeyOptions root_key{};
     // Brings this node's metadata up to date, or fails within seconds. None: it always is.
     std::function<bool()> catch_up{};
+    RoleCache::Parser read_role{};
   };
 
   explicit Authority(Options options);
@@ -50,6 +53,9 @@ class Authority {
   }
 
   Keyring& keys() { return keys_; }
+  RoleSetPtr roles() const { return roles_.current(); }
+  // That the roles of a new key are defined. May wait for the metadata. Errors: kInvalidArgument.
+  Result<> check_defined(const std::vector<std::string>& names) const;
   const std::shared_ptr<AuditLog>& audit() const { return audit_; }
   const base::Clock& clock() const { return options_.clock; }
 
@@ -65,6 +71,7 @@ class Authority {
 
   const Options options_;
   Keyring keys_;
+  const RoleCache roles_;
   const std::shared_ptr<AuditLog> audit_;  // Requests that outlive the server hold it, too.
   std::atomic<Mode> mode_{Mode::kOff};
   std::atomic<base::Clock::Monotonic> is_current_until_{};

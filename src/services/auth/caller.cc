@@ -5,7 +5,10 @@
 
 #include <algorithm>
 #include <iterator>
+#include <set>
+#include <string>
 #include <utility>
+#include <vector>
 
 #include "services/auth/person.h"
 
@@ -15,14 +18,35 @@ namespace {
 // Of texts that anybody can choose.
 constexpr std::size_t kShownBytesMax = 200;
 
+// The patterns come from the caller's own roles, so they reveal no index of anyone else.
+std::string role_index_hint(const Rights& rights, Ability ability, std::string_view refused) {
+  constexpr std::size_t kPatternsMax = 8;
+  std::set<std::string> patterns;
+  for (const RolePtr& grant : rights.grants())
+    if (grant->can(ability)) patterns.insert(grant->indexes.begin(), grant->indexes.end());
+  if (patterns.empty()) return "`lynxdb keys explain` lists the indexes of its roles";
+  std::vector<std::string> shown(patterns.begin(), patterns.end());
+  shown.resize(std::min(shown.size(), kPatternsMax));
+  std::string hint = fmt::format("its roles cover {}{}", fmt::join(shown, ", "),
+                                 patterns.size() > shown.size() ? " and more" : "");
+  if (ability == Ability::kRead && refused == "main")
+    hint += fmt::format("; a query without FROM reads main, so begin with FROM {} or FROM *",
+                        shown.front());
+  return hint;
+}
+
 }  // namespace
 
 AuditRecord Caller::record(std::string_view action) const {
   const metadata::ApiKeyPtr& key = request_.key;
+  std::string roles;
+  for (const RolePtr& grant : rights_.grants())
+    if (!grant->name.empty()) roles += (roles.empty() ? "" : ",") + grant->name;
   return {.fields = {{"action", std::string(action)},
                      {"key", key == nullptr ? "" : key->name},
                      {"key_id", key == nullptr ? "" : key->id},
                      {"person", key != nullptr && is_person(*key) ? key->name : ""},
+                     {"roles", std::move(roles)},
                      {"client", request_.client},
                      {"user_agent", request_.user_agent.substr(0, kShownBytesMax)},
                      {"route", request_.route},
@@ -44,18 +68,18 @@ Result<> Caller::refuse(Error why, bool is_enforced) const {
 Result<> Caller::deny(Error why) {
   is_denied_ = true;
   is_let_in_ = request_.only_observes && request_.needs < Permission::kAudit;
-  return refuse(std::move(why), !is_let_in_);
+  Result<> refused = refuse(std::move(why), !is_let_in_);
+  rights_ = Rights();
+  return refused;
 }
 
 bool Caller::may(Permission permission) const {
   return (request_.only_observes && permission < Permission::kAudit) ||
-         (key() != nullptr && check_permission(*key(), permission));
+         rights_.check(permission).has_value();
 }
 
 Result<> Caller::require(Permission permission) const {
-  const Result<> allowed = key() != nullptr
-                               ? check_permission(*key(), permission)
-                               : Error{ErrorCode::kForbidden, "the request has no valid API key"};
+  const Result<> allowed = rights_.check(permission);
   return allowed ? allowed : refuse(allowed.error(), !may(permission));
 }
 
@@ -75,6 +99,15 @@ Result<> Caller::check_bound(std::string_view what, std::string_view name,
                 !request_.only_observes);
 }
 
+Result<> Caller::refuse_by_roles(std::string_view what, std::string_view index) const {
+  return refuse(
+      {ErrorCode::kForbidden,
+       fmt::format("the {} '{}' may not {} the index '{}'", kind_of(*key()), key()->name, what,
+                   index.substr(0, kShownBytesMax)),
+       role_index_hint(rights_, what == "read" ? Ability::kRead : Ability::kIngest, index)},
+      !request_.only_observes);
+}
+
 Result<> Caller::check_write(std::string_view index, std::string_view source) const {
   if (index == kAuditIndex || index == kAlertsIndex || index == kUsageIndex)
     return refuse(
@@ -82,6 +115,8 @@ Result<> Caller::check_write(std::string_view index, std::string_view source) co
          "use another index"},
         true);
   if (key() == nullptr) return {};
+  if (rights_.uses_roles())
+    return rights_.can_ingest(index, source) ? Result<>() : refuse_by_roles("write to", index);
   TRY(check_bound("write to the index", index, key()->indexes,
                   "name the index with --index or the header X-Index"));
   return check_bound("write events of the source", source, key()->sources,
@@ -94,7 +129,7 @@ Result<> Caller::check_read(std::string_view index) const {
       return refuse({ErrorCode::kForbidden, "the audit log cannot be read without a key",
                      "use a key with the scope admin"},
                     true);
-    const Result<> allowed = check_permission(*key(), Permission::kAudit);
+    const Result<> allowed = rights_.check(Permission::kAudit);
     return allowed ? allowed : refuse(allowed.error(), true);
   }
   if (key() == nullptr) return {};
@@ -106,13 +141,27 @@ Result<> Caller::check_read(std::string_view index) const {
     return refuse({ErrorCode::kForbidden, "a restricted key cannot read the index '_usage'",
                    "use a key that is not bound to indexes or sources"},
                   true);
+  if (rights_.uses_roles())
+    return rights_.reads(index) ? Result<>() : refuse_by_roles("read", index);
   return check_bound("read the index", index, key()->indexes,
                      "begin the query with FROM * to read these");
 }
 
 bool Caller::sees(std::string_view index) const {
-  return index != kAuditIndex && index != kAlertsIndex &&
-         (!is_bound() || covers(key()->indexes, index));
+  if (index == kAuditIndex || index == kAlertsIndex) return false;
+  if (!is_bound()) return true;
+  if (index == kUsageIndex) return false;
+  return rights_.uses_roles() ? rights_.reads(index) : covers(key()->indexes, index);
+}
+
+bool Caller::may_delete(std::string_view index) const {
+  if (request_.only_observes) return true;
+  return rights_.can(Ability::kDelete, index) && (!is_bound() || sees(index));
+}
+
+bool Caller::is_bound() const {
+  if (request_.only_observes || key() == nullptr) return false;
+  return rights_.uses_roles() ? !rights_.reads_everything() : key()->is_bound();
 }
 
 std::span<const std::string> Caller::sources() const {

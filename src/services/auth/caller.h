@@ -11,6 +11,7 @@
 #include "platform/base/result.h"
 #include "services/auth/audit_log.h"
 #include "services/auth/permission.h"
+#include "services/auth/rights.h"
 
 namespace lynxdb::auth {
 
@@ -24,17 +25,24 @@ class Caller {
     bool only_observes = false;
     std::string client;  // Its address.
     std::string user_agent;
-    std::string route;  // "POST /api/v1/query"
+    std::string route;            // "POST /api/v1/query"
+    RoleSetPtr roles{};           // Null: the key's roles grant nothing.
+    std::string rule_audience{};  // Of a rule that reads with roles. It belongs to no other.
   };
 
   Caller(Request request, std::shared_ptr<AuditLog> audit)
-      : request_(std::move(request)), audit_(std::move(audit)) {}
+      : request_(std::move(request)),
+        audit_(std::move(audit)),
+        rights_(request_.key, request_.roles.get()) {}
 
   // Null without a valid key.
   const metadata::ApiKey* key() const { return is_denied_ ? nullptr : request_.key.get(); }
   // Also one that was denied, to say who was refused. It grants nothing.
   const metadata::ApiKeyPtr& presented_key() const { return request_.key; }
+  // Its identity, teams and grants; none once it is denied. Observe mode does not widen them.
+  const Rights& rights() const { return rights_; }
   bool only_observes() const { return request_.only_observes; }
+  const std::string& rule_audience() const { return request_.rule_audience; }
 
   // Before the request is handled: it must not come in. Gives `why` back unless that is only
   // observed.
@@ -43,18 +51,27 @@ class Caller {
   // For routes whose permission depends on the request. require() records a refusal: kForbidden.
   bool may(Permission permission) const;
   Result<> require(Permission permission) const;
+  // Records a refusal that the route decided on, which holds in observe mode too, and returns it.
+  Error refuse_always(Error why) const { return refuse(std::move(why), true).error(); }
   // Records one of several changes that the request made.
   void audit_change(std::string_view action, AuditRecord details) const;
 
   // Errors of both: kForbidden.
   Result<> check_write(std::string_view index, std::string_view source) const;
   Result<> check_read(std::string_view index) const;
+  bool may_delete(std::string_view index) const;
   // For patterns and lists of indexes, in which the audit log never is.
   bool sees(std::string_view index) const;
   // Patterns of the sources that it may read; none: all.
   std::span<const std::string> sources() const;
   // Whether events of others are hidden from it.
-  bool is_bound() const { return !request_.only_observes && key() != nullptr && key()->is_bound(); }
+  bool is_bound() const;
+  // Whether rows or fields are hidden in some index that it reads, and in none of this one. Stored
+  // counts and sizes include what is hidden.
+  bool is_filtered() const { return is_bound() && rights_.is_filtered(); }
+  bool sees_whole(std::string_view index) const {
+    return !is_bound() || rights_.reads_whole(index);
+  }
 
   // Whether audit() is wanted: of reads and changes that were let in.
   bool is_audited() const;
@@ -66,10 +83,12 @@ class Caller {
   Result<> refuse(Error why, bool is_enforced) const;
   Result<> check_bound(std::string_view what, std::string_view name,
                        std::span<const std::string> patterns, std::string_view remedy) const;
+  Result<> refuse_by_roles(std::string_view what, std::string_view index) const;
   AuditRecord record(std::string_view action) const;
 
   const Request request_;
   const std::shared_ptr<AuditLog> audit_;
+  Rights rights_;
   bool is_denied_ = false;
   bool is_let_in_ = true;
   std::string target_;

@@ -52,6 +52,7 @@ Result<> read_key_member(const event::JsonMember& member, std::int64_t now_ns,
   if (member.name == "description") key.description = TRY(key_text(member));
   if (member.name == "indexes") key.indexes = TRY(key_patterns(member));
   if (member.name == "sources") key.sources = TRY(key_patterns(member));
+  if (member.name == "roles") key.roles = TRY(key_patterns(member));
   if (member.name == "scope") {
     const std::string name = TRY(key_text(member));
     key.scope = TRY(scope_named(name));
@@ -71,11 +72,19 @@ Result<> read_key_member(const event::JsonMember& member, std::int64_t now_ns,
 }  // namespace
 
 Result<metadata::ApiKey> read_key_request(std::string_view body, std::int64_t now_ns) {
-  constexpr auto kKeyMembers = std::to_array<std::string_view>(
-      {"name", "description", "scope", "root", "indexes", "sources", "expires_in", "expires_at"});
+  constexpr auto kKeyMembers =
+      std::to_array<std::string_view>({"name", "description", "scope", "root", "indexes", "sources",
+                                       "roles", "expires_in", "expires_at"});
   const auto members = TRY(event::read_json_object(body, event::RepeatedMember::kRefused));
   TRY(event::check_known(members, kKeyMembers));
+  const auto has = [&](std::string_view name) {
+    return std::ranges::any_of(members, [&](const event::JsonMember& member) {
+      return member.name == name && member.json != "null";
+    });
+  };
   metadata::ApiKey key;
+  // Also with an empty list, which must not give the default scope.
+  if (has("roles") && !has("scope")) key.scope = metadata::KeyScope::kNone;
   for (const event::JsonMember& member : members)
     if (member.json != "null") TRY(read_key_member(member, now_ns, key));
   return key;
@@ -94,6 +103,12 @@ std::string key_json(const metadata::ApiKey& key, std::int64_t now_ns, std::stri
        {std::pair("indexes", &key.indexes), {"sources", &key.sources}}) {
     out.name(name).begin_array();
     for (const std::string& pattern : *patterns) out.string(pattern);
+    out.end_array();
+  }
+  for (const auto& [name, items] : {std::pair("roles", &key.roles), {"groups", &key.groups}}) {
+    if (items->empty()) continue;
+    out.name(name).begin_array();
+    for (const std::string& item : *items) out.string(item);
     out.end_array();
   }
   for (const auto& [name, ns] : {std::pair("created_at", key.created_ns),

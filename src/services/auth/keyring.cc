@@ -64,6 +64,18 @@ Result<> check_wanted(const ApiKey& key, std::int64_t now_ns) {
   return check_bounds(key);
 }
 
+// Next to a role, a binding would look like a limit on it, while a scope would add to it.
+Result<> check_key_roles(const ApiKey& key) {
+  if (!key.uses_roles()) return {};
+  if (key.scope != metadata::KeyScope::kNone || key.is_bound() || key.is_root)
+    return invalid("roles cannot be combined with a scope, indexes, sources or root",
+                   "put the limits into the role");
+  if (key.roles.empty() || key.roles.size() > kPatternsMax)
+    return invalid(fmt::format("a key must have 1 to {} roles, or a scope", kPatternsMax));
+  for (const std::string& role : key.roles) TRY(check_text("a role", role));
+  return {};
+}
+
 std::vector<ApiKeyPtr> oldest_first(const metadata::State& state,
                                     bool (*is_wanted)(const ApiKey&)) {
   std::vector<ApiKeyPtr> keys;
@@ -87,6 +99,8 @@ std::string describe(const ApiKey& key) {
       fmt::format("{} '{}' ({}", key.id, key.name, key.is_root ? "root" : to_string(key.scope));
   if (!key.indexes.empty()) text += fmt::format("; indexes {}", fmt::join(key.indexes, ", "));
   if (!key.sources.empty()) text += fmt::format("; sources {}", fmt::join(key.sources, ", "));
+  if (!key.roles.empty()) text += fmt::format("; roles {}", fmt::join(key.roles, ", "));
+  if (!key.groups.empty()) text += fmt::format("; groups {}", fmt::join(key.groups, ", "));
   return text + ")";
 }
 
@@ -130,12 +144,16 @@ Result<> Keyring::store(const metadata::CreateKey& command) {
       metadata_.state()->feature_level < base::FeatureLevel::kShipperEvents)
     return Error{ErrorCode::kUnavailable, "the scope alerts needs feature level 8",
                  "upgrade all nodes; `lynxdb cluster status` shows what is blocking that level"};
+  if (command.key.uses_roles() && metadata_.state()->feature_level < base::FeatureLevel::kLevel9)
+    return Error{ErrorCode::kUnavailable, "roles need feature level 9",
+                 "upgrade all nodes; `lynxdb cluster status` shows what is blocking that level"};
   if (is_full(*metadata_.state()))
     if (const std::vector<ApiKeyPtr> open = sessions(); !open.empty()) TRY(end(*open.front()));
   return propose(command);
 }
 
 Result<IssuedKey> Keyring::create(ApiKey wanted) {
+  TRY(check_key_roles(wanted));
   TRY(check_wanted(wanted, clock_.wall_ns()));
   IssuedKey issued = issue(std::move(wanted));
   TRY(store({.key = issued.key}));

@@ -45,8 +45,8 @@ class Keyring {
   // Whether the feature level allows keys.
   bool is_available() const;
 
-  // Of `wanted` count name, description, scope, is_root, indexes, sources and expires_ns. Errors:
-  // kInvalidArgument, kConflict (too many keys), kUnavailable.
+  // Of `wanted` count name, description, scope, is_root, indexes, sources, roles and expires_ns.
+  // Errors: kInvalidArgument, kConflict (too many keys), kUnavailable.
   Result<IssuedKey> create(metadata::ApiKey wanted);
   // Errors: kNotFound, kConflict (it is the last root key), kUnavailable.
   Result<metadata::ApiKeyPtr> revoke(std::string_view id);

@@ -30,6 +30,10 @@ Rule rule_of(Permission permission) {
       return {"ingest", "send events", KeyScope::kIngest};
     case Permission::kQuery:
       return {"query", "read events", KeyScope::kQuery};
+    case Permission::kEdit:
+      return {"edit", "change dashboards or saved searches", KeyScope::kQuery};
+    case Permission::kTables:
+      return {"edit", "change lookup tables"};
     case Permission::kAlerts:
       return {"alerts", "change alert rules or silences", KeyScope::kAlerts};
     case Permission::kMonitor:
@@ -37,24 +41,41 @@ Rule rule_of(Permission permission) {
       return {"monitor", "see the state of the server", KeyScope::kQuery};
     case Permission::kCluster:
       return {"cluster", "change the cluster"};
+    case Permission::kDelete:
+      return {"cluster", "delete events"};
+    case Permission::kRoles:
+      return {"roles", "see or change roles"};
     case Permission::kAudit:
       return {"audit", "read the audit log"};
     case Permission::kBackup:
       return {"backup", "back up or repair stored data"};
     case Permission::kSessions:
-      return {"sessions", "see and end the sessions of others"};
+      return {"sessions", "see the rights and sessions of others, or end their sessions"};
     case Permission::kKeys:
       break;
   }
   return {"keys", "manage keys"};
 }
 
+bool includes_scope(KeyScope scope, KeyScope needed) {
+  return scope == KeyScope::kAdmin || scope == KeyScope::kFull || scope == needed ||
+         (scope == KeyScope::kAlerts && needed == KeyScope::kQuery);
+}
+
 }  // namespace
 
 std::string_view to_string(Permission permission) { return rule_of(permission).name; }
 
+std::string_view activity_of(Permission permission) { return rule_of(permission).activity; }
+
+bool scope_allows(const metadata::ApiKey& key, Permission permission) {
+  if (permission <= Permission::kAnyKey || key.is_root) return true;
+  return permission != Permission::kKeys && includes_scope(key.scope, rule_of(permission).scope) &&
+         (permission < Permission::kMonitor || !key.is_bound());
+}
+
 Result<> check_permission(const metadata::ApiKey& key, Permission permission) {
-  if (permission <= Permission::kAnyKey || key.is_root) return {};
+  if (scope_allows(key, permission)) return {};
   const Rule rule = rule_of(permission);
   const auto refusal = [&](std::string_view why, std::string remedy) {
     return Error{
@@ -65,18 +86,14 @@ Result<> check_permission(const metadata::ApiKey& key, Permission permission) {
             : std::move(remedy)};
   };
   if (permission == Permission::kKeys) return refusal("it is not a root key", "use a root key");
-  const bool is_granted = key.scope == KeyScope::kAdmin || key.scope == KeyScope::kFull ||
-                          key.scope == rule.scope ||
-                          (key.scope == KeyScope::kAlerts && rule.scope == KeyScope::kQuery);
-  if (!is_granted)
+  if (!includes_scope(key.scope, rule.scope))
     return refusal(fmt::format("its scope is {}", to_string(key.scope)),
                    fmt::format("use a key with the scope {}", to_string(rule.scope)));
-  if (permission >= Permission::kMonitor && key.is_bound())
-    return refusal("it is bound to indexes or sources", "use a key that is not bound");
-  return {};
+  return refusal("it is bound to indexes or sources", "use a key that is not bound");
 }
 
 std::string_view to_string(KeyScope scope) {
+  if (scope == KeyScope::kNone) return "none";
   return kScopeNames[static_cast<std::size_t>(scope) - 1];
 }
 

@@ -16,12 +16,17 @@ enum class Permission : std::uint8_t {
   kAnyKey,  // What clients ask before they begin.
   kIngest,
   kQuery,
+  kEdit,    // Change dashboards and saved searches.
+  kTables,  // Change lookup tables.
   kAlerts,  // Change rules and silences.
   // The rest is about the whole server, so no key has it that is bound to indexes or sources.
+  // Roles can give kDelete and kRoles for some indexes; their routes then check which.
   kMonitor,
   kMetrics,  // As kMonitor, unless the configuration makes them public.
   kCluster,
+  kDelete,
   kAudit,
+  kRoles,
   kBackup,
   kSessions,
   kKeys,
@@ -30,6 +35,11 @@ enum class Permission : std::uint8_t {
 // "ingest", "query", "cluster" ...: the `action` of the audit log.
 std::string_view to_string(Permission permission);
 
+// "read events": what a refusal says that the caller may not do.
+std::string_view activity_of(Permission permission);
+
+// These two look at the key's scope and bindings only; Rights (rights.h) adds its roles.
+bool scope_allows(const metadata::ApiKey& key, Permission permission);
 // Errors: kForbidden, with the kind of key that would do.
 Result<> check_permission(const metadata::ApiKey& key, Permission permission);
 

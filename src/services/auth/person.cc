@@ -40,6 +40,23 @@ bool fits(const config::GroupRule& rule, std::string_view name,
          });
 }
 
+// Sessions keep these entries instead of role names, so that a change to a role applies at once.
+std::vector<std::string> matching_role_groups(const RoleSet& roles, std::string_view name,
+                                              std::span<const std::string> groups) {
+  constexpr std::string_view kUserPrefix = "user:";
+  std::set<std::string> matching;
+  for (const auto& [role_name, stored] : roles) {
+    if (stored.role == nullptr) continue;
+    for (const std::string& entry : stored.role->groups) {
+      config::GroupRule rule;
+      rule.is_person = entry.starts_with(kUserPrefix);
+      rule.pattern = entry.substr(rule.is_person ? kUserPrefix.size() : 0);
+      if (fits(rule, name, groups)) matching.insert(entry);
+    }
+  }
+  return {matching.begin(), matching.end()};
+}
+
 // The alerts scope lies between query and admin.
 int rank_of(metadata::KeyScope scope) {
   return scope == metadata::KeyScope::kAlerts ? rank_of(metadata::KeyScope::kQuery) + 1
@@ -62,18 +79,20 @@ Error not_let_in(std::string_view name, std::span<const std::string> groups,
   for (const std::string& group : groups)
     if (shown.size() < kGroupsShownMax && is_fit_as_name(group)) shown.emplace_back(group);
   if (shown.size() < groups.size()) shown.emplace_back("...");
-  return {ErrorCode::kForbidden,
-          fmt::format("the account '{}' is in no group that may use LynxDB ({}){}", name,
-                      groups.empty() ? "no groups were sent"
-                                     : fmt::format("its groups: {}", fmt::join(shown, ", ")),
-                      has_user_rules ? " and matches no user: rule" : ""),
-          "ask whoever runs this server to add you or one of your groups to auth.groups"};
+  return {
+      ErrorCode::kForbidden,
+      fmt::format("the account '{}' is in no group that may use LynxDB ({}){}", name,
+                  groups.empty() ? "no groups were sent"
+                                 : fmt::format("its groups: {}", fmt::join(shown, ", ")),
+                  has_user_rules ? " and matches no user: rule" : ""),
+      "ask whoever runs this server to add you or one of your groups to auth.groups or to a role"};
 }
 
 }  // namespace
 
 Result<metadata::ApiKey> rights_of(std::string_view name, std::span<const std::string> groups,
-                                   std::span<const config::GroupRule> rules, bool omits_groups) {
+                                   std::span<const config::GroupRule> rules, bool omits_groups,
+                                   const RoleSet* roles) {
   if (!is_fit_as_name(name))
     return Error{ErrorCode::kForbidden,
                  "a person's name must be 1 to 256 bytes of UTF-8 without control characters"};
@@ -91,10 +110,15 @@ Result<metadata::ApiKey> rights_of(std::string_view name, std::span<const std::s
     has_all |= rule.indexes.empty();
     indexes.insert(rule.indexes.begin(), rule.indexes.end());
   }
-  if (!best) return omits_groups ? too_many_groups(name) : not_let_in(name, groups, rules);
+  std::vector<std::string> role_groups;
+  if (roles != nullptr) role_groups = matching_role_groups(*roles, name, groups);
+  if (!best && role_groups.empty())
+    return omits_groups ? too_many_groups(name) : not_let_in(name, groups, rules);
   if (has_all) indexes.clear();
-  return metadata::ApiKey{
-      .name = std::string(name), .scope = *best, .indexes = {indexes.begin(), indexes.end()}};
+  return metadata::ApiKey{.name = std::string(name),
+                          .scope = best.value_or(metadata::KeyScope::kNone),
+                          .indexes = {indexes.begin(), indexes.end()},
+                          .groups = std::move(role_groups)};
 }
 
 }  // namespace lynxdb::auth

@@ -9,6 +9,7 @@
 #include "consensus/metadata/api_key.h"
 #include "platform/base/result.h"
 #include "platform/config/group_rule.h"
+#include "services/auth/role.h"
 
 namespace lynxdb::auth {
 
@@ -27,9 +28,9 @@ inline std::string_view kind_of(const metadata::ApiKey& key) {
 
 // Name, scope and indexes of a person's key, which is never a root key. Of the rules that fit, the
 // highest scope counts, with the indexes of all that give it. `omits_groups`: the provider
-// had too many to send. Errors: kForbidden.
+// had too many to send. `roles` add to that, through the key's `groups`. Errors: kForbidden.
 Result<metadata::ApiKey> rights_of(std::string_view name, std::span<const std::string> groups,
                                    std::span<const config::GroupRule> rules,
-                                   bool omits_groups = false);
+                                   bool omits_groups = false, const RoleSet* roles = nullptr);
 
 }  // namespace lynxdb::auth

@@ -1,13 +1,15 @@
 # Stored definitions: their kinds, validation and atomic changes.
 lynxdb_module(catalog NO_TSAN
   COMPILE cold
-  SOURCES definition.cc document.cc edit.cc search_shelf.cc
+  SOURCES definition.cc document.cc edit.cc rule_authors.cc search_shelf.cc sharing.cc versions.cc
           kinds/dashboard.cc
           kinds/macros.cc splunk_conf.cc
           kinds.cc kinds/index.cc
-          list_items.cc kinds/alerts.cc kinds/alert_rules.cc
-          kinds/pipeline.cc kinds/quota.cc
+          list_items.cc kinds/alerts.cc kinds/alert_rules.cc kinds/loki_groups.cc
+          kinds/pipeline.cc kinds/quota.cc kinds/role.cc
+          role_changes.cc
   TESTS   definition_test.cc edit_test.cc kinds_test.cc kinds/alerts_test.cc kinds/dashboard_test.cc
+          kinds/loki_groups_test.cc kinds/role_test.cc ownership_test.cc role_changes_test.cc
   DEPS    alerts auth base config dashboards event io metadata query retention spl2
           pipelines usage
   LIBS    yaml-cpp)

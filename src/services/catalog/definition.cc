@@ -8,9 +8,13 @@
 #include <map>
 #include <utility>
 
+#include "consensus/metadata/records.h"
+#include "platform/base/stop_scope.h"
 #include "platform/base/suggest.h"
 #include "platform/base/utf8.h"
 #include "platform/config/yaml_mistakes.h"
+#include "services/catalog/kinds/alerts.h"
+#include "services/catalog/kinds/loki_groups.h"
 #include "services/catalog/list_items.h"
 
 namespace lynxdb::catalog {
@@ -27,8 +31,9 @@ std::string suggest_kind(Kinds kinds, std::string_view written) {
 }
 
 // A name is one segment of a URL.
-Result<std::string> read_name(const Node& node) {
+Result<std::string> read_name(const Kind& kind, const Node& root, const Node& node) {
   std::string name = TRY(node.scalar());
+  if (kind.qualified_name != nullptr && !name.empty()) name = kind.qualified_name(root, name);
   const auto is_forbidden = [](unsigned char c) { return c < ' ' || c == 0x7F || c == '/'; };
   if (name.empty() || name.size() > kNameBytesMax || name == "." || name == ".." ||
       std::ranges::any_of(name, is_forbidden) || !base::is_utf8(name))
@@ -44,7 +49,26 @@ std::string located(std::string_view path, std::size_t line, std::string_view me
   return fmt::format("{}:{}: {}", path, line, message);
 }
 
-Result<Definition> read_list_item(const Kind& kind, const Node& root, std::string text) {
+Error too_many_of(const Kind& kind, std::string_view path, std::size_t line) {
+  return {ErrorCode::kConflict,
+          located(path, line,
+                  fmt::format("the '{}' quota is exceeded: at most {} entries", kind.name,
+                              metadata::kRecordsPerKindMax)),
+          "apply fewer"};
+}
+
+Result<Definition> checked_definition(const Kind& kind, Node root, const Node& name,
+                                      std::string text, const SourceFile& file) {
+  if (!file.dialect.empty() && kind.name == kAlertsKind.name) set_default_dialect(file, root, text);
+  // Keys may have been added to it.
+  if (text.size() > kDocumentBytesMax) return parse_document(text, root.line).error();
+  Definition definition{&kind, TRY(read_name(kind, root, name)), std::move(text)};
+  TRY(kind.check(root, definition.warnings));
+  return definition;
+}
+
+Result<Definition> read_list_item(const Kind& kind, const Node& root, std::string text,
+                                  const SourceFile& file) {
   const Node* const found = root.find(kind.list_key);
   if (found == nullptr)
     return root.error(fmt::format("expected a `{}:` line", kind.list_key), "check the indentation");
@@ -54,25 +78,33 @@ Result<Definition> read_list_item(const Kind& kind, const Node& root, std::strin
                       "start each item with `- name:`; `lynxdb apply` takes files with several");
   const Node* const name = list.children.front().find("name");
   if (name == nullptr) return list.children.front().error("'name' is missing", "add `name: NAME`");
-  Definition definition{&kind, TRY(read_name(*name)), std::move(text)};
-  TRY(kind.check(root, definition.warnings));
-  return definition;
+  return checked_definition(kind, root, *name, std::move(text), file);
 }
 
-Result<Definition> read_whole_document(Kinds kinds, const DocumentText& document) {
+Result<Definition> read_whole_document(Kinds kinds, const DocumentText& document,
+                                       const SourceFile& file) {
   const Node root = TRY(parse_document(document.text, document.first_line));
   for (const Node& member : root.children) {
     const auto kind = std::ranges::find(kinds, member.key, &Kind::name);
     if (kind == kinds.end()) continue;
-    Definition definition{&*kind, TRY(read_name(member)), std::string(document.text)};
-    TRY(kind->check(root, definition.warnings));
-    return definition;
+    return checked_definition(*kind, root, member, std::string(document.text), file);
   }
   for (const Kind& kind : kinds)
     if (!kind.list_key.empty() && root.find(kind.list_key) != nullptr)
-      return read_list_item(kind, root, std::string(document.text));
+      return read_list_item(kind, root, std::string(document.text), file);
+  if (root.find("apiVersion") != nullptr)
+    return root.error("this is a Kubernetes object, not a definition",
+                      "save the rules under its `data` or `spec` in a file of their own");
   return root.error("a definition needs a `KIND: NAME` line",
                     suggest_kind(kinds, root.children.empty() ? "" : root.children.front().key));
+}
+
+// Loki keeps each tenant's rules in a directory, so their files and groups often share names.
+std::string remedy_for_repeated(const Definition& definition) {
+  const Result<Node> document = parse_document(definition.text);
+  if (definition.kind->name != kAlertsKind.name || !document || !loki_place_of(*document))
+    return "remove one of them";
+  return "rename one of them, or give each file a `tenant:` or `namespace:` line";
 }
 
 struct FoundDefinition {
@@ -82,16 +114,27 @@ struct FoundDefinition {
 };
 
 // One definition, or one for each item of a kind's list.
-std::vector<FoundDefinition> read_definitions(Kinds kinds, const DocumentText& document) {
+std::vector<FoundDefinition> read_definitions(Kinds kinds, const DocumentText& document,
+                                              const SourceFile& file) {
+  // A role has a list of `groups` too.
+  const auto names_its_kind = [&](const ListItem& item) {
+    return item.root && std::ranges::any_of(kinds, [&](const Kind& kind) {
+             return item.root->find(kind.name) != nullptr;
+           });
+  };
   std::vector<FoundDefinition> found;
   for (const Kind& kind : kinds) {
     if (kind.list_key.empty()) continue;
-    for (ListItem& item : split_list_items(document, kind.list_key))
-      found.push_back({item.line, item.root ? read_list_item(kind, *item.root, std::move(item.text))
-                                            : item.root.error()});
+    std::vector<ListItem> items = split_list_items(document, kind.list_key, kind.file_keys);
+    if (std::ranges::any_of(items, names_its_kind)) continue;
+    for (ListItem& item : items)
+      found.push_back({item.line, item.root
+                                      ? read_list_item(kind, *item.root, std::move(item.text), file)
+                                      : item.root.error()});
   }
   for (std::size_t at = 1; at < found.size(); ++at) found[at - 1].last_line = found[at].line - 1;
-  if (found.empty()) found.push_back({document.first_line, read_whole_document(kinds, document)});
+  if (found.empty())
+    found.push_back({document.first_line, read_whole_document(kinds, document, file)});
   return found;
 }
 
@@ -105,15 +148,18 @@ Result<const Kind*> find_kind(Kinds kinds, std::string_view name) {
 }
 
 Result<Definition> read_definition(Kinds kinds, const DocumentText& document) {
-  Result<Definition> definition = read_whole_document(kinds, document);
+  Result<Definition> definition = read_whole_document(kinds, document, {});
   if (definition) return definition;
   return config::explain_yaml_error(definition.error(), document.text, "line ",
                                     {.text_first = document.first_line});
 }
 
+Error abandoned_request() { return {ErrorCode::kCancelled, "the request was abandoned"}; }
+
 CheckedFiles check_files(Kinds kinds, std::span<const SourceFile> files) {
   CheckedFiles checked;
   std::map<std::string, std::string> places;
+  std::map<std::string_view, std::size_t> counts;
   const auto add = [&](const std::string& path, FoundDefinition& found) -> Result<> {
     Definition definition = TRY(std::move(found.definition));
     const auto [first, is_new] =
@@ -121,14 +167,21 @@ CheckedFiles check_files(Kinds kinds, std::span<const SourceFile> files) {
                            fmt::format("{}:{}", path, found.line));
     if (!is_new)
       return Error{ErrorCode::kInvalidArgument,
-                   first->first + " is already defined at " + first->second, "remove one of them"};
+                   first->first + " is already defined at " + first->second,
+                   remedy_for_repeated(definition)};
     for (std::string& warning : definition.warnings) warning = located(path, found.line, warning);
     checked.definitions.push_back(std::move(definition));
     return {};
   };
   for (const SourceFile& file : files) {
     for (const DocumentText& document : split_documents(file.text)) {
-      for (FoundDefinition& found : read_definitions(kinds, document)) {
+      if (base::must_stop()) return {.definitions = {}, .errors = {abandoned_request()}};
+      for (FoundDefinition& found : read_definitions(kinds, document, file)) {
+        if (found.definition &&
+            ++counts[found.definition->kind->name] > metadata::kRecordsPerKindMax) {
+          checked.errors.push_back(too_many_of(*found.definition->kind, file.path, found.line));
+          return checked;
+        }
         const Result<> added = add(file.path, found);
         if (added) continue;
         const Error error = config::explain_yaml_error(

@@ -26,6 +26,7 @@ Result<Definition> read_definition(Kinds kinds, const DocumentText& document);
 struct SourceFile {
   std::string path;
   std::string text;
+  std::string dialect{};  // For its groups of alert rules that name none. Their texts then do.
 };
 
 struct CheckedFiles {
@@ -33,6 +34,10 @@ struct CheckedFiles {
   std::vector<Error> errors;  // "PATH:LINE: ...", one per invalid document, up to 100.
 };
 
+// Stops at the first definition beyond its kind's quota (kConflict), and once base::must_stop().
 CheckedFiles check_files(Kinds kinds, std::span<const SourceFile> files);
+
+// kCancelled.
+Error abandoned_request();
 
 }  // namespace lynxdb::catalog

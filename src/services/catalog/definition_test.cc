@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 
+#include "platform/base/stop_scope.h"
 #include "services/catalog/testing.h"
 
 namespace lynxdb::catalog {
@@ -59,6 +60,27 @@ TEST(Definition, NoRegisteredKindIsInternalOrRepeated) {
     EXPECT_FALSE(kind.name.starts_with('_'));
     EXPECT_EQ(find_kind(builtin_kinds(), kind.name).value(), &kind);
   }
+}
+
+TEST(Definition, StopsReadingAtTheQuotaOfAKind) {
+  std::string text;
+  for (std::size_t i = 0; i < 2 * metadata::kRecordsPerKindMax; ++i)
+    text += fmt::format("---\nnote: n{}\n", i);
+  const CheckedFiles checked = check_text(text);
+  EXPECT_EQ(checked.definitions.size(), metadata::kRecordsPerKindMax);
+  ASSERT_EQ(checked.errors.size(), 1U);
+  EXPECT_EQ(checked.errors[0].code, ErrorCode::kConflict);
+  EXPECT_EQ(checked.errors[0].message,
+            "f:10001: the 'note' quota is exceeded: at most 5000 entries");
+}
+
+TEST(Definition, StopsReadingWhenNobodyWaits) {
+  int asked = 0;
+  const auto must_stop = [&asked] { return ++asked == 2; };
+  const base::StopScope stop(must_stop);
+  EXPECT_EQ(check_text("note: a\n---\nnote: b\n---\nnote: c").errors.at(0).code,
+            ErrorCode::kCancelled);
+  EXPECT_EQ(asked, 2);
 }
 
 }  // namespace

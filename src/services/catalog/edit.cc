@@ -2,26 +2,83 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
+#include <iterator>
 #include <set>
 #include <utility>
 
 #include "platform/base/hash.h"
+#include "platform/base/stop_scope.h"
+#include "services/auth/access.h"
+#include "services/catalog/role_changes.h"
+#include "services/catalog/sharing.h"
+#include "services/catalog/versions.h"
 
 namespace lynxdb::catalog {
 namespace {
 
 using metadata::RecordChange;
 
-void plan_put(const metadata::Records& records, const Edit& request, const Definition& put,
-              Plan& plan) {
-  const metadata::RecordPtr before = records.find(put.kind->name, put.name, request.audience);
+std::string signed_ownership(const metadata::State& state, const Edit& request,
+                             const Change& change, std::int64_t now_ns) {
+  if (state.feature_level < base::FeatureLevel::kLevel9) return "";
+  const auth::Access without_keys(nullptr);
+  const auth::Access& editor = request.editor == nullptr ? without_keys : *request.editor;
+  auth::Ownership owner = auth::decode_ownership(change.before ? change.before->ownership : "");
+  if (!request.restored_ownership.empty())
+    owner.roles = auth::decode_ownership(request.restored_ownership).roles;
+  return encode_ownership(
+      editor.sign(change.kind->audience_for(request.audience), std::move(owner), now_ns));
+}
+
+Result<> check_shareable(const metadata::State& state, const Kind& kind,
+                         const metadata::Record& record) {
+  if (!kind.is_shareable)
+    return Error{ErrorCode::kInvalidArgument, fmt::format("'{}' cannot be shared", kind.name),
+                 "dashboards, alert rules and macros can"};
+  const auto has_the_name = [&](const metadata::RecordPtr& other) {
+    return other->name == record.name && other->audience != record.audience && is_shared(*other);
+  };
+  return check_sharing(state.feature_level, record.audience,
+                       std::ranges::any_of(state.records.list(kind.name), has_the_name));
+}
+
+Result<Change> plan_handover(const metadata::State& state, const Edit& request,
+                             const Definition& target, std::int64_t now_ns) {
+  const metadata::RecordPtr before = state.records.find(
+      target.kind->name, target.name, target.kind->audience_for(request.audience));
+  if (!before) return missing_definition(*target.kind, target.name);
+  Change change{Change::Action::kUpdate, target.kind, target.name, before, before->body};
+  if (request.handover == Edit::Handover::kAdopt) {
+    change.ownership = signed_ownership(state, request, change, now_ns);
+    change.reason = "you become its author";
+    if (!change.ownership.empty()) return change;
+    return Error{ErrorCode::kUnavailable, "authors need feature level 9",
+                 "upgrade all nodes; `lynxdb cluster status` shows what is blocking that level"};
+  }
+  auth::Ownership owner = auth::decode_ownership(before->ownership);
+  const bool shares = request.handover == Edit::Handover::kShare;
+  if (shares) TRY(check_shareable(state, *target.kind, *before));
+  if (std::exchange(owner.is_shared, shares) == shares) change.action = Change::Action::kUnchanged;
+  change.ownership = encode_ownership(owner);
+  change.reason = shares ? "everyone can read it" : "it is no longer shared";
+  return change;
+}
+
+void plan_put(const metadata::State& state, const Edit& request, const Definition& put,
+              std::int64_t now_ns, Plan& plan) {
+  const metadata::RecordPtr before =
+      state.records.find(put.kind->name, put.name, put.kind->audience_for(request.audience));
+  const bool resumes = before && auth::decode_ownership(before->ownership).is_paused;
   const bool is_same =
-      before && before->body == put.text && (before->from_apply || !request.from_apply);
+      before && before->body == put.text && !resumes && (before->from_apply || !request.from_apply);
   const Change::Action action = is_same  ? Change::Action::kUnchanged
                                 : before ? Change::Action::kUpdate
                                          : Change::Action::kCreate;
-  plan.changes.push_back({action, put.kind, put.name, before, put.text});
+  Change& change = plan.changes.emplace_back(Change{action, put.kind, put.name, before, put.text});
+  if (!is_same) change.ownership = signed_ownership(state, request, change, now_ns);
+  if (resumes) change.reason = "its paused rules run again, with you as their author";
   plan.warnings.insert(plan.warnings.end(), put.warnings.begin(), put.warnings.end());
   if (before && before->body != put.text && before->from_apply != request.from_apply)
     plan.warnings.push_back(fmt::format(
@@ -30,34 +87,82 @@ void plan_put(const metadata::Records& records, const Edit& request, const Defin
                            : "came from `lynxdb apply`, whose next run will replace this change"));
 }
 
-Result<Plan> plan_changes(const metadata::Records& records, const Edit& request) {
+Result<> check_within_rights(const Change& change, const Edit& request) {
+  const auth::Rights* const rights = request.rights;
+  const Kind& kind = *change.kind;
+  if ((!change.before || kind.is_open_to(rights, change.before->body)) &&
+      (change.action == Change::Action::kDelete || kind.is_open_to(rights, change.text)))
+    return {};
+  // The remedy is about the caller's own text. It must not describe a stored one that is hidden.
+  const bool is_own_text =
+      change.action != Change::Action::kDelete && request.handover == Edit::Handover::kNone;
+  const std::string remedy = kind.name == auth::kRoleKindName && is_own_text
+                                 ? role_limit_remedy(*rights, change.text)
+                                 : "";
+  return Error{ErrorCode::kForbidden,
+               fmt::format("{} '{}' goes beyond your own rights", kind.name, change.name),
+               remedy.empty() ? std::string(kind.limits) : remedy};
+}
+
+// A team's administrator applies roles from the team's own files, which an unrestricted one lacks.
+bool is_from_delegate(const Edit& request, const Kind& kind, const metadata::Record& record) {
+  return kind.is_within != nullptr && request.editor != nullptr &&
+         request.editor->manages_all_roles() &&
+         request.editor->trust(auth::decode_ownership(record.ownership)) == auth::Trust::kOther;
+}
+
+void plan_prune(const metadata::Records& records, const Edit& request, const Kind& kind,
+                const std::set<std::pair<const Kind*, std::string_view>>& kept, Plan& plan) {
+  std::vector<std::string> spared;
+  for (const metadata::RecordPtr& record : records.list(kind.name)) {
+    if (!record->from_apply || record->audience != kind.audience_for(request.audience) ||
+        !kind.is_open_to(request.rights, record->body) || kept.contains({&kind, record->name}))
+      continue;
+    if (is_from_delegate(request, kind, *record))
+      spared.push_back(record->name);
+    else
+      plan.changes.push_back({Change::Action::kDelete, &kind, record->name, record});
+  }
+  if (spared.empty()) return;
+  plan.notes.push_back(fmt::format(
+      "--prune keeps what teams applied for themselves: {0} '{1}'{2}; to delete one, run `lynxdb "
+      "definitions delete {0} NAME`",
+      kind.name, spared.front(),
+      spared.size() == 1 ? "" : fmt::format(" and {} more", spared.size() - 1)));
+}
+
+Result<Plan> plan_changes(const metadata::State& state, const Edit& request, std::int64_t now_ns) {
+  const metadata::Records& records = state.records;
   Plan plan;
   std::set<std::pair<const Kind*, std::string_view>> kept;
   for (const Definition& put : request.puts) {
-    plan_put(records, request, put, plan);
+    if (request.handover == Edit::Handover::kNone)
+      plan_put(state, request, put, now_ns, plan);
+    else
+      plan.changes.push_back(TRY(plan_handover(state, request, put, now_ns)));
     kept.emplace(put.kind, put.name);
   }
   for (const Definition& gone : request.deletes) {
-    const metadata::RecordPtr before = records.find(gone.kind->name, gone.name, request.audience);
+    const metadata::RecordPtr before =
+        records.find(gone.kind->name, gone.name, gone.kind->audience_for(request.audience));
     if (!before) return missing_definition(*gone.kind, gone.name);
     plan.changes.push_back({Change::Action::kDelete, gone.kind, gone.name, before});
   }
-  for (const Kind* kind : request.pruned)
-    for (const metadata::RecordPtr& record : records.list(kind->name))
-      if (record->from_apply && record->audience == request.audience &&
-          !kept.contains({kind, record->name}))
-        plan.changes.push_back({Change::Action::kDelete, kind, record->name, record});
+  for (const Kind* kind : request.pruned) plan_prune(records, request, *kind, kept, plan);
+  for (const Change& change : plan.changes) TRY(check_within_rights(change, request));
   return plan;
 }
 
 RecordChange record_change(const Edit& request, const Change& change) {
   const bool deletes = change.action == Change::Action::kDelete;
+  const bool is_handover = request.handover != Edit::Handover::kNone;
   return {.action = deletes ? RecordChange::Action::kDelete : RecordChange::Action::kPut,
           .record = {.kind = std::string(change.kind->name),
                      .name = change.name,
-                     .audience = request.audience,
+                     .audience = std::string(change.kind->audience_for(request.audience)),
                      .body = change.text,
-                     .from_apply = request.from_apply},
+                     .from_apply = is_handover ? change.before->from_apply : request.from_apply,
+                     .ownership = change.ownership},
           .expected = change.before ? change.before->revision : 0};
 }
 
@@ -65,6 +170,8 @@ RecordChange record_change(const Edit& request, const Change& change) {
 Result<std::vector<RecordChange>> prepare(const metadata::State& state, const Edit& request,
                                           const config::ServerConfig& config, std::int64_t now_ns,
                                           Plan& plan) {
+  const auto is_abandoned = [&request] { return request.is_abandoned && request.is_abandoned(); };
+  const base::StopScope stop(is_abandoned);
   std::vector<RecordChange> records;
   std::set<const Kind*> kinds;
   for (const Change& change : plan.changes) {
@@ -76,11 +183,14 @@ Result<std::vector<RecordChange>> prepare(const metadata::State& state, const Ed
   const metadata::Records after = TRY(state.records.with(records));
   for (const Kind* kind : kinds) {
     if (kind->preview == nullptr) continue;
-    const Effects effects = TRY(kind->preview({state, after, config, now_ns, request.log_end}));
+    const Effects effects = TRY(kind->preview(
+        {state, after, config, now_ns, request.log_end, request.audience, request.editor}));
     plan.notes.insert(plan.notes.end(), effects.notes.begin(), effects.notes.end());
+    plan.warnings.insert(plan.warnings.end(), effects.warnings.begin(), effects.warnings.end());
     records.insert(records.end(), effects.records.begin(), effects.records.end());
     if (effects.is_destructive) plan.is_destructive = true;
   }
+  if (is_abandoned()) return abandoned_request();
   return records;
 }
 
@@ -98,9 +208,31 @@ Result<> check_command(const metadata::MetadataStore& store,
                "apply some of the files first; unchanged definitions do not count"};
 }
 
+void add_versions(const metadata::MetadataStore& store, const metadata::State& state, Plan& plan,
+                  std::vector<RecordChange>& records) {
+  if (state.feature_level < base::FeatureLevel::kLevel9) return;
+  std::vector<metadata::RecordPtr> replaced;
+  for (const Change& change : plan.changes)
+    if (change.before && change.before->body != change.text) replaced.push_back(change.before);
+  if (replaced.empty()) return;
+  VersionChanges versions = keep_versions(state.records, replaced);
+  const std::size_t required = records.size();
+  std::ranges::move(versions.changes, std::back_inserter(records));
+  if (!check_command(store, records)) {
+    records.resize(required);
+    versions.left_out = replaced.size();
+  }
+  if (versions.left_out > 0)
+    plan.warnings.push_back(
+        fmt::format("there is no room to keep {} of the replaced texts, so those changes cannot be "
+                    "undone",
+                    versions.left_out));
+}
+
 void read_revisions(const metadata::Records& records, std::string_view audience, Plan& plan) {
   for (Change& change : plan.changes) {
-    const metadata::RecordPtr stored = records.find(change.kind->name, change.name, audience);
+    const metadata::RecordPtr stored =
+        records.find(change.kind->name, change.name, change.kind->audience_for(audience));
     // The state may already hold a later writer's text, whose revision this caller must not get.
     change.revision = stored && stored->body == change.text ? stored->revision : 0;
   }
@@ -133,9 +265,10 @@ Result<Plan> edit(metadata::MetadataStore& store, const std::function<Result<>()
   for (int attempt = 1;; ++attempt) {
     TRY(catch_up());
     const metadata::StatePtr state = store.state();
-    Plan plan = TRY(plan_changes(state->records, request));
+    Plan plan = TRY(plan_changes(*state, request, now_ns));
     std::vector<RecordChange> records = TRY(prepare(*state, request, config, now_ns, plan));
     TRY(check_command(store, records));
+    add_versions(store, *state, plan, records);
     for (Change& change : plan.changes)
       change.revision = change.before ? change.before->revision : 0;
     plan.is_stale = request.precondition && !request.precondition(plan);

@@ -21,6 +21,8 @@ struct Change {
   metadata::RecordPtr before{};  // Null if it did not exist.
   std::string text{};
   std::uint64_t revision = 0;  // As stored when edit() returns; 0 if it does not exist.
+  std::string ownership{};
+  std::string_view reason{};  // Of an update that keeps the text, unless `apply` takes it over.
 };
 
 std::string_view to_string(Change::Action action);
@@ -38,6 +40,9 @@ struct Plan {
 
 // The caller has checked the permissions.
 struct Edit {
+  // A change to who owns or reads the definitions in `puts`. Their stored texts stay.
+  enum class Handover : std::uint8_t { kNone, kAdopt, kShare, kUnshare };
+
   std::string audience{};
   std::vector<Definition> puts{};
   std::vector<Definition> deletes{};  // Without text.
@@ -48,11 +53,20 @@ struct Edit {
   // The command commits only if the revisions that this saw are still current.
   std::function<bool(const Plan&)> precondition{};
   ReadLogEnd log_end{};  // For Proposal.
+  // For Kind::is_open_to(), which must hold before and after each change.
+  const auth::Rights* rights = nullptr;
+  // Asked while the change is checked. Once its commit has begun, it runs to its end.
+  std::function<bool()> is_abandoned{};
+  const auth::Access* editor = nullptr;  // Becomes the author. Null: keys are off.
+  Handover handover = Handover::kNone;
+  // Of an undo: the ownership of the restored version. Its rules get their roles back, unless the
+  // editor is a member and so gives them its own.
+  std::string restored_ownership{};
 };
 
 // Blocks, and plans again after a concurrent change. `catch_up` brings the store's state up to
-// date. Errors: kNotFound (of a delete), kConflict (quota), kUnavailable, and those of
-// Kind::preview.
+// date. Errors: kNotFound (of a delete or handover), kConflict (quota), kForbidden, kUnavailable,
+// kCancelled, and those of Kind::preview.
 Result<Plan> edit(metadata::MetadataStore& store, const std::function<Result<>()>& catch_up,
                   const Edit& request, const config::ServerConfig& config, std::int64_t now_ns);
 

@@ -106,5 +106,13 @@ TEST_F(EditTest, CommitsAKindsOwnRecordsTogetherWithTheDefinitionsOrNothing) {
   EXPECT_EQ(stored("limit") + stored("_limits"), "/l=1 /count=1 ");
 }
 
+TEST_F(EditTest, AnAbandonedEditChangesNothing) {
+  upgrade();
+  const Result<Plan> done = plan({.puts = {note("a")}, .is_abandoned = [] { return true; }});
+  ASSERT_FALSE(done.has_value());
+  EXPECT_EQ(done.error().code, ErrorCode::kCancelled);
+  EXPECT_EQ(stored(), "");
+}
+
 }  // namespace
 }  // namespace lynxdb::catalog

@@ -14,6 +14,11 @@
 #include "services/auth/permission.h"
 #include "services/catalog/document.h"
 
+namespace lynxdb::auth {
+class Access;
+class Rights;
+}  // namespace lynxdb::auth
+
 namespace lynxdb::config {
 struct ServerConfig;
 }  // namespace lynxdb::config
@@ -29,7 +34,9 @@ struct Proposal {
   const metadata::Records& after;
   const config::ServerConfig& config;  // As last reloaded.
   std::int64_t now_ns = 0;
-  ReadLogEnd log_end{};  // Empty in a dry run.
+  ReadLogEnd log_end{};         // Empty in a dry run.
+  std::string_view audience{};  // Of every definition that changes, unless its kind is global.
+  const auth::Access* editor = nullptr;  // Null: unrestricted.
 };
 
 struct Effects {
@@ -37,6 +44,7 @@ struct Effects {
   bool is_destructive = false;       // `lynxdb apply` asks first.
   // Changes of internal records, committed atomically with the definitions.
   std::vector<metadata::RecordChange> records{};
+  std::vector<std::string> warnings{};  // Shown even if the dry run did not have them.
 };
 
 struct Kind {
@@ -53,6 +61,25 @@ struct Kind {
   // Optional: a top-level key that lists definitions, each with a `name`, as Prometheus' `groups`
   // does. Each item is checked and stored as a document whose list has only that item.
   std::string_view list_key{};
+  // Top-level keys that may stand beside that list, and then apply to each of its items.
+  std::span<const std::string_view> file_keys{};
+  // Optional: the name of a definition, from its document and the name that is written there.
+  std::string (*qualified_name)(const Node& document, const std::string& written) = nullptr;
+  bool is_shareable = false;  // Its owners can let everyone read a definition.
+  // Optional: whether a caller with the permissions above may see and change this one definition,
+  // and the rule in words, for a refusal.
+  bool (*is_within)(const auth::Rights& rights, std::string_view text) = nullptr;
+  std::string_view limits{};
+
+  // All callers share one set of definitions, whatever their audience.
+  bool is_global() const { return write >= auth::Permission::kMonitor; }
+  std::string_view audience_for(std::string_view of_caller) const {
+    return is_global() ? std::string_view() : of_caller;
+  }
+  // Null `rights`: keys are off.
+  bool is_open_to(const auth::Rights* rights, std::string_view text) const {
+    return rights == nullptr || is_within == nullptr || is_within(*rights, text);
+  }
 };
 
 using Kinds = std::span<const Kind>;

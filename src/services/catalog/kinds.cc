@@ -6,12 +6,14 @@
 #include "services/catalog/kinds/macros.h"
 #include "services/catalog/kinds/pipeline.h"
 #include "services/catalog/kinds/quota.h"
+#include "services/catalog/kinds/role.h"
 
 namespace lynxdb::catalog {
 
 Kinds builtin_kinds() {
-  static const std::vector<Kind> kinds = {kAlertsKind, kDashboardKind, kEventTypeKind, kIndexKind,
-                                          kKeyKind,    kMacroKind,     kPipelineKind,  kTagKind};
+  static const std::vector<Kind> kinds = {kAlertsKind,   kDashboardKind, kEventTypeKind,
+                                          kIndexKind,    kKeyKind,       kMacroKind,
+                                          kPipelineKind, kRoleKind,      kTagKind};
   return kinds;
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -18,9 +19,17 @@ struct ListItem {
 
 // Empty unless the top-level `key` lists several items. They keep their text and comments. Items
 // that cannot stand alone, because of flow style or shared anchors, become JSON.
-std::vector<ListItem> split_list_items(const DocumentText& document, std::string_view key);
+// Each item gets the `file_keys` that stand beside the list.
+std::vector<ListItem> split_list_items(const DocumentText& document, std::string_view key,
+                                       std::span<const std::string_view> file_keys = {});
+
+// Adds a top-level key to a document that lacks it. The other lines keep their numbers, unless the
+// document has to become JSON.
+void add_top_level_key(const Node& member, Node& root, std::string& text);
 
 // All scalars are written as strings.
 std::string to_json(const Node& node);
+// In block style. Scalars stay strings, except for whole numbers under one of `number_keys`.
+std::string to_yaml(const Node& node, std::span<const std::string_view> number_keys = {});
 
 }  // namespace lynxdb::catalog

@@ -132,8 +132,9 @@ std::string filter_values_query(const Dashboard& dashboard, const std::string& f
   for (const Panel& panel : dashboard.panels) {
     const auto parsed = spl2::parse(panel.query, options);
     const auto* query = std::get_if<spl2::Query>(&parsed);
-    // A macro may name any index.
-    if (query == nullptr && spl2::calls_undefined(panel.query, options)) {
+    // LogQL reads all indexes, and a macro may name any.
+    if (dashboard.dialect == spl2::Dialect::kLogql ||
+        (query == nullptr && spl2::calls_undefined(panel.query, options))) {
       from.sources = {{"*", true, false, {}}};
       break;
     }

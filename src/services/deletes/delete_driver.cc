@@ -2,6 +2,7 @@
 #include <set>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "platform/base/rare_path.h"
 #include "platform/base/runtime.h"
@@ -19,6 +20,25 @@ using metadata::DeletePhase;
 constexpr std::chrono::seconds kRewriteTurn{2};
 
 std::string driver_step_name(const metadata::Delete& entry) { return "delete " + entry.id; }
+
+// Someone may have edited a definition to take the erased text out of it. Runs before the
+// metadata's history is scrubbed, so that no copy stays there either.
+Result<> remove_definition_versions(metadata::MetadataStore& store) {
+  const metadata::StatePtr state = store.state();
+  std::vector<metadata::RecordChange> changes;
+  std::size_t bytes = 0;
+  for (const metadata::RecordPtr& record : state->records.list(metadata::kDefinitionVersionKind)) {
+    changes.push_back(
+        {.action = metadata::RecordChange::Action::kDelete,
+         .record = {.kind = record->kind, .name = record->name, .audience = record->audience}});
+    bytes += record->name.size() + record->audience.size();
+    if (bytes < store.command_bytes_max() / 4) continue;
+    TRY(change_records(store, std::exchange(changes, {})));
+    bytes = 0;
+  }
+  if (!changes.empty()) TRY(change_records(store, std::move(changes)));
+  return {};
+}
 
 }  // namespace
 
@@ -123,6 +143,7 @@ Result<Pace> DeleteDriver::sweep(metadata::Delete entry) {
   sweep.was_done_early = true;
   if (!unclean.empty()) return Pace::kIdle;
   if (entry.phase == DeletePhase::kPurging) {
+    TRY(remove_definition_versions(parts_.metadata));
     entry.forget_filter();
     return store(entry);
   }

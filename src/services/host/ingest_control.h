@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "ingest/core/control.h"
+#include "platform/base/limit_hits.h"
 #include "services/metering/usage_service.h"
 #include "services/rollout/pipeline_service.h"
 
@@ -13,8 +14,9 @@ namespace lynxdb::services {
 // Thread-safe. Must outlive the ingester's workers.
 class IngestControl final : public ingest::Control {
  public:
-  IngestControl(rollout::PipelineService& pipelines, metering::UsageService& usage)
-      : pipelines_(pipelines), usage_(usage) {}
+  IngestControl(rollout::PipelineService& pipelines, metering::UsageService& usage,
+                base::LimitHits& limit_hits)
+      : pipelines_(pipelines), usage_(usage), limit_hits_(limit_hits) {}
 
   std::optional<ingest::Refusal> process(ingest::IngestBatch& batch,
                                          const ingest::Origin& origin) override {
@@ -22,6 +24,7 @@ class IngestControl final : public ingest::Control {
   }
   std::optional<ingest::Refusal> admit(ingest::IngestBatch& batch,
                                        const ingest::Origin& origin) override {
+    batch.limit_hits = &limit_hits_;
     return usage_.admit(batch, origin.key);
   }
   bool must_pause(std::string_view key) override { return usage_.must_pause(key); }
@@ -29,6 +32,7 @@ class IngestControl final : public ingest::Control {
  private:
   rollout::PipelineService& pipelines_;
   metering::UsageService& usage_;
+  base::LimitHits& limit_hits_;
 };
 
 }  // namespace lynxdb::services

@@ -51,7 +51,11 @@ queries::QueryLimits query_limits(const config::ServerConfig& config) {
           .partial_results = config.cluster.partial_results,
           .es_matches_words = config.query.es_match_words,
           .result_cache_bytes = config.query.result_cache_bytes,
-          .disabled_shortcuts = config.query.disabled_shortcuts};
+          .disabled_shortcuts = config.query.disabled_shortcuts,
+          .logql = {.labels = config.loki.labels,
+                    .series_max = config.loki.max_series,
+                    .lines_max = config.loki.max_lines,
+                    .scopes_tenants = config.loki.scope_by_tenant}};
 }
 
 }  // namespace lynxdb::services

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "platform/base/machine_limits.h"
+#include "services/catalog/kinds/role.h"
 #include "services/host/limits.h"
 #include "services/indexes/retention_manager.h"
 #include "services/metering/usage_reader.h"
@@ -35,6 +36,7 @@ retention::Now ServiceParts::now() const {
 
 Services::Services(const config::ServerConfig& config, ServiceParts its_parts)
     : parts(std::move(its_parts)),
+      limit_hits(parts.clock),
       messenger(parts.transport),
       authority({.metadata = parts.metadata,
                  .sink = parts.sink,
@@ -42,32 +44,34 @@ Services::Services(const config::ServerConfig& config, ServiceParts its_parts)
                  .node_name = parts.node_name,
                  .log = parts.log,
                  .root_key = parts.root_key,
-                 .catch_up = parts.catch_up}),
+                 .catch_up = parts.catch_up,
+                 .read_role = catalog::read_role}),
       lookups({parts.metadata, parts.objects, parts.clock, parts.catch_up, parts.log}, config),
       pipelines({parts.metadata, lookups, messenger, parts.clock, parts.log, parts.catch_up},
                 config),
       usage({parts.metadata, messenger, parts.clock, parts.node_name, io::posix(), config.data_dir,
              parts.log}),
       shippers(std::make_shared<shippers::Registry>(parts.clock, parts.node_name, parts.log)),
-      ingest_control(pipelines, usage),
+      ingest_control(pipelines, usage, limit_hits),
       ingester(parts.sink, parts.clock, ingest_limits(config, parts.retention),
                base::usable_cores()),
       searches(parts.metadata, parts.clock, parts.catch_up),
       query_definitions(parts.metadata),
       key_slots(std::bind_front(&metering::UsageService::queries_max, &usage), messenger),
-      activities(parts.clock, messenger,
-                 {parts.node_name, config.query.job_ttl, config.query.job_gc_interval}),
-      queries(
-          {.reader = parts.reader,
-           .activities = activities,
-           .clock = parts.clock,
-           .log = parts.log,
-           .definitions = &query_definitions,
-           .key_slots = &key_slots,
-           .open_tables = std::bind_front(&tables::LookupStore::tables, &lookups),
-           .wrap_view =
-               [this](auto view) { return metering::with_usage_index(std::move(view), usage); }},
-          query_limits(config), config.query.global_query_pool_bytes),
+      activities(
+          parts.clock, messenger,
+          {parts.node_name, config.query.job_ttl, config.query.job_gc_interval, &limit_hits}),
+      queries({.reader = parts.reader,
+               .activities = activities,
+               .clock = parts.clock,
+               .log = parts.log,
+               .definitions = &query_definitions,
+               .key_slots = &key_slots,
+               .open_tables = std::bind_front(&tables::LookupStore::tables, &lookups),
+               .wrap_view =
+                   [this](auto view) { return metering::with_usage_index(std::move(view), usage); },
+               .limit_hits = &limit_hits},
+              query_limits(config), config.query.global_query_pool_bytes),
       tail_views(parts.reader),
       rates(parts.clock, messenger,
             [this] {

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "ingest/core/ingester.h"
+#include "platform/base/limit_hits.h"
 #include "platform/config/server_config.h"
 #include "services/alerting/evaluator.h"
 #include "services/alerting/receivers.h"
@@ -50,6 +51,7 @@ class Services {
 
   // In the order of construction.
   const ServiceParts parts;
+  base::LimitHits limit_hits;
   messages::Messenger messenger;
   auth::Authority authority;
   tables::LookupStore lookups;

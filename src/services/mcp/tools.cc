@@ -27,7 +27,7 @@ constexpr Parameter kFilter{
 constexpr Parameter kFrom{"from", "Start of the time range: -15m, -1d@d or 2026-01-15T10:00:00Z"};
 constexpr Parameter kTo{"to", "End of the time range, exclusive"};
 constexpr Parameter kZone{"tz", "Time zone of the query, such as Europe/Berlin; UTC by default"};
-constexpr Parameter kDialect{"dialect", "splunk reads the query as Splunk does"};
+constexpr Parameter kDialect{"dialect", "splunk reads the query as Splunk does, logql as LogQL"};
 constexpr Parameter kLimit{"limit", "Maximum number of rows", "20", 1, 1000};
 constexpr Parameter kValueBytes{"max_value_bytes", "Longer values are truncated", "500", 20, 16000};
 

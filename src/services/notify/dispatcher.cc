@@ -15,6 +15,16 @@
 
 namespace lynxdb::notify {
 
+namespace {
+
+Message with_owner_labels(Message message) {
+  for (Alert& alert : message.alerts)
+    for (const auto& [name, value] : message.owner_labels) alert.labels[name] = value;
+  return message;
+}
+
+}  // namespace
+
 Dispatcher::Dispatcher(DispatcherOptions options) : options_(std::move(options)) {}
 
 Dispatcher::~Dispatcher() { stop(); }
@@ -46,7 +56,9 @@ void Dispatcher::configure(const config::AlertsConfig& config) {
 
 Result<> Dispatcher::send(const std::string& receiver, Message message, Done done) {
   const std::shared_ptr<ReceiverQueue> queue = TRY(find(receiver));
-  return queue->push(normalized(std::move(message), options_.clock->wall_ns()), std::move(done));
+  message = normalized(std::move(message), options_.clock->wall_ns());
+  if (is_alertmanager(receiver)) message = with_owner_labels(std::move(message));
+  return queue->push(std::move(message), std::move(done));
 }
 
 void Dispatcher::hurry(const std::string& receiver, const std::string& message_id) {
@@ -56,7 +68,7 @@ void Dispatcher::hurry(const std::string& receiver, const std::string& message_i
 }
 
 void Dispatcher::set_firing(const std::vector<std::string>& receivers, const Message& firing) {
-  const Message message = normalized(firing, options_.clock->wall_ns());
+  const Message message = with_owner_labels(normalized(firing, options_.clock->wall_ns()));
   for (const auto& [name, queue] : all_queues())
     queue->set_firing(message, std::ranges::find(receivers, name) != receivers.end());
 }
@@ -96,6 +108,23 @@ bool Dispatcher::has_receiver(const std::string& name) const {
   return queues_.contains(name);
 }
 
+bool Dispatcher::is_alertmanager(const std::string& receiver) const {
+  const base::MutexLock lock(mutex_);
+  const auto found = std::ranges::find(config_.receivers, receiver, &config::ReceiverConfig::name);
+  return found != config_.receivers.end() && found->type == config::ReceiverType::kAlertmanager;
+}
+
+std::vector<std::string> Dispatcher::teams_of(const std::string& receiver) const {
+  const base::MutexLock lock(mutex_);
+  const auto found = std::ranges::find(config_.receivers, receiver, &config::ReceiverConfig::name);
+  return found == config_.receivers.end() ? std::vector<std::string>() : found->teams;
+}
+
+std::string Dispatcher::receiver_tests() const {
+  const base::MutexLock lock(mutex_);
+  return config_.receiver_tests;
+}
+
 std::vector<ReceiverStatus> Dispatcher::status() const {
   std::vector<ReceiverStatus> all;
   for (const auto& [name, queue] : all_queues()) all.push_back(queue->status());
@@ -120,7 +149,8 @@ std::string Dispatcher::fingerprint() const {
     const bool token_is_address = one.type == config::ReceiverType::kPagerDuty;
     absl::StrAppend(&text, one.name, "\n", std::string(to_string(one.type)), "\n",
                     absl::StrJoin(one.urls, " "), "\n", absl::StrJoin(one.to, " "), "\n",
-                    one.chat_id, token_is_address ? one.token : "", "\n");
+                    one.chat_id, token_is_address ? one.token : "", absl::StrJoin(one.teams, " "),
+                    "\n");
   }
   return stable_hash(text);
 }

@@ -107,6 +107,9 @@ class Dispatcher {
   Result<Outcome> test(const std::string& receiver) EXCLUDES(mutex_);
 
   bool has_receiver(const std::string& name) const EXCLUDES(mutex_);
+  // Those that the receiver is restricted to; none if it is open to all, or unknown.
+  std::vector<std::string> teams_of(const std::string& receiver) const EXCLUDES(mutex_);
+  std::string receiver_tests() const EXCLUDES(mutex_);          // alerts.receiver_tests
   std::vector<ReceiverStatus> status() const EXCLUDES(mutex_);  // By name.
   std::string heartbeat_error() const EXCLUDES(mutex_);         // Empty unless the last one failed.
   // http.external_url without a final slash, or empty. Links start with it.
@@ -121,6 +124,7 @@ class Dispatcher {
   using Queues = std::map<std::string, std::shared_ptr<ReceiverQueue>>;
 
   Result<std::shared_ptr<ReceiverQueue>> find(const std::string& receiver) const EXCLUDES(mutex_);
+  bool is_alertmanager(const std::string& receiver) const EXCLUDES(mutex_);
   Queues all_queues() const EXCLUDES(mutex_);
 
   const DispatcherOptions options_;

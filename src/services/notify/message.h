@@ -48,6 +48,8 @@ struct Message {
   std::vector<Alert> alerts{};
   std::string link{};           // Absolute URL of the search; may be empty.
   std::int64_t created_ns = 0;  // Retries end a day after this; 0: a day after it is queued.
+  // For an Alertmanager, which knows an alert only by its labels. They replace the alerts' own.
+  Labels owner_labels{};
 };
 
 }  // namespace lynxdb::notify

@@ -1,10 +1,38 @@
 #include "services/queries/activities.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <iterator>
+#include <set>
+#include <string>
 #include <utility>
 
+#include "platform/base/fair_share.h"
+
 namespace lynxdb::queries {
+namespace {
+
+// Decides which results are kept. It is asked about the newest first.
+class JobResultRoom {
+ public:
+  bool keeps(const Activity& job) {
+    const std::string& tenant = job.tenant();
+    const std::size_t bytes = job.kept_bytes();
+    if (!jobs_.admits(tenant) || !bytes_.admits(tenant, bytes)) full_.insert(tenant);
+    if (full_.contains(tenant)) return false;
+    jobs_.take(tenant);
+    bytes_.take(tenant, bytes);
+    return true;
+  }
+
+ private:
+  base::FairShare jobs_{Activities::kJobsMax};
+  base::FairShare bytes_{Activities::kKeptBytesMax};
+  std::set<std::string> full_;
+};
+
+}  // namespace
 
 Activities::Activities(const base::Clock& clock, messages::Messenger& messenger, Options options)
     : clock_(clock), messenger_(messenger), options_(std::move(options)) {
@@ -57,15 +85,18 @@ void Activities::drop_expired() {
   cancel_withdrawn();
   const std::int64_t now_ns = clock_.wall_ns();
   const base::MutexLock lock(mutex_);
-  std::size_t jobs = 0;
-  std::size_t bytes = 0;
+  JobResultRoom room;
   for (auto job = jobs_.rbegin(); job != jobs_.rend(); ++job) {
     const std::optional<std::int64_t> ended_ns = (*job)->ended_ns();
     if (!ended_ns) continue;
-    bytes += (*job)->kept_bytes();
-    if (++jobs <= kJobsMax && bytes <= kKeptBytesMax && !(*job)->may_show_deleted() &&
-        now_ns - *ended_ns < options_.job_ttl.count())
-      continue;
+    const bool is_wanted =
+        !(*job)->may_show_deleted() && now_ns - *ended_ns < options_.job_ttl.count();
+    if (is_wanted && room.keeps(**job)) continue;
+    if (is_wanted && options_.limit_hits != nullptr)
+      options_.limit_hits->note(
+          "job_results", (*job)->tenant(),
+          fmt::format("a result expired early: a node keeps {} jobs and {} MB of results", kJobsMax,
+                      kKeptBytesMax >> 20U));
     expired_.push_back((*job)->id());
     if (expired_.size() > 10 * kJobsMax) expired_.pop_front();
     job->reset();

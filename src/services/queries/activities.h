@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "platform/base/limit_hits.h"
 #include "platform/base/periodic_thread.h"
 #include "services/messages/messenger.h"
 #include "services/queries/activity.h"
@@ -17,7 +18,7 @@ namespace lynxdb::queries {
 // Thread-safe.
 class Activities {
  public:
-  // Beyond these the oldest jobs that have ended expire early.
+  // Beyond these the oldest jobs that have ended expire early, except for each tenant's fair share.
   static constexpr std::size_t kJobsMax = 1000;
   static constexpr std::size_t kKeptBytesMax = std::size_t{256} << 20U;
   static constexpr std::size_t kSlowMax = 100;
@@ -26,6 +27,7 @@ class Activities {
     std::string node;
     std::chrono::nanoseconds job_ttl;
     std::chrono::nanoseconds gc_interval;
+    base::LimitHits* limit_hits = nullptr;  // Must outlive it.
   };
 
   // `clock` must outlive it and its activities.

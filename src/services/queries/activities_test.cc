@@ -92,5 +92,29 @@ TEST_F(ActivitiesTest, ADeleteWithdrawsJobsThatReadItsIndexEvenLater) {
   EXPECT_THAT(get(unrelated), ElementsAre(HasSubstr("running")));
 }
 
+TEST_F(ActivitiesTest, ATenantsJobsEvictOnlyItsOwnResults) {
+  base::LimitHits hits(clock_);
+  Activities node(clock_, network_.add("d"), {"d", kTtl, kTtl, &hits});
+  const auto finish_job = [&](const std::string& index, std::size_t bytes) {
+    const ActivityPtr job = add_job(node, caller_with({.indexes = {index}}).get());
+    job->complete({.json = {}, .bytes = bytes}, "{}");
+    return job->id();
+  };
+  const auto is_kept = [&](const std::string& id) {
+    return node.ask(GetActivity{{true}, id, 0, 0}).value().items.at(0) != kExpiredJob;
+  };
+  const std::string of_b = finish_job("b", 1000);
+  const std::string first_of_a = finish_job("a", 1000);
+  // The text of its query counts, too.
+  const std::string large = finish_job("a", Activities::kKeptBytesMax - 100);
+  EXPECT_FALSE(is_kept(first_of_a));
+  EXPECT_TRUE(is_kept(large));
+  for (std::size_t i = 0; i < Activities::kJobsMax; ++i) finish_job("a", 0);
+  EXPECT_FALSE(is_kept(large));
+  EXPECT_TRUE(is_kept(of_b));
+  ASSERT_EQ(hits.recent().size(), 1U);
+  EXPECT_EQ(hits.recent()[0].limit, "job_results");
+}
+
 }  // namespace
 }  // namespace lynxdb::queries

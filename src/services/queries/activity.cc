@@ -11,6 +11,7 @@
 #include "platform/base/random_id.h"
 #include "services/auth/caller.h"
 #include "services/auth/permission.h"
+#include "services/auth/tenant.h"
 #include "services/auth/token.h"
 
 namespace lynxdb::queries {
@@ -34,12 +35,13 @@ Activity::Activity(About about, const Client& client, std::string node, const ba
       id_(id_with_node(("qry_" + base::random_id()).substr(0, kIdStemChars), node)),
       node_(std::move(node)),
       client_(client.address),
+      tenant_(auth::tenant_of({.caller = client.caller})),
       clock_(clock),
       created_ns_(clock.wall_ns()) {
   if (client.caller == nullptr || client.caller->key() == nullptr) return;
   key_id_ = client.caller->key()->id;
   key_name_ = client.caller->key()->name;
-  hides_sizes_ = !client.caller->sources().empty();
+  hides_sizes_ = client.caller->is_filtered();
 }
 
 void Activity::on_cancel(std::function<void()> action) {

@@ -51,6 +51,7 @@ class Activity {
 
   const std::string& id() const { return id_; }
   const std::string& owner() const { return key_id_; }  // "" without a key.
+  const std::string& tenant() const { return tenant_; }
   bool is_job() const { return about_.kind == "job"; }
 
   // --- Who does the work
@@ -97,6 +98,7 @@ class Activity {
   const std::string id_;
   const std::string node_;
   const std::string client_;
+  const std::string tenant_;
   std::string key_id_;
   std::string key_name_;
   bool hides_sizes_ = false;  // They would count the events of others.

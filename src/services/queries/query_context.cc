@@ -5,9 +5,11 @@
 
 #include "data/event/json_writer.h"
 #include "data/event/time/time_expression.h"
+#include "query/lookups/table_write.h"
 #include "query/spl2/traits.h"
 #include "services/queries/query_service.h"
 #include "services/queries/restricted_view.h"
+#include "services/queries/table_guard.h"
 
 namespace lynxdb::queries {
 namespace {
@@ -94,6 +96,11 @@ spl2::ParseOptions QueryContext::parse_options(const std::string& zone) const {
   return service_.parse_options(zone, caller_.get());
 }
 
+auth::Trust QueryContext::vet(std::string_view text, const spl2::ParseOptions& options,
+                              spl2::Query& query) const {
+  return service_.vet(caller_.get(), text, options, query);
+}
+
 Result<TimeBounds> QueryContext::time_bounds(std::string_view from, std::string_view to,
                                              std::string_view zone) const {
   TimeBounds bounds;
@@ -134,6 +141,9 @@ Result<std::unique_ptr<query::RunningQuery>> QueryContext::start(
   if (cache_use_ != query::CacheUse::kOff) options.describes_shards = true;  // The cache key.
   options.cancellation = &job_.cancellation;
   options.cpu = &job_.cpu;
+  if (const auto* guard = dynamic_cast<const TableGuard*>(writer_.get());
+      guard != nullptr && options.tables != nullptr)
+    options.tables = guard->guard(std::move(options.tables));
   if (writer_ != nullptr) options.writer = std::exchange(writer_, nullptr);
   options.now_ns = now_ns_;
   options.from_ns = bounds.from_ns;

@@ -12,6 +12,7 @@
 
 #include "query/engine/engine.h"
 #include "query/spl2/parser.h"
+#include "services/auth/ownership.h"
 #include "services/queries/activity.h"
 #include "services/queries/event_reader.h"
 #include "services/queries/query_pool.h"
@@ -36,6 +37,7 @@ struct QueryLimits {
   bool es_matches_words = false;
   std::size_t result_cache_bytes = 0;
   std::vector<std::string> disabled_shortcuts{};
+  spl2::LogqlOptions logql{};
 };
 
 struct TimeBounds {
@@ -67,6 +69,9 @@ class QueryContext {
 
   // For texts of users, whose times are in that zone.
   spl2::ParseOptions parse_options(const std::string& zone = "") const;
+  // See QueryDefinitions::vet().
+  auth::Trust vet(std::string_view text, const spl2::ParseOptions& options,
+                  spl2::Query& query) const;
   // `from`, `to`: time expressions, empty = no bound. Errors: kInvalidArgument.
   Result<TimeBounds> time_bounds(std::string_view from, std::string_view to,
                                  std::string_view zone = "") const;

@@ -5,10 +5,12 @@
 #include <map>
 #include <memory>
 #include <string>
+#include <string_view>
 
 #include "consensus/metadata/metadata_store.h"
 #include "platform/base/mutex.h"
 #include "query/spl2/parser.h"
+#include "services/auth/ownership.h"
 
 namespace lynxdb::auth {
 class Caller;
@@ -22,14 +24,18 @@ class QueryDefinitions {
   // `metadata` must outlive it.
   explicit QueryDefinitions(metadata::MetadataStore& metadata) : metadata_(metadata) {}
 
-  // Only those of the caller's own audience.
+  // Those of the caller's own audiences, and the shared ones.
   void add_to(const auth::Caller* caller, spl2::ParseOptions& options) EXCLUDES(mutex_);
+  // For a query that writes, parsed from `text` with `options`: the least trust among the stored
+  // texts that shaped it. Unless that is kOther, `query` is replaced by one that can use no others.
+  auth::Trust vet(const auth::Caller* caller, std::string_view text, spl2::ParseOptions options,
+                  spl2::Query& query) const;
 
  private:
   metadata::MetadataStore& metadata_;
   base::Mutex mutex_;
   std::uint64_t revision_ GUARDED_BY(mutex_) = 0;
-  std::map<std::string, std::shared_ptr<const spl2::Definitions>> by_audience_ GUARDED_BY(mutex_);
+  std::map<std::string, std::shared_ptr<const spl2::Definitions>> by_audiences_ GUARDED_BY(mutex_);
 };
 
 }  // namespace lynxdb::queries

@@ -1,23 +1,28 @@
 #include "services/queries/query_pool.h"
 
 #include <algorithm>
+#include <string_view>
 #include <utility>
+
+#include "query/execution/spare_core.h"
 
 namespace lynxdb::queries {
 
 QueryPool::QueryPool(std::size_t running_max, std::size_t waiting_max,
                      std::function<bool()> has_memory)
     : has_memory_(std::move(has_memory)),
-      running_max_(running_max),
-      waiting_max_(waiting_max),
+      accepted_(running_max + waiting_max),
+      places_(running_max),
+      trials_(running_max),
       watch_([this] { watch(); }) {}
 
 QueryPool::~QueryPool() { stop(); }
 
 void QueryPool::set_limits(std::size_t running_max, std::size_t waiting_max) {
   const base::MutexLock lock(mutex_);
-  running_max_ = running_max;
-  waiting_max_ = waiting_max;
+  accepted_.set_limit(running_max + waiting_max);
+  places_.set_limit(running_max);
+  trials_.set_limit(running_max);
   admit_tried();
   ready_.notify_all();
 }
@@ -26,14 +31,15 @@ void QueryPool::submit(const QueryJobPtr& job) {
   std::optional<QueryJob::Refusal> refusal;
   {
     const base::MutexLock lock(mutex_);
-    const std::size_t free = running_max_ > running_.size() ? running_max_ - running_.size() : 0;
     if (stopping_) {
       refusal = QueryJob::Refusal::kStopping;
-    } else if (waiting_.size() + on_trial_.size() >= free + waiting_max_) {
+    } else if (!accepted_.admits(job->tenant)) {
       refusal = QueryJob::Refusal::kQueueFull;
     } else {
-      waiting_.push_back(job);
-      if (idle_threads_ < waiting_.size() && threads_.size() < 2 * running_max_)
+      accepted_.take(job->tenant);
+      waiting_.push(job->tenant, job);
+      const std::size_t places = accepted_.tenants() > 1 ? places_.ceiling() : places_.limit();
+      if (idle_threads_ < waiting_.size() && threads_.size() < 2 * places)
         threads_.emplace_back([this] { work(); });
       ready_.notify_one();
       queued_.notify_one();
@@ -52,19 +58,50 @@ std::size_t QueryPool::waiting() {
   return waiting_.size() + on_trial_.size();
 }
 
-bool QueryPool::may_begin() const {
-  if (waiting_.empty()) return false;
-  if (running_.size() < running_max_) return true;
+const std::string* QueryPool::next_tenant() const {
+  if (waiting_.empty()) return nullptr;
   const auto is_heavy = [](const QueryJobPtr& job) { return job->cpu.is_heavy(); };
-  return on_trial_.size() < running_max_ && std::ranges::any_of(running_, is_heavy) &&
-         has_memory_();
+  const bool may_try = std::ranges::any_of(running_, is_heavy) && has_memory_();
+  return waiting_.next(places_,
+                       [may_try, places = &places_, trials = &trials_](std::string_view tenant) {
+                         return places->admits(tenant) || (may_try && trials->admits(tenant));
+                       });
 }
 
-// They came before all that still wait.
+QueryJobPtr QueryPool::begin_next() {
+  QueryJobPtr job = waiting_.pop(*next_tenant());
+  const bool is_outnumbered = places_.is_outnumbered(job->tenant);
+  if (is_outnumbered) job->cpu.let_go_first();
+  query::SpareCore::of_process().note_query(job->tenant,
+                                            is_outnumbered && places_.total() >= places_.limit());
+  job->cpu.set_on_trial(true);
+  trials_.take(job->tenant);
+  on_trial_.push_back(job);
+  admit_tried();
+  return job;
+}
+
+void QueryPool::finish(const QueryJobPtr& job) {
+  places_.give_back(job->tenant, std::erase(running_, job));
+  trials_.give_back(job->tenant, std::erase(on_trial_, job));
+  accepted_.give_back(job->tenant);
+  admit_tried();
+}
+
+// They came before all of their tenant's that still wait. The tenant with the fewest places is
+// first.
 void QueryPool::admit_tried() {
-  for (; !on_trial_.empty() && running_.size() < running_max_; on_trial_.pop_front()) {
-    on_trial_.front()->cpu.set_on_trial(false);
-    running_.push_back(on_trial_.front());
+  for (;;) {
+    QueryJobPtr best;
+    for (const QueryJobPtr& job : on_trial_)
+      if (places_.admits(job->tenant) &&
+          (best == nullptr || places_.held(job->tenant) < places_.held(best->tenant)))
+        best = job;
+    if (best == nullptr) return;
+    trials_.give_back(best->tenant, std::erase(on_trial_, best));
+    places_.take(best->tenant);
+    best->cpu.set_on_trial(false);
+    running_.push_back(std::move(best));
   }
 }
 
@@ -77,11 +114,7 @@ void QueryPool::work() {
       while (!stopping_ && !may_begin()) ready_.wait(mutex_);
       --idle_threads_;
       if (stopping_) return;
-      job = std::move(waiting_.front());
-      waiting_.pop_front();
-      job->cpu.set_on_trial(true);
-      on_trial_.push_back(job);
-      admit_tried();
+      job = begin_next();
       if (may_begin()) ready_.notify_one();
     }
     bool was_stopped = false;
@@ -95,9 +128,7 @@ void QueryPool::work() {
     }
     if (was_stopped) job->refused(QueryJob::Refusal::kStopping);
     const base::MutexLock lock(mutex_);
-    std::erase(running_, job);
-    std::erase(on_trial_, job);
-    admit_tried();
+    finish(job);
     ready_.notify_one();
   }
 }
@@ -105,10 +136,11 @@ void QueryPool::work() {
 std::vector<QueryJobPtr> QueryPool::take_expired() {
   const auto now = std::chrono::steady_clock::now();
   std::vector<QueryJobPtr> expired;
-  std::erase_if(waiting_, [&](const QueryJobPtr& job) {
-    if (job->cancellation.cancelled()) return true;
-    if (now < job->deadline) return false;
-    expired.push_back(job);
+  waiting_.erase_if([&, accepted = &accepted_](const QueryJobPtr& job) {
+    const bool is_wanted = !job->cancellation.cancelled();
+    if (is_wanted && now < job->deadline) return false;
+    if (is_wanted) expired.push_back(job);
+    accepted->give_back(job->tenant);
     return true;
   });
   return expired;
@@ -132,12 +164,15 @@ void QueryPool::watch() {
 }
 
 void QueryPool::stop() {
-  std::deque<QueryJobPtr> waiting;
+  std::vector<QueryJobPtr> waiting;
   std::vector<std::thread> threads;
   {
     const base::MutexLock lock(mutex_);
     if (std::exchange(stopping_, true)) return;
-    waiting.swap(waiting_);
+    waiting_.erase_if([&waiting](const QueryJobPtr& job) {
+      waiting.push_back(job);
+      return true;
+    });
     threads.swap(threads_);
     for (const QueryJobPtr& job : running_) job->cancellation.cancel();
     for (const QueryJobPtr& job : on_trial_) job->cancellation.cancel();

@@ -3,6 +3,8 @@
 // Nobody knows beforehand that a query is light. So while heavy ones hold places, as many of those
 // that wait as there are places run on trial: a light one is answered, a heavy one soon stands
 // still until it has a place (execution/cpu_turns.h).
+//
+// Places, trials and the queue are each shared among tenants (base/fair_share.h).
 #pragma once
 
 #include <chrono>
@@ -11,9 +13,11 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <string>
 #include <thread>
 #include <vector>
 
+#include "platform/base/fair_share.h"
 #include "platform/base/mutex.h"
 #include "query/execution/cpu_share.h"
 #include "query/execution/execution.h"
@@ -24,6 +28,7 @@ namespace lynxdb::queries {
 struct QueryJob {
   enum class Refusal : std::uint8_t { kQueueFull, kWaitedTooLong, kStopping };
 
+  std::string tenant;
   std::chrono::steady_clock::time_point deadline;
   query::Cancellation cancellation;  // Set when nobody wants the answer any more.
   query::CpuShare cpu;
@@ -56,16 +61,21 @@ class QueryPool {
   void work() EXCLUDES(mutex_);
   void watch() EXCLUDES(mutex_);
   std::vector<QueryJobPtr> take_expired() REQUIRES(mutex_);
-  bool may_begin() const REQUIRES(mutex_);
+  // Whose job can begin now, or null.
+  const std::string* next_tenant() const REQUIRES(mutex_);
+  bool may_begin() const REQUIRES(mutex_) { return next_tenant() != nullptr; }
+  QueryJobPtr begin_next() REQUIRES(mutex_);
+  void finish(const QueryJobPtr& job) REQUIRES(mutex_);
   void admit_tried() REQUIRES(mutex_);
 
   const std::function<bool()> has_memory_;
   base::Mutex mutex_;
-  base::CondVar ready_;   // Work, or the end.
-  base::CondVar queued_;  // For the watch.
-  std::size_t running_max_ GUARDED_BY(mutex_);
-  std::size_t waiting_max_ GUARDED_BY(mutex_);
-  std::deque<QueryJobPtr> waiting_ GUARDED_BY(mutex_);
+  base::CondVar ready_;                          // Work, or the end.
+  base::CondVar queued_;                         // For the watch.
+  base::FairShare accepted_ GUARDED_BY(mutex_);  // Every job that waits, is on trial or runs.
+  base::FairShare places_ GUARDED_BY(mutex_);
+  base::FairShare trials_ GUARDED_BY(mutex_);
+  base::FairQueue<QueryJobPtr> waiting_ GUARDED_BY(mutex_);
   std::vector<QueryJobPtr> running_ GUARDED_BY(mutex_);
   std::deque<QueryJobPtr> on_trial_ GUARDED_BY(mutex_);
   std::size_t idle_threads_ GUARDED_BY(mutex_) = 0;

@@ -7,6 +7,9 @@
 #include <atomic>
 #include <future>
 
+#include "platform/base/machine_limits.h"
+#include "query/execution/spare_core.h"
+
 namespace lynxdb::queries {
 namespace {
 
@@ -162,6 +165,30 @@ TEST(QueryPool, RunsOrRefusesEveryJobOfManyThreads) {
   }
   EXPECT_EQ(outcomes.ran + outcomes.refused, kThreads * kJobs);
   EXPECT_LE(outcomes.running_max, 3);
+}
+
+TEST(QueryPool, RunsAnotherTenantsJobWhileOneHoldsEveryPlaceAndTheQueue) {
+  Outcomes greedy;
+  Outcomes other;
+  QueryPool pool(4, 20);
+  std::vector<QueryJobPtr> held;
+  for (int i = 0; i < 30; ++i) pool.submit(held.emplace_back(greedy.job()));
+  ASSERT_TRUE(wait_until([&] { return greedy.running == 4; }));
+  for (int i = 0; i < 4; ++i) {
+    const QueryJobPtr job = other.job();
+    job->tenant = "other";
+    pool.submit(job);
+  }
+  ASSERT_TRUE(wait_until([&] { return other.running == 1; }));
+  EXPECT_EQ(query::SpareCore::of_process().is_kept(), base::usable_cores() > 1);
+  EXPECT_EQ(greedy.refused, 6);
+  EXPECT_EQ(other.refused, 1);  // A tenth of 24 is 3.
+
+  // The first place that is freed repays the reserve. The second goes to who has fewer.
+  held[0]->cancellation.cancel();
+  held[1]->cancellation.cancel();
+  EXPECT_TRUE(wait_until([&] { return other.running == 2 && greedy.running == 2; }));
+  EXPECT_EQ(pool.running(), 4U);
 }
 
 }  // namespace

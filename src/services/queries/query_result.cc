@@ -229,7 +229,7 @@ std::string timechart_interval(const spl2::Query& query, const query::RunningQue
           query::timechart_span(*timechart, bounds.from_ns, bounds.to_ns.value_or(now_ns));
       return span ? span->text : running.fitted_span();
     }
-  return "";
+  return running.result_type() == ResultType::kTimechart ? running.fitted_span() : "";
 }
 
 }  // namespace lynxdb::queries

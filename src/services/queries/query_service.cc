@@ -1,23 +1,37 @@
 #include "services/queries/query_service.h"
 
+#include <fmt/format.h>
+
 #include <utility>
 
 #include "platform/base/shortcuts.h"
 #include "query/engine/cache/result_cache.h"
-#include "services/auth/audience.h"
+#include "services/auth/tenant.h"
 #include "services/queries/key_slots.h"
 #include "services/queries/query_definitions.h"
 
 namespace lynxdb::queries {
 namespace {
 
-Refusal pool_refusal(QueryJob::Refusal why) {
+Refusal pool_refusal(QueryJob::Refusal why, const QueryLimits& limits) {
   if (why == QueryJob::Refusal::kStopping)
     return {ErrorCode::kUnavailable, {"SHUTTING_DOWN", "the server is shutting down"}};
   return {ErrorCode::kOverloaded,
-          {"TOO_MANY_QUERIES", why == QueryJob::Refusal::kQueueFull
-                                   ? "too many queries are running and waiting"
-                                   : "the query timed out while queued"}};
+          {"TOO_MANY_QUERIES",
+           why == QueryJob::Refusal::kQueueFull
+               ? fmt::format("too many queries are running and waiting: query.max_concurrent is "
+                             "{} and query.max_queued is {}",
+                             limits.running_max, limits.waiting_max)
+               : fmt::format("the query timed out while queued: query.max_concurrent is {}",
+                             limits.running_max),
+           "cancel some of your team's queries, or retry when they have finished"}};
+}
+
+// Its name in `status`, or empty if no limit was reached.
+std::string_view limit_behind(const Failure& failure) {
+  if (failure.code == "TOO_MANY_QUERIES") return "query_slots";
+  if (failure.code == "QUOTA_EXCEEDED") return "max_queries";
+  return failure.code == "QUERY_POOL_EXHAUSTED" ? "query_memory" : "";
 }
 
 }  // namespace
@@ -52,6 +66,7 @@ spl2::ParseOptions QueryService::parse_options(const std::string& zone) const {
   options.log_zone = limits().log_zone;
   options.level = parts_.reader.feature_level();
   options.query_bytes_max = limits().text_bytes_max;
+  options.logql = limits().logql;
   return options;
 }
 
@@ -60,6 +75,12 @@ spl2::ParseOptions QueryService::parse_options(const std::string& zone,
   spl2::ParseOptions options = parse_options(zone);
   if (parts_.definitions != nullptr) parts_.definitions->add_to(caller, options);
   return options;
+}
+
+auth::Trust QueryService::vet(const auth::Caller* caller, std::string_view text,
+                              const spl2::ParseOptions& options, spl2::Query& query) const {
+  return parts_.definitions == nullptr ? auth::Trust::kTrusted
+                                       : parts_.definitions->vet(caller, text, options, query);
 }
 
 Result<std::shared_ptr<QueryView>> QueryService::open_view(const ViewOptions& options) const {
@@ -77,14 +98,12 @@ query::QueryOptions QueryService::query_options(QueryView& view) {
   options.spill_bytes_max = limits.spill_bytes_max;
   options.newest_first = true;
   options.describes_shards = view.spreads();
-  if (parts_.open_tables)
-    options.tables = parts_.open_tables(auth::audience_of(view.caller()), &view);
+  if (parts_.open_tables) options.tables = parts_.open_tables(auth::Access(view.caller()), &view);
   return options;
 }
 
 std::shared_ptr<lookups::Tables> QueryService::stored_tables(const QueryView& view) const {
-  return parts_.open_tables ? parts_.open_tables(auth::audience_of(view.caller()), nullptr)
-                            : nullptr;
+  return parts_.open_tables ? parts_.open_tables(auth::Access(view.caller()), nullptr) : nullptr;
 }
 
 query::QueryOptions QueryService::tail_options(QueryView& view) {
@@ -94,8 +113,12 @@ query::QueryOptions QueryService::tail_options(QueryView& view) {
 }
 
 QueryJobPtr QueryService::admit(Submission submission) {
-  const auto refuse = [this, tell = submission.refuse](const Refusal& refusal) {
+  const std::string tenant = auth::tenant_of({.caller = submission.caller.get()});
+  const auto refuse = [this, tenant, tell = submission.refuse](const Refusal& refusal) {
     ++counters_.refused;
+    if (const std::string_view limit = limit_behind(refusal.failure);
+        parts_.limit_hits != nullptr && !limit.empty())
+      parts_.limit_hits->note(limit, tenant, refusal.failure.message);
     tell(refusal);
   };
   auto slot =
@@ -108,9 +131,10 @@ QueryJobPtr QueryService::admit(Submission submission) {
   const std::chrono::nanoseconds longest = limits().runtime_max;
   if (timeout.count() == 0 || (longest.count() > 0 && longest < timeout)) timeout = longest;
   const auto job = std::make_shared<QueryJob>();
+  job->tenant = tenant;
   job->deadline = timeout.count() == 0 ? std::chrono::steady_clock::time_point::max()
                                        : std::chrono::steady_clock::now() + timeout;
-  job->refused = [refuse](QueryJob::Refusal why) { refuse(pool_refusal(why)); };
+  job->refused = [this, refuse](QueryJob::Refusal why) { refuse(pool_refusal(why, limits())); };
   job->run = [this, activity = submission.activity, refuse, caller = submission.caller, &job = *job,
               slot = std::move(slot), work = std::move(submission.work)]() mutable {
     const auto held = std::move(slot);

@@ -9,10 +9,12 @@
 #include <string>
 
 #include "platform/base/clock.h"
+#include "platform/base/limit_hits.h"
 #include "platform/base/log.h"
 #include "platform/base/memory_budget.h"
 #include "platform/base/mutex.h"
 #include "platform/metrics/histogram.h"
+#include "services/auth/access.h"
 #include "services/queries/activities.h"
 #include "services/queries/event_reader.h"
 #include "services/queries/query_context.h"
@@ -37,7 +39,7 @@ struct QueryCounters {
 // Thread-safe.
 class QueryService {
  public:
-  // What it refers to must outlive the service. The last four are optional.
+  // What it refers to must outlive the service. The last five are optional.
   struct Parts {
     EventReader& reader;
     Activities& activities;
@@ -45,10 +47,11 @@ class QueryService {
     base::Log log;  // For slow queries and damage in the store.
     QueryDefinitions* definitions = nullptr;
     KeySlots* key_slots = nullptr;
-    // The lookup tables of an audience. The indexes of the view, if any, can stand in for them.
-    std::function<std::shared_ptr<lookups::Tables>(std::string audience, QueryView*)> open_tables{};
+    // The lookup tables that a caller sees. The indexes of the view, if any, can stand in for them.
+    std::function<std::shared_ptr<lookups::Tables>(auth::Visibility, QueryView*)> open_tables{};
     // Adds the indexes that are not stored.
     std::function<std::shared_ptr<QueryView>(std::shared_ptr<QueryView>)> wrap_view{};
+    base::LimitHits* limit_hits = nullptr;
   };
 
   struct Submission {
@@ -77,6 +80,9 @@ class QueryService {
   spl2::ParseOptions parse_options(const std::string& zone) const;
   // The same with the macros and saved searches of the caller. Null: an unrestricted one.
   spl2::ParseOptions parse_options(const std::string& zone, const auth::Caller* caller) const;
+  // See QueryDefinitions::vet().
+  auth::Trust vet(const auth::Caller* caller, std::string_view text,
+                  const spl2::ParseOptions& options, spl2::Query& query) const;
   // For live tails and alerts. They take no place on the pool and no turns, and have memory of
   // their own: a quarter of what queries have.
   query::QueryOptions tail_options(QueryView& view);

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "query/engine/filtered_scan.h"
+#include "query/engine/restricted_scan.h"
 #include "query/engine/transforms/field_names.h"
 #include "services/queries/query_text.h"
 
@@ -14,7 +15,7 @@ namespace lynxdb::queries {
 namespace {
 
 // A regular expression, because searches ignore case and `=` takes "07" for 7.
-std::string source_filter(std::span<const std::string> patterns) {
+std::string exact_names_regex(std::span<const std::string> patterns) {
   std::string choices;
   for (const std::string& pattern : patterns) {
     if (!choices.empty()) choices += '|';
@@ -28,7 +29,36 @@ std::string source_filter(std::span<const std::string> patterns) {
         choices += fmt::format("\\x{:02x}", byte);
     }
   }
-  return "| where match(_source, " + spl2_string("(?s)\\A(?:" + choices + ")\\z") + ")";
+  return spl2_string("(?s)\\A(?:" + choices + ")\\z");
+}
+
+std::string source_filter(std::span<const std::string> patterns) {
+  return "| where match(_source, " + exact_names_regex(patterns) + ")";
+}
+
+// What the caller's roles show of these indexes, each of which it may read. One role that covers
+// them all gives just its own `where`, so that the scan is the same as with a typed filter.
+std::vector<query::ScanGrant> scan_grants(const auth::Rights& rights,
+                                          const std::vector<spl2::SourceName>& indexes) {
+  std::vector<query::ScanGrant> grants;
+  for (const auth::RolePtr& role : rights.grants()) {
+    const auto is_covered = [&](const spl2::SourceName& index) {
+      return auth::covers(role->indexes, index.name);
+    };
+    const auto adds_to = [&](const spl2::SourceName& index) {
+      return is_covered(index) && (!role->is_filtered() || !rights.reads_whole(index.name));
+    };
+    if (!role->can(auth::Ability::kRead) || std::ranges::none_of(indexes, adds_to)) continue;
+    std::string search = role->where;
+    const auto require = [&search](const std::string& condition) {
+      search = search.empty() ? condition : fmt::format("{} AND ({})", condition, search);
+    };
+    if (!role->sources.empty()) require("_source=~" + exact_names_regex(role->sources));
+    if (!std::ranges::all_of(indexes, is_covered))
+      require("_index=~" + exact_names_regex(role->indexes));
+    grants.push_back({std::move(search), role->hide});
+  }
+  return grants;
 }
 
 // Events share their batches with those of other callers. Once their rows are filtered out, their
@@ -70,11 +100,18 @@ class RestrictedView final : public QueryView {
       return view_->open(allowed, scan, execution);
     };
     if (!caller_.is_bound()) return open(request);
-    query::SourcePtr source =
-        TRY(caller_.sources().empty()
-                ? open(request)
-                : query::open_filtered(source_filter(caller_.sources()),
-                                       std::string(event::kSource), request, open));
+    const auto open_visible = [&]() -> Result<query::SourcePtr> {
+      const auto is_whole = [this](const spl2::SourceName& index) {
+        return caller_.sees_whole(index.name);
+      };
+      if (caller_.rights().uses_roles() && !std::ranges::all_of(allowed, is_whole))
+        return query::open_restricted(scan_grants(caller_.rights(), allowed), request,
+                                      execution.now_ns, open);
+      if (caller_.sources().empty()) return open(request);
+      return query::open_filtered(source_filter(caller_.sources()), std::string(event::kSource),
+                                  request, open);
+    };
+    query::SourcePtr source = TRY(open_visible());
     return query::SourcePtr(std::make_shared<VisibleFieldsSource>(std::move(source)));
   }
 
@@ -112,8 +149,8 @@ class RestrictedView final : public QueryView {
       }
       // Also a plain name: the hint about one without events would name the indexes of others.
       const query::WildcardPattern glob = query::field_glob(name.name);
-      for (const std::string& index : indexes())
-        if (name.glob ? glob.matches(index) : index == name.name)
+      for (const std::string& index : view_->indexes())
+        if ((name.glob ? glob.matches(index) : index == name.name) && caller_.sees(index))
           allowed.push_back({.name = index, .span = name.span});
     }
     return allowed;

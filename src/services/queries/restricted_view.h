@@ -10,7 +10,8 @@
 namespace lynxdb::queries {
 
 // An index that is named and not the caller's is kForbidden; patterns find only those that are.
-// Events of other sources are not there. `caller` must outlive the view.
+// Events of other sources, and the rows and values that its roles hide, are not there. `caller`
+// must outlive the view.
 std::shared_ptr<QueryView> restricted_view(std::shared_ptr<QueryView> view,
                                            const auth::Caller& caller);
 

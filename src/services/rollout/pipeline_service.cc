@@ -79,7 +79,9 @@ pipelines::Environment PipelineService::environment() const {
   const base::MutexLock lock(settings_);
   pipelines::Environment environment = environment_;
   environment.now_ns = parts_.clock.wall_ns();
-  environment.lookups = std::make_shared<pipelines::LookupScope>(parts_.lookups.tables(""));
+  // No team may change other teams' events by sharing a table.
+  environment.lookups = std::make_shared<pipelines::LookupScope>(
+      parts_.lookups.tables({.sees_all = true, .audiences = {""}, .takes_from_teams = false}));
   return environment;
 }
 

@@ -16,6 +16,7 @@
 #include "ingest/core/parts.h"
 #include "platform/base/hash.h"
 #include "query/expression/nodes/time_value.h"
+#include "services/auth/tenant.h"
 
 namespace lynxdb::tables {
 namespace {
@@ -163,9 +164,12 @@ Result<ingest::Ingested> append_with_retries(const CollectTarget& target,
 Result<ingest::Ingested> store_collected(const CollectTarget& target, ingest::IngestBatch batch,
                                          std::uint64_t& expired) {
   const metadata::ApiKey* const key = target.caller == nullptr ? nullptr : target.caller->key();
-  const ingest::Prepared prepared = ingest::prepare_batch(
-      target.ingester, batch, {.key = key == nullptr ? "" : key->name, .is_exact = true},
-      target.execution.now_ns);
+  const ingest::Prepared prepared =
+      ingest::prepare_batch(target.ingester, batch,
+                            {.key = key == nullptr ? "" : key->name,
+                             .is_exact = true,
+                             .index_owner = auth::index_owner_of(target.caller)},
+                            target.execution.now_ns);
   if (prepared.refusal) return Error(prepared.refusal->error).in("collect");
   expired += prepared.expired.size();
   const auto listeners = std::exchange(batch.on_outcome, {});  // Once for all attempts.

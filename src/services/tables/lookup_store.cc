@@ -50,10 +50,26 @@ metadata::Records LookupStore::current() const {
 
 std::optional<metadata::LookupTable> LookupStore::visible(const metadata::Records& records,
                                                           const std::string& name,
-                                                          const std::string& audience) {
-  if (auto own = metadata::find_lookup_table(records, name, audience)) return own;
-  const auto unrestricted = metadata::find_lookup_table(records, name, "");
-  return unrestricted && unrestricted->is_shared ? unrestricted : std::nullopt;
+                                                          const auth::Visibility& visibility) {
+  for (const std::string& audience : visibility.audiences)
+    if (auto own = metadata::find_lookup_table(records, name, audience)) return own;
+  // The empty audience is listed first.
+  for (const metadata::RecordPtr& record : records.list(metadata::kLookupTableKind)) {
+    if (record->name != name) continue;
+    auto table = metadata::find_lookup_table(records, name, record->audience);
+    if (table && visibility.rank(table->audience, table->is_shared)) return table;
+  }
+  return std::nullopt;
+}
+
+Result<> LookupStore::check_readable(const metadata::LookupTable& table,
+                                     const auth::Visibility& visibility) {
+  if (visibility.sees_results(auth::decode_ownership(table.ownership).reads)) return {};
+  return Error{ErrorCode::kForbidden,
+               fmt::format("the table '{}' was filled by a query that could read more than your "
+                           "roles show",
+                           table.name),
+               "its author can download it and upload it again for the whole team"};
 }
 
 Result<> LookupStore::check_available() const {
@@ -74,7 +90,8 @@ Result<lookups::TablePtr> LookupStore::open(const metadata::LookupTable& table) 
 }
 
 Result<> LookupStore::describe(const lookups::TableObjectBuilder& built, std::string_view object,
-                               const Author& author, metadata::LookupTable& table) const {
+                               const Author& author, bool is_result,
+                               metadata::LookupTable& table) const {
   table.size_bytes = object.size();
   table.crc32c = base::crc32c(object);
   table.rows = built.rows();
@@ -87,6 +104,11 @@ Result<> LookupStore::describe(const lookups::TableObjectBuilder& built, std::st
   table.updated_ns = parts_.clock.wall_ns();
   if (author.caller != nullptr && author.caller->key() != nullptr)
     table.updated_by = author.caller->key()->name;
+  if (parts_.metadata.state()->feature_level >= base::FeatureLevel::kLevel9) {
+    const auth::Access access(author.caller.get());
+    table.ownership = encode_ownership(
+        access.sign("", {.reads = is_result ? access.reads() : ""}, table.updated_ns));
+  }
   std::uint64_t total_bytes = table.size_bytes;
   for (const auto& other : metadata::lookup_tables(parts_.metadata.state()->records))
     if (other.audience == table.audience && other.name != table.name)

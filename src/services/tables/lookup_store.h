@@ -17,6 +17,7 @@
 #include "platform/config/server_config.h"
 #include "platform/io/object_store.h"
 #include "query/lookups/table_object.h"
+#include "services/auth/access.h"
 #include "services/queries/event_reader.h"
 
 namespace lynxdb::auth {
@@ -32,8 +33,8 @@ struct Author {
   std::string request_id{};
 };
 
-// Thread-safe. A table belongs to the audience of the key that wrote it. A restricted key also
-// reads the unrestricted tables that were uploaded as shared.
+// Thread-safe. A table belongs to an audience of the key that wrote it, and everyone reads those
+// that were uploaded as shared. One that a query filled is only for those who read as much.
 class LookupStore {
  public:
   struct Parts {
@@ -51,21 +52,26 @@ class LookupStore {
   // The tables as they are when the first is opened. Old versions stay readable while a QueryView
   // that was opened before that lives. With `indexes`, which must outlive the result, an index
   // stands in for a missing table.
-  std::shared_ptr<lookups::Tables> tables(std::string audience,
+  std::shared_ptr<lookups::Tables> tables(auth::Visibility visibility,
                                           queries::QueryView* indexes = nullptr);
   // Changes whenever this node learns that any table has changed.
   std::uint64_t revision() const;
 
   // Includes every change that was acknowledged before the call, unless there is no quorum.
   metadata::Records current() const;
+  // The table that the name refers to. It must still pass check_readable().
   static std::optional<metadata::LookupTable> visible(const metadata::Records& records,
                                                       const std::string& name,
-                                                      const std::string& audience);
+                                                      const auth::Visibility& visibility);
+  // Also for changes, which would reveal or lose its rows. Errors: kForbidden.
+  static Result<> check_readable(const metadata::LookupTable& table,
+                                 const auth::Visibility& visibility);
   Result<lookups::TablePtr> open(const metadata::LookupTable& table) const;
 
-  // Completes `table`, which has its name, audience and sharing. Errors: kOutOfBudget.
+  // Completes `table`, which has its name, audience and sharing. `is_result`: a query
+  // produced its rows. Errors: kOutOfBudget.
   Result<> describe(const lookups::TableObjectBuilder& built, std::string_view object,
-                    const Author& author, metadata::LookupTable& table) const;
+                    const Author& author, bool is_result, metadata::LookupTable& table) const;
   // Makes `object` the current version. False if the record's revision was no longer `expected`.
   Result<bool> publish(metadata::LookupTable& table, std::string_view object,
                        std::optional<std::uint64_t> expected, const Author& author);

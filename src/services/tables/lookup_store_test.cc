@@ -23,7 +23,9 @@ class LookupStoreTest : public queries::testing::ServiceTest {
   std::string total(const std::shared_ptr<const auth::Caller>& caller = nullptr) {
     return ask("| inputlookup t | stats sum(n) AS n", caller);
   }
-  metadata::LookupTable stored() { return LookupStore::visible(store_.current(), "t", "").value(); }
+  metadata::LookupTable stored() {
+    return LookupStore::visible(store_.current(), "t", auth::Visibility::unrestricted()).value();
+  }
 
   const std::string write_ = "FROM web | table n | outputlookup t";
   std::unique_ptr<io::LocalObjectStore> objects_ =

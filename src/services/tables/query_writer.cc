@@ -8,7 +8,7 @@
 
 #include "platform/base/index_name.h"
 #include "platform/base/random_id.h"
-#include "services/auth/audience.h"
+#include "services/auth/access.h"
 #include "services/auth/caller.h"
 #include "services/tables/collect.h"
 #include "services/tables/lookup_store.h"
@@ -28,14 +28,11 @@ class QueryWriter final : public lookups::Writer {
       : store_(store),
         ingester_(ingester),
         author_(std::move(author)),
-        audience_(auth::audience_of(author_.caller.get())),
+        access_(author_.caller.get()),
         batch_id_(std::move(batch_id)) {}
 
   Result<> check(const spl2::Command& command) override {
-    if (author_.caller != nullptr && !author_.caller->require(auth::Permission::kIngest))
-      return Error{ErrorCode::kForbidden,
-                   write_description(command) + ", which this key may not do",
-                   "use a key with the scope full or admin"};
+    TRY(require_write_permission(author_.caller.get(), command));
     if (const auto* collect = std::get_if<spl2::CollectCommand>(&command.node))
       return check_collect(*collect);
     return check_table(std::get<spl2::OutputLookupCommand>(command.node));
@@ -87,28 +84,51 @@ class QueryWriter final : public lookups::Writer {
     return {};
   }
 
+  Result<std::string> audience_for(const metadata::Records& records,
+                                   const std::string& name) const {
+    const std::string audience =
+        TRY(access_.place_for(auth::Permission::kTables, [&](const std::string& candidate) {
+          return metadata::find_lookup_table(records, name, candidate).has_value();
+        }));
+    const auto own = metadata::find_lookup_table(records, name, audience);
+    if (own && own->is_shared) return shared_table_error(name);
+    if (own) TRY(LookupStore::check_readable(*own, access_));
+    return audience;
+  }
+
   Result<> check_table(const spl2::OutputLookupCommand& command) const {
-    const std::string name = TRY(lookups::table_name(command.table));
-    const auto own = metadata::find_lookup_table(store_.current(), name, audience_);
-    return own && own->is_shared ? shared_table_error(name) : Result<>();
+    TRY(audience_for(store_.current(), TRY(lookups::table_name(command.table))));
+    return {};
+  }
+
+  // Adding rows must not vouch for those that someone with other rights stored (steering.h).
+  void note_other_authors(const metadata::LookupTable& kept, metadata::LookupTable& next) const {
+    if (access_.trust(auth::decode_ownership(kept.ownership)) != auth::Trust::kOther) return;
+    auth::Ownership owner = auth::decode_ownership(next.ownership);
+    owner.author_id = "several";
+    owner.rights.clear();
+    next.ownership = encode_ownership(owner);
   }
 
   // False if another writer came between reading the current version and publishing the next.
   Result<bool> try_write_table(const spl2::OutputLookupCommand& command,
                                const lookups::WrittenRows& rows, query::Execution& execution) {
     TRY(execution.cancellation.check());
-    metadata::LookupTable next{.name = TRY(lookups::table_name(command.table)),
-                               .audience = audience_};
-    const auto existing = LookupStore::visible(store_.current(), next.name, audience_);
-    const bool is_own = existing && existing->audience == audience_;
-    if (is_own && existing->is_shared) return shared_table_error(next.name);
+    const metadata::Records records = store_.current();
+    metadata::LookupTable next{.name = TRY(lookups::table_name(command.table))};
+    next.audience = TRY(audience_for(records, next.name));
+    // Rows that another team has shared must not find their way into a table that a pipeline reads.
+    const auto existing = LookupStore::visible(
+        records, next.name, {.audiences = {next.audience}, .takes_from_teams = false});
+    const bool is_own = existing && existing->audience == next.audience;
     if (!lookups::makes_version(command, rows, existing.has_value(), execution.hints)) return true;
     const bool reads = lookups::reads_current(command, rows);
     const lookups::TablePtr current = reads && existing ? TRY(store_.open(*existing)) : nullptr;
     lookups::TableObjectBuilder builder(execution.memory, store_.config().table_bytes_max);
     TRY(lookups::write_next_version(command, rows, current.get(), builder, execution));
     const std::string_view object = TRY(builder.finish());
-    TRY(store_.describe(builder, object, author_, next));
+    TRY(store_.describe(builder, object, author_, /*is_result=*/true, next));
+    if (current != nullptr) note_other_authors(*existing, next);
     std::optional<std::uint64_t> expected;
     if (reads) expected = is_own ? existing->revision : 0;
     return store_.publish(next, object, expected, author_);
@@ -117,12 +137,22 @@ class QueryWriter final : public lookups::Writer {
   LookupStore& store_;
   ingest::Ingester& ingester_;
   const Author author_;
-  const std::string audience_;
+  const auth::Access access_;
   const std::string batch_id_;  // The client's; may be empty.
   std::size_t collects_ = 0;
 };
 
 }  // namespace
+
+Result<> require_write_permission(const auth::Caller* caller, const spl2::Command& command) {
+  const auth::Permission needs = std::holds_alternative<spl2::CollectCommand>(command.node)
+                                     ? auth::Permission::kIngest
+                                     : auth::Permission::kTables;
+  if (caller == nullptr || caller->require(needs)) return {};
+  return Error{ErrorCode::kForbidden, write_description(command) + ", which this key may not do",
+               fmt::format("use a key with the scope full or admin, or a role that can {}",
+                           auth::to_string(needs))};
+}
 
 std::string write_description(const spl2::Command& command) {
   if (const auto* collect = std::get_if<spl2::CollectCommand>(&command.node))

@@ -15,6 +15,9 @@ namespace lynxdb::tables {
 std::shared_ptr<lookups::Writer> make_writer(LookupStore& store, ingest::Ingester& ingester,
                                              Author author, std::string batch_id);
 
+// `caller` is null while keys are off. Errors: kForbidden.
+Result<> require_write_permission(const auth::Caller* caller, const spl2::Command& command);
+
 // What the command would change, for messages: "collect adds events to the index 'x'".
 std::string write_description(const spl2::Command& command);
 

@@ -1,4 +1,4 @@
-// LookupStore::tables(): what the queries of one audience can read. It never opens a local path
+// LookupStore::tables(): what the queries of one caller can read. It never opens a local path
 // that a query names.
 #include <algorithm>
 #include <utility>
@@ -11,16 +11,23 @@ namespace {
 
 class AudienceTables final : public lookups::Tables {
  public:
-  AudienceTables(LookupStore& store, const metadata::MetadataStore& metadata, std::string audience,
-                 queries::QueryView* indexes)
-      : store_(store), metadata_(metadata), audience_(std::move(audience)), indexes_(indexes) {}
+  AudienceTables(LookupStore& store, const metadata::MetadataStore& metadata,
+                 auth::Visibility visibility, queries::QueryView* indexes)
+      : store_(store), metadata_(metadata), visibility_(std::move(visibility)), indexes_(indexes) {}
 
   Result<lookups::TablePtr> open(const std::string& written, query::Execution& execution) override {
     const std::string name = TRY(lookups::table_name(written));
-    if (const auto table = LookupStore::visible(records(), name, audience_))
+    const auto table = LookupStore::visible(records(), name, visibility_);
+    const auto is_index = [&] {
+      return indexes_ != nullptr && std::ranges::count(indexes_->indexes(), written) > 0;
+    };
+    // Another team must not replace an index by sharing a table of its name.
+    if (table &&
+        (table->audience.empty() || visibility_.belongs_to(table->audience) || !is_index())) {
+      TRY(LookupStore::check_readable(*table, visibility_));
       return store_.open(*table);
-    if (indexes_ == nullptr || std::ranges::count(indexes_->indexes(), written) == 0)
-      return lookups::TablePtr();
+    }
+    if (!is_index()) return lookups::TablePtr();
     query::ScanRequest everything;
     everything.level = metadata_.state()->feature_level;
     return lookups::table_of_rows(
@@ -30,7 +37,7 @@ class AudienceTables final : public lookups::Tables {
   std::vector<std::string> names() override {
     std::vector<std::string> names;
     for (const metadata::LookupTable& table : metadata::lookup_tables(records()))
-      if (table.audience == audience_ || table.is_shared) names.push_back(table.name);
+      if (visibility_.rank(table.audience, table.is_shared)) names.push_back(table.name);
     return names;
   }
 
@@ -52,7 +59,7 @@ class AudienceTables final : public lookups::Tables {
 
   LookupStore& store_;
   const metadata::MetadataStore& metadata_;
-  const std::string audience_;
+  const auth::Visibility visibility_;
   queries::QueryView* const indexes_;
   base::Mutex mutex_;
   std::optional<metadata::Records> records_ GUARDED_BY(mutex_);
@@ -60,9 +67,9 @@ class AudienceTables final : public lookups::Tables {
 
 }  // namespace
 
-std::shared_ptr<lookups::Tables> LookupStore::tables(std::string audience,
+std::shared_ptr<lookups::Tables> LookupStore::tables(auth::Visibility visibility,
                                                      queries::QueryView* indexes) {
-  return std::make_shared<AudienceTables>(*this, parts_.metadata, std::move(audience), indexes);
+  return std::make_shared<AudienceTables>(*this, parts_.metadata, std::move(visibility), indexes);
 }
 
 }  // namespace lynxdb::tables

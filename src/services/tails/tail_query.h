@@ -2,11 +2,13 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "data/event/event_batch.h"
 #include "query/spl2/parser.h"
 #include "services/tails/tail_cursor.h"
 
@@ -25,6 +27,8 @@ struct TailQuery {
   Tree catch_up;  // The last matches, oldest first.
   Tree live;      // All matches, oldest first.
   Tree count;     // How many they are.
+  // Writes exactly one line for each row. Empty: as JSON objects.
+  std::function<Result<std::string>(const event::EventBatch&)> write_rows;
 };
 
 // Sets the trees and `rows_max`, for a catch-up of `count` events. If the query cannot run on a

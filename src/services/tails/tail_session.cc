@@ -152,7 +152,8 @@ class TailSession : TailParts {
         if (!rows.are_all) return rows;
         const event::EventBatch some = queries::cut_values(
             batch->slice(row, std::min(kRowsAtOnce, batch->rows() - row)), query.value_bytes_max);
-        rows.lines += TRY(queries::rows_json({&some, 1}));
+        rows.lines +=
+            TRY(query.write_rows ? query.write_rows(some) : queries::rows_json({&some, 1}));
       }
     }
     return rows;

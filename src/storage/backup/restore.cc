@@ -77,6 +77,8 @@ Result<std::vector<Object>> objects_to_restore(const metadata::State& state,
   for (const Object& object : objects) absent[object.key] = object.size_bytes;
   TRY(for_each_object(target, "", [&](const io::ObjectInfo& object) -> Result<> {
     if (object.key.starts_with(kRestoringPrefix)) return {};
+    // Left by a node that was started, but found no cluster.
+    if (object.key.starts_with("trust/joining/")) return {};
     if (!markers.empty() && is_written_by_publish(object.key)) return {};
     const auto found = absent.find(object.key);
     if (markers.empty() || found == absent.end()) return target_not_empty(object.key, markers);

@@ -11,10 +11,13 @@ lynxdb_module(segment
           encoding/template_memory.cc encoding/template_parser.cc encoding/template_renderer.cc
           encoding/template_rules.cc encoding/template_tokens.cc encoding/templates.cc
           encoding/templates_writer.cc encoding/text_blocks.cc encoding/text_hits.cc encoding/texts.cc log_positions.cc
+          encoding/byte_planes.cc encoding/number_options.cc encoding/residuals.cc encoding/width_classes.cc
+          encoding/json_members.cc encoding/match_sieve.cc encoding/template_slots.cc encoding/template_table.cc
           row_group_lengths.cc encoding/text_lengths.cc
           row_group_windows.cc encoding/match_walk.cc encoding/template_hits.cc encoding/template_layout.cc encoding/template_words.cc encoding/text_windows.cc
   TESTS   encoding/slot_text_test.cc encoding/template_matcher_test.cc encoding/template_renderer_test.cc encoding/text_hits_test.cc
           footer_test.cc segment_format_test.cc segment_test.cc segment_test_support.cc sparse_events_test.cc text_index_test.cc mapped_source_test.cc
+          compact_texts_test.cc encoding/residuals_test.cc encoding/distinct_texts_test.cc encoding/text_blocks_test.cc
           chunk_codec_test.cc chunk_format_test.cc row_group_codec_test.cc
           encoding/bit_packing_test.cc encoding/dictionary_search_test.cc encoding/integers_test.cc encoding/template_memory_test.cc raw_size_test.cc value_index_test.cc
   DEPS    base io event

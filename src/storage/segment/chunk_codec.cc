@@ -98,10 +98,10 @@ EncodedChunk encode_chunk(const Column& column, const ChunkOptions& options) {
   VersionRange version{.max = options.version_max};
   if (has_fraction_digits(column)) version.needed = ChunkVersion::kFractionDigits;
   if (options.memory != nullptr) options.memory->set_siblings(options.siblings);
-  put_column(
-      column,
-      {options.compression, siblings, &used, &distinct, &text_bounds, options.memory, &version},
-      body);
+  put_column(column,
+             {options.compression, siblings, &used, &distinct, &text_bounds, options.memory,
+              &version, names},
+             body);
   chunk.stats = chunk_stats(column, text_bounds);
   chunk.stats.distinct = distinct;
 

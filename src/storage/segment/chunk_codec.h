@@ -43,7 +43,8 @@ enum class ChunkVersion : std::uint8_t {
   kFractionDigits = 2,  // Of floats. Columns have them only where this version may be written.
   kUpperHex = 3,
   kSerialIds = 4,
-  kNewest = kSerialIds,
+  kCompact = 5,  // Residuals, byte planes and template tables.
+  kNewest = kCompact,
 };
 
 // Of a chunk that is being written: which forms it may take, and which it has taken.

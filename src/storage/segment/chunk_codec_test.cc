@@ -196,9 +196,9 @@ ColumnPtr make(const Shape& shape, std::size_t rows, unsigned null_share) {
   return Column::mixed(std::move(values));
 }
 
-std::string encoded(const Column& column, Compression compression = Compression::kZstd) {
-  return encode_chunk(column, {.compression = compression, .version_max = ChunkVersion::kNewest})
-      .bytes;
+std::string encoded(const Column& column, Compression compression = Compression::kZstd,
+                    ChunkVersion version = ChunkVersion::kNewest) {
+  return encode_chunk(column, {.compression = compression, .version_max = version}).bytes;
 }
 
 // Values by their bits: -0.0 is not 0.0.
@@ -241,7 +241,10 @@ TEST_P(Chunk, GivesBackEveryValueAndNull) {
       const ColumnPtr column = make(GetParam(), rows, null_share);
       for (const Compression compression :
            {Compression::kNone, Compression::kLz4, Compression::kZstd}) {
-        const std::string bytes = encoded(*column, compression);
+        // LZ4 is the default, and so is also tried with the version of 0.9.0.
+        const bool is_older = compression == Compression::kLz4 && null_share != 3;
+        const std::string bytes = encoded(
+            *column, compression, is_older ? ChunkVersion::kSerialIds : ChunkVersion::kNewest);
         const auto back = decode_chunk(bytes, nullptr);
         ASSERT_TRUE(back.has_value()) << back.error().message;
         expect_same(**back, *column, every(1, rows));
@@ -433,12 +436,13 @@ TEST(Chunk, StoresIdsInUpperCaseAsBytesOnlyInTheVersionThatHasThem) {
   for (const ValueAt value_at : {guid, few, listed}) {
     const ColumnPtr column = make({"", value_at}, 2000, 0);
     const std::string old = encode_chunk(*column, {.compression = Compression::kLz4}).bytes;
-    const std::string bytes = encoded(*column, Compression::kLz4);
+    const std::string bytes = encoded(*column, Compression::kLz4, ChunkVersion::kSerialIds);
     EXPECT_EQ(old[0], 1);
     EXPECT_EQ(bytes[0], 3);
     EXPECT_LT(bytes.size(), old.size() * 2 / 3);
   }
-  EXPECT_EQ(encoded(*make({"", log_line}, 2000, 0))[0], 1);
+  EXPECT_EQ(
+      encoded(*make({"", log_line}, 2000, 0), Compression::kZstd, ChunkVersion::kSerialIds)[0], 1);
 }
 
 TEST(Chunk, StoresAFewIdsThatManyLinesShareOnce) {
@@ -510,19 +514,19 @@ TEST(Chunk, StoresSerialIdsInLessThanAByteFromVersion4) {
   constexpr std::size_t kRows = 20'000;
   const Shape ids{"", [](Random&, std::size_t row) { return serial_id(row / 500, kRows - row); }};
   const ColumnPtr column = make(ids, kRows, 0);
-  EXPECT_EQ(encoded(*column)[0], 4);
+  EXPECT_EQ(encoded(*column, Compression::kZstd, ChunkVersion::kSerialIds)[0], 4);
   EXPECT_LT(encoded(*column).size(), kRows / 4);
   EXPECT_EQ(encode_chunk(*column, {.version_max = ChunkVersion::kUpperHex}).bytes[0], 1);
 }
 
 TEST(Chunk, NamesAnUnknownVersion) {
   std::string bytes = encoded(*Column::ints({1}));
-  bytes[0] = 5;
+  bytes[0] = 6;
   bytes.resize(bytes.size() - 4);
   base::put_fixed(base::crc32c(bytes), bytes);
   const auto back = decode_chunk(bytes, nullptr);
   ASSERT_FALSE(back.has_value());
-  EXPECT_THAT(back.error().message, testing::HasSubstr("unknown version 5"));
+  EXPECT_THAT(back.error().message, testing::HasSubstr("unknown version 6"));
 }
 
 // --- Statistics ----------------------------------------------------------------------------------

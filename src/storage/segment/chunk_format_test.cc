@@ -1,4 +1,5 @@
 // The page of the chunk format shows the bytes that the code writes.
+#include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <fstream>
@@ -7,6 +8,8 @@
 #include <vector>
 
 #include "storage/segment/chunk_codec.h"
+#include "storage/segment/encoding/integers.h"
+#include "storage/segment/encoding/residuals.h"
 
 namespace lynxdb::segment {
 namespace {
@@ -60,12 +63,15 @@ ColumnPtr lines() {
   return builder.finish();
 }
 
-void expect_worked(const std::string& shown, const Column& column) {
-  const std::string written = encode_chunk(column, {.compression = Compression::kNone,
-                                                    .version_max = ChunkVersion::kNewest})
-                                  .bytes;
+void expect_worked(const std::string& shown, const Column& column,
+                   ChunkVersion version = ChunkVersion::kSerialIds,
+                   const event::EventBatch* siblings = nullptr) {
+  const std::string written =
+      encode_chunk(
+          column, {.compression = Compression::kNone, .siblings = siblings, .version_max = version})
+          .bytes;
   EXPECT_EQ(testing::PrintToString(written), testing::PrintToString(shown));
-  const auto back = decode_chunk(shown, nullptr);
+  const auto back = decode_chunk(shown, nullptr, siblings);
   ASSERT_TRUE(back.has_value()) << back.error().message;
   ASSERT_EQ((*back)->size(), column.size());
   for (std::size_t row = 0; row < column.size(); ++row) {
@@ -75,7 +81,7 @@ void expect_worked(const std::string& shown, const Column& column) {
 
 TEST(ChunkFormat, IsWrittenAsItsPageShows) {
   const std::vector<std::string> shown = worked_bytes();
-  ASSERT_EQ(shown.size(), 7U);
+  ASSERT_EQ(shown.size(), 11U);
   expect_worked(shown[0], *Column::ints({200, 404, 200, 503}));
   expect_worked(shown[1], *levels());
   expect_worked(shown[2], *lines());
@@ -86,6 +92,43 @@ TEST(ChunkFormat, IsWrittenAsItsPageShows) {
                 *Column::strings({"01KDT3W9V2Q5N7XB4M6RZJ8H10", "01KDT3W9V2Q5N7XB4M6RZJ8H0Z",
                                   "01KDT3W9V2Q5N7XB4M6RZJ8H0Y", "01KDT3W9V2Q5N7XB4M6RZJ8H0V"},
                                  {}));
+}
+
+TEST(ChunkFormat, HasTheRelativeClocksOfItsPage) {
+  std::vector<std::int64_t> times;
+  ColumnBuilder texts;
+  for (int i = 0; i < 16; ++i) {
+    times.push_back((std::int64_t{1'767'268'800} + i * i / 4) * 1'000'000'000);
+    texts.append_string(fmt::format("13:00:{:02} port 80 is up", i * i / 4));
+  }
+  event::EventBatch siblings(times.size());
+  siblings.set("_time", Column::timestamps(times));
+  expect_worked(worked_bytes().at(7), *texts.finish(), ChunkVersion::kCompact, &siblings);
+}
+
+TEST(ChunkFormat, HasTheOptionalPartsOfItsPage) {
+  event::EventBatch siblings(2);
+  siblings.set("n", Column::mixed({event::Value::integer(7), event::Value()}));
+  const std::string shown = worked_bytes().at(8);
+  const ColumnPtr back = decode_chunk(shown, nullptr, &siblings).value();
+  EXPECT_EQ(back->view(0).as_string(), R"({"a":1,"n":7})");
+  EXPECT_EQ(back->view(1).as_string(), R"({"a":1})");
+}
+
+TEST(ChunkFormat, HasTheResidualsOfItsPage) {
+  const std::vector<std::string> shown = worked_bytes();
+  const std::vector<std::uint64_t> residuals = {0, 1, 0, 299, 2};
+  std::string classes;
+  put_classes(residuals, plan_classes(residuals), classes);
+  EXPECT_TRUE(shown.at(9).ends_with(classes));
+  EXPECT_TRUE(shown.at(10).ends_with(byte_planes_of<std::uint64_t>(residuals)));
+  for (const std::string& bytes : {shown[9], shown[10]}) {
+    base::ByteReader in(bytes);
+    std::vector<std::int64_t> values(residuals.size());
+    ASSERT_TRUE(Integers::parse(in, values.size()).value().decode(values));
+    EXPECT_EQ(values, (std::vector<std::int64_t>{1000, 999, 999, 700, 698}));
+    EXPECT_EQ(in.remaining(), 0U);
+  }
 }
 
 }  // namespace

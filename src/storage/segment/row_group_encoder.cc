@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <atomic>
 #include <cstdint>
+#include <optional>
 #include <span>
+#include <string_view>
 #include <utility>
 
 #include "platform/base/thread.h"
@@ -83,6 +85,45 @@ std::vector<TemplateMemory*> memories_of(const EventBatch& batch, TemplateMemori
   return of_field;
 }
 
+// Whether the first and the last third of the strings have ranges that do not overlap. Then the
+// next row group is likely to have another range too, which it has not with interleaved counters.
+bool moves_one_way(const Column& column) {
+  using Range = std::optional<std::pair<std::string_view, std::string_view>>;
+  const std::size_t values = column.size() - column.null_count();
+  Range first;
+  Range last;
+  std::size_t seen = 0;
+  column.null_bitmap().for_each_present(column.size(), [&](std::size_t row) {
+    const std::size_t third = 3 * seen++ / values;
+    if (third == 1) return;
+    const std::string_view text = column.view(row).as_string();
+    Range& range = third == 0 ? first : last;
+    if (!range)
+      range.emplace(text, text);
+    else if (text < range->first)
+      range->first = text;
+    else if (text > range->second)
+      range->second = text;
+  });
+  return first && last && (first->second < last->first || last->second < first->first);
+}
+
+// Strings that count upwards, such as serial ids or the time as text, and take fewer bits than an
+// index of them would. Readers from ChunkVersion::kCompact on skip such chunks by their bounds.
+bool is_ruled_out_by_bounds(const Field& field, const EncodedChunk& chunk, const EventBatch& batch,
+                            const FieldOptions& options) {
+  constexpr std::size_t kIndexBitsMin = 10;
+  const auto holds_times = [&](const std::string& name) {
+    return (*batch.find(name))->kind() == Kind::kTimestamp;
+  };
+  const ChunkStats& stats = chunk.stats;
+  const std::uint64_t different =
+      stats.distinct > 0 ? stats.distinct : stats.rows - stats.null_count;
+  return options.version_max >= ChunkVersion::kCompact && holds_strings(*field.column) &&
+         8 * chunk.bytes.size() < kIndexBitsMin * different &&
+         std::ranges::all_of(chunk.needs, holds_times) && moves_one_way(*field.column);
+}
+
 // Of one thread; quickest when it is asked for ascending places.
 class FieldEncoder {
  public:
@@ -139,7 +180,7 @@ std::vector<EncodedField> encode_fields(const EventBatch& batch, const FieldOpti
       EncodedField& field = fields[order[place]];
       field.chunk = encoder.encode(place, memories[order[place]]);
       if (options.indexes_values && from.name != event::kRaw && from.name != kLogOffset &&
-          from.name != kTieBreak)
+          from.name != kTieBreak && !is_ruled_out_by_bounds(from, field.chunk, batch, options))
         field.value_index = build_value_index(*from.column, field.chunk.bytes.size());
     }
   };

@@ -45,7 +45,7 @@ class Measuring {
   // As LengthSiblings::lengths.
   Result<const Lengths*> lengths(Opened& column, std::size_t depth) {
     constexpr std::size_t kChainMax = 64;
-    if (!column.stored.texts) return nullptr;
+    if (!column.stored.texts || column.stored.texts->has_optional_parts()) return nullptr;
     if (column.lengths) return &*column.lengths;
     if (depth > kChainMax) return corrupt("columns refer to each other in a circle");
     std::vector<std::uint32_t> rows;
@@ -120,6 +120,7 @@ Result<event::ColumnPtr> decode_blanks(std::span<const NamedChunk> chunks, const
   if (!stored.texts || !stored.texts->has_templates()) return event::ColumnPtr();
   const Result<const Lengths*> lengths = measuring.lengths(**column, 0);
   if (!lengths) return Error(lengths.error()).in(name);
+  if (*lengths == nullptr) return event::ColumnPtr();
   return blanks_of(**lengths, stored.nulls->bitmap());
 }
 

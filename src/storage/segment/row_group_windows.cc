@@ -9,6 +9,7 @@
 
 #include "storage/segment/encoding/column_body.h"
 #include "storage/segment/encoding/limits.h"
+#include "storage/segment/encoding/template_layout.h"
 #include "storage/segment/encoding/text_windows.h"
 
 namespace lynxdb::segment {
@@ -32,7 +33,7 @@ class WindowedColumn;
 // What the columns of one search share.
 struct WindowedGroup {
   std::span<const NamedChunk> chunks;
-  const base::MatchAutomaton& automaton;
+  const MatchSieve sieve;
   const event::Column::Owner& owner;
   std::optional<std::size_t> rows{};
   std::map<std::string, std::unique_ptr<WindowedColumn>> columns{};
@@ -52,12 +53,54 @@ class WindowedColumn final : private WindowSiblings {
         needs_(std::move(needs)) {
     for (const WindowedColumn* need : needs_) nesting_ = std::max(nesting_, need->nesting_ + 1);
     WindowSiblings& siblings = *this;
-    if (stored_.texts) finder_.emplace(*stored_.texts, group.automaton, siblings);
+    if (stored_.texts && !stored_.texts->has_optional_parts())
+      finder_.emplace(*stored_.texts, group.sieve, siblings);
   }
 
   // The longest chain of references from here.
   std::size_t nesting() const { return nesting_; }
-  bool has_templates() const { return stored_.texts && stored_.texts->has_templates(); }
+  bool refers_to_others() const { return stored_.texts && !needs_.empty(); }
+  bool has_templates() const { return finder_ && stored_.texts->has_templates(); }
+
+  // Whether its effect or its windows take a walk over many templates, or whole texts.
+  bool has_much_text() const {
+    constexpr std::size_t kManyTemplates = 256;
+    constexpr std::size_t kRowsPerTemplate = 32;  // A search of so many costs as much as one walk.
+    if (!stored_.texts) return false;
+    const Texts& texts =
+        stored_.texts->has_dictionary() ? stored_.texts->entries() : *stored_.texts;
+    const TemplateLayout* layout = texts.template_layout();
+    return layout != nullptr &&
+           (layout->templates.size() >= std::max(kManyTemplates, *group_.rows / kRowsPerTemplate) ||
+            layout->has_optional_parts ||
+            std::ranges::count(layout->specs, SlotKind::kSameJson, &SlotSpec::kind) > 0);
+  }
+
+  // The whole texts of the rows that may hold `literal`, and empty ones elsewhere. Null if these
+  // rows are many.
+  Result<event::ColumnPtr> texts_holding(const std::string& literal) const {
+    constexpr std::size_t kRowsPerBuilt = 6;
+    const std::size_t all_rows = *group_.rows;
+    const std::vector<std::uint8_t> hits =
+        TRY(literal_hits(group_.chunks, name_, {&literal, 1}, 0, all_rows, group_.owner));
+    std::vector<std::uint32_t> rows;
+    for (std::uint32_t row = 0; row < hits.size(); ++row) {
+      if (hits[row] == 0) continue;
+      if (rows.size() == all_rows / kRowsPerBuilt) return event::ColumnPtr();
+      rows.push_back(row);
+    }
+    CodedTexts coded{.entries = {""}, .codes = std::vector<std::uint32_t>(all_rows), .owners = {}};
+    if (rows.empty()) return column_of(std::move(coded));
+    const event::EventBatch batch =
+        TRY(decode_row_group(group_.chunks, {&name_, 1}, group_.owner, rows));
+    const event::ColumnPtr& built = *batch.find(name_);
+    coded.owners.emplace_back(built);
+    for (std::size_t i = 0; i < rows.size(); ++i) {
+      coded.codes[rows[i]] = static_cast<std::uint32_t>(coded.entries.size());
+      coded.entries.push_back(built->is_null(i) ? "" : built->view(i).as_string());
+    }
+    return column_of(std::move(coded));
+  }
 
   // Once: it gives its windows away.
   Result<event::ColumnPtr> take_windows() {
@@ -92,7 +135,7 @@ class WindowedColumn final : private WindowSiblings {
 
   Result<TextEffect> effect(std::size_t sibling) override {
     WindowedColumn& other = *needs_[sibling];
-    if (!other.finder_) return effect_of_type(group_.automaton, other.stored_.type);
+    if (!other.finder_) return effect_of_type(group_.sieve.automaton(), other.stored_.type);
     if (!other.effect_) other.effect_ = TRY(other.finder_->effect());
     return *other.effect_;
   }
@@ -145,17 +188,29 @@ Result<WindowedColumn*> WindowedGroup::open(const std::string& name, std::size_t
   return columns.emplace(name, std::move(column)).first->second.get();
 }
 
+Result<event::ColumnPtr> windows_of(WindowedColumn& column, const WindowedGroup& group) {
+  constexpr std::size_t kLiteralBytesMin = 3;
+  // A search for the literal costs a fraction of the windows of much text, and mostly leaves
+  // little.
+  const auto has_much_text = [](const auto& entry) { return entry.second->has_much_text(); };
+  if (column.refers_to_others() && group.sieve.literal().size() >= kLiteralBytesMin &&
+      std::ranges::any_of(group.columns, has_much_text)) {
+    event::ColumnPtr few = TRY(column.texts_holding(std::string(group.sieve.literal())));
+    if (few != nullptr) return few;
+  }
+  return column.has_templates() ? column.take_windows() : event::ColumnPtr();
+}
+
 }  // namespace
 
 Result<event::ColumnPtr> decode_windows(std::span<const NamedChunk> chunks, const std::string& name,
                                         const base::MatchAutomaton& automaton,
                                         const event::Column::Owner& owner) {
   if (std::ranges::find(chunks, name, &NamedChunk::name) == chunks.end()) return event::ColumnPtr();
-  WindowedGroup group{chunks, automaton, owner};
+  WindowedGroup group{chunks, MatchSieve(automaton), owner};
   Result<WindowedColumn*> column = group.open(name, 0);
   if (!column) return std::move(column).error().in(name);
-  if (!(*column)->has_templates()) return event::ColumnPtr();
-  Result<event::ColumnPtr> windows = (*column)->take_windows();
+  Result<event::ColumnPtr> windows = windows_of(**column, group);
   if (!windows) return std::move(windows).error().in(name);
   return windows;
 }

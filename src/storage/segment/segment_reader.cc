@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <bit>
 #include <iterator>
+#include <numeric>
 #include <unordered_map>
 #include <utility>
 
@@ -17,6 +18,7 @@
 #include "storage/segment/row_group_lengths.h"
 #include "storage/segment/row_group_windows.h"
 #include "storage/segment/text_index.h"
+#include "storage/segment/text_index_format.h"
 #include "storage/segment/value_index.h"
 
 namespace lynxdb::segment {
@@ -84,14 +86,16 @@ std::vector<ByteRange> ranges_of(std::span<const ColumnChunk* const> chunks) {
 // The rows of `found`, one by one; nullopt when they are all of them.
 std::optional<RowIds> row_ids(RowsFound found, std::size_t row_count) {
   if (found.rows) return std::move(found.rows);
+  if (found.blocks == all_blocks(block_count(row_count, kBlockRows))) return std::nullopt;
   RowIds rows;
   rows.reserve(std::min(row_count, kBlockRows * std::popcount(found.blocks)));
   for (; found.blocks != 0; found.blocks &= found.blocks - 1) {
     const std::size_t begin = kBlockRows * std::countr_zero(found.blocks);
-    for (std::size_t row = begin; row < std::min(begin + kBlockRows, row_count); ++row)
-      rows.push_back(static_cast<std::uint32_t>(row));
+    const std::size_t before = rows.size();
+    rows.resize(before + std::min(kBlockRows, row_count - begin));
+    std::iota(rows.begin() + static_cast<std::ptrdiff_t>(before), rows.end(),
+              static_cast<std::uint32_t>(begin));
   }
-  if (rows.size() == row_count) return std::nullopt;
   return rows;
 }
 

@@ -15,6 +15,7 @@
 #include "storage/segment/log_positions.h"
 #include "storage/segment/row_group_encoder.h"
 #include "storage/segment/sparse_events.h"
+#include "storage/segment/stripes.h"
 #include "storage/segment/text_index.h"
 #include "storage/segment/value_index.h"
 
@@ -41,6 +42,7 @@ struct SegmentWriter::Impl {
   Result<> write_parts(const EventBatch& batch, RowGroup& group);
   std::string make_text_index(const EventBatch& batch);
   Result<> copy_chunks(std::string_view bytes, const Footer& from, RowGroup& group);
+  Result<> put_tie_breaks(const Column& tie_breaks, RowGroup& group);
   void add_group(RowGroup group);
   // How many rows the next row group may have if some are of `batch`.
   std::size_t rows_max_with(const EventBatch& batch, std::size_t bytes_each);
@@ -257,6 +259,16 @@ Result<> SegmentWriter::Impl::copy_chunks(std::string_view bytes, const Footer& 
   return {};
 }
 
+Result<> SegmentWriter::Impl::put_tie_breaks(const Column& tie_breaks, RowGroup& group) {
+  LYNXDB_CHECK(tie_breaks.size() == group.rows);
+  const EncodedChunk encoded = encode_chunk(
+      tie_breaks, {.compression = options.compression, .version_max = options.chunk_version_max});
+  const std::uint32_t column = column_number(std::string(kTieBreak));
+  group.columns.push_back(chunk_of(encoded.stats, column, TRY(put_part(encoded.bytes))));
+  std::ranges::sort(group.columns, {}, &ColumnChunk::column);
+  return {};
+}
+
 SegmentInfo SegmentWriter::Impl::info() const {
   SegmentInfo info;
   info.rows = footer.rows;
@@ -335,12 +347,16 @@ Result<> SegmentWriter::end_stripe() {
 }
 
 Result<> SegmentWriter::copy_row_group(ByteSource& source, const Footer& from,
-                                       std::size_t row_group) {
+                                       std::size_t row_group, const Column* tie_breaks) {
   Impl& writer = *impl_;
   RowGroup group = from.row_groups[row_group];
   TRY(cut());
   if (group.time_max_ns > writer.last_time_ns)
     return Error{ErrorCode::kInvalidArgument, "rows are not in descending order of time"};
+  // No chunk needs that of the tie-breaks.
+  std::erase_if(group.columns, [&](const ColumnChunk& chunk) {
+    return tie_breaks != nullptr && from.columns[chunk.column] == kTieBreak;
+  });
   const ByteRange range = range_of(group);
   for (ColumnChunk& chunk : group.columns) {
     chunk.bytes.offset -= range.offset;
@@ -349,6 +365,7 @@ Result<> SegmentWriter::copy_row_group(ByteSource& source, const Footer& from,
   group.text_index.offset -= group.text_index.size == 0 ? 0 : range.offset;
   const SharedBytes bytes = TRY(source.read(range.offset, range.size));
   TRY(writer.copy_chunks(bytes.view, from, group));
+  if (tie_breaks != nullptr) TRY(writer.put_tie_breaks(*tie_breaks, group));
   TRY(source.check());
   writer.rows += group.rows;
   writer.last_time_ns = group.time_min_ns;

@@ -107,9 +107,10 @@ class SegmentWriter {
   Result<> begin_stripe();
   Result<> end_stripe();
   // Takes a row group of another segment as it is, all checksums compared: as add() of its rows,
-  // between two cut()s. `from`: the footer of `source`. Errors: as add(), kCorruption, those of the
-  // source.
-  Result<> copy_row_group(ByteSource& source, const Footer& from, std::size_t row_group);
+  // between two cut()s. `from`: the footer of `source`. `tie_breaks`, one for each row, replace its
+  // own (stripes.h). Errors: as add(), kCorruption, those of the source.
+  Result<> copy_row_group(ByteSource& source, const Footer& from, std::size_t row_group,
+                          const event::Column* tie_breaks = nullptr);
 
   // Writes what is left and the footer. `sources` are stored as given (row counts not checked).
   // A segment without rows is one, too.

@@ -30,11 +30,15 @@ class FieldNames {
 
 event::EventBatch without_empty_columns(const event::EventBatch& batch);
 
+// The same events, with string columns that are mostly null as dictionaries: an empty cell then
+// takes 4 bytes instead of 16. The text stays shared with `batch`.
+event::EventBatch with_sparse_strings_coded(event::EventBatch batch);
+
 // Events in parts that follow each other.
 using EventParts = std::vector<std::shared_ptr<const event::EventBatch>>;
 
 // One part, unless nearly all cells of the batch are empty: then parts of so few rows that this is
-// no longer so, each without the fields that none of its rows has.
+// no longer so, each without the fields that none of its rows has. Sparse strings are coded.
 EventParts split_sparse(event::EventBatch batch);
 
 }  // namespace lynxdb::segment

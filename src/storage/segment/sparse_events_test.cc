@@ -48,6 +48,24 @@ TEST(SparseEvents, WithTheSameFieldsStayTogether) {
   EXPECT_EQ(parts.front()->fields().front().column, events.fields().front().column);
 }
 
+TEST(SparseEvents, RareStringsTakeLittleMemory) {
+  constexpr std::size_t kRows = 4000;
+  EventBatch events(kRows);
+  events.set(event::kTime, event::Column::timestamps(std::vector<std::int64_t>(kRows, 5)));
+  for (std::size_t field = 0; field < 10; ++field) {
+    event::ColumnBuilder values;
+    for (std::size_t row = 0; row < kRows; ++row) {
+      const std::string text(row % 3, 'x');
+      row % 50 == field ? values.append_string(text) : values.append_null();
+    }
+    events.set("f" + std::to_string(field), values.finish());
+  }
+  const EventParts parts = split_sparse(events);
+  ASSERT_EQ(parts.size(), 1U);
+  expect_same_events(*parts.front(), events);
+  EXPECT_LT(parts.front()->memory_bytes(), events.memory_bytes() / 3);
+}
+
 TEST(SparseEvents, EndRowGroupsEarly) {
   WriterOptions options;
   options.row_group_cells = 20'000;

@@ -15,6 +15,7 @@ lynxdb_module(storage
           compressed_events.cc log_writes.cc shared_events.cc wal/shared_record.cc
           erasure/leftovers.cc erasure/segment_rewrite.cc
           compaction/merge_assignment.cc compaction/merge_backlog.cc compaction/merge_read_cache.cc
+          compaction/merge_layers.cc
   TESTS   checkpoint_file_test.cc last_run_test.cc recovery_test.cc salvage_files_test.cc unflushed_age_test.cc
           compaction/compaction_plan_test.cc compaction/compaction_test.cc data_directory_test.cc
           grouping/streams_test.cc manifest/recovery_mark_test.cc wal/wal_extents_test.cc
@@ -28,7 +29,7 @@ lynxdb_module(storage
 lynxdb_compile_apart(disk_guard.cc group_commit.cc manifest/manifest.cc segment_builder.cc wal/log_reader.cc
   wal/wal_record.cc)
 lynxdb_compile_apart(grouping/row_keys.cc grouping/stream_choice.cc grouping/stream_map.cc grouping/streams.cc
-  compaction/merge_piece.cc compaction/segment_merge.cc)
+  compaction/merge_layers.cc compaction/merge_piece.cc compaction/segment_merge.cc)
 lynxdb_compile_apart(compaction/compaction_test.cc recent_batches_test.cc wal/wal_test.cc)
 lynxdb_compile_apart(compaction/compaction_plan_test.cc compaction/merge_limits_test.cc
   compaction/shared_compaction_test.cc)

@@ -1,7 +1,7 @@
 #include "storage/store/gather_column.h"
 
 #include <algorithm>
-#include <optional>
+#include <bit>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -9,146 +9,201 @@
 namespace lynxdb::storage {
 namespace {
 
-using Sources = std::span<const event::ColumnPtr>;
-using SourceRows = std::span<const SourceRow>;
+using SourceColumns = std::span<const SourceColumn>;
 
-// Dictionaries count as strings; nullopt when they differ.
-std::optional<event::Kind> kind_of_all(Sources sources) {
-  using event::Kind;
-  Kind common = Kind::kNull;
-  for (const event::ColumnPtr& source : sources) {
-    if (source == nullptr || source->kind() == Kind::kNull) continue;
-    const Kind kind = source->kind() == Kind::kDictionary ? Kind::kString : source->kind();
-    if (common != Kind::kNull && common != kind) return std::nullopt;
-    common = kind;
-  }
-  return common;
-}
-
-event::NullBitmap gather_nulls(Sources sources, SourceRows rows) {
-  const auto is_full = [](const event::ColumnPtr& source) {
-    return source != nullptr && source->kind() != event::Kind::kNull &&
-           !source->null_bitmap().any();
+// Dictionaries count as strings. kMixed if the columns differ.
+event::Kind kind_of_all(SourceColumns columns) {
+  const auto kind_of = [](const SourceColumn& from) {
+    const event::Kind kind = (*from.column)->kind();
+    return kind == event::Kind::kDictionary ? event::Kind::kString : kind;
   };
-  if (std::ranges::all_of(sources, is_full)) return {};
-  struct Bits {
-    std::span<const std::uint64_t> words;
-    std::uint64_t beyond = 0;  // What stands for the words behind them.
-  };
-  std::vector<Bits> bits;
-  for (const event::ColumnPtr& source : sources) {
-    const bool is_empty = source == nullptr || source->kind() == event::Kind::kNull;
-    bits.push_back(is_empty ? Bits{{}, ~std::uint64_t{0}} : Bits{source->null_bitmap().words()});
-  }
-  // 64 at a time, without a branch: which rows are null cannot be foreseen.
-  std::vector<std::uint64_t> words((rows.size() + 63) / 64);
-  std::uint64_t any = 0;
-  for (std::size_t begin = 0; begin < rows.size(); begin += 64) {
-    std::uint64_t word = 0;
-    for (std::size_t i = begin; i < std::min(begin + 64, rows.size()); ++i) {
-      const auto [source, row] = rows[i];
-      const Bits& from = bits[source];
-      const std::uint64_t of_row =
-          row / 64 < from.words.size() ? from.words[row / 64] : from.beyond;
-      word |= (of_row >> (row % 64) & 1U) << (i - begin);
-    }
-    any |= words[begin / 64] = word;
-  }
-  return any == 0 ? event::NullBitmap() : event::NullBitmap(std::move(words));
+  const event::Kind first = kind_of(columns.front());
+  const bool are_same = std::ranges::all_of(
+      columns, [&](const SourceColumn& from) { return kind_of(from) == first; });
+  return are_same ? first : event::Kind::kMixed;
 }
 
-// Rows of sources that have no such values get T{}.
-template <typename T>
-std::vector<T> gather_values(Sources sources, SourceRows rows,
-                             std::span<const T> (event::Column::*values_of)() const) {
-  std::vector<const T*> from(sources.size());
-  for (std::size_t i = 0; i < sources.size(); ++i) {
-    const std::span<const T> all =
-        sources[i] == nullptr ? std::span<const T>() : (*sources[i].*values_of)();
-    if (!all.empty()) from[i] = all.data();
-  }
-  std::vector<T> values(rows.size());
-  for (std::size_t i = 0; i < rows.size(); ++i)
-    if (const T* const all = from[rows[i].source]) values[i] = all[rows[i].row];
-  return values;
+// The column that holds the values: itself, or its dictionary.
+const event::Column& value_holder(const SourceColumn& from) {
+  const event::Column& column = **from.column;
+  return column.kind() == event::Kind::kDictionary ? *column.dictionary() : column;
 }
 
-event::ColumnPtr gather_strings(Sources sources, SourceRows rows) {
-  std::vector<std::string_view> values =
-      gather_values(sources, rows, &event::Column::string_values);
+// Labels such as the index are mostly the same in every request.
+bool is_one_label(SourceColumns columns) {
+  const auto first = value_holder(columns.front()).string_values();
+  return first.size() == 1 && std::ranges::all_of(columns, [&](const SourceColumn& from) {
+           return (*from.column)->kind() == event::Kind::kDictionary &&
+                  std::ranges::equal(value_holder(from).string_values(), first);
+         });
+}
+
+std::vector<event::Column::Owner> text_owners(SourceColumns columns) {
   std::vector<event::Column::Owner> owners;
-  bool has_codes = false;
-  for (const event::ColumnPtr& source : sources) {
-    if (source == nullptr) continue;
-    const bool is_coded = source->kind() == event::Kind::kDictionary;
-    has_codes = has_codes || is_coded;
-    for (const event::Column::Owner& owner : (is_coded ? source->dictionary() : source)->owners())
+  for (const SourceColumn& from : columns)
+    for (const event::Column::Owner& owner : value_holder(from).owners())
       if (owners.empty() || owners.back() != owner) owners.push_back(owner);
-  }
-  for (std::size_t i = 0; has_codes && i < rows.size(); ++i) {
-    const auto [source, row] = rows[i];
-    const event::Column* const column = sources[source].get();
-    if (column != nullptr && column->kind() == event::Kind::kDictionary && !column->is_null(row))
-      values[i] = column->dictionary()->string_values()[column->codes()[row]];
-  }
-  return event::Column::strings(std::move(values), std::move(owners), gather_nulls(sources, rows));
+  return owners;
 }
 
-event::ColumnPtr gather_floats(Sources sources, SourceRows rows) {
-  const bool has_digits = std::ranges::any_of(sources, [](const event::ColumnPtr& source) {
-    return source != nullptr && !source->fraction_digits().empty();
-  });
-  return event::Column::floats(
-      gather_values(sources, rows, &event::Column::float_values), gather_nulls(sources, rows),
-      has_digits ? gather_values(sources, rows, &event::Column::fraction_digits)
-                 : std::vector<std::uint8_t>());
-}
+template <typename T>
+struct SourceValues {
+  const T* values = nullptr;
+  const std::uint32_t* codes = nullptr;  // Of a dictionary.
 
-// Of any kinds: the rows of each source, these one after the other, then in the order asked for.
-event::ColumnPtr gather_by_parts(Sources sources, SourceRows rows) {
-  std::vector<std::vector<std::uint32_t>> taken(sources.size());
-  std::vector<std::uint32_t> places;
-  for (const auto [source, row] : rows) {
-    places.push_back(static_cast<std::uint32_t>(taken[source].size()));
-    taken[source].push_back(row);
+  T operator[](std::size_t row) const {
+    if (values == nullptr) return {};
+    return values[codes == nullptr ? row : codes[row]];
   }
-  std::vector<event::ColumnPtr> parts;
-  std::vector<std::uint32_t> begins{0};
-  for (std::size_t i = 0; i < sources.size(); ++i) {
-    const std::size_t size = taken[i].size();
-    const event::ColumnPtr part =
-        sources[i] == nullptr ? nullptr : event::take(sources[i], taken[i]);
-    // A part without values has no say in the kind.
-    parts.push_back(part != nullptr && part->null_count() < size ? part
-                                                                 : event::Column::nulls(size));
-    begins.push_back(begins.back() + static_cast<std::uint32_t>(size));
-  }
-  for (std::size_t i = 0; i < rows.size(); ++i) places[i] += begins[rows[i].source];
-  return event::take(event::concat(parts), places);
-}
+};
 
 }  // namespace
 
-event::ColumnPtr gather_column(Sources sources, SourceRows rows) {
+ColumnGatherer::ColumnGatherer(std::span<const SourceRow> rows, std::size_t sources)
+    : rows_(rows), selections_(sources) {
+  std::vector<std::pair<std::uint32_t, std::uint32_t>> ranges(sources, {event::kNoRow, 0});
+  for (const auto [source, row] : rows)
+    ranges[source] = {std::min(ranges[source].first, row), std::max(ranges[source].second, row)};
+  std::size_t words = 0;
+  for (std::size_t source = 0; source < sources; ++source) {
+    const auto [first, last] = ranges[source];
+    if (first > last) continue;
+    selections_[source] = {first / 64, (last / 64) - (first / 64) + 1, words};
+    words += selections_[source].words;
+  }
+  bits_.resize(words);
+  result_rows_.resize(64 * words);
+  for (std::uint32_t i = 0; i < rows.size(); ++i) {
+    const Selection& selection = selections_[rows[i].source];
+    const std::size_t bit = rows[i].row - (64 * selection.first_word) + (64 * selection.offset);
+    bits_[bit / 64] |= std::uint64_t{1} << (bit % 64);
+    result_rows_[bit] = i;
+  }
+}
+
+template <typename Visit>
+void ColumnGatherer::for_each_word(const SourceColumn& from, const Visit& visit) const {
+  const event::Column& column = **from.column;
+  if (column.kind() == event::Kind::kNull) return;
+  const Selection selection = selections_[from.source];
+  const std::span<const std::uint64_t> null_words = column.null_bitmap().words();
+  const std::span<const event::Value> mixed = column.mixed_values();
+  for (std::size_t i = 0; i < selection.words; ++i) {
+    const std::size_t word = selection.first_word + i;
+    std::uint64_t bits = bits_[selection.offset + i];
+    if (word < null_words.size()) bits &= ~null_words[word];
+    if (bits == 0) continue;
+    // A mixed column has no null bitmap.
+    for (std::uint64_t rest = mixed.empty() ? 0 : bits; rest != 0; rest &= rest - 1) {
+      const auto bit = static_cast<std::size_t>(std::countr_zero(rest));
+      if (mixed[(64 * word) + bit].is_null()) bits &= ~(std::uint64_t{1} << bit);
+    }
+    visit(64 * word, selection.offset + i, bits);
+  }
+}
+
+template <typename Visit>
+void ColumnGatherer::for_each_value(const SourceColumn& from, const Visit& visit) const {
+  for_each_word(from, [&](std::size_t first_row, std::size_t index, std::uint64_t bits) {
+    for (; bits != 0; bits &= bits - 1) {
+      const auto bit = static_cast<std::size_t>(std::countr_zero(bits));
+      visit(first_row + bit, result_rows_[(64 * index) + bit]);
+    }
+  });
+}
+
+template <typename T>
+std::vector<T> ColumnGatherer::values(SourceColumns columns, bool is_full,
+                                      std::span<const T> (event::Column::*values_of)()
+                                          const) const {
+  const auto values_in = [values_of](const SourceColumn& from) {
+    const std::span<const T> all = (value_holder(from).*values_of)();
+    const std::span<const std::uint32_t> codes = (*from.column)->codes();
+    return SourceValues<T>{all.empty() ? nullptr : all.data(),
+                           codes.empty() ? nullptr : codes.data()};
+  };
+  std::vector<T> result(rows_.size());
+  if (is_full) {
+    std::vector<SourceValues<T>> sources(selections_.size());
+    for (const SourceColumn& from : columns) sources[from.source] = values_in(from);
+    for (std::size_t i = 0; i < rows_.size(); ++i)
+      result[i] = sources[rows_[i].source][rows_[i].row];
+    return result;
+  }
+  for (const SourceColumn& from : columns) {
+    const SourceValues<T> source = values_in(from);
+    for_each_value(from, [&](std::size_t row, std::uint32_t to) { result[to] = source[row]; });
+  }
+  return result;
+}
+
+event::NullBitmap ColumnGatherer::nulls(SourceColumns columns) const {
+  std::vector<std::uint64_t> words((rows_.size() + 63) / 64, ~std::uint64_t{0});
+  words.back() >>= (64 * words.size()) - rows_.size();
+  for (const SourceColumn& from : columns) {
+    for_each_value(from, [&](std::size_t /*row*/, std::uint32_t to) {
+      words[to / 64] &= ~(std::uint64_t{1} << (to % 64));
+    });
+  }
+  return event::NullBitmap(std::move(words));
+}
+
+// Of lists and of several types: each source's values, joined, and then put in order.
+event::ColumnPtr ColumnGatherer::gather_any(SourceColumns columns) const {
+  std::vector<event::ColumnPtr> parts;
+  std::vector<std::uint32_t> order(rows_.size(), event::kNoRow);
+  std::uint32_t joined_rows = 0;
+  for (const SourceColumn& from : columns) {
+    std::vector<std::uint32_t> taken;
+    for_each_value(from, [&](std::size_t row, std::uint32_t to) {
+      taken.push_back(static_cast<std::uint32_t>(row));
+      order[to] = joined_rows++;
+    });
+    parts.push_back(event::take(*from.column, taken));
+  }
+  return event::take(event::concat(parts), order);
+}
+
+// `is_full`: every row has a value.
+event::ColumnPtr ColumnGatherer::gather_typed(SourceColumns columns, bool is_full) const {
   using event::Column;
   using event::Kind;
-  switch (kind_of_all(sources).value_or(Kind::kMixed)) {
-    case Kind::kBool:
-      return Column::bools(gather_values(sources, rows, &Column::bool_values),
-                           gather_nulls(sources, rows));
-    case Kind::kInt:
-      return Column::ints(gather_values(sources, rows, &Column::int_values),
-                          gather_nulls(sources, rows));
-    case Kind::kTimestamp:
-      return Column::timestamps(gather_values(sources, rows, &Column::int_values),
-                                gather_nulls(sources, rows));
-    case Kind::kFloat:
-      return gather_floats(sources, rows);
-    case Kind::kString:
-      return gather_strings(sources, rows);
-    default:
-      return gather_by_parts(sources, rows);
+  const Kind kind = kind_of_all(columns);
+  if (kind == Kind::kList || kind == Kind::kMixed) return gather_any(columns);
+  event::NullBitmap null_rows = is_full ? event::NullBitmap() : nulls(columns);
+  if (kind == Kind::kBool)
+    return Column::bools(values(columns, is_full, &Column::bool_values), std::move(null_rows));
+  if (kind == Kind::kInt)
+    return Column::ints(values(columns, is_full, &Column::int_values), std::move(null_rows));
+  if (kind == Kind::kTimestamp)
+    return Column::timestamps(values(columns, is_full, &Column::int_values), std::move(null_rows));
+  if (kind == Kind::kFloat) {
+    const bool has_digits = std::ranges::any_of(columns, [](const SourceColumn& from) {
+      return !(*from.column)->fraction_digits().empty();
+    });
+    return Column::floats(values(columns, is_full, &Column::float_values), std::move(null_rows),
+                          has_digits ? values(columns, is_full, &Column::fraction_digits)
+                                     : std::vector<std::uint8_t>());
   }
+  if (is_one_label(columns))
+    return Column::dictionary(std::vector<std::uint32_t>(rows_.size()),
+                              (*columns.front().column)->dictionary(), std::move(null_rows));
+  return Column::strings(values(columns, is_full, &Column::string_values), text_owners(columns),
+                         std::move(null_rows));
+}
+
+event::ColumnPtr ColumnGatherer::gather(SourceColumns columns) const {
+  // A source that gives no value has no say in the kind.
+  std::vector<SourceColumn> giving;
+  std::size_t count = 0;
+  for (const SourceColumn& from : columns) {
+    const std::size_t before = count;
+    for_each_word(from, [&](std::size_t /*first_row*/, std::size_t /*index*/, std::uint64_t bits) {
+      count += static_cast<std::size_t>(std::popcount(bits));
+    });
+    if (count > before) giving.push_back(from);
+  }
+  return count == 0 ? nullptr : gather_typed(giving, count == rows_.size());
 }
 
 }  // namespace lynxdb::storage

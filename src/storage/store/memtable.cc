@@ -142,7 +142,8 @@ TailBatchPtr as_one(std::span<const TailBatchPtr> parts, bool is_large = false) 
   } else {
     all = event::compact(all);
   }
-  auto rows = std::make_shared<const event::EventBatch>(std::move(all));
+  auto rows =
+      std::make_shared<const event::EventBatch>(segment::with_sparse_strings_coded(std::move(all)));
   const TailBatch& first = *parts.front();
   return make_tail_batch(first.partition, first.base_offset, std::move(rows));
 }

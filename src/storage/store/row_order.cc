@@ -1,10 +1,12 @@
 #include "storage/store/row_order.h"
 
 #include <algorithm>
+#include <optional>
+#include <string>
+#include <string_view>
 #include <unordered_map>
-#include <unordered_set>
+#include <utility>
 
-#include "storage/segment/sparse_events.h"
 #include "storage/store/gather_column.h"
 
 namespace lynxdb::storage {
@@ -24,57 +26,67 @@ void sort_newest_first(std::span<const TailBatchPtr> batches, std::vector<RowRef
 
 namespace {
 
-// How many of the rows are gathered.
-std::size_t count_at_once(std::span<const event::EventBatch* const> batches,
-                          std::span<const RowRef> rows) {
-  const std::size_t rows_max = std::min(rows.size(), kGatherRowsMax);
-  std::unordered_set<std::uint32_t> seen;
-  segment::FieldNames names;
-  for (std::size_t count = 0; count < rows_max; ++count) {
-    const std::uint32_t batch = rows[count].batch;
-    const bool is_known = count > 0 && rows[count - 1].batch == batch;
-    if (!is_known && seen.insert(batch).second) names.add(*batches[batch]);
-    if (count > 0 && count + 1 > names.rows_max(kGatherCellsMax)) return count;
+// The fields of the batches that rows are gathered from, in the order of their first appearance.
+class GatheredFields {
+ public:
+  struct Field {
+    std::string_view name;
+    std::vector<SourceColumn> columns{};
+    std::size_t next = 0;  // The field that followed it in the last batch.
+  };
+
+  void add(const event::EventBatch& batch, std::uint32_t source) {
+    std::optional<std::size_t> previous;
+    for (const event::Field& field : batch.fields()) {
+      const std::size_t number = number_of(field.name, previous ? fields_[*previous].next : 0);
+      fields_[number].columns.push_back({source, &field.column});
+      if (previous) fields_[*previous].next = number;
+      previous = number;
+    }
   }
-  return rows_max;
-}
+
+  const std::vector<Field>& all() const { return fields_; }
+
+ private:
+  std::size_t number_of(std::string_view name, std::size_t guess) {
+    if (guess < fields_.size() && fields_[guess].name == name) return guess;
+    const auto [entry, is_new] = numbers_.try_emplace(name, fields_.size());
+    if (is_new) fields_.push_back({.name = name});
+    return entry->second;
+  }
+
+  std::vector<Field> fields_;
+  std::unordered_map<std::string_view, std::size_t> numbers_;
+};
 
 }  // namespace
 
 event::EventBatch gather(std::span<const event::EventBatch* const> batches,
                          std::span<const RowRef> rows) {
-  rows = rows.first(count_at_once(batches, rows));
-  constexpr std::uint32_t kUnused = event::kNoRow;
-  std::vector<std::uint32_t> source_of(batches.size(), kUnused);
-  std::vector<const event::EventBatch*> sources;
-  std::vector<SourceRow> places(rows.size());
-  for (std::size_t i = 0; i < rows.size(); ++i) {
-    std::uint32_t& source = source_of[rows[i].batch];
-    if (source == kUnused) {
-      source = static_cast<std::uint32_t>(sources.size());
-      sources.push_back(batches[rows[i].batch]);
+  rows = rows.first(std::min(rows.size(), kGatherRowsMax));
+  std::vector<std::uint32_t> source_of(batches.size(), event::kNoRow);
+  std::uint32_t sources = 0;
+  GatheredFields found;
+  std::vector<SourceRow> places;
+  places.reserve(rows.size());
+  for (const RowRef& row : rows) {
+    std::uint32_t& source = source_of[row.batch];
+    if (source == event::kNoRow) {
+      source = sources++;
+      found.add(*batches[row.batch], source);
     }
-    places[i] = {source, rows[i].row};
+    if (!places.empty() && (places.size() + 1) * found.all().size() > kGatherCellsMax) break;
+    places.push_back({source, row.row});
   }
 
+  const ColumnGatherer gatherer(places, sources);
   std::vector<event::Field> fields;
-  std::vector<std::vector<event::ColumnPtr>> columns;  // Of each field in each source.
-  std::unordered_map<std::string_view, std::size_t> numbers;
-  for (std::size_t source = 0; source < sources.size(); ++source) {
-    for (const event::Field& field : sources[source]->fields()) {
-      const auto [number, is_new] = numbers.try_emplace(field.name, fields.size());
-      if (is_new) {
-        fields.push_back({.name = field.name, .column = nullptr});
-        columns.emplace_back(sources.size());
-      }
-      columns[number->second][source] = field.column;
-    }
-  }
-  for (std::size_t i = 0; i < fields.size(); ++i)
-    fields[i].column = gather_column(columns[i], places);
-  event::EventBatch batch(rows.size());
+  for (const GatheredFields::Field& field : found.all())
+    if (event::ColumnPtr column = gatherer.gather(field.columns))
+      fields.push_back({.name = std::string(field.name), .column = std::move(column)});
+  event::EventBatch batch(places.size());
   batch.replace_fields(std::move(fields));
-  return segment::without_empty_columns(batch);
+  return batch;
 }
 
 }  // namespace lynxdb::storage

@@ -27,7 +27,8 @@ inline constexpr std::size_t kGatherCellsMax = std::size_t{2} << 20U;
 
 // The first of the rows named, in that order, as one batch: kGatherRowsMax, or fewer where their
 // batches have so many different fields that the rows times these would pass kGatherCellsMax; at
-// least one. Fields that none of them has are left out. Strings are shared with the batches.
+// least one. No row may be named twice. Fields that none of them has are left out. Strings are
+// shared with the batches.
 event::EventBatch gather(std::span<const event::EventBatch* const> batches,
                          std::span<const RowRef> rows);
 

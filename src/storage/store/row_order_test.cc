@@ -109,6 +109,41 @@ TEST(Gather, GivesEachRowTheValuesThatItHad) {
           << field.name;
 }
 
+TEST(Gather, FindsRareValuesOfSomeRowsAndLeavesOutEmptyFields) {
+  constexpr std::uint32_t kRows = 400;
+  std::mt19937 random(2);
+  for (int round = 0; round < 30; ++round) {
+    std::vector<event::EventBatch> batches(3, event::EventBatch(kRows));
+    std::vector<RowRef> rows;
+    for (std::uint32_t i = 0; i < batches.size(); ++i) {
+      for (unsigned field = 0; field < 24; ++field) {
+        std::vector<std::uint32_t> present(kRows, event::kNoRow);
+        for (auto count = random() % 12; count > 0; --count)
+          present[random() % kRows] = static_cast<std::uint32_t>(count);
+        const unsigned type = (field + (field < 16 ? 0 : i)) % 8;
+        batches[i].set(std::to_string(field), take(column_of_type(12, type, random), present));
+      }
+      for (auto row = static_cast<std::uint32_t>(random() % 200); row < kRows; ++row)
+        if (random() % 8 == 0) rows.push_back({0, i, row});
+    }
+    std::ranges::shuffle(rows, random);
+    const event::EventBatch gathered =
+        gather(std::vector<const event::EventBatch*>{&batches[0], &batches[1], &batches[2]}, rows);
+    for (const event::Field& field : batches[0].fields()) {
+      const event::ColumnPtr* column = gathered.find(field.name);
+      std::size_t values = 0;
+      for (std::size_t i = 0; i < rows.size(); ++i) {
+        const event::Value had = (*batches[rows[i].batch].find(field.name))->value(rows[i].row);
+        const event::Value has = column == nullptr ? event::Value() : (*column)->value(i);
+        ASSERT_EQ(std::pair(has.type(), event::text(has)), std::pair(had.type(), event::text(had)));
+        values += had.is_null() ? 0 : 1;
+      }
+      ASSERT_EQ(column != nullptr, values > 0);
+      if (column != nullptr) ASSERT_EQ((*column)->null_count(), rows.size() - values);
+    }
+  }
+}
+
 TEST(Gather, BoundsRowsTimesFields) {
   const std::vector<event::EventBatch> batches = unlike_batches(8, 100, 1000);
   for (const bool in_turns : {false, true}) {

@@ -50,6 +50,8 @@ SegmentBuilder::SegmentBuilder(const SegmentContext& context, SegmentPlan plan, 
     writer.chunk_version_max = segment::ChunkVersion::kUpperHex;
   if (plan_.feature_level >= base::FeatureLevel::kShipperEvents)
     writer.chunk_version_max = segment::ChunkVersion::kSerialIds;
+  if (plan_.feature_level >= base::FeatureLevel::kLevel9)
+    writer.chunk_version_max = segment::ChunkVersion::kCompact;
   writer_ = std::make_unique<segment::SegmentWriter>(sink_, std::move(writer));
 }
 

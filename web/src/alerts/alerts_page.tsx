@@ -3,6 +3,7 @@ import type { Overview } from "../api/alerts";
 import { Fault } from "../editing/controls";
 import { Link, pageAt } from "../editing/link";
 import { Page } from "../editing/page";
+import { LOGQL } from "../spl/logql";
 import { part, place } from "../state/place";
 import { addStyles } from "../ui/on_demand";
 import { describe, sentence } from "../ui/toast";
@@ -87,7 +88,7 @@ function Lists({ rules, problems, can_edit }: Overview) {
 }
 
 function Content({ data }: { data: Overview }) {
-  if (view.value === "new-from-search") {
+  if (view.value === "new-from-search" && place.peek().dialect !== LOGQL) {
     const { q, dialect } = place.peek();
     const form = { ...BLANK_RULE, ...conditionForSearch(q), dialect };
     return <NewRule id={`search ${dialect} ${q}`} form={form} />;

@@ -24,24 +24,29 @@ interface Outcome {
   replay: Replay;
   span: string;
   range: Range;
-  events: string;
+  /** Null if they cannot be counted. */
+  events: string | null;
   histogram?: Histogram;
 }
 
 /** `text` is a group with one rule. Nothing is asked while it is empty. */
-export function usePreview(text: string, index: number, query: string) {
+export function usePreview(text: string, index: number, query: string | null) {
   const [span, setSpan] = useState("7d");
   const load = useLoad<Outcome | null>(
     async (watcher) => {
       if (!text) return { data: null, meta: {}, bytes: 0 };
       await sleep(TYPING_PAUSE_MS, watcher.signal);
       const range = { from: now() - (spanMs(span) ?? 0), to: now() };
-      const events = eventsQuery(query);
-      const asked = { q: events, from: `-${span}`, tz: zone.peek(), by: "_level", buckets: 120 };
+      const events = query === null ? null : eventsQuery(query);
+      const asked = { from: `-${span}`, tz: zone.peek(), by: "_level", buckets: 120 };
       const [tested, counts] = await Promise.all([
         testRules(text, `-${span}`, watcher.signal),
         // The replay explains what is wrong with a query.
-        loadHistogram(asked, { signal: watcher.signal }).catch(() => undefined),
+        events === null
+          ? undefined
+          : loadHistogram({ ...asked, q: events }, { signal: watcher.signal }).catch(
+              () => undefined,
+            ),
       ]);
       const replay = tested.data.rules[index] ?? tested.data.rules[0];
       const data = replay ? { replay, span, range, events, histogram: counts?.data } : null;
@@ -75,8 +80,9 @@ function verdictOf({ replay, span }: Outcome): string {
 
 function Result({ outcome }: { outcome: Outcome }) {
   const [firing, events] = useMemo(() => chartsOf(outcome), [outcome]);
-  const show = ({ from, to }: Range) =>
-    go(searchFor({ q: outcome.events, from: iso(from), to: iso(to) }));
+  const show = ({ from, to }: Range) => {
+    if (outcome.events !== null) go(searchFor({ q: outcome.events, from: iso(from), to: iso(to) }));
+  };
   const alerts = outcome.replay.messages
     .flatMap(({ time, alerts }) => alerts.map((alert) => ({ time, ...alert })))
     .sort((a, b) => Date.parse(b.time) - Date.parse(a.time))
@@ -93,10 +99,14 @@ function Result({ outcome }: { outcome: Outcome }) {
       <div class="firing-chart">
         <TimeChart label="Alerts firing" data={firing} kind="bars" onRange={show} />
       </div>
-      <h3>Matching events</h3>
-      <div class="events-chart">
-        <TimeChart label="Matching events" data={events} kind="bars" onRange={show} />
-      </div>
+      {outcome.events !== null && (
+        <>
+          <h3>Matching events</h3>
+          <div class="events-chart">
+            <TimeChart label="Matching events" data={events} kind="bars" onRange={show} />
+          </div>
+        </>
+      )}
       {alerts.length > 0 && (
         <Rows class="message-rows" head={["Latest messages", "State", "Alert"]}>
           {alerts.map(({ time, status, labels, summary }, i) => (

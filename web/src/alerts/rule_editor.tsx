@@ -6,6 +6,7 @@ import { Button, describeWithoutLine, Fault, useAction } from "../editing/contro
 import { Link, pageAt } from "../editing/link";
 import { useUnsavedWarning } from "../editing/page";
 import { downloadYaml, lineOfError, YamlEditor } from "../editing/yaml_editor";
+import { LOGQL } from "../spl/logql";
 import { useLoad } from "../state/load";
 import { go } from "../state/place";
 import { describe, say } from "../ui/toast";
@@ -53,11 +54,22 @@ function previewTextOf({ text, index, form, isYaml }: Draft): string {
   return withRules(writeRule(text, index, unnamed, "preview"), (i) => i === index);
 }
 
-function queryOf({ text, index, form, isYaml }: Draft): string {
+/** Null for LogQL, which only the YAML editor understands. */
+function queryOf({ text, index, form, isYaml }: Draft): string | null {
   try {
-    return isYaml ? readRule(text, index).query : form.query;
+    const { query, dialect } = isYaml ? readRule(text, index) : form;
+    return dialect === LOGQL ? null : query;
   } catch {
     return "";
+  }
+}
+
+/** Recording rules, which have no `alert`, are not replayed. */
+function replayIndexOf({ text, index }: Draft): number {
+  try {
+    return outlineOf(text).rules.slice(0, index).filter(Boolean).length;
+  } catch {
+    return index;
   }
 }
 
@@ -71,7 +83,8 @@ function Editor({ id, first, rule }: { id: string; first: Draft; rule?: Rule }) 
   useUnsavedWarning(kept?.id === id);
   const { isYaml, index } = draft;
   const previewText = useMemo(() => previewTextOf(draft), [draft]);
-  const preview = usePreview(previewText, isYaml ? index : 0, queryOf(draft));
+  const query = queryOf(draft);
+  const preview = usePreview(previewText, isYaml ? replayIndexOf(draft) : 0, query);
   const { error, run, submit } = useAction();
 
   const show = (asYaml: boolean) =>
@@ -127,7 +140,13 @@ function Editor({ id, first, rule }: { id: string; first: Draft; rule?: Rule }) 
       <div class="rule-editor">
         <form class="stack" aria-label="Rule" onSubmit={submit(save)}>
           <div class="segments">
-            <button type="button" class="quiet" aria-pressed={!isYaml} onClick={() => show(false)}>
+            <button
+              type="button"
+              class="quiet"
+              aria-pressed={!isYaml}
+              disabled={query === null}
+              onClick={() => show(false)}
+            >
               Form
             </button>
             <button type="button" class="quiet" aria-pressed={isYaml} onClick={() => show(true)}>
@@ -182,7 +201,8 @@ export function EditRule({ rule }: { rule: Rule }) {
     const { text, revision } = load.data.value;
     try {
       const index = Math.max(0, outlineOf(text).rules.indexOf(rule.name));
-      return { text, revision, index, form: readRule(text, index), isYaml: false };
+      const form = readRule(text, index);
+      return { text, revision, index, form, isYaml: form.dialect === LOGQL };
     } catch {
       // The server's YAML parser is more lenient than the page's.
       return { text, revision, index: 0, form: BLANK_RULE, isYaml: true };

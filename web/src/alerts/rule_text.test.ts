@@ -108,3 +108,10 @@ test("an alert counts once in each bucket that it touches", () => {
   ];
   assert.deepEqual(firingPerBucket(periods, [0, 10, 20, 30, 40], 10), [1, 2, 0, 1, 1]);
 });
+
+test("a Loki file's rules have its dialect, and the names that the server gives them", () => {
+  const rules = "[{alert: A, expr: x}, {record: r, expr: y}, {alert: A, expr: z}]";
+  const text = `groups:\n- {name: g, rules: ${rules}}\ndialect: logql\n`;
+  assert.deepEqual(outlineOf(text).rules, ["A", "", "A (2)"]);
+  assert.equal(readRule(text, 2).dialect, "logql");
+});

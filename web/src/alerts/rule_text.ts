@@ -42,19 +42,33 @@ const listOf = (node: unknown) =>
 const print = (document: Document) =>
   document.toString({ lineWidth: 0, flowCollectionPadding: false });
 
+/** LogQL rules may share a name. The server then knows the later ones by a number. */
+function numbered(names: string[]): string[] {
+  const taken = new Set<string>();
+  return names.map((written) => {
+    let name = written;
+    for (let number = 2; name && taken.has(name); number++) name = `${written} (${number})`;
+    taken.add(name);
+    return name;
+  });
+}
+
 export function outlineOf(text: string) {
   const { group, rules, nameKey } = open(text);
   return {
     group: textOf(group.get(nameKey, true)),
-    rules: rules.items.map((rule) => (isMap(rule) ? textOf(rule.get("alert", true)) : "")),
+    rules: numbered(
+      rules.items.map((rule) => (isMap(rule) ? textOf(rule.get("alert", true)) : "")),
+    ),
   };
 }
 
 export function readRule(text: string, index: number): RuleForm {
-  const { group, rules } = open(text);
+  const { document, group, rules } = open(text);
   const rule = rules.items[index];
   const node = (...path: string[]) =>
     (isMap(rule) ? rule.getIn(path, true) : undefined) ?? group.getIn(path, true);
+  const dialect = textOf(node("dialect") ?? document.get("dialect", true));
   return {
     ...conditionOf(textOf(node("expr")), listOf(node("by")).join(", ")),
     name: textOf(node("alert")),
@@ -65,7 +79,7 @@ export function readRule(text: string, index: number): RuleForm {
     severity: textOf(node("labels", "severity")),
     summary: textOf(node("annotations", "summary")),
     notify: listOf(node("notify")),
-    ...(textOf(node("dialect")) && { dialect: textOf(node("dialect")) }),
+    ...(dialect && { dialect }),
   };
 }
 

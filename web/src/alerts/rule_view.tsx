@@ -48,7 +48,12 @@ function ActiveAlerts({ rule, onSilence }: { rule: Rule; onSilence: (labels: Lab
                 {search && (
                   <Link
                     class="link"
-                    to={searchFor({ q: search.query, from: search.from, to: search.to })}
+                    to={searchFor({
+                      q: search.query,
+                      dialect: search.dialect ?? "",
+                      from: search.from,
+                      to: search.to,
+                    })}
                   >
                     View events
                   </Link>
@@ -116,7 +121,14 @@ export function RuleView({ rule }: { rule: Rule }) {
           <State state={rule.state} />
         </span>
         <div class="buttons">
-          <Link class="button" to={searchFor({ q: rule.expr, from: `-${rule.window ?? "1h"}` })}>
+          <Link
+            class="button"
+            to={searchFor({
+              q: rule.expr,
+              dialect: rule.dialect ?? "",
+              from: `-${rule.window ?? "1h"}`,
+            })}
+          >
             Run query
           </Link>
           {canEdit() && (

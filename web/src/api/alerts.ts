@@ -10,7 +10,7 @@ export interface Alert {
   state: "pending" | "firing";
   since: string;
   silenced: boolean;
-  search?: { query: string; from: string; to: string };
+  search?: { query: string; dialect?: string; from: string; to: string };
 }
 
 export interface Rule {
@@ -20,6 +20,7 @@ export interface Rule {
   from_apply: boolean;
   type: "window" | "event";
   expr: string;
+  dialect?: "logql";
   interval: string;
   window: string | null;
   for: string;

@@ -15,6 +15,19 @@ export interface SavedSearch extends SearchToSave {
 export const loadSavedSearches = (signal: AbortSignal) =>
   request<{ queries: SavedSearch[] }>("queries", { signal });
 
+let opened: SavedSearch | undefined;
+
+/** The search whose text the page now shows. Saving a search makes the text the user's own. */
+export function noteOpened(search?: SavedSearch) {
+  opened = search;
+}
+
+/** Names the opened search while its text is unchanged, so the server can check its author. */
+export const asSaved = (q: string): { q: string; headers: Record<string, string> } =>
+  opened?.q.trim() === q.trim()
+    ? { q: opened.q, headers: { "X-Saved-Search": opened.id } }
+    : { q, headers: {} };
+
 /** With an id, it replaces that search. */
 export const saveSearch = (body: SearchToSave, id?: string) =>
   request(id ? `queries/${id}` : "queries", { method: id ? "PUT" : "POST", body });

@@ -1,6 +1,7 @@
 // Queries, histograms, fields and single events.
 import { ApiError, request, send } from "./http";
 import { askPatiently, type Watcher } from "./jobs";
+import { asSaved } from "./saved";
 import { linesOf } from "./streams";
 import { cell, type Row, textOf, type Value } from "./values";
 
@@ -36,9 +37,10 @@ export function runQuery(
   query: Query & { limit: number; offset?: number },
   watcher: Watcher<Result>,
 ) {
-  const body = { ...query, max_value_bytes: VALUE_BYTES, partial_results: true };
+  const { q, headers } = asSaved(query.q);
+  const body = { ...query, q, max_value_bytes: VALUE_BYTES, partial_results: true };
   const ask = (options: object, signal?: AbortSignal) =>
-    request("query", { body: { ...body, ...options }, signal, exact: true });
+    request("query", { body: { ...body, ...options }, headers, signal, exact: true });
   return askPatiently({ kind, ask, limit: query.limit }, watcher);
 }
 
@@ -97,6 +99,22 @@ export function loadFields(query: Query & { sample: number }, signal: AbortSigna
   return request<Fields>("fields", {
     parameters: { ...query, top: 0, partial_results: true },
     signal,
+  });
+}
+
+export interface FieldWithValues extends Field {
+  count: number;
+  top_values: { value: Value; count: number }[];
+}
+
+export function loadFieldValues(
+  query: Query & { prefix: string; top: number },
+  signal: AbortSignal,
+) {
+  return request<{ fields: FieldWithValues[] }>("fields", {
+    parameters: { ...query, partial_results: true },
+    signal,
+    exact: true,
   });
 }
 

@@ -1,12 +1,14 @@
 // Makes a panel of the current search.
+
 import { useMemo, useState } from "preact/hooks";
 import { loadDashboard, type PanelSpec, type PanelType, saveDashboard } from "../api/dashboards";
 import { ApiError } from "../api/http";
 import { Button, describeWithoutLine, Fault, Field, useAction } from "../editing/controls";
 import { pageAt } from "../editing/link";
 import { drawing } from "../search/answer/drawing";
-import { asksForEvents, queryOf } from "../search/question";
+import { asksForEvents, isLogql, queryOf } from "../search/question";
 import { isAddingPanel } from "../search/share/watch_buttons";
+import { LOGQL } from "../spl/logql";
 import { piped, stagesOf, withoutTimeOptions } from "../spl/pipeline";
 import { go, place } from "../state/place";
 import { stored } from "../state/stored";
@@ -24,14 +26,14 @@ const lastUsed = stored("dashboard", "");
 /** Looks like the result on screen. The dashboard supplies the time range. */
 function panelOfSearch(): PanelSpec {
   const { q, tab, chart } = place.peek();
-  const query = withoutTimeOptions(q.trim()) || "*";
+  const query = isLogql.peek() ? queryOf(q.trim()).q : withoutTimeOptions(q.trim()) || "*";
   if (asksForEvents.peek()) {
     const isLimited = stagesOf(query).some(
       ({ command }) => command === "head" || command === "tail",
     );
     return {
       title: "",
-      query: isLimited ? query : piped(query, `head ${EVENTS_SHOWN}`),
+      query: isLimited || isLogql.peek() ? query : piped(query, `head ${EVENTS_SHOWN}`),
       width: 12,
       height: 2,
     };
@@ -44,7 +46,8 @@ function panelOfSearch(): PanelSpec {
 
 function checkDialect({ dialect = "" }: { dialect?: string }) {
   if (dialect === place.peek().dialect) return;
-  const message = `this dashboard ${dialect ? "uses" : "does not use"} Splunk's dialect`;
+  const name = (dialect || place.peek().dialect) === LOGQL ? "LogQL" : "Splunk's dialect";
+  const message = `this dashboard ${dialect ? "uses" : "does not use"} ${name}`;
   throw new ApiError(400, {
     code: "VALIDATION_ERROR",
     message,

@@ -1,4 +1,5 @@
 // Draws a panel's answer, and leads from each part of it to the events behind it.
+
 import type { PanelSpec } from "../api/dashboards";
 import { now } from "../api/http";
 import { addressOf } from "../api/search";
@@ -14,6 +15,7 @@ import { drillOf, type Target } from "../search/answer/drill";
 import { shapeOf, tableOf } from "../search/answer/shape";
 import { Level } from "../search/events/event_line";
 import { lineOf } from "../search/events/message";
+import { LOGQL, withLogqlVariables } from "../spl/logql";
 import { endsInCounts } from "../spl/pipeline";
 import { go } from "../state/place";
 import { utc } from "../state/settings";
@@ -38,15 +40,14 @@ export function drawingOf(
   answer: Answer,
   colours: Map<string, number>,
 ) {
+  const isLogql = answer.dialect === LOGQL;
   // The server writes `drill` in the default dialect, which cannot be mixed with another.
-  const search = searchQueryOf(
-    query,
-    answer.dialect ? undefined : answer.drill?.query,
-    answer.variables,
-  );
+  const search = isLogql
+    ? withLogqlVariables(query, answer.variables)
+    : searchQueryOf(query, answer.dialect ? undefined : answer.drill?.query, answer.variables);
   const table = tableOf(answer.data);
-  const shape = shapeOf(answer.data, table, search);
-  const drill = answer.drill ? drillOf(search, table, shape) : null;
+  const shape = shapeOf(answer.data, table, isLogql ? "" : search);
+  const drill = answer.drill && !isLogql ? drillOf(search, table, shape) : null;
   const format = formatFor(unit);
   if (shape.kind === "time") {
     const covered = {
@@ -60,11 +61,9 @@ export function drawingOf(
       (a, b) => rank(a.name) - rank(b.name),
     );
     const overlaid = shape.data.overlaid || series.length === 1;
-    shape.data = overRange(
-      { ...shape.data, series, overlaid, covered, format, isBinary: unit === "bytes" },
-      covered,
-      isZero ? 0 : null,
-    );
+    const data = { ...shape.data, series, overlaid, format, isBinary: unit === "bytes" };
+    // A LogQL point is no bucket: it stands at the end of its window.
+    shape.data = isLogql ? data : overRange({ ...data, covered }, covered, isZero ? 0 : null);
   }
   return { answer, search, table, shape, drill, format };
 }

@@ -1,4 +1,5 @@
 // The drop-downs and inputs that narrow all panels.
+
 import { useState } from "preact/hooks";
 import {
   type Dashboard,
@@ -12,6 +13,7 @@ import { ApiError } from "../api/http";
 import { isSpelled, numberOf, textOf, type Value } from "../api/values";
 import { Fault } from "../editing/controls";
 import { rounded } from "../format/number";
+import { LOGQL } from "../spl/logql";
 import { quoteField } from "../spl/quote";
 import { useLoad } from "../state/load";
 import { go, place } from "../state/place";
@@ -32,7 +34,9 @@ const choiceOf = (value: Value = null): Choice =>
 
 /** Narrowed by the other filters, but not by the field's own. */
 async function loadValues(field: string, q: string, scope: Scope, signal: AbortSignal) {
-  const others = { ...scope, filters: { ...scope.filters, [field]: [] } };
+  // The query for the values is SPL2, whatever the panels use.
+  const dialect = scope.dialect === LOGQL ? undefined : scope.dialect;
+  const others = { ...scope, dialect, filters: { ...scope.filters, [field]: [] } };
   const data = new Map<Choice, number | null>();
   for await (const line of runBatch([{ q, limit: VALUES_MAX }], others, signal)) {
     if (!("id" in line)) continue;

@@ -1,4 +1,5 @@
 // One panel: its title, its answer, and what is wrong with it.
+
 import type { ComponentChildren } from "preact";
 import { useEffect, useErrorBoundary, useMemo, useState } from "preact/hooks";
 import type { PanelSpec } from "../api/dashboards";
@@ -6,6 +7,7 @@ import { ApiError, now } from "../api/http";
 import { searchFor } from "../editing/link";
 import { rounded } from "../format/number";
 import { moment, type Range } from "../format/time";
+import { LOGQL, logsOf } from "../spl/logql";
 import { go } from "../state/place";
 import { utc } from "../state/settings";
 import { Icon } from "../ui/icon";
@@ -74,8 +76,13 @@ function PanelWith({ panel, results, onZoom, tools, grip, slot }: PanelProps & {
   const events = answer?.drill?.query;
   const actions: Action[] = drawing
     ? [["Open in search", () => go(searchWithin(drawing.answer, { q: drawing.search }))]]
-    : [["Open in search", () => go(searchFor({ q: query }))]];
-  if (answer && events)
+    : [["Open in search", () => go(searchFor({ q: query, dialect: results.dialect }))]];
+  if (drawing?.answer.dialect === LOGQL)
+    actions.push([
+      "View events",
+      () => go(searchWithin(drawing.answer, { q: logsOf(drawing.search) })),
+    ]);
+  else if (answer && events)
     actions.push([
       "View events",
       () => go(searchWithin({ ...answer, dialect: "" }, { q: events })),

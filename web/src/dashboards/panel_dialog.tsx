@@ -1,7 +1,9 @@
 // The form of one panel, with a preview.
+
 import { useEffect, useState } from "preact/hooks";
 import type { PanelSpec, PanelType, Scope } from "../api/dashboards";
 import { Button, describeWithoutLine, Fault, Field, useAction } from "../editing/controls";
+import { LOGQL } from "../spl/logql";
 import { Dialog } from "../ui/dialog";
 import { COLUMNS } from "./draft";
 import { Panel } from "./panel";
@@ -120,7 +122,11 @@ export function PanelDialog(props: {
             required
             isCode
             rows={2}
-            placeholder="status>=500 | timechart count by service"
+            placeholder={
+              props.scope.dialect === LOGQL
+                ? 'sum by (pod) (rate({app="web"} [5m]))'
+                : "status>=500 | timechart count by service"
+            }
             {...bind("query")}
           />
         )}

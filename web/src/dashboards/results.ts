@@ -1,8 +1,10 @@
 // The results of a dashboard's queries. One batch loads them all, so they share a snapshot.
+
 import { batch, type Signal, signal } from "@preact/signals";
 import { type BatchResult, runBatch, type Scope } from "../api/dashboards";
 import { type ApiError, asApiError, type Meta, now } from "../api/http";
 import { type Result, VALUE_BYTES } from "../api/search";
+import { LOGQL } from "../spl/logql";
 import { givesEvents, piped } from "../spl/pipeline";
 
 /** `_level` comes only when a query names it. */
@@ -40,6 +42,8 @@ export class Results {
   readonly shownAt = signal(0);
   /** A new object after each load, also a failed one. */
   readonly finished = signal<{ tookMs: number } | null>(null);
+  /** Of the last load. */
+  dialect = "";
   private readonly slots = new Map<string, Signal<Slot>>();
   private running: AbortController | undefined;
   private scope = "";
@@ -91,6 +95,7 @@ export class Results {
     for (const query of this.slots.keys()) if (!queries.includes(query)) this.slots.delete(query);
     const isSame = this.scope === JSON.stringify(scope);
     this.scope = JSON.stringify(scope);
+    this.dialect = scope.dialect ?? "";
     const slots = queries.map((query) => this.slot(query));
     batch(() => {
       this.busy.value = true;
@@ -109,7 +114,7 @@ export class Results {
   ) {
     if (queries.length === 0) return;
     const asked = queries.map((q) => ({
-      q: givesEvents(q) ? piped(q, LEVEL) : q,
+      q: scope.dialect !== LOGQL && givesEvents(q) ? piped(q, LEVEL) : q,
       limit: ROWS_MAX,
       max_value_bytes: VALUE_BYTES,
     }));

@@ -9,7 +9,7 @@ import { entries } from "./events/entries";
 import { rest } from "./events/pages";
 import { LiveControls } from "./live/live_controls";
 import { histogram, main } from "./loads";
-import { asksForEvents, isLive, tab, text } from "./question";
+import { asksForEvents, isLive, isLogql, tab, text } from "./question";
 import { DownloadMenu } from "./share/download_menu";
 import { SavedMenu } from "./share/saved_menu";
 import { WatchButtons } from "./share/watch_buttons";
@@ -27,6 +27,7 @@ function found(): string {
       : events;
   if (
     isLive.value ||
+    isLogql.value ||
     keepsTimeOrder(text.value) ||
     rest.value !== "none" ||
     entries.value.length === total
@@ -45,12 +46,8 @@ function Tabs() {
           ["table", "Table"],
         ]
       : [["", "Table"]];
-  const tabs: [Tab, string][] = [
-    ...own,
-    ["events", "Events"],
-    ["patterns", "Patterns"],
-    ["changes", "What changed?"],
-  ];
+  const tabs: [Tab, string][] = [...own, ["events", "Events"]];
+  if (!isLogql.value) tabs.push(["patterns", "Patterns"], ["changes", "What changed?"]);
   const current = tabs.some(([name]) => name === tab.value) ? tab.value : tabs[0]?.[0];
   return (
     <nav class="tabs" aria-label="Views">

@@ -1,13 +1,13 @@
 // The filters in the query, each with buttons that invert and remove it.
 import { filtersOf, withoutTerm, withTermInverted } from "../spl/filters";
 import { IconButton } from "../ui/icon";
-import { narrow, text } from "./question";
+import { isLogql, narrow, text } from "./question";
 
 const CHIPS_MAX = 30;
 
 export function FilterChips() {
   const query = text.value;
-  const terms = filtersOf(query).slice(0, CHIPS_MAX);
+  const terms = isLogql.value ? [] : filtersOf(query).slice(0, CHIPS_MAX);
   if (terms.length === 0) return null;
   return (
     <ul class="chips" aria-label="Filters">

@@ -1,7 +1,9 @@
 // Makes sure that somebody who has not asked for anything sees events.
+
 import { effect, untracked } from "@preact/signals";
 import { now } from "../api/http";
 import { DAY_MS, iso } from "../format/time";
+import { LOGQL } from "../spl/logql";
 import { withIndex } from "../spl/pipeline";
 import type { Place } from "../state/address";
 import { adjust, isFirstVisit, place } from "../state/place";
@@ -36,7 +38,7 @@ function show(events: number) {
   const before = place.value;
   const names = indexes.data.value?.indexes.map(({ name }) => name) ?? [];
   const view = {
-    q: names.some((name) => name !== "main") ? withIndex("", "*") : "",
+    q: before.dialect !== LOGQL && names.some((name) => name !== "main") ? withIndex("", "*") : "",
     ...rangeWithEvents(),
   };
   const isSame = view.q === before.q && view.from === before.from && view.to === before.to;
@@ -52,7 +54,7 @@ function look() {
   if (stored.length === 0 || isEmpty.value) return;
   const events = stored.reduce((sum, index) => sum + (index.event_count ?? 0), 0);
   if (!filling) {
-    const lacksMain = !stored.some(({ name }) => name === "main");
+    const lacksMain = place.value.dialect !== LOGQL && !stored.some(({ name }) => name === "main");
     if (place.value.q === "" && (isWanted || isFilling.value)) show(events);
     else if (place.value.q === "" && lacksMain) adjust({ q: withIndex("", "*") });
     isWanted = false;

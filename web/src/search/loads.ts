@@ -20,6 +20,7 @@ import {
   eventsText,
   isAllTime,
   isLive,
+  isLogql,
   isOldestFirst,
   queryOf,
   tab,
@@ -34,7 +35,11 @@ const HEAD_START_MS = 40;
 export const histogram = new Load<Histogram>();
 /** Of a query whose rows are not events. */
 export const answer = new Load<Result>();
-export const colouredBy = part("by");
+const chosenColouring = part("by");
+export const levelField = computed(() => (isLogql.value ? "detected_level" : "_level"));
+export const colouredBy = computed(() =>
+  chosenColouring.value === "_level" ? levelField.value : chosenColouring.value,
+);
 /** What the open tab loads for itself. */
 export const tabLoad = signal<Pick<
   Load<unknown>,
@@ -138,7 +143,7 @@ export function startSearching() {
       const { q, tz, dialect, ...times } = queryOf(answerText.value);
       // Without a range, `timechart` fits its buckets to the events.
       const has = (word: string) => stagesOf(q).some(({ command }) => command === word);
-      const isFitted = isAllTime.value && has("timechart") && !has("compare");
+      const isFitted = isAllTime.value && !isLogql.value && has("timechart") && !has("compare");
       const query = { q, tz, dialect, ...(!isFitted && times), limit: ANSWER_ROWS };
       answer.start((watcher) => runQuery("answer", query, watcher));
     }),
@@ -148,14 +153,17 @@ export function startSearching() {
         by: colouredBy.value,
         buckets: innerWidth < 700 ? 60 : 180,
       };
-      const load = isAllTime.value ? loadFitted : loadHistogram;
+      const load = isAllTime.value && !isLogql.value ? loadFitted : loadHistogram;
       fittedRange.value = null;
       histogram.start((watcher) =>
         sleep(HEAD_START_MS, watcher.signal).then(() => load(query, watcher)),
       );
     }),
     whenAsked(() => {
-      const query = { ...queryOf(withLevel(eventsText.value)), sample: FIELD_SAMPLE };
+      const query = {
+        ...queryOf(withLevel(eventsText.value, dialect.value)),
+        sample: FIELD_SAMPLE,
+      };
       fields.start(({ signal }) =>
         sleep(2 * HEAD_START_MS, signal).then(() => loadFields(query, signal)),
       );

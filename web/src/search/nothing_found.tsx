@@ -5,7 +5,7 @@ import { namesIndex, withIndex } from "../spl/pipeline";
 import { indexes, storedRange } from "../state/session";
 import { utc } from "../state/settings";
 import { allLoads } from "./loads";
-import { ask, hasOwnRange, range, text } from "./question";
+import { ask, hasOwnRange, isLogql, range, text } from "./question";
 import { RejectionsNote } from "./rejections/rejections";
 
 export function NothingFound() {
@@ -20,7 +20,9 @@ export function NothingFound() {
   const { from, to } = range.value;
   const hasOtherTimes = all && (all.from < from || all.to >= to) && !hasOwnRange.value;
   const hasOtherIndexes =
-    !namesIndex(text.value) && indexes.data.value?.indexes.some(({ name }) => name !== "main");
+    !isLogql.value &&
+    !namesIndex(text.value) &&
+    indexes.data.value?.indexes.some(({ name }) => name !== "main");
   return (
     <div class="placeholder">
       <h2>No events match</h2>

@@ -1,4 +1,5 @@
 // The one line that says why an answer is missing, partial, cut or slow.
+
 import { computed } from "@preact/signals";
 import type { ComponentChildren } from "preact";
 import type { ApiError } from "../api/http";
@@ -6,6 +7,7 @@ import { rowsOf } from "../api/search";
 import { cutFields } from "../api/values";
 import { counted, duration, rounded } from "../format/number";
 import { type Rewrite, rewriteOf } from "../spl/habits";
+import { LOGQL } from "../spl/logql";
 import { withFieldRenamed } from "../spl/pipeline";
 import { describe, sentence } from "../ui/toast";
 import { firstPage } from "./events/pages";
@@ -22,7 +24,7 @@ import {
   main,
   retry,
 } from "./loads";
-import { ask, asksForEvents, draft, isLive, text } from "./question";
+import { ask, asksForEvents, draft, isLive, isLogql, text } from "./question";
 
 const SLOW_MS = 3000;
 const MANY_EVENTS = 100_000;
@@ -126,8 +128,15 @@ function answerNotes(): string[] {
   ].filter(Boolean);
 }
 
+const suggestsLogql = computed(() =>
+  [failure.value?.failure.suggestion, ...(main.value.meta.value.hints ?? [])].some((advice) =>
+    advice?.includes("the dialect logql"),
+  ),
+);
+
 /** Text with a colon may be meant literally, unless it finds nothing or names a field. */
 function likelyRewrite() {
+  if (isLogql.value || suggestsLogql.value) return null;
   const rewrite = rewriteOf(text.value, knownFields.value);
   const foundNothing = histogram.data.value?.total === 0 && !histogram.isBehind.value;
   const namesField = rewrite?.fields.some((name) => knownFields.value.includes(name));
@@ -156,7 +165,8 @@ function AnswerNotes({ rewrite }: { rewrite: Rewrite | null }) {
       </>
     );
   const [, typed, meant] = notes.map((note) => MISSPELT_FIELD.exec(note)).find(Boolean) ?? [];
-  const mended = typed && meant ? withFieldRenamed(text.value, typed, meant) : text.value;
+  const mended =
+    typed && meant && !isLogql.value ? withFieldRenamed(text.value, typed, meant) : text.value;
   if (mended === text.value) return notes.length > 0 ? notes.join(" ") : null;
   return (
     <>
@@ -166,6 +176,15 @@ function AnswerNotes({ rewrite }: { rewrite: Rewrite | null }) {
 }
 
 export function Notice() {
+  if (suggestsLogql.value && !isLogql.value && draft.value === null)
+    return (
+      <div class="notice" role="status">
+        This looks like LogQL.{" "}
+        <button type="button" class="link" onClick={() => ask({ dialect: LOGQL })}>
+          Run it as LogQL
+        </button>
+      </div>
+    );
   const error = asksToWrite.value ? null : failure.value;
   const rewrite = likelyRewrite();
   const at = fault.value;

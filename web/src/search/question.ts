@@ -1,8 +1,10 @@
 // What is being asked, as it follows from the address, and the ways to ask something else.
+
 import { computed, signal } from "@preact/signals";
 import { now } from "../api/http";
 import type { Query } from "../api/search";
 import { iso, parseTime, type Range } from "../format/time";
+import { ALL_STREAMS, isLabel, isLogQuery, LOGQL, logsOf, withLabelFilter } from "../spl/logql";
 import {
   eventsQuery,
   type Filter,
@@ -23,8 +25,13 @@ import { stored } from "../state/stored";
 const HISTORY_LENGTH = 50;
 
 export const text = part("q");
-export const tab = part("tab");
 export const dialect = part("dialect");
+/** Then nothing may add SPL2 to the query, or read it as SPL2. */
+export const isLogql = computed(() => dialect.value === LOGQL);
+const chosenTab = part("tab");
+export const tab = computed(() =>
+  isLogql.value && ["patterns", "changes"].includes(chosenTab.value) ? "" : chosenTab.value,
+);
 dialect.subscribe((name) => {
   quoting.dots = name === "splunk";
 });
@@ -38,17 +45,22 @@ export const askedAt = part("at");
 const from = part("from");
 const to = part("to");
 
-export const asksForEvents = computed(() => givesEvents(text.value));
-export const eventsText = computed(() => eventsQuery(text.value));
+const listsEvents = (q: string) => (isLogql.value ? isLogQuery(q) : givesEvents(q));
+export const asksForEvents = computed(() => listsEvents(text.value));
+export const eventsText = computed(() => (isLogql.value ? logsOf : eventsQuery)(text.value));
 /** The events that the list shows: with `dedup` or `head` where the query ends in events. */
 export const listedText = computed(() => (asksForEvents.value ? text.value : eventsText.value));
 /** `earliest=` and `latest=` win over the time picker. */
 export const hasOwnRange = computed(
-  () => (optionOf(text.value, "earliest") ?? optionOf(text.value, "latest")) !== undefined,
+  () =>
+    !isLogql.value &&
+    (optionOf(text.value, "earliest") ?? optionOf(text.value, "latest")) !== undefined,
 );
 
 /** A query that sorts for itself keeps its order. */
-export const canReverse = computed(() => !isLive.value && keepsTimeOrder(listedText.value));
+export const canReverse = computed(
+  () => !isLive.value && !isLogql.value && keepsTimeOrder(listedText.value),
+);
 export const isOldestFirst = computed(() => order.value === "oldest" && canReverse.value);
 export const inListOrder = (q: string) => (isOldestFirst.value ? piped(q, "sort _time") : q);
 
@@ -84,7 +96,7 @@ const written = (time: string, ms: number) =>
   isForServer(time) && !hasOwnRange.value ? time : iso(ms);
 
 export const queryOf = (q: string): Query => ({
-  q: q.trim() ? q : "*",
+  q: q.trim() ? q : isLogql.value ? ALL_STREAMS : "*",
   from: written(from.value, range.value.from),
   to: written(to.value, range.value.to),
   tz: zone.value,
@@ -112,12 +124,12 @@ export function ask(changes: Partial<Place>) {
 
 /** Patterns stay open while a search is refined, but a new statistic wants to be seen. */
 export const tabFor = (q: string): Partial<Place> =>
-  q === text.peek() || givesEvents(q) ? {} : { tab: "" };
+  q === text.peek() || listsEvents(q) ? {} : { tab: "" };
 
 /** Another time, also in place of one that the query names. */
 export const askFor = (changes: Pick<Place, "from" | "to"> & Partial<Place>) =>
   ask({
-    q: withoutTimeOptions(typedText()),
+    q: isLogql.peek() ? typedText() : withoutTimeOptions(typedText()),
     ...tabFor(typedText()),
     selection: "",
     above: "",
@@ -128,7 +140,19 @@ export const askFor = (changes: Pick<Place, "from" | "to"> & Partial<Place>) =>
 export const narrow = (q: string, changes: Partial<Place> = {}) =>
   ask({ q, at: place.peek().at, ...changes });
 
-export const filter = (by: Filter) => narrow(withFilter(text.peek(), by));
+export const canFilter = (field: string) => !isLogql.value || isLabel(field) || field === "_raw";
+
+export const filtered = (q: string, by: Filter) =>
+  (isLogql.peek() ? withLabelFilter : withFilter)(q, by);
+
+export const filter = (by: Filter) => narrow(filtered(text.peek(), by));
+
+/** A query for all events is written differently in LogQL. */
+export function toggleDialect(name: string) {
+  const next = dialect.peek() === name ? "" : name;
+  const isAll = next === LOGQL && /^(FROM \* \| search )?\*$/.test(typedText().trim());
+  ask({ q: isAll ? "" : typedText(), dialect: next });
+}
 
 export function toggleColumn(name: string) {
   const shown = columns.peek();

@@ -16,7 +16,7 @@ const TEXTS = {
   refresh: "",
   kiosk: "",
   q: "",
-  /** `splunk` reads the query as Splunk does. */
+  /** `splunk` reads the query as Splunk does, and `logql` as LogQL. */
   dialect: "",
   /** `-1h`, `all` or a time. */
   from: "-1h",

@@ -1,7 +1,9 @@
 // Where the page is, kept in step with the address and the browser's history.
+
 import { computed, signal } from "@preact/signals";
 import { now } from "../api/http";
 import { iso, parseTime } from "../format/time";
+import { LOGQL } from "../spl/logql";
 import { optionOf, withoutTimeOptions } from "../spl/pipeline";
 import { formatAddress, type Place, parseAddress } from "./address";
 import "./journey";
@@ -15,7 +17,7 @@ export function pinned(place: Place): Place {
     return ms === null ? text : iso(ms);
   };
   const [earliest, latest] = ["earliest", "latest"].map((name) => optionOf(place.q, name));
-  if (!earliest && !latest)
+  if ((!earliest && !latest) || place.dialect === LOGQL)
     return { ...place, from: absolute(place.from), to: absolute(place.to), at: "" };
   return {
     ...place,
@@ -28,7 +30,8 @@ export function pinned(place: Place): Place {
 
 /** A time in the query is read in the zone of whoever typed it, so the address says what it meant. */
 function addressOf(place: Place): string {
-  if (withoutTimeOptions(place.q) === place.q) return formatAddress(place);
+  if (place.dialect === LOGQL || withoutTimeOptions(place.q) === place.q)
+    return formatAddress(place);
   const { from, to } = pinned(place);
   return `${formatAddress(place)}&${new URLSearchParams({ start: from, end: to })}`;
 }

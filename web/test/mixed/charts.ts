@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import type { Visitor } from "../support/browser";
 import { becomes, comesToMatch } from "../support/eventually";
+import { readingsOf } from "../support/readings";
 import { at, requests, THE_SHOP } from "../support/shop";
 import type { Suite } from "../support/suite";
 
@@ -9,7 +10,7 @@ const chartOf = (me: Visitor) => me.page.getByRole("slider", { name: "Result ove
 
 async function readings(me: Visitor, key: string) {
   await chartOf(me).press(key);
-  return (await chartOf(me).getAttribute("aria-valuetext"))?.split(", ").slice(1);
+  return readingsOf(chartOf(me));
 }
 
 /** Whether anything colourful is drawn at a place, given in shares of the plot. */

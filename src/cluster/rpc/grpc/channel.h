@@ -3,11 +3,14 @@
 
 #include <grpcpp/grpcpp.h>
 
+#include <chrono>
 #include <memory>
 #include <string>
+#include <utility>
 
 #include "cluster/rpc/cluster_tls.h"
 #include "cluster/rpc/network.h"
+#include "cluster/rpc/node_certificate.h"
 
 namespace lynxdb::cluster {
 
@@ -54,11 +57,52 @@ inline std::shared_ptr<grpc::Channel> open_channel(const std::string& address, T
   arguments.SetInt(GRPC_ARG_KEEPALIVE_PERMIT_WITHOUT_CALLS, 1);
   arguments.SetInt(GRPC_ARG_HTTP2_MAX_PINGS_WITHOUT_DATA, 0);
   arguments.SetInt("lynxdb.purpose", static_cast<int>(traffic));
-  return grpc::CreateCustomChannel(address, channel_credentials(tls), arguments);
+  const bool encrypts = tls != nullptr && tls->encrypts_to(address);
+  if (encrypts && tls->is_automatic) arguments.SetSslTargetNameOverride(kNodeCertificateName);
+  return grpc::CreateCustomChannel(address, channel_credentials(encrypts ? tls : nullptr),
+                                   arguments);
 }
 
 inline TlsMaterialPtr material_of(const ClusterTlsPtr& tls) {
   return tls == nullptr ? nullptr : tls->now();
 }
+
+// Whether the other node will soon refuse a connection that was opened with `used`.
+inline bool must_redial(const std::string& address, const TlsMaterialPtr& used,
+                        const TlsMaterialPtr& now) {
+  if (used == now || !now->is_automatic) return false;
+  const bool encrypts = now->encrypts_to(address);
+  return encrypts != used->encrypts_to(address) || (encrypts && used->key != now->key);
+}
+
+// The channels for the successive attempts of one stream. For one thread.
+class StreamDialer {
+ public:
+  explicit StreamDialer(const PeerStream::Options& options) : options_(options) {}
+
+  std::shared_ptr<grpc::Channel> dial() {
+    // Setting up TLS takes milliseconds, too long to repeat for each attempt while a node is down.
+    constexpr std::chrono::milliseconds kReuse{400};
+    TlsMaterialPtr tls = material_of(options_.tls);
+    const base::SteadyTime now = base::steady_now();
+    if (kept_ != nullptr && tls == used_ && now < opened_ + kReuse) return kept_;
+    used_ = std::move(tls);
+    opened_ = now;
+    auto channel = open_channel(options_.address, options_.traffic, used_);
+    kept_ = used_ != nullptr && used_->encrypts_to(options_.address) ? channel : nullptr;
+    return channel;
+  }
+
+  // After dial().
+  bool is_outdated() const {
+    return must_redial(options_.address, used_, material_of(options_.tls));
+  }
+
+ private:
+  const PeerStream::Options& options_;
+  TlsMaterialPtr used_;
+  std::shared_ptr<grpc::Channel> kept_;
+  base::SteadyTime opened_;
+};
 
 }  // namespace lynxdb::cluster

@@ -110,17 +110,27 @@ class GrpcCalls final : public PeerCalls {
   std::shared_ptr<grpc::Channel> channel(const std::string& address) EXCLUDES(mutex_) {
     const base::MutexLock lock(mutex_);
     Way& way = ways_[address];
-    // A connection outlives its certificate. One that is gone comes back with what counts now.
     TlsMaterialPtr tls = material_of(tls_);
+    const auto now = base::steady_now();
+    if (way.channel != nullptr && must_redial(address, way.tls, tls))
+      way = {open_channel(address, traffic_, tls), tls, now, way.channel};
+    // A connection outlives its certificate. One that is gone comes back with what counts now.
     const bool is_renewed = way.channel != nullptr && way.tls != tls &&
                             way.channel->GetState(false) != GRPC_CHANNEL_READY;
     // After a failed lookup gRPC backs off for up to two minutes. A new channel asks again at once.
     constexpr std::chrono::seconds kReopenInterval{2};
-    const auto now = base::steady_now();
     const bool is_failing = way.channel != nullptr && now - way.opened > kReopenInterval &&
                             way.channel->GetState(false) == GRPC_CHANNEL_TRANSIENT_FAILURE;
     if (way.channel == nullptr || is_renewed || is_failing)
-      way = {open_channel(address, traffic_, tls), std::move(tls), now};
+      way = {open_channel(address, traffic_, tls), tls, now, nullptr};
+    if (way.previous != nullptr) {
+      // The other node still accepts the old connection for a moment, so calls need not wait.
+      constexpr std::chrono::seconds kOverlap{1};
+      if (way.channel->GetState(true) != GRPC_CHANNEL_READY && now < tls->dials_since + kOverlap &&
+          way.previous->GetState(false) == GRPC_CHANNEL_READY)
+        return way.previous;
+      way.previous = nullptr;
+    }
     return way.channel;
   }
 
@@ -128,6 +138,7 @@ class GrpcCalls final : public PeerCalls {
     std::shared_ptr<grpc::Channel> channel;
     TlsMaterialPtr tls;
     std::chrono::steady_clock::time_point opened;
+    std::shared_ptr<grpc::Channel> previous;  // Until `channel`, which replaces it, has connected.
   };
 
   const Traffic traffic_;

@@ -3,11 +3,14 @@
 #include <absl/synchronization/mutex.h>
 
 #include <chrono>
+#include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "cluster.grpc.pb.h"
 #include "cluster/rpc/grpc/channel.h"
+#include "cluster/rpc/grpc/port_acceptor.h"
 #include "cluster/rpc/grpc/server_credentials.h"
 
 namespace lynxdb::cluster {
@@ -28,85 +31,118 @@ grpc::Status grpc_status_of(const Result<>& outcome) {
           outcome.error().message};
 }
 
+// With automatic TLS, a connection may be older than the revocation of its certificate or the end
+// of plain text. So every call and frame is checked.
+class CallerCheck {
+ public:
+  CallerCheck(const ClusterTlsPtr& tls, const grpc::ServerContext& context)
+      : tls_(tls != nullptr && tls->is_automatic() ? tls.get() : nullptr) {
+    const auto auth = tls_ == nullptr ? nullptr : context.auth_context();
+    if (auth == nullptr) return;
+    const auto names = auth->FindPropertyValues(GRPC_X509_CN_PROPERTY_NAME);
+    if (!names.empty()) certificate_id_.assign(names[0].data(), names[0].size());
+  }
+
+  Result<> check() const {
+    if (tls_ == nullptr) return {};
+    const TlsMaterialPtr now = tls_->now();
+    if (now->allows_plain || now->trusted_ids.contains(certificate_id_)) return {};
+    return Error{ErrorCode::kUnavailable, "the caller has no certificate that this node trusts"};
+  }
+
+ private:
+  const ClusterTls* const tls_;
+  std::string certificate_id_;
+};
+
 class GrpcService final : public v1::Cluster::Service {
  public:
-  explicit GrpcService(PortHandler& handler) : handler_(handler) {}
+  GrpcService(PortHandler& handler, ClusterTlsPtr tls) : handler_(handler), tls_(std::move(tls)) {}
 
-  grpc::Status Hello(grpc::ServerContext* /*context*/, const v1::Introduction* request,
+  grpc::Status Hello(grpc::ServerContext* context, const v1::Introduction* request,
                      v1::Introduction* reply) override {
-    return call(Method::kHello, *request, *reply);
+    return call(*context, Method::kHello, *request, *reply);
   }
-  grpc::Status Propose(grpc::ServerContext* /*context*/, const v1::ProposeRequest* request,
+  grpc::Status Propose(grpc::ServerContext* context, const v1::ProposeRequest* request,
                        v1::ProposeReply* reply) override {
-    return call(Method::kPropose, *request, *reply);
+    return call(*context, Method::kPropose, *request, *reply);
   }
-  grpc::Status ReadVersion(grpc::ServerContext* /*context*/, const v1::ReadVersionRequest* request,
+  grpc::Status ReadVersion(grpc::ServerContext* context, const v1::ReadVersionRequest* request,
                            v1::ProposeReply* reply) override {
-    return call(Method::kReadVersion, *request, *reply);
+    return call(*context, Method::kReadVersion, *request, *reply);
   }
-  grpc::Status Heartbeat(grpc::ServerContext* /*context*/, const v1::HeartbeatRequest* request,
+  grpc::Status Heartbeat(grpc::ServerContext* context, const v1::HeartbeatRequest* request,
                          v1::ProposeReply* reply) override {
-    return call(Method::kHeartbeat, *request, *reply);
+    return call(*context, Method::kHeartbeat, *request, *reply);
   }
-  grpc::Status Append(grpc::ServerContext* /*context*/, const v1::AppendRequest* request,
+  grpc::Status Append(grpc::ServerContext* context, const v1::AppendRequest* request,
                       v1::AppendReply* reply) override {
-    return call(Method::kAppend, *request, *reply);
+    return call(*context, Method::kAppend, *request, *reply);
   }
-  grpc::Status HoldTail(grpc::ServerContext* /*context*/, const v1::HoldTailRequest* request,
+  grpc::Status HoldTail(grpc::ServerContext* context, const v1::HoldTailRequest* request,
                         v1::HoldTailReply* reply) override {
-    return call(Method::kHoldTail, *request, *reply);
+    return call(*context, Method::kHoldTail, *request, *reply);
   }
-  grpc::Status ReleaseTail(grpc::ServerContext* /*context*/, const v1::ReleaseTailRequest* request,
+  grpc::Status ReleaseTail(grpc::ServerContext* context, const v1::ReleaseTailRequest* request,
                            v1::FrameEnd* reply) override {
-    return call(Method::kReleaseTail, *request, *reply);
+    return call(*context, Method::kReleaseTail, *request, *reply);
   }
-  grpc::Status Report(grpc::ServerContext* /*context*/, const v1::ReportRequest* request,
+  grpc::Status Report(grpc::ServerContext* context, const v1::ReportRequest* request,
                       v1::ReportReply* reply) override {
-    return call(Method::kReport, *request, *reply);
+    return call(*context, Method::kReport, *request, *reply);
   }
-  grpc::Status Inquire(grpc::ServerContext* /*context*/, const v1::InquireRequest* request,
+  grpc::Status Inquire(grpc::ServerContext* context, const v1::InquireRequest* request,
                        v1::InquireReply* reply) override {
-    return call(Method::kInquire, *request, *reply);
+    return call(*context, Method::kInquire, *request, *reply);
   }
 
   // The only request that does not carry its timeout.
   grpc::Status Join(grpc::ServerContext* context, const v1::JoinRequest* request,
                     v1::JoinReply* reply) override {
     const auto left = context->deadline() - std::chrono::system_clock::now();
-    return call(Method::kJoin, *request, *reply,
+    return call(*context, Method::kJoin, *request, *reply,
                 base::steady_now() + std::chrono::duration_cast<std::chrono::milliseconds>(left));
   }
 
   grpc::Status RunShare(grpc::ServerContext* context, const v1::RunShareRequest* request,
                         grpc::ServerWriter<v1::ShareReply>* replies) override {
-    const auto write = [replies](const RpcMessage& reply) {
-      return replies->Write(static_cast<const v1::ShareReply&>(reply));
+    const CallerCheck caller(tls_, *context);
+    if (const Result<> trusted = caller.check(); !trusted) return grpc_status_of(trusted);
+    const auto write = [replies, &caller](const RpcMessage& reply) {
+      return caller.check().has_value() &&
+             replies->Write(static_cast<const v1::ShareReply&>(reply));
     };
     return grpc_status_of(handler_.run_share(
         *request, {.write = write, .cancelled = [context] { return context->IsCancelled(); }}));
   }
 
-  grpc::Status Raft(grpc::ServerContext* /*context*/, grpc::ServerReader<v1::Frame>* frames,
+  grpc::Status Raft(grpc::ServerContext* context, grpc::ServerReader<v1::Frame>* frames,
                     v1::FrameEnd* /*end*/) override {
-    return grpc_status_of(receive(Traffic::kRaft, *frames));
+    return grpc_status_of(receive(*context, Traffic::kRaft, *frames));
   }
-  grpc::Status Replicate(grpc::ServerContext* /*context*/, grpc::ServerReader<v1::Frame>* frames,
+  grpc::Status Replicate(grpc::ServerContext* context, grpc::ServerReader<v1::Frame>* frames,
                          v1::FrameEnd* /*end*/) override {
-    return grpc_status_of(receive(Traffic::kReplicas, *frames));
+    return grpc_status_of(receive(*context, Traffic::kReplicas, *frames));
   }
 
  private:
-  grpc::Status call(Method method, const RpcMessage& request, RpcMessage& reply,
-                    base::SteadyTime deadline = base::SteadyTime::max()) {
+  grpc::Status call(const grpc::ServerContext& context, Method method, const RpcMessage& request,
+                    RpcMessage& reply, base::SteadyTime deadline = base::SteadyTime::max()) {
+    if (const Result<> trusted = CallerCheck(tls_, context).check(); !trusted)
+      return grpc_status_of(trusted);
     return grpc_status_of(handler_.call(method, request, reply, deadline));
   }
 
-  Result<> receive(Traffic traffic, grpc::ServerReader<v1::Frame>& frames) {
+  Result<> receive(const grpc::ServerContext& context, Traffic traffic,
+                   grpc::ServerReader<v1::Frame>& frames) {
+    const CallerCheck caller(tls_, context);
+    TRY(caller.check());
     v1::Frame frame;
     if (!frames.Read(&frame)) return {};
     TRY(handler_.admit(frame.cluster_id()));
     std::vector<std::string_view> messages;
     do {
+      TRY(caller.check());
       messages.assign(frame.messages().begin(), frame.messages().end());
       TRY(handler_.receive(traffic, messages));
     } while (frames.Read(&frame));
@@ -114,13 +150,17 @@ class GrpcService final : public v1::Cluster::Service {
   }
 
   PortHandler& handler_;
+  const ClusterTlsPtr tls_;
 };
 
 class GrpcListener final : public PortListener {
  public:
   GrpcListener(PortHandler& handler, const ClusterTlsPtr& tls)
-      : service_(handler), credentials_(server_credentials(tls)) {}
+      : service_(handler, tls), credentials_(server_credentials(tls)) {
+    if (tls != nullptr && tls->is_automatic()) acceptor_ = std::make_unique<PortAcceptor>(tls);
+  }
   ~GrpcListener() override {
+    acceptor_.reset();
     if (server_ == nullptr) return;
     server_->Shutdown(std::chrono::system_clock::now() + std::chrono::milliseconds(200));
     server_->Wait();
@@ -132,9 +172,12 @@ class GrpcListener final : public PortListener {
   int port() const override { return port_; }
 
  private:
+  bool start_behind_acceptor(grpc::ServerBuilder& builder, const std::string& address);
+
   GrpcService service_;
   const std::shared_ptr<grpc::ServerCredentials> credentials_;
   std::unique_ptr<grpc::Server> server_;
+  std::unique_ptr<PortAcceptor> acceptor_;
   int port_ = 0;
 };
 
@@ -155,10 +198,34 @@ bool GrpcListener::start(const std::string& address) {
   builder.AddChannelArgument(GRPC_ARG_KEEPALIVE_TIME_MS, 2500);
   builder.AddChannelArgument(GRPC_ARG_KEEPALIVE_TIMEOUT_MS, 2000);
   builder.AddChannelArgument(GRPC_ARG_KEEPALIVE_PERMIT_WITHOUT_CALLS, 1);
-  builder.AddListeningPort(address, credentials_, &port_);
+  builder.AddChannelArgument(GRPC_ARG_SERVER_HANDSHAKE_TIMEOUT_MS, 10'000);
   builder.RegisterService(&service_);
+  if (acceptor_ != nullptr) return start_behind_acceptor(builder, address);
+  builder.AddListeningPort(address, credentials_, &port_);
   server_ = builder.BuildAndStart();
   return server_ != nullptr && port_ != 0;
+}
+
+bool GrpcListener::start_behind_acceptor(grpc::ServerBuilder& builder, const std::string& address) {
+  using Entrance = grpc::experimental::ExternalConnectionAcceptor;
+  port_ = acceptor_->bind(address);
+  if (port_ == 0) return false;
+  const auto add_entrance = [&](std::shared_ptr<grpc::ServerCredentials> credentials) {
+    return std::shared_ptr<Entrance>(builder.experimental().AddExternalConnectionAcceptor(
+        grpc::ServerBuilder::experimental_type::ExternalConnectionType::FROM_FD,
+        std::move(credentials)));
+  };
+  const auto encrypted = add_entrance(credentials_);
+  const auto plain = add_entrance(grpc::InsecureServerCredentials());
+  server_ = builder.BuildAndStart();
+  if (server_ == nullptr) return false;
+  acceptor_->start([encrypted, plain](int listener, int descriptor, bool is_tls) {
+    Entrance::NewConnectionParameters connection;
+    connection.listener_fd = listener;
+    connection.fd = descriptor;
+    (is_tls ? encrypted : plain)->HandleNewConnection(&connection);
+  });
+  return true;
 }
 
 }  // namespace

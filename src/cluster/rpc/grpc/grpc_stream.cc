@@ -12,6 +12,8 @@ namespace {
 
 // Between two attempts to reach a node.
 constexpr std::chrono::milliseconds kStreamPause{50};
+// How often an idle stream checks whether its credentials have changed.
+constexpr std::chrono::milliseconds kRedialCheck{500};
 // Of one frame: what has queued up travels together.
 constexpr std::size_t kFrameBytes = std::size_t{4} << 20U;
 // More is left to the stream's thread, so that several peers are written in parallel.
@@ -21,6 +23,9 @@ constexpr std::size_t kInlineFrameBytes = std::size_t{512} << 10U;
 
 // Has at most one operation under way.
 struct GrpcStream::Call {
+  explicit Call(StreamDialer& stream_dialer) : dialer(stream_dialer) {}
+
+  StreamDialer& dialer;
   grpc::CompletionQueue completions;
   grpc::ClientContext context;
   std::unique_ptr<grpc::ClientAsyncWriter<v1::Frame>> writer;
@@ -108,8 +113,9 @@ void GrpcStream::set_cluster_id(const std::string& cluster_id) {
 }
 
 void GrpcStream::run() {
+  StreamDialer dialer(options_);
   while (true) {
-    Call call;
+    Call call(dialer);
     {
       const base::MutexLock lock(mutex_);
       if (stopping_) return;
@@ -126,7 +132,7 @@ void GrpcStream::run() {
 
 void GrpcStream::write_until_broken(Call& call) {
   const bool is_raft = options_.traffic == Traffic::kRaft;
-  const auto channel = open_channel(options_.address, options_.traffic, material_of(options_.tls));
+  const auto channel = call.dialer.dial();
   const auto stub = v1::Cluster::NewStub(channel);
   v1::FrameEnd end;
   call.writer = is_raft ? stub->AsyncRaft(&call.context, &end, &call.completions, &call)
@@ -152,11 +158,12 @@ bool GrpcStream::write_next(Call& call) {
   {
     const base::MutexLock lock(mutex_);
     state_ = State::kIdle;
-    while (state_ == State::kBusy || (state_ == State::kIdle && queue_.empty() && !stopping_))
-      changed_.wait(mutex_);
+    while (state_ == State::kBusy ||
+           (state_ == State::kIdle && queue_.empty() && !stopping_ && !call.dialer.is_outdated()))
+      changed_.wait_until(mutex_, base::steady_now() + kRedialCheck);
     const State state = std::exchange(state_, State::kBusy);
     if (state == State::kPending) return true;
-    if (state == State::kBroken || stopping_) return false;
+    if (state == State::kBroken || stopping_ || call.dialer.is_outdated()) return false;
     messages = take_frame();
   }
   call.begin_write(std::move(messages));

@@ -237,7 +237,7 @@ BatchAssembler::SlotState* BatchAssembler::touch(Slot slot) {
     state.list_size = 0;
     return &state;
   }
-  if (touched_.size() + unwanted_ >= options_.fields_max) {
+  if (touched_.size() + unwanted_ + held_ >= options_.fields_max) {
     row_dropped_fields_ = true;
     return nullptr;
   }

@@ -199,8 +199,14 @@ class BatchAssembler {
   void count_unwanted(Slot slot) {
     SlotState& state = slots_[slot];
     const bool is_unwanted = state.role.special == NameRole::Special::kNone && !state.role.is_field;
-    if (is_unwanted && std::exchange(state.counted_row, row_serial_) < row_begin_) ++unwanted_;
+    if (!is_unwanted || std::exchange(state.counted_row, row_serial_) >= row_begin_) return;
+    if (held_ > 0 && touched_.size() + unwanted_ + held_ >= options_.fields_max)
+      row_dropped_fields_ = true;
+    else
+      ++unwanted_;
   }
+  // Keeps so many of the row's fields_max places free, until it is called again.
+  void hold_room(std::size_t fields) { held_ = fields; }
   void set_if_absent(Slot slot, ValueView value) {
     if (is_field(slot) && !has(slot)) set(slot, value);
   }
@@ -286,6 +292,7 @@ class BatchAssembler {
   std::size_t rows_ = 0;
   std::vector<Slot> touched_;
   std::size_t unwanted_ = 0;              // Fields of the row beside touched_.
+  std::size_t held_ = 0;                  // See hold_room().
   std::vector<ValueView> list_elements_;  // Of the current row.
   bool row_dropped_fields_ = false;
   bool row_refused_names_ = false;

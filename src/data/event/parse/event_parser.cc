@@ -4,6 +4,7 @@
 #include <cstring>
 
 #include "data/event/attached_fields.h"
+#include "data/event/label_fields.h"
 #include "data/event/parse/array_lines.h"
 #include "data/event/parse/container_lines.h"
 #include "data/event/parse/layout_path.h"
@@ -387,19 +388,26 @@ EventParser& EventParser::operator=(EventParser&&) noexcept = default;
 ParsedChunk EventParser::parse(std::string_view lines, const Column::Owner& owner,
                                const ChunkPlace& place) {
   ParsedChunk chunk = impl_->parse(lines, owner, place);
-  if (impl_->options.attached != AttachedColumn::kValues) return chunk;
+  const bool wants_values = impl_->options.attached == AttachedColumn::kValues;
+  const bool wants_labels = std::ranges::count(impl_->options.projection.fields, kLabelNames) > 0;
+  if (!wants_values && !wants_labels) return chunk;
   if (!impl_->options.projection.all && chunk.batch.find(kAttachedNames) != nullptr) {
     // No projection can name the attached fields in advance: from here on all fields are read.
     ParserOptions options = impl_->options;
     options.projection = {};
+    if (wants_labels) options.projection.fields.emplace_back(kLabelNames);
     auto wider = std::make_unique<Impl>(std::move(options));
     wider->reports_times = impl_->reports_times;
     impl_ = std::move(wider);
     chunk = impl_->parse(lines, owner, place);
   }
   if (!impl_->reports_times) chunk.counts.untimed = 0;
-  if (const ColumnPtr* names = chunk.batch.find(kAttachedNames)) {
-    chunk.batch.set(kAttachedValues, attached_values(AttachedFields(**names), chunk.batch));
+  if (wants_labels) chunk.batch.remove(kLabelNames);
+  if (const ColumnPtr* found = chunk.batch.find(kAttachedNames)) {
+    const ColumnPtr names = *found;
+    if (wants_values)
+      chunk.batch.set(kAttachedValues, attached_values(AttachedFields(*names), chunk.batch));
+    if (wants_labels) chunk.batch.set(kLabelNames, names);
     chunk.batch.remove(kAttachedNames);
   }
   return chunk;

@@ -41,13 +41,18 @@ JsonDocument::Outcome JsonDocument::read_strictly(std::string_view text) {
   counts_ = assembler_.counts_unwanted(text.size());
   path_.clear();
   previous_ = BatchAssembler::kNoSlot;
+  // Every record of a shipper is an envelope, so that is tried first. Older feature levels walk it
+  // as a document before: the names that this learns count towards where batches are cut.
+  const bool tries_envelope = !defaults_.before_level_9;
+  if (tries_envelope && read_envelope(text)) return Outcome::kEnvelope;
   JsonReader in(text);
   in.skip_spaces();
   Shape shape;
   if (!walk_object(in, 1, &shape)) return Outcome::kNoObject;
   in.skip_spaces();
   if (!in.at_end()) return Outcome::kNoObject;
-  const bool is_envelope = shape.may_be_envelope && shape.has_event && read_envelope(text);
+  const bool is_envelope =
+      !tries_envelope && shape.may_be_envelope && shape.has_event && read_envelope(text);
   return is_envelope ? Outcome::kEnvelope : Outcome::kDocument;
 }
 
@@ -296,23 +301,30 @@ JsonDocument::EventInside JsonDocument::event_inside(bool is_outermost) {
 
 // --- Envelopes -----------------------------------------------------------------------------------
 
+// False for any text that is not a valid envelope.
 bool JsonDocument::read_envelope(std::string_view text) {
   envelope_ = {};
+  std::string_view time;
   JsonReader in(text);
   in.skip_spaces();
-  in.take('{');
+  if (!in.take('{')) return false;
   do {
     JsonString name;
-    if (!in.read_name(name)) return false;
-    if (!read_envelope_member(in, unescaped(name))) return false;
+    if (!in.read_name(name) || !read_envelope_member(in, unescaped(name), time)) return false;
     in.skip_spaces();
   } while (in.take(','));
+  if (!in.take('}')) return false;
+  in.skip_spaces();
   // An event that is null or an array is an ordinary field of an ordinary document.
-  return !envelope_.event.empty() && envelope_.event.front() != '[' &&
-         envelope_.event.front() != 'n';
+  if (!in.at_end() || envelope_.event.empty() || envelope_.event.front() == '[' ||
+      envelope_.event.front() == 'n')
+    return false;
+  if (!time.empty()) envelope_.time_ns = parse_timestamp(time, defaults_);
+  return true;
 }
 
-bool JsonDocument::read_envelope_member(JsonReader& in, std::string_view name) {
+bool JsonDocument::read_envelope_member(JsonReader& in, std::string_view name,
+                                        std::string_view& time) {
   const char* begin = in.position();
   if (name == "event" || name == "fields") {
     if (!in.skip_value()) return false;
@@ -324,19 +336,14 @@ bool JsonDocument::read_envelope_member(JsonReader& in, std::string_view name) {
     envelope_.fields = value.front() == '{' ? value : std::string_view();
     return value.front() == '{' || value == "null";
   }
-  bool fits = true;
-  const std::string_view label = label_of(in, fits);
-  if (name == "time") {
-    envelope_.time_ns = parse_timestamp(label, defaults_);
-  } else if (name == "source") {
-    envelope_.source = label;
-  } else if (name == "sourcetype") {
-    envelope_.sourcetype = label;
-  } else if (name == "host") {
-    envelope_.host = label;
-  } else {
-    envelope_.index = label;
-  }
+  std::string_view* const label = name == "time"         ? &time
+                                  : name == "host"       ? &envelope_.host
+                                  : name == "source"     ? &envelope_.source
+                                  : name == "sourcetype" ? &envelope_.sourcetype
+                                  : name == "index"      ? &envelope_.index
+                                                         : nullptr;
+  bool fits = false;
+  if (label != nullptr) *label = label_of(in, fits);
   return fits;
 }
 
@@ -346,6 +353,7 @@ std::string_view JsonDocument::label_of(JsonReader& in, bool& fits) {
   JsonString string;
   if (in.peek() == '"') {
     fits = in.read_string(string);
+    if (!fits) return {};
     const std::string_view value = unescaped(string);
     return value.empty() ? std::string_view("") : value;
   }

@@ -105,7 +105,7 @@ class JsonDocument {
   bool read_elements(JsonReader& in, bool& is_flat);
   bool add_text(JsonReader& in, Slot slot);
   bool read_envelope(std::string_view text);
-  bool read_envelope_member(JsonReader& in, std::string_view name);
+  bool read_envelope_member(JsonReader& in, std::string_view name, std::string_view& time);
   std::string_view label_of(JsonReader& in, bool& fits);
 
   BatchAssembler& assembler_;

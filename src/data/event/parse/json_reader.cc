@@ -229,7 +229,7 @@ void for_each_run(std::string_view text, Keep keep) {
   const char* run = p;
   while (p != end) {
     if (*p == '"') {
-      for (++p; p != end && *p != '"'; ++p) {
+      for (p = find_special(p + 1, end); p != end && *p != '"'; p = find_special(p + 1, end)) {
         if (*p == '\\' && p + 1 != end) ++p;
       }
       if (p != end) ++p;

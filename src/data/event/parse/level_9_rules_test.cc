@@ -127,6 +127,23 @@ TEST(Level9Rules, AJsonEventWithoutALevelTakesThatOfItsMessage) {
                            {R"({"event":{"message":"ERROR x"},"fields":{"severity":6}})", "", ""}});
 }
 
+TEST(Level9Rules, AWrappedEventCannotReplaceTheFieldsBesideIt) {
+  expect_changes(
+      "tenant",
+      {{R"({"event":{"log":"tenant=b","stream":"stdout"},"fields":{"tenant":"a"}})", "a", "b"},
+       {R"({"event":{"message":"{\"tenant\":\"b\"}"},"fields":{"tenant":"a"}})", "a", "b"},
+       {R"({"event":{"log":"tenant=b","stream":"stdout"},"fields":{"pod":"a"}})", "b", "b"}});
+}
+
+TEST(Level9Rules, AWideEventCannotCrowdOutTheFieldsBesideIt) {
+  std::string line = R"({"fields":{"app":"x", "tenant": "a"},"event":{"f0":0)";
+  for (int i = 1; i < 1500; ++i) line += ",\"f" + std::to_string(i) + "\":1";
+  line += "}}";
+  expect_changes("tenant", {{line, "a", ""}});
+  expect_changes("f997", {{line, "1", "1"}});
+  expect_changes("f998", {{line, "", "1"}});
+}
+
 TEST(Level9Rules, AUrlParameterEndsAtTheNextOne) {
   expect_changes("tab", {{"GET /a?tab=new&n=2", "new", "new&n=2"},
                          {"GET /a?n=&tab=new&m=3 took=5", "new", ""},

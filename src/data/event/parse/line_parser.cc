@@ -332,19 +332,50 @@ bool LineParser::end_envelope(std::uint64_t number, bool is_cut, ChunkReport& re
   return true;
 }
 
+// An access log, or an event inside a wrapper, has replaced all of its names. The envelope's fields
+// win over these too, or a line could choose its own labels and tenant.
+void LineParser::restore_fields(const JsonEnvelope& envelope) {
+  if (envelope.fields.empty()) return;
+  assembler_.begin_event_inside();
+  row_.begin_inside();
+  document_.add_object(envelope.fields);
+}
+
+// A very wide event must not crowd out the envelope's fields: its own stay in `_raw`, but labels
+// and a tenant would be lost. They get up to half of the places.
+std::size_t LineParser::room_for_fields(const JsonEnvelope& envelope) const {
+  constexpr std::size_t kMemberBytesMin = 6;  // "a":1,
+  const std::size_t most = options_.fields_max / 2;
+  if (options_.before_level_9 || envelope.event.size() < kMemberBytesMin * most) return 0;
+  JsonReader in(envelope.fields);
+  std::size_t count = 0;
+  for (; count < most && in.take(count == 0 ? '{' : ','); ++count) {
+    JsonString name;
+    in.skip_spaces();
+    if (!in.read_name(name)) break;
+    in.skip_spaces();
+    if (!in.skip_value()) break;
+    in.skip_spaces();
+  }
+  return count;
+}
+
 // An object is a document of its own, everything else is read as a line is.
 RowHead LineParser::envelope_head(const JsonEnvelope& envelope) {
   Arena& arena = assembler_.arena();
   row_.begin();
   const bool is_raw = options_.sourcetype == "raw";
   if (envelope.event.front() == '{' && !is_raw) {
+    assembler_.hold_room(room_for_fields(envelope));
     document_.add_object(envelope.event);
+    assembler_.hold_room(0);
     const JsonDocument::EventInside inside = document_.event_inside();
     const JsonString message = message_for_level(inside);
     if (!envelope.fields.empty()) document_.add_attached(envelope.fields);
     if (!document_.has_level()) add_level_of_message(message);
     RowHead head = row_.head(compacted(envelope.event, arena));
     add_event_inside(inside, head, 0);
+    if (!inside.text.empty() && !options_.before_level_9) restore_fields(envelope);
     return head;
   }
   if (!envelope.fields.empty()) document_.add_attached(envelope.fields);
@@ -363,13 +394,7 @@ RowHead LineParser::envelope_head(const JsonEnvelope& envelope) {
   const std::uint64_t serial = assembler_.serial();
   RowHead head = is_raw ? RowHead{} : add_event(shown(event), 0);
   head.raw = event;
-  // An access log, or an event inside a wrapper, has replaced all of its names; the fields win over
-  // these, too.
-  if ((assembler_.serial() != serial || head.sourcetype == "clf") && !envelope.fields.empty()) {
-    assembler_.begin_event_inside();
-    row_.begin_inside();
-    document_.add_object(envelope.fields);
-  }
+  if (assembler_.serial() != serial || head.sourcetype == "clf") restore_fields(envelope);
   if (time) head.time_ns = time->ns;
   if (host.data() != nullptr) head.host = host;
   head.source = source;

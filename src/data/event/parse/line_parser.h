@@ -100,6 +100,8 @@ class LineParser {
   }
   bool end_envelope(std::uint64_t number, bool is_cut, ChunkReport& report);
   RowHead envelope_head(const JsonEnvelope& envelope);
+  std::size_t room_for_fields(const JsonEnvelope& envelope) const;
+  void restore_fields(const JsonEnvelope& envelope);
   void end_row(const RowHead& head, bool is_cut, ChunkReport& report);
 
   const ParserOptions& options_;

@@ -5,6 +5,7 @@
 #include <functional>
 #include <utility>
 
+#include "data/event/stream_marks.h"
 #include "ingest/pipelines/columns.h"
 #include "ingest/pipelines/masks/event_mask.h"
 #include "ingest/pipelines/masks/field_name.h"
@@ -247,12 +248,16 @@ class MaskStep final : public Step {
     suspects.filter([&](std::size_t row) {
       const std::string_view names = (*lists)->view(row).as_string();
       std::string list;
-      for (std::size_t at = 0; at < names.size();) {
-        const std::size_t end = std::min(names.find(event::kAttachedNameEnd, at), names.size());
-        list += masked_text(finders_, names.substr(at, end - at), spec_.with, reserve) +
-                event::kAttachedNameEnd;
-        at = end + 1;
-      }
+      event::for_each_entry(names, [&](std::string_view entry) {
+        if (!event::is_mark_entry(entry)) {
+          list += masked_text(finders_, entry, spec_.with, reserve) + event::kAttachedNameEnd;
+          return;
+        }
+        const event::Mark kind = event::kind_of_mark(entry);
+        std::string text(event::text_of_mark(entry));
+        if (event::is_about_field(kind)) text = masked_text(finders_, text, spec_.with, reserve);
+        event::append_mark(kind, text, list);
+      });
       if (list != names) masked.append_string(list);
       return list != names;
     });

@@ -1,4 +1,4 @@
 lynxdb_door(
-  SOURCES json_push.cc labels.cc protobuf_push.cc push.cc stream_writer.cc
+  SOURCES json_push.cc labels.cc line_marks.cc protobuf_push.cc push.cc stream_writer.cc
   TESTS   push_test.cc
   LIBS    PkgConfig::SNAPPY protozero)

@@ -3,14 +3,20 @@
 #include <initializer_list>
 #include <utility>
 
+#include "data/event/parse/terminal_text.h"
+#include "data/event/stream_marks.h"
 #include "data/event/value.h"
 #include "data/input/json_members.h"
+#include "ingest/protocols/loki/line_marks.h"
 #include "ingest/protocols/taken_names.h"
+#include "platform/base/utf8.h"
 
 namespace lynxdb::protocols::loki {
 namespace {
 
 constexpr std::string_view kSourceWithoutService = "loki";
+// The parser makes no field of a longer one.
+constexpr std::size_t kFieldNameBytesMax = 256;
 
 // The value of the first of `names` that is a label.
 std::string_view first_of(std::span<const Label> labels,
@@ -19,6 +25,12 @@ std::string_view first_of(std::span<const Label> labels,
     for (const Label& label : labels)
       if (label.name == name && !label.value.empty()) return label.value;
   return {};
+}
+
+// The field that the parser makes of a name between its quotes.
+std::string_view as_parsed(std::string_view name, event::Arena& arena) {
+  if (name.find('\\') != std::string_view::npos) name = event::shown_copy(name, arena);
+  return base::is_utf8(name) ? name : arena.copy(event::with_valid_utf8(name));
 }
 
 }  // namespace
@@ -37,9 +49,11 @@ void StreamWriter::begin_stream(std::span<const Label> labels) {
   if (host_.empty() && !rules.is_legacy())
     host_ = first_of(labels, {"k8s_node_name", "kubernetes_host", "pod_node_name"});
   source_ = first_of(labels, {"source"});
+  std::string_view source_field = source_.empty() ? "" : event::kSource;
   // Docker's driver says in `source` what its files call `stream`.
   if ((source_ == "stdout" || source_ == "stderr") && !rules.is_legacy()) {
-    input::begin_member(first_of(labels, {"stream"}).empty() ? "stream" : "label.source", labels_);
+    source_field = first_of(labels, {"stream"}).empty() ? "stream" : "label.source";
+    input::begin_member(source_field, labels_);
     event::append_json_string(source_, labels_);
     if (rules.container_sources) source_.clear();
   }
@@ -49,6 +63,23 @@ void StreamWriter::begin_stream(std::span<const Label> labels) {
   refusal_ =
       labels_.empty() && source_.empty() ? "its stream has no label; give it one, such as job" : "";
   if (source_.empty()) source_ = kSourceWithoutService;
+  if (!rules.is_before_level_9()) mark_labels(labels, source_field);
+}
+
+void StreamWriter::mark_labels(std::span<const Label> labels, std::string_view source_field) {
+  marks_.clear();
+  event::append_mark(event::Mark::kClasses, "", marks_);
+  event::Arena arena;
+  input::for_each_member('{' + labels_ + '}', [&](std::string_view name, std::string_view) {
+    const std::string_view field = as_parsed(name, arena);
+    if (field != source_field && field.size() <= kFieldNameBytesMax)
+      event::append_mark(event::Mark::kLabel, field, marks_);
+  });
+  if (!source_field.empty()) event::append_mark(event::Mark::kSourceLabel, source_field, marks_);
+  if (!host_.empty() && first_of(labels, {"host"}).empty())
+    event::append_mark(event::Mark::kAdded, event::kHost, marks_);
+  // Also beside a label of that name, which alone would not make the event a tenant's.
+  if (!tenant_.empty()) event::append_mark(event::Mark::kAdded, "tenant", marks_);
 }
 
 void StreamWriter::add(std::optional<std::int64_t> time_ns, std::string_view line,
@@ -70,8 +101,15 @@ void StreamWriter::add(std::optional<std::int64_t> time_ns, std::string_view lin
     input::begin_member("tenant", fields_);
     event::append_json_string(tenant_, fields_);
   }
-  records_.add(
-      {.time_ns = time_ns, .message = line, .fields = fields_, .host = host_, .source = source_});
+  line_marks_.clear();
+  if (!marks_.empty()) append_line_marks(line, line_marks_);
+  records_.add({.time_ns = time_ns,
+                .message = line,
+                .fields = fields_,
+                .host = host_,
+                .source = source_,
+                .marks = marks_,
+                .line_marks = line_marks_});
 }
 
 // JavaScript's clients fill a batch within one millisecond, and count on Loki to drop its retry.

@@ -36,6 +36,8 @@ class StreamWriter {
   bool is_unique() const;  // See Push.
 
  private:
+  void mark_labels(std::span<const Label> labels, std::string_view source_field);
+
   ingest::Records& records_;
   const std::string_view tenant_;
   std::string refusal_;  // Of all entries of the stream; "" = none.
@@ -43,6 +45,8 @@ class StreamWriter {
   std::string host_;
   std::string source_;
   std::string fields_;
+  std::string marks_;  // Of the stream; "" under the rules before level 9.
+  std::string line_marks_;
   BatchTimes times_;
   // Of the entries whose time has a fraction of a second.
   std::optional<std::string> first_line_;

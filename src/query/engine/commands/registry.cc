@@ -5,7 +5,8 @@
 #include "query/engine/plan/command_descriptor.h"
 #include "query/spl2/command_table.h"
 
-// `words` is defined by a file of this folder. Help lists them after the word `after`.
+// `words` is defined by a file of this folder or of logql/. Help lists them after the word `after`;
+// if that is empty, help and completion leave them out.
 #define LYNXDB_REGISTER_COMMAND(words, after) \
   extern const CommandWords words;            \
   all.push_back({{(words).begin(), (words).size()}, after})
@@ -26,6 +27,10 @@ static std::vector<spl2::RegisteredWords> all_command_words() {
   LYNXDB_REGISTER_COMMAND(kDescribeWords, "trace");
   LYNXDB_REGISTER_COMMAND(kTrendlineWords, "autoregress");
   LYNXDB_REGISTER_COMMAND(kSpathWords, "replace");
+  LYNXDB_REGISTER_COMMAND(kLogqlLogWords, "");
+  LYNXDB_REGISTER_COMMAND(kLogqlSampleWords, "");
+  LYNXDB_REGISTER_COMMAND(kLogqlSeriesWords, "");
+  LYNXDB_REGISTER_COMMAND(kLogqlTenantWords, "");
   // NOLINTEND(readability-identifier-naming)
   return all;
 }

@@ -2,21 +2,29 @@
 
 #include <algorithm>
 #include <memory>
+#include <utility>
 #include <variant>
+#include <vector>
 
 #include "data/event/attached_fields.h"
+#include "data/event/label_fields.h"
 #include "query/engine/plan/field_usage.h"
 #include "query/spl2/traits.h"
 
 namespace lynxdb::query {
 namespace {
 
-class DropAttachedValues final : public Transform {
+class DropColumns final : public Transform {
  public:
+  explicit DropColumns(std::vector<std::string_view> names) : names_(std::move(names)) {}
+
   Result<event::EventBatch> apply(event::EventBatch batch) const override {
-    batch.remove(event::kAttachedValues);
+    for (const std::string_view name : names_) batch.remove(name);
     return batch;
   }
+
+ private:
+  const std::vector<std::string_view> names_;
 };
 
 // Nesting is bounded by the parser, here and for pipelines.
@@ -37,10 +45,14 @@ bool reads_attached(const spl2::Command& command) {
   return fields_before(command, FieldSet()).names().contains(std::string(event::kAttachedValues));
 }
 
-// The number of commands up to and including the last one that reads the column.
-std::size_t attached_readers_end(const Plan& plan) {
+bool reads_label_names(const spl2::Command& command) {
+  return fields_before(command, FieldSet()).names().contains(std::string(event::kLabelNames));
+}
+
+// The number of commands up to and including the last one that `reads`.
+std::size_t end_of_readers(const Plan& plan, bool (*reads)(const spl2::Command&)) {
   std::size_t end = plan.commands.size();
-  while (end > 0 && !reads_attached(plan.commands[end - 1].command)) --end;
+  while (end > 0 && !reads(plan.commands[end - 1].command)) --end;
   return end;
 }
 
@@ -75,7 +87,10 @@ bool searches_other_scans(const spl2::Query& query) {
 
 void request_attached_values(Plan& plan, bool is_needed_behind) {
   ScanRequest& scan = plan.scan;
-  const std::size_t readers_end = attached_readers_end(plan);
+  // A set of all fields names none.
+  if (scan.all_fields && end_of_readers(plan, reads_label_names) > 0)
+    scan.fields.emplace_back(event::kLabelNames);
+  const std::size_t readers_end = end_of_readers(plan, reads_attached);
   const bool reads_raw = scan.all_fields || std::ranges::count(scan.fields, event::kRaw) > 0;
   if (!reads_raw || (readers_end == 0 && !is_needed_behind)) return;
   std::erase(scan.fields, event::kAttachedValues);
@@ -86,9 +101,15 @@ void request_attached_values(Plan& plan, bool is_needed_behind) {
 }
 
 TransformPtr drop_attached_values(const Plan& plan) {
-  const std::size_t readers_end = attached_readers_end(plan);
-  if (readers_end == 0 || readers_end > plan.transforms) return nullptr;
-  return std::make_shared<DropAttachedValues>();
+  const auto ends_here = [&plan](bool (*reads)(const spl2::Command&)) {
+    const std::size_t end = end_of_readers(plan, reads);
+    return end > 0 && end <= plan.transforms;
+  };
+  std::vector<std::string_view> names;
+  if (ends_here(reads_attached)) names.push_back(event::kAttachedValues);
+  if (ends_here(reads_label_names)) names.push_back(event::kLabelNames);
+  if (names.empty()) return nullptr;
+  return std::make_shared<DropColumns>(std::move(names));
 }
 
 }  // namespace lynxdb::query

@@ -42,6 +42,13 @@ class CommandDescriptor : public spl2::Descriptor {
   // A cheaper command that does as well when only `needed`, which is not all(), is read after it.
   virtual Narrowed narrowed_to(const FieldSet& /*needed*/) const { return {}; }
 
+  // The command to run if both ends of the query's time range are known. Null: it stays as it is.
+  // Other nodes and the result cache get its text, and no time range.
+  virtual std::shared_ptr<const CommandDescriptor> for_time_range(std::int64_t /*from_ns*/,
+                                                                  std::int64_t /*to_ns*/) const {
+    return nullptr;
+  }
+
   // Whether its result depends on its rows alone, and so may be cached. `has_stored_time`: `_time`
   // is still that of the stored events.
   virtual bool is_repeatable(bool /*has_stored_time*/) const { return false; }

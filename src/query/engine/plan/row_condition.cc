@@ -158,6 +158,10 @@ RowCondition row_condition(const spl2::SearchExpr& expr, std::int64_t now_ns) {
   if ((expr.kind == kCompare && expr.op == spl2::Op::kEq) || (expr.kind == kIn && !expr.negated))
     describe_values(expr, now_ns, condition);
   if (expr.kind == kCompare && expr.op == spl2::Op::kNe) describe_failing(expr, condition);
+  if (expr.kind == kCompare && expr.field == event::kTime && expr.op != spl2::Op::kEq &&
+      expr.op != spl2::Op::kNe)
+    condition.times =
+        order_condition(expr.op, expr.values.front(), now_ns, expr.orders_numbers)->timestamps();
   return condition;
 }
 

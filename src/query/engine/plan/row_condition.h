@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "query/engine/transforms/search.h"
+#include "query/execution/int_range.h"
 #include "query/spl2/ast.h"
 
 namespace lynxdb::query {
@@ -24,6 +25,8 @@ struct RowCondition {
   std::vector<std::string> fields{};  // The stored fields that `test` can read.
   // A word or phrase: a row also passes if one of its attached fields would as its `_raw`.
   bool is_word = false;
+  // Of a comparison of `_time`, as `earliest` makes: an event passes if its time is in this range.
+  std::optional<IntRange> times{};
 
   // What follows is about this field, and true where the others of `fields` are null.
   std::string subject{};

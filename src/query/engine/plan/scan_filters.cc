@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "query/engine/plan/command_descriptor.h"
 #include "query/engine/plan/matched_fields.h"
 #include "query/engine/plan/row_condition.h"
 #include "query/engine/transforms/scalar_condition.h"
@@ -125,6 +126,19 @@ bool has_all_parts_as_filters(const spl2::Expr& condition, std::int64_t now_ns) 
   });
 }
 
+std::optional<ScanFilter> descriptor_filter(const spl2::Command& command, std::int64_t now_ns) {
+  const CommandDescriptor* descriptor = find_descriptor(command);
+  if (descriptor == nullptr || !is_filter(command)) return std::nullopt;
+  const FieldSet read = fields_before(command, {});
+  if (read.names().empty()) return std::nullopt;
+  CompileContext context;
+  context.now_ns = now_ns;
+  Result<TransformPtr> keep = descriptor->build_transform(context);
+  if (!keep) return std::nullopt;
+  return ScanFilter{
+      .fields = list_of(stored_fields(read)), .keep = *std::move(keep), .text = descriptor->text()};
+}
+
 std::vector<ScanFilter> scan_filters(const PlannedCommands& commands, std::int64_t now_ns) {
   std::vector<ScanFilter> filters;
   for (const PlannedCommand& planned : commands) {
@@ -145,6 +159,8 @@ std::vector<ScanFilter> scan_filters(const PlannedCommands& commands, std::int64
            .text = spl2::to_text(planned.command),
            .matched = matched_fields(*regex),
            .condition = parts ? std::make_shared<RowCondition>(*std::move(parts)) : nullptr});
+    } else if (std::optional<ScanFilter> filter = descriptor_filter(planned.command, now_ns)) {
+      filters.push_back(*std::move(filter));
     } else {
       break;
     }

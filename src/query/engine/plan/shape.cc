@@ -47,6 +47,7 @@ struct After {
     using enum spl2::FieldUse::Output;
     const spl2::FieldUse use = command.descriptor->fields();
     if (!command.descriptor->traits().keeps_events()) shape.type = ResultType::kAggregate;
+    if (use.is_timechart) open(ResultType::kTimechart);
     if (use.output == kUnknown) shape.columns.reset();
     if (use.output == kFixed) fixed(shape.type);
     for (const std::string& name : use.writes) add_column(shape, name);

@@ -7,10 +7,12 @@
 #include "query/engine/plan/dedup_ahead.h"
 #include "query/engine/plan/matched_fields.h"
 #include "query/engine/plan/scan_filters.h"
+#include "query/engine/transforms/first_of_keys.h"
 #include "query/engine/transforms/transforms.h"
 #include "query/execution/execution.h"
 #include "query/expression/compile.h"
 #include "query/expression/nodes/field.h"
+#include "query/spl2/expressions/level_scale.h"
 
 namespace lynxdb::query {
 namespace {
@@ -47,7 +49,8 @@ bool compares_two_fields(const spl2::Expr& expr) {
 bool is_whole_filter(const spl2::Command& command, std::int64_t now_ns) {
   // A mistake in a regular expression has ended the query before it is planned.
   if (std::holds_alternative<spl2::SearchCommand>(command.node) ||
-      std::holds_alternative<spl2::RegexCommand>(command.node))
+      std::holds_alternative<spl2::RegexCommand>(command.node) ||
+      descriptor_filter(command, now_ns))
     return true;
   const auto* where = std::get_if<spl2::WhereCommand>(&command.node);
   return where != nullptr && is_filter(command) && !compares_two_fields(*where->expr) &&
@@ -190,6 +193,42 @@ std::vector<ScanExtreme> extremes_of(const Plan& plan) {
   return extremes;
 }
 
+bool is_named_field(const spl2::ExprPtr& expr) {
+  return expr != nullptr && expr->kind == spl2::ExprKind::kField &&
+         expr->name.find('*') == std::string::npos;
+}
+
+// `stats latest(a), earliest(b) by k` needs few rows of each key, and `a` and `b` only of those.
+std::optional<ScanFilter> ends_of_groups(const Plan& plan) {
+  if (plan.scan.whole_filters == plan.commands.size()) return std::nullopt;
+  const auto* stats =
+      std::get_if<spl2::StatsCommand>(&plan.commands[plan.scan.whole_filters].command.node);
+  if (stats == nullptr || stats->aggregates.empty()) return std::nullopt;
+  FieldSet by;
+  for (const spl2::ByKey& key : stats->by) {
+    if (!is_named_field(key.expr)) return std::nullopt;
+    by.add(key.expr->name);
+  }
+  FieldSet arguments;
+  std::vector<KeyEnd> ends;
+  for (const spl2::Aggregate& call : stats->aggregates) {
+    if ((call.function != "latest" && call.function != "earliest") ||
+        !is_named_field(call.argument) || call.argument->name == spl2::kLevelField)
+      return std::nullopt;
+    arguments.add(call.argument->name);
+    ends.push_back({call.argument->name, call.function == "earliest"});
+  }
+  const std::set<std::string> keys = stored_fields(by);
+  ScanFilter filter{.fields = {keys.begin(), keys.end()}};
+  filter.keep = make_ends_of_keys(filter.fields, std::move(ends));
+  for (const std::string& field : stored_fields(arguments)) {
+    if (keys.contains(field)) continue;
+    filter.fields.push_back(field);
+    filter.matched.push_back({.field = field, .automaton = nullptr, .only_presence = true});
+  }
+  return filter;
+}
+
 }  // namespace
 
 void plan_store_shortcuts(Plan& plan, const FieldSet& needed, std::int64_t now_ns) {
@@ -205,6 +244,8 @@ void plan_store_shortcuts(Plan& plan, const FieldSet& needed, std::int64_t now_n
   scan.limit = limit_of(plan, now_ns);
   if (scan.limit && !is_worth_taking(*scan.limit)) scan.limit.reset();
   scan.thinning = dedup_ahead(plan, scan.whole_filters, true, base::Shortcut::kScanDedup);
+  if (!scan.thinning && base::is_enabled(base::Shortcut::kScanDedup))
+    scan.thinning = ends_of_groups(plan);
 }
 
 TransformPtr unless_filtered(TransformPtr filter, bool is_last) {

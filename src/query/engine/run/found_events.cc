@@ -54,7 +54,9 @@ class FoundEvents::Watch final : public Transform {
 
 FoundEvents::FoundEvents(const Plan& plan, const std::set<std::string>& fields, bool is_partial)
     : watch_(std::make_shared<Watch>()), is_partial_(is_partial) {
-  watch_->sees_all = !plan.scan.thinning && (!plan.scan.limit || plan.scan.limit->order.empty());
+  // Thinning for `stats` keeps a value of every field that it reads.
+  const bool hides_values = plan.scan.thinning && plan.scan.thinning->keep->command() != "stats";
+  watch_->sees_all = !hides_values && (!plan.scan.limit || plan.scan.limit->order.empty());
   const auto is_scanned = [&](const std::string& name) {
     return plan.scan.all_fields || (std::ranges::count(plan.scan.fields, name) > 0 &&
                                     std::ranges::count(plan.scan.only_filtered_by, name) == 0);

@@ -2,6 +2,7 @@
 
 #include <atomic>
 #include <map>
+#include <set>
 #include <thread>
 #include <utility>
 
@@ -100,7 +101,8 @@ class SerialScan final : public Operator {
 
 // Workers put batches into a map by sequence number; the reader takes them in order. A worker waits
 // while the map is full, or holds as much as batches in flight may take of the query's memory: the
-// one that has the reader's next batch never does, so nobody waits for ever.
+// one that has the reader's next batch never does. If nobody has it, because the source was stopped
+// from outside and dropped it, the others go on and find the end.
 class ParallelScan final : public Operator {
  public:
   ParallelScan(SourcePtr source, std::vector<TransformPtr> transforms, Execution& execution,
@@ -174,10 +176,8 @@ class ParallelScan final : public Operator {
       if (!batch && !failure_) failure_ = batch.error();
       if (done || failure_) {
         --running_;
-        if (failure_) {
-          stopped_ = true;
-          room_.notify_all();
-        }
+        if (failure_) stopped_ = true;
+        room_.notify_all();
         arrived_.notify_all();
         return;
       }
@@ -197,7 +197,11 @@ class ParallelScan final : public Operator {
   // False when nobody wants it any more.
   bool deliver(EventBatch batch, std::size_t bytes) REQUIRES(mutex_) {
     const std::uint64_t sequence = batch.sequence();
-    while (!stopped_ && sequence != next_sequence_ && !make_room(bytes)) room_.wait(mutex_);
+    while (!stopped_ && sequence != next_sequence_ && !make_room(bytes) && may_get_next()) {
+      waiting_.insert(sequence);
+      room_.wait(mutex_);
+      waiting_.erase(sequence);
+    }
     if (stopped_) return false;
     if (batch.rows() == 0 && sequence == next_sequence_) {
       go_to(batch.next_sequence());
@@ -206,6 +210,12 @@ class ParallelScan final : public Operator {
     ready_bytes_ += bytes;
     ready_.emplace(sequence, Ready{std::move(batch), bytes});
     return true;
+  }
+
+  // Whether the reader's next batch is here, or may come from a worker other than the caller.
+  bool may_get_next() const REQUIRES(mutex_) {
+    return waiting_.size() + 1 < running_ || waiting_.contains(next_sequence_) ||
+           ready_.contains(next_sequence_);
   }
 
   // The reader is not woken for batches without rows.
@@ -242,6 +252,7 @@ class ParallelScan final : public Operator {
     std::size_t bytes = 0;
   };
   std::map<std::uint64_t, Ready> ready_ GUARDED_BY(mutex_);
+  std::set<std::uint64_t> waiting_ GUARDED_BY(mutex_);  // Batches whose workers wait for room.
   std::size_t ready_bytes_ GUARDED_BY(mutex_) = 0;
   base::MemoryReservation memory_ GUARDED_BY(mutex_);
   std::uint64_t next_sequence_ GUARDED_BY(mutex_) = 0;

@@ -98,6 +98,35 @@ TEST_P(Parallel, AnEarlyEndStopsTheSource) {
   EXPECT_LT(source->handed_out(), 1000U);
 }
 
+// Is stopped while it reads its first batch, once `batches` in all have been asked for.
+class StoppedSource final : public Source {
+ public:
+  explicit StoppedSource(std::uint64_t batches) : batches_(batches) {}
+
+  Result<std::optional<EventBatch>> next() override {
+    auto batch = rows_.next();
+    if (!*batch || (*batch)->sequence() > 0) return batch;
+    while (rows_.handed_out() < batches_) std::this_thread::yield();
+    stop();
+    return std::optional<EventBatch>();
+  }
+  void stop() override { rows_.stop(); }
+  Progress progress() const override { return {}; }
+
+ private:
+  const std::uint64_t batches_;
+  CountingSource rows_{1'000'000, 3};
+};
+
+TEST_P(Parallel, EndsWhenTheSourceIsStoppedWhileWorkersWaitForRoom) {
+  // Four batches for each worker fill the queue, and each worker holds one more.
+  const std::uint64_t batches = GetParam() == 1 ? 1 : 5 * GetParam();
+  const auto rows = make_parallel_scan(std::make_shared<StoppedSource>(batches), {}, execution_);
+  const auto batch = rows->next();
+  ASSERT_TRUE(batch);
+  EXPECT_FALSE(batch->has_value());
+}
+
 TEST_P(Parallel, AnErrorOfTheSourceEndsTheQuery) {
   const auto rows =
       make_parallel_scan(std::make_shared<CountingSource>(100, 3, 50), {}, execution_);

@@ -67,6 +67,16 @@ Result<StagePtr> stage_at_level(base::FeatureLevel level, const spl2::Command& c
   return make_patterns_stage(*patterns, context, true);
 }
 
+// Files end where their events end, not now.
+void fit_to_time_range(Plan& plan, const QueryOptions& options) {
+  if (!options.from_ns || (!options.to_ns && !options.newest_first)) return;
+  for (PlannedCommand& planned : plan.commands)
+    if (const CommandDescriptor* descriptor = find_descriptor(planned.command))
+      if (auto fitted =
+              descriptor->for_time_range(*options.from_ns, options.to_ns.value_or(options.now_ns)))
+        planned.command.node = spl2::DescriptorCommand{std::move(fitted)};
+}
+
 // The others only pass rows on, run pipelines of their own, or wait for the object store.
 bool computes_in_turns(const spl2::Command& command) {
   if (std::holds_alternative<spl2::JoinCommand>(command.node)) return true;
@@ -285,6 +295,7 @@ Result<OperatorPtr> PipelineBuilder::open_pipeline(const spl2::Pipeline& written
   Plan plan = make_plan(pipeline, needed, default_sources, options_.now_ns, ctes_.lookup(),
                         reader.any_order);
   plan.scan.level = query_->level;
+  fit_to_time_range(plan, options_);
   TRY(bind_tables(plan, needed));
   if (options_.newest_first) plan_store_shortcuts(plan, needed, options_.now_ns);
   request_attached_values(plan, searches_other_scans_);

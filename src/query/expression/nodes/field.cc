@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "data/event/label_fields.h"
 #include "query/expression/nodes/columns.h"
 #include "query/expression/nodes/json_path.h"
 #include "query/expression/nodes/level.h"
@@ -165,6 +166,7 @@ ColumnPtr resolve_level(const EventBatch& batch, const ColumnPtr* own) {
 }  // namespace
 
 ColumnPtr resolve_field(const EventBatch& batch, std::string_view name) {
+  if (event::is_spelling_request(name)) return event::spelled_values(batch, name);
   const ColumnPtr* exact = batch.find(name);
   if (exact != nullptr && !(*exact)->has_nulls()) return *exact;
   if (name == kLevelField) return resolve_level(batch, exact);

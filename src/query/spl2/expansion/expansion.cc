@@ -197,6 +197,10 @@ std::optional<bool> Expander::scan_saved_search(Cursor& cursor) {
     return std::nullopt;
   }
   const Span written = ahead.span_from(cursor.position());
+  if (saved->dialect == Dialect::kLogql) {
+    if (open_calls_.empty()) outer_call_ = written;
+    return fail(fmt::format("saved search '{}' is in LogQL, which SPL2 cannot include", name));
+  }
   cursor.seek(written.offset + written.length);
   if (is_piped) remove_pipe();
   place() = Place::kStart;
@@ -295,6 +299,7 @@ std::variant<Expansion, ParseError> expand_macros(std::string_view text,
 }
 
 bool calls_undefined(std::string_view text, const ParseOptions& options) {
+  if (options.dialect == Dialect::kLogql) return false;  // Its backticks hold strings.
   const auto expanded = expand_macros(text, options);
   const auto* expansion = std::get_if<Expansion>(&expanded);
   return expansion != nullptr && expansion->has_undefined;

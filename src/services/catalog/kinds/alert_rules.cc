@@ -3,14 +3,19 @@
 
 #include <algorithm>
 #include <charconv>
+#include <map>
 #include <set>
 #include <utility>
 
+#include "platform/base/stop_scope.h"
 #include "platform/base/units.h"
 #include "query/spl2/expansion/expansion.h"
+#include "services/alerts/logql_rule.h"
+#include "services/alerts/prometheus_template.h"
 #include "services/alerts/rule_hints.h"
 #include "services/alerts/rule_labels.h"
 #include "services/catalog/kinds/alerts.h"
+#include "services/catalog/kinds/loki_groups.h"
 
 namespace lynxdb::catalog {
 namespace {
@@ -25,6 +30,8 @@ constexpr std::int64_t kRuleDurationMaxNs = kHourNs * 24 * 366;
 constexpr std::size_t kRuleNameBytesMax = 200;
 constexpr std::size_t kRuleListItemsMax = 20;
 constexpr std::size_t kSamplesMax = 20;
+// Loki's files name no receiver, because its ruler sends everything to one Alertmanager.
+constexpr const char* kDefaultLogqlReceiver = "alertmanager";
 
 Result<> read_rule_duration(const Node* node, std::int64_t min_ns, std::int64_t& ns) {
   if (node == nullptr) return {};
@@ -65,13 +72,16 @@ Result<std::vector<std::string>> read_rule_names(const Node* node) {
   return names;
 }
 
-Result<> read_rule_templates(const Node* node, Templates& templates) {
+Result<> read_rule_templates(const Node* node, const Rule& rule, Templates& templates) {
   if (node == nullptr || node->type == Node::Type::kNull) return {};
   if (node->type != Node::Type::kMap || node->children.size() > kRuleListItemsMax)
     return node->error(fmt::format("invalid {}", node->key),
                        fmt::format("write up to {} `name: text` lines", kRuleListItemsMax));
   for (const Node& member : node->children) {
-    Result<alerts::Template> parsed = alerts::parse_template(TRY(member.scalar()));
+    const std::string text = TRY(member.scalar());
+    Result<alerts::Template> parsed = rule.query.logql == nullptr
+                                          ? alerts::parse_template(text)
+                                          : alerts::parse_prometheus_template(text);
     if (!parsed) return member.error(parsed.error().message, parsed.error().suggestion);
     templates[member.key] = *std::move(parsed);
   }
@@ -81,7 +91,7 @@ Result<> read_rule_templates(const Node* node, Templates& templates) {
 Result<std::string> read_rule_name(const Node& node) {
   const Node* const alert = node.find("alert");
   if (alert == nullptr || node.find("expr") == nullptr)
-    return node.error("a rule needs `alert` and `expr`", "give it a name and an SPL2 query");
+    return node.error("a rule needs `alert` and `expr`", "give it a name and a query");
   std::string name = TRY(alert->scalar());
   if (name.empty() || name.size() > kRuleNameBytesMax ||
       std::ranges::any_of(name, [](unsigned char c) { return c < ' ' || c == '*'; }))
@@ -101,7 +111,9 @@ struct RuleKeys {
 };
 
 Result<> read_rule_timing(const RuleKeys& keys, Rule& rule) {
-  TRY(read_rule_duration(keys["interval"], kSecondNs, rule.interval_ns));
+  const bool is_logql = rule.query.logql != nullptr;
+  TRY(read_rule_duration(keys["interval"], is_logql ? 0 : kSecondNs, rule.interval_ns));
+  if (rule.interval_ns == 0) rule.interval_ns = kMinuteNs;  // As in Prometheus.
   TRY(read_rule_duration(keys["query_offset"], 0, rule.offset_ns));
   rule.window_ns = rule.interval_ns;
   rule.repeat_ns = rule.is_event_rule() ? 5 * kMinuteNs : 4 * kHourNs;
@@ -110,6 +122,7 @@ Result<> read_rule_timing(const RuleKeys& keys, Rule& rule) {
   TRY(read_rule_duration(keys["late"], 0, rule.late_ns));
   TRY(read_rule_duration(keys["for"], 0, rule.for_ns));
   TRY(read_rule_duration(keys["keep_firing_for"], 0, rule.keep_firing_ns));
+  if (is_logql) alerts::fit_window_to_ranges(rule);
   if (!rule.is_event_rule()) return {};
   rule.window_ns = rule.offset_ns = 0;
   for (const std::string_view key : {"window", "late", "for", "keep_firing_for"})
@@ -127,8 +140,10 @@ void warn_about_rule(const Node& node, const Rule& rule, std::vector<std::string
   for (const std::string& hint : alerts::rule_warnings(rule)) warn(hint);
   if (rule.notify.empty()) warn("no `notify`, so it will send no messages");
   if (!rule.is_event_rule() && rule.window_ns < rule.interval_ns)
-    warn("`window` is shorter than `interval`, so some events are never examined");
-  if (rule.query.text.empty()) return;  // Its macros are not known here.
+    warn(fmt::format("{} is shorter than `interval`, so some events are never examined",
+                     rule.query.logql == nullptr ? "`window`" : "its range"));
+  if (rule.query.logql != nullptr) return;  // Its labels are not known in advance.
+  if (rule.query.text.empty()) return;      // Its macros are not known here.
   std::set<std::string> labels(rule.query.keys.begin(), rule.query.keys.end());
   for (const auto& [key, label] : alerts::displaced_keys(rule)) labels.insert(label);
   for (const auto& [name, text] : rule.annotations)
@@ -138,7 +153,59 @@ void warn_about_rule(const Node& node, const Rule& rule, std::vector<std::string
         warn(fmt::format("there is no label '{0}'; add it to `by`, or use $row.{0}", part.text));
 }
 
-Result<Rule> read_rule(const Node& node, const Node& group,
+Result<alerts::RuleQuery> read_logql_query(const RuleKeys& keys,
+                                           const std::optional<LokiPlace>& place) {
+  for (const std::string_view key : {"window", "by"})
+    if (const Node* const node = place ? keys[key] : keys.rule.find(key))
+      return node->error(fmt::format("'{}' does not apply to a LogQL rule", key),
+                         "its query has the ranges, as in [5m], and the grouping");
+  const Node& expr = *keys.rule.find("expr");
+  Result<alerts::RuleQuery> query =
+      alerts::analyze_logql(TRY(expr.scalar()), place ? place->tenant : std::nullopt);
+  if (!query) return expr.error(query.error().message, query.error().suggestion);
+  return query;
+}
+
+Result<alerts::RuleQuery> read_rule_query(const RuleKeys& keys,
+                                          const std::optional<LokiPlace>& place,
+                                          const QueryDefinitionsPtr& definitions) {
+  const spl2::ParseOptions options{.dialect = TRY(read_dialect_key(keys["dialect"])),
+                                   .definitions = definitions};
+  if (options.dialect == spl2::Dialect::kLogql) return read_logql_query(keys, place);
+  if (place && place->tenant)
+    return keys["dialect"]->error("a tenant's rules must be LogQL", "remove this `dialect`");
+  const Node& expr = *keys.rule.find("expr");
+  const std::string text = TRY(expr.scalar());
+  Result<alerts::RuleQuery> query =
+      alerts::analyze_query(text, TRY(read_rule_names(keys["by"])), options);
+  // The server checks it when the rule is stored.
+  if (!query && definitions == nullptr && spl2::calls_undefined(text, options))
+    query = alerts::RuleQuery{};
+  if (!query) return expr.error(query.error().message, query.error().suggestion);
+  return query;
+}
+
+// Prometheus lets rules share a name, typically one for each severity. `names` has the last
+// number that was given to each.
+Result<> claim_rule_name(const Node& node, Rule& rule, std::map<std::string, int>& names) {
+  while (!names.try_emplace(rule.name, 1).second) {
+    if (rule.query.logql == nullptr)
+      return node.error(fmt::format("this group already has a rule named {}", rule.name),
+                        "rename it, or move it to another group");
+    if (rule.shared_name.empty()) rule.shared_name = rule.name;
+    rule.name = fmt::format("{} ({})", rule.shared_name, ++names[rule.shared_name]);
+  }
+  return {};
+}
+
+Result<> warn_about_recording_rule(const Node& node, std::vector<std::string>& warnings) {
+  TRY(node.allow_keys({"record", "expr", "labels"}));
+  const std::string name = TRY(node.find("record")->scalar());
+  warnings.push_back(node.error(fmt::format("rule {}: {}", name, kRecordingRuleWarning)).message);
+  return {};
+}
+
+Result<Rule> read_rule(const Node& node, const Node& group, const std::optional<LokiPlace>& place,
                        const QueryDefinitionsPtr& definitions) {
   if (const Node* const record = node.find("record"))
     return record->error("recording rules are not supported", "keep only rules with `alert`");
@@ -146,25 +213,19 @@ Result<Rule> read_rule(const Node& node, const Node& group,
                        "samples", "notify", "limit", "labels", "annotations", "dialect"}));
   const RuleKeys keys{node, group};
   Rule rule{.group = TRY(group.find("alerts")->scalar()), .name = TRY(read_rule_name(node))};
-  const Node& expr = *node.find("expr");
-  const std::string text = TRY(expr.scalar());
-  const spl2::ParseOptions options{.dialect = TRY(read_dialect_key(keys["dialect"])),
-                                   .definitions = definitions};
-  Result<alerts::RuleQuery> query =
-      alerts::analyze_query(text, TRY(read_rule_names(keys["by"])), options);
-  // The server checks it when the rule is stored.
-  if (!query && definitions == nullptr && spl2::calls_undefined(text, options))
-    query = alerts::RuleQuery{};
-  if (!query) return expr.error(query.error().message, query.error().suggestion);
-  rule.query = *std::move(query);
+  if (place) rule.group = place->definition_name();
+  rule.query = TRY(read_rule_query(keys, place, definitions));
+  if (rule.query.logql != nullptr) rule.limit = 0;
   TRY(read_rule_timing(keys, rule));
   TRY(read_rule_count(keys["samples"], kSamplesMax, rule.samples));
   TRY(read_rule_count(keys["limit"], alerts::kAlertsPerRuleMax, rule.limit));
   if (rule.limit == 0) rule.limit = alerts::kAlertsPerRuleMax;  // Prometheus' "no limit".
   rule.notify = TRY(read_rule_names(keys["notify"]));
-  TRY(read_rule_templates(group.find("labels"), rule.labels));
-  TRY(read_rule_templates(node.find("labels"), rule.labels));
-  TRY(read_rule_templates(node.find("annotations"), rule.annotations));
+  if (rule.query.logql != nullptr && keys["notify"] == nullptr)
+    rule.notify = {kDefaultLogqlReceiver};
+  TRY(read_rule_templates(group.find("labels"), rule, rule.labels));
+  TRY(read_rule_templates(node.find("labels"), rule, rule.labels));
+  TRY(read_rule_templates(node.find("annotations"), rule, rule.annotations));
   return rule;
 }
 
@@ -173,39 +234,52 @@ Result<Rule> read_rule(const Node& node, const Node& group,
 Result<Node> group_of(const Node& document) {
   const Node* const groups = document.find("groups");
   if (document.find("alerts") != nullptr) return document;
-  TRY(document.allow_keys({"groups"}));
+  TRY(document.allow_keys({"groups", "dialect", "namespace", "tenant"}));
   if (groups == nullptr || groups->children.size() != 1 ||
       groups->children.front().find("name") == nullptr)
     return document.error("expected one group with a name");
   Node group = groups->children.front();
   std::ranges::find(group.children, "name", &Node::key)->key = "alerts";
+  for (const Node& member : document.children)
+    if (&member != groups && group.find(member.key) == nullptr) group.children.push_back(member);
   return group;
 }
 
 Result<std::vector<Rule>> read_rules(const Node& document, std::vector<std::string>& warnings,
-                                     const QueryDefinitionsPtr& definitions) {
+                                     const QueryDefinitionsPtr& definitions,
+                                     std::size_t query_bytes_max) {
   const Node group = TRY(group_of(document));
   TRY(group.allow_keys({"alerts", "rules", "interval", "query_offset", "window", "late", "by",
-                        "repeat", "samples", "notify", "limit", "labels", "dialect"}));
+                        "repeat", "samples", "notify", "limit", "labels", "dialect", "namespace",
+                        "tenant"}));
+  const std::optional<LokiPlace> place = TRY(read_loki_place(group));
   const Node* const list = group.find("rules");
   if (list == nullptr || list->type != Node::Type::kList)
     return group.error("a group needs a list of `rules`", "start each rule with `- alert: NAME`");
   std::vector<Rule> rules;
-  std::set<std::string> names;
+  std::map<std::string, int> names;
+  std::size_t query_bytes = 0;
   for (const Node& node : list->children) {
-    const Rule& rule = rules.emplace_back(TRY(read_rule(node, group, definitions)));
-    if (!names.insert(rule.name).second)
-      return node.error(fmt::format("this group already has a rule named {}", rule.name),
-                        "rename it, or move it to another group");
+    if (base::must_stop()) return abandoned_request();
+    if (place && node.find("record") != nullptr) {
+      TRY(warn_about_recording_rule(node, warnings));
+      continue;
+    }
+    Rule& rule = rules.emplace_back(TRY(read_rule(node, group, place, definitions)));
+    rule.position = static_cast<std::size_t>(&node - list->children.data());
+    query_bytes += rule.query.text.size();
+    if (query_bytes > query_bytes_max)
+      return Error{ErrorCode::kOutOfBudget, "the queries of the rules are too long"};
+    TRY(claim_rule_name(node, rule, names));
     warn_about_rule(node, rule, warnings);
   }
   return rules;
 }
 
-Result<std::vector<Rule>> read_rules(std::string_view text,
-                                     const QueryDefinitionsPtr& definitions) {
+Result<std::vector<Rule>> read_rules(std::string_view text, const QueryDefinitionsPtr& definitions,
+                                     std::size_t query_bytes_max) {
   std::vector<std::string> warnings;
-  return read_rules(TRY(parse_document(text)), warnings, definitions);
+  return read_rules(TRY(parse_document(text)), warnings, definitions, query_bytes_max);
 }
 
 }  // namespace lynxdb::catalog

@@ -8,6 +8,11 @@
 
 #include "platform/config/server_config.h"
 #include "services/alerts/state.h"
+#include "services/auth/access.h"
+#include "services/auth/audience.h"
+#include "services/auth/reads.h"
+#include "services/catalog/kinds/loki_groups.h"
+#include "services/catalog/kinds/role.h"
 
 namespace lynxdb::catalog {
 namespace {
@@ -17,9 +22,16 @@ Result<> check_alerts(const Node& document, std::vector<std::string>& warnings) 
   return {};
 }
 
-std::size_t count_rules(const metadata::Records& records) {
+// Each rule has one state record.
+constexpr std::size_t kRulesPerAudienceMax = metadata::kRecordsPerKindMax / 10;
+constexpr std::size_t kQueryBytesPerAudienceMax = std::size_t{512} << 10U;
+
+// Of one audience, or else of all.
+std::size_t count_rules(const metadata::Records& records,
+                        std::optional<std::string_view> audience) {
   std::size_t count = 0;
   for (const metadata::RecordPtr& record : records.list(kAlertsKind.name)) {
+    if (audience && record->audience != *audience) continue;
     const Result<Node> document = parse_document(record->body);
     const Result<Node> group = document ? group_of(*document) : document;
     if (const Node* rules = group ? group->find("rules") : nullptr) count += rules->children.size();
@@ -27,22 +39,96 @@ std::size_t count_rules(const metadata::Records& records) {
   return count;
 }
 
+// Other audiences' rules are only read if this one's have become more.
+Result<> check_rule_count(const Proposal& proposal) {
+  const std::size_t own = count_rules(proposal.after, proposal.audience);
+  if (own <= count_rules(proposal.state.records, proposal.audience)) return {};
+  const auto too_many = [](std::size_t count, std::string_view whose, std::size_t limit) {
+    return Error{
+        ErrorCode::kConflict,
+        fmt::format("there would be {} alert rules{}; the limit is {}", count, whose, limit),
+        "combine similar rules with `by`"};
+  };
+  if (!proposal.audience.empty() && own > kRulesPerAudienceMax)
+    return too_many(own, " of keys with these restrictions", kRulesPerAudienceMax);
+  const std::size_t all = count_rules(proposal.after, std::nullopt);
+  if (all > alerts::kRulesMax) return too_many(all, "", alerts::kRulesMax);
+  return {};
+}
+
+bool has_oversized_rules(const metadata::Records& records, std::string_view audience) {
+  const QueryDefinitionsPtr definitions = query_definitions(records, audience);
+  std::size_t bytes_left = kQueryBytesPerAudienceMax;
+  for (const metadata::RecordPtr& group : records.list(kAlertsKind.name)) {
+    if (group->audience != audience) continue;
+    const auto rules = read_rules(group->body, definitions, bytes_left);
+    if (!rules && rules.error().code == ErrorCode::kOutOfBudget) return true;
+    if (!rules) continue;
+    for (const alerts::Rule& rule : *rules) bytes_left -= rule.query.text.size();
+  }
+  return false;
+}
+
+Result<> check_receivers(const Proposal& proposal, const alerts::Rule& rule) {
+  for (const config::ReceiverConfig& receiver : proposal.config.alerts.receivers)
+    if (std::ranges::count(rule.notify, receiver.name) > 0 &&
+        !auth::is_open_to_audience(receiver.teams, proposal.audience))
+      return Error{ErrorCode::kForbidden,
+                   fmt::format("rule {} may not notify the receiver '{}', which is restricted to "
+                               "other teams",
+                               state_name(rule), receiver.name),
+                   "use another receiver, or have your team added to its `teams`"};
+  return {};
+}
+
+Result<> check_rule_roles(const Proposal& proposal, const auth::RoleSet& roles,
+                          const metadata::Record& group, Effects& effects) {
+  const std::string reads =
+      TRY(auth::rule_reads(group.audience, auth::decode_ownership(group.ownership), roles));
+  const metadata::RecordPtr before =
+      proposal.state.records.find(group.kind, group.name, group.audience);
+  if (before == nullptr) return {};
+  const Result<std::string> earlier =
+      auth::rule_reads(group.audience, auth::decode_ownership(before->ownership), roles);
+  if (earlier && *earlier != reads)
+    effects.notes.push_back(fmt::format(
+        "the rules '{}' will read with your roles, which differ from those they had", group.name));
+  return {};
+}
+
+// Older nodes could not read the group, and one of them may be the evaluator.
+Result<> check_logql_level(const Proposal& proposal, const metadata::Record& group,
+                           const std::vector<alerts::Rule>& rules) {
+  if (proposal.state.feature_level >= base::FeatureLevel::kLevel9) return {};
+  const Node document = TRY(parse_document(group.body));
+  const auto is_logql = [](const alerts::Rule& rule) { return rule.query.logql != nullptr; };
+  const bool has_file_keys = document.find("groups") != nullptr && document.children.size() > 1;
+  if (!has_file_keys && !loki_place_of(document) && std::ranges::none_of(rules, is_logql))
+    return {};
+  return Error{ErrorCode::kUnavailable,
+               fmt::format("the rules '{}' need feature level 9", group.name),
+               "upgrade all nodes; `lynxdb cluster status` shows what is blocking that level"};
+}
+
 // A new rule gets its cursor in the command that stores it, so it sees every event that is
 // acknowledged afterwards. If the log cannot be reached now, the evaluator sets it later.
 Result<Effects> preview_alerts(const Proposal& proposal) {
-  if (const std::size_t count = count_rules(proposal.after);
-      count > alerts::kRulesMax && count > count_rules(proposal.state.records))
-    return Error{
-        ErrorCode::kConflict,
-        fmt::format("there would be {} alert rules; the limit is {}", count, alerts::kRulesMax),
-        "combine similar rules with `by`"};
+  TRY(check_rule_count(proposal));
+  TRY(check_expanded_rules(proposal));
   Effects effects;
   std::optional<Result<query::LogPosition>> log_end;
   std::set<std::string> receivers;
+  const auth::RoleSet roles = auth::is_role_audience(proposal.audience)
+                                  ? auth::read_roles(proposal.after, read_role)
+                                  : auth::RoleSet();
+  const QueryDefinitionsPtr definitions = query_definitions(proposal.after, proposal.audience);
   for (const metadata::RecordPtr& record : proposal.after.list(kAlertsKind.name)) {
     if (record->revision <= proposal.state.records.revision()) continue;
-    const QueryDefinitionsPtr definitions = query_definitions(proposal.after, record->audience);
-    for (const alerts::Rule& rule : TRY(read_rules(record->body, definitions))) {
+    TRY(check_rule_roles(proposal, roles, *record, effects));
+    const std::vector<alerts::Rule> rules = TRY(read_rules(record->body, definitions));
+    TRY(check_logql_level(proposal, *record, rules));
+    for (const alerts::Rule& rule : rules) {
+      TRY(check_receivers(proposal, rule));
       receivers.insert(rule.notify.begin(), rule.notify.end());
       const std::string name = state_name(rule);
       if (!proposal.log_end || proposal.after.find(alerts::kStateKind, name, record->audience))
@@ -58,6 +144,17 @@ Result<Effects> preview_alerts(const Proposal& proposal) {
            .expected = 0});
     }
   }
+  // The states of deleted rules take up room until the evaluator has removed them.
+  if (!proposal.after.with(effects.records)) {
+    effects.records.clear();
+    effects.warnings.emplace_back(
+        "there is no room yet for the states of the new rules, so they start at their first "
+        "evaluation and can miss events until then; `lynxdb alerts` shows if room stays short");
+  }
+  if (log_end && !*log_end)
+    effects.warnings.push_back(
+        "the new rules start at their first evaluation and can miss events until then: " +
+        log_end->error().message);
   for (const auto& configured : proposal.config.alerts.receivers) receivers.erase(configured.name);
   for (const std::string& name : receivers)
     effects.notes.push_back(fmt::format(
@@ -72,7 +169,22 @@ const Kind kAlertsKind = {.name = "alerts",
                           .write = auth::Permission::kAlerts,
                           .check = check_alerts,
                           .preview = preview_alerts,
-                          .list_key = "groups"};
+                          .list_key = "groups",
+                          .file_keys = kRuleFileKeys,
+                          .qualified_name = qualified_group_name,
+                          .is_shareable = true};
+
+// An audience that an earlier release let exceed the limit can still change its rules.
+Result<> check_expanded_rules(const Proposal& proposal) {
+  if (proposal.audience.empty() || !has_oversized_rules(proposal.after, proposal.audience) ||
+      has_oversized_rules(proposal.state.records, proposal.audience))
+    return {};
+  return Error{ErrorCode::kConflict,
+               fmt::format("with aliases and macros expanded, the queries of the alert rules would "
+                           "exceed {} KB, the limit for keys with these restrictions",
+                           kQueryBytesPerAudienceMax / 1024),
+               "combine similar rules with `by`, or keep long lists in a lookup table"};
+}
 
 Result<std::vector<alerts::Rule>> read_rule_files(std::span<const SourceFile> files,
                                                   const QueryDefinitionsPtr& definitions) {

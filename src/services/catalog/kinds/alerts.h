@@ -1,6 +1,8 @@
 // The kind `alerts`: a group of alert rules, as `alerts: NAME` or in Prometheus' `groups:` form.
 #pragma once
 
+#include <cstddef>
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -13,17 +15,24 @@ namespace lynxdb::catalog {
 
 extern const Kind kAlertsKind;
 
-// The group's keys, whichever form the document has. Its name is under `alerts`.
+// The group's keys, whichever form the document has. Its name, as written, is under
+// `alerts`.
 Result<Node> group_of(const Node& document);
 
 // With null `definitions`, a query that calls macros is not checked, and its rule cannot be run.
-// Errors: kInvalidArgument, with a line and a remedy.
+// Errors: kInvalidArgument, with a line and a remedy; kOutOfBudget once the expanded queries exceed
+// `query_bytes_max` together; kCancelled once base::must_stop().
 Result<std::vector<alerts::Rule>> read_rules(const Node& document,
                                              std::vector<std::string>& warnings,
-                                             const QueryDefinitionsPtr& definitions = nullptr);
+                                             const QueryDefinitionsPtr& definitions = nullptr,
+                                             std::size_t query_bytes_max = SIZE_MAX);
 // Of a stored definition.
 Result<std::vector<alerts::Rule>> read_rules(std::string_view text,
-                                             const QueryDefinitionsPtr& definitions = nullptr);
+                                             const QueryDefinitionsPtr& definitions = nullptr,
+                                             std::size_t query_bytes_max = SIZE_MAX);
+// Every node parses all rules, so those of a restricted audience may not grow without bound
+// through aliases and macros. Errors: kConflict.
+Result<> check_expanded_rules(const Proposal& proposal);
 // Of files that may hold other kinds too; their macros add to `definitions`.
 // Errors: the first one, or that there is no rule.
 Result<std::vector<alerts::Rule>> read_rule_files(std::span<const SourceFile> files,

@@ -97,5 +97,25 @@ TEST(AlertRules, MistakesHaveALineAndARemedy) {
   }
 }
 
+TEST(AlertRules, OnlyAudiencesWhoseMacrosChangedNeedTheirRulesReadAgain) {
+  using metadata::RecordChange;
+  const auto macro_of = [](const std::string& audience, RecordChange::Action action) {
+    return RecordChange{action, {.kind = "macro", .name = "m", .audience = audience}};
+  };
+  const auto put = RecordChange::Action::kPut;
+  const metadata::Records before =
+      metadata::Records()
+          .with(
+              std::vector{macro_of("same", put), macro_of("edited", put), macro_of("deleted", put)})
+          .value();
+  const metadata::Records after =
+      before
+          .with(std::vector{macro_of("new", put), macro_of("edited", put),
+                            macro_of("deleted", RecordChange::Action::kDelete)})
+          .value();
+  EXPECT_THAT(audiences_with_new_macros(before, after),
+              ::testing::ElementsAre("deleted", "edited", "new"));
+}
+
 }  // namespace
 }  // namespace lynxdb::catalog

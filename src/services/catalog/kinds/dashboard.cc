@@ -220,6 +220,18 @@ Result<> check_dashboard(const Node& document, std::vector<std::string>& warning
   return {};
 }
 
+// Older nodes could not read a dashboard in LogQL.
+Result<Effects> preview_dashboards(const Proposal& proposal) {
+  if (proposal.state.feature_level >= base::FeatureLevel::kLevel9) return Effects{};
+  for (const metadata::RecordPtr& record : proposal.after.list(kDashboardKind.name)) {
+    const Result<Dashboard> dashboard = read_dashboard(record->body);
+    if (dashboard && dashboard->dialect == spl2::Dialect::kLogql)
+      return Error{ErrorCode::kUnavailable, "a dashboard in LogQL needs feature level 9",
+                   "upgrade all nodes; `lynxdb cluster status` shows what is blocking that level"};
+  }
+  return Effects{};
+}
+
 // The comment lines above lines[index]. Deeper ones may be part of the text before.
 std::string comment_above(std::span<const std::string_view> lines, std::size_t index) {
   if (index >= lines.size()) return "";
@@ -241,8 +253,10 @@ std::string comment_above(std::span<const std::string_view> lines, std::size_t i
 
 const Kind kDashboardKind = {.name = "dashboard",
                              .read = auth::Permission::kQuery,
-                             .write = auth::Permission::kQuery,
-                             .check = check_dashboard};
+                             .write = auth::Permission::kEdit,
+                             .check = check_dashboard,
+                             .preview = preview_dashboards,
+                             .is_shareable = true};
 
 Result<Dashboard> read_dashboard(std::string_view text) {
   const Node root = TRY(parse_document(text));

@@ -4,6 +4,9 @@
 
 #include <algorithm>
 #include <array>
+#include <functional>
+#include <map>
+#include <optional>
 #include <string>
 #include <utility>
 #include <variant>
@@ -11,7 +14,11 @@
 
 #include "query/spl2/expansion/expansion.h"
 #include "query/spl2/search/search_parser.h"
+#include "services/auth/audience.h"
+#include "services/auth/reads.h"
 #include "services/catalog/kinds/alerts.h"
+#include "services/catalog/kinds/role.h"
+#include "services/catalog/sharing.h"
 
 namespace lynxdb::catalog {
 namespace {
@@ -132,20 +139,51 @@ Result<> check_tag(const Node& document, std::vector<std::string>& /*warnings*/)
   return add_tag(document, definitions);
 }
 
+// Whoever changes a rule's query through a macro must be able to see what that rule reads.
+Result<> check_rules_stay_within_rights(const Proposal& proposal, const auth::RoleSet& roles,
+                                        const metadata::Record& group,
+                                        const std::vector<alerts::Rule>& before,
+                                        const std::vector<alerts::Rule>& after) {
+  const auto query_of = [](const alerts::Rule& rule) { return rule.query.text; };
+  if (std::ranges::equal(before, after, {}, query_of, query_of)) return {};
+  const Result<std::string> reads =
+      auth::rule_reads(group.audience, auth::decode_ownership(group.ownership), roles);
+  if (!reads || proposal.editor->sees_results(*reads)) return {};
+  return Error{ErrorCode::kForbidden,
+               fmt::format("this would change the alert rules '{}', which read more than your "
+                           "roles show",
+                           group.name),
+               "ask their author to make the change"};
+}
+
 // A rule that stopped working would go unnoticed.
 Result<Effects> preview_query_definitions(const Proposal& proposal) {
-  QueryDefinitionsPtr after;
-  const std::string* audience = nullptr;
+  TRY(check_expanded_rules(proposal));
+  const std::set<std::string> audiences =
+      audiences_with_new_macros(proposal.state.records, proposal.after);
+  const bool may_see_less = proposal.editor != nullptr && !proposal.editor->sees_all &&
+                            auth::is_role_audience(proposal.audience);
+  const auth::RoleSet roles =
+      may_see_less ? auth::read_roles(proposal.after, read_role) : auth::RoleSet();
+  std::map<std::string, std::pair<QueryDefinitionsPtr, QueryDefinitionsPtr>> by_audience;
   for (const metadata::RecordPtr& group : proposal.after.list(kAlertsKind.name)) {
-    if (audience == nullptr || *audience != group->audience)
+    if (!audiences.contains(group->audience)) continue;
+    auto& [before, after] = by_audience[group->audience];
+    if (after == nullptr) {
+      before = query_definitions(proposal.state.records, group->audience);
       after = query_definitions(proposal.after, group->audience);
-    audience = &group->audience;
+    }
     const auto rules = read_rules(group->body, after);
-    if (!rules && read_rules(group->body, query_definitions(proposal.state.records, *audience)))
+    if (rules && !may_see_less) continue;
+    const auto earlier = read_rules(group->body, before);
+    if (!rules && earlier)
       return Error{ErrorCode::kConflict,
                    fmt::format("this would break the alert rules '{}': {}", group->name,
                                rules.error().message),
                    "change those rules first, or in the same apply"};
+    if (rules)
+      TRY(check_rules_stay_within_rights(proposal, roles, *group,
+                                         earlier ? *earlier : std::vector<alerts::Rule>(), *rules));
   }
   return Effects{};
 }
@@ -156,7 +194,8 @@ constexpr Kind query_kind(std::string_view name, decltype(Kind::check) check) {
           .read = auth::Permission::kQuery,
           .write = auth::Permission::kAlerts,
           .check = check,
-          .preview = preview_query_definitions};
+          .preview = preview_query_definitions,
+          .is_shareable = name == "macro"};
 }
 
 }  // namespace
@@ -170,10 +209,24 @@ bool is_query_definition(const Kind& kind) {
 }
 
 QueryDefinitionsPtr query_definitions(const metadata::Records& records, std::string_view audience) {
+  return visible_query_definitions(
+      records, {.audiences = {std::string(audience)}, .takes_from_teams = false});
+}
+
+QueryDefinitionsPtr visible_query_definitions(
+    const metadata::Records& records, const auth::Visibility& visibility,
+    const std::function<bool(const metadata::Record&)>& is_wanted) {
   auto definitions = std::make_shared<spl2::Definitions>();
-  for (const Kind* kind : kQueryKinds)
+  for (const Kind* kind : kQueryKinds) {
+    // The lowest rank comes last, and so replaces the others of its name.
+    std::multimap<std::size_t, const metadata::Record*, std::greater<>> by_rank;
     for (const metadata::RecordPtr& record : records.list(kind->name))
-      if (record->audience == audience) add_if_readable(*kind, record->body, *definitions);
+      if (const std::optional<std::size_t> rank =
+              visibility.rank(record->audience, is_shared(*record));
+          rank && (!is_wanted || is_wanted(*record)))
+        by_rank.emplace(*rank, record.get());
+    for (const auto& [rank, record] : by_rank) add_if_readable(*kind, record->body, *definitions);
+  }
   return definitions;
 }
 
@@ -192,10 +245,33 @@ std::uint64_t query_definitions_revision(const metadata::Records& records) {
   return revision;
 }
 
+std::set<std::string> audiences_with_new_macros(const metadata::Records& before,
+                                                const metadata::Records& after) {
+  std::set<std::string> audiences;
+  bool concerns_all = false;
+  const auto note = [&](const metadata::Record& record) {
+    audiences.insert(record.audience);
+    concerns_all = concerns_all || (record.audience.empty() && is_shared(record));
+  };
+  for (const Kind* kind : kQueryKinds) {
+    for (const metadata::RecordPtr& record : after.list(kind->name))
+      if (record->revision > before.revision()) note(*record);
+    for (const metadata::RecordPtr& record : before.list(kind->name))
+      if (const metadata::RecordPtr now = after.find(kind->name, record->name, record->audience);
+          now == nullptr || now->revision != record->revision)
+        note(*record);
+  }
+  if (concerns_all)
+    for (const metadata::RecordPtr& group : after.list(kAlertsKind.name))
+      audiences.insert(group->audience);
+  return audiences;
+}
+
 Result<spl2::Dialect> read_dialect_key(const Node* node) {
   if (node == nullptr || node->type == Node::Type::kNull) return spl2::Dialect::kLynx;
   if (const auto dialect = spl2::dialect_named(TRY(node->scalar()))) return *dialect;
-  return node->error(fmt::format("unknown dialect '{}'", node->text), "write splunk or lynxdb");
+  return node->error(fmt::format("unknown dialect '{}'", node->text),
+                     "write splunk, logql or lynxdb");
 }
 
 }  // namespace lynxdb::catalog

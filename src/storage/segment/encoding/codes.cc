@@ -13,6 +13,7 @@ namespace {
 
 constexpr std::uint8_t kPacked = 0;
 constexpr std::uint8_t kRuns = 1;
+constexpr std::uint8_t kPlanes = 2;
 
 LYNXDB_INLINE std::uint32_t largest(std::span<const std::uint32_t> codes) {
   std::uint32_t most = 0;
@@ -60,6 +61,16 @@ std::string packed_form(std::span<const std::uint32_t> codes) {
   return out;
 }
 
+// Empty unless it is smaller than `bytes_max`.
+std::string planes_form(std::span<const std::uint32_t> codes, std::size_t bytes_max) {
+  if (bytes_max == 0 || codes.size() > kFreeValuesMax) return {};
+  if (codes.size() > 2 * kPlaneTrial &&
+      !planes_may_fit(codes.subspan(codes.size() / 2, kPlaneTrial), codes.size(), bytes_max))
+    return {};
+  const std::string planes = byte_planes_of(codes);
+  return planes.size() < bytes_max ? static_cast<char>(kPlanes) + planes : std::string();
+}
+
 }  // namespace
 
 void unpack_at(std::string_view packed, unsigned width, std::size_t count,
@@ -82,11 +93,19 @@ void unpack_at(std::string_view packed, unsigned width, std::size_t count,
   }
 }
 
-void put_codes(std::span<const std::uint32_t> codes, std::string& out) {
+void put_codes(std::span<const std::uint32_t> codes, std::string& out,
+               const NumberOptions& options) {
   std::string best = packed_form(codes);
   if (codes.size() <= kFreeValuesMax && count_runs(codes) <= codes.size() / 8) {
     std::string runs = runs_form(codes);
     if (runs.size() < best.size()) best = std::move(runs);
+  }
+  if (options.allows_residuals()) {
+    std::string planes = planes_form(codes, options.plane_bytes_max(codes.size(), best.size()));
+    if (!planes.empty()) {
+      options.version->require(ChunkVersion::kCompact);
+      best = std::move(planes);
+    }
   }
   out += best;
 }
@@ -96,7 +115,11 @@ Result<Codes> Codes::parse(base::ByteReader& in, std::size_t count, std::uint64_
   result.count_ = count;
   result.limit_ = limit;
   const auto form = in.fixed<std::uint8_t>();
-  if (in.failed() || form > kRuns) return corrupt("unknown form of codes");
+  if (in.failed() || form > kPlanes) return corrupt("unknown form of codes");
+  if (form == kPlanes) {
+    result.planes_ = TRY(BytePlanes::parse(in, count, sizeof(std::uint32_t)));
+    return result;
+  }
   if (form == kPacked) {
     result.width_ = in.fixed<std::uint8_t>();
     if (result.width_ > 32) return corrupt("codes of impossible width");
@@ -136,7 +159,28 @@ Result<std::vector<std::uint32_t>> Codes::checked(std::vector<std::uint32_t> cod
   return codes;
 }
 
+Result<std::vector<std::uint32_t>> Codes::first_in_planes(std::size_t count) const {
+  std::vector<std::uint32_t> codes(
+      std::min(count_, (count + kPlanePage - 1) / kPlanePage * kPlanePage));
+  for (std::size_t page = 0; page * kPlanePage < codes.size(); ++page)
+    TRY(planes_->decode_page(page, &codes[page * kPlanePage]));
+  return checked(std::move(codes));
+}
+
+Result<std::vector<std::uint32_t>> Codes::at_in_planes(std::span<const std::uint32_t> rows) const {
+  std::vector<std::uint32_t> codes(rows.size());
+  std::array<std::uint32_t, kPlanePage> of_page;
+  for (std::size_t i = 0; i < rows.size();) {
+    const std::size_t page = rows[i] / kPlanePage;
+    TRY(planes_->decode_page(page, of_page.data()));
+    for (; i < rows.size() && rows[i] / kPlanePage == page; ++i)
+      codes[i] = of_page[rows[i] % kPlanePage];
+  }
+  return checked(std::move(codes));
+}
+
 Result<std::vector<std::uint32_t>> Codes::first(std::size_t count) const {
+  if (planes_) return first_in_planes(count);
   count = std::min(count_, (count + kPackedGroup - 1) / kPackedGroup * kPackedGroup);
   std::vector<std::uint32_t> codes(count);
   if (run_codes_.empty()) {
@@ -151,6 +195,7 @@ Result<std::vector<std::uint32_t>> Codes::first(std::size_t count) const {
 }
 
 Result<std::vector<std::uint32_t>> Codes::at(std::span<const std::uint32_t> rows) const {
+  if (planes_) return at_in_planes(rows);
   std::vector<std::uint32_t> codes(rows.size());
   if (run_codes_.empty()) {
     unpack_at(packed_, width_, count_, rows, codes);

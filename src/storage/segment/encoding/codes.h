@@ -2,6 +2,7 @@
 //
 //   codes := 0 width:u8 packed                  bit_packing.h; width up to 32
 //          | 1 runs:varint integers integers    the code of each run, then its length
+//          | 2 planes                           byte_planes.h
 #pragma once
 
 #include <cstddef>
@@ -14,10 +15,13 @@
 
 #include "platform/base/bytes.h"
 #include "platform/base/result.h"
+#include "storage/segment/encoding/byte_planes.h"
+#include "storage/segment/encoding/number_options.h"
 
 namespace lynxdb::segment {
 
-void put_codes(std::span<const std::uint32_t> codes, std::string& out);
+void put_codes(std::span<const std::uint32_t> codes, std::string& out,
+               const NumberOptions& options = {});
 
 // Of `count` packed values of up to 32 bits those at `places`, which ascend; `out` has room for
 // them.
@@ -43,6 +47,8 @@ class Codes {
  private:
   Codes() = default;
   Result<std::vector<std::uint32_t>> checked(std::vector<std::uint32_t> codes) const;
+  Result<std::vector<std::uint32_t>> first_in_planes(std::size_t count) const;
+  Result<std::vector<std::uint32_t>> at_in_planes(std::span<const std::uint32_t> rows) const;
 
   std::size_t count_ = 0;
   std::uint64_t limit_ = 0;
@@ -50,6 +56,7 @@ class Codes {
   std::string_view packed_;
   std::vector<std::uint32_t> run_codes_;  // Empty unless stored as runs.
   std::vector<std::uint32_t> run_ends_;
+  std::optional<BytePlanes> planes_;
 };
 
 }  // namespace lynxdb::segment

@@ -16,6 +16,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "data/event/column.h"
@@ -50,6 +51,7 @@ struct BodyOptions {
   std::optional<TextBounds>* text_bounds = nullptr;  // Set when they are known.
   TemplateMemory* memory = nullptr;
   VersionRange* version = nullptr;
+  std::span<const std::string_view> sibling_names{};
 };
 
 void put_column(const event::Column& column, const BodyOptions& options, std::string& out);

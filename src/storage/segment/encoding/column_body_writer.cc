@@ -94,6 +94,7 @@ void put_strings(const Column& column, std::span<const std::uint32_t> rows,
   TextOptions text_options;
   text_options.compression = options.compression;
   text_options.siblings.columns = options.siblings;
+  text_options.siblings.names = options.sibling_names;
   if (rows.size() != column.size()) text_options.siblings.rows = rows;
   text_options.used_siblings = options.used_siblings;
   text_options.memory = options.memory;
@@ -148,8 +149,10 @@ void put_column(const Column& column, const BodyOptions& options, std::string& o
     case BodyType::kBools:
       return put_bools(column, rows, out);
     case BodyType::kInts:
+      return put_integers(values_of(column.int_values(), rows), out, {options.version});
     case BodyType::kTimestamps:
-      return put_integers(values_of(column.int_values(), rows), out);
+      return put_integers(values_of(column.int_values(), rows), out,
+                          {options.version, NumberUse::kSearched});
     case BodyType::kFloats:
       return put_floats(values_of(column.float_values(), rows), fraction_digits(column, rows),
                         options.compression, out);

@@ -33,33 +33,37 @@ ZSTD_DCtx* decompressor() {
   return context.get();
 }
 
-// Empty when it does not get smaller.
-std::string compressed(std::string_view bytes, Compression method) {
-  std::string out;
+struct CompressedBytes {
+  std::unique_ptr<char[]> bytes;  // Not zeroed: most of it is never touched.
+  std::size_t size = 0;           // 0 if they were not compressed.
+};
+
+CompressedBytes compressed(std::string_view bytes, Compression method) {
+  CompressedBytes out;
   if (method == Compression::kLz4 && bytes.size() <= LZ4_MAX_INPUT_SIZE) {
     const int size = static_cast<int>(bytes.size());
-    out.resize(static_cast<std::size_t>(LZ4_compressBound(size)));
-    const int written =
-        LZ4_compress_default(bytes.data(), out.data(), size, static_cast<int>(out.size()));
-    out.resize(static_cast<std::size_t>(written));
+    const int room = LZ4_compressBound(size);
+    out.bytes = std::make_unique_for_overwrite<char[]>(static_cast<std::size_t>(room));
+    out.size =
+        static_cast<std::size_t>(LZ4_compress_default(bytes.data(), out.bytes.get(), size, room));
   } else if (method == Compression::kZstd) {
-    out.resize(ZSTD_compressBound(bytes.size()));
-    const std::size_t written = ZSTD_compressCCtx(compressor(), out.data(), out.size(),
-                                                  bytes.data(), bytes.size(), kZstdLevel);
-    out.resize(ZSTD_isError(written) != 0 ? 0 : written);
+    const std::size_t room = ZSTD_compressBound(bytes.size());
+    out.bytes = std::make_unique_for_overwrite<char[]>(room);
+    const std::size_t written = ZSTD_compressCCtx(compressor(), out.bytes.get(), room, bytes.data(),
+                                                  bytes.size(), kZstdLevel);
+    out.size = ZSTD_isError(written) != 0 ? 0 : written;
   }
-  if (out.size() >= bytes.size()) out.clear();
   return out;
 }
 
 }  // namespace
 
 void put_compressed(std::string_view bytes, Compression method, std::string& out) {
-  const std::string smaller = bytes.empty() ? std::string() : compressed(bytes, method);
-  const bool stored = smaller.empty();
+  const CompressedBytes smaller = bytes.empty() ? CompressedBytes() : compressed(bytes, method);
+  const bool stored = smaller.size == 0 || smaller.size >= bytes.size();
   base::put_fixed(static_cast<std::uint8_t>(stored ? Compression::kNone : method), out);
   base::put_varint(bytes.size(), out);
-  base::put_string(stored ? bytes : std::string_view(smaller), out);
+  base::put_string(stored ? bytes : std::string_view(smaller.bytes.get(), smaller.size), out);
 }
 
 Result<CompressedBlock> take_compressed(base::ByteReader& in, std::size_t size_max) {
@@ -101,6 +105,19 @@ Result<void> decompress(const CompressedBlock& block, char* out) {
     }
   }
   return corrupt("a damaged compressed block");
+}
+
+Result<void> decompress_front(const CompressedBlock& block, std::size_t bytes, char* out) {
+  const std::string_view from = block.stored;
+  if (block.method != Compression::kLz4 || bytes >= block.size ||
+      from.size() > LZ4_MAX_INPUT_SIZE || block.size > LZ4_MAX_INPUT_SIZE)
+    return decompress(block, out);
+  if (bytes == 0) return {};
+  const int size =
+      LZ4_decompress_safe_partial(from.data(), out, static_cast<int>(from.size()),
+                                  static_cast<int>(bytes), static_cast<int>(block.size));
+  if (size < static_cast<int>(bytes)) return corrupt("a damaged compressed block");
+  return {};
 }
 
 }  // namespace lynxdb::segment

@@ -30,5 +30,7 @@ Result<CompressedBlock> take_compressed(base::ByteReader& in, std::size_t size_m
 
 // Writes block.size bytes to `out`. Errors: kCorruption.
 Result<void> decompress(const CompressedBlock& block, char* out);
+// The same for a reader of only its first `bytes`: the rest may be left unwritten and unchecked.
+Result<void> decompress_front(const CompressedBlock& block, std::size_t bytes, char* out);
 
 }  // namespace lynxdb::segment

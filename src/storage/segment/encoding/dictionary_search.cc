@@ -78,6 +78,11 @@ Result<Places> equal_entries(const Texts& entries, std::size_t count,
 
 }  // namespace
 
+bool has_spelling_within(std::string_view text, std::string_view least, std::string_view most) {
+  const std::optional<std::string> first = first_spelling_from(text, least);
+  return first && *first <= most;
+}
+
 Result<std::optional<Places>> search_dictionary(const StoredTexts& stored,
                                                 std::span<const std::string> wanted) {
   if (!stored.texts || !stored.texts->has_dictionary() || wanted.empty() ||

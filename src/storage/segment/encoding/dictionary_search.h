@@ -6,12 +6,16 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "platform/base/result.h"
 #include "storage/segment/encoding/column_body.h"
 
 namespace lynxdb::segment {
+
+// Whether `text`, in some mix of upper and lower case, lies within [least, most].
+bool has_spelling_within(std::string_view text, std::string_view least, std::string_view most);
 
 // For each wanted string. Fewer are built as fast as they are searched.
 inline constexpr std::size_t kSearchedEntriesMin = 1024;

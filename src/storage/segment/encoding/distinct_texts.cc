@@ -74,32 +74,50 @@ bool are_too_many(std::size_t entries, std::size_t rows, std::size_t all_rows) {
   return rows > kRowsBeforeJudgement && entries > all_rows / 4 * 3;
 }
 
-// The first 16 bytes of a string as numbers that compare like it: most strings differ there, and
-// sorting by them touches no text.
+// 16 bytes of a string as numbers that compare like them. Sorting by these touches no text.
 struct SortKey {
   std::uint64_t high = 0;
   std::uint64_t low = 0;
   std::uint32_t entry = 0;
 };
+constexpr std::size_t kSortKeyBytes = 16;
 
-SortKey sort_key(std::string_view text, std::uint32_t entry) {
+SortKey sort_key(std::string_view text, std::size_t from, std::uint32_t entry) {
   std::array<std::uint64_t, 2> words{};
-  if (!text.empty()) std::memcpy(words.data(), text.data(), std::min(text.size(), sizeof words));
+  if (from + kSortKeyBytes <= text.size())
+    std::memcpy(words.data(), &text[from], kSortKeyBytes);
+  else if (from < text.size())
+    std::memcpy(words.data(), &text[from], text.size() - from);
   return {__builtin_bswap64(words[0]), __builtin_bswap64(words[1]), entry};
+}
+
+// Sorts entries whose first `from` bytes are equal, with zeros behind their ends. Messages share
+// long prefixes, so many that tie get new keys from their next bytes.
+void sort_entries(std::span<const std::string_view> entries, std::size_t from,
+                  std::span<SortKey> keys) {
+  constexpr std::size_t kKeyedEntriesMin = 4;
+  constexpr std::size_t kKeyedBytesMax = 256;
+  if (keys.size() < kKeyedEntriesMin || from >= kKeyedBytesMax) {
+    std::ranges::sort(keys, {}, [&](const SortKey& key) { return entries[key.entry]; });
+    return;
+  }
+  for (SortKey& key : keys) key = sort_key(entries[key.entry], from, key.entry);
+  const auto is_below = [](const SortKey& a, const SortKey& b) {
+    return a.high != b.high ? a.high < b.high : a.low < b.low;
+  };
+  if (!std::ranges::is_sorted(keys, is_below)) std::ranges::sort(keys, is_below);
+  for (std::size_t begin = 0, end = 0; begin < keys.size(); begin = end) {
+    while (end < keys.size() && !is_below(keys[begin], keys[end])) ++end;
+    if (end - begin > 1)
+      sort_entries(entries, from + kSortKeyBytes, keys.subspan(begin, end - begin));
+  }
 }
 
 // Puts entries in order and renumbers the codes.
 DistinctTexts sorted(std::vector<std::string_view> entries, std::vector<std::uint32_t> codes) {
-  std::vector<SortKey> order;
-  order.reserve(entries.size());
-  for (const std::string_view entry : entries) {
-    order.push_back(sort_key(entry, static_cast<std::uint32_t>(order.size())));
-  }
-  std::sort(order.begin(), order.end(), [&](const SortKey& a, const SortKey& b) {
-    if (a.high != b.high) return a.high < b.high;
-    if (a.low != b.low) return a.low < b.low;
-    return entries[a.entry] < entries[b.entry];
-  });
+  std::vector<SortKey> order(entries.size());
+  for (std::uint32_t entry = 0; entry < order.size(); ++entry) order[entry].entry = entry;
+  sort_entries(entries, 0, order);
   std::vector<std::uint32_t> place(entries.size());
   DistinctTexts result;
   result.entries.reserve(entries.size());

@@ -9,6 +9,7 @@
 #include "storage/segment/encoding/codes.h"
 #include "storage/segment/encoding/integers_format.h"
 #include "storage/segment/encoding/limits.h"
+#include "storage/segment/encoding/residuals.h"
 
 namespace lynxdb::segment {
 namespace {
@@ -75,6 +76,14 @@ Result<Integers> Integers::parse_form(base::ByteReader& in, std::size_t count, b
     case kRunsForm:
       if (!nested) return parse_runs(in, count);
       break;
+    case kResidualsForm: {
+      if (nested) break;
+      Integers result;
+      result.form_ = Form::kResiduals;
+      result.count_ = count;
+      result.residuals_ = std::make_shared<Residuals>(TRY(Residuals::parse(in, count)));
+      return result;
+    }
     default:
       break;
   }
@@ -259,6 +268,8 @@ Result<void> Integers::decode(std::span<std::int64_t> out) const {
       break;
     case Form::kDictionary:
       return decode_codes(out);
+    case Form::kResiduals:
+      return residuals_->decode(out);
     case Form::kRuns: {
       std::size_t row = 0;
       for (std::size_t run = 0; run < ends_.size(); ++run) {
@@ -272,6 +283,7 @@ Result<void> Integers::decode(std::span<std::int64_t> out) const {
 
 Result<std::vector<std::int64_t>> Integers::at(std::span<const std::uint32_t> rows) const {
   if (form_ == Form::kFrames || form_ == Form::kDeltas) return at_blocks(rows);
+  if (form_ == Form::kResiduals) return residuals_->at(rows);
   std::vector<std::int64_t> result(rows.size(), static_cast<std::int64_t>(origin_));
   if (form_ == Form::kConstant) return result;
   if (form_ == Form::kRuns) {

@@ -2,8 +2,8 @@
 //
 // Values are kept as distances from a base, or from their predecessors, with just the bits that
 // each block of 1024 needs; a few large ones are kept aside as patches, so that they do not widen
-// the others. One value, few distinct values and long runs have forms of their own. The encoder
-// takes the smallest.
+// the others. One value, few distinct values and long runs have forms of their own, and so have
+// values of very different sizes (residuals.h). The encoder takes the smallest.
 #pragma once
 
 #include <cstddef>
@@ -16,12 +16,16 @@
 
 #include "platform/base/bytes.h"
 #include "platform/base/result.h"
+#include "storage/segment/encoding/number_options.h"
 
 namespace lynxdb::segment {
 
 inline constexpr std::size_t kIntegerBlock = 1024;
 
-void put_integers(std::span<const std::int64_t> values, std::string& out);
+class Residuals;
+
+void put_integers(std::span<const std::int64_t> values, std::string& out,
+                  const NumberOptions& options = {});
 
 // An encoded run, checked as far as its layout goes. Borrows its bytes. Thread-safe.
 class Integers {
@@ -36,7 +40,7 @@ class Integers {
   Result<std::vector<std::int64_t>> at(std::span<const std::uint32_t> rows) const;
 
  private:
-  enum class Form : std::uint8_t { kConstant, kFrames, kDeltas, kDictionary, kRuns };
+  enum class Form : std::uint8_t { kConstant, kFrames, kDeltas, kDictionary, kRuns, kResiduals };
   struct Block {
     std::uint64_t base = 0;  // The smallest value, or the first one of deltas.
     std::uint64_t step = 0;  // The smallest delta.
@@ -73,6 +77,7 @@ class Integers {
   std::vector<std::int64_t> ends_;    // Of the runs: one past the last row of each.
   std::string_view codes_;            // Of the dictionary, packed.
   std::uint8_t code_width_ = 0;
+  std::shared_ptr<const Residuals> residuals_;
 };
 
 }  // namespace lynxdb::segment

@@ -9,6 +9,7 @@
 #include "storage/segment/encoding/integers.h"
 #include "storage/segment/encoding/integers_format.h"
 #include "storage/segment/encoding/limits.h"
+#include "storage/segment/encoding/residuals.h"
 
 namespace lynxdb::segment {
 namespace {
@@ -76,11 +77,7 @@ void put_plan(const Plan& plan, std::string& out) {
 }
 
 // Counted from the smallest one, in units of the greatest common divisor of all distances.
-struct Scaled {
-  std::uint64_t origin = 0;
-  std::uint64_t scale = 1;
-  std::vector<std::uint64_t> values;
-};
+using Scaled = ScaledIntegers;
 
 Scaled scaled(Values values) {
   Scaled result;
@@ -258,8 +255,13 @@ void put_simple(Values values, std::string& out) { out += simple_form(values); }
 
 }  // namespace
 
-void put_integers(Values values, std::string& out) {
-  std::string best = simple_form(values);
+void put_integers(Values values, std::string& out, const NumberOptions& options) {
+  if (is_constant(values)) {
+    out += constant_form(values);
+    return;
+  }
+  const Scaled from = scaled(values);
+  std::string best = blocks(from, smaller_form(from));
   // A run takes two numbers and a dictionary one for each entry: no gain in short runs of values.
   constexpr std::size_t kWorthTrying = 64;
   if (best.size() > kWorthTrying && values.size() <= kFreeValuesMax) {
@@ -271,6 +273,13 @@ void put_integers(Values values, std::string& out) {
     std::string codes =
         dictionary_form(values, std::min(kDistinctMax, values.size() / 4), bytes_max);
     if (!codes.empty() && codes.size() < bytes_max) best = std::move(codes);
+  }
+  if (options.allows_residuals()) {
+    if (const std::string residuals = encode_residuals(from, best.size(), options);
+        !residuals.empty()) {
+      options.version->require(ChunkVersion::kCompact);
+      best = static_cast<char>(kResidualsForm) + residuals;
+    }
   }
   out += best;
 }

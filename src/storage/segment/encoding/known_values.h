@@ -19,18 +19,19 @@ namespace lynxdb::segment {
 // false when no such value stands there.
 class KnownValues {
  public:
-  explicit KnownValues(const TemplateRules& rules) : takes_upper_hex_(rules.takes_upper_hex) {}
+  explicit KnownValues(const TemplateRules& rules)
+      : takes_upper_hex_(rules.takes_upper_hex), takes_clocks_(rules.takes_clocks) {}
 
   // Also false when the parser, with `rule`, would take the characters as another kind.
   LYNXDB_INLINE bool take(std::string_view text, const TokenRule* rule, Token& token) {
     switch (token.kind) {
       case SlotKind::kInteger: {
-        if (!take_integer(text, token)) return false;
+        if (!take_integer(text, token) || begins_clock(text, token)) return false;
         const std::size_t size = token.end - token.begin;
         return rule == nullptr || (rule->padded != size && std::size_t{rule->hex} * 2 != size);
       }
       case SlotKind::kPadded:
-        return take_padded(text, token) &&
+        return take_padded(text, token) && !begins_clock(text, token) &&
                (text[token.begin] == '0' || (rule != nullptr && rule->padded == token.size));
       case SlotKind::kDecimal:
         return take_decimal(text, token);
@@ -42,6 +43,12 @@ class KnownValues {
         return take_found(address_at(text, token.begin), token);
       case SlotKind::kTime:
         return take_time(text, token);
+      case SlotKind::kClock:
+      case SlotKind::kCommaClock: {
+        const std::optional<Token> clock = clock_at(text, token.begin);
+        return clock && clock->kind == token.kind && clock->size == token.size &&
+               take_found(clock, token);
+      }
       case SlotKind::kText:
         return take_word(text, rule, token);
       default:
@@ -83,6 +90,11 @@ class KnownValues {
   }
 
  private:
+  LYNXDB_INLINE bool begins_clock(std::string_view text, const Token& digits) const {
+    return digits.end < text.size() && text[digits.end] == ':' && takes_clocks_ &&
+           digits.end - digits.begin == 2 && clock_at(text, digits.begin);
+  }
+
   // Those at token.end go behind those of token.number, which may wrap around.
   LYNXDB_INLINE static void take_digits(std::string_view text, Token& token) {
     auto number = static_cast<std::uint64_t>(token.number);
@@ -161,6 +173,7 @@ class KnownValues {
   }
 
   bool takes_upper_hex_;
+  bool takes_clocks_;
   // Of the last time, borrowed from its text: the next is mostly of the same.
   std::string_view minute_;
   std::int64_t minute_ns_ = 0;

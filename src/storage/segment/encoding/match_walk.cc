@@ -60,8 +60,10 @@ class MatchWalk {
   States states() const { return states_; }
 
   bool take(char byte) {
-    const States next = states_ == 0 ? way_.first : way_.first | states_behind(way_, states_);
-    states_ = next & automaton_.taking[static_cast<unsigned char>(byte)];
+    // Within a run of like bytes, the states stay the same.
+    if (states_ != before_ && states_ != 0) behind_ = states_behind(way_, before_ = states_);
+    states_ = (states_ == 0 ? way_.first : way_.first | behind_) &
+              automaton_.taking[static_cast<unsigned char>(byte)];
     return (states_ & way_.last) != 0;
   }
 
@@ -74,30 +76,32 @@ class MatchWalk {
 
   // How many of a template's symbols, which are its fixed bytes and its slots, come before the
   // last place where a match may end.
-  std::size_t reach(TemplateView parts, std::span<const TextEffect> slots) {
-    std::size_t reach = 0;
-    const auto step = [&](const auto& symbol) {
+  std::size_t reach(const MatchSieve& sieve, TemplateView parts,
+                    std::span<const TextEffect> slots) {
+    const auto take_slot = [&](const TemplatePart& part) {
+      if (part.slot == 0) return;
       ++symbols_;
-      if (take(symbol)) reach = symbols_;
+      if (take(slots[part.slot - 1])) reach_ = symbols_;
     };
     if (other_way_ == MatchAutomaton::kBackward) {
       for (const TemplatePart& part : parts) {
-        for (const char byte : part.literal) step(byte);
-        if (part.slot != 0) step(slots[part.slot - 1]);
+        take_literal<MatchAutomaton::kForward>(sieve, part.literal);
+        take_slot(part);
       }
     } else {
       for (auto part = parts.rbegin(); part != parts.rend(); ++part) {
-        if (part->slot != 0) step(slots[part->slot - 1]);
-        std::for_each(part->literal.rbegin(), part->literal.rend(), step);
+        take_slot(*part);
+        take_literal<MatchAutomaton::kBackward>(sieve, part->literal);
       }
     }
-    return reach;
+    return reach_;
   }
 
   // The same of a whole text, at whose end matches may end, too.
-  std::size_t reach_in_whole(TemplateView parts, std::span<const TextEffect> slots) {
+  std::size_t reach_in_whole(const MatchSieve& sieve, TemplateView parts,
+                             std::span<const TextEffect> slots) {
     states_ = MatchAutomaton::kEdge;
-    const std::size_t inside = reach(parts, slots);
+    const std::size_t inside = reach(sieve, parts, slots);
     const bool to_edge = (states_ & way_.last_at_edge) != 0 ||
                          (inside != 0 && automaton_.ways[other_way_].looks_at_edge);
     return to_edge ? symbols_ : inside;
@@ -106,11 +110,29 @@ class MatchWalk {
   std::size_t symbols() const { return symbols_; }
 
  private:
+  template <std::size_t kWay>
+  void take_literal(const MatchSieve& sieve, std::string_view literal) {
+    constexpr bool kIsForward = kWay == MatchAutomaton::kForward;
+    const MatchSieve::Stretches& stretches = sieve.stretches_of(literal);
+    for (std::size_t i = 0; i < stretches.size(); ++i) {
+      const auto [begin, end] = stretches[kIsForward ? i : stretches.size() - 1 - i];
+      if (i > 0) states_ = 0;
+      for (std::size_t step = 0; step < end - begin; ++step) {
+        const std::size_t at = kIsForward ? begin + step : end - 1 - step;
+        if (take(literal[at])) reach_ = symbols_ + (kIsForward ? at + 1 : literal.size() - at);
+      }
+    }
+    symbols_ += literal.size();
+  }
+
   const MatchAutomaton& automaton_;
   const MatchAutomaton::Way& way_;
   std::size_t other_way_;
   States states_;
+  States before_ = 0;  // The last states whose successors were looked up, and these.
+  States behind_ = 0;
   std::size_t symbols_ = 0;
+  std::size_t reach_ = 0;
 };
 
 // Adds where matches are at the ends of `texts`. False, at once, when one holds a match.
@@ -215,11 +237,15 @@ TextEffect effect_of_texts(const MatchAutomaton& automaton,
   return is_better ? exact : rough;
 }
 
-TextEffect effect_of_template(const MatchAutomaton& automaton, TemplateView parts,
+TextEffect effect_of_template(const MatchSieve& sieve, TemplateView parts,
                               std::span<const TextEffect> slots) {
+  const MatchAutomaton& automaton = sieve.automaton();
   TextEffect effect{.may_be_empty = true};
   for (const TemplatePart& part : parts) {
-    effect.taking |= states_taking(automaton, part.literal);
+    // A long literal has most bytes anyway.
+    constexpr std::size_t kReadBytesMax = 48;
+    effect.taking |= part.literal.size() > kReadBytesMax ? ~MatchAutomaton::kEdge
+                                                         : states_taking(automaton, part.literal);
     if (part.slot != 0) effect.taking |= slots[part.slot - 1].taking;
     if (!part.literal.empty() || (part.slot != 0 && !slots[part.slot - 1].may_be_empty))
       effect.may_be_empty = false;
@@ -227,18 +253,20 @@ TextEffect effect_of_template(const MatchAutomaton& automaton, TemplateView part
   effect.holds_match = true;
   for (const std::size_t way : kWays) {
     MatchWalk walk(automaton, way);
-    if (walk.reach(parts, slots) == 0) effect.holds_match = false;
+    if (walk.reach(sieve, parts, slots) == 0) effect.holds_match = false;
     effect.begun[way] = walk.states();
   }
   return effect;
 }
 
-TemplateParts window_of_template(const MatchAutomaton& automaton, TemplateView parts,
+TemplateParts window_of_template(const MatchSieve& sieve, TemplateView parts,
                                  std::span<const TextEffect> slots) {
-  std::size_t end = MatchWalk(automaton, MatchAutomaton::kForward).reach_in_whole(parts, slots);
+  const MatchAutomaton& automaton = sieve.automaton();
+  std::size_t end =
+      MatchWalk(automaton, MatchAutomaton::kForward).reach_in_whole(sieve, parts, slots);
   if (end == 0) return symbols_between(parts, 0, 0);
   MatchWalk backward(automaton, MatchAutomaton::kBackward);
-  const std::size_t from_behind = backward.reach_in_whole(parts, slots);
+  const std::size_t from_behind = backward.reach_in_whole(sieve, parts, slots);
   std::size_t begin = backward.symbols() - from_behind;
   if (begin >= end) return symbols_between(parts, 0, 0);
   if (automaton.looks_at_words) widen_to_words(parts, begin, end);

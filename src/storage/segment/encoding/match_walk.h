@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "platform/base/match_automaton.h"
+#include "storage/segment/encoding/match_sieve.h"
 #include "storage/segment/encoding/template_format.h"
 
 namespace lynxdb::segment {
@@ -33,13 +34,13 @@ TextEffect effect_of_texts(const base::MatchAutomaton& automaton,
                            std::span<const std::string_view> texts);
 
 // `slots`: the effect of each slot's values.
-TextEffect effect_of_template(const base::MatchAutomaton& automaton, TemplateView parts,
+TextEffect effect_of_template(const MatchSieve& sieve, TemplateView parts,
                               std::span<const TextEffect> slots);
 
 // `parts`, cut down to a window: literals are shortened, and slots outside of it are `skipped`. The
 // patterns have the same matches in the window of a text as in all of it. It is empty where they
 // can have none.
-TemplateParts window_of_template(const base::MatchAutomaton& automaton, TemplateView parts,
+TemplateParts window_of_template(const MatchSieve& sieve, TemplateView parts,
                                  std::span<const TextEffect> slots);
 
 }  // namespace lynxdb::segment

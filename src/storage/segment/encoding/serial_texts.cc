@@ -78,7 +78,7 @@ std::optional<SplitSerials> split_serials(std::span<const std::string_view> valu
 }  // namespace
 
 std::optional<std::string> encode_serial_texts(std::span<const std::string_view> values,
-                                               Compression compression) {
+                                               Compression compression, VersionRange& version) {
   if (values.empty() || values.size() > kChunkRowsMax) return std::nullopt;
   std::optional<SplitSerials> split = split_serials(values);
   if (!split) return std::nullopt;
@@ -101,12 +101,15 @@ std::optional<std::string> encode_serial_texts(std::span<const std::string_view>
   put_text_blocks(split->stems, compression, out);
   put_integers(split->highest, out);
   put_integers(sizes, out);
-  put_integers(positions, out);
+  VersionRange taken = version;
+  put_integers(positions, out, {&taken, NumberUse::kRendered});
 
   const auto sample = values.first(std::min(values.size(), kSerialSampleRows));
   std::string blocks;
   put_text_blocks(sample, compression, blocks);
   if (out.size() * sample.size() >= blocks.size() * values.size()) return std::nullopt;
+  version = taken;
+  version.require(ChunkVersion::kSerialIds);
   return out;
 }
 

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <span>
+#include <string_view>
 
 #include "data/event/column.h"
 
@@ -13,6 +14,7 @@ struct Siblings {
   std::span<const event::ColumnPtr> columns;
   // The row of the columns that value i belongs to; empty: row i.
   std::span<const std::uint32_t> rows;
+  std::span<const std::string_view> names{};  // Of the columns. Writers only; may be empty.
 
   std::size_t row(std::size_t value) const { return rows.empty() ? value : rows[value]; }
 };

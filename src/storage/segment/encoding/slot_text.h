@@ -180,6 +180,27 @@ inline char* put_hex(const char* bytes, std::size_t size, char ten, char* out) {
   return out + 2 * size;
 }
 
+// `ns` is below kDayNs.
+inline char* put_clock(std::uint64_t ns, std::size_t fraction, char separator, char* out) {
+  constexpr std::uint64_t kSecond = kPowersOfTen[kTimeDigitsMax];
+  const std::uint64_t seconds = ns / kSecond;
+  // As the digits of hh0mm0ss, with a colon for each of these zeros.
+  const std::uint64_t number = seconds / 3600 * 1'000'000 + seconds / 60 % 60 * 1000 + seconds % 60;
+  out = put_digits(digits_of(number) | 0x0000'0a00'000a'0000U, 8, out);
+  if (fraction == 0) return out;
+  *out = separator;
+  put_padded(ns % kSecond, kTimeDigitsMax, out + 1);
+  return out + 1 + fraction;
+}
+
+// What the values of a relative slot count from: `time` without the digits that the slot lacks, and
+// for a clock without its date.
+inline std::uint64_t origin_of(const SlotSpec& spec, std::int64_t time) {
+  const auto ns = static_cast<std::uint64_t>(time);
+  const std::uint64_t cut = ns - ns % kPowersOfTen[kTimeDigitsMax - spec.size];
+  return is_clock(spec.kind) ? cut % kDayNs : cut;
+}
+
 // Writes times; keeps the text of the last one's minute, which the next one mostly shares.
 class TimeWriter {
  public:

@@ -7,6 +7,7 @@
 namespace lynxdb::segment {
 
 bool is_possible(const SlotSpec& spec, std::size_t siblings) {
+  if (spec.is_relative && (!is_time(spec.kind) || spec.sibling >= siblings)) return false;
   switch (spec.kind) {
     case SlotKind::kInteger:
     case SlotKind::kAddress:
@@ -19,9 +20,12 @@ bool is_possible(const SlotSpec& spec, std::size_t siblings) {
     case SlotKind::kUpperHex:
       return spec.size >= 1 && spec.size <= kHexBytesMax;
     case SlotKind::kTime:
+    case SlotKind::kClock:
+    case SlotKind::kCommaClock:
       return spec.size <= kTimeDigitsMax;
     case SlotKind::kSameText:
     case SlotKind::kSameJson:
+    case SlotKind::kIfPresent:
       return spec.sibling < siblings;
     case SlotKind::kSameDecimal:
       return spec.sibling < siblings && spec.size >= 1 && spec.size <= kNumberDigitsMax;
@@ -38,15 +42,15 @@ std::size_t SlotData::count(const SlotSpec& spec) const {
 
 // count:varint, then the values as their kind has them.
 void put_slot(const SlotSpec& spec, const SlotData& data, bool inner_dictionary,
-              Compression compression, std::string& out) {
+              Compression compression, VersionRange* version, std::string& out) {
   base::put_varint(data.count(spec), out);
   if (spec.kind == SlotKind::kText) {
     put_inner_texts(data.texts.values, {.dictionary = inner_dictionary, .templates = false},
-                    compression, out);
+                    compression, version, out);
   } else if (is_hex(spec.kind)) {
     put_compressed(data.bytes, compression, out);
   } else {
-    put_integers(data.numbers, out);
+    put_integers(data.numbers, out, {version, NumberUse::kRendered});
   }
 }
 

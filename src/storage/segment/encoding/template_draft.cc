@@ -1,146 +1,118 @@
 #include "storage/segment/encoding/template_draft.h"
 
 #include <algorithm>
-#include <memory>
-#include <optional>
-#include <utility>
 
-#include "platform/base/bytes.h"
+#include "platform/base/text_words.h"
 
 namespace lynxdb::segment {
 namespace {
 
-constexpr std::size_t kRareRowsMax = 2;
-constexpr std::size_t kRareTemplatesMin = 512;
-
-std::vector<TemplateParts> templates_of(const TemplateDraft& draft) {
-  std::vector<TemplateParts> templates(draft.template_count);
-  base::ByteReader in(draft.templates);
-  for (TemplateParts& parts : templates) {
-    parts.resize(static_cast<std::size_t>(in.varint()));
-    for (TemplatePart& part : parts) {
-      part.literal = in.string();
-      part.slot = static_cast<std::uint32_t>(in.varint());
-    }
-  }
-  return templates;
-}
-
-void copy_value(const TemplateDraft::Slot& from, std::size_t position, SlotData& to) {
-  if (from.spec.kind == SlotKind::kText)
-    to.texts.values.push_back(from.data.texts.values[position]);
-  else if (is_hex(from.spec.kind))
-    to.bytes.append(from.data.bytes, position * from.spec.size, from.spec.size);
-  else if (!is_reference(from.spec.kind))
-    to.numbers.push_back(from.data.numbers[position]);
-}
-
-// A draft with fewer templates. Its first template and its first slot are those of whole rows.
-class Redraft {
- public:
-  explicit Redraft(const TemplateDraft& old)
-      : old_(old), codes_(old.template_count), slots_(old.slots.size() + 1) {
-    draft_.slots.push_back({{.kind = SlotKind::kText}, {}});
-    draft_.templates = whole_row_template(0);
-    draft_.template_count = 1;
-  }
-
-  void keep(std::size_t code, const TemplateParts& parts) {
-    codes_[code] = static_cast<std::uint32_t>(draft_.template_count++);
-    base::put_varint(parts.size(), draft_.templates);
-    for (const TemplatePart& part : parts) {
-      if (part.slot != 0 && slots_[part.slot] == 0) {
-        draft_.slots.push_back({old_.slots[part.slot - 1].spec, {}});
-        slots_[part.slot] = static_cast<std::uint32_t>(draft_.slots.size());
-      }
-      base::put_string(part.literal, draft_.templates);
-      base::put_varint(slots_[part.slot], draft_.templates);
-    }
-  }
-
-  TemplateDraft with_rows(std::span<const TemplateParts> templates,
-                          std::span<const std::string_view> texts) && {
-    std::vector<std::size_t> positions(slots_.size());
-    draft_.codes.reserve(texts.size());
-    for (std::size_t row = 0; row < texts.size(); ++row) {
-      const std::uint32_t code = draft_.codes.emplace_back(codes_[old_.codes[row]]);
-      if (code == 0) draft_.slots[0].data.texts.values.push_back(texts[row]);
-      for (const TemplatePart& part : templates[old_.codes[row]]) {
-        const std::size_t position = positions[part.slot]++;
-        if (code != 0 && part.slot != 0)
-          copy_value(old_.slots[part.slot - 1], position, draft_.slots[slots_[part.slot] - 1].data);
-      }
-    }
-    return std::move(draft_);
-  }
-
- private:
-  const TemplateDraft& old_;
-  TemplateDraft draft_;
-  // What the old ones have become, or 0. Slots count from 1, as in TemplatePart.
-  std::vector<std::uint32_t> codes_;
-  std::vector<std::uint32_t> slots_;
-};
+// Each needs a slot of its own. The remaining slots are enough for one of each other kind and size.
+constexpr std::size_t kReferencesMax = kSlotsMax - 224;
+// Of all templates; some 50 MB.
+constexpr std::size_t kDraftPiecesMax = std::size_t{1} << 19U;
 
 }  // namespace
 
-std::string whole_row_template(std::size_t slot) {
-  std::string encoded;
-  base::put_varint(1, encoded);
-  base::put_string({}, encoded);
-  base::put_varint(slot + 1, encoded);
-  return encoded;
-}
-
-void drop_rare_templates(TemplateDraft& draft, std::span<const std::string_view> texts) {
-  if (draft.template_count < kRareTemplatesMin) return;
-  std::vector<std::size_t> rows(draft.template_count);
-  for (const std::uint32_t code : draft.codes) ++rows[code];
-  const std::vector<TemplateParts> templates = templates_of(draft);
-  const auto refers = [&](const TemplatePart& part) {
-    return part.slot != 0 && is_reference(draft.slots[part.slot - 1].spec.kind);
-  };
-  Redraft redraft(draft);
-  std::size_t dropped = 0;
-  for (std::size_t code = 0; code < templates.size(); ++code) {
-    const TemplateParts& parts = templates[code];
-    // All others end in a part without a slot.
-    const bool is_of_whole_rows = parts.back().slot != 0;
-    if (is_of_whole_rows || (rows[code] <= kRareRowsMax && std::ranges::none_of(parts, refers)))
-      ++dropped;
-    else
-      redraft.keep(code, parts);
+bool TemplateDraft::is_same(const Template& known, std::string_view text,
+                            std::span<const Piece> pieces) const {
+  if (known.pieces != pieces.size()) return false;
+  std::size_t end = 0;
+  std::size_t known_end = 0;
+  for (std::size_t i = 0; i < pieces.size(); ++i) {
+    const Piece& other = pieces_[known.first_piece + i];
+    if (other.spec != pieces[i].spec ||
+        text.substr(end, pieces[i].token.begin - end) !=
+            known.example.substr(known_end, other.token.begin - known_end))
+      return false;
+    end = pieces[i].token.end;
+    known_end = other.token.end;
   }
-  if (dropped >= kRareTemplatesMin) draft = std::move(redraft).with_rows(templates, texts);
+  return text.substr(end) == known.example.substr(known_end);
 }
 
-void store_repeated_ids_as_text(TemplateDraft::Slot& slot, Compression compression) {
-  // Codes take up to two bytes themselves.
-  constexpr std::size_t kIdBytesMin = 4;
-  const std::size_t size = slot.spec.size;
-  if (!is_hex(slot.spec.kind) || size < kIdBytesMin) return;
-  std::vector<std::string_view> ids(slot.data.count(slot.spec));
-  for (std::size_t i = 0; i < ids.size(); ++i) ids[i] = {&slot.data.bytes[i * size], size};
-  const std::optional<DistinctTexts> distinct = distinct_texts(ids);
-  if (!distinct || 2 * distinct->entries.size() >= ids.size())
-    return;  // Digits take twice the room.
+bool TemplateDraft::make_room(std::string_view text, std::span<const Piece> pieces) {
+  constexpr std::size_t kPartBytesMax = 8;
+  // Any value may turn out to be part of a literal.
+  std::size_t bytes = text.size() + kPartBytesMax * (pieces.size() + 2);
+  for (const Piece& piece : pieces) {
+    if (!is_reference(piece.spec.kind)) continue;
+    bytes -= piece.token.end - piece.token.begin;
+    const std::tuple key(piece.spec.sibling, piece.spec.kind, piece.spec.size);
+    if (references_.size() == kReferencesMax && !references_.contains(key)) return false;
+    references_.insert(key);
+  }
+  // The template of whole rows still fits behind the last.
+  if (templates_.size() >= templates_max_ || pieces_.size() + pieces.size() > kDraftPiecesMax ||
+      table_bytes_ + bytes + 3 * kPartBytesMax > kTemplateBytesMax)
+    return false;
+  table_bytes_ += bytes;
+  return true;
+}
 
-  const char* const digits =
-      slot.spec.kind == SlotKind::kHex ? "0123456789abcdef" : "0123456789ABCDEF";
-  const auto text = std::make_shared<std::string>();
-  for (const std::string_view entry : distinct->entries)
-    for (const char byte : entry)
-      text->append({digits[static_cast<unsigned char>(byte) >> 4U], digits[byte & 15]});
-  for (std::size_t i = 0; i < ids.size(); ++i)
-    ids[i] = std::string_view(*text).substr(2 * size * distinct->codes[i], 2 * size);
-  TemplateDraft::Slot as_text{{.kind = SlotKind::kText}, {}};
-  as_text.data.texts = {std::move(ids), text};
-  const auto bytes_of = [&](const TemplateDraft::Slot& form) {
-    std::string out;
-    put_slot(form.spec, form.data, true, compression, out);
-    return out.size();
-  };
-  if (bytes_of(as_text) < bytes_of(slot)) slot = std::move(as_text);
+std::uint32_t TemplateDraft::add_template(std::string_view text, std::span<const Piece> pieces) {
+  Template added{.example = text,
+                 .first_piece = static_cast<std::uint32_t>(pieces_.size()),
+                 .pieces = static_cast<std::uint32_t>(pieces.size()),
+                 .first_cell = static_cast<std::uint32_t>(cells_.size())};
+  pieces_.insert(pieces_.end(), pieces.begin(), pieces.end());
+  for (const Piece& piece : pieces) {
+    if (is_reference(piece.spec.kind)) continue;
+    cells_.push_back({draft_value(piece.token), is_number_slot(piece.spec.kind)});
+    added.constant_cells = ++added.cells;
+  }
+  templates_.push_back(added);
+  return static_cast<std::uint32_t>(templates_.size() - 1);
+}
+
+std::optional<std::uint32_t> TemplateDraft::template_of(std::string_view text,
+                                                        std::span<const Piece> pieces) {
+  std::uint64_t hash = hash_of_literals(text, pieces);
+  for (const auto& [spec, token, context] : pieces)
+    hash = hash * 31 + (static_cast<std::uint64_t>(spec.kind) << 40U |
+                        std::uint64_t{spec.size} << 32U | spec.sibling);
+  const auto found = by_hash_.find(hash);
+  if (found != by_hash_.end() && is_same(templates_[found->second], text, pieces))
+    return found->second;
+  if (!make_room(text, pieces)) return std::nullopt;
+  return by_hash_[hash] = add_template(text, pieces);
+}
+
+void TemplateDraft::add_row(std::uint32_t number, std::string_view text,
+                            std::span<const DraftValue> values) {
+  Template& of = templates_[number];
+  ++of.rows;
+  codes_.push_back(number);
+  for (const DraftValue value : values) values_.push_back(value);
+  if (of.constant_cells == 0) return;
+  Cell* cell = &cells_[of.first_cell];
+  for (const DraftValue value : values) {
+    Cell& own = *cell++;
+    if (own.varies) continue;
+    if (own.is_number
+            ? value == own.of_example
+            : base::same_text(token_of(value, text), token_of(own.of_example, of.example)))
+      continue;
+    own.varies = true;
+    --of.constant_cells;
+  }
+}
+
+void TemplateDraft::add_whole_row(std::string_view text) {
+  if (!of_whole_rows_) {
+    const Piece all{.spec = {}, .token = {}, .context = "a row that fits no template"};
+    of_whole_rows_ = add_template({}, {&all, 1});
+    cells_.back().varies = true;
+    templates_.back().constant_cells = 0;
+  }
+  const DraftValue value = draft_value({.end = text.size()});
+  add_row(*of_whole_rows_, text, {&value, 1});
+}
+
+void TemplateDraft::forget_rows() {
+  for (Template& each : templates_) each.rows = 0;
+  codes_.clear();
+  values_.clear();
 }
 
 }  // namespace lynxdb::segment

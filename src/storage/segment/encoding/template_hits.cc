@@ -1,8 +1,11 @@
 #include "storage/segment/encoding/template_hits.h"
 
 #include <algorithm>
+#include <cstring>
 #include <utility>
 #include <vector>
+
+#include "storage/segment/encoding/limits.h"
 
 namespace lynxdb::segment {
 namespace {
@@ -17,40 +20,136 @@ bool is_looked_at(const SlotSpec& spec, const LiteralQuery& query) {
 // Crossings::leaving of the slot that these parts follow.
 std::uint64_t goes_on_in(TemplateView rest, const TemplateLayout& layout,
                          const LiteralQuery& query) {
-  for (const TemplatePart& part : rest) {
-    if (!part.literal.empty()) return query.goes_on_in(part.literal);
-    if (part.slot != 0) return query.goes_on_in(layout.specs[part.slot - 1].kind);
+  std::uint64_t places = 0;
+  for (std::size_t i = 0; i < rest.size(); ++i) {
+    const TemplatePart& part = rest[i];
+    if (!part.literal.empty()) return places | query.goes_on_in(part.literal);
+    if (part.slot == 0) continue;
+    const SlotSpec& spec = layout.specs[part.slot - 1];
+    if (spec.kind != SlotKind::kIfPresent || rest[i + 1].literal.empty())
+      return places | query.goes_on_in(spec.kind);
+    // Either the optional parts follow, or what stands behind them.
+    places |= query.goes_on_in(rest[i + 1].literal);
+    i += spec.size;
   }
-  return 0;
+  return places;
 }
 
 // What the texts of each template have in common: all but what the slots that are looked at hold.
 // Finds the crossings of each slot, too.
-TextHits common_hits(const TemplateLayout& layout, const LiteralQuery& query,
-                     std::vector<Crossings>& crossings) {
-  TextHits hits = TextHits::zeros(layout.templates.size());
-  for (std::size_t i = 0; i < layout.templates.size(); ++i) {
-    LiteralWalk walk(query);
-    for (TemplateView rest = layout.templates[i]; !rest.empty();) {
+class CommonSearch {
+ public:
+  CommonSearch(const TemplateLayout& layout, const LiteralQuery& query)
+      : hits(TextHits::zeros(layout.templates.size())),
+        crossings(layout.specs.size()),
+        layout_(layout),
+        query_(query) {
+    // Without optional parts, only a template's last part has no slot, and nothing follows that.
+    may_touch_.push_back(layout.has_optional_parts || query.needle().empty() ? 1 : 0);
+    for (const SlotSpec& spec : layout.specs)
+      may_touch_.push_back(query.goes_on_in(spec.kind) != 0 ? 1 : 0);
+  }
+
+  // A few at a time, so that their literals are still in the cache from being decompressed.
+  Result<> search(std::size_t begin, std::size_t end) {
+    constexpr std::size_t kTemplatesAtOnce = 256;
+    for (; begin < end; begin += kTemplatesAtOnce)
+      TRY(search_some(begin, std::min(begin + kTemplatesAtOnce, end)));
+    return {};
+  }
+
+  TextHits hits;
+  std::vector<Crossings> crossings;
+
+ private:
+  // One pass over all their literals tells which of the templates deserve a closer look.
+  Result<> search_some(std::size_t begin, std::size_t end) {
+    const std::span<const TemplateView> templates = layout_.templates;
+    const std::string_view all =
+        literals_of({templates[begin].data(), &templates[end - 1].back() + 1});
+    TRY(layout_.literals.load(all));
+    const auto look_where = [&](const auto& find) {
+      std::size_t code = begin;
+      for (std::size_t at = find(0); at < all.size(); at = find(end_in(all, code))) {
+        while (end_in(all, code) <= at) ++code;
+        look_within_literals(code);
+      }
+    };
+    look_where([&](std::size_t from) { return query_.find(all, from); });
+    look_where([&](std::size_t from) { return query_.find_risky_byte(all, from, kAnyCrossing); });
+    for (std::size_t code = begin; code < end; ++code) {
+      unsigned may_cross = 0;
+      for (const TemplatePart& part : templates[code]) may_cross |= may_touch_[part.slot];
+      if (may_cross != 0 && hits.text[code] != kHolds) look_across_slots(code);
+    }
+    return {};
+  }
+
+  std::size_t end_in(std::string_view all, std::size_t code) const {
+    const std::string_view last = layout_.templates[code].back().literal;
+    return static_cast<std::size_t>(last.data() - all.data()) + last.size();
+  }
+
+  void look_within_literals(std::size_t code) {
+    const TemplateView parts = layout_.templates[code];
+    const std::uint8_t surest = layout_.has_optional_parts ? kMayHold : kHolds;
+    for (const TemplatePart& part : parts) {
+      const bool is_last = part.slot == 0 && &part == &parts.back();
+      hits.text[code] |= query_.hit_of(part.literal) & surest;
+      hits.json[code] |= query_.json_hit_of(part.literal, is_last ? 0 : kAnyCrossing) & surest;
+    }
+  }
+
+  void look_across_slots(std::size_t code) {
+    LiteralWalk walk(query_);
+    std::size_t optional_parts = 0;
+    std::uint64_t before_optional = 0;
+    for (TemplateView rest = layout_.templates[code]; !rest.empty();) {
       const TemplatePart& part = rest.front();
       rest = rest.subspan(1);
-      walk.take_text(part.literal);
-      if (walk.may_hold()) hits.text[i] |= query.hit_of(part.literal);
-      const bool is_last = part.slot == 0 && rest.empty();
-      if (walk.may_hold_in_json())
-        hits.json[i] |= query.json_hit_of(part.literal, is_last ? 0 : ~std::uint64_t{0});
-      if (part.slot == 0) continue;
-      const SlotSpec& spec = layout.specs[part.slot - 1];
-      crossings[part.slot - 1].entering |= walk.begun();
-      if (spec.kind == SlotKind::kText)
-        crossings[part.slot - 1].leaving |= goes_on_in(rest, layout, query);
-      walk.take_slot(spec);
+      // Nothing follows the last literal, so it only matters for what has begun.
+      if (part.slot == 0 && rest.empty() && walk.begun() == 0) break;
+      walk.take_ends(part.literal);
+      if (part.slot != 0) {
+        const SlotSpec& spec = layout_.specs[part.slot - 1];
+        if (spec.kind == SlotKind::kIfPresent) {
+          optional_parts = spec.size;
+          before_optional = walk.begun();
+          continue;
+        }
+        crossings[part.slot - 1].entering |= walk.begun();
+        if (spec.kind == SlotKind::kText)
+          crossings[part.slot - 1].leaving |= goes_on_in(rest, layout_, query_);
+        walk.take_slot(spec);
+      }
+      if (optional_parts > 0 && --optional_parts == 0) walk.resume(before_optional);
     }
-    if (!walk.may_hold()) continue;
-    hits.text[i] |= kMayHold;
-    hits.json[i] |= kMayHold;
+    if (!walk.may_hold()) return;
+    hits.text[code] |= kMayHold;
+    hits.json[code] |= kMayHold;
   }
-  return hits;
+
+  static constexpr std::uint64_t kAnyCrossing = ~std::uint64_t{0};
+
+  const TemplateLayout& layout_;
+  const LiteralQuery& query_;
+  std::vector<std::uint8_t>
+      may_touch_;  // By TemplatePart::slot: it may have a byte of the literal.
+};
+
+// Searches the templates of the rows that matter. `codes`: of all rows up to the last of them.
+Result<> search_used_templates(std::size_t templates, std::span<const std::uint32_t> codes,
+                               Stretch rows, CommonSearch& common) {
+  std::vector<std::uint8_t> is_used(templates);
+  for (const std::uint32_t row : rows.only) is_used[codes[row]] = 1;
+  if (rows.only.empty())
+    for (const std::uint32_t code : codes.subspan(rows.begin, rows.size())) is_used[code] = 1;
+  for (auto end = is_used.begin(); end != is_used.end();) {
+    const auto begin = std::find(end, is_used.end(), 1);
+    end = std::find(begin, is_used.end(), 0);
+    TRY(common.search(begin - is_used.begin(), end - is_used.begin()));
+  }
+  return {};
 }
 
 // Of the values of each slot that is looked at, as far as they lie in its stretch.
@@ -73,18 +172,18 @@ std::vector<Stretch> all_values(const TemplateLayout& layout) {
 }
 
 // Where the values of a stretch of rows are, for each slot.
-Result<std::vector<Stretch>> slot_stretches(const TemplateLayout& layout,
-                                            std::span<const std::uint32_t> codes, Stretch rows) {
+Result<std::vector<Stretch>> slot_stretches(const TemplateLayout& layout, Stretch rows) {
+  const std::span<const std::uint32_t> codes = TRY(layout.first_codes(rows.end));
   Counts begin(layout.specs.size());
   layout.count_values(codes.first(rows.begin), begin);
   Counts end = begin;
-  layout.count_values(codes.subspan(rows.begin, rows.size()), end);
-  Counts used = end;
-  layout.count_values(codes.subspan(rows.end), used);
-  TRY(layout.check_counts(used));
+  layout.count_values(codes.subspan(rows.begin), end);
   std::vector<Stretch> stretches(layout.specs.size());
-  for (std::size_t slot = 0; slot < layout.specs.size(); ++slot)
+  for (std::size_t slot = 0; slot < layout.specs.size(); ++slot) {
+    if (layout.values[slot] && end[slot] > layout.values[slot]->size())
+      return corrupt("a slot with fewer values than its templates use");
     stretches[slot] = {begin[slot], end[slot]};
+  }
   return stretches;
 }
 
@@ -92,29 +191,51 @@ Result<std::vector<Stretch>> slot_stretches(const TemplateLayout& layout,
 struct SlotHits {
   const std::uint8_t* text = nullptr;
   const std::uint8_t* json = nullptr;
+  std::uint32_t size = 0;
   std::uint32_t next = 0;
   bool by_row = false;
 };
 
+std::uint64_t eight_hits(const std::uint8_t* hits) {
+  std::uint64_t word = 0;
+  std::memcpy(&word, hits, sizeof word);
+  return word;
+}
+
 // Adds the hits of a reference to the rows whose templates have it.
-void add_reference(const TemplateLayout& layout, std::size_t slot, const SlotHits& from,
+void add_reference(const TemplateLayout& layout, std::size_t slot, const SlotHits from,
                    std::span<const std::uint32_t> codes, TextHits& hits) {
   std::vector<std::uint8_t> of_template;  // All bits, or none.
   for (const TemplateView parts : layout.templates)
     of_template.push_back(std::ranges::count(parts, slot + 1, &TemplatePart::slot) > 0 ? 0xff : 0);
-  std::vector<std::uint8_t> of_row(codes.size(), 0xff);
-  if (std::ranges::count(of_template, 0) > 0)
-    std::ranges::transform(codes, of_row.begin(),
-                           [has = of_template.data()](auto code) { return has[code]; });
-  const auto add = [has = std::span(of_row)](const std::uint8_t* some, std::uint8_t* all) {
-    for (std::size_t i = 0; i < has.size(); ++i) all[i] |= some[i] & has[i];
-  };
-  add(from.text, hits.text.data());
-  add(from.json, hits.json.data());
+  std::uint8_t* const text = hits.text.data();
+  std::uint8_t* const json = hits.json.data();
+  const std::size_t rows = codes.size();
+  if (std::ranges::count(of_template, 0) == 0) {
+    const auto add = [rows](const std::uint8_t* some, std::uint8_t* all) {
+      for (std::size_t i = 0; i < rows; ++i) all[i] |= some[i];
+    };
+    add(from.text, text);
+    add(from.json, json);
+    return;
+  }
+  // Most rows have no hit, and are passed over eight at a time.
+  const std::uint8_t* const has = of_template.data();
+  for (std::size_t begin = 0; begin < rows; begin += 8) {
+    const std::size_t end = std::min(begin + 8, rows);
+    if (end - begin == 8 && (eight_hits(from.text + begin) | eight_hits(from.json + begin)) == 0)
+      continue;
+    for (std::size_t i = begin; i < end; ++i) {
+      const std::uint8_t mask = has[codes[i]];
+      text[i] |= from.text[i] & mask;
+      json[i] |= from.json[i] & mask;
+    }
+  }
 }
 
-// Adds the hits of the slots that `lists` names, row by row.
-void add_slots(const SlotLists& lists, std::span<SlotHits> of_slot,
+// Adds the hits of the slots that `lists` names, row by row. False unless the rows use exactly the
+// values that these slots have.
+bool add_slots(const SlotLists& lists, std::span<SlotHits> of_slot,
                std::span<const std::uint32_t> codes, std::span<const std::uint32_t> rows,
                TextHits& hits) {
   // Bytes may alias anything, so vectors would be looked into anew after each store.
@@ -137,18 +258,22 @@ void add_slots(const SlotLists& lists, std::span<SlotHits> of_slot,
     for (std::size_t k = borders[codes[i]], end = borders[codes[i] + 1]; k < end; ++k) {
       SlotHits& from = of_slot[slots[k]];
       const std::uint32_t at = from.by_row ? row : from.next++;
+      if (at >= from.size) return false;
       in_text |= from.text[at];
       in_json |= from.json[at];
     }
     text[i] = in_text;
     json[i] = in_json;
   }
+  return std::ranges::all_of(
+      of_slot, [](const SlotHits& from) { return from.by_row || from.next == from.size; });
 }
 
 // Joins what is known of the templates of the rows, `codes`, with the hits of their slots.
-TextHits row_hits(const TemplateLayout& layout, std::span<const std::uint32_t> codes,
-                  const TextHits& common, std::span<const TextHits> own,
-                  std::span<const TextHits* const> siblings, std::span<const std::uint32_t> rows) {
+Result<TextHits> row_hits(const TemplateLayout& layout, std::span<const std::uint32_t> codes,
+                          const TextHits& common, std::span<const TextHits> own,
+                          std::span<const TextHits* const> siblings,
+                          std::span<const std::uint32_t> rows) {
   // Each costs a pass over all rows, and one over all templates.
   constexpr std::size_t kWholeReferencesMax = 4;
   TextHits hits = TextHits::zeros(codes.size());
@@ -157,7 +282,10 @@ TextHits row_hits(const TemplateLayout& layout, std::span<const std::uint32_t> c
       for (const std::uint32_t code : codes) *of_row++ = of_template[code];
     };
     look_up(common.text.data(), hits.text.data());
-    look_up(common.json.data(), hits.json.data());
+    if (common.json == common.text)
+      hits.json = hits.text;
+    else
+      look_up(common.json.data(), hits.json.data());
   }
   std::vector<SlotHits> sources(layout.specs.size());
   std::vector<std::uint8_t> is_left(layout.specs.size());
@@ -165,17 +293,19 @@ TextHits row_hits(const TemplateLayout& layout, std::span<const std::uint32_t> c
   for (std::size_t slot = 0; slot < layout.specs.size(); ++slot) {
     const SlotSpec& spec = layout.specs[slot];
     const TextHits& from = is_reference(spec.kind) ? *siblings[spec.sibling] : own[slot];
-    if (!from.any()) continue;
+    if (spec.kind == SlotKind::kIfPresent || !from.any()) continue;
     sources[slot] = {.text = (spec.kind == SlotKind::kSameJson ? from.json : from.text).data(),
                      .json = from.json.data(),
+                     .size = static_cast<std::uint32_t>(from.json.size()),
                      .by_row = is_reference(spec.kind)};
     if (sources[slot].by_row && rows.empty() && whole_references++ < kWholeReferencesMax)
       add_reference(layout, slot, sources[slot], codes, hits);
     else
       is_left[slot] = 1;
   }
-  if (std::ranges::count(is_left, 1) > 0)
-    add_slots(layout.slots_among(is_left), sources, codes, rows, hits);
+  if (std::ranges::count(is_left, 1) > 0 &&
+      !add_slots(layout.slots_among(is_left), sources, codes, rows, hits))
+    return corrupt("a slot with another number of values than its templates use");
   return hits;
 }
 
@@ -184,27 +314,29 @@ TextHits row_hits(const TemplateLayout& layout, std::span<const std::uint32_t> c
 Result<TextHits> template_hits(const TemplateLayout& layout, const LiteralQuery& query,
                                Stretch stretch, std::span<const TextHits* const> siblings,
                                std::span<const std::uint32_t> rows) {
-  std::vector<Crossings> crossings(layout.specs.size());
-  const TextHits common = common_hits(layout, query, crossings);
+  // With few templates, reading which are used costs more than searching all.
+  constexpr std::size_t kManyTemplates = 256;
+  const bool whole = stretch.size() == layout.codes.size();
+  CommonSearch search(layout, query);
+  if (layout.templates.size() >= kManyTemplates && (!whole || !stretch.only.empty())) {
+    const std::span<const std::uint32_t> codes = TRY(layout.first_codes(stretch.end));
+    TRY(search_used_templates(layout.templates.size(), codes, stretch, search));
+  } else {
+    TRY(search.search(0, layout.templates.size()));
+  }
+  const TextHits& common = search.hits;
   const bool looks_at_values = std::ranges::any_of(
       layout.specs, [&](const SlotSpec& spec) { return is_looked_at(spec, query); });
   const bool from_others =
       common.any() || std::ranges::any_of(siblings, [](auto* hits) { return hits->any(); });
   if (!looks_at_values && !from_others) return TextHits::none();
-  const bool whole = stretch.size() == layout.codes.size();
-  std::vector<std::uint32_t> codes;
   std::vector<Stretch> stretches = all_values(layout);
-  if (looks_at_values && !whole) {
-    codes = TRY(layout.codes.all());
-    stretches = TRY(slot_stretches(layout, codes, stretch));
-  }
-  const std::vector<TextHits> own = TRY(own_hits(layout, query, stretches, crossings));
+  if (looks_at_values && !whole) stretches = TRY(slot_stretches(layout, stretch));
+  const std::vector<TextHits> own = TRY(own_hits(layout, query, stretches, search.crossings));
   const bool from_values = std::ranges::any_of(own, &TextHits::any);
   if (!from_others && !from_values) return TextHits::none();
-  // Values of slots are counted off below.
-  if (codes.empty()) codes = TRY(from_values ? layout.checked_codes() : layout.codes.all());
-  TextHits hits = row_hits(layout, std::span(codes).subspan(stretch.begin, stretch.size()), common,
-                           own, siblings, rows);
+  const std::span<const std::uint32_t> codes = TRY(layout.first_codes(stretch.end));
+  TextHits hits = TRY(row_hits(layout, codes.subspan(stretch.begin), common, own, siblings, rows));
   return hits.any() ? std::move(hits) : TextHits::none();
 }
 

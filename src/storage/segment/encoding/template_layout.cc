@@ -55,14 +55,24 @@ SlotLists TemplateLayout::slots_among(std::span<const std::uint8_t> wanted) cons
   return lists;
 }
 
+const SlotLists& TemplateLayout::stored_slots() const {
+  if (!known_stored_slots) {
+    std::vector<std::uint8_t> is_stored;
+    for (const SlotSpec& spec : specs) is_stored.push_back(is_reference(spec.kind) ? 0 : 1);
+    known_stored_slots = slots_among(is_stored);
+  }
+  return *known_stored_slots;
+}
+
 // Many rows are counted by template first: looking up the slots of each would cost more than all
 // else when one row in thousands is wanted.
 void TemplateLayout::count_values(std::span<const std::uint32_t> of_codes, Counts& counts) const {
   constexpr std::size_t kRowsPerTemplate = 4;
+  const SlotLists& stored = stored_slots();
   if (of_codes.size() <= kRowsPerTemplate * templates.size())
-    return count_row_by_row(stored_slots, of_codes, counts);
+    return count_row_by_row(stored, of_codes, counts);
   if (templates.size() == 1) {
-    for (const std::uint16_t slot : stored_slots.of(0)) counts[slot] += of_codes.size();
+    for (const std::uint16_t slot : stored.of(0)) counts[slot] += of_codes.size();
     return;
   }
   // Neighbours mostly have the same template, and a counter can be raised once in a few cycles.
@@ -74,7 +84,7 @@ void TemplateLayout::count_values(std::span<const std::uint32_t> of_codes, Count
   }
   if (of_codes.size() % 2 != 0) ++even[of_codes.back()];
   for (std::size_t code = 0; code < even.size(); ++code) {
-    for (const std::uint16_t slot : stored_slots.of(code)) counts[slot] += even[code] + odd[code];
+    for (const std::uint16_t slot : stored.of(code)) counts[slot] += even[code] + odd[code];
   }
 }
 
@@ -87,11 +97,18 @@ Result<void> TemplateLayout::check_counts(const Counts& used) const {
   return {};
 }
 
-Result<std::vector<std::uint32_t>> TemplateLayout::checked_codes() const {
-  std::vector<std::uint32_t> all = TRY(codes.all());
+Result<std::span<const std::uint32_t>> TemplateLayout::first_codes(std::size_t rows) const {
+  if (known_codes.size() < rows) known_codes = TRY(codes.first(rows));
+  return std::span<const std::uint32_t>(known_codes).first(rows);
+}
+
+Result<std::span<const std::uint32_t>> TemplateLayout::checked_codes() const {
+  const std::span<const std::uint32_t> all = TRY(all_codes());
+  if (are_counts_checked) return all;
   Counts used(specs.size());
   count_values(all, used);
   TRY(check_counts(used));
+  are_counts_checked = true;
   return all;
 }
 

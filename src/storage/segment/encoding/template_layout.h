@@ -5,13 +5,13 @@
 #include <cstdint>
 #include <optional>
 #include <span>
-#include <string>
 #include <vector>
 
 #include "platform/base/result.h"
 #include "storage/segment/encoding/codes.h"
 #include "storage/segment/encoding/slot_values.h"
 #include "storage/segment/encoding/template_format.h"
+#include "storage/segment/encoding/template_table.h"
 
 namespace lynxdb::segment {
 
@@ -25,17 +25,19 @@ struct SlotLists {
   }
 };
 
-struct TemplateLayout {
+struct TemplateLayout : TemplateTable {
   using Counts = std::vector<std::size_t>;  // Of values, for each slot.
 
-  std::string literals;  // What the parts borrow from, and kRenderSlack bytes more.
-  TemplateParts parts;   // Of all templates.
-  std::vector<TemplateView> templates;
   std::vector<SlotSpec> specs;
   std::vector<std::optional<SlotValues>> values;  // Of slots that are no references.
   Codes codes;
   std::size_t text_bytes = 0;
-  SlotLists stored_slots{};  // Those that are no references.
+  mutable std::optional<SlotLists> known_stored_slots{};
+  mutable std::vector<std::uint32_t> known_codes{};  // Of the first rows.
+  mutable bool are_counts_checked = false;
+
+  // Those that are no references. A search that finds nothing never needs them.
+  const SlotLists& stored_slots() const;
 
   // The slots of each template for which `wanted` is not 0.
   SlotLists slots_among(std::span<const std::uint8_t> wanted) const;
@@ -43,8 +45,12 @@ struct TemplateLayout {
   void count_values(std::span<const std::uint32_t> of_codes, Counts& counts) const;
   // Errors: kCorruption unless each slot has as many values as all rows use.
   Result<void> check_counts(const Counts& used) const;
-  // The template of each row, after that check.
-  Result<std::vector<std::uint32_t>> checked_codes() const;
+  // The templates of the first `rows`. Kept for the next word and for the rows that were found,
+  // and valid until more are asked for.
+  Result<std::span<const std::uint32_t>> first_codes(std::size_t rows) const;
+  Result<std::span<const std::uint32_t>> all_codes() const { return first_codes(codes.size()); }
+  // The same after that check.
+  Result<std::span<const std::uint32_t>> checked_codes() const;
 };
 
 }  // namespace lynxdb::segment

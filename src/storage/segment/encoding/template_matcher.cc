@@ -1,6 +1,7 @@
 #include "storage/segment/encoding/template_matcher.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "platform/base/text_words.h"
 #include "storage/segment/encoding/floats.h"
@@ -11,10 +12,9 @@ namespace {
 
 // What is kept of templates, and how many parts may fail on a text, before parsing it is the better
 // way.
-constexpr std::size_t kPatternsMax = 4096;
-constexpr std::size_t kPartsInAllMax = 65'536;
+constexpr std::size_t kPartsInAllMax = 262'144;
 constexpr std::size_t kOthersMax = 128;
-constexpr std::size_t kMissesMax = 512;
+constexpr std::size_t kMissesMax = 1024;
 constexpr std::size_t kNoEnd = std::string_view::npos;
 // How far before a value it may be that another column's text begins.
 constexpr std::size_t kBackMax = 64;
@@ -36,60 +36,83 @@ TemplateMatcher::TemplateMatcher(const TemplateRules& rules, const Siblings& sib
   by_first_byte_.fill(kNoPart);
 }
 
+void TemplateMatcher::set_literal(Part& part, std::string_view literal) {
+  part.literal = literal;
+  const std::string_view head = literal.substr(0, part.head.size());
+  std::ranges::copy(head, part.head.begin());
+  part.head_mask = static_cast<std::uint16_t>((1U << head.size()) - 1);
+}
+
+std::uint32_t TemplateMatcher::add_part(const Part& part) {
+  parts_.push_back(part);
+  set_literal(parts_.back(), part.literal);
+  return static_cast<std::uint32_t>(parts_.size() - 1);
+}
+
+void TemplateMatcher::split(std::uint32_t at, std::size_t size) {
+  Part rest = parts_[at];
+  Part shared{.step = Step::kNothing, .other = rest.other, .literal = {}, .spec = {}};
+  set_literal(shared, rest.literal.substr(0, size));
+  rest.literal.remove_prefix(size);
+  rest.other = kNoPart;
+  shared.next = add_part(rest);
+  parts_[at] = shared;
+}
+
 // What is frequent is mostly met early, so new parts go to the back.
-std::uint32_t TemplateMatcher::place(std::uint32_t first, const Part& part) {
+std::uint32_t TemplateMatcher::place(std::uint32_t& root, std::uint32_t before, Part part) {
   std::uint32_t last = kNoPart;
   std::size_t others = 0;
-  for (std::uint32_t at = first; at != kNoPart; at = parts_[at].other) {
+  for (std::uint32_t at = before == kNoPart ? root : parts_[before].next; at != kNoPart;) {
     const Part& known = parts_[at];
-    if (known.step == part.step && known.slot == part.slot && known.spec == part.spec &&
-        known.literal == part.literal)
+    const auto shared = static_cast<std::size_t>(
+        std::ranges::mismatch(known.literal, part.literal).in1 - known.literal.begin());
+    const bool shares_all = shared == known.literal.size();
+    if (shares_all && shared == part.literal.size() && known.step == part.step &&
+        known.spec == part.spec && known.rule == part.rule)
       return at;
-    if (++others == kOthersMax) return kNoPart;
-    last = at;
+    if (shared == 0) {
+      if (++others == kOthersMax) return kNoPart;
+      last = std::exchange(at, known.other);
+      continue;
+    }
+    if (!shares_all || known.step != Step::kNothing) split(at, shared);
+    part.literal.remove_prefix(shared);
+    at = parts_[at].next;
+    others = 0;
   }
-  const auto added = static_cast<std::uint32_t>(parts_.size());
-  Part& kept = parts_.emplace_back(part);
-  const std::string_view head = part.literal.substr(0, kept.head.size());
-  std::ranges::copy(head, kept.head.begin());
-  kept.head_mask = static_cast<std::uint16_t>((1U << head.size()) - 1);
-  if (last != kNoPart) parts_[last].other = added;
+  const std::uint32_t added = add_part(part);
+  if (last != kNoPart)
+    parts_[last].other = added;
+  else
+    (before == kNoPart ? root : parts_[before].next) = added;
   return added;
 }
 
 void TemplateMatcher::learn(std::uint32_t number, std::string_view text,
-                            std::span<const Piece> pieces, std::span<const std::uint32_t> slots) {
+                            std::span<const Piece> pieces) {
   if (number < known_.size() && known_[number]) return;
-  if (templates_ == kPatternsMax || parts_.size() + pieces.size() >= kPartsInAllMax) return;
+  if (parts_.size() + pieces.size() >= kPartsInAllMax) return;
   known_.resize(std::max<std::size_t>(known_.size(), number + std::size_t{1}));
   known_[number] = true;
-  ++templates_;
   values_.resize(std::max(values_.size(), pieces.size()));
-  forks_.resize(values_.size());
   const bool begins_fixed = pieces.empty() ? !text.empty() : pieces.front().token.begin > 0;
   std::uint32_t& root = by_first_byte_[begins_fixed ? static_cast<unsigned char>(text[0]) : 256];
   std::uint32_t before = kNoPart;
-  const auto follow = [&](const Part& part) {
-    const auto first = [&]() -> std::uint32_t& {
-      return before == kNoPart ? root : parts_[before].next;
-    };
-    const std::uint32_t placed = place(first(), part);
-    if (first() == kNoPart) first() = placed;
-    before = placed;
-    return placed != kNoPart;
-  };
   std::size_t end = 0;
-  for (std::size_t i = 0; i < pieces.size(); ++i) {
-    const Piece& piece = pieces[i];
-    if (!follow({.step = step_of(piece.spec, text[piece.token.begin]),
-                 .slot = slots[i],
-                 .literal = text.substr(end, piece.token.begin - end),
-                 .spec = piece.spec,
-                 .rule = is_reference(piece.spec.kind) ? nullptr : rules_.find(piece.context)}))
-      return;
+  for (const Piece& piece : pieces) {
+    const std::string_view literal = text.substr(end, piece.token.begin - end);
+    before = place(root, before,
+                   {.step = step_of(piece.spec, text[piece.token.begin]),
+                    .back = static_cast<std::uint8_t>(std::min(literal.size(), kBackMax)),
+                    .literal = literal,
+                    .spec = piece.spec,
+                    .rule = is_reference(piece.spec.kind) ? nullptr : rules_.find(piece.context)});
+    if (before == kNoPart) return;
     end = piece.token.end;
   }
-  follow({.step = Step::kEnd, .slot = number, .literal = text.substr(end), .spec = {}});
+  place(root, before,
+        {.step = Step::kEnd, .number = number, .literal = text.substr(end), .spec = {}});
 }
 
 TemplateMatcher::Step TemplateMatcher::step_of(const SlotSpec& spec, char first) const {
@@ -135,7 +158,7 @@ std::size_t TemplateMatcher::take_json(const Part& part, std::string_view text, 
 }
 
 LYNXDB_INLINE std::size_t TemplateMatcher::take(Part& part, std::string_view text, std::size_t at,
-                                                Value& value) {
+                                                DraftValue& value) {
   Token token{.kind = part.spec.kind, .size = part.spec.size, .begin = at};
   if (!known_values_.take(text, part.rule, token)) return kNoEnd;
   const bool looks = ++part.plain_values < kPlainValuesMin || part.plain_values % kLookEvery == 0;
@@ -143,7 +166,7 @@ LYNXDB_INLINE std::size_t TemplateMatcher::take(Part& part, std::string_view tex
     part.plain_values = 0;
     return kNoEnd;
   }
-  value = {part.slot, part.spec.kind, token.number, {text.data() + at, token.end - at}};
+  value = draft_value(token);
   return token.end;
 }
 
@@ -170,14 +193,16 @@ std::optional<std::uint32_t> TemplateMatcher::match_from(std::uint32_t first,
         case Step::kEnd:
           if (begin != text.size()) break;
           value_count_ = values;
-          return part.slot;
+          return part.number;
+        case Step::kNothing:
+          end = begin;
+          break;
         case Step::kValue:
           end = take(part, text, begin, values_[values]);
           break;
         case Step::kArray:
           end = member_array_end(text, begin).value_or(kNoEnd);
-          if (end != kNoEnd)
-            values_[values] = {part.slot, SlotKind::kText, 0, text.substr(begin, end - begin)};
+          if (end != kNoEnd) values_[values] = draft_value({.begin = begin, .end = end});
           break;
         case Step::kSameString:
           end = take_string(part, text, begin);
@@ -195,7 +220,8 @@ std::optional<std::uint32_t> TemplateMatcher::match_from(std::uint32_t first,
       tried = part.other;
       continue;
     }
-    if (part.other != kNoPart) *fork++ = {part.other, values, at};
+    if (part.other != kNoPart && fork != forks_.data() + forks_.size())
+      *fork++ = {part.other, values, at};
     values += part.step == Step::kValue || part.step == Step::kArray ? 1 : 0;
     at = end;
     tried = part.next;
@@ -221,9 +247,8 @@ void TemplateMatcher::note_first_bytes() {
 bool TemplateMatcher::may_be_reference(const Part& part, std::string_view text, Token token) {
   if (!rules_.texts.empty()) {
     note_first_bytes();
-    const std::size_t back = std::min(part.literal.size(), kBackMax);
     std::size_t at = token.begin;
-    while (token.begin - at < back && text[at - 1] != ' ') --at;
+    while (token.begin - at < part.back && text[at - 1] != ' ') --at;
     for (; at <= token.begin; ++at) {
       if (!first_bytes_[static_cast<unsigned char>(text[at])]) continue;
       if (at > 0 && is_word_char(text[at - 1]) && is_word_char(text[at])) continue;

@@ -41,7 +41,7 @@ class Matching {
       : texts_(std::move(texts)), columns_(std::move(columns)) {
     std::vector<std::string_view> values(texts_.begin(), texts_.end());
     const Siblings siblings{columns_, {}};
-    const TemplateRules rules = learn_rules(values, siblings, true);
+    const TemplateRules rules = learn_rules(values, siblings, ChunkVersion::kNewest);
     TemplateParser parser(rules, siblings);
     TemplateMatcher matcher(rules, siblings);
     for (std::size_t row = 0; row < values.size(); ++row) {
@@ -55,9 +55,7 @@ class Matching {
         check_values(values[row], *pieces, matcher.values());
         continue;
       }
-      std::vector<std::uint32_t> slots(pieces->size());
-      for (std::uint32_t i = 0; i < slots.size(); ++i) slots[i] = i;
-      matcher.learn(known.first->second, values[row], *pieces, slots);
+      matcher.learn(known.first->second, values[row], *pieces);
     }
   }
 
@@ -65,19 +63,11 @@ class Matching {
 
  private:
   static void check_values(std::string_view text, const std::vector<Piece>& pieces,
-                           std::span<const TemplateMatcher::Value> values) {
-    auto value = values.begin();
-    for (std::uint32_t i = 0; i < pieces.size(); ++i) {
-      const Piece& piece = pieces[i];
-      if (is_reference(piece.spec.kind)) continue;
-      ASSERT_NE(value, values.end());
-      EXPECT_EQ(value->slot, i);
-      EXPECT_EQ(value->kind, piece.spec.kind);
-      EXPECT_EQ(value->token, text.substr(piece.token.begin, piece.token.end - piece.token.begin));
-      EXPECT_EQ(value->number, piece.token.number) << text;
-      ++value;
-    }
-    EXPECT_EQ(value, values.end());
+                           std::span<const DraftValue> values) {
+    std::vector<DraftValue> parsed;
+    for (const Piece& piece : pieces)
+      if (!is_reference(piece.spec.kind)) parsed.push_back(draft_value(piece.token));
+    EXPECT_EQ(std::vector(values.begin(), values.end()), parsed) << text;
   }
 
   std::vector<std::string> texts_;
@@ -184,6 +174,9 @@ TEST(TemplateMatcher, AgreesWithTheParserOnWhatNearlyIsAValue) {
        {"2026-01-15T10:30:59.999Z", "2026-01-15T10:31:00.000Z", "2026-01-15T10:30:60.000Z",
         "2026-02-30T10:30:05.120Z", "2026-01-15T10:30:05.12xZ", "2026-01-15T10:30:05,120Z",
         "2026-01-15T10:30:05.120z", "2262-04-11T23:47:15.000Z", "2026-01-15T10:30"}},
+      {"10:30:05.120",
+       {"23:59:59.999", "24:30:05.120", "10:30:60.120", "10:30:05,120", "10:30:05.12", "10:30:05",
+        "10:30:05.1200", "10:30:051"}},
       {"00ff17ab", {"00ff17ag", "g0ff17ab", "00ff17AB", "00ff17a", "00ff17ab0"}},
       {"0123456789abcdef01234567", {"g123456789abcdef01234567", "0123456789abcdef0123456/"}},
       {"12.50", {"0.00", "012.50", "12.5", "12.500", "12.50.1", "12.", "12345678901234567.50"}}};
@@ -222,7 +215,7 @@ TEST(TemplateMatcher, NoticesWhenAValueBeginsToRepeatAColumn) {
       learn_rules(std::vector<std::string_view>(texts.begin(), texts.end()), siblings);
   TemplateParser parser(rules, siblings);
   TemplateMatcher matcher(rules, siblings);
-  matcher.learn(0, texts[0], *parser.parse(texts[0], 0), std::vector<std::uint32_t>{0});
+  matcher.learn(0, texts[0], *parser.parse(texts[0], 0));
   for (std::size_t row = 0; row < texts.size(); ++row) {
     const bool is_matched = matcher.match(texts[row], row).has_value();
     if (row < 1000 || row >= 1032) ASSERT_EQ(is_matched, row < 1000) << row;
@@ -233,11 +226,12 @@ TEST(TemplateMatcher, StopsLearningInsteadOfGrowing) {
   const TemplateRules rules;
   TemplateMatcher matcher(rules, {});
   std::vector<std::string> texts;
-  for (std::uint32_t i = 0; i < 5000; ++i)
+  for (std::uint32_t i = 0; i < 300'000; ++i)
     texts.push_back("template of its own " + std::to_string(i));
-  for (std::uint32_t i = 0; i < texts.size(); ++i) matcher.learn(i, texts[i], {}, {});
+  for (std::uint32_t i = 0; i < texts.size(); ++i) matcher.learn(i, texts[i], {});
   EXPECT_EQ(matcher.match(texts[0], 0), 0U);
-  EXPECT_EQ(matcher.match(texts[4999], 0), std::nullopt);
+  EXPECT_EQ(matcher.match(texts[99'999], 0), 99'999U);
+  EXPECT_EQ(matcher.match(texts.back(), 0), std::nullopt);
 }
 
 }  // namespace

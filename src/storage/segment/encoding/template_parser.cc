@@ -1,14 +1,49 @@
 #include "storage/segment/encoding/template_parser.h"
 
+#include "platform/base/hash.h"
 #include "storage/segment/encoding/json_arrays.h"
 
 namespace lynxdb::segment {
+namespace {
+
+std::uint64_t bit_of_byte(char byte) {
+  return std::uint64_t{1} << static_cast<unsigned char>(byte) % 64;
+}
+
+}  // namespace
+
+std::uint64_t hash_of_literals(std::string_view text, std::span<const Piece> pieces) {
+  std::uint64_t hash = 0;
+  std::size_t end = 0;
+  for (const Piece& piece : pieces) {
+    hash = hash * 31 + base::xxh3(text.substr(end, piece.token.begin - end));
+    end = piece.token.end;
+  }
+  return hash * 31 + base::xxh3(text.substr(end));
+}
+
 TemplateParser::TemplateParser(const TemplateRules& rules, const Siblings& siblings)
     : rules_(rules), siblings_(siblings) {
   for (const std::uint32_t sibling : rules.texts) {
     const RowStrings strings(*siblings.columns[sibling]);
     if (strings.any()) text_columns_.push_back({sibling, strings});
   }
+  for (const auto& [context, rule] : rules.of_context) {
+    if (!rule.text && rule.hex == 0) continue;
+    if (context.empty()) {
+      has_rule_without_context_ = true;
+      continue;
+    }
+    word_rule_ends_[static_cast<unsigned char>(context.back())] |=
+        context.size() == 1 ? UINT64_MAX : bit_of_byte(context[context.size() - 2]);
+  }
+}
+
+// Spares most words the search for their context and its rule.
+bool TemplateParser::may_have_word_rule(std::string_view text, std::size_t at) const {
+  if (at == last_end_) return has_rule_without_context_;
+  const std::uint64_t before = word_rule_ends_[static_cast<unsigned char>(text[at - 1])];
+  return at == 1 ? before != 0 : (before & bit_of_byte(text[at - 2])) != 0;
 }
 
 void TemplateParser::take_row(std::size_t row, std::size_t bytes_max) {
@@ -74,6 +109,7 @@ std::size_t TemplateParser::take_word(std::string_view text, const Word& word) {
   if (begins_uuid(text, word, SlotKind::kHex)) return take_uuid(word.begin, SlotKind::kHex);
   if (rules_.takes_upper_hex && begins_uuid(text, word, SlotKind::kUpperHex))
     return take_uuid(word.begin, SlotKind::kUpperHex);
+  if ((word.classes & kDigitChar) == 0 && !may_have_word_rule(text, word.begin)) return word.end;
   const std::string_view context = context_of(text, last_end_, word.begin);
   const TokenRule* rule = rules_.find(context);
   if (rule != nullptr && rule->text) {
@@ -88,8 +124,11 @@ std::size_t TemplateParser::take_word(std::string_view text, const Word& word) {
     }
   }
   if ((word.classes & kDigitChar) == 0) return word.end;
-  const auto token = token_in(text, word, rules_.takes_upper_hex);
+  auto token = token_in(text, word, rules_.takes_upper_hex);
   if (!token) return word.end;
+  if (rules_.takes_clocks && token->end - token->begin == 2) {
+    if (const auto clock = clock_at(text, token->begin)) token = clock;
+  }
   // The context of digits within a word includes the letters before them.
   const std::string_view own =
       token->begin == word.begin ? context : context_of(text, last_end_, token->begin);
@@ -129,7 +168,8 @@ const std::vector<Piece>* TemplateParser::parse(std::string_view text, std::size
     }
     at = take_word(text, word_at(text, at));
   }
-  return &pieces_;
+  // A UUID at the end adds several at once.
+  return pieces_.size() < kTemplatePartsMax ? &pieces_ : nullptr;
 }
 
 }  // namespace lynxdb::segment

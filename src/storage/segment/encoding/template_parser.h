@@ -25,6 +25,9 @@ struct Piece {
   std::string_view context;  // Numbers and texts behind the same words share a slot.
 };
 
+// Texts with the same literals between their pieces have the same.
+std::uint64_t hash_of_literals(std::string_view text, std::span<const Piece> pieces);
+
 // Belongs to one thread. Borrows rules and siblings.
 class TemplateParser {
  public:
@@ -40,6 +43,7 @@ class TemplateParser {
   std::size_t take_array(std::string_view text, std::size_t at);
   std::size_t take_uuid(std::size_t at, SlotKind kind);
   std::size_t take_word(std::string_view text, const Word& word);
+  bool may_have_word_rule(std::string_view text, std::size_t at) const;
   void add(const SlotSpec& spec, const Token& token, std::string_view context);
 
   const TemplateRules& rules_;
@@ -58,6 +62,10 @@ class TemplateParser {
   std::vector<TextColumn> text_columns_;
   std::vector<RowText> row_texts_;
   std::array<std::uint32_t, 256> by_first_byte_{};  // The last of row_texts_, from 1; 0: none.
+  // Of the contexts whose rules take words without digits: their last bytes, and for those that
+  // have more, the bytes before these.
+  std::array<std::uint64_t, 256> word_rule_ends_{};
+  bool has_rule_without_context_ = false;
   std::vector<Piece> pieces_;
   std::size_t last_end_ = 0;
 };

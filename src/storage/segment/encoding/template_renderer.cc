@@ -84,6 +84,7 @@ class Rendering {
 
   enum class Action : std::uint8_t {
     kEnd,
+    kIfPresent,
     kNothing,
     kSkip,
     // By the largest value of the slot: a branch on each would often go wrong.
@@ -94,6 +95,7 @@ class Rendering {
     kShortDecimal,
     kAddress,
     kOtherNumber,
+    kTime,
     kHex,
     kText,
     kCell,
@@ -227,6 +229,9 @@ class Rendering {
       source.bytes = data.hex();
       return take(Action::kHex, nullptr, std::size_t{spec.size} * 2);
     }
+    if (spec.needs_sibling() && spec.sibling < siblings_.columns.size())
+      source.column = siblings_.columns[spec.sibling].get();
+    if (is_time(spec.kind)) return take(Action::kTime, data.numbers.data(), sizeof(std::int64_t));
     if (!is_reference(spec.kind)) {
       const Action action = action_for(spec, data.numbers);
       if (action != Action::kWord) return take(action, data.numbers.data(), sizeof(std::int64_t));
@@ -238,9 +243,8 @@ class Rendering {
                              source.words.get());
       return take(action, source.words.get(), sizeof(std::uint64_t));
     }
-    source.action = Action::kOtherReference;
-    if (spec.sibling >= siblings_.columns.size()) return;
-    source.column = siblings_.columns[spec.sibling].get();
+    source.action =
+        spec.kind == SlotKind::kIfPresent ? Action::kIfPresent : Action::kOtherReference;
     if (source.column == nullptr || spec.kind != SlotKind::kSameText) return;
     if (source.column->kind() == event::Kind::kInt) {
       source.action = Action::kSameInteger;
@@ -332,8 +336,13 @@ class Rendering {
       for (const Step* step = steps + program.first;; ++step) {
         base::prefetch_ahead(place.at, 512);
         place.at = put_literal({step->literal, step->literal_bytes}, place.at);
-        if (step->action == Action::kEnd) break;
-        if (!put_value(*step, cursors[step->slot], i, program.bytes, place)) return false;
+        if (step->action > Action::kIfPresent) [[likely]] {
+          if (!put_value(*step, cursors[step->slot], i, program.bytes, place)) return false;
+        } else if (step->action == Action::kEnd) {
+          break;
+        } else if (sources_[step->slot].column->is_null(siblings_.row(i))) {
+          step += step->size;
+        }
       }
       texts[i] = place.finish_text();
     }
@@ -396,6 +405,7 @@ class Rendering {
     char*& at = place.at;
     switch (step.action) {
       case Action::kEnd:
+      case Action::kIfPresent:
       case Action::kNothing:
         return true;
       case Action::kSkip:
@@ -420,6 +430,9 @@ class Rendering {
         return (at = slot_text::put_address(next_of(cursor), at)) != nullptr;
       case Action::kOtherNumber:
         return (at = put_number(sources_[step.slot], next_of<std::int64_t>(cursor), at)) != nullptr;
+      case Action::kTime:
+        at = put_time(sources_[step.slot], next_of(cursor), siblings_.row(i), at);
+        return at != nullptr;
       case Action::kHex:
         at = put_literal({advance(cursor, step.size), step.size}, at);
         return true;
@@ -479,6 +492,19 @@ class Rendering {
       default:
         return source.times.put(number, size, at);
     }
+  }
+
+  __attribute__((noinline)) static char* put_time(Source& source, std::uint64_t ns, std::size_t row,
+                                                  char* at) {
+    const SlotSpec& spec = source.spec;
+    if (spec.is_relative) {
+      if (source.column->kind() != event::Kind::kTimestamp) return nullptr;
+      ns += slot_text::origin_of(spec, source.column->int_values()[row]);
+      if (is_clock(spec.kind)) ns = (ns + kDayNs) % kDayNs;
+    }
+    if (!is_clock(spec.kind)) return put_number(source, static_cast<std::int64_t>(ns), at);
+    if (ns >= static_cast<std::uint64_t>(kDayNs)) return nullptr;
+    return slot_text::put_clock(ns, spec.size, spec.kind == SlotKind::kClock ? '.' : ',', at);
   }
 
   __attribute__((noinline)) static char* put_same_number(Source& source, std::size_t row,

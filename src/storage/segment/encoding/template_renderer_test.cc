@@ -63,7 +63,7 @@ TEST(TemplateRenderer, WritesColumnsOfOneTemplate) {
   }
 }
 
-TEST(TemplateRenderer, WritesRowsWhoseRareTemplatesWereDropped) {
+TEST(TemplateRenderer, WritesRowsOfRareTemplates) {
   std::mt19937_64 random(2);
   std::vector<std::string> texts = texts_with_numbers_up_to(999'999, 20'000);
   for (std::size_t row = 3; row < texts.size(); row += 3) {
@@ -76,7 +76,7 @@ TEST(TemplateRenderer, WritesRowsWhoseRareTemplatesWereDropped) {
   const std::string bytes = encoded_templates(texts);
   base::ByteReader in(bytes);
   const Templates templates = Templates::parse(in, texts.size(), false, 0).value();
-  EXPECT_LT(templates.layout().templates.size(), 100U);
+  EXPECT_GT(templates.layout().templates.size(), 500U);
   const TextValues back = templates.all({}).value();
   EXPECT_EQ(std::vector<std::string>(back.values.begin(), back.values.end()), texts);
 }

@@ -32,24 +32,31 @@ bool is_number(event::Type type) {
          type == event::Type::kTimestamp;
 }
 
+constexpr std::size_t kLearnedRowsMin = 64;
+
 // Each row of the sample is parsed twice and compared with all its other columns: of long or wide
 // rows there are fewer.
-std::vector<std::size_t> sample_of(std::span<const std::string_view> values,
-                                   const Siblings& siblings) {
-  constexpr std::size_t kRowsMin = 64;
+std::size_t affordable_rows(std::span<const std::string_view> values, const Siblings& siblings) {
   constexpr std::size_t kRowsMax = 1000;
   constexpr std::size_t kBytes = std::size_t{192} << 10U;
   constexpr std::size_t kCells = 20'000;
   std::size_t bytes = 0;
   std::size_t seen = 0;
-  for (std::size_t row = 0; row < values.size(); row += values.size() / kRowsMin + 1, ++seen)
+  for (std::size_t row = 0; row < values.size(); row += values.size() / kLearnedRowsMin + 1, ++seen)
     bytes += values[row].size();
   const std::size_t rows =
-      std::clamp(std::min(kBytes * seen / (bytes + 1), kCells / (siblings.columns.size() + 1)),
-                 kRowsMin, kRowsMax);
+      std::min(kBytes * seen / (bytes + 1), kCells / (siblings.columns.size() + 1));
+  return std::min(std::clamp(rows, kLearnedRowsMin, kRowsMax), values.size());
+}
+
+// Small chunks get a smaller sample, or learning would cost more than encoding them.
+std::vector<std::size_t> sample_of(std::size_t all_rows, std::size_t rows_max) {
+  constexpr std::size_t kRowsPerSampled = 64;
+  const std::size_t rows =
+      std::max(kLearnedRowsMin, std::min(rows_max, all_rows / kRowsPerSampled));
   std::vector<std::size_t> sample;
-  const std::size_t stride = std::max<std::size_t>(1, values.size() / rows);
-  for (std::size_t row = 0; row < values.size(); row += stride) sample.push_back(row);
+  const std::size_t stride = std::max<std::size_t>(1, all_rows / rows);
+  for (std::size_t row = 0; row < all_rows; row += stride) sample.push_back(row);
   return sample;
 }
 
@@ -130,16 +137,6 @@ TokenRule rule_for(const Sightings& seen) {
   if (const auto hex = most_frequent(seen.hex, std::max<std::size_t>(2, seen.tokens / 4)))
     std::tie(rule.hex, rule.hex_kind) = *hex;
   return rule;
-}
-
-std::uint64_t hash_of_literals(std::string_view text, std::span<const Piece> pieces) {
-  std::uint64_t hash = 0;
-  std::size_t end = 0;
-  for (const Piece& piece : pieces) {
-    hash = hash * 31 + base::xxh3(text.substr(end, piece.token.begin - end));
-    end = piece.token.end;
-  }
-  return hash * 31 + base::xxh3(text.substr(end));
 }
 
 // Gives the number of templates that the sample had before.
@@ -288,13 +285,16 @@ std::optional<SlotSpec> same_value(std::string_view text, const Token& token,
 }
 
 TemplateRules learn_rules(std::span<const std::string_view> values, const Siblings& siblings,
-                          bool takes_upper_hex) {
-  const std::vector<std::size_t> sample = sample_of(values, siblings);
+                          ChunkVersion version_max) {
+  const std::size_t rows_max = affordable_rows(values, siblings);
+  const std::vector<std::size_t> sample = sample_of(values.size(), rows_max);
   TemplateRules rules;
-  rules.takes_upper_hex = takes_upper_hex;
+  rules.takes_upper_hex = version_max >= ChunkVersion::kUpperHex;
+  rules.takes_clocks = version_max >= ChunkVersion::kCompact;
   rules.texts = found_texts(values, sample, siblings);
   constexpr std::size_t kRowsPerUsualTemplate = 16;
-  const std::size_t usual = sample.size() / kRowsPerUsualTemplate;
+  // A small sample has nearly as many of the common templates as a large one.
+  const std::size_t usual = std::min(rows_max / kRowsPerUsualTemplate, sample.size() / 3);
   std::size_t templates = learn_numbers(values, sample, siblings, rules);
   if (templates > usual && kinds_of_arrays(values, sample) > usual / 2 + 1) {
     rules.takes_arrays = true;

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "platform/base/text_hash.h"
+#include "storage/segment/chunk_codec.h"
 #include "storage/segment/encoding/siblings.h"
 #include "storage/segment/encoding/template_format.h"
 #include "storage/segment/encoding/template_tokens.h"
@@ -44,7 +45,8 @@ struct TemplateRules {
   std::vector<std::uint32_t> texts;  // Columns of strings that occur in the texts.
   TextMap<TokenRule> of_context;
   bool takes_arrays = false;     // Each as one text (json_arrays.h).
-  bool takes_upper_hex = false;  // The chunk's version may have such slots.
+  bool takes_upper_hex = false;  // The chunk's version may have such slots,
+  bool takes_clocks = false;     // and such.
 
   const TokenRule* find(std::string_view context) const {
     const auto found = of_context.find(context);
@@ -53,7 +55,7 @@ struct TemplateRules {
 };
 
 TemplateRules learn_rules(std::span<const std::string_view> values, const Siblings& siblings,
-                          bool takes_upper_hex = false);
+                          ChunkVersion version_max = ChunkVersion::kFirst);
 
 // What a few of the texts look like, without any rules: enough to tell that they are of another
 // kind than those of an earlier row group.

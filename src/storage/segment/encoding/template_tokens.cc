@@ -4,6 +4,7 @@
 
 #include "data/event/time/civil.h"
 #include "platform/base/ascii.h"
+#include "storage/segment/encoding/slot_text.h"
 
 namespace lynxdb::segment {
 namespace {
@@ -182,6 +183,34 @@ std::optional<Token> address_at(std::string_view text, std::size_t begin) {
   if (at < text.size() && is_word_char(text[at])) return std::nullopt;
   if (at + 1 < text.size() && text[at] == '.' && is_word_char(text[at + 1])) return std::nullopt;
   return Token{.kind = SlotKind::kAddress, .begin = begin, .end = at, .number = address};
+}
+
+std::optional<Token> clock_at(std::string_view text, std::size_t begin) {
+  constexpr std::string_view kClockForm = "00:00:00";
+  constexpr std::size_t kDigitsBehindComma = 3;
+  const std::string_view from = text.substr(begin);
+  if (!has_form(from, kClockForm) || digit_at(from, kClockForm.size())) return std::nullopt;
+  const auto two_digits = [&](std::size_t at) {
+    return (from[at] - '0') * 10 + (from[at + 1] - '0');
+  };
+  if (two_digits(0) > 23 || from[3] > '5' || from[6] > '5') return std::nullopt;
+  Token token{.kind = SlotKind::kClock,
+              .begin = begin,
+              .end = begin + kClockForm.size(),
+              .number = (two_digits(0) * 60 + two_digits(3)) * 60 + two_digits(6)};
+  const char separator = token.end < text.size() ? text[token.end] : ' ';
+  if (separator == '.' || separator == ',') {
+    const std::size_t digits = digits_end(text, token.end + 1) - (token.end + 1);
+    if (separator == ',' ? digits == kDigitsBehindComma : digits > 0 && digits <= kTimeDigitsMax) {
+      if (separator == ',') token.kind = SlotKind::kCommaClock;
+      token.size = static_cast<std::uint8_t>(digits);
+      for (const char c : text.substr(token.end + 1, digits))
+        token.number = token.number * 10 + (c - '0');
+      token.end += 1 + digits;
+    }
+  }
+  token.number *= static_cast<std::int64_t>(slot_text::kPowersOfTen[kTimeDigitsMax - token.size]);
+  return token;
 }
 
 std::optional<std::int64_t> exact_minute(std::string_view text) {

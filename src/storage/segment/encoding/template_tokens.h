@@ -78,6 +78,9 @@ bool begins_uuid(std::string_view text, const Word& word, SlotKind kind);
 // The IPv4 address that begins at `begin`, if one does.
 std::optional<Token> address_at(std::string_view text, std::size_t begin);
 
+// The time of day that begins at `begin`, if one does: 15:04:05, 15:04:05.000000 or 15:04:05,000.
+std::optional<Token> clock_at(std::string_view text, std::size_t begin);
+
 // A time of the form that kTime renders is a minute, 2006-01-02T15:04, and its seconds, :05.000Z.
 inline constexpr std::size_t kMinuteBytes = 16;
 constexpr std::size_t time_bytes(unsigned fraction_digits) {

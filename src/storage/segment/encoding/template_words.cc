@@ -17,6 +17,7 @@ struct SeenWord {
   std::uint64_t context_hash = 0;
   std::uint64_t kept_hash = 0;
   std::string_view context;
+  bool has_long_number = false;
 };
 
 // `pieces`: those that end behind the word's beginning.
@@ -36,6 +37,11 @@ std::uint64_t hash_of_kept(std::string_view text, const Word& word, std::span<co
   return base::xxh3(kept);
 }
 
+bool is_long_number(const Piece& piece) {
+  constexpr std::size_t kDigitsMin = 8;
+  return piece.spec.kind != SlotKind::kText && piece.token.end - piece.token.begin >= kDigitsMin;
+}
+
 void add_seen_words(std::string_view text, std::span<const Piece> pieces,
                     std::vector<SeenWord>& seen) {
   std::string kept;
@@ -53,7 +59,10 @@ void add_seen_words(std::string_view text, std::span<const Piece> pieces,
     const std::string_view context = context_of(text, last_end, word.begin);
     // A space behind a value says nothing of the place: all words would follow from the first.
     if (context == " ") continue;
-    seen.push_back({base::xxh3(context), hash_of_kept(text, word, pieces, kept), context});
+    const bool has_long_number =
+        !pieces.empty() && pieces.front().token.begin < word.end && is_long_number(pieces.front());
+    seen.push_back(
+        {base::xxh3(context), hash_of_kept(text, word, pieces, kept), context, has_long_number});
   }
 }
 
@@ -79,6 +88,10 @@ bool learn_words_once(std::span<const std::string_view> values, std::span<const 
     for (++end; end < seen.size() && seen[end].context_hash == seen[begin].context_hash; ++end)
       distinct += seen[end].kept_hash != seen[end - 1].kept_hash ? 1 : 0;
     if (!words_vary(end - begin, distinct)) continue;
+    // Other messages may have long numbers in this place, which would take twice the room as words.
+    const auto numbers = std::ranges::count(std::span(seen).subspan(begin, end - begin), true,
+                                            &SeenWord::has_long_number);
+    if (8 * static_cast<std::size_t>(numbers) > end - begin) continue;
     rules.of_context[std::string(seen[begin].context)].text = true;
     learned = true;
   }

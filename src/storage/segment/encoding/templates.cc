@@ -13,41 +13,17 @@
 namespace lynxdb::segment {
 namespace {
 
-Result<> take_templates(std::string_view bytes, std::size_t count, TemplateLayout& layout) {
-  base::ByteReader in(bytes);
-  std::vector<std::size_t> ends;
-  ends.reserve(std::min(count, bytes.size()));
-  constexpr std::size_t kUsualParts = 6;
-  layout.parts.reserve(std::min(count * kUsualParts, bytes.size()));
-  while (ends.size() < count) {
-    const std::uint64_t parts = in.varint();
-    if (in.failed() || parts > kTemplatePartsMax) return corrupt("a template of too many parts");
-    for (std::uint64_t i = 0; i < parts; ++i) {
-      const std::string_view literal = in.string();
-      const std::uint64_t slot = in.varint();
-      if (in.failed() || slot > layout.specs.size())
-        return corrupt("a template with an unknown slot");
-      TemplatePart& part = layout.parts.emplace_back();
-      part.literal = literal;
-      part.slot = static_cast<std::uint32_t>(slot);
-    }
-    ends.push_back(layout.parts.size());
-  }
-  layout.templates.resize(count);
-  for (std::size_t i = 0, begin = 0; i < count; begin = ends[i++])
-    layout.templates[i] = TemplateView(layout.parts).subspan(begin, ends[i] - begin);
-  return {};
-}
-
 Result<std::vector<SlotSpec>> take_specs(base::ByteReader& in, std::size_t siblings) {
   const std::uint64_t count = in.varint();
   if (in.failed() || count > kSlotsMax) return corrupt("too many slots");
   std::vector<SlotSpec> specs;
   for (std::uint64_t i = 0; i < count; ++i) {
     SlotSpec spec;
-    spec.kind = static_cast<SlotKind>(in.fixed<std::uint8_t>());
+    const auto kind = in.fixed<std::uint8_t>();
+    spec.kind = static_cast<SlotKind>(kind & ~kRelativeFlag);
+    spec.is_relative = (kind & kRelativeFlag) != 0;
     spec.size = in.fixed<std::uint8_t>();
-    const std::uint64_t sibling = is_reference(spec.kind) ? in.varint() : 0;
+    const std::uint64_t sibling = spec.needs_sibling() ? in.varint() : 0;
     spec.sibling = static_cast<std::uint32_t>(std::min<std::uint64_t>(sibling, UINT32_MAX));
     if (in.failed() || !is_possible(spec, siblings)) return corrupt("an impossible slot");
     specs.push_back(spec);
@@ -60,7 +36,8 @@ Result<std::vector<SlotSpec>> take_specs(base::ByteReader& in, std::size_t sibli
 class Templates::Impl {
  public:
   static Result<std::shared_ptr<const Impl>> parse(base::ByteReader& in, std::size_t count,
-                                                   bool inner_dictionary, std::size_t siblings);
+                                                   bool inner_dictionary, std::size_t siblings,
+                                                   TableForm form);
 
   Result<TextValues> all(const Siblings& siblings) const;
   Result<TextValues> at(std::span<const std::uint32_t> rows, const Siblings& siblings) const;
@@ -70,9 +47,10 @@ class Templates::Impl {
  private:
   using Counts = TemplateLayout::Counts;
 
-  explicit Impl(Codes codes) : layout_{{}, {}, {}, {}, {}, std::move(codes)} {}
+  Impl(TemplateTable table, Codes codes) : layout_{std::move(table), {}, {}, std::move(codes)} {}
   Result<std::vector<SlotData>> slots_at(std::span<const std::uint32_t> rows,
-                                         std::span<const std::uint32_t> templates) const;
+                                         std::span<const std::uint32_t> templates,
+                                         std::span<const std::uint32_t> codes) const;
 
   TemplateLayout layout_;
 };
@@ -82,36 +60,30 @@ class Templates::Impl {
 Result<std::shared_ptr<const Templates::Impl>> Templates::Impl::parse(base::ByteReader& in,
                                                                       std::size_t count,
                                                                       bool inner_dictionary,
-                                                                      std::size_t siblings) {
+                                                                      std::size_t siblings,
+                                                                      TableForm form) {
   const std::uint64_t text_bytes = in.varint();
   if (in.failed() || text_bytes > kTextBytesMax) return corrupt("too much text");
   std::vector<SlotSpec> specs = TRY(take_specs(in, siblings));
-  const std::uint64_t templates = in.varint();
-  if (in.failed() || templates > kTemplatesMax) return corrupt("too many templates");
-  const CompressedBlock block = TRY(take_compressed(in, kTemplateBytesMax));
-  Codes codes = TRY(Codes::parse(in, count, templates));
-  const std::shared_ptr<Impl> impl(new Impl(std::move(codes)));
+  TemplateTable table = TRY(take_template_table(in, form, specs));
+  Codes codes = TRY(Codes::parse(in, count, table.templates.size()));
+  const std::shared_ptr<Impl> impl(new Impl(std::move(table), std::move(codes)));
   TemplateLayout& layout = impl->layout_;
   layout.text_bytes = static_cast<std::size_t>(text_bytes);
   layout.specs = std::move(specs);
-  layout.literals.resize(block.size + kRenderSlack);
-  TRY(decompress(block, layout.literals.data()));
-  TRY(take_templates({layout.literals.data(), block.size}, templates, layout));
   layout.values.resize(layout.specs.size());
-  std::vector<std::uint8_t> is_stored(layout.specs.size());
   for (std::size_t slot = 0; slot < layout.specs.size(); ++slot) {
     if (is_reference(layout.specs[slot].kind)) continue;
-    is_stored[slot] = 1;
     layout.values[slot] = TRY(SlotValues::parse(in, layout.specs[slot], inner_dictionary));
   }
-  layout.stored_slots = layout.slots_among(is_stored);
   return std::shared_ptr<const Impl>(impl);
 }
 
 // --- Rendering -----------------------------------------------------------------------------------
 
 Result<TextValues> Templates::Impl::all(const Siblings& siblings) const {
-  const std::vector<std::uint32_t> codes = TRY(layout_.checked_codes());
+  TRY(layout_.literals.load_all());
+  const std::span<const std::uint32_t> codes = TRY(layout_.checked_codes());
   std::vector<SlotData> slots(layout_.specs.size());
   for (std::size_t slot = 0; slot < layout_.specs.size(); ++slot) {
     if (layout_.values[slot]) slots[slot] = TRY(layout_.values[slot]->all());
@@ -120,20 +92,21 @@ Result<TextValues> Templates::Impl::all(const Siblings& siblings) const {
 }
 
 // The values that `rows`, of these `templates`, use: those before them are counted, not decoded.
+// `codes`: of all rows up to the last of them, unless there is only one template.
 Result<std::vector<SlotData>> Templates::Impl::slots_at(
-    std::span<const std::uint32_t> rows, std::span<const std::uint32_t> templates) const {
+    std::span<const std::uint32_t> rows, std::span<const std::uint32_t> templates,
+    std::span<const std::uint32_t> codes) const {
   const bool is_one = layout_.templates.size() == 1;
-  std::vector<std::uint32_t> codes;
-  if (!is_one && !rows.empty()) codes = TRY(layout_.codes.first(rows.back()));
   std::vector<std::vector<std::uint32_t>> positions(layout_.specs.size());
+  const SlotLists& stored = layout_.stored_slots();
   Counts next(layout_.specs.size());
   std::size_t row = 0;
   for (std::size_t i = 0; i < rows.size(); row = std::size_t{rows[i++]} + 1) {
-    const std::span<const std::uint16_t> used = layout_.stored_slots.of(templates[i]);
+    const std::span<const std::uint16_t> used = stored.of(templates[i]);
     if (is_one) {
       for (const std::uint16_t slot : used) next[slot] += rows[i] - row;
     } else if (rows[i] > row) {
-      layout_.count_values(std::span(codes).subspan(row, rows[i] - row), next);
+      layout_.count_values(codes.subspan(row, rows[i] - row), next);
     }
     for (const std::uint16_t slot : used) {
       const std::size_t position = next[slot]++;
@@ -150,8 +123,15 @@ Result<std::vector<SlotData>> Templates::Impl::slots_at(
 
 Result<TextValues> Templates::Impl::at(std::span<const std::uint32_t> rows,
                                        const Siblings& siblings) const {
-  std::vector<std::uint32_t> codes = TRY(layout_.codes.at(rows));
-  const std::vector<SlotData> slots = TRY(slots_at(rows, codes));
+  std::vector<std::uint32_t> decoded;
+  std::span<const std::uint32_t> up_to_last = layout_.known_codes;
+  std::vector<std::uint32_t> codes(rows.size());
+  if (layout_.templates.size() != 1 && !rows.empty()) {
+    if (up_to_last.size() <= rows.back())
+      up_to_last = decoded = TRY(layout_.codes.first(rows.back() + std::size_t{1}));
+    std::ranges::transform(rows, codes.begin(), [&](std::uint32_t row) { return up_to_last[row]; });
+  }
+  const std::vector<SlotData> slots = TRY(slots_at(rows, codes, up_to_last));
   // Only the templates of these rows are prepared for rendering.
   std::vector<TemplateView> used;
   std::vector<std::uint32_t> number_of(layout_.templates.size(), event::kNoRow);
@@ -159,6 +139,7 @@ Result<TextValues> Templates::Impl::at(std::span<const std::uint32_t> rows,
     if (number_of[code] == event::kNoRow) {
       number_of[code] = static_cast<std::uint32_t>(used.size());
       used.push_back(layout_.templates[code]);
+      TRY(layout_.literals.load(literals_of(used.back())));
     }
     code = number_of[code];
   }
@@ -168,8 +149,8 @@ Result<TextValues> Templates::Impl::at(std::span<const std::uint32_t> rows,
 // --- Templates -----------------------------------------------------------------------------------
 
 Result<Templates> Templates::parse(base::ByteReader& in, std::size_t count, bool inner_dictionary,
-                                   std::size_t siblings) {
-  return Templates(TRY(Impl::parse(in, count, inner_dictionary, siblings)));
+                                   std::size_t siblings, TableForm table) {
+  return Templates(TRY(Impl::parse(in, count, inner_dictionary, siblings, table)));
 }
 
 Result<TextValues> Templates::all(const Siblings& siblings) const { return impl_->all(siblings); }

@@ -2,12 +2,10 @@
 //
 //   templates := text_bytes:varint                 of all rows
 //                slots:varint slot * slots
-//                templates:varint block            compressed: template * templates
+//                table                             template_table.h
 //                codes                             the template of each row
 //                values                            of each slot that is no reference
-//   slot      := kind:u8 size:u8 [sibling:varint]  sibling: of references
-//   template  := parts:varint part * parts
-//   part      := literal:string slot:varint        0: no slot, the end of the template; else + 1
+//   slot      := kind:u8 size:u8 [sibling:varint]  sibling: of references and relative times
 //   values    := count:varint (integers | texts | block)
 #pragma once
 
@@ -33,9 +31,9 @@ class TemplateMemory;
 
 struct EncodedTemplates {
   std::string bytes;
-  std::vector<std::uint32_t> used_siblings;  // Reference number i means column used_siblings[i].
-  std::size_t slot_values = 0;               // That are stored, in all.
-  bool has_upper_hex = false;
+  std::vector<std::uint32_t> used_siblings;     // Reference number i means column used_siblings[i].
+  std::size_t slot_values = 0;                  // That are stored, in all.
+  ChunkVersion version = ChunkVersion::kFirst;  // From kCompact on, the table is split.
 };
 
 // Nullopt when the strings have too little in common. `inner_dictionary`: whether text in slots may
@@ -44,7 +42,7 @@ std::optional<EncodedTemplates> encode_templates(std::span<const std::string_vie
                                                  const Siblings& siblings, bool inner_dictionary,
                                                  Compression compression,
                                                  TemplateMemory* memory = nullptr,
-                                                 bool takes_upper_hex = false);
+                                                 ChunkVersion version_max = ChunkVersion::kFirst);
 
 struct TemplateLayout;  // template_layout.h
 
@@ -53,7 +51,7 @@ class Templates {
  public:
   // `siblings`: how many columns the templates may refer to.
   static Result<Templates> parse(base::ByteReader& in, std::size_t count, bool inner_dictionary,
-                                 std::size_t siblings);
+                                 std::size_t siblings, TableForm table = TableForm::kInline);
 
   // As Texts::all and Texts::at.
   Result<TextValues> all(const Siblings& siblings) const;

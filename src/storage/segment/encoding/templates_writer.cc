@@ -1,19 +1,16 @@
 #include <algorithm>
-#include <array>
-#include <cstring>
 #include <string>
 
-#include "platform/base/byte_block.h"
-#include "platform/base/text_words.h"
 #include "storage/segment/encoding/codes.h"
+#include "storage/segment/encoding/json_members.h"
 #include "storage/segment/encoding/limits.h"
 #include "storage/segment/encoding/prefetch.h"
-#include "storage/segment/encoding/slot_values.h"
 #include "storage/segment/encoding/template_draft.h"
 #include "storage/segment/encoding/template_matcher.h"
 #include "storage/segment/encoding/template_memory.h"
 #include "storage/segment/encoding/template_parser.h"
 #include "storage/segment/encoding/template_rules.h"
+#include "storage/segment/encoding/template_slots.h"
 #include "storage/segment/encoding/templates.h"
 #include "storage/segment/encoding/text_blocks.h"
 
@@ -22,265 +19,222 @@ namespace {
 
 using Strings = std::span<const std::string_view>;
 
-// Templates that so many rows made one for themselves are none.
-constexpr std::size_t kRowsPerTemplateMin = 4;
-constexpr std::size_t kSampleRows = 2000;
-constexpr std::size_t kSampleBytes = std::size_t{2} << 20U;
+struct TemplateOptions {
+  Siblings siblings;
+  bool inner_dictionary = false;
+  Compression compression = Compression::kNone;
+  ChunkVersion version_max = ChunkVersion::kFirst;
 
-// --- Rows to templates ---------------------------------------------------------------------------
-
-class Builder {
- public:
-  Builder(const TemplateRules& rules, const Siblings& siblings, std::size_t templates_max)
-      : parser_(rules, siblings), matcher_(rules, siblings), templates_max_(templates_max) {}
-
-  // False when the texts have too little in common.
-  bool add(std::string_view text, std::size_t row);
-  // `texts`: those that were added.
-  EncodedTemplates encode(Strings texts, bool inner_dictionary, Compression compression);
-
- private:
-  std::optional<std::uint32_t> slot_of(const Piece& piece);
-  bool add_known(std::string_view text, std::size_t row);
-  bool add_whole(std::string_view text);
-  std::optional<std::uint32_t> template_of(const std::string& encoded);
-
-  TemplateParser parser_;
-  TemplateMatcher matcher_;
-  std::size_t templates_max_;
-  TemplateDraft draft_;
-  TextMap<std::uint32_t> slot_by_key_;
-  TextMap<std::uint32_t> template_by_encoding_;
-  std::size_t text_bytes_ = 0;
-  std::size_t whole_rows_ = 0;
-  std::string scratch_;
-  std::string key_;
-  std::vector<std::uint32_t> row_slots_;
+  bool is_compact() const { return version_max >= ChunkVersion::kCompact; }
 };
 
-std::optional<std::uint32_t> Builder::slot_of(const Piece& piece) {
-  std::string& key = key_;
-  key.assign({static_cast<char>(piece.spec.kind), static_cast<char>(piece.spec.size)});
-  if (is_reference(piece.spec.kind)) {
-    base::put_fixed(piece.spec.sibling, key);
-  } else {
-    key += piece.context;
-  }
-  const auto found = slot_by_key_.find(key);
-  if (found != slot_by_key_.end()) return found->second;
-  // One is left for rows that are kept whole.
-  if (draft_.slots.size() + 1 >= kSlotsMax) return std::nullopt;
-  draft_.slots.push_back({piece.spec, {}});
-  const auto slot = static_cast<std::uint32_t>(draft_.slots.size() - 1);
-  slot_by_key_.emplace(key, slot);
-  return slot;
-}
-
-// Four or eight hexadecimal digits as half as many bytes.
-template <typename Digits>
-void put_hex_pairs(std::string_view token, std::size_t at, char* out) {
-  std::uint64_t word = base::word_at<Digits>(token, at);
-  word = (word & 0x0f0f'0f0f'0f0f'0f0fU) + 9 * (word >> 6U & 0x0101'0101'0101'0101U);
-  word = (word << 4U | word >> 8U) & 0x00ff'00ff'00ff'00ffU;
-  word |= word >> 8U;
-  word = (word & 0xffffU) | (word >> 16U & 0xffff'0000U);
-  std::memcpy(out + at / 2, &word, sizeof(Digits) / 2);
-}
-
-// The last digits may overlap those before them; no token has fewer than four.
-template <typename Digits>
-void put_hex(std::string_view token, std::string& out) {
-  std::array<char, kHexBytesMax> bytes;
-  const std::size_t last = token.size() - sizeof(Digits);
-  for (std::size_t at = 0; at < last; at += sizeof(Digits))
-    put_hex_pairs<Digits>(token, at, bytes.data());
-  put_hex_pairs<Digits>(token, last, bytes.data());
-  out.append(bytes.data(), token.size() / 2);
-}
-
-LYNXDB_INLINE void put_value(SlotKind kind, std::int64_t number, std::string_view token,
-                             SlotData& data) {
-  if (kind == SlotKind::kText) {
-    data.texts.values.emplace_back(token.data(), token.size());
-  } else if (is_hex(kind)) {
-    token.size() < 8 ? put_hex<std::uint32_t>(token, data.bytes)
-                     : put_hex<std::uint64_t>(token, data.bytes);
-  } else if (!is_reference(kind)) {
-    data.numbers.push_back(number);
-  }
-}
-
-std::optional<std::uint32_t> Builder::template_of(const std::string& encoded) {
-  const auto found = template_by_encoding_.find(encoded);
-  if (found != template_by_encoding_.end()) return found->second;
-  constexpr std::size_t kWholeRow = 16;  // The template of rows that are kept whole has room, too.
-  if (template_by_encoding_.size() >= templates_max_ ||
-      draft_.templates.size() + encoded.size() > kTemplateBytesMax - kWholeRow)
-    return std::nullopt;
-  const auto number = static_cast<std::uint32_t>(template_by_encoding_.size());
-  template_by_encoding_.emplace(encoded, number);
-  draft_.templates += encoded;
-  return number;
-}
-
-// A row that fits no template is one slot of text.
-bool Builder::add_whole(std::string_view text) {
-  ++whole_rows_;
-  if (whole_rows_ > 64 && whole_rows_ > draft_.codes.size() / kRowsPerTemplateMin) return false;
-  const auto [found, is_new] =
-      slot_by_key_.emplace("whole", static_cast<std::uint32_t>(draft_.slots.size()));
-  if (is_new) draft_.slots.push_back({{SlotKind::kText, 0, 0}, {}});
-  const std::string encoded = whole_row_template(found->second);
-  const auto number = template_by_encoding_.emplace(
-      encoded, static_cast<std::uint32_t>(template_by_encoding_.size()));
-  if (number.second) draft_.templates += encoded;
-  draft_.slots[found->second].data.texts.values.push_back(text);
-  draft_.codes.push_back(number.first->second);
-  return true;
-}
-
-bool Builder::add_known(std::string_view text, std::size_t row) {
-  const auto number = matcher_.match(text, row);
-  if (!number) return false;
-  draft_.codes.push_back(*number);
-  for (const TemplateMatcher::Value& value : matcher_.values()) {
-    put_value(value.kind, value.number, value.token, draft_.slots[value.slot].data);
-  }
-  return true;
-}
-
-bool Builder::add(std::string_view text, std::size_t row) {
-  text_bytes_ += text.size();
-  if (add_known(text, row)) return true;
-  const std::vector<Piece>* pieces = parser_.parse(text, row);
-  if (pieces == nullptr) return add_whole(text);
-  scratch_.clear();
-  row_slots_.clear();
-  base::put_varint(pieces->size() + 1, scratch_);
-  std::size_t end = 0;
-  for (const Piece& piece : *pieces) {
-    const std::optional<std::uint32_t> slot = slot_of(piece);
-    if (!slot) return add_whole(text);
-    row_slots_.push_back(*slot);
-    base::put_string(text.substr(end, piece.token.begin - end), scratch_);
-    base::put_varint(*slot + 1, scratch_);
-    end = piece.token.end;
-  }
-  base::put_string(text.substr(end), scratch_);
-  base::put_varint(0, scratch_);
-  const std::optional<std::uint32_t> number = template_of(scratch_);
-  if (!number) return add_whole(text);
-  draft_.codes.push_back(*number);
-  for (std::size_t i = 0; i < pieces->size(); ++i) {
-    const auto& [spec, token, context] = (*pieces)[i];
-    put_value(spec.kind, token.number, text.substr(token.begin, token.end - token.begin),
-              draft_.slots[row_slots_[i]].data);
-  }
-  matcher_.learn(*number, text, *pieces, row_slots_);
-  return true;
-}
+struct EncodedDraft : EncodedTemplates {
+  std::size_t templates = 0;
+};
 
 // --- Templates to bytes --------------------------------------------------------------------------
 
-EncodedTemplates Builder::encode(Strings texts, bool inner_dictionary, Compression compression) {
-  draft_.template_count = template_by_encoding_.size();
-  drop_rare_templates(draft_, texts);
-  if (inner_dictionary)
-    for (TemplateDraft::Slot& slot : draft_.slots) store_repeated_ids_as_text(slot, compression);
-  EncodedTemplates result;
+void put_specs(std::span<const FilledSlot> slots, EncodedDraft& result) {
   std::string& out = result.bytes;
-  base::put_varint(text_bytes_, out);
-  base::put_varint(draft_.slots.size(), out);
-  for (const TemplateDraft::Slot& slot : draft_.slots) {
-    base::put_fixed(static_cast<std::uint8_t>(slot.spec.kind), out);
-    base::put_fixed(slot.spec.size, out);
-    result.has_upper_hex |= slot.spec.kind == SlotKind::kUpperHex;
-    if (!is_reference(slot.spec.kind)) continue;
-    auto& used = result.used_siblings;
-    const auto found = std::find(used.begin(), used.end(), slot.spec.sibling);
+  std::vector<std::uint32_t>& used = result.used_siblings;
+  base::put_varint(slots.size(), out);
+  for (const auto& [spec, data] : slots) {
+    out.push_back(static_cast<char>(static_cast<std::uint8_t>(spec.kind) |
+                                    (spec.is_relative ? kRelativeFlag : 0)));
+    base::put_fixed(spec.size, out);
+    if (spec.kind == SlotKind::kUpperHex)
+      result.version = std::max(result.version, ChunkVersion::kUpperHex);
+    if (!spec.needs_sibling()) continue;
+    const auto found = std::ranges::find(used, spec.sibling);
     base::put_varint(static_cast<std::uint64_t>(found - used.begin()), out);
-    if (found == used.end()) used.push_back(slot.spec.sibling);
+    if (found == used.end()) used.push_back(spec.sibling);
   }
-  base::put_varint(draft_.template_count, out);
-  put_compressed(draft_.templates, compression, out);
-  put_codes(draft_.codes, out);
-  for (const TemplateDraft::Slot& slot : draft_.slots) {
-    if (!is_reference(slot.spec.kind)) {
-      result.slot_values += slot.data.count(slot.spec);
-      put_slot(slot.spec, slot.data, inner_dictionary, compression, out);
-    }
+}
+
+// `texts` and the rows of `options.siblings` are those of the draft.
+EncodedDraft encode_draft(const TemplateDraft& draft, Strings texts,
+                          const TemplateOptions& options) {
+  FilledTemplates filled = fill_slots(draft, texts, options.siblings, options.is_compact());
+  VersionRange version{.max = options.version_max};
+  if (options.inner_dictionary)
+    for (FilledSlot& slot : filled.slots)
+      store_repeated_ids_as_text(slot, options.compression, version);
+  EncodedDraft result;
+  if (options.is_compact()) result.version = ChunkVersion::kCompact;
+  result.templates = filled.table.sizes.size();
+  std::string& out = result.bytes;
+  std::size_t text_bytes = 0;
+  for (const std::string_view text : texts) text_bytes += text.size();
+  base::put_varint(text_bytes, out);
+  put_specs(filled.slots, result);
+  put_template_table(filled.table, options.is_compact() ? TableForm::kSplit : TableForm::kInline,
+                     options.compression, out);
+  // Every query of a column decodes its dictionary, and a small one has few bytes to save.
+  constexpr std::size_t kLargeDictionary = 8192;
+  const bool are_few_entries = !options.inner_dictionary && texts.size() < kLargeDictionary;
+  VersionRange* const of_numbers = are_few_entries ? nullptr : &version;
+  put_codes(filled.codes, out, {of_numbers, NumberUse::kScanned});
+  for (const auto& [spec, data] : filled.slots) {
+    if (is_reference(spec.kind)) continue;
+    result.slot_values += data.count(spec);
+    put_slot(spec, data, options.inner_dictionary, options.compression, of_numbers, out);
   }
   return result;
 }
 
+// --- Rows to templates ---------------------------------------------------------------------------
+
+// One row in so many may fit no template, and in an inline table have one of its own.
+constexpr std::size_t kRowsPerOddRow = 4;
+
+bool are_too_many_whole(std::size_t whole_rows, std::size_t rows) {
+  constexpr std::size_t kAlwaysAllowed = 64;
+  return whole_rows > kAlwaysAllowed && whole_rows > rows / kRowsPerOddRow;
+}
+
+// One is left for rows that are kept whole.
+std::size_t templates_max(std::size_t rows, const TemplateOptions& options) {
+  if (options.is_compact()) return kTemplatesMax - 1;
+  return std::min<std::size_t>(kInlineTemplatesMax - 1, rows / kRowsPerOddRow + 4);
+}
+
+class Builder {
+ public:
+  Builder(Strings texts, const TemplateRules& rules, const TemplateOptions& options)
+      : texts_(texts),
+        options_(options),
+        parser_(rules, options.siblings),
+        matcher_(rules, options.siblings),
+        draft_(templates_max(texts.size(), options)) {}
+
+  // Of `count` texts from `begin` on. Nullopt when they have too little in common. What it learns
+  // serves the next call.
+  std::optional<EncodedDraft> encode(std::size_t begin, std::size_t count);
+
+ private:
+  // False if the row fits no template.
+  bool add(std::string_view text, std::size_t row);
+
+  const Strings texts_;
+  const TemplateOptions& options_;
+  TemplateParser parser_;
+  TemplateMatcher matcher_;
+  TemplateDraft draft_;
+  std::vector<DraftValue> values_;
+};
+
+bool Builder::add(std::string_view text, std::size_t row) {
+  if (const auto number = matcher_.match(text, row)) {
+    draft_.add_row(*number, text, matcher_.values());
+    return true;
+  }
+  const std::vector<Piece>* pieces = parser_.parse(text, row);
+  const auto number = pieces == nullptr ? std::nullopt : draft_.template_of(text, *pieces);
+  if (!number) return false;
+  values_.clear();
+  for (const Piece& piece : *pieces)
+    if (!is_reference(piece.spec.kind)) values_.push_back(draft_value(piece.token));
+  draft_.add_row(*number, text, values_);
+  matcher_.learn(*number, text, *pieces);
+  return true;
+}
+
+std::optional<EncodedDraft> Builder::encode(std::size_t begin, std::size_t count) {
+  draft_.forget_rows();
+  std::size_t whole_rows = 0;
+  for (std::size_t row = begin; row < begin + count; ++row) {
+    prefetch_text(texts_, row);
+    if (add(texts_[row], row)) continue;
+    if (are_too_many_whole(++whole_rows, row - begin)) return std::nullopt;
+    draft_.add_whole_row(texts_[row]);
+  }
+  if (count == texts_.size()) return encode_draft(draft_, texts_, options_);
+  std::vector<std::uint32_t> rows(count);
+  for (std::size_t i = 0; i < count; ++i)
+    rows[i] = static_cast<std::uint32_t>(options_.siblings.row(begin + i));
+  TemplateOptions of_part = options_;
+  of_part.siblings.rows = rows;
+  return encode_draft(draft_, texts_.subspan(begin, count), of_part);
+}
+
+std::optional<EncodedDraft> encode_members(Strings texts, const TemplateOptions& options) {
+  std::optional<MemberTemplate> members = MemberTemplate::learn(texts, options.siblings);
+  if (!members) return std::nullopt;
+  TemplateDraft draft(1);
+  const auto number = draft.template_of(members->example(), members->pieces());
+  if (!number) return std::nullopt;
+  std::size_t whole_rows = 0;
+  for (std::size_t row = 0; row < texts.size(); ++row) {
+    prefetch_text(texts, row);
+    if (members->match(texts[row], row))
+      draft.add_row(*number, texts[row], members->values());
+    else if (are_too_many_whole(++whole_rows, row))
+      return std::nullopt;
+    else
+      draft.add_whole_row(texts[row]);
+  }
+  return encode_draft(draft, texts, options);
+}
+
 // --- Choice --------------------------------------------------------------------------------------
 
-std::optional<EncodedTemplates> encode(Strings values, const TemplateRules& rules,
-                                       const Siblings& siblings, bool inner_dictionary,
-                                       Compression compression) {
-  const std::size_t templates_max =
-      std::min<std::size_t>(kTemplatesMax - 1, values.size() / kRowsPerTemplateMin + 4);
-  Builder builder(rules, siblings, templates_max);
-  for (std::size_t row = 0; row < values.size(); ++row) {
-    prefetch_text(values, row);
-    if (!builder.add(values[row], row)) return std::nullopt;
-  }
-  return builder.encode(values, inner_dictionary, compression);
+// Templates take longer to read than blocks, and the more so the more values they have: each must
+// save a byte. They must also save a tenth. Learning one takes several times as long as compressing
+// its row, so a sample must save up to half more, by the share of its rows that bring a new one.
+bool pays(const EncodedDraft& draft, std::size_t rows, bool is_sample, std::size_t blocks_bytes) {
+  const std::size_t percent = 10 + (is_sample ? 50 * draft.templates / rows : 0);
+  const std::size_t saved_min = std::max(blocks_bytes * percent / 100, draft.slot_values);
+  return draft.bytes.size() + saved_min < blocks_bytes;
 }
 
-// Of a part of the strings, if it gets clearly smaller. Templates take longer to read than blocks,
-// and the more so the more values they have: each must save a byte.
-std::optional<EncodedTemplates> encode_sample(Strings values, std::size_t sample_rows,
-                                              const TemplateRules& rules, const Siblings& siblings,
-                                              bool inner_dictionary, Compression compression) {
-  const std::size_t begin = (values.size() - sample_rows) / 2;
-  const Strings sample = values.subspan(begin, sample_rows);
-  std::vector<std::uint32_t> rows;
-  for (std::size_t i = 0; i < sample.size(); ++i) {
-    rows.push_back(static_cast<std::uint32_t>(siblings.row(begin + i)));
+std::optional<EncodedDraft> encode_if_it_pays(Strings texts, std::size_t text_bytes,
+                                              const TemplateRules& rules,
+                                              const TemplateOptions& options) {
+  constexpr std::size_t kSampleRowsMin = 128;
+  constexpr std::size_t kSampleRowsMax = 1024;
+  constexpr std::size_t kSampleBytes = std::size_t{512} << 10U;
+  const std::size_t first_rows =
+      std::clamp(kSampleBytes / (text_bytes / texts.size() + 1), kSampleRowsMin, kSampleRowsMax);
+  Builder builder(texts, rules, options);
+  // Templates gain with the rows that share them, so a near miss gets a second, larger sample.
+  for (const std::size_t wanted : {first_rows, 4 * first_rows}) {
+    const std::size_t rows = 2 * wanted > texts.size() ? texts.size() : wanted;
+    const std::size_t begin = (texts.size() - rows) / 2;
+    std::optional<EncodedDraft> sample = builder.encode(begin, rows);
+    if (!sample) break;
+    std::string blocks;
+    put_text_blocks(texts.subspan(begin, rows), options.compression, blocks);
+    if (pays(*sample, rows, rows < texts.size(), blocks.size()))
+      return rows == texts.size() ? std::move(sample) : builder.encode(0, texts.size());
+    const bool are_shared = 10 * sample->templates < 9 * rows;
+    if (rows == texts.size() || !are_shared || sample->bytes.size() >= blocks.size()) break;
   }
-  auto templates = encode(sample, rules, {siblings.columns, rows}, inner_dictionary, compression);
-  if (!templates) return std::nullopt;
-  std::string blocks;
-  put_text_blocks(sample, compression, blocks);
-  const std::size_t saved_min = std::max(blocks.size() / 10, templates->slot_values);
-  if (templates->bytes.size() + saved_min >= blocks.size()) return std::nullopt;
-  return templates;
-}
-
-std::optional<EncodedTemplates> encode_if_it_pays(Strings values, std::size_t text_bytes,
-                                                  const TemplateRules& rules,
-                                                  const Siblings& siblings, bool inner_dictionary,
-                                                  Compression compression) {
-  constexpr std::size_t kSampleRowsMin = 256;
-  const std::size_t sample_rows = std::min(
-      values.size(),
-      std::clamp(kSampleBytes / (text_bytes / values.size() + 1), kSampleRowsMin, kSampleRows));
-  auto sample = encode_sample(values, sample_rows, rules, siblings, inner_dictionary, compression);
-  if (!sample || sample_rows == values.size()) return sample;
-  return encode(values, rules, siblings, inner_dictionary, compression);
+  return std::nullopt;
 }
 
 }  // namespace
 
 std::optional<EncodedTemplates> encode_templates(Strings values, const Siblings& siblings,
                                                  bool inner_dictionary, Compression compression,
-                                                 TemplateMemory* memory, bool takes_upper_hex) {
+                                                 TemplateMemory* memory, ChunkVersion version_max) {
   constexpr std::size_t kRowsMin = 16;
   if (values.size() < kRowsMin) return std::nullopt;
   std::size_t text_bytes = 0;
   for (const std::string_view value : values) text_bytes += value.size();
   if (text_bytes > kTextBytesMax) return std::nullopt;
+  const TemplateOptions options{siblings, inner_dictionary, compression, version_max};
+  if (options.is_compact()) {
+    if (auto of_members = encode_members(values, options)) return of_members;
+  }
   const TextsLook look = memory == nullptr ? TextsLook() : look_of_texts(values, siblings);
   if (const auto* lesson =
           memory == nullptr ? nullptr : memory->recall(look, values.size(), text_bytes)) {
     if (!lesson->rules) return std::nullopt;
-    auto again = encode(values, *lesson->rules, siblings, inner_dictionary, compression);
+    auto again = Builder(values, *lesson->rules, options).encode(0, values.size());
     if (again && lesson->holds_for(text_bytes, again->bytes.size())) return again;
   }
-  TemplateRules rules = learn_rules(values, siblings, takes_upper_hex);
-  auto templates =
-      encode_if_it_pays(values, text_bytes, rules, siblings, inner_dictionary, compression);
+  TemplateRules rules = learn_rules(values, siblings, version_max);
+  auto templates = encode_if_it_pays(values, text_bytes, rules, options);
   if (memory != nullptr) {
     memory->keep({.rules = templates ? std::optional(std::move(rules)) : std::nullopt,
                   .look = look,

@@ -1,6 +1,7 @@
 #include "storage/segment/encoding/text_blocks.h"
 
 #include <algorithm>
+#include <memory>
 #include <numeric>
 #include <utility>
 
@@ -31,6 +32,60 @@ bool cut(const char* text, std::size_t size, std::span<const std::int64_t> lengt
 
 std::shared_ptr<char[]> room_for(std::size_t bytes) {
   return std::make_shared_for_overwrite<char[]>(bytes + kRenderSlack);
+}
+
+struct BlockString {
+  std::size_t block = 0;
+  std::size_t begin = 0;
+  std::size_t size = 0;
+};
+
+// Adds where `rows` lie in a block that begins with row `first`. Later lengths are not read.
+Result<> locate_in_block(const Integers& lengths, std::size_t block, std::size_t first,
+                         std::size_t block_bytes, std::span<const std::uint32_t> rows,
+                         std::vector<BlockString>& found) {
+  std::vector<std::uint32_t> leading(rows.back() - first + 1);
+  std::iota(leading.begin(), leading.end(), static_cast<std::uint32_t>(first));
+  const std::vector<std::int64_t> sizes = TRY(lengths.at(leading));
+  std::size_t seen = 0;
+  std::size_t end = 0;
+  for (const std::uint32_t row : rows) {
+    for (; seen <= row - first; ++seen) {
+      // Negative ones are too long for their block.
+      const auto size = static_cast<std::size_t>(sizes[seen]);
+      if (size > block_bytes - end) return corrupt("strings that do not fill their block");
+      end += size;
+    }
+    const auto size = static_cast<std::size_t>(sizes[row - first]);
+    found.push_back({block, end - size, size});
+  }
+  return {};
+}
+
+// `strings`: in the order of their blocks, and within those.
+Result<TextValues> copy_from_blocks(std::span<const CompressedBlock> blocks,
+                                    std::span<const BlockString> strings) {
+  std::size_t bytes = 0;
+  std::size_t block_bytes_max = 0;
+  for (const BlockString& string : strings) {
+    bytes += string.size;
+    block_bytes_max = std::max(block_bytes_max, blocks[string.block].size);
+  }
+  const std::shared_ptr<char[]> room = room_for(bytes);
+  TextValues result{std::vector<std::string_view>(strings.size()), room};
+  const auto text = std::make_unique_for_overwrite<char[]>(block_bytes_max);
+  char* out = room.get();
+  for (std::size_t i = 0; i < strings.size();) {
+    std::size_t end = i + 1;
+    while (end < strings.size() && strings[end].block == strings[i].block) ++end;
+    const BlockString& last = strings[end - 1];
+    TRY(decompress_front(blocks[last.block], last.begin + last.size, text.get()));
+    for (; i < end; ++i) {
+      result.values[i] = {out, strings[i].size};
+      out = std::copy_n(text.get() + strings[i].begin, strings[i].size, out);
+    }
+  }
+  return result;
 }
 
 }  // namespace
@@ -124,46 +179,19 @@ Result<TextValues> TextBlocks::all(const Visit& visit) const {
 
 Result<TextValues> TextBlocks::at(std::span<const std::uint32_t> rows) const {
   if (rows.size() > size() / 2) return TRY(all()).at(rows);
-  const std::size_t bytes_max = text_bytes();
-  std::size_t bytes = 0;
-  for (const std::int64_t length : TRY(lengths_.at(rows))) {
-    if (static_cast<std::size_t>(length) > bytes_max - bytes)
-      return corrupt("strings that do not fill their block");
-    bytes += static_cast<std::size_t>(length);
-  }
-  const std::shared_ptr<char[]> room = room_for(bytes);
-  TextValues result{std::vector<std::string_view>(rows.size()), room};
-  char* out = room.get();
-  std::shared_ptr<char[]> text;  // Of a block.
-  std::size_t text_room = 0;
-  std::vector<std::string_view> strings;
+  std::vector<BlockString> found;
+  found.reserve(rows.size());
   std::size_t first = 0;
-  std::size_t i = 0;
-  for (std::size_t block = 0; block < blocks_.size() && i < rows.size(); ++block) {
-    const auto count = static_cast<std::size_t>(block_rows_[block]);
-    if (rows[i] < first + count) {
-      if (text == nullptr || text_room < blocks_[block].size)
-        text = room_for(text_room = blocks_[block].size);
-      TRY(decompress(blocks_[block], text.get()));
-      strings.resize(count);
-      std::vector<std::uint32_t> of_block(count);
-      std::iota(of_block.begin(), of_block.end(), static_cast<std::uint32_t>(first));
-      // Negative ones are too long for their block.
-      const std::vector<std::int64_t> lengths = TRY(lengths_.at(of_block));
-      if (!cut(text.get(), blocks_[block].size, lengths, strings.data())) {
-        return corrupt("strings that do not fill their block");
-      }
-      for (; i < rows.size() && rows[i] < first + count; ++i) {
-        const std::string_view value = strings[rows[i] - first];
-        if (value.size() > bytes) return corrupt("strings that do not fill their block");
-        bytes -= value.size();
-        result.values[i] = {out, value.size()};
-        out = std::ranges::copy(value, out).out;
-      }
+  for (std::size_t block = 0; block < blocks_.size() && found.size() < rows.size(); ++block) {
+    const std::size_t end = first + static_cast<std::size_t>(block_rows_[block]);
+    const std::span<const std::uint32_t> rest = rows.subspan(found.size());
+    if (rest.front() < end) {
+      const std::span wanted(rest.begin(), std::lower_bound(rest.begin(), rest.end(), end));
+      TRY(locate_in_block(lengths_, block, first, blocks_[block].size, wanted, found));
     }
-    first += count;
+    first = end;
   }
-  return result;
+  return copy_from_blocks(blocks_, found);
 }
 
 }  // namespace lynxdb::segment

@@ -34,6 +34,7 @@ constexpr Look kAddressLook{"0123456789.", 3};
 constexpr Look kIntLook{"0123456789-", 0};
 constexpr Look kFloatLook{"0123456789.+-e", 1};
 constexpr Look kTimeLook{"0123456789.:-tz", 1};
+constexpr Look kClockLook{"0123456789.,:", 1};
 constexpr Look kBoolLook{"truefals", 0};
 
 const Look& look_of(SlotKind kind) {
@@ -51,13 +52,17 @@ const Look& look_of(SlotKind kind) {
     case SlotKind::kTime:
     case SlotKind::kSameTime:
       return kTimeLook;
+    case SlotKind::kClock:
+    case SlotKind::kCommaClock:
+      return kClockLook;
     default:
       return kFloatLook;
   }
 }
 
 bool holds_any_text(SlotKind kind) {
-  return kind == SlotKind::kText || kind == SlotKind::kSameText || kind == SlotKind::kSameJson;
+  return kind == SlotKind::kText || kind == SlotKind::kSameText || kind == SlotKind::kSameJson ||
+         kind == SlotKind::kIfPresent;
 }
 
 bool may_have(SlotKind kind, char c) { return holds_any_text(kind) || look_of(kind).may_have(c); }
@@ -176,7 +181,6 @@ LiteralQuery::LiteralQuery(std::string_view literal)
   if (kAddressLook.may_hold(needle())) address_part_.emplace(needle());
 }
 
-// A byte for which JSON may write the needle, or a part of it; text.size() if there is none.
 std::size_t LiteralQuery::find_risky_byte(std::string_view text, std::size_t from,
                                           std::uint64_t leaving) const {
   if (!is_plain_)
@@ -268,7 +272,7 @@ std::uint64_t LiteralQuery::goes_on_in(std::string_view part) const {
 }
 
 inline bool LiteralQuery::is_crossed(std::string_view value, Crossings crossings) const {
-  if (value.empty()) return crossings.entering != 0;
+  if (value.empty()) return (crossings.entering & crossings.leaving) != 0;
   const auto places_of = [&](char c) {
     return places_[static_cast<unsigned char>(c)] & ~kRiskyByte;
   };
@@ -370,16 +374,26 @@ void LiteralWalk::take_text(std::string_view known) {
   if (hit_) return;
   std::uint64_t begun = begun_;
   std::uint64_t reached = 0;
-  std::uint64_t met = 0;
   for (const char byte : known) {
     const std::uint64_t places = query_.places_[static_cast<unsigned char>(byte)];
     begun = ((begun | 1U) & places) << 1U;
     reached |= begun;
-    met |= places;
   }
   hit_ = ((reached >> needle_.size()) & 1U) != 0;
-  is_risky_ = is_risky_ || (met & LiteralQuery::kRiskyByte) != 0;
   begun_ = hit_ ? 0 : begun;
+}
+
+void LiteralWalk::take_ends(std::string_view known) {
+  if (hit_) return;
+  const std::size_t size = needle_.size();
+  if (known.size() < size) return take_text(known);
+  const auto places_of = [&](char c) { return query_.places_[static_cast<unsigned char>(c)]; };
+  for (std::size_t i = 0; begun_ != 0; ++i) {
+    begun_ = (begun_ & places_of(known[i])) << 1U;
+    hit_ = (begun_ >> size & 1U) != 0;
+    if (hit_) begun_ = 0;
+  }
+  if (places_of(known.back()) != 0) take_text(known.substr(known.size() - (size - 1)));
 }
 
 // Exactly so many digits: what began before ends in them (that shows in the values), or goes on

@@ -64,6 +64,11 @@ class LiteralQuery {
   explicit LiteralQuery(std::string_view literal);
 
   bool in_text(std::string_view text) const { return finder_.contains(text); }
+  std::size_t find(std::string_view text, std::size_t from) const {
+    return finder_.find(text, from);
+  }
+  // A byte for which JSON may write the needle, or a part of it; text.size() if there is none.
+  std::size_t find_risky_byte(std::string_view text, std::size_t from, std::uint64_t leaving) const;
   bool in_json(std::string_view text) const { return json_hit_of(text) != 0; }
   // What a text that has this part is known to do: as it is, and as JSON writes it.
   std::uint8_t hit_of(std::string_view part) const { return in_text(part) ? text_hit_ : 0; }
@@ -97,7 +102,6 @@ class LiteralQuery {
   };
   static constexpr std::uint64_t kRiskyByte = std::uint64_t{1} << kLiteralBytesMax;
 
-  std::size_t find_risky_byte(std::string_view text, std::size_t from, std::uint64_t leaving) const;
   bool may_begin_in_escape(std::string_view rest, std::uint64_t leaving) const;
   bool has_risky_escape(std::string_view text, std::uint64_t leaving) const;
   bool has_at(std::size_t place, std::string_view part) const;
@@ -128,10 +132,12 @@ class LiteralWalk {
   explicit LiteralWalk(const LiteralQuery& query);
 
   void take_text(std::string_view known);
+  // The same, but it may miss a literal that lies wholly within `known`. Reads only its ends.
+  void take_ends(std::string_view known);
+  // For when what was taken since begun() gave `earlier` may be missing from the text.
+  void resume(std::uint64_t earlier) { begun_ |= earlier; }
   void take_slot(const SlotSpec& spec);
   bool may_hold() const { return hit_; }
-  // False if no known text has the literal, neither as it is nor as JSON writes it.
-  bool may_hold_in_json() const { return hit_ || is_risky_; }
   // Bit i: what was taken may end with the first i bytes of the literal (i > 0).
   std::uint64_t begun() const { return begun_; }
 
@@ -142,7 +148,6 @@ class LiteralWalk {
   const std::string& needle_;
   std::uint64_t begun_ = 0;
   bool hit_ = false;
-  bool is_risky_ = false;
 };
 
 }  // namespace lynxdb::segment

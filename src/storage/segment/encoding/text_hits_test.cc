@@ -126,7 +126,8 @@ TEST(TextHits, KnowWhichValuesALiteralMayEnterOrLeave) {
   EXPECT_EQ(query.goes_on_in(" "), 1U << 4U);
   EXPECT_EQ(query.goes_on_in(" fun"), 0U);
   EXPECT_EQ(query.hits_of(values, {.leaving = 1U << 4U}).text, (Hits{1, 0, 0, 0, 0, 0, 0}));
-  EXPECT_EQ(query.hits_of(values, {.entering = 1U << 5U}).text, (Hits{0, 0, 1, 1, 0, 1, 0}));
+  EXPECT_EQ(query.hits_of(values, {.entering = 1U << 5U}).text, (Hits{0, 0, 1, 1, 0, 0, 0}));
+  EXPECT_EQ(query.hits_of(values, {1U << 5U, 1U << 5U}).text, (Hits{0, 0, 1, 1, 0, 1, 0}));
   EXPECT_EQ(query.hits_of(values).text, Hits{});
 }
 

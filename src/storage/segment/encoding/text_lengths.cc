@@ -41,6 +41,8 @@ std::uint32_t address_length(std::int64_t address) {
 // Where all values of the slot have the same.
 std::optional<std::uint32_t> fixed_length(const SlotSpec& spec) {
   constexpr std::uint32_t kTimeBytes = 20;  // 2006-01-02T15:04:05Z
+  constexpr std::uint32_t kClockBytes = 8;
+  const std::uint32_t fraction = spec.size == 0 ? 0U : 1U + spec.size;
   switch (spec.kind) {
     case SlotKind::kPadded:
       return spec.size;
@@ -49,7 +51,10 @@ std::optional<std::uint32_t> fixed_length(const SlotSpec& spec) {
       return 2U * spec.size;
     case SlotKind::kTime:
     case SlotKind::kSameTime:
-      return kTimeBytes + (spec.size == 0 ? 0U : 1U + spec.size);
+      return kTimeBytes + fraction;
+    case SlotKind::kClock:
+    case SlotKind::kCommaClock:
+      return kClockBytes + fraction;
     default:
       return std::nullopt;
   }
@@ -62,6 +67,7 @@ class TemplateLengths {
       : layout_(layout), rows_(rows), siblings_(siblings) {}
 
   Result<Lengths> run() && {
+    TRY(layout_.literals.load_all());
     codes_ = TRY(layout_.checked_codes());
     // Of each template: what is the same in all of its texts, and its slots with values that
     // differ.
@@ -177,7 +183,7 @@ class TemplateLengths {
   const TemplateLayout& layout_;
   const std::span<const std::uint32_t> rows_;
   LengthSiblings& siblings_;
-  std::vector<std::uint32_t> codes_;
+  std::span<const std::uint32_t> codes_;
   Lengths lengths_;
 };
 

@@ -32,12 +32,15 @@ std::string_view bytes_of_kind(SlotKind kind) {
     case SlotKind::kTime:
     case SlotKind::kSameTime:
       return "0123456789.:-TZ";
+    case SlotKind::kClock:
+    case SlotKind::kCommaClock:
+      return "0123456789.,:";
     default:
       return {};
   }
 }
 
-constexpr std::size_t kTemplatesPerLook = 16;  // At the clock.
+constexpr std::size_t kTemplatesPerLook = 64;  // At the clock.
 
 bool shows_slot(const TemplatePart& part) { return part.slot != 0 && !part.skipped; }
 
@@ -143,11 +146,14 @@ class RecentEntries {
 
 }  // namespace
 
-TextWindows::TextWindows(const Texts& texts, const base::MatchAutomaton& automaton,
-                         WindowSiblings& siblings)
-    : texts_(texts), automaton_(automaton), siblings_(siblings), layout_(texts.template_layout()) {
+TextWindows::TextWindows(const Texts& texts, const MatchSieve& sieve, WindowSiblings& siblings)
+    : texts_(texts),
+      sieve_(sieve),
+      automaton_(sieve.automaton()),
+      siblings_(siblings),
+      layout_(texts.template_layout()) {
   if (texts.has_dictionary())
-    entries_ = std::make_unique<TextWindows>(texts.entries(), automaton, siblings);
+    entries_ = std::make_unique<TextWindows>(texts.entries(), sieve, siblings);
 }
 
 Result<const TextValues*> TextWindows::plain_texts() {
@@ -171,6 +177,7 @@ Result<TextEffect> TextWindows::slot_effect(std::size_t slot) {
 }
 
 Result<> TextWindows::find_slot_effects() {
+  TRY(layout_->literals.load_all());
   slots_.resize(layout_->specs.size());
   while (slot_effects_.size() < slots_.size())
     slot_effects_.push_back(TRY(slot_effect(slot_effects_.size())));
@@ -182,9 +189,10 @@ Result<TextEffect> TextWindows::effect() {
   if (layout_ == nullptr) return effect_of_texts(automaton_, TRY(plain_texts())->values);
   TRY(find_slot_effects());
   TextEffect effect;
+  std::size_t seen = 0;
   for (const TemplateView parts : layout_->templates) {
-    if (base::must_stop()) return stopped_decoding();
-    effect.add(effect_of_template(automaton_, parts, slot_effects_));
+    if (seen++ % kTemplatesPerLook == 0 && base::must_stop()) return stopped_decoding();
+    effect.add(effect_of_template(sieve_, parts, slot_effects_));
   }
   return effect;
 }
@@ -208,7 +216,7 @@ Result<CodedTexts> TextWindows::template_windows(std::span<const std::uint32_t> 
   windows.reserve(layout_->templates.size());
   for (const TemplateView parts : layout_->templates) {
     if (windows.size() % kTemplatesPerLook == 0 && base::must_stop()) return stopped_decoding();
-    windows.push_back(window_of_template(automaton_, parts, slot_effects_));
+    windows.push_back(window_of_template(sieve_, parts, slot_effects_));
   }
   drop_unread_slots(windows, layout_->specs);
 
@@ -240,8 +248,8 @@ Result<CodedTexts> TextWindows::template_windows(std::span<const std::uint32_t> 
     return out;
   }
 
-  const std::vector<std::uint32_t> templates =
-      TRY(renders ? layout_->checked_codes() : layout_->codes.all());
+  const std::span<const std::uint32_t> templates =
+      TRY(renders ? layout_->checked_codes() : layout_->all_codes());
   out.codes = picked(fixed, templates);
   if (renders) TRY(render(windows, rendered, templates, rows, out));
   for (const auto& [sibling, wanted] : of_sibling) {
@@ -270,10 +278,9 @@ Result<> TextWindows::render(std::span<const TemplateParts> windows,
       if (!shows_slot(part)) continue;
       const std::size_t slot = part.slot - 1;
       const SlotSpec& spec = layout_->specs[slot];
-      if (!is_reference(spec.kind)) {
-        if (slots_[slot].count(spec) == 0) slots_[slot] = TRY(layout_->values[slot]->all());
-        continue;
-      }
+      if (!is_reference(spec.kind) && slots_[slot].count(spec) == 0)
+        slots_[slot] = TRY(layout_->values[slot]->all());
+      if (!spec.needs_sibling()) continue;
       columns.resize(std::max(columns.size(), std::size_t{spec.sibling} + 1));
       if (columns[spec.sibling] == nullptr)
         columns[spec.sibling] = TRY(siblings_.column(spec.sibling, most ? none : their_rows));

@@ -43,7 +43,7 @@ class WindowSiblings {
 // for the other. Errors: kCorruption, kCancelled.
 class TextWindows {
  public:
-  TextWindows(const Texts& texts, const base::MatchAutomaton& automaton, WindowSiblings& siblings);
+  TextWindows(const Texts& texts, const MatchSieve& sieve, WindowSiblings& siblings);
 
   Result<TextEffect> effect();
   // `rows`: the row of each text among those of the siblings; empty when text i is row i.
@@ -60,6 +60,7 @@ class TextWindows {
                   CodedTexts& out);
 
   const Texts& texts_;
+  const MatchSieve& sieve_;
   const base::MatchAutomaton& automaton_;
   WindowSiblings& siblings_;
   const TemplateLayout* layout_;          // Of templates.

@@ -7,7 +7,9 @@
 
 #include "storage/segment/encoding/limits.h"
 #include "storage/segment/encoding/row_places.h"
+#include "storage/segment/encoding/template_layout.h"
 #include "storage/segment/encoding/template_memory.h"
+#include "storage/segment/encoding/template_tokens.h"
 
 namespace lynxdb::segment {
 namespace {
@@ -16,34 +18,47 @@ constexpr std::uint8_t kBlocks = 0;
 constexpr std::uint8_t kDictionary = 1;
 constexpr std::uint8_t kTemplates = 2;
 constexpr std::uint8_t kSerials = 3;
+constexpr std::uint8_t kSplitTemplates = 4;
 
 using Strings = std::span<const std::string_view>;
 
+bool put_serials(Strings values, const TextOptions& options, std::string& out) {
+  const auto serials = encode_serial_texts(values, options.compression, *options.version);
+  if (!serials) return false;
+  out.push_back(static_cast<char>(kSerials));
+  out += *serials;
+  return true;
+}
+
+bool put_templates(Strings values, const TextOptions& options, TextForms forms, std::string& out) {
+  const std::optional<EncodedTemplates> templates = encode_templates(
+      values, options.siblings, forms.dictionary, options.compression, options.memory,
+      options.version == nullptr ? ChunkVersion::kFirst : options.version->max);
+  if (!templates) return false;
+  const bool is_split = templates->version >= ChunkVersion::kCompact;
+  out.push_back(static_cast<char>(is_split ? kSplitTemplates : kTemplates));
+  out += templates->bytes;
+  if (options.used_siblings != nullptr) *options.used_siblings = templates->used_siblings;
+  if (options.version != nullptr) options.version->require(templates->version);
+  return true;
+}
+
+// A template could only keep it whole.
+bool is_random_word(std::string_view text) {
+  const Word word = word_at(text, 0);
+  if (word.end != text.size() || (word.classes & kDigitChar) == 0) return false;
+  const std::optional<Token> token = token_in(text, word, true);
+  return token && token->kind == SlotKind::kText;
+}
+
 void put_blocks_or_templates(Strings values, const TextOptions& options, TextForms forms,
                              std::string& out) {
-  std::optional<EncodedTemplates> templates;
-  if (forms.templates) {
-    const bool takes_upper_hex =
-        options.version != nullptr && options.version->max >= ChunkVersion::kUpperHex;
-    templates = encode_templates(values, options.siblings, forms.dictionary, options.compression,
-                                 options.memory, takes_upper_hex);
-  }
-  if (templates) {
-    out.push_back(static_cast<char>(kTemplates));
-    out += templates->bytes;
-    if (options.used_siblings != nullptr) *options.used_siblings = templates->used_siblings;
-    if (templates->has_upper_hex) options.version->require(ChunkVersion::kUpperHex);
-    return;
-  }
-  if (forms.is_outermost() && options.version != nullptr &&
-      options.version->max >= ChunkVersion::kSerialIds) {
-    if (const auto serials = encode_serial_texts(values, options.compression)) {
-      out.push_back(static_cast<char>(kSerials));
-      out += *serials;
-      options.version->require(ChunkVersion::kSerialIds);
-      return;
-    }
-  }
+  const bool may_be_serial = forms.is_outermost() && options.version != nullptr &&
+                             options.version->max >= ChunkVersion::kSerialIds && !values.empty();
+  const bool is_likely_serial = may_be_serial && is_random_word(values.front());
+  if (is_likely_serial && put_serials(values, options, out)) return;
+  if (forms.templates && put_templates(values, options, forms, out)) return;
+  if (may_be_serial && !is_likely_serial && put_serials(values, options, out)) return;
   out.push_back(static_cast<char>(kBlocks));
   put_text_blocks(values, options.compression, out);
 }
@@ -52,13 +67,14 @@ void put_dictionary(const DistinctTexts& distinct, TextForms forms, const TextOp
                     std::string& out) {
   out.push_back(static_cast<char>(kDictionary));
   base::put_varint(distinct.entries.size(), out);
+  const NumberUse use = forms.is_outermost() ? NumberUse::kScanned : NumberUse::kRendered;
   forms.dictionary = false;
   TextOptions options;
   options.compression = outer.compression;
   options.version = outer.version;
   if (outer.memory != nullptr) options.memory = &outer.memory->of_entries();
   put_blocks_or_templates(distinct.entries, options, forms, out);
-  put_codes(distinct.codes, out);
+  put_codes(distinct.codes, out, {outer.version, use});
 }
 
 std::vector<std::uint32_t> places(Stretch stretch) {
@@ -101,8 +117,9 @@ std::size_t estimated_bytes(Strings values, const TextOptions& outer, const Sibl
     }
   }
   VersionRange version = outer.version == nullptr ? VersionRange() : *outer.version;
-  const TextOptions options{
-      .compression = outer.compression, .siblings = {siblings.columns, rows}, .version = &version};
+  const TextOptions options{.compression = outer.compression,
+                            .siblings = {siblings.columns, rows, siblings.names},
+                            .version = &version};
   std::string bytes;
   put_blocks_or_templates(sample, options, forms, bytes);
   return bytes.size() * values.size() / sample.size();
@@ -118,6 +135,7 @@ bool takes_dictionary(Strings values, const DistinctTexts& distinct, const TextO
   const std::size_t plain = estimated_bytes(values, options, options.siblings, forms);
   forms.dictionary = false;
   const std::size_t codes = values.size() * std::bit_width(entries - 1) / 8;
+  if (codes > plain + plain / 10) return false;
   const std::size_t coded = estimated_bytes(distinct.entries, options, {}, forms) + codes;
   return coded <= plain + plain / 10;
 }
@@ -133,8 +151,10 @@ void put_texts(Strings values, const std::optional<DistinctTexts>& distinct,
   }
 }
 
-void put_inner_texts(Strings values, TextForms forms, Compression compression, std::string& out) {
+void put_inner_texts(Strings values, TextForms forms, Compression compression,
+                     VersionRange* version, std::string& out) {
   TextOptions options;
+  options.version = version;
   options.compression = compression;
   if (forms.dictionary) {
     if (const auto distinct = distinct_texts(values);
@@ -164,9 +184,10 @@ Result<Texts> Texts::parse(base::ByteReader& in, std::size_t count, TextForms fo
     result.entry_count_ = static_cast<std::size_t>(size);
     return result;
   }
-  if (form == kTemplates && forms.templates) {
-    result.templates_ =
-        std::make_shared<Templates>(TRY(Templates::parse(in, count, forms.dictionary, siblings)));
+  if ((form == kTemplates || form == kSplitTemplates) && forms.templates) {
+    const TableForm table = form == kTemplates ? TableForm::kInline : TableForm::kSplit;
+    result.templates_ = std::make_shared<Templates>(
+        TRY(Templates::parse(in, count, forms.dictionary, siblings, table)));
     return result;
   }
   if (form == kSerials && forms.is_outermost()) {
@@ -174,6 +195,10 @@ Result<Texts> Texts::parse(base::ByteReader& in, std::size_t count, TextForms fo
     return result;
   }
   return corrupt("unknown form of strings");
+}
+
+bool Texts::has_optional_parts() const {
+  return templates_ != nullptr && templates_->layout().has_optional_parts;
 }
 
 Result<TextValues> Texts::dictionary() const { return entries_->all({}); }
@@ -284,12 +309,22 @@ Result<TextHits> Texts::hits(const LiteralQuery& query, Stretch stretch,
     return query.hits_of(TRY(at(places(stretch), {})).values, crossings);
   const TextHits entries = TRY(hits_of_entries(query, crossings));
   if (!entries.any()) return TextHits::none();
-  const std::vector<std::uint32_t> codes = TRY(codes_->all());
+  // Picking a code costs about as much as unpacking so many.
+  constexpr std::size_t kCodesPerPicked = 8;
+  const bool picks = stretch.size() * kCodesPerPicked < stretch.end;
+  const std::vector<std::uint32_t> decoded =
+      TRY(picks ? codes_->at(places(stretch)) : codes_->first(stretch.end));
+  const auto codes = std::span(decoded).subspan(picks ? 0 : stretch.begin, stretch.size());
   TextHits hits = TextHits::zeros(stretch.size());
-  for (std::size_t i = 0; i < stretch.size(); ++i) {
-    hits.text[i] = entries.text[codes[stretch.begin + i]];
-    hits.json[i] = entries.json[codes[stretch.begin + i]];
-  }
+  // Bytes may alias anything, so the vectors are looked into only once.
+  const auto look_up = [codes](const std::uint8_t* of_entry, std::uint8_t* of_row) {
+    for (const std::uint32_t code : codes) *of_row++ = of_entry[code];
+  };
+  look_up(entries.text.data(), hits.text.data());
+  if (entries.json == entries.text)
+    hits.json = hits.text;
+  else
+    look_up(entries.json.data(), hits.json.data());
   return hits.any() ? std::move(hits) : TextHits::none();
 }
 

@@ -4,6 +4,7 @@
 //          | 1 size:varint texts codes           distinct strings ascending (no dictionary)
 //          | 2 templates                         templates.h
 //          | 3 serials                           serial_texts.h
+//          | 4 templates                         with their table in another form
 #pragma once
 
 #include <cstdint>
@@ -53,7 +54,7 @@ void put_texts(std::span<const std::string_view> values,
 // The same for strings that are part of another form: without references, and only in the forms
 // that are not around them already, so that nesting ends.
 void put_inner_texts(std::span<const std::string_view> values, TextForms forms,
-                     Compression compression, std::string& out);
+                     Compression compression, VersionRange* version, std::string& out);
 
 // Encoded strings. Borrows its bytes. Belongs to one thread: it keeps what a search has decoded,
 // for the next word and for the rows that were found. Errors: kCorruption.
@@ -84,6 +85,9 @@ class Texts {
   bool has_templates() const {
     return (has_dictionary() ? entries() : *this).templates_ != nullptr;
   }
+
+  // Whether templates leave out parts in some rows. Lengths and windows are not made of those.
+  bool has_optional_parts() const;
 
   // Which values of `stretch` may hold the literal. `siblings`: the hits of the columns referred
   // to, in the stretch of their rows; `rows`: where in that each value is, empty when value i is

@@ -126,10 +126,11 @@ class MergedSegment final : public MergeSink {
   Result<> cut() override { return builder_.writer().cut(); }
   Result<> begin_stripe() override { return builder_.writer().begin_stripe(); }
   Result<> end_stripe() override { return builder_.writer().end_stripe(); }
-  Result<> copy(std::size_t input, std::size_t row_group) override {
+  Result<> copy(std::size_t input, std::size_t row_group,
+                const event::Column* tie_breaks) override {
     const segment::Footer& footer = readers_[input]->footer();
     TRY(wait_(footer.row_groups[row_group].rows));
-    auto copied = builder_.writer().copy_row_group(*sources_[input], footer, row_group);
+    auto copied = builder_.writer().copy_row_group(*sources_[input], footer, row_group, tie_breaks);
     if (!copied) return in_input(input, std::move(copied).error());
     return {};
   }

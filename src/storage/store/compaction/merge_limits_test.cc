@@ -85,7 +85,8 @@ struct LineCollector final : MergeSink {
   Result<> cut() override { return {}; }
   Result<> begin_stripe() override { return {}; }
   Result<> end_stripe() override { return {}; }
-  Result<> copy(std::size_t /*input*/, std::size_t /*row_group*/) override {
+  Result<> copy(std::size_t /*input*/, std::size_t /*row_group*/,
+                const event::Column* /*tie_breaks*/) override {
     return Error{ErrorCode::kConflict, "overlapping row groups cannot be copied"};
   }
 

@@ -1,6 +1,8 @@
 #include "storage/store/compaction/merge_piece.h"
 
+#include <algorithm>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "storage/segment/log_positions.h"
@@ -27,7 +29,28 @@ Result<event::EventBatch> read_unpacked(const segment::SegmentReader& reader, st
   return batch;
 }
 
+// Null if the rows have none.
+Result<event::ColumnPtr> checked_tie_breaks(const event::EventBatch& rows) {
+  const event::ColumnPtr* ties = rows.find(segment::kTieBreak);
+  if (ties == nullptr) return event::ColumnPtr();
+  const auto is_valid = [](std::int64_t tie) { return std::in_range<std::uint32_t>(tie); };
+  if ((*ties)->kind() != event::Kind::kInt || (*ties)->has_nulls() ||
+      !std::ranges::all_of((*ties)->int_values(), is_valid))
+    return Error{ErrorCode::kCorruption, "a row group with invalid tie-breaks"};
+  return *ties;
+}
+
 }  // namespace
+
+Result<event::ColumnPtr> raised_tie_breaks(const segment::SegmentReader& reader,
+                                           std::size_t row_group, std::int64_t raise) {
+  const std::vector<std::string> names{std::string(segment::kTieBreak)};
+  const event::ColumnPtr stored = TRY(checked_tie_breaks(TRY(reader.read(row_group, names))));
+  std::vector<std::int64_t> ties(reader.footer().row_groups[row_group].rows, raise);
+  if (stored != nullptr)
+    for (std::size_t row = 0; row < ties.size(); ++row) ties[row] += stored->int_values()[row];
+  return event::Column::ints(std::move(ties));
+}
 
 Result<std::unique_ptr<MergePiece>> read_merge_piece(const segment::SegmentReader& reader,
                                                      std::size_t row_group,
@@ -39,12 +62,8 @@ Result<std::unique_ptr<MergePiece>> read_merge_piece(const segment::SegmentReade
   if (time == nullptr || (*time)->kind() != event::Kind::kTimestamp || (*time)->has_nulls())
     return Error{ErrorCode::kCorruption, "a row group without _time"};
   piece->times = (*time)->int_values();
-  if (const event::ColumnPtr* ties = events.find(segment::kTieBreak)) {
-    if ((*ties)->kind() != event::Kind::kInt || (*ties)->has_nulls())
-      return Error{ErrorCode::kCorruption, "a row group with invalid tie-breaks"};
-    piece->tie_breaks = *ties;
-    events.remove(segment::kTieBreak);
-  }
+  piece->tie_breaks = TRY(checked_tie_breaks(events));
+  events.remove(segment::kTieBreak);
   piece->bytes_per_row = events.memory_bytes() / events.rows();
   return piece;
 }

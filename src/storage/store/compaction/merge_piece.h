@@ -29,4 +29,8 @@ Result<std::unique_ptr<MergePiece>> read_merge_piece(const segment::SegmentReade
                                                      std::size_t row_group,
                                                      const segment::RowIds& rows);
 
+// The tie-break of each row of the row group, plus `raise`. Errors: as above.
+Result<event::ColumnPtr> raised_tie_breaks(const segment::SegmentReader& reader,
+                                           std::size_t row_group, std::int64_t raise);
+
 }  // namespace lynxdb::storage

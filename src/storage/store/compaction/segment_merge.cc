@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "storage/segment/stripes.h"
+#include "storage/store/compaction/merge_layers.h"
 #include "storage/store/compaction/merge_piece.h"
 #include "storage/store/grouping/streams.h"
 #include "storage/store/row_order.h"
@@ -20,14 +21,13 @@ constexpr std::size_t kLargeCells = std::size_t{2} << 20U;
 // Each piece of a row group costs a pass over its compressed bytes.
 constexpr std::uint64_t kPiecesMax = 32;
 
-// Where the merge stands in one row group, or before a stripe. Rows are read when one may be next.
+// Where the merge stands in one row group, or before a layer. Rows are read when one may be next.
 struct Cursor {
   // Of the next row. While that is not read, it does not come before these.
   std::int64_t time_ns = 0;
   std::int64_t tie_break = 0;
-  std::uint32_t input = 0;
-  std::uint32_t stripe = 0;
-  std::optional<std::uint32_t> row_group{};  // Empty: the stripe is not opened yet.
+  std::uint32_t layer = 0;                   // Of Merge::layers_.
+  std::optional<std::uint32_t> row_group{};  // Empty: the layer is not opened yet.
   std::optional<std::uint32_t> piece{};      // Of Merge::pieces_, once read.
   std::uint32_t row = 0;                     // In the piece.
   std::uint32_t rows = 0;                    // That the row group keeps.
@@ -35,38 +35,69 @@ struct Cursor {
   std::uint32_t piece_rows = 0;              // To read at a time.
 };
 
-// The front of a heap is its greatest: the newest, then the one of the last input.
+// The front of a heap is its greatest: the newest, then the one of the first layer.
 struct ComesLater {
   bool operator()(const Cursor& a, const Cursor& b) const {
     if (a.time_ns != b.time_ns) return a.time_ns < b.time_ns;
-    if (a.input != b.input) return a.input < b.input;
-    return std::tie(a.stripe, a.tie_break, a.row_group) >
-           std::tie(b.stripe, b.tie_break, b.row_group);
+    return std::tie(a.layer, a.tie_break, a.row_group) >
+           std::tie(b.layer, b.tie_break, b.row_group);
   }
 };
 
-// An estimate of a stripe's size in memory: its lines, the same text in fields, and the cells.
-std::uint64_t decoded_bytes(const segment::Footer& footer, const segment::Stripe& stripe) {
-  constexpr std::uint64_t kCellBytes = 12;
-  std::uint64_t bytes = 2 * (footer.raw_bytes / footer.rows) * stripe.rows;
-  for (std::size_t i = stripe.begin; i < stripe.end; ++i)
-    bytes += kCellBytes * footer.row_groups[i].rows * footer.row_groups[i].columns.size();
-  return bytes;
+std::vector<MergeLayer> layers_of_readers(
+    std::span<const std::shared_ptr<const segment::SegmentReader>> inputs) {
+  std::vector<const segment::Footer*> footers;
+  for (const auto& input : inputs) footers.push_back(&input->footer());
+  return layers_of(footers);
 }
 
 class Merge {
  public:
   Merge(std::span<const std::shared_ptr<const segment::SegmentReader>> inputs,
         std::size_t row_group_rows, MergeSink& sink, const MergeGrouping& grouping)
-      : inputs_(inputs), row_group_rows_(row_group_rows), sink_(sink), grouping_(grouping) {
-    for (const auto& input : inputs_) {
-      stripes_.push_back(segment::stripes_of(input->footer()));
-      rows_left_ += input->footer().rows;
+      : inputs_(inputs),
+        row_group_rows_(row_group_rows),
+        sink_(sink),
+        grouping_(grouping),
+        layers_(layers_of_readers(inputs)),
+        keeps_grouped_(grouped_layers_to_keep()) {}
+
+  // Large layers with a harmless overlap are kept as they are. The layers between two of them are
+  // merged with each other only, so that equal times stay in the order of the layers.
+  Result<> run() {
+    std::vector<std::uint32_t> apart;
+    for (std::uint32_t i = 0; i < layers_.size(); ++i)
+      if (keeps_grouped_[i] && has_harmless_overlap(layers_, i)) apart.push_back(i);
+    const auto count = static_cast<std::uint32_t>(layers_.size());
+    is_stacked_ = !apart.empty() && can_stack(layers_);
+    if (!is_stacked_) return merge_layers(0, count);
+    TRY(sink_.begin_stripe());
+    std::uint32_t begin = 0;
+    for (const std::uint32_t layer : apart) {
+      TRY(merge_layers(begin, layer));
+      TRY(merge_layers(layer, layer + 1));
+      begin = layer + 1;
     }
+    TRY(merge_layers(begin, count));
+    return sink_.end_stripe();
   }
 
-  Result<> run() {
-    for (std::uint32_t input = 0; input < inputs_.size(); ++input) push_stripe(input, 0);
+ private:
+  const MergeLayer& layer_of(const Cursor& at) const { return layers_[at.layer]; }
+  std::size_t input_of(const Cursor& at) const { return layer_of(at).input; }
+  const segment::Footer& footer_of(const Cursor& at) const {
+    return inputs_[input_of(at)]->footer();
+  }
+  bool is_large(std::size_t rows) const { return 2 * rows >= row_group_rows_; }
+  std::size_t stripe_rows_max() const { return kStripeRowGroups * row_group_rows_; }
+
+  Result<> merge_layers(std::uint32_t begin, std::uint32_t end) {
+    const std::vector<std::uint64_t> bytes =
+        concurrent_bytes(std::span(layers_).subspan(begin, end - begin));
+    for (std::uint32_t i = begin; i < end; ++i) {
+      rows_left_ += layers_[i].rows;
+      push({.time_ns = layers_[i].time_max_ns, .layer = i});
+    }
     while (!cursors_.empty()) {
       std::ranges::pop_heap(cursors_, ComesLater());
       const Cursor cursor = cursors_.back();
@@ -77,87 +108,110 @@ class Merge {
         TRY(read(cursor));
       } else {
         const bool is_whole = TRY(ask_for_kept_rows(cursor));
-        if (!is_whole || !TRY(copied(cursor))) open(cursor);
-        push_stripe(cursor.input, cursor.stripe + 1);
+        const bool is_alone = is_stacked_ && end - begin == 1;
+        if (is_whole && (is_alone || TRY(should_copy(cursor))))
+          TRY(copy(layer_of(cursor)));
+        else
+          open(cursor, bytes[cursor.layer - begin]);
       }
     }
-    return give_out();
+    return is_stacked_ ? cut() : give_out();
   }
-
- private:
-  const segment::Footer& footer_of(const Cursor& at) const { return inputs_[at.input]->footer(); }
-  const segment::Stripe& stripe_of(const Cursor& at) const { return stripes_[at.input][at.stripe]; }
-  bool is_large(std::size_t rows) const { return 2 * rows >= row_group_rows_; }
-  std::size_t stripe_rows_max() const { return kStripeRowGroups * row_group_rows_; }
 
   void push(const Cursor& cursor) {
     cursors_.push_back(cursor);
     std::ranges::push_heap(cursors_, ComesLater());
   }
 
-  void push_stripe(std::uint32_t input, std::uint32_t stripe) {
-    if (stripe < stripes_[input].size())
-      push({.time_ns = stripes_[input][stripe].time_max_ns, .input = input, .stripe = stripe});
-  }
-
-  // True if the stripe keeps all its rows.
+  // True if the layer keeps all its rows.
   Result<bool> ask_for_kept_rows(const Cursor& cursor) {
     const std::size_t before = kept_.size();
-    for (std::size_t i = stripe_of(cursor).begin; i < stripe_of(cursor).end; ++i) {
-      std::optional<segment::RowIds> rows = TRY(sink_.kept_rows(cursor.input, i));
+    for (std::size_t i = layer_of(cursor).begin; i < layer_of(cursor).end; ++i) {
+      std::optional<segment::RowIds> rows = TRY(sink_.kept_rows(input_of(cursor), i));
       if (!rows) continue;
       rows_left_ -= footer_of(cursor).row_groups[i].rows - rows->size();
-      kept_[{cursor.input, i}] = *std::move(rows);
+      kept_[{input_of(cursor), i}] = *std::move(rows);
     }
     return kept_.size() == before;
   }
 
-  // Whether the stripe, of which no row was given out, could be copied and was.
-  Result<bool> copied(const Cursor& cursor) {
-    const segment::Stripe& stripe = stripe_of(cursor);
+  // Of a layer of which no row was given out.
+  Result<bool> should_copy(const Cursor& cursor) {
+    const MergeLayer& layer = layer_of(cursor);
     Cursor last = cursor;
-    last.time_ns = stripe.time_min_ns;
+    last.time_ns = layer.time_min_ns;
     if (!cursors_.empty() && !ComesLater()(cursors_.front(), last)) return false;
-    if (!(stripe.is_grouped() ? keeps_grouped(cursor) : keeps_row_group(cursor))) return false;
-    if (!stripe.is_grouped() && TRY(gains_by_grouping(cursor))) return false;
-    TRY(cut());
-    if (stripe.is_grouped()) TRY(sink_.begin_stripe());
-    for (std::size_t i = stripe.begin; i < stripe.end; ++i) TRY(sink_.copy(cursor.input, i));
-    if (stripe.is_grouped()) TRY(sink_.end_stripe());
-    rows_left_ -= stripe.rows;
-    has_output_ = true;
-    return true;
+    if (layer.is_grouped()) return keeps_grouped_[cursor.layer];
+    return keeps_row_group(cursor) && !TRY(gains_by_grouping(cursor));
   }
+
+  Result<> copy(const MergeLayer& layer) {
+    TRY(cut());
+    if (layer.is_grouped()) TRY(begin_stripe());
+    for (std::size_t i = layer.begin; i < layer.end; ++i) {
+      event::ColumnPtr tie_breaks;
+      if (is_stacked_) {
+        auto raised = raised_tie_breaks(*inputs_[layer.input], i, next_tie_break_ - layer.tie_min);
+        if (!raised) return sink_.in_input(layer.input, std::move(raised).error());
+        tie_breaks = *std::move(raised);
+      }
+      TRY(sink_.copy(layer.input, i, tie_breaks.get()));
+    }
+    if (layer.is_grouped()) TRY(end_stripe());
+    next_tie_break_ += layer.tie_max - layer.tie_min + 1;
+    rows_left_ -= layer.rows;
+    has_output_ = true;
+    return {};
+  }
+
+  // A stack is one stripe, in which the tie-breaks keep the layers apart.
+  Result<> begin_stripe() { return is_stacked_ ? sink_.cut() : sink_.begin_stripe(); }
+  Result<> end_stripe() { return is_stacked_ ? sink_.cut() : sink_.end_stripe(); }
 
   // A flush leaves some grouping to the first merge. One sample decides for the whole segment.
   Result<bool> gains_by_grouping(const Cursor& cursor) {
-    const segment::Stripe& stripe = stripe_of(cursor);
-    if (!grouping_.by.is_on || footer_of(cursor).level > 0 || stripe.rows < kGatherRowsMax)
+    const MergeLayer& layer = layer_of(cursor);
+    if (!grouping_.by.is_on || footer_of(cursor).level > 0 || layer.rows < kGatherRowsMax)
       return false;
-    if (const auto known = gains_.find(cursor.input); known != gains_.end()) return known->second;
-    segment::RowIds ids(std::min<std::size_t>(stripe.rows, 2 * kGatherRowsMax));
+    if (const auto known = gains_.find(layer.input); known != gains_.end()) return known->second;
+    segment::RowIds ids(std::min<std::size_t>(layer.rows, 2 * kGatherRowsMax));
     std::iota(ids.begin(), ids.end(), 0U);
-    auto piece = read_merge_piece(*inputs_[cursor.input], stripe.begin, ids);
-    if (!piece) return sink_.in_input(cursor.input, std::move(piece).error());
+    auto piece = read_merge_piece(*inputs_[layer.input], layer.begin, ids);
+    if (!piece) return sink_.in_input(layer.input, std::move(piece).error());
     std::vector<RowRef> rows;
     for (const std::uint32_t id : ids) rows.push_back({(*piece)->times[id], 0, id});
     const event::EventBatch* const events = &(*piece)->events;
-    return gains_[cursor.input] =
+    return gains_[layer.input] =
                !split_for_merge({&events, 1}, rows, grouping_.by, rows.size()).empty();
   }
 
-  // Small stripes have small streams, and gain from being grouped again with their neighbours.
-  bool keeps_grouped(const Cursor& cursor) const {
-    const segment::Stripe& stripe = stripe_of(cursor);
-    return is_large(stripe.rows / (stripe.end - stripe.begin)) ||
-           2 * stripe.rows >= stripe_rows_max() ||
-           2 * decoded_bytes(footer_of(cursor), stripe) >= grouping_.stripe_bytes;
+  // Small layers have small streams, and gain from being grouped again with their neighbours,
+  // unless all of those together would add little.
+  std::vector<bool> grouped_layers_to_keep() const {
+    std::vector<bool> keeps;
+    for (const MergeLayer& layer : layers_)
+      keeps.push_back(layer.is_grouped() && (is_large(layer.rows / (layer.end - layer.begin)) ||
+                                             2 * layer.rows >= stripe_rows_max() ||
+                                             2 * layer.decoded_bytes >= grouping_.stripe_bytes));
+    for (std::size_t begin = 0, end = 0; grouping_.by.is_on && begin < keeps.size();
+         begin = ++end) {
+      std::uint64_t rows = 0;
+      for (; end < keeps.size() && !keeps[end]; ++end) rows += layers_[end].rows;
+      for (std::size_t i = begin; i < end; ++i)
+        keeps[i] = layers_[i].is_grouped() && 4 * layers_[i].rows >= 3 * rows;
+    }
+    return keeps;
   }
 
   bool keeps_row_group(const Cursor& cursor) {
-    const segment::RowGroup& group = footer_of(cursor).row_groups[stripe_of(cursor).begin];
+    const segment::RowGroup& group = footer_of(cursor).row_groups[layer_of(cursor).begin];
+    if (group.rows > row_group_rows_) return false;
+    // The newest rows of a flush would only become the same row group again.
+    if (uncut_rows_ == 0 && !cursors_.empty() && !cursors_.front().row_group &&
+        keeps_grouped_[cursors_.front().layer])
+      return true;
     const bool is_wide = group.rows * group.columns.size() >= kLargeCells;
-    if (!(is_large(group.rows) || is_wide) || group.rows > row_group_rows_) return false;
+    if (!is_large(group.rows) && !is_wide) return false;
     const std::size_t before = uncut_rows_ % row_group_rows_;
     if (before == 0 || is_large(before) || is_wide) return true;
     // Rows of a small row group, and this one: one of both, or two of half their size each.
@@ -166,22 +220,16 @@ class Merge {
     return false;
   }
 
-  // All row groups of a stripe are needed at once. They are read in pieces if the inputs that
-  // overlap it would otherwise take more memory than one new stripe.
-  void open(Cursor cursor) {
-    const segment::Stripe& stripe = stripe_of(cursor);
-    const auto overlapping = std::ranges::count_if(inputs_, [&](const auto& input) {
-      return input->footer().time_min_ns <= stripe.time_max_ns &&
-             input->footer().time_max_ns >= stripe.time_min_ns;
-    });
-    const std::uint64_t bytes =
-        decoded_bytes(footer_of(cursor), stripe) * static_cast<std::uint64_t>(overlapping);
+  // All row groups of a layer are needed at once. They are read in pieces if the layers that are
+  // open at the same time, with `bytes` together, would take more memory than one new stripe.
+  void open(Cursor cursor, std::uint64_t bytes) {
+    const MergeLayer& layer = layer_of(cursor);
     const std::uint64_t pieces = std::min(bytes / (grouping_.stripe_bytes + 1) + 1, kPiecesMax);
-    for (std::size_t i = stripe.begin; i < stripe.end; ++i) {
+    for (std::size_t i = layer.begin; i < layer.end; ++i) {
       const segment::RowGroup& group = footer_of(cursor).row_groups[i];
       cursor.row_group = static_cast<std::uint32_t>(i);
       cursor.time_ns = group.time_max_ns;
-      const auto kept = kept_.find({cursor.input, i});
+      const auto kept = kept_.find({layer.input, i});
       cursor.rows =
           static_cast<std::uint32_t>(kept == kept_.end() ? group.rows : kept->second.size());
       cursor.piece_rows = static_cast<std::uint32_t>((cursor.rows + pieces - 1) / pieces);
@@ -193,12 +241,12 @@ class Merge {
     const std::uint32_t end = std::min(cursor.read_rows + cursor.piece_rows, cursor.rows);
     segment::RowIds rows(end - cursor.read_rows);
     std::iota(rows.begin(), rows.end(), cursor.read_rows);
-    if (const auto kept = kept_.find({cursor.input, *cursor.row_group}); kept != kept_.end()) {
+    if (const auto kept = kept_.find({input_of(cursor), *cursor.row_group}); kept != kept_.end()) {
       for (std::uint32_t& row : rows) row = kept->second[row];
       if (end == cursor.rows) kept_.erase(kept);
     }
-    auto piece = read_merge_piece(*inputs_[cursor.input], *cursor.row_group, rows);
-    if (!piece) return sink_.in_input(cursor.input, std::move(piece).error());
+    auto piece = read_merge_piece(*inputs_[input_of(cursor)], *cursor.row_group, rows);
+    if (!piece) return sink_.in_input(input_of(cursor), std::move(piece).error());
     cursor.piece = static_cast<std::uint32_t>(pieces_.size());
     cursor.row = 0;
     cursor.read_rows = end;
@@ -262,15 +310,22 @@ class Merge {
 
   Result<> give_out(std::vector<StreamRows> streams) {
     if (streams.empty()) {
-      TRY(add({std::exchange(rows_, {}), {}}));
+      TRY(add_in_order({std::exchange(rows_, {}), {}}));
     } else {
-      if (!has_output_) TRY(add(take_newest(batches(), rows_, row_group_rows_, streams)));
-      TRY(sink_.begin_stripe());
-      for (const StreamRows& stream : streams) {
+      // The newest rows of a stack need not be in its first layer.
+      if (!has_output_ && !is_stacked_)
+        TRY(add(take_newest(batches(), rows_, row_group_rows_, streams)));
+      TRY(begin_stripe());
+      for (StreamRows& stream : streams) {
+        if (is_stacked_) {
+          stream.tie_breaks.resize(stream.rows.size());
+          for (std::int64_t& tie_break : stream.tie_breaks) tie_break += next_tie_break_;
+        }
         TRY(add(stream));
         TRY(sink_.cut());
       }
-      TRY(sink_.end_stripe());
+      TRY(end_stripe());
+      next_tie_break_ += static_cast<std::int64_t>(rows_.size());
       uncut_rows_ = 0;
       cut_at_ = 0;
     }
@@ -278,6 +333,15 @@ class Merge {
     bytes_ = 0;
     drop_finished();
     return {};
+  }
+
+  // In a stack the rows are numbered, which makes each of their row groups a layer.
+  Result<> add_in_order(StreamRows rows) {
+    if (is_stacked_) {
+      rows.tie_breaks.resize(rows.rows.size());
+      for (std::int64_t& tie_break : rows.tie_breaks) tie_break = next_tie_break_++;
+    }
+    return add(rows);
   }
 
   Result<> add(const StreamRows& stream) {
@@ -304,8 +368,11 @@ class Merge {
   const std::size_t row_group_rows_;
   MergeSink& sink_;
   const MergeGrouping& grouping_;
-  std::vector<std::vector<segment::Stripe>> stripes_;  // Of each input.
-  std::vector<Cursor> cursors_;                        // A heap.
+  const std::vector<MergeLayer> layers_;
+  const std::vector<bool> keeps_grouped_;  // Of each layer.
+  bool is_stacked_ = false;
+  std::int64_t next_tie_break_ = 0;  // Of a stack.
+  std::vector<Cursor> cursors_;      // A heap.
   // By input and row group, until that is read.
   std::map<std::pair<std::size_t, std::size_t>, segment::RowIds> kept_;
   std::map<std::uint32_t, bool> gains_;  // By input.
@@ -337,9 +404,7 @@ std::uint64_t merge_memory_bytes(
     std::span<const std::shared_ptr<const segment::SegmentReader>> inputs,
     const MergeGrouping& grouping) {
   std::uint64_t bytes = 0;
-  for (const auto& input : inputs)
-    for (const segment::Stripe& stripe : segment::stripes_of(input->footer()))
-      bytes += decoded_bytes(input->footer(), stripe);
+  for (const MergeLayer& layer : layers_of_readers(inputs)) bytes += layer.decoded_bytes;
   return std::min<std::uint64_t>(bytes, 2 * grouping.stripe_bytes);
 }
 

@@ -26,8 +26,9 @@ class MergeSink {
   // As SegmentWriter's. Batches between them may have the column segment::kTieBreak.
   virtual Result<> begin_stripe() = 0;
   virtual Result<> end_stripe() = 0;
-  // The next rows are a row group of an input, as it stands there.
-  virtual Result<> copy(std::size_t input, std::size_t row_group) = 0;
+  // The next rows are a row group of an input, as it stands there, or with these tie-breaks.
+  virtual Result<> copy(std::size_t input, std::size_t row_group,
+                        const event::Column* tie_breaks) = 0;
   // The stored rows of an input's row group to keep; nullopt for all. Asked once for each. A stripe
   // that loses rows is never copied.
   virtual Result<std::optional<segment::RowIds>> kept_rows(std::size_t /*input*/,
@@ -51,6 +52,8 @@ MergeGrouping merge_grouping(const StoreOptions& options, const metadata::State&
 // Gives all rows of `inputs` to `sink`, in batches of a few thousand: by time, newest first; equal
 // times by input, the last one first, and within an input in its order. Stripes that overlap with
 // no other input in time are copied, except small ones, which are joined with their neighbours.
+// So are large grouped ones whose overlap is harmless. All rows then form one stripe, and their
+// tie-breaks give that order (merge_layers.h).
 // Holds about `stripe_bytes` of decoded rows that wait for their turn, and as much of a new stripe.
 // Row groups may be read several times (merge_read_cache.h). Errors: those of the readers and of
 // the sink.

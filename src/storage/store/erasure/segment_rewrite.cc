@@ -128,9 +128,11 @@ class ErasingSink final : public MergeSink {
   Result<> cut() override { return builder_.cut(); }
   Result<> begin_stripe() override { return builder_.writer().begin_stripe(); }
   Result<> end_stripe() override { return builder_.writer().end_stripe(); }
-  Result<> copy(std::size_t /*input*/, std::size_t row_group) override {
+  Result<> copy(std::size_t /*input*/, std::size_t row_group,
+                const event::Column* tie_breaks) override {
     TRY(pace(rows_of(row_group)));
-    return builder_.writer().copy_row_group(input_.bytes, input_.reader->footer(), row_group);
+    return builder_.writer().copy_row_group(input_.bytes, input_.reader->footer(), row_group,
+                                            tie_breaks);
   }
 
  private:

@@ -6,6 +6,7 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <array>
 #include <functional>
 #include <map>
 #include <random>
@@ -14,6 +15,7 @@
 #include "storage/segment/log_positions.h"
 #include "storage/segment/segment_writer.h"
 #include "storage/segment/stripes.h"
+#include "storage/store/compaction/merge_layers.h"
 #include "storage/store/compaction/segment_merge.h"
 #include "storage/store/grouping/stream_map.h"
 
@@ -156,10 +158,12 @@ class SegmentOfMerge final : public MergeSink {
   Result<> cut() override { return writer_.cut(); }
   Result<> begin_stripe() override { return writer_.begin_stripe(); }
   Result<> end_stripe() override { return writer_.end_stripe(); }
-  Result<> copy(std::size_t input, std::size_t row_group) override {
+  Result<> copy(std::size_t input, std::size_t row_group,
+                const event::Column* tie_breaks) override {
     ++copies;
+    stacked_copies += tie_breaks != nullptr ? 1 : 0;
     segment::MemoryByteSource source(bytes_[input]);
-    return writer_.copy_row_group(source, inputs_[input]->footer(), row_group);
+    return writer_.copy_row_group(source, inputs_[input]->footer(), row_group, tie_breaks);
   }
   Result<std::optional<segment::RowIds>> kept_rows(std::size_t input, std::size_t group) override {
     if (dropped.empty()) return std::optional<segment::RowIds>();
@@ -179,6 +183,7 @@ class SegmentOfMerge final : public MergeSink {
   std::set<std::int64_t> dropped;
   std::vector<std::int64_t> added;
   std::size_t copies = 0;
+  std::size_t stacked_copies = 0;
 
  private:
   std::span<const ReaderPtr> inputs_;
@@ -197,13 +202,59 @@ std::vector<ReaderPtr> open_all(const std::vector<std::string>& segments) {
 
 using TimedOffsets = std::vector<std::pair<std::int64_t, std::int64_t>>;
 
-// Appends its rows to `all`. Times repeat, also between segments, which may or may not overlap.
-std::string random_segment(std::mt19937& random, TimedOffsets& all) {
+constexpr std::int64_t kHourNs = 3'600'000'000'000;
+
+// The log offsets in the order that docs/formats/segment.md gives to a segment's rows.
+std::vector<std::int64_t> offsets_in_query_order(const segment::SegmentReader& reader) {
+  std::vector<std::array<std::int64_t, 5>> rows;
+  std::int64_t stripe = 0;
+  for (std::size_t group = 0; group < reader.footer().row_groups.size(); ++group) {
+    stripe += reader.footer().row_groups[group].continues_stripe ? 0 : 1;
+    event::EventBatch batch = *reader.read(group, reader.field_names(group));
+    segment::unpack_log_offsets(batch);
+    for (std::size_t row = 0; row < batch.rows(); ++row) {
+      const auto number = [&](std::string_view name) {
+        return batch.find(name) == nullptr ? 0 : (*batch.find(name))->int_values()[row];
+      };
+      rows.push_back({-number(event::kTime), stripe, number(segment::kTieBreak), std::ssize(rows),
+                      number(segment::kLogOffset)});
+    }
+  }
+  std::ranges::sort(rows);
+  std::vector<std::int64_t> offsets;
+  for (const auto& row : rows) offsets.push_back(row.back());
+  return offsets;
+}
+
+std::vector<std::int64_t> newest_offsets_first(TimedOffsets all,
+                                               const std::set<std::int64_t>& dropped) {
+  std::ranges::sort(all, std::greater<>());
+  std::vector<std::int64_t> offsets;
+  for (const auto& [time, offset] : all)
+    if (!dropped.contains(offset)) offsets.push_back(offset);
+  return offsets;
+}
+
+// Rows at `span` different times, from `start` on, in steps of `step_ns`.
+struct SegmentTimes {
+  std::size_t rows = 0;
+  std::size_t start = 0;
+  std::size_t span = 0;
+  std::int64_t step_ns = 1;
+};
+
+// Times repeat, also between segments, which may or may not overlap.
+SegmentTimes random_times(std::mt19937& random, std::int64_t step_ns) {
+  return {1 + random() % 700, 10 * (random() % 8), random() % 2 == 0 ? 11 : 1 + random() % 30,
+          step_ns};
+}
+
+// Appends its rows to `all`.
+std::string random_segment(std::mt19937& random, const SegmentTimes& plan, TimedOffsets& all) {
   const std::size_t first = all.size();
-  const std::size_t start = 10 * (random() % 8);
-  const std::size_t span = random() % 2 == 0 ? 11 : 1 + random() % 30;
-  for (std::size_t rows = 1 + random() % 700; rows > 0; --rows)
-    all.emplace_back(start + random() % span, all.size());
+  for (std::size_t rows = plan.rows; rows > 0; --rows)
+    all.emplace_back(static_cast<std::int64_t>(plan.start + random() % plan.span) * plan.step_ns,
+                     all.size());
   const auto own = std::span(all).subspan(first);
   std::ranges::sort(own, std::greater<>());
   std::vector<std::int64_t> times;
@@ -227,7 +278,8 @@ std::string random_segment(std::mt19937& random, TimedOffsets& all) {
 
 TEST(Streams, MergesKeepTheOrderOfTiesWhileTheyRegroupCopyAndDrop) {
   std::size_t grouped_copies = 0;
-  for (unsigned seed = 0; seed < 40; ++seed) {
+  std::size_t stacked_copies = 0;
+  for (unsigned seed = 0; seed < 60; ++seed) {
     std::mt19937 random(seed);
     TimedOffsets all;
     std::set<std::int64_t> dropped;
@@ -237,11 +289,14 @@ TEST(Streams, MergesKeepTheOrderOfTiesWhileTheyRegroupCopyAndDrop) {
       sink.dropped = dropped;
       const MergeGrouping grouping{{.fields = {"app"}}, std::size_t{2000} << (random() % 5)};
       EXPECT_TRUE(merge_segments(readers, 32, sink, grouping));
-      grouped_copies += sink.copies;
+      grouped_copies += sink.copies - sink.stacked_copies;
+      stacked_copies += sink.stacked_copies;
       return sink.finish();
     };
     std::vector<std::string> segments;
-    for (int i = 0; i < 4; ++i) segments.push_back(merged({random_segment(random, all)}));
+    const std::int64_t step_ns = seed % 2 == 0 ? 1 : kHourNs;
+    for (int i = 0; i < 4; ++i)
+      segments.push_back(merged({random_segment(random, random_times(random, step_ns), all)}));
     for (unsigned i = 0; i < seed % 3 * 20; ++i)
       dropped.insert(static_cast<std::int64_t>(random() % all.size()));
     segments = {merged({merged({segments[0], segments[1]}), segments[2], segments[3]})};
@@ -251,13 +306,91 @@ TEST(Streams, MergesKeepTheOrderOfTiesWhileTheyRegroupCopyAndDrop) {
     // With such large row groups nothing is copied, so add() sees every row.
     SegmentOfMerge flat(readers, segments, segment::kRowGroupRowsMax);
     ASSERT_TRUE(merge_segments(readers, segment::kRowGroupRowsMax, flat));
-    std::ranges::sort(all, std::greater<>());
-    std::vector<std::int64_t> expected;
-    for (const auto& [time, offset] : all)
-      if (!dropped.contains(offset)) expected.push_back(offset);
+    const std::vector<std::int64_t> expected = newest_offsets_first(all, dropped);
     ASSERT_EQ(flat.added, expected) << "seed " << seed;
+    ASSERT_EQ(offsets_in_query_order(*readers[0]), expected) << "seed " << seed;
   }
   EXPECT_GT(grouped_copies, 100U);
+  EXPECT_GT(stacked_copies, 100U);
+}
+
+// Three large grouped segments, each `shift` steps later than the one before.
+class OverlappingFlushes {
+ public:
+  OverlappingFlushes(std::size_t shift, std::int64_t step_ns) {
+    std::mt19937 random(1);
+    std::vector<std::string> flushes;
+    for (std::size_t i = 0; i < 3; ++i) {
+      segments_ = {random_segment(random, {kRowsEach, i * shift, 50, step_ns}, all_)};
+      merge();
+      flushes.push_back(segments_.front());
+    }
+    segments_ = flushes;
+  }
+
+  // Checks the result, and returns how many rows were encoded again.
+  std::size_t merge(const std::set<std::int64_t>& dropped = {}) {
+    const auto readers = open_all(segments_);
+    SegmentOfMerge sink(readers, segments_, 32);
+    sink.dropped = dropped;
+    EXPECT_TRUE(merge_segments(readers, 32, sink, {{.fields = {"app"}}}));
+    segments_ = {sink.finish()};
+    if (readers.size() > 1 || !dropped.empty())
+      EXPECT_EQ(offsets_in_query_order(*open_all(segments_)[0]),
+                newest_offsets_first(all_, dropped));
+    return sink.added.size();
+  }
+
+  static constexpr std::size_t kRowsEach = 500;
+
+ private:
+  TimedOffsets all_;
+  std::vector<std::string> segments_;
+};
+
+TEST(Streams, MergesCopyOverlappingStripesUnlessShortRangesWouldSuffer) {
+  constexpr std::size_t kRowsEach = OverlappingFlushes::kRowsEach;
+  EXPECT_EQ(OverlappingFlushes(0, 1'000'000'000).merge(), 0U);
+  EXPECT_EQ(OverlappingFlushes(47, kHourNs).merge(), 0U);
+  EXPECT_EQ(OverlappingFlushes(0, kHourNs).merge(), 3 * kRowsEach);
+}
+
+TEST(Streams, MillionsOfRowsOfOneTimeAreNotStacked) {
+  std::vector<MergeLayer> layers(4);
+  for (MergeLayer& layer : layers) layer.rows = 300'000;
+  EXPECT_FALSE(can_stack(layers));
+  layers.back().time_min_ns = layers.back().time_max_ns = 1;
+  EXPECT_TRUE(can_stack(layers));
+  layers.back().tie_max = std::int64_t{1} << 32U;
+  EXPECT_FALSE(can_stack(layers));
+}
+
+TEST(Streams, SmallStripesAreRegroupedOnlyWithEnoughOtherRows) {
+  const auto rewritten_rows = [](std::size_t second_rows) {
+    std::mt19937 random(1);
+    TimedOffsets all;
+    std::size_t rewritten = 0;
+    const auto merged = [&](const std::vector<std::string>& inputs) {
+      const auto readers = open_all(inputs);
+      SegmentOfMerge sink(readers, inputs, 512);
+      EXPECT_TRUE(merge_segments(readers, 512, sink, {{.fields = {"app"}}}));
+      rewritten = sink.added.size();
+      return sink.finish();
+    };
+    const std::string first = merged({random_segment(random, {500, 0, 500}, all)});
+    merged({first, merged({random_segment(random, {second_rows, 500, 500}, all)})});
+    return rewritten;
+  };
+  EXPECT_LT(rewritten_rows(20), 100U);
+  EXPECT_GT(rewritten_rows(400), 800U);
+}
+
+TEST(Streams, AnErasureRewritesOnlyTheLayerOfItsRows) {
+  OverlappingFlushes flushes(0, 1);
+  flushes.merge();
+  const std::size_t rewritten = flushes.merge({700});
+  EXPECT_GT(rewritten, 0U);
+  EXPECT_LT(rewritten, OverlappingFlushes::kRowsEach);
 }
 
 }  // namespace

@@ -4,7 +4,7 @@ import { iso, type Range } from "../../format/time";
 import { withSort } from "../../spl/pipeline";
 import { answer } from "../loads";
 import { NothingFound } from "../nothing_found";
-import { narrow, range, tab, text } from "../question";
+import { isLogql, narrow, range, tab, text } from "../question";
 import { Bars } from "./bars";
 import { DataTable } from "./data_table";
 import { drawing } from "./drawing";
@@ -25,13 +25,13 @@ function showEvents({ q, range: bucket }: Target) {
 
 /** The rows that belong at the top may not be here. */
 function sortOnServer(name: string, sign: number) {
-  if (answer.data.peek()?.has_more) narrow(withSort(text.peek(), name, sign));
+  if (answer.data.peek()?.has_more && !isLogql.peek()) narrow(withSort(text.peek(), name, sign));
 }
 
 export function Answer() {
   if (!drawing.value) return null;
   const { query, table, shape, covered } = drawing.value;
-  const drill = drillOf(query, table, shape);
+  const drill = isLogql.value ? null : drillOf(query, table, shape);
   if (table.rows.length === 0) return answer.busy.value ? null : <NothingFound />;
   const onPick = drill
     ? (row: Row, column: string) => showEvents(drill.cell(row, column))

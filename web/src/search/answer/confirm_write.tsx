@@ -3,6 +3,7 @@
 import { useEffect, useMemo } from "preact/hooks";
 import { request } from "../../api/http";
 import { askAsJob } from "../../api/jobs";
+import { asSaved } from "../../api/saved";
 import { type Result, rowsOf, VALUE_BYTES } from "../../api/search";
 import { cell, textOf } from "../../api/values";
 import { PlainTable } from "../../cluster/plain_table";
@@ -34,8 +35,10 @@ export function ConfirmWrite() {
   const write = useMemo(() => new Load<Result>(), []);
   useEffect(() => () => write.stop(), []);
   const run = () => {
-    const body = { ...queryOf(text.peek()), limit: SHOWN_ROWS, max_value_bytes: VALUE_BYTES };
-    const headers = { "X-Allow-Writes": "true" };
+    const query = queryOf(text.peek());
+    const saved = asSaved(query.q);
+    const body = { ...query, q: saved.q, limit: SHOWN_ROWS, max_value_bytes: VALUE_BYTES };
+    const headers = { ...saved.headers, "X-Allow-Writes": "true" };
     const ask = (options: object) => request("query", { body: { ...body, ...options }, headers });
     // As a job from the start: a slow plain request would be sent a second time.
     write.start((watcher) => askAsJob({ kind: "write", ask, limit: SHOWN_ROWS }, watcher));

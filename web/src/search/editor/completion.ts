@@ -4,9 +4,11 @@ import { textOf } from "../../api/values";
 import { compact } from "../../format/number";
 import { hasTraits } from "../../spl/commands";
 import { type Expected, expectedAt } from "../../spl/cursor";
+import { isLabel, STAGES, tokenizeLogql } from "../../spl/logql";
 import { eventsQuery, madeFields } from "../../spl/pipeline";
 import { quoteField, quoteString, quoteValue, unquote } from "../../spl/quote";
 import { knownFields, topValues } from "../fields/field_data";
+import { isLogql } from "../question";
 
 const NAME = /^[\p{L}\p{N}_.]*$/u;
 const FROM = { arguments: "INDEX, ...", summary: "selects the indexes to read" };
@@ -79,8 +81,31 @@ function nameOptions(
     : fields;
 }
 
+/** Stages after a pipe, and the labels of the last result wherever one can stand. */
+function completeLogql(before: string, isExplicit: boolean): CompletionResult | null {
+  const tokens = tokenizeLogql(before);
+  const typed =
+    tokens.at(-1)?.to === before.length && /^\w+$/.test(tokens.at(-1)?.text ?? "")
+      ? tokens.pop()
+      : undefined;
+  const last = tokens.at(-1)?.text ?? "";
+  if (
+    !/^([|{,]|and|or|unwrap|drop|keep)$/.test(last) &&
+    !(last === "(" && /^(by|without)$/.test(tokens.at(-2)?.text ?? ""))
+  )
+    return null;
+  if (!typed && !isExplicit) return null;
+  const labels = knownFields
+    .peek()
+    .filter(isLabel)
+    .map((label) => ({ label, detail: "label" }));
+  const stages = last === "|" ? STAGES.map((label) => ({ label, detail: "stage" })) : [];
+  return { from: typed?.from ?? before.length, options: [...stages, ...labels], validFor: /^\w*$/ };
+}
+
 export async function complete(context: CompletionContext): Promise<CompletionResult | null> {
   const before = context.state.sliceDoc(0, context.pos);
+  if (isLogql.peek()) return completeLogql(before, context.explicit);
   const expected = expectedAt(before);
   if (expected.kind === "nothing") return null;
   const { from } = expected;

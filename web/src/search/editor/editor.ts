@@ -9,10 +9,17 @@ import {
   selectedCompletion,
 } from "@codemirror/autocomplete";
 import { history, historyKeymap, insertNewline, standardKeymap } from "@codemirror/commands";
+import { Compartment } from "@codemirror/state";
 import { type Command, EditorView, keymap, placeholder } from "@codemirror/view";
 import { text as asked, draft, pastQueries } from "../question";
 import { complete } from "./completion";
-import { highlighting, markFault } from "./highlight";
+import { colours, highlighting, markFault } from "./highlight";
+
+const language = new Compartment();
+const languageOf = (isLogql: boolean) => [
+  colours(isLogql),
+  placeholder(isLogql ? '{app="web"} |= "error"' : "Words, field=value, | stats count by host"),
+];
 
 function setText(view: EditorView, text: string) {
   if (view.state.doc.toString() === text) return;
@@ -70,6 +77,7 @@ function createView(host: HTMLElement, onRun: (text: string) => void): EditorVie
     parent: root,
     root,
     extensions: [
+      language.of(languageOf(false)),
       highlighting,
       history(),
       EditorView.lineWrapping,
@@ -79,7 +87,6 @@ function createView(host: HTMLElement, onRun: (text: string) => void): EditorVie
         draft.value = typed === asked.peek() ? null : typed;
       }),
       EditorView.contentAttributes.of({ "aria-label": "Query", tabindex: "0" }),
-      placeholder("Words, field=value, | stats count by host"),
       autocompletion({
         override: [complete],
         icons: false,
@@ -105,6 +112,7 @@ export interface Editor {
   text(): string;
   show(text: string): void;
   underline(fault: { from: number; to: number } | null): void;
+  setLogql(isLogql: boolean): void;
   focus(): void;
   destroy(): void;
 }
@@ -115,6 +123,7 @@ export function createEditor(host: HTMLElement, onRun: (text: string) => void): 
     text: () => view.state.doc.toString(),
     show: (text) => setText(view, text),
     underline: (fault) => view.dispatch({ effects: markFault.of(fault) }),
+    setLogql: (isLogql) => view.dispatch({ effects: language.reconfigure(languageOf(isLogql)) }),
     focus: () => view.focus(),
     destroy: () => view.destroy(),
   };

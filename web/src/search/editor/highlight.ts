@@ -1,15 +1,18 @@
 // How the query looks: its colours, and the place of an error.
+
 import { StateEffect, StateField } from "@codemirror/state";
 import { Decoration, type DecorationSet, EditorView } from "@codemirror/view";
 import { tokenize } from "../../spl/lexer";
+import { tokenizeLogql } from "../../spl/logql";
 
-const colours = EditorView.decorations.compute(["doc"], ({ doc }) =>
-  Decoration.set(
-    tokenize(doc.toString()).map(({ kind, from, to }) =>
-      Decoration.mark({ class: kind }).range(from, to),
+export const colours = (isLogql: boolean) =>
+  EditorView.decorations.compute(["doc"], ({ doc }) =>
+    Decoration.set(
+      (isLogql ? tokenizeLogql : tokenize)(doc.toString()).map(({ kind, from, to }) =>
+        Decoration.mark({ class: kind }).range(from, to),
+      ),
     ),
-  ),
-);
+  );
 
 export const markFault = StateEffect.define<{ from: number; to: number } | null>();
 
@@ -67,4 +70,4 @@ const look = EditorView.theme({
   },
 });
 
-export const highlighting = [colours, fault, look];
+export const highlighting = [fault, look];

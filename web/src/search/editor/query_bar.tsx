@@ -1,10 +1,21 @@
 import { effect, untracked } from "@preact/signals";
 import { useLayoutEffect, useRef } from "preact/hooks";
+import { LOGQL } from "../../spl/logql";
 import { deferred } from "../../state/deferred";
 import { Icon, IconButton } from "../../ui/icon";
 import { Menu } from "../../ui/menu";
 import { fault, main } from "../loads";
-import { ask, dialect, draft, pastQueries, tabFor, text, typedText } from "../question";
+import {
+  ask,
+  dialect,
+  draft,
+  isLogql,
+  pastQueries,
+  tabFor,
+  text,
+  toggleDialect,
+  typedText,
+} from "../question";
 import { TimePicker } from "../time/time_picker";
 import { shiftRange, zoomOut } from "../time/zoom";
 import type { Editor } from "./editor";
@@ -13,6 +24,10 @@ import type { Editor } from "./editor";
 const library = deferred(() => import("./editor"));
 const ANSWER_WAIT_MS = 300;
 const FRAME_MS = 16;
+const DIALECTS = [
+  { name: "splunk", label: "Splunk", title: "Read the query as Splunk does" },
+  { name: LOGQL, label: "LogQL", title: "Read the query as LogQL, the language of Loki" },
+];
 
 let editor: Editor | undefined;
 
@@ -64,6 +79,7 @@ function keepInStep(shown: Editor) {
   // The draft outlives a visit to another page.
   let kept = draft.peek();
   const ends = [
+    effect(() => shown.setLogql(isLogql.value)),
     effect(() => {
       const asked = text.value;
       shown.show(kept ?? asked);
@@ -104,15 +120,20 @@ export function QueryBar() {
           {(close) => <History close={close} />}
         </Menu>
       </div>
-      <button
-        type="button"
-        class="button dialect"
-        title="Read the query as Splunk does"
-        aria-pressed={dialect.value === "splunk"}
-        onClick={() => ask({ q: typedText(), dialect: dialect.peek() ? "" : "splunk" })}
-      >
-        Splunk
-      </button>
+      <div class="joined">
+        {DIALECTS.map(({ name, label, title }) => (
+          <button
+            key={name}
+            type="button"
+            class="button dialect"
+            title={title}
+            aria-pressed={dialect.value === name}
+            onClick={() => toggleDialect(name)}
+          >
+            {label}
+          </button>
+        ))}
+      </div>
       <div class="joined">
         <IconButton class="button" icon="left" label="Earlier" onClick={() => shiftRange(-1)} />
         <TimePicker />

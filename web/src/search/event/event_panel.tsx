@@ -15,7 +15,7 @@ import { describe, sayFailure } from "../../ui/toast";
 import { cursor, entries } from "../events/entries";
 import { Level } from "../events/event_line";
 import { closeEvent, neighbour } from "../events/moves";
-import { hasOwnRange, narrow, range } from "../question";
+import { hasOwnRange, isLogql, narrow, range } from "../question";
 import { FieldTree } from "./field_tree";
 import { type Trace, traceOf, traceQuery } from "./trace";
 import "./event.css";
@@ -52,6 +52,7 @@ function showTrace(trace: Trace, ms: number) {
   const { from, to } = range.peek();
   const isOpenEnded = place.peek().to === "now";
   narrow(traceQuery(trace), {
+    ...(isLogql.peek() && { dialect: "" }),
     tab: "",
     live: false,
     ...(hasOwnRange.peek() && { from: iso(from), to: iso(to) }),

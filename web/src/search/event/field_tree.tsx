@@ -8,7 +8,7 @@ import { type ListHandle, VirtualList } from "../../ui/virtual_list";
 import { Marked, words } from "../events/event_line";
 import { messageField } from "../events/message";
 import { FilterButtons } from "../fields/filter_buttons";
-import { columns, narrow, text, toggleColumn } from "../question";
+import { columns, isLogql, narrow, text, toggleColumn } from "../question";
 import { rowsOfTree, type TreeNode, type TreeRow, treeOf } from "./tree";
 
 const FILTER_LENGTH_MAX = 500;
@@ -27,7 +27,9 @@ function Tools({ node }: { node: TreeNode }) {
   };
   return (
     <span class="tools">
-      {!Array.isArray(value) && value !== null && <FilterButtons by={by} apply={apply} />}
+      {!Array.isArray(value) && value !== null && !(inJson && isLogql.value) && (
+        <FilterButtons by={by} apply={apply} />
+      )}
       {node.isWhole && (
         <IconButton
           icon="column"

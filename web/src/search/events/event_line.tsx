@@ -3,13 +3,16 @@ import { now } from "../../api/http";
 import { cell, cutFields, type Row, textOf } from "../../api/values";
 import { LEVELS } from "../../chart/series";
 import { day, isSameDay, stamp } from "../../format/time";
+import { soughtTexts } from "../../spl/logql";
 import { searchedWords } from "../../spl/pipeline";
 import { utc } from "../../state/settings";
-import { columns, text } from "../question";
+import { columns, isLogql, text } from "../question";
 import { levelOf, lineOf, messageField, splitAtWords } from "./message";
 
 // In two steps, so that lines are drawn again only when the words change.
-const wordsJson = computed(() => JSON.stringify(searchedWords(text.value)));
+const wordsJson = computed(() =>
+  JSON.stringify((isLogql.value ? soughtTexts : searchedWords)(text.value)),
+);
 export const words = computed(() => JSON.parse(wordsJson.value) as string[]);
 
 export function Marked({ text }: { text: string }) {

@@ -1,5 +1,7 @@
 // What of an event stands in its line.
+
 import { cell, type Row, textOf } from "../../api/values";
+import { LEVELS } from "../../chart/series";
 import { escapeRegex } from "../../spl/pipeline";
 import { withoutPrefix } from "./prefix";
 
@@ -24,7 +26,11 @@ const RESOURCE =
 export const messageField = (row: Row) =>
   MESSAGE_FIELDS.find((name) => cell(row, name) !== null) ?? "_raw";
 
-export const levelOf = (row: Row) => textOf(cell(row, "_level"));
+/** The events of a LogQL query have Loki's label instead. */
+export function levelOf(row: Row): string {
+  const detected = textOf(cell(row, "detected_level")).replace("critical", "fatal");
+  return textOf(cell(row, "_level")) || (LEVELS.includes(detected) ? detected : "");
+}
 
 export const isError = (row: Row) => ["error", "fatal"].includes(levelOf(row));
 

@@ -1,13 +1,15 @@
 // Moving through the list, and acting on the event at its cursor.
+
 import { batch, signal } from "@preact/signals";
 import { addressOf } from "../../api/search";
 import { cell, type Row, textOf } from "../../api/values";
 import { rounded } from "../../format/number";
+import { withoutLinesLike } from "../../spl/logql";
 import { withTerm } from "../../spl/pipeline";
 import { quoteField, quotePieces } from "../../spl/quote";
 import { adjust, go, place } from "../../state/place";
 import { say } from "../../ui/toast";
-import { isOldestFirst, narrow, text } from "../question";
+import { isLogql, isOldestFirst, narrow, text } from "../question";
 import { cursor, entries, list } from "./entries";
 import { isError, messageField } from "./message";
 import { loadNextPage, rest } from "./pages";
@@ -69,12 +71,12 @@ export function closeEvent() {
 export function excludeAtCursor() {
   const row = rowAtCursor();
   if (!row) return say("Select an event with j or k first.");
-  const field = messageField(row);
+  const field = isLogql.peek() ? "_raw" : messageField(row);
   const whole = textOf(cell(row, field));
   const start = whole.split("\n", 1)[0]?.slice(0, 200) ?? "";
   const pieces = start.split(/[^\s"=,]*\d[^\s",]*/);
   if (start !== whole) pieces.push("");
-  if (pieces.join("").trim())
-    narrow(withTerm(text.peek(), `NOT ${quoteField(field)}=${quotePieces(pieces)}`));
-  else say("Can't exclude this message: it has no words to filter on.");
+  if (!pieces.join("").trim()) say("Can't exclude this message: it has no words to filter on.");
+  else if (isLogql.peek()) narrow(withoutLinesLike(text.peek(), pieces));
+  else narrow(withTerm(text.peek(), `NOT ${quoteField(field)}=${quotePieces(pieces)}`));
 }

@@ -1,10 +1,12 @@
 // Fills the list from a search, one page after the other.
+
 import { batch, signal } from "@preact/signals";
 import { ApiError, type Reply, sleep } from "../../api/http";
 import type { Watcher } from "../../api/jobs";
 import { type Query, type Result, rowsOf, runQuery } from "../../api/search";
 import { cell, textOf } from "../../api/values";
 import { nanosecondAfter } from "../../format/time";
+import { LOGQL } from "../../spl/logql";
 import { keepsTimeOrder, piped } from "../../spl/pipeline";
 import { Load } from "../../state/load";
 import { entries, entryOf, fitColumns, returnToTop } from "./entries";
@@ -24,8 +26,9 @@ let listed: { query: Query; bytes: number } | undefined;
 let isReversed = false;
 let pending: Promise<void> = Promise.resolve();
 
-/** `_level` comes only when a query names it. */
-export const withLevel = (q: string) => piped(q, "eval _level=_level");
+/** `_level` comes only when a query names it. LogQL has the label `detected_level`. */
+export const withLevel = (q: string, dialect?: string) =>
+  dialect === LOGQL ? q : piped(q, "eval _level=_level");
 
 async function fetchPage(
   query: Query & { limit: number; offset?: number },
@@ -33,10 +36,12 @@ async function fetchPage(
 ) {
   try {
     const q = isReversed ? piped(query.q, "sort _time") : query.q;
-    return await runQuery("events", { ...query, q: withLevel(q) }, watcher);
+    return await runQuery("events", { ...query, q: withLevel(q, query.dialect) }, watcher);
   } catch (error) {
-    // An error should speak of what was typed, not of what was added here.
-    if (error instanceof ApiError && error.failure.code === "INVALID_QUERY")
+    // An error should speak of what was typed, not of what was added here. And only the unchanged
+    // text of a saved search tells whether it may write at all.
+    const code = error instanceof ApiError && error.failure.code;
+    if (code === "INVALID_QUERY" || code === "CONFIRM_WRITE")
       return runQuery("events", query, watcher);
     throw error;
   }
@@ -90,7 +95,8 @@ function behindLastEntry(query: Query): { from?: string; to?: string; offset: nu
   const all = entries.peek();
   const timeAt = (index: number) => textOf(cell(all[index]?.row ?? {}, "_time"));
   const time = timeAt(all.length - 1);
-  if (!keepsTimeOrder(query.q) || !time) return { offset: all.length };
+  const isInOrder = query.dialect === LOGQL || keepsTimeOrder(query.q);
+  if (!isInOrder || !time) return { offset: all.length };
   let offset = 1;
   while (timeAt(all.length - 1 - offset) === time) offset += 1;
   return isReversed ? { from: time, offset } : { to: nanosecondAfter(time), offset };

@@ -1,4 +1,5 @@
 // The fields at the side.
+
 import { useCallback, useMemo, useState } from "preact/hooks";
 import { counted, percent, rounded } from "../../format/number";
 import { withIndex } from "../../spl/pipeline";
@@ -6,14 +7,15 @@ import { indexes } from "../../state/session";
 import { Icon } from "../../ui/icon";
 import { Menu } from "../../ui/menu";
 import { VirtualList } from "../../ui/virtual_list";
-import { narrow, text } from "../question";
+import { isLogql, narrow, text } from "../question";
 import { FIELD_SAMPLE, fields, rankedFields } from "./field_data";
 import { FieldValues } from "./field_values";
+import { LabelValues } from "./label_values";
 import "./fields.css";
 
 function IndexMenu() {
   const names = (indexes.data.value?.indexes ?? []).map(({ name }) => name);
-  if (names.every((name) => name === "main")) return null;
+  if (isLogql.value || names.every((name) => name === "main")) return null;
   return (
     <Menu
       name="Index"
@@ -94,14 +96,16 @@ export function FieldList() {
                   {field.coverage ? percent(100 * field.coverage) : "search all"}
                 </span>
               </button>
-              {isOpen && <FieldValues field={field} />}
+              {isOpen &&
+                (isLogql.value ? <LabelValues name={field.name} /> : <FieldValues field={field} />)}
             </>
           );
         }}
       </VirtualList>
       {(fields.data.value?.sampled_events ?? 0) >= FIELD_SAMPLE && (
         <p class="faint footnote">
-          Fields from the newest {rounded(FIELD_SAMPLE)} events. Counts cover all matches.
+          Fields from the newest {rounded(FIELD_SAMPLE)} events.
+          {!isLogql.value && " Counts cover all matches."}
         </p>
       )}
     </aside>

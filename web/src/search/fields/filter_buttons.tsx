@@ -1,7 +1,7 @@
 import { textOf } from "../../api/values";
 import type { Filter } from "../../spl/pipeline";
 import { IconButton } from "../../ui/icon";
-import { filter } from "../question";
+import { canFilter, filter } from "../question";
 
 interface FilterButtonsProps {
   by: Filter;
@@ -9,6 +9,7 @@ interface FilterButtonsProps {
 }
 
 export function FilterButtons({ by, apply = filter }: FilterButtonsProps) {
+  if (!canFilter(by.field)) return null;
   const name = `${by.field} ${textOf(by.value).slice(0, 60)}`;
   return (
     <>

@@ -5,11 +5,10 @@ import { colourOf, LEVELS, type TimeData } from "../../chart/series";
 import { Swatch, TimeChart } from "../../chart/time_chart";
 import { compact } from "../../format/number";
 import { spanMs } from "../../format/time";
-import { withFilter } from "../../spl/pipeline";
 import { go, part } from "../../state/place";
 import { rankedFields } from "../fields/field_data";
-import { colouredBy, histogram } from "../loads";
-import { coveredRange, filter, narrow, tab, text } from "../question";
+import { colouredBy, histogram, levelField } from "../loads";
+import { canFilter, coveredRange, filter, filtered, isLogql, narrow, tab, text } from "../question";
 import { select, selectedRange, zoomIn } from "../time/zoom";
 
 const FIELDS_OFFERED = 30;
@@ -34,6 +33,7 @@ function timeDataOf({ interval, series = [], buckets }: Counts): TimeData {
 
 function filterBy(name: string, data: TimeData, exclude = false) {
   const field = colouredBy.peek();
+  if (!canFilter(field)) return;
   if (name !== "OTHER")
     return filter({
       field,
@@ -44,7 +44,7 @@ function filterBy(name: string, data: TimeData, exclude = false) {
   const named = data.series.map((each) => each.name).filter((each) => each !== "OTHER");
   narrow(
     named.reduce(
-      (q, each) => withFilter(q, { field, value: each === "NULL" ? null : each, exclude: true }),
+      (q, each) => filtered(q, { field, value: each === "NULL" ? null : each, exclude: true }),
       text.peek(),
     ),
   );
@@ -53,7 +53,7 @@ function filterBy(name: string, data: TimeData, exclude = false) {
 function Legend({ data }: { data: TimeData }) {
   const by = colouredBy.value;
   const offered = new Set([
-    "_level",
+    levelField.value,
     by,
     ...rankedFields.value.slice(0, FIELDS_OFFERED).map(({ name }) => name),
   ]);
@@ -62,7 +62,9 @@ function Legend({ data }: { data: TimeData }) {
       <select
         aria-label="Colour by"
         value={by}
-        onChange={({ currentTarget }) => go({ by: currentTarget.value })}
+        onChange={({ currentTarget }) =>
+          go({ by: currentTarget.value === levelField.peek() ? "_level" : currentTarget.value })
+        }
       >
         {[...offered].map((name) => (
           <option key={name} value={name}>
@@ -93,7 +95,9 @@ function Legend({ data }: { data: TimeData }) {
       <span class="faint advice">
         {tab.value === "changes"
           ? "Drag to select a range to compare"
-          : "Drag to zoom, Shift-drag to see what changed"}
+          : isLogql.value
+            ? "Drag to zoom"
+            : "Drag to zoom, Shift-drag to see what changed"}
       </span>
     </div>
   );

@@ -77,9 +77,11 @@ export class LiveSession {
         if (isUp) this.filter = q;
       },
     };
-    tail({ q: withLevel(q), tz, dialect }, this.position, listener, signal).catch((error) => {
-      if (!signal.aborted) liveError.value = asApiError(error);
-    });
+    tail({ q: withLevel(q, dialect), tz, dialect }, this.position, listener, signal).catch(
+      (error) => {
+        if (!signal.aborted) liveError.value = asApiError(error);
+      },
+    );
   }
 
   end() {

@@ -1,14 +1,20 @@
 // Searches with names, which the server keeps for everybody.
 import { useState } from "preact/hooks";
 import { asApiError } from "../../api/http";
-import { deleteSearch, loadSavedSearches, type SavedSearch, saveSearch } from "../../api/saved";
+import {
+  deleteSearch,
+  loadSavedSearches,
+  noteOpened,
+  type SavedSearch,
+  saveSearch,
+} from "../../api/saved";
 import { formatAddress, parseAddress } from "../../state/address";
 import { useLoad } from "../../state/load";
 import { place } from "../../state/place";
 import { IconButton } from "../../ui/icon";
 import { Menu } from "../../ui/menu";
 import { describe, say } from "../../ui/toast";
-import { ask } from "../question";
+import { ask, queryOf } from "../question";
 
 function searchToSave(name: string) {
   const { q, dialect, from, to, tab, columns, by, chart, previous, order } = place.peek();
@@ -23,7 +29,7 @@ function searchToSave(name: string) {
   }).slice(1);
   return {
     name,
-    q: q.trim() || "*",
+    q: queryOf(q.trim()).q,
     ...(from !== "all" && { from }),
     to,
     view,
@@ -31,7 +37,9 @@ function searchToSave(name: string) {
   };
 }
 
-function open({ q, from, to, view, dialect = "" }: SavedSearch) {
+function open(search: SavedSearch) {
+  const { q, from, to, view, dialect = "" } = search;
+  noteOpened(search);
   const { at, ...shown } = parseAddress(view ?? "");
   ask({ ...shown, q, dialect, from: from || "all", to: to || "now" });
 }
@@ -50,6 +58,7 @@ function SavedSearches({ close }: { close: () => void }) {
   const showFault = (error: unknown) => setFault(describe(asApiError(error)));
   const save = async () => {
     await saveSearch(searchToSave(name.trim()), namesake?.id);
+    noteOpened();
     say(`Saved as ${name.trim()}.`);
     close();
   };

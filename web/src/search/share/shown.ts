@@ -4,7 +4,7 @@ import { piped } from "../../spl/pipeline";
 import { quoteField } from "../../spl/quote";
 import { drawing } from "../answer/drawing";
 import { MESSAGE_FIELDS } from "../events/message";
-import { asksForEvents, columns, inListOrder, listedText, tab, text } from "../question";
+import { asksForEvents, columns, inListOrder, isLogql, listedText, tab, text } from "../question";
 import type { FileFormat } from "./download";
 
 export interface Offer {
@@ -36,7 +36,9 @@ export function offers(): Offer[] {
   const table = `eval message=coalesce(${MESSAGE_FIELDS.join(", ")}) | table ${shown.map(quoteField).join(", ")}`;
   return [
     { name: "Events", format: "ndjson", q, columns: [] },
-    { name: "Shown columns", format: "csv", q: piped(q, table), columns: shown },
+    ...(isLogql.value
+      ? []
+      : [{ name: "Shown columns", format: "csv" as const, q: piped(q, table), columns: shown }]),
     { name: "All fields", format: "csv", q, columns: [] },
   ];
 }

@@ -3,7 +3,7 @@ import { iso, type Range } from "../../format/time";
 import type { Place } from "../../state/address";
 import { go, pinned, place } from "../../state/place";
 import { fittedRange } from "../histogram/fitted";
-import { askFor, hasOwnRange, range } from "../question";
+import { askFor, hasOwnRange, isLogql, range } from "../question";
 
 const absolute = ({ from, to }: Range) => ({ from: iso(from), to: iso(to) });
 const selectionOf = ({ from, to }: Range) => `${iso(from)}/${iso(to)}`;
@@ -35,8 +35,11 @@ export function zoomOut() {
   showRange({ from: end - 2 * (to - from), to: end });
 }
 
+/** LogQL has no "What changed?". */
 export const select = (selected: Range) =>
-  go({ tab: "changes", selection: selectionOf(selected), above: "" });
+  isLogql.peek()
+    ? zoomIn(selected)
+    : go({ tab: "changes", selection: selectionOf(selected), above: "" });
 
 /** Who has just zoomed into a spike wants it compared with what was around it. */
 export function openChanges() {

@@ -1,0 +1,82 @@
+#include "data/event/label_fields.h"
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+#include <vector>
+
+#include "platform/base/ascii.h"
+
+namespace lynxdb::event {
+namespace {
+
+enum class Spelling : std::uint8_t { kOther, kSame, kSameBeginning };
+
+Spelling compare_spelling(std::string_view field, std::string_view label) {
+  if (!field.empty() && base::is_digit(field.front())) {
+    if (!label.starts_with('_')) return Spelling::kOther;
+    label.remove_prefix(1);
+  }
+  for (const char c : field) {
+    if ((static_cast<unsigned char>(c) & 0xc0U) == 0x80U) continue;
+    if (label.empty()) return Spelling::kSameBeginning;
+    if (label.front() != (base::is_alphanumeric(c) ? c : '_')) return Spelling::kOther;
+    label.remove_prefix(1);
+  }
+  return label.empty() ? Spelling::kSame : Spelling::kSameBeginning;
+}
+
+bool any_requested_name(std::string_view request, const auto& test) {
+  for (std::string_view rest = request.substr(kSpelledAs.size()); !rest.empty();) {
+    const std::string_view name = rest.substr(0, rest.find(','));
+    if (test(name)) return true;
+    rest.remove_prefix(std::min(rest.size(), name.size() + 1));
+  }
+  return false;
+}
+
+}  // namespace
+
+bool is_spelled_as(std::string_view field, std::string_view request) {
+  if (field.starts_with('\x01')) return false;
+  return any_requested_name(request, [field](std::string_view name) {
+    return compare_spelling(field, name) == Spelling::kSame;
+  });
+}
+
+bool may_be_spelled_as(std::string_view prefix, std::string_view request) {
+  return any_requested_name(request, [prefix](std::string_view name) {
+    return compare_spelling(prefix, name) != Spelling::kOther;
+  });
+}
+
+ColumnPtr spelled_values(const EventBatch& batch, std::string_view request) {
+  std::vector<ColumnPtr> columns;
+  for (const Field& field : batch.fields())
+    if (is_spelled_as(field.name, request) && field.column->null_count() < batch.rows())
+      columns.push_back(field.column);
+  if (columns.empty()) return Column::nulls(batch.rows());
+  if (columns.size() == 1) return columns.front();
+  ColumnBuilder values;
+  std::vector<std::uint32_t> offsets{0};
+  const auto append = [&values](ValueView value) {
+    if (value.type() == Type::kString)
+      values.append_borrowed_string(value.as_string());
+    else if (!value.is_null())
+      values.append_string(text(value));
+  };
+  for (std::size_t row = 0; row < batch.rows(); ++row) {
+    for (const ColumnPtr& column : columns) {
+      const ValueView value = column->view(row);
+      if (value.type() != Type::kList)
+        append(value);
+      else
+        for (std::size_t i = 0; i < value.list_size(); ++i) append(value.list_at(i));
+    }
+    offsets.push_back(static_cast<std::uint32_t>(values.size()));
+  }
+  values.add_owner(std::make_shared<const std::vector<ColumnPtr>>(std::move(columns)));
+  return Column::lists(std::move(offsets), values.finish());
+}
+
+}  // namespace lynxdb::event

@@ -1,0 +1,65 @@
+// Marks: entries of kAttachedNames (attached_fields.h) that name no field, but say how a Loki push
+// sent the event (docs/formats/segment.md, "Marks"). They hold field names, but never values.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "data/event/attached_fields.h"
+
+namespace lynxdb::event {
+
+// A mark is this byte, its kind and its text. The byte is invalid in UTF-8, so no client can send a
+// name that begins with it.
+inline constexpr char kMarkBegin = '\xfe';
+
+enum class Mark : std::uint8_t {
+  kClasses = 'C',  // The event has no other stream labels than those that are marked.
+  // The text of these three is the name of a field.
+  kLabel = 'L',
+  kSourceLabel = 'S',  // It holds the stream label `source`.
+  kAdded = 'A',        // Ingest attached it, so it is neither a label nor metadata.
+  // These are about the line.
+  kSpacing = 'W',   // See json_spacing.h.
+  kLineEnd = 'E',   // The text is the line breaks that were removed from its end.
+  kBareWarn = 'U',  // Only the bare word WARN tells its level, which Loki does not detect.
+};
+
+inline bool is_mark_entry(std::string_view entry) {
+  return entry.size() >= 2 && entry[0] == kMarkBegin;
+}
+inline Mark kind_of_mark(std::string_view mark) { return static_cast<Mark>(mark[1]); }
+inline std::string_view text_of_mark(std::string_view mark) { return mark.substr(2); }
+inline bool is_about_field(Mark kind) {
+  return kind == Mark::kLabel || kind == Mark::kSourceLabel || kind == Mark::kAdded;
+}
+
+// `text` must be UTF-8.
+inline void append_mark(Mark kind, std::string_view text, std::string& list) {
+  list += kMarkBegin;
+  list += static_cast<char>(kind);
+  list.append(text) += kAttachedNameEnd;
+}
+
+// Visits the names and marks in one value of kAttachedNames.
+void for_each_entry(std::string_view list, const auto& visit) {
+  while (!list.empty()) {
+    const std::string_view entry = list.substr(0, list.find(kAttachedNameEnd));
+    list.remove_prefix(std::min(list.size(), entry.size() + 1));
+    visit(entry);
+  }
+}
+
+// The distinct values of a kAttachedNames column, borrowed from it. The first is the empty list.
+struct NameLists {
+  // Null: no row has any.
+  NameLists(const Column* names, std::size_t rows);
+
+  std::vector<std::string_view> lists{1};
+  std::vector<std::uint32_t> list_of_row;
+};
+
+}  // namespace lynxdb::event

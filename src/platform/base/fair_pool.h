@@ -1,0 +1,44 @@
+// A thread pool whose threads and queue are shared among tenants by the rule of fair_share.h.
+#pragma once
+
+#include <cstddef>
+#include <functional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "platform/base/fair_share.h"
+#include "platform/base/mutex.h"
+#include "platform/base/thread.h"
+
+namespace lynxdb::base {
+
+// Thread-safe. With one tenant it behaves like a ThreadPool. Threads start when they
+// are first needed. Tasks must not throw.
+class FairPool {
+ public:
+  FairPool(std::size_t threads, std::size_t queue_max);
+  ~FairPool() { stop(); }
+  FairPool(const FairPool&) = delete;
+  FairPool& operator=(const FairPool&) = delete;
+
+  // False, and the task is dropped, if the queue has no room for this tenant or after stop().
+  bool try_submit(std::string_view tenant, std::function<void()> task) EXCLUDES(mutex_);
+  // Finishes what was accepted, and ends the threads. Idempotent; for one thread at a time.
+  void stop() EXCLUDES(mutex_);
+
+ private:
+  void work() EXCLUDES(mutex_);
+  const std::string* next_tenant() const REQUIRES(mutex_);
+  void wake_or_add_thread() REQUIRES(mutex_);
+
+  Mutex mutex_;
+  CondVar ready_;
+  FairShare running_ GUARDED_BY(mutex_);
+  FairShare waiting_ GUARDED_BY(mutex_);
+  FairQueue<std::function<void()>> queue_ GUARDED_BY(mutex_);
+  bool stopping_ GUARDED_BY(mutex_) = false;
+  std::vector<Thread> threads_ GUARDED_BY(mutex_);
+};
+
+}  // namespace lynxdb::base

@@ -1,0 +1,201 @@
+#include "query/engine/hidden_fields.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "data/event/attached_fields.h"
+#include "data/event/json_writer.h"
+#include "data/event/label_fields.h"
+#include "data/event/parse/label_column.h"
+#include "data/event/stream_marks.h"
+#include "query/expression/nodes/json_path.h"
+
+namespace lynxdb::query {
+namespace {
+
+// Where a name goes on into a member or an element.
+constexpr std::string_view kPathSeparators = ".[{";
+
+// Such as the log position, by which rows of several nodes are merged.
+bool is_scan_column(std::string_view name) { return name.starts_with('\x01'); }
+
+bool describes_raw(std::string_view name) {
+  return name == event::kRaw || name == event::kAttachedValues || name == event::kAttachedNames ||
+         name == event::kLabelNames;
+}
+
+// Whether `pattern` can match a path into the JSON text of `field`.
+bool leads_into(std::string_view pattern, std::string_view field) {
+  const std::size_t star = pattern.find('*');
+  const std::string_view fixed = pattern.substr(0, star);
+  if (fixed.size() <= field.size())
+    return star != std::string_view::npos && field.starts_with(fixed);
+  return fixed.starts_with(field) &&
+         kPathSeparators.find(fixed[field.size()]) != std::string_view::npos;
+}
+
+// `cards{}` and `items[0].pin` as `cards` and `items.pin`, the stored fields that they can read.
+std::string without_subscripts(std::string_view pattern) {
+  std::string path;
+  std::size_t at = 0;
+  while (at < pattern.size()) {
+    const bool opens = pattern[at] == '{' || pattern[at] == '[';
+    const std::size_t close =
+        opens ? pattern.find_first_not_of("0123456789-*", at + 1) : std::string_view::npos;
+    if (close != std::string_view::npos && (pattern[close] == '}' || pattern[close] == ']'))
+      at = close + 1;
+    else
+      path += pattern[at++];
+  }
+  return path;
+}
+
+// Judged by the first character alone, so that it does not reveal which members the text has.
+bool may_be_json_text(event::ValueView value) {
+  if (value.type() == event::Type::kList) {
+    for (std::size_t i = 0; i < value.list_size(); ++i)
+      if (may_be_json_text(value.list_at(i))) return true;
+    return false;
+  }
+  return value.type() == event::Type::kString && looks_like_json(value.as_string());
+}
+
+RowMask rows_showing(const event::Field& field, std::span<const VisibleRows> parts) {
+  RowMask shown(field.column->size(), false);
+  for (const VisibleRows& part : parts) {
+    const HiddenFields::Effect effect = part.hidden->effect_on(field.name);
+    if (effect == HiddenFields::Effect::kNone) shown.unite(part.rows);
+    if (effect != HiddenFields::Effect::kJsonOnly) continue;
+    RowMask plain = part.rows;
+    plain.filter([&](std::size_t row) { return !may_be_json_text(field.column->view(row)); });
+    shown.unite(plain);
+  }
+  return shown;
+}
+
+event::ColumnPtr with_rows_shown(const event::ColumnPtr& column, const RowMask& shown) {
+  std::vector<std::uint32_t> rows(column->size(), event::kNoRow);
+  for (const std::uint32_t row : shown.selected()) rows[row] = row;
+  return event::take(column, rows);
+}
+
+bool belongs_in_raw(std::string_view name) {
+  return !is_scan_column(name) && !describes_raw(name) && name != event::kTime &&
+         name != event::kId && name != event::kSource && name != event::kSourcetype &&
+         name != event::kIndex;
+}
+
+event::ColumnPtr rebuilt_raw(const event::EventBatch& batch, const RowMask& original) {
+  std::vector<const event::Field*> members;
+  for (const event::Field& field : batch.fields())
+    if (belongs_in_raw(field.name)) members.push_back(&field);
+  std::ranges::sort(members, {}, &event::Field::name);
+  const event::ColumnPtr* const raw = batch.find(event::kRaw);
+  event::ColumnBuilder lines;
+  std::string line;
+  for (std::size_t row = 0; row < batch.rows(); ++row) {
+    if (original.test(row)) {
+      lines.append(raw == nullptr ? event::ValueView() : (*raw)->view(row));
+      continue;
+    }
+    line.clear();
+    event::JsonWriter out(line);
+    out.begin_object();
+    for (const event::Field* member : members)
+      if (!member->column->is_null(row)) out.name(member->name).value(member->column->view(row));
+    out.end_object();
+    lines.append_string(line);
+  }
+  return lines.finish();
+}
+
+// Of rows with hidden fields, only the names that have a value in `visible`, and their classes. The
+// marks of a line would tell about text that the caller cannot see.
+event::ColumnPtr visible_names(const event::Column& names, const event::EventBatch& visible,
+                               const RowMask& original) {
+  const event::NameLists lists(&names, names.size());
+  event::LabelColumn shown;
+  std::string kept;
+  for (std::size_t row = 0; row < visible.rows(); ++row) {
+    const auto has_value = [&](std::string_view field) {
+      const event::ColumnPtr* const column = visible.find(field);
+      return column != nullptr && !(*column)->is_null(row);
+    };
+    const auto is_shown = [&](std::string_view entry) {
+      if (!event::is_mark_entry(entry)) return has_value(entry);
+      const event::Mark kind = event::kind_of_mark(entry);
+      return event::is_about_field(kind) ? has_value(event::text_of_mark(entry))
+                                         : kind == event::Mark::kClasses;
+    };
+    kept.clear();
+    event::for_each_entry(lists.lists[lists.list_of_row[row]], [&](std::string_view entry) {
+      if (original.test(row) || is_shown(entry)) kept.append(entry) += event::kAttachedNameEnd;
+    });
+    shown.append(kept);
+  }
+  const event::ColumnPtr column = shown.finish();
+  return column != nullptr ? column : event::Column::nulls(visible.rows());
+}
+
+}  // namespace
+
+HiddenFields::HiddenFields(std::span<const std::string> patterns) {
+  for (const std::string& pattern : patterns) {
+    patterns_.push_back(pattern);
+    if (const auto target = event::alias_target(pattern)) patterns_.emplace_back(*target);
+    if (std::string path = without_subscripts(pattern); path != pattern)
+      patterns_.push_back(std::move(path));
+  }
+  for (const std::string& pattern : patterns_) globs_.push_back(field_glob(pattern));
+}
+
+HiddenFields::Effect HiddenFields::effect_on(std::string_view field) const {
+  if (empty()) return Effect::kNone;
+  if (describes_raw(field)) return Effect::kAll;
+  if (event::is_spelling_request(field)) {
+    const auto may_hide = [field](std::string_view pattern) {
+      return event::may_be_spelled_as(pattern.substr(0, pattern.find('*')), field);
+    };
+    const bool is_affected = std::ranges::any_of(patterns_, may_hide) ||
+                             event::is_spelled_as(event::kRaw, field) ||
+                             event::is_spelled_as(event::kAttachedValues, field) ||
+                             event::is_spelled_as(event::kLabelNames, field);
+    return is_affected ? Effect::kAll : Effect::kNone;
+  }
+  if (event::is_label_request(field)) return Effect::kAll;
+  if (field == event::kTime || field == event::kIndex || is_scan_column(field))
+    return Effect::kNone;
+  const auto is_hidden = [this](std::string_view name) {
+    return std::ranges::any_of(globs_,
+                               [&](const WildcardPattern& glob) { return glob.matches(name); });
+  };
+  if (is_hidden(field)) return Effect::kAll;
+  for (std::size_t end = field.find_first_of(kPathSeparators); end != std::string_view::npos;
+       end = field.find_first_of(kPathSeparators, end + 1))
+    if (is_hidden(field.substr(0, end))) return Effect::kAll;
+  const auto holds = [&](const std::string& pattern) { return leads_into(pattern, field); };
+  return std::ranges::any_of(patterns_, holds) ? Effect::kJsonOnly : Effect::kNone;
+}
+
+event::EventBatch hide_fields(event::EventBatch batch, std::span<const VisibleRows> parts,
+                              bool rebuilds_raw) {
+  const event::ColumnPtr* const found = batch.find(event::kLabelNames);
+  const event::ColumnPtr names = found != nullptr ? *found : nullptr;
+  std::vector<event::Field> fields;
+  for (const event::Field& field : batch.fields()) {
+    const RowMask shown = rows_showing(field, parts);
+    if (!shown.any()) continue;
+    fields.push_back(field);
+    if (shown.count() < batch.rows()) fields.back().column = with_rows_shown(field.column, shown);
+  }
+  batch.replace_fields(std::move(fields));
+  RowMask original(batch.rows(), false);
+  for (const VisibleRows& part : parts)
+    if (part.hidden->empty()) original.unite(part.rows);
+  if (rebuilds_raw && original.count() < batch.rows())
+    batch.set(event::kRaw, rebuilt_raw(batch, original));
+  if (names != nullptr) batch.set(event::kLabelNames, visible_names(*names, batch, original));
+  return batch;
+}
+
+}  // namespace lynxdb::query

@@ -1,0 +1,48 @@
+// Takes fields out of events, and rebuilds `_raw` from those that remain.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "data/event/event_batch.h"
+#include "query/engine/transforms/field_names.h"
+#include "query/engine/transforms/row_mask.h"
+
+namespace lynxdb::query {
+
+// Immutable and thread-safe.
+class HiddenFields {
+ public:
+  enum class Effect : std::uint8_t {
+    kNone,
+    kJsonOnly,  // A hidden path leads into the field, so its values that are JSON text are hidden.
+    kAll,
+  };
+
+  // `*` is a wildcard. A name also hides what lies below it: `user` hides `user.email`.
+  explicit HiddenFields(std::span<const std::string> patterns);
+
+  bool empty() const { return patterns_.empty(); }
+  // On a stored column. `_raw` and the columns that describe it count as hidden, unless empty().
+  Effect effect_on(std::string_view field) const;
+
+ private:
+  std::vector<std::string> patterns_;
+  std::vector<WildcardPattern> globs_;
+};
+
+// Some rows of a batch, and what is hidden in them.
+struct VisibleRows {
+  RowMask rows;
+  const HiddenFields* hidden;
+};
+
+// Keeps a value if any of `parts` shows it. With `rebuilds_raw`, rows whose `_raw` is hidden get a
+// JSON object of their visible fields instead, whether or not they had a hidden one.
+event::EventBatch hide_fields(event::EventBatch batch, std::span<const VisibleRows> parts,
+                              bool rebuilds_raw);
+
+}  // namespace lynxdb::query

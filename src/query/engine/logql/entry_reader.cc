@@ -1,0 +1,98 @@
+#include "query/engine/logql/entry_reader.h"
+
+#include <algorithm>
+#include <string_view>
+#include <utility>
+#include <variant>
+
+#include "data/event/attached_fields.h"
+#include "query/engine/logql/row_classes.h"
+#include "query/execution/interrupted.h"
+#include "query/logql/syntax/parser.h"
+
+namespace lynxdb::query {
+namespace {
+
+constexpr std::size_t kEntryArenaBytesMax = std::size_t{1} << 20U;
+
+bool has_template(const logql::Stage& stage) {
+  return std::holds_alternative<logql::LineFormatStage>(stage.node) ||
+         std::holds_alternative<logql::LabelFormatStage>(stage.node);
+}
+
+// Names that begin with \x01 are the scan's own, such as the position of a row.
+bool differs_in_every_row(std::string_view field) {
+  return field == event::kTime || field == event::kRaw || field == event::kId ||
+         (field.starts_with('\x01') && field != event::kAttachedNames);
+}
+
+}  // namespace
+
+Result<EntryReader> EntryReader::make(const LogqlArguments& arguments, Options options) {
+  std::vector<logql::Matcher> selector = TRY(logql::parse_selector(arguments.texts[0], true));
+  const auto parts = std::make_shared<Parts>();
+  parts->stages = TRY(logql::parse_stages(arguments.texts[1]));
+  parts->options = std::move(options);
+  parts->has_templates = std::ranges::any_of(parts->stages, has_template);
+  EntryReader reader;
+  reader.parts_ = parts;
+  reader = TRY(reader.at(0));
+  parts->labels = logql::EventLabels::make(
+      {.selector = std::move(selector),
+       .wanted = reader.pipeline_->labels_read(),
+       .stream_labels = arguments.value_or("labels", logql::default_stream_labels()),
+       .only_stream_labels = parts->options.only_stream_labels});
+  parts->label_fields = parts->labels->fields();
+  return reader;
+}
+
+Result<EntryReader> EntryReader::at(std::int64_t now_ns) const {
+  EntryReader reader = *this;
+  if (pipeline_ != nullptr && !reads_clock()) return reader;
+  const Options& options = parts_->options;
+  reader.pipeline_ = TRY(logql::Pipeline::compile(
+      parts_->stages, options.unwrap ? &*options.unwrap : nullptr, options.output, now_ns));
+  return reader;
+}
+
+std::vector<std::string> EntryReader::fields_read() const {
+  std::vector<std::string> reads = parts_->label_fields;
+  if (pipeline_->reads_line()) reads.emplace_back(event::kRaw);
+  if (parts_->has_templates) reads.emplace_back(event::kTime);
+  return reads;
+}
+
+BatchEntries::BatchEntries(const EntryReader& reader, const event::EventBatch& batch)
+    : reader_(reader),
+      batch_(batch),
+      labels_(reader.parts_->labels->of(batch)),
+      reads_line_(reader.pipeline_->reads_line() && batch.find(event::kRaw) != nullptr) {
+  if (const event::ColumnPtr* times = batch.find(event::kTime)) {
+    times_ = times->get();
+    has_plain_times_ = times_->kind() == event::Kind::kTimestamp && !times_->has_nulls();
+  }
+}
+
+logql::Entry* BatchEntries::run(std::size_t row) {
+  if (!labels_->matches_selector(row)) return nullptr;
+  // One line can keep a template busy for many milliseconds.
+  if (reader_.parts_->has_templates && interrupted_now()) return nullptr;
+  if (arena_.memory_bytes() > kEntryArenaBytesMax) arena_ = event::Arena();
+  labels_->read(row, entry_.labels);
+  entry_.time_ns = time_of(row).value_or(0);
+  entry_.line = reads_line_ ? labels_->line(row, arena_) : std::string_view();
+  return reader_.pipeline_->run(entry_, arena_) ? &entry_ : nullptr;
+}
+
+std::vector<std::uint32_t> BatchEntries::classes() const {
+  if (reads_line_ || reader_.parts_->has_templates) return {};
+  // A request for labels also brings fields that it does not name.
+  std::vector<const event::Column*> columns;
+  for (const event::Field& field : batch_.fields())
+    if (!differs_in_every_row(field.name) ||
+        std::ranges::count(reader_.parts_->label_fields, field.name) > 0)
+      columns.push_back(field.column.get());
+  return row_classes(columns, batch_.rows());
+}
+
+}  // namespace lynxdb::query

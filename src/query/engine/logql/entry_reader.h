@@ -1,0 +1,82 @@
+// Runs a selector and its stages over batches of events.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "data/event/event_batch.h"
+#include "platform/base/result.h"
+#include "query/engine/logql/arguments.h"
+#include "query/logql/stages/pipeline.h"
+#include "query/logql/stored/event_labels.h"
+
+namespace lynxdb::query {
+
+// Immutable, and cheap to copy.
+class EntryReader {
+ public:
+  struct Options {
+    std::optional<logql::Unwrap> unwrap{};
+    logql::Pipeline::Output output{};
+    bool only_stream_labels = false;
+  };
+
+  // Of a command whose texts are the selector and the stages, and which may have `labels`.
+  static Result<EntryReader> make(const LogqlArguments& arguments, Options options);
+  // The same with its templates' clock set.
+  Result<EntryReader> at(std::int64_t now_ns) const;
+
+  // Events need not have any of them.
+  std::vector<std::string> fields_read() const;
+  bool reads_clock() const { return pipeline_->reads_clock(); }
+
+ private:
+  friend class BatchEntries;
+  struct Parts {
+    std::vector<logql::Stage> stages{};
+    Options options{};
+    std::shared_ptr<const logql::EventLabels> labels{};
+    std::vector<std::string> label_fields{};
+    bool has_templates = false;
+  };
+
+  std::shared_ptr<const Parts> parts_;
+  std::shared_ptr<const logql::Pipeline> pipeline_;
+};
+
+// The entries of one batch, which must outlive it, as must the reader. Belongs to one thread.
+class BatchEntries {
+ public:
+  BatchEntries(const EntryReader& reader, const event::EventBatch& batch);
+
+  std::optional<std::int64_t> time_of(std::size_t row) const {
+    if (times_ == nullptr) return std::nullopt;
+    if (has_plain_times_) return times_->int_values()[row];
+    const event::ValueView time = times_->view(row);
+    return time.type() == event::Type::kTimestamp ? std::optional(time.as_int()) : std::nullopt;
+  }
+
+  // Null if the row does not pass. The caller may change the entry, which lasts until the next
+  // call.
+  logql::Entry* run(std::size_t row);
+
+  // A number below the batch's rows for each row, such that run() gives the same labels and value
+  // for equal numbers. Empty if that depends on the line or the time, or would save little.
+  std::vector<std::uint32_t> classes() const;
+
+ private:
+  const EntryReader& reader_;
+  const event::EventBatch& batch_;
+  const std::unique_ptr<logql::BatchLabels> labels_;
+  const event::Column* times_ = nullptr;
+  bool has_plain_times_ = false;
+  const bool reads_line_;
+  logql::Entry entry_;
+  event::Arena arena_;
+};
+
+}  // namespace lynxdb::query

@@ -1,0 +1,253 @@
+// The commands of a log query:
+//   logql_filter SELECTOR STAGES    keeps the events that pass
+//   logql_entries SELECTOR STAGES   their final lines and labels; null for events that do not pass
+//   logql_fields                    makes a field of each of those labels
+#include <algorithm>
+#include <map>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "query/engine/logql/arguments.h"
+#include "query/engine/logql/entry_reader.h"
+#include "query/engine/logql/translate.h"
+#include "query/execution/expression_memory.h"
+#include "query/execution/interrupted.h"
+
+namespace lynxdb::query {
+namespace {
+
+class LogqlFilterTransform final : public Transform {
+ public:
+  explicit LogqlFilterTransform(EntryReader reader) : reader_(std::move(reader)) {}
+
+  Result<event::EventBatch> apply(event::EventBatch batch) const override {
+    const std::vector<std::uint32_t> kept = passing_rows(batch);
+    if (kept.size() == batch.rows()) return batch;
+    return batch.take(kept);
+  }
+  std::string_view command() const override { return "LogQL"; }
+
+ private:
+  std::vector<std::uint32_t> passing_rows(const event::EventBatch& batch) const {
+    BatchEntries entries(reader_, batch);
+    const std::vector<std::uint32_t> classes = entries.classes();
+    std::vector<std::optional<bool>> verdicts(classes.size());
+    const auto passes = [&](std::size_t row) {
+      return !interrupted() && entries.run(row) != nullptr;
+    };
+    std::vector<std::uint32_t> kept;
+    kept.reserve(batch.rows());
+    for (std::uint32_t row = 0; row < batch.rows(); ++row) {
+      std::optional<bool> own;
+      std::optional<bool>& verdict = classes.empty() ? own : verdicts[classes[row]];
+      if (!verdict) verdict = passes(row);
+      if (*verdict) kept.push_back(row);
+    }
+    return kept;
+  }
+
+  const EntryReader reader_;
+};
+
+class LogqlFilterCommand final : public LogqlCommand {
+ public:
+  LogqlFilterCommand(LogqlArguments given, EntryReader reader)
+      : LogqlCommand(std::move(given)), reader_(std::move(reader)) {}
+
+  static Result<LogqlCommandPtr> make(LogqlArguments given) {
+    const logql::Pipeline::Output nothing{logql::WantedLabels(std::in_place), false};
+    EntryReader reader = TRY(EntryReader::make(given, {.output = nothing}));
+    return LogqlCommandPtr(
+        std::make_shared<LogqlFilterCommand>(std::move(given), std::move(reader)));
+  }
+
+  spl2::Traits traits() const override { return spl2::UsualTraits::kFilter; }
+  spl2::FieldUse fields() const override {
+    std::vector<std::string> reads = reader_.fields_read();
+    return {reads, std::move(reads), spl2::FieldUse::Output::kAdds};
+  }
+  bool is_repeatable(bool /*has_stored_time*/) const override { return !reader_.reads_clock(); }
+  bool is_costly() const override { return true; }
+  Result<TransformPtr> build_transform(const CompileContext& context) const override {
+    return TransformPtr(std::make_shared<LogqlFilterTransform>(TRY(reader_.at(context.now_ns))));
+  }
+
+ private:
+  const EntryReader reader_;
+};
+
+class LogqlEntriesTransform final : public Transform {
+ public:
+  LogqlEntriesTransform(EntryReader reader, std::vector<std::string> kept)
+      : reader_(std::move(reader)), kept_(std::move(kept)) {}
+
+  Result<event::EventBatch> apply(event::EventBatch batch) const override {
+    std::vector<event::Field> fields;
+    for (const std::string& name : kept_) {
+      const event::ColumnPtr* column = batch.find(name);
+      fields.push_back(
+          {name, column != nullptr ? *column : event::Column::nulls(batch.rows()), true});
+    }
+    append_entries(batch, fields);
+    batch.replace_fields(std::move(fields));
+    batch.set_ordered(true);
+    return batch;
+  }
+  std::string_view command() const override { return "LogQL"; }
+
+ private:
+  void append_entries(const event::EventBatch& batch, std::vector<event::Field>& fields) const {
+    BatchEntries entries(reader_, batch);
+    event::ColumnBuilder lines;
+    event::ColumnBuilder labels;
+    std::string encoded;
+    for (std::size_t row = 0; row < batch.rows(); ++row) {
+      logql::Entry* const entry = interrupted() ? nullptr : entries.run(row);
+      if (entry == nullptr) {
+        lines.append_null();
+        labels.append_null();
+        continue;
+      }
+      encoded.clear();
+      logql::encode_labels(entry->labels, encoded);
+      append_made(entry->line, lines);
+      append_made(encoded, labels);
+    }
+    fields.push_back({std::string(event::kRaw), lines.finish(), true});
+    fields.push_back({std::string(kLogqlLabels), labels.finish(), true});
+  }
+
+  const EntryReader reader_;
+  const std::vector<std::string> kept_;
+};
+
+class LogqlEntriesCommand final : public LogqlCommand {
+ public:
+  LogqlEntriesCommand(LogqlArguments given, EntryReader reader)
+      : LogqlCommand(std::move(given)), reader_(std::move(reader)) {
+    if (arguments().number("built_ins") == 0) return;
+    for (const auto name : {event::kSource, event::kSourcetype, event::kIndex, event::kHost})
+      kept_.emplace_back(name);
+  }
+
+  static Result<LogqlCommandPtr> make(LogqlArguments given) {
+    EntryReader reader = TRY(EntryReader::make(given, {}));
+    return LogqlCommandPtr(
+        std::make_shared<LogqlEntriesCommand>(std::move(given), std::move(reader)));
+  }
+
+  spl2::Traits traits() const override { return spl2::UsualTraits::kSetsFields; }
+  spl2::FieldUse fields() const override {
+    std::vector<std::string> reads = reader_.fields_read();
+    reads.insert(reads.end(), kept_.begin(), kept_.end());
+    std::vector<std::string> writes = kept_;
+    writes.emplace_back(event::kRaw);
+    writes.emplace_back(kLogqlLabels);
+    return {reads, std::move(reads), spl2::FieldUse::Output::kFixed, std::move(writes)};
+  }
+  // So that the scan can pick the rows of `sort _time | head N`.
+  bool may_change(const FieldSet& read) const override {
+    return read.all() ||
+           std::ranges::any_of(read.names(), [](auto& name) { return name != event::kTime; });
+  }
+  bool is_repeatable(bool /*has_stored_time*/) const override { return !reader_.reads_clock(); }
+  bool is_costly() const override { return true; }
+  Result<TransformPtr> build_transform(const CompileContext& context) const override {
+    return TransformPtr(
+        std::make_shared<LogqlEntriesTransform>(TRY(reader_.at(context.now_ns)), kept_));
+  }
+
+ private:
+  const EntryReader reader_;
+  std::vector<std::string> kept_{std::string(event::kTime), std::string(event::kId)};
+};
+
+class LogqlFieldsTransform final : public Transform {
+ public:
+  Result<event::EventBatch> apply(event::EventBatch batch) const override {
+    const event::ColumnPtr* const found = batch.find(kLogqlLabels);
+    if (found == nullptr) return batch;
+    const event::ColumnPtr encoded = *found;
+    batch.remove(kLogqlLabels);
+    std::vector<event::Field> fields;
+    for (const event::Field& field : batch.fields()) fields.push_back({field.name, field.column});
+    batch.replace_fields(std::move(fields));
+    batch.set_ordered(false);
+    for (auto& [name, values] : label_columns(encoded)) {
+      values.append_nulls(batch.rows() - values.size());
+      const bool is_taken = name != event::kHost && batch.find(name) != nullptr;
+      const std::string field = std::string(name) + (is_taken ? "_extracted" : "");
+      batch.set(field, or_else(values.finish(), batch.find(field)));
+    }
+    return batch;
+  }
+  std::string_view command() const override { return "LogQL"; }
+
+ private:
+  static std::map<std::string_view, event::ColumnBuilder> label_columns(
+      const event::ColumnPtr& encoded) {
+    std::map<std::string_view, event::ColumnBuilder> columns;
+    for (std::size_t row = 0; row < encoded->size() && !interrupted(); ++row) {
+      const event::ValueView text = encoded->view(row);
+      if (text.type() != event::Type::kString) continue;
+      const logql::Labels labels = logql::decode_labels(text.as_string()).value_or(logql::Labels());
+      for (const logql::Label& label : labels) {
+        const auto [column, is_new] = columns.try_emplace(label.name);
+        if (is_new && !take_expression_memory(encoded->size() * sizeof(std::string_view)))
+          return {};
+        if (is_new) column->second.add_owner(encoded);
+        column->second.append_nulls(row - column->second.size());
+        column->second.append_borrowed_string(label.value);
+      }
+    }
+    return columns;
+  }
+
+  static event::ColumnPtr or_else(event::ColumnPtr values, const event::ColumnPtr* others) {
+    if (others == nullptr || !values->has_nulls()) return values;
+    event::ColumnBuilder both;
+    for (std::size_t row = 0; row < values->size(); ++row)
+      both.append((values->is_null(row) ? *others : values)->view(row));
+    return both.finish();
+  }
+};
+
+class LogqlFieldsCommand final : public LogqlCommand {
+ public:
+  using LogqlCommand::LogqlCommand;
+
+  static Result<LogqlCommandPtr> make(LogqlArguments given) {
+    return LogqlCommandPtr(std::make_shared<LogqlFieldsCommand>(std::move(given)));
+  }
+
+  spl2::Traits traits() const override { return spl2::UsualTraits::kSetsFields; }
+  bool is_repeatable(bool /*has_stored_time*/) const override { return true; }
+  Result<TransformPtr> build_transform(const CompileContext& /*context*/) const override {
+    return TransformPtr(std::make_shared<LogqlFieldsTransform>());
+  }
+};
+
+bool parse_logql_log_command(spl2::Context& context, std::string_view word,
+                             std::vector<spl2::Command>& commands) {
+  if (word == "logql_filter")
+    return parse_logql_command(context, word, 2, {"labels"}, LogqlFilterCommand::make, commands);
+  if (word == "logql_fields")
+    return parse_logql_command(context, word, 0, {}, LogqlFieldsCommand::make, commands);
+  return parse_logql_command(context, word, 2, {"labels", "built_ins"}, LogqlEntriesCommand::make,
+                             commands);
+}
+
+}  // namespace
+
+extern constexpr CommandWords kLogqlLogWords = {
+    {"logql_filter", parse_logql_log_command, false, "SELECTOR STAGES", R"("{}" "|= `k=v`")",
+     "keeps the events that pass a LogQL query"},
+    {"logql_entries", parse_logql_log_command, false, "SELECTOR STAGES", R"("{}" "| logfmt")",
+     "returns the lines and labels of a LogQL query"},
+    {"logql_fields", parse_logql_log_command, false, "", "", "turns LogQL labels into fields"},
+};
+
+}  // namespace lynxdb::query

@@ -1,0 +1,40 @@
+// logql_samples SELECTOR STAGES: a row for each sample of a range aggregation, ready for `stats`.
+//
+//   by=(...), without=(...)   the labels that identify a series; without either, all
+//   streams=1                 only stream labels, and `_time` (exclusive) instead of kSampleSlice
+//   step= phase= range=       a logql::WindowGrid; without a step, there is one slice
+//   fit=1                     the step grows with the query's time range, see fitted_logql_step()
+//   value=                    "line" for its bytes, or what `unwrap=` names: "number", "duration",
+//   "bytes" then=                     the label filters that follow the unwrap summary= a name of
+//   kSummaryNames series_max=               fails as soon as there are more
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <optional>
+#include <string_view>
+
+namespace lynxdb::query {
+
+// Besides kLogqlLabels. The end of the slice, or null if there is only one.
+inline constexpr std::string_view kSampleSlice = "_slice";
+// A number, or for the first and last value a text that sorts by time. For a count, the number of
+// samples that the row stands for.
+inline constexpr std::string_view kSampleValue = "_sample";
+// Instead of that, a key with the bits of a value that must be kept as it is: for quantiles and
+// counters, and for values whose sum or square would not be finite.
+inline constexpr std::string_view kSampleBits = "_bits";
+
+// By logql::Summary.
+inline constexpr std::array<std::string_view, 9> kSummaryNames{
+    "count", "sum", "min", "max", "first", "last", "moments", "values", "samples"};
+// By logql::Unwrap::Conversion.
+inline constexpr std::array<std::string_view, 3> kConversionNames{"number", "duration", "bytes"};
+
+// The value in such a text.
+std::optional<double> timed_sample_value(std::string_view text);
+
+// A multiple of `step_ns` that needs at most about 1,000 steps for the time range.
+std::int64_t fitted_logql_step(std::int64_t step_ns, std::int64_t from_ns, std::int64_t to_ns);
+
+}  // namespace lynxdb::query

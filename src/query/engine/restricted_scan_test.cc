@@ -1,0 +1,42 @@
+// A restricted scan holds even if its source ignores every filter.
+#include "query/engine/restricted_scan.h"
+
+#include <gtest/gtest.h>
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "query/execution/testing/batch_builder.h"
+#include "query/execution/testing/batch_source.h"
+
+namespace lynxdb::query {
+namespace {
+
+Result<SourcePtr> open_unfiltered_rows(const ScanRequest& /*request*/) {
+  return SourcePtr(std::make_unique<testing::BatchSource>(std::vector{testing::batch_of_json(
+      {R"({"_raw":"c1","app":"pay","card":"c1"})", R"({"_raw":"c2","app":"cart","card":"c2"})",
+       R"({"_raw":"c3","app":"staff","card":"c3"})"})}));
+}
+
+TEST(RestrictedScan, ShowsTheRowsOfAnyGrantWithThatGrantsFields) {
+  const std::vector<ScanGrant> grants = {{.search = "app=pay", .hide = {"card"}},
+                                         {.search = "app=cart"}};
+  const SourcePtr source = open_restricted(grants, {}, 0, open_unfiltered_rows).value();
+  const event::EventBatch rows = source->next().value().value();
+  ASSERT_EQ(rows.rows(), 2U);
+  EXPECT_EQ((*rows.find("_raw"))->view(0).as_string(), R"({"app":"pay"})");
+  EXPECT_TRUE((*rows.find("card"))->is_null(0));
+  EXPECT_EQ((*rows.find("card"))->view(1).as_string(), "c2");
+}
+
+TEST(RestrictedScan, RefusesNoGrantAndFiltersThatNameNoField) {
+  EXPECT_FALSE(open_restricted({}, {}, 0, open_unfiltered_rows));
+  EXPECT_TRUE(print_row_filter("app=pay OR NOT team=a"));
+  for (const char* text : {"", "pay", "*", "index=a", "_time>1", "a=1 | head 1", "[FROM a]", "(a"})
+    EXPECT_FALSE(print_row_filter(text)) << text;
+}
+
+}  // namespace
+}  // namespace lynxdb::query

@@ -1,0 +1,82 @@
+#include "query/logql/stages/pipeline.h"
+
+#include <algorithm>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "query/logql/stages/compiled_stage.h"
+
+namespace lynxdb::logql {
+namespace {
+
+using stages::Needs;
+using stages::StagePtr;
+
+class CompiledPipeline final : public Pipeline {
+ public:
+  CompiledPipeline(std::vector<StagePtr> steps, Needs needs)
+      : steps_(std::move(steps)), needs_(std::move(needs)) {
+    needs_.add_all(needs_.clashes);
+  }
+
+  bool run(Entry& entry, event::Arena& arena) const override {
+    if (steps_.empty()) return true;
+    stages::LineState state(entry, arena);
+    return std::ranges::all_of(steps_, [&](const StagePtr& step) { return step->run(state); });
+  }
+
+  const WantedLabels& labels_read() const override { return needs_.labels; }
+  bool reads_line() const override { return needs_.line; }
+  bool reads_clock() const override { return needs_.clock; }
+
+ private:
+  std::vector<StagePtr> steps_;
+  Needs needs_;
+};
+
+Result<StagePtr> compile_with_place(const Stage& stage, Needs& needs, std::int64_t now_ns) {
+  Result<StagePtr> compiled = std::visit(
+      [&](const auto& node) {
+        if constexpr (requires { stages::compile_stage(node, needs, now_ns); })
+          return stages::compile_stage(node, needs, now_ns);
+        else
+          return stages::compile_stage(node, needs);
+      },
+      stage.node);
+  if (!compiled) {
+    compiled.error().code = ErrorCode::kParse;
+    compiled.error().span = stage.span;
+  }
+  return compiled;
+}
+
+}  // namespace
+
+Result<std::shared_ptr<const Pipeline>> Pipeline::compile(std::span<const Stage> stages,
+                                                          const Unwrap* unwrap,
+                                                          const Output& output,
+                                                          std::int64_t now_ns) {
+  Needs needs{.labels = output.labels, .line = output.reads_line};
+  std::vector<StagePtr> steps;  // The last comes first.
+  if (unwrap != nullptr) steps.push_back(TRY(stages::compile_stage(*unwrap, needs)));
+
+  // Line filters run as early as they can: before the parsers, but on the same line.
+  std::vector<StagePtr> line_filters;
+  const auto place_line_filters = [&] {
+    for (StagePtr& filter : line_filters) steps.push_back(std::move(filter));
+    line_filters.clear();
+  };
+  for (std::size_t i = stages.size(); i-- > 0;) {
+    StagePtr step = TRY(compile_with_place(stages[i], needs, now_ns));
+    if (step == nullptr) continue;
+    if (step->changes_line()) place_line_filters();
+    const bool is_line_filter = std::holds_alternative<LineFilter>(stages[i].node);
+    (is_line_filter ? line_filters : steps).push_back(std::move(step));
+  }
+  place_line_filters();
+  std::ranges::reverse(steps);
+  return std::make_shared<const CompiledPipeline>(std::move(steps), std::move(needs));
+}
+
+}  // namespace lynxdb::logql

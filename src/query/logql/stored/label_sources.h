@@ -1,0 +1,45 @@
+// Under which names the value of a label may be stored.
+#pragma once
+
+#include <array>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace lynxdb::logql {
+
+inline constexpr std::string_view kServiceName = "service_name";
+inline constexpr std::string_view kUnknownService = "unknown_service";
+inline constexpr std::string_view kDetectedLevel = "detected_level";
+inline constexpr std::string_view kSourceName = "source";
+// Of metadata that has the name of a stream label.
+inline constexpr std::string_view kClashSuffix = "_extracted";
+
+// The first of these that a stream has is its service_name, if it has none of its own.
+inline constexpr std::array<std::string_view, 13> kServiceLabels = {"service",
+                                                                    "app",
+                                                                    "application",
+                                                                    "app_name",
+                                                                    "name",
+                                                                    "app_kubernetes_io_name",
+                                                                    "container",
+                                                                    "container_name",
+                                                                    "k8s_container_name",
+                                                                    "component",
+                                                                    "workload",
+                                                                    "job",
+                                                                    "k8s_job_name"};
+
+// The fields that an entry of loki.labels stands for, attached or not, in the order of choice.
+std::vector<std::string> fields_of_setting(std::string_view entry);
+
+// The name that a field had in its push, before it got `prefix` to avoid a built-in field.
+std::string_view pushed_name(std::string_view field, std::string_view prefix);
+
+// Spelling requests (event/label_fields.h) that cover every field from which `label` can have its
+// value. Fields that events often have side by side are in different requests.
+std::vector<std::string> spelling_requests(std::string_view label,
+                                           std::span<const std::string> stream_labels);
+
+}  // namespace lynxdb::logql

@@ -1,0 +1,103 @@
+#include "query/logql/stored/shape.h"
+#include "query/expression/nodes/level.h"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "data/event/stream_marks.h"
+#include "query/logql/labels/labels.h"
+#include "query/logql/stored/label_sources.h"
+
+namespace lynxdb::logql {
+namespace {
+
+class ShapeBuilder {
+ public:
+  explicit ShapeBuilder(const event::EventBatch& batch) : batch_(batch) {}
+
+  StoredShape build(std::string_view names, std::span<const std::string> stream_labels) {
+    event::for_each_entry(names, [this](std::string_view entry) {
+      if (event::is_mark_entry(entry))
+        add_mark(event::kind_of_mark(entry), event::text_of_mark(entry));
+    });
+    event::for_each_entry(names, [this](std::string_view field) {
+      if (event::is_mark_entry(field) || !placed_.insert(field).second) return;
+      const std::string_view name = shape_.has_classes ? pushed_name(field, "metadata.") : field;
+      add(label_name_of(name), field, &LabelPlace::metadata);
+    });
+    // A level that came beside the line counts.
+    if (shape_.has_bare_warn)
+      shape_.has_bare_warn = std::ranges::none_of(
+          query::level_fields(),
+          [this](const std::string& field) { return placed_.contains(field); });
+    if (!shape_.has_classes)
+      for (const std::string& entry : stream_labels) add_setting(entry);
+    add_service_name();
+    return std::move(shape_);
+  }
+
+ private:
+  using Columns = std::vector<const event::Column*>;
+
+  void add(std::string label, std::string_view field, Columns LabelPlace::* kind) {
+    const event::ColumnPtr* const column = batch_.find(field);
+    if (column != nullptr && !label.empty() && !field.starts_with('\x01'))
+      (shape_.labels[std::move(label)].*kind).push_back(column->get());
+  }
+
+  void add_mark(event::Mark kind, std::string_view text) {
+    using enum event::Mark;
+    if (event::is_about_field(kind)) placed_.insert(text);
+    if (kind == kLabel) add(label_name_of(pushed_name(text, "label.")), text, &LabelPlace::stream);
+    if (kind == kSourceLabel) add(std::string(kSourceName), text, &LabelPlace::stream);
+    if (kind == kClasses) shape_.has_classes = true;
+    if (kind == kBareWarn) shape_.has_bare_warn = true;
+    if (kind == kSpacing) shape_.spacing = text;
+    if (kind == kLineEnd) shape_.line_end = text;
+  }
+
+  static void promote_metadata(LabelPlace& place) {
+    place.stream.insert(place.stream.end(), place.metadata.begin(), place.metadata.end());
+    place.metadata.clear();
+  }
+
+  // An attached field of that name comes first, unless a built-in field has the name.
+  void add_setting(std::string_view entry) {
+    const std::string label = label_name_of(entry);
+    const auto attached = shape_.labels.find(label);
+    if (attached != shape_.labels.end() && !event::alias_target(entry))
+      promote_metadata(attached->second);
+    for (const std::string& field : fields_of_setting(entry))
+      add(label, field, &LabelPlace::stream);
+  }
+
+  void add_service_name() {
+    LabelPlace& service = shape_.labels[std::string(kServiceName)];
+    const auto append = [&service](const Columns& more) {
+      service.stream.insert(service.stream.end(), more.begin(), more.end());
+    };
+    if (!shape_.has_classes) promote_metadata(service);
+    for (const std::string_view label : kServiceLabels) {
+      const auto other = shape_.labels.find(label);
+      if (other == shape_.labels.end()) continue;
+      append(other->second.stream);
+      if (!shape_.has_classes) append(other->second.metadata);
+    }
+    if (!shape_.has_classes) add(std::string(kServiceName), event::kSource, &LabelPlace::stream);
+    service.stream_default = kUnknownService;
+  }
+
+  const event::EventBatch& batch_;
+  StoredShape shape_;
+  std::set<std::string_view> placed_;
+};
+
+}  // namespace
+
+StoredShape stored_shape(std::string_view names, const event::EventBatch& batch,
+                         std::span<const std::string> stream_labels) {
+  return ShapeBuilder(batch).build(names, stream_labels);
+}
+
+}  // namespace lynxdb::logql

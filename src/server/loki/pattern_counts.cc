@@ -1,0 +1,151 @@
+// The endpoint patterns: the most frequent kinds of line, counted over time.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+#include <map>
+#include <string>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+#include "platform/base/hash.h"
+#include "server/loki/line_patterns.h"
+#include "server/loki/loki_query.h"
+
+namespace lynxdb::server {
+namespace {
+
+// Beyond these, patterns come from a random sample, and their counts are estimates.
+constexpr std::int64_t kPatternLinesMax = 50'000;
+constexpr std::size_t kPatternBytesMax = std::size_t{32} << 20U;
+constexpr std::size_t kLokiPatternsMax = 300;
+
+struct PatternLine {
+  std::int64_t time_ns = 0;
+  std::string text{};
+  std::string level{};
+  std::uint64_t lot = 0;  // A random number.
+};
+
+struct PatternSample {
+  std::vector<PatternLine> lines{};
+  double weight = 1;  // How many lines each stands for.
+};
+
+Result<std::int64_t> count_entries(const LokiQuery& query, const logql::LogQuery& logs,
+                                   const LokiRange& range) {
+  const std::string text = TRY(query::logql_events_text(logs, query.scope));
+  std::int64_t count = 0;
+  TRY(query.run(text + " | stats count", range,
+                [&](const event::EventBatch& batch, std::size_t row) -> Result<bool> {
+                  count = loki_cell(batch, "count", row).as_int();
+                  return true;
+                }));
+  return count;
+}
+
+// Halves the sample whenever long lines make it too large.
+Result<PatternSample> read_pattern_sample(const LokiQuery& query, const std::string& text,
+                                          const LokiRange& range) {
+  PatternSample sample;
+  std::uint64_t seen = 0;
+  std::uint64_t one_in = 1;
+  std::size_t bytes = 0;
+  TRY(query.for_entries(text, range, [&](const LokiEntry& entry) -> Result<bool> {
+    const std::uint64_t lot = base::mix64(++seen);
+    if (lot % one_in != 0) return true;
+    sample.lines.push_back({entry.time_ns, std::string(entry.line),
+                            std::string(logql::label_value(entry.labels, "detected_level")), lot});
+    bytes += entry.line.size();
+    if (bytes <= kPatternBytesMax) return true;
+    one_in *= 2;
+    std::erase_if(sample.lines, [&](const PatternLine& line) { return line.lot % one_in != 0; });
+    bytes = 0;
+    for (const PatternLine& line : sample.lines) bytes += line.text.size();
+    return true;
+  }));
+  sample.weight = static_cast<double>(one_in);
+  return sample;
+}
+
+Result<PatternSample> sample_for_patterns(const LokiQuery& query, const LokiRange& range) {
+  constexpr double kRandomValues = 2147483648.0;  // Of random().
+  const logql::LogQuery logs = TRY(query.log_query());
+  const std::int64_t count = TRY(count_entries(query, logs, range));
+  const double weight = std::max(static_cast<double>(count) / kPatternLinesMax, 1.0);
+  std::string text = TRY(query::logql_entries_text(logs, query.scope));
+  if (weight > 1)
+    text += fmt::format(" | where random() < {}", std::llround(kRandomValues / weight));
+  PatternSample sample = TRY(read_pattern_sample(query, text, range));
+  sample.weight *= weight;
+  return sample;
+}
+
+struct PatternCount {
+  std::string_view pattern{};
+  std::string_view level{};
+  std::int64_t total = 0;
+  std::map<std::int64_t, std::int64_t> by_second{};
+};
+
+// The most frequent first.
+std::vector<PatternCount> count_patterns(const PatternSample& sample,
+                                         const std::vector<std::string>& patterns,
+                                         std::int64_t step_ns) {
+  std::map<std::pair<std::string_view, std::string_view>, PatternCount> counts;
+  for (std::size_t i = 0; i < patterns.size(); ++i) {
+    if (patterns[i].empty()) continue;
+    const PatternLine& line = sample.lines[i];
+    PatternCount& count = counts[{patterns[i], line.level}];
+    count.pattern = patterns[i];
+    count.level = line.level;
+    ++count.total;
+    ++count.by_second[(line.time_ns - line.time_ns % step_ns) / 1'000'000'000];
+  }
+  std::vector<PatternCount> ranked;
+  ranked.reserve(counts.size());
+  for (auto& [key, count] : counts) ranked.push_back(std::move(count));
+  std::sort(ranked.begin(), ranked.end(), [](const PatternCount& a, const PatternCount& b) {
+    return std::tie(b.total, a.pattern, a.level) < std::tie(a.total, b.pattern, b.level);
+  });
+  ranked.resize(std::min(ranked.size(), kLokiPatternsMax));
+  return ranked;
+}
+
+std::string pattern_counts_json(const std::vector<PatternCount>& counts, double weight) {
+  std::string json;
+  event::JsonWriter out(json);
+  out.begin_object().member("status", "success").name("data").begin_array();
+  for (const PatternCount& count : counts) {
+    out.begin_object().member("pattern", count.pattern).member("level", count.level);
+    out.name("samples").begin_array();
+    for (const auto& [second, lines] : count.by_second) {
+      out.begin_array().number(second);
+      out.number(std::llround(static_cast<double>(lines) * weight)).end_array();
+    }
+    out.end_array().end_object();
+  }
+  out.end_array().end_object();
+  return json;
+}
+
+}  // namespace
+
+Result<std::string> loki_patterns(const LokiQuery& query) {
+  const LokiRange range = TRY(query.range());
+  const logql::Steps steps = TRY(query.parameters.steps(range));
+  const PatternSample sample = TRY(sample_for_patterns(query, range));
+  std::vector<std::string_view> lines;
+  lines.reserve(sample.lines.size());
+  for (const PatternLine& line : sample.lines) lines.emplace_back(line.text);
+  const auto check = [&context = query.context]() -> Result<> {
+    if (context.cancelled()) return Error{ErrorCode::kCancelled, "query cancelled"};
+    if (context.is_overdue()) return Error{ErrorCode::kTimeout, "query timed out"};
+    return {};
+  };
+  const std::vector<std::string> patterns = TRY(line_filter_patterns(lines, check));
+  return pattern_counts_json(count_patterns(sample, patterns, steps.step_ns), sample.weight);
+}
+
+}  // namespace lynxdb::server

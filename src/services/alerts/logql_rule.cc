@@ -1,0 +1,118 @@
+#include "services/alerts/logql_rule.h"
+
+#include <algorithm>
+#include <memory>
+#include <set>
+#include <utility>
+#include <variant>
+
+#include "platform/base/text.h"
+#include "query/engine/engine.h"
+#include "query/engine/parse_query.h"
+#include "query/logql/labels/labels.h"
+#include "query/logql/syntax/parser.h"
+#include "query/logql/syntax/printer.h"
+
+namespace lynxdb::alerts {
+namespace {
+
+constexpr std::int64_t kLookbackMaxNs = kHourNs * 24 * 366;
+
+Error invalid_logql(const Error& error) {
+  return {
+      ErrorCode::kInvalidArgument, "invalid query: " + error.message,
+      error.suggestion.empty() ? "try it with `lynxdb explain --dialect logql`" : error.suggestion};
+}
+
+void collect_ranges(const logql::Expr& expr, std::vector<const logql::RangeAggregation*>& ranges) {
+  if (const auto* range = std::get_if<logql::RangeAggregation>(&expr.node)) {
+    ranges.push_back(range);
+  } else if (const auto* vector = std::get_if<logql::VectorAggregation>(&expr.node)) {
+    collect_ranges(*vector->argument, ranges);
+  } else if (const auto* replace = std::get_if<logql::LabelReplace>(&expr.node)) {
+    collect_ranges(*replace->argument, ranges);
+  } else if (const auto* binary = std::get_if<logql::BinaryOperation>(&expr.node)) {
+    collect_ranges(*binary->left, ranges);
+    collect_ranges(*binary->right, ranges);
+  }
+}
+
+Result<> find_logql_inputs(LogqlRule& rule) {
+  std::vector<const logql::RangeAggregation*> ranges;
+  collect_ranges(*rule.expr, ranges);
+  std::set<std::string> seen;
+  for (const logql::RangeAggregation* range : ranges) {
+    if (range->offset_ns < 0)
+      return Error{ErrorCode::kInvalidArgument, "a rule cannot use a negative offset",
+                   "set the group's `query_offset` to evaluate it later"};
+    if (range->range_ns > kLookbackMaxNs - range->offset_ns)
+      return Error{ErrorCode::kInvalidArgument, "a rule cannot look back more than 366d",
+                   "shorten its range or offset"};
+    rule.newest_ns = seen.empty() ? range->offset_ns : std::min(rule.newest_ns, range->offset_ns);
+    rule.oldest_ns = std::max(rule.oldest_ns, range->offset_ns + range->range_ns);
+    if (seen.insert(logql::to_text(range->logs)).second) rule.inputs.push_back(range->logs);
+  }
+  return {};
+}
+
+// Finds the mistakes that only compiling the stages shows, such as one in a template.
+Result<> check_logql_plan(const LogqlRule& rule) {
+  const query::LogqlSeriesQuery series =
+      TRY(query::logql_series_query(*rule.expr, {kLookbackMaxNs, kLookbackMaxNs}, rule.scope({})));
+  auto parsed = query::parse_query(series.text);
+  if (const auto* errors = std::get_if<std::vector<spl2::ParseError>>(&parsed))
+    return Error{ErrorCode::kInvalidArgument, errors->front().message};
+  query::QueryOptions options;
+  options.from_ns = series.from_ns;
+  options.to_ns = series.to_ns;
+  options.now_ns = kLookbackMaxNs;
+  return query::check(std::make_shared<const spl2::Query>(std::get<spl2::Query>(std::move(parsed))),
+                      options);
+}
+
+}  // namespace
+
+query::LogqlScope LogqlRule::scope(const spl2::ParseOptions& parsing) const {
+  query::LogqlScope made{.options = parsing.logql};
+  if (tenant) made.tenants = std::vector{*tenant};
+  if (tenant == kOnlyLokiTenant) made.tenants = {*tenant, ""};
+  return made;
+}
+
+Result<RuleQuery> analyze_logql(std::string_view text, std::optional<std::string> tenant) {
+  Result<logql::ExprPtr> parsed = logql::parse(text);
+  if (!parsed) return invalid_logql(parsed.error());
+  LogqlRule rule{.expr = *std::move(parsed), .tenant = std::move(tenant)};
+  if (std::holds_alternative<logql::LogQuery>(rule.expr->node))
+    return Error{ErrorCode::kInvalidArgument, "a LogQL rule needs a metric query",
+                 "count the lines, as in count_over_time({...} [5m]) > 0"};
+  TRY(find_logql_inputs(rule));
+  if (const Result<> planned = check_logql_plan(rule); !planned)
+    return invalid_logql(planned.error());
+  return RuleQuery{.text = std::string(base::trim(text)),
+                   .is_self_contained = true,
+                   .logql = std::make_shared<const LogqlRule>(std::move(rule))};
+}
+
+void fit_window_to_ranges(Rule& rule) {
+  const LogqlRule& ranges = *rule.query.logql;
+  rule.window_ns = ranges.inputs.empty() ? rule.interval_ns : ranges.oldest_ns - ranges.newest_ns;
+  rule.window_shift_ns = 1 - ranges.newest_ns;
+}
+
+Result<Labels> series_keys(std::string_view encoded) {
+  const std::optional<logql::Labels> labels = logql::decode_labels(encoded);
+  if (!labels) return Error{ErrorCode::kCorruption, "the labels of a series are damaged"};
+  Labels keys;
+  for (const logql::Label& label : *labels) {
+    if (label.value.empty()) continue;
+    std::string name(label.name);
+    // These mark alerts that quote no event, and a log line must not pass for one of them.
+    if (name == "_overflow" || name == "_broken" || name == "_fingerprint")
+      while (logql::find_label(*labels, name) != nullptr) name.insert(0, "exported_");
+    keys[name] = key_text(label.value);
+  }
+  return keys;
+}
+
+}  // namespace lynxdb::alerts

@@ -1,0 +1,119 @@
+#include "services/alerts/prometheus_functions.h"
+
+#include <fmt/format.h>
+
+#include <array>
+#include <cmath>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "query/logql/syntax/quantities.h"
+#include "query/logql/templates/time_layout.h"
+
+namespace lynxdb::alerts {
+namespace {
+
+namespace go = logql::templates;
+
+// Four significant digits and a metric prefix.
+std::string with_metric_prefix(double number) {
+  constexpr std::array<std::string_view, 17> kPrefixes = {
+      "y", "z", "a", "f", "p", "n", "u", "m", "", "k", "M", "G", "T", "P", "E", "Z", "Y"};
+  std::size_t prefix = 8;
+  for (; std::abs(number) >= 1000 && prefix + 1 < kPrefixes.size(); ++prefix) number /= 1000;
+  for (; number != 0 && std::abs(number) < 1 && prefix > 0; --prefix) number *= 1000;
+  return fmt::format("{:.4g}{}", number, kPrefixes[prefix]);
+}
+
+std::string with_binary_prefix(double number) {
+  constexpr std::array<std::string_view, 9> kPrefixes = {"",   "ki", "Mi", "Gi", "Ti",
+                                                         "Pi", "Ei", "Zi", "Yi"};
+  std::size_t prefix = 0;
+  for (; std::abs(number) >= 1024 && prefix + 1 < kPrefixes.size(); ++prefix) number /= 1024;
+  return fmt::format("{:.4g}{}", number, kPrefixes[prefix]);
+}
+
+std::string as_percentage(double ratio) { return fmt::format("{:.4g}%", ratio * 100); }
+
+std::string as_duration(double seconds) {
+  if (std::abs(seconds) < 60 || std::abs(seconds) > 1e18) return with_metric_prefix(seconds) + "s";
+  const auto whole = static_cast<std::int64_t>(std::abs(seconds));
+  std::string text = seconds < 0 ? "-" : "";
+  if (whole >= 86400) text += fmt::format("{}d ", whole / 86400);
+  if (whole >= 3600) text += fmt::format("{}h ", whole / 3600 % 24);
+  return text + fmt::format("{}m {}s", whole / 60 % 60, whole % 60);
+}
+
+std::string as_timestamp(double seconds) {
+  if (std::abs(seconds) > 9e9) return logql::number_text(seconds);
+  const std::int64_t ms = static_cast<std::int64_t>(seconds * 1e9) / 1'000'000;
+  const std::int64_t fraction_ms = ((ms % 1000) + 1000) % 1000;
+  return go::format_time(
+      "2006-01-02 15:04:05.999 -0700 MST",
+      {(ms - fraction_ms) / 1000, static_cast<std::int32_t>(fraction_ms * 1'000'000)});
+}
+
+template <std::string (*Write)(double)>
+go::Returned humanize_with(const go::Call& call) {
+  const go::Value& value = call.arguments[0];
+  std::optional<double> number;
+  if (const auto* text = std::get_if<std::string_view>(&value)) number = logql::read_number(*text);
+  if (const auto* whole = std::get_if<go::Integer>(&value))
+    number = static_cast<double>(whole->value);
+  if (const auto* real = std::get_if<double>(&value)) number = *real;
+  if (!number) return go::render_error("expected a number");
+  return call.keep(std::isfinite(*number) ? Write(*number) : logql::number_text(*number));
+}
+
+go::Returned call_logql_function(std::string_view name, std::span<const go::Value> arguments,
+                                 const go::Call& call) {
+  return go::find_function(name)->body({arguments, call.input, call.scratch});
+}
+
+go::Returned replace_by_regex(const go::Call& call) {
+  const std::array arguments = {call.arguments[0], call.arguments[2], call.arguments[1]};
+  return call_logql_function("regexReplaceAll", arguments, call);
+}
+
+go::Returned matches_regex(const go::Call& call) {
+  return go::Value{go::is_true(TRY(call_logql_function("count", call.arguments, call)))};
+}
+
+go::Returned without_port(const go::Call& call) {
+  const std::string_view address = call.text(0);
+  const std::size_t colon = address.rfind(':');
+  const std::string_view host = address.substr(0, colon);
+  if (colon != std::string_view::npos && host.starts_with('[') && host.ends_with(']'))
+    return go::Value{host.substr(1, host.size() - 2)};
+  return go::Value{host.find(':') == std::string_view::npos ? host : address};
+}
+
+std::vector<go::Function> make_prometheus_functions() {
+  std::vector<go::Function> functions = {
+      {"humanize", "a", humanize_with<with_metric_prefix>},
+      {"humanize1024", "a", humanize_with<with_binary_prefix>},
+      {"humanizeDuration", "a", humanize_with<as_duration>},
+      {"humanizePercentage", "a", humanize_with<as_percentage>},
+      {"humanizeTimestamp", "a", humanize_with<as_timestamp>},
+      {"match", "ss", matches_regex},
+      {"reReplaceAll", "sss", replace_by_regex},
+      {"stripPort", "s", without_port},
+      {"toLower", "s", go::find_function("lower")->body},
+      {"toUpper", "s", go::find_function("upper")->body},
+      {"urlQueryEscape", "s", go::find_function("urlquery")->body}};
+  for (const char* name : {"and", "or", "not", "eq", "ne", "lt", "le", "gt", "ge", "len", "index",
+                           "slice", "print", "printf", "println", "html", "urlquery", "title"})
+    functions.push_back(*go::find_function(name));
+  return functions;
+}
+
+}  // namespace
+
+std::span<const go::Function> prometheus_functions() {
+  static const std::vector<go::Function> functions = make_prometheus_functions();
+  return functions;
+}
+
+}  // namespace lynxdb::alerts
