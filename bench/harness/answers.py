@@ -25,6 +25,8 @@ def agree(question: Question, ours: list[dict[str, Any]], theirs: list[list[str]
     if question.compare == "total":
         total = sum(value for row in ours for value in row.values() if isinstance(value, int))
         return total == sum(int(row[0]) for row in theirs)
+    if question.compare == "rows":
+        return len(ours) == len(theirs)
     if question.compare:
         ours = [{question.compare: row[question.compare]} for row in ours]
     return len(ours) == len(theirs) > 0 and all(

@@ -46,6 +46,19 @@ def await_flushed(nodes: list[Server], deadline: float = math.inf) -> None:
         time.sleep(0.5)
 
 
+def await_compacted(nodes: list[Server]) -> float:
+    """Returns the size of all segments in MiB."""
+    before = None
+    while True:
+        indexes = json.loads(nodes[0].request("GET", "/api/v1/indexes"))["data"]["indexes"]
+        size = sum(index["storage_bytes"] for index in indexes if not index["name"].startswith("_"))
+        cpu = sum(node.cpu_seconds() for node in nodes)
+        if before is not None and before[0] == size and cpu - before[1] < 0.1 * len(nodes):
+            return float(size) / 2**20
+        before = (size, cpu)
+        time.sleep(3)
+
+
 @contextmanager
 def running_nodes(binary: str, directory: Path, count: int, flags: Sequence[str] = (),
                   environment: Mapping[str, str] = WITHOUT_CACHE) -> Iterator[list[Server]]:

@@ -12,16 +12,17 @@ from .server import Server
 
 COUNTERS = ["s3_sent_bytes_total", "s3_received_bytes_total", "flushes_total", "compactions_total",
             "compaction_failures_total"]
+BLOCK_CACHE = 'cache_bytes{tier="memory"}'
 # IPv4 and TCP with timestamps.
 PACKET_HEADER_BYTES = 52
 
 
 def read_metrics(node: Server) -> dict[str, float]:
-    """Those without labels, and without their prefix. Empty while the node does not answer."""
+    """By name and labels, without the prefix. Empty while the node does not answer."""
     with closing(HTTPConnection("127.0.0.1", node.port, timeout=10)) as connection, suppress(OSError, HTTPException):
         connection.request("GET", "/metrics")
         page = connection.getresponse().read().decode()
-        return {name: float(value) for name, value in re.findall(r"(?m)^lynxdb_(\w+) (\S+)$", page)}
+        return {name: float(value) for name, value in re.findall(r"(?m)^lynxdb_(\S+) (\S+)$", page)}
     return {}
 
 
@@ -67,6 +68,7 @@ class Meter:
         self._traffic = ClusterTraffic(nodes)
         self._by_process: dict[int, dict[str, float]] = defaultdict(dict)
         self.metrics: list[dict[str, float]] = []  # Of the running nodes, at the last sample.
+        self.peak_uncached_mb = 0.0  # The most memory that a node used beside its cache of S3 blocks.
 
     def sample(self) -> None:
         self.metrics = []
@@ -77,6 +79,8 @@ class Meter:
             self._by_process[node.process.pid].update(
                 {name: metrics[name] for name in COUNTERS if name in metrics},
                 cpu_seconds=node.cpu_seconds(), disk_bytes=disk_written_bytes(node))
+            if BLOCK_CACHE in metrics:
+                self.peak_uncached_mb = max(self.peak_uncached_mb, node.own_memory_mb() - metrics[BLOCK_CACHE] / 2**20)
         self._traffic.sample()
 
     def totals(self) -> dict[str, float]:

@@ -74,9 +74,9 @@ class ClickHouse(Peer):
     def __init__(self, directory: Path) -> None:
         super().__init__("chdb", directory)
 
-    def load(self, path: Path, form: str, columns: str) -> None:
+    def load(self, path: Path, form: str, columns: str, order: str = "") -> None:
         self.clear()
-        order = "tuple()" if form == "lines" else columns.split()[0]
+        order = order or ("tuple()" if form == "lines" else columns.split()[0])
         self.execute(f"CREATE TABLE logs({columns}) ENGINE=MergeTree ORDER BY {order}")
         rows = f"SELECT * FROM file('{path}', {'LineAsString' if form == 'lines' else 'JSONEachRow'})"
         if form == "syslog":

@@ -18,8 +18,8 @@ class Question:
     name: str
     spl: str
     sql: str
-    # How answers are compared: "" for all cells in order, "total" for the sum of the counts, or the name of the
-    # one field of the events that is the first column in SQL.
+    # How answers are compared: "" for all cells in order, "total" for the sum of the counts, "rows" for their
+    # number, or the name of the one field of the events that is the first column in SQL.
     compare: str = ""
 
 
@@ -29,6 +29,7 @@ class Shape:
     questions: list[Question]
     # How the peers read it. With "lines" they have one column, `line`.
     form: Literal["json", "syslog", "lines"] = "json"
+    clickhouse_order: str = ""  # By default the first column.
 
 
 def questions_about(shape: Shape, file: Path) -> list[Question]:
@@ -99,12 +100,6 @@ def words_of(lines: list[str]) -> list[str]:
     if not words:
         raise SystemExit("the file has no words to search for")
     return [words[0], words[len(words) // 4], words[-1]]
-
-
-def shape_of_file(file: Path) -> Shape:
-    common, medium, rare = words_of(lines_from_middle(file, 1000))
-    return Shape("line String", [contains("common word", common), contains("medium word", medium), contains("rare word", rare),
-                                 contains("any of three words", common, medium, rare)], form="lines")
 
 
 def typed(time: str, **columns: str) -> str:

@@ -1,6 +1,7 @@
 """One LynxDB server as a child process, and what the system says it uses."""
 
 import http.client
+import itertools
 import json
 import math
 import os
@@ -11,6 +12,7 @@ import tempfile
 import time
 from collections.abc import Callable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
@@ -20,10 +22,16 @@ WITH_CACHE = {name: value for name, value in os.environ.items() if name != "LYNX
 WITHOUT_CACHE = {**WITH_CACHE, "LYNXDB_QUERY_RESULT_CACHE_BYTES": "0"}
 
 
+_ports = itertools.count(32000 + os.getpid() % 20 * 30)  # The tests have those below.
+
+
 def free_port() -> int:
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        return int(probe.getsockname()[1])
+    """Another one each time, below Linux's ports for outgoing connections, which could take it before its server."""
+    while True:
+        port = next(_ports)
+        with socket.socket() as probe, suppress(OSError):
+            probe.bind(("127.0.0.1", port))
+            return port
 
 
 class Server:
@@ -82,14 +90,16 @@ class Server:
             return False
         return True
 
-    def request(self, method: str, path: str, body: bytes | None = None, accept: str = "application/json") -> bytes:
+    def request(self, method: str, path: str, body: bytes | None = None, accept: str = "application/json",
+                content_type: str = "") -> bytes:
         # The server closes idle connections, which then read as ended.
         if self._connection.sock and select.select([self._connection.sock], [], [], 0)[0]:
             self._connection.close()
-        self._connection.request(method, path, body, {"Accept": accept})
+        headers = {"Accept": accept} | ({"Content-Type": content_type} if content_type else {})
+        self._connection.request(method, path, body, headers)
         response = self._connection.getresponse()
         answer = response.read()
-        if response.status != 200:
+        if response.status not in (200, 204):
             raise RuntimeError(f"{path}: {response.status} {answer[:500]!r}")
         return answer
 

@@ -71,6 +71,9 @@ class Client:
                     connection.request("POST", path, body, dict(headers))
                     response = connection.getresponse()
                     answer = response.read()
+                except TimeoutError as error:  # A retry on another node would hide that this one hangs.
+                    connection.close()
+                    raise RuntimeError(f"{path}: no answer in {connection.timeout} s") from error
                 except (OSError, HTTPException) as error:
                     connection.close()
                     problem = repr(error)
