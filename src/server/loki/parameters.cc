@@ -205,6 +205,13 @@ ApiError loki_error(const Error& error, std::string_view text) {
   return api;
 }
 
+Response loki_json_response(std::string json, int status) {
+  Response response;
+  response.status = status;
+  response.body = std::move(json);
+  return response;
+}
+
 Response loki_refusal(const Request& /*request*/, const ApiError& error) {
   Response response;
   response.status = error.status;

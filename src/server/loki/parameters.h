@@ -1,9 +1,10 @@
-// The parameters, tenants and errors of Loki's query API.
+// The parameters, tenants and responses of Loki's query API.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -62,6 +63,7 @@ Result<query::LogqlScope> loki_scope(const Request& request, const spl2::LogqlOp
 
 // With Loki's status. The error's span, if any, becomes a line and column of `text`.
 ApiError loki_error(const Error& error, std::string_view text = {});
+Response loki_json_response(std::string json, int status = 200);
 // One line of plain text, which Grafana displays. Fits Route::refusal.
 Response loki_refusal(const Request& request, const ApiError& error);
 

@@ -35,12 +35,6 @@ constexpr std::pair<std::string_view, LokiEndpoint> kLokiEndpoints[] = {
     {"patterns", loki_patterns},
 };
 
-Response loki_json_response(std::string json) {
-  Response response;
-  response.body = std::move(json);
-  return response;
-}
-
 Result<std::string> call_loki_endpoint(LokiEndpoint endpoint, queries::QueryContext& context,
                                        const Request& request, const LokiParameters& parameters) {
   query::LogqlScope scope = TRY(loki_scope(request, context.limits().logql));

@@ -32,13 +32,6 @@ Response ruler_yaml_response(const catalog::Node& tree) {
   return response;
 }
 
-Response ruler_json_response(std::string body, int status = 200) {
-  Response response;
-  response.status = status;
-  response.body = std::move(body);
-  return response;
-}
-
 Response accepted_rule_change(const catalog::Plan& plan) {
   std::string text;
   event::JsonWriter out(text);
@@ -47,7 +40,7 @@ Response accepted_rule_change(const catalog::Plan& plan) {
   for (const auto* sentences : {&plan.warnings, &plan.notes})
     for (const std::string& sentence : *sentences) out.string(sentence);
   out.end_array().end_object();
-  return ruler_json_response(std::move(text), 202);
+  return loki_json_response(std::move(text), 202);
 }
 
 std::optional<RulerGroup> read_stored_ruler_group(const metadata::RecordPtr& record) {
@@ -121,13 +114,13 @@ class Ruler {
 
   Result<Response> rule_states(const Request& request) const {
     const std::vector<RulerGroup> groups = TRY(addressed_groups(request));
-    return ruler_json_response(
+    return loki_json_response(
         TRY(prometheus_rules_json(groups, states(request), LokiParameters(request))));
   }
 
   Result<Response> active_alerts(const Request& request) const {
     const std::vector<RulerGroup> groups = TRY(addressed_groups(request));
-    return ruler_json_response(prometheus_alerts_json(groups, states(request)));
+    return loki_json_response(prometheus_alerts_json(groups, states(request)));
   }
 
  private:

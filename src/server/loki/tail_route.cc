@@ -6,6 +6,7 @@
 #include <utility>
 #include <variant>
 
+#include "query/engine/logql/arguments.h"
 #include "query/engine/parse_query.h"
 #include "query/logql/syntax/parser.h"
 #include "server/auth/gate.h"
@@ -90,9 +91,7 @@ Result<tails::TailQuery> read_loki_tail(Api& api, const Request& request,
                                         const LokiParameters& parameters) {
   constexpr std::int64_t kHourNs = 3'600'000'000'000;
   const spl2::ParseOptions options = api.queries.parse_options("");
-  if (options.level < base::FeatureLevel::kLevel9)
-    return Error{ErrorCode::kUnavailable, "LogQL needs feature level 9",
-                 "upgrade all nodes; lynxdb cluster status shows what is blocking that level"};
+  if (options.level < base::FeatureLevel::kLevel9) return query::logql_unavailable();
   tails::TailQuery tail;
   tail.text = parameters.get("query");
   const std::int64_t since_ns = TRY(parameters.duration_ns("since", kHourNs));

@@ -176,7 +176,8 @@ class LogqlFieldsTransform final : public Transform {
     for (const event::Field& field : batch.fields()) fields.push_back({field.name, field.column});
     batch.replace_fields(std::move(fields));
     batch.set_ordered(false);
-    for (auto& [name, values] : label_columns(encoded)) {
+    LabelColumns columns = TRY(label_columns(encoded));
+    for (auto& [name, values] : columns) {
       values.append_nulls(batch.rows() - values.size());
       const bool is_taken = name != event::kHost && batch.find(name) != nullptr;
       const std::string field = std::string(name) + (is_taken ? "_extracted" : "");
@@ -187,17 +188,20 @@ class LogqlFieldsTransform final : public Transform {
   std::string_view command() const override { return "LogQL"; }
 
  private:
-  static std::map<std::string_view, event::ColumnBuilder> label_columns(
-      const event::ColumnPtr& encoded) {
-    std::map<std::string_view, event::ColumnBuilder> columns;
+  using LabelColumns = std::map<std::string_view, event::ColumnBuilder>;
+
+  static Result<LabelColumns> label_columns(const event::ColumnPtr& encoded) {
+    LabelColumns columns;
     for (std::size_t row = 0; row < encoded->size() && !interrupted(); ++row) {
       const event::ValueView text = encoded->view(row);
       if (text.type() != event::Type::kString) continue;
-      const logql::Labels labels = logql::decode_labels(text.as_string()).value_or(logql::Labels());
-      for (const logql::Label& label : labels) {
+      const std::optional<logql::Labels> labels = logql::decode_labels(text.as_string());
+      if (!labels)
+        return Error{ErrorCode::kInvalidArgument, "logql_fields cannot decode the labels of a row"};
+      for (const logql::Label& label : *labels) {
         const auto [column, is_new] = columns.try_emplace(label.name);
         if (is_new && !take_expression_memory(encoded->size() * sizeof(std::string_view)))
-          return {};
+          return LabelColumns();
         if (is_new) column->second.add_owner(encoded);
         column->second.append_nulls(row - column->second.size());
         column->second.append_borrowed_string(label.value);
