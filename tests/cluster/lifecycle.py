@@ -7,10 +7,8 @@ Usage: lifecycle.py LYNXDB
 import contextlib
 import itertools
 import json
-import os
 import signal
 import sys
-import tempfile
 import threading
 import time
 from collections import Counter
@@ -18,6 +16,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from cluster import check_metadata, run_tests
+from sanitizer_reports import no_sanitizer_reports
 
 TESTS = Path(__file__).resolve().parent.parent
 sys.path[:0] = [str(TESTS / "alerts"), str(TESTS / "deletes")]
@@ -25,9 +24,6 @@ from alerts_support import Inbox, await_ticks, define, eventually, iso, rule  # 
 from delete_support import Deployment, await_receipt, delete, flush, leftovers, secret_of, unstarted  # noqa: E402
 from backup_support import cli, config_of  # noqa: E402
 
-# Debian's gRPC is not instrumented, so its synchronisation is invisible and its calls of memcpy and free look like
-# races. With this option ThreadSanitizer does not check such calls, but still checks our loads and stores.
-TSAN_OPTIONS = f':ignore_noninstrumented_modules=1:suppressions="{TESTS.parent}/scripts/tsan.supp"'
 SECRET = secret_of("web")
 HOSTS = ["a", "b", "c"]
 RULES = {
@@ -35,22 +31,6 @@ RULES = {
     "Busy": ("FROM web | stats count by host | where count >= 20", {"window": "1h"}),
     "Steady": ("FROM steady | stats count | where count > 0", {"window": "1h"}),
 }
-
-
-@contextlib.contextmanager
-def no_sanitizer_reports():
-    """Makes every process that starts meanwhile write its reports to a file, and fails if there are any."""
-    with tempfile.TemporaryDirectory(prefix="lynxdb-reports-") as directory:
-        for name, options in (("ASAN_OPTIONS", ""), ("UBSAN_OPTIONS", ":print_stacktrace=1"),
-                              ("TSAN_OPTIONS", TSAN_OPTIONS)):
-            os.environ[name] = f'{os.environ.get(name, "")}:log_path="{directory}/report"{options}'
-        try:
-            yield
-        finally:
-            reports = sorted(Path(directory).iterdir())
-            for report in reports:
-                print(f"--- {report.name}\n{report.read_text(errors='replace')[:50_000]}", flush=True)
-            assert not reports, f"sanitizer reports from {len(reports)} processes"
 
 
 def ingest(node, index, events):

@@ -1,0 +1,51 @@
+"""Loki's API during an upgrade and without some nodes: an answer is complete, or it is an error."""
+
+from loki_client import END, ask, await_true, generated_logs, lines, points, push, run
+
+ALL = '{app=~".+"}'
+COUNT = f"sum(count_over_time({ALL}[2h]))"
+UPGRADE = {"Connection": "Upgrade", "Upgrade": "websocket", "Sec-WebSocket-Version": "13",
+           "Sec-WebSocket-Key": "AAAAAAAAAAAAAAAAAAAAAA=="}
+GROUP = f"name: shop\nrules:\n  - alert: Lines\n    expr: {COUNT}\n"
+
+
+def check_refusals_below_level_9(db):
+    await_true("feature level 8", lambda: all(node.feature_level() == 8 for node in db.nodes))
+    answers = {path: ask(db, path, query=ALL)
+               for path in ("query_range", "labels", "index/stats", "index/volume", "detected_fields", "patterns")}
+    answers["query"] = ask(db, "query", query=COUNT)
+    answers["tail"] = ask(db, "tail", UPGRADE, query=ALL)
+    answers["dialect"] = db.request("POST", "/api/v1/query", {"q": ALL, "dialect": "logql"})
+    for path, (status, body) in answers.items():
+        assert status == 400 and b"feature level 9" in body, (path, status, body)
+    status, body = db.request("POST", "/loki/api/v1/rules/shop", GROUP)
+    assert status >= 400 and b"feature level 9" in body, (status, body)
+
+
+def check_lost_nodes(db):
+    if not db.is_cluster:
+        return
+    db.reload({"cluster.feature_level_max": 0})
+    entries = [each._replace(stream={**each.stream, "host": f"h{n % 40}"}) for n, each in enumerate(generated_logs())]
+    push(db, entries[::2])
+    db.post("/api/v1/cluster/flush", None)
+    push(db, entries[1::2])
+    survivor = db.metadata_follower(0)
+
+    def answers():
+        status, body = ask(survivor, "query", query=COUNT, time=END)
+        assert status >= 500 or f'"{len(entries)}"]'.encode() in body, (status, body)
+        return status == 200
+
+    db.metadata_leader().kill()
+    await_true("an answer from two nodes", answers, 120)
+    assert [line[:2] for line in lines(survivor, ALL)] == [each[:2] for each in entries]
+    assert points(survivor, "query", COUNT, time=END) == {END: {(): len(entries)}}
+
+    next(node for node in db.running() if node is not survivor).kill()
+    assert not answers(), "one node cannot know that it has every event"
+
+
+if __name__ == "__main__":
+    run([check_refusals_below_level_9, check_lost_nodes],
+        settings={"cluster.feature_level_max": 8, "cluster.partial_results": True})
