@@ -3,6 +3,7 @@
 Also checks query.disabled_shortcuts on running servers.
 """
 
+import bisect
 import collections
 import datetime
 import itertools
@@ -122,6 +123,26 @@ def description(events, name):
     return [name, len(values), len(set(values)), min(values), max(values)]
 
 
+def rollup(events, spans):
+    rows = []
+    for name, seconds in spans.items():
+        totals = collections.Counter()
+        for event in events:
+            totals[iso(event["time"] // seconds * seconds), event["host"]] += event["ms"]
+        rows += [[name, *key, total] for key, total in sorted(totals.items())]
+    return rows
+
+
+def mean_ranks(values):
+    ordered = sorted(values)
+    return [(bisect.bisect_left(ordered, value) + bisect.bisect_right(ordered, value) + 1) / 2 for value in values]
+
+
+def correlation(events, method):
+    sides = [event["ms"] for event in events], [event["ms"] + event["n"] % 70 / 4 for event in events]
+    return [[len(events), round(statistics.correlation(*map(mean_ranks if method == "spearman" else list, sides)), 9)]]
+
+
 def expected_answers(events):
     pairs = collections.Counter(pair for event in events for pair in itertools.zip_longest(event["a"], event["b"]))
     return {
@@ -134,6 +155,10 @@ def expected_answers(events):
             sorted([f"{'' if a is None else a}/{b or ''}", count] for (a, b), count in pairs.items()),
         **{f"| outliers ms method={method} by host | keep n | order by n": outliers(events, method)
            for method in ("iqr", "mad", "zscore")},
+        "| rollup 6h, 30m by host compute sum(ms)": rollup(events, {"6h": 21600, "30m": 1800}),
+        **{f"| let load = ms + n % 70 / 4.0 | correlate ms load method={method}"
+           " | let r = round(correlation, 9) | keep n, r": correlation(events, method)
+           for method in ("pearson", "spearman")},
     }
 
 

@@ -17,8 +17,8 @@ lynxdb_module(query
   SOURCES engine.cc explain.cc field_summary.cc filtered_scan.cc hidden_fields.cc parse_query.cc
           restricted_scan.cc rounds.cc shard.cc
           cache/cacheable_shard.cc cache/result_cache.cc
-          commands/describe.cc commands/explode.cc commands/pack.cc commands/registry.cc commands/sessionize.cc
-          commands/trace.cc commands/trendline.cc commands/unpack.cc commands/unpack_aliases.cc
+          commands/correlate.cc commands/describe.cc commands/explode.cc commands/pack.cc commands/registry.cc
+          commands/rollup.cc commands/sessionize.cc commands/trace.cc commands/trendline.cc commands/unpack.cc commands/unpack_aliases.cc
           rows/batch_spool.cc rows/batch_store.cc rows/external_sort.cc rows/ordered_results.cc
           rows/partition_files.cc rows/run_merge.cc rows/top_rows.cc rows/row_spool.cc
           transforms/bin.cc transforms/eval.cc transforms/field_names.cc transforms/fields.cc

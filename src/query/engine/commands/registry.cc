@@ -25,6 +25,8 @@ static std::vector<spl2::RegisteredWords> all_command_words() {
   LYNXDB_REGISTER_COMMAND(kSessionizeWords, "outliers");
   LYNXDB_REGISTER_COMMAND(kTraceWords, "sessionize");
   LYNXDB_REGISTER_COMMAND(kDescribeWords, "trace");
+  LYNXDB_REGISTER_COMMAND(kRollupWords, "every");
+  LYNXDB_REGISTER_COMMAND(kCorrelateWords, "changes");
   LYNXDB_REGISTER_COMMAND(kTrendlineWords, "autoregress");
   LYNXDB_REGISTER_COMMAND(kSpathWords, "replace");
   LYNXDB_REGISTER_COMMAND(kLogqlLogWords, "");

@@ -174,6 +174,7 @@ bool parse_compare_command(Context& context, std::string_view word,
   CompareCommand command;
   command.zone = zone_of_days(context, commands);
   if (context.cursor.accept_keyword("previous")) context.cursor.accept('=');
+  context.cursor.accept('-');  // It always looks back, so -1h means 1h.
   if (context.at_command_end())
     return context.fail_here("expected how far to look back", "compare 1d");
   if (!allows_rereading(context) || !read_duration_into(context, command.shift_ns)) return false;

@@ -27,7 +27,8 @@ class OutliersParser {
       : context_(context), out_(context, word, commands) {}
 
   bool parse() {
-    if (!read_options() || !out_.read_name(name_, "outliers duration_ms by host") ||
+    if (!read_options() ||
+        (name_.empty() && !out_.read_name(name_, "outliers duration_ms by host")) ||
         !read_options() || !out_.read_by(by_) || !read_options())
       return false;
     out_.eval(kValue, out_.call("tonumber", {out_.field(name_)}));
@@ -53,7 +54,11 @@ class OutliersParser {
 
   bool read_options() {
     return read_named_options(
-        context_, "outliers", {"method", "threshold", "all"}, [&](const std::string& option) {
+        context_, "outliers", {"method", "threshold", "all", "field"},
+        [&](const std::string& option) -> bool {
+          if (option == "field" && !name_.empty())
+            return context_.fail_here("outliers takes one field");
+          if (option == "field") return out_.read_name(name_, "outliers field=duration_ms");
           if (option == "all") return read_bool(context_, keeps_all_);
           const std::optional<OptionValue> value = read_value(context_);
           return value && (option == "method" ? set_method(*value) : set_threshold(*value));
