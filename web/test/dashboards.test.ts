@@ -154,7 +154,8 @@ suite("dashboards", startWithDashboard, (self) => {
       // The logs end on a full hour, so their place in the last six hours depends on the clock.
       const midLogs = 1 - (Date.now() - END_MS + 1_800_000) / (6 * 3_600_000);
       await drag(me, await centreOf(plot, 0.3), await centreOf(plot, midLogs));
-      const address = new URLSearchParams(new URL(me.page.url()).hash.slice(1));
+      // page.url() is a copy, which Playwright updates some time after the drag has returned.
+      const address = new URLSearchParams(await me.page.evaluate(() => location.hash.slice(1)));
       const [from = 0, to = 0] = ["since", "until"].map((end) =>
         Date.parse(address.get(end) ?? ""),
       );
