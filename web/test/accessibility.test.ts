@@ -1,8 +1,10 @@
 // axe on each view of the search page. The other pages are checked where they are tested.
 // The tests on mixed logs share this server, in indexes of their own.
+
 import { chartTests } from "./mixed/charts";
 import { narrowingTests } from "./mixed/narrowing";
 import { readingTests } from "./mixed/reading";
+import { scopeTests } from "./mixed/scope";
 import { startFerryServer, THE_HOUR } from "./support/ferries";
 import { sendShopLogs } from "./support/shop";
 import { suite } from "./support/suite";
@@ -20,7 +22,7 @@ suite(
   start,
   (self) => {
     const { visit } = self;
-    for (const define of [readingTests, chartTests, narrowingTests]) define(self);
+    for (const define of [readingTests, chartTests, narrowingTests, scopeTests]) define(self);
     for (const [colorScheme, viewport] of [
       ["light", { width: 1400, height: 560 }],
       // 1280 by 800 at a zoom of 200 %

@@ -3,6 +3,7 @@ import type { Overview } from "../api/alerts";
 import { Fault } from "../editing/controls";
 import { Link, pageAt } from "../editing/link";
 import { Page } from "../editing/page";
+import { scopedQuery } from "../spl/index_scope";
 import { LOGQL } from "../spl/logql";
 import { part, place } from "../state/place";
 import { addStyles } from "../ui/on_demand";
@@ -89,7 +90,8 @@ function Lists({ rules, problems, can_edit }: Overview) {
 
 function Content({ data }: { data: Overview }) {
   if (view.value === "new-from-search" && place.peek().dialect !== LOGQL) {
-    const { q, dialect } = place.peek();
+    const { q: typed, in: scope, dialect } = place.peek();
+    const q = scopedQuery({ q: typed.trim() || "*", in: scope, dialect });
     const form = { ...BLANK_RULE, ...conditionForSearch(q), dialect };
     return <NewRule id={`search ${dialect} ${q}`} form={form} />;
   }

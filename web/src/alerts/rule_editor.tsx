@@ -1,4 +1,5 @@
 // Creates or changes a rule, as a form or as its group's YAML.
+
 import { useMemo, useState } from "preact/hooks";
 import { type Group, loadGroup, type Rule, saveGroup } from "../api/alerts";
 import { ApiError } from "../api/http";
@@ -11,6 +12,7 @@ import { useLoad } from "../state/load";
 import { go } from "../state/place";
 import { describe, say } from "../ui/toast";
 import { isRowWise } from "./condition";
+import { IndexNote } from "./index_note";
 import { Preview, usePreview } from "./preview";
 import { RuleFields } from "./rule_fields";
 import { outlineOf, type RuleForm, readRule, withRules, writeRule } from "./rule_text";
@@ -165,6 +167,9 @@ function Editor({ id, first, rule }: { id: string; first: Draft; rule?: Rule }) 
               groupSize={outlineOf(draft.text).rules.length}
               change={(changes) => update(({ form }) => ({ form: { ...form, ...changes } }))}
             />
+          )}
+          {isYaml && query && (
+            <IndexNote query={query} dialect={readRule(draft.text, index).dialect} />
           )}
           <Fault>{error && explain(error)}</Fault>
           <div class="buttons">

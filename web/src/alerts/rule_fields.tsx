@@ -1,10 +1,12 @@
 // The form of a rule.
+
 import { useEffect } from "preact/hooks";
 import { sleep } from "../api/http";
 import { type Result, runQuery } from "../api/search";
 import { Field } from "../editing/controls";
 import { useLoad } from "../state/load";
 import { type Condition, isEventRule, isRowWise } from "./condition";
+import { IndexNote } from "./index_note";
 import type { RuleForm } from "./rule_text";
 import { overview } from "./state";
 
@@ -100,7 +102,19 @@ export function RuleFields({ form, change, groupSize }: FieldsProps & { groupSiz
   return (
     <>
       <Field label="Name" required placeholder="PaymentErrors" {...bind("name")} />
-      <Field label="Query" required isCode rows={3} placeholder="status>=500" {...bind("query")} />
+      <Field
+        label="Query"
+        required
+        isCode
+        rows={3}
+        placeholder="FROM * | search status>=500"
+        {...bind("query")}
+      />
+      <IndexNote
+        query={form.query}
+        dialect={form.dialect}
+        onChange={(query) => change({ query })}
+      />
       <Field
         label="Alert when"
         value={form.test}

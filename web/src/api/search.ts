@@ -162,3 +162,7 @@ export interface Language {
 }
 
 export const loadLanguage = (signal: AbortSignal) => request<Language>("language", { signal });
+
+/** Only parses the query. Its hints are in `meta`. */
+export const explainQuery = (q: string, dialect: string | undefined, signal: AbortSignal) =>
+  request("query/explain", { parameters: { q, dialect }, signal });

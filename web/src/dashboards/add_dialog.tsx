@@ -6,7 +6,7 @@ import { ApiError } from "../api/http";
 import { Button, describeWithoutLine, Fault, Field, useAction } from "../editing/controls";
 import { pageAt } from "../editing/link";
 import { drawing } from "../search/answer/drawing";
-import { asksForEvents, isLogql, queryOf } from "../search/question";
+import { asksForEvents, isLogql, queryOf, scoped } from "../search/question";
 import { isAddingPanel } from "../search/share/watch_buttons";
 import { LOGQL } from "../spl/logql";
 import { piped, stagesOf, withoutTimeOptions } from "../spl/pipeline";
@@ -26,7 +26,7 @@ const lastUsed = stored("dashboard", "");
 /** Looks like the result on screen. The dashboard supplies the time range. */
 function panelOfSearch(): PanelSpec {
   const { q, tab, chart } = place.peek();
-  const query = isLogql.peek() ? queryOf(q.trim()).q : withoutTimeOptions(q.trim()) || "*";
+  const query = scoped(isLogql.peek() ? q.trim() : withoutTimeOptions(q.trim()));
   if (asksForEvents.peek()) {
     const isLimited = stagesOf(query).some(
       ({ command }) => command === "head" || command === "tail",

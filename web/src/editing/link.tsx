@@ -1,16 +1,15 @@
 import type { ComponentChildren } from "preact";
 import { now } from "../api/http";
 import { iso } from "../format/time";
+import { harmlessScope } from "../spl/index_scope";
 import { formatAddress, NOTHING_OPEN, type Place, parseAddress } from "../state/address";
 import { go, place } from "../state/place";
 
 /** A search with nothing left over from the previous one. */
-export const searchFor = (search: Partial<Place>): Place => ({
-  ...parseAddress(""),
-  columns: place.peek().columns,
-  at: iso(now()),
-  ...search,
-});
+export function searchFor(search: Partial<Place>): Place {
+  const next = { ...parseAddress(""), columns: place.peek().columns, at: iso(now()), ...search };
+  return { ...next, in: harmlessScope(next) };
+}
 
 export const pageAt = (page: "alerts" | "dashboards", parts: Partial<Place> = {}) => ({
   ...NOTHING_OPEN,

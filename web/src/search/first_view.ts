@@ -3,8 +3,7 @@
 import { effect, untracked } from "@preact/signals";
 import { now } from "../api/http";
 import { DAY_MS, iso } from "../format/time";
-import { LOGQL } from "../spl/logql";
-import { withIndex } from "../spl/pipeline";
+import { ALL_INDEXES } from "../spl/index_scope";
 import type { Place } from "../state/address";
 import { adjust, isFirstVisit, place } from "../state/place";
 import { indexes, isEmpty, isFilling, storedRange } from "../state/session";
@@ -36,12 +35,8 @@ let filling: { sinceMs: number; events: number; shown: Place } | undefined;
 
 function show(events: number) {
   const before = place.value;
-  const names = indexes.data.value?.indexes.map(({ name }) => name) ?? [];
-  const view = {
-    q: before.dialect !== LOGQL && names.some((name) => name !== "main") ? withIndex("", "*") : "",
-    ...rangeWithEvents(),
-  };
-  const isSame = view.q === before.q && view.from === before.from && view.to === before.to;
+  const view = { in: before.in || ALL_INDEXES, ...rangeWithEvents() };
+  const isSame = view.in === before.in && view.from === before.from && view.to === before.to;
   // This computer's clock may be off.
   if (!isSame || isFilling.value || Math.abs(now() - Date.parse(before.at)) > 2000)
     adjust({ ...view, at: iso(now()) });
@@ -54,9 +49,9 @@ function look() {
   if (stored.length === 0 || isEmpty.value) return;
   const events = stored.reduce((sum, index) => sum + (index.event_count ?? 0), 0);
   if (!filling) {
-    const lacksMain = place.value.dialect !== LOGQL && !stored.some(({ name }) => name === "main");
+    const lacksMain = !place.value.in && !stored.some(({ name }) => name === "main");
     if (place.value.q === "" && (isWanted || isFilling.value)) show(events);
-    else if (place.value.q === "" && lacksMain) adjust({ q: withIndex("", "*") });
+    else if (place.value.q === "" && lacksMain) adjust({ in: ALL_INDEXES });
     isWanted = false;
   } else if (place.value !== filling.shown || now() - filling.sinceMs > FILLING_MS)
     isFilling.value = false;

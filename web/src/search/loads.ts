@@ -1,9 +1,11 @@
 // Keeps the answers in step with the question.
+
 import { computed, effect, signal, untracked } from "@preact/signals";
 import { now, sleep } from "../api/http";
 import { type Histogram, loadFields, loadHistogram, type Result, runQuery } from "../api/search";
 import { iso, spanMs } from "../format/time";
 import { offsetOfByte } from "../spl/cursor";
+import { typedOffset } from "../spl/index_scope";
 import { stagesOf } from "../spl/pipeline";
 import { Load } from "../state/load";
 import { adjust, part } from "../state/place";
@@ -18,11 +20,13 @@ import {
   asksForEvents,
   dialect,
   eventsText,
+  inScope,
   isAllTime,
   isLive,
   isLogql,
   isOldestFirst,
   queryOf,
+  scoped,
   tab,
   text,
 } from "./question";
@@ -64,11 +68,10 @@ export const failure = computed(
 export const fault = computed(() => {
   const { position, length = 0 } = (liveError.value ?? main.value.error.value)?.failure ?? {};
   if (position === undefined || main.value.busy.value || text.value === "") return null;
-  const from = Math.min(
-    offsetOfByte(text.value, position),
-    Math.max(0, text.value.trimEnd().length - 1),
-  );
-  return { from, to: Math.max(from + 1, offsetOfByte(text.value, position + length)) };
+  const offsetOf = (byte: number) =>
+    typedOffset(inScope(text.value), offsetOfByte(scoped(text.value), byte));
+  const from = Math.min(offsetOf(position), Math.max(0, text.value.trimEnd().length - 1));
+  return { from, to: Math.max(from + 1, offsetOf(position + length)) };
 });
 
 const listText = computed(() => {
@@ -90,7 +93,7 @@ function followLive() {
   if (!isLive.value) return;
   const session = new LiveSession();
   const end = effect(() => {
-    const q = eventsText.value;
+    const q = scoped(eventsText.value);
     askedAgain.value;
     const name = dialect.value || undefined;
     untracked(() => session.follow(q, zone.value, name));

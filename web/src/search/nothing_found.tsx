@@ -1,12 +1,13 @@
 // An empty result, and where else the events may be.
+
 import { now } from "../api/http";
 import { moment } from "../format/time";
-import { namesIndex, withIndex } from "../spl/pipeline";
-import { indexes, storedRange } from "../state/session";
+import { storedRange } from "../state/session";
 import { utc } from "../state/settings";
 import { allLoads } from "./loads";
-import { ask, hasOwnRange, isLogql, range, text } from "./question";
+import { ask, hasOwnRange, range } from "./question";
 import { RejectionsNote } from "./rejections/rejections";
+import { SearchAllIndexes } from "./scope/index_picker";
 
 export function NothingFound() {
   if (allLoads.value.some((load) => load.meta.value.partial))
@@ -19,10 +20,6 @@ export function NothingFound() {
   const all = storedRange.value;
   const { from, to } = range.value;
   const hasOtherTimes = all && (all.from < from || all.to >= to) && !hasOwnRange.value;
-  const hasOtherIndexes =
-    !isLogql.value &&
-    !namesIndex(text.value) &&
-    indexes.data.value?.indexes.some(({ name }) => name !== "main");
   return (
     <div class="placeholder">
       <h2>No events match</h2>
@@ -36,11 +33,7 @@ export function NothingFound() {
             Search all time
           </button>
         )}
-        {hasOtherIndexes && (
-          <button type="button" onClick={() => ask({ q: withIndex(text.peek(), "*") })}>
-            Search all indexes
-          </button>
-        )}
+        <SearchAllIndexes />
       </div>
     </div>
   );

@@ -7,7 +7,7 @@ import { rowsOf } from "../api/search";
 import { cutFields } from "../api/values";
 import { counted, duration, rounded } from "../format/number";
 import { type Rewrite, rewriteOf } from "../spl/habits";
-import { LOGQL } from "../spl/logql";
+import { LOGQL, looksLikeLogql } from "../spl/logql";
 import { withFieldRenamed } from "../spl/pipeline";
 import { describe, sentence } from "../ui/toast";
 import { firstPage } from "./events/pages";
@@ -25,6 +25,8 @@ import {
   retry,
 } from "./loads";
 import { ask, asksForEvents, draft, isLive, isLogql, text } from "./question";
+import { SearchAllIndexes } from "./scope/index_picker";
+import { useTypedHints } from "./scope/typed_hints";
 
 const SLOW_MS = 3000;
 const MANY_EVENTS = 100_000;
@@ -54,7 +56,7 @@ function Failure({ error }: { error: ApiError }) {
   }
   return (
     <>
-      {describe(error)}{" "}
+      {describe(error)} {error.status === 403 && <SearchAllIndexes />}{" "}
       {error.status !== 400 && (
         <button type="button" class="link" onClick={retry}>
           Try again
@@ -101,7 +103,7 @@ function slowNote(tookMs: number, scanned = 0): string {
   return `It took ${duration(tookMs)} to read ${counted(scanned, "event")}. A shorter time range is faster.`;
 }
 
-function answerNotes(): string[] {
+function answerNotes(typedHints: string[]): string[] {
   const metas = allLoads.value.map((load) => load.meta.value);
   const missing = metas.find((meta) => meta.partial)?.missing ?? [];
   const tookMs = Math.max(...metas.map((meta) => meta.took_ms ?? 0));
@@ -120,6 +122,7 @@ function answerNotes(): string[] {
       allLoads.value
         .filter((load) => load === main.value || load === firstPage)
         .flatMap((load) => load.meta.value.hints ?? [])
+        .concat(typedHints)
         .filter((hint) => !NEEDLESS_HINT.test(hint))
         .map(sentence),
     ),
@@ -128,10 +131,13 @@ function answerNotes(): string[] {
   ].filter(Boolean);
 }
 
-const suggestsLogql = computed(() =>
-  [failure.value?.failure.suggestion, ...(main.value.meta.value.hints ?? [])].some((advice) =>
-    advice?.includes("the dialect logql"),
-  ),
+/** The server cannot tell once the index scope is written in front of the text. */
+const suggestsLogql = computed(
+  () =>
+    looksLikeLogql(text.value) ||
+    [failure.value?.failure.suggestion, ...(main.value.meta.value.hints ?? [])].some((advice) =>
+      advice?.includes("the dialect logql"),
+    ),
 );
 
 /** Text with a colon may be meant literally, unless it finds nothing or names a field. */
@@ -157,7 +163,9 @@ const RewriteOffer = ({
 
 function AnswerNotes({ rewrite }: { rewrite: Rewrite | null }) {
   // The server's own hint about the same term has no button.
-  const notes = answerNotes().filter((note) => !rewrite || !note.includes(rewrite.typed));
+  const notes = answerNotes(useTypedHints()).filter(
+    (note) => !rewrite || !note.includes(rewrite.typed),
+  );
   if (rewrite)
     return (
       <>

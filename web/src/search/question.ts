@@ -4,6 +4,7 @@ import { computed, signal } from "@preact/signals";
 import { now } from "../api/http";
 import type { Query } from "../api/search";
 import { iso, parseTime, type Range } from "../format/time";
+import { reachOf, type Scoped, scopedQuery, withIndexChosen } from "../spl/index_scope";
 import { ALL_STREAMS, isLabel, isLogQuery, LOGQL, logsOf, withLabelFilter } from "../spl/logql";
 import {
   eventsQuery,
@@ -95,8 +96,16 @@ export const isForServer = (time: string) => time !== "all" && parseTime(time, 0
 const written = (time: string, ms: number) =>
   isForServer(time) && !hasOwnRange.value ? time : iso(ms);
 
+const indexScope = part("in");
+export const inScope = (q: string): Scoped => ({ q, in: indexScope.value, dialect: dialect.value });
+export const reach = computed(() => reachOf(inScope(text.value)));
+
+/** Every query that is sent or stored must pass through here, or it reads only `main`. */
+export const scoped = (q: string) =>
+  scopedQuery(inScope(q.trim() ? q : isLogql.value ? ALL_STREAMS : "*"));
+
 export const queryOf = (q: string): Query => ({
-  q: q.trim() ? q : isLogql.value ? ALL_STREAMS : "*",
+  q: scoped(q),
   from: written(from.value, range.value.from),
   to: written(to.value, range.value.to),
   tz: zone.value,
@@ -139,6 +148,11 @@ export const askFor = (changes: Pick<Place, "from" | "to"> & Partial<Place>) =>
 /** A narrower question about the same time. */
 export const narrow = (q: string, changes: Partial<Place> = {}) =>
   ask({ q, at: place.peek().at, ...changes });
+
+export function chooseIndex(index: string) {
+  const q = withIndexChosen(inScope(typedText()), index) ?? typedText();
+  narrow(q, { in: index, ...tabFor(typedText()) });
+}
 
 export const canFilter = (field: string) => !isLogql.value || isLabel(field) || field === "_raw";
 

@@ -22,3 +22,5 @@ const TRAITS: ReadonlyMap<string, { traits: string[] }> = new Map(
 
 export const hasTraits = (command: string, ...traits: Trait[]) =>
   traits.every((trait) => TRAITS.get(command)?.traits.includes(trait));
+
+export const isCommandName = (word: string) => TRAITS.has(word);

@@ -135,3 +135,7 @@ export function withLogqlVariables(query: string, variables: Record<string, unkn
     return filled === part ? part : quoteLogql(filled.slice(1, -1));
   });
 }
+
+/** It begins with a stream selector, alone or inside functions. */
+export const looksLikeLogql = (query: string) =>
+  /^(?:[\w\s(),.]*[(,])?\s*\{\s*\w+\s*(?:=~?|![=~])\s*["`]/.test(query);

@@ -130,9 +130,6 @@ export function withSort(query: string, field: string, sign: number): string {
   return piped(kept, `sort ${sign < 0 ? "-" : ""}${quoteField(field)}`);
 }
 
-export const namesIndex = (query: string) =>
-  stagesOf(query)[0]?.command === "from" || optionOf(query, "index") !== undefined;
-
 export function withIndex(query: string, index: string): string {
   const from = `FROM ${/^(\w+|\*)$/.test(index) ? index : quoteString(index)}`;
   const [first] = stagesOf(query);

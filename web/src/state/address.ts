@@ -16,6 +16,8 @@ const TEXTS = {
   refresh: "",
   kiosk: "",
   q: "",
+  /** The index, or `*`, for a query that names none. Links without it read `main`, as the API does. */
+  in: "",
   /** `splunk` reads the query as Splunk does, and `logql` as LogQL. */
   dialect: "",
   /** `-1h`, `all` or a time. */

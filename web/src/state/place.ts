@@ -3,6 +3,7 @@
 import { computed, signal } from "@preact/signals";
 import { now } from "../api/http";
 import { iso, parseTime } from "../format/time";
+import { ALL_INDEXES, harmlessScope } from "../spl/index_scope";
 import { LOGQL } from "../spl/logql";
 import { optionOf, withoutTimeOptions } from "../spl/pipeline";
 import { formatAddress, type Place, parseAddress } from "./address";
@@ -39,6 +40,8 @@ function addressOf(place: Place): string {
 /** An address from somebody else shows what they saw. One's own moves on with the time. */
 function arrive(isReload: boolean): Place {
   let found = parseAddress(location.hash);
+  const hasSearch = found.q !== "" || (found.page === "search" && location.hash.length > 1);
+  found.in ||= hasSearch ? harmlessScope(found) : ALL_INDEXES;
   if (history.state === null && found.at && !found.live) {
     const meant = new URLSearchParams(location.hash.slice(1));
     const { from, to, ...rest } = pinned(found);

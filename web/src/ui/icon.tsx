@@ -7,6 +7,7 @@ const PATHS = {
   left: "M10 4L6 8l4 4",
   right: "M6 4l4 4-4 4",
   column: "M2.5 3h11v10h-11zM6.2 3v10M9.8 3v10",
+  index: "M3 4c0-2.7 10-2.7 10 0S3 6.7 3 4v8c0 2.7 10 2.7 10 0V4M3 8c0 2.7 10 2.7 10 0",
   copy: "M5.5 5.5h8v8h-8zM3 10.5h-.5v-8h8V3",
   more: "M3 7.8h.4v.4H3zM7.8 7.8h.4v.4h-.4zM12.6 7.8h.4v.4h-.4z",
   grip: "M4 5h8M4 8h8M4 11h8",

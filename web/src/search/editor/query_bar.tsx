@@ -16,6 +16,7 @@ import {
   toggleDialect,
   typedText,
 } from "../question";
+import { IndexPicker } from "../scope/index_picker";
 import { TimePicker } from "../time/time_picker";
 import { shiftRange, zoomOut } from "../time/zoom";
 import type { Editor } from "./editor";
@@ -111,6 +112,7 @@ export function QueryBar() {
   );
   return (
     <search class="query-bar">
+      <IndexPicker />
       <div class="query">
         <div ref={host} class="editor" onPointerUp={() => editor || focusQuery()}>
           {/* Seen until the editor's shadow root hides it. */}

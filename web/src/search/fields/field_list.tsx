@@ -2,49 +2,12 @@
 
 import { useCallback, useMemo, useState } from "preact/hooks";
 import { counted, percent, rounded } from "../../format/number";
-import { withIndex } from "../../spl/pipeline";
-import { indexes } from "../../state/session";
-import { Icon } from "../../ui/icon";
-import { Menu } from "../../ui/menu";
 import { VirtualList } from "../../ui/virtual_list";
-import { isLogql, narrow, text } from "../question";
+import { isLogql } from "../question";
 import { FIELD_SAMPLE, fields, rankedFields } from "./field_data";
 import { FieldValues } from "./field_values";
 import { LabelValues } from "./label_values";
 import "./fields.css";
-
-function IndexMenu() {
-  const names = (indexes.data.value?.indexes ?? []).map(({ name }) => name);
-  if (isLogql.value || names.every((name) => name === "main")) return null;
-  return (
-    <Menu
-      name="Index"
-      label={
-        <>
-          Index
-          <Icon name="down" />
-        </>
-      }
-    >
-      {(close) => (
-        <div class="choices">
-          {["*", ...names].map((name) => (
-            <button
-              key={name}
-              type="button"
-              onClick={() => {
-                narrow(withIndex(text.peek(), name));
-                close();
-              }}
-            >
-              {name === "*" ? "All indexes" : name}
-            </button>
-          ))}
-        </div>
-      )}
-    </Menu>
-  );
-}
 
 export function FieldList() {
   const [wanted, setWanted] = useState("");
@@ -69,7 +32,6 @@ export function FieldList() {
           placeholder={`Search ${all.length > 0 ? counted(all.length, "field") : "fields"}`}
           onInput={({ currentTarget }) => setWanted(currentTarget.value)}
         />
-        <IndexMenu />
       </div>
       <VirtualList
         count={shown.length}

@@ -25,7 +25,7 @@ function Spread({ field }: { field: string }) {
   const query = { ...queryOf(piped(events, `stats ${measures.join(", ")}`)), limit: 1 };
   const load = useLoad<Result>(
     (watcher) => runQuery("spread", query, watcher),
-    [isLive.value ? events : query],
+    [isLive.value ? queryOf(events).q : query],
   );
   const [row = {}] = load.data.value ? rowsOf(load.data.value) : [];
   return (
@@ -99,7 +99,7 @@ export function FieldValues({ field }: { field: Field }) {
   const [limit, setLimit] = useState(VALUES_SHOWN);
   const values = useLoad<TopValue[]>(
     (watcher) => topValues(events, field.name, { limit }, watcher),
-    [isLive.value ? events : queryOf(events), limit],
+    [isLive.value ? queryOf(events).q : queryOf(events), limit],
   );
   const found = values.data.value;
   // Single values of a duration say little beside its spread.

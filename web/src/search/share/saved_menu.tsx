@@ -1,4 +1,5 @@
 // Searches with names, which the server keeps for everybody.
+
 import { useState } from "preact/hooks";
 import { asApiError } from "../../api/http";
 import {
@@ -8,6 +9,7 @@ import {
   type SavedSearch,
   saveSearch,
 } from "../../api/saved";
+import { harmlessScope, typedQuery } from "../../spl/index_scope";
 import { formatAddress, parseAddress } from "../../state/address";
 import { useLoad } from "../../state/load";
 import { place } from "../../state/place";
@@ -20,6 +22,7 @@ function searchToSave(name: string) {
   const { q, dialect, from, to, tab, columns, by, chart, previous, order } = place.peek();
   const view = formatAddress({
     ...parseAddress(""),
+    in: place.peek().in,
     tab,
     columns,
     by,
@@ -41,7 +44,11 @@ function open(search: SavedSearch) {
   const { q, from, to, view, dialect = "" } = search;
   noteOpened(search);
   const { at, ...shown } = parseAddress(view ?? "");
-  ask({ ...shown, q, dialect, from: from || "all", to: to || "now" });
+  // The stored text decides what is read: it may have been changed without its view.
+  const stored = { q, dialect, in: shown.in };
+  const typed = typedQuery(stored);
+  const scope = typed === q ? harmlessScope(stored) : shown.in;
+  ask({ ...shown, q: typed, in: scope, dialect, from: from || "all", to: to || "now" });
 }
 
 function SavedSearches({ close }: { close: () => void }) {
