@@ -1,15 +1,19 @@
 // A chart over time with a legend that hides and isolates its series.
+
 import { useMemo, useState } from "preact/hooks";
+import { rounded } from "../format/number";
+import { withRepeats } from "./series";
 import { Swatch, TimeChart, type TimeChartProps } from "./time_chart";
 
 /** `advice` stands at the end of the legend. */
 export function LegendChart({ data, advice, ...rest }: TimeChartProps & { advice?: string }) {
+  const series = withRepeats(data.series);
   const names = data.series.map(({ name }) => name);
   // Events without the field often outnumber the rest, and would flatten every other series.
   const [unwanted, setUnwanted] = useState(["NULL"]);
   const hidden = names.every((name) => unwanted.includes(name)) ? [] : unwanted;
   const shown = useMemo(
-    () => ({ ...data, series: data.series.filter(({ name }) => !hidden.includes(name)) }),
+    () => ({ ...data, series: series.filter(({ name }) => !hidden.includes(name)) }),
     [data, unwanted],
   );
   const toggle = (name: string) =>
@@ -23,8 +27,13 @@ export function LegendChart({ data, advice, ...rest }: TimeChartProps & { advice
       <div class="canvas">
         <TimeChart data={shown} {...rest} />
       </div>
+      {data.omitted ? (
+        <p class="faint omitted">
+          Showing the {names.length} largest of {rounded(names.length + data.omitted)} series.
+        </p>
+      ) : null}
       <div class="legend">
-        {data.series.map(({ name, colour }) => (
+        {series.map(({ name, colour, repeat }) => (
           <button
             key={name}
             type="button"
@@ -32,7 +41,7 @@ export function LegendChart({ data, advice, ...rest }: TimeChartProps & { advice
             aria-pressed={!hidden.includes(name)}
             onClick={({ shiftKey }) => (shiftKey ? toggle : isolate)(name)}
           >
-            <Swatch colour={colour} />
+            <Swatch colour={colour} repeat={repeat} />
             <span class="clip">{name}</span>
           </button>
         ))}

@@ -40,6 +40,8 @@ function tickName(ms: number, stepMs: number, utc: boolean): string {
   return text.slice(11, stepMs >= 60_000 ? 16 : stepMs >= 1000 ? 19 : 23);
 }
 
+const DASHES = [[], [7, 4], [2, 3]];
+
 const POWERS_OF_TWO = Array.from({ length: 53 }, (_, power) => 2 ** power);
 
 /** A value between two gaps makes no line. */
@@ -68,6 +70,9 @@ export function plotOptions(current: () => TimeData, kind: ChartKind, utc: boole
     }
     return {
       stroke: paint,
+      dash: DASHES[(current().series[i]?.repeat ?? 0) % DASHES.length]?.map(
+        (px) => px * devicePixelRatio,
+      ),
       width: stacks ? 0 : 1.75,
       fill: kind === "lines" ? undefined : stacks ? paint : `${paint}2e`,
       points: { show: false, filter: lonePoints, fill: paint, size: 5 },

@@ -1,6 +1,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { overRange, partialBuckets, stack, withLastingColours } from "./series";
+import {
+  colourOf,
+  overRange,
+  partialBuckets,
+  readingsAt,
+  stack,
+  withLastingColours,
+  withRepeats,
+} from "./series";
 
 test("a chart covers its range, also where no events are", () => {
   const data = { times: [20, 30], stepMs: 10, series: [{ name: "a", colour: "", values: [1, 2] }] };
@@ -58,4 +66,29 @@ test("a series keeps its colour when others come and go", () => {
     colours(...many);
     assert.equal(new Set(colours("host-0", name)).size, 2);
   }
+});
+
+const MANY = Array.from({ length: 21 }, (_, i) => ({
+  name: `s${i}`,
+  colour: colourOf("", i),
+  values: [i],
+}));
+
+test("readings begin with the peak, and include the series that is pointed at", () => {
+  const { listed, more } = readingsAt(MANY, 0);
+  assert.deepEqual([listed[0]?.name, listed.length, more], ["s20", 16, 5]);
+  assert.equal(readingsAt(MANY, 0, "s1").listed.at(-1)?.name, "s1");
+});
+
+test("series of the same colour are told apart", () => {
+  assert.equal(
+    new Set(withRepeats(MANY).map(({ colour, repeat }) => `${colour} ${repeat}`)).size,
+    21,
+  );
+});
+
+test("errors and 5xx are red", () => {
+  for (const name of ["ERROR", "errors", "error_rate", "critical", "5xx", "500", "502", "504"])
+    assert.match(colourOf(name, 3), /error|fatal/, name);
+  for (const name of ["200", "5000", "error-pages"]) assert.equal(colourOf(name, 3), "--chart-3");
 });

@@ -6,6 +6,8 @@ export interface Series {
   /** A custom property of the style sheet. */
   colour: string;
   values: (number | null)[];
+  /** How many series before it have the same colour. Its line is then dashed or dotted. */
+  repeat?: number;
 }
 
 export interface TimeData {
@@ -13,6 +15,8 @@ export interface TimeData {
   times: number[];
   stepMs: number;
   series: Series[];
+  /** How many smaller series are not drawn. */
+  omitted?: number;
   /** The time that was read. A bucket that reaches beyond it is marked as partial. */
   covered?: Range;
   /** The series don't add up, so they are never stacked. */
@@ -29,8 +33,22 @@ export type ChartKind = "lines" | "areas" | "bars";
 export const LEVELS = ["fatal", "error", "warn", "info", "debug", "trace"];
 const PALETTE_SIZE = 10;
 
+const FAILURE =
+  /^(5xx|50\d|err|errors?([ _](count|rate|percent))?|crit|critical|fatal|failed|failures?)$/i;
+/** The common statuses often share a stack, so each has a red of its own. */
+const REDS = new Map([
+  ["502", "--chart-fatal"],
+  ["503", "--chart-error-pale"],
+  ["504", "--chart-error-rust"],
+]);
+
+/** Of a series, or of a value that events are grouped by. */
+export const namesFailure = (name: string) => FAILURE.test(name);
+
 function fixedColour(name: string): string | undefined {
   if (LEVELS.includes(name.toLowerCase())) return `--chart-${name.toLowerCase()}`;
+  if (namesFailure(name)) return REDS.get(name) ?? "--chart-error";
+  if (/^(4xx|warnings?)$/i.test(name)) return "--chart-warn";
   if (name === "NULL") return "--chart-none";
   return name === "OTHER" ? "--chart-debug" : undefined;
 }
@@ -60,6 +78,22 @@ export function withLastingColours(series: Series[], slots: Map<string, number>)
     ...each,
     colour: colourOf(each.name, slots.get(each.name) ?? 0),
   }));
+}
+
+export const withRepeats = (series: Series[]) =>
+  series.map((each, i) => ({
+    ...each,
+    repeat: series.slice(0, i).filter(({ colour }) => colour === each.colour).length,
+  }));
+
+const READINGS_MAX = 16;
+
+/** The series to list for a bucket: the largest first, and always the one that is pointed at. */
+export function readingsAt(series: Series[], at: number, pointed?: string) {
+  const size = ({ values }: Series) => Math.abs(values[at] ?? 0);
+  const all = series.filter(({ values }) => values[at] != null).sort((a, b) => size(b) - size(a));
+  const listed = all.filter(({ name }, i) => i < READINGS_MAX || name === pointed);
+  return { listed, more: all.length - listed.length };
 }
 
 export const isStacked = ({ overlaid }: TimeData, kind: ChartKind) => kind !== "lines" && !overlaid;

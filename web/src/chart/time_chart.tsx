@@ -1,15 +1,19 @@
 // A chart over time whose buckets can be read and chosen with the pointer or the keyboard.
+
 import { useRef, useState } from "preact/hooks";
 import type uPlot from "uplot";
 import { now } from "../api/http";
 import { duration, rounded } from "../format/number";
 import { type Range, rangeName } from "../format/time";
 import { utc } from "../state/settings";
+import { Highlight, Strip } from "./overlays";
 import {
   bucketAt,
   type ChartKind,
   isStacked,
   partialBuckets,
+  readingsAt,
+  type Series,
   stack,
   type TimeData,
 } from "./series";
@@ -21,6 +25,8 @@ export interface TimeChartProps {
   label: string;
   data: TimeData;
   kind: ChartKind;
+  /** Drawn above the chart, on a scale of its own. */
+  strip?: Series;
   marked?: Range | null;
   /** A drag, or Enter. `withShift`: that key was held. */
   onRange?: (range: Range, withShift: boolean) => void;
@@ -34,6 +40,8 @@ export interface TimeChartProps {
 interface Pointing {
   at: number;
   anchor?: number;
+  /** The name of the series nearest to the pointer. */
+  near?: string;
 }
 
 /** A click further than this from every line means the whole bucket. */
@@ -54,7 +62,7 @@ function seriesAt(plot: uPlot, data: TimeData, kind: ChartKind, at: number, ms: 
 }
 
 export function TimeChart(props: TimeChartProps) {
-  const { label, data, kind, marked, onRange, onSeries, onPoint } = props;
+  const { label, data, kind, strip, marked, onRange, onSeries, onPoint } = props;
   const { frame, plot } = usePlot(data, kind);
   const [pointing, setPointing] = useState<Pointing | null>(null);
   const pressedX = useRef<number | null>(null);
@@ -72,6 +80,12 @@ export function TimeChart(props: TimeChartProps) {
           plot.posToVal(clientX - plot.over.getBoundingClientRect().left, "x") + halfStep,
         )
       : 0;
+  const seriesUnder = (event: PointerEvent) => {
+    if (!plot) return undefined;
+    const { left, top } = plot.over.getBoundingClientRect();
+    const ms = plot.posToVal(event.clientX - left, "x");
+    return seriesAt(plot, data, kind, bucketUnder(event), ms, event.clientY - top);
+  };
   const xOf = (ms: number) =>
     plot
       ? plot.over.offsetLeft +
@@ -90,9 +104,12 @@ export function TimeChart(props: TimeChartProps) {
   };
   const onPointerMove = (event: PointerEvent) => {
     const at = bucketUnder(event);
+    const near = series.length > 1 ? seriesUnder(event)?.name : undefined;
     const isPressed = pressedX.current !== null;
     setPointing((before) =>
-      before?.at === at ? before : { at, anchor: isPressed ? before?.anchor : undefined },
+      before?.at === at && before.near === near
+        ? before
+        : { at, near, anchor: isPressed ? before?.anchor : undefined },
     );
   };
   const onPointerUp = (event: PointerEvent) => {
@@ -106,9 +123,7 @@ export function TimeChart(props: TimeChartProps) {
     // Not from `pointing`, which is stale if the chart has not been rendered since the press.
     const anchor = bucketUnder({ clientX: startX });
     if (isDrag) return onRange?.(rangeOf({ at, anchor }), event.shiftKey);
-    const { left, top } = plot.over.getBoundingClientRect();
-    const ms = plot.posToVal(event.clientX - left, "x");
-    const hit = seriesAt(plot, data, kind, at, ms, event.clientY - top);
+    const hit = seriesUnder(event);
     if (hit && kind !== "lines") onSeries?.(hit.name);
     onPoint?.(rangeOf({ at }), hit?.name ?? onlySeries);
   };
@@ -132,8 +147,10 @@ export function TimeChart(props: TimeChartProps) {
   const shown = pointing && pointing.at < times.length ? pointing : null;
   const title = shown ? rangeName(rangeOf(shown), now(), utc.value) : "";
   const isSpan = shown?.anchor !== undefined && shown.anchor !== shown.at;
-  const readings =
-    shown && !isSpan ? series.filter(({ values }) => values[shown.at] != null).slice(0, 16) : [];
+  const { listed, more } = readingsAt(shown && !isSpan ? series : [], shown?.at ?? 0, shown?.near);
+  const near = listed.find(({ name }) => name === shown?.near);
+  // Read aloud, the series keep their order from one bucket to the next.
+  const spoken = series.filter((each) => listed.includes(each));
   const reading = ({ values }: (typeof series)[number]) =>
     (data.format ?? rounded)(values[shown?.at ?? 0] ?? 0);
   const partial = partialBuckets(data);
@@ -143,14 +160,19 @@ export function TimeChart(props: TimeChartProps) {
   const isOnRight = x > (plot?.width ?? 0) / 2;
   return (
     <div
-      class="time-chart"
+      class={strip ? "time-chart with-strip" : "time-chart"}
       role="slider"
       tabIndex={0}
       aria-label={label}
       aria-valuemin={0}
       aria-valuemax={Math.max(0, times.length - 1)}
       aria-valuenow={shown?.at ?? 0}
-      aria-valuetext={[title, caveat, ...readings.map((each) => `${each.name} ${reading(each)}`)]
+      aria-valuetext={[
+        title,
+        caveat,
+        ...spoken.map((each) => `${each.name} ${reading(each)}`),
+        more && `${more} more`,
+      ]
         .filter(Boolean)
         .join(", ")}
       onPointerDown={onPointerDown}
@@ -161,6 +183,8 @@ export function TimeChart(props: TimeChartProps) {
       onKeyDown={onKeyDown}
     >
       <div ref={frame} class="plot" />
+      {plot && near && kind === "lines" && <Highlight plot={plot} data={data} series={near} />}
+      {plot && strip && <Strip plot={plot} data={data} series={strip} />}
       {plot &&
         series.length > 0 &&
         [...partial.keys()].map((at) => (
@@ -181,19 +205,23 @@ export function TimeChart(props: TimeChartProps) {
         >
           <b>{title}</b>
           {caveat && <div class="caveat">{caveat}</div>}
-          {readings.map((each) => (
-            <div key={each.name}>
-              <Swatch colour={each.colour} />
+          {listed.map((each) => (
+            <div key={each.name} class={each === near ? "near" : undefined}>
+              <Swatch colour={each.colour} repeat={each.repeat} />
               <span class="clip">{each.name}</span>
               <span class="number">{reading(each)}</span>
             </div>
           ))}
+          {more > 0 && <div class="faint">{more} more</div>}
         </div>
       )}
     </div>
   );
 }
 
-export const Swatch = ({ colour }: { colour: string }) => (
-  <i class="swatch" style={{ background: `var(${colour})` }} />
+export const Swatch = ({ colour, repeat = 0 }: Pick<Series, "colour" | "repeat">) => (
+  <i
+    class={`swatch ${["", "dashed", "dotted"][repeat % 3]}`}
+    style={{ background: `var(${colour})` }}
+  />
 );

@@ -13,7 +13,7 @@ export function usePlot(data: TimeData, kind: ChartKind) {
   const latest = useRef(data);
   latest.current = data;
   const [, setDrawn] = useState({});
-  const colours = data.series.map(({ colour }) => colour).join();
+  const colours = data.series.map(({ colour, repeat }) => [colour, repeat]).join();
   const plotting = library.module.value;
   useLayoutEffect(() => {
     const element = frame.current;

@@ -1,7 +1,7 @@
 // Charts that don't mislead, and that lead back to their events.
 import assert from "node:assert/strict";
 import type { Visitor } from "../support/browser";
-import { becomes, comesToMatch } from "../support/eventually";
+import { becomes, comesToMatch, eventually } from "../support/eventually";
 import { readingsOf } from "../support/readings";
 import { at, requests, THE_SHOP } from "../support/shop";
 import type { Suite } from "../support/suite";
@@ -102,6 +102,27 @@ export function chartTests({ visit }: Suite) {
       address: THE_SHOP,
       query:
         "FROM shop | search tenant=* | stats count, count(eval(ms>50)) AS slow by tenant, http.status",
+    },
+  );
+
+  visit(
+    "many series are cut to the largest, and the nearest line is highlighted",
+    async (me) => {
+      await me.page.getByText("Showing the 30 largest of 70 series.").waitFor();
+      await me.histogram.locator(".strip").waitFor();
+      const tooltip = chartOf(me).locator(".readings");
+      await eventually(async () => {
+        await chartOf(me)
+          .locator(".u-over")
+          .hover({ position: { x: 200, y: 1 } });
+        assert.match((await tooltip.locator(".near").allInnerTexts()).join(), /^89\s+89$/);
+      });
+      await comesToMatch(() => tooltip.innerText(), /89\s+89\s+88\s+88.*14 more$/s);
+      await chartOf(me).locator(".highlight").waitFor();
+    },
+    {
+      address: THE_SHOP,
+      query: "FROM shop | search ms=* | timechart span=5m limit=0 max(ms) by ms",
     },
   );
 

@@ -1,10 +1,12 @@
 // Keys with their measures as horizontal bars.
+
 import { useMemo } from "preact/hooks";
 import { cell, numberOf, type Row, textOf } from "../../api/values";
-import { colourOf } from "../../chart/series";
+import { colourOf, namesFailure } from "../../chart/series";
 import { Swatch } from "../../chart/time_chart";
 import { rounded } from "../../format/number";
 import { VirtualList } from "../../ui/virtual_list";
+import { isFailure } from "../failure";
 import { Cell } from "./cell";
 import type { BarShape, Table } from "./shape";
 import "./answer.css";
@@ -41,7 +43,8 @@ export function Bars({ table: { rows }, shape, onPick, format }: BarsProps) {
     if (sizeOf(row, name) < 0) return "--chart-2";
     if (measures.length > 1) return colourOf(name, measures.indexOf(name));
     const tint = textOf(cell(row, keys.at(-1) ?? ""));
-    return keys.length > 1 ? colourOf(tint || "NULL", tints.indexOf(tint)) : "--chart-0";
+    if (keys.length > 1) return colourOf(tint || "NULL", tints.indexOf(tint));
+    return isFailure(shape.key, tint) || namesFailure(name) ? "--chart-error" : "--chart-0";
   };
   return (
     <div

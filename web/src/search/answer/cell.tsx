@@ -2,6 +2,7 @@ import { isSpelled, textOf, type Value } from "../../api/values";
 import { rounded } from "../../format/number";
 import { stamp } from "../../format/time";
 import { utc } from "../../state/settings";
+import { isFailure } from "../failure";
 
 const TIME = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z$/;
 /** A port, a status or an id is no amount, and gets no separators. */
@@ -27,7 +28,12 @@ export function Cell({
   else if (TIME.test(exact))
     shown = stamp(Date.parse(exact), utc.value).replace(/\.000$/, "") || exact;
   return (
-    <span class={value === null ? "clip faint" : "clip"} title={exact}>
+    <span
+      class={
+        value === null ? "clip faint" : !isMeasure && isFailure(name, exact) ? "clip error" : "clip"
+      }
+      title={exact}
+    >
       {value === null ? "–" : shown}
     </span>
   );

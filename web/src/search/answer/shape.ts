@@ -63,20 +63,40 @@ function timeDataOf({ columns, rows }: Table, interval = ""): TimeData | null {
   };
 }
 
+const sizeOf = (row: Row, column: string) => Math.abs(numberOf(cell(row, column)) ?? 0);
+
+/** The series that fit in a chart, in their own order. By peak, so that a short spike is kept. */
+function largest(peaks: Map<string, number>): string[] {
+  const kept = new Map([...peaks].sort((a, b) => b[1] - a[1]).slice(0, SERIES_MAX));
+  return [...peaks.keys()].filter((name) => kept.has(name));
+}
+
+type SeriesTable = Table & { omitted: number };
+
+function withLargestColumns({ columns: [time = "", ...all], rows }: Table): SeriesTable {
+  const peakOf = (name: string) => rows.reduce((peak, row) => Math.max(peak, sizeOf(row, name)), 0);
+  const names = largest(new Map(all.map((name) => [name, peakOf(name)])));
+  return { columns: [time, ...names], rows, omitted: all.length - names.length };
+}
+
 /** Rows of a time, a key and a number as one column for each value of the key. */
 function pivoted(
   { columns: [time = "", key = "", measure = ""], rows }: Table,
   empty: 0 | null,
-): Table {
+): SeriesTable {
   const nameOf = (row: Row) => (cell(row, key) === null ? "NULL" : textOf(cell(row, key)));
-  const names = [...new Set(rows.map(nameOf))].sort();
-  if (names.length > SERIES_MAX || names.includes(time)) return { columns: [], rows: [] };
+  const peaks = new Map<string, number>();
+  for (const row of rows)
+    peaks.set(nameOf(row), Math.max(peaks.get(nameOf(row)) ?? 0, sizeOf(row, measure)));
+  if (peaks.has(time)) return { columns: [], rows: [], omitted: 0 };
+  const names = largest(peaks).sort();
   const byTime = new Map<Value, Map<string, Value>>();
   for (const row of rows) {
     const cells = byTime.get(cell(row, time)) ?? new Map(names.map((name) => [name, empty]));
     byTime.set(cell(row, time), cells.set(nameOf(row), cell(row, measure)));
   }
   return {
+    omitted: peaks.size - names.length,
     columns: [time, ...names],
     rows: [...byTime].map(([at, cells]) => Object.fromEntries([[time, at], ...cells])),
   };
@@ -101,13 +121,15 @@ export function shapeOf(result: Result, table: Table, query = ""): Shape {
   if (!values.every((name) => isNumeric(table, name))) return { kind: "table" };
   const isWhole = addsUp(grouping);
   const isLong = keys.length === 2 && values.length === 1 && keys[1] === table.columns[1];
-  if (first === "_time" && values.length > 0 && values.length <= SERIES_MAX) {
-    const wide = isLong ? pivoted(table, isWhole && !result.has_more ? 0 : null) : table;
+  if (first === "_time" && values.length > 0) {
+    const wide = isLong
+      ? pivoted(table, isWhole && !result.has_more ? 0 : null)
+      : withLargestColumns(table);
     const interval =
       result.type === "timechart" ? result.interval : /\bspan=(\w+)/.exec(query)?.[1];
     const data =
       (isLong || keys.length === 1) && wide.rows.length > 0 && timeDataOf(wide, interval);
-    if (data) return { kind: "time", data: { ...data, overlaid: !isWhole } };
+    if (data) return { kind: "time", data: { ...data, overlaid: !isWhole, omitted: wide.omitted } };
   }
   if (result.type === "events") return { kind: "table" };
   if (keys.length === 0)

@@ -10,6 +10,7 @@ import { rankedFields } from "../fields/field_data";
 import { colouredBy, histogram, levelField } from "../loads";
 import { canFilter, coveredRange, filter, filtered, isLogql, narrow, tab, text } from "../question";
 import { select, selectedRange, zoomIn } from "../time/zoom";
+import { errorStrip } from "./error_strip";
 
 const FIELDS_OFFERED = 30;
 const selection = part("selection");
@@ -118,6 +119,7 @@ export function Histogram() {
             label="Events over time. Select a range with Shift and the arrow keys, then press Enter"
             data={data}
             kind="bars"
+            strip={colouredBy.value === levelField.value ? errorStrip(data.series) : undefined}
             marked={compares ? selectedRange(selection.value) : null}
             onRange={(range, withShift) => (compares || withShift ? select(range) : zoomIn(range))}
             onSeries={(name) => filterBy(name, data)}
