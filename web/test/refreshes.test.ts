@@ -119,6 +119,32 @@ suite("refreshes", startWithDashboard, (self) => {
     await me.leave();
   });
 
+  it("a frozen server is reported, also in a kiosk, and does not slow later refreshes", async () => {
+    const me = await Visitor.arrive(self.browser, "about:blank");
+    await me.page.clock.install();
+    await me.page.goto(`${self.server.url}/ui/${OPEN}ferries&refresh=30m&kiosk=1`);
+    await me.page.locator(".panel-events a").first().waitFor();
+    await me.settle();
+    const held: Route[] = [];
+    await me.page.route("**/v1/status", () => {});
+    await me.page.route("**/query/batch", (route) => void held.push(route));
+    await eventually(async () => {
+      await me.page.clock.fastForward("30:00");
+      assert.equal(held.length, 1);
+      assert.match(
+        (await me.page.locator(".staleness").allInnerTexts()).join(),
+        /not responding.*last results are from/,
+      );
+    });
+    await me.page.clock.fastForward("30:00");
+    await held[0]?.continue();
+    await me.settle();
+    await comesToMatch(() => me.page.locator(".freshness").innerText(), /^Updated [^.]*$/);
+    await me.click("Leave kiosk mode");
+    await me.page.getByRole("link", { name: "Not responding" }).waitFor();
+    await me.leave();
+  });
+
   self.visit(
     "refreshing keeps no elements, listeners or results",
     async (me) => {

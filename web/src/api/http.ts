@@ -145,3 +145,24 @@ export function sleep(ms: number, signal: AbortSignal): Promise<void> {
     signal.addEventListener("abort", stop, { once: true });
   });
 }
+
+/** A frozen server accepts connections, so a request to it neither ends nor fails. */
+export async function within<T>(
+  ms: number,
+  signal: AbortSignal,
+  get: (signal: AbortSignal) => Promise<T>,
+): Promise<T> {
+  const limited = new AbortController();
+  const stop = () => limited.abort(signal.reason);
+  const late = new ApiError(0, { code: "TIMEOUT", message: "the server is not responding" });
+  const timer = setTimeout(() => limited.abort(late), ms);
+  signal.addEventListener("abort", stop);
+  try {
+    return await get(limited.signal);
+  } catch (error) {
+    throw limited.signal.aborted ? limited.signal.reason : error;
+  } finally {
+    clearTimeout(timer);
+    signal.removeEventListener("abort", stop);
+  }
+}

@@ -1,4 +1,5 @@
 // One dashboard, to watch or to edit.
+
 import { useEffect, useState } from "preact/hooks";
 import { type Dashboard, deleteDashboard, loadDashboard } from "../api/dashboards";
 import { now } from "../api/http";
@@ -11,6 +12,7 @@ import { moment } from "../format/time";
 import { parseAddress } from "../state/address";
 import { type Load, useLoad } from "../state/load";
 import { go, linkTo, place } from "../state/place";
+import { server } from "../state/session";
 import { utc, zone } from "../state/settings";
 import { copy } from "../ui/clipboard";
 import { IconButton } from "../ui/icon";
@@ -56,6 +58,19 @@ function Trouble({ results, onRetry }: { results: Results; onRetry: () => void }
   return results.meta.value.partial ? (
     <p class="banner wary">Some nodes are unreachable, so these results are incomplete.</p>
   ) : null;
+}
+
+/** A kiosk has no header to say that the server is gone, and is read from afar. */
+function Staleness({ results }: { results: Results }) {
+  const [error, at] = [server.error.value, results.shownAt.value];
+  const isAway = error !== null && error.status !== 403;
+  if (results.error.value || !(isAway || results.isOverdue.value)) return null;
+  return (
+    <p class={`banner staleness ${isAway ? "bad" : "wary"}`} role="status">
+      {isAway ? describe(error) : "Still waiting for the server."}
+      {at > 0 && ` The last results are from ${moment(at, now(), utc.value)}.`}
+    </p>
+  );
 }
 
 function Actions({ dashboard }: { dashboard: Dashboard }) {
@@ -181,6 +196,7 @@ function Loaded({ dashboard, load }: { dashboard: Dashboard; load: Load<Dashboar
       {load.error.value?.status === 404 && !draft && (
         <p class="banner wary">This dashboard has been deleted.</p>
       )}
+      {isKiosk && <Staleness results={results} />}
       <Trouble results={results} onRetry={reload} />
       <Grid
         panels={spec.panels}

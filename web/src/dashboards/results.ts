@@ -14,6 +14,7 @@ const LAST_LEVEL = / *\| *eval _level *= *_level$/;
 export const ROWS_MAX = 1000;
 /** How long a refresh holds early results back, so that the panels change together. */
 const HOLD_MS = 1500;
+const OVERDUE_MS = 15_000;
 
 export interface Answer extends Omit<BatchResult, "error" | "id"> {
   data: Result;
@@ -35,18 +36,24 @@ export interface Slot {
 
 export class Results {
   readonly busy = signal(false);
+  /** The running load is taking long. */
+  readonly isOverdue = signal(false);
   /** Of the batch as a whole. */
   readonly error = signal<ApiError | null>(null);
   readonly meta = signal<Meta>({});
   /** When the newest snapshot that is on screen was taken. */
   readonly shownAt = signal(0);
-  /** A new object after each load, also a failed one. */
+  /**
+   * A new object after each load, also a failed one. The time is the shorter of the last two, since
+   * one stall of the server does not make a dashboard slow.
+   */
   readonly finished = signal<{ tookMs: number } | null>(null);
   /** Of the last load. */
   dialect = "";
   private readonly slots = new Map<string, Signal<Slot>>();
   private running: AbortController | undefined;
   private scope = "";
+  private lastTookMs = Infinity;
 
   slot(query: string): Signal<Slot> {
     const slot = this.slots.get(query) ?? signal({});
@@ -72,6 +79,9 @@ export class Results {
       held = null;
     };
     const timer = setTimeout(release, HOLD_MS);
+    const overdue = setTimeout(() => {
+      if (!signal.aborted) this.isOverdue.value = true;
+    }, OVERDUE_MS);
     let error: ApiError | null = null;
     try {
       await this.read(queries, scope, signal, (change) =>
@@ -81,13 +91,17 @@ export class Results {
       error = asApiError(thrown);
     }
     clearTimeout(timer);
+    clearTimeout(overdue);
     if (signal.aborted) return;
+    const tookMs = performance.now() - began;
     batch(() => {
       release();
       this.error.value = error;
       this.busy.value = false;
-      this.finished.value = { tookMs: performance.now() - began };
+      this.isOverdue.value = false;
+      this.finished.value = { tookMs: Math.min(tookMs, isRefresh ? this.lastTookMs : Infinity) };
     });
+    this.lastTookMs = tookMs;
   }
 
   /** Says whether every panel already shows an answer to the same question. */

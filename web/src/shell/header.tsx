@@ -43,6 +43,7 @@ const cityOf = (name: string) =>
 
 function health(): [Mood, string] | null {
   const status = server.data.value;
+  if (server.error.value?.failure.code === "TIMEOUT") return ["bad", "Not responding"];
   if (server.error.value)
     return server.error.value.status === 403 ? null : ["bad", "Can't reach the server"];
   if (!status) return null;

@@ -1,12 +1,14 @@
 // The key, and what all pages want to know about the server.
 import { batch, computed, effect, signal } from "@preact/signals";
 import { loadServerStatus, type ServerStatus } from "../api/cluster";
-import { apiKey, asApiError, expectNewKey, refusal } from "../api/http";
+import { apiKey, asApiError, expectNewKey, refusal, within } from "../api/http";
 import { endSession, loadVisitor, openSession, type Visitor } from "../api/people";
 import { type Index, loadIndexes } from "../api/search";
 import { arrival } from "./journey";
 import { Load, poll } from "./load";
 import { stored } from "./stored";
+
+const STATUS_TIMEOUT_MS = 10_000;
 
 const keyOfTab = stored("key", "", () => sessionStorage);
 const keyOfBrowser = stored("key", "");
@@ -85,7 +87,11 @@ export function watchServer() {
     poll(indexes, loadIndexes, () =>
       isEmpty.peek() || isFilling.peek() || indexes.error.peek() ? 1000 : 15_000,
     ),
-    poll(server, loadServerStatus, () => 3000),
+    poll(
+      server,
+      (signal) => within(STATUS_TIMEOUT_MS, signal, loadServerStatus),
+      () => 3000,
+    ),
     // Who may only send events, or nothing, has no use for the page.
     effect(() => {
       if (indexes.error.value?.status === 403) refusal.value = indexes.error.value;
