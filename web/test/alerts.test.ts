@@ -89,6 +89,7 @@ suite(
         await region(me, "Silences").getByText("Known leak").waitFor();
         await crash("muted");
         await active.getByRole("row", { name: /muted.*Silenced/ }).waitFor();
+        await becomes(() => me.page.locator(".firing-count").count(), 0);
 
         await follow(me, "Alerts");
         await comesToMatch(

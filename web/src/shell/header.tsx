@@ -7,6 +7,7 @@ import { go, part, place } from "../state/place";
 import { server, signOut, visitor } from "../state/session";
 import { switchTheme, theme, utc, zone } from "../state/settings";
 import { IconButton } from "../ui/icon";
+import { FiringCount } from "./firing_count";
 import { showsHelp } from "./shortcuts";
 
 export const page = part("page");
@@ -58,7 +59,6 @@ function health(): [Mood, string] | null {
 export function Header() {
   const [mood, summary] = health() ?? [];
   const { person, key } = visitor.data.value ?? {};
-  const firing = server.data.value?.alerts?.firing ?? 0;
   const switchZone = () => {
     utc.value = !utc.value;
   };
@@ -77,12 +77,7 @@ export function Header() {
         <PageLink to="dashboards">Dashboards</PageLink>
         <PageLink to="alerts">
           Alerts
-          {firing > 0 && (
-            <span class="firing-count">
-              {firing}
-              <span class="unseen"> firing</span>
-            </span>
-          )}
+          <FiringCount isWatched={page.value === "alerts"} />
         </PageLink>
         <PageLink to="lookups">Lookups</PageLink>
         {server.error.value?.status !== 403 && <PageLink to="cluster">Cluster</PageLink>}
