@@ -3,6 +3,7 @@
 
 import { chartTests } from "./mixed/charts";
 import { narrowingTests } from "./mixed/narrowing";
+import { podTests, sendPodLogs } from "./mixed/pods";
 import { readingTests } from "./mixed/reading";
 import { scopeTests } from "./mixed/scope";
 import { startFerryServer, THE_HOUR } from "./support/ferries";
@@ -14,6 +15,7 @@ const POPUP = "dialog, [role=dialog]";
 async function start() {
   const server = await startFerryServer();
   await sendShopLogs(server);
+  await sendPodLogs(server);
   return server;
 }
 
@@ -22,7 +24,8 @@ suite(
   start,
   (self) => {
     const { visit } = self;
-    for (const define of [readingTests, chartTests, narrowingTests, scopeTests]) define(self);
+    for (const define of [readingTests, chartTests, narrowingTests, scopeTests, podTests])
+      define(self);
     for (const [colorScheme, viewport] of [
       ["light", { width: 1400, height: 560 }],
       // 1280 by 800 at a zoom of 200 %

@@ -16,7 +16,7 @@ await me.run('service=booking OR "timed out"');
 await me.click(/^release/);
 await me.page.getByRole("listbox").focus();
 await me.events.filter({ hasText: "timed out" }).nth(2).click();
-const edge = me.page.getByRole("separator");
+const edge = me.page.getByRole("separator", { name: "Panel width" });
 for (let step = 0; step < 2; step += 1) await edge.press("ArrowRight");
 await edge.blur();
 await me.page.mouse.move(0, 0);

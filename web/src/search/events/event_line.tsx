@@ -7,6 +7,7 @@ import { soughtTexts } from "../../spl/logql";
 import { searchedWords } from "../../spl/pipeline";
 import { utc } from "../../state/settings";
 import { columns, isLogql, text } from "../question";
+import { ColumnCell, chosenWidth } from "./columns";
 import { levelOf, lineOf, messageField, splitAtWords } from "./message";
 
 // In two steps, so that lines are drawn again only when the words change.
@@ -51,6 +52,8 @@ export function layoutOf(rows: Row[], last: Row | undefined): LineLayout {
       ? "day"
       : "none";
   const widths = columns.value.map((name) => {
+    const chosen = chosenWidth(name);
+    if (chosen) return `minmax(4ch, ${chosen}px)`;
     const longest = Math.max(
       Math.min(name.length + 2, 10),
       ...rows.map((row) => textOf(cell(row, name)).length),
@@ -72,7 +75,7 @@ interface EventLineProps {
 export function EventLine({ row, date, wraps }: EventLineProps) {
   const ms = timeOf(row);
   const { message, others } = lineOf(row, columns.value, wraps ? 1100 : 320);
-  const cells = columns.value.map((name) => [name, textOf(cell(row, name)).slice(0, 200)]);
+  const cells = columns.value.map((name) => [name, textOf(cell(row, name)).slice(0, 200)] as const);
   return (
     <>
       <time title={stamp(ms, utc.value)}>
@@ -81,9 +84,7 @@ export function EventLine({ row, date, wraps }: EventLineProps) {
       </time>
       <Level row={row} />
       {cells.map(([name, value]) => (
-        <span key={name} class="clip column" title={value}>
-          {value}
-        </span>
+        <ColumnCell key={name} name={name} value={value} />
       ))}
       <span class="message">
         <Marked text={message} />

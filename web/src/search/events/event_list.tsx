@@ -9,6 +9,7 @@ import { isFresh } from "../live/live";
 import { LivePill } from "../live/live_controls";
 import { NothingFound } from "../nothing_found";
 import { canReverse, columns, isLive, isOldestFirst, toggleColumn } from "../question";
+import { ColumnEdge } from "./columns";
 import { cursor, entries, isScrolled, list } from "./entries";
 import { EventLine, layoutOf } from "./event_line";
 import { moveBy, moveTo, openAtCursor } from "./moves";
@@ -70,6 +71,7 @@ function Header() {
               onClick={() => toggleColumn(name)}
             />
           </span>
+          <ColumnEdge name={name} />
         </span>
       ))}
       <span>

@@ -1,0 +1,55 @@
+// The cells of the chosen columns, and the edges that resize them.
+import { stored } from "../../state/stored";
+import { isFailure } from "../failure";
+
+const WIDTH_MIN = 40;
+const WIDTH_MAX = 800;
+const KEY_STEP = 24;
+/** As in `.line .start`. */
+const TAIL_LENGTH = 8;
+
+const widths = stored<[name: string, px: number][]>("column-widths", []);
+
+export const chosenWidth = (name: string) => widths.value.find(([each]) => each === name)?.[1];
+
+function resize(name: string, px?: number) {
+  const next = widths.value.filter(([each]) => each !== name);
+  if (px !== undefined) next.push([name, Math.round(Math.max(WIDTH_MIN, Math.min(WIDTH_MAX, px)))]);
+  widths.value = next;
+}
+
+const boxAround = (edge: HTMLElement) => (edge.parentElement ?? edge).getBoundingClientRect();
+
+export const ColumnEdge = ({ name }: { name: string }) => (
+  <hr
+    class="column-edge"
+    tabIndex={0}
+    title="Drag to resize, double-click to reset"
+    aria-label={`Width of ${name}`}
+    aria-orientation="vertical"
+    aria-valuemax={WIDTH_MAX}
+    aria-valuenow={chosenWidth(name) ?? 0}
+    aria-valuetext={chosenWidth(name) ? undefined : "automatic"}
+    onPointerDown={({ currentTarget, pointerId }) => currentTarget.setPointerCapture(pointerId)}
+    onPointerMove={({ currentTarget: edge, pointerId, clientX }) => {
+      if (edge.hasPointerCapture(pointerId))
+        resize(name, clientX - boxAround(edge).left - edge.offsetWidth / 2);
+    }}
+    onDblClick={() => resize(name)}
+    onKeyDown={({ currentTarget, key }) => {
+      const step = { ArrowLeft: -KEY_STEP, ArrowRight: KEY_STEP }[key];
+      if (step) resize(name, boxAround(currentTarget).width + step);
+    }}
+  />
+);
+
+/** Names of pods and hosts differ at their ends, so a long name is clipped in the middle. */
+export function ColumnCell({ name, value }: { name: string; value: string }) {
+  const isLongName = value.length > 2 * TAIL_LENGTH && /^[!-~]+$/.test(value);
+  return (
+    <span class={isFailure(name, value) ? "clip column failure" : "clip column"} title={value}>
+      {isLongName && <span class="clip start">{value.slice(0, -TAIL_LENGTH)}</span>}
+      {isLongName ? value.slice(-TAIL_LENGTH) : value}
+    </span>
+  );
+}
