@@ -12,7 +12,9 @@ export function FilterChips() {
   return (
     <ul class="chips" aria-label="Filters">
       {terms.map((term) => {
-        const label = term.text.replace(/^haspattern\(.*?, (".*")\)$/s, "pattern $1").slice(0, 200);
+        const label = term.text
+          .replace(/^haspattern\(.*, ("(?:[^"\\]|\\.)*")\)$/s, "pattern $1")
+          .slice(0, 200);
         return (
           <li key={term.from} class={term.isNegated ? "negated" : ""}>
             <span class="clip mono" title={label}>

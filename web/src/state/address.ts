@@ -38,6 +38,8 @@ const TEXTS = {
   above: "",
   /** How far back patterns are compared. */
   previous: "",
+  /** The field that patterns are made of, instead of the message and the error. */
+  of: "",
 };
 
 export type Place = typeof TEXTS & {

@@ -30,6 +30,32 @@ export const sendPodLogs = (server: Server) =>
   );
 
 export function podTests({ visit }: Suite) {
+  for (const dialect of ["", "splunk"])
+    visit(
+      `patterns tell errors apart, or are made of a chosen field: ${dialect || "SPL2"}`,
+      async (me) => {
+        const templates = async () =>
+          (await me.page.locator(".template").allInnerTexts()).map((text) => text.trim());
+        await becomes(templates, [
+          "request failed",
+          "request failed: connection refused",
+          "request failed: certificate has expired",
+        ]);
+        for (const [name, count] of [
+          [/\srequest failed$/, 3],
+          [/: connection refused$/, 2],
+        ] as const) {
+          await me.page.locator("button.pattern", { hasText: name }).click();
+          await me.finds(count);
+          await me.page.goBack();
+          await me.finds(ERRORS.length);
+        }
+        await me.page.getByLabel("Pattern field").selectOption("msg");
+        await becomes(templates, ["request failed"]);
+      },
+      { address: `${address}&tab=patterns&dialect=${dialect}` },
+    );
+
   visit(
     "a long name is clipped in the middle, until its column is widened",
     async (me) => {

@@ -2,7 +2,7 @@
 import { cell, listOf, numberOf, type Row, textOf } from "../../api/values";
 import { LEVELS } from "../../chart/series";
 import type { Range } from "../../format/time";
-import { quoteString } from "../../spl/quote";
+import { quoteField, quoteString } from "../../spl/quote";
 import { MESSAGE_FIELDS } from "../events/message";
 import { SERVICE_FIELDS } from "../events/origin";
 
@@ -22,6 +22,8 @@ export interface Pattern {
   sample: string;
   /** The fields that its messages stood in. */
   fields: string[];
+  /** The fields whose text was appended to messages. */
+  causes?: string[];
   /** The worst first. */
   levels?: string[];
   services?: string[];
@@ -31,23 +33,47 @@ const MESSAGE_FIELD = `case(${MESSAGE_FIELDS.map((name) =>
   name === "_raw" ? '"_raw"' : `isnotnull(${name}), "${name}"`,
 ).join(", ")})`;
 
+/** Structured loggers keep the message constant, and say here what went wrong. */
+const CAUSE_FIELDS = ["error.message", "exception.message", "error", "err"];
+
+const firstOf = (choices: string[]) =>
+  choices.length === 1 ? `${choices[0]}` : `coalesce(${choices.join(", ")})`;
+
+/** `case` of the first of these fields that holds some text. */
+function byCause(causes: string[], result: (name: string) => string, otherwise: string) {
+  const branches = causes.map(
+    (name) => `isstr(${quoteField(name)}) AND ${quoteField(name)}!="", ${result(name)}`,
+  );
+  return `case(${branches.join(", ")}, ${otherwise})`;
+}
+
+/** The expressions to try for an event's text. A raw line already contains its error. */
+function textsOf(fields: string[], causes: string[]): string[] {
+  const messages = fields.filter((name) => name !== "_raw");
+  if (causes.length === 0 || messages.length === 0) return fields;
+  const cause = byCause(causes, (name) => `": " . ${quoteField(name)}`, '""');
+  return [`${firstOf(messages)} . ${cause}`, ...fields.filter((name) => name === "_raw")];
+}
+
 /** One query, so that counts, trend and comparison are of the same patterns. */
-export function patternCommands({ from, to }: Range, previous: string): string {
+export function patternCommands({ from, to }: Range, previous: string, field = ""): string {
+  const text = field ? quoteField(field) : firstOf(textsOf(MESSAGE_FIELDS, CAUSE_FIELDS));
+  const cause = byCause(CAUSE_FIELDS, quoteString, '""');
   const seconds = (ms: number) => (ms / 1000).toFixed(3);
   const slot = `floor((_time - ${seconds(from)}) * ${SLOTS} / ${seconds(to - from)})`;
   const sums = `sum(count) AS count, ${previous && "sum(previous) AS previous, "}max(sample) AS sample`;
   return [
-    `eval _slot=${slot}, _field=${MESSAGE_FIELD}, _severity=_level, _service=coalesce(${SERVICE_FIELDS.join(", ")})`,
-    `patterns ${previous && `previous=${previous} `}by _slot, _field, _severity, _service`,
-    `stats ${sums}, values(_field) AS fields, values(_severity) AS levels, values(_service) AS services, min(if(count > 0, first_seen, null())) AS first_seen by pattern, _slot`,
-    `stats ${sums}, list(_slot) AS slots, list(count) AS counts, values(fields) AS fields, values(levels) AS levels, values(services) AS services, min(first_seen) AS first_seen by pattern`,
+    `eval _text=${text}, _cause=${cause}, _slot=${slot}, _field=${MESSAGE_FIELD}, _severity=_level, _service=coalesce(${SERVICE_FIELDS.join(", ")})`,
+    `patterns field=_text ${previous && `previous=${previous} `}by _slot, _field, _cause, _severity, _service`,
+    `stats ${sums}, values(_field) AS fields, values(_cause) AS causes, values(_severity) AS levels, values(_service) AS services, min(if(count > 0, first_seen, null())) AS first_seen by pattern, _slot`,
+    `stats ${sums}, list(_slot) AS slots, list(count) AS counts, values(fields) AS fields, values(causes) AS causes, values(levels) AS levels, values(services) AS services, min(first_seen) AS first_seen by pattern`,
     previous
       ? "eval _rank=case(previous=0, 0, count=0, 1, 2) | sort _rank, -count, -previous"
       : "sort -count",
   ].join(" | ");
 }
 
-export function patternOf(row: Row): Pattern {
+function patternOf(row: Row): Pattern {
   const trend = new Array<number>(SLOTS).fill(0);
   const counts = listOf(row.counts);
   listOf(row.slots).forEach((slot, i) => {
@@ -68,6 +94,16 @@ export function patternOf(row: Row): Pattern {
   };
 }
 
+/** `field` is the one that was given to `patternCommands`. */
+export function patternsOf(rows: Row[], field: string): Pattern[] {
+  // Of all rows: the filter for a bare message must not match the same message with an error.
+  const seen = new Set(rows.flatMap((row) => listOf(row.causes)));
+  const origin = field
+    ? { fields: [quoteField(field)] }
+    : { causes: CAUSE_FIELDS.filter((name) => seen.has(name)) };
+  return rows.map((row) => ({ ...patternOf(row), ...origin }));
+}
+
 /** Without a long beginning that the pattern has already said. */
 export function sampleOf({ text, sample }: Pick<Pattern, "text" | "sample">): string {
   const same = text.slice(0, Math.max(0, text.search(PLACEHOLDER)));
@@ -77,11 +113,11 @@ export function sampleOf({ text, sample }: Pick<Pattern, "text" | "sample">): st
 
 /** The command that keeps the events of a pattern, or drops them. */
 export function patternFilter(
-  { text, fields }: Pick<Pattern, "text" | "fields">,
+  { text, fields, causes = [] }: Pick<Pattern, "text" | "fields" | "causes">,
   exclude: boolean,
 ) {
   // Events without that field must stay when a pattern is dropped.
-  const choices = exclude && !fields.includes("_raw") ? [...fields, '""'] : fields;
-  const message = choices.length === 1 ? choices[0] : `coalesce(${choices.join(", ")})`;
+  const fallback = exclude && !fields.includes("_raw") ? ['""'] : [];
+  const message = firstOf([...textsOf(fields, causes), ...fallback]);
   return `where ${exclude ? "NOT " : ""}haspattern(${message}, ${quoteString(text)})`;
 }

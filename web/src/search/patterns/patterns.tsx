@@ -1,4 +1,5 @@
 // The events that are found, as templates with counts.
+
 import { useCallback, useLayoutEffect, useMemo, useState } from "preact/hooks";
 import { now } from "../../api/http";
 import { rowsOf } from "../../api/search";
@@ -11,6 +12,7 @@ import { utc, wrap } from "../../state/settings";
 import { IconButton } from "../../ui/icon";
 import { VirtualList } from "../../ui/virtual_list";
 import { WrapButton } from "../events/event_list";
+import { rankedFields } from "../fields/field_data";
 import { fittedRange } from "../histogram/fitted";
 import { NothingFound } from "../nothing_found";
 import { listedText, narrow, range, text } from "../question";
@@ -22,7 +24,7 @@ import {
   PLACEHOLDER,
   patternCommands,
   patternFilter,
-  patternOf,
+  patternsOf,
   SLOTS,
   sampleOf,
 } from "./pattern_query";
@@ -47,6 +49,31 @@ const SORTS: Partial<Record<Order, string>> = {
 };
 
 const comparison = part("previous");
+const chosenField = part("of");
+const FIELDS_OFFERED = 100;
+
+function FieldChoice() {
+  const texts = rankedFields.value.filter(({ type }) => type === "string").map(({ name }) => name);
+  const offered = new Set([
+    "",
+    "_raw",
+    ...texts.slice(0, FIELDS_OFFERED).sort(),
+    chosenField.value,
+  ]);
+  return (
+    <select
+      aria-label="Pattern field"
+      value={chosenField.value}
+      onChange={({ currentTarget }) => go({ of: currentTarget.value })}
+    >
+      {[...offered].map((name) => (
+        <option key={name} value={name}>
+          of {name.slice(0, 40) || "message and error"}
+        </option>
+      ))}
+    </select>
+  );
+}
 
 function Trend({ counts }: { counts: number[] }) {
   const largest = Math.max(...counts);
@@ -150,7 +177,7 @@ export function Patterns() {
   const { from, to } = range.value;
   const chosen = Object.hasOwn(COMPARISONS, comparison.value) ? comparison.value : "";
   const previous = chosen === "before" ? `${Math.ceil((to - from) / 1000)}s` : chosen;
-  const commands = patternCommands(fittedRange.value ?? range.value, previous);
+  const commands = patternCommands(fittedRange.value ?? range.value, previous, chosenField.value);
   const load = useTabQuery("patterns", commands, PATTERNS_MAX);
   const [order, setOrder] = useState<Order>("most frequent first");
   const columns = [
@@ -174,7 +201,7 @@ export function Patterns() {
   }, [q]);
   const result = load.data.value;
   const patterns = useMemo(
-    () => (result ? rowsOf(result).map(patternOf).sort(ORDERS[order]) : []),
+    () => (result ? patternsOf(rowsOf(result), chosenField.peek()).sort(ORDERS[order]) : []),
     [result, order],
   );
   const keyOf = useCallback((index: number) => patterns[index]?.text ?? "", [patterns]);
@@ -192,6 +219,7 @@ export function Patterns() {
           {result.has_more ? "First " : ""}
           {counted(patterns.length, "pattern")}
         </span>
+        <FieldChoice />
         <select
           aria-label="Order"
           value={order}

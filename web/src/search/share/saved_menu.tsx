@@ -19,7 +19,7 @@ import { describe, say } from "../../ui/toast";
 import { ask, queryOf } from "../question";
 
 function searchToSave(name: string) {
-  const { q, dialect, from, to, tab, columns, by, chart, previous, order } = place.peek();
+  const { q, dialect, from, to, tab, columns, by, chart, previous, of, order } = place.peek();
   const view = formatAddress({
     ...parseAddress(""),
     in: place.peek().in,
@@ -28,6 +28,7 @@ function searchToSave(name: string) {
     by,
     chart,
     previous,
+    of,
     order,
   }).slice(1);
   return {
