@@ -11,6 +11,7 @@ import { LOGQL, logsOf } from "../spl/logql";
 import { go } from "../state/place";
 import { utc } from "../state/settings";
 import { Icon } from "../ui/icon";
+import { Linked } from "../ui/linked";
 import { Menu } from "../ui/menu";
 import { describe, sentence } from "../ui/toast";
 import { drawingOf, Figure, searchWithin } from "./figure";
@@ -116,7 +117,7 @@ function PanelWith({ panel, results, onZoom, tools, grip, slot }: PanelProps & {
       </div>
       {!query ? (
         <p class="panel-text scroll" tabIndex={0}>
-          {panel.text}
+          <Linked text={panel.text ?? ""} />
         </p>
       ) : (
         <div class={`panel-body ${isBehind && !hasFailed ? "stale" : ""}`}>

@@ -1,5 +1,7 @@
 // Events as Kubernetes services write them: long pod names, one message with many errors, and URLs.
+
 import assert from "node:assert/strict";
+import { OPEN, putDashboard } from "../support/dashboards";
 import { becomes, eventually } from "../support/eventually";
 import type { Server } from "../support/server";
 import { at } from "../support/shop";
@@ -29,7 +31,29 @@ export const sendPodLogs = (server: Server) =>
     { "X-Index": "pods" },
   );
 
-export function podTests({ visit }: Suite) {
+export function podTests(self: Suite) {
+  const { visit } = self;
+  visit(
+    "web addresses in an event and in a text panel are links, and nothing else is",
+    async (me) => {
+      const linksIn = (part: string) => () =>
+        me.page
+          .locator(`${part} a`)
+          .evaluateAll((links: HTMLAnchorElement[]) => [
+            ...new Set(links.map(({ href, rel }) => `${href} ${rel}`)),
+          ]);
+      const wanted = [`${RUNBOOK} noopener noreferrer`];
+      await me.events.first().click();
+      await becomes(linksIn(".tree"), wanted);
+      await me.checkAccessibility("links", ".tree");
+      const panels = [{ title: "Help", text: `Read ${RUNBOOK}.` }];
+      await putDashboard(self.server, "help", JSON.stringify({ dashboard: "help", panels }));
+      await me.page.goto(`${self.server.url}/ui/${OPEN}help`);
+      await becomes(linksIn(".panel-text"), wanted);
+    },
+    { address, options: { viewport: { width: 1200, height: 800 } } },
+  );
+
   for (const dialect of ["", "splunk"])
     visit(
       `patterns tell errors apart, or are made of a chosen field: ${dialect || "SPL2"}`,

@@ -1,15 +1,16 @@
 import { useCallback, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { type Row, textOf } from "../../api/values";
 import { type Filter, withJsonFilter } from "../../spl/pipeline";
-
 import { copy } from "../../ui/clipboard";
 import { Icon, IconButton } from "../../ui/icon";
+import { Linked } from "../../ui/linked";
 import { type ListHandle, VirtualList } from "../../ui/virtual_list";
 import { Marked, words } from "../events/event_line";
 import { messageField } from "../events/message";
+import { isFailure } from "../failure";
 import { FilterButtons } from "../fields/filter_buttons";
 import { columns, isLogql, narrow, text, toggleColumn } from "../question";
-import { rowsOfTree, type TreeNode, type TreeRow, treeOf } from "./tree";
+import { PIECE_LENGTH, rowsOfTree, type TreeNode, type TreeRow, treeOf } from "./tree";
 
 const FILTER_LENGTH_MAX = 500;
 
@@ -145,8 +146,12 @@ export function FieldTree({ row, onWhole }: FieldTreeProps) {
                   isFirst && node.label
                 )}
               </span>
-              <span class="text">
-                <Marked text={each.text} />
+              <span class={isFailure(node.label, each.text) ? "text error" : "text"}>
+                <Linked
+                  text={each.text}
+                  isCut={isLast ? node.isCut : each.text.length >= PIECE_LENGTH}
+                  draw={(piece) => <Marked text={piece} />}
+                />
                 {(isLast || (node.isBlock && isFirst)) && isOpen && node.isCut && (
                   <button
                     type="button"

@@ -12,7 +12,7 @@ import type { JsonSteps } from "../../spl/pipeline";
 import { messageField } from "../events/message";
 
 /** A long text is several rows, so that only what is in sight is laid out. */
-const PIECE_LENGTH = 2000;
+export const PIECE_LENGTH = 2000;
 const JSON_LENGTH_MAX = 200_000;
 const DEPTH_MAX = 24;
 
