@@ -50,13 +50,14 @@ suite(
         // Only in Splunk's dialect is 'level' a field.
         await me.run(`| where 'level'="error"`);
         await becomes(() => me.events.count(), 0);
+        await me.click("Language: SPL2");
         await me.click("Splunk");
         const errors = countOf(({ level }) => level === "error");
         await me.finds(errors);
         assert.match(me.page.url(), /dialect=splunk/);
         await me.page.reload();
         await me.finds(errors);
-        assert.equal(await me.button("Splunk").getAttribute("aria-pressed"), "true");
+        await me.button("Language: Splunk").waitFor();
       },
     );
 

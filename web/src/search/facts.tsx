@@ -1,9 +1,11 @@
 // The line below the query: how much was found, and the ways to look at it.
+
 import { counted, duration, rounded } from "../format/number";
 import { keepsTimeOrder } from "../spl/pipeline";
 import type { Tab } from "../state/address";
 import { go, linkTo, pinned, place } from "../state/place";
 import { copy } from "../ui/clipboard";
+import { Icon } from "../ui/icon";
 import { drawing } from "./answer/drawing";
 import { entries } from "./events/entries";
 import { rest } from "./events/pages";
@@ -55,7 +57,6 @@ function Tabs() {
         <button
           key={label}
           type="button"
-          class="quiet"
           aria-current={name === current}
           onClick={() => (name === "changes" ? openChanges() : go({ tab: name }))}
         >
@@ -76,12 +77,13 @@ export function Facts({
   const tookMs = main.value.meta.value.took_ms;
   return (
     <div class="facts">
+      <Tabs />
       <span
         role="status"
         class={histogram.busy.value ? "stale" : ""}
         aria-live={isLive.value ? "off" : "polite"}
       >
-        {found()}
+        <b>{found()}</b>
         {tookMs !== undefined && found() && (
           <span class="faint">
             , {duration(Math.max(tookMs, histogram.meta.value.took_ms ?? 0))}
@@ -89,7 +91,6 @@ export function Facts({
         )}
       </span>
       <LiveControls />
-      <Tabs />
       <div class="keep">
         <button
           type="button"
@@ -101,15 +102,16 @@ export function Facts({
         </button>
         <WatchButtons />
         <SavedMenu />
+        <DownloadMenu />
         <button
           type="button"
-          class="quiet"
+          class="button"
           title="Copy a link to exactly these events"
           onClick={() => copy(linkTo(isLive.peek() ? place.peek() : pinned(place.peek())), "Link")}
         >
+          <Icon name="link" />
           Share
         </button>
-        <DownloadMenu />
       </div>
     </div>
   );

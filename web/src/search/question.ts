@@ -162,8 +162,7 @@ export const filtered = (q: string, by: Filter) =>
 export const filter = (by: Filter) => narrow(filtered(text.peek(), by));
 
 /** A query for all events is written differently in LogQL. */
-export function toggleDialect(name: string) {
-  const next = dialect.peek() === name ? "" : name;
+export function chooseDialect(next: string) {
   const isAll = next === LOGQL && /^(FROM \* \| search )?\*$/.test(typedText().trim());
   ask({ q: isAll ? "" : typedText(), dialect: next });
 }

@@ -7,6 +7,7 @@ import { go, part, place } from "../state/place";
 import { server, signOut, visitor } from "../state/session";
 import { switchTheme, theme, utc, zone } from "../state/settings";
 import { IconButton } from "../ui/icon";
+import { Logo } from "../ui/logo";
 import { FiringCount } from "./firing_count";
 import { showsHelp } from "./shortcuts";
 
@@ -71,6 +72,7 @@ export function Header() {
       >
         Skip to the results
       </button>
+      <Logo />
       <b>LynxDB</b>
       <nav aria-label="Pages">
         <PageLink to="search">Search</PageLink>

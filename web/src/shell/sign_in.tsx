@@ -3,6 +3,7 @@ import { apiKey, refusal } from "../api/http";
 import { loadWaysIn, type WaysIn } from "../api/people";
 import { useLoad } from "../state/load";
 import { signIn } from "../state/session";
+import { Logo } from "../ui/logo";
 import { sentence } from "../ui/toast";
 import { ProviderButton } from "./provider_button";
 
@@ -26,6 +27,7 @@ function Ways(ways: WaysIn) {
   };
   return (
     <form ref={form} class="form" onSubmit={onSubmit}>
+      <Logo />
       <h1>Sign in to LynxDB</h1>
       <p role="alert" class="error">
         {isMalformed ? "Invalid API key." : trouble()}

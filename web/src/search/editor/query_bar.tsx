@@ -1,34 +1,20 @@
 import { effect, untracked } from "@preact/signals";
 import { useLayoutEffect, useRef } from "preact/hooks";
-import { LOGQL } from "../../spl/logql";
 import { deferred } from "../../state/deferred";
 import { Icon, IconButton } from "../../ui/icon";
 import { Menu } from "../../ui/menu";
 import { fault, main } from "../loads";
-import {
-  ask,
-  dialect,
-  draft,
-  isLogql,
-  pastQueries,
-  tabFor,
-  text,
-  toggleDialect,
-  typedText,
-} from "../question";
+import { ask, draft, isLogql, pastQueries, tabFor, text, typedText } from "../question";
 import { IndexPicker } from "../scope/index_picker";
 import { TimePicker } from "../time/time_picker";
 import { shiftRange, zoomOut } from "../time/zoom";
+import { DialectMenu } from "./dialect_menu";
 import type { Editor } from "./editor";
 
 /** Setting up CodeMirror takes as long as all the rest, so a quick first answer is drawn before it. */
 const library = deferred(() => import("./editor"));
 const ANSWER_WAIT_MS = 300;
 const FRAME_MS = 16;
-const DIALECTS = [
-  { name: "splunk", label: "Splunk", title: "Read the query as Splunk does" },
-  { name: LOGQL, label: "LogQL", title: "Read the query as LogQL, the language of Loki" },
-];
 
 let editor: Editor | undefined;
 
@@ -118,23 +104,10 @@ export function QueryBar() {
           {/* Seen until the editor's shadow root hides it. */}
           <div class="stand-in">{text.peek()}</div>
         </div>
+        <DialectMenu />
         <Menu class="icon-button" name="History" namesButton label={<Icon name="history" />}>
           {(close) => <History close={close} />}
         </Menu>
-      </div>
-      <div class="joined">
-        {DIALECTS.map(({ name, label, title }) => (
-          <button
-            key={name}
-            type="button"
-            class="button dialect"
-            title={title}
-            aria-pressed={dialect.value === name}
-            onClick={() => toggleDialect(name)}
-          >
-            {label}
-          </button>
-        ))}
       </div>
       <div class="joined">
         <IconButton class="button" icon="left" label="Earlier" onClick={() => shiftRange(-1)} />

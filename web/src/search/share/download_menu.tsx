@@ -1,6 +1,7 @@
 import { useState } from "preact/hooks";
 import { asApiError } from "../../api/http";
 import { compact, counted } from "../../format/number";
+import { Icon } from "../../ui/icon";
 import { Menu } from "../../ui/menu";
 import { say, sayFailure, sentence } from "../../ui/toast";
 import { main } from "../loads";
@@ -43,7 +44,7 @@ export function DownloadMenu() {
       </button>
     );
   return (
-    <Menu name="Download" label="Download">
+    <Menu name="Download" class="icon-button" namesButton label={<Icon name="download" />}>
       {(close) => (
         <div class="choices">
           {offers().map((offer) => (

@@ -13,7 +13,7 @@ import { harmlessScope, typedQuery } from "../../spl/index_scope";
 import { formatAddress, parseAddress } from "../../state/address";
 import { useLoad } from "../../state/load";
 import { place } from "../../state/place";
-import { IconButton } from "../../ui/icon";
+import { Icon, IconButton } from "../../ui/icon";
 import { Menu } from "../../ui/menu";
 import { describe, say } from "../../ui/toast";
 import { ask, queryOf } from "../question";
@@ -132,7 +132,16 @@ function SavedSearches({ close }: { close: () => void }) {
 }
 
 export const SavedMenu = () => (
-  <Menu name="Saved searches" label="Saved">
+  <Menu
+    name="Saved searches"
+    class="icon-button"
+    label={
+      <>
+        <Icon name="bookmark" />
+        <span class="unseen">Saved</span>
+      </>
+    }
+  >
     {(close) => <SavedSearches close={close} />}
   </Menu>
 );

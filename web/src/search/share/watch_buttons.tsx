@@ -3,6 +3,7 @@
 import { signal } from "@preact/signals";
 import { NOTHING_OPEN } from "../../state/address";
 import { go } from "../../state/place";
+import { IconButton } from "../../ui/icon";
 import { isLogql } from "../question";
 
 export const isAddingPanel = signal(false);
@@ -10,22 +11,18 @@ export const isAddingPanel = signal(false);
 export const WatchButtons = () => (
   <>
     {!isLogql.value && (
-      <button
-        type="button"
-        class="quiet"
+      <IconButton
+        icon="bell"
+        label="Alert on this"
         onClick={() => go({ ...NOTHING_OPEN, page: "alerts", view: "new-from-search" })}
-      >
-        Alert on this
-      </button>
+      />
     )}
-    <button
-      type="button"
-      class="quiet"
+    <IconButton
+      icon="panels"
+      label="Add to dashboard"
       onClick={() => {
         isAddingPanel.value = true;
       }}
-    >
-      Add to dashboard
-    </button>
+    />
   </>
 );
