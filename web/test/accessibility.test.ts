@@ -1,6 +1,7 @@
 // axe on each view of the search page. The other pages are checked where they are tested.
 // The tests on mixed logs share this server, in indexes of their own.
 
+import { addingTests } from "./mixed/adding";
 import { chartTests } from "./mixed/charts";
 import { narrowingTests } from "./mixed/narrowing";
 import { podTests, sendPodLogs } from "./mixed/pods";
@@ -24,7 +25,14 @@ suite(
   start,
   (self) => {
     const { visit } = self;
-    for (const define of [readingTests, chartTests, narrowingTests, scopeTests, podTests])
+    for (const define of [
+      readingTests,
+      chartTests,
+      narrowingTests,
+      scopeTests,
+      podTests,
+      addingTests,
+    ])
       define(self);
     for (const [colorScheme, viewport] of [
       ["light", { width: 1400, height: 560 }],

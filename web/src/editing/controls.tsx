@@ -3,11 +3,8 @@ import type { ComponentChildren } from "preact";
 import { useId, useState } from "preact/hooks";
 import { type ApiError, asApiError } from "../api/http";
 import { Dialog } from "../ui/dialog";
-import { addStyles } from "../ui/on_demand";
 import { describe } from "../ui/toast";
-import css from "./editing.css" with { type: "text" };
-
-addStyles(css);
+import "./styles";
 
 interface FieldProps {
   label: string;

@@ -1,5 +1,6 @@
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef } from "preact/hooks";
+import "./styles";
 
 /** Give it a `key` for each view: it takes the focus when the link that led here has gone. */
 export function Page({ children, ...rest }: { class: string; children: ComponentChildren }) {

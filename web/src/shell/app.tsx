@@ -21,6 +21,7 @@ const PAGES = new Map([
   ["cluster", onDemand(async () => (await import("../cluster/cluster_page")).ClusterPage)],
   ["alerts", onDemand(async () => (await import("../alerts/alerts_page")).AlertsPage)],
   ["dashboards", onDemand(async () => (await import("../dashboards/dashboards")).DashboardsPage)],
+  ["add-data", onDemand(async () => (await import("../add_data/add_data_page")).AddDataPage)],
   ["lookups", onDemand(async () => (await import("../lookups/lookups_page")).LookupsPage)],
 ]);
 const AddToDashboard = onDemand(
@@ -47,7 +48,7 @@ function SignedIn() {
 
 effect(() => {
   const name = PAGES.has(page.value)
-    ? opened.value || page.value.replace(/^./, (first) => first.toUpperCase())
+    ? opened.value || page.value.replace("-", " ").replace(/^./, (first) => first.toUpperCase())
     : text.value.trim().slice(0, 80);
   document.title = name ? `${name} · LynxDB` : "LynxDB";
 });

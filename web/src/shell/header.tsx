@@ -83,6 +83,7 @@ export function Header() {
         </PageLink>
         <PageLink to="lookups">Lookups</PageLink>
         {server.error.value?.status !== 403 && <PageLink to="cluster">Cluster</PageLink>}
+        <PageLink to="add-data">Add data</PageLink>
       </nav>
       <RejectionsButton />
       {mood && (

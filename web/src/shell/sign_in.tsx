@@ -52,6 +52,10 @@ function Ways(ways: WaysIn) {
         An administrator with a root key can create one for you:{" "}
         <code>lynxdb keys create NAME --scope query</code>
       </p>
+      <p class="faint">
+        The server prints its root key at its first start, or writes it to <code>root.key</code> in
+        its data directory or to <code>auth.root_key_file</code>.
+      </p>
     </form>
   );
 }

@@ -1,5 +1,7 @@
 // What a server without events shows.
+
 import { apiKey, serverUrl } from "../api/http";
+import { Link } from "../editing/link";
 import { RejectionsNote } from "../search/rejections/rejections";
 import { visitor } from "../state/session";
 import { copy } from "../ui/clipboard";
@@ -46,6 +48,11 @@ export function Welcome() {
             </div>
           </section>
         ))}
+        <p>
+          <Link class="link" to={{ page: "add-data" }}>
+            Set up OpenTelemetry, Fluent Bit, Vector or Kubernetes
+          </Link>
+        </p>
         <p class="faint">
           No logs at hand? <code>lynxdb demo</code> starts a server with sample data.
         </p>

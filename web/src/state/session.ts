@@ -62,7 +62,7 @@ export async function signOut() {
 export const indexes = new Load<{ indexes: Index[] }>();
 export const server = new Load<ServerStatus>();
 export const visitor = new Load<Visitor>();
-const usesKeys = computed(
+export const usesKeys = computed(
   () => server.error.value?.status === 403 || (server.data.value?.auth.mode ?? "off") !== "off",
 );
 
